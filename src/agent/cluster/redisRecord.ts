@@ -1,0 +1,58 @@
+/** The record of every app's Redis, and what each node tells the others about its copies. */
+import * as v from 'valibot';
+import { MAX_REDIS } from '../../protocol/redis';
+import { Address, AppName, whole } from '../../protocol/schemas';
+import { upsert } from './recordStore';
+
+/** Safe in configuration files, paths and the names of units. */
+const Word = v.pipe(v.string(), v.regex(/^[a-z\d][a-z\d-]{0,99}$/));
+
+const Store = v.looseObject({
+  /** Names its folder and its units. A later Redis of the same app has another. */
+  id: Word,
+  app: AppName,
+  /** Chooses its ports and its user. */
+  slot: whole(0, MAX_REDIS - 1),
+  password: Word,
+  /** The password of the agents. */
+  secret: Word,
+  memoryMb: whole(1, 2 ** 20),
+  isCache: v.boolean(),
+  members: v.array(Address),
+  /** New with each election by the agents. The servers and Sentinels of different generations can't log in to each other. */
+  generation: Word,
+  /** The generation's first primary. `runId` names its process, because a later one may have other data. */
+  elected: v.optional(v.looseObject({ address: Address, runId: v.string() })),
+});
+export type Store = v.InferOutput<typeof Store>;
+
+export const RedisRecord = v.looseObject({
+  kind: v.literal('redis'),
+  stores: v.array(Store),
+  /** Nodes delete only these. After Recover Quorum, a Redis may be missing from `stores` although nobody has destroyed it. */
+  destroyed: v.array(Word),
+});
+export type RedisRecord = v.InferOutput<typeof RedisRecord>;
+
+export const updateRedis = (edit: (record: RedisRecord) => RedisRecord): Promise<RedisRecord> =>
+  upsert<RedisRecord>('deis.redis', RedisRecord, { kind: 'redis', stores: [], destroyed: [] }, edit);
+
+export const updateStore = (id: string, edit: (store: Store) => Store): Promise<RedisRecord> =>
+  updateRedis((record) => ({ ...record, stores: record.stores.map((each) => (each.id === id ? edit(each) : each)) }));
+
+const RedisCopy = v.object({
+  /** Absent until the node's server has loaded its data. `stamp` grows with the data, and is 0 for a copy that has none. */
+  own: v.optional(v.object({ generation: v.string(), runId: v.string(), stamp: v.number(), isPrimary: v.boolean() })),
+  /** What answers through the node's proxy. */
+  served: v.optional(v.object({ primary: Address, replicas: v.array(Address), usedBytes: v.number() })),
+  problem: v.optional(v.string()),
+});
+export type RedisCopy = v.InferOutput<typeof RedisCopy>;
+
+export const RedisReport = v.object({
+  isInstalled: v.boolean(),
+  problem: v.optional(v.string()),
+  /** By the id of the store. */
+  copies: v.record(v.string(), RedisCopy),
+});
+export type RedisReport = v.InferOutput<typeof RedisReport>;

@@ -1,0 +1,77 @@
+/** As much of Redis' protocol as the agent needs. */
+import { connect } from 'node:net';
+import { SECOND } from '../system/timing';
+
+const ANSWER_MS = 2 * SECOND;
+const MOST_BYTES = 2 ** 22;
+
+export type Reply = string | null | Error | Reply[];
+export type Command = readonly (string | number)[];
+
+/** Undefined until the text holds the whole reply. Numbers stay text. */
+function parse(text: string, start: number): { reply: Reply; end: number } | undefined {
+  const lineEnd = text.indexOf('\r\n', start);
+  if (lineEnd < 0) return undefined;
+  const [kind, line] = [text[start], text.slice(start + 1, lineEnd)];
+  let end = lineEnd + 2;
+  if (kind !== '$' && kind !== '*') return { reply: kind === '-' ? new Error(line) : line, end };
+  const length = Number(line);
+  if (!(length >= 0)) return { reply: null, end };
+  if (kind === '$')
+    return text.length < end + length + 2 ? undefined : { reply: text.slice(end, end + length), end: end + length + 2 };
+  const reply: Reply[] = [];
+  while (reply.length < length) {
+    const item = parse(text, end);
+    if (item === undefined) return undefined;
+    reply.push(item.reply);
+    ({ end } = item);
+  }
+  return { reply, end };
+}
+
+const encode = (command: Command): string =>
+  `*${command.length}\r\n${command.map((word) => `$${Buffer.byteLength(`${word}`)}\r\n${word}\r\n`).join('')}`;
+
+export interface Login {
+  readonly host: string;
+  readonly port: number;
+  readonly user: string;
+  readonly password: string;
+}
+
+/** Resolves with one reply for each command, also if that is an error. Rejects if the server does not answer or refuses the login. */
+export async function ask({ host, port, user, password }: Login, ...commands: Command[]): Promise<Reply[]> {
+  const socket = connect({ host, port }).setEncoding('latin1');
+  socket.setTimeout(ANSWER_MS, () => socket.destroy(new Error('Redis does not answer.')));
+  socket.write([['AUTH', user, password], ...commands].map(encode).join(''));
+  const replies: Reply[] = [];
+  let text = '';
+  for await (const chunk of socket as AsyncIterable<string>) {
+    text += chunk;
+    for (let next = parse(text, 0); next !== undefined; next = parse(text, 0)) {
+      replies.push(next.reply);
+      text = text.slice(next.end);
+    }
+    if (replies[0] instanceof Error) throw replies[0];
+    if (replies.length > commands.length) return replies.slice(1);
+    if (text.length > MOST_BYTES) break;
+  }
+  throw new Error('Redis has closed the connection.');
+}
+
+/** Like `ask`, but it rejects if a command fails, also inside a transaction. */
+export async function tell(login: Login, ...commands: Command[]): Promise<Reply[]> {
+  const replies = await ask(login, ...commands);
+  const failure = replies.flatMap((reply) => reply).find((reply) => reply instanceof Error);
+  if (failure !== undefined) throw failure;
+  return replies;
+}
+
+/** The fields of an answer to INFO. */
+export const fieldsOf = (info: Reply | undefined): ReadonlyMap<string, string> =>
+  new Map(
+    [...(typeof info === 'string' ? info : '').matchAll(/^(\w+):(.*)/gm)].map(([, key = '', value = '']) => [
+      key,
+      value,
+    ]),
+  );

@@ -1,0 +1,171 @@
+/** Runs this node's server, Sentinel and proxy of one Redis. */
+import { existsSync } from 'node:fs';
+import { rename, rm } from 'node:fs/promises';
+import { isIPv4 } from 'node:net';
+import type { RedisCopy, Store } from '../cluster/redisRecord';
+import { readIfPresent } from '../system/files';
+import { Durations, log, MINUTE, now, SECOND } from '../system/timing';
+import { ask, fieldsOf, tell, type Command, type Login } from './client';
+import {
+  folderOf,
+  isSentinelCurrent,
+  liveSettings,
+  loginOf,
+  NOBODY,
+  OWN_DATABASE,
+  peerPasswordOf,
+  portOf,
+  proxySettings,
+  sentinelSettings,
+  serverSettings,
+  SILENT_SECONDS,
+} from './settings';
+import { control, fileOf, prepareUnits, unitOf, writeSettings } from './units';
+
+/**
+ * Valkey's files don't say how recent they are. So the primary stores the time among its data every second, and each copy has the
+ * time up to which it is complete.
+ */
+const STAMP = 'deis:stamp';
+const WRITE_STAMP = `#!lua flags=allow-oom\nreturn redis.call('SET', KEYS[1], ARGV[1])`;
+/** Longer than a failover takes. */
+const CANDIDATE_MS = 30 * SECOND;
+
+async function readServed(store: Store): Promise<RedisCopy['served']> {
+  const [info, bind] = await ask(loginOf(store), ['INFO', 'replication', 'memory'], ['CONFIG', 'GET', 'bind']);
+  const [fields, primary] = [fieldsOf(info), Array.isArray(bind) ? bind[1] : undefined];
+  if (fields.get('role') !== 'master' || typeof primary !== 'string' || !isIPv4(primary)) return undefined;
+  const replicas = [...fields.values()].flatMap((value) => {
+    const [, address = '', lag] = /^ip=([\d.]+),.*state=online,.*lag=(\d+)/.exec(value) ?? [];
+    return store.members.includes(address) && Number(lag) <= SILENT_SECONDS ? address : [];
+  });
+  const usedBytes = Number(fields.get('used_memory')) - Number(fields.get('mem_not_counted_for_evict'));
+  return { primary, replicas: [...new Set(replicas)], usedBytes };
+}
+
+export class OwnCopy {
+  readonly #silent = new Durations();
+  readonly #behind = new Durations();
+  #preparedFor: number | undefined;
+  #applied = '';
+  #stamp = 0;
+  #startedAt = -Infinity;
+  #handedOverAt = -Infinity;
+
+  constructor(
+    private readonly address: string,
+    private readonly applyFirewall: () => Promise<void>,
+  ) {}
+
+  /** `mustHandOver`: the node is about to go down, and the others can do without it. */
+  async run(store: Store, mustHandOver: boolean): Promise<RedisCopy> {
+    await this.#keepUnits(store);
+    const served = await readServed(store).catch(() => undefined);
+    const state = await this.#keepServer(store, served?.primary);
+    await this.#keepSentinel(store);
+    if (mustHandOver && served?.primary === this.address && now() - this.#handedOverAt > MINUTE) {
+      this.#handedOverAt = now();
+      log(`Handing the Redis of ${store.app} over to another node.`);
+      // It first waits for its replicas, so no write is lost. systemd starts it again.
+      await ask(loginOf(store, this.address), ['SHUTDOWN']).catch(() => undefined);
+    }
+    return { ...state, served };
+  }
+
+  async #keepUnits(store: Store): Promise<void> {
+    if (this.#preparedFor !== store.memoryMb) {
+      await prepareUnits(store);
+      await this.applyFirewall();
+      this.#preparedFor = store.memoryMb;
+    }
+    await writeSettings(store, 'server', serverSettings(store, this.address));
+    // After a reload, HAProxy would no longer cut the older sessions of a former primary.
+    if (await writeSettings(store, 'proxy', proxySettings(store))) await control('restart', store.id, 'proxy');
+    if (now() - this.#startedAt < 30 * SECOND) return;
+    this.#startedAt = now();
+    const hasSentinel = existsSync(fileOf(store, 'sentinel'));
+    await control('start', store.id, 'proxy', 'server', ...(hasSentinel ? (['sentinel'] as const) : []));
+  }
+
+  async #keepSentinel(store: Store): Promise<void> {
+    const read = async (): Promise<string> => (await readIfPresent(fileOf(store, 'sentinel'))) ?? '';
+    if (store.elected === undefined || isSentinelCurrent(await read(), store, this.address)) return;
+    await control('stop', store.id, 'sentinel');
+    await writeSettings(store, 'sentinel', sentinelSettings(store, this.address, await read()));
+    await control('start', store.id, 'sentinel');
+  }
+
+  async #keepServer(store: Store, primary: string | undefined): Promise<RedisCopy> {
+    const login = loginOf(store, this.address);
+    const [info, auth, , stored] = await ask(
+      login,
+      ['INFO', 'server', 'replication', 'persistence'],
+      ['CONFIG', 'GET', 'primaryauth'],
+      ['SELECT', OWN_DATABASE],
+      ['GETRANGE', STAMP, 0, 14],
+    ).catch(() => []);
+    const fields = fieldsOf(info);
+    const runId = fields.get('run_id');
+    const isSilent = runId === undefined || !Array.isArray(auth);
+    if (this.#silent.longerThan(MINUTE, isSilent ? ['server'] : []).length > 0) await this.#revive(store, primary);
+    if (isSilent) return { problem: `${unitOf(store.id, 'server')} does not answer. See its journal.` };
+    if (fields.get('loading') !== '0') return {};
+
+    const settings = Object.entries(liveSettings(store)).flat();
+    if (this.#applied !== [runId, ...settings].join()) await tell(login, ['CONFIG', 'SET', ...settings]);
+    this.#applied = [runId, ...settings].join();
+    if (auth[1] !== peerPasswordOf(store)) {
+      await tell(login, ...enterGeneration(store, runId));
+      return {};
+    }
+
+    const isPrimary = fields.get('role') === 'master';
+    const stamp = (typeof stored === 'string' && /^\d+$/.test(stored) && Number(stored)) || 0;
+    // The next primary's clock may be behind.
+    this.#stamp = Math.max(this.#stamp + 1, stamp + 1, Date.now());
+    // A primary without enough replicas refuses this like any other write.
+    if (isPrimary) await ask(login, ['SELECT', OWN_DATABASE], ['EVAL', WRITE_STAMP, 1, STAMP, this.#stamp]);
+    else if (fields.get('master_port') === `${NOBODY[1]}` && primary !== undefined && primary !== this.address)
+      await tell(login, ['REPLICAOF', primary, portOf(store, 'server')]);
+    if (!isPrimary) await this.#keepCandidacy(login, fields, primary);
+
+    const canWrite = ['aof_last_write_status', 'aof_last_bgrewrite_status'].every((key) => fields.get(key) === 'ok');
+    return {
+      own: { generation: store.generation, runId, stamp, isPrimary },
+      ...(!canWrite && { problem: "it can't write to the disk. Free some space there." }),
+    };
+  }
+
+  /** Sentinels would also promote a replica that has followed a cut-off primary for hours, if all the newer copies have just restarted. */
+  async #keepCandidacy(login: Login, fields: ReadonlyMap<string, string>, primary: string | undefined): Promise<void> {
+    const isCurrent = fields.get('master_link_status') === 'up' && fields.get('master_host') === primary;
+    const isStale = this.#behind.longerThan(CANDIDATE_MS, isCurrent ? [] : ['replica']).length > 0;
+    const isCandidate = fields.get('slave_priority') !== '0';
+    if (isCandidate ? isStale : isCurrent)
+      await tell(login, ['CONFIG', 'SET', 'replica-priority', isCurrent ? 100 : 0]);
+  }
+
+  /** It may be stuck in a script, or its files may be damaged. Those are given up only while another node has the data. */
+  async #revive(store: Store, primary: string | undefined): Promise<void> {
+    this.#silent.longerThan(0, []);
+    log(`The Redis of ${store.app} has not answered for a minute, and is restarted.`);
+    await control('kill --signal=KILL', store.id, 'server').catch(() => undefined);
+    await control('stop', store.id, 'server');
+    const [files, aside] = [`${folderOf(store)}/appendonlydir`, `${folderOf(store)}/aside`];
+    if (primary !== undefined && primary !== this.address && existsSync(files)) {
+      await rm(aside, { recursive: true, force: true });
+      await rename(files, aside);
+    }
+    await control('start', store.id, 'server');
+  }
+}
+
+/** One transaction, so the password tells whether a server has entered the generation. Only the elected process becomes a primary. */
+const enterGeneration = (store: Store, runId: string): Command[] => [
+  ['MULTI'],
+  ['ACL', 'SETUSER', 'peer', 'resetpass', `>${peerPasswordOf(store)}`],
+  ['CLIENT', 'KILL', 'USER', 'peer'],
+  ['CONFIG', 'SET', 'primaryauth', peerPasswordOf(store), 'replica-priority', 0],
+  ['REPLICAOF', ...(store.elected?.runId === runId ? ['NO', 'ONE'] : NOBODY)],
+  ['EXEC'],
+];

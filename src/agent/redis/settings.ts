@@ -1,0 +1,195 @@
+/** The configuration of the server, the Sentinel and the proxy that a Redis has on each node. */
+import { createHash, createHmac } from 'node:crypto';
+import { quorumSize } from '../../core/model/quorum';
+import { REDIS_FOLDER, REDIS_HOST, REDIS_PORTS } from '../../protocol/redis';
+import type { Store } from '../cluster/redisRecord';
+import type { Login } from './client';
+
+/** Apps expect the databases 0 to 15. The agent keeps its own keys in the next one. */
+export const OWN_DATABASE = 16;
+/** After this time, a replica no longer counts for writes, and a primary counts as dead. */
+export const SILENT_SECONDS = 5;
+/** The primary of a server that has none. Nothing can listen there. */
+export const NOBODY = ['127.0.0.1', 0] as const;
+
+export const portOf = ({ slot }: Store, part: keyof typeof REDIS_PORTS): number => REDIS_PORTS[part] + slot;
+export const folderOf = ({ id }: Pick<Store, 'id'>): string => `${REDIS_FOLDER}/${id}`;
+export const urlOf = (store: Store): string => `redis://:${store.password}@${REDIS_HOST}:${portOf(store, 'proxy')}`;
+
+/** Replicas, Sentinels and proxies log in with it. */
+export const peerPasswordOf = ({ secret, generation }: Store): string =>
+  createHmac('sha256', secret).update(generation).digest('hex').slice(0, 48);
+
+/** Without `address`, the login goes through this node's proxy. */
+export const loginOf = (store: Store, address?: string): Login => ({
+  host: address ?? REDIS_HOST,
+  port: portOf(store, address === undefined ? 'proxy' : 'server'),
+  user: 'agent',
+  password: store.secret,
+});
+
+/** The settings that may change while the server runs. */
+export const liveSettings = ({ memoryMb, isCache, members }: Store): Record<string, string | number> => ({
+  maxmemory: `${memoryMb}mb`,
+  'maxmemory-policy': isCache ? 'allkeys-lru' : 'noeviction',
+  'maxmemory-clients': `${memoryMb}mb`,
+  'proto-max-bulk-len': `${Math.min(512, Math.ceil(memoryMb / 2))}mb`,
+  'client-output-buffer-limit': `replica ${memoryMb}mb 0 0`,
+  'repl-backlog-size': `${Math.ceil(memoryMb / 32)}mb`,
+  // The primary and these replicas are a majority, so only one side of a split takes writes.
+  'min-replicas-to-write': quorumSize(members.length) - 1,
+});
+
+/** Sentinels believe what is published on their channel. A rule can't leave out one channel, so these patterns match all the others. */
+const OTHER_CHANNELS = Array.from('__sentinel__', (letter, index) => `&${'__sentinel__'.slice(0, index)}[^${letter}]*`);
+/** BullMQ finds its workers with CLIENT LIST. */
+const APP_RULES = `~* &* +@all -@admin -migrate -script|debug -publish +client|list (+publish ${OTHER_CHANNELS.join(' ')})`;
+
+/**
+ * A server always starts as a replica of nobody that no Sentinel may promote. As a primary, one with an empty or older file would
+ * overwrite its replicas. It can't write this file, so the CONFIG REWRITE of a Sentinel does not change that.
+ */
+export const serverSettings = (store: Store, address: string): string => `bind ${address}
+bind-source-addr ${address}
+port ${portOf(store, 'server')}
+dir ${folderOf(store)}
+databases ${OWN_DATABASE + 1}
+replicaof ${NOBODY.join(' ')}
+replica-priority 0
+replica-announce-ip ${address}
+replica-ignore-disk-write-errors yes
+repl-diskless-sync-delay 1
+min-replicas-max-lag ${SILENT_SECONDS}
+save ""
+appendonly yes
+appendfsync everysec
+auto-aof-rewrite-min-size 16mb
+tcp-keepalive 10
+latency-tracking no
+primaryuser peer
+primaryauth ${peerPasswordOf(store)}
+user default on >${store.password} ${APP_RULES}
+user agent on >${store.secret} ~* &* +@all
+user peer on >${peerPasswordOf(store)} ~* &* +@all
+${Object.entries(liveSettings(store))
+  .map(([name, value]) => `${name} ${value}\n`)
+  .join('')}`;
+
+/** The words after each `sentinel KIND GENERATION` in a Sentinel's file. */
+const entriesOf = (file: string, kind: string, { generation }: Store): string[][] =>
+  file
+    .split('\n')
+    .flatMap((line) => (line.startsWith(`sentinel ${kind} ${generation} `) ? [line.split(' ').slice(3)] : []));
+
+/** A Sentinel never forgets another one, and would count a removed node towards its majority for ever. */
+export function isSentinelCurrent(file: string, store: Store, address: string): boolean {
+  const addresses = (kind: string): string[] => entriesOf(file, kind, store).map(([each = '']) => each);
+  return (
+    entriesOf(file, 'monitor', store)[0]?.[2] === `${quorumSize(store.members.length)}` &&
+    [address, ...addresses('known-sentinel')].sort().join() === store.members.toSorted().join() &&
+    addresses('known-replica').every((each) => store.members.includes(each))
+  );
+}
+
+/** Keeps the primary and the votes that the Sentinel has stored in `old`, if those are of this generation. */
+export function sentinelSettings(store: Store, address: string, old: string): string {
+  const { generation: name, members, elected } = store;
+  const kept = (kind: string): string | undefined => entriesOf(old, kind, store)[0]?.[0];
+  const primary = kept('monitor') ?? elected?.address ?? '';
+  const epoch = kept('monitor') === undefined ? undefined : /^sentinel current-epoch (\d+)$/m.exec(old)?.[1];
+  const idOf = (member: string): string => createHash('sha1').update(`${name} ${member}`).digest('hex');
+  const [server, sentinel] = [portOf(store, 'server'), portOf(store, 'sentinel')];
+  return [
+    `bind ${address}`,
+    `bind-source-addr ${address}`,
+    `port ${sentinel}`,
+    'maxclients 200',
+    `requirepass ${peerPasswordOf(store)}`,
+    ...[
+      `myid ${idOf(address)}`,
+      `announce-ip ${address}`,
+      `current-epoch ${epoch ?? 0}`,
+      `monitor ${name} ${primary} ${server} ${quorumSize(members.length)}`,
+      `auth-user ${name} peer`,
+      `auth-pass ${name} ${peerPasswordOf(store)}`,
+      `down-after-milliseconds ${name} ${SILENT_SECONDS * 1000}`,
+      // After a tied vote, the next one waits for twice this time.
+      `failover-timeout ${name} 4000`,
+      // Writes resume only when enough replicas follow the new primary.
+      `parallel-syncs ${name} ${members.length}`,
+      ...['config-epoch', 'leader-epoch'].map((kind) => `${kind} ${name} ${kept(kind) ?? 0}`),
+      ...members.flatMap((each) => (each === primary ? [] : `known-replica ${name} ${each} ${server}`)),
+      ...members.flatMap((each) =>
+        each === address ? [] : `known-sentinel ${name} ${each} ${sentinel} ${idOf(each)}`,
+      ),
+    ].map((line) => `sentinel ${line}`),
+    '',
+  ].join('\n');
+}
+
+/**
+ * The proxy needs no agent. It asks each Sentinel for the primary, and `votes` counts their answers. A server gets clients while most
+ * Sentinels name it and it is a primary, and loses them afterwards. As with the database, each member has an inner listener, which
+ * connects at once: shutdown-sessions would leave a client hanging if its session was still connecting.
+ */
+export function proxySettings(store: Store): string {
+  const { members, generation } = store;
+  const each = (lines: (address: string, index: number) => string): string => members.map(lines).join('\n');
+  const password = peerPasswordOf(store);
+  const inner = (index: number): string => `abns@deis-redis-${store.slot}-${index}`;
+  return String.raw`global
+  user haproxy
+  group haproxy
+  maxconn 2100
+  nbthread 1
+  max-spread-checks 20ms
+  httpclient.ssl.verify none
+
+defaults
+  mode tcp
+  timeout connect 2s
+  timeout check 3s
+  timeout client 24d
+  timeout server 24d
+  timeout client-fin 5s
+  timeout server-fin 5s
+
+${each(
+  (address, index) => String.raw`backend sentinel${index}
+  option tcp-check
+  tcp-check send "AUTH ${password}\r\nSENTINEL get-master-addr-by-name ${generation}\r\n"
+  tcp-check expect string "\r\n${portOf(store, 'server')}\r\n"
+  tcp-check set-var(proc.named${index}) 'res.payload(0,0),word(4,"\r\n")'
+  server only ${address}:${portOf(store, 'sentinel')} check inter 1s fall 3 rise 1
+`,
+)}
+frontend votes
+  mode http
+  bind 127.0.0.1:${portOf(store, 'votes')}
+  http-request set-var(txn.candidate) path,word(1,/)
+  http-request set-var(txn.votes) int(0)
+${each(
+  (_, index) =>
+    `  http-request set-var(txn.votes) var(txn.votes),add(1) if { srv_is_up(sentinel${index}/only) } { var(proc.named${index}),strcmp(txn.candidate) eq 0 }`,
+)}
+  http-request return status 200 if { var(txn.votes) -m int ge ${quorumSize(members.length)} }
+  http-request return status 503
+
+listen redis
+  bind ${REDIS_HOST}:${portOf(store, 'proxy')}
+  maxconn 1000
+  option clitcpka
+  tcp-request connection reject unless { nbsrv(redis) eq 1 }
+  option tcp-check
+  tcp-check connect addr 127.0.0.1 port ${portOf(store, 'votes')}
+  tcp-check send-lf "GET /%[srv_name] HTTP/1.0\r\n\r\n"
+  tcp-check expect string " 200 "
+  tcp-check connect default
+  tcp-check send "AUTH peer ${password}\r\nROLE\r\n"
+  tcp-check expect string master
+  default-server check port ${portOf(store, 'server')} inter 1s fastinter 200ms downinter 300ms fall 2 rise 1 on-marked-down shutdown-sessions
+${each((address, index) => `  server ${address} ${inner(index)} addr ${address}`)}
+
+${each((address, index) => `listen inner${index}\n  bind ${inner(index)}\n  server only ${address}:${portOf(store, 'server')}`)}
+`;
+}

@@ -1,0 +1,53 @@
+/** The state of each Redis, from the reports of the nodes. */
+import { findRedisShortage } from '../../core/model/redis';
+import type { RedisStatus } from '../../protocol/redis';
+import type { Agent } from '../apps/agent';
+import type { State } from '../cluster/records';
+import type { NodeSeen } from './plan';
+
+/** One for each node of the swarm. */
+export const readNodes = ({ view, peers }: Agent): (NodeSeen & { hostname: string })[] =>
+  view.known.members
+    .filter(({ address }) => address !== '')
+    .map(({ address, hostname }) => ({
+      address,
+      hostname,
+      report: peers.answers(address) ? peers.lastReport(address)?.redis : undefined,
+    }));
+
+export function describeRedis(agent: Agent, state: State = agent.view.known.state): RedisStatus[] {
+  const nodes = readNodes(agent);
+  return (state.redis?.stores ?? []).map(({ id, app, memoryMb, isCache, members }) => {
+    const served = [agent.redis, ...nodes.map(({ report }) => report)]
+      .map((report) => report?.copies[id]?.served)
+      .find(Boolean);
+    const link = state.apps.find(({ name }) => name === app)?.redis;
+    return {
+      ...{ app, memoryMb, isCache, members },
+      state: link === undefined ? 'kept' : link.url === undefined ? 'unfinished' : 'attached',
+      primary: served?.primary,
+      copies: served === undefined ? [] : [served.primary, ...served.replicas],
+      usedBytes: served?.usedBytes,
+      warnings: nodes.flatMap(({ hostname, report }) => {
+        const problem = report?.problem ?? report?.copies[id]?.problem;
+        return problem === undefined ? [] : `Redis has a problem on ${hostname}: ${problem}`;
+      }),
+    };
+  });
+}
+
+interface Work {
+  readonly shortage?: string | undefined;
+  readonly delay?: string;
+}
+
+/** Adds what keeps a node that has the turn from going down. `shortage` may last; `delay` ends by itself. */
+export function withRedisWork(agent: Agent, address: string, isLeaving: boolean, other: Work): Work {
+  const all = describeRedis(agent);
+  const primary = all.find((each) => each.primary === address);
+  return {
+    ...(primary && { delay: `the primary of the Redis of ${primary.app} has not moved yet` }),
+    ...other,
+    shortage: other.shortage ?? findRedisShortage(all, address, isLeaving),
+  };
+}

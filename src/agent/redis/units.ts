@@ -1,0 +1,127 @@
+/** The units of each Redis. They and their settings are in /run, so nothing starts after a boot until the agent has read the record. */
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, rm, symlink } from 'node:fs/promises';
+import { REDIS_FOLDER, REDIS_HOST, REDIS_SETTINGS } from '../../protocol/redis';
+import type { Store } from '../cluster/redisRecord';
+import { readNodeKind } from '../limits/budget';
+import { readIfPresent, replaceFile } from '../system/files';
+import { mustRun, runProgram } from '../system/program';
+import { folderOf, SILENT_SECONDS } from './settings';
+
+const PARTS = ['proxy', 'sentinel', 'server'] as const;
+type Part = (typeof PARTS)[number];
+
+/** The name under which the program is started decides what it does. */
+export const PROGRAM = '/usr/bin/valkey-check-rdb';
+/** A node on this computer has one volume. */
+const IN_VOLUME = '/var/lib/docker/deis-redis';
+
+export const unitOf = (id: string, part: Part): string => `deis-redis-${part}-${id}.service`;
+const unitFile = (id: string, part: Part): string => `/run/systemd/system/${unitOf(id, part)}`;
+/** Each has a user of its own, so that a flaw in one server does not open the files of another app. */
+const userOf = ({ slot }: Store): string => `deis-redis-${slot}`;
+const changeAddress = (verb: string): string =>
+  `/usr/bin/busybox ip address ${verb} ${REDIS_HOST}/32 dev lo scope host`;
+
+/** A Sentinel stores its votes in its file, which must therefore survive a boot. */
+export const fileOf = (store: Store, part: Part): string =>
+  part === 'sentinel' ? `${folderOf(store)}/sentinel.conf` : `${REDIS_SETTINGS}/${store.id}/${part}.conf`;
+
+function unitText(store: Store, part: Part): string {
+  const valkey = `User=${userOf(store)}
+NoNewPrivileges=yes
+ExecStart=${REDIS_SETTINGS}/${store.id}/valkey-${part} ${fileOf(store, part)}`;
+  const services: Record<Part, string> = {
+    server: `${valkey}
+# Long enough for the Sentinels to replace a primary first.
+RestartSec=${SILENT_SECONDS + 3}
+LimitNOFILE=10240
+# maxmemory does not limit what a script allocates.
+MemoryMax=${3 * store.memoryMb + 64}M
+MemorySwapMax=0
+OOMPolicy=continue`,
+    sentinel: `${valkey}\nRestartSec=2\nMemorySwapMax=0\nNice=-5`,
+    proxy: `ExecStartPre=-${changeAddress('add')}
+ExecStart=/usr/sbin/haproxy -db -f ${fileOf(store, 'proxy')}
+RestartSec=1
+SuccessExitStatus=143`,
+  };
+  return `[Unit]
+Description=Redis of ${store.app}: ${part}
+After=network-online.target
+RequiresMountsFor=${REDIS_FOLDER}
+StartLimitIntervalSec=0
+
+[Service]
+Type=exec
+Restart=always
+TimeoutStopSec=30
+OOMScoreAdjust=-700
+${services[part]}
+`;
+}
+
+export const control = (verb: string, id: string, ...parts: Part[]): Promise<void> =>
+  mustRun(['systemctl', ...verb.split(' '), ...parts.map((part) => unitOf(id, part))]);
+
+/** True if the file has changed. */
+async function write(file: string, text: string, mode?: number): Promise<boolean> {
+  if (text === (await readIfPresent(file))) return false;
+  await replaceFile(file, text, mode);
+  return true;
+}
+
+export async function writeSettings(store: Store, part: Part, text: string): Promise<boolean> {
+  const hasChanged = await write(fileOf(store, part), text, 0o640);
+  if (hasChanged && part === 'sentinel') await mustRun(['chown', '-h', userOf(store), fileOf(store, part)]);
+  return hasChanged;
+}
+
+export async function prepareUnits(store: Store): Promise<void> {
+  const [user, settings] = [userOf(store), `${REDIS_SETTINGS}/${store.id}`];
+  if ((await runProgram(['id', user])) !== 0)
+    await mustRun([
+      'useradd',
+      '--system',
+      '--user-group',
+      '--home-dir=/nonexistent',
+      '--shell=/usr/sbin/nologin',
+      user,
+    ]);
+  if (readNodeKind() === 'local' && !existsSync(REDIS_FOLDER)) {
+    await mkdir(IN_VOLUME, { recursive: true });
+    await mustRun(['ln', '-sfT', IN_VOLUME, REDIS_FOLDER]);
+  }
+  await mustRun(['install', '-d', '-m', '700', '-o', user, folderOf(store)]);
+  await mustRun(['chown', '-R', user, folderOf(store)]);
+  // New files get the folder's group.
+  await mustRun(['install', '-d', '-m', '2750', '-g', user, settings]);
+  for (const link of [`${settings}/valkey-server`, `${settings}/valkey-sentinel`])
+    if (!existsSync(link)) await symlink(PROGRAM, link);
+  for (const part of PARTS) await write(unitFile(store.id, part), unitText(store, part));
+  await mustRun(['systemctl', 'daemon-reload']);
+}
+
+/** The ids of the stores that have units on this node. */
+export const listPrepared = async (): Promise<string[]> =>
+  existsSync(REDIS_SETTINGS) ? await readdir(REDIS_SETTINGS) : [];
+
+/** The data stays. */
+export async function removeUnits(id: string): Promise<void> {
+  for (const part of PARTS.filter((each) => existsSync(unitFile(id, each)))) {
+    await control('stop', id, part);
+    await rm(unitFile(id, part));
+  }
+  await mustRun(['systemctl', 'daemon-reload']);
+  await rm(`${REDIS_SETTINGS}/${id}`, { recursive: true, force: true });
+}
+
+/** The data stays, and so does the package that can read it. Its users are about to be deleted. */
+export async function uninstallRedis(): Promise<void> {
+  if (!existsSync(REDIS_FOLDER)) return;
+  for (const id of await listPrepared()) await removeUnits(id);
+  await runProgram(changeAddress('del').split(' '));
+  await rm(REDIS_SETTINGS, { recursive: true, force: true });
+  if ((await readdir(REDIS_FOLDER)).length === 0) await rm(REDIS_FOLDER, { recursive: true });
+  else await mustRun(['chown', '-R', 'root:root', REDIS_FOLDER]);
+}

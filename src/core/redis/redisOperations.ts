@@ -1,0 +1,166 @@
+import path from 'node:path';
+import * as v from 'valibot';
+import { refuse } from '../model/appRules';
+import { ClusterError, ignoring, messageOf } from '../model/errors';
+import { joinNames } from '../model/format';
+import { createsMachines } from '../model/providers';
+import {
+  addRedisProblem,
+  REDIS_MEMORY_MB,
+  REDIS_VARIABLE,
+  redisMemoryProblem,
+  type AddRedisChoices,
+  type AppBeforeRedis,
+  type RedisSettings,
+  type RedisSnapshot,
+} from '../model/redis';
+import type { OperationContext } from '../model/requests';
+import type { OperatorParts } from '../operations/operatorParts';
+import { ClusterFiles } from '../plan/clusterFiles';
+import type { CommandOutput, CommandTerminal } from '../ports/apps';
+import type { Disposable } from '../ports/host';
+
+const MAX_COMMANDS_LENGTH = 1_000_000;
+
+interface DestroyGuard {
+  guardDestroy(clusterId: string, context: OperationContext, destroy: () => Promise<void>): Promise<void>;
+}
+
+/** The Redis of apps. `RedisService` says what the calls of the same names do. */
+export interface RedisOperations extends Disposable {
+  list(clusterId: string, signal: AbortSignal): Promise<RedisSnapshot[]>;
+  /** @throws ClusterError notFound if there is no such app */
+  plan(clusterId: string, app: string, signal: AbortSignal): Promise<AppBeforeRedis>;
+  add(clusterId: string, app: string, context: OperationContext, choices?: Partial<AddRedisChoices>): Promise<void>;
+  set(clusterId: string, app: string, settings: Partial<RedisSettings>, context: OperationContext): Promise<void>;
+  destroy(clusterId: string, app: string, context: OperationContext): Promise<void>;
+  runCli(
+    clusterId: string,
+    app: string,
+    input: CommandTerminal | string,
+    context: OperationContext,
+  ): Promise<CommandOutput>;
+  /** What Destroy Cluster would delete, as a sentence. It needs neither the nodes nor the journal. */
+  describeDataAtRisk(clusterId: string, signal: AbortSignal): Promise<string | undefined>;
+  /** Adds to `other` that a cluster with a Redis is destroyed only if the caller has agreed to delete its data. */
+  guarding(other: DestroyGuard): DestroyGuard;
+}
+
+export function createRedisOperations({ deps, runner, clusterStore }: OperatorParts): RedisOperations {
+  const warn = (error: unknown): undefined =>
+    void deps.log.warn(`Could not note the Redis of apps: ${messageOf(error)}`);
+  // The apps with a Redis, so that Destroy Cluster can name them when no node answers.
+  const notes = new ClusterFiles(path.join(deps.storageFolder, 'redis'), v.array(v.string()));
+  const noted = new Map<string, string>();
+  let writes = Promise.resolve();
+  function note(id: string, apps: readonly string[]): Promise<void> {
+    if (noted.get(id) === apps.join()) return writes;
+    noted.set(id, apps.join());
+    return (writes = writes
+      .then(() => (apps.length === 0 ? notes.remove(id) : notes.write(id, [...apps])))
+      .catch(warn));
+  }
+  const appsOf = (all: readonly RedisSnapshot[]): string[] => all.map(({ app }) => app);
+  const subscription = deps.observer.onDidChange(() => {
+    for (const { id, redis, quorum, state } of deps.observer.snapshots())
+      if (redis?.every(({ isCurrent }) => isCurrent) === true && quorum?.isHeld === true && state !== 'destroying')
+        void note(id, appsOf(redis));
+  });
+
+  const list: RedisOperations['list'] = (id, signal) =>
+    runner.use(id, 'redis', { signal }, (redis, run) => redis.list(run));
+
+  async function find(id: string, app: string, signal: AbortSignal): Promise<RedisSnapshot> {
+    const found = (await list(id, signal)).find((each) => each.app === app);
+    if (found !== undefined) return found;
+    throw new ClusterError(`The app "${app}" has no Redis.`, { code: 'notFound', remedy: 'refresh' });
+  }
+
+  const plan: RedisOperations['plan'] = (id, app, signal) =>
+    runner.use(id, 'redis', { signal }, async (redis, run) => {
+      const { apps } = run.platform;
+      refuse(apps.rules.appNameProblem(app));
+      const [all, { configNames }] = await Promise.all([redis.list(run), apps.readDetails(run, app)]);
+      const existing = all.find((each) => each.app === app)?.state;
+      return { app, existing, hasOwnValue: existing !== 'attached' && configNames.includes(REDIS_VARIABLE) };
+    });
+
+  async function describeDataAtRisk(id: string, signal: AbortSignal): Promise<string | undefined> {
+    const journal = await clusterStore.folder.read(id).catch(ignoring('journalDamaged', 'notFound'));
+    if (journal !== undefined && (deps.platformOf(journal.spec).redis === undefined || journal.isFormed !== true))
+      return undefined;
+    const run = journal && (await runner.open(id, signal));
+    const reading = await run?.platform.redis?.read(run);
+    await writes;
+    const remembered = reading?.hasQuorum === true ? [] : ((await notes.read(id).catch(warn)) ?? []);
+    const apps = [...new Set([...appsOf(reading?.redis ?? []), ...remembered])].sort();
+    if (apps.length === 0) return undefined;
+    const fate =
+      journal === undefined || createsMachines(journal.spec)
+        ? 'permanently deleted'
+        : 'shut down for good. Its files stay on your servers until you delete them';
+    return `The Redis of ${joinNames(apps, Infinity)} will be ${fate}.`;
+  }
+
+  return {
+    list,
+    plan,
+    describeDataAtRisk,
+
+    async add(id, app, context, { inherit = false, replace = false, ...settings } = {}) {
+      refuse(redisMemoryProblem(settings.memoryMb ?? REDIS_MEMORY_MB.usual));
+      refuse(addRedisProblem(await plan(id, app, context.signal), { inherit, replace }));
+      await runner
+        .use(id, 'redis', context, async (redis, run) => {
+          const all = await redis.list(run);
+          const { memoryMb = REDIS_MEMORY_MB.usual } = all.find((each) => each.app === app) ?? settings;
+          await redis.prepare(run, app, memoryMb);
+          await note(id, [...new Set([...appsOf(all), app])]);
+          await redis.add(run, app, { inherit, replace, ...settings });
+        })
+        .finally(() => deps.observer.refresh(id));
+    },
+
+    async set(id, app, settings, context) {
+      const { memoryMb } = settings;
+      refuse(memoryMb === undefined ? undefined : redisMemoryProblem(memoryMb));
+      await find(id, app, context.signal);
+      await runner.use(id, 'redis', context, async (redis, run) => {
+        if (memoryMb !== undefined) await redis.prepare(run, app, memoryMb);
+        await redis.set(run, app, settings);
+      });
+      await deps.observer.refresh(id);
+    },
+
+    async destroy(id, app, context) {
+      await find(id, app, context.signal);
+      await runner.use(id, 'redis', context, (redis, run) => redis.destroy(run, app));
+      await deps.observer.refresh(id);
+    },
+
+    async runCli(id, app, input, context) {
+      if (typeof input === 'string' && input.length > MAX_COMMANDS_LENGTH)
+        refuse(`The commands have more than ${MAX_COMMANDS_LENGTH} characters. Send them in parts.`);
+      return await runner.use(id, 'redis', context, (redis, run) => {
+        refuse(run.platform.apps.rules.appNameProblem(app));
+        return redis.runCli(run, app, input);
+      });
+    },
+
+    guarding: (other) => ({
+      guardDestroy: (id, context, destroy) =>
+        other.guardDestroy(id, context, async () => {
+          const loss = context.deleteDatabases === true ? undefined : await describeDataAtRisk(id, context.signal);
+          if (loss !== undefined)
+            throw new ClusterError(`Destroying this cluster needs "deleteDatabases": true. ${loss}`, {
+              code: 'invalidInput',
+              remedy: 'destroyCluster',
+            });
+          await destroy();
+          await note(id, []);
+        }),
+    }),
+
+    dispose: () => subscription.dispose(),
+  };
+}

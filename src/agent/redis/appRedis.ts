@@ -96,15 +96,16 @@ async function setRedis(agent: Agent, _: Stream, { app, ...settings }: Input<'se
 
 /** The leader restarts the app's processes. Nothing waits for them, because they may not start without Redis. */
 async function destroyRedis(agent: Agent, { signal }: Stream, { app }: Input<'destroyRedis'>): Promise<void> {
-  const drop = () =>
-    updateRedis((record) => ({
+  const drop = async (): Promise<void> => {
+    await updateRedis((record) => ({
       ...record,
       stores: record.stores.filter((each) => each.app !== app),
       destroyed: [...record.destroyed, ...record.stores.flatMap((each) => (each.app === app ? each.id : []))].slice(
         -REMEMBERED,
       ),
     }));
-  if (!(await readState()).apps.some(({ name }) => name === app)) return void (await drop());
+  };
+  if (!(await readState()).apps.some(({ name }) => name === app)) return drop();
   await withLock(agent, { app, what: 'Redis', signal }, async () => {
     await updateApp(app, ({ redis, ...record }) =>
       redis?.url === undefined ? record : withRestart(record, Object.keys(record.scale)),
@@ -135,6 +136,7 @@ export const REDIS_HANDLERS = {
   readRedisDrill: async (agent: Agent, _: Stream, { app }: Input<'readRedisDrill'>) => ({
     numbers: [await askOwnDatabase(agent, app, ['SMEMBERS', DRILL_KEY])].flat().map(Number),
   }),
-  clearRedisDrill: async (agent: Agent, _: Stream, { app }: Input<'clearRedisDrill'>) =>
-    void (await askOwnDatabase(agent, app, ['DEL', DRILL_KEY])),
+  async clearRedisDrill(agent: Agent, _: Stream, { app }: Input<'clearRedisDrill'>) {
+    await askOwnDatabase(agent, app, ['DEL', DRILL_KEY]);
+  },
 };

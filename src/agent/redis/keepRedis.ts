@@ -1,6 +1,5 @@
 /** The loops that make a node follow the record of Redis. Without a record, they do nothing. */
 import { existsSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
 import { findRedisShortage } from '../../core/model/redis';
 import { REDIS_SETTINGS } from '../../protocol/redis';
 import type { Agent } from '../apps/agent';
@@ -11,9 +10,8 @@ import { Durations, log, MINUTE, repeat, SECOND, sleep } from '../system/timing'
 import { installRedis, isInstalled } from './install';
 import { OwnCopy } from './ownCopy';
 import { planStore } from './plan';
-import { folderOf } from './settings';
 import { describeRedis, readNodes } from './status';
-import { listPrepared, removeUnits } from './units';
+import { deleteData, listPrepared, removeUnits } from './units';
 
 function mustHandOver(agent: Agent, { app }: Store): boolean {
   const { turn } = agent.view.known.state;
@@ -45,8 +43,7 @@ function followRecord(agent: Agent, report: RedisReport, applyFirewall: () => Pr
       copies.delete(id);
       report.copies = Object.fromEntries(Object.entries(report.copies).filter(([each]) => each !== id));
     }
-    for (const id of destroyed)
-      if (!running.has(id) && existsSync(folderOf({ id }))) await rm(folderOf({ id }), { recursive: true });
+    for (const id of destroyed) if (!running.has(id)) await deleteData(id);
     // A Redis that hangs does not hold up the others.
     if (report.isInstalled) for (const store of own) if (!running.has(store.id)) void run(store);
   };

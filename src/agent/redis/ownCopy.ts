@@ -165,6 +165,8 @@ const enterGeneration = (store: Store, runId: string): Command[] => [
   ['MULTI'],
   ['ACL', 'SETUSER', 'peer', 'resetpass', `>${peerPasswordOf(store)}`],
   ['CLIENT', 'KILL', 'USER', 'peer'],
+  // A Sentinel that has come too early keeps its connection, and never repeats the login.
+  ['CLIENT', 'KILL', 'USER', 'default'],
   ['CONFIG', 'SET', 'primaryauth', peerPasswordOf(store), 'replica-priority', 0],
   ['REPLICAOF', ...(store.elected?.runId === runId ? ['NO', 'ONE'] : NOBODY)],
   ['EXEC'],

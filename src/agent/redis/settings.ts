@@ -112,7 +112,8 @@ export function sentinelSettings(store: Store, address: string, old: string): st
       `monitor ${name} ${primary} ${server} ${quorumSize(members.length)}`,
       `auth-user ${name} peer`,
       `auth-pass ${name} ${peerPasswordOf(store)}`,
-      `down-after-milliseconds ${name} ${SILENT_SECONDS * 1000}`,
+      // Sentinels that notice a failure at the same moment each vote for themselves.
+      `down-after-milliseconds ${name} ${SILENT_SECONDS * 1000 + 200 * members.indexOf(address)}`,
       // After a tied vote, the next one waits for twice this time.
       `failover-timeout ${name} 4000`,
       // Writes resume only when enough replicas follow the new primary.

@@ -6,6 +6,7 @@ import type { Store } from '../cluster/redisRecord';
 import { readNodeKind } from '../limits/budget';
 import { readIfPresent, replaceFile } from '../system/files';
 import { mustRun, runProgram } from '../system/program';
+import { Queue } from '../system/timing';
 import { folderOf, SILENT_SECONDS } from './settings';
 
 const PARTS = ['proxy', 'sentinel', 'server'] as const;
@@ -77,6 +78,22 @@ export async function writeSettings(store: Store, part: Part, text: string): Pro
   return hasChanged;
 }
 
+const mounts = new Queue();
+
+/** Needed after each boot. */
+const openFolder = (): Promise<void> =>
+  mounts.run(async () => {
+    await mkdir(REDIS_FOLDER, { recursive: true });
+    if (readNodeKind() !== 'local' || (await runProgram(['mountpoint', '-q', REDIS_FOLDER])) === 0) return;
+    await mkdir(IN_VOLUME, { recursive: true });
+    await mustRun(['mount', '--bind', IN_VOLUME, REDIS_FOLDER]);
+  });
+
+export async function deleteData(id: string): Promise<void> {
+  for (const folder of [folderOf({ id }), `${IN_VOLUME}/${id}`])
+    if (existsSync(folder)) await rm(folder, { recursive: true });
+}
+
 export async function prepareUnits(store: Store): Promise<void> {
   const [user, settings] = [userOf(store), `${REDIS_SETTINGS}/${store.id}`];
   if ((await runProgram(['id', user])) !== 0)
@@ -88,10 +105,7 @@ export async function prepareUnits(store: Store): Promise<void> {
       '--shell=/usr/sbin/nologin',
       user,
     ]);
-  if (readNodeKind() === 'local' && !existsSync(REDIS_FOLDER)) {
-    await mkdir(IN_VOLUME, { recursive: true });
-    await mustRun(['ln', '-sfT', IN_VOLUME, REDIS_FOLDER]);
-  }
+  await openFolder();
   await mustRun(['install', '-d', '-m', '700', '-o', user, folderOf(store)]);
   await mustRun(['chown', '-R', user, folderOf(store)]);
   // New files get the folder's group.

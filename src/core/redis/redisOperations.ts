@@ -47,8 +47,9 @@ export interface RedisOperations extends Disposable {
 }
 
 export function createRedisOperations({ deps, runner, clusterStore }: OperatorParts): RedisOperations {
-  const warn = (error: unknown): undefined =>
-    void deps.log.warn(`Could not note the Redis of apps: ${messageOf(error)}`);
+  const warn = (error: unknown): undefined => {
+    deps.log.warn(`Could not note the Redis of apps: ${messageOf(error)}`);
+  };
   // The apps with a Redis, so that Destroy Cluster can name them when no node answers.
   const notes = new ClusterFiles(path.join(deps.storageFolder, 'redis'), v.array(v.string()));
   const noted = new Map<string, string>();

@@ -82,7 +82,10 @@ const add: Command = async (services, call) => {
     const { existing, hasOwnValue } = await withProgress(`Checking ${cluster.name}`, ({ signal }) =>
       core.redis.plan(cluster.id, app, signal),
     );
-    if (existing === 'attached') return tell(call, `${app} already has a Redis. Its URL is in ${REDIS_VARIABLE}.`);
+    if (existing === 'attached') {
+      tell(call, `${app} already has a Redis. Its URL is in ${REDIS_VARIABLE}.`);
+      return;
+    }
     const where = `${app} on ${cluster.name}`;
     const offer = describeOffer(found, snapshotOf(found) ?? { memoryMb: REDIS_MEMORY_MB.usual });
     if (!(await confirm(`Add Redis to ${where}?`, offer, 'Add Redis'))) return;

@@ -79,8 +79,9 @@ export const swarmRedis: RedisService = {
     ),
 
   drillRows(app) {
-    const clear: ReturnType<RedisService['drillRows']>['end'] = async (run) =>
-      void (await callCluster(run, 'clearRedisDrill', { app }));
+    const clear: ReturnType<RedisService['drillRows']>['end'] = async (run) => {
+      await callCluster(run, 'clearRedisDrill', { app });
+    };
     return {
       begin: clear,
       write: async ({ signal }, node, number) =>

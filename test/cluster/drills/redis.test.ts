@@ -1,0 +1,148 @@
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+import { isNearlyFull } from '../../../src/core/model/redis';
+import { REDIS_FOLDER, REDIS_HOST, REDIS_PORTS } from '../../../src/protocol/redis';
+import { begin } from '../../faults/cluster/breakage';
+import { observeQueue, QUEUE } from '../observers/queue';
+import { eventually } from '../rig/eventually';
+import { containers, nodesOf } from '../rig/nodes';
+import { startDrill, valkeyCli, waitForRedis } from '../rig/redis';
+import { context } from '../rig/window';
+
+it('The Redis of apps', { timeout: 1_500_000 }, async (t) => {
+  const { cluster, step } = await startDrill(t, 'redis');
+  const { id, operator } = cluster;
+  const { apps, redis } = operator;
+  const shell = (node: string, script: string) => cluster.onNode(node, 'sudo', 'sh', '-ec', script);
+  const nodes = await nodesOf(id);
+  const first = nodes[0]?.name ?? '';
+  const inOther = (commands: string) => valkeyCli(cluster, 'other', commands);
+
+  await step('is installed with the first one, and replaces no value silently', async () => {
+    assert.equal(await shell(first, 'ls /usr/bin /run /var/lib | grep -E "valkey|redis" || true'), '');
+    await apps.create(id, 'other', context);
+    await apps.setConfig(id, 'other', { REDIS_URL: 'redis://elsewhere' }, context);
+    await assert.rejects(redis.add(id, 'other', context), /already has a value for REDIS_URL/);
+    await assert.rejects(redis.add(id, 'other', context, { replace: true, memoryMb: 4096 }), /too little for/);
+    await redis.add(id, 'other', context, { replace: true, memoryMb: 16 });
+    assert.equal(await inOther('SET kept yes'), 'OK');
+    await assert.rejects(apps.setConfig(id, 'other', { REDIS_URL: 'redis://x' }, context), /run Destroy Redis first/);
+    assert.equal(await shell(first, 'systemctl list-unit-files --no-legend "valkey*" || true'), '');
+  });
+
+  await waitForRedis(cluster, 'other', undefined, 10_000);
+  const queue = await observeQueue(cluster);
+  t.after(() => queue.stop());
+
+  await step('serves BullMQ, and lets an app neither change the server nor reach another', async (each) => {
+    each.diagnostic(await queue.check());
+    assert.ok(Number(await queue.ask('/workers')) > 0);
+    for (const command of ['CONFIG SET maxmemory 0', 'REPLICAOF NO ONE', 'ACL LIST', 'PUBLISH __sentinel__:hello x'])
+      assert.match(await inOther(command), /NOPERM/, command);
+    assert.match(await inOther('SELECT 15\nCLIENT SETINFO LIB-NAME x\nPUBLISH news 1\nDBSIZE'), /^OK\s+OK\s+0\s+0$/);
+
+    const parts = nodes.flatMap(({ address }) => [
+      `${address} ${REDIS_PORTS.server}`,
+      `${address} ${REDIS_PORTS.sentinel}`,
+    ]);
+    const probe = `for to in ${parts.map((part) => `"${part}"`).join(' ')}; do (nc -w 2 $to -e true && echo $to) & done; wait
+      password=\${REDIS_URL#redis://:}; (echo "AUTH \${password%@*}"; sleep 1) | nc -w 2 ${REDIS_HOST} ${REDIS_PORTS.proxy}`;
+    assert.match((await apps.run(id, QUEUE, probe, context)).output, /^-WRONGPASS/);
+    const memory =
+      'for u in /run/systemd/system/deis-redis-*-other-*; do grep RssAnon /proc/$(systemctl show --value -p MainPID ${u##*/})/status; done';
+    each.diagnostic(await shell(first, memory));
+  });
+
+  await step('refuses writes when it is full, unless it is a cache', async () => {
+    const fill = (name: string) =>
+      inOther(Array.from({ length: 100 }, (_, n) => `SETRANGE ${name}${n} 200000 x`).join('\n'));
+    assert.match(await fill('a'), /OOM/);
+    assert.equal(await inOther('GET kept'), 'yes');
+    await eventually(async () => assert.ok(isNearlyFull(await waitForRedis(cluster, 'other'))), 30_000);
+    await redis.set(id, 'other', { isCache: true }, context);
+    await eventually(async () => assert.doesNotMatch(await fill('b'), /OOM/), 30_000, 2_000);
+    assert.equal(await inOther('FLUSHALL\nSET kept again'), 'OK\nOK');
+  });
+
+  await step('outlives its app, and is deleted only on request', async () => {
+    await apps.destroy(id, 'other', context);
+    await assert.rejects(operator.clusters.destroy(id, context), /The Redis of other and queue will be permanently/);
+    await apps.create(id, 'other', context);
+    await assert.rejects(redis.add(id, 'other', context), /kept the Redis of an earlier app/);
+    await redis.add(id, 'other', context, { inherit: true });
+    assert.equal(await inOther('GET kept'), 'again');
+    await redis.destroy(id, 'other', context);
+    const leftovers = `ls ${REDIS_FOLDER}/ /run/systemd/system | grep other || true`;
+    await eventually(async () => assert.equal(await shell(first, leftovers), ''), 60_000);
+  });
+
+  await step('answers again when the primary and another node die, also without agents', async (each) => {
+    const { primary, replicas } = await waitForRedis(cluster, QUEUE);
+    const lost = nodes.filter(({ name }) => name === primary || name === replicas[0]);
+    const others = nodes.filter((node) => !lost.includes(node));
+    const agents = (verb: string) => Promise.all(others.map(({ name }) => shell(name, `systemctl ${verb} deis-agent`)));
+    await agents('stop');
+    const since = Date.now();
+    const end = await begin(
+      lost.map((node) => ({ kind: 'kill', node })),
+      nodes,
+    );
+    const outage = { kind: 'kill', since, completeAt: Date.now(), lost, others, hasQuorum: true } as const;
+    await queue.during(outage, each).finally(() => agents('start'));
+    await end();
+    await queue.after(outage, each);
+  });
+
+  await step('stops taking writes on the smaller side of a split', async (each) => {
+    const { primary, replicas } = await waitForRedis(cluster, QUEUE);
+    const lost = nodes.filter(({ name }) => name === primary || name === replicas[0]);
+    const [since, others] = [Date.now(), nodes.filter((node) => !lost.includes(node))];
+    const end = await begin(
+      lost.map((node) => ({ kind: 'split', node })),
+      nodes,
+    );
+    const outage = { kind: 'split', since, completeAt: Date.now(), lost, others, hasQuorum: true } as const;
+    await queue.during(outage, each).finally(end);
+    await queue.after(outage, each);
+  });
+
+  await step('keeps its data when the primary restarts at once without its files', async (each) => {
+    const [{ primary }, since] = [await waitForRedis(cluster, QUEUE), Date.now()];
+    await shell(
+      primary,
+      `unit=$(basename /run/systemd/system/deis-redis-server-${QUEUE}-*); systemctl kill --signal=KILL $unit
+      rm -r ${REDIS_FOLDER}/${QUEUE}-*/appendonlydir; systemctl restart $unit`,
+    );
+    const outage = { since, completeAt: Date.now() };
+    each.diagnostic(`No job was accepted for ${await queue.waitForJob(since)} s. ${await queue.check(outage)}`);
+  });
+
+  await step(
+    'continues from the newest copy after a power cut, in which the primary has lost its files',
+    async (each) => {
+      const { primary, replicas } = await waitForRedis(cluster, QUEUE);
+      await shell(primary, `rm -r ${REDIS_FOLDER}/${QUEUE}-*/appendonlydir`);
+      await begin(
+        nodes.filter(({ name }) => name === replicas[0]).map((node) => ({ kind: 'kill', node })),
+        nodes,
+      );
+      await queue.check();
+      const since = Date.now();
+      const on = nodes.filter(({ name }) => name !== replicas[0]);
+      await begin(
+        on.map((node) => ({ kind: 'kill', node })),
+        nodes,
+      );
+      const outage = { since, completeAt: Date.now() };
+      await Promise.all(nodes.map((node) => containers.power(node.id, 'power_on')));
+      await waitForRedis(cluster, QUEUE);
+      each.diagnostic(`All copies were back after ${(Date.now() - since) / 1000} s. ${await queue.check(outage)}`);
+      assert.equal(await inOther('GET kept'), 'yes');
+    },
+  );
+
+  await step('would show jobs that are lost', async () => {
+    await valkeyCli(cluster, QUEUE, 'DEL done');
+    await assert.rejects(queue.check(undefined, 0), /jobs are lost/);
+  });
+});

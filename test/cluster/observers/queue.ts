@@ -1,0 +1,104 @@
+/** A BullMQ app with a Redis. Numbered jobs are enqueued through every node's router, and counted when its workers have run them. */
+import assert from 'node:assert/strict';
+import { get } from 'node:http';
+import { text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { deployWritten, fixturePath } from '../2-apps/written';
+import { eventually } from '../rig/eventually';
+import { nodesOf } from '../rig/nodes';
+import { serveNpmPackages } from '../rig/npmPackages';
+import { waitForRedis } from '../rig/redis';
+import { context, type OpenCluster } from '../rig/window';
+import type { Observer } from './observer';
+
+export const QUEUE = 'queue';
+const PAUSE_MS = 500;
+const MOST_ROUNDS = 5_000;
+/** How long before and after the nodes were lost a job may have been acknowledged and still be lost. */
+const AT_RISK_MS = { before: 2_000, after: 7_000 };
+
+const request = (host: string, path: string, timeoutMs: number): Promise<string> =>
+  new Promise((resolve, reject) => {
+    const options = { host, path, headers: { host: `${QUEUE}.localhost` }, agent: false };
+    get({ ...options, signal: AbortSignal.timeout(timeoutMs) }, (reply) => {
+      text(reply).then((body) => (reply.statusCode === 200 ? resolve(body) : reject(new Error(body))), reject);
+    }).on('error', reject);
+  });
+
+export async function observeQueue(cluster: OpenCluster) {
+  const { operator, id } = cluster;
+  await operator.apps.create(id, QUEUE, context);
+  await operator.redis.add(id, QUEUE, context);
+  const npm = await serveNpmPackages();
+  const files = { 'package-lock.json': npm.lockOf(fixturePath('queue')) };
+  await deployWritten(cluster, QUEUE, { fixture: 'queue', files }).finally(() => npm.close());
+
+  const addresses = (await nodesOf(id)).map(({ address }) => address);
+  let jobs: { number: string; sentAt: number; at: number; address: string }[] = [];
+  let isStopped = false as boolean;
+  void (async () => {
+    for (let round = 0; round < MOST_ROUNDS && !isStopped; round++) {
+      for (const [index, address] of addresses.entries()) {
+        const [number, sentAt] = [`${round}${index}`, Date.now()];
+        const note = () => jobs.push({ number, sentAt, at: Date.now(), address });
+        request(address, `/add/${number}`, 3_000).then(note, () => undefined);
+      }
+      await sleep(PAUSE_MS);
+    }
+  })();
+
+  const ask = (path: string): Promise<string> => Promise.any(addresses.map((each) => request(each, path, 10_000)));
+
+  /** Waits for a new job. Gives the longest pause between two jobs since then, in seconds. */
+  async function waitForJob(since: number, through = addresses): Promise<number> {
+    const [start, own] = [Date.now(), () => jobs.filter(({ address }) => through.includes(address))];
+    await eventually(async () => assert.ok(own().some(({ sentAt }) => sentAt > start)), 150_000);
+    const times = [since, ...own().flatMap(({ at }) => (at > since ? at : []))];
+    return Math.round(Math.max(...times.map((at, index) => at - (times[index - 1] ?? at))) / 100) / 10;
+  }
+
+  /** Only jobs from around the given outage may be lost. */
+  async function check(outage?: { since: number; completeAt: number }, timeoutMs = 90_000): Promise<string> {
+    await waitForJob(Date.now());
+    const expected = [...jobs];
+    const isAtRisk = ({ at }: { at: number }): boolean =>
+      outage !== undefined && at > outage.since - AT_RISK_MS.before && at < outage.completeAt + AT_RISK_MS.after;
+    const missing = await eventually(
+      async () => {
+        const done = new Set((await ask('/done')).split(','));
+        const absent = expected.filter(({ number }) => !done.has(number));
+        assert.deepEqual(absent.filter((job) => !isAtRisk(job)).slice(0, 5), [], 'Acknowledged jobs are lost.');
+        return absent;
+      },
+      timeoutMs,
+      1_000,
+    );
+    jobs = jobs.filter((job) => !missing.includes(job));
+    const span = ((missing.at(-1)?.at ?? 0) - (missing[0]?.at ?? 0)) / 1000;
+    return `${missing.length} of ${expected.length} acknowledged jobs were lost, within ${span} s.`;
+  }
+
+  const observer = {
+    promise: 'jobs are accepted again within 30 s, and only those of the last moments are lost',
+    async during({ since, completeAt, others, hasQuorum }, t) {
+      await eventually(async () => assert.ok(Date.now() > completeAt + AT_RISK_MS.after));
+      if (!hasQuorum) {
+        await eventually(async () => assert.equal((await cluster.look()).state, 'noQuorum'), 300_000, 3_000);
+        const late = jobs.filter(({ sentAt }) => sentAt > completeAt + AT_RISK_MS.after);
+        return assert.deepEqual(late, [], 'A minority has acknowledged jobs.');
+      }
+      const seconds = await waitForJob(
+        since,
+        others.map(({ address }) => address),
+      );
+      t.diagnostic(`No job was accepted for ${seconds} s.`);
+      assert.ok(seconds <= 30, `No job was accepted for ${seconds} s.`);
+    },
+    async after(outage, t) {
+      await waitForRedis(cluster, QUEUE, undefined, 300_000);
+      t.diagnostic(await check(outage));
+    },
+    stop: () => void (isStopped = true),
+  } satisfies Observer;
+  return { ...observer, ask, check, waitForJob };
+}

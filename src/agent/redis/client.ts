@@ -29,7 +29,7 @@ function parse(text: string, start: number): { reply: Reply; end: number } | und
   return { reply, end };
 }
 
-const encode = (command: Command): string =>
+export const encode = (command: Command): string =>
   `*${command.length}\r\n${command.map((word) => `$${Buffer.byteLength(`${word}`)}\r\n${word}\r\n`).join('')}`;
 
 export interface Login {

@@ -19,15 +19,10 @@ import {
   sentinelSettings,
   serverSettings,
   SILENT_SECONDS,
+  STAMP,
 } from './settings';
 import { control, fileOf, prepareUnits, unitOf, writeSettings } from './units';
 
-/**
- * Valkey's files don't say how recent they are. So the primary stores the time among its data every second, and each copy has the
- * time up to which it is complete.
- */
-const STAMP = 'deis:stamp';
-const WRITE_STAMP = `#!lua flags=allow-oom\nreturn redis.call('SET', KEYS[1], ARGV[1])`;
 /** Longer than a failover takes. */
 const CANDIDATE_MS = 30 * SECOND;
 
@@ -48,7 +43,6 @@ export class OwnCopy {
   readonly #behind = new Durations();
   #preparedFor: number | undefined;
   #applied = '';
-  #stamp = 0;
   #startedAt = -Infinity;
   #handedOverAt = -Infinity;
 
@@ -121,11 +115,7 @@ export class OwnCopy {
 
     const isPrimary = fields.get('role') === 'master';
     const stamp = (typeof stored === 'string' && /^\d+$/.test(stored) && Number(stored)) || 0;
-    // The next primary's clock may be behind.
-    this.#stamp = Math.max(this.#stamp + 1, stamp + 1, Date.now());
-    // A primary without enough replicas refuses this like any other write.
-    if (isPrimary) await ask(login, ['SELECT', OWN_DATABASE], ['EVAL', WRITE_STAMP, 1, STAMP, this.#stamp]);
-    else if (fields.get('master_port') === `${NOBODY[1]}` && primary !== undefined && primary !== this.address)
+    if (fields.get('master_port') === `${NOBODY[1]}` && primary !== undefined && primary !== this.address)
       await tell(login, ['REPLICAOF', primary, portOf(store, 'server')]);
     if (!isPrimary) await this.#keepCandidacy(login, fields, primary);
 

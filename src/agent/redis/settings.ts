@@ -3,14 +3,24 @@ import { createHash, createHmac } from 'node:crypto';
 import { quorumSize } from '../../core/model/quorum';
 import { REDIS_FOLDER, REDIS_HOST, REDIS_PORTS } from '../../protocol/redis';
 import type { Store } from '../cluster/redisRecord';
-import type { Login } from './client';
+import { encode, type Login } from './client';
 
-/** Apps expect the databases 0 to 15. The agent keeps its own keys in the next one. */
+/** Apps expect the databases 0 to 15. The cluster keeps its own keys in the next one. */
 export const OWN_DATABASE = 16;
 /** After this time, a replica no longer counts for writes, and a primary counts as dead. */
 export const SILENT_SECONDS = 5;
 /** The primary of a server that has none. Nothing can listen there. */
 export const NOBODY = ['127.0.0.1', 0] as const;
+
+/**
+ * Valkey's files don't say how recent they are. So the proxies store the time among the primary's data with each check, and a copy has
+ * the time up to which it is complete. The agents can't do that, because apps also write while those are down.
+ */
+export const STAMP = 'deis:stamp';
+/** The stamp also grows if a new primary's clock is behind. */
+const WRITE_STAMP = `#!lua flags=allow-oom
+local old = tonumber(redis.pcall('GET', KEYS[1])) or 0
+return redis.call('SET', KEYS[1], string.format('%.0f', math.max(old + 1, redis.call('TIME')[1] * 1000)))`;
 
 export const portOf = ({ slot }: Store, part: keyof typeof REDIS_PORTS): number => REDIS_PORTS[part] + slot;
 export const folderOf = ({ id }: Pick<Store, 'id'>): string => `${REDIS_FOLDER}/${id}`;
@@ -137,6 +147,7 @@ export function proxySettings(store: Store): string {
   const { members, generation } = store;
   const each = (lines: (address: string, index: number) => string): string => members.map(lines).join('\n');
   const password = peerPasswordOf(store);
+  const check = [['AUTH', 'peer', password], ['SELECT', OWN_DATABASE], ['EVAL', WRITE_STAMP, 1, STAMP], ['ROLE']];
   const inner = (index: number): string => `abns@deis-redis-${store.slot}-${index}`;
   return String.raw`global
   user haproxy
@@ -186,8 +197,8 @@ listen redis
   tcp-check send-lf "GET /%[srv_name] HTTP/1.0\r\n\r\n"
   tcp-check expect string " 200 "
   tcp-check connect default
-  tcp-check send "AUTH peer ${password}\r\nROLE\r\n"
-  tcp-check expect string master
+  tcp-check send-binary ${Buffer.from(check.map(encode).join('')).toString('hex')}
+  tcp-check expect string "\r\nmaster\r\n"
   default-server check port ${portOf(store, 'server')} inter 1s fastinter 200ms downinter 300ms fall 2 rise 1 on-marked-down shutdown-sessions
 ${each((address, index) => `  server ${address} ${inner(index)} addr ${address}`)}
 

@@ -66,7 +66,7 @@ it('The Redis of apps', { timeout: 1_500_000 }, async (t) => {
 
   await step('outlives its app, and is deleted only on request', async () => {
     await apps.destroy(id, 'other', context);
-    await assert.rejects(operator.clusters.destroy(id, context), /The Redis of other and queue will be permanently/);
+    await assert.rejects(operator.clusters.destroy(id, context), /The Redis of other, queue will be permanently/);
     await apps.create(id, 'other', context);
     await assert.rejects(redis.add(id, 'other', context), /kept the Redis of an earlier app/);
     await redis.add(id, 'other', context, { inherit: true });
@@ -118,26 +118,23 @@ it('The Redis of apps', { timeout: 1_500_000 }, async (t) => {
   });
 
   await step(
-    'continues from the newest copy after a power cut, in which the primary has lost its files',
+    'continues from the newest copy after a power cut, also with writes that no agent has seen',
     async (each) => {
-      const { primary, replicas } = await waitForRedis(cluster, QUEUE);
-      await shell(primary, `rm -r ${REDIS_FOLDER}/${QUEUE}-*/appendonlydir`);
-      await begin(
-        nodes.filter(({ name }) => name === replicas[0]).map((node) => ({ kind: 'kill', node })),
-        nodes,
-      );
-      await queue.check();
-      const since = Date.now();
-      const on = nodes.filter(({ name }) => name !== replicas[0]);
-      await begin(
-        on.map((node) => ({ kind: 'kill', node })),
-        nodes,
-      );
-      const outage = { since, completeAt: Date.now() };
+      const { primary } = await waitForRedis(cluster, QUEUE);
+      await Promise.all(nodes.map(({ name }) => shell(name, 'systemctl stop deis-agent')));
+      const cut = async (chosen: typeof nodes) => {
+        const since = Date.now();
+        await Promise.all(chosen.map((node) => containers.power(node.id, 'power_off')));
+        return { since, completeAt: Date.now() };
+      };
+      const failover = await cut(nodes.filter(({ name }) => name === primary));
+      await eventually(async () => assert.ok(Date.now() > failover.completeAt + 20_000));
+      await queue.check(failover);
+      const outage = await cut(nodes.filter(({ name }) => name !== primary));
       await Promise.all(nodes.map((node) => containers.power(node.id, 'power_on')));
-      await waitForRedis(cluster, QUEUE);
-      each.diagnostic(`All copies were back after ${(Date.now() - since) / 1000} s. ${await queue.check(outage)}`);
-      assert.equal(await inOther('GET kept'), 'yes');
+      each.diagnostic(
+        `No job was accepted for ${await queue.waitForJob(outage.since)} s. ${await queue.check(outage)}`,
+      );
     },
   );
 

@@ -1,13 +1,12 @@
 /** A BullMQ app with a Redis. Numbered jobs are enqueued through every node's router, and counted when its workers have run them. */
 import assert from 'node:assert/strict';
-import { get } from 'node:http';
-import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { deployWritten, fixturePath } from '../2-apps/written';
 import { eventually } from '../rig/eventually';
 import { nodesOf } from '../rig/nodes';
 import { serveNpmPackages } from '../rig/npmPackages';
 import { waitForRedis } from '../rig/redis';
+import { visitNode } from '../rig/visitRouter';
 import { context, type OpenCluster } from '../rig/window';
 import type { Observer } from './observer';
 
@@ -17,13 +16,8 @@ const MOST_ROUNDS = 5_000;
 /** How long before and after the nodes were lost a job may have been acknowledged and still be lost. */
 const AT_RISK_MS = { before: 2_000, after: 7_000 };
 
-const request = (host: string, path: string, timeoutMs: number): Promise<string> =>
-  new Promise((resolve, reject) => {
-    const options = { host, path, headers: { host: `${QUEUE}.localhost` }, agent: false };
-    get({ ...options, signal: AbortSignal.timeout(timeoutMs) }, (reply) => {
-      text(reply).then((body) => (reply.statusCode === 200 ? resolve(body) : reject(new Error(body))), reject);
-    }).on('error', reject);
-  });
+const request = async (address: string, path: string): Promise<string> =>
+  (await visitNode(address, `${QUEUE}.localhost`, path)) ?? assert.fail(`${address} did not answer ${path}.`);
 
 export async function observeQueue(cluster: OpenCluster) {
   const { operator, id } = cluster;
@@ -41,18 +35,18 @@ export async function observeQueue(cluster: OpenCluster) {
       for (const [index, address] of addresses.entries()) {
         const [number, sentAt] = [`${round}${index}`, Date.now()];
         const note = () => jobs.push({ number, sentAt, at: Date.now(), address });
-        request(address, `/add/${number}`, 3_000).then(note, () => undefined);
+        request(address, `/add/${number}`).then(note, () => undefined);
       }
       await sleep(PAUSE_MS);
     }
   })();
 
-  const ask = (path: string): Promise<string> => Promise.any(addresses.map((each) => request(each, path, 10_000)));
+  const ask = (path: string): Promise<string> => Promise.any(addresses.map((each) => request(each, path)));
 
   /** Waits for a new job. Gives the longest pause between two jobs since then, in seconds. */
   async function waitForJob(since: number, through = addresses): Promise<number> {
     const [start, own] = [Date.now(), () => jobs.filter(({ address }) => through.includes(address))];
-    await eventually(async () => assert.ok(own().some(({ sentAt }) => sentAt > start)), 150_000);
+    await eventually(async () => assert.ok(own().some(({ sentAt }) => sentAt > start)), 90_000);
     const times = [since, ...own().flatMap(({ at }) => (at > since ? at : []))];
     return Math.round(Math.max(...times.map((at, index) => at - (times[index - 1] ?? at))) / 100) / 10;
   }

@@ -1,5 +1,6 @@
 import './providers/descriptors';
 import { addUser } from './ui/admin/addUser';
+import { redisCommands } from './ui/redis/commands';
 import { changeRegistration } from './ui/admin/changeRegistration';
 import { copyPassword } from './ui/admin/copyPassword';
 import { logIn } from './ui/admin/logIn';
@@ -105,6 +106,7 @@ export const commands: Readonly<Record<string, Command>> = {
   'deis.app.deployFolder': deployFolder,
   ...appCommands,
   ...databaseCommands,
+  ...redisCommands,
   ...backupCommands,
   ...alertCommands,
   ...folderCommands,

@@ -25,7 +25,7 @@ export const prepareWebServers = (minimal) =>
 
 /** Gives a folder with npm's cache in `cache`, and the installed packages of each app in a folder of its name. */
 export function prepareNpmPackages() {
-  const apps = ['vite', 'chat', 'sql'];
+  const apps = ['vite', 'chat', 'sql', 'queue'];
   const files = apps.flatMap((app) => [`${app}/package.json`, `${app}/package-lock.json`]);
   const fixture = (file) => path.join(ROOT, 'test/fixtures/frameworks', file);
   const inputs = files.map((file) => fs.readFileSync(fixture(file)));

@@ -32,7 +32,7 @@ export async function prepareRig(needs = OPTIONAL_IMAGES) {
     images: prepareImages(layers),
     mirror: prepareMirrorClient(REGISTRIES.public.address),
     backupLayers: prepareBackupLayers(layers.node),
-    debs: prepareDatabaseMirror(layers.node, [...(await readDatabasePackages()), await readFolderPackage()]),
+    debs: prepareDatabaseMirror(layers.node, [...(await readDatabasePackages()), ...(await readFurtherPackages())]),
   };
 }
 
@@ -111,7 +111,10 @@ export async function removeClusters(rig) {
 
 const readNodePackages = async () => (await load('src/platforms/swarm/setup/nodePackages.ts')).NODE_PACKAGES;
 export const readDatabasePackages = async () => (await load('src/protocol/packages.ts')).DATABASE_PACKAGES;
-const readFolderPackage = async () => (await load('src/protocol/packages.ts')).FOLDER_PACKAGE;
+const readFurtherPackages = async () => [
+  (await load('src/protocol/packages.ts')).FOLDER_PACKAGE,
+  (await load('src/protocol/redis.ts')).REDIS_PACKAGE,
+];
 
 async function load(file) {
   const bundle = path.join(ROOT, 'dist', 'test', `${path.basename(file, '.ts')}.mjs`);

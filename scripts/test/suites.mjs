@@ -147,6 +147,10 @@ export const SUITES = [
   ...inPart('cluster', { folder: 'test/cluster/drills', needs: 'machines', isDrill: true }, [
     { name: 'app-databases', minutes: 3.5, files: 'appDatabases',
       covers: DATABASE },
+    { name: 'redis', minutes: 6, files: 'redis',
+      covers: 'src/agent/redis src/core/redis src/platforms/swarm/redis' },
+    { name: 'redis-nodes', minutes: 7, files: 'redisNodes',
+      covers: 'src/agent/redis src/platforms/swarm/redis' },
     { name: 'backups', minutes: 3.5, files: 'backups',
       covers: 'src/agent/database/backups src/agent/database/restores src/core/database' },
     { name: 'restore-test', minutes: 2.5, files: 'restoreTest',

@@ -1,4 +1,5 @@
 import { createAccess } from './lifecycle/access/access';
+import { createRedisOperations } from './redis/redisOperations';
 import { UnknownClusters } from './lifecycle/access/unknownClusters';
 import { ClusterError } from './model/errors';
 import { ReservedIpKeeper } from './reservedIp/reservedIpKeeper';
@@ -105,6 +106,7 @@ export async function createOperator(deps: OperatorDeps): Promise<Operator> {
         ...watched,
         keeper,
         areas.databases,
+        areas.redis,
         areas.quorum,
         areas.lessons,
         operations,
@@ -122,7 +124,8 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
   const members = createMemberOperations(parts);
   const recovery = createRecoveryOperations(parts);
   const databases = createDatabaseOperations(parts);
-  const clusters = createClusterOperations(parts, { members, recovery }, unknown, databases);
+  const redis = createRedisOperations(parts);
+  const clusters = createClusterOperations(parts, { members, recovery }, unknown, redis.guarding(databases));
   const lessons = createLessonOperations({
     ...parts,
     create: (spec, context) => clusters.create(spec, context),
@@ -148,6 +151,7 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
 
     apps,
     databases,
+    redis,
     backups: createBackupOperations(parts),
     alerts: createAlertOperations(parts),
     git: createGitOperations(parts, (id, app, context) => apps.create(id, app, context)),

@@ -1,4 +1,5 @@
 import type { AccessOperations } from './lifecycle/access/access';
+import type { RedisOperations } from './redis/redisOperations';
 import type { AdminOperations } from './platformAdmin/adminOperations';
 import type { Ask } from './operations/ask';
 import type { AppOperations } from './apps/appOperations';
@@ -69,6 +70,7 @@ export interface Operator extends Disposable {
   readonly apps: AppOperations;
   readonly deploys: DeployOperations;
   readonly databases: DatabaseOperations;
+  readonly redis: RedisOperations;
   readonly backups: BackupOperations;
   readonly alerts: AlertOperations;
   readonly git: GitOperations;

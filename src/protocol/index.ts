@@ -11,6 +11,7 @@
  * - **A command in a terminal:** run `terminalCommand` with a pty. It exits with the command's code.
  */
 import * as v from 'valibot';
+import { REDIS_CALLS, REDIS_STREAMS, RedisStatus } from './redis';
 import { healthCheckProblem, memoryProblem, SETTING_LIMITS } from '../core/model/appSettings';
 import { MEMBERSHIP_MS, type Calls, type Streams, type CallDeclaration, type StreamDeclaration } from './declaration';
 import { DATABASE_SERVER_CALLS, DatabaseStatus } from './databaseServer';
@@ -220,6 +221,7 @@ export const NodeStatus = v.object({
   database: v.optional(DatabaseStatus),
   appDatabases: v.optional(AppDatabases),
   backups: v.optional(BackupStatus),
+  redis: v.optional(v.array(RedisStatus)),
 });
 export type NodeStatus = v.InferOutput<typeof NodeStatus>;
 
@@ -333,6 +335,7 @@ export const CALLS = {
   ...APP_DATABASE_CALLS,
   ...BACKUP_CALLS,
   ...FOLDER_CALLS,
+  ...REDIS_CALLS,
 
   gitAccess: { to: 'anyNode', input: Nothing, result: GitAccess },
   /** `appPort` is the port in the addresses of apps, if that is not the routers' own. */
@@ -411,6 +414,7 @@ export const STREAMS = {
   },
   ...APP_DATABASE_STREAMS,
   ...BACKUP_STREAMS,
+  ...REDIS_STREAMS,
   ...RESTORE_STREAMS,
   ...FOLDER_STREAMS,
   /** A null removes the value. If nothing changes, no release is made. */

@@ -63,6 +63,7 @@ const hasOffNode = inState(({ cluster }) => cluster.nodes.some(({ state }) => st
 const NEEDS: Readonly<Record<string, Need>> = {
   ...Object.fromEntries(FIXED_NEEDS.map(([name, isMet]): [string, Need] => [name, ({ cluster }) => isMet(cluster)])),
   database: ({ cluster }) => cluster.database !== undefined,
+  appRedis: ({ cluster }) => (cluster.redis ?? []).length > 0,
   backups: ({ cluster }) => cluster.database?.backups !== undefined,
   webhook: ({ cluster }) => cluster.alerts !== undefined,
   stoppedSetup: inState(({ cluster }) => isResumable(cluster)),

@@ -53,6 +53,7 @@ describe('The commands for backups and sizes', () => {
       download: async (_id: string, source: unknown, file: string) => (done.push(source, file), 2 ** 23),
     },
     databases: { findDataAtRisk: async () => undefined },
+    redis: { describeDataAtRisk: async () => undefined },
     sizes: {
       listSizes: async () => [
         { size: { ...size, slug: 'present' }, nodes: [] },

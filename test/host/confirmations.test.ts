@@ -95,6 +95,7 @@ class FakeCore {
           this.#note(`destroy ${id}${deleteDatabases === true ? ' with databases' : ''}`),
       }),
       databases: partOf<Operator['databases']>({ findDataAtRisk: async () => this.dataAtRisk }),
+      redis: partOf<Operator['redis']>({ describeDataAtRisk: async () => undefined }),
       backups: partOf<Operator['backups']>({ findPassphrase: async () => undefined }),
       dns: { changedRecords: () => [], danglingRecords: () => [] } as Partial<Operator['dns']> as Operator['dns'],
       recovery: {

@@ -52,6 +52,7 @@ describe('Another server for a cluster', () => {
     onDidChange: () => ({ dispose: () => undefined }),
     dns: partOf<Operator['dns']>({ changedRecords: () => [], danglingRecords: () => [] }),
     databases: partOf<Operator['databases']>({ findDataAtRisk: async () => undefined }),
+    redis: partOf<Operator['redis']>({ describeDataAtRisk: async () => undefined }),
     backups: partOf<Operator['backups']>({ findPassphrase: async () => undefined }),
     clusters: partOf<Operator['clusters']>({
       async destroy(_, { onNotUndone }) {

@@ -7,6 +7,8 @@ const DELAYS = {
   node: { begin: 75, end: 20 },
   quorum: { begin: 75, end: 20 },
   database: { begin: 120, end: 30 },
+  redis: { begin: 120, end: 30 },
+  redisMemory: { begin: 30, end: 120 },
   backup: { begin: 0, end: 0 },
   expiry: { begin: 0, end: 0 },
   restoreTest: { begin: 0, end: 0 },

@@ -16,6 +16,14 @@ const ENDINGS: Readonly<Record<Kind, (name: string) => Record<'ended' | 'removed
   node: (name) => ({ ended: `Node ${name} is back.`, removed: `Node ${name} has been removed from the cluster.` }),
   quorum: (name) => `Node ${name} reports that the quorum is back.`,
   database: () => 'The database accepts writes, and has a current copy on every node that is up.',
+  redis: (name) => ({
+    ended: `The Redis of ${name} accepts writes, and has a current copy on every node that is up.`,
+    removed: `The Redis of ${name} has been destroyed.`,
+  }),
+  redisMemory: (name) => ({
+    ended: `The Redis of ${name} has room again.`,
+    removed: `The Redis of ${name}, which was nearly full, has been destroyed.`,
+  }),
   backup: () => ({ ended: 'Backups work again.', removed: 'The failing backups have been stopped.' }),
   expiry: () => ({
     ended: 'Expired backups are deleted again.',

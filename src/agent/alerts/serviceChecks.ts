@@ -15,6 +15,7 @@ import { MINUTE } from '../system/timing';
 import type { Check } from './alarms';
 import { checkFolders } from './folderChecks';
 import { plainName } from './messages';
+import { checkRedis } from './redisChecks';
 import { findMaintenance } from './nodeChecks';
 import { describeResult, formatUtc } from '../../core/model/scheduledJobs';
 import { jobsOf } from '../jobs/definitions/describeJobs';
@@ -169,6 +170,7 @@ export function checkServices(agent: Agent): Check[] {
   return [
     ...checkDatabase(agent, isDisturbed),
     ...checkDatabaseClients(agent, isDisturbed),
+    ...checkRedis(agent, isDisturbed),
     ...checkBackups(state),
     ...checkStoredBackups(state),
     ...checkReservedIp(state),

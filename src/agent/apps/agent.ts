@@ -1,5 +1,6 @@
 import type { FolderReport } from '../../protocol/sharedFolders';
 import type { ClusterView } from '../cluster/clusterView';
+import type { RedisReport } from '../cluster/redisRecord';
 import type { CopyReport } from '../cluster/databaseServerRecord';
 import type { Peers } from '../cluster/peers';
 import type { Builder } from '../images/builder';
@@ -24,6 +25,8 @@ export interface Agent {
   readonly builder: Builder;
   /** What this node reports about its copy of the database. */
   readonly database: CopyReport;
+  /** The same for Redis, once an app has one. */
+  redis?: RedisReport;
   /** What this node reports about its alerts. */
   readonly alerts: { coversQuorum: boolean };
   /** What this node reports about the shared folders. */

@@ -1,4 +1,5 @@
 import { mayReachBuild } from '../../core/model/buildValues';
+import { warnOfReplacedRedis } from './redisValue';
 import { joinNames } from '../../core/model/format';
 import type { Agent } from './agent';
 import { readRelease, settingsOf, type AppRecord } from '../cluster/records';
@@ -120,7 +121,9 @@ export const rollBack = (agent: Agent, stream: Stream, input: Input<'rollBack'>)
       const advice = usable.length === 0 ? 'Deploy it first.' : `Choose one of ${joinNames(usable)}.`;
       throw new AgentError('notFound', `${old.name} has no image for v${input.version}. ${advice}`);
     }
-    const data = withoutReplacedValues(old, await readRelease(release));
+    const stored = await readRelease(release);
+    for (const text of warnOfReplacedRedis(old, stored)) stream.send({ event: 'warning', text });
+    const data = withoutReplacedValues(old, stored);
     const app = withRelease(old, id, rollBackSummary(input.version), data);
     for (const text of [...warnOfTypes(old.scale, app.scale), ...warnOfLostJobs(old, app)])
       stream.send({ event: 'warning', text });

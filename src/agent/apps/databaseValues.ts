@@ -3,6 +3,7 @@
  * made. So no release has a password, and a rollback gets the databases that the app has now.
  */
 import { databaseIdOf, variableOf } from '../../core/model/databaseNames';
+import { checkRedisValue, redisValuesOf } from './redisValue';
 import { joinNames } from '../../core/model/format';
 import { FIELDS, fillTemplate, isTemplate, referencesIn, type Reference } from '../../protocol/references';
 import { configValueProblem } from '../../protocol/rules';
@@ -53,7 +54,7 @@ export function withDatabase(app: Linked, data: ReleaseData): ReleaseData {
     const key = variableOf(name);
     config[key] = (refersToDatabase(data, key) ? config[key] : undefined) ?? url;
   }
-  return { config, build: data.build };
+  return { config: { ...config, ...redisValuesOf(app) }, build: data.build };
 }
 
 /** A build can't reach the database, and its image must not keep the password. */
@@ -74,6 +75,7 @@ export function warnOfLostDatabases(app: AppRecord, data: ReleaseData): string[]
 /** A release from before Add Database may have values that the user has agreed to replace. */
 export function withoutReplacedValues(app: Linked, data: ReleaseData): ReleaseData {
   const keys = [...urlsOf(app).keys()].map(variableOf).filter((key) => !refersToDatabase(data, key));
+  keys.push(...Object.keys(redisValuesOf(app)));
   return withValues(data, Object.fromEntries(keys.map((key) => [key, null])))?.data ?? data;
 }
 
@@ -109,6 +111,7 @@ export function checkValues(
   old: ReleaseData,
   values: Readonly<Record<string, string | null>>,
 ): string[] {
+  checkRedisValue(app, values);
   const variables = [...urlsOf(app).keys()].map(variableOf);
   const keptAsText: string[] = [];
   for (const [key, value] of Object.entries(values)) {

@@ -14,7 +14,10 @@ export interface ServiceTarget {
   readonly count: number;
   readonly version: number;
   readonly generation: string;
-  readonly choices: Pick<AppRecord, 'settings' | 'checkHost' | 'checkConnects' | 'database' | 'furtherDatabases'>;
+  readonly choices: Pick<
+    AppRecord,
+    'settings' | 'checkHost' | 'checkConnects' | 'database' | 'furtherDatabases' | 'redis'
+  >;
   readonly folder?: AppRecord['folder'];
   /** Longer than usual in a crash loop. */
   readonly restartSeconds?: number;

@@ -84,6 +84,7 @@ export function serviceTargets({
   checkConnects,
   database,
   furtherDatabases,
+  redis,
 }: AppRecord): ServiceTarget[] {
   if (release === undefined) return [];
   const restarted = new Map(Object.entries(restarts));
@@ -98,7 +99,7 @@ export function serviceTargets({
       version: release.version,
       ...(folder && { folder }),
       generation: `${release.id}-${restarted.get(type) ?? 0}`,
-      choices: { settings, checkHost, checkConnects, database, furtherDatabases },
+      choices: { settings, checkHost, checkConnects, database, furtherDatabases, redis },
     }));
 }
 

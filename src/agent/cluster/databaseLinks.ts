@@ -2,7 +2,7 @@
 import type { UrlScheme } from '../../core/model/databases';
 import type { AppRecord } from './records';
 
-export type Linked = Pick<AppRecord, 'database' | 'furtherDatabases'>;
+export type Linked = Pick<AppRecord, 'database' | 'furtherDatabases' | 'redis'>;
 
 /** `name` is empty for the app's own database. Without `url`, Add Database has not finished. */
 interface Link {

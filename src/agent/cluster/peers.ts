@@ -1,5 +1,6 @@
 /** What agents ask each other on the private network. None of it needs a quorum. `daemon/peerServer.ts` answers. */
 import type { IncomingMessage } from 'node:http';
+import { RedisReport } from './redisRecord';
 import * as v from 'valibot';
 import { Container, Incident, PORTS } from '../../protocol';
 import { FolderReport } from '../../protocol/sharedFolders';
@@ -29,6 +30,7 @@ const Report = v.object({
   incidents: v.optional(v.array(Incident)),
   folders: v.optional(v.array(FolderReport)),
   database: v.optional(CopyReport),
+  redis: v.optional(RedisReport),
   /** `coversQuorum`: the node has a quorum or has reported its loss, so the nodes that reach it need not report one. */
   alerts: v.optional(v.object({ coversQuorum: v.boolean() })),
 });

@@ -1,5 +1,6 @@
 /** The records that make up the state of the cluster. */
 import { createHash, randomBytes } from 'node:crypto';
+import { RedisRecord } from './redisRecord';
 import * as v from 'valibot';
 import { DEFAULT_SETTINGS, type AppSettings } from '../../core/model/appSettings';
 import { ignoreMissing, readDocker, removeFromDocker } from '../docker/api';
@@ -58,6 +59,8 @@ const AppRecord = v.looseObject({
   /** The same for the databases `APP.NAME`. */
   furtherDatabases: v.optional(v.array(v.looseObject({ name: v.string(), url: v.optional(v.string()) }))),
   folder: v.optional(FolderRecord),
+  /** Present if the Redis of the app's name belongs to this app. Without `url`, Add Redis has not finished. */
+  redis: v.optional(v.looseObject({ url: v.optional(v.string()) })),
   /** The last git push that was released. */
   lastPush: v.optional(Push),
   /** The lock. `id` is also that of the release being made, `tag` its new image. `container` is running its release command. */
@@ -139,6 +142,7 @@ export const State = v.object({
   domains: v.array(DomainRecord),
   databases: v.optional(v.array(DatabaseRecord)),
   databaseServer: v.optional(DatabaseServerRecord),
+  redis: v.optional(RedisRecord),
   backups: v.optional(BackupsRecord),
   alerts: v.optional(AlertsRecord),
   cron: v.optional(v.array(CronRecord)),
@@ -207,6 +211,7 @@ export function parseState(configs: v.InferOutput<typeof Config>[]): State {
     apps: records.filter((record) => v.is(AppRecord, record)),
     domains: records.filter((record) => v.is(DomainRecord, record)),
     databaseServer: records.find((record) => v.is(DatabaseServerRecord, record)),
+    redis: records.find((record) => v.is(RedisRecord, record)),
     backups: records.find((record) => v.is(BackupsRecord, record)),
     alerts: records.find((record) => v.is(AlertsRecord, record)),
     databases: records.filter((record) => v.is(DatabaseRecord, record)),
@@ -231,6 +236,7 @@ export function withLastReadable(state: State, last: State): State {
     ...state,
     // These are never removed.
     databaseServer: state.databaseServer ?? last.databaseServer,
+    redis: state.redis ?? last.redis,
     cluster: state.cluster ?? last.cluster,
     git: state.git ?? last.git,
     https: state.https ?? last.https,

@@ -11,6 +11,7 @@ import { install } from '../node/install';
 import { Command, STREAM_PATH, SOCKET_PATH, VERSION, type AgentEvent } from '../../protocol';
 import { DatabaseId } from '../../protocol/appDatabases';
 import { Address, AppName } from '../../protocol/schemas';
+import { runValkeyCli } from '../redis/valkeyCli';
 import { closeFence } from '../routing/portFence';
 import { parseInput } from './requests';
 import { serve } from './serve';
@@ -87,11 +88,13 @@ async function run([program = '', command = '', ...words]: readonly string[]): P
         return await (await import('../git/hook')).runHook();
       case 'terminal':
         return await runInTerminal(...parseInput(v.tuple([AppName, Command]), words));
+      case 'valkey-cli':
+        return await runValkeyCli(...parseInput(v.tuple([AppName]), words));
       case 'psql':
         return await runPsql(...parseInput(v.tuple([DatabaseId]), words));
       default:
         throw new Error(
-          'Commands: install ADDRESS USER [before-reboot], version, misfits, uninstall, job, terminal APP COMMAND, psql APP, serve ADDRESS USER, update ADDRESS, firewall',
+          'Commands: install ADDRESS USER [before-reboot], version, misfits, uninstall, job, terminal APP COMMAND, psql APP, valkey-cli APP, serve ADDRESS USER, update ADDRESS, firewall',
         );
     }
   } catch (error) {

@@ -32,6 +32,7 @@ async function readReport(agent: Agent, after: number): Promise<Report> {
     incidents: agent.incidents.list,
     folders: agent.folders,
     database: agent.database,
+    redis: agent.redis,
     alerts: agent.alerts,
   };
 }

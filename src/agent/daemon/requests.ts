@@ -21,6 +21,9 @@ import { dropDatabaseMember, inspectDatabaseCopy, recoverDatabase, startDatabase
 import { checkDatabaseNode, installDatabase } from '../database/server/install';
 import { findDatabaseWork } from '../database/server/status';
 import { requirePrimary } from '../database/primary';
+import { REDIS_HANDLERS } from '../redis/appRedis';
+import { prepareRedis } from '../redis/install';
+import { withRedisWork } from '../redis/status';
 import { AgentError } from '../errors';
 import { FOLDER_HANDLERS } from '../folders/handlers';
 import { disableHttps, enableHttps } from '../https/httpsCalls';
@@ -39,6 +42,7 @@ import {
   type StreamName,
   type Result,
 } from '../../protocol';
+import { REDIS_VERSION } from '../../protocol/redis';
 import { readApps, readStatus } from './status';
 import { endTurn, takeTurn } from '../upkeep/turn';
 import { giveAddressToken, setDroplets, withdrawAddressToken } from '../reservedIp/moverCalls';
@@ -104,8 +108,10 @@ const HANDLERS: Handlers = {
   gitAccess: readGitAccess,
   addGitKey: (agent, _, input) => addGitKey(agent, input),
   removeGitKey: (agent, _, input) => removeGitKey(agent, input),
-  takeTurn: (agent, _, input) =>
-    takeTurn(agent, input, findDatabaseWork(agent, input.address, input.purpose === 'leave')),
+  takeTurn(agent, _, input) {
+    const node = [agent, input.address, input.purpose === 'leave'] as const;
+    return takeTurn(agent, input, withRedisWork(...node, findDatabaseWork(...node)));
+  },
   endTurn: (_agent, _stream, input) => endTurn(input),
   giveAddressToken: (agent, _, input) => giveAddressToken(agent, input),
   withdrawAddressToken,
@@ -117,6 +123,8 @@ const HANDLERS: Handlers = {
   dropDatabaseMember: (agent, _, input) => dropDatabaseMember(agent, input),
   inspectDatabaseCopy,
   recoverDatabase: (agent, _, input) => recoverDatabase(agent, input),
+  prepareRedis: (agent, _, input) => prepareRedis(agent, input),
+  ...REDIS_HANDLERS,
 
   init: (agent) => changeMembers(agent.view, () => initSwarm(agent.address)),
   invite: ({ address }, _, { after }) => invite(address, after),
@@ -174,6 +182,7 @@ export function parseRequest(
   line: string,
   offered: typeof CALLS | typeof STREAMS,
   hasDatabase = false,
+  hasRedis = false,
 ): { name: Name; input: unknown } {
   const { version, oldestAgent, knowsDatabases, name, input } = parseInput(
     v.pipe(v.string(), v.parseJson(), Envelope),
@@ -190,6 +199,11 @@ export function parseRequest(
     throw new AgentError(
       'invalidInput',
       'This cluster has a database, and this version of the extension could lose its data by changing nodes. Update the extension.',
+    );
+  if (hasRedis && version < REDIS_VERSION && isCall(name) && declarationOf(name).changesNodes)
+    throw new AgentError(
+      'invalidInput',
+      'This cluster has a Redis, and this version of the extension could lose its data by changing nodes. Update the extension.',
     );
   if (!Object.hasOwn(offered, name))
     throw new AgentError(

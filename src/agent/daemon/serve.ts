@@ -10,6 +10,7 @@ import { createPeerServer } from './peerServer';
 import { Reconciler } from './reconcile';
 import { watchConnections } from '../database/apps/connections';
 import { keepDatabase } from '../database/server/ownCopy';
+import { keepRedis } from '../redis/keepRedis';
 import { messageOf } from '../errors';
 import { FolderKeeper } from '../folders/keepFolders';
 import { Issuer } from '../https/issuer';
@@ -150,6 +151,7 @@ export async function serve(address: string, user: string): Promise<void> {
   repeat('commands', 30 * SECOND, removeAbandonedCommands);
   keepFirewall(agent, routeHints);
   keepDatabase(agent, memberHints, () => applyFirewall(addressesOf(view.known.members)));
+  keepRedis(agent, () => applyFirewall(addressesOf(view.known.members)));
   repeat('database connections', 2 * SECOND, () => watchConnections(agent));
   repeat('backups', 15 * SECOND, () => backUpWhenDue(agent));
   repeat('restore test', 15 * SECOND, () => testRestoresWhenDue(agent));

@@ -63,6 +63,11 @@ export const createSocketServer = (agent: Agent): Server =>
     handleRequest(
       agent,
       stream,
-      parseRequest(line, isStream ? STREAMS : CALLS, agent.view.known.state.databaseServer !== undefined),
+      parseRequest(
+        line,
+        isStream ? STREAMS : CALLS,
+        agent.view.known.state.databaseServer !== undefined,
+        (agent.view.known.state.redis?.stores.length ?? 0) > 0,
+      ),
     ),
   );

@@ -1,5 +1,6 @@
 /** Keeps one app from taking the node or another app down. docs/health-and-limits.md has the rules. */
 import type { Agent } from '../apps/agent';
+import { reservedMbOfAll } from '../../core/model/redis';
 import { mustRun } from '../system/program';
 import { log, repeat, SECOND } from '../system/timing';
 import { readBudget, readNodeKind, type Budget } from '../limits/budget';
@@ -36,7 +37,9 @@ export function startLimits({ containers, incidents, view }: Agent): void {
 
   repeat('limits', SECOND, () => {
     const workloads = findWorkloads(containers.list);
-    budget = readBudget(kind, view.known.members.length, workloads, view.known.state.databaseServer !== undefined);
+    const { databaseServer, redis } = view.known.state;
+    const redisMb = reservedMbOfAll(redis?.stores);
+    budget = readBudget(kind, view.known.members.length, workloads, databaseServer !== undefined, redisMb);
     for (const guard of guards) guard.run(workloads, budget);
     return Promise.resolve();
   });

@@ -1,4 +1,5 @@
 import type { Agent } from '../apps/agent';
+import { describeRedis } from '../redis/status';
 import { readState, withLastReadable, type State } from '../cluster/records';
 import { readReported } from '../cluster/reported';
 import { readDatabaseStatus } from '../database/server/status';
@@ -60,6 +61,7 @@ export async function readStatus(agent: Agent): Promise<NodeStatus> {
     disk,
     upkeep,
     database: readDatabaseStatus(agent),
+    redis: known.state.redis && describeRedis(agent),
     backups: describeBackups(known.state),
     mover: mover && { ip: mover.ip, droplets: mover.droplets, problem: mover.problem },
     unreadableRecords: known.state.unreadable,

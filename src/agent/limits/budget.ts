@@ -11,7 +11,7 @@ export const SERVICES_BYTES = 200 * MB;
 const DATABASE_BYTES = 100 * MB;
 const KERNEL_BYTES = 40 * MB;
 const MOST_LOCAL_BYTES = 2048 * MB;
-const LEAST_BYTES = 64 * MB;
+export const LEAST_BYTES = 64 * MB;
 /** The guard acts at this share of the kernel's limit. The rest holds the files that the apps run from. */
 const USABLE = 0.9;
 
@@ -27,6 +27,8 @@ export interface Machine {
   readonly kind: NodeKind;
   readonly members: number;
   readonly hasDatabase?: boolean;
+  /** What the Redis of all apps may need. */
+  readonly redisMb?: number;
   readonly memory: number;
   readonly available: number;
   readonly availableSwap: number;
@@ -61,7 +63,7 @@ export function planBudget(machine: Machine): Budget {
   // Any node may become the primary, but only one of those on this computer.
   const database = machine.hasDatabase === true ? DATABASE_BYTES + (databaseNodeMb(machine) * MB) / 4 / nodes : 0;
   const bounds = [
-    (machine.memory - margin) / nodes - SERVICES_BYTES - database,
+    (machine.memory - margin) / nodes - SERVICES_BYTES - database - (machine.redisMb ?? 0) * MB,
     // The user's other programs come first, and so do other clusters on this computer.
     kind === 'droplet' ? Infinity : machine.available - margin,
     kind === 'local' ? MOST_LOCAL_BYTES : Infinity,
@@ -83,6 +85,7 @@ export function readBudget(
   members: number,
   workloads: readonly Workload[],
   hasDatabase: boolean,
+  redisMb = 0,
 ): Budget {
   const info = readKernel('/proc/meminfo');
   const bytes = (name: string): number => sumOf(info, name) * 1024;
@@ -94,6 +97,7 @@ export function readBudget(
     kind,
     members,
     hasDatabase,
+    redisMb,
     memory: bytes('MemTotal'),
     available: used.reduce((sum, { resident }) => sum + resident, bytes('MemAvailable')),
     availableSwap:

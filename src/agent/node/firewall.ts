@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { PRIVATE_NETWORKS } from '../../core/model/network';
 import { SERVER_OPEN_MARK, SERVER_TOOL } from '../../core/model/servers';
 import { DATABASE_PORTS, DATABASE_PROXY, DATABASE_SETTINGS } from '../../protocol/databaseServer';
+import { MAX_REDIS, REDIS_HOST, REDIS_PORTS, REDIS_SETTINGS } from '../../protocol/redis';
 import { messageOf } from '../errors';
 import { OWN_REGISTRY, REGISTRY_USER } from '../images/registry';
 import { raiseConnectionLimit } from '../limits/connections';
@@ -40,10 +41,15 @@ const INTERNAL: Chain = {
   entry: ['PREROUTING', '-i', 'docker0', '-d', INTERNAL_ROUTER.forApps],
 };
 
-const DATABASE_IN: Chain = { table: 'mangle', name: 'DEIS-DATABASE-IN', entry: ['INPUT', '-p', 'tcp', '--syn'] };
-const DATABASE_OUT: Chain = { table: 'mangle', name: 'DEIS-DATABASE-OUT', entry: ['OUTPUT', '-p', 'tcp', '--syn'] };
+const newConnections = (name: string, chain: string): Chain => ({
+  table: 'mangle',
+  name,
+  entry: [chain, '-p', 'tcp', '--syn'],
+});
 const TO_PROXY = `-d ${DATABASE_PROXY.host} -p tcp --dport ${DATABASE_PROXY.port}`;
 const TO_DATABASE = `-p tcp --dport ${DATABASE_PORTS.etcd}:${DATABASE_PORTS.postgres}`;
+const TO_REDIS_PROXY = `-d ${REDIS_HOST} -p tcp --dport ${REDIS_PORTS.proxy}:${REDIS_PORTS.proxy + MAX_REDIS - 1}`;
+const TO_REDIS = `-p tcp --dport ${REDIS_PORTS.server}:${REDIS_PORTS.proxy - 1}`;
 
 /** What containers may reach: processes, build steps and one-off commands are all on Docker's bridge. On a node, they can reach only the router. */
 function appRules(members: readonly string[]): string[] {
@@ -103,19 +109,24 @@ async function applyChain(chain: Chain, rules: readonly string[]): Promise<void>
   if (!(await isEntered(chain))) await mustRun(jump('--insert', chain));
 }
 
-/** Only nodes reach the parts of the database, and only this node and its apps reach its proxy. */
-async function applyDatabaseRules(members: readonly string[]): Promise<void> {
+/** Only nodes reach the parts of the database or of Redis, and only this node and its apps reach its proxy. */
+async function applyStoreRules(
+  name: string,
+  toProxy: string,
+  toParts: string,
+  members: readonly string[],
+): Promise<void> {
   const targets = [...(existsSync(SERVER_TOOL) ? [`CONNMARK --or-mark ${SERVER_OPEN_MARK}`] : []), 'RETURN'];
   const admit = (ways: readonly string[], to: string): string[] =>
     ways.flatMap((way) => targets.map((target) => `${way} ${to} -j ${target}`));
-  await applyChain(DATABASE_IN, [
-    ...admit(['-i lo', '-i docker0'], TO_PROXY),
-    ...admit(['-i lo', ...members.map((address) => `-s ${address}`)], TO_DATABASE),
-    ...[TO_PROXY, TO_DATABASE].map((to) => `${to} -j DROP`),
+  await applyChain(newConnections(`DEIS-${name}-IN`, 'INPUT'), [
+    ...admit(['-i lo', '-i docker0'], toProxy),
+    ...admit(['-i lo', ...members.map((address) => `-s ${address}`)], toParts),
+    ...[toProxy, toParts].map((to) => `${to} -j DROP`),
   ]);
-  await applyChain(DATABASE_OUT, [
-    ...admit(['-o lo'], TO_PROXY),
-    ...admit(['-o lo', ...members.map((address) => `-d ${address}`)], TO_DATABASE),
+  await applyChain(newConnections(`DEIS-${name}-OUT`, 'OUTPUT'), [
+    ...admit(['-o lo'], toProxy),
+    ...admit(['-o lo', ...members.map((address) => `-d ${address}`)], toParts),
   ]);
 }
 
@@ -127,11 +138,13 @@ export async function applyFirewall(members: readonly string[]): Promise<void> {
     await applyChain(APPS, [
       ...fence,
       ...(existsSync(DATABASE_SETTINGS) ? [`${TO_PROXY} -j RETURN`] : []),
+      ...(existsSync(REDIS_SETTINGS) ? [`${TO_REDIS_PROXY} -j RETURN`] : []),
       ...appRules(members),
     ]);
     applied = fence;
   }
-  if (existsSync(DATABASE_SETTINGS)) await applyDatabaseRules(members);
+  if (existsSync(DATABASE_SETTINGS)) await applyStoreRules('DATABASE', TO_PROXY, TO_DATABASE, members);
+  if (existsSync(REDIS_SETTINGS)) await applyStoreRules('REDIS', TO_REDIS_PROXY, TO_REDIS, members);
   await raiseConnectionLimit();
   await applyChain(INTERNAL, [`-p tcp -j REDIRECT --to-ports ${PORTS.router}`]).catch((error: unknown) =>
     log(`Apps can't reach each other by their internal names: ${messageOf(error)}`),

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { SERVER_TOOL } from '../../core/model/servers';
+import { REDIS_SETTINGS } from '../../protocol/redis';
 import type { Agent } from '../apps/agent';
 import { addressesOf, type ClusterView } from '../cluster/clusterView';
 import { readMembers } from '../cluster/members';
@@ -58,7 +59,8 @@ function followMembers(agent: Agent): () => Promise<void> {
   return async () => {
     const members = addressesOf(view.known.members);
     await openFence(members, (member) => (peers.answers(member) ? peers.lastReport(member) : undefined));
-    const wanted = JSON.stringify([members, agent.database.name, await readDockerStart(), await fenceRules(members)]);
+    const stores = [agent.database.name, existsSync(REDIS_SETTINGS)];
+    const wanted = JSON.stringify([members, stores, await readDockerStart(), await fenceRules(members)]);
     if (wanted !== applied) await applyFirewall(members);
     applied = wanted;
   };

@@ -2,6 +2,7 @@ import { readFile, rm, rmdir } from 'node:fs/promises';
 import path from 'node:path';
 import { uninstallDatabase } from '../database/server/units';
 import { unmountAll } from '../folders/mounts';
+import { uninstallRedis } from '../redis/units';
 import { restoreConnectionLimit } from '../limits/connections';
 import { APPS_SLICE } from '../limits/groups';
 import { AGENT_PATH } from '../../protocol';
@@ -34,6 +35,7 @@ export async function uninstall(): Promise<void> {
   await rm(`/run/systemd/system.control/${APPS_SLICE}.d`, { recursive: true, force: true });
   await uninstallDatabase();
   await unmountAll();
+  await uninstallRedis();
   await restoreConnectionLimit();
   await mustRun(['systemctl', 'daemon-reload']);
   await runProgram(['systemctl', 'try-restart', JOURNAL_UNIT]);

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { joinNames } from '../../core/model/format';
 import { DATABASE_SETTINGS, DATABASE_UNITS } from '../../protocol/databaseServer';
 import { OLD_TIME_ZONES } from '../../protocol/packages';
+import { REDIS_PACKAGE, REDIS_SETTINGS } from '../../protocol/redis';
 import { messageOf } from '../errors';
 import { UNITS, type Input, type Result } from '../../protocol';
 import { LIMITS } from '../../protocol/rules';
@@ -22,7 +23,8 @@ const DISRUPTIVE = [...ENGINE, 'nftables', 'firewalld', 'tailscale', 'zerotier-o
 /** Debian does not restart the database's units, which would go on running the deleted programs. */
 const isOfDatabase = (name: string): boolean =>
   existsSync(DATABASE_SETTINGS) && ['etcd-server', 'patroni', 'postgresql-17', 'postgresql-17-pgvector'].includes(name);
-const isDisruptive = (name: string): boolean => DISRUPTIVE.includes(name) || isOfDatabase(name);
+const isOfRedis = (name: string): boolean => name === REDIS_PACKAGE && existsSync(REDIS_SETTINGS);
+const isDisruptive = (name: string): boolean => DISRUPTIVE.includes(name) || isOfDatabase(name) || isOfRedis(name);
 const WAIT_MS = 30 * MINUTE;
 
 /** Resolves when the node may go down. */
@@ -70,7 +72,7 @@ async function upgrade(
       postponed.length === 0
         ? planned
         : (await planUpgrade((name) => isBlacklisted(name) || isDisruptive(name))).packages;
-    turn.drains = packages.some((name) => ENGINE.includes(name) || isOfDatabase(name));
+    turn.drains = packages.some((name) => ENGINE.includes(name) || isOfDatabase(name) || isOfRedis(name));
     if (turn.drains) await waitForTurn(turn);
     log(`Upgrading ${packages.join(', ') || 'nothing'}`);
     await finishInstalls();
@@ -80,6 +82,8 @@ async function upgrade(
       await mustRun(['systemctl', 'restart', UNITS.docker]);
     if (packages.some(isOfDatabase) && !(await waitForTurn(turn)).purposes.includes('reboot'))
       await mustRun(['systemctl', 'try-restart', ...Object.values(DATABASE_UNITS)]);
+    if (packages.some(isOfRedis) && !(await waitForTurn(turn)).purposes.includes('reboot'))
+      await mustRun(['systemctl', 'try-restart', 'deis-redis-server-*', 'deis-redis-sentinel-*']);
     await waitUntilWell();
     isWell = true;
     return postponed.length === 0

@@ -1,4 +1,5 @@
 import pLimit, { type LimitFunction } from 'p-limit';
+import { withRedisForecast } from '../provision/redisForecast';
 import { moveAway } from '../reservedIp/moveReservedIp';
 import { readMemberStatus, type MemberStatus } from '../provision/memberStatus';
 import { nodeNamed } from '../ssh/nodes';
@@ -88,11 +89,18 @@ const readMembers = (run: Run, leaving: readonly string[]): Promise<MemberStatus
     ({ answering, members }) => answering.filter((name) => !leaving.includes(name)).length < quorumSize(members),
   );
 
-async function readForecast(run: Run, { databases }: Platform, nodeName: string, poweringOff: readonly string[]) {
+async function readForecast(
+  run: Run,
+  { databases, redis }: Platform,
+  nodeName: string,
+  poweringOff: readonly string[],
+) {
   const status = await readMembers(run, [nodeName, ...poweringOff]);
-  const data = status.inQuorum.length === 0 ? undefined : await databases?.read(run);
+  const [data, ofRedis] =
+    status.inQuorum.length === 0 ? [] : await Promise.all([databases?.read(run), redis?.read(run)]);
   const leaving = [...poweringOff, ...(await findLeaving(run))];
-  return { status, forecast: forecastPowerOff(status, nodeName, leaving, data?.database) };
+  const forecast = forecastPowerOff(status, nodeName, leaving, data?.database);
+  return { status, forecast: withRedisForecast(forecast, [nodeName, ...leaving], ofRedis?.redis) };
 }
 
 /** Nodes that another window is powering off or has just powered off: they may have answered before. */

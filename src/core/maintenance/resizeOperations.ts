@@ -1,4 +1,5 @@
 import type { OperatorParts } from '../operations/operatorParts';
+import { redisNodeMb } from '../model/redis';
 import { sizesIn, type Size } from '../model/cloud';
 import { DATABASE_NODE_MB } from '../model/databases';
 import { ClusterError, invalidInput } from '../model/errors';
@@ -48,6 +49,9 @@ export function createResizeOperations(parts: OperatorParts): ResizeOperations {
     const findRefusal = (size: Size): string | undefined => {
       if (size.memoryMb < nodeMb)
         return `${size.slug} is too small: the cluster's databases need nodes with ${nodeMb} MB of memory.`;
+      const neededMb = redisNodeMb(parts.snapshotOf(run.clusterId));
+      if (size.memoryMb < neededMb)
+        return `${size.slug} is too small: the Redis of the apps needs nodes with ${neededMb} MB of memory.`;
       if (size.diskGb < diskGb)
         return `${size.slug} has a disk of ${size.diskGb} GB, and a node's disk of ${diskGb} GB can't shrink.`;
       return run.platform.planning.checkSize(size, spec).find(({ isWarning }) => !isWarning)?.message;

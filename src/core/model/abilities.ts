@@ -29,6 +29,7 @@ const DECLARATIONS = {
   https: { flag: 'hasHttps', refusal: "can't order certificates. Add your own certificates to its routers." },
   databases: { flag: 'hasDatabases', refusal: 'has no databases for apps. Use a database outside the cluster.' },
   sharedFolders: { flag: 'hasSharedFolders', refusal: 'has no shared folders. Keep uploads in a bucket.' },
+  redis: { flag: 'hasRedis', refusal: 'has no Redis for apps. Use a Redis outside the cluster.' },
   alerts: { flag: 'hasAlerts', refusal: "can't send alerts. Use a monitoring service outside the cluster." },
   scheduledJobs: { flag: 'hasScheduledJobs', refusal: 'has no scheduled jobs.' },
 } as const satisfies Record<string, Declaration>;

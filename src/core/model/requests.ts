@@ -25,7 +25,7 @@ export interface OperationContext {
   readonly onLeft?: (note: string) => void;
   /** Destroy Cluster asks this when it could not undo its changes on servers of the user. Undefined cancels. Absent: `forget`. */
   readonly onNotUndone?: (reasons: readonly string[]) => Promise<'retry' | 'forget' | undefined>;
-  /** Without it, a destroy refuses a cluster that has databases. */
+  /** Without it, a destroy refuses a cluster that has databases or a Redis. */
   readonly deleteDatabases?: boolean;
 }
 
@@ -105,6 +105,8 @@ export interface PowerOffForecast {
   readonly isUnknown?: true;
   /** The quorum holds, but too few copies of the database remain. `breaksQuorum` is true then. */
   readonly endangersData?: true;
+  /** With `endangersData`: the copies are those of a Redis. */
+  readonly endangersRedis?: true;
   readonly sentence: string;
 }
 

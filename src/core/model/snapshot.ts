@@ -1,4 +1,5 @@
 import type { ActiveFault } from '../../../practice/src/protocol';
+import type { RedisSnapshot } from './redis';
 import type { AbilityFields } from './abilities';
 import type { PlatformName } from './cluster';
 import type { Exposure } from './exposure';
@@ -213,6 +214,8 @@ export interface ClusterSnapshot {
   readonly quorum?: QuorumSnapshot;
   /** Absent until the first Add Database. */
   readonly database?: DatabaseSnapshot;
+  /** One for each app that has a Redis. Absent until the first Add Redis. */
+  readonly redis?: readonly RedisSnapshot[];
   /** Absent while alerts are off. */
   readonly alerts?: AlertStatus;
   readonly nodes: readonly NodeSnapshot[];

@@ -1,4 +1,5 @@
 import type { AppSettingsSupport, Deployer, GitServer, Https, PlatformApps, ScheduledJobs } from './apps';
+import type { RedisService } from './redis';
 import type { PlatformTraits } from './platformTraits';
 import type { Installation, Settings, Units, Users } from './platformAdmin';
 import type { NodeConnection } from './nodeConnection';
@@ -52,6 +53,7 @@ export interface Platform extends PlatformTraits {
   readonly https?: Https;
   /** A replicated PostgreSQL database for each app. */
   readonly databases?: Databases;
+  readonly redis?: RedisService;
   readonly alerts?: Alerts;
   /** Serves `operator.ask`. */
   readonly plainRequests?: PlainRequestSender;

@@ -37,6 +37,8 @@ export interface ServerSoftware {
   readonly ownFolders: readonly string[];
   /** Has the server's copy of the databases, and stays when the server leaves. */
   readonly databaseFolder?: string;
+  /** The same for Redis. */
+  readonly redisFolder?: string;
   readonly ports: PlatformPorts & {
     readonly privateUdp: readonly number[];
     readonly loopback: readonly number[];

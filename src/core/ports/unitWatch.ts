@@ -47,6 +47,7 @@ export interface Units extends Required<
 > {
   readonly platform?: ClusterSnapshot['platform'];
   readonly database?: ClusterSnapshot['database'];
+  readonly redis?: ClusterSnapshot['redis'];
   readonly alerts?: ClusterSnapshot['alerts'];
   /** False if the states of all units are old. */
   readonly isCurrent: boolean;

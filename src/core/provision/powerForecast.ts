@@ -73,7 +73,7 @@ export function refuseToBreakQuorum(status: MemberStatus, nodeName: string, fore
   const { membersUpAfter, members, isUnknown } = forecast;
   if (forecast.endangersData === true)
     return new ClusterError(
-      `The database can't do without ${nodeName} now. ${forecast.sentence} Wait until more nodes have a current copy.`,
+      `${forecast.endangersRedis === true ? 'Redis' : 'The database'} can't do without ${nodeName} now. ${forecast.sentence} Wait until more nodes have a current copy.`,
       { code: 'breaksQuorum', remedy: 'refresh' },
     );
   if (isUnknown === true) {

@@ -75,6 +75,7 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
     ...(address.snapshot && { reservedIp: address.snapshot }),
     ...(quorum.up > 0 || isPoweredDown(quorum, nodes, seen) ? { quorum: describeQuorum(quorum, database) } : {}),
     ...(database && { database }),
+    ...(units.redis && { redis: units.redis }),
     ...(units.alerts && { alerts: units.alerts }),
     nodes: nodes.map((node) => {
       const upkeep = units.upkeep?.get(node.instanceId);

@@ -1,4 +1,5 @@
 import type { Platform } from '../../core/ports/platform';
+import { swarmRedis } from './redis/swarmRedis';
 import { swarmDeployer } from './apps/deployer';
 import { swarmRouting } from './apps/routing';
 import { swarmApps } from './apps/swarmApps';
@@ -58,6 +59,7 @@ export const swarmPlatform: Platform = {
   routing: swarmRouting,
   https: swarmHttps,
   databases: swarmDatabases,
+  redis: swarmRedis,
   plainRequests: swarmPlainRequests,
 
   // Manage the platform itself

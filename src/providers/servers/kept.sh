@@ -119,6 +119,8 @@ describe_kept() {
   [ -z "$list" ] || echo "note $REGISTRY_DATA stays, with your $list."
   [ ! -d "$DATABASE_FOLDER" ] ||
     echo "note This server's copy of the databases stays in $DATABASE_FOLDER, and PostgreSQL's packages stay installed. Delete the folder when you no longer need it."
+  [ ! -d "$REDIS_FOLDER" ] ||
+    echo "note This server's copy of Redis stays in $REDIS_FOLDER, and valkey-tools stays installed. Delete the folder when you no longer need it."
   list=$(kept_packages)
   [ -z "$list" ] || echo "note These packages stay, because you may be using them: ${list//$'\n'/, }."
 }

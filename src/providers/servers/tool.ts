@@ -39,6 +39,7 @@ export function renderTool(software: ServerSoftware): string {
     DATA_FOLDERS: list(software.dataFolders),
     OPEN_MARK: SERVER_OPEN_MARK,
     DATABASE_FOLDER: quote(software.databaseFolder ?? ''),
+    REDIS_FOLDER: quote(software.redisFolder ?? ''),
     OWN_FOLDERS: list(software.ownFolders),
     UNINSTALL_PROGRAM: quote(software.uninstall.program),
     UNINSTALL: list(software.uninstall.command),

@@ -14,7 +14,11 @@ export const destroyApp: Command = async (services, call) => {
   const { length } = cluster.database?.databases.filter((each) => appOfDatabase(each.app) === app) ?? [];
   const subject = length === 1 ? 'database is' : `${length} databases are`;
   const files = call.by === 'user' ? await describeFilesOfApp(found) : '';
-  const kept = (length === 0 ? '' : ` Its ${subject} kept until you run Destroy Database.`) + files;
+  const hasRedis = cluster.redis?.some((each) => each.app === app) === true;
+  const kept =
+    (length === 0 ? '' : ` Its ${subject} kept until you run Destroy Database.`) +
+    (hasRedis ? ' Its Redis is kept until you run Destroy Redis.' : '') +
+    files;
   const prompt = `This stops ${app} on ${cluster.name} and permanently deletes its releases, configuration, domains and logs.${kept} Type ${app} to confirm.`;
   if (call.by === 'user' && !(await confirmByTyping(app, `Destroy App ${app}`, prompt))) return;
   await withProgress(`Destroying ${app} on ${cluster.name}`, (context) => core.apps.destroy(cluster.id, app, context));

@@ -69,13 +69,18 @@ export const destroyCluster: Command = async ({ operator, log }, call) => {
 /** A user agrees to delete databases by confirming a prompt that begins with `warning`. */
 async function checkDatabases(core: Operator, { id, name }: { id: string; name: string }, call: Call) {
   if (call.by === 'program') return { warning: '', deleteDatabases: call.args.boolean('deleteDatabases', false) };
-  const [data, found] = await withProgress(`Looking for databases on ${name}`, ({ signal }) =>
-    Promise.all([core.databases.findDataAtRisk(id, signal), core.backups.findPassphrase(id, signal)]),
+  const [data, found, redis] = await withProgress(`Looking for databases on ${name}`, ({ signal }) =>
+    Promise.all([
+      core.databases.findDataAtRisk(id, signal),
+      core.backups.findPassphrase(id, signal),
+      core.redis.describeDataAtRisk(id, signal),
+    ]),
   );
   // The bucket may also have backups after Stop Backups, and of databases that have been destroyed.
   const hasBackups = found !== undefined || data?.lastBackupAt !== undefined;
   const sentences = [
     ...(data === undefined ? [] : [describeDataAtRisk(data)]),
+    ...(redis === undefined ? [] : [redis]),
     ...(hasBackups
       ? [
           'The backups stay in their bucket, but this computer forgets their passphrase, so make sure that you have saved it.',
@@ -83,7 +88,7 @@ async function checkDatabases(core: Operator, { id, name }: { id: string; name: 
       : []),
     ...(found?.hasChanged === true ? ['Another computer has changed it, so run Copy Backup Passphrase first.'] : []),
   ];
-  return { warning: sentences.map((each) => `${each} `).join(''), deleteDatabases: data !== undefined };
+  return { warning: sentences.map((each) => `${each} `).join(''), deleteDatabases: (data ?? redis) !== undefined };
 }
 
 type Left = { readonly notes: readonly string[] } | undefined;

@@ -158,6 +158,9 @@ function describePlan(cluster: ClusterSnapshot, plan: DrillPlan, speed: Speed | 
     `${plan.reason}.`,
     `${plan.quorum} ${count === 0 ? `No ${one} has to move` : `${count} ${count === 1 ? `${one} moves` : `${many} move`} to other nodes`}.`,
     ...(plan.writesRows ? ['Numbered rows are written to a temporary database, to show whether any are lost.'] : []),
+    ...(plan.redisOf === undefined
+      ? []
+      : [`Numbered entries are written to the Redis of ${plan.redisOf}, apart from its keys.`]),
     ...(plan.addresses === undefined ? [] : [`${plan.addresses}.`]),
     `The drill requests ${plan.probed} once a second, as a visitor would and directly from the surviving routers. The nodes are ${outageWords(cluster).started} again at the end, even if you cancel. This takes ${describeDuration(plan, speed)}.`,
     ...(canPowerOn(cluster) ? [] : [`The servers stay on. Docker and all its containers are killed. ${DRILL_TIMER}`]),

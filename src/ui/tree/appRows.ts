@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import { appRedisRows } from './redisRows';
 import { hasAbility } from '../../core/model/abilities';
 import { hasPlatform, type App, type AppDetails, type AppRelease, type ClusterApps } from '../../core/model/apps';
 import { internalAddress } from '../../core/model/names';
@@ -142,6 +143,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
         domainsRow(cluster, app.id, details),
         configRow(cluster, app.id, details),
         ...appDatabaseRows(cluster, operator, app.id),
+        ...appRedisRows(cluster, app.id),
         ...folderRows(cluster, app),
         ...appSettingsRows(cluster, app.id, details?.settings),
       ];

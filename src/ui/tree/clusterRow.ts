@@ -1,4 +1,5 @@
 import { formatCostSoFar, formatMoney, formatPrice, formatHourly } from '../../core/model/cost';
+import { redisSection } from './redisRows';
 import type { StepProgress } from '../../core/model/requests';
 import { type ClusterSnapshot, harmfulOverload } from '../../core/model/snapshot';
 import { isBilled, isSimulated, providerTitle, billingOf, machineWord, vendorWord } from '../../core/model/providers';
@@ -102,6 +103,7 @@ function clusterChildren(
     setupRow(cluster, note),
     operator && appsRow(cluster, operator),
     operator && databasesRow(cluster, operator),
+    redisSection(cluster),
     nodesRow(cluster),
     isBuilding ? undefined : platformRow(cluster),
     otherUnitsRow(cluster),

@@ -116,8 +116,8 @@ async function measureRefresh(cluster: Contender, from: number, apps: number) {
   return { seconds: median(times), calls: median(counts) };
 }
 
-/** What can be skipped. `apps` stands for everything but `database` and `folder`. */
-export const PARTS = ['apps', 'rate', 'memory', 'config', 'loss', 'refresh', 'database', 'folder'] as const;
+/** What can be skipped. `apps` stands for everything but `database`, `folder` and `redis`. */
+export const PARTS = ['apps', 'rate', 'memory', 'config', 'loss', 'refresh', 'database', 'folder', 'redis'] as const;
 type Part = (typeof PARTS)[number];
 
 export type Figures = Awaited<ReturnType<typeof takeFigures>>;

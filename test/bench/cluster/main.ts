@@ -9,6 +9,7 @@ import { takeFolderFigures } from './folder';
 import { median, PARTS, RECOVERY_SECONDS, takeFigures, type Figures } from './figures';
 import { createWithPlainCommands } from './plain';
 import { createWithProduct } from './product';
+import { takeRedisRates } from './redis';
 
 const count = v.parse(v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(9)), Number(process.argv[2]));
 const skipped = v.parse(v.array(v.picklist(PARTS)), process.argv.slice(3));
@@ -35,6 +36,7 @@ for (let run = 1; run <= count && !skipped.includes('apps'); run++) {
 }
 const database = skipped.includes('database') ? undefined : await takeDatabaseFigures(count, skipped);
 const folder = skipped.includes('folder') ? [] : await takeFolderFigures();
+const redis = skipped.includes('redis') ? [] : await takeRedisRates(count);
 
 interface Pair<T> {
   readonly ours: T;
@@ -122,6 +124,7 @@ const rows = [
   ),
   ...(database?.rows ?? []),
   ...folder,
+  ...ratio('valkey-benchmark, beside four plain replicas', redis, { limit: 0.7, isMinimum: true }, whole),
   processor,
 ];
 process.stdout.write(JSON.stringify(rows));

@@ -30,7 +30,7 @@ const DEBIAN_UNITS = Object.entries({ 'etcd-server': 'etcd.service', patroni: 'p
 const refuse = (reason: string): AgentError =>
   new AgentError('invalidInput', `${hostname()} can't run the database, because ${reason}`);
 
-async function isTaken(host: string, port: number): Promise<boolean> {
+export async function isTaken(host: string, port: number): Promise<boolean> {
   const server = createServer();
   try {
     await once(server.listen(port, host), 'listening');

@@ -1,4 +1,5 @@
 import { ClusterError, invalidInput } from '../../model/errors';
+import { chooseRedis } from './redisWriter';
 import type { ClusterSnapshot, NodeSnapshot } from '../../model/snapshot';
 import { unitWords } from '../../model/units';
 import type { DrillSupport } from '../../ports/platform';
@@ -12,7 +13,7 @@ export interface Choice {
   readonly reason: string;
 }
 
-interface Cluster extends Pick<ClusterSnapshot, 'name' | 'nodes' | 'software' | 'reservedIp' | 'database'> {
+interface Cluster extends Pick<ClusterSnapshot, 'name' | 'nodes' | 'software' | 'reservedIp' | 'database' | 'redis'> {
   readonly units: readonly DrillUnit[];
   readonly drill: DrillSupport;
 }
@@ -22,9 +23,10 @@ const LEADER = 1_000;
 const RESERVED_IP = 10_000;
 const ALL_STOPS = 1_000_000;
 const PRIMARY = 10_000_000;
+const REDIS_PRIMARY = PRIMARY / 2;
 
 /**
- * Chooses the nodes whose loss interrupts the most. The database's primary comes first.
+ * Chooses the nodes whose loss interrupts the most. The database's primary comes first, then that of a Redis.
  * Then come nodes that run all web processes or all routers, then that with the
  * reserved IP, then a pair with the leader, then those with the platform's most important parts or most processes.
  */
@@ -38,6 +40,9 @@ export function chooseWorstNodes(cluster: Cluster, count: number, app?: DrillApp
 }
 
 const isLeader = (node: NodeSnapshot): boolean => node.vote === 'leader';
+
+const isRedisPrimary = ({ redis }: Cluster, { name }: NodeSnapshot, app: DrillApp | undefined): boolean =>
+  name === (chooseRedis(redis, app?.name) ?? redis?.[0])?.primary;
 
 /** Each node alone, or all pairs. */
 const groupsOf = (nodes: readonly NodeSnapshot[], count: number): (readonly NodeSnapshot[])[] =>
@@ -59,6 +64,7 @@ function lossOfAll(cluster: Cluster, nodes: readonly NodeSnapshot[], app: DrillA
   return (
     loss +
     (hasPrimary ? PRIMARY : 0) +
+    (nodes.some((node) => isRedisPrimary(cluster, node, app)) ? REDIS_PRIMARY : 0) +
     (hasAddress ? RESERVED_IP : 0) +
     (hasLeader ? LEADER : 0) +
     (stopsAll ? ALL_STOPS : 0)
@@ -113,6 +119,7 @@ function describeRoles(cluster: Cluster, node: NodeSnapshot, app: DrillApp | und
   const processes = countProcesses(units, app);
   const roles = [
     ...(node.name === cluster.database?.primary ? ['database primary'] : []),
+    ...(isRedisPrimary(cluster, node, app) ? ['Redis primary'] : []),
     ...(isLeader(node) ? [`${software.consensus} leader`] : []),
     ...(node.name === cluster.reservedIp?.node ? ['reserved IP'] : []),
     ...units.flatMap(({ name }) => drill.describeUnit?.(name)?.role ?? []),

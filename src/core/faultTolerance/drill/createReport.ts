@@ -43,6 +43,7 @@ export function createReport(
     notBack: measured.notBack,
     ...(measured.data === undefined ? {} : { data: measured.data }),
     ...(measured.database && { database: measured.database }),
+    ...(measured.redis && { redis: measured.redis }),
     ...(measured.reservedIp && { reservedIp: measured.reservedIp }),
   };
   const markdown = renderReport({

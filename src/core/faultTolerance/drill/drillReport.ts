@@ -28,6 +28,8 @@ export interface DrillReport {
   readonly reservedIp?: ReservedIpReport;
   /** Absent: the cluster has no database that takes writes. */
   readonly database?: DatabaseReport;
+  /** The same for the Redis of one app. A failover may lose its last entries. */
+  readonly redis?: DatabaseReport;
   readonly markdown: string;
 }
 

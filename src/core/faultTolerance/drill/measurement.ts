@@ -25,5 +25,6 @@ export interface DrillMeasurement extends Pick<PreparedDrill, 'plan' | 'placemen
   readonly notBack: readonly string[];
   readonly data?: DataReport;
   readonly database?: DatabaseReport;
+  readonly redis?: DatabaseReport;
   readonly reservedIp?: ReservedIpReport;
 }

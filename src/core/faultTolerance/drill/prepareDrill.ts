@@ -1,4 +1,6 @@
 import { dnsChoiceOf } from '../../dns/dnsChoice';
+import { withRedisForecast } from '../../provision/redisForecast';
+import { chooseRedis } from './redisWriter';
 import { readMemberStatus, type MemberStatus } from '../../provision/memberStatus';
 import { forecastPowerOff, refuseToBreakQuorum } from '../../provision/powerForecast';
 import { ClusterError, invalidInput } from '../../model/errors';
@@ -40,6 +42,8 @@ export interface DrillPlan {
   readonly apps?: readonly string[];
   /** Why the cluster is not healthy. A drill on it may cause an outage that a healthy cluster would not have. */
   readonly weakness?: string;
+  /** The app to whose Redis numbered entries are written meanwhile. */
+  readonly redisOf?: string;
   /** Numbered rows are written to the database meanwhile. */
   readonly writesRows?: true;
   /** How long it takes, at least and at most. */
@@ -87,17 +91,18 @@ export async function prepareDrill(
   const apps = findApps(units.filter(({ isRunning }) => isRunning)).filter(({ name }) => !hidden.includes(name));
   const app = chooseApp(apps, request.app);
   const status = await readMemberStatus(run);
-  const { database } = cluster;
+  const { database, redis } = cluster;
+  const redisOf = chooseRedis(redis, app?.name)?.app;
   const choose = (count: number) => chooseWorstNodes(running, count, app);
   // A cluster of three may lose only one node.
   const worst = choose(MAX_DRILL_NODES);
   const choice =
     request.nodes === undefined
-      ? forecast(status, worst.nodes, database).breaksQuorum
+      ? forecast(status, worst.nodes, database, redis).breaksQuorum
         ? choose(1)
         : worst
       : checkChosenNodes(running, request.nodes, app);
-  const { sentence: quorum } = forecastDrill(status, choice.nodes, database);
+  const { sentence: quorum } = forecastDrill(status, choice.nodes, database, redis);
 
   const placement = placementOf(running, choice.nodes);
   const waiting = findWaiting(placement, []);
@@ -115,6 +120,7 @@ export async function prepareDrill(
       quorum,
       minutes: drill.minutes,
       ...(database?.isSetUp === true && !database.isReadOnly && { writesRows: true }),
+      ...(redisOf !== undefined && { redisOf }),
       moving: waiting,
       stopping: lostUnits(placement).flatMap(({ name }) => (waiting.includes(name) ? [] : [name])),
       probed: (app && hostOf(visited)) ?? `the health check of ${nodesWithRouter(cluster).length} routers`,
@@ -136,16 +142,21 @@ export async function prepareDrill(
   };
 }
 
-const forecast = (status: MemberStatus, nodes: readonly string[], database?: DatabaseSnapshot): PowerOffForecast =>
-  forecastPowerOff(status, nodes[0] ?? '', nodes, database);
+const forecast = (
+  status: MemberStatus,
+  nodes: readonly string[],
+  database?: DatabaseSnapshot,
+  redis?: ClusterSnapshot['redis'],
+): PowerOffForecast => withRedisForecast(forecastPowerOff(status, nodes[0] ?? '', nodes, database), nodes, redis);
 
 /** The quorum while the nodes are off. @throws ClusterError breaksQuorum, invalidInput */
 export function forecastDrill(
   status: MemberStatus,
   nodes: readonly string[],
   database?: DatabaseSnapshot,
+  redis?: ClusterSnapshot['redis'],
 ): PowerOffForecast {
-  const all = forecast(status, nodes, database);
+  const all = forecast(status, nodes, database, redis);
   if (!all.breaksQuorum) return all;
   const isTooSmall = nodes.length > failureTolerance(status.members);
   if (isTooSmall && nodes.some((name) => !forecast(status, [name]).breaksQuorum)) {

@@ -54,6 +54,7 @@ export function renderReport(input: Input): string {
         ]),
     ),
     ...describeDatabase(facts),
+    ...describeRedis(facts),
     '## What moved',
     facts.moved.length === 0
       ? `No ${one} moved to another node.`
@@ -97,6 +98,19 @@ function describeDatabase({ database }: Input['facts']): string[] {
       [[rowsAcknowledged, rowsLost ?? 'unknown', secondsWithoutWrites, primary ?? 'none', copies].map(String)],
     ),
     'Numbered rows were written to a temporary database, one after the other, from the nodes that stayed on. A row counts as lost if its commit was acknowledged and it was missing at the end.',
+  ];
+}
+
+function describeRedis({ redis }: Input['facts']): string[] {
+  if (redis === undefined) return [];
+  const { rowsAcknowledged, rowsLost, secondsWithoutWrites, primary, copies } = redis;
+  return [
+    '## Redis',
+    table(
+      ['Writes acknowledged', 'Writes lost', 'Seconds without writes', 'Primary now', 'Current copies'],
+      [[rowsAcknowledged, rowsLost ?? 'unknown', secondsWithoutWrites, primary ?? 'none', copies].map(String)],
+    ),
+    "Numbered entries were written to an app's Redis, apart from the app's keys. Replication is asynchronous, so a failover may lose the last ones.",
   ];
 }
 

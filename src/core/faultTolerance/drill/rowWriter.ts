@@ -1,4 +1,5 @@
 import { ClusterError, messageOf } from '../../model/errors';
+import { capitalize } from '../../model/format';
 import { Stopwatch } from '../../plan/stopwatch';
 import { untilDestroyed } from '../../plan/untilDestroyed';
 import type { Databases } from '../../ports/databases';
@@ -14,6 +15,12 @@ const ASLEEP_MS = 30_000;
 const FIRST_ROW_MS = 60_000;
 const MAX_CATCH_UP_MS = 5 * 60_000;
 
+interface Store extends Pick<Databases, 'drillRows'> {
+  read(
+    run: Run,
+  ): Promise<{ database?: { primary?: string | undefined; copies: readonly string[] } | undefined } | undefined>;
+}
+
 /** Writes numbered rows throughout a drill, and then looks for each one whose commit was acknowledged. */
 export class RowWriter {
   readonly #acknowledged: number[] = [];
@@ -26,8 +33,9 @@ export class RowWriter {
   /** `through` are nodes that stay on. */
   constructor(
     private readonly run: Run,
-    private readonly databases: Databases,
+    private readonly databases: Store,
     private readonly through: readonly string[],
+    readonly name = 'the database',
   ) {}
 
   /** Resolves when the first row is written. */
@@ -39,7 +47,7 @@ export class RowWriter {
     while (!this.isWriting) {
       if (stopwatch.elapsedMs > FIRST_ROW_MS)
         throw new ClusterError(
-          'The database accepted no writes, so the drill did not start. Check its row in the Clusters view.',
+          `${capitalize(this.name)} accepted no writes, so the drill did not start. Check its row in the Clusters view.`,
           { code: 'unitFailed', remedy: 'refresh' },
         );
       await provider.clock.sleep(PAUSE_MS, signal);
@@ -54,7 +62,7 @@ export class RowWriter {
     const stopwatch = new Stopwatch(run.provider.clock);
     let after = (await databases.read(lasting))?.database;
     while ((after?.copies.length ?? 0) < copies && stopwatch.elapsedMs < MAX_CATCH_UP_MS && !run.signal.aborted) {
-      report(`Waiting for the database: ${after?.copies.length ?? 0} of ${copies} copies are current`);
+      report(`Waiting for ${this.name}: ${after?.copies.length ?? 0} of ${copies} copies are current`);
       await run.provider.clock.sleep(1_000, lasting.signal);
       after = (await databases.read(lasting))?.database;
     }

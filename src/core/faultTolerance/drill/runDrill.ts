@@ -1,4 +1,5 @@
 import { readMemberStatus } from '../../provision/memberStatus';
+import { createRedisWriter } from './redisWriter';
 import { powerPlan } from '../../provision/powerSteps';
 import { ClusterError, isCancelled, messageOf } from '../../model/errors';
 import { joinNames } from '../../model/format';
@@ -59,8 +60,10 @@ export async function runDrill(drill: Drill): Promise<DrillMeasurement> {
   const monitor = new Monitor({ ...prepared, run, target });
   const { databases } = run.platform;
   const rows = databases && prepared.plan.writesRows && new RowWriter(run, databases, prepared.staying);
+  const entries = createRedisWriter(run, prepared.plan.redisOf, prepared.staying);
   try {
     await rows?.start();
+    await entries?.start();
     const startedAt = await readExactTime(run.provider.clock, run.signal);
     drill.report(`Measuring before the ${words.stop}`, 0);
     await run.provider.clock.sleep(BASELINE_MS, run.signal);
@@ -71,11 +74,12 @@ export async function runDrill(drill: Drill): Promise<DrillMeasurement> {
     const address = new ReservedIpMove(run, nodes);
     await address.beforePowerOff();
     // Another node may have failed during the measurement.
-    forecastDrill(await readMemberStatus(run), nodes, (await databases?.read(run))?.database);
+    const redisNow = prepared.cluster.redis && (await run.platform.redis?.read(run))?.redis;
+    forecastDrill(await readMemberStatus(run), nodes, (await databases?.read(run))?.database, redisNow);
     const record = await recordDrillStart(run, records, prepared);
     const off = new Set<string>();
     try {
-      const times = await powerOffAndOn({ ...drill, address, hadVisitors, rows }, monitor, off);
+      const times = await powerOffAndOn({ ...drill, address, hadVisitors, rows, entries }, monitor, off);
       await monitor.stop();
       const data = await waitForData(run, {
         onAt: times.onAt,
@@ -85,6 +89,8 @@ export async function runDrill(drill: Drill): Promise<DrillMeasurement> {
       await recordDrillEnd(untilDestroyed(run), records, { ...record, nodes: [] });
       const copies = prepared.cluster.database?.copies.length ?? 0;
       const database = await rows?.finish(copies, (message) => drill.report(message, 0.9));
+      const redisCopies = prepared.cluster.redis?.find(({ app }) => app === prepared.plan.redisOf)?.copies.length ?? 0;
+      const redis = await entries?.finish(redisCopies, (message) => drill.report(message, 0.9));
       const { samples, nameChanges, moved } = monitor;
       const measured = {
         ...prepared,
@@ -96,6 +102,7 @@ export async function runDrill(drill: Drill): Promise<DrillMeasurement> {
         nameChanges,
         moved: [...moved.values()],
         ...(database && { database }),
+        ...(redis && { redis }),
         ...(address.report && { reservedIp: address.report }),
       };
       return data === undefined ? measured : { ...measured, data };
@@ -112,6 +119,7 @@ export async function runDrill(drill: Drill): Promise<DrillMeasurement> {
   } finally {
     await monitor.stop();
     await rows?.cleanUp();
+    await entries?.cleanUp();
   }
 }
 
@@ -138,7 +146,12 @@ type Times = Pick<DrillMeasurement, 'offAt' | 'onAt' | 'endedAt' | 'notMoved' | 
 
 /** Adds the nodes whose power-off has completed to `off`. */
 async function powerOffAndOn(
-  drill: Drill & { address: ReservedIpMove; hadVisitors: boolean; rows: RowWriter | undefined },
+  drill: Drill & {
+    address: ReservedIpMove;
+    hadVisitors: boolean;
+    rows: RowWriter | undefined;
+    entries: RowWriter | undefined;
+  },
   monitor: Monitor,
   off: Set<string>,
 ): Promise<Times> {
@@ -157,7 +170,10 @@ async function powerOffAndOn(
   const offAt = Math.min(...(await Promise.all(powerOffs)));
   await address.afterPowerOff(offAt);
 
-  const down = (): string[] => [...monitor.silentParts(), ...(drill.rows?.isWriting === false ? ['the database'] : [])];
+  const down = (): string[] => [
+    ...monitor.silentParts(),
+    ...[drill.rows, drill.entries].flatMap((each) => (each?.isWriting === false ? each.name : [])),
+  ];
   const waiting = (): string[] => findWaiting(placement, [...monitor.moved.keys()]);
   await waitForRecovery(run, {
     minMs: MIN_OFF_MS,

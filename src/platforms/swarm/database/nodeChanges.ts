@@ -11,6 +11,7 @@ import type { Part } from '../../../core/ports/maintenance';
 import type { Run } from '../../../core/ports/step';
 import { nodeNamed, nodesLacking, onAllNodes, onEachNode, withNode } from '../../../core/ssh/nodes';
 import { callAgent, readStatus } from '../client';
+import { findRedisObstacle } from '../redis/nodeChanges';
 import { addCopies, readDatabase, waitForCopies } from './serverSteps';
 
 /** Long enough for a fail-over. */
@@ -27,7 +28,7 @@ export async function warnOfOldCopy(run: Run, name: string): Promise<string | un
   return `${name} keeps an older copy of the databases in ${ASIDE_FOLDER}, which may have commits that no other node has. Save it first if you need it.`;
 }
 
-/** @throws ClusterError timedOut unless the database can do without the node's copy. `isLast`: the primary must have moved too. */
+/** @throws ClusterError timedOut unless the database and every Redis can do without the node's copy. `isLast`: the primary must have moved too. */
 export async function ensureSpareCopy(run: Run, name: string, isLast: boolean): Promise<void> {
   const { privateAddress = '' } = nodeNamed(run, name);
   let reason: string | undefined;
@@ -37,7 +38,7 @@ export async function ensureSpareCopy(run: Run, name: string, isLast: boolean): 
     const isPrimary = isLast && database?.isSetUp === true && database.primary === privateAddress;
     reason =
       findCopyShortage(database, privateAddress, true) ??
-      (isPrimary ? "it is still the database's primary" : undefined);
+      (isPrimary ? "it is still the database's primary" : await findRedisObstacle(run, privateAddress));
     advice = (database?.catchingUp ?? []).length > 0 ? 'Try again when the standbys have caught up.' : POWER_ON;
     if (reason !== undefined) run.report(`Waiting: ${reason}`);
     return reason === undefined;

@@ -11,6 +11,7 @@ import { unverified, type Run, type Step } from '../../../core/ports/step';
 import { callAgent, callCluster } from '../client';
 import { ensureSpareCopy, warnOfOldCopy } from '../database/nodeChanges';
 import { addCopies } from '../database/serverSteps';
+import { redisCopyStep } from '../redis/nodeChanges';
 import { joinSteps } from '../setup/setup';
 import { readClusterStatus, readNodeStatus } from './rejoin';
 import { inTurn } from './turn';
@@ -30,7 +31,13 @@ export const swarmMembership: Membership = {
   },
   steps: ({ verb, node }, { reservedIp }) => ({
     leave: [leaveStep(node), dropCopyStep(node)],
-    join: [...joinSteps(node), servingStep(node), copyStep(node), ...(reservedIp === true ? [tellMachinesStep] : [])],
+    join: [
+      ...joinSteps(node),
+      servingStep(node),
+      copyStep(node),
+      redisCopyStep(node),
+      ...(reservedIp === true ? [tellMachinesStep] : []),
+    ],
     settle: verb === 'add' ? [] : [processesStep],
   }),
 };

@@ -7,6 +7,7 @@ import type { Recovery } from '../../../core/ports/maintenance';
 import { unverified, type Run, type Step } from '../../../core/ports/step';
 import { callAgent, failedWith, readStatus } from '../client';
 import { recoverDatabase, RECOVERY_ADVICE } from '../database/nodeChanges';
+import { recoverRedisStep } from '../redis/nodeChanges';
 import { readNodeStatus, rejoin } from './rejoin';
 
 /** Copies the folder $1 to $2 once. Without quorum, nothing in it changes but the count of elections. */
@@ -89,8 +90,8 @@ export const swarmRecovery: Recovery = {
       members: members.filter(({ isManager }) => isManager).map(({ address }) => address),
     };
   },
-  steps: [forceStep, rejoinStep, databaseStep],
+  steps: [forceStep, rejoinStep, databaseStep, recoverRedisStep],
   advice:
     'Recent removals may be undone: check the git keys, the apps and their configuration, the domains and the reserved IP token. ' +
-    `A node that returns keeps a copy of its own state in ${SWARM_FOLDER}-before-recovery-<time>, unless its agent is old. Start with summary.txt there. ${RECOVERY_ADVICE}`,
+    `A node that returns keeps a copy of its own state in ${SWARM_FOLDER}-before-recovery-<time>, unless its agent is old. Start with summary.txt there. ${RECOVERY_ADVICE} A Redis also continues from its newest remaining copy, which replaces that of a node that returns.`,
 };

@@ -11,6 +11,7 @@ import type { NodeUpdates } from '../../../core/ports/maintenance';
 import type { Run } from '../../../core/ports/step';
 import { readStatus, runProgram } from '../client';
 import { readDatabase, waitForCopies } from '../database/serverSteps';
+import { rememberRedisCopies } from '../redis/nodeChanges';
 import { installAgent, uploadAgent } from '../setup/agentStep';
 import { isOutdated } from '../setup/chooseAgent';
 import { readNodeStatus } from './rejoin';
@@ -55,9 +56,11 @@ export const swarmUpdates: NodeUpdates = {
   whileDrained: (run, name, work) =>
     inTurn(run, name, 'reboot', async (drain) => {
       const hadCopy = (await readDatabase(run))?.copies.includes(nodeNamed(run, name).privateAddress ?? '');
+      const waitForRedis = await rememberRedisCopies(run, name);
       await drain();
       await work(drain);
       if (hadCopy === true) await waitForCopies({ ...run, scope: [name] });
+      await waitForRedis();
     }),
 
   async install(run, name) {

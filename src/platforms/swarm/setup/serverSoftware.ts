@@ -1,4 +1,5 @@
 import { DATABASE_FOLDER } from '../../../protocol/databaseServer';
+import { REDIS_FOLDER } from '../../../protocol/redis';
 import { GIT_UNIT, AGENT_PATH, PORTS, UNITS } from '../../../protocol';
 import type { ServerSoftware } from '../../../core/ports/servers';
 import { GENERAL_PACKAGES, NODE_PACKAGES } from './nodePackages';
@@ -26,6 +27,7 @@ export const SERVER_SOFTWARE: ServerSoftware = {
   uninstall: { program: AGENT_PATH, command: ['node', AGENT_PATH, 'uninstall'] },
   ownFolders: ['/etc/deis', '/usr/local/lib/deis', '/var/lib/deis', '/run/deis'],
   databaseFolder: DATABASE_FOLDER,
+  redisFolder: REDIS_FOLDER,
   ports: {
     ...SWARM_PORTS,
     privateUdp: [PORTS.gossip, VXLAN_PORT],

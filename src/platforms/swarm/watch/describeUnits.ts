@@ -1,4 +1,6 @@
 import { UNITS } from '../../../protocol';
+import { findRedisTrouble } from '../../../core/model/redis';
+import { describeRedis } from '../redis/describeRedis';
 import { joinNames } from '../../../core/model/format';
 import type { NodeSnapshot, NodeUpkeep, ObservedUnit } from '../../../core/model/snapshot';
 import type { Units, UnitView } from '../../../core/ports/unitWatch';
@@ -24,6 +26,13 @@ export function describeUnits(seen: SwarmSeen | undefined, { nodes, activity, is
       : [{ node, report, isCurrent: node.state === 'ready' && !report.isOld && !isRemembered }];
   });
   const current = reported.filter(({ isCurrent }) => isCurrent);
+  const withAgent = current.filter(({ report }) => report.hasAgent);
+  const redis = describeRedis(redisIn(withAgent), nodes) ?? describeRedis(redisIn(reported), nodes, false);
+  const [redisTrouble] = (redis ?? []).flatMap((each) => {
+    const trouble =
+      each.isCurrent && each.state !== 'unfinished' ? findRedisTrouble(each, withAgent.length) : undefined;
+    return trouble === undefined ? [] : `the Redis of ${each.app} ${trouble}`;
+  });
   return {
     units: [...PARTS].sort().flatMap((name) => reported.map((each) => describePart(each, name))),
     processes: describeProcesses(reported, wanted),
@@ -40,7 +49,8 @@ export function describeUnits(seen: SwarmSeen | undefined, { nodes, activity, is
     database:
       describeDatabase(databasesIn(current.filter(({ report }) => report.hasAgent)), nodes) ??
       describeDatabase(databasesIn(reported), nodes, false),
-    trouble: describeTrouble(nodes, current),
+    ...(redis && { redis }),
+    trouble: describeTrouble(nodes, current) ?? redisTrouble,
     upkeep: new Map(current.flatMap(({ node, report: { upkeep } }) => (upkeep ? [[node.instanceId, upkeep]] : []))),
     losses: listDown(current.filter(({ report }) => report.isLongDown)),
   };
@@ -79,6 +89,8 @@ function describeProcesses(reported: readonly Reported[], wanted: SwarmSeen['wan
 }
 
 const databasesIn = (reported: readonly Reported[]) => reported.flatMap(({ report }) => report.database ?? []);
+
+const redisIn = (reported: readonly Reported[]) => reported.map(({ report }) => report.redis);
 
 const listDown = (reported: readonly Reported[]): string[] =>
   reported.flatMap(({ node, report }) => report.down.map((unit) => `${unit} does not answer on ${node.name}`));

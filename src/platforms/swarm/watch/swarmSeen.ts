@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { RedisStatus } from '../../../protocol/redis';
 import { Container } from '../../../protocol';
 import { nodeUpkeep } from './nodeUpkeep';
 import { DatabaseSeen } from '../database/describeDatabase';
@@ -36,6 +37,7 @@ const report = v.object({
   missingImages: v.number(),
   unreadableRecords: v.optional(v.array(v.string())),
   database: v.optional(DatabaseSeen),
+  redis: v.optional(v.array(RedisStatus)),
   upkeep: v.optional(nodeUpkeep),
 });
 export type Report = v.InferOutput<typeof report>;

@@ -4,4 +4,5 @@ import { measureCluster } from './cluster.bench.mjs';
 /** It needs root, and the whole computer for a few minutes. */
 export const isOnRequest = true;
 
-export const measure = () => measureCluster(['rate', 'memory', 'config', 'loss', 'refresh', 'database', 'redis']);
+export const measure = () =>
+  measureCluster(['rate', 'memory', 'config', 'loss', 'refresh', 'database', 'folder', 'redis']);

@@ -45,7 +45,7 @@ it('The Redis of apps', { timeout: 1_500_000 }, async (t) => {
       `${address} ${REDIS_PORTS.server}`,
       `${address} ${REDIS_PORTS.sentinel}`,
     ]);
-    const probe = `for to in ${parts.map((part) => `"${part}"`).join(' ')}; do (nc -w 2 $to -e true && echo $to) & done; wait
+    const probe = `for to in ${parts.map((part) => `"${part}"`).join(' ')}; do (nc -w 2 $to -e true 2> /dev/null && echo $to) & done; wait
       password=\${REDIS_URL#redis://:}; (echo "AUTH \${password%@*}"; sleep 1) | nc -w 2 ${REDIS_HOST} ${REDIS_PORTS.proxy}`;
     assert.match((await apps.run(id, QUEUE, probe, context)).output, /^-WRONGPASS/);
     const memory =

@@ -147,7 +147,7 @@ export const SUITES = [
   ...inPart('cluster', { folder: 'test/cluster/drills', needs: 'machines', isDrill: true }, [
     { name: 'app-databases', minutes: 3.5, files: 'appDatabases',
       covers: DATABASE },
-    { name: 'redis', minutes: 6, files: 'redis',
+    { name: 'redis', minutes: 5.5, files: 'redis',
       covers: 'src/agent/redis src/core/redis src/platforms/swarm/redis' },
     { name: 'redis-nodes', minutes: 7, files: 'redisNodes',
       covers: 'src/agent/redis src/platforms/swarm/redis' },
@@ -185,7 +185,7 @@ export const SUITES = [
       covers: 'src/agent/jobs' },
     { name: 'security-updates', minutes: 4, mayRetry: true, files: 'securityUpdates',
       covers: 'src/agent/upkeep' },
-    { name: 'shared-folders', minutes: 6, files: 'sharedFolders',
+    { name: 'shared-folders', minutes: 6.5, files: 'sharedFolders',
       covers: 'src/agent/folders src/agent/apps/folderMount.ts src/core/apps/copyFiles.ts test/fixtures/gallery' },
     { name: 'droplet-folders', minutes: 2, files: 'foldersOnDroplets',
       covers: 'src/agent/folders src/agent/apps/folderMount.ts src/agent/limits/limitFiles.ts' },

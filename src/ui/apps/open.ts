@@ -112,7 +112,8 @@ function listen({ operator, clusterId, isPrivate, log }: Options): Promise<Serve
     try {
       if (isPrivate) {
         await operator.apps.addresses.tunnelToRouter(clusterId, socket, ended.signal);
-        return socket.destroySoon();
+        socket.destroySoon();
+        return;
       }
       const router = await operator.apps.addresses.connectToRouter(clusterId, ended.signal);
       await Promise.all([pipeline(socket, router), pipeline(router, socket)]);

@@ -149,7 +149,7 @@ export const SUITES = [
       covers: DATABASE },
     { name: 'redis', minutes: 5.5, files: 'redis',
       covers: 'src/agent/redis src/core/redis src/platforms/swarm/redis' },
-    { name: 'redis-nodes', minutes: 7, files: 'redisNodes',
+    { name: 'redis-nodes', minutes: 6, files: 'redisNodes',
       covers: 'src/agent/redis src/platforms/swarm/redis' },
     { name: 'backups', minutes: 3.5, files: 'backups',
       covers: 'src/agent/database/backups src/agent/database/restores src/core/database' },

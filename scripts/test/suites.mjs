@@ -187,7 +187,7 @@ export const SUITES = [
       covers: 'src/agent/upkeep' },
     { name: 'shared-folders', minutes: 6.5, files: 'sharedFolders',
       covers: 'src/agent/folders src/agent/apps/folderMount.ts src/core/apps/copyFiles.ts test/fixtures/gallery' },
-    { name: 'droplet-folders', minutes: 2, files: 'foldersOnDroplets',
+    { name: 'droplet-folders', minutes: 1.5, files: 'foldersOnDroplets',
       covers: 'src/agent/folders src/agent/apps/folderMount.ts src/agent/limits/limitFiles.ts' },
     { name: 'starved-nodes', minutes: 4, mayRetry: true, files: 'starvedNodes',
       covers: 'src/core/watch src/platforms/swarm/watch src/platforms/swarm/client' },

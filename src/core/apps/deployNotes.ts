@@ -16,5 +16,5 @@ export const rotationOf = (processes: number, isSticky: boolean, library: string
   processes < 2 || isSticky ? undefined : { processes, ...(library !== undefined && { library }) };
 
 export const describeRotation = ({ processes, library }: Rotation): string =>
-  `Requests rotate between ${processes} processes, which share no memory or files.` +
+  `Requests rotate between ${processes} processes, which share no memory, and files only through a shared folder.` +
   (library === undefined ? '' : ` The app uses ${library}, which needs sticky sessions. Turn them on in App Settings.`);

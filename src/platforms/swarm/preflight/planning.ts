@@ -49,7 +49,7 @@ function describe(spec: ClusterSpec): PlanTexts {
   const swap = spec.swapSizeMb === 0 ? 'none' : `${spec.swapSizeMb} MB on every node`;
   return {
     caveat:
-      'Apps are stateless: what a process writes is lost when it moves. Keep data in a database, which Add Database provides.',
+      'Apps are stateless: what a process writes is lost when it moves. To keep data, use Add Database or Add Shared Folder.',
     baseTitle: BASE_TITLE,
     diskUse: 'the system, swap and the images',
     resources: [

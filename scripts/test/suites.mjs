@@ -187,7 +187,7 @@ export const SUITES = [
       covers: 'src/agent/upkeep' },
     { name: 'shared-folders', minutes: 6.5, files: 'sharedFolders',
       covers: 'src/agent/folders src/agent/apps/folderMount.ts src/core/apps/copyFiles.ts test/fixtures/gallery' },
-    { name: 'services-window', minutes: 3, needs: 'browser', files: 'servicesWindow',
+    { name: 'services-window', minutes: 2.5, needs: 'browser', files: 'servicesWindow',
       covers: 'src/ui/folders src/ui/redis' },
     { name: 'droplet-folders', minutes: 1.5, files: 'foldersOnDroplets',
       covers: 'src/agent/folders src/agent/apps/folderMount.ts src/agent/limits/limitFiles.ts' },

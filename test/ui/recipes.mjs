@@ -163,6 +163,17 @@ export async function acceptDefault(page, title) {
   await accept(page);
 }
 
+/** Answers the dialog with this title that asks for a file or a folder. It ignores its button while it reads a folder. */
+export async function chooseFile(page, title, file) {
+  await question(page, title);
+  const box = page.locator('.quick-input-widget');
+  await retry(page, `${file} can't be chosen`, async (timeout) => {
+    await box.locator('.quick-input-box input').fill(file, { timeout });
+    await box.getByRole('button', { name: /^(OK|Choose|Copy|Copy Here)$/ }).click({ timeout });
+    await box.waitFor({ state: 'hidden', timeout });
+  });
+}
+
 /** The titles of Create Cheap Cluster: its first question, and its list of answers. */
 export const WHERE = /^Create Cheap Cluster$/;
 export const ANSWERS = /^Create Cheap Cluster ".*" on /;

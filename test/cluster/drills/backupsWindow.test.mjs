@@ -37,17 +37,6 @@ async function answerPrompt(prompt, text) {
   return await ui.answer(page, text);
 }
 
-async function chooseFile(title, file) {
-  await ui.question(page, title);
-  const box = page.locator('.quick-input-widget');
-  // The dialog ignores its button while it reads a folder.
-  await ui.retry(page, `${file} can't be chosen`, async (timeout) => {
-    await box.locator('.quick-input-box input').fill(file, { timeout });
-    await box.getByRole('button', { name: /^(OK|Choose)$/ }).click({ timeout });
-    await box.waitFor({ state: 'hidden', timeout });
-  });
-}
-
 async function enterBucket({ url, accessKeyId, secretAccessKey }) {
   await answerPrompt('S3-compatible bucket', url);
   await answerPrompt('access key ID', accessKeyId);
@@ -137,7 +126,7 @@ describe('Backups through the window', { timeout: 25 * MINUTE }, () => {
     await picture('passphrase');
     const shown = await ui.answerDialog(page, 'Save to a File…');
     const file = path.join(home, 'passphrase.txt');
-    await chooseFile('Save Passphrase', file);
+    await ui.chooseFile(page, 'Save Passphrase', file);
     await ui.notification(page, 'are backed up');
     await ui.rowSays(page, VIEW, /^Backups/, 'just now');
     assert.ok(shown.includes(/Passphrase: (.+)/.exec(fs.readFileSync(file, 'utf8'))[1]));
@@ -165,20 +154,20 @@ describe('Backups through the window', { timeout: 25 * MINUTE }, () => {
   storyStep('a downloaded backup can be restored, and half of it changes nothing', async () => {
     const [whole, half] = ['whole.dump', 'half.dump'].map((name) => path.join(home, name));
     await ui.chooseFromContextMenu(page, databaseRow(), 'Download Backup…');
-    await chooseFile('Download Backup', whole);
+    await ui.chooseFile(page, 'Download Backup', whole);
     await ui.notification(page, 'The file is not encrypted');
     const dump = fs.readFileSync(whole);
     fs.writeFileSync(half, dump.subarray(0, dump.length / 2));
     await sign('third');
 
     await beginRestore('From a File…');
-    await chooseFile('Choose a Dump', half);
+    await ui.chooseFile(page, 'Choose a Dump', half);
     await ui.notification(page, "The app's data was not changed");
     await picture('half');
     await assertEntries('first', 'second', 'third');
 
     await beginRestore('From a File…');
-    await chooseFile('Choose a Dump', whole);
+    await ui.chooseFile(page, 'Choose a Dump', whole);
     await finishRestore();
     await assertEntries('first', 'second');
   });
@@ -191,7 +180,7 @@ ALTER TABLE ONLY public.sessions ADD CONSTRAINT is_valid CHECK (expires > now())
     fs.writeFileSync(file, [...tables, expired].join('\n'));
     await ui.runWithoutNotifications(page, 'View: Close All Editors');
     await beginRestore('From a File…');
-    await chooseFile('Choose a Dump', file);
+    await ui.chooseFile(page, 'Choose a Dump', file);
     await ui.dialog(page).waitFor();
     await picture('lossy');
     assert.match(await ui.answerDialog(page, 'Show Details'), /2 rows → no table[^]*could not be restored[^]*is_valid/);

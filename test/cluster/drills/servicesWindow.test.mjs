@@ -20,17 +20,6 @@ let window, page, tab, address;
 const picture = (name) => saveWindow(window, `services-${name}`);
 const folderRow = () => ui.treeRow(page, VIEW, /^Shared folder/);
 
-async function chooseOnDisk(title, file, button) {
-  await ui.question(page, title);
-  const box = page.locator('.quick-input-widget');
-  // The dialog ignores its button while it reads a folder.
-  await ui.retry(page, `${file} can't be chosen`, async (timeout) => {
-    await box.locator('.quick-input-box input').fill(file, { timeout });
-    await box.getByRole('button', { name: button }).click({ timeout });
-    await box.waitFor({ state: 'hidden', timeout });
-  });
-}
-
 describe('A shared folder and a Redis through the window', { timeout: 20 * MINUTE }, () => {
   before(async () => {
     const folder = path.join(home, 'gallery');
@@ -64,14 +53,14 @@ describe('A shared folder and a Redis through the window', { timeout: 20 * MINUT
     fs.mkdirSync(out);
     await ui.chooseFromContextMenu(page, folderRow(), 'Copy to Shared Folder…');
     await ui.pick(page, 'Files');
-    await chooseOnDisk('Copy to /app/media of gallery', file, /^(OK|Copy)$/);
+    await ui.chooseFile(page, 'Copy to /app/media of gallery', file);
     await ui.notification(page, 'Copied 1 file');
     tab = await page.context().newPage();
     assert.equal(await (await tab.goto(`${address}/media/hello.txt`)).text(), 'Hello from the disk');
     await page.bringToFront();
 
     await ui.runWithoutNotifications(page, 'Deis: Copy from Shared Folder…');
-    await chooseOnDisk('Copy from the Shared Folder of gallery', out, /^(OK|Copy Here)$/);
+    await ui.chooseFile(page, 'Copy from the Shared Folder of gallery', out);
     await ui.notification(page, 'Copied');
     const copy = fs.readdirSync(out, { recursive: true }).find((name) => name.endsWith('hello.txt'));
     assert.equal(fs.readFileSync(path.join(out, copy), 'utf8'), 'Hello from the disk');

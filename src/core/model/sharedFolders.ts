@@ -108,7 +108,7 @@ export function folderPathProblem(path: string): string | undefined {
 /** For a path inside the folder. The empty path is the folder itself. */
 export const fileNameProblem = (name: string): string | undefined =>
   name === '' ||
-  (Buffer.byteLength(name) <= FOLDER_LIMITS.fileName &&
+  (new TextEncoder().encode(name).length <= FOLDER_LIMITS.fileName &&
     !name.includes('\0') &&
     name.split('/').every((part) => !['', '.', '..'].includes(part)))
     ? undefined

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Container } from '../../../src/providers/local/containers';
 import { eventually } from '../rig/eventually';
-import { nodesOf, onNode } from '../rig/nodes';
+import { docker, nodesOf } from '../rig/nodes';
 import type { OpenCluster } from '../rig/window';
 import { PAGES, SITE } from './apps';
 import type { Observer } from './observer';
@@ -13,8 +13,8 @@ const ASK = `for id in $(docker ps -q --filter label=deis.type=web --filter heal
 export function observeInternalNames({ id }: OpenCluster): Observer {
   const check = (nodes: readonly Container[]): Promise<void> =>
     eventually(async () => {
-      const output = await Promise.all(nodes.map((node) => onNode(node, 'sh', '-c', ASK)));
-      assert.deepEqual(new Set(output.join('\n').match(/.+/g)), new Set([PAGES[SITE]]));
+      const output = await Promise.all(nodes.map(({ container }) => docker(['exec', container, 'sh', '-c', ASK])));
+      assert.deepEqual(new Set(output.flat().join('\n').match(/.+/g)), new Set([PAGES[SITE]]));
     });
 
   return {

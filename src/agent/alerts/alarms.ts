@@ -27,6 +27,9 @@ const DELAYS = {
 } as const;
 export type Kind = keyof typeof DELAYS;
 
+/** A busy node misses an answer now and then. So for these kinds, the time between two failures does not count toward the delay. */
+const COUNTING_ONLY_FAILURES: readonly Kind[] = ['node', 'quorum'];
+
 /** A problem that returns within an hour must then be gone for much longer. This allows at most five messages an hour. */
 export const RECURRING = { withinMs: 60 * MINUTE, endMs: 30 * MINUTE } as const;
 /** While the outbox is full, alarms don't change. So every problem that still exists afterwards is reported. */
@@ -69,7 +72,10 @@ export class Alarms {
     const follow = (check: Check): History => {
       const { badSince, goodSince = now } = this.#histories.get(keyOf(check)) ?? {};
       if (check.isSuspended === true) return { check, badSince: undefined, goodSince: undefined };
-      if (check.problem !== undefined) return { check, badSince: badSince ?? now, goodSince: undefined };
+      if (check.problem !== undefined) {
+        const pauseMs = COUNTING_ONLY_FAILURES.includes(check.kind) ? now - goodSince : 0;
+        return { check, badSince: badSince === undefined ? now : badSince + pauseMs, goodSince: undefined };
+      }
       return { check, badSince: now - goodSince < DELAYS[check.kind].end * SECOND ? badSince : undefined, goodSince };
     };
     this.#histories = new Map(checks.map((check) => [keyOf(check), follow(check)]));

@@ -34,6 +34,23 @@ describe('Alerts about nodes', () => {
     assert.deepEqual(cluster.events, []);
   });
 
+  /** For two minutes, the agent of node 3 is silent and answers in turn. */
+  async function stall(silentSeconds: number, answeringSeconds: number): Promise<void> {
+    for (const end = cluster.seconds + 120; cluster.seconds < end;) {
+      cluster.withoutAgent = [3];
+      await cluster.pass(silentSeconds / 60);
+      cluster.withoutAgent = [];
+      await cluster.pass(answeringSeconds / 60);
+    }
+  }
+
+  it('does not report a busy agent that misses some answers, but one that misses most', async () => {
+    await stall(5, 15);
+    assert.deepEqual(cluster.events, []);
+    await stall(15, 5);
+    assert.deepEqual(cluster.events, ['problem node shop-3']);
+  });
+
   for (const part of ['withoutAgent', 'withoutDocker'] as const)
     it(`sends one message for a leader ${part}`, async () => {
       cluster[part] = [1];

@@ -10,7 +10,7 @@ import { MB } from '../limits/budget';
 import { readDisk, replaceFile, STATE_FOLDER } from '../system/files';
 import { mustRun, runProgram } from '../system/program';
 import { SECOND } from '../system/timing';
-import { aptGet, finishInstalls, readPackageLists } from '../upkeep/apt';
+import { addPackage } from '../upkeep/apt';
 import { partsOf, type Place } from './bucket';
 
 const S3FS = '/usr/bin/s3fs';
@@ -35,12 +35,7 @@ const keyOf = (id: string): string => `${FOLDER_MOUNTS}/${id}.key`;
 
 export const hasPackage = (): boolean => existsSync(S3FS);
 
-export async function installPackage(): Promise<void> {
-  await finishInstalls();
-  // The lists that the node has may do.
-  await readPackageLists().catch(() => undefined);
-  await aptGet('install', '--no-upgrade', '--no-remove', FOLDER_PACKAGE);
-}
+export const installPackage = (): Promise<void> => addPackage(FOLDER_PACKAGE);
 
 /** s3fs refuses to start with less. */
 export const hasRoom = async (): Promise<boolean> => (await readDisk(STATE_FOLDER)).freeBytes > (RESERVE_MB + 64) * MB;

@@ -14,7 +14,7 @@ import { LEAST_BYTES, MB } from '../limits/budget';
 import { findMisfits } from '../limits/misfits';
 import { megabytes, readDisk } from '../system/files';
 import { Queue } from '../system/timing';
-import { aptGet, finishInstalls, readPackageLists } from '../upkeep/apt';
+import { addPackage } from '../upkeep/apt';
 import { PROGRAM } from './units';
 
 const refuse = (reason: string): AgentError =>
@@ -36,11 +36,7 @@ export const isInstalled = (): boolean => installs.length === 0 && existsSync(PR
 export const installRedis = (): Promise<void> =>
   installs.run(async () => {
     await checkPorts();
-    if (existsSync(PROGRAM)) return;
-    await finishInstalls();
-    // The lists that the node has may do.
-    await readPackageLists().catch(() => undefined);
-    await aptGet('install', '--no-upgrade', '--no-remove', REDIS_PACKAGE);
+    if (!existsSync(PROGRAM)) await addPackage(REDIS_PACKAGE);
   });
 
 export async function prepareRedis(agent: Agent, { app, memoryMb }: Input<'prepareRedis'>): Promise<void> {

@@ -6,6 +6,7 @@ import type { Store } from '../cluster/redisRecord';
 import { readNodeKind } from '../limits/budget';
 import { readIfPresent, replaceFile } from '../system/files';
 import { mustRun, runProgram } from '../system/program';
+import { addSystemUser } from '../system/users';
 import { Queue } from '../system/timing';
 import { folderOf, SILENT_SECONDS } from './settings';
 
@@ -96,15 +97,7 @@ export async function deleteData(id: string): Promise<void> {
 
 export async function prepareUnits(store: Store): Promise<void> {
   const [user, settings] = [userOf(store), `${REDIS_SETTINGS}/${store.id}`];
-  if ((await runProgram(['id', user])) !== 0)
-    await mustRun([
-      'useradd',
-      '--system',
-      '--user-group',
-      '--home-dir=/nonexistent',
-      '--shell=/usr/sbin/nologin',
-      user,
-    ]);
+  await addSystemUser(user);
   await openFolder();
   await mustRun(['install', '-d', '-m', '700', '-o', user, folderOf(store)]);
   await mustRun(['chown', '-R', user, folderOf(store)]);

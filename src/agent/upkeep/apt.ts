@@ -2,6 +2,7 @@ import { stat } from 'node:fs/promises';
 import { joinNames } from '../../core/model/format';
 import { NODE_PACKAGES } from '../../protocol/packages';
 import { runProgram } from '../system/program';
+import { Queue } from '../system/timing';
 
 /** With `nice`, because the agent's service has a higher priority than Docker. */
 const UNATTENDED = ['nice', 'env', 'DEBIAN_FRONTEND=noninteractive', 'APT_LISTCHANGES_FRONTEND=none', 'LC_ALL=C'];
@@ -40,6 +41,21 @@ export const readPackageLists = (): Promise<unknown> => aptGet('update', '--erro
 export const finishInstalls = (): Promise<unknown> =>
   runProgram([...UNATTENDED, 'dpkg', '--force-confold', '--configure', '-a']);
 
+const installs = new Queue();
+
+/** Prepares apt, and runs `install`. Installs take turns, because apt waits only for dpkg's lock, not for that of its downloads. */
+export const withApt = (install: () => Promise<unknown>): Promise<void> =>
+  installs.run(async () => {
+    await finishInstalls();
+    // The node's existing package lists may be good enough.
+    await readPackageLists().catch(() => undefined);
+    await install();
+  });
+
+/** Changes no package that the node already has. */
+export const addPackage = (name: string): Promise<void> =>
+  withApt(() => aptGet('install', '--no-upgrade', '--no-remove', name));
+
 /** The packages that the command would install, configure or remove. */
 export async function simulate(...words: string[]): Promise<string[]> {
   const lines = await aptGet('--simulate', ...words);
@@ -67,10 +83,7 @@ export async function findMissingPackages(): Promise<string[]> {
 export async function addMissingPackages(): Promise<void> {
   const missing = await findMissingPackages();
   if (missing.length === 0) return;
-  await finishInstalls();
-  // The node's existing package lists may be good enough.
-  await readPackageLists().catch(() => undefined);
-  await aptGet('install', ...missing).catch((error: unknown) => {
+  await withApt(() => aptGet('install', ...missing)).catch((error: unknown) => {
     throw new Error(`The node lacks ${joinNames(missing)}, and ${(error as Error).message}.`);
   });
 }

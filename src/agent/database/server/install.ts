@@ -16,7 +16,8 @@ import type { Result } from '../../../protocol';
 import { megabytes, readDisk, replaceFile } from '../../system/files';
 import { mustRun, runProgram } from '../../system/program';
 import { Queue } from '../../system/timing';
-import { aptGet, findAbsent, finishInstalls, readPackageLists } from '../../upkeep/apt';
+import { addSystemUser } from '../../system/users';
+import { aptGet, findAbsent, withApt } from '../../upkeep/apt';
 import { DATABASE_USER, openFolders, readIdentity, storeIdentity } from './folders';
 import { ROOM } from './sizing';
 
@@ -73,10 +74,7 @@ export async function checkDatabaseNode(): Promise<Result<'checkDatabaseNode'>> 
 
 async function installPackages(): Promise<void> {
   const install = ['install', '--no-upgrade', '--no-remove', ...DATABASE_PACKAGES];
-  await finishInstalls();
   const absent = await findAbsent(DATABASE_PACKAGES);
-  // The lists that the node has may do.
-  await readPackageLists().catch(() => undefined);
   // An earlier attempt may have unpacked a package without those that it needs.
   if (existsSync(NO_MAIN_CLUSTER)) await aptGet('install', '--fix-broken', '--no-remove');
   const upgraded = (await aptGet('--simulate', ...install)).flatMap(
@@ -105,16 +103,8 @@ const installs = new Queue();
 export const installDatabase = (): Promise<void> =>
   installs.run(async () => {
     if ((await checkDatabaseNode()).isInstalled) return;
-    await installPackages();
-    if ((await runProgram(['id', DATABASE_USER])) !== 0)
-      await mustRun([
-        'useradd',
-        '--system',
-        '--user-group',
-        '--home-dir=/nonexistent',
-        '--shell=/usr/sbin/nologin',
-        DATABASE_USER,
-      ]);
+    await withApt(installPackages);
+    await addSystemUser(DATABASE_USER);
     await openFolders();
     const label = hostname().toLowerCase().replaceAll(/\W/g, '_').slice(0, 40);
     await storeIdentity({ name: `${label}_${newId().slice(0, 8)}`, generation: 0 });

@@ -24,6 +24,7 @@ import { requirePrimary } from '../database/primary';
 import { REDIS_HANDLERS } from '../redis/appRedis';
 import { prepareRedis } from '../redis/install';
 import { withRedisWork } from '../redis/status';
+import type { State } from '../cluster/records';
 import { AgentError } from '../errors';
 import { FOLDER_HANDLERS } from '../folders/handlers';
 import { disableHttps, enableHttps } from '../https/httpsCalls';
@@ -181,8 +182,7 @@ export function parseInput<T>(schema: v.GenericSchema<unknown, T>, value: unknow
 export function parseRequest(
   line: string,
   offered: typeof CALLS | typeof STREAMS,
-  hasDatabase = false,
-  hasRedis = false,
+  { databaseServer, redis }: Pick<State, 'databaseServer' | 'redis'> = {},
 ): { name: Name; input: unknown } {
   const { version, oldestAgent, knowsDatabases, name, input } = parseInput(
     v.pipe(v.string(), v.parseJson(), Envelope),
@@ -195,12 +195,13 @@ export function parseRequest(
       'incompatible',
       "This node's agent is too old for the extension. Run Repair Cluster to update it.",
     );
-  if (hasDatabase && !knowsDatabases && isCall(name) && declarationOf(name).changesNodes)
+  const changesNodes = isCall(name) && declarationOf(name).changesNodes;
+  if (changesNodes && databaseServer !== undefined && !knowsDatabases)
     throw new AgentError(
       'invalidInput',
       'This cluster has a database, and this version of the extension could lose its data by changing nodes. Update the extension.',
     );
-  if (hasRedis && version < REDIS_VERSION && isCall(name) && declarationOf(name).changesNodes)
+  if (changesNodes && (redis?.stores.length ?? 0) > 0 && version < REDIS_VERSION)
     throw new AgentError(
       'invalidInput',
       'This cluster has a Redis, and this version of the extension could lose its data by changing nodes. Update the extension.',

@@ -149,10 +149,13 @@ describe('The database server', () => {
   it('refuses node changes from an extension that does not know databases', () => {
     const old = (name: string) => JSON.stringify({ version: 1, oldestAgent: 1, name, input: {} });
     for (const name of ['invite', 'removeMember', 'leave', 'recover', 'takeTurn'])
-      assert.throws(() => parseRequest(old(name), CALLS, true), /has a database.*Update the extension/);
-    assert.equal(parseRequest(old('leave'), CALLS, false).name, 'leave');
-    assert.equal(parseRequest(old('apps'), CALLS, true).name, 'apps');
-    assert.equal(parseRequest(encodeRequest('leave', {}), CALLS, true).name, 'leave');
+      assert.throws(
+        () => parseRequest(old(name), CALLS, { databaseServer: {} as never }),
+        /has a database.*Update the extension/,
+      );
+    assert.equal(parseRequest(old('leave'), CALLS).name, 'leave');
+    assert.equal(parseRequest(old('apps'), CALLS, { databaseServer: {} as never }).name, 'apps');
+    assert.equal(parseRequest(encodeRequest('leave', {}), CALLS, { databaseServer: {} as never }).name, 'leave');
   });
 
   it('has a fault test that notices a second primary', () => {

@@ -20,7 +20,9 @@ describe('An agent', () => {
 
   it('does not let an extension that knows no databases change the nodes of a cluster that has one', () => {
     const parse = (name: string) => () =>
-      parseRequest(JSON.stringify({ name, version: 1, oldestAgent: 1, input: {} }), CALLS, true);
+      parseRequest(JSON.stringify({ name, version: 1, oldestAgent: 1, input: {} }), CALLS, {
+        databaseServer: {} as never,
+      });
     for (const name of ['invite', 'removeMember', 'leave', 'recover', 'takeTurn'])
       assert.throws(parse(name), /could lose its data/);
     assert.doesNotThrow(parse('apps'));

@@ -29,7 +29,7 @@ export type Store = v.InferOutput<typeof Store>;
 export const RedisRecord = v.looseObject({
   kind: v.literal('redis'),
   stores: v.array(Store),
-  /** Nodes delete only these. After Recover Quorum, a Redis may be missing from `stores` although nobody has destroyed it. */
+  /** Nodes delete only these. After Recover Quorum, a Redis may be missing from `stores` although it was never destroyed. */
   destroyed: v.array(Word),
 });
 export type RedisRecord = v.InferOutput<typeof RedisRecord>;

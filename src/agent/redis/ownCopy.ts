@@ -11,7 +11,7 @@ import {
   isSentinelCurrent,
   liveSettings,
   loginOf,
-  NOBODY,
+  NO_PRIMARY,
   OWN_DATABASE,
   peerPasswordOf,
   portOf,
@@ -115,7 +115,7 @@ export class OwnCopy {
 
     const isPrimary = fields.get('role') === 'master';
     const stamp = (typeof stored === 'string' && /^\d+$/.test(stored) && Number(stored)) || 0;
-    if (fields.get('master_port') === `${NOBODY[1]}` && primary !== undefined && primary !== this.address)
+    if (fields.get('master_port') === `${NO_PRIMARY[1]}` && primary !== undefined && primary !== this.address)
       await tell(login, ['REPLICAOF', primary, portOf(store, 'server')]);
     if (!isPrimary) await this.#keepCandidacy(login, fields, primary);
 
@@ -158,6 +158,6 @@ const enterGeneration = (store: Store, runId: string): Command[] => [
   // A Sentinel that has come too early keeps its connection, and never repeats the login.
   ['CLIENT', 'KILL', 'USER', 'default'],
   ['CONFIG', 'SET', 'primaryauth', peerPasswordOf(store), 'replica-priority', 0],
-  ['REPLICAOF', ...(store.elected?.runId === runId ? ['NO', 'ONE'] : NOBODY)],
+  ['REPLICAOF', ...(store.elected?.runId === runId ? ['NO', 'ONE'] : NO_PRIMARY)],
   ['EXEC'],
 ];

@@ -10,7 +10,7 @@ export const OWN_DATABASE = 16;
 /** After this time, a replica no longer counts for writes, and a primary counts as dead. */
 export const SILENT_SECONDS = 5;
 /** The primary of a server that has none. Nothing can listen there. */
-export const NOBODY = ['127.0.0.1', 0] as const;
+export const NO_PRIMARY = ['127.0.0.1', 0] as const;
 
 /**
  * Valkey's files don't say how recent they are. So the proxies store the time among the primary's data with each check, and a copy has
@@ -56,7 +56,7 @@ const OTHER_CHANNELS = Array.from('__sentinel__', (letter, index) => `&${'__sent
 const APP_RULES = `~* &* +@all -@admin -migrate -script|debug -publish +client|list (+publish ${OTHER_CHANNELS.join(' ')})`;
 
 /**
- * A server always starts as a replica of nobody that no Sentinel may promote. As a primary, one with an empty or older file would
+ * A server always starts as a replica without a primary, which no Sentinel may promote. As a primary, one with an empty or older file would
  * overwrite its replicas. It can't write this file, so the CONFIG REWRITE of a Sentinel does not change that.
  */
 export const serverSettings = (store: Store, address: string): string => `bind ${address}
@@ -64,7 +64,7 @@ bind-source-addr ${address}
 port ${portOf(store, 'server')}
 dir ${folderOf(store)}
 databases ${OWN_DATABASE + 1}
-replicaof ${NOBODY.join(' ')}
+replicaof ${NO_PRIMARY.join(' ')}
 replica-priority 0
 replica-announce-ip ${address}
 replica-ignore-disk-write-errors yes
@@ -91,7 +91,7 @@ const entriesOf = (file: string, kind: string, { generation }: Store): string[][
     .split('\n')
     .flatMap((line) => (line.startsWith(`sentinel ${kind} ${generation} `) ? [line.split(' ').slice(3)] : []));
 
-/** A Sentinel never forgets another one, and would count a removed node towards its majority for ever. */
+/** A Sentinel never forgets another one, and would count a removed node towards its majority permanently. */
 export function isSentinelCurrent(file: string, store: Store, address: string): boolean {
   const addresses = (kind: string): string[] => entriesOf(file, kind, store).map(([each = '']) => each);
   return (

@@ -124,7 +124,7 @@ describe('a backup', () => {
   });
 });
 
-describe('SQL that somebody wrote', () => {
+describe('Handwritten SQL', () => {
   const START = 'CREATE TABLE t (a int CHECK (a > 0));\nINSERT INTO t VALUES (1), (1);\n';
 
   it('loses only the failed object, also within its own transaction', async () => {

@@ -69,7 +69,7 @@ describe('the switch', () => {
     assert.equal(await query(shop, 'TABLE t'), 'live');
   });
 
-  it('leaves nothing for ever, and spares the restore that runs', async () => {
+  it('removes all leftovers in time, and spares the restore that runs', async () => {
     await runSql(`CREATE DATABASE deis_restore_1; CREATE DATABASE deis_replaced_1 IS_TEMPLATE true;
       CREATE DATABASE deis_replaced_${Date.now()} OWNER "${shop.name}";
       UPDATE pg_database SET datconnlimit = -2 WHERE datname ~ '^deis_replaced_..'`);

@@ -89,7 +89,7 @@ const WITHOUT_ROWS = starting(
   ].join('|')})\\b`,
   '(?:COMMENT|REFRESH|SECURITY LABEL) ',
 );
-/** A procedure can't run it, and nobody else uses the database yet. */
+/** A procedure can't run it, and no other session uses the database yet. */
 const CONCURRENTLY = /^(CREATE\s+(?:UNIQUE\s+|)INDEX\s+)CONCURRENTLY\s/i;
 
 const JOIN_FILES =

@@ -15,7 +15,7 @@ const REPLICATION_ROLE = starting(
 const SWITCHING_TRIGGERS = starting('ALTER TABLE .*\\s(?:DIS|EN)ABLE TRIGGER ALL;$');
 
 export class RowGuards {
-  /** In SQL that somebody wrote, triggers must fire, and later statements may rely on the constraints. */
+  /** In handwritten SQL, triggers must fire, and later statements may rely on the constraints. */
   isInDump = false;
   isInTransaction = false;
   isReplica = false;

@@ -5,7 +5,7 @@ import { Changes, now, SECOND } from '../../system/timing';
 import { SUPERUSER_ENV } from '../sql';
 
 const MOST_LAG_BYTES = 4 * 2 ** 20;
-/** Standbys that get no further for this long are not slow but stuck. Waiting for them would help nobody. */
+/** Standbys that get no further for this long are not slow but stuck. Waiting for them would not help. */
 const STUCK_MS = 10 * SECOND;
 
 /** The position that enough standbys have for a commit, and their lag. Both are empty if too few are connected, or none is awaited. */

@@ -125,14 +125,19 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
   const recovery = createRecoveryOperations(parts);
   const databases = createDatabaseOperations(parts);
   const redis = createRedisOperations(parts);
-  const clusters = createClusterOperations(parts, { members, recovery }, unknown, redis.guarding(databases));
+  const apps = createAppOperations(parts);
+  const clusters = createClusterOperations(parts, { members, recovery }, unknown, {
+    async guardDestroy(id, context, destroy) {
+      await databases.guardDestroy(id, context, () => redis.guardDestroy(id, context, destroy));
+      await apps.folders.forget(id);
+    },
+  });
   const lessons = createLessonOperations({
     ...parts,
     create: (spec, context) => clusters.create(spec, context),
     destroy: (clusterId, context) => clusters.destroy(clusterId, context),
     endFaults: (provider) => faults.remove(provider),
   });
-  const apps = createAppOperations(parts);
   const dns = createDnsOperations(parts);
   return {
     ask: createAsk(parts),

@@ -119,9 +119,18 @@ describe('The commands for shared folders', () => {
 
   it('Destroy Cluster names the local files that it deletes, and a program must agree', async () => {
     cluster = clusterOn('local');
-    assert.match(await checkFilesOfCluster(core, cluster, { by: 'user' }), /of shop are permanently deleted/);
+    assert.match(await checkFilesOfCluster(core, cluster, { by: 'user' }), /of shop will be lost/);
     await assert.rejects(checkFilesOfCluster(core, cluster, readCall({})), /"deleteFiles": true/);
     assert.equal(await checkFilesOfCluster(core, cluster, readCall({ deleteFiles: true })), '');
+
+    const unreachable = {
+      readStorage: () => Promise.reject(new Error('No node answers.')),
+      recallLocalApps: async () => ['shop'],
+    };
+    await assert.rejects(
+      checkFilesOfCluster({ apps: { folders: unreachable } } as never, cluster, readCall({})),
+      /"deleteFiles": true.*shop/,
+    );
   });
 
   it('VS Code reads and writes the files, but takes no settings from them', async () => {

@@ -4,6 +4,7 @@ import { folderBucketProblem, folderPathProblem } from '../model/sharedFolders';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { AddedFolder, FolderRequest, SharedFolders } from '../ports/sharedFolders';
 import type { Run } from '../ports/step';
+import { AppNotes } from './appNotes';
 import { copyIn, copyOut, type Copied, type CopyRequest } from './copyFiles';
 import { findUploads, type Uploads } from './findUploads';
 
@@ -18,6 +19,10 @@ export interface FolderOperations {
   add(clusterId: string, request: FolderRequest, context: OperationContext): Promise<AddedFolder>;
   remove(clusterId: string, app: string, deleteFiles: boolean, context: OperationContext): Promise<void>;
   readStorage(clusterId: string, signal: AbortSignal): ReturnType<SharedFolders['readStorage']>;
+  /** The apps with files on this computer, as last known. It needs no node. */
+  recallLocalApps(clusterId: string): Promise<string[]>;
+  /** Call it after the cluster is destroyed. */
+  forget(clusterId: string): Promise<void>;
   readonly list: Plain<'list'>;
   readonly read: Plain<'read'>;
   readonly write: Plain<'write'>;
@@ -36,6 +41,7 @@ export function createFolderOperations(
   { runner, deps }: OperatorParts,
   reread: (clusterId: string) => void,
 ): FolderOperations {
+  const notes = new AppNotes(deps, 'folders');
   const use = <T>(
     id: string,
     signal: AbortSignal,
@@ -50,10 +56,21 @@ export function createFolderOperations(
     async add(id, request, context) {
       const { path, storage } = request;
       refuse(folderPathProblem(path) ?? (storage.kind === 'bucket' ? folderBucketProblem(storage.bucket) : undefined));
-      return await changeApp(id, context, (members, run) => members.add(run, request));
+      return await changeApp(id, context, async (members, run) => {
+        if (storage.kind === 'local') await notes.write(id, [...(await notes.read(id)), request.app]);
+        return await members.add(run, request);
+      });
     },
-    remove: (id, app, deleteFiles, context) =>
-      changeApp(id, context, (members, run) => members.remove(run, { app, deleteFiles })),
+    async remove(id, app, deleteFiles, context) {
+      await changeApp(id, context, (members, run) => members.remove(run, { app, deleteFiles }));
+      if (deleteFiles)
+        await notes.write(
+          id,
+          (await notes.read(id)).filter((each) => each !== app),
+        );
+    },
+    recallLocalApps: (id) => notes.read(id),
+    forget: (id) => notes.write(id, []),
     readStorage: (id, signal) => use(id, signal, (members, run) => members.readStorage(run)),
     list: (id, file, signal) => use(id, signal, (members, run) => members.list(run, file)),
     read: (id, file, signal) => use(id, signal, (members, run) => members.read(run, file)),

@@ -1,7 +1,6 @@
-import path from 'node:path';
-import * as v from 'valibot';
+import { AppNotes } from '../apps/appNotes';
 import { refuse } from '../model/appRules';
-import { ClusterError, ignoring, messageOf } from '../model/errors';
+import { ClusterError, ignoring } from '../model/errors';
 import { joinNames } from '../model/format';
 import { createsMachines } from '../model/providers';
 import {
@@ -16,15 +15,10 @@ import {
 } from '../model/redis';
 import type { OperationContext } from '../model/requests';
 import type { OperatorParts } from '../operations/operatorParts';
-import { ClusterFiles } from '../plan/clusterFiles';
 import type { CommandOutput, CommandTerminal } from '../ports/apps';
 import type { Disposable } from '../ports/host';
 
 const MAX_COMMANDS_LENGTH = 1_000_000;
-
-interface DestroyGuard {
-  guardDestroy(clusterId: string, context: OperationContext, destroy: () => Promise<void>): Promise<void>;
-}
 
 /** The Redis of apps. `RedisService` says what the calls of the same names do. */
 export interface RedisOperations extends Disposable {
@@ -42,30 +36,17 @@ export interface RedisOperations extends Disposable {
   ): Promise<CommandOutput>;
   /** What Destroy Cluster would delete, as a sentence. It needs neither the nodes nor the journal. */
   describeDataAtRisk(clusterId: string, signal: AbortSignal): Promise<string | undefined>;
-  /** Adds to `other` that a cluster with a Redis is destroyed only if the caller has agreed to delete its data. */
-  guarding(other: DestroyGuard): DestroyGuard;
+  /** Destroys a cluster with a Redis only if the caller has agreed to delete its data. */
+  guardDestroy(clusterId: string, context: OperationContext, destroy: () => Promise<void>): Promise<void>;
 }
 
 export function createRedisOperations({ deps, runner, clusterStore }: OperatorParts): RedisOperations {
-  const warn = (error: unknown): undefined => {
-    deps.log.warn(`Could not note the Redis of apps: ${messageOf(error)}`);
-  };
-  // The apps with a Redis, so that Destroy Cluster can name them when no node answers.
-  const notes = new ClusterFiles(path.join(deps.storageFolder, 'redis'), v.array(v.string()));
-  const noted = new Map<string, string>();
-  let writes = Promise.resolve();
-  function note(id: string, apps: readonly string[]): Promise<void> {
-    if (noted.get(id) === apps.join()) return writes;
-    noted.set(id, apps.join());
-    return (writes = writes
-      .then(() => (apps.length === 0 ? notes.remove(id) : notes.write(id, [...apps])))
-      .catch(warn));
-  }
+  const notes = new AppNotes(deps, 'redis');
   const appsOf = (all: readonly RedisSnapshot[]): string[] => all.map(({ app }) => app);
   const subscription = deps.observer.onDidChange(() => {
     for (const { id, redis, quorum, state } of deps.observer.snapshots())
       if (redis?.every(({ isCurrent }) => isCurrent) === true && quorum?.isHeld === true && state !== 'destroying')
-        void note(id, appsOf(redis));
+        void notes.write(id, appsOf(redis));
   });
 
   const list: RedisOperations['list'] = (id, signal) =>
@@ -92,8 +73,7 @@ export function createRedisOperations({ deps, runner, clusterStore }: OperatorPa
       return undefined;
     const run = journal && (await runner.open(id, signal));
     const reading = await run?.platform.redis?.read(run);
-    await writes;
-    const remembered = reading?.hasQuorum === true ? [] : ((await notes.read(id).catch(warn)) ?? []);
+    const remembered = reading?.hasQuorum === true ? [] : await notes.read(id);
     const apps = [...new Set([...appsOf(reading?.redis ?? []), ...remembered])].sort();
     if (apps.length === 0) return undefined;
     const fate =
@@ -116,7 +96,7 @@ export function createRedisOperations({ deps, runner, clusterStore }: OperatorPa
           const all = await redis.list(run);
           const { memoryMb = REDIS_MEMORY_MB.usual } = all.find((each) => each.app === app) ?? settings;
           await redis.prepare(run, app, memoryMb);
-          await note(id, [...new Set([...appsOf(all), app])]);
+          await notes.write(id, [...appsOf(all), app]);
           await redis.add(run, app, { inherit, replace, ...settings });
         })
         .finally(() => deps.observer.refresh(id));
@@ -148,19 +128,16 @@ export function createRedisOperations({ deps, runner, clusterStore }: OperatorPa
       });
     },
 
-    guarding: (other) => ({
-      guardDestroy: (id, context, destroy) =>
-        other.guardDestroy(id, context, async () => {
-          const loss = context.deleteDatabases === true ? undefined : await describeDataAtRisk(id, context.signal);
-          if (loss !== undefined)
-            throw new ClusterError(`Destroying this cluster needs "deleteDatabases": true. ${loss}`, {
-              code: 'invalidInput',
-              remedy: 'destroyCluster',
-            });
-          await destroy();
-          await note(id, []);
-        }),
-    }),
+    async guardDestroy(id, context, destroy) {
+      const loss = context.deleteDatabases === true ? undefined : await describeDataAtRisk(id, context.signal);
+      if (loss !== undefined)
+        throw new ClusterError(`Destroying this cluster needs "deleteDatabases": true. ${loss}`, {
+          code: 'invalidInput',
+          remedy: 'destroyCluster',
+        });
+      await destroy();
+      await notes.write(id, []);
+    },
 
     dispose: () => subscription.dispose(),
   };

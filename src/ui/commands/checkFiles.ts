@@ -20,10 +20,12 @@ export async function checkFilesOfCluster(core: Operator, cluster: ClusterSnapsh
   ).catch((error: unknown) => {
     if (isCancelled(error)) throw error;
   });
-  if (storage === undefined)
-    return `If the apps have shared folders, their files ${isLocal ? 'are permanently deleted' : 'stay in the bucket'}. `;
-  const { localApps, locations } = storage;
-  const deleted = `The files in the shared folders of ${joinNames(localApps)} are permanently deleted. `;
+  if (storage === undefined && !isLocal) return 'If the apps have shared folders, their files stay in the bucket. ';
+  const { localApps, locations } = storage ?? {
+    localApps: await core.apps.folders.recallLocalApps(cluster.id),
+    locations: [],
+  };
+  const deleted = `The files in the shared folders of ${joinNames(localApps)} will be lost. `;
   if (call.by === 'program' && localApps.length > 0)
     throw invalidInput(`Destroying this cluster needs "deleteFiles": true. ${deleted.trim()}`);
   return [

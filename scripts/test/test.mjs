@@ -28,7 +28,7 @@ const STEPS_AT_ONCE = 2;
 /** How many files of `integration` or `practice` run at once: when the step runs alone, and beside others. */
 const FILES_AT_ONCE = { alone: 3, beside: 2 };
 /** The setup of the outages' cluster needs both cores for about this long. */
-const OUTAGES_SETUP_MS = 3.5 * 60_000;
+const OUTAGES_SETUP_MS = 4.5 * 60_000;
 
 let results = [];
 let flaky = [];

@@ -3,7 +3,7 @@ import { it } from 'node:test';
 import { isNearlyFull } from '../../../src/core/model/redis';
 import { REDIS_FOLDER, REDIS_HOST, REDIS_PORTS } from '../../../src/protocol/redis';
 import { begin } from '../../faults/cluster/breakage';
-import { observeQueue, QUEUE } from '../observers/queue';
+import { deployQueue, observeQueue, QUEUE } from '../observers/queue';
 import { eventually } from '../rig/eventually';
 import { containers, nodesOf } from '../rig/nodes';
 import { startDrill, valkeyCli, waitForRedis } from '../rig/redis';
@@ -31,6 +31,7 @@ it('The Redis of apps', { timeout: 1_500_000 }, async (t) => {
   });
 
   await waitForRedis(cluster, 'other', undefined, 10_000);
+  await deployQueue(cluster);
   const queue = await observeQueue(cluster);
   t.after(() => queue.stop());
 
@@ -131,7 +132,9 @@ it('The Redis of apps', { timeout: 1_500_000 }, async (t) => {
       await eventually(async () => assert.ok(Date.now() > failover.completeAt + 20_000));
       await queue.check(failover);
       const outage = await cut(nodes.filter(({ name }) => name !== primary));
+      const warning = await redis.describeDataAtRisk(id, context.signal);
       await Promise.all(nodes.map((node) => containers.power(node.id, 'power_on')));
+      assert.match(warning ?? '', /The Redis of queue will be permanently deleted/);
       each.diagnostic(
         `No job was accepted for ${await queue.waitForJob(outage.since)} s. ${await queue.check(outage)}`,
       );

@@ -19,15 +19,18 @@ const AT_RISK_MS = { before: 2_000, after: 7_000 };
 const request = async (address: string, path: string): Promise<string> =>
   (await visitNode(address, `${QUEUE}.localhost`, path)) ?? assert.fail(`${address} did not answer ${path}.`);
 
-export async function observeQueue(cluster: OpenCluster) {
+export async function deployQueue(cluster: OpenCluster): Promise<void> {
   const { operator, id } = cluster;
   await operator.apps.create(id, QUEUE, context);
   await operator.redis.add(id, QUEUE, context);
   const npm = await serveNpmPackages();
   const files = { 'package-lock.json': npm.lockOf(fixturePath('queue')) };
   await deployWritten(cluster, QUEUE, { fixture: 'queue', files }).finally(() => npm.close());
+}
 
-  const addresses = (await nodesOf(id)).map(({ address }) => address);
+/** The app must be running. */
+export async function observeQueue(cluster: OpenCluster) {
+  const addresses = (await nodesOf(cluster.id)).map(({ address }) => address);
   let jobs: { number: string; sentAt: number; at: number; address: string }[] = [];
   let isStopped = false as boolean;
   void (async () => {
@@ -91,6 +94,10 @@ export async function observeQueue(cluster: OpenCluster) {
     async after(outage, t) {
       await waitForRedis(cluster, QUEUE, undefined, 300_000);
       t.diagnostic(await check(outage));
+    },
+    async atEnd(t) {
+      t.diagnostic(await check());
+      isStopped = true;
     },
     stop: () => void (isStopped = true),
   } satisfies Observer;

@@ -4,18 +4,22 @@ import { once } from 'node:events';
 import { request, type IncomingMessage } from 'node:http';
 import path from 'node:path';
 import { buffer } from 'node:stream/consumers';
+import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Bucket } from '../../../src/core/model/backups';
 import { HTTP_PORT } from '../../../src/core/model/network';
 import { LOOPBACK, publishedPorts } from '../../../src/providers/local/addresses';
+import { deploy } from '../2-apps/apps';
 import { eventually } from '../rig/eventually';
 import { nodesOf } from '../rig/nodes';
-import type { OpenCluster } from '../rig/window';
+import { context, type OpenCluster } from '../rig/window';
 import type { Observer } from './observer';
 
 /** A Django app with a user other than root, whose form uploads images. */
 export const GALLERY = 'gallery';
 export const GALLERY_SOURCE = { kind: 'docker', folder: path.resolve('test/fixtures/gallery') } as const;
 export const MEDIA = '/app/media';
+const PAUSE_MS = 2_000;
 const MOST_UPLOADS = 2_000;
 
 const imageOf = (name: string): Buffer => Buffer.alloc(20_000, createHash('sha256').update(name).digest());
@@ -55,21 +59,21 @@ export function startUploads(addresses: () => readonly string[]) {
     for (let number = 0; number < MOST_UPLOADS && !end.signal.aborted; number++) {
       const [name, sentAt, all] = [`${Date.now()}.png`, Date.now(), addresses()];
       if ((await upload(all[number % all.length] ?? '', name)) === 200) stored.push({ name, sentAt, at: Date.now() });
-      await sleep(1_000);
+      await sleep(PAUSE_MS);
     }
   })();
   return {
     stored,
     /** Waits for some uploads after `since`. Gives the longest time without one, in seconds. */
     async waitForMore(since: number): Promise<number> {
-      await eventually(async () => assert.ok(stored.filter(({ sentAt }) => sentAt > since).length >= 5));
+      await eventually(async () => assert.ok(stored.filter(({ sentAt }) => sentAt > since).length >= 3));
       const times = [since, ...stored.flatMap(({ at }) => (at > since ? at : []))];
       return Math.max(...times.map((at, index) => at - (times[index - 1] ?? at))) / 1000;
     },
     /** A request that fails is repeated. A wrong or missing file counts at once. */
-    async findLost(address: string): Promise<string[]> {
+    async findLost(address: string, files = [...stored]): Promise<string[]> {
       const lost = [];
-      for (const { name } of [...stored]) {
+      for (const { name } of files) {
         const { body } = await eventually(async () => {
           const reply = await askGallery(address, `/media/images/${name}`);
           assert.ok([200, 404].includes(reply.status), `${name}: ${reply.status}`);
@@ -86,26 +90,49 @@ export function startUploads(addresses: () => readonly string[]) {
   };
 }
 
-/** Deploy the gallery, and add its folder, first. */
-export async function observeUploads(
-  cluster: OpenCluster,
-): Promise<Required<Pick<Observer, 'during' | 'after' | 'before' | 'stop'>> & Observer> {
+export async function deployGallery(cluster: OpenCluster, bucket: Bucket): Promise<void> {
+  const { operator, id } = cluster;
+  await operator.apps.create(id, GALLERY, context);
+  const storage = { kind: 'bucket', bucket } as const;
+  await operator.apps.folders.add(id, { app: GALLERY, path: MEDIA, storage, inherit: false }, context);
+  await deploy(cluster, GALLERY, GALLERY_SOURCE);
+}
+
+/** The gallery must be running. */
+export async function observeUploads(cluster: OpenCluster) {
   let routers = (await nodesOf(cluster.id)).map(({ address }) => address);
   const uploads = startUploads(() => routers);
   await uploads.waitForMore(Date.now());
-  const check = async (t: Parameters<NonNullable<Observer['after']>>[1], since: number): Promise<void> => {
-    const pause = await uploads.waitForMore(since);
-    assert.deepEqual(await uploads.findLost(routers[0] ?? ''), []);
-    t.diagnostic(`0 of ${uploads.stored.length} files are lost. Uploads paused for at most ${pause} s.`);
-  };
+  let checkedCount = 0;
+
+  /** Reads the files that are new since the last check. */
+  async function check(t: TestContext): Promise<void> {
+    const files = uploads.stored.slice(checkedCount);
+    checkedCount += files.length;
+    assert.deepEqual(await uploads.findLost(routers[0] ?? '', files), []);
+    t.diagnostic(`0 of ${files.length} files are lost.`);
+  }
+
   return {
     promise: 'no acknowledged upload is lost',
     before({ others }) {
       routers = others.map(({ address }) => address);
     },
-    // Without a quorum, no process may be left.
-    during: ({ completeAt, hasQuorum }, t) => (hasQuorum ? check(t, completeAt) : Promise.resolve()),
-    after: (_outage, t) => check(t, Date.now()),
+    async during({ completeAt, hasQuorum }, t) {
+      // Without a quorum, no process may be left.
+      if (!hasQuorum) return;
+      t.diagnostic(`Uploads paused for at most ${await uploads.waitForMore(completeAt)} s.`);
+      await check(t);
+    },
+    async after(_outage, t) {
+      await uploads.waitForMore(Date.now());
+      await check(t);
+    },
+    async atEnd(t) {
+      await uploads.stop();
+      checkedCount = 0;
+      await check(t);
+    },
     stop: () => uploads.stop(),
-  };
+  } satisfies Observer;
 }

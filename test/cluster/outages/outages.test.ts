@@ -1,6 +1,6 @@
 /**
- * One cluster with a database, backups, alerts, a job and two apps goes through the outages of outages.ts, while all observers watch.
- * DEIS_TEST_OUTAGE=NAME runs only that outage. A new feature adds an observer to `startObservers`, not another outage.
+ * One cluster with a database, Redis, a shared folder, backups, alerts and a job goes through the outages of outages.ts, while all
+ * observers watch. DEIS_TEST_OUTAGE=NAME runs only that outage. A new feature adds an observer to `startObservers`, not another outage.
  */
 import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
@@ -14,7 +14,9 @@ import { observeInternalNames } from '../observers/internalNames';
 import { observeIsolation } from '../observers/isolation';
 import { observeJobRuns } from '../observers/jobRuns';
 import type { Observer, Outage } from '../observers/observer';
+import { deployQueue, observeQueue } from '../observers/queue';
 import { observeRows } from '../observers/rows';
+import { deployGallery, observeUploads } from '../observers/uploads';
 import { observeVisitors } from '../observers/visitors';
 import { waitForDatabase, withholdLog } from '../rig/database';
 import { readJournals } from '../rig/journals';
@@ -30,7 +32,13 @@ assert.ok(chosen.length > 0, `DEIS_TEST_OUTAGE must be one of ${Object.keys(OUTA
 
 async function startObservers(cluster: OpenCluster, story: TestContext) {
   const job = await observeJobRuns(cluster);
-  const [s3] = await Promise.all([mountBackupPrograms().then(startS3Server), deployApps(cluster, job.command)]);
+  const starting = mountBackupPrograms().then(startS3Server);
+  const [s3] = await Promise.all([
+    starting,
+    starting.then((server) => deployGallery(cluster, server.bucket('backups'))),
+    deployApps(cluster, job.command),
+    deployQueue(cluster),
+  ]);
   const writers = await startWriters(cluster);
   const observers = await Promise.all([
     observeRows(cluster, writers),
@@ -41,6 +49,8 @@ async function startObservers(cluster: OpenCluster, story: TestContext) {
     observeBackups(cluster, s3),
     observeIsolation(cluster),
     observeInternalNames(cluster),
+    observeUploads(cluster),
+    observeQueue(cluster),
   ]);
   return { observers, writers, holdRun: job.holdRun };
 }
@@ -80,7 +90,7 @@ async function bringBack(clusterId: string): Promise<void> {
   await Promise.all(off.map(({ id }) => containers.power(id, 'power_on')));
 }
 
-it('A cluster with a database, backups, alerts, a job and two apps', { timeout: 2_400_000 }, async (story) => {
+it('A cluster with a database, Redis, uploads, backups, alerts and a job', { timeout: 2_400_000 }, async (story) => {
   const operator = await openOperator('outages');
   const cluster = openCluster(operator, (await operator.clusters.create(swarmSpec('outages'), context)).id);
   let observers: readonly Observer[] = [];

@@ -32,7 +32,7 @@ export async function prepareRig(needs = OPTIONAL_IMAGES) {
     images: prepareImages(layers),
     mirror: prepareMirrorClient(REGISTRIES.public.address),
     backupLayers: prepareBackupLayers(layers.node),
-    debs: prepareDatabaseMirror(layers.node, [...(await readDatabasePackages()), ...(await readFurtherPackages())]),
+    debs: prepareDatabaseMirror(layers.node, await readStorePackages()),
   };
 }
 
@@ -110,11 +110,12 @@ export async function removeClusters(rig) {
 }
 
 const readNodePackages = async () => (await load('src/platforms/swarm/setup/nodePackages.ts')).NODE_PACKAGES;
-export const readDatabasePackages = async () => (await load('src/protocol/packages.ts')).DATABASE_PACKAGES;
-const readFurtherPackages = async () => [
-  (await load('src/protocol/packages.ts')).FOLDER_PACKAGE,
-  (await load('src/protocol/redis.ts')).REDIS_PACKAGE,
-];
+
+/** What a node installs for the database, shared folders and Redis. */
+export async function readStorePackages() {
+  const { DATABASE_PACKAGES, FOLDER_PACKAGE } = await load('src/protocol/packages.ts');
+  return [...DATABASE_PACKAGES, FOLDER_PACKAGE, (await load('src/protocol/redis.ts')).REDIS_PACKAGE];
+}
 
 async function load(file) {
   const bundle = path.join(ROOT, 'dist', 'test', `${path.basename(file, '.ts')}.mjs`);

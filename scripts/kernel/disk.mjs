@@ -6,8 +6,8 @@ import { runContained } from '../base/contained.mjs';
 const PACKAGES = 'linux-image-cloud-amd64 initramfs-tools zstd udev kmod apparmor linux-sysctl-defaults libpam-systemd';
 
 /**
- * Arguments: the layers of a droplet, a name server, and the database's packages. An emulated install takes a quarter of an hour, so
- * those packages are installed here, and apt-get is the only stand-in that stays.
+ * Arguments: the layers of a droplet, a name server, and the packages of the database, Redis and shared folders. An emulated install
+ * takes a quarter of an hour, so those packages are installed here, and apt-get is the only stand-in that stays.
  */
 const SCRIPT = `mkdir upper work root; mount -t overlay overlay -o "lowerdir=$1,upperdir=upper,workdir=work" root; cd root
 rm usr/local/sbin/{swapon,modprobe} etc/systemd/system/systemd-modules-load.service
@@ -29,8 +29,8 @@ mkfs.ext4 -q -d root -E lazy_itable_init=0,lazy_journal_init=0 disk.raw 10G
 umount root; rm -rf upper work root`;
 
 /** Gives a folder with `disk.raw`, `kernel` and `initrd`. */
-export const prepareDisk = (layers, nameServer, databasePackages) =>
-  cached('kernel', [SCRIPT, layers, nameServer, ...databasePackages], (folder) => {
+export const prepareDisk = (layers, nameServer, storePackages) =>
+  cached('kernel', [SCRIPT, layers, nameServer, ...storePackages], (folder) => {
     console.log("Making a disk with Debian's kernel (once) …");
-    runContained(folder, SCRIPT, layers, nameServer, databasePackages.join(' '));
+    runContained(folder, SCRIPT, layers, nameServer, storePackages.join(' '));
   });

@@ -19,10 +19,10 @@ export async function runKernelTests(part, options) {
   if (reason !== undefined) return skipped(`${reason}.`);
   const { runNodeTests } = await import('./node.mjs');
   const { REGISTRIES } = await import('../cluster/images.mjs');
-  const { enter, readDatabasePackages, withRig } = await import('../cluster/rig.mjs');
+  const { enter, readStorePackages, withRig } = await import('../cluster/rig.mjs');
   const { prepareDisk } = await import('../kernel/disk.mjs');
   console.log(PARTS);
-  const packages = await readDatabasePackages();
+  const packages = await readStorePackages();
   return await withRig((rig) => {
     const env = { DEIS_TEST_DISK: prepareDisk(rig.stage.dropletLayers, REGISTRIES.public.address, packages) };
     return runNodeTests('kernel', part, { ...options, env, within: enter(rig), lanes: 1 });

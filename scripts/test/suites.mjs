@@ -99,7 +99,7 @@ export const SUITES = [
   ]),
 
   ...inPart('cluster', { folder: 'test/cluster', needs: 'machines' }, [
-    { name: 'outages', runs: 'always', minutes: 15, files: 'outages',
+    { name: 'outages', runs: 'always', minutes: 17, files: 'outages',
       covers: 'src/agent src/protocol src/platforms/swarm src/core/database src/core/maintenance test/cluster/observers test/cluster/rig' },
     { name: 'upgrade', runs: 'always', minutes: 5, needs: 'history', files: '0-upgrade/fromLastRelease',
       covers: 'src/agent src/protocol src/platforms/swarm test/cluster/0-upgrade' },
@@ -191,6 +191,8 @@ export const SUITES = [
       covers: 'src/ui/folders src/ui/redis' },
     { name: 'droplet-folders', minutes: 1.5, files: 'foldersOnDroplets',
       covers: 'src/agent/folders src/agent/apps/folderMount.ts src/agent/limits/limitFiles.ts' },
+    { name: 'server-services', minutes: 3.5, needs: 'servers', files: 'servicesOnServers',
+      covers: `src/agent/folders src/agent/redis ${SERVERS}` },
     { name: 'starved-nodes', minutes: 4, mayRetry: true, files: 'starvedNodes',
       covers: 'src/core/watch src/platforms/swarm/watch src/platforms/swarm/client' },
     { name: 'swarm-recovery', minutes: 5, mayRetry: true, files: 'swarmRecovery',

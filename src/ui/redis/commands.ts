@@ -61,7 +61,7 @@ function describeOffer({ cluster }: FoundApp, { memoryMb }: Pick<RedisSettings, 
   const nodes = cluster.nodes.length;
   return [
     `The app restarts with ${REDIS_VARIABLE}. Each of the ${nodes} nodes keeps a copy in Debian's Valkey. If up to ${failureTolerance(nodes)} of them fail, it answers again within 30 seconds.`,
-    'Replication is asynchronous. When the primary dies, the writes of its last milliseconds can be lost, and after a network split those of up to 6 seconds. Use it for queues, sessions and caches, and keep records in a database.',
+    'Replication is asynchronous. When the primary dies, the writes of its last milliseconds can be lost, and after a network split those of up to 7 seconds. Use it for queues, sessions and caches, and keep records in a database.',
     `It holds up to ${memoryMb} MB, and takes ${reservedMbOf({ memoryMb })} MB from the memory for apps on each node. Redis Settings changes that, or makes it a cache.`,
   ].join('\n\n');
 }

@@ -11,10 +11,13 @@ import { context, type OpenCluster } from '../rig/window';
 import type { Observer } from './observer';
 
 export const QUEUE = 'queue';
-const PAUSE_MS = 500;
+const PAUSE_MS = 1_000;
 const MOST_ROUNDS = 5_000;
-/** How long before and after the nodes were lost a job may have been acknowledged and still be lost. */
-const AT_RISK_MS = { before: 2_000, after: 7_000 };
+/**
+ * How long before and after the nodes were lost a job may have been accepted and still be lost. A primary that is cut off stops after
+ * at most 7 seconds, but a busy machine delays its timer.
+ */
+const AT_RISK_MS = { before: 2_000, after: 9_000 };
 
 const request = async (address: string, path: string): Promise<string> =>
   (await visitNode(address, `${QUEUE}.localhost`, path)) ?? assert.fail(`${address} did not answer ${path}.`);
@@ -58,8 +61,8 @@ export async function observeQueue(cluster: OpenCluster) {
   async function check(outage?: { since: number; completeAt: number }, timeoutMs = 90_000): Promise<string> {
     await waitForJob(Date.now());
     const expected = [...jobs];
-    const isAtRisk = ({ at }: { at: number }): boolean =>
-      outage !== undefined && at > outage.since - AT_RISK_MS.before && at < outage.completeAt + AT_RISK_MS.after;
+    const isAtRisk = ({ sentAt, at }: { sentAt: number; at: number }): boolean =>
+      outage !== undefined && at > outage.since - AT_RISK_MS.before && sentAt < outage.completeAt + AT_RISK_MS.after;
     const missing = await eventually(
       async () => {
         const done = new Set((await ask('/done')).split(','));

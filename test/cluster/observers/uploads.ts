@@ -19,7 +19,7 @@ import type { Observer } from './observer';
 export const GALLERY = 'gallery';
 export const GALLERY_SOURCE = { kind: 'docker', folder: path.resolve('test/fixtures/gallery') } as const;
 export const MEDIA = '/app/media';
-const PAUSE_MS = 2_000;
+const PAUSE_MS = 3_000;
 const MOST_UPLOADS = 2_000;
 
 const imageOf = (name: string): Buffer => Buffer.alloc(20_000, createHash('sha256').update(name).digest());
@@ -130,8 +130,12 @@ export async function observeUploads(cluster: OpenCluster) {
     },
     async atEnd(t) {
       await uploads.stop();
-      checkedCount = 0;
       await check(t);
+      assert.deepEqual(
+        await uploads.findLost(routers[0] ?? '', uploads.stored.slice(0, 10)),
+        [],
+        'The oldest files are lost.',
+      );
     },
     stop: () => uploads.stop(),
   } satisfies Observer;

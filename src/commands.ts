@@ -33,6 +33,7 @@ import { setToken } from './ui/commands/setToken';
 import { openUnitTerminal, showJournal, showUnitFile, unitCommand } from './ui/commands/units';
 import { exportHistory } from './ui/dashboard/exportHistory';
 import { dashboardPanels } from './ui/dashboard/panel';
+import { showPlan } from './ui/deploy/planForProgram';
 import { deployApp, deployAppTo, deployFolder } from './ui/deploy/deploy';
 import { dnsCommands } from './ui/dns/commands';
 import { runFaultDrill } from './ui/drill/runFaultDrill';
@@ -104,6 +105,7 @@ export const commands: Readonly<Record<string, Command>> = {
   'deis.app.deploy': deployApp,
   'deis.app.deployTo': deployAppTo,
   'deis.app.deployFolder': deployFolder,
+  'deis.planDeploy': showPlan,
   ...appCommands,
   ...databaseCommands,
   ...redisCommands,

@@ -1,4 +1,5 @@
 import { createAccess } from './lifecycle/access/access';
+import { createPlanOperations } from './apps/plan/planOperations';
 import { createRedisOperations } from './redis/redisOperations';
 import { UnknownClusters } from './lifecycle/access/unknownClusters';
 import { ClusterError } from './model/errors';
@@ -161,6 +162,7 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
     alerts: createAlertOperations(parts),
     git: createGitOperations(parts, (id, app, context) => apps.create(id, app, context)),
     deploys: withDeployStep(createDeployOperations(parts), lessons),
+    plans: createPlanOperations(parts, apps),
     dns,
 
     installation: createInstallationOperations(parts),

@@ -4,6 +4,7 @@ import type { AdminOperations } from './platformAdmin/adminOperations';
 import type { Ask } from './operations/ask';
 import type { AppOperations } from './apps/appOperations';
 import type { DeployOperations } from './apps/deployOperations';
+import type { PlanOperations } from './apps/plan/planOperations';
 import type { DnsOperations } from './dns/dnsOperations';
 import type { DrillOperations } from './faultTolerance/drill/drillOperations';
 import type { GitOperations } from './apps/git/gitOperations';
@@ -69,6 +70,7 @@ export interface Operator extends Disposable {
 
   readonly apps: AppOperations;
   readonly deploys: DeployOperations;
+  readonly plans: PlanOperations;
   readonly databases: DatabaseOperations;
   readonly redis: RedisOperations;
   readonly backups: BackupOperations;

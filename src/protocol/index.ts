@@ -12,11 +12,12 @@
  */
 import * as v from 'valibot';
 import { REDIS_CALLS, REDIS_STREAMS, RedisStatus } from './redis';
-import { healthCheckProblem, memoryProblem, SETTING_LIMITS } from '../core/model/appSettings';
+import { healthCheckProblem, internalNameProblem, memoryProblem, SETTING_LIMITS } from '../core/model/appSettings';
 import { MEMBERSHIP_MS, type Calls, type Streams, type CallDeclaration, type StreamDeclaration } from './declaration';
 import { DATABASE_SERVER_CALLS, DatabaseStatus } from './databaseServer';
 import { Certificate, HTTPS_CALLS } from './https';
 import {
+  commandLineProblem,
   commandProblem,
   configKeyProblem,
   configValueProblem,
@@ -129,6 +130,8 @@ export const Settings = v.object({
   primaryDomain: v.exactOptional(v.nullable(Domain)),
   refuseStalePushes: v.exactOptional(v.boolean()),
   isPrivate: v.exactOptional(v.boolean()),
+  commands: v.exactOptional(v.pipe(v.array(ruled(commandLineProblem)), v.maxLength(SETTING_LIMITS.commands))),
+  internalName: v.exactOptional(v.nullable(ruled(internalNameProblem))),
 });
 
 export const Networks = v.pipe(v.array(ruled(networkProblem)), v.maxLength(SETTING_LIMITS.trustedProxies));
@@ -377,7 +380,13 @@ export const CALLS = {
 
 const change = { app: AppName, startSeconds: v.optional(whole(1, LIMITS.startSeconds.most)) };
 /** `source` names what is deployed in the release's summary, such as a commit. `port` takes the place of the image's own. */
-const deploy = { ...change, source: v.optional(text(100)), port: v.optional(whole(1, 65_535)) };
+const deploy = {
+  ...change,
+  source: v.optional(text(100)),
+  port: v.optional(whole(1, 65_535)),
+  /** The numbers of processes for types that the app has never had. */
+  counts: v.optional(v.record(ruled(processTypeProblem), whole(0, LIMITS.processes))),
+};
 /** Used for one deploy, and not stored. */
 const login = { username: text(1_000), password: text(16_384) };
 /** The current release after the change. */

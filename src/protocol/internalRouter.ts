@@ -1,5 +1,14 @@
+import type { AppSettings } from '../core/model/appSettings';
+
 /** The first agent that knows private apps. */
 export const PRIVATE_VERSION = 3;
+
+/** Names a setting that older agents lack. */
+export function findNewSetting({ isPrivate, internalName, commands = [] }: Partial<AppSettings>): string | undefined {
+  if (isPrivate === true) return 'A private app';
+  if (typeof internalName === 'string') return 'An internal name';
+  return commands.length > 0 ? 'A command outside the Procfile' : undefined;
+}
 
 /**
  * A router serves APP.internal only on connections to one of these addresses, and no other computer can reach either. No interface has

@@ -80,8 +80,8 @@ export async function packFolder(
     publicValues = {};
   }
   const ownNames = packed.names.filter((name) => name.startsWith(place) || !name.includes('/'));
-  const stickyLibrary = await findStickyLibrary(folders, folder, ownNames);
   const project = { folders, folder, names: ownNames };
+  const stickyLibrary = (await findStickyLibrary(project))?.sign;
   if (databases.length === 0) for (const text of await warnOfSqlite(project)) warn(text);
   const uploads = (await findUploadLibrary(project))?.sign;
   const appJson = await readAppJson(folders, folder, place, warn);

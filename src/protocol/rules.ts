@@ -1,5 +1,7 @@
 /** Limits, and the rules for names and values. The extension checks them before a call, the agent again. Each returns the problem. */
 import { isIP } from 'node:net';
+import { APP_NAME_LENGTH } from '../core/model/appRules';
+import { splitCommand } from '../core/model/appSettings';
 import {
   checkAppName,
   checkCommand,
@@ -10,8 +12,7 @@ import {
 } from '../core/model/nameRules';
 
 export const LIMITS = {
-  /** App and type together name a Swarm service, which has 63 characters at most. */
-  appName: 40,
+  appName: APP_NAME_LENGTH,
   typeName: 20,
   types: 10,
   processes: 100,
@@ -51,8 +52,6 @@ export const LIMITS = {
   fullDiskBytes: 250 * 2 ** 20,
 } as const;
 
-/** So that any two nodes may die. */
-export const FIRST_WEB_PROCESSES = 3;
 /** For an image without EXPOSE and PORT. */
 export const DEFAULT_PORT = 80;
 
@@ -100,6 +99,12 @@ export function configValueProblem(value: string, key = 'The value'): string | u
 export function commandProblem(command: string, limit: number = LIMITS.command): string | undefined {
   if (command.includes('\0')) return 'The command contains a NUL byte. Remove it.';
   return checkCommand(command, limit);
+}
+
+/** For a line of the setting `commands`. */
+export function commandLineProblem(line: string): string | undefined {
+  const [type, command] = splitCommand(line);
+  return processTypeProblem(type) ?? commandProblem(command);
 }
 
 export function imageNameProblem(image: string): string | undefined {

@@ -1,4 +1,4 @@
-import { DEFAULT_SETTINGS, type AppSettings } from '../core/model/appSettings';
+import { DEFAULT_SETTINGS, splitCommand, type AppSettings } from '../core/model/appSettings';
 
 export interface DescribedSetting {
   readonly name: keyof AppSettings;
@@ -62,6 +62,18 @@ export function describeAppSettings(settings: AppSettings): DescribedSetting[] {
       label: 'Visibility',
       description: settings.isPrivate ? 'private' : 'public',
       detail: 'A private app answers only the other apps of its cluster.',
+    },
+    {
+      name: 'commands',
+      label: 'Commands',
+      description: settings.commands.map((line) => splitCommand(line)[0]).join(', ') || 'from the Procfile',
+      detail: 'The release command and the process types that the Procfile does not have.',
+    },
+    {
+      name: 'internalName',
+      label: 'Internal name',
+      description: settings.internalName ?? 'none',
+      detail: 'The other apps also reach it under this name, as in a Compose file.',
     },
   ];
   return all.map((each) => ({

@@ -4,7 +4,7 @@ import { noteReleaseCommand } from '../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
 import type { Services } from '../../src/ui/calls/services';
-import { offerDatabase } from '../../src/ui/database/addDatabase';
+import { addPlannedDatabases } from '../../src/ui/database/addDatabase';
 import { databaseCommands } from '../../src/ui/database/commands';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { reportError } from '../../src/ui/reportError';
@@ -29,24 +29,20 @@ const NEW: DatabasePlan = {
 describe('The commands for databases', () => {
   let plan: DatabasePlan;
   let done: unknown[];
-  let furtherNames: string[];
   const stubs: { restore(): void }[] = [];
   function stub<T extends { restore(): void }>(made: T): T {
     stubs.unshift(made);
     return made;
   }
-  beforeEach(() => ([plan, done, furtherNames] = [NEW, [], []]));
+  beforeEach(() => ([plan, done] = [NEW, []]));
   afterEach(() => stubs.splice(0).forEach((each) => each.restore()));
 
   const core = {
-    apps: { create: async () => done.push('created') },
     databases: {
       plan: async (_id: string, _app: string, _signal: unknown, names: string[] = []) => ({
         ...plan,
         further: names.map((name) => ({ app: `shop.${name}`, existing: undefined, hasOwnValue: false })),
       }),
-      findFurtherNames: async () => furtherNames,
-      findClient: async () => 'pg',
       read: async () => ({ databases: [{ app: 'shop', state: 'attached', sizeBytes: 2 ** 23 }] }),
       add: async (_id: string, _app: string, _context: unknown, choices: object) =>
         done.push(JSON.parse(JSON.stringify(choices))),
@@ -65,7 +61,6 @@ describe('The commands for databases', () => {
   } as unknown as Services;
   const run = async (name: string, argument: unknown = appTarget(cluster, { name: 'shop' })) =>
     databaseCommands[`deis.database.${name}`]?.(services, readCall(argument));
-  const offer = () => offerDatabase(services, { cluster, app: 'shop', source: { kind: 'docker', folder: 'shop' } });
 
   it("Add Database takes over old data and replaces the user's value only after a confirmation of each", async () => {
     plan = { ...NEW, existing: 'kept', hasOwnValue: true };
@@ -92,12 +87,14 @@ describe('The commands for databases', () => {
     );
   });
 
-  it('Deploy offers all databases of a Rails app', async () => {
-    furtherNames = ['cache', 'queue'];
-    stub(choosing('Add Databases'));
-    assert.equal(await offer(), true);
+  it("A deploy's plan adds the databases of a Rails app that it still lacks", async () => {
+    const names = ['cache', 'queue'];
+    const found = { core: core as unknown as Operator, cluster, app: 'shop' };
+    assert.equal(await addPlannedDatabases(found, { names, hasVector: false }), true);
+    plan = { ...NEW, existing: 'attached' };
+    assert.equal(await addPlannedDatabases(found, { names, hasVector: true }), true);
     const choices = { inherit: false, replace: false };
-    assert.deepEqual(done, [choices, { ...choices, names: furtherNames }]);
+    assert.deepEqual(done, [choices, { ...choices, names }, { ...choices, names }, { enableVector: { app: 'shop' } }]);
   });
 
   it('The scheme of the URL is chosen by the user, or named by a program', async () => {
@@ -125,18 +122,6 @@ describe('The commands for databases', () => {
     const { shown } = stub(answerBoxes(undefined));
     await run('add');
     assert.deepEqual([shown[0]?.buttons, done], [['Resize Nodes…'], []]);
-  });
-
-  it('Deploy offers a database only before the first release of an app without DATABASE_URL', async () => {
-    const { lists } = stub(choosing('Deploy Without', 'Add Database'));
-    for (const facts of [{ isDeployed: true }, { hasOwnValue: true }, { existing: 'attached' }, {}] as const) {
-      plan = { ...NEW, ...facts };
-      assert.equal(await offer(), true);
-    }
-    assert.deepEqual([lists.length, done], [1, []]);
-    plan = { ...NEW, appExists: false };
-    assert.equal(await offer(), true);
-    assert.deepEqual(done, ['created', { inherit: false, replace: false }]);
   });
 
   it('Destroy Database needs the name from a user, and "confirmed" from a program', async () => {

@@ -7,7 +7,7 @@ import type { Operator } from '../../src/core/operator';
 import type { FileOfApp, FolderRequest } from '../../src/core/ports/sharedFolders';
 import '../../src/providers/descriptors';
 import type { Services } from '../../src/ui/calls/services';
-import { offerFolder } from '../../src/ui/folders/addFolder';
+import { addPlannedFolder } from '../../src/ui/folders/addFolder';
 import { folderCommands } from '../../src/ui/folders/commands';
 import { checkFilesOfCluster } from '../../src/ui/commands/checkFiles';
 import { FolderFileSystem } from '../../src/ui/folders/fileSystem';
@@ -48,7 +48,6 @@ describe('The commands for shared folders', () => {
     },
     remove: async (_id: string, _app: string, deleteFiles: boolean) => done.push({ deleteFiles }),
     readStorage: async () => ({ localApps: ['shop'], locations: [] }),
-    findUploads: async () => ({ sign: 'multer', path: '/app/uploads' }),
     async list(_id: string, { name, isListing }: FileOfApp & { isListing: boolean }) {
       const entry = (own: string) => ({
         name: own,
@@ -93,14 +92,11 @@ describe('The commands for shared folders', () => {
     await assert.rejects(run('add', { path: '/a' }), /"url"/);
   });
 
-  it('The first deploy offers a folder, which needs no bucket on this computer', async () => {
-    cluster = clusterOn('local');
-    const offer = () => offerFolder(services, { cluster, app: 'shop', source: { kind: 'docker', folder: 'shop' } });
-    stub(choosing('Add Shared Folder'));
-    stub(answerBoxes('/app/uploads'));
-    assert.equal(await offer(), true);
-    app.structure = { web: 3 };
-    assert.equal(await offer(), true);
+  it("The folder of a deploy's plan needs no bucket on this computer, and a program never gets existing files", async () => {
+    const found = { core, cluster: clusterOn('local'), app: 'shop' };
+    assert.equal(await addPlannedFolder(found, '/app/uploads', true), true);
+    existing = 'The volume';
+    await assert.rejects(addPlannedFolder(found, '/app/uploads', false), /already has files/);
     assert.deepEqual(done, [['/app/uploads', { kind: 'local' }]]);
   });
 

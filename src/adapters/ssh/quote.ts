@@ -1,18 +1,7 @@
 import { invalidInput } from '../../core/model/errors';
+import { quote } from '../../core/parse/shellWord';
 
-/** Words without special characters for a shell. */
-const PLAIN = /^[\w@%+=:,./-]+$/;
-
-/**
- * Quotes one word for a POSIX shell. Single quotes protect everything except a single quote, which is written outside of them.
- * @throws ClusterError invalidInput for a NUL, which an argument can't contain
- */
-export function quote(word: string): string {
-  if (word.includes('\0')) {
-    throw invalidInput('A command cannot contain a NUL character.');
-  }
-  return PLAIN.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
-}
+export { quote };
 
 /** Converts an argument list to the command line that sshd passes to the user's shell. Nothing else builds command lines. */
 export function commandLine(command: readonly string[]): string {

@@ -12,7 +12,7 @@ import { rollBackSummary, type Input, type Result } from '../../protocol';
 import { changeApp, type Change } from './change';
 import { refuseSqlite, warnOfUploads } from './folderMount';
 import { forAllAgents } from './healthOfRelease';
-import { describeBuild, warnOfTypes, withRelease, withRestart } from './releases';
+import { describeBuild, warnOfTypes, withCommands, withRelease, withRestart } from './releases';
 import { REFERENCES_VERSION } from '../../protocol/appDatabases';
 import { requireAgents } from '../cluster/versions';
 import { checkValues, configForBuild, withoutReplacedValues, withValues } from './databaseValues';
@@ -43,7 +43,7 @@ async function deploy(
       checkRoom(agent, 0);
       const source = await make(change);
       const image = await inspectImage(stagedName(id));
-      const { build, warnings } = describeBuild(image, source, input.port, old.folder?.path);
+      const { build, warnings } = describeBuild(image, withCommands(source, image, old), input.port, old.folder?.path);
       const { tag } = build;
       warnings.forEach(warn);
       if (!agent.images.stored.has(tag)) checkRoom(agent, image.Size);
@@ -54,7 +54,13 @@ async function deploy(
       await waitForCopies(agent, stream, old.name, tag);
 
       const data = forAllAgents(agent, stream, { ...change.data, build });
-      const app = withRelease(old, id, `Deploy ${input.source ?? tag.slice(0, 7)}`, data, push?.commit);
+      const app = withRelease(
+        { ...old, formerScale: { ...input.counts, ...old.formerScale } },
+        id,
+        `Deploy ${input.source ?? tag.slice(0, 7)}`,
+        data,
+        push?.commit,
+      );
       warnOfTypes(old.scale, app.scale).forEach(warn);
       warnOfLostJobs(old, app).forEach(warn);
       warnOfUploads(app, input.uploads).forEach(warn);

@@ -5,7 +5,7 @@
 import { databaseIdOf, variableOf } from '../../core/model/databaseNames';
 import { checkRedisValue, redisValuesOf } from './redisValue';
 import { joinNames } from '../../core/model/format';
-import { FIELDS, fillTemplate, isTemplate, referencesIn, type Reference } from '../../protocol/references';
+import { FIELDS, fillTemplate, isTemplate, OF_REDIS, referencesIn, type Reference } from '../../protocol/references';
 import { configValueProblem } from '../../protocol/rules';
 import type { AppRecord, ReleaseData } from '../cluster/records';
 import { urlsOf, type Linked } from '../cluster/databaseLinks';
@@ -14,9 +14,13 @@ import { changeConfig } from './releases';
 
 type Urls = ReadonlyMap<string, string>;
 
+/** What references may name. */
+const targetsOf = (app: Linked): Urls =>
+  app.redis?.url === undefined ? urlsOf(app) : urlsOf(app).set(OF_REDIS, app.redis.url);
+
 function fieldOf(url: string, field: Reference['field']): string {
   const { hostname, port, pathname, username, password } = new URL(url);
-  return { host: hostname, port, name: pathname.slice(1), user: username, password, url }[field];
+  return { host: hostname, port, name: pathname.slice(1), user: username || 'default', password, url }[field];
 }
 
 /** Undefined if the value refers to a database that is not in `urls`. */
@@ -48,9 +52,8 @@ const refersToDatabase = ({ config, templates }: ReleaseData, key: string): bool
 
 /** A release as it runs. A value that refers to a destroyed database is left out, as that database's URL is. */
 export function withDatabase(app: Linked, data: ReleaseData): ReleaseData {
-  const urls = urlsOf(app);
-  const config = resolveAll(data, urls);
-  for (const [name, url] of urls) {
+  const config = resolveAll(data, targetsOf(app));
+  for (const [name, url] of urlsOf(app)) {
     const key = variableOf(name);
     config[key] = (refersToDatabase(data, key) ? config[key] : undefined) ?? url;
   }
@@ -64,11 +67,11 @@ export const configForBuild = (data: ReleaseData): { config: ReleaseData['config
 });
 
 export function warnOfLostDatabases(app: AppRecord, data: ReleaseData): string[] {
-  const keys = unresolved(data, urlsOf(app));
+  const keys = unresolved(data, targetsOf(app));
   return keys.length === 0
     ? []
     : [
-        `These values refer to a database that ${app.name} no longer has, so they are not set: ${joinNames(keys)}. Run Add Database, or remove them.`,
+        `These values refer to a database or Redis that ${app.name} no longer has, so they are not set: ${joinNames(keys)}. Add it again, or remove them.`,
       ];
 }
 
@@ -95,10 +98,12 @@ export function withValues(
 
 /** The problem never shows the value, which may be a secret. */
 function templateProblem(app: AppRecord, key: string, template: string): string | undefined {
-  const urls = urlsOf(app);
+  const urls = targetsOf(app);
   for (const reference of referencesIn(template)) {
     if (reference === undefined)
-      return `${key} has a reference that is not valid. Write \${{database.FIELD}} or \${{database.NAME.FIELD}}, where FIELD is one of ${FIELDS.join(', ')}. To keep it as text, double its dollar sign.`;
+      return `${key} has a reference that is not valid. Write \${{database.FIELD}}, \${{database.NAME.FIELD}} or \${{redis.FIELD}}, where FIELD is one of ${FIELDS.join(', ')}. To keep it as text, double its dollar sign.`;
+    if (reference.name === OF_REDIS && !urls.has(OF_REDIS))
+      return `${key} refers to a Redis, which ${app.name} does not have. Run Add Redis first. To keep the reference as text, double its dollar sign.`;
     if (!urls.has(reference.name))
       return `${key} refers to the database ${databaseIdOf(app.name, reference.name)}, which ${app.name} does not have. Run Add Database first. To keep the reference as text, double its dollar sign.`;
   }

@@ -1,12 +1,15 @@
 /** How an image and a config become a release, and what a release does to its app's record. */
+import { FIRST_WEB_PROCESSES } from '../../core/model/appRules';
+import { CMD, ENTRYPOINT, splitCommand } from '../../core/model/appSettings';
 import { joinNames } from '../../core/model/format';
-import type { AppRecord, Build, ReleaseData, ReleaseEntry } from '../cluster/records';
+import { quote } from '../../core/parse/shellWord';
+import { settingsOf, type AppRecord, type Build, type ReleaseData, type ReleaseEntry } from '../cluster/records';
 import type { Image } from '../docker/images';
 import { AgentError } from '../errors';
 import { imageCheck } from '../health/checkSpec';
 import type { Source } from '../images/builder';
 import { tagOf } from '../images/registry';
-import { configValueProblem, DEFAULT_PORT, FIRST_WEB_PROCESSES, LIMITS } from '../../protocol/rules';
+import { configValueProblem, DEFAULT_PORT, LIMITS } from '../../protocol/rules';
 import { lastPushOf, pushOfImage } from './pushedCommits';
 import { parseAppJson } from '../jobs/definitions/appJson';
 
@@ -15,6 +18,23 @@ function findPort({ Config }: Image, exposedPort: number | undefined): number | 
   if (named !== undefined && configValueProblem(named, 'PORT') === undefined) return Number(named);
   const ports = Config.ExposedPorts.filter((port) => !port.endsWith('/udp')).map((port) => Number.parseInt(port, 10));
   return ports.find((port) => port === exposedPort) ?? ports.sort((a, b) => a - b).find((port) => port !== 22);
+}
+
+/** Adds the commands of the app's settings to those of the Procfile, which win. */
+export function withCommands(source: Source, { Config }: Image, app: Pick<AppRecord, 'settings'>): Source {
+  const ofImage = (word: string): string[] => (word === ENTRYPOINT ? Config.Entrypoint : Config.Cmd).map(quote);
+  const added = settingsOf(app).commands.map((line): [string, string] => {
+    const [type, command] = splitCommand(line);
+    const words = command.split(' ').flatMap((word) => (word === ENTRYPOINT || word === CMD ? ofImage(word) : word));
+    return [type, words.join(' ')];
+  });
+  const procfile = new Map([...added, ...(source.procfile ?? [])]);
+  if (procfile.size > LIMITS.types)
+    throw new AgentError(
+      'invalidInput',
+      `At most ${LIMITS.types} process types are allowed. Remove one from the Procfile or in App Settings.`,
+    );
+  return { ...source, procfile };
 }
 
 export function describeBuild(

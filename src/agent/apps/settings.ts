@@ -4,7 +4,7 @@ import { requireAgents } from '../cluster/versions';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { SETTINGS_VERSION, type Input } from '../../protocol';
-import { PRIVATE_VERSION } from '../../protocol/internalRouter';
+import { findNewSetting, PRIVATE_VERSION } from '../../protocol/internalRouter';
 import { planRoutes } from '../routing/routes';
 import { waitForRouters } from '../routing/waitForRouters';
 import type { Agent } from './agent';
@@ -24,12 +24,20 @@ async function checkPrimaryDomain(app: string, domain: string): Promise<void> {
     throw new AgentError('notFound', `${app} answers at ${joinNames(hosts)}, not at ${domain}. Run Add Domain first.`);
 }
 
+async function checkInternalName(app: string, name: string): Promise<void> {
+  const owner = (await readState()).apps.find((each) => each.name !== app && each.settings?.internalName === name);
+  if (owner !== undefined)
+    throw new AgentError('taken', `${name} is the internal name of ${owner.name}. Remove it there first.`);
+}
+
 /** A new memory limit or health check replaces the processes. If they fail with it, the old settings stay. */
 export async function setSettings(agent: Agent, stream: Stream, input: Input<'setSettings'>): Promise<void> {
   requireAgents(agent, SETTINGS_VERSION, 'App Settings');
   const { settings: changes } = input;
-  // An older router would go on serving the app to everyone.
-  if (changes.isPrivate === true) requireAgents(agent, PRIVATE_VERSION, 'A private app');
+  // An older agent would ignore it, and for example go on serving a private app to everyone.
+  const feature = findNewSetting(changes);
+  if (feature !== undefined) requireAgents(agent, PRIVATE_VERSION, feature);
+  if (typeof changes.internalName === 'string') await checkInternalName(input.app, changes.internalName);
   await changeApp(agent, stream, { ...input, what: 'settings' }, async ({ old, data }) => {
     if (typeof changes.primaryDomain === 'string') await checkPrimaryDomain(old.name, changes.primaryDomain);
     const app = { ...old, settings: { ...old.settings, ...changes } };

@@ -21,6 +21,8 @@ import { applyFirewall } from '../node/firewall';
 import { keepFirewall } from '../node/keepFirewall';
 import { needsNameRelay, relayNames } from '../node/nameRelay';
 import { AGENT_PATH, PORTS, SOCKET_PATH } from '../../protocol';
+import { internalHosts } from '../../core/model/names';
+import { settingsOf } from '../cluster/records';
 import { InternalNames } from '../routing/internalNames';
 import { OwnContainers } from '../routing/ownContainers';
 import { Router } from '../routing/router';
@@ -126,7 +128,7 @@ export async function serve(address: string, user: string): Promise<void> {
   const names = new InternalNames();
   const addNames = () =>
     names.run(
-      view.known.state.apps.map(({ name }) => name),
+      view.known.state.apps.flatMap((app) => internalHosts(app.name, settingsOf(app))),
       containers.list.map(({ id }) => id),
     );
   repeat('internal names', 2 * SECOND, addNames, routeHints);

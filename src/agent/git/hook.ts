@@ -5,6 +5,7 @@ import { text } from 'node:stream/consumers';
 import { folderReader } from '../../adapters/folder/folderReader';
 import { readPorts } from '../../core/apps/exposedPorts';
 import { describeWindowsScripts, findWindowsScripts } from '../../core/apps/windowsScripts';
+import { DEFAULT_SETTINGS } from '../../core/model/appSettings';
 import { joinNames } from '../../core/model/format';
 import { AgentError } from '../errors';
 import { packFolder, type PreparedFolder } from '../../protocol/packFolder';
@@ -13,6 +14,7 @@ import { askAgent, say } from './askAgent';
 import { checkOut, refuseMissingFiles } from './checkOut';
 import { chooseCommit } from './chooseCommit';
 import { isShallowPush, readHistory, readPushOptions } from './history';
+import { describeOffer } from './printPlan';
 import { APP_VARIABLE } from './session';
 import { HOST_KEY_FILE, KEY_VARIABLE } from './sshd';
 
@@ -76,7 +78,13 @@ export async function runHook(): Promise<number> {
     warn,
   });
   const deploy = { source: commit.slice(0, 7), port, publicValues, appJson, uploads };
-  const history = await readHistory(commit, (await askAgent(request)).expected ?? []);
+  const { expected = [], unreleased } = await askAgent(request);
+  if (unreleased !== undefined) {
+    const found = { ...unreleased, isReleased: false, settings: { ...DEFAULT_SETTINGS, ...unreleased.settings } };
+    // It is only advice, so it must not fail the push.
+    for (const line of await describeOffer(filesOf(process.cwd()), request.app, found).catch(() => [])) say(line);
+  }
+  const history = await readHistory(commit, expected);
   const { lines } = await askAgent({ ...request, deploy, history, stickyLibrary }, packed.open()).catch(
     async (error: unknown) => {
       if (!(error instanceof AgentError) || !APP_FAILURES.includes(error.code)) throw error;

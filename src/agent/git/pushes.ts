@@ -10,7 +10,7 @@ import { patiently } from '../docker/api';
 import { AgentError } from '../errors';
 import { addressOf } from '../https/schedule';
 import type { Stream } from '../stream';
-import { STREAMS } from '../../protocol';
+import { Settings, STREAMS } from '../../protocol';
 import { AppName } from '../../protocol/schemas';
 import { defaultHost } from '../routing/routes';
 import { checkPush } from './checkPush';
@@ -30,7 +30,20 @@ export const PushRequest = v.object({
 export type PushRequest = v.InferOutput<typeof PushRequest>;
 
 /** `lines` end the push. A request without `deploy` gets the commits that the push is `expected` to contain. */
-export const PushResult = v.object({ lines: v.array(v.string()), expected: v.optional(v.array(CommitId)) });
+export const PushResult = v.object({
+  lines: v.array(v.string()),
+  expected: v.optional(v.array(CommitId)),
+  /** What an app without a release has. */
+  unreleased: v.optional(
+    v.object({
+      configNames: v.array(v.string()),
+      hasDatabase: v.boolean(),
+      hasRedis: v.boolean(),
+      hasFolder: v.boolean(),
+      settings: Settings,
+    }),
+  ),
+});
 export type PushResult = v.InferOutput<typeof PushResult>;
 
 /** Waits out an election, unless too few nodes are reachable to hold one. */
@@ -74,7 +87,12 @@ export async function handlePush(
   const old = state.apps.find(({ name }) => name === app);
   if (old === undefined)
     throw new AgentError('notFound', `There is no app named ${app}. Check the remote's address, or run Create App.`);
-  if (deploy === undefined) return { lines: [], expected: expectedPushes(old).map(({ commit }) => commit) };
+  if (deploy === undefined) {
+    const { configNames, database, redis, folder, settings = {} } = old;
+    const has = { hasDatabase: database !== undefined, hasRedis: redis !== undefined, hasFolder: folder !== undefined };
+    const unreleased = Object.keys(old.scale).length === 0 ? { configNames, settings, ...has } : undefined;
+    return { lines: [], expected: expectedPushes(old).map(({ commit }) => commit), unreleased };
+  }
   let warning: string | undefined;
   const warn = (): void => {
     if (warning !== undefined) stream.send({ event: 'warning', text: warning });

@@ -6,7 +6,7 @@
  * repeats only the connect. A request moves from one backend to another through a local socket.
  */
 import { MOST_CONNECTIONS } from '../../adapters/net/haproxyLimits';
-import { internalHost } from '../../core/model/names';
+import { internalHosts } from '../../core/model/names';
 import { RUN_FOLDER } from '../system/files';
 import { allProcesses, type Route, type Routing, type Server } from './routes';
 
@@ -56,7 +56,11 @@ export function hostMap({ routes }: Routing): Map<string, string> {
 
 /** For connections from inside the cluster. Here APP.localhost is for the owner's browser, through an SSH tunnel. */
 export const internalMap = ({ routes }: Routing): Map<string, string> =>
-  new Map(routes.flatMap(({ app }) => [internalHost(app), `${app}.localhost`].map((host) => [host, app])));
+  new Map(
+    routes.flatMap(({ app, settings }) =>
+      [...internalHosts(app, settings), `${app}.localhost`].map((host) => [host, app]),
+    ),
+  );
 
 /** The fields of an app's entry in `PROCESS_MAP`. Ids are joined without a separator. */
 const FIELDS = ['count', 'ring', 'releases', 'sticky'] as const;

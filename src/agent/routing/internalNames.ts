@@ -3,7 +3,6 @@
  * and all other names go to the resolver as before. Docker's runtime adds them before a process starts (`limitFiles.ts`).
  */
 import { appendFile, open } from 'node:fs/promises';
-import { internalHost } from '../../core/model/names';
 import { INTERNAL_ROUTER } from '../../protocol/internalRouter';
 import { inspectContainer, INTERNAL_HOSTS } from '../docker/containers';
 import { readIfPresent, replaceFile } from '../system/files';
@@ -11,15 +10,15 @@ import { readIfPresent, replaceFile } from '../system/files';
 /** An app can write to its own file, so only its beginning is read. */
 const MOST_BYTES = 2 ** 20;
 
-const lineOf = (app: string): string => `${INTERNAL_ROUTER.forApps} ${internalHost(app)}\n`;
+const lineOf = (host: string): string => `${INTERNAL_ROUTER.forApps} ${host}\n`;
 
 /** It only appends, so a reader never finds the file empty. The router answers the name of a destroyed app with 404. */
-export async function addNames(file: string, apps: readonly string[]): Promise<void> {
+export async function addNames(file: string, hosts: readonly string[]): Promise<void> {
   const handle = await open(file);
   const { buffer, bytesRead } = await handle.read(Buffer.alloc(MOST_BYTES)).finally(() => handle.close());
   const text = buffer.toString('latin1', 0, bytesRead);
   const present = new Set(text.split(/^/m));
-  const missing = apps.map(lineOf).filter((line) => !present.has(line));
+  const missing = hosts.map(lineOf).filter((line) => !present.has(line));
   if (missing.length > 0) await appendFile(file, (text.endsWith('\n') ? '' : '\n') + missing.join(''));
 }
 
@@ -29,8 +28,8 @@ export class InternalNames {
   #current = new Set<string>();
 
   /** `ids` are those of this node's processes. */
-  async run(apps: readonly string[], ids: readonly string[]): Promise<void> {
-    const text = apps.map(lineOf).join('');
+  async run(hosts: readonly string[], ids: readonly string[]): Promise<void> {
+    const text = hosts.map(lineOf).join('');
     if (text !== this.#written) {
       if (text !== (await readIfPresent(INTERNAL_HOSTS))) await replaceFile(INTERNAL_HOSTS, text);
       this.#written = text;
@@ -40,7 +39,7 @@ export class InternalNames {
     this.#current = new Set(ids.filter((id) => before.has(id)));
     const addTo = async (id: string): Promise<void> => {
       const file = (await inspectContainer(id))?.HostsPath;
-      if (file !== undefined) await addNames(file, apps);
+      if (file !== undefined) await addNames(file, hosts);
       this.#current.add(id);
     };
     // A container that is busy or just ending must not hold up the others. It is tried again in the next round.

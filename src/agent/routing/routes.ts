@@ -24,9 +24,14 @@ export interface Route {
 
 export const allProcesses = ({ servers, spares }: Route): Server[] => [...servers, ...spares];
 
-/** Agents compare this text to learn whether a router has a change. For a public app, it is that of agents without `isPrivate`. */
+/** Agents compare this text to learn whether a router has a change. Without the newer settings, it is that of version 0.3.0. */
 export const routedSettings = (settings: AppSettings): string =>
-  JSON.stringify({ ...settings, isPrivate: settings.isPrivate || undefined });
+  JSON.stringify({
+    ...settings,
+    isPrivate: settings.isPrivate || undefined,
+    internalName: settings.internalName ?? undefined,
+    commands: undefined,
+  });
 
 export interface ServedCertificate {
   readonly host: string;

@@ -6,7 +6,6 @@ import type { AddedFolder, FolderRequest, SharedFolders } from '../ports/sharedF
 import type { Run } from '../ports/step';
 import { AppNotes } from './appNotes';
 import { copyIn, copyOut, type Copied, type CopyRequest } from './copyFiles';
-import { findUploads, type Uploads } from './findUploads';
 
 type Plain<Name extends keyof SharedFolders> = (
   clusterId: string,
@@ -34,11 +33,10 @@ export interface FolderOperations {
     request: CopyRequest,
     context: OperationContext,
   ): Promise<Copied | undefined>;
-  findUploads(source: { folder: string; dockerfile?: string }, signal: AbortSignal): Promise<Uploads | undefined>;
 }
 
 export function createFolderOperations(
-  { runner, deps }: OperatorParts,
+  { runner }: OperatorParts,
   reread: (clusterId: string) => void,
 ): FolderOperations {
   const notes = new AppNotes(deps, 'folders');
@@ -80,7 +78,5 @@ export function createFolderOperations(
       use(id, context.signal, (members, run) =>
         (way === 'in' ? copyIn : copyOut)({ members, run, report: (...words) => context.report(...words) }, request),
       ),
-    findUploads: ({ folder, dockerfile }, signal) =>
-      findUploads(deps.deployTools.folders.withDockerfile(dockerfile), folder, signal),
   };
 }

@@ -19,8 +19,6 @@ import type { Disposable } from '../ports/host';
 import type { PlatformRun } from '../ports/platform';
 import { record } from '../ports/step';
 import { DatabaseNotes } from './databaseNotes';
-import { findClient } from './findClient';
-import { findFurtherNames } from './findFurtherNames';
 import { TUNNEL_HOST, Tunnels } from './tunnels';
 
 const MAX_SCRIPT_LENGTH = 1_000_000;
@@ -53,8 +51,6 @@ export interface DatabaseOperations extends Disposable {
   read(clusterId: string, signal: AbortSignal): Promise<DatabaseSnapshot | undefined>;
   /** Without this check, a cluster that does not run PostgreSQL would report that its primary is unreachable. @throws ClusterError notFound */
   ensureExists(clusterId: string, app: string, signal: AbortSignal): Promise<void>;
-  findClient(folder: string): Promise<string | undefined>;
-  findFurtherNames(folder: string): Promise<string[]>;
   plan(clusterId: string, app: string, signal: AbortSignal, names?: readonly string[]): Promise<DatabasePlan>;
   /** Sets up the nodes first, if that is needed. After a failure, the same call resumes. */
   add(clusterId: string, app: string, context: OperationContext, options?: AddDatabaseOptions): Promise<void>;
@@ -174,8 +170,6 @@ export function createDatabaseOperations(parts: OperatorParts): DatabaseOperatio
     read,
     ensureExists,
     plan,
-    findClient: (folder) => findClient(deps.deployTools.folders, folder),
-    findFurtherNames: (folder) => findFurtherNames(deps.deployTools.folders, folder),
 
     async add(id, app, context, { inherit = false, replace = false, names: given } = {}) {
       const names = given && [...new Set(given)];

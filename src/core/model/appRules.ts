@@ -3,6 +3,10 @@ import { joinNames } from './format';
 import { cleanText } from './typedText';
 
 export const MAX_PROCESSES = 100;
+/** On Docker Swarm, so that any two nodes may die. */
+export const FIRST_WEB_PROCESSES = 3;
+/** On Docker Swarm. App and type together name a service, which has 63 characters at most. */
+export const APP_NAME_LENGTH = 40;
 
 type Rule = (text: string) => string | undefined;
 

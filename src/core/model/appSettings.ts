@@ -15,6 +15,10 @@ export interface AppSettings {
   readonly refuseStalePushes: boolean;
   /** Only the other apps of the cluster reach it. */
   readonly isPrivate: boolean;
+  /** Lines as in a Procfile, for the types that the app's Procfile lacks. They count from the next deploy. */
+  readonly commands: readonly string[];
+  /** A name without a dot, under which the other apps reach it too. */
+  readonly internalName: string | null;
 }
 
 export const DEFAULT_SETTINGS: AppSettings = {
@@ -26,12 +30,28 @@ export const DEFAULT_SETTINGS: AppSettings = {
   primaryDomain: null,
   refuseStalePushes: false,
   isPrivate: false,
+  commands: [],
+  internalName: null,
 };
+
+/** In one of the `commands`, these words stand for those of the image. */
+export const [ENTRYPOINT, CMD] = ['$ENTRYPOINT', '$CMD'];
+
+export function splitCommand(line: string): [type: string, command: string] {
+  const [type = '', command = ''] = line.split(/:(.*)/s);
+  return [type.trim(), command.trim()];
+}
+
+export const internalNameProblem = (name: string): string | undefined =>
+  /^[a-z][a-z\d_-]{0,62}$/.test(name) && name !== 'localhost'
+    ? undefined
+    : 'An internal name has up to 63 lowercase letters, digits, dashes and underscores, begins with a letter, and is not localhost.';
 
 export const SETTING_LIMITS = {
   memoryMb: { least: 16, most: 2 ** 20 },
   healthPath: 500,
   buildValues: 100,
+  commands: 10,
   trustedProxies: 200,
 } as const;
 
@@ -61,9 +81,13 @@ export const settingsProblem = ({
   memoryMb,
   healthCheck = 'image',
   buildValues = [],
+  commands = [],
+  internalName,
 }: Partial<AppSettings>): string | undefined =>
   (typeof memoryMb === 'number' ? memoryProblem(memoryMb) : undefined) ??
   healthCheckProblem(healthCheck) ??
+  (typeof internalName === 'string' ? internalNameProblem(internalName) : undefined) ??
+  countProblem(commands, 'commands', SETTING_LIMITS.commands) ??
   countProblem(buildValues, 'build values', SETTING_LIMITS.buildValues);
 
 export const proxyCountProblem = (networks: readonly string[]): string | undefined =>

@@ -19,6 +19,7 @@ export interface App {
   readonly folder?: SharedFolder;
   /** Only the other apps of the cluster reach it. */
   readonly isPrivate?: true;
+  readonly internalName?: string;
 }
 
 export interface AppProcess {

@@ -113,6 +113,7 @@ export interface DeployContext extends OperationContext {
 /**
  * `docker`: built on a node from its Dockerfile. `git`: pushed to the platform, which builds it. `image`: from a registry. `port` takes the place of
  * each EXPOSE, and `dockerfile` names another file of the folder. `context` is a folder above it that is sent in its place.
+ * `counts` are the numbers of processes for types that the app has never had.
  */
 export type DeploySource =
   | {
@@ -121,9 +122,16 @@ export type DeploySource =
       readonly port?: number;
       readonly dockerfile?: string;
       readonly context?: string;
+      readonly counts?: App['structure'];
     }
   | { readonly kind: 'git'; readonly folder: string; readonly withChanges: boolean }
-  | { readonly kind: 'image'; readonly image: string; readonly port?: number; readonly login?: RegistryLogin };
+  | {
+      readonly kind: 'image';
+      readonly image: string;
+      readonly port?: number;
+      readonly login?: RegistryLogin;
+      readonly counts?: App['structure'];
+    };
 
 export interface Deploy extends DeployTools {
   readonly app: string;

@@ -27,8 +27,11 @@ export const appSettings: Command = async (services, call) => {
   const value = await SETTING_QUESTIONS[name](current);
   if (value === undefined || String(value) === String(current.settings[name])) return undefined;
   await change(found, { [name]: value });
-  if (name === 'buildValues')
-    void offerDeploy(`The build values of ${app} take effect with a new deploy.`, appTarget(cluster, { name: app }));
+  if (name === 'buildValues' || name === 'commands')
+    void offerDeploy(
+      `The ${name === 'commands' ? name : 'build values'} of ${app} take effect with a new deploy.`,
+      appTarget(cluster, { name: app }),
+    );
   else tell(call, `Changed the settings of ${app}.`);
   return undefined;
 };
@@ -59,6 +62,8 @@ function readChanges(args: Arguments): Partial<AppSettings> {
     primaryDomain: (name) => cleanDomain(args.string(name)),
     refuseStalePushes: (name) => args.boolean(name, false),
     isPrivate: (name) => args.boolean(name, false),
+    commands: (name) => args.strings(name),
+    internalName: (name) => args.string(name),
   };
   const names = (Object.keys(readers) as (keyof AppSettings)[]).filter((name) => args.has(name));
   return Object.fromEntries(

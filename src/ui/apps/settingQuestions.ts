@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { healthCheckProblem, memoryProblem, type AppSettings } from '../../core/model/appSettings';
+import { healthCheckProblem, internalNameProblem, memoryProblem, type AppSettings } from '../../core/model/appSettings';
 import { internalAddress } from '../../core/model/names';
 import { choose, showInfo, showInputBox } from '../dialogs';
 
@@ -92,6 +92,27 @@ export const SETTING_QUESTIONS: {
         value: true,
       },
     ]),
+
+  async commands({ app, settings: { commands } }) {
+    const title = `Commands of ${app}`;
+    const items = [...commands.map((label) => ({ label, line: label })), { label: '$(add) Add a command…', line: '' }];
+    const old = commands.length === 0 ? '' : (await choose(items, { title }))?.line;
+    if (old === undefined) return undefined;
+    const prompt = 'Enter TYPE: COMMAND, such as worker: node jobs.js. Leave it empty to remove the command.';
+    const line = (await showInputBox({ title, prompt, value: old, ignoreFocusOut: true }))?.trim();
+    return line === undefined ? undefined : [...commands.filter((each) => each !== old), line].filter(Boolean);
+  },
+
+  async internalName({ app, settings }) {
+    const answer = await showInputBox({
+      title: `Internal Name of ${app}`,
+      prompt: `With the name api, the other apps reach ${app} at http://api. Leave it empty for none.`,
+      value: settings.internalName ?? '',
+      ignoreFocusOut: true,
+      validateInput: (text) => (text.trim() === '' ? undefined : internalNameProblem(text.trim())),
+    });
+    return answer?.trim() === '' ? null : answer?.trim();
+  },
 
   primaryDomain: ({ app, settings, hosts }) =>
     chooseValue(`To which domain should the other domains of ${app} redirect?`, settings.primaryDomain, [

@@ -22,15 +22,17 @@ export interface Start {
   readonly preferred?: Place;
   /** Takes the defaults of `place` without showing them as a list. The plan shows them. */
   readonly skipsList?: boolean;
+  /** On Docker Swarm, the suggested size has at least this much memory. */
+  readonly nodeMb?: number | undefined;
 }
 
 /** Asks where, for the platform, and then shows the other answers as one list. Enter accepts the guide's answers. */
 export async function askForSpec(
   operator: Operator,
-  { place, preferred = { provider: 'practice' }, skipsList = false }: Start = {},
+  { place, preferred = { provider: 'practice' }, skipsList = false, nodeMb = 0 }: Start = {},
 ): Promise<Answers | undefined> {
   let site = await askForPlace(operator, place ?? preferred, preferred, place !== undefined);
-  const state: ListState = { changes: {}, isSkipped: skipsList && site?.place === place };
+  const state: ListState = { changes: {}, nodeMb, isSkipped: skipsList && site?.place === place };
   while (site !== undefined) {
     const answers = await askForEntries(operator, site, state);
     if (answers !== 'back') return answers?.value;
@@ -49,13 +51,14 @@ export async function askForSpec(
 interface ListState {
   changes: Changes;
   isSkipped: boolean;
+  readonly nodeMb: number;
 }
 
 async function askForEntries(operator: Operator, site: Site, state: ListState): Promise<Outcome<Answers>> {
   const entries = ENTRIES.filter((entry) => entry.isFor(site.place));
   const defaults = entries.reduce<Changes>((all, entry) => ({ ...all, ...entry.defaults }), {});
   for (;;) {
-    const draft = toDraft(operator, site, { ...defaults, ...state.changes });
+    const draft = toDraft(operator, site, { ...defaults, ...state.changes }, state.nodeMb);
     const missing = entries.find((entry) => entry.isMissing?.(draft) === true);
     const chosen = missing !== undefined || state.isSkipped ? { value: missing } : await pickEntry(entries, draft);
     if (typeof chosen !== 'object') return chosen;
@@ -72,12 +75,20 @@ function toDraft(
   operator: Operator,
   { place, choices }: Site,
   { ownKey, ...changes }: Changes,
+  nodeMb: number,
 ): Draft & { baseTitle: string } {
   const given: Partial<ClusterSpec> = Object.fromEntries(
     Object.entries(changes).filter(([, value]) => value !== undefined),
   );
   const wanted = { ...preferencesFromSettings(place), ...given };
-  const { chosen, baseTitle } = operator.clusters.suggest(place.provider, choices, wanted, place.platform);
+  const isOpen = place.platform === 'swarm' && given.sizeSlug === undefined;
+  const sizes = choices.sizes.filter(({ memoryMb }) => !isOpen || memoryMb >= nodeMb);
+  const { chosen, baseTitle } = operator.clusters.suggest(
+    place.provider,
+    { ...choices, sizes },
+    wanted,
+    place.platform,
+  );
   const spec = { ...defaultSpec(given.instances, place), ...chosen, ...given, ...place };
   const prefix = freePrefix(spec.prefix, takenNames(operator.snapshots(), choices));
   return { operator, choices, spec: { ...spec, prefix }, ownKey, baseTitle };

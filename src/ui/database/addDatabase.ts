@@ -1,13 +1,10 @@
 import * as vscode from 'vscode';
 import type { DatabasePlan } from '../../core/database/databaseOperations';
-import { hasAbility } from '../../core/model/abilities';
 import { appOfDatabase, furtherNameOf, furtherNamesProblem, variableOf } from '../../core/model/databaseNames';
 import { DATABASE_VARIABLE, type AppBeforeDatabase } from '../../core/model/databases';
 import { invalidInput } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { isBilled } from '../../core/model/providers';
-import type { DeploySource } from '../../core/ports/apps';
 import { findApp, type FoundApp } from '../apps/findApp';
 import type { Arguments } from '../arguments';
 import type { Command, Services } from '../calls/services';
@@ -16,7 +13,6 @@ import { withProgress } from '../progress';
 import { appTarget, Target } from '../target';
 
 const ADD = { label: 'Add Database', detail: `The app gets the connection URL as ${DATABASE_VARIABLE}` };
-const SKIP = { label: 'Deploy Without a Database', detail: 'You can run Add Database later' };
 
 export const addDatabase: Command = async (services, call) => {
   const chosen = await findApp(services, call, 'add a database to', 'name', 'names', 'inherit', 'replace', 'confirmed');
@@ -82,25 +78,22 @@ async function askForNames({ cluster, app }: FoundApp): Promise<string[] | undef
   return text === undefined ? undefined : splitNames(text);
 }
 
-/** Offers a database before the first release of an app that seems to need one. False: the user has cancelled the deploy. */
-export async function offerDatabase(
-  services: Services,
-  { cluster, app, source }: { cluster: ClusterSnapshot; app: string; source: DeploySource },
+/** Adds those of a deploy's plan that the app lacks. False: the user has cancelled. */
+export async function addPlannedDatabases(
+  found: FoundApp,
+  { names, hasVector }: { readonly names: readonly string[]; readonly hasVector: boolean },
 ): Promise<boolean> {
-  if (source.kind === 'image' || !hasAbility(cluster, 'databases')) return true;
-  const core = await services.operator.get();
-  const client = await core.databases.findClient(source.folder);
-  if (client === undefined) return true;
-  const found = { core, cluster, app };
-  const names = await core.databases.findFurtherNames(source.folder);
+  const { core, cluster, app } = found;
   const plan = await readPlan(found, names.length === 0 ? undefined : names);
-  if (plan.isDeployed || plan.hasOwnValue || plan.existing === 'attached') return true;
-  const wanted = [plan, ...plan.further.filter(({ hasOwnValue }) => !hasOwnValue)];
-  const several = { label: 'Add Databases', detail: `The app gets ${joinNames(wanted.map(variableFor), Infinity)}` };
-  const [add, what] =
-    wanted.length === 1 ? [ADD, 'a PostgreSQL database'] : [several, `${wanted.length} PostgreSQL databases`];
-  const chosen = await ask(services, plan, `${app} uses ${client}. Add ${what}?`, [add, SKIP]);
-  return chosen === add ? await confirmAndAdd(found, plan, wanted) : chosen === SKIP;
+  const wanted = [plan, ...plan.further.filter(({ hasOwnValue }) => !hasOwnValue)].filter(
+    ({ existing }) => existing !== 'attached',
+  );
+  if (wanted.length > 0 && !(await confirmAndAdd(found, plan, wanted))) return false;
+  if (hasVector)
+    await withProgress(`Turning on pgvector for ${app}`, (context) =>
+      core.ask(cluster.id, 'databases', 'enableVector', { app }, context),
+    );
+  return true;
 }
 
 const readPlan = ({ core, cluster, app }: FoundApp, names?: readonly string[]): Promise<DatabasePlan> =>
@@ -152,7 +145,6 @@ async function confirmAndAdd(
   if (plan.setup?.hasSmallNodes === true && isBilled(cluster) && !(await resize(found, plan.setup.nodeMb)))
     return false;
   await withProgress(`Adding a database to ${app}`, async (context) => {
-    if (!plan.appExists) await core.apps.create(cluster.id, app, context);
     const names = wanted.flatMap((each) => (each === plan ? [] : furtherNameOf(each.app)));
     if (wanted.includes(plan)) await core.databases.add(cluster.id, app, context, choices);
     if (names.length > 0) await core.databases.add(cluster.id, app, context, { ...choices, names });

@@ -14,7 +14,7 @@ import { findDockerfile, withBuildProblems } from './buildProblems';
 import { readDeployArguments, requireTrust, samplePath } from './deployArguments';
 import { findCluster, offerCluster } from './deployCluster';
 import { askForLogin, askForSource } from './deployQuestions';
-import { offeringBuildValues, offerStickySessions } from './deploySettings';
+import { offeringBuildValues } from './deploySettings';
 import { saveEditors } from '../apps/localFiles';
 import { planDeploy, type DeployPlan } from './planDeploy';
 import { stripColours } from '../../core/parse/lines';
@@ -23,8 +23,7 @@ import { isSimulated } from '../../core/model/providers';
 import path from 'node:path';
 import { findLastDeploy, lastDeploys, rememberDeploy } from '../apps/lastDeploys';
 import { recordingDeploy, type UnfinishedDeploy } from './unfinishedDeploys';
-import { offerDatabase } from '../database/addDatabase';
-import { offerFolder } from '../folders/addFolder';
+import { applyForProgram } from './planForProgram';
 
 const deployCommand =
   (options: { readonly asksWhere: boolean }): Command =>
@@ -32,15 +31,32 @@ const deployCommand =
     if (call.by === 'program') {
       const given = readDeployArguments(services, call.args);
       const cluster = await findCluster(services, call);
-      return cluster && (await deploy(services, cluster, given.app, await given.source()));
+      if (cluster === undefined) return undefined;
+      if (given.planned === undefined) return await deploy(services, cluster, given.app, await given.source());
+      let deployed;
+      for (const { app, source } of await applyForProgram(services, given.planned, cluster, given.app))
+        deployed = await deploy(services, cluster, app, source);
+      return deployed;
     }
     const plan = await planDeploy(services, call, options);
     if (plan === undefined) return undefined;
     call.target = appTarget(plan.cluster, { name: plan.app });
-    if ((await offerDatabase(services, plan)) && (await offerFolder(services, plan)))
-      await deployForUser(services, plan, call.target);
+    await deployAll(services, plan, call.target);
     return undefined;
   };
+
+/** Deploys the apps of a folder, and then mentions what they have begun to need, even if the deploy has failed for the lack of it. */
+async function deployAll(services: Services, plan: DeployPlan, target: Target): Promise<void> {
+  try {
+    for (const { app, source } of plan.others ?? []) await deploy(services, plan.cluster, app, source, { askForLogin });
+    await deployForUser(services, plan, target);
+  } finally {
+    plan
+      .mentionNewNeeds?.()
+      .then((next) => next && deployAll(services, next, target))
+      .catch((error: unknown) => reportError(error, services.log, target));
+  }
+}
 
 /** Deploys a folder, the sample app or an image. A folder from the Explorer or an editor goes where it went before. */
 export const deployApp = deployCommand({ asksWhere: false });
@@ -69,17 +85,17 @@ async function deployForUser(services: Services, plan: DeployPlan, target: Targe
   const { cluster, app, source } = plan;
   const isSample = source.kind !== 'image' && source.folder === samplePath(services);
   const where = { clusterId: cluster.id, app };
+  const pointedAt = { ...plan, source: plan.origin ?? source };
   try {
     const questions = { askForLogin, offerBuildValues: offeringBuildValues(services, where) };
-    const deployed = await rememberingTarget(services, plan, () => deploy(services, cluster, app, source, questions));
+    const deployed = await rememberingTarget(services, pointedAt, () =>
+      deploy(services, cluster, app, source, questions),
+    );
     if (deployed.isAnswering && !isSample && !isSimulated(cluster))
       (await services.operator.get()).lessons.reach('own');
     // Not awaited: a notification may stay open for hours.
     void reportResult(services, deployed, source, target);
-    void offerAsTarget(services, plan);
-    const library = deployed.rotation?.library;
-    if (library !== undefined)
-      offerStickySessions(services, where, library).catch((error: unknown) => reportError(error, services.log, target));
+    void offerAsTarget(services, pointedAt);
   } catch (error) {
     if (!ClusterError.is(error) || (error.code !== 'buildFailed' && !('windowsScripts' in error))) throw error;
     reportFailure(services, error, source, target).catch((next: unknown) => reportError(next, services.log));
@@ -226,7 +242,9 @@ async function deployAgain(
     if (before.kind === 'docker') {
       const { apps, deploys } = await services.operator.get();
       if (windowsScripts !== undefined) await deploys.convertLineEnds(windowsScripts);
-      const settled = await askForSource(services, apps.rulesOf(target.clusterId), before, again);
+      // A plan's port is from the Compose file.
+      const isSettled = before.counts !== undefined && before.port !== undefined && again.port !== true;
+      const settled = isSettled ? before : await askForSource(services, apps.rulesOf(target.clusterId), before, again);
       if (settled === undefined) return;
       source = settled;
     }

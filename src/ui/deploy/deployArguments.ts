@@ -10,6 +10,8 @@ const SOURCES = ['folder', 'image', 'sample'] as const;
 
 export interface DeployArguments {
   readonly app: string;
+  /** The folder whose plan is to be applied. */
+  readonly planned?: string;
   /** Looks at the folder. */
   source(): Promise<DeploySource>;
 }
@@ -18,11 +20,16 @@ export const samplePath = ({ context }: Services): string => context.asAbsoluteP
 
 /** @throws ClusterError invalidInput */
 export function readDeployArguments(services: Services, args: Arguments): DeployArguments {
-  args.allow('cluster', 'app', ...SOURCES, 'way', 'changes', 'port', 'login', 'context');
+  args.allow('cluster', 'app', ...SOURCES, 'way', 'changes', 'port', 'login', 'context', 'plan');
   const app = args.string('app');
   const given = SOURCES.filter((name) => args.has(name) && args.value(name) !== false);
   if (given.length !== 1) throw invalidInput('Pass exactly one of "folder", "image" and "sample".');
   const [kind] = given;
+  if (
+    args.boolean('plan', false) &&
+    (kind !== 'folder' || ['way', 'changes', 'port', 'context'].some((name) => args.has(name)))
+  )
+    throw invalidInput('"plan" can only be used with "folder", and without "way", "changes", "port" and "context".');
   const port = args.has('port') ? { port: args.integer('port', { min: 1, max: MAX_PORT, fallback: 0 }) } : {};
   if (args.has('context') && kind !== 'folder') throw invalidInput('"context" can only be used with "folder".');
   if (kind === 'image') {
@@ -41,6 +48,7 @@ export function readDeployArguments(services: Services, args: Arguments): Deploy
   const withChanges = args.boolean('changes', true);
   return {
     app,
+    ...(args.boolean('plan', false) && { planned: folder }),
     async source() {
       const { deploys } = await services.operator.get();
       const isDocker = way === undefined ? await deploys.hasDockerfile(folder) : way === 'docker';

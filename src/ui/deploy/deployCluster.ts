@@ -59,7 +59,11 @@ export async function chooseCluster(
 }
 
 /** The plan and its price are confirmed as in Create Cheap Cluster. Undefined: cancelled, or it failed and the user has been told. */
-export async function offerCluster(services: Services, name: string): Promise<ClusterSnapshot | undefined> {
+export async function offerCluster(
+  services: Services,
+  name: string,
+  nodeMb?: number,
+): Promise<ClusterSnapshot | undefined> {
   const { clusters } = await services.operator.get();
   const problem = await withProgress('Checking Docker', ({ signal }) =>
     clusters.choices(HERE.provider, signal, HERE.platform),
@@ -87,5 +91,5 @@ export async function offerCluster(services: Services, name: string): Promise<Cl
     title: `Create a cluster for ${name}?`,
     placeHolder: 'The deploy continues when the cluster is ready',
   });
-  return chosen && (await createForUser(services, { ...chosen.start, goesOn: true }));
+  return chosen && (await createForUser(services, { ...chosen.start, nodeMb, goesOn: true }));
 }

@@ -25,12 +25,21 @@ export async function askForSource(
   switch (way.kind) {
     case 'bare':
     case 'docker': {
-      const { folder, dockerfile } = way;
+      const { folder, dockerfile, counts } = way;
       if (folder === samplePath(services)) return { kind: 'docker', folder };
       const context = await settleContext(services, folder, dockerfile, again.context === true);
       const port =
         context && (await settlePort(services, rules, folder, { dockerfile, asksAgain: again.port === true }));
-      return port && { kind: 'docker', folder, ...(dockerfile !== undefined && { dockerfile }), ...context, ...port };
+      return (
+        port && {
+          kind: 'docker',
+          folder,
+          ...(dockerfile !== undefined && { dockerfile }),
+          ...context,
+          ...port,
+          ...(counts && { counts }),
+        }
+      );
     }
     case 'git':
       return await askForChanges(await services.operator.get(), way.folder);

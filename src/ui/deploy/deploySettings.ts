@@ -4,7 +4,6 @@ import { namesOf } from '../../core/apps/buildValues';
 import type { AppSettings } from '../../core/model/appSettings';
 import type { DeployContext } from '../../core/ports/apps';
 import type { Services } from '../calls/services';
-import { showInfo, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 
 interface Where {
@@ -48,11 +47,3 @@ export const offeringBuildValues =
     if (added.length > 0) await change(services, where, { buildValues: [...listed, ...added] });
     await workspaceState.update(key, [...declined, ...names.filter((name) => !added.includes(name))]);
   };
-
-export async function offerStickySessions(services: Services, where: Where, library: string): Promise<void> {
-  const turnOn = 'Turn On Sticky Sessions';
-  const message = `${where.app} uses ${library}, whose connections fail when requests rotate between processes. Sticky sessions keep each visitor on one process.`;
-  if ((await showWarning(message, turnOn)) !== turnOn) return;
-  await change(services, where, { stickySessions: true });
-  void showInfo(`Sticky sessions are on for ${where.app}.`);
-}

@@ -52,11 +52,13 @@ export async function offerDockerfile(
     const shown: NewFiles = draft;
     const others = drafts.filter((other) => other !== shown);
     const items = [...named, ...writeItems(shown), ...others.map(switchItem), ...push, CANCEL];
-    const chosen: Item | undefined = await services.documents.showWhile('New Dockerfile', describe(shown), () =>
-      choose(items, { title: `${title}. Write one for ${shown.kind}?`, placeHolder: 'See it below' }),
+    const chosen: Item | undefined = await services.documents.showWhile(
+      'New Dockerfile',
+      describeDockerfile(shown),
+      () => choose(items, { title: `${title}. Write one for ${shown.kind}?`, placeHolder: 'See it below' }),
     );
     if (chosen?.writes !== undefined) {
-      await write(folder, shown);
+      await writeAndShow(folder, shown);
       if (chosen.writes === 'andDeploy') return { kind: 'docker', folder };
     }
     if (chosen?.shows === undefined) return chosen?.way;
@@ -81,7 +83,7 @@ function describeLetIn(names: readonly string[], mark = ''): string {
   return `Your .dockerignore lets ${list(names.length > MAX_NAMED ? [...named, 'more'] : named)} into the image.`;
 }
 
-function describe({ kind, dockerfile, dockerignore, letIn, notes }: NewFiles): string {
+export function describeDockerfile({ kind, dockerfile, dockerignore, letIn, notes }: NewFiles): string {
   const fenced = (language: string, text: string): string => `\`\`\`${language}\n${text}\`\`\``;
   const advice =
     'Before you deploy, add patterns for the files that the app does not need, such as `**/.env*` and `**/node_modules`.';
@@ -95,7 +97,7 @@ function describe({ kind, dockerfile, dockerignore, letIn, notes }: NewFiles): s
 }
 
 /** The .dockerignore is written first: without it, a deploy of the new Dockerfile would send the secrets. */
-async function write(folder: string, { dockerfile, dockerignore }: NewFiles): Promise<void> {
+export async function writeFiles(folder: string, { dockerfile, dockerignore }: NewFiles): Promise<void> {
   for (const [name, text] of Object.entries({ '.dockerignore': dockerignore, Dockerfile: dockerfile })) {
     if (text === undefined) continue;
     const file = path.join(folder, name);
@@ -107,6 +109,10 @@ async function write(folder: string, { dockerfile, dockerignore }: NewFiles): Pr
       );
     });
   }
+}
+
+export async function writeAndShow(folder: string, files: NewFiles): Promise<void> {
+  await writeFiles(folder, files);
   const { tabGroups } = vscode.window;
   await tabGroups.close(
     tabGroups.all.flatMap(({ tabs }) => tabs.filter(({ label }) => label.endsWith('New Dockerfile.md'))),

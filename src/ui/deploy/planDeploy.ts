@@ -1,21 +1,21 @@
 import path from 'node:path';
-import { suggestAppName } from '../../core/model/appRules';
+import { hasAbility } from '../../core/model/abilities';
+import { suggestAppName, type AppRules } from '../../core/model/appRules';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { DeploySource } from '../../core/ports/apps';
 import type { Services } from '../calls/services';
 import { withProgress } from '../progress';
 import type { Call } from '../target';
+import { samplePath } from './deployArguments';
 import { chooseCluster, offerCluster } from './deployCluster';
 import { askForApp, askForSource, nameOf } from './deployQuestions';
-import { findLastDeploy } from '../apps/lastDeploys';
+import { findLastDeploy, type LastDeploy } from '../apps/lastDeploys';
 import { saveEditors } from '../apps/localFiles';
 import { offerDockerfile } from './offerDockerfile';
+import { planFolder, readFolder, type Deployment } from './planFolder';
 import { askForWay, wayOf, type Way } from './ways';
 
-export interface DeployPlan {
-  readonly cluster: ClusterSnapshot;
-  readonly app: string;
-  readonly source: DeploySource;
+export interface DeployPlan extends Deployment {
   /** The folder has no target for its one-click deploy, or the target is gone, so this app becomes the target. */
   readonly setsTarget?: boolean;
 }
@@ -44,6 +44,32 @@ export async function planDeploy(
   if (way.kind !== 'image') await saveEditors(way.folder);
   if (way.kind === 'git' && !canPush)
     way = { kind: (await core.deploys.hasDockerfile(way.folder)) ? 'docker' : 'bare', folder: way.folder };
+  const naming = { apps, ofRow, last, asksWhere };
+  if (
+    way.kind !== 'image' &&
+    way.folder !== samplePath(services) &&
+    (existing === undefined || hasAbility(existing, 'databases'))
+  ) {
+    const folder = await readFolder(services, way);
+    if (folder === undefined) return undefined;
+    // The plan shows the name, so it is only asked for if that could mean an app that exists.
+    const isFree = (name: string): boolean => last === undefined && !asksWhere && !apps.includes(name);
+    const named = await nameApp(services, existing, core.plans.rules, folder.origin, { ...naming, isFree });
+    const deployment =
+      named &&
+      (await planFolder(services, folder, {
+        cluster: existing,
+        app: named.app,
+        isNamed: ofRow !== undefined,
+        asksWhere,
+      }));
+    return (
+      deployment && {
+        ...deployment,
+        setsTarget: named?.setsTarget === true || (deployment.app !== named?.app && !asksWhere),
+      }
+    );
+  }
   // Before a cluster is created for a folder that can't be deployed.
   if (way.kind === 'bare') way = await offerDockerfile(services, way.folder, canPush);
   if (way === undefined) return undefined;
@@ -54,22 +80,46 @@ export async function planDeploy(
   const rules = core.apps.rulesOf(cluster.id);
   const source = await askForSource(services, rules, way, { context: asksWhere });
   if (source === undefined) return undefined;
-  if (ofRow !== undefined) return { cluster, app: ofRow, source };
-  const isSame = last?.clusterId === cluster.id;
-  if (isSame && (apps.includes(last.app) || !last.isReleased)) return { cluster, app: last.app, source };
-  const suggested = suggestAppName(rules, last?.app ?? nameOf(source));
   // The user may have left during the setup, and no app of a new cluster can be replaced by mistake.
+  const named = await nameApp(services, cluster, rules, source, {
+    ...naming,
+    isFree: () => existing === undefined && !asksWhere,
+  });
+  return named && { cluster, source, ...named };
+}
+
+interface Naming {
+  readonly apps: readonly string[];
+  readonly ofRow: string | undefined;
+  readonly last: LastDeploy | undefined;
+  readonly asksWhere: boolean;
+  /** Whether the suggested name is taken without a question. */
+  readonly isFree: (name: string) => boolean;
+}
+
+/** Undefined: cancelled. */
+async function nameApp(
+  services: Services,
+  cluster: ClusterSnapshot | undefined,
+  rules: AppRules,
+  source: DeploySource,
+  { apps, ofRow, last, asksWhere, isFree }: Naming,
+): Promise<Pick<DeployPlan, 'app' | 'setsTarget'> | undefined> {
+  if (ofRow !== undefined) return { app: ofRow };
+  const isSame = last !== undefined && last.clusterId === cluster?.id;
+  if (isSame && (apps.includes(last.app) || !last.isReleased)) return { app: last.app };
+  const suggested = suggestAppName(rules, last?.app ?? nameOf(source));
   const app =
-    existing === undefined && suggested !== undefined && !asksWhere
-      ? suggested
+    cluster === undefined || (suggested !== undefined && isFree(suggested))
+      ? (suggested ?? 'app')
       : await askForApp({ rules, cluster, apps, suggested: suggested ?? 'app', gone: isSame ? last.app : undefined });
   const usual = findLastDeploy(services, source);
   const hasTarget =
     usual !== undefined &&
-    (usual.clusterId === cluster.id
+    (usual.clusterId === cluster?.id
       ? apps.includes(usual.app) || !usual.isReleased
       : services.operator.find(usual.clusterId) !== undefined);
-  return app === undefined ? undefined : { cluster, app, source, setsTarget: !asksWhere && !hasTarget };
+  return app === undefined ? undefined : { app, setsTarget: !asksWhere && !hasTarget };
 }
 
 /** The names of its apps, and whether git push is a choice. */

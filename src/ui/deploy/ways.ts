@@ -7,6 +7,7 @@ import type { Services } from '../calls/services';
 import { choose } from '../dialogs';
 import { samplePath } from './deployArguments';
 import { lastDeploys, type LastDeploy } from '../apps/lastDeploys';
+import { recallPlan } from './planMemory';
 import { pathOf } from '../apps/localFiles';
 
 /** `bare`: the folder has no Dockerfile yet. */
@@ -16,6 +17,8 @@ export interface FolderWay {
   readonly dockerfile?: string | undefined;
   /** The deploy to repeat. */
   readonly last?: LastDeploy | undefined;
+  /** From a plan. */
+  readonly counts?: Readonly<Record<string, number>>;
 }
 
 /** What to deploy. */
@@ -47,9 +50,11 @@ export async function wayOf(services: Services, resource: vscode.Uri): Promise<F
   return { kind: usual === undefined ? 'bare' : 'docker', folder };
 }
 
-const isPossible = async ({ operator }: Services, { kind, folder, dockerfile }: LastDeploy): Promise<boolean> =>
+const isPossible = async (services: Services, { kind, folder, dockerfile, ...where }: LastDeploy): Promise<boolean> =>
   kind === 'git' ||
-  (await (await operator.get()).deploys.locateDockerfile(folder, dockerfile).catch(() => undefined)) !== undefined;
+  (dockerfile === undefined && recallPlan(services, where)?.isPlanned === true) ||
+  (await (await services.operator.get()).deploys.locateDockerfile(folder, dockerfile).catch(() => undefined)) !==
+    undefined;
 
 interface Question {
   /** Absent: it has yet to be created. */

@@ -76,7 +76,7 @@ export const swarmDeployer: Deployer = {
       { images: [image], login: source.login, findRefused },
       context,
       ([login], onPulled) => {
-        const input = { app, image, login, port: source.port };
+        const input = { app, image, login, port: source.port, counts: source.counts };
         return release(run, request, (node, options) => runStream(node, 'deployImage', input, options), onPulled);
       },
     );
@@ -99,7 +99,7 @@ async function deployFolder(
   const place = source.dockerfile?.slice(0, source.dockerfile.lastIndexOf('/') + 1);
   const prepared = await packFolder(folders, { folder, dockerfile, place }, run.signal, (text) => warn(request, text));
   const { packed, instructions, publicValues, appJson, uploads } = prepared;
-  const input = { app, publicValues, appJson, uploads, port: source.port ?? prepared.port };
+  const input = { app, publicValues, appJson, uploads, port: source.port ?? prepared.port, counts: source.counts };
   const needed = neededImages(readStages(instructions));
   const images = needed.map(({ name }) => name);
   const findRefused = (error: unknown, sent: readonly Login[]): string | undefined => {

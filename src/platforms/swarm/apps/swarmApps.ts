@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { rollBackSummary, terminalCommand, type App as AgentApp, type Input, type LogLine } from '../../../protocol';
 import { REFERENCES_VERSION } from '../../../protocol/appDatabases';
-import { PRIVATE_VERSION } from '../../../protocol/internalRouter';
+import { findNewSetting, PRIVATE_VERSION } from '../../../protocol/internalRouter';
 import { isTemplate } from '../../../protocol/references';
 import * as rules from '../../../protocol/rules';
 import { lostCommand, runInTerminal } from '../../../core/apps/runInTerminal';
@@ -132,6 +132,7 @@ const appOf = ({
   ...(jobs.length > 0 && { jobs }),
   ...(folder && { folder }),
   ...(settings?.isPrivate === true && { isPrivate: true }),
+  ...(typeof settings?.internalName === 'string' && { internalName: settings.internalName }),
 });
 
 const detailsOf = ({ processes, releases, domains, certificates, configNames, settings }: AgentApp): AppDetails => ({
@@ -162,7 +163,8 @@ export async function changeApp<Name extends 'setSettings' | 'scale' | 'setConfi
     };
     // An older agent would store the reference as text, and ignore the setting.
     if (hasTemplate) need(REFERENCES_VERSION, 'A reference to a database');
-    if ('settings' in input && input.settings.isPrivate === true) need(PRIVATE_VERSION, 'A private app');
+    const feature = 'settings' in input ? findNewSetting(input.settings) : undefined;
+    if (feature !== undefined) need(PRIVATE_VERSION, feature);
     return runChange(run, onEvent, (options) => runStream(node, name, input, options));
   });
 }

@@ -1,16 +1,21 @@
 import { PORTS } from '../../../protocol';
 import { INTERNAL_ROUTER } from '../../../protocol/internalRouter';
-import { configKeyProblem, domainProblem, networkProblem } from '../../../protocol/rules';
+import { commandLineProblem, configKeyProblem, domainProblem, networkProblem } from '../../../protocol/rules';
 import { refuse } from '../../../core/model/appRules';
 import type { AppSettingsSupport } from '../../../core/ports/apps';
 import { callCluster, onOneAgent } from '../client';
 import { changeApp } from './swarmApps';
 
 export const swarmSettings: AppSettingsSupport = {
-  set(app, { buildValues, ...others }) {
+  set(app, { buildValues, commands, ...others }) {
+    for (const line of commands ?? []) refuse(commandLineProblem(line));
     for (const name of buildValues ?? []) refuse(configKeyProblem(name));
     if (typeof others.primaryDomain === 'string') refuse(domainProblem(others.primaryDomain));
-    const settings = { ...others, ...(buildValues && { buildValues: [...new Set(buildValues)].sort() }) };
+    const settings = {
+      ...others,
+      ...(buildValues && { buildValues: [...new Set(buildValues)].sort() }),
+      ...(commands && { commands: [...commands] }),
+    };
     return (run) => changeApp(run, 'setSettings', { app, settings });
   },
 

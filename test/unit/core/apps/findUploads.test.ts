@@ -4,7 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { it, type TestContext } from 'node:test';
 import { folderReader } from '../../../../src/adapters/folder/folderReader';
-import { findUploads, type Uploads } from '../../../../src/core/apps/findUploads';
+import { findUploads } from '../../../../src/core/apps/findUploads';
 import { packFolder } from '../../../../src/protocol/packFolder';
 
 const DOCKERFILE = 'FROM node:20\nWORKDIR /srv\nWORKDIR app\n';
@@ -21,7 +21,7 @@ async function folderOf(t: TestContext, files: Record<string, string>): Promise<
   return folder;
 }
 
-const CASES: [title: string, files: Record<string, string>, found?: Uploads][] = [
+const CASES: [title: string, files: Record<string, string>, found?: { sign: string; path?: string }][] = [
   ['multer', { 'package.json': '{"dependencies":{"multer":"2"}}' }, { sign: 'multer', path: '/srv/app/uploads' }],
   ['multer with a bucket', { 'package.json': '{"dependencies":{"multer":"2","multer-s3":"3"}}' }],
   ["a dependency's multer", { 'node_modules/a/package.json': '{"dependencies":{"multer":"2"}}' }],
@@ -39,7 +39,9 @@ const CASES: [title: string, files: Record<string, string>, found?: Uploads][] =
 
 for (const [title, files, found] of CASES)
   it(`A deploy offers ${found === undefined ? 'no' : 'a'} shared folder for ${title}`, async (t) => {
-    assert.deepEqual(await findUploads(folderReader, await folderOf(t, files), signal), found);
+    const sent = { folders: folderReader, folder: await folderOf(t, files), names: Object.keys(files) };
+    const uploads = await findUploads(sent, files['Dockerfile'] ?? DOCKERFILE);
+    assert.deepEqual([uploads?.sign, uploads?.path], [found?.sign, found?.path]);
   });
 
 it('A deploy and a git push notice uploads, and warn of SQLite unless it is only for development', async (t) => {

@@ -4,7 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { it } from 'node:test';
 import { folderReader } from '../../../../src/adapters/folder/folderReader';
-import { findClient } from '../../../../src/core/database/findClient';
+import { findClient } from '../../../../src/core/apps/plan/findClient';
 
 const CASES: [file: string, text: string, client?: string][] = [
   ['package.json', '{"homepage":"https://a.test","dependencies":{"pg":"8"}}', 'pg'],
@@ -25,5 +25,5 @@ for (const [file, text, client] of CASES)
     t.after(() => rm(folder, { recursive: true }));
     await mkdir(path.dirname(path.join(folder, file)), { recursive: true });
     await writeFile(path.join(folder, file), text);
-    assert.equal(await findClient(folderReader, folder), client);
+    assert.equal((await findClient({ folders: folderReader, folder, names: [file] }))?.sign, client);
   });

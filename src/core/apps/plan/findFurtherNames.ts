@@ -1,5 +1,5 @@
-import { furtherNamesProblem } from '../model/databaseNames';
-import type { FolderReader } from '../ports/tools';
+import { furtherNamesProblem } from '../../model/databaseNames';
+import type { FolderReader } from '../../ports/tools';
 
 /** The further databases that a Rails app declares for production. The file is a template, so a YAML parser would refuse it. */
 export async function findFurtherNames(folders: FolderReader, folder: string): Promise<string[]> {

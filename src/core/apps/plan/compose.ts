@@ -1,0 +1,238 @@
+/** Reads the services of a folder's Compose file. */
+import path from 'node:path';
+import { invalidInput } from '../../model/errors';
+import { quote } from '../../parse/shellWord';
+import { fieldsOf, itemsOf, loadServices, pathFrom, textOf, type Fields, type Loader } from './composeFiles';
+import { interpolate, UNSET, type Variables } from './interpolate';
+import type { Note } from './plan';
+import { EXAMPLE_FILE, exampleVariables, ownVariables, readValues, type Variable } from './variables';
+
+export interface Volume {
+  /** A path, or the name of a volume. Empty for an anonymous one. */
+  readonly from: string;
+  readonly target: string;
+}
+
+export interface Service {
+  readonly name: string;
+  readonly source: string;
+  /** The names under which the others reach it, in lower case. */
+  readonly hosts: readonly string[];
+  /** False: it belongs to a profile that is not turned on. */
+  readonly isActive: boolean;
+  readonly image: string;
+  /** `context` is relative to the folder, and `dockerfile` to `context`. */
+  readonly build: { readonly context: string; readonly dockerfile: string; readonly target: string } | undefined;
+  /** For a shell. A variable from `.env` stays a variable, so neither has a secret of that file. */
+  readonly command: string | undefined;
+  readonly entrypoint: string | undefined;
+  readonly variables: readonly Variable[];
+  /** The TCP ports. `published` is empty for one that is only exposed. */
+  readonly ports: readonly { readonly target: number; readonly published: string }[];
+  readonly volumes: readonly Volume[];
+  readonly dependsOn: readonly string[];
+  /** The services that have to end before it starts. */
+  readonly waitsFor: readonly string[];
+  readonly healthcheck: string;
+  readonly replicas: number | undefined;
+  /** A label asks a proxy to send visitors to it. */
+  readonly isRouted: boolean;
+  /** The fields that it sets. */
+  readonly fields: readonly string[];
+}
+
+const USUAL = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
+const FOR_PRODUCTION = /^(?:docker-|)compose[.-]prod(?:uction|)\.ya?ml$/;
+const ANY = /^(?:docker-|)compose\b.*\.ya?ml$/;
+const LIMITS = { files: 50, characters: 20_000_000 } as const;
+
+interface Reader extends Loader {
+  /** What a value is without `.env`, with it, and with its example. */
+  variable(name: string, template: string, source: string): Variable;
+  envFile(file: string): Promise<readonly Variable[]>;
+}
+
+async function openReader(read: Loader['read'], names: readonly string[], notes: Note[]): Promise<Reader> {
+  const texts = new Map<string, string | undefined>();
+  const readOnce: Loader['read'] = async (file) => {
+    if (!texts.has(file)) texts.set(file, (await read(file))?.replace(/^\uFEFF/, ''));
+    if (texts.size > LIMITS.files) throw invalidInput(`The Compose file names more than ${LIMITS.files} files.`);
+    return texts.get(file);
+  };
+  const exampleFile = names.find((name) => EXAMPLE_FILE.test(name));
+  const own = readValues('.env', (await readOnce('.env')) ?? '');
+  const examples = readValues(exampleFile ?? '', (exampleFile && (await readOnce(exampleFile))) ?? '');
+  const known = names.includes('.env') ? own : examples;
+  let characters = 0;
+  const spend = (length: number): void => {
+    characters += length;
+    if (characters > LIMITS.characters) throw invalidInput('The values of the Compose file have more than 20 MB.');
+  };
+  const fillWith = (template: string, variables: Variables): string => {
+    const text = interpolate(template, variables);
+    spend(text.length + template.length + 10);
+    return text;
+  };
+  const fill = (value: unknown): string => fillWith(textOf(value), known).replaceAll(UNSET, '');
+  return {
+    read: readOnce,
+    fill,
+    variable(name, template, source) {
+      const [plain = '', withOwn = '', withExample = ''] = [new Map(), own, examples].map((variables: Variables) =>
+        fillWith(template, variables),
+      );
+      const whole = (text: string): string | undefined => (text.includes('\0') ? undefined : text);
+      return {
+        ...{ name, source, value: whole(plain), shape: fill(template) },
+        own: withOwn === plain || withOwn.includes('\0') ? undefined : { value: withOwn, source: '.env' },
+        example: whole(plain) === undefined ? (whole(withExample) ?? '') : undefined,
+        isRequired: [...plain.matchAll(UNSET)].some(([, mark]) => mark === '?') || undefined,
+      };
+    },
+    async envFile(file) {
+      const text = await readOnce(file);
+      spend(10 * (text?.length ?? 0));
+      if (text !== undefined && !/example|sample/.test(file)) return ownVariables(file, readValues(file, text, own));
+      const standIn = text === undefined ? (file === '.env' ? exampleFile : undefined) : file;
+      const other = standIn ?? (names.includes(`${file}.sample`) ? `${file}.sample` : `${file}.example`);
+      const example = await readOnce(other);
+      if (example === undefined)
+        notes.push({ text: 'The values of this env_file, which does not exist', source: file });
+      spend(10 * (example?.length ?? 0));
+      return exampleVariables(other, example ?? '');
+    },
+  };
+}
+
+/** `3000`, `127.0.0.1:80:3000/tcp`, or the long form. Of a range, the first port counts. */
+function readPort(reader: Reader, entry: unknown, isPublished: boolean): Service['ports'] {
+  const long = ['published', 'target', 'protocol'].map((key) => reader.fill(fieldsOf(entry).get(key)));
+  const [numbers = '', protocol] = (
+    entry instanceof Map ? `${long[0]}:${long[1]}/${long[2]}` : reader.fill(entry)
+  ).split('/');
+  const [last = '', published = ''] = numbers.split(':').reverse();
+  const target = Number.parseInt(last, 10);
+  if (protocol === 'udp' || !(target > 0 && target < 2 ** 16)) return [];
+  return [{ target, published: isPublished && published === '' ? String(target) : published }];
+}
+
+function readVolume(reader: Reader, entry: unknown): Volume {
+  const field = (key: string): string => reader.fill(fieldsOf(entry).get(key));
+  const [first = '', second] =
+    entry instanceof Map ? [field('source'), field('target')] : reader.fill(entry).split(/(?<!^[A-Z]):/);
+  return { from: second === undefined ? '' : first, target: path.posix.resolve('/', second ?? first) };
+}
+
+function readCommand(value: unknown, unset: Set<string>): string | undefined {
+  if (value === undefined || value === null) return undefined;
+  const isList = Array.isArray(value);
+  const words = itemsOf(value).map((word) =>
+    interpolate(textOf(word), new Map())
+      .split(/\0\??(\w+)\0/)
+      .map((part, index, all) => {
+        if (index % 2 === 0) return isList && (part !== '' || all.length === 1) ? quote(part) : part;
+        unset.add(part);
+        return isList ? `"$${part}"` : `\${${part}}`;
+      })
+      .join(''),
+  );
+  // Compose takes a line break outside quotes for a space, but a shell would begin another command.
+  return words
+    .join(' ')
+    .replaceAll(/"(?:[^"\\]|\\.)*(?:"|\\?$)|'[^']*(?:'|$)|\\?\n/gs, (token) => (/^["']/.test(token) ? token : ' '))
+    .trim();
+}
+
+async function readService(reader: Reader, name: string, fields: Fields): Promise<Service> {
+  const source = textOf(fields.get('file'));
+  const [list, mapping] = [(key: string) => itemsOf(fields.get(key)), (key: string) => fieldsOf(fields.get(key))];
+  const variablesOf = (given: Fields): Variable[] =>
+    [...given].map(([key, value]) => {
+      const variable = reader.variable(textOf(key), value === null ? `\${${textOf(key)}}` : textOf(value), source);
+      // A name without a value is only passed on if it is set.
+      return value === null ? { ...variable, isRequired: false } : variable;
+    });
+  const unset = new Set<string>();
+  const [command, entrypoint] = ['command', 'entrypoint'].map((key) => readCommand(fields.get(key), unset));
+  const build = mapping('build');
+  const variables = [
+    ...[...unset].map((each) => reader.variable(each, `\${${each}}`, source)),
+    ...variablesOf(fieldsOf(build.get('args'))).map((each) => ({ ...each, isForBuild: true })),
+  ];
+  for (const file of list('env_file')) variables.push(...(await reader.envFile(textOf(file))));
+  variables.push(...variablesOf(mapping('environment')));
+  const context = textOf(build.get('context')) || path.posix.dirname(textOf(build.get('file')));
+  const dockerfile = pathFrom(
+    `${context}/${path.posix.basename(source)}`,
+    reader.fill(build.get('dockerfile')) || 'Dockerfile',
+  );
+  const aliases = [...mapping('networks').values()].flatMap((network) => itemsOf(fieldsOf(network).get('aliases')));
+  const profiles = reader.fill('${COMPOSE_PROFILES}').split(',');
+  const volumes = list('volumes').map((entry) => readVolume(reader, entry));
+  const replicas = reader.fill(mapping('deploy').get('replicas') ?? fields.get('scale'));
+  const isSet = ([key, value]: [unknown, unknown]): boolean =>
+    key === 'network_mode' ? reader.fill(value) === 'host' : value !== false && value !== null;
+  return {
+    ...{ name, source, command, entrypoint },
+    hosts: [name, ...list('container_name'), ...list('hostname'), ...aliases].map((host) =>
+      reader.fill(host).toLowerCase(),
+    ),
+    isActive: list('profiles').length === 0 || list('profiles').some((each) => profiles.includes(reader.fill(each))),
+    image: reader.fill(fields.get('image')),
+    build:
+      build.size === 0
+        ? undefined
+        : {
+            context,
+            dockerfile: path.posix.relative(`/${context}`, `/${dockerfile}`),
+            target: reader.fill(build.get('target')),
+          },
+    variables: [...new Map(variables.map((each) => [`${each.name} ${String(each.isForBuild)}`, each])).values()],
+    ports: ['ports', 'expose'].flatMap((key) => list(key).flatMap((entry) => readPort(reader, entry, key === 'ports'))),
+    volumes: [...new Map(volumes.map((volume) => [volume.target, volume])).values()],
+    dependsOn: [...mapping('depends_on').keys(), ...list('links')].map((other) => textOf(other).replace(/:.*/s, '')),
+    waitsFor: [...mapping('depends_on')].flatMap(([other, how]) =>
+      fieldsOf(how).get('condition') === 'service_completed_successfully' ? textOf(other) : [],
+    ),
+    healthcheck: itemsOf(mapping('healthcheck').get('test'))
+      .map((word) => interpolate(textOf(word), new Map()))
+      .join(' '),
+    replicas: /^\d+$/.test(replicas) ? Number(replicas) : undefined,
+    isRouted: [...mapping('labels').keys()].some((label) => /^traefik\.http\.routers\.|^caddy$/.test(textOf(label))),
+    fields: [...fields].filter(isSet).map(([key]) => textOf(key)),
+  };
+}
+
+/**
+ * A file for production is read alone if it is complete, and otherwise on top of the usual one. `names` are those at the top of the
+ * folder. @throws ClusterError invalidInput
+ */
+export async function readCompose(
+  read: Loader['read'],
+  names: readonly string[],
+): Promise<{ services: Service[]; leftOut: Note[] }> {
+  const usual = USUAL.find((name) => names.includes(name));
+  const production = names.find((name) => FOR_PRODUCTION.test(name));
+  let files = [production ?? usual ?? []].flat();
+  const leftOut: Note[] = [];
+  const services: Service[] = [];
+  if (files.length > 0) {
+    const reader = await openReader(read, names, leftOut);
+    let loaded = await loadServices(reader, files);
+    const isComplete = (fields: Fields): boolean =>
+      (fields.has('image') || fields.has('build')) &&
+      [...fieldsOf(fields.get('depends_on')).keys()].every((other) => loaded.has(textOf(other)));
+    if (usual !== undefined && ![...loaded.values()].every(isComplete)) {
+      files = [...new Set([usual, ...files])];
+      loaded = await loadServices(reader, files);
+    }
+    if (loaded.size === 0) throw invalidInput(`${files.join()} has no "services".`);
+    for (const [name, fields] of loaded) services.push(await readService(reader, name, fields));
+  }
+  const used = new Set([...files, ...services.map(({ source }) => source)]);
+  for (const source of names.filter((name) => ANY.test(name) && !used.has(name)))
+    leftOut.push({ text: 'This Compose file, which is taken to be for development', source });
+  return { services, leftOut };
+}
+
+export const isComposeFile = (name: string): boolean => USUAL.includes(name) || FOR_PRODUCTION.test(name);

@@ -1,0 +1,256 @@
+/** Reads what the code in one folder needs. */
+import path from 'node:path';
+import { ClusterError } from '../../model/errors';
+import type { FolderReader } from '../../ports/tools';
+import { findSqlite, findUploads } from '../findUploads';
+import { findSign, PACKAGE, PYTHON, type Rule, type SentFiles, type Sign } from '../signs';
+import { findStickyLibrary } from '../stickyLibraries';
+import { findReads } from '../templates/django';
+import { isPlain } from '../templates/project';
+import { findClient } from './findClient';
+import { findFurtherNames } from './findFurtherNames';
+import type { Note } from './plan';
+import { EXAMPLE_FILE, exampleVariables, ownVariables, readAppJson, readValues, type Variable } from './variables';
+
+export interface Command {
+  readonly command: string;
+  readonly source: string;
+  /** False: it is only offered. */
+  readonly isSure?: boolean;
+}
+
+export interface Needs {
+  readonly postgres?: Sign | undefined;
+  readonly furtherNames?: readonly string[];
+  readonly redis?: Sign | undefined;
+  /** A library that can't work without Redis. */
+  readonly queue?: Sign | undefined;
+  readonly otherStore?: Sign | undefined;
+  readonly sqlite?: Sign | undefined;
+  readonly uploads?: (Sign & { readonly path?: string }) | undefined;
+  readonly sticky?: Sign | undefined;
+  readonly health?: Sign | undefined;
+  readonly migration?: Command | undefined;
+  readonly worker?: Command | undefined;
+  readonly procfile?: ReadonlyMap<string, string>;
+  readonly counts?: ReadonlyMap<string, number | undefined>;
+  /** The first that says something about a name counts. */
+  readonly variables?: readonly Variable[];
+  readonly leftOut?: readonly Note[];
+}
+
+const GEMFILE = /(?:^|\/)Gemfile$/;
+const OTHERS = /(?:^|\/)(?:go\.mod|Cargo\.toml|mix\.exs|pom\.xml|build\.gradle[.kts]*|[^/]*\.csproj)$/;
+const inPackage = (names: string): Rule => ({
+  files: PACKAGE,
+  pattern: new RegExp(`"dependencies"\\s*:[^}]{0,50000}"(${names})"\\s*:`),
+});
+const inPython = (names: string): Rule => ({
+  files: PYTHON,
+  pattern: new RegExp(`(?<![\\w.-])(${names})(?![\\w.-])`, 'i'),
+});
+const inGemfile = (names: string): Rule => ({
+  files: GEMFILE,
+  pattern: new RegExp(`^gem[ (]+["'](${names})["']`, 'm'),
+});
+
+const QUEUES = [
+  inPackage('bullmq|bull|bee-queue|connect-redis|@socket\\.io/redis-adapter'),
+  inPython('django[-_]redis|django[-_]rq|rq|arq|channels[-_]redis|celery(?=\\[redis)'),
+  inGemfile('sidekiq|resque'),
+  { files: /^composer\.json$/, pattern: /"(laravel\/horizon)"/ },
+];
+const REDIS = [
+  inPackage('ioredis|redis'),
+  inPython('redis|valkey'),
+  inGemfile('redis'),
+  { files: OTHERS, pattern: /\b(go-redis|redigo|redix|StackExchange\.Redis|starter-data-redis)\b/ },
+];
+const OTHER_STORES = [
+  inPackage('mysql2?|mariadb|mongoose|mongodb|mssql'),
+  inPython('mysqlclient|pymysql|mysql[-_]connector[-_]python|pymongo|mongoengine|motor'),
+  inGemfile('mysql2|trilogy|mongoid'),
+  { files: /\.prisma$/, pattern: /provider\s*=\s*"(mysql|mongodb|sqlserver)"/ },
+  { files: OTHERS, pattern: /\b(go-sql-driver\/mysql|mongo-driver|mysql-connector|myxql|starter-data-mongodb)\b/ },
+];
+const HEALTH = [
+  { files: /^config\/routes\.rb$/, pattern: /get ["']\/?([\w/-]+)["'](?: =>|, to:) ["']rails\/health/ },
+  { files: /^bootstrap\/app\.php$/, pattern: /\bhealth: ["']\/([\w/-]+)["']/ },
+  { files: /^render\.yaml$/, pattern: /healthCheckPath: ["']?\/([\w/.-]+)/ },
+  { files: /^railway\.(?:json|toml)$/, pattern: /healthcheckPath"? ?[:=] ?"\/([\w/.-]+)/ },
+];
+
+const NOT_THE_APP =
+  /\.|^(?:node_modules|vendor|venv|env|tests?|spec|e2e|docs?|examples?|dist|build|target|tmp|public|static|assets|locales?|templates|components|fixtures)$/;
+const LIMITS = { folders: 300, depth: 4, sources: 60 } as const;
+
+/** The paths near the top. A folder with a Dockerfile of its own is another app, unless it is `place`. */
+async function listFiles(folders: FolderReader, folder: string, place: string): Promise<string[]> {
+  const names: string[] = [];
+  const waiting = [''];
+  for (const parent of waiting) {
+    const inside = await folders.list(folder, parent).catch((): string[] => []);
+    if (!place.startsWith(parent) && inside.includes('Dockerfile')) continue;
+    for (const name of inside) {
+      names.push(parent + name);
+      const isOpened = !NOT_THE_APP.test(name) && parent.split('/').length <= LIMITS.depth;
+      if (isOpened && waiting.length < LIMITS.folders) waiting.push(`${parent}${name}/`);
+    }
+  }
+  return names;
+}
+
+/** The files in which apps usually read their configuration. */
+const CONFIGURATION =
+  /(?:^|\/)(?:(?:settings|config)\/(?:base|common|prod|production)|settings|config|env|app|main|server|index|db|database|runtime|worker|celery|knexfile|__init__)\.(?:py|[cm]?[jt]s|go|exs)$|\.prisma$|^config\/database\.yml$/;
+const READ = /(?:\benv\.|\b(?:env|ENV|Getenv|get_env|ENV\.fetch)[[(]["'])([A-Z][A-Z\d_]{2,80})\b/g;
+
+function variablesInCode(source: string, text: string): Variable[] {
+  if (!source.endsWith('.py')) return [...text.matchAll(READ)].map(([, name = '']) => ({ name, source }));
+  const code = text.replaceAll(/^[ \t]*#.*/gm, '');
+  // An indented line may be under a condition.
+  const unindented = new Set(findReads(code.replaceAll(/^[ \t].*|^.{0,200} if .*/gm, '')).map(({ name }) => name));
+  const withScheme = new Set(code.match(/\b\w+(?==\()/g));
+  return findReads(code).map(({ name, isRequired, fallback }) => ({
+    ...{ name, source, shape: fallback },
+    isRequired: (isRequired && unindented.has(name) && !withScheme.has(name)) || undefined,
+  }));
+}
+
+const FRAMEWORKS: readonly (Rule & { readonly sets: Readonly<Record<string, string>> })[] = [
+  { files: /^config\/application\.rb$/, pattern: /Rails::Application/, sets: { SECRET_KEY_BASE: '' } },
+  {
+    files: /^composer\.json$/,
+    pattern: /"laravel\/framework"/,
+    sets: { APP_KEY: '', APP_URL: '', APP_ENV: 'production', LOG_CHANNEL: 'stderr' },
+  },
+  { ...inPackage('next-auth'), sets: { AUTH_TRUST_HOST: 'true' } },
+];
+const LARAVEL_DATABASE = ['HOST', 'PORT', 'DATABASE', 'USERNAME', 'PASSWORD'].map((field) => `DB_${field}`);
+
+async function findMigration(files: SentFiles, dockerfile: string): Promise<Command | undefined> {
+  const find = (pattern: RegExp): string | undefined => files.names.find((name) => pattern.test(name) && isPlain(name));
+  const having = (pattern: RegExp, command: (file: string) => string, isSure = true): Command | undefined => {
+    const source = find(pattern);
+    return source === undefined ? undefined : { command: command(source), source, isSure };
+  };
+  // A last stage that takes only the output of a build has neither the tool nor the migrations.
+  const stages = dockerfile.split(/^FROM\s/im);
+  const last = stages.at(-1) ?? '';
+  const isWhole = stages.length <= 2 || /^COPY .{0,200}(?: \.|\/app\/?|prisma\/?|drizzle\/?) \S+\s*$/im.test(last);
+  const prisma = (file: string): string => {
+    const how = files.names.includes(`${path.posix.dirname(file)}/migrations`) ? 'migrate deploy' : 'db push';
+    return `npx prisma ${how}${file === 'prisma/schema.prisma' ? '' : ` --schema ${file}`}`;
+  };
+  const hasDrizzle = (await findSign(files, [inPackage('drizzle-kit')])) !== undefined;
+  const isPruned = /--omit[= ]dev|--prod\b|--production|--only=prod/.test(dockerfile) && !hasDrizzle;
+  const drizzle = `npx drizzle-kit ${find(/\/meta\/_journal\.json$/) === undefined ? 'push' : 'migrate'}`;
+  return (
+    having(/^(?:\w+\/|)manage\.py$/, (file) => `python ${file} migrate --noinput`) ??
+    having(/^alembic\.ini$/, () => 'alembic upgrade head') ??
+    having(/^migrations\/alembic\.ini$/, () => 'flask db upgrade') ??
+    having(/^bin\/rails$/, () => 'bin/rails db:prepare') ??
+    having(/^artisan$/, () => 'php artisan migrate --force') ??
+    having(/(?:^|\/)schema\.prisma$/, prisma, isWhole) ??
+    having(/^drizzle\.config\.\w+$/, () => drizzle, isWhole && !isPruned)
+  );
+}
+
+async function findWorker(files: SentFiles): Promise<Command | undefined> {
+  const celery = files.names.find((name) => /^\w+\/celery(?:_app|)\.py$/.test(name));
+  if (celery !== undefined)
+    return { command: `celery -A ${celery.slice(0, -'.py'.length).replace('/', '.')} worker`, source: celery };
+  const sidekiq = await findSign(files, [inGemfile('sidekiq')]);
+  if (sidekiq !== undefined) return { command: 'bundle exec sidekiq', source: sidekiq.source };
+  return files.names.includes('bin/jobs') ? { command: 'bin/jobs', source: 'bin/jobs' } : undefined;
+}
+
+/** `name` and `text` are those of the Dockerfile, which may still have to be written. */
+export async function readNeeds(
+  folders: FolderReader,
+  folder: string,
+  { name, text }: { readonly name: string; readonly text: string },
+): Promise<Needs> {
+  const place = name.slice(0, name.lastIndexOf('/') + 1);
+  const names = await listFiles(folders, folder, place);
+  const files = { folders, folder, names };
+  const leftOut: Note[] = [];
+  async function use<T>(
+    source: string | undefined,
+    parse: (source: string, text: string) => T,
+  ): Promise<T | undefined> {
+    if (source === undefined || !names.includes(source)) return undefined;
+    try {
+      return parse(source, ((await folders.readText(folder, source)) ?? '').replace(/^\uFEFF/, ''));
+    } catch (error) {
+      if (!ClusterError.is(error)) throw error;
+      leftOut.push({ text: `This file: ${error.message}`, source });
+      return undefined;
+    }
+  }
+  // As in a deploy, the files beside the Dockerfile come first.
+  const beside = (file: string): string | undefined =>
+    names.includes(place + file) ? place + file : names.includes('Dockerfile') ? undefined : file;
+  const appJson = await use(beside('app.json'), readAppJson);
+  const addon = (pattern: RegExp): Sign | undefined => {
+    const sign = appJson?.addons.find((each) => pattern.test(each));
+    return sign === undefined ? undefined : { sign, source: 'app.json' };
+  };
+  const [postgres, redis, store] = [/postgres/, /redis|valkey/, /mysql|jawsdb|cleardb|maria|mongo/];
+  for (const other of appJson?.addons ?? [])
+    if (![postgres, redis, store].some((pattern) => pattern.test(other)))
+      leftOut.push({ text: `The add-on ${other}, which only Heroku has`, source: 'app.json' });
+
+  const variables = [...(appJson?.variables ?? [])];
+  for (const rule of FRAMEWORKS) {
+    const { source } = (await findSign(files, [rule])) ?? {};
+    if (source !== undefined)
+      variables.push(...Object.entries(rule.sets).map(([name, value]) => ({ name, source, value })));
+  }
+  // Laravel switches to PostgreSQL by a value, unless the image is made for another database.
+  const isForOther = /pdo[_-]mysql|php[\d.]*-mysql/.test(text) && !text.includes('pgsql');
+  const laravel = names.includes('artisan') ? { sign: 'Laravel', source: 'artisan' } : undefined;
+  if (laravel !== undefined && !isForOther)
+    variables.push(
+      ...['DB_CONNECTION', ...LARAVEL_DATABASE].map((name) => ({ name, source: 'artisan', shape: 'mysql' })),
+    );
+  const production = names.find((each) => /^\w+\/settings\/prod(?:uction|)\.py$/.test(each));
+  if (production !== undefined)
+    variables.push({
+      name: 'DJANGO_SETTINGS_MODULE',
+      source: production,
+      value: production.slice(0, -3).replaceAll('/', '.'),
+    });
+  variables.push(
+    ...((await use('.env', (source, content) => ownVariables(source, readValues(source, content)))) ?? []),
+    ...((await use(
+      names.find((each) => EXAMPLE_FILE.test(each)),
+      exampleVariables,
+    )) ?? []),
+  );
+  for (const source of names.filter((each) => CONFIGURATION.test(each)).slice(0, LIMITS.sources))
+    variables.push(...((await use(source, variablesInCode))?.slice(0, 1000) ?? []));
+
+  const lines = await use(beside('Procfile'), (_, content) => [...content.matchAll(/^[ \t]*([\w-]+)[ \t]*:(.*)/gm)]);
+  const health = await findSign(files, HEALTH);
+  const djangoSqlite = { files: /(?:^|\/)settings(?:\/base|)\.py$/, pattern: /backends\.(sqlite3)/ };
+  return {
+    postgres: addon(postgres) ?? (await findClient(files)) ?? (isForOther ? undefined : laravel),
+    furtherNames: await findFurtherNames(folders, folder),
+    queue: addon(redis) ?? (await findSign(files, QUEUES)),
+    redis: await findSign(files, REDIS),
+    otherStore:
+      addon(store) ??
+      (await findSign(files, OTHER_STORES)) ??
+      (isForOther ? { sign: 'MySQL', source: name } : undefined),
+    sqlite: (await findSqlite(files)) ?? (await findSign(files, [djangoSqlite])),
+    uploads: await findUploads(files, text),
+    sticky: await findStickyLibrary(files),
+    health: health && { ...health, sign: `/${health.sign}` },
+    migration: await findMigration(files, text),
+    worker: await findWorker(files),
+    procfile: new Map(lines?.slice(0, 100).map(([, type = '', command = '']) => [type, command.trim()])),
+    ...(appJson && { counts: appJson.counts }),
+    ...{ variables, leftOut },
+  };
+}

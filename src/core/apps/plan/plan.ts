@@ -1,0 +1,122 @@
+/** What an app gets before its first release. */
+import type { AppSettings } from '../../model/appSettings';
+import { DATABASE_NODE_MB } from '../../model/databases';
+import type { DeploySource } from '../../ports/apps';
+import type { NewFiles } from '../templates/draftDockerfiles';
+
+/** Its text never contains a configuration value. */
+export interface Note {
+  readonly text: string;
+  /** The file that says so. Empty if none does. */
+  readonly source: string;
+}
+
+/** How to generate a secret. */
+export interface Secret {
+  readonly bytes: number;
+  readonly encoding: 'hex' | 'base64' | 'fernet';
+  readonly prefix?: string;
+  /** It is a list of this many, with commas between them. */
+  readonly count?: number;
+}
+
+export type Values = ReadonlyMap<string, string | Secret>;
+
+/** A `command` goes into the app's settings. It is absent if the Procfile or the image has it. */
+export type Step =
+  | {
+      readonly kind: 'app';
+      /** Absent: the folder has no Dockerfile, and none can be written. */
+      readonly deploys: DeploySource | undefined;
+      readonly isPrivate: boolean;
+      readonly internalName: string | undefined;
+    }
+  | { readonly kind: 'dockerfile'; readonly folder: string; readonly drafts: readonly [NewFiles, ...NewFiles[]] }
+  | { readonly kind: 'database'; readonly names: readonly string[]; readonly hasVector: boolean }
+  | { readonly kind: 'redis' | 'sticky' }
+  | { readonly kind: 'folder' | 'health'; readonly path: string }
+  | { readonly kind: 'process'; readonly type: string; readonly count: number; readonly command: string | undefined }
+  | { readonly kind: 'release'; readonly command: string | undefined }
+  | { readonly kind: 'values' | 'envFile'; readonly values: Values; readonly forBuild: readonly string[] }
+  | { readonly kind: 'missing'; readonly name: string };
+
+export type Line = Step &
+  Note & {
+    /** It stays the same when the app is renamed. */
+    readonly id: string;
+    readonly app: string;
+    readonly isChosen: boolean;
+    /** The cluster has it already. */
+    readonly isDone: boolean;
+  };
+
+export interface Plan {
+  readonly app: string;
+  readonly isReleased: boolean;
+  readonly lines: readonly Line[];
+  readonly leftOut: readonly Note[];
+  /** What the cluster can't run, or can't keep when nodes fail. */
+  readonly refusals: readonly Note[];
+}
+
+/** What the user has changed of a line. */
+export interface Edit {
+  readonly isChosen?: boolean;
+  /** The command, path or value, or the kind of a draft. */
+  readonly text?: string;
+  /** The number of processes. */
+  readonly number?: number;
+  readonly isPrivate?: boolean;
+}
+
+/** By the id of the line, or by `valueId`. */
+export type Edits = ReadonlyMap<string, Edit>;
+
+export const valueId = (lineId: string, name: string): string => `${lineId.replace(/\/.*/s, '')}/value/${name}`;
+
+export interface ExistingApp {
+  readonly isReleased: boolean;
+  readonly configNames: readonly string[];
+  readonly hasDatabase: boolean;
+  readonly hasRedis: boolean;
+  readonly hasFolder: boolean;
+  readonly settings: AppSettings;
+}
+
+export interface Situation {
+  readonly app: string;
+  /** The apps that the cluster has. */
+  readonly existing: ReadonlyMap<string, ExistingApp>;
+  readonly edits?: Edits;
+  /** A shared folder needs a bucket, and there is no user to ask for it. */
+  readonly lacksBucket?: boolean;
+}
+
+/** They stand in a value until the cluster exists. */
+export const hostMark = (app: string): string => `\0host ${app}\0`;
+export const addressMark = (app: string): string => `\0address ${app}\0`;
+
+export const chosenLines = <Kind extends Line['kind']>(
+  { lines }: Pick<Plan, 'lines'>,
+  ...kinds: Kind[]
+): (Line & { kind: Kind })[] =>
+  lines.filter((line): line is Line & { kind: Kind } => line.isChosen && kinds.some((kind) => kind === line.kind));
+
+/** The memory that the nodes need, if the smallest size has too little. */
+export const nodeMbFor = (plan: Pick<Plan, 'lines'>): number | undefined =>
+  chosenLines(plan, 'database').length > 0 ? DATABASE_NODE_MB : undefined;
+
+/** The plan without its values, for programs. Nothing is added to an app that has a release. */
+export function describeForProgram({ app, isReleased, lines, leftOut, refusals }: Plan) {
+  return {
+    app,
+    isReleased,
+    lines: lines.map(({ kind, text, source, isChosen, isDone, app: owner }) => {
+      return { kind, text, source, isChosen: isChosen && (isDone || !isReleased || kind === 'dockerfile'), app: owner };
+    }),
+    leftOut,
+    refusals,
+    nodeMb: nodeMbFor({ lines }),
+    missing: isReleased ? [] : [...new Set(chosenLines({ lines }, 'missing').map(({ name }) => name))],
+  };
+}

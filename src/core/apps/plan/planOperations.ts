@@ -1,0 +1,132 @@
+import { randomBytes } from 'node:crypto';
+import type { AppRules } from '../../model/appRules';
+import { DEFAULT_SETTINGS, splitCommand, type AppSettings } from '../../model/appSettings';
+import { LOCAL_DOMAIN } from '../../model/names';
+import type { OperationContext } from '../../model/requests';
+import type { OperatorParts } from '../../operations/operatorParts';
+import type { PlatformRun } from '../../ports/platform';
+import { readDomain } from '../../ssh/readDomain';
+import { localAddressOf } from '../appAddresses';
+import type { AppOperations } from '../appOperations';
+import { makePlan } from './makePlan';
+import { readFacts, type Facts } from './parts';
+import {
+  chosenLines,
+  valueId,
+  type Edits,
+  type ExistingApp,
+  type Line,
+  type Plan,
+  type Secret,
+  type Situation,
+} from './plan';
+
+/** The plan before an app's first release on Docker Swarm. */
+export interface PlanOperations {
+  /** They are known before the cluster exists. */
+  readonly rules: AppRules;
+  /** `dockerfile` is one that the user has chosen. @throws ClusterError invalidInput */
+  readFolder(folder: string, dockerfile?: string): Promise<Facts>;
+  /** The details are read only for `app` and for the apps that may be part of it. */
+  readApps(clusterId: string, app: string, signal: AbortSignal): Promise<Situation['existing']>;
+  make(facts: Facts, situation: Situation): Plan;
+  /** Gives the apps, which must exist, the plan's values and settings. It replaces only what `edits` names. */
+  configure(clusterId: string, plan: Plan, edits: Edits, context: OperationContext): Promise<void>;
+}
+
+function generate({ bytes, encoding, prefix = '', count = 1 }: Secret): string {
+  const one = (): string =>
+    encoding === 'fernet' ? `${randomBytes(bytes).toString('base64url')}=` : randomBytes(bytes).toString(encoding);
+  return prefix + Array.from({ length: count }, one).join(',');
+}
+
+/** Puts in the marks of `hostMark` and `addressMark`. */
+async function readAddresses(run: PlatformRun, main: string): Promise<(value: string) => string> {
+  const domain = (await readDomain(run)) ?? run.journal.data.domain ?? LOCAL_DOMAIN;
+  const { certificates = [] } = await run.platform.apps.readDetails(run, main);
+  const scheme = certificates.some(({ state }) => state === 'issued' || state === 'ordering') ? 'https' : 'http';
+  return (value) =>
+    value.replaceAll(/\0(host|address) ([\w-]+)\0/g, (_, kind: string, app: string) =>
+      kind === 'host' ? `${app}.${domain}` : (localAddressOf(run, app) ?? `${scheme}://${app}.${domain}`),
+    );
+}
+
+/** A line shows the current setting unless the user has changed it, so applying it again changes nothing. */
+function changesOf(lines: readonly Line[], current: AppSettings): Partial<AppSettings> {
+  const wanted = { ...current };
+  const commands = new Map(current.commands.map(splitCommand));
+  for (const line of lines) {
+    if (line.kind === 'app')
+      Object.assign(wanted, {
+        isPrivate: line.isPrivate,
+        internalName: current.internalName ?? line.internalName ?? null,
+      });
+    if (line.kind === 'sticky') wanted.stickySessions = line.isChosen;
+    if (line.kind === 'health') wanted.healthCheck = line.isChosen ? line.path : DEFAULT_SETTINGS.healthCheck;
+    if ('forBuild' in line && line.isChosen)
+      wanted.buildValues = [...new Set([...wanted.buildValues, ...line.forBuild])];
+    if ('command' in line && line.command !== undefined) {
+      const type = line.kind === 'process' ? line.type : line.kind;
+      if (line.isChosen) commands.set(type, line.command);
+      else commands.delete(type);
+    }
+  }
+  wanted.commands = [...commands].map(([type, command]) => `${type}: ${command}`);
+  const names = (Object.keys(wanted) as (keyof AppSettings)[]).filter(
+    (name) => String(wanted[name]) !== String(current[name]),
+  );
+  return Object.fromEntries(names.map((name) => [name, wanted[name]]));
+}
+
+export function createPlanOperations(parts: OperatorParts, apps: AppOperations): PlanOperations {
+  return {
+    get rules() {
+      return parts.deps.platformOf({ platform: 'swarm' }).apps.rules;
+    },
+    readFolder: (folder, dockerfile) => readFacts(parts.deps.deployTools.folders, folder, dockerfile),
+    make: makePlan,
+
+    async readApps(id, app, signal) {
+      const { database, redis = [] } = parts.snapshotOf(id);
+      const has = (all: readonly { app: string; state: string }[], name: string): boolean =>
+        all.some((each) => each.app === name && each.state === 'attached');
+      const existing = new Map<string, ExistingApp>();
+      for (const { id: name, structure, folder, internalName = null } of await apps.list(id, signal)) {
+        const details = name.startsWith(app.slice(0, 15)) ? await apps.readDetails(id, name, signal) : undefined;
+        existing.set(name, {
+          isReleased: Object.keys(structure).length > 0,
+          configNames: details?.configNames ?? [],
+          hasDatabase: has(database?.databases ?? [], name),
+          hasRedis: has(redis, name),
+          hasFolder: folder !== undefined,
+          settings: details?.settings ?? { ...DEFAULT_SETTINGS, internalName },
+        });
+      }
+      return existing;
+    },
+
+    async configure(id, plan, edits, context) {
+      const run = await parts.runner.open(id, context.signal);
+      const withAddresses = await readAddresses(run, plan.app);
+      const configs = new Map<string, Readonly<Record<string, string>>>();
+      for (const { app } of chosenLines(plan, 'app')) configs.set(app, await run.platform.apps.readConfig(run, app));
+      // The apps of a folder share a secret of the same name, even if an earlier try has reached only one of them.
+      const secrets = new Map([...configs.values()].flatMap((config) => Object.entries(config)));
+      for (const [app, config] of configs) {
+        const lines = plan.lines.filter((line) => line.app === app);
+        const values = new Map<string, string>();
+        for (const line of chosenLines({ lines }, 'values', 'envFile')) {
+          for (const [name, value] of line.values) {
+            if (Object.hasOwn(config, name) && edits.get(valueId(line.id, name))?.text === undefined) continue;
+            if (typeof value !== 'string' && !secrets.has(name)) secrets.set(name, generate(value));
+            values.set(name, typeof value === 'string' ? withAddresses(value) : (secrets.get(name) ?? ''));
+          }
+        }
+        if (values.size > 0) await apps.setConfig(id, app, Object.fromEntries(values), context);
+        const { settings = DEFAULT_SETTINGS } = await apps.readDetails(id, app, context.signal);
+        const changes = changesOf(lines, settings);
+        if (Object.keys(changes).length > 0) await apps.setSettings(id, app, changes, context);
+      }
+    },
+  };
+}

@@ -1,0 +1,188 @@
+/** Turns the services of one build into process types, and its volumes into a shared folder. */
+import { CMD, ENTRYPOINT } from '../../model/appSettings';
+import { folderPathProblem } from '../../model/sharedFolders';
+import { parseDockerfile } from '../dockerfile';
+import { readPorts } from '../exposedPorts';
+import type { Service } from './compose';
+import type { Command } from './needs';
+import type { Part } from './parts';
+import type { Note } from './plan';
+import { isForDevelopment } from './roles';
+import { isSensitive } from './valueRules';
+import type { Variable } from './variables';
+
+export interface ProcessType {
+  readonly type: string;
+  /** Absent: the Procfile or the image has it. */
+  readonly command: string | undefined;
+  readonly count: number | undefined;
+  readonly source: string;
+}
+
+export interface Processes {
+  readonly types: readonly ProcessType[];
+  readonly release: Command | undefined;
+  /** The service that answers requests. */
+  readonly web: Service | undefined;
+  readonly port: number | undefined;
+  readonly variables: readonly Variable[];
+  readonly leftOut: readonly Note[];
+}
+
+const TYPE_LENGTH = 20;
+const ONE_SHOT = /(?:^|[-_])(?:migrat\w*|init|prestart|setup|release|prepare)(?:$|[-_])/;
+const WORKER = /worker|celery|sidekiq|queue|beat|cron|schedul|jobs?$|consumer|horizon|clock|bot$/;
+
+export const toName = (text: string, length: number): string =>
+  text
+    .toLowerCase()
+    .replaceAll(/[^a-z\d]+/g, '-')
+    .slice(0, length)
+    .replaceAll(/^-|-$/g, '');
+
+/** `isCalled`: another app needs one of its services. `all` are the services of all apps. */
+export function findProcesses({ services, build, needs }: Part, all: readonly Service[], isCalled: boolean): Processes {
+  const leftOut: Note[] = [];
+  const instructions = parseDockerfile(build?.text ?? '');
+  const has = (wanted: string): boolean => build === undefined || instructions.some(({ name }) => name === wanted);
+  const isOneShot = ({ name, ports }: Service): boolean =>
+    ports.length === 0 && (ONE_SHOT.test(name) || all.some(({ waitsFor }) => waitsFor.includes(name)));
+  const lasting = services.filter((service) => !isOneShot(service));
+  const servers = lasting.filter(({ name }) => !WORKER.test(name));
+  const web =
+    [...servers, ...lasting].find(({ ports, isRouted }) => ports.length > 0 || isRouted) ??
+    (isCalled ? servers[0] : undefined);
+
+  /** The values that choose the role of a process, such as `MODE=worker`. */
+  const ownValues = (service: Service): Variable[] =>
+    service.variables.filter(({ name, value, own }) => {
+      const usual = web?.variables.find((each) => each.name === name);
+      const isPlain = /^\w+$/.test(name) && /^[\w.-]+$/.test(value ?? '') && own === undefined && !isSensitive(name);
+      const differs = usual === undefined ? /(?:MODE|ROLE|WORKER)\w{0,20}$/.test(name) : usual.value !== value;
+      return web !== undefined && service !== web && isPlain && differs;
+    });
+
+  function commandOf(service: Service): string | undefined {
+    const { name, source, command, entrypoint } = service;
+    if (
+      isForDevelopment(`${entrypoint ?? ''} ${command ?? ''}`) &&
+      (service !== web || has('CMD') || has('ENTRYPOINT'))
+    ) {
+      const inner = /\bcelery .{1,500}/.exec(command ?? '')?.[0];
+      if (inner !== undefined && !/["']/.test(inner)) return inner;
+      leftOut.push({ text: `The command of ${name}, which is for development`, source });
+      return undefined;
+    }
+    if (service === web && command === undefined && entrypoint === undefined) return undefined;
+    const words = [
+      entrypoint ?? (has('ENTRYPOINT') ? ENTRYPOINT : ''),
+      command ?? (entrypoint === undefined ? CMD : ''),
+    ];
+    const exports = ownValues(service).map((each) => `export ${each.name}=${each.value ?? ''};`);
+    return [...exports, ...words].filter(Boolean).join(' ');
+  }
+
+  const procfile = needs.procfile ?? new Map<string, string>();
+  const source = `${build?.place ?? ''}Procfile`;
+  const listed = [...procfile.keys()].filter((type) => type !== 'release');
+  const types = new Map<string, ProcessType>();
+  const add = (type: string, command: string | undefined, from: string, count?: number): void => {
+    const formation = needs.counts?.get(type);
+    if (!types.has(type))
+      types.set(type, {
+        type,
+        command,
+        count: formation ?? count,
+        source: formation === undefined ? from : 'app.json',
+      });
+  };
+  const webCommand = web === undefined || procfile.has('web') ? undefined : commandOf(web);
+  const ports = readPorts(build?.text ?? '', true);
+  const hasOnlyWorkers =
+    services.length === 0 && listed.length > 0 && !procfile.has('web') && ports.exposed.length === 0;
+  if ((web !== undefined || services.length === 0) && !hasOnlyWorkers)
+    add('web', webCommand, procfile.has('web') ? source : (web?.source ?? ''), web?.replicas);
+  for (const type of listed) add(type, undefined, source);
+  const hasWorkers = listed.some((type) => type !== 'web');
+  for (const service of lasting.filter((each) => each !== web)) {
+    const { name, source: file, ports: own, replicas } = service;
+    const reason = hasWorkers
+      ? 'the Procfile lists the workers'
+      : own.length > 0 && !WORKER.test(name)
+        ? 'only one process type of an app gets requests'
+        : undefined;
+    const command = reason === undefined ? commandOf(service) : undefined;
+    if (reason !== undefined) leftOut.push({ text: `The service ${name}, because ${reason}`, source: file });
+    if (command !== undefined)
+      add(toName(name, TYPE_LENGTH).replace(/^(?:web|release|)$/, 'worker'), command, file, replicas);
+  }
+  if (needs.worker !== undefined && [...types.keys()].join() === 'web')
+    add('worker', needs.worker.command, needs.worker.source);
+
+  const steps = services.filter(isOneShot).flatMap((service) => {
+    const command = commandOf(service);
+    return command === undefined ? [] : { command, source: service.source };
+  });
+  const ownPort = webCommand === undefined ? ports.port : undefined;
+  const ofRoles = new Set(services.flatMap(ownValues));
+  return {
+    types: [...types.values()],
+    release: steps[0] && { command: steps.map(({ command }) => command).join(' && '), source: steps[0].source },
+    web,
+    port:
+      ownPort === undefined
+        ? (web?.ports.find(({ target }) => target === ports.port) ?? web?.ports[0])?.target
+        : undefined,
+    variables: [web ?? [], services]
+      .flat()
+      .flatMap((service) => service.variables.filter((each) => !ofRoles.has(each))),
+    leftOut,
+  };
+}
+
+const UPLOADS = /media|upload|storage|attachment|public\/system|\/(?:files|images|photos|documents)$/i;
+const DISPOSABLE =
+  /node_modules|vendor|cache|static|bundle|venv|\/(?:logs?|tmp|dist|build|\.next|deps|_build|localtime|timezone)(?:$|\/)/;
+const NEEDS_THE_NODE = ['privileged', 'cap_add', 'devices', 'network_mode', 'pid', 'gpus'];
+const NOT_IMPORTED = ['secrets', 'configs', 'user', 'working_dir', 'extra_hosts'];
+
+/** `hasDatabase`: a volume without a telling name then holds files, not an embedded database. */
+export function findVolumes({ services, build }: Part, hasDatabase: boolean) {
+  const [leftOut, refusals]: [Note[], Note[]] = [[], []];
+  const kept = new Map<string, string>();
+  for (const { name, source, volumes, fields } of services) {
+    const note = (notes: Note[], text: string): number => notes.push({ text, source });
+    for (const field of fields) {
+      if (NEEDS_THE_NODE.includes(field))
+        note(refusals, `${name} sets "${field}", but apps get no access to their node.`);
+      if (NOT_IMPORTED.includes(field)) note(leftOut, `The field "${field}" of ${name}, which apps don't have`);
+    }
+    for (const { from, target } of volumes) {
+      const isBind = /[/\\]|^\./.test(from);
+      const isFile = /[^/]\.\w{1,8}$/.test(target) && !/\.(?:db|sqlite3?)$/.test(target);
+      const isData = !isBind || /\b(?:data|db|sqlite3?)\b/i.test(`${from} ${target}`);
+      const isUploads = !isFile && UPLOADS.test(target);
+      if (from.includes('docker.sock'))
+        note(refusals, `${name} mounts the Docker socket, which would give it control of the whole cluster.`);
+      else if (from === '' || (DISPOSABLE.test(target) && !isUploads))
+        note(leftOut, `The volume at ${target}, whose files need not be kept`);
+      else if (!isUploads && (isFile || !isData)) {
+        if (build !== undefined) note(leftOut, `The mount at ${target}: the image has the files`);
+        else
+          note(refusals, `${name} mounts files at ${target}, which nodes don't have. Copy them in with a Dockerfile.`);
+      } else if ((isUploads || hasDatabase) && folderPathProblem(target) === undefined) kept.set(target, source);
+      else
+        note(
+          refusals,
+          `${name} keeps data in ${target}, probably in SQLite or a similar file. That needs a disk of its own, which is lost with its node. Use PostgreSQL.`,
+        );
+    }
+  }
+  const [folder, ...more] = [...kept].sort(([a], [b]) => Number(UPLOADS.test(b)) - Number(UPLOADS.test(a)));
+  for (const [path, source] of more)
+    refusals.push({
+      text: `An app has only one shared folder, so the files in ${path} are lost at each deploy.`,
+      source,
+    });
+  return { folder: folder && { path: folder[0], source: folder[1] }, leftOut, refusals };
+}

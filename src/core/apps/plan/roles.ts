@@ -1,0 +1,43 @@
+/** What a Compose service is, judged by its image and its name. */
+import type { Service } from './compose';
+
+/** `store`: it keeps data, or speaks something other than HTTP. `tool`: it is for development. */
+export type Role = 'postgres' | 'redis' | 'store' | 'tool' | 'proxy' | 'app';
+
+const ROLES: readonly (readonly [Role, RegExp])[] = [
+  [
+    'tool',
+    /mailhog|mailpit|maildev|mailcatcher|mailcrab|inbucket|smtp4dev|adminer|pgadmin|pgweb|phpmyadmin|mongo-express|redis-?(?:commander|insight)|flower|selenium|playwright|cypress|localstack|ngrok|stripe-cli|watchtower|portainer|dozzle|certbot|backup|exporter|^mc$/,
+  ],
+  ['postgres', /^(?:postgres(?:ql|)|postgis|pgvector(?:-rs|)|pgvecto-rs|timescaledb.*|pgautoupgrade|pgbouncer)$/],
+  ['redis', /^(?:redis(?:-stack.*|)|valkey|keydb|dragonfly)$/],
+  [
+    'store',
+    /^(?:mysql|mariadb|percona|mongo|mssql|clickhouse|elasticsearch|opensearch|solr|meilisearch|typesense|qdrant|rabbitmq|(?:cp-|)kafka|(?:cp-|)zookeeper|nats|memcached|minio|cassandra|couchdb|neo4j|influxdb|cockroach)/,
+  ],
+  ['proxy', /^(?:nginx(?:-proxy|-unprivileged|)|traefik|caddy(?:-docker-proxy|)|haproxy|https-portal|cloudflared)$/],
+];
+const TOOL_NAME =
+  /(?:^|[-_])(?:tests?|e2e|lint|docs|storybook|flower|debug|shell|watch|devcontainer|backups?|awscli)(?:$|[-_])/;
+
+/** `redis` for `docker.io/library/redis:7`. */
+export const shortName = (image: string): string =>
+  (image.includes('mssql') ? 'mssql' : (image.replace(/@.*/s, '').split('/').at(-1) ?? ''))
+    .replace(/:.*/s, '')
+    .toLowerCase();
+
+/** `bases` are the images in the FROM lines of the service's Dockerfile. */
+export function roleOf({ name, image, build, command = '' }: Service, bases: readonly string[]): Role {
+  if (TOOL_NAME.test(name) || /\bcelery .{0,200}flower\b/.test(command)) return 'tool';
+  const short = shortName(build === undefined ? image : (bases.at(-1) ?? ''));
+  const role = ROLES.find(([, pattern]) => pattern.test(short))?.[0] ?? 'app';
+  // A build that ends in nginx is usually a site.
+  const isSite = build !== undefined && (bases.length > 1 || !/nginx|proxy|traefik|caddy|gateway/.test(name));
+  return role === 'proxy' && isSite ? 'app' : role;
+}
+
+/** A server that reloads the code, or a container that only waits. */
+export const isForDevelopment = (command: string): boolean =>
+  /runserver|--reload|--debug\b|--watch|nodemon|watchfiles|watchmedo|debugpy|artisan serve|\bng serve|\btsx watch|\b(?:run|yarn|pnpm|bun|next|nuxt|fastapi) (?:start:|)dev|bin\/dev\b|(?:^| )(?:air|vite)(?: -|$)|sleep infinity|tail -f/.test(
+    command,
+  );

@@ -1,0 +1,78 @@
+/** Gives the apps of a plan what it lists. Each step skips what exists, so a plan can be applied again after a failure. */
+import { chosenLines, type Line, type Plan } from '../../core/apps/plan/plan';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { DeploySource } from '../../core/ports/apps';
+import type { Services } from '../calls/services';
+import { addPlannedDatabases } from '../database/addDatabase';
+import { confirm } from '../dialogs';
+import { addPlannedFolder } from '../folders/addFolder';
+import { withProgress } from '../progress';
+import type { Agreed } from './askForPlan';
+import type { FoundApp } from '../apps/findApp';
+
+export interface AppSource {
+  readonly app: string;
+  readonly source: DeploySource;
+}
+
+async function addRedis({ core, cluster, app }: FoundApp): Promise<boolean> {
+  const { existing, hasOwnValue } = await withProgress(`Checking ${cluster.name}`, ({ signal }) =>
+    core.redis.plan(cluster.id, app, signal),
+  );
+  const inherit = existing === 'kept';
+  const kept =
+    'The cluster kept its Redis when that app was destroyed. To start with an empty one, cancel and run Destroy Redis first.';
+  if (
+    inherit &&
+    !(await confirm(
+      `Give ${app} on ${cluster.name} the data of the earlier app with that name?`,
+      kept,
+      'Use Existing Data',
+    ))
+  )
+    return false;
+  // The line says that it takes the place of the user's own value, and only the user can have chosen it then.
+  await withProgress(`Adding Redis to ${app}`, (context) =>
+    core.redis.add(cluster.id, app, context, { inherit, replace: hasOwnValue }),
+  );
+  return true;
+}
+
+/** It asks only about data that an earlier app has left, about a bucket, and about the price of larger nodes. False: the user has cancelled. */
+export async function applyPlan(
+  services: Services,
+  cluster: ClusterSnapshot,
+  { plan, edits }: Agreed,
+  canAsk: boolean,
+): Promise<boolean> {
+  const core = await services.operator.get();
+  const { id } = cluster;
+  for (const line of chosenLines(plan, 'app', 'database', 'redis', 'folder')) {
+    const { app, isDone } = line;
+    const found = { core, cluster, app };
+    if (line.kind === 'app' && !isDone)
+      await withProgress(`Creating ${app}`, (context) => core.apps.create(id, app, context));
+    if (line.kind === 'database' && !(await addPlannedDatabases(found, line))) return false;
+    if (line.kind === 'redis' && !isDone && !(await addRedis(found))) return false;
+    if (line.kind === 'folder' && !isDone && !(await addPlannedFolder(found, line.path, canAsk))) return false;
+  }
+  await withProgress(`Configuring ${plan.app}`, (context) => core.plans.configure(id, plan, edits, context));
+  return true;
+}
+
+/** The folder's own app is last: it may need the others to start, and its release shows that the plan is complete. */
+export function sourcesOf(plan: Plan, isApplied: boolean): AppSource[] {
+  const countsOf = (app: string) =>
+    plan.lines.flatMap((line: Line) =>
+      line.kind === 'process' && line.app === app && (line.isChosen || line.type !== 'web')
+        ? [[line.type, line.isChosen ? line.count : 0] as const]
+        : [],
+    );
+  return chosenLines(plan, 'app')
+    .flatMap(({ app, deploys, isDone }) =>
+      deploys === undefined || !(isApplied || isDone)
+        ? []
+        : { app, source: { ...deploys, ...(isApplied && { counts: Object.fromEntries(countsOf(app)) }) } },
+    )
+    .reverse();
+}

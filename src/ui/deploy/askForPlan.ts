@@ -1,0 +1,112 @@
+/** Shows the plan, and lets the user change it until they confirm it. */
+import * as vscode from 'vscode';
+import type { Facts } from '../../core/apps/plan/parts';
+import { chosenLines, type Edit, type Edits, type Line, type Plan, type Situation } from '../../core/apps/plan/plan';
+import type { AppRules } from '../../core/model/appRules';
+import { joinNames } from '../../core/model/format';
+import type { Services } from '../calls/services';
+import { choose } from '../dialogs';
+import { count } from '../words';
+import { askForValue, changeLine, changeValue } from './changeLine';
+import { describePlan, stateOf } from './describePlan';
+
+export interface Agreed {
+  readonly plan: Plan;
+  readonly edits: Edits;
+}
+
+interface Question extends Situation {
+  readonly facts: Facts;
+  readonly rules: AppRules;
+  /** Its name. Absent: it is still to be created. */
+  readonly cluster: string | undefined;
+  /** Absent: the app keeps its name. */
+  readonly rename?: ((app: string) => Promise<Pick<Situation, 'app' | 'existing'> | undefined>) | undefined;
+}
+
+type Item = vscode.QuickPickItem & { readonly line?: Line; readonly deploysWith?: Edits; readonly cancels?: true };
+
+const separator = (label: string): Item => ({ label, kind: vscode.QuickPickItemKind.Separator });
+/** A command may have `$(`, which would begin an icon. */
+const withIcon = (icon: string, text: string): string => `$(${icon}) ${text.replaceAll('$(', '\\$(')}`;
+
+/** The values of `.env` get a choice of their own, so that sending them is one click, and never happens unasked. */
+function deployItems(plan: Plan, edits: Edits, make: (edits: Edits) => Plan): Item[] {
+  const item = (label: string, deploysWith: Edits): Item & { missing: number } => {
+    const missing = chosenLines(make(deploysWith), 'missing').length;
+    return {
+      label: withIcon('cloud-upload', label),
+      description: missing === 0 ? '' : `asks for ${count(missing, 'value')}`,
+      deploysWith,
+      missing,
+    };
+  };
+  const deploy = plan.refusals.length === 0 ? 'Deploy' : 'Deploy Anyway';
+  const offered = plan.lines.filter((line) => line.kind === 'envFile' && !line.isChosen);
+  if (offered.length === 0) return [item(deploy, edits)];
+  const files = joinNames([...new Set(offered.map(({ source }) => source))]);
+  const names = new Set(offered.flatMap((line) => ('values' in line ? [...line.values.keys()] : [])));
+  const sending = new Map<string, Edit>([...edits, ...offered.map(({ id }) => [id, { isChosen: true }] as const)]);
+  const both = [
+    item(`${deploy} Without ${files}`, edits),
+    { ...item(`${deploy} with ${files}`, sending), detail: `Sends ${joinNames([...names])}` },
+  ];
+  return both.sort((a, b) => a.missing - b.missing);
+}
+
+/** False: the user has cancelled. */
+async function askForMissing(plan: Plan, rules: AppRules, edits: Map<string, Edit>): Promise<boolean> {
+  const answers = new Map<string, string>();
+  for (const line of chosenLines(plan, 'missing')) {
+    const text = answers.get(line.name) ?? (await askForValue(rules, line, line.name));
+    if (text === undefined) return false;
+    answers.set(line.name, text);
+    edits.set(...changeValue(line, line.name, text));
+  }
+  return true;
+}
+
+/** A Dockerfile that is not chosen in the result is to be written, but not deployed yet. Undefined: cancelled. */
+export async function askForPlan(
+  services: Services,
+  { facts, rules, cluster, rename, ...given }: Question,
+): Promise<Agreed | undefined> {
+  const { plans } = await services.operator.get();
+  let situation = given;
+  let edits = new Map(given.edits);
+  const make = (changed: Edits): Plan => plans.make(facts, { ...situation, edits: changed });
+  for (;;) {
+    const plan = make(edits);
+    if (plan.lines.some(({ kind, isChosen }) => kind === 'dockerfile' && !isChosen)) return { plan, edits };
+    const items: Item[] = [
+      ...deployItems(plan, edits, make),
+      { label: '$(close) Cancel', description: 'nothing is created', cancels: true },
+      ...(plan.refusals.length === 0 ? [] : [separator("What won't work")]),
+      ...plan.refusals.map(({ text, source }) => ({ label: withIcon('warning', text), description: source })),
+      separator('Choose a line to change it'),
+      ...plan.lines.map((line) => ({
+        label: withIcon(line.isChosen ? (line.kind === 'missing' ? 'question' : 'check') : 'circle-slash', line.text),
+        description: [line.source, stateOf(line)].filter(Boolean).join(' · '),
+        line,
+      })),
+    ];
+    const chosen = await services.documents.showWhile(`Plan for ${plan.app}`, describePlan(plan, cluster), () =>
+      choose(items, {
+        title: `Deploy ${plan.app} to ${cluster ?? 'a new cluster'} with this plan?`,
+        placeHolder: 'What is left out is listed below',
+      }),
+    );
+    if (chosen === undefined || chosen.cancels === true) return undefined;
+    const { line, deploysWith } = chosen;
+    if (deploysWith !== undefined) {
+      edits = new Map(deploysWith);
+      if (await askForMissing(make(edits), rules, edits)) return { plan: make(edits), edits };
+    } else if (line?.kind === 'app' && line.app === plan.app) {
+      situation = { ...situation, ...(await rename?.(plan.app)) };
+      if (make(edits).isReleased && !plan.isReleased) return { plan: make(edits), edits };
+    } else if (line !== undefined) {
+      const change = await changeLine(line, rules, edits.get(line.id));
+      if (change !== undefined) edits.set(...change);
+    }
+  }
+}

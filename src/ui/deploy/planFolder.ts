@@ -1,0 +1,177 @@
+/** A user's deploy of a folder to Docker Swarm: the plan before the first release, and one click afterwards. */
+import path from 'node:path';
+import type { Facts } from '../../core/apps/plan/parts';
+import { chosenLines, nodeMbFor, type Plan, type Situation } from '../../core/apps/plan/plan';
+import { hasAbility } from '../../core/model/abilities';
+import { suggestAppName } from '../../core/model/appRules';
+import { invalidInput } from '../../core/model/errors';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { DeploySource } from '../../core/ports/apps';
+import { askForAppName } from '../apps/askForAppName';
+import type { Services } from '../calls/services';
+import { showInfo } from '../dialogs';
+import { withProgress } from '../progress';
+import { applyPlan, sourcesOf, type AppSource } from './applyPlan';
+import { askForPlan, type Agreed } from './askForPlan';
+import { offerCluster } from './deployCluster';
+import { askForApp, askForSource } from './deployQuestions';
+import { offerDockerfile, writeAndShow } from './offerDockerfile';
+import { recallEdits, recallPlan, rememberPlan } from './planMemory';
+import type { FolderWay } from './ways';
+
+export interface Deployment extends AppSource {
+  readonly cluster: ClusterSnapshot;
+  /** What the user has pointed at, if a Compose file may name another source. */
+  readonly origin?: DeploySource;
+  /** The other apps of the folder, which are deployed first. */
+  readonly others?: readonly AppSource[];
+  /** Call it when the deploy has ended. Resolves with another deploy if the user adds what is new. */
+  readonly mentionNewNeeds?: () => Promise<Deployment | undefined>;
+}
+
+interface Folder {
+  readonly facts: Facts;
+  readonly origin: Extract<DeploySource, { kind: 'docker' }>;
+}
+
+export const usesCompose = ({ parts }: Facts): boolean => parts[0].services.length > 0;
+
+/** Undefined: cancelled. @throws ClusterError invalidInput if nothing in it can be deployed */
+export async function readFolder(services: Services, { folder, dockerfile }: FolderWay): Promise<Folder | undefined> {
+  const { plans } = await services.operator.get();
+  const facts = await withProgress('Reading the folder', () => plans.readFolder(folder, dockerfile));
+  const { build } = facts.parts[0];
+  if (build?.problem === undefined)
+    return { facts, origin: { kind: 'docker', folder, ...(dockerfile !== undefined && { dockerfile }) } };
+  if (facts.refusals[0] !== undefined) throw invalidInput(facts.refusals[0].text);
+  const way = await offerDockerfile(services, build.folder, false);
+  return way && (await readFolder(services, way));
+}
+
+export async function readApps(
+  services: Services,
+  cluster: ClusterSnapshot | undefined,
+  app: string,
+): Promise<Situation['existing']> {
+  const { plans } = await services.operator.get();
+  return cluster === undefined
+    ? new Map()
+    : await withProgress(`Reading the apps of ${cluster.name}`, ({ signal }) =>
+        plans.readApps(cluster.id, app, signal),
+      );
+}
+
+/** Asks for a port or a build context where the plan has none. */
+async function settleSources(
+  services: Services,
+  cluster: ClusterSnapshot,
+  sources: readonly AppSource[],
+  asksWhere: boolean,
+) {
+  const rules = (await services.operator.get()).apps.rulesOf(cluster.id);
+  const settled: AppSource[] = [];
+  for (const { app, source } of sources) {
+    const isOpen =
+      source.kind === 'docker' && source.port === undefined && (source.counts === undefined || 'web' in source.counts);
+    const answered = isOpen ? await askForSource(services, rules, source, { context: asksWhere }) : source;
+    if (answered === undefined) return undefined;
+    settled.push({ app, source: answered });
+  }
+  const main = settled.pop();
+  return main && { ...main, cluster, others: settled };
+}
+
+/** Undefined: cancelled, or the user first wants to edit a Dockerfile. */
+async function carryOut(
+  services: Services,
+  { facts, origin }: Folder,
+  existing: ClusterSnapshot | undefined,
+  agreed: Agreed,
+  asksWhere: boolean,
+): Promise<Deployment | undefined> {
+  const { plan } = agreed;
+  const drafts = plan.lines.filter((line) => line.kind === 'dockerfile');
+  const edited = drafts.filter(({ isChosen }) => !isChosen);
+  for (const line of edited.length > 0 ? edited : drafts) await writeAndShow(line.folder, line.drafts[0]);
+  if (edited.length > 0) return undefined;
+  const cluster = existing ?? (await offerCluster(services, plan.app, nodeMbFor(plan)));
+  if (cluster === undefined) return undefined;
+  if (!hasAbility(cluster, 'databases')) {
+    // The user has created a cluster with Deis V1, which has nothing of the plan but the Dockerfile.
+    const rules = (await services.operator.get()).apps.rulesOf(cluster.id);
+    const source = sourcesOf(plan, true).at(-1)?.source ?? origin;
+    return await settleSources(
+      services,
+      cluster,
+      [{ app: suggestAppName(rules, plan.app) ?? 'app', source }],
+      asksWhere,
+    );
+  }
+  const settled = await settleSources(services, cluster, sourcesOf(plan, true), asksWhere);
+  if (settled === undefined) return undefined;
+  await rememberPlan(services, cluster.id, plan, { isPlanned: true, usesCompose: usesCompose(facts) });
+  return (await applyPlan(services, cluster, agreed, true)) ? { ...settled, origin } : undefined;
+}
+
+/** Values that merely differ are no need. */
+const needsOf = (plan: Plan) =>
+  chosenLines(plan, 'app', 'database', 'redis', 'folder', 'process', 'release', 'sticky', 'missing', 'values').filter(
+    (line) =>
+      !line.isDone && (line.kind !== 'values' || [...line.values.values()].some((value) => typeof value !== 'string')),
+  );
+
+/** `cluster` is absent if it is still to be created. Undefined: cancelled. */
+export async function planFolder(
+  services: Services,
+  folder: Folder,
+  {
+    cluster,
+    app,
+    isNamed,
+    asksWhere,
+  }: { cluster: ClusterSnapshot | undefined; app: string; isNamed: boolean; asksWhere: boolean },
+): Promise<Deployment | undefined> {
+  const { plans } = await services.operator.get();
+  const { facts, origin } = folder;
+  const { rules } = plans;
+  const memory = cluster && recallPlan(services, { clusterId: cluster.id, app });
+  const known = { app, existing: await readApps(services, cluster, app) };
+  const edits = recallEdits(plans.make(facts, known), memory);
+  const plan = plans.make(facts, { ...known, edits });
+  const question = { ...known, edits, facts, rules, cluster: cluster?.name };
+
+  if (cluster === undefined || !plan.isReleased || chosenLines(plan, 'dockerfile').length > 0) {
+    const rename = async (suggested: string) => {
+      const name = await (cluster === undefined
+        ? askForAppName({ rules, title: `Name of the App in ${path.basename(origin.folder)}`, value: suggested })
+        : askForApp({ rules, cluster, apps: [...known.existing.keys()], suggested, gone: undefined }));
+      return name === undefined ? undefined : { app: name, existing: await readApps(services, cluster, name) };
+    };
+    const agreed = await askForPlan(services, { ...question, rename: isNamed ? undefined : rename });
+    if (agreed?.plan.isReleased === true && agreed.plan.app !== app)
+      return await planFolder(services, folder, { cluster, app: agreed.plan.app, isNamed: true, asksWhere });
+    return agreed && (await carryOut(services, folder, cluster, agreed, asksWhere));
+  }
+
+  if (memory?.usesCompose === true && facts.refusals[0] !== undefined) throw invalidInput(facts.refusals[0].text);
+  const hasDockerfile = await (
+    await services.operator.get()
+  ).deploys.locateDockerfile(origin.folder, origin.dockerfile);
+  const isPlanned = memory?.isPlanned === true || hasDockerfile === undefined;
+  const settled = await settleSources(
+    services,
+    cluster,
+    isPlanned ? sourcesOf(plan, false) : [{ app, source: origin }],
+    asksWhere,
+  );
+  if (settled === undefined) return undefined;
+  await rememberPlan(services, cluster.id, plan, { isPlanned, usesCompose: isPlanned && usesCompose(facts) });
+  const needs = memory === undefined ? [] : needsOf(plan);
+  async function mentionNewNeeds(): Promise<Deployment | undefined> {
+    const message = `${app} seems to need something new. ${needs.map(({ text }) => text).join('. ')}.`;
+    if ((await showInfo(message, 'Show Plan…')) === undefined) return undefined;
+    const agreed = await askForPlan(services, { ...question, existing: await readApps(services, cluster, app) });
+    return agreed && (await carryOut(services, folder, cluster, agreed, false));
+  }
+  return { ...settled, origin, ...(needs.length > 0 && { mentionNewNeeds }) };
+}

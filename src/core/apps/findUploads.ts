@@ -2,6 +2,7 @@
 import path from 'node:path';
 import { folderPathProblem } from '../model/sharedFolders';
 import { listOf, parseDockerfile, unquoted, wordsOf, type Instruction } from './dockerfile';
+import { findMediaRoot } from './mediaRoot';
 import { findSign, PACKAGE, PYTHON, type Rule, type SentFiles, type Sign } from './signs';
 import { readStages } from './stages';
 
@@ -16,6 +17,7 @@ const UPLOADS: readonly (Rule & { readonly place: string })[] = [
     place: 'uploads',
   },
   { files: PACKAGE, pattern: /"@strapi\/strapi"\s*:/, sign: "Strapi's media library", place: 'public/uploads' },
+  { files: /collections\/Media\.ts$/, pattern: /staticDir:.{0,80}public\/media/, sign: "Payload's uploads", place: 'public/media' },
   { files: PACKAGE, pattern: /"payload"\s*:/, sign: "Payload's uploads", place: 'media' },
   { files: SETTINGS, pattern: /^MEDIA_ROOT\s*=/m, sign: "Django's MEDIA_ROOT", place: 'media' },
   { files: PYTHON, pattern: /(?<![\w.-])(flask[-_](?:re)?upload(?:s|ed))(?![\w.-])/i, place: 'uploads' },
@@ -84,11 +86,16 @@ export async function findUploads(
   const [volume] = having('VOLUME', stages.slice(-1));
   // An app with SQLite tends to keep that beside its uploads, as Rails does.
   if ((await findSqlite(files)) !== undefined) return undefined;
-  const found =
-    volume === undefined
-      ? await findUploadLibrary(files)
-      : { sign: 'a VOLUME', source: 'Dockerfile', rule: { place: volume } };
-  if (found === undefined) return undefined;
-  const place = path.posix.resolve(workDir, found.rule.place);
-  return { sign: found.sign, source: found.source, ...(folderPathProblem(place) === undefined && { path: place }) };
+  const library = await (volume === undefined ? findUploadLibrary(files) : findSign(files, UPLOADS));
+  const isDjango = library?.rule.files === SETTINGS;
+  const settings = isDjango ? await files.folders.readText(files.folder, library.source) : undefined;
+  const written = library && settings !== undefined ? findMediaRoot(library.source, settings) : undefined;
+  // Without a WORKDIR, the base image may have one.
+  const isKnown = workDir !== '/' || written?.startsWith('/') === true;
+  const usual = library && isKnown ? path.posix.resolve(workDir, written ?? library.rule.place) : undefined;
+  const declared = volume?.includes('$') === false ? path.posix.resolve(workDir, volume) : undefined;
+  const isOfLibrary = volume === undefined || (usual !== undefined && declared?.startsWith(`${usual}/`) === true);
+  const [found, place] = isOfLibrary ? [library, usual] : [{ sign: 'a VOLUME', source: 'Dockerfile' }, declared];
+  const isValid = place !== undefined && folderPathProblem(place) === undefined;
+  return found && { sign: found.sign, source: found.source, ...(isValid && { path: place }) };
 }

@@ -68,11 +68,14 @@ export function sourcesOf(plan: Plan, isApplied: boolean): AppSource[] {
         ? [[line.type, line.isChosen ? line.count : 0] as const]
         : [],
     );
+  // Its image may name a port all the same.
+  const hasOnlyWorkers = (app: string): boolean =>
+    app !== plan.app && !plan.lines.some((line) => line.app === app && line.kind === 'process' && line.type === 'web');
   return chosenLines(plan, 'app')
     .flatMap(({ app, deploys, isDone }) =>
       deploys === undefined || !(isApplied || isDone)
         ? []
-        : { app, source: { ...deploys, ...(isApplied && { counts: Object.fromEntries(countsOf(app)) }) } },
+        : { app, source: { ...deploys, ...(isApplied && { counts: { ...(hasOnlyWorkers(app) && { web: 0 }), ...Object.fromEntries(countsOf(app)) } }) } },
     )
     .reverse();
 }

@@ -72,7 +72,7 @@ async function settleSources(
   const settled: AppSource[] = [];
   for (const { app, source } of sources) {
     const isOpen =
-      source.kind === 'docker' && source.port === undefined && (source.counts === undefined || 'web' in source.counts);
+      source.kind === 'docker' && source.port === undefined && source.counts?.['web'] !== 0;
     const answered = isOpen ? await askForSource(services, rules, source, { context: asksWhere }) : source;
     if (answered === undefined) return undefined;
     settled.push({ app, source: answered });

@@ -42,7 +42,7 @@ export interface Service {
 }
 
 const USUAL = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
-const FOR_PRODUCTION = /^(?:docker-|)compose[.-]prod(?:uction|)\.ya?ml$/;
+const FOR_PRODUCTION = /^(?:docker-|)compose[.-](?:prod|production|deploy)\.ya?ml$/;
 const ANY = /^(?:docker-|)compose\b.*\.ya?ml$/;
 const LIMITS = { files: 50, characters: 20_000_000 } as const;
 

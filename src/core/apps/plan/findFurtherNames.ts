@@ -6,9 +6,13 @@ export async function findFurtherNames(folders: FolderReader, folder: string): P
   const text = (await folders.readText(folder, 'config/database.yml').catch(() => undefined)) ?? '';
   const production = text.split(/^(?=\w)/m).find((block) => block.startsWith('production:')) ?? '';
   const entries = production.split(/^ {2}(?=\w)/m).slice(1);
-  if (!entries.some((entry) => entry.startsWith('primary:'))) return [];
+  const primary = entries.find((entry) => entry.startsWith('primary:'));
+  // An entry that only merges the primary's URL is the same database.
+  const isSame = (entry: string): boolean => /^ +url:/m.test(primary ?? '') && !/^ +database:/m.test(entry);
+  if (primary === undefined) return [];
   const names = entries
     .filter((entry) => !/^primary:|^ +(?:replica: true|adapter: (?!postg)|url:)/m.test(entry))
+    .filter((entry) => !isSame(entry))
     .map((entry) => entry.replace(/:.*/s, ''));
   return furtherNamesProblem(names) === undefined ? names : [];
 }

@@ -2,24 +2,18 @@
 import { APP_NAME_LENGTH, FIRST_WEB_PROCESSES, MAX_PROCESSES } from '../../model/appRules';
 import { internalNameProblem, splitCommand } from '../../model/appSettings';
 import { variableOf } from '../../model/databaseNames';
-import { DATABASE_VARIABLE } from '../../model/databases';
 import { internalHost } from '../../model/names';
 import { REDIS_VARIABLE } from '../../model/redis';
 import type { DeploySource } from '../../ports/apps';
-import type { Sign } from '../signs';
-import type { Service } from './compose';
-import { addValues, type Sheet } from './valueLines';
-import { uses, type Facts, type Part } from './parts';
+import type { App } from './app';
+import { addValues } from './valueLines';
+import { uses, type Facts } from './parts';
 import type { Line, Note, Plan, Situation } from './plan';
-import { findProcesses, findVolumes, toName, type Processes } from './processes';
-import { shortName } from './roles';
+import { findProcesses, toName } from './processes';
+import { addStorage, addStores, noteOthers } from './storeLines';
 import { hostOf, isLocal, sampleOf } from './valueRules';
 import type { Destination } from './values';
 import type { Variable } from './variables';
-
-interface App extends Part, Processes, Sheet {
-  readonly all: readonly Variable[];
-}
 
 /** Hides what a command may have of passwords. */
 const shown = (command: string): string =>
@@ -107,71 +101,6 @@ function addApp(app: App, apps: readonly App[], { existing }: Situation): boolea
   return isChosen;
 }
 
-const STORES = {
-  postgres: { title: 'PostgreSQL database', variable: DATABASE_VARIABLE, url: /^(?:jdbc:|)postgres/ },
-  redis: { title: 'Redis', variable: REDIS_VARIABLE, url: /^rediss?:/ },
-} as const;
-
-/** Returns the apps that have the store afterwards. A service goes to the first app that needs it. */
-function addStores(role: keyof typeof STORES, apps: readonly App[], { others }: Facts): Set<App> {
-  const { title, variable, url } = STORES[role];
-  const services = others.filter((other) => other.role === role);
-  const libraryOf = ({ needs }: App): Sign | undefined =>
-    role === 'postgres' ? needs.postgres : (needs.queue ?? needs.redis);
-  const isNamed = (app: App): boolean => services.some((service) => uses(app.services, service));
-  const sure = apps.filter((app) => libraryOf(app) !== undefined || (app.build === undefined && isNamed(app)));
-  const users =
-    sure.length > 0 ? sure : apps.filter((app) => isNamed(app) || (services.length > 0 && apps.length === 1));
-  const having = new Set<App>();
-  for (const app of apps) {
-    const { needs, found, name } = app;
-    const library = libraryOf(app);
-    const service = users.includes(app)
-      ? (services.find((each) => uses(app.services, each)) ?? services[0])
-      : undefined;
-    const value =
-      role === 'postgres' && apps.length === 1 ? app.all.find((each) => url.test(sampleOf(each))) : undefined;
-    const source = service?.source ?? (library && app.inFolder(library.source)) ?? value?.source;
-    if (source === undefined) continue;
-    const [owner] = having;
-    if (service !== undefined && owner !== undefined) {
-      app.refuse(
-        `${name} and ${owner.name} share the service ${service.name}, but a ${title} belongs to one app. Build both from one Dockerfile.`,
-        source,
-      );
-      continue;
-    }
-    const isDone = (role === 'postgres' ? found?.hasDatabase : found?.hasRedis) === true;
-    const hasOwn = !isDone && found?.configNames.includes(variable) === true;
-    // Many apps only use a Redis if they have one.
-    const isLikely =
-      role === 'postgres' ||
-      service !== undefined ||
-      needs.queue !== undefined ||
-      (others.length === 0 && (needs.worker !== undefined || app.all.some((each) => url.test(sampleOf(each)))));
-    const names = needs.furtherNames ?? [];
-    const reason =
-      service === undefined ? library && `, for ${library.sign}` : `, in place of the service ${service.name}`;
-    const what = role === 'postgres' && names.length > 0 ? `${title}s: the app's own, ${names.join(', ')}` : title;
-    const hasVector = /vector/.test(service?.image ?? '');
-    const step = role === 'postgres' ? ({ kind: 'database', names, hasVector } as const) : ({ kind: 'redis' } as const);
-    const text = hasOwn
-      ? `${what}, in place of your own ${variable}`
-      : `${what}${hasVector ? ' with pgvector' : ''}${reason ?? ''}`;
-    if (app.add(role, step, text, source, { isDone, isChosen: isLikely && !hasOwn }) || isDone) having.add(app);
-    if (/postgis|timescale/.test(service?.image ?? '') && having.has(app))
-      app.refuse(`The cluster's PostgreSQL lacks the extension of ${shortName(service?.image ?? '')}.`, source);
-    for (const other of services.filter(
-      (each) => each !== service && !each.image.includes('bouncer') && uses(app.services, each),
-    ))
-      app.refuse(
-        `${name} also uses the service ${other.name}, but its values would point to the same ${title}.`,
-        source,
-      );
-  }
-  return having;
-}
-
 function addProcesses(app: App, hasDatabase: boolean): void {
   const { needs, found, build } = app;
   const stored = new Map(found?.settings.commands.map(splitCommand));
@@ -202,7 +131,7 @@ function addProcesses(app: App, hasDatabase: boolean): void {
       isChosen: isDone || release?.isSure !== false,
     });
   }
-  const checked = /https?:\/\/(?:localhost|127\.0\.0\.1|0\.0\.0\.0)[^/\s]*(\/[\w./-]*)(?![\0\w./-])/.exec(
+  const checked = /\b(?:localhost|127\.0\.0\.1|0\.0\.0\.0)[^/\s]*(\/[\w./-]*)(?![\0\w./-])/.exec(
     app.web?.healthcheck ?? '',
   )?.[1];
   const health =
@@ -226,75 +155,29 @@ function addProcesses(app: App, hasDatabase: boolean): void {
     );
 }
 
-function addStorage(
-  app: App,
-  hasDatabase: boolean,
-  { lacksBucket = false }: Situation,
-  notes: { leftOut: Note[]; refusals: Note[] },
-): void {
-  const { needs, found } = app;
-  const volumes = findVolumes(app, hasDatabase);
-  const hasOwnStore = hasDatabase || found?.configNames.includes(DATABASE_VARIABLE) === true;
-  notes.leftOut.push(...volumes.leftOut);
-  notes.refusals.push(...volumes.refusals);
-  if (!hasOwnStore && needs.otherStore !== undefined)
-    app.refuse(
-      `The app uses ${needs.otherStore.sign}, but PostgreSQL is the only database that the cluster keeps when nodes fail. Switch to it, or use a database outside the cluster.`,
-      app.inFolder(needs.otherStore.source),
-    );
-  else if (!hasOwnStore && needs.sqlite !== undefined && needs.postgres === undefined)
-    app.refuse(
-      `The app uses SQLite (${needs.sqlite.sign}). Each process would have its own file, and lose it at every deploy. Switch to PostgreSQL.`,
-      app.inFolder(needs.sqlite.source),
-    );
-  const { uploads } = needs;
-  const path = app.edit('folder').text ?? volumes.folder?.path ?? uploads?.path;
-  const source = volumes.folder?.source ?? app.inFolder(uploads?.source ?? '');
-  const isDone = found?.hasFolder === true;
-  const reason = volumes.folder === undefined ? `for ${uploads?.sign ?? ''}` : 'in place of a volume';
-  if (path === undefined && uploads === undefined) return;
-  const text = `Shared folder${path === undefined ? '' : ` at ${path}`}, ${reason}${lacksBucket && !isDone ? '. It needs a bucket: run Add Shared Folder' : ''}`;
-  app.add('folder', { kind: 'folder', path: path ?? '' }, text, source, {
-    isDone,
-    isChosen: isDone || (path !== undefined && !lacksBucket),
-  });
-}
-
-/** The services that become nothing. */
-function noteOthers(
-  { others }: Facts,
-  apps: readonly App[],
-  { leftOut, refusals }: { leftOut: Note[]; refusals: Note[] },
-): void {
-  const hasPostgres = others.some(({ role }) => role === 'postgres');
-  const isNeeded = (service: Service): boolean =>
-    apps.some(
-      ({ services, all }) => uses(services, service) || all.some((each) => service.hosts.includes(hostOf(each) ?? '')),
-    );
-  for (const service of others) {
-    const { name, role, source, image, volumes } = service;
-    const note = (notes: Note[], text: string): number => notes.push({ text, source });
-    if (role === 'tool') note(leftOut, `The service ${name}, which is a tool for development or upkeep`);
-    else if (role === 'proxy' && apps.filter(({ web }) => web !== undefined).length > 1 && !image.includes('traefik'))
-      note(
-        refusals,
-        `The proxy ${name} divides the requests between several apps by a file that nodes don't have. Copy that file in with a Dockerfile.`,
-      );
-    else if (role === 'proxy')
-      note(
-        leftOut,
-        `The proxy ${name}, because the cluster has routers${volumes.some(({ target }) => /static|media|public/.test(target)) ? '. The app has to serve its static files itself' : ''}`,
-      );
-    else if (role === 'store' && (isNeeded(service) || !hasPostgres))
-      note(
-        refusals,
-        `The service ${name} (${shortName(image) || 'a data store'}) would lose its data with its node. Only PostgreSQL, Redis and shared folders are kept: use one of them, or run it outside the cluster.`,
-      );
-    else if (role === 'store') note(leftOut, `The service ${name}, which no app names`);
+/** A router passes every request for an app to its web port. */
+function refuseOtherPorts(app: App, apps: readonly App[]): void {
+  for (const variable of app.all) {
+    const [host = '', port] = [hostOf(variable), /^\w+:\/\/[^/]{1,300}:(\d+)(?:$|\/)/.exec(sampleOf(variable))?.[1]];
+    const { web } = apps.find(({ services }) => services.some(({ hosts }) => hosts.includes(host))) ?? { web: null };
+    const isOther = port !== undefined && web?.ports.length !== 0 && web?.ports[0]?.target !== Number(port);
+    if (web !== null && (web?.hosts.includes(host) !== true || isOther))
+      app.refuse(`${variable.name} of ${app.name} points to a worker or to a second port, but only the web port of an app can be reached.`, variable.source);
   }
 }
 
+/** Another app that can't work is not chosen, so that it does not keep the folder's own app from being deployed. */
 export function makePlan(facts: Facts, situation: Situation): Plan {
+  const refused = new Set<string>();
+  const plan = draftPlan(facts, situation, refused);
+  const isNew = (id: string): boolean => plan.lines.some((line) => line.id === id && !line.isDone);
+  const off = [...refused].filter((id) => id !== '/app' && isNew(id)).map((id) => [id, { isChosen: false, ...situation.edits?.get(id) }] as const);
+  if (off.length === 0) return plan;
+  return { ...draftPlan(facts, { ...situation, edits: new Map([...(situation.edits ?? []), ...off]) }, refused), refusals: plan.refusals };
+}
+
+/** `refused` gets the ids of the apps that have a refusal. */
+function draftPlan(facts: Facts, situation: Situation, refused: Set<string>): Plan {
   const { app: main, existing, edits } = situation;
   const lines: Line[] = [];
   const notes = { leftOut: [...facts.leftOut], refusals: [...facts.refusals] };
@@ -319,7 +202,10 @@ export function makePlan(facts: Facts, situation: Situation): Plan {
         return isChosen;
       },
       leaveOut: (text, source) => void notes.leftOut.push({ text, source }),
-      refuse: (text, source) => void notes.refusals.push({ text, source }),
+      refuse(text, source) {
+        notes.refusals.push({ text, source });
+        refused.add(`${key}/app`);
+      },
     };
   });
   const apps = all.filter((app) => addApp(app, all, situation));
@@ -340,10 +226,11 @@ export function makePlan(facts: Facts, situation: Situation): Plan {
       ...app.leftOut,
       ...(app.needs.leftOut ?? []).map((note) => ({ ...note, source: app.inFolder(note.source) })),
     );
-    addStorage(app, hasDatabase, situation, notes);
+    addStorage(app, hasDatabase, situation);
     addProcesses(app, hasDatabase);
+    refuseOtherPorts(app, apps);
     const databases = hasDatabase ? ['', ...(app.needs.furtherNames ?? [])].map(variableOf) : [];
-    addValues(app, app.all, {
+    addValues(app, {
       ...{ app: app.name, hasDatabase, hasRedis, hosts, localPorts },
       provided: [...databases, ...(hasRedis ? [REDIS_VARIABLE] : [])],
       internalHosts: apps.length > 1 ? [internalHost(app.name), ...(app.web?.hosts.slice(0, 1) ?? [])] : [],

@@ -7,6 +7,7 @@ import { findSign, PACKAGE, PYTHON, type Rule, type SentFiles, type Sign } from 
 import { findStickyLibrary } from '../stickyLibraries';
 import { findReads } from '../templates/django';
 import { isPlain } from '../templates/project';
+import type { Service } from './compose';
 import { findClient } from './findClient';
 import { findFurtherNames } from './findFurtherNames';
 import type { Note } from './plan';
@@ -102,17 +103,20 @@ async function listFiles(folders: FolderReader, folder: string, place: string): 
 
 /** The files in which apps usually read their configuration. */
 const CONFIGURATION =
-  /(?:^|\/)(?:(?:settings|config)\/(?:base|common|prod|production)|settings|config|env|app|main|server|index|db|database|runtime|worker|celery|knexfile|__init__)\.(?:py|[cm]?[jt]s|go|exs)$|\.prisma$|^config\/database\.yml$/;
+  /(?:^|\/)(?:(?:settings|config)\/(?:base|common|prod|production)|settings|config|env|app|main|server|index|db|database|runtime|worker|celery|knexfile|__init__)\.(?:py|[cm]?[jt]s|go|exs)$|\.prisma$|^config\/database\.yml$|entrypoint(?:\.sh|)$/;
 const READ = /(?:\benv\.|\b(?:env|ENV|Getenv|get_env|ENV\.fetch)[[(]["'])([A-Z][A-Z\d_]{2,80})\b/g;
 
 function variablesInCode(source: string, text: string): Variable[] {
+  if (/entrypoint(?:\.sh|)$/.test(source))
+    return [...text.matchAll(/\$\{?([A-Z][A-Z\d_]{2,80})\b/g)].map(([, name = '']) => ({ name, source }));
   if (!source.endsWith('.py')) return [...text.matchAll(READ)].map(([, name = '']) => ({ name, source }));
-  const code = text.replaceAll(/^[ \t]*#.*/gm, '');
+  // Projects have their own helpers, such as envbool().
+  const code = text.replaceAll(/^[ \t]*#.*/gm, '').replaceAll(/\b(?:env[a-z_]{1,20}|get_?env\w{0,20})\(/g, 'getenv(');
   // An indented line may be under a condition.
   const unindented = new Set(findReads(code.replaceAll(/^[ \t].*|^.{0,200} if .*/gm, '')).map(({ name }) => name));
   const withScheme = new Set(code.match(/\b\w+(?==\()/g));
-  return findReads(code).map(({ name, isRequired, fallback }) => ({
-    ...{ name, source, shape: fallback },
+  return findReads(code).map(({ name, isRequired, fallback, rest }) => ({
+    ...{ name, source, shape: fallback, isSpaced: /\.split\((?:["'] ["']|)\)/.test(rest) || undefined },
     isRequired: (isRequired && unindented.has(name) && !withScheme.has(name)) || undefined,
   }));
 }
@@ -128,12 +132,29 @@ const FRAMEWORKS: readonly (Rule & { readonly sets: Readonly<Record<string, stri
 ];
 const LARAVEL_DATABASE = ['HOST', 'PORT', 'DATABASE', 'USERNAME', 'PASSWORD'].map((field) => `DB_${field}`);
 
+/** Where other hosts have the command that runs before a release. */
+const RELEASE_COMMANDS = [
+  { files: /^fly\.toml$/, pattern: /^[ \t]*release_command ?= ?["'](.{1,500})["']\s*$/m },
+  { files: /^app\.json$/, pattern: /"(?:predeploy|postdeploy(?=" ?: ?"[^"]{0,200}migrat))" ?: ?"([^"\\]{1,500})"/ },
+];
+
 async function findMigration(files: SentFiles, dockerfile: string): Promise<Command | undefined> {
-  const find = (pattern: RegExp): string | undefined => files.names.find((name) => pattern.test(name) && isPlain(name));
+  const named = await findSign(files, RELEASE_COMMANDS);
+  if (named !== undefined) return { command: named.sign, source: named.source };
+  const workDir = [...dockerfile.matchAll(/^WORKDIR +(\S+)/gim)].at(-1)?.[1]?.replace(/\/?$/, '/') ?? '';
+  /** The path in the container, if the image starts in the file's top folder or has only that folder. */
+  const inImage = (file: string): string => {
+    const top = file.slice(0, file.indexOf('/') + 1);
+    const isCopiedAlone = dockerfile.split('\n').some((line) => /^COPY (?:--\S+ |)(?:\.\/|)(\w+)\/? (?:\.\/?|\/\w+\/?)\s*$/.exec(line)?.[1] === top.slice(0, -1));
+    return workDir.endsWith(`/${top}`) || isCopiedAlone ? file.slice(top.length) : file;
+  };
+  const find = (pattern: RegExp): string | undefined =>
+    files.names.find((name) => isPlain(name) && pattern.test(name.endsWith('manage.py') || /alembic|prestart/.test(name) ? inImage(name) : name));
   const having = (pattern: RegExp, command: (file: string) => string, isSure = true): Command | undefined => {
     const source = find(pattern);
     return source === undefined ? undefined : { command: command(source), source, isSure };
   };
+  const script = await findSign(files, [{ files: /^package\.json$/, pattern: /"((?:db:|)migrate)" ?:/ }]);
   // A last stage that takes only the output of a build has neither the tool nor the migrations.
   const stages = dockerfile.split(/^FROM\s/im);
   const last = stages.at(-1) ?? '';
@@ -146,13 +167,16 @@ async function findMigration(files: SentFiles, dockerfile: string): Promise<Comm
   const isPruned = /--omit[= ]dev|--prod\b|--production|--only=prod/.test(dockerfile) && !hasDrizzle;
   const drizzle = `npx drizzle-kit ${find(/\/meta\/_journal\.json$/) === undefined ? 'push' : 'migrate'}`;
   return (
-    having(/^(?:\w+\/|)manage\.py$/, (file) => `python ${file} migrate --noinput`) ??
+    having(/^(?:\w+\/|)manage\.py$/, (file) => `python ${inImage(file)} migrate --noinput`) ??
+    having(/^(?:scripts\/|)prestart\.sh$/, (file) => `bash ${inImage(file)}`) ??
     having(/^alembic\.ini$/, () => 'alembic upgrade head') ??
-    having(/^migrations\/alembic\.ini$/, () => 'flask db upgrade') ??
+    (files.names.includes('migrations/alembic.ini') ? { command: 'flask db upgrade', source: 'migrations/alembic.ini' } : undefined) ??
+    having(/^rel\/overlays\/bin\/migrate$/, () => 'bin/migrate') ??
     having(/^bin\/rails$/, () => 'bin/rails db:prepare') ??
     having(/^artisan$/, () => 'php artisan migrate --force') ??
     having(/(?:^|\/)schema\.prisma$/, prisma, isWhole) ??
-    having(/^drizzle\.config\.\w+$/, () => drizzle, isWhole && !isPruned)
+    having(/^drizzle\.config\.\w+$/, () => drizzle, isWhole && !isPruned) ??
+    (script && { command: `npm run ${script.sign}`, source: script.source, isSure: isWhole })
   );
 }
 
@@ -224,7 +248,7 @@ export async function readNeeds(
   variables.push(
     ...((await use('.env', (source, content) => ownVariables(source, readValues(source, content)))) ?? []),
     ...((await use(
-      names.find((each) => EXAMPLE_FILE.test(each)),
+      names.find((each) => EXAMPLE_FILE.test(each.startsWith(place) ? each.slice(place.length) : each)),
       exampleVariables,
     )) ?? []),
   );
@@ -253,4 +277,11 @@ export async function readNeeds(
     ...(appJson && { counts: appJson.counts }),
     ...{ variables, leftOut },
   };
+}
+
+/** Of an image, only the commands of its services are known. */
+export function needsOfImage(services: readonly Service[]): Needs {
+  const { source } = services.find(({ command = '' }) => /\bbundle exec (?:rails|puma)\b/.test(command)) ?? {};
+  if (source === undefined) return {};
+  return { migration: { command: 'bundle exec rails db:prepare', source }, variables: [{ name: 'SECRET_KEY_BASE', source }] };
 }

@@ -5,7 +5,7 @@ import type { FolderReader } from '../../ports/tools';
 import { baseImageOf, parseDockerfile } from '../dockerfile';
 import { draftDockerfiles, explainNoDraft, type NewFiles } from '../templates/draftDockerfiles';
 import { isComposeFile, readCompose, type Service } from './compose';
-import { readNeeds, type Needs } from './needs';
+import { needsOfImage, readNeeds, type Needs } from './needs';
 import type { Note } from './plan';
 import { roleOf, shortName, type Role } from './roles';
 import { hostOf } from './valueRules';
@@ -43,7 +43,9 @@ export interface Facts {
 
 const MAX_APPS = 10;
 const FOR_DEVELOPMENT = /(?:^|[./_-])(?:dev|development|local|devcontainer|sail|test)(?:$|[./_-])/i;
-const FOR_PRODUCTION = ['Dockerfile.prod', 'Dockerfile.production', 'prod.Dockerfile', 'Containerfile'];
+const FOR_PRODUCTION = ['Dockerfile.prod', 'Dockerfile.production', 'prod.Dockerfile', 'Containerfile', 'docker/Dockerfile'];
+/** Such an image runs the code that a Compose file mounts into it. */
+const RUNTIME = /^(?:node|python|golang|ruby|php|bun|deno)$/;
 
 /** Whether one of the services depends on `other`, or has a value that points to it. */
 export const uses = (services: readonly Service[], other: Service): boolean =>
@@ -134,10 +136,11 @@ function withMainFirst(groups: Group[], own: Build, others: Facts['others'], isF
       build === undefined &&
       (others.some((other) => uses(services, other)) ||
         services.some(
-          ({ name, image }) => /^(?:app|web)$/.test(name) || shortName(image) === path.basename(own.folder),
+          ({ name, image }) => /^(?:app|web)$/.test(name) || shortName(image) === path.basename(own.folder) || RUNTIME.test(shortName(image)),
         ));
     const itself = ranked.find(isItself);
-    if (itself !== undefined) return first(itself, own);
+    const isPublished = own.dockerfile === undefined && itself?.services.some(({ image }) => !RUNTIME.test(shortName(image)));
+    if (itself !== undefined) return isPublished === true ? first(itself) : first(itself, own);
     return [
       { build: own, services: [] },
       ...groups.map((group) => ({ ...group, isDoubtful: group.build !== undefined })),
@@ -175,7 +178,7 @@ export async function readFacts(folders: FolderReader, folder: string, dockerfil
     const { build } = group;
     const needs =
       build && (await readNeeds(folders, build.folder, { name: build.dockerfile ?? 'Dockerfile', text: build.text }));
-    return { ...group, needs: needs ?? {} };
+    return { ...group, needs: needs ?? needsOfImage(group.services) };
   };
   const [main, ...rest] = withMainFirst(groups, own, others, dockerfile !== undefined);
   return { parts: [await withNeeds(main), ...(await Promise.all(rest.map(withNeeds)))], others, leftOut, refusals };

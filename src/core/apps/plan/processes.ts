@@ -53,6 +53,9 @@ export function findProcesses({ services, build, needs }: Part, all: readonly Se
     [...servers, ...lasting].find(({ ports, isRouted }) => ports.length > 0 || isRouted) ??
     (isCalled ? servers[0] : undefined);
 
+  // The file names a Dockerfile for development, or mounts the code into a bare image, and another Dockerfile is deployed.
+  const isOtherBuild = build !== undefined && web !== undefined && (web.build === undefined ? build.dockerfile === undefined : web.build.dockerfile !== build.dockerfile || /^(?:dev|local)/.test(web.build.target));
+
   /** The values that choose the role of a process, such as `MODE=worker`. */
   const ownValues = (service: Service): Variable[] =>
     service.variables.filter(({ name, value, own }) => {
@@ -64,10 +67,8 @@ export function findProcesses({ services, build, needs }: Part, all: readonly Se
 
   function commandOf(service: Service): string | undefined {
     const { name, source, command, entrypoint } = service;
-    if (
-      isForDevelopment(`${entrypoint ?? ''} ${command ?? ''}`) &&
-      (service !== web || has('CMD') || has('ENTRYPOINT'))
-    ) {
+    const isLocal = isForDevelopment(`${entrypoint ?? ''} ${command ?? ''}`) || (service === web && isOtherBuild && command !== undefined);
+    if (isLocal && (service !== web || has('CMD') || has('ENTRYPOINT'))) {
       const inner = /\bcelery .{1,500}/.exec(command ?? '')?.[0];
       if (inner !== undefined && !/["']/.test(inner)) return inner;
       leftOut.push({ text: `The command of ${name}, which is for development`, source });
@@ -106,11 +107,12 @@ export function findProcesses({ services, build, needs }: Part, all: readonly Se
   const hasWorkers = listed.some((type) => type !== 'web');
   for (const service of lasting.filter((each) => each !== web)) {
     const { name, source: file, ports: own, replicas } = service;
-    const reason = hasWorkers
-      ? 'the Procfile lists the workers'
-      : own.length > 0 && !WORKER.test(name)
-        ? 'only one process type of an app gets requests'
-        : undefined;
+    const isCopy = web !== undefined && (service.command ?? service.entrypoint ?? ownValues(service)[0]) === undefined;
+    const reason = [
+      hasWorkers && 'the Procfile lists the workers',
+      own.length > 0 && !WORKER.test(name) && 'only one process type of an app gets requests',
+      isCopy && !WORKER.test(name) && 'it has no command of its own',
+    ].find((each) => each !== false);
     const command = reason === undefined ? commandOf(service) : undefined;
     if (reason !== undefined) leftOut.push({ text: `The service ${name}, because ${reason}`, source: file });
     if (command !== undefined)
@@ -124,7 +126,9 @@ export function findProcesses({ services, build, needs }: Part, all: readonly Se
     return command === undefined ? [] : { command, source: service.source };
   });
   const ownPort = webCommand === undefined ? ports.port : undefined;
-  const ofRoles = new Set(services.flatMap(ownValues));
+  // The port and the paths are those of the other image.
+  const ofOtherBuild = isOtherBuild ? web.variables.filter(({ name, value }) => name === 'PORT' || value?.startsWith('/') === true) : [];
+  const ofRoles = new Set([...services.flatMap(ownValues), ...ofOtherBuild]);
   return {
     types: [...types.values()],
     release: steps[0] && { command: steps.map(({ command }) => command).join(' && '), source: steps[0].source },
@@ -168,6 +172,8 @@ export function findVolumes({ services, build }: Part, hasDatabase: boolean) {
         note(leftOut, `The volume at ${target}, whose files need not be kept`);
       else if (!isUploads && (isFile || !isData)) {
         if (build !== undefined) note(leftOut, `The mount at ${target}: the image has the files`);
+        else if (!isFile && /extensions|plugins|themes|custom|import/.test(target))
+          note(leftOut, `The mount at ${target}. If you have files there, copy them in with a Dockerfile`);
         else
           note(refusals, `${name} mounts files at ${target}, which nodes don't have. Copy them in with a Dockerfile.`);
       } else if ((isUploads || hasDatabase) && folderPathProblem(target) === undefined) kept.set(target, source);

@@ -1,22 +1,9 @@
 /** The lines of a plan that set values. They show only names. */
 import { isPublicName } from '../../model/buildValues';
 import { joinNames } from '../../model/format';
-import type { Edit, ExistingApp, Secret, Step } from './plan';
+import type { App } from './app';
+import type { Edit, Secret } from './plan';
 import { decideValues, type Decision, type Group, type Surroundings } from './values';
-import type { Variable } from './variables';
-
-/** One app's share of a plan that is being made. */
-export interface Sheet {
-  readonly name: string;
-  readonly found: ExistingApp | undefined;
-  edit(id: string): Edit;
-  /** The path from the top of the open folder. */
-  inFolder(file: string): string;
-  /** Returns whether the line is chosen. */
-  add(id: string, step: Step, text: string, source: string, state?: { isDone?: boolean; isChosen?: boolean }): boolean;
-  leaveOut(text: string, source: string): void;
-  refuse(text: string, source: string): void;
-}
 
 const TEXTS: Readonly<Record<Group | 'typed', (names: string) => string>> = {
   database: (names) => `Point ${names} to the database`,
@@ -46,10 +33,10 @@ const namesOf = (decisions: readonly Decision[]): string =>
   );
 const sourcesOf = (sources: readonly string[]): string => [...new Set(sources)].slice(0, 3).join(', ');
 
-export function addValues(app: Sheet, variables: readonly Variable[], around: Omit<Surroundings, 'sendsOwn'>): void {
+export function addValues(app: App, around: Omit<Surroundings, 'sendsOwn'>): void {
   const isSet = new Set(app.found?.configNames);
   const sendsOwn = app.edit('own').isChosen === true;
-  const all = decideValues(variables, { ...around, sendsOwn });
+  const all = decideValues(app.all, { ...around, sendsOwn });
   const editOf = ({ name }: Decision): Edit => app.edit(`value/${name}`);
   const typed = all.filter((each) => editOf(each).text !== undefined);
   const open = all.filter(
@@ -75,17 +62,9 @@ export function addValues(app: Sheet, variables: readonly Variable[], around: Om
   // A later deploy notices a new secret by the id.
   addLine('secret', `secrets/${namesOf(having('secret'))}`, having('secret'));
   const isShort = having('example').length <= SHORT_EXAMPLE;
-  addLine(
-    'example',
-    'example',
-    having('example').filter(({ isMissing }) => isShort || isMissing),
-  );
-  addLine(
-    'example',
-    'options',
-    having('example').filter(({ isMissing }) => !isShort && !isMissing),
-    false,
-  );
+  const isWanted = ({ isMissing, isOption }: Decision): boolean => isMissing === true || (isShort && isOption !== true);
+  addLine('example', 'example', having('example').filter(isWanted));
+  addLine('example', 'options', having('example').filter((each) => !isWanted(each)), false);
   addLine(
     'own',
     'own',

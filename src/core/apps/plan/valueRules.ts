@@ -29,7 +29,7 @@ export const isLocal = (host: string | undefined): boolean =>
   /^(?:localhost|127\.0\.0\.1|\[::1\]|host\.docker\.internal)$|\.(?:localhost|local|test)$/.test(host ?? '');
 
 export const isPlaceholder = (text: string): boolean =>
-  /^$|^<.*>$|^\[[a-z_ -]+\]$|\$\{|\*{3}|x{4}|\.{3}|(?:^|[\W_])(?:your|my)[\W_]|change[\W_]?(?:me|this|it)|replace|placeholder|todo|example\.(?:com|org)|^null$/i.test(
+  /^$|^<.*>$|^\[[a-z_ -]+\]$|\$\{|\*{3}|x{4}|\.{3}|(?:^|[\W_])(?:your|my)[\W_]|change[\W_]?(?:me|this|it)|replace|placeholder|todo|example\.(?:com|org)|^null$|:\/\/$/i.test(
     text.slice(0, MAX_ADDRESS),
   );
 
@@ -58,8 +58,12 @@ export function followDatabase(given: string, sample: string, isOurs: boolean): 
   if (scheme?.includes(':') === true) return `${scheme}://${place}`;
   if (scheme?.includes('+') === true) return `${scheme}://${field('user')}:${field('password')}@${place}`;
   if (scheme !== undefined || DATABASE_URL.test(name)) return field('url');
-  if (/^(?:DB|DATABASE)_(?:CONNECTION|CLIENT|TYPE)$/.test(name) && /^(?:sqlite|mysql|mariadb)/.test(sample))
-    return name === 'DB_CONNECTION' ? 'pgsql' : 'postgres';
+  const isSwitch = /(?:^|_)(?:DB|DATABASE|SQL)_(?:CONNECTION|CLIENT|TYPE|ENGINE)$|^DB$/.test(name);
+  if (isSwitch && /^(?:django\.db\.backends\.|)(?:pg|pgsql|postgres(?:ql|db|))$/.test(sample)) return sample;
+  if (isSwitch && /^$|sqlite|mysql|mariadb/.test(sample)) {
+    const isOfDjango = sample.startsWith('django.') || (sample === '' && /^[A-Z]+_ENGINE$/.test(name));
+    return isOfDjango ? 'django.db.backends.postgresql' : name === 'DB_CONNECTION' ? 'pgsql' : 'postgres';
+  }
   if (isOurs && sample.includes('=')) {
     const parts = [...sample.matchAll(IN_CONNECTION)].map(([, key = '']) => key).filter((key) => !/^port$/i.test(key));
     const fill = (key: string): string => `${key}=${field(fieldOf(key.toUpperCase().replace(' ID', '')) ?? '')}`;
@@ -73,6 +77,7 @@ export function followDatabase(given: string, sample: string, isOurs: boolean): 
 /** The same for Redis. A URL keeps the number of its database. */
 export function followRedis(given: string, sample: string, isOurs: boolean): string | undefined {
   const name = given.toUpperCase();
+  if (name.includes('TLS')) return undefined;
   const isUrl = /(?:REDIS|VALKEY)\w{0,20}_UR[LI]$|BROKER_URL$/.test(name) && (sample === '' || !sample.includes('://'));
   if (/^(?:rediss?|valkey):\/\//.test(sample) || isUrl)
     return `\${{redis.url}}${/\/(?:[1-9]|1[0-5])$/.exec(sample)?.[0] ?? ''}`;
@@ -101,17 +106,18 @@ export function secretFor(name: string, sample: string): Secret | undefined {
 }
 
 export const OWN_ADDRESS =
-  /^(?:NEXT_PUBLIC_|VITE_|PUBLIC_|NUXT_PUBLIC_|DJANGO_|)(?:(?:APP|BASE|SITE|PUBLIC|ROOT|SERVER|WEBAPP|FRONTEND|NEXTAUTH|AUTH|BETTER_AUTH|)_?(?:BASE_|)URL|ORIGIN|SITE_ROOT|CSRF_TRUSTED_ORIGINS)$/;
+  /^(?:NEXT_PUBLIC_|VITE_|PUBLIC_|NUXT_PUBLIC_|DJANGO_|)(?:(?:APP|BASE|SITE|PUBLIC|ROOT|SERVER|WEBAPP|FRONTEND|NEXTAUTH|AUTH|BETTER_AUTH|)_?(?:BASE_|)URL|ORIGIN|SITE_ROOT|FRONTEND_HOST|(?:\w{1,20}_|)CSRF_TRUSTED_ORIGINS|\w{1,20}_CORS)$/;
 export const OWN_HOST =
   /^(?:PHX_HOST|(?:APP|APPLICATION|SITE|LOCAL|PUBLIC)_(?:HOST|HOSTNAME|DOMAIN)|DOMAIN|DOMAIN_NAME)$/;
 
 /** What takes the place of a value that turns on development. Empty: nothing does. Undefined: it is no such value. */
 export function forProduction(name: string, sample: string): string | undefined {
-  if (/(?:^|_)(?:ENV|ENVIRONMENT|ACTIVE)$/.test(name) && /^(?:dev|development|local|debug)$/i.test(sample))
-    return name === 'MIX_ENV' ? 'prod' : sample.startsWith('D') ? 'Production' : 'production';
-  if (/(?:^|_)DEBUG$/.test(name) && /^(?:1|true|on|yes)$/i.test(sample))
-    return sample === '1' ? '0' : sample === 'True' ? 'False' : 'false';
+  if (/(?:^|_)(?:ENV|ENVIRONMENT|ACTIVE)$/.test(name) && /^(?:dev|development|local|debug|production)$/i.test(sample))
+    return name === 'MIX_ENV' ? 'prod' : /^[A-Z]/.test(sample) ? 'Production' : 'production';
+  if (/(?:^|_)DEBUG$/.test(name) && /^(?:[01]|true|false|on|yes)$/i.test(sample))
+    return /\d/.test(sample) ? '0' : /^[TF][a-z]/.test(sample) ? 'False' : 'false';
+  if (name === 'DEBUG' && sample !== '') return '';
   const isLocalSettings = name === 'DJANGO_SETTINGS_MODULE' && /\.(?:dev|development|local|test)$/.test(sample);
-  const isForTools = /^(?:COMPOSE|CHOKIDAR|WATCHPACK|XDEBUG|SAIL|PGADMIN|FORWARD)_|(?:^|_)(?:TEST|SHADOW)_/.test(name);
+  const isForTools = /^(?:COMPOSE|CHOKIDAR|WATCHPACK|XDEBUG|SAIL|PGADMIN|FORWARD)_|(?:^|_)(?:TEST|SHADOW)(?:$|_)|AUTO_RELOAD/.test(name);
   return isLocalSettings || isForTools ? '' : undefined;
 }

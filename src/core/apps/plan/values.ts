@@ -35,6 +35,8 @@ export interface Decision {
   readonly own?: { readonly value: string; readonly source: string } | undefined;
   readonly leftOut?: 'local' | 'tool' | 'name' | 'empty' | undefined;
   readonly isMissing?: boolean;
+  /** Its example is only offered. */
+  readonly isOption?: boolean;
 }
 
 /** An example with more gaps than this lists options, not requirements. */
@@ -43,7 +45,9 @@ const NAME_LENGTH = 200;
 
 function merge(variables: readonly Variable[]): Variable[] {
   const merged = new Map<string, Variable>();
-  for (const next of variables) {
+  const isForTools = ({ name, ...rest }: Variable): boolean => rules.forProduction(name, rules.sampleOf({ name, ...rest })) === '';
+  // A value for development gives way to any other.
+  for (const next of variables.toSorted((a, b) => Number(isForTools(a)) - Number(isForTools(b)))) {
     const first = merged.get(next.name);
     const said = Object.entries(first ?? {}).filter(([, value]) => value !== undefined);
     // As in Compose, a value in its file hides the one in .env. A default in the code only counts if no file has a value.
@@ -54,6 +58,10 @@ function merge(variables: readonly Variable[]): Variable[] {
     };
     merged.set(next.name, { ...next, ...Object.fromEntries(said), ...hidden });
   }
+  // The cluster's Redis has a password and a port of its own, which a Compose file for a plain one does not mention.
+  for (const { name, source } of [...merged.values()].filter((each) => each.name.endsWith('REDIS_HOST')))
+    for (const other of ['PORT', 'PASSWORD'].map((field) => name.replace(/HOST$/, field)))
+      if (!merged.has(other)) merged.set(other, { name: other, source });
   return [...merged.values()];
 }
 
@@ -79,7 +87,7 @@ function derive(variable: Variable, around: Surroundings): Decision['set'] {
     set('database', around.hasDatabase ? rules.followDatabase(name, sample, destination === 'postgres') : undefined) ??
     set('redis', around.hasRedis ? rules.followRedis(name, sample, destination === 'redis') : undefined) ??
     set('secret', secret ?? rules.secretFor(name, sample)) ??
-    set('address', name.endsWith('ALLOWED_HOSTS') && sample !== '*' ? listLike(sample, hosts) : undefined) ??
+    set('address', name.endsWith('ALLOWED_HOSTS') && sample !== '*' ? listLike(variable.isSpaced === true ? 'a b' : sample, hosts) : undefined) ??
     set('address', rules.OWN_HOST.test(name) && isOpen ? hostMark(around.app) : undefined) ??
     set('address', address && listLike(sample, [address]))
   );
@@ -101,7 +109,8 @@ function decide(variable: Variable, around: Surroundings): Decision & { readonly
   const about = { name, source, isForBuild };
   if (checkConfigKey(name, NAME_LENGTH) !== undefined) return { ...about, leftOut: 'name' };
   const derived = derive(variable, around);
-  if (derived?.value === '') return { ...about, leftOut: 'tool' };
+  // The port of the developer's computer would take the place of the image's own.
+  if (derived?.value === '' || (name === 'PORT' && variable.value === undefined && rules.sampleOf(variable) !== '')) return { ...about, leftOut: 'tool' };
   // A driver in the scheme, as in postgresql+asyncpg, is the only reason to compose one of the cluster's own URLs.
   if (
     around.provided.includes(name) &&
@@ -109,8 +118,9 @@ function decide(variable: Variable, around: Surroundings): Decision & { readonly
   )
     return about;
   if (derived !== undefined) return { ...about, set: derived };
+  const isStandIn = (text = ''): boolean => rules.isSensitive(name) && /^change[\W_]?(?:me|this)/i.test(text);
   const usable = (text: string | undefined): string | undefined =>
-    text === undefined || text === '' ? undefined : follow(name, text, around);
+    text === undefined || text === '' || isStandIn(text) ? undefined : follow(name, text, around);
   const [value, ownValue, example] = [variable.value, variable.own?.value, variable.example].map(usable);
   const own = variable.own !== undefined && ownValue !== undefined ? { ...variable.own, value: ownValue } : undefined;
   if (own !== undefined && around.sendsOwn) return { ...about, own };
@@ -118,7 +128,8 @@ function decide(variable: Variable, around: Surroundings): Decision & { readonly
   // The password of an example is public.
   if (example !== undefined && !rules.isPlaceholder(example) && !rules.isSensitive(name))
     return { ...about, own, set: { group: 'example', value: example }, isMissing: isRequired === true };
-  const given = [variable.value, variable.own?.value, variable.example].some((text) => text && !usable(text));
+  const given = [variable.value, variable.own?.value, variable.example].some((text) => text && !isStandIn(text) && !usable(text));
+  if (isStandIn(variable.value) && !isStandIn(variable.example)) return { ...about, own, isMissing: true };
   const isGap = !given && variable.example !== undefined && variable.value === undefined;
   const leftOut = own === undefined ? (given ? 'local' : isGap ? 'empty' : undefined) : undefined;
   const isMissing = isRequired === true && (given || variable.value !== '');
@@ -129,5 +140,12 @@ function decide(variable: Variable, around: Surroundings): Decision & { readonly
 export function decideValues(given: readonly Variable[], around: Surroundings): Decision[] {
   const decisions = merge(given).map((variable) => decide(variable, around));
   const hasFewGaps = decisions.filter(({ leftOut, isGap }) => isGap === true || leftOut === 'empty').length <= FEW_GAPS;
-  return decisions.map(({ isGap, ...each }) => (isGap === true && hasFewGaps ? { ...each, isMissing: true } : each));
+  const familyOf = ({ name }: Decision): string => name.replace(/_.*/s, '');
+  const incomplete = new Set(decisions.filter(({ leftOut }) => leftOut === 'empty' || leftOut === 'local').map(familyOf));
+  return decisions.map(({ isGap, ...each }) => {
+    if (isGap === true && hasFewGaps) return { ...each, isMissing: true };
+    // S3_ENABLED=true would turn on a feature whose S3_BUCKET has no value.
+    const isOption = each.set?.group === 'example' && each.isMissing !== true && incomplete.has(familyOf(each)) && (!hasFewGaps || each.name.includes('ENABLE'));
+    return isOption ? { ...each, isOption } : each;
+  });
 }

@@ -21,6 +21,8 @@ export interface Variable {
   readonly isRequired?: boolean | undefined;
   readonly secret?: Secret | undefined;
   readonly isForBuild?: boolean;
+  /** The code splits it at spaces. */
+  readonly isSpaced?: boolean | undefined;
 }
 
 export const EXAMPLE_FILE = /^(?:\.?env[.-](?:example|sample|template|dist)|\.?(?:example|sample)\.env)$/;
@@ -62,7 +64,7 @@ export function exampleVariables(source: string, text: string): Variable[] {
   return [...readValues(source, text)].map(([name, example]) => {
     const said = comments.get(name) ?? '';
     const [, encoding, bytes] = /openssl rand -(hex|base64) ([1-9]\d{0,2})\b/.exec(said) ?? [];
-    const isOptional = /optional|not required|\b(?:if|only|when|unless|leave)\b/i.test(said);
+    const isOptional = /optional|not required|at least one|\b(?:if|only|when|unless|leave)\b/i.test(said);
     return {
       ...{ name, source, example },
       isRequired: isOptional ? false : /\b(?:required|mandatory)\b/i.test(said) || undefined,

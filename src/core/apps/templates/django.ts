@@ -62,7 +62,7 @@ export const findReads = (code: string) =>
     const hasDefault = /^\s*,(?!\s*cast=)|default=/.test(rest);
     const isRequired = !hasDefault && (!reader.includes('get') || rest.startsWith(').')) && !/^\] ?= /.test(rest);
     const fallback = hasDefault ? /(?:^, ?(?!cast=|default=)|default=)["']?([^"',)]*)/.exec(rest)?.[1] : undefined;
-    return { name, hasDefault, isRequired, fallback };
+    return { name, hasDefault, isRequired, fallback, rest };
   });
 
 /** Optional values stay unset, because they may turn on a service such as S3. */

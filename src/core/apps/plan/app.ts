@@ -1,0 +1,19 @@
+import type { Part } from './parts';
+import type { Edit, ExistingApp, Step } from './plan';
+import type { Processes } from './processes';
+import type { Variable } from './variables';
+
+/** One app's share of a plan that is being made. */
+export interface App extends Part, Processes {
+  readonly name: string;
+  readonly found: ExistingApp | undefined;
+  /** From its services and from its folder. */
+  readonly all: readonly Variable[];
+  edit(id: string): Edit;
+  /** The path from the top of the open folder. */
+  inFolder(file: string): string;
+  /** Returns whether the line is chosen. */
+  add(id: string, step: Step, text: string, source: string, state?: { isDone?: boolean; isChosen?: boolean }): boolean;
+  leaveOut(text: string, source: string): void;
+  refuse(text: string, source: string): void;
+}

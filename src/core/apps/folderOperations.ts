@@ -36,7 +36,7 @@ export interface FolderOperations {
 }
 
 export function createFolderOperations(
-  { runner }: OperatorParts,
+  { runner, deps }: OperatorParts,
   reread: (clusterId: string) => void,
 ): FolderOperations {
   const notes = new AppNotes(deps, 'folders');

@@ -21,22 +21,21 @@ export async function deployGuestbook(page, { folder, explorerRow, picture }) {
   await ui.openContainer(page, 'Explorer');
   await ui.runWithoutNotifications(page, 'View: Close All Editors');
   await ui.chooseFromContextMenu(page, explorerRow('guestbook'), 'Deploy App…');
-  await ui.question(page, 'guestbook has no Dockerfile');
-  await ui.pick(page, 'Write and Deploy');
-  await ui.question(page, 'As which app?');
-  await ui.pick(page, 'New app…');
-  await page.locator('.quick-input-title').getByText('New App').waitFor();
-  await ui.answer(page, 'guestbook');
-  await addDatabase(page, 5, picture);
+  await confirmPlan(page, picture);
+  await waitForDatabase(page, 5);
   await signGuestbook(page);
 }
 
-/** Accepts the database that the deploy offers. */
-export async function addDatabase(page, nodes, picture) {
-  await ui.question(page, 'guestbook uses psycopg2. Add a PostgreSQL database?');
-  await ui.webview(page, -1).getByText(`Each of the ${nodes} nodes keeps a copy`).waitFor();
+/** Accepts the plan, which has a Dockerfile and a database. */
+export async function confirmPlan(page, picture) {
+  await ui.question(page, /Deploy guestbook to .* with this plan\?/);
+  const labels = (await ui.pickLabels(page)).join();
+  assert.match(labels, /Write a Dockerfile.*Django.*PostgreSQL database, for psycopg2/);
   await picture('database-plan');
-  await ui.pick(page, /^Add Database/);
+  await ui.pick(page, ui.DEPLOY);
+}
+
+export async function waitForDatabase(page, nodes) {
   await ui.openContainer(page, 'Deis');
   await ui.rowSays(page, VIEW, 'Databases', `${nodes} of ${nodes} copies`, 8 * 60_000);
 }

@@ -7,7 +7,7 @@ import { after, before, describe } from 'node:test';
 import { ROOT } from '../../../scripts/shared/root.mjs';
 import * as ui from '../../ui/recipes.mjs';
 import { storySteps } from '../../ui/storySteps.mjs';
-import { addDatabase, copyGuestbook, findEntryInPsql, findEntryOnPage, signGuestbook } from './guestbook.mjs';
+import { confirmPlan, copyGuestbook, findEntryInPsql, findEntryOnPage, signGuestbook, waitForDatabase } from './guestbook.mjs';
 import { makeHome, openLocalWindow } from './localWindow.mjs';
 
 const MINUTE = 60_000;
@@ -30,8 +30,7 @@ describe('From a folder to an app with a database, through the window', { timeou
 
   storyStep('Deploy This Folder writes a Dockerfile and creates a cluster on this computer', async () => {
     await page.getByRole('button', { name: 'Deploy This Folder' }).click();
-    await ui.question(page, 'guestbook has no Dockerfile');
-    await ui.pick(page, 'Write and Deploy');
+    await confirmPlan(page, window.picture);
     await ui.question(page, 'Create a cluster for guestbook?');
     await ui.pick(page, 'Choose where');
     await ui.question(page, ui.WHERE);
@@ -44,9 +43,7 @@ describe('From a folder to an app with a database, through the window', { timeou
     await ui.rowSays(page, 'Clusters', ui.CLUSTER, 'healthy · 1 may fail', 6 * MINUTE);
   });
 
-  storyStep('the app is offered a database, and every node gets a copy', () =>
-    addDatabase(page, NODES, window.picture),
-  );
+  storyStep('the app gets its database, and every node gets a copy', () => waitForDatabase(page, NODES));
 
   storyStep('the app stores what its form sends, and shows it after a reload', async () => {
     await signGuestbook(page);

@@ -146,7 +146,7 @@ describe('A cluster on this computer, through the window', { timeout: 25 * MINUT
     await act('the Deis icon', ui.openContainer(page, 'Deis'));
     await pictureInAllThemes('sidebar');
     await act('Deploy This Folder', page.getByRole('button', { name: 'Deploy This Folder' }).click());
-    await ui.question(page, 'shop has no Dockerfile. Write one for Node?');
+    await ui.question(page, 'Deploy shop to a new cluster with this plan?');
     const preview = ui.webview(page);
     await preview.getByRole('heading', { name: '.dockerignore' }).waitFor();
     assert.match(
@@ -156,7 +156,7 @@ describe('A cluster on this computer, through the window', { timeout: 25 * MINUT
     assert.deepEqual(fs.readdirSync(folder).sort(), Object.keys(APP).sort());
     await assertAccessible('.quick-input-widget');
     await pictureInAllThemes('dockerfile');
-    await act('Write and Deploy', ui.pick(page, 'Write and Deploy'));
+    await act('Deploy', ui.pick(page, 'Deploy Without .env'));
   });
 
   storyStep('the plan names privileged containers, memory and disk, and no price, account or token', async () => {
@@ -339,18 +339,14 @@ describe('A cluster on this computer, through the window', { timeout: 25 * MINUT
     await ui.openContainer(page, 'Explorer');
     await ui.runWithoutNotifications(page, 'View: Close All Editors');
     await ui.chooseFromContextMenu(page, explorerRow('chat'), 'Deploy App…');
+    await ui.question(page, /Deploy chat to .* with this plan\?/);
+    await option(/Sticky sessions, for socket\.io/).waitFor();
+    await picture('sticky');
+    await ui.pick(page, ui.DEPLOY);
     await ui.question(page, 'Line 2 of the Dockerfile needs files outside chat');
     await picture('monorepo');
     await ui.pick(page, 'Send shop');
-    await ui.question(page, 'As which app?');
-    await ui.pick(page, 'New app…');
-    await page.locator('.quick-input-title').getByText('New App').waitFor();
-    await ui.answer(page, 'chat');
-    await ui.notification(page, /chat v1 is running.*Requests rotate between 3 processes/);
-    const offer = await ui.notification(page, 'chat uses socket.io');
-    await picture('sticky');
-    await offer.getByRole('button', { name: 'Turn On Sticky Sessions' }).click();
-    await ui.notification(page, 'Sticky sessions are on for chat');
+    assert.doesNotMatch(await (await ui.notification(page, 'chat v1 is running')).innerText(), /Requests rotate/);
 
     await explorerRow('chat').click();
     await ui.chooseFromContextMenu(page, explorerRow('.env.chat'), 'Set App Configuration…');

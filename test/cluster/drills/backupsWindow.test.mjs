@@ -10,6 +10,7 @@ import { importTypeScript } from '../../importTypeScript.mjs';
 import { saveWindow } from '../../ui/guidePictures.mjs';
 import * as ui from '../../ui/recipes.mjs';
 import { storySteps } from '../../ui/storySteps.mjs';
+import { confirmPlan } from '../0-window/guestbook.mjs';
 
 const { serveWithTls } = await importTypeScript('test/cluster/rig/httpsStandIns.ts');
 const { mountBackupPrograms, startS3Server } = await importTypeScript('test/cluster/rig/s3Server.ts');
@@ -95,14 +96,11 @@ describe('Backups through the window', { timeout: 25 * MINUTE }, () => {
 
   storyStep('Deploy This Folder creates the cluster, the database and the app', async () => {
     await page.getByRole('button', { name: 'Deploy This Folder' }).click();
-    await ui.pick(page, 'Write and Deploy');
+    await confirmPlan(page, picture);
     await ui.pick(page, /On this computer, free/);
     await ui.question(page, 'Create 5 privileged containers?');
     await ui.pick(page, 'Create Cluster');
     await ui.rowSays(page, VIEW, ui.CLUSTER, 'healthy · 2 may fail', 6 * MINUTE);
-    await ui.question(page, 'Add a PostgreSQL database?');
-    await picture('plan');
-    await ui.pick(page, /^Add Database/);
     await ui.rowSays(page, VIEW, 'Databases', '5 of 5 copies', 8 * MINUTE);
     const done = await ui.notification(page, 'guestbook v1 is running');
     tab = await page.context().newPage();

@@ -32,15 +32,14 @@ describe('A shared folder and a Redis through the window', { timeout: 20 * MINUT
 
   storyStep('Deploy This Folder notices the uploads, and adds the folder', async () => {
     await page.getByRole('button', { name: 'Deploy This Folder' }).click();
+    await ui.question(page, 'with this plan?');
+    assert.match((await ui.pickLabels(page)).join(), /Shared folder at \/app\/media, for a VOLUME/);
+    await picture('offer');
+    await ui.pick(page, ui.DEPLOY);
     await ui.pick(page, /On this computer, free/);
     await ui.question(page, 'Create 5 privileged containers?');
     await ui.pick(page, 'Create Cluster');
     await ui.rowSays(page, VIEW, ui.CLUSTER, 'healthy · 2 may fail', 6 * MINUTE);
-    await ui.question(page, 'Add a shared folder for its files?');
-    await picture('offer');
-    await ui.pick(page, /^Add Shared Folder/);
-    await ui.inputMessage(page, 'no place for SQLite');
-    await ui.accept(page);
     const done = await ui.notification(page, 'gallery v1 is running');
     [address] = /http:\/\/gallery\.localhost:\d+/.exec(await done.innerText());
     await ui.expand(page, VIEW, 'gallery');

@@ -203,3 +203,11 @@ describe('A further database', () => {
     assert.deepEqual(await find('development:', ...several, 'production:', '  database: shop'), []);
   });
 });
+
+it("A value may refer to the app's Redis, and is not set without one", () => {
+  const values = { A: '${{redis.url}}/1', B: '${{redis.user}}:${{redis.password}}@${{redis.host}}:${{redis.port}}' };
+  const { data } = withValues({ config: {} }, values) ?? assert.fail();
+  const { config } = withDatabase({ redis: { url: 'redis://:pw@192.0.2.56:5040' } }, data);
+  assert.deepEqual([config['A'], config['B']], ['redis://:pw@192.0.2.56:5040/1', 'default:pw@192.0.2.56:5040']);
+  assert.deepEqual([withDatabase(LINKS, data).config['A'], configForBuild(data).leftOut], [undefined, ['A', 'B']]);
+});

@@ -14,8 +14,8 @@ describe('Internal names', () => {
   it('are added once each, after what Docker and the app have written', async () => {
     const file = path.join(folder, 'hosts');
     writeFileSync(file, '172.17.0.2\tabc\n10.0.0.1 my-api.internal');
-    await addNames(file, ['api']);
-    await addNames(file, ['api', 'shop']);
+    await addNames(file, ['api.internal']);
+    await addNames(file, ['api.internal', 'shop.internal']);
     assert.equal(
       readFileSync(file, 'utf8'),
       '172.17.0.2\tabc\n10.0.0.1 my-api.internal\n192.0.2.55 api.internal\n192.0.2.55 shop.internal\n',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { parseProcfile } from '../../../src/agent/images/procfile';
-import { changeConfig, describeBuild, withRelease } from '../../../src/agent/apps/releases';
+import { changeConfig, describeBuild, withCommands, withRelease } from '../../../src/agent/apps/releases';
 import { serviceSpec } from '../../../src/agent/apps/serviceSpec';
 import type { AppRecord } from '../../../src/agent/cluster/records';
 import type { Image } from '../../../src/agent/docker/images';
@@ -26,6 +26,14 @@ function built(config: Partial<Image['Config']>, procfile?: string, exposedPort?
 
 const deployed = (app: AppRecord, tag: string, procfile?: string): AppRecord =>
   withRelease(app, tag, 'Deploy', { config: {}, build: { ...built({}, procfile).build, tag } });
+
+it("The commands in an app's settings add to its Procfile, and may use those of the image", () => {
+  const Config = { Env: [], Cmd: ['serve'], Entrypoint: ['env', 'A=b c'], ExposedPorts: [], Volumes: [], StopSignal: '' };
+  const commands = ['jobs: $ENTRYPOINT work a:b', 'copy: $CMD', 'release: old'];
+  const source = { procfile: parseProcfile('release: new') };
+  const { procfile = [] } = withCommands(source, { Id: '', Size: 1, Config }, { settings: { commands } });
+  assert.deepEqual(Object.fromEntries(procfile), { jobs: "env 'A=b c' work a:b", copy: 'serve', release: 'new' });
+});
 
 describe("An image's port", () => {
   const ExposedPorts = ['8080/tcp', '53/udp', '22/tcp', '443/tcp'];

@@ -5,7 +5,6 @@ import { LOCAL_DOMAIN } from '../../model/names';
 import type { OperationContext } from '../../model/requests';
 import type { OperatorParts } from '../../operations/operatorParts';
 import type { PlatformRun } from '../../ports/platform';
-import { readDomain } from '../../ssh/readDomain';
 import { localAddressOf } from '../appAddresses';
 import type { AppOperations } from '../appOperations';
 import { makePlan } from './makePlan';
@@ -41,8 +40,8 @@ function generate({ bytes, encoding, prefix = '', count = 1 }: Secret): string {
 }
 
 /** Puts in the marks of `hostMark` and `addressMark`. */
-async function readAddresses(run: PlatformRun, main: string): Promise<(value: string) => string> {
-  const domain = (await readDomain(run)) ?? run.journal.data.domain ?? LOCAL_DOMAIN;
+async function readAddresses(run: PlatformRun, main: string, known: string | undefined): Promise<(value: string) => string> {
+  const domain = known ?? run.journal.data.domain ?? LOCAL_DOMAIN;
   const { certificates = [] } = await run.platform.apps.readDetails(run, main);
   const scheme = certificates.some(({ state }) => state === 'issued' || state === 'ordering') ? 'https' : 'http';
   return (value) =>
@@ -107,7 +106,7 @@ export function createPlanOperations(parts: OperatorParts, apps: AppOperations):
 
     async configure(id, plan, edits, context) {
       const run = await parts.runner.open(id, context.signal);
-      const withAddresses = await readAddresses(run, plan.app);
+      const withAddresses = await readAddresses(run, plan.app, parts.snapshotOf(id).domain);
       const configs = new Map<string, Readonly<Record<string, string>>>();
       for (const { app } of chosenLines(plan, 'app')) configs.set(app, await run.platform.apps.readConfig(run, app));
       // The apps of a folder share a secret of the same name, even if an earlier try has reached only one of them.

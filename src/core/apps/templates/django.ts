@@ -61,7 +61,7 @@ export const findReads = (code: string) =>
   [...code.matchAll(READ)].map(([, reader = '', name = '', rest = '']) => {
     const hasDefault = /^\s*,(?!\s*cast=)|default=/.test(rest);
     const isRequired = !hasDefault && (!reader.includes('get') || rest.startsWith(').')) && !/^\] ?= /.test(rest);
-    const fallback = hasDefault ? /(?:^, ?(?!cast=|default=)|default=)["']?([^"',)]*)/.exec(rest)?.[1] : undefined;
+    const fallback = hasDefault ? /(?:^, ?(?! |cast=|default=)|default=)["']?([^"',)]*)/.exec(rest)?.[1] : undefined;
     return { name, hasDefault, isRequired, fallback, rest };
   });
 

@@ -1,0 +1,100 @@
+/** Two folders go from the empty sidebar to a working page, with one plan and no failed deploy, in a real VS Code window. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { it } from 'node:test';
+import { ROOT } from '../../../scripts/shared/root.mjs';
+import { saveWindow } from '../../ui/guidePictures.mjs';
+import * as ui from '../../ui/recipes.mjs';
+import { storySteps } from '../../ui/storySteps.mjs';
+import { makeHome, openLocalWindow } from '../0-window/localWindow.mjs';
+
+const MINUTE = 60_000;
+const MAX_CLICKS = 6;
+
+/** Resolves when the app runs. Any error that the window shows until then fails the test. */
+async function waitForRelease(page, app) {
+  const toasts = page.locator('.notifications-toasts .notification-list-item');
+  const ended = toasts.filter({ hasText: new RegExp(`${app} v\\d+ is (running|released)`) });
+  const first = ended.or(toasts.filter({ has: page.locator('.codicon-error') })).first();
+  await first.waitFor({ timeout: 10 * MINUTE });
+  assert.match(await first.innerText(), /is running at/);
+  return first;
+}
+
+/** Deploys a fixture with the plan's choice `deploy`, and gives `use` the window and the app's tab. */
+async function deployAndOpen(app, { deploy, planSays }, use) {
+  const story = storySteps();
+  story.hasFailed = true;
+  try {
+    const folder = path.join(makeHome(), app);
+    fs.cpSync(path.join(ROOT, 'test/fixtures/plans', app), folder, { recursive: true });
+    const opened = await openLocalWindow(story, `plan-${app}`, { extension: ROOT, folder });
+    const { page } = opened;
+    // The window counts what it gets. Enter confirms whatever was typed.
+    await page.evaluate(() => {
+      window.actions = 0;
+      window.addEventListener('mousedown', () => window.actions++, true);
+      window.addEventListener('keydown', ({ key }) => key === 'Enter' && window.actions++, true);
+    });
+    await page.getByRole('button', { name: 'Deploy This Folder' }).click();
+    await ui.question(page, `Deploy ${app} to a new cluster with this plan?`);
+    await ui.webview(page).getByRole('heading', { name: `Plan for ${app}` }).waitFor();
+    const text = await ui.webview(page).locator('body').innerText();
+    for (const expected of planSays) assert.match(text, expected);
+    await saveWindow(opened, `plan-${app}`);
+    await ui.pick(page, deploy);
+    await ui.pick(page, /On this computer, free/);
+    await ui.question(page, 'Create 5 privileged containers?');
+    await ui.pick(page, 'Create Cluster');
+    const done = await waitForRelease(page, app);
+    const popup = page.context().waitForEvent('page');
+    await done.getByRole('button', { name: 'Open in Browser' }).click();
+    await ui.answerDialog(page, 'Open');
+    const tab = await popup;
+    const clicks = await page.evaluate(() => window.actions);
+    console.log(`${app}: ${clicks} clicks`);
+    assert.ok(clicks > 0 && clicks <= MAX_CLICKS, `${clicks} clicks`);
+    await use(page, tab);
+    story.hasFailed = false;
+  } finally {
+    await story.end();
+  }
+}
+
+it('Miniflux gets its database, and its password from .env', { timeout: 15 * MINUTE }, () =>
+  deployAndOpen(
+    'miniflux',
+    { deploy: 'Deploy with .env', planSays: [/PostgreSQL database, in place of the service db/, /your own ADMIN_PASSWORD/] },
+    async (_, tab) => {
+      await tab.locator('#form-username').fill('admin');
+      await tab.locator('#form-password').fill('a long password');
+      await tab.locator('button[type=submit]').first().click();
+      await tab.waitForURL(/\/unread$/);
+    },
+  ),
+);
+
+it('Django gets a database, Redis, a worker, a shared folder and a private app', { timeout: 15 * MINUTE }, () =>
+  deployAndOpen(
+    'photos',
+    { deploy: ui.DEPLOY, planSays: [/1 worker process/, /Left out[^]*The command of web[^]*The service mail/] },
+    async (page, tab) => {
+      await tab.locator('input').setInputFiles({ name: 'cat.txt', mimeType: 'text/plain', buffer: Buffer.from('a cat') });
+      await tab.getByRole('button', { name: 'Upload' }).click();
+      const caption = tab.getByText('A photo of a cat, through the entry point');
+      for (let tries = 0; tries < 30 && !(await caption.isVisible()); tries++) {
+        await tab.reload();
+        await caption.waitFor({ timeout: 2000 }).catch(() => undefined);
+      }
+      assert.ok(await caption.isVisible(), await tab.locator('body').innerText());
+      const { port } = new URL(tab.url());
+      assert.equal((await tab.goto(`http://photos-captions.localhost:${port}/`)).status(), 404);
+
+      // The next deploy asks nothing.
+      await page.bringToFront();
+      await ui.runWithoutNotifications(page, 'Deis: Deploy This Folder');
+      await waitForRelease(page, 'photos');
+    },
+  ),
+);

@@ -1,0 +1,245 @@
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import * as vscode from 'vscode';
+import { folderReader } from '../../src/adapters/folder/folderReader';
+import type { AppOperations } from '../../src/core/apps/appOperations';
+import { createDeployOperations } from '../../src/core/apps/deployOperations';
+import type { describeForProgram } from '../../src/core/apps/plan/plan';
+import { createPlanOperations } from '../../src/core/apps/plan/planOperations';
+import { DEFAULT_SETTINGS, type AppSettings } from '../../src/core/model/appSettings';
+import type { OperatorParts } from '../../src/core/operations/operatorParts';
+import type { DeploySource } from '../../src/core/ports/apps';
+import { describeSoftware } from '../../src/core/watch/describe';
+import { swarmPlatform } from '../../src/platforms/swarm/platform';
+import type { Services } from '../../src/ui/calls/services';
+import { deployApp } from '../../src/ui/deploy/deploy';
+import { showPlan } from '../../src/ui/deploy/planForProgram';
+import { readCall } from '../../src/ui/target';
+import { answerBoxes, choosing } from './window';
+
+const SWARM = describeSoftware(swarmPlatform);
+const DOCKERFILE = 'FROM busybox\nEXPOSE 80\nCMD ["serve"]\n';
+const COMPOSE = `services:
+  web:
+    build: .
+    ports: ['8000:80']
+    environment: { DB_HOST: db, SECRET_KEY: dev, API_URL: 'http://api:3000/v1', TOKEN: '\${TOKEN:?}', SITE_URL: 'http://localhost:8000' }
+  jobs: { build: ., command: work hard }
+  api: { image: team/api, expose: [3000], environment: [SECRET_KEY] }
+  db: { image: postgres }
+`;
+
+interface FakeApp {
+  config: Record<string, string>;
+  settings: AppSettings;
+  structure: Record<string, number>;
+}
+
+describe("The plan before an app's first release", () => {
+  const home = mkdtempSync(path.join(os.tmpdir(), 'deis-plan-'));
+  let folder: string;
+  let apps: Map<string, FakeApp>;
+  let deployed: [string, DeploySource][];
+  let stores: Record<'databases' | 'redis', { app: string; state: string }[]>;
+  let failing: string | undefined;
+  let documents: string[];
+  let services: Services;
+
+  function write(files: Record<string, string>): void {
+    for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, name), text);
+  }
+  const app = (name = 'shop'): FakeApp => apps.get(name) ?? assert.fail(`There is no app ${name}.`);
+
+  beforeEach(() => {
+    folder = path.join(mkdtempSync(path.join(home, 'a-')), 'shop');
+    mkdirSync(folder);
+    [apps, deployed, stores, failing, documents] = [new Map(), [], { databases: [], redis: [] }, undefined, []];
+    const cluster = () => ({
+      ...{ id: 'one', name: 'one', provider: 'local', state: 'healthy', software: SWARM, nodes: [], units: [] },
+      ...{ platform: { state: 'complete' }, database: { databases: stores.databases }, redis: stores.redis },
+    });
+    const details = async (name: string) => ({ configNames: Object.keys(app(name).config), settings: app(name).settings });
+    const operations = {
+      rulesOf: () => swarmPlatform.apps.rules,
+      list: async () => [...apps].map(([id, { structure }]) => ({ id, structure })),
+      readDetails: (_id: string, name: string) => details(name),
+      async create(_id: string, name: string) {
+        assert.ok(!apps.has(name));
+        apps.set(name, { config: {}, settings: DEFAULT_SETTINGS, structure: {} });
+      },
+      async setConfig(_id: string, name: string, values: object) {
+        if (failing === `values of ${name}`) throw new vscode.CancellationError();
+        Object.assign(app(name).config, values);
+      },
+      setSettings: async (_id: string, name: string, changes: object) => (app(name).settings = { ...app(name).settings, ...changes }),
+    };
+    const platform = {
+      apps: { rules: swarmPlatform.apps.rules, readDetails: (_: unknown, name: string) => details(name), readConfig: async (_: unknown, name: string) => ({ ...app(name).config }) },
+    };
+    const run = { platform, provider: {}, journal: { data: { nodes: [], domain: 'example.test' } } };
+    const parts = {
+      deps: { deployTools: { folders: folderReader }, platformOf: () => platform },
+      runner: { open: async () => run },
+      snapshotOf: cluster,
+    } as unknown as OperatorParts;
+    const store = (kind: keyof typeof stores) => ({
+      plan: async (_id: string, name: string) => ({ app: name, further: [], existing: stores[kind].find((each) => each.app === name)?.state, hasOwnValue: false }),
+      add: async (_id: string, name: string) => stores[kind].push({ app: name, state: 'attached' }),
+    });
+    const core = {
+      ...{ apps: operations, databases: store('databases'), redis: store('redis'), refresh: async () => undefined },
+      lessons: { reach: () => undefined },
+      plans: createPlanOperations(parts, operations as unknown as AppOperations),
+      deploys: {
+        ...createDeployOperations(parts),
+        canPush: async () => undefined,
+        async deploy(_id: string, name: string, source: DeploySource) {
+          if (failing === name) throw new vscode.CancellationError();
+          deployed.push([name, source]);
+          app(name).structure = { web: 3 };
+          return { app: name, address: '', isAnswering: true };
+        },
+      },
+    };
+    const stored = new Map<string, unknown>();
+    services = {
+      operator: { get: async () => core, find: cluster, snapshots: () => [cluster()] },
+      documents: { showWhile: (_title: string, text: string, ask: () => unknown) => (documents.push(text), ask()) },
+      log: { error: () => undefined },
+      context: {
+        subscriptions: [],
+        asAbsolutePath: (name: string) => name,
+        workspaceState: { get: (key: string) => stored.get(key), update: stored.set.bind(stored) },
+      },
+    } as unknown as Services; // Only what the commands use.
+  });
+  after(async () => {
+    await vscode.commands.executeCommand('workbench.action.closeAllEditors');
+    rmSync(home, { recursive: true, force: true });
+  });
+
+  /** Deploys the folder from the Explorer. `then` runs while the questions are still answered. */
+  async function click(picks: string[] = [], typed: (string | undefined)[] = [], then?: () => Promise<void>) {
+    const [lists, boxes] = [choosing(...picks), answerBoxes(...typed)];
+    try {
+      await deployApp(services, readCall(vscode.Uri.file(folder)));
+      await then?.();
+      return { lists: lists.lists, boxes: boxes.shown.map(({ text }) => text).filter((text) => !text.includes('is running at')) };
+    } finally {
+      lists.restore();
+      boxes.restore();
+    }
+  }
+  const program = (args: object = { plan: true }) => deployApp(services, readCall({ cluster: 'one', app: 'shop', folder, ...args }));
+  const askForPlan = async () => (await showPlan(services, readCall({ folder }))) as ReturnType<typeof describeForProgram>;
+
+  it('one confirmation sets up a Compose project, and the next deploy asks nothing', async () => {
+    write({ Dockerfile: DOCKERFILE, 'compose.yaml': COMPOSE, '.env': 'TOKEN=secret-1\nCOLOUR=secret-2\nCACHE=localhost:11211' });
+    assert.equal((await click(['Cancel'])).lists.length, 1);
+    assert.deepEqual([apps.size, deployed], [0, []]);
+    const first = await click(['Deploy with .env']);
+    assert.deepEqual([first.lists.length, first.boxes], [1, []]);
+    assert.doesNotMatch([...documents, ...first.lists.flat()].join(), /secret/);
+    const { SECRET_KEY = '', ...others } = app().config;
+    assert.match(SECRET_KEY, /^[\da-f]{64}$/);
+    assert.deepEqual(others, {
+      ...{ DB_HOST: '${{database.host}}', API_URL: 'http://shop-api.internal:3000/v1', SITE_URL: 'http://shop.example.test' },
+      ...{ TOKEN: 'secret-1', COLOUR: 'secret-2' },
+    });
+    assert.deepEqual(app().settings.commands, ['jobs: work hard']);
+    assert.deepEqual(app('shop-api'), {
+      ...{ config: { SECRET_KEY }, structure: { web: 3 } },
+      settings: { ...DEFAULT_SETTINGS, isPrivate: true, internalName: 'api' },
+    });
+    assert.deepEqual(stores.databases, [{ app: 'shop', state: 'attached' }]);
+    assert.deepEqual(await click(), { lists: [], boxes: [] });
+    const [api, own] = [{ kind: 'image', image: 'team/api', port: 3000 }, { kind: 'docker', folder }];
+    assert.deepEqual(deployed, [
+      ['shop-api', { ...api, counts: { web: 3 } }],
+      ['shop', { ...own, counts: { web: 3, jobs: 1 } }],
+      ['shop-api', api],
+      ['shop', own],
+    ]);
+  });
+
+  it('the user changes lines, and is asked for a required value instead of sending .env', async () => {
+    write({ Dockerfile: DOCKERFILE, 'compose.yaml': COMPOSE, '.env': 'TOKEN=secret-1\nCOLOUR=secret-2' });
+    const picks = ['1 jobs', 'number', 'PostgreSQL', 'Leave Out', 'Private app', 'Leave Out', 'App shop', 'Deploy Without'];
+    const { boxes } = await click(picks, ['4', 'store', 'typed']);
+    assert.match(boxes.at(-1) ?? '', /TOKEN for store/);
+    assert.deepEqual([[...apps.keys()], stores.databases], [['store'], []]);
+    assert.deepEqual(Object.keys(app('store').config).sort(), ['SECRET_KEY', 'SITE_URL', 'TOKEN']);
+    assert.equal(app('store').config['TOKEN'], 'typed');
+    assert.deepEqual(deployed, [['store', { kind: 'docker', folder, counts: { web: 3, jobs: 4 } }]]);
+    assert.deepEqual(await click(), { lists: [], boxes: [] });
+    assert.equal(deployed.length, 2);
+  });
+
+  it('a folder with only a Compose file is deployed, and remembered', async () => {
+    write({ 'docker-compose.yml': 'services:\n  feeds: { image: team/feeds, ports: ["80:8080"] }' });
+    await click(['Deploy']);
+    assert.deepEqual(await click(), { lists: [], boxes: [] });
+    assert.deepEqual(deployed.at(-1), ['shop', { kind: 'image', image: 'team/feeds', port: 8080 }]);
+    assert.deepEqual(readdirSync(folder), ['docker-compose.yml']);
+  });
+
+  it('the Dockerfile is shown, and written only after the confirmation, or for editing', async () => {
+    write({ 'index.html': '' });
+    await click();
+    assert.match(documents.join(), /FROM nginx/);
+    assert.deepEqual(readdirSync(folder), ['index.html']);
+    await click(['Write a Dockerfile', 'Write and Edit']);
+    assert.deepEqual([existsSync(path.join(folder, 'Dockerfile')), apps.size], [true, 0]);
+  });
+
+  it('a later deploy mentions a new need once, and adds it on request', async () => {
+    write({ Dockerfile: DOCKERFILE, 'package.json': '{"dependencies":{"pg":"8"}}' });
+    await click(['PostgreSQL', 'Leave Out', 'Deploy']);
+    write({ 'package.json': '{"dependencies":{"pg":"8","bullmq":"5"}}' });
+    const thirdDeploy = async (): Promise<void> => {
+      while (deployed.length < 3) await new Promise(setImmediate);
+    };
+    const { boxes } = await click(['Deploy'], [undefined, 'Show Plan…'], thirdDeploy);
+    assert.deepEqual(boxes, ['shop seems to need something new. Redis, for bullmq.']);
+    assert.deepEqual(stores, { databases: [], redis: [{ app: 'shop', state: 'attached' }] });
+    assert.deepEqual(await click(), { lists: [], boxes: [] });
+  });
+
+  it("what can't work is named first, and a program gets nothing of it", async () => {
+    write({ Dockerfile: DOCKERFILE, 'compose.yaml': 'services:\n  web: { build: ., depends_on: [db] }\n  db: { image: mysql }' });
+    assert.match((await click()).lists.join(), /Deploy Anyway.*db \(mysql\) can't run here/);
+    await assert.rejects(program(), /Nothing was created\. The service db/);
+    assert.equal(apps.size, 0);
+  });
+
+  it('a program gets the plan without values, and can apply it again after a cancel', async () => {
+    write({ Dockerfile: DOCKERFILE, 'compose.yaml': COMPOSE, '.env': 'TOKEN=secret-1\nCOLOUR=secret-2' });
+    const plan = await askForPlan();
+    assert.deepEqual([plan.app, plan.missing, plan.refusals], ['shop', ['TOKEN'], []]);
+    assert.doesNotMatch(JSON.stringify(plan), /secret-|localhost:|\/v1/);
+    await assert.rejects(program(), /required values are missing: TOKEN\./);
+    await assert.rejects(program({ plan: true, port: 80 }), /"plan" can only/);
+    assert.equal(apps.size, 0);
+
+    apps.set('shop', { config: { TOKEN: 'mine', SITE_URL: 'mine' }, settings: DEFAULT_SETTINGS, structure: {} });
+    failing = 'values of shop-api';
+    await assert.rejects(program());
+    const { SECRET_KEY } = app().config;
+    failing = 'shop';
+    await assert.rejects(program());
+    failing = undefined;
+    await program();
+    assert.deepEqual([app().config['SECRET_KEY'], app('shop-api').config['SECRET_KEY']], [SECRET_KEY, SECRET_KEY]);
+    assert.deepEqual([app().config['TOKEN'], app().config['SITE_URL'], app().config['COLOUR']], ['mine', 'mine', undefined]);
+    assert.deepEqual([stores.databases.length, app('shop-api').settings.isPrivate], [1, true]);
+  });
+
+  it('without "plan", a program deploys the Dockerfile alone', async () => {
+    write({ Dockerfile: DOCKERFILE, 'compose.yaml': COMPOSE });
+    apps.set('shop', { config: {}, settings: DEFAULT_SETTINGS, structure: {} });
+    await program({});
+    assert.deepEqual([deployed, app().config, stores.databases], [[['shop', { kind: 'docker', folder }]], {}, []]);
+  });
+});

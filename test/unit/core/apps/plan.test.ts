@@ -1,0 +1,220 @@
+import assert from 'node:assert/strict';
+import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import os from 'node:os';
+import path from 'node:path';
+import { describe, it, type TestContext } from 'node:test';
+import fc from 'fast-check';
+import { folderReader } from '../../../../src/adapters/folder/folderReader';
+import { describeOffer } from '../../../../src/agent/git/printPlan';
+import { interpolate } from '../../../../src/core/apps/plan/interpolate';
+import { makePlan } from '../../../../src/core/apps/plan/makePlan';
+import { readFacts } from '../../../../src/core/apps/plan/parts';
+import { chosenLines, describeForProgram, type ExistingApp, type Situation } from '../../../../src/core/apps/plan/plan';
+import { DEFAULT_SETTINGS } from '../../../../src/core/model/appSettings';
+import { ClusterError } from '../../../../src/core/model/errors';
+
+type Files = Record<string, string>;
+
+const Dockerfile = 'FROM base\nWORKDIR /app\nCOPY . .\nEXPOSE 8000\nCMD ["serve"]\n';
+const BARE: ExistingApp = {
+  ...{ isReleased: false, hasDatabase: false, hasRedis: false, hasFolder: false },
+  ...{ configNames: [], settings: DEFAULT_SETTINGS },
+};
+const dependencies = (...names: string[]): Files => ({
+  'package.json': JSON.stringify({ dependencies: Object.fromEntries(names.map((name) => [name, '1'])) }),
+});
+const compose = (...services: string[]): Files => ({ 'compose.yaml': `services:\n  ${services.join('\n  ')}\n` });
+
+/** Beside the folder is a file that no plan may read. */
+async function folderOf(t: TestContext, files: Files): Promise<string> {
+  const home = await mkdtemp(path.join(os.tmpdir(), 'deis-plan-'));
+  t.after(() => rm(home, { recursive: true }));
+  const all = { '../outside/values': 'LEAKED=1', '../outside/Dockerfile': Dockerfile, ...files };
+  for (const [name, text] of Object.entries(all)) {
+    await mkdir(path.dirname(path.join(home, 'shop', name)), { recursive: true });
+    await writeFile(path.join(home, 'shop', name), text);
+  }
+  return path.join(home, 'shop');
+}
+
+async function planIn(folder: string, situation: Partial<Situation> = {}) {
+  const plan = makePlan(await readFacts(folderReader, folder), { app: 'shop', existing: new Map(), ...situation });
+  const texts = (notes: readonly { text: string }[]): string => notes.map(({ text }) => text).join('\n');
+  return {
+    plan,
+    chosen: texts(plan.lines.filter(({ isChosen }) => isChosen)),
+    leftOut: texts(plan.leftOut),
+    refusals: texts(plan.refusals),
+    values: Object.fromEntries(chosenLines(plan, 'values', 'envFile').flatMap(({ values }) => [...values])),
+    missing: describeForProgram(plan).missing,
+  };
+}
+const planOf = async (t: TestContext, files: Files, situation?: Partial<Situation>) =>
+  await planIn(await folderOf(t, { Dockerfile, ...files }), situation);
+
+describe('A plan', () => {
+  const PG = { 'requirements.txt': 'psycopg2' };
+  const MIGRATIONS: [Files, string][] = [
+    [{ ...PG, 'manage.py': '' }, 'python manage.py migrate --noinput'],
+    [{ ...PG, 'src/manage.py': '', Dockerfile: 'FROM a\nCOPY src .\n' }, 'python manage.py migrate --noinput'],
+    [{ ...PG, 'alembic.ini': '' }, 'alembic upgrade head'],
+    [{ 'prisma/schema.prisma': 'provider = "postgresql"', 'prisma/migrations/a': '' }, 'npx prisma migrate deploy'],
+    [{ ...dependencies('pg'), 'drizzle.config.ts': '', 'drizzle/meta/_journal.json': '' }, 'npx drizzle-kit migrate'],
+    [{ Gemfile: 'gem "pg"', 'bin/rails': '' }, 'bin/rails db:prepare'],
+    [{ artisan: '' }, 'php artisan migrate --force'],
+    [{ ...PG, 'manage.py': '', Procfile: 'release: mine\r\n' }, 'mine'],
+    [compose('web: { build: ., ports: [80] }', 'migrate: { build: ., command: [up, a b] }'), "up 'a b'"],
+  ];
+  for (const [files, command] of MIGRATIONS)
+    it(`proposes ${command} for ${Object.keys(files).join(', ')}`, async (t) => {
+      assert.ok((await planOf(t, files)).chosen.split('\n').includes(`Release command: ${command}`));
+    });
+
+  it("reads Heroku's add-ons, values and formation", async (t) => {
+    const env = { A: 'a', SIGNER: { generator: 'secret' }, TOKEN: {}, EXTRA: { required: false } };
+    const manifest = { addons: ['heroku-postgresql:mini', { plan: 'heroku-redis' }, 'papertrail'], env, formation: { web: { quantity: 1 }, worker: { quantity: 2 } } };
+    const { chosen, values, missing, leftOut } = await planOf(t, { 'app.json': JSON.stringify(manifest), Procfile: 'worker: work' });
+    assert.match(chosen, /PostgreSQL[^]*Redis[^]*3 web processes\n2 worker processes/);
+    assert.deepEqual([values, missing], [{ A: 'a', SIGNER: { bytes: 32, encoding: 'hex' } }, ['TOKEN']]);
+    assert.match(leftOut, /papertrail/);
+  });
+
+  it("generates the app's own secrets in their forms, and asks for those of other services", async (t) => {
+    const example = 'APP_KEY=\nSECRET_KEY_BASE=\nJWT_SECRET=dev\n# openssl rand -base64 24\nSIGNING_KEY=\n\nSTRIPE_SECRET_KEY=sk_test_1\n# Optional\nSENTRY_DSN=\n\nPORT=3000\nNODE_ENV=development';
+    const { values, missing } = await planOf(t, { '.env.example': example });
+    assert.deepEqual(values, {
+      ...{ APP_KEY: { bytes: 32, encoding: 'base64', prefix: 'base64:' }, SECRET_KEY_BASE: { bytes: 64, encoding: 'hex' } },
+      ...{ JWT_SECRET: { bytes: 32, encoding: 'hex' }, SIGNING_KEY: { bytes: 24, encoding: 'base64' }, NODE_ENV: 'production' },
+    });
+    assert.deepEqual(missing, ['STRIPE_SECRET_KEY']);
+  });
+
+  it("follows Django's settings", async (t) => {
+    const settings = 'BASE = Path(__file__).parent.parent\nMEDIA_ROOT = os.path.join(BASE, "files")\nDEBUG = env("DEBUG", default=True)\nHOSTS = os.environ.get("ALLOWED_HOSTS", "").split(" ")\nA = os.environ["NEEDED"]\nif A:\n    B = os.environ["MAYBE"]';
+    const { chosen, values, missing } = await planOf(t, { 'shop/settings.py': settings, 'shop/celery.py': '', 'requirements.txt': 'celery[redis]' });
+    assert.match(chosen, /Redis[^]*Shared folder at \/app\/files[^]*1 worker process: celery -A shop\.celery worker/);
+    assert.deepEqual([values, missing], [{ DEBUG: 'False', ALLOWED_HOSTS: '\0host shop\0 shop.localhost' }, ['NEEDED']]);
+  });
+
+  it('points the values that named a service to the database and to Redis, and no others', async (t) => {
+    const environment = {
+      DATABASE_URL: 'postgresql+asyncpg://a:b@postgres/c',
+      JDBC: 'jdbc:postgresql://postgres:5432/c',
+      ConnectionStrings__Main: 'Host=postgres;Database=c;Username=a;Password=b',
+      ...{ SQL_HOST: 'postgres', SQL_USER: 'postgres', DB_TYPE: 'postgres', QUEUE_DRIVER: 'redis', REDIS_HOST: 'redis' },
+    };
+    const files = compose(`web: ${JSON.stringify({ build: '.', environment })}`, 'postgres: { image: postgres }', 'redis: { image: valkey/valkey }');
+    const short = JSON.stringify((await planOf(t, files)).values).replaceAll(/\$\{\{(\w)\w+\.(\w+)\}\}/g, '<$1.$2>');
+    assert.deepEqual(JSON.parse(short), {
+      DATABASE_URL: 'postgresql+asyncpg://<d.user>:<d.password>@<d.host>:<d.port>/<d.name>',
+      JDBC: 'jdbc:postgresql://<d.host>:<d.port>/<d.name>',
+      ConnectionStrings__Main: 'Host=<d.host>;Database=<d.name>;Username=<d.user>;Password=<d.password>;port=<d.port>',
+      ...{ SQL_HOST: '<d.host>', SQL_USER: '<d.user>', DB_TYPE: 'postgres', QUEUE_DRIVER: 'redis' },
+      ...{ REDIS_HOST: '<r.host>', REDIS_PORT: '<r.port>', REDIS_PASSWORD: '<r.password>' },
+    });
+  });
+
+  it('sends nothing from .env or the environment unasked, also not through the Compose file', async (t) => {
+    const files = {
+      ...compose('web: { build: ., ports: [80], env_file: more.env, command: "serve $A --password=hunter2", environment: { B: "${A:-usual}", C: "${PATH:-none}" } }'),
+      ...{ '.env': 'A=private-1\nLOCAL=http://localhost:9/private-2', 'more.env': 'D=private-3' },
+    };
+    const { plan, values, leftOut } = await planOf(t, files);
+    assert.deepEqual(values, { B: 'usual', C: 'none' });
+    assert.doesNotMatch(JSON.stringify(describeForProgram(plan)), /private-|hunter2|usual/);
+    assert.doesNotMatch(JSON.stringify(chosenLines(plan, 'process')), /private-/);
+    assert.match(leftOut, /localhost.*: LOCAL/);
+    const agreed = await planOf(t, files, { edits: new Map([['/own', { isChosen: true }]]) });
+    assert.deepEqual(agreed.values, { A: 'private-1', B: 'private-1', C: 'none', D: 'private-3' });
+  });
+
+  it('keeps what the user has set', async (t) => {
+    const settings = { ...DEFAULT_SETTINGS, commands: ['release: mine'] };
+    const existing = new Map([['shop', { ...BARE, configNames: ['SECRET_KEY', 'DATABASE_URL'], settings }]]);
+    const { chosen, values } = await planOf(t, { ...PG, 'manage.py': '', '.env.example': 'SECRET_KEY=' }, { existing });
+    assert.doesNotMatch(chosen, /PostgreSQL|manage/);
+    assert.deepEqual(values, {});
+  });
+
+  it('makes an app public that a page calls from the browser, and never replaces an unrelated app', async (t) => {
+    const files = {
+      ...compose('site: { build: site, ports: [80], depends_on: [api], environment: { VITE_API: "http://localhost:81/v1" } }', 'api: { build: api, ports: ["81:80"] }'),
+      ...{ 'site/Dockerfile': Dockerfile, 'api/Dockerfile': Dockerfile },
+    };
+    const folder = await folderOf(t, files);
+    const { chosen, values } = await planIn(folder);
+    assert.match(chosen, /^App shop, from site\/Dockerfile[^]*^App shop-api/m);
+    assert.deepEqual(values, { VITE_API: '\0address shop-api\0/v1' });
+    const taken = await planIn(folder, { existing: new Map([['shop-api', { ...BARE, isReleased: true }]]) });
+    assert.match(taken.refusals, /would replace the app shop-api/);
+    assert.doesNotMatch(taken.chosen, /shop-api/);
+    const owner = { ...BARE, settings: { ...DEFAULT_SETTINGS, internalName: 'api' } };
+    assert.match((await planIn(folder, { existing: new Map([['old', owner]]) })).leftOut, /api, which leads to the app old/);
+  });
+
+  const REFUSED: [Files, RegExp][] = [
+    [dependencies('mysql2'), /uses mysql2/],
+    [dependencies('better-sqlite3'), /uses SQLite/],
+    [compose('web: { build: . }', 'db: { image: "mariadb:11" }'), /db \(mariadb\) can't run here/],
+    [compose('web: { build: ., volumes: ["/var/run/docker.sock:/var/run/docker.sock"] }'), /Docker socket/],
+    [compose('web: { build: ., volumes: ["data:/data"] }'), /keeps data in \/data/],
+    [compose('web: { build: ., privileged: true }'), /"privileged"/],
+    [compose('web: { build: ., ports: [80] }', 'run: { image: a/run, environment: { U: "http://web:81" } }'), /second port/],
+  ];
+  for (const [files, reason] of REFUSED)
+    it(`names what can't work: ${reason.source}`, async (t) => assert.match((await planOf(t, files)).refusals, reason));
+
+  it('is printed by a first push, without what the app has', async (t) => {
+    const folder = await folderOf(t, { Dockerfile, ...dependencies('pg', 'bullmq') });
+    const [, ...lines] = await describeOffer(folder, 'shop', { ...BARE, hasDatabase: true });
+    assert.deepEqual(lines, ['  - Redis, for bullmq (package.json)']);
+    assert.deepEqual(await describeOffer(await folderOf(t, { Dockerfile }), 'shop', BARE), []);
+  });
+});
+
+describe('A Compose file', { timeout: 60_000 }, () => {
+  const levels = (line: (before: string) => string): string =>
+    ['l0: &l0 { a: b }', ...Array.from({ length: 40 }, (_, n) => `l${n + 1}: &l${n + 1} ${line(`*l${n}`)}`)].join('\n');
+  const BAD: [string, Files, RegExp][] = [
+    ['a bomb of lists', { 'compose.yaml': levels((before) => `[${before}, ${before}]`) }, /expand to more/],
+    ['a bomb of merges', { 'compose.yaml': levels((before) => `{ <<: [${before}, ${before}] }`) }, /expand to more/],
+    ['an alias of itself', { 'compose.yaml': 'services: &a { web: *a }' }, /expand to more/],
+    ['deep nesting', { 'compose.yaml': `a: ${'['.repeat(50_000)}${']'.repeat(50_000)}` }, /not valid YAML/],
+    ['a bomb in .env', { ...compose('a: { image: a }'), '.env': `A0=aa\n${Array.from({ length: 60 }, (_, n) => `A${n + 1}=\${A${n}}\${A${n}}`).join('\n')}` }, /more than/],
+    ['a cycle', compose('a: { extends: b }', 'b: { extends: a }'), /extends itself/],
+    ['a mistake', { 'compose.yaml': 'services:\n  a: "secret\n b: [' }, /^(?!.*secret).*Line \d of compose\.yaml/],
+    ['env_file outside', compose('a: { image: a, env_file: ../outside/values }'), /outside the folder/],
+    ['env_file with backslashes', compose('a: { image: a, env_file: ..\\outside\\values }'), /outside the folder/],
+    ['an absolute path from .env', { ...compose('a: { image: a, env_file: $F }'), '.env': 'F=/outside' }, /outside the folder/],
+    ['extends outside', compose('a: { extends: { file: ../outside/values, service: a } }'), /outside the folder/],
+    ['include outside', { 'compose.yaml': 'include: [../outside/values]' }, /outside the folder/],
+    ['a build outside', compose('a: { build: ../outside }'), /outside the folder/],
+    ['a Dockerfile outside', compose('a: { build: { dockerfile: ../outside/Dockerfile } }'), /outside the folder/],
+    ['a linked env_file', compose('a: { image: a, env_file: link/values }'), /leads out of the folder/],
+    ['a linked build', compose('a: { build: link }'), /leads out of the folder/],
+  ];
+  for (const [title, files, reason] of BAD)
+    it(`is refused for ${title}, and the Dockerfile can still be deployed`, async (t) => {
+      const folder = await folderOf(t, { Dockerfile, ...files });
+      await symlink(path.join(folder, '../outside'), path.join(folder, 'link'), 'junction');
+      const { plan, refusals, chosen } = await planIn(folder);
+      assert.match(refusals, reason);
+      assert.match(chosen, /^App shop, from Dockerfile/);
+      assert.doesNotMatch(JSON.stringify(describeForProgram(plan)), /LEAKED/);
+    });
+
+  it('keeps any text whose dollar signs are doubled, and refuses no other text with a crash', () => {
+    const texts = fc.array(fc.constantFrom('$', '{', '}', 'A', ':-', ':?', '+', ' ', '\n')).map((parts) => parts.join(''));
+    fc.assert(
+      fc.property(texts, (text) => {
+        assert.equal(interpolate(text.replaceAll('$', '$$$$'), new Map()), text);
+        try {
+          interpolate(text, new Map([['A', '$A']]));
+        } catch (error) {
+          assert.ok(ClusterError.is(error, 'invalidInput'));
+        }
+      }),
+      { seed: 48 },
+    );
+  });
+});

@@ -1,4 +1,5 @@
 /** The plan for programs, which are asked nothing. */
+import { stat } from 'node:fs/promises';
 import path from 'node:path';
 import { chosenLines, describeForProgram, type Plan } from '../../core/apps/plan/plan';
 import { hasAbility } from '../../core/model/abilities';
@@ -7,6 +8,7 @@ import { invalidInput } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import { isBilled, isOnComputer } from '../../core/model/providers';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { isPlatformInstalled } from '../../core/model/units';
 import { findLastDeploy } from '../apps/lastDeploys';
 import type { Command, Services } from '../calls/services';
 import { withProgress } from '../progress';
@@ -15,7 +17,6 @@ import { findCluster } from './deployCluster';
 import { writeFiles } from './offerDockerfile';
 import { readApps, usesCompose } from './planFolder';
 import { recallEdits, recallPlan, rememberPlan } from './planMemory';
-import { stat } from 'node:fs/promises';
 
 async function readPlan(services: Services, folder: string, cluster: ClusterSnapshot | undefined, app: string) {
   const { plans } = await services.operator.get();
@@ -43,8 +44,8 @@ export const showPlan: Command = async (services, call) => {
   const folder = args.absolutePath('folder');
   const { plans } = await services.operator.get();
   const [only, ...more] = services.operator.snapshots();
-  const isImplied = only !== undefined && more.length === 0 && hasAbility(only, 'databases');
-  const cluster = args.has('cluster') || isImplied ? await findCluster(services, call) : undefined;
+  const isImplied = only !== undefined && more.length === 0 && isPlatformInstalled(only) && hasAbility(only, 'databases');
+  const cluster = args.has('cluster') ? await findCluster(services, call) : isImplied ? only : undefined;
   const usual =
     findLastDeploy(services, { kind: 'docker', folder })?.app ?? suggestAppName(plans.rules, path.basename(folder));
   return describeForProgram((await readPlan(services, folder, cluster, args.string('app', usual ?? 'app'))).plan);

@@ -60,7 +60,10 @@ describe("The plan before an app's first release", () => {
       ...{ id: 'one', name: 'one', provider: 'local', state: 'healthy', software: SWARM, nodes: [], units: [] },
       ...{ platform: { state: 'complete' }, database: { databases: stores.databases }, redis: stores.redis },
     });
-    const details = async (name: string) => ({ configNames: Object.keys(app(name).config), settings: app(name).settings });
+    const details = async (name: string) => ({
+      configNames: Object.keys(app(name).config),
+      settings: app(name).settings,
+    });
     const operations = {
       rulesOf: () => swarmPlatform.apps.rules,
       list: async () => [...apps].map(([id, { structure }]) => ({ id, structure })),
@@ -73,10 +76,15 @@ describe("The plan before an app's first release", () => {
         if (failing === `values of ${name}`) throw new vscode.CancellationError();
         Object.assign(app(name).config, values);
       },
-      setSettings: async (_id: string, name: string, changes: object) => (app(name).settings = { ...app(name).settings, ...changes }),
+      setSettings: async (_id: string, name: string, changes: object) =>
+        (app(name).settings = { ...app(name).settings, ...changes }),
     };
     const platform = {
-      apps: { rules: swarmPlatform.apps.rules, readDetails: (_: unknown, name: string) => details(name), readConfig: async (_: unknown, name: string) => ({ ...app(name).config }) },
+      apps: {
+        rules: swarmPlatform.apps.rules,
+        readDetails: (_: unknown, name: string) => details(name),
+        readConfig: async (_: unknown, name: string) => ({ ...app(name).config }),
+      },
     };
     const run = { platform, provider: {}, journal: { data: { nodes: [], domain: 'example.test' } } };
     const parts = {
@@ -85,7 +93,12 @@ describe("The plan before an app's first release", () => {
       snapshotOf: cluster,
     } as unknown as OperatorParts;
     const store = (kind: keyof typeof stores) => ({
-      plan: async (_id: string, name: string) => ({ app: name, further: [], existing: stores[kind].find((each) => each.app === name)?.state, hasOwnValue: false }),
+      plan: async (_id: string, name: string) => ({
+        app: name,
+        further: [],
+        existing: stores[kind].find((each) => each.app === name)?.state,
+        hasOwnValue: false,
+      }),
       add: async (_id: string, name: string) => stores[kind].push({ app: name, state: 'attached' }),
     });
     const core = {
@@ -126,17 +139,26 @@ describe("The plan before an app's first release", () => {
     try {
       await deployApp(services, readCall(vscode.Uri.file(folder)));
       await then?.();
-      return { lists: lists.lists, boxes: boxes.shown.map(({ text }) => text).filter((text) => !text.includes('is running at')) };
+      return {
+        lists: lists.lists,
+        boxes: boxes.shown.map(({ text }) => text).filter((text) => !text.includes('is running at')),
+      };
     } finally {
       lists.restore();
       boxes.restore();
     }
   }
-  const program = (args: object = { plan: true }) => deployApp(services, readCall({ cluster: 'one', app: 'shop', folder, ...args }));
-  const askForPlan = async () => (await showPlan(services, readCall({ folder }))) as ReturnType<typeof describeForProgram>;
+  const program = (args: object = { plan: true }) =>
+    deployApp(services, readCall({ cluster: 'one', app: 'shop', folder, ...args }));
+  const askForPlan = async () =>
+    (await showPlan(services, readCall({ folder }))) as ReturnType<typeof describeForProgram>;
 
   it('one confirmation sets up a Compose project, and the next deploy asks nothing', async () => {
-    write({ Dockerfile: DOCKERFILE, 'compose.yaml': COMPOSE, '.env': 'TOKEN=secret-1\nCOLOUR=secret-2\nCACHE=localhost:11211' });
+    write({
+      Dockerfile: DOCKERFILE,
+      'compose.yaml': COMPOSE,
+      '.env': 'TOKEN=secret-1\nCOLOUR=secret-2\nCACHE=localhost:11211',
+    });
     assert.equal((await click(['Cancel'])).lists.length, 1);
     assert.deepEqual([apps.size, deployed], [0, []]);
     const first = await click(['Deploy with .env']);
@@ -145,7 +167,11 @@ describe("The plan before an app's first release", () => {
     const { SECRET_KEY = '', ...others } = app().config;
     assert.match(SECRET_KEY, /^[\da-f]{64}$/);
     assert.deepEqual(others, {
-      ...{ DB_HOST: '${{database.host}}', API_URL: 'http://shop-api.internal:3000/v1', SITE_URL: 'http://shop.example.test' },
+      ...{
+        DB_HOST: '${{database.host}}',
+        API_URL: 'http://shop-api.internal:3000/v1',
+        SITE_URL: 'http://shop.example.test',
+      },
       ...{ TOKEN: 'secret-1', COLOUR: 'secret-2' },
     });
     assert.deepEqual(app().settings.commands, ['jobs: work hard']);
@@ -155,7 +181,10 @@ describe("The plan before an app's first release", () => {
     });
     assert.deepEqual(stores.databases, [{ app: 'shop', state: 'attached' }]);
     assert.deepEqual(await click(), { lists: [], boxes: [] });
-    const [api, own] = [{ kind: 'image', image: 'team/api', port: 3000 }, { kind: 'docker', folder }];
+    const [api, own] = [
+      { kind: 'image', image: 'team/api', port: 3000 },
+      { kind: 'docker', folder },
+    ];
     assert.deepEqual(deployed, [
       ['shop-api', { ...api, counts: { web: 3 } }],
       ['shop', { ...own, counts: { web: 3, jobs: 1 } }],
@@ -166,7 +195,16 @@ describe("The plan before an app's first release", () => {
 
   it('the user changes lines, and is asked for a required value instead of sending .env', async () => {
     write({ Dockerfile: DOCKERFILE, 'compose.yaml': COMPOSE, '.env': 'TOKEN=secret-1\nCOLOUR=secret-2' });
-    const picks = ['1 jobs', 'number', 'PostgreSQL', 'Leave Out', 'Private app', 'Leave Out', 'App shop', 'Deploy Without'];
+    const picks = [
+      '1 jobs',
+      'number',
+      'PostgreSQL',
+      'Leave Out',
+      'Private app',
+      'Leave Out',
+      'App shop',
+      'Deploy Without',
+    ];
     const { boxes } = await click(picks, ['4', 'store', 'typed']);
     assert.match(boxes.at(-1) ?? '', /TOKEN for store/);
     assert.deepEqual([[...apps.keys()], stores.databases], [['store'], []]);
@@ -208,7 +246,10 @@ describe("The plan before an app's first release", () => {
   });
 
   it("what can't work is named first, and a program gets nothing of it", async () => {
-    write({ Dockerfile: DOCKERFILE, 'compose.yaml': 'services:\n  web: { build: ., depends_on: [db] }\n  db: { image: mysql }' });
+    write({
+      Dockerfile: DOCKERFILE,
+      'compose.yaml': 'services:\n  web: { build: ., depends_on: [db] }\n  db: { image: mysql }',
+    });
     assert.match((await click()).lists.join(), /Deploy Anyway.*db \(mysql\) can't run here/);
     await assert.rejects(program(), /Nothing was created\. The service db/);
     assert.equal(apps.size, 0);
@@ -232,7 +273,10 @@ describe("The plan before an app's first release", () => {
     failing = undefined;
     await program();
     assert.deepEqual([app().config['SECRET_KEY'], app('shop-api').config['SECRET_KEY']], [SECRET_KEY, SECRET_KEY]);
-    assert.deepEqual([app().config['TOKEN'], app().config['SITE_URL'], app().config['COLOUR']], ['mine', 'mine', undefined]);
+    assert.deepEqual(
+      [app().config['TOKEN'], app().config['SITE_URL'], app().config['COLOUR']],
+      ['mine', 'mine', undefined],
+    );
     assert.deepEqual([stores.databases.length, app('shop-api').settings.isPrivate], [1, true]);
   });
 

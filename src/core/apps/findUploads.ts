@@ -17,7 +17,12 @@ const UPLOADS: readonly (Rule & { readonly place: string })[] = [
     place: 'uploads',
   },
   { files: PACKAGE, pattern: /"@strapi\/strapi"\s*:/, sign: "Strapi's media library", place: 'public/uploads' },
-  { files: /collections\/Media\.ts$/, pattern: /staticDir:.{0,80}public\/media/, sign: "Payload's uploads", place: 'public/media' },
+  {
+    files: /collections\/Media\.ts$/,
+    pattern: /staticDir:.{0,80}public\/media/,
+    sign: "Payload's uploads",
+    place: 'public/media',
+  },
   { files: PACKAGE, pattern: /"payload"\s*:/, sign: "Payload's uploads", place: 'media' },
   { files: SETTINGS, pattern: /^MEDIA_ROOT\s*=/m, sign: "Django's MEDIA_ROOT", place: 'media' },
   { files: PYTHON, pattern: /(?<![\w.-])(flask[-_](?:re)?upload(?:s|ed))(?![\w.-])/i, place: 'uploads' },

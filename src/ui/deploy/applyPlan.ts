@@ -75,7 +75,15 @@ export function sourcesOf(plan: Plan, isApplied: boolean): AppSource[] {
     .flatMap(({ app, deploys, isDone }) =>
       deploys === undefined || !(isApplied || isDone)
         ? []
-        : { app, source: { ...deploys, ...(isApplied && { counts: { ...(hasOnlyWorkers(app) && { web: 0 }), ...Object.fromEntries(countsOf(app)) } }) } },
+        : {
+            app,
+            source: {
+              ...deploys,
+              ...(isApplied && {
+                counts: { ...(hasOnlyWorkers(app) && { web: 0 }), ...Object.fromEntries(countsOf(app)) },
+              }),
+            },
+          },
     )
     .reverse();
 }

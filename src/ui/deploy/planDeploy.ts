@@ -66,7 +66,7 @@ export async function planDeploy(
     return (
       deployment && {
         ...deployment,
-        setsTarget: named?.setsTarget === true || (deployment.app !== named?.app && !asksWhere),
+        setsTarget: named.setsTarget === true || (deployment.app !== named.app && !asksWhere),
       }
     );
   }

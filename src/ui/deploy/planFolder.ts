@@ -71,8 +71,7 @@ async function settleSources(
   const rules = (await services.operator.get()).apps.rulesOf(cluster.id);
   const settled: AppSource[] = [];
   for (const { app, source } of sources) {
-    const isOpen =
-      source.kind === 'docker' && source.port === undefined && source.counts?.['web'] !== 0;
+    const isOpen = source.kind === 'docker' && source.port === undefined && source.counts?.['web'] !== 0;
     const answered = isOpen ? await askForSource(services, rules, source, { context: asksWhere }) : source;
     if (answered === undefined) return undefined;
     settled.push({ app, source: answered });

@@ -44,7 +44,8 @@ export const showPlan: Command = async (services, call) => {
   const folder = args.absolutePath('folder');
   const { plans } = await services.operator.get();
   const [only, ...more] = services.operator.snapshots();
-  const isImplied = only !== undefined && more.length === 0 && isPlatformInstalled(only) && hasAbility(only, 'databases');
+  const isImplied =
+    only !== undefined && more.length === 0 && isPlatformInstalled(only) && hasAbility(only, 'databases');
   const cluster = args.has('cluster') ? await findCluster(services, call) : isImplied ? only : undefined;
   const usual =
     findLastDeploy(services, { kind: 'docker', folder })?.app ?? suggestAppName(plans.rules, path.basename(folder));

@@ -7,7 +7,14 @@ import { after, before, describe } from 'node:test';
 import { ROOT } from '../../../scripts/shared/root.mjs';
 import * as ui from '../../ui/recipes.mjs';
 import { storySteps } from '../../ui/storySteps.mjs';
-import { confirmPlan, copyGuestbook, findEntryInPsql, findEntryOnPage, signGuestbook, waitForDatabase } from './guestbook.mjs';
+import {
+  confirmPlan,
+  copyGuestbook,
+  findEntryInPsql,
+  findEntryOnPage,
+  signGuestbook,
+  waitForDatabase,
+} from './guestbook.mjs';
 import { makeHome, openLocalWindow } from './localWindow.mjs';
 
 const MINUTE = 60_000;

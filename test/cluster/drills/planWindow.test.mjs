@@ -39,7 +39,10 @@ async function deployAndOpen(app, { deploy, planSays }, use) {
     });
     await page.getByRole('button', { name: 'Deploy This Folder' }).click();
     await ui.question(page, `Deploy ${app} to a new cluster with this plan?`);
-    await ui.webview(page).getByRole('heading', { name: `Plan for ${app}` }).waitFor();
+    await ui
+      .webview(page)
+      .getByRole('heading', { name: `Plan for ${app}` })
+      .waitFor();
     const text = await ui.webview(page).locator('body').innerText();
     for (const expected of planSays) assert.match(text, expected);
     await saveWindow(opened, `plan-${app}`);
@@ -65,7 +68,10 @@ async function deployAndOpen(app, { deploy, planSays }, use) {
 it('Miniflux gets its database, and its password from .env', { timeout: 15 * MINUTE }, () =>
   deployAndOpen(
     'miniflux',
-    { deploy: 'Deploy with .env', planSays: [/PostgreSQL database, in place of the service db/, /your own ADMIN_PASSWORD/] },
+    {
+      deploy: 'Deploy with .env',
+      planSays: [/PostgreSQL database, in place of the service db/, /your own ADMIN_PASSWORD/],
+    },
     async (_, tab) => {
       await tab.locator('#form-username').fill('admin');
       await tab.locator('#form-password').fill('a long password');
@@ -80,7 +86,9 @@ it('Django gets a database, Redis, a worker, a shared folder and a private app',
     'photos',
     { deploy: ui.DEPLOY, planSays: [/1 worker process/, /Left out[^]*The command of web[^]*The service mail/] },
     async (page, tab) => {
-      await tab.locator('input').setInputFiles({ name: 'cat.txt', mimeType: 'text/plain', buffer: Buffer.from('a cat') });
+      await tab
+        .locator('input')
+        .setInputFiles({ name: 'cat.txt', mimeType: 'text/plain', buffer: Buffer.from('a cat') });
       await tab.getByRole('button', { name: 'Upload' }).click();
       const caption = tab.getByText('A photo of a cat, through the entry point');
       for (let tries = 0; tries < 30 && !(await caption.isVisible()); tries++) {

@@ -26,12 +26,16 @@ const script = (name: string): Promise<unknown> => import(pathToFileURL(path.res
 const wordsOf = (command: string | undefined): string[] | undefined =>
   command === undefined
     ? undefined
-    : execFileSync('sh', ['-c', `printf '%s\\0' ${command}`], { encoding: 'utf8' }).split('\0').slice(0, -1);
+    : execFileSync('sh', ['-c', `printf '%s\\0' ${command}`], { encoding: 'utf8' })
+        .split('\0')
+        .slice(0, -1);
 
 function ours({ image, build, command, entrypoint, variables, ports, volumes, dependsOn, replicas }: Service) {
   const values = (isForBuild: boolean) =>
     Object.fromEntries(
-      variables.filter((each) => (each.isForBuild ?? false) === isForBuild).map(({ name, own, value }) => [name, own?.value ?? value]),
+      variables
+        .filter((each) => (each.isForBuild ?? false) === isForBuild)
+        .map(({ name, own, value }) => [name, own?.value ?? value]),
     );
   return {
     ...{ image, build, replicas, args: values(true), environment: values(false) },
@@ -49,7 +53,9 @@ function theirs(folder: string, { image = '', build, ports = [], volumes = [], .
     ...{ replicas: service.deploy?.replicas, args: build?.args ?? {}, environment: service.environment ?? {} },
     ...{ command: service.command ?? undefined, entrypoint: service.entrypoint ?? undefined },
     dependsOn: Object.keys(service.depends_on ?? {}).sort(),
-    ports: ports.flatMap(({ target, published, protocol }) => (protocol === 'tcp' ? `${published ?? target}:${target}` : [])).sort(),
+    ports: ports
+      .flatMap(({ target, published, protocol }) => (protocol === 'tcp' ? `${published ?? target}:${target}` : []))
+      .sort(),
     volumes: volumes.map(({ source = '', target }) => `${inside(source)}:${target}`).sort(),
   };
 }
@@ -67,11 +73,15 @@ for (const [name = '', ...files] of CASES)
     if (reason !== undefined) return t.skip(reason);
     const [program = '', ...words] = ((await script('compose.mjs')) as { prepareCompose(): string[] }).prepareCompose();
     const folder = path.resolve('test/fixtures', name);
-    const printed = execFileSync(program, [...words, ...files.flatMap((file) => ['-f', file]), 'config', '--format=json'], {
-      cwd: folder,
-      env: { DOCKER_CONFIG: path.join(folder, 'none') },
-      encoding: 'utf8',
-    });
+    const printed = execFileSync(
+      program,
+      [...words, ...files.flatMap((file) => ['-f', file]), 'config', '--format=json'],
+      {
+        cwd: folder,
+        env: { DOCKER_CONFIG: path.join(folder, 'none') },
+        encoding: 'utf8',
+      },
+    );
     // Its output is a Compose file again, so it doubles each dollar sign.
     const reference = JSON.parse(printed.replaceAll('$$', '$')) as { services: Record<string, Reference> };
     const names = readdirSync(folder).filter((file) => !file.endsWith('.yaml') || files.includes(file));

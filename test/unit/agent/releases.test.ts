@@ -28,7 +28,14 @@ const deployed = (app: AppRecord, tag: string, procfile?: string): AppRecord =>
   withRelease(app, tag, 'Deploy', { config: {}, build: { ...built({}, procfile).build, tag } });
 
 it("The commands in an app's settings add to its Procfile, and may use those of the image", () => {
-  const Config = { Env: [], Cmd: ['serve'], Entrypoint: ['env', 'A=b c'], ExposedPorts: [], Volumes: [], StopSignal: '' };
+  const Config = {
+    Env: [],
+    Cmd: ['serve'],
+    Entrypoint: ['env', 'A=b c'],
+    ExposedPorts: [],
+    Volumes: [],
+    StopSignal: '',
+  };
   const commands = ['jobs: $ENTRYPOINT work a:b', 'copy: $CMD', 'release: old'];
   const source = { procfile: parseProcfile('release: new') };
   const { procfile = [] } = withCommands(source, { Id: '', Size: 1, Config }, { settings: { commands } });

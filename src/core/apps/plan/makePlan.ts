@@ -162,7 +162,10 @@ function refuseOtherPorts(app: App, apps: readonly App[]): void {
     const { web } = apps.find(({ services }) => services.some(({ hosts }) => hosts.includes(host))) ?? { web: null };
     const isOther = port !== undefined && web?.ports.length !== 0 && web?.ports[0]?.target !== Number(port);
     if (web !== null && (web?.hosts.includes(host) !== true || isOther))
-      app.refuse(`${variable.name} of ${app.name} points to a worker or to a second port, but only the web port of an app can be reached.`, variable.source);
+      app.refuse(
+        `${variable.name} of ${app.name} points to a worker or to a second port, but only the web port of an app can be reached.`,
+        variable.source,
+      );
   }
 }
 
@@ -171,9 +174,14 @@ export function makePlan(facts: Facts, situation: Situation): Plan {
   const refused = new Set<string>();
   const plan = draftPlan(facts, situation, refused);
   const isNew = (id: string): boolean => plan.lines.some((line) => line.id === id && !line.isDone);
-  const off = [...refused].filter((id) => id !== '/app' && isNew(id)).map((id) => [id, { isChosen: false, ...situation.edits?.get(id) }] as const);
+  const off = [...refused]
+    .filter((id) => id !== '/app' && isNew(id))
+    .map((id) => [id, { isChosen: false, ...situation.edits?.get(id) }] as const);
   if (off.length === 0) return plan;
-  return { ...draftPlan(facts, { ...situation, edits: new Map([...(situation.edits ?? []), ...off]) }, refused), refusals: plan.refusals };
+  return {
+    ...draftPlan(facts, { ...situation, edits: new Map([...(situation.edits ?? []), ...off]) }, refused),
+    refusals: plan.refusals,
+  };
 }
 
 /** `refused` gets the ids of the apps that have a refusal. */

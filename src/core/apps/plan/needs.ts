@@ -145,11 +145,17 @@ async function findMigration(files: SentFiles, dockerfile: string): Promise<Comm
   /** The path in the container, if the image starts in the file's top folder or has only that folder. */
   const inImage = (file: string): string => {
     const top = file.slice(0, file.indexOf('/') + 1);
-    const isCopiedAlone = dockerfile.split('\n').some((line) => /^COPY (?:--\S+ |)(?:\.\/|)(\w+)\/? (?:\.\/?|\/\w+\/?)\s*$/.exec(line)?.[1] === top.slice(0, -1));
+    const isCopiedAlone = dockerfile
+      .split('\n')
+      .some((line) => /^COPY (?:--\S+ |)(?:\.\/|)(\w+)\/? (?:\.\/?|\/\w+\/?)\s*$/.exec(line)?.[1] === top.slice(0, -1));
     return workDir.endsWith(`/${top}`) || isCopiedAlone ? file.slice(top.length) : file;
   };
   const find = (pattern: RegExp): string | undefined =>
-    files.names.find((name) => isPlain(name) && pattern.test(name.endsWith('manage.py') || /alembic|prestart/.test(name) ? inImage(name) : name));
+    files.names.find(
+      (name) =>
+        isPlain(name) &&
+        pattern.test(name.endsWith('manage.py') || /alembic|prestart/.test(name) ? inImage(name) : name),
+    );
   const having = (pattern: RegExp, command: (file: string) => string, isSure = true): Command | undefined => {
     const source = find(pattern);
     return source === undefined ? undefined : { command: command(source), source, isSure };
@@ -170,7 +176,9 @@ async function findMigration(files: SentFiles, dockerfile: string): Promise<Comm
     having(/^(?:\w+\/|)manage\.py$/, (file) => `python ${inImage(file)} migrate --noinput`) ??
     having(/^(?:scripts\/|)prestart\.sh$/, (file) => `bash ${inImage(file)}`) ??
     having(/^alembic\.ini$/, () => 'alembic upgrade head') ??
-    (files.names.includes('migrations/alembic.ini') ? { command: 'flask db upgrade', source: 'migrations/alembic.ini' } : undefined) ??
+    (files.names.includes('migrations/alembic.ini')
+      ? { command: 'flask db upgrade', source: 'migrations/alembic.ini' }
+      : undefined) ??
     having(/^rel\/overlays\/bin\/migrate$/, () => 'bin/migrate') ??
     having(/^bin\/rails$/, () => 'bin/rails db:prepare') ??
     having(/^artisan$/, () => 'php artisan migrate --force') ??
@@ -283,5 +291,8 @@ export async function readNeeds(
 export function needsOfImage(services: readonly Service[]): Needs {
   const { source } = services.find(({ command = '' }) => /\bbundle exec (?:rails|puma)\b/.test(command)) ?? {};
   if (source === undefined) return {};
-  return { migration: { command: 'bundle exec rails db:prepare', source }, variables: [{ name: 'SECRET_KEY_BASE', source }] };
+  return {
+    migration: { command: 'bundle exec rails db:prepare', source },
+    variables: [{ name: 'SECRET_KEY_BASE', source }],
+  };
 }

@@ -43,7 +43,13 @@ export interface Facts {
 
 const MAX_APPS = 10;
 const FOR_DEVELOPMENT = /(?:^|[./_-])(?:dev|development|local|devcontainer|sail|test)(?:$|[./_-])/i;
-const FOR_PRODUCTION = ['Dockerfile.prod', 'Dockerfile.production', 'prod.Dockerfile', 'Containerfile', 'docker/Dockerfile'];
+const FOR_PRODUCTION = [
+  'Dockerfile.prod',
+  'Dockerfile.production',
+  'prod.Dockerfile',
+  'Containerfile',
+  'docker/Dockerfile',
+];
 /** Such an image runs the code that a Compose file mounts into it. */
 const RUNTIME = /^(?:node|python|golang|ruby|php|bun|deno)$/;
 
@@ -136,10 +142,14 @@ function withMainFirst(groups: Group[], own: Build, others: Facts['others'], isF
       build === undefined &&
       (others.some((other) => uses(services, other)) ||
         services.some(
-          ({ name, image }) => /^(?:app|web)$/.test(name) || shortName(image) === path.basename(own.folder) || RUNTIME.test(shortName(image)),
+          ({ name, image }) =>
+            /^(?:app|web)$/.test(name) ||
+            shortName(image) === path.basename(own.folder) ||
+            RUNTIME.test(shortName(image)),
         ));
     const itself = ranked.find(isItself);
-    const isPublished = own.dockerfile === undefined && itself?.services.some(({ image }) => !RUNTIME.test(shortName(image)));
+    const isPublished =
+      own.dockerfile === undefined && itself?.services.some(({ image }) => !RUNTIME.test(shortName(image)));
     if (itself !== undefined) return isPublished === true ? first(itself) : first(itself, own);
     return [
       { build: own, services: [] },

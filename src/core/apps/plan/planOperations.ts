@@ -40,7 +40,11 @@ function generate({ bytes, encoding, prefix = '', count = 1 }: Secret): string {
 }
 
 /** Puts in the marks of `hostMark` and `addressMark`. */
-async function readAddresses(run: PlatformRun, main: string, known: string | undefined): Promise<(value: string) => string> {
+async function readAddresses(
+  run: PlatformRun,
+  main: string,
+  known: string | undefined,
+): Promise<(value: string) => string> {
   const domain = known ?? run.journal.data.domain ?? LOCAL_DOMAIN;
   const { certificates = [] } = await run.platform.apps.readDetails(run, main);
   const scheme = certificates.some(({ state }) => state === 'issued' || state === 'ordering') ? 'https' : 'http';

@@ -54,7 +54,12 @@ export function findProcesses({ services, build, needs }: Part, all: readonly Se
     (isCalled ? servers[0] : undefined);
 
   // The file names a Dockerfile for development, or mounts the code into a bare image, and another Dockerfile is deployed.
-  const isOtherBuild = build !== undefined && web !== undefined && (web.build === undefined ? build.dockerfile === undefined : web.build.dockerfile !== build.dockerfile || /^(?:dev|local)/.test(web.build.target));
+  const isOtherBuild =
+    build !== undefined &&
+    web !== undefined &&
+    (web.build === undefined
+      ? build.dockerfile === undefined
+      : web.build.dockerfile !== build.dockerfile || /^(?:dev|local)/.test(web.build.target));
 
   /** The values that choose the role of a process, such as `MODE=worker`. */
   const ownValues = (service: Service): Variable[] =>
@@ -67,7 +72,9 @@ export function findProcesses({ services, build, needs }: Part, all: readonly Se
 
   function commandOf(service: Service): string | undefined {
     const { name, source, command, entrypoint } = service;
-    const isLocal = isForDevelopment(`${entrypoint ?? ''} ${command ?? ''}`) || (service === web && isOtherBuild && command !== undefined);
+    const isLocal =
+      isForDevelopment(`${entrypoint ?? ''} ${command ?? ''}`) ||
+      (service === web && isOtherBuild && command !== undefined);
     if (isLocal && (service !== web || has('CMD') || has('ENTRYPOINT'))) {
       const inner = /\bcelery .{1,500}/.exec(command ?? '')?.[0];
       if (inner !== undefined && !/["']/.test(inner)) return inner;
@@ -127,7 +134,9 @@ export function findProcesses({ services, build, needs }: Part, all: readonly Se
   });
   const ownPort = webCommand === undefined ? ports.port : undefined;
   // The port and the paths are those of the other image.
-  const ofOtherBuild = isOtherBuild ? web.variables.filter(({ name, value }) => name === 'PORT' || value?.startsWith('/') === true) : [];
+  const ofOtherBuild = isOtherBuild
+    ? web.variables.filter(({ name, value }) => name === 'PORT' || value?.startsWith('/') === true)
+    : [];
   const ofRoles = new Set([...services.flatMap(ownValues), ...ofOtherBuild]);
   return {
     types: [...types.values()],

@@ -34,8 +34,15 @@ export function addStores(role: keyof typeof STORES, apps: readonly App[], { oth
       : undefined;
     // A framework may bring its client along, so that only the example of the configuration shows the need.
     const isAsked = (each: (typeof app.all)[number]): boolean =>
-      url.test(sampleOf(each)) || (each.name === DATABASE_VARIABLE && role === 'postgres' && each.example === '' && (needs.sqlite ?? needs.otherStore) === undefined);
-    const value = apps.length === 1 ? app.all.find((each) => (each.example ?? each.value ?? each.own) !== undefined && isAsked(each)) : undefined;
+      url.test(sampleOf(each)) ||
+      (each.name === DATABASE_VARIABLE &&
+        role === 'postgres' &&
+        each.example === '' &&
+        (needs.sqlite ?? needs.otherStore) === undefined);
+    const value =
+      apps.length === 1
+        ? app.all.find((each) => (each.example ?? each.value ?? each.own) !== undefined && isAsked(each))
+        : undefined;
     const source = service?.source ?? (library && app.inFolder(library.source)) ?? value?.source;
     if (source === undefined) continue;
     const [owner] = having;
@@ -58,7 +65,7 @@ export function addStores(role: keyof typeof STORES, apps: readonly App[], { oth
     const reason =
       service === undefined ? library && `, for ${library.sign}` : `, in place of the service ${service.name}`;
     const what = role === 'postgres' && names.length > 0 ? `${title}s: the app's own, ${names.join(', ')}` : title;
-    const hasVector = /vector/.test(service?.image ?? '');
+    const hasVector = service?.image.includes('vector') === true;
     const step = role === 'postgres' ? ({ kind: 'database', names, hasVector } as const) : ({ kind: 'redis' } as const);
     const text = hasOwn
       ? `${what}, in place of your own ${variable}`
@@ -66,7 +73,8 @@ export function addStores(role: keyof typeof STORES, apps: readonly App[], { oth
     if (app.add(role, step, text, source, { isDone, isChosen: isLikely && !hasOwn }) || isDone) having.add(app);
     const extension = having.has(app) ? /postgis|timescale/.exec(service?.image ?? '')?.[0] : undefined;
     // A published image usually works without it.
-    if (extension !== undefined && app.build === undefined) app.leaveOut(`The extension ${extension}, which the cluster's PostgreSQL lacks`, source);
+    if (extension !== undefined && app.build === undefined)
+      app.leaveOut(`The extension ${extension}, which the cluster's PostgreSQL lacks`, source);
     else if (extension !== undefined) app.refuse(`The cluster's PostgreSQL lacks the extension ${extension}.`, source);
     for (const other of services.filter(
       (each) => each !== service && !each.image.includes('bouncer') && uses(app.services, each),
@@ -79,11 +87,7 @@ export function addStores(role: keyof typeof STORES, apps: readonly App[], { oth
   return having;
 }
 
-export function addStorage(
-  app: App,
-  hasDatabase: boolean,
-  { lacksBucket = false }: Situation,
-): void {
+export function addStorage(app: App, hasDatabase: boolean, { lacksBucket = false }: Situation): void {
   const { needs, found } = app;
   const volumes = findVolumes(app, hasDatabase);
   const hasOwnStore = hasDatabase || found?.configNames.includes(DATABASE_VARIABLE) === true;
@@ -145,4 +149,3 @@ export function noteOthers(
     else if (role === 'store') note(leftOut, `The service ${name}, which no app names`);
   }
 }
-

@@ -64,7 +64,12 @@ export function addValues(app: App, around: Omit<Surroundings, 'sendsOwn'>): voi
   const isShort = having('example').length <= SHORT_EXAMPLE;
   const isWanted = ({ isMissing, isOption }: Decision): boolean => isMissing === true || (isShort && isOption !== true);
   addLine('example', 'example', having('example').filter(isWanted));
-  addLine('example', 'options', having('example').filter((each) => !isWanted(each)), false);
+  addLine(
+    'example',
+    'options',
+    having('example').filter((each) => !isWanted(each)),
+    false,
+  );
   addLine(
     'own',
     'own',

@@ -118,6 +118,7 @@ export function forProduction(name: string, sample: string): string | undefined 
     return /\d/.test(sample) ? '0' : /^[TF][a-z]/.test(sample) ? 'False' : 'false';
   if (name === 'DEBUG' && sample !== '') return '';
   const isLocalSettings = name === 'DJANGO_SETTINGS_MODULE' && /\.(?:dev|development|local|test)$/.test(sample);
-  const isForTools = /^(?:COMPOSE|CHOKIDAR|WATCHPACK|XDEBUG|SAIL|PGADMIN|FORWARD)_|(?:^|_)(?:TEST|SHADOW)(?:$|_)|AUTO_RELOAD/.test(name);
+  const isForTools =
+    /^(?:COMPOSE|CHOKIDAR|WATCHPACK|XDEBUG|SAIL|PGADMIN|FORWARD)_|(?:^|_)(?:TEST|SHADOW)(?:$|_)|AUTO_RELOAD/.test(name);
   return isLocalSettings || isForTools ? '' : undefined;
 }

@@ -45,7 +45,8 @@ const NAME_LENGTH = 200;
 
 function merge(variables: readonly Variable[]): Variable[] {
   const merged = new Map<string, Variable>();
-  const isForTools = ({ name, ...rest }: Variable): boolean => rules.forProduction(name, rules.sampleOf({ name, ...rest })) === '';
+  const isForTools = ({ name, ...rest }: Variable): boolean =>
+    rules.forProduction(name, rules.sampleOf({ name, ...rest })) === '';
   // A value for development gives way to any other.
   for (const next of variables.toSorted((a, b) => Number(isForTools(a)) - Number(isForTools(b)))) {
     const first = merged.get(next.name);
@@ -87,7 +88,12 @@ function derive(variable: Variable, around: Surroundings): Decision['set'] {
     set('database', around.hasDatabase ? rules.followDatabase(name, sample, destination === 'postgres') : undefined) ??
     set('redis', around.hasRedis ? rules.followRedis(name, sample, destination === 'redis') : undefined) ??
     set('secret', secret ?? rules.secretFor(name, sample)) ??
-    set('address', name.endsWith('ALLOWED_HOSTS') && sample !== '*' ? listLike(variable.isSpaced === true ? 'a b' : sample, hosts) : undefined) ??
+    set(
+      'address',
+      name.endsWith('ALLOWED_HOSTS') && sample !== '*'
+        ? listLike(variable.isSpaced === true ? 'a b' : sample, hosts)
+        : undefined,
+    ) ??
     set('address', rules.OWN_HOST.test(name) && isOpen ? hostMark(around.app) : undefined) ??
     set('address', address && listLike(sample, [address]))
   );
@@ -110,7 +116,8 @@ function decide(variable: Variable, around: Surroundings): Decision & { readonly
   if (checkConfigKey(name, NAME_LENGTH) !== undefined) return { ...about, leftOut: 'name' };
   const derived = derive(variable, around);
   // The port of the developer's computer would take the place of the image's own.
-  if (derived?.value === '' || (name === 'PORT' && variable.value === undefined && rules.sampleOf(variable) !== '')) return { ...about, leftOut: 'tool' };
+  if (derived?.value === '' || (name === 'PORT' && variable.value === undefined && rules.sampleOf(variable) !== ''))
+    return { ...about, leftOut: 'tool' };
   // A driver in the scheme, as in postgresql+asyncpg, is the only reason to compose one of the cluster's own URLs.
   if (
     around.provided.includes(name) &&
@@ -128,7 +135,9 @@ function decide(variable: Variable, around: Surroundings): Decision & { readonly
   // The password of an example is public.
   if (example !== undefined && !rules.isPlaceholder(example) && !rules.isSensitive(name))
     return { ...about, own, set: { group: 'example', value: example }, isMissing: isRequired === true };
-  const given = [variable.value, variable.own?.value, variable.example].some((text) => text && !isStandIn(text) && !usable(text));
+  const given = [variable.value, variable.own?.value, variable.example].some(
+    (text) => text && !isStandIn(text) && !usable(text),
+  );
   if (isStandIn(variable.value) && !isStandIn(variable.example)) return { ...about, own, isMissing: true };
   const isGap = !given && variable.example !== undefined && variable.value === undefined;
   const leftOut = own === undefined ? (given ? 'local' : isGap ? 'empty' : undefined) : undefined;
@@ -141,11 +150,17 @@ export function decideValues(given: readonly Variable[], around: Surroundings): 
   const decisions = merge(given).map((variable) => decide(variable, around));
   const hasFewGaps = decisions.filter(({ leftOut, isGap }) => isGap === true || leftOut === 'empty').length <= FEW_GAPS;
   const familyOf = ({ name }: Decision): string => name.replace(/_.*/s, '');
-  const incomplete = new Set(decisions.filter(({ leftOut }) => leftOut === 'empty' || leftOut === 'local').map(familyOf));
+  const incomplete = new Set(
+    decisions.filter(({ leftOut }) => leftOut === 'empty' || leftOut === 'local').map(familyOf),
+  );
   return decisions.map(({ isGap, ...each }) => {
     if (isGap === true && hasFewGaps) return { ...each, isMissing: true };
     // S3_ENABLED=true would turn on a feature whose S3_BUCKET has no value.
-    const isOption = each.set?.group === 'example' && each.isMissing !== true && incomplete.has(familyOf(each)) && (!hasFewGaps || each.name.includes('ENABLE'));
+    const isOption =
+      each.set?.group === 'example' &&
+      each.isMissing !== true &&
+      incomplete.has(familyOf(each)) &&
+      (!hasFewGaps || each.name.includes('ENABLE'));
     return isOption ? { ...each, isOption } : each;
   });
 }

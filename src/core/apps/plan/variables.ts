@@ -1,8 +1,8 @@
 /** What the files of a folder say about configuration values. */
+import { parse, type ParseError } from 'jsonc-parser';
 import * as v from 'valibot';
 import { invalidInput } from '../../model/errors';
 import { parseEnvFile } from '../../parse/envFile';
-import { parseJson } from '../../parse/reply';
 import type { Variables } from './interpolate';
 import type { Secret } from './plan';
 
@@ -83,12 +83,23 @@ const Setting = v.object({
 const AppJson = v.object({
   addons: v.optional(v.array(v.union([v.string(), v.object({ plan: v.string() })])), []),
   env: v.optional(v.pipe(v.record(v.string(), v.union([Scalar, Setting])), v.maxEntries(MAX_VALUES)), {}),
-  formation: v.optional(v.record(v.string(), v.object({ quantity: v.optional(v.pipe(v.number(), v.integer())) })), {}),
+  formation: v.optional(v.record(v.string(), v.object({ quantity: v.optional(v.pipe(Scalar, v.transform(Number), v.integer())) })), {}),
 });
+
+/** With comments and trailing commas, as for scheduled jobs. Undefined: it is invalid, or nested too deeply. */
+function parseLoosely(text: string): unknown {
+  const errors: ParseError[] = [];
+  try {
+    const value: unknown = parse(text, errors, { allowTrailingComma: true });
+    return errors.length === 0 ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}
 
 /** Heroku's manifest. @throws ClusterError invalidInput */
 export function readAppJson(source: string, text: string) {
-  const parsed = v.safeParse(AppJson, text.trim() === '' ? {} : parseJson(text));
+  const parsed = v.safeParse(AppJson, text.trim() === '' ? {} : parseLoosely(text));
   if (!parsed.success) {
     const where = v.getDotPath(parsed.issues[0]);
     throw invalidInput(`${source} ${where === null ? 'is not a valid JSON object' : `has an invalid "${where}"`}.`);

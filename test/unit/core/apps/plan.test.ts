@@ -72,28 +72,51 @@ describe('A plan', () => {
 
   it("reads Heroku's add-ons, values and formation", async (t) => {
     const env = { A: 'a', SIGNER: { generator: 'secret' }, TOKEN: {}, EXTRA: { required: false } };
-    const manifest = { addons: ['heroku-postgresql:mini', { plan: 'heroku-redis' }, 'papertrail'], env, formation: { web: { quantity: 1 }, worker: { quantity: 2 } } };
-    const { chosen, values, missing, leftOut } = await planOf(t, { 'app.json': JSON.stringify(manifest), Procfile: 'worker: work' });
+    const manifest = {
+      addons: ['heroku-postgresql:mini', { plan: 'heroku-redis' }, 'papertrail'],
+      env,
+      formation: { web: { quantity: 1 }, worker: { quantity: 2 } },
+    };
+    const { chosen, values, missing, leftOut } = await planOf(t, {
+      'app.json': JSON.stringify(manifest),
+      Procfile: 'worker: work',
+    });
     assert.match(chosen, /PostgreSQL[^]*Redis[^]*3 web processes\n2 worker processes/);
     assert.deepEqual([values, missing], [{ A: 'a', SIGNER: { bytes: 32, encoding: 'hex' } }, ['TOKEN']]);
     assert.match(leftOut, /papertrail/);
   });
 
   it("generates the app's own secrets in their forms, and asks for those of other services", async (t) => {
-    const example = 'APP_KEY=\nSECRET_KEY_BASE=\nJWT_SECRET=dev\n# openssl rand -base64 24\nSIGNING_KEY=\n\nSTRIPE_SECRET_KEY=sk_test_1\n# Optional\nSENTRY_DSN=\n\nPORT=3000\nNODE_ENV=development';
+    const example =
+      'APP_KEY=\nSECRET_KEY_BASE=\nJWT_SECRET=dev\n# openssl rand -base64 24\nSIGNING_KEY=\n\nSTRIPE_SECRET_KEY=sk_test_1\n# Optional\nSENTRY_DSN=\n\nPORT=3000\nNODE_ENV=development';
     const { values, missing } = await planOf(t, { '.env.example': example });
     assert.deepEqual(values, {
-      ...{ APP_KEY: { bytes: 32, encoding: 'base64', prefix: 'base64:' }, SECRET_KEY_BASE: { bytes: 64, encoding: 'hex' } },
-      ...{ JWT_SECRET: { bytes: 32, encoding: 'hex' }, SIGNING_KEY: { bytes: 24, encoding: 'base64' }, NODE_ENV: 'production' },
+      ...{
+        APP_KEY: { bytes: 32, encoding: 'base64', prefix: 'base64:' },
+        SECRET_KEY_BASE: { bytes: 64, encoding: 'hex' },
+      },
+      ...{
+        JWT_SECRET: { bytes: 32, encoding: 'hex' },
+        SIGNING_KEY: { bytes: 24, encoding: 'base64' },
+        NODE_ENV: 'production',
+      },
     });
     assert.deepEqual(missing, ['STRIPE_SECRET_KEY']);
   });
 
   it("follows Django's settings", async (t) => {
-    const settings = 'BASE = Path(__file__).parent.parent\nMEDIA_ROOT = os.path.join(BASE, "files")\nDEBUG = env("DEBUG", default=True)\nHOSTS = os.environ.get("ALLOWED_HOSTS", "").split(" ")\nA = os.environ["NEEDED"]\nif A:\n    B = os.environ["MAYBE"]';
-    const { chosen, values, missing } = await planOf(t, { 'shop/settings.py': settings, 'shop/celery.py': '', 'requirements.txt': 'celery[redis]' });
+    const settings =
+      'BASE = Path(__file__).parent.parent\nMEDIA_ROOT = os.path.join(BASE, "files")\nDEBUG = env("DEBUG", default=True)\nHOSTS = os.environ.get("ALLOWED_HOSTS", "").split(" ")\nA = os.environ["NEEDED"]\nif A:\n    B = os.environ["MAYBE"]';
+    const { chosen, values, missing } = await planOf(t, {
+      'shop/settings.py': settings,
+      'shop/celery.py': '',
+      'requirements.txt': 'celery[redis]',
+    });
     assert.match(chosen, /Redis[^]*Shared folder at \/app\/files[^]*1 worker process: celery -A shop\.celery worker/);
-    assert.deepEqual([values, missing], [{ DEBUG: 'False', ALLOWED_HOSTS: '\0host shop\0 shop.localhost' }, ['NEEDED']]);
+    assert.deepEqual(
+      [values, missing],
+      [{ DEBUG: 'False', ALLOWED_HOSTS: '\0host shop\0 shop.localhost' }, ['NEEDED']],
+    );
   });
 
   it('points the values that named a service to the database and to Redis, and no others', async (t) => {
@@ -101,9 +124,19 @@ describe('A plan', () => {
       DATABASE_URL: 'postgresql+asyncpg://a:b@postgres/c',
       JDBC: 'jdbc:postgresql://postgres:5432/c',
       ConnectionStrings__Main: 'Host=postgres;Database=c;Username=a;Password=b',
-      ...{ SQL_HOST: 'postgres', SQL_USER: 'postgres', DB_TYPE: 'postgres', QUEUE_DRIVER: 'redis', REDIS_HOST: 'redis' },
+      ...{
+        SQL_HOST: 'postgres',
+        SQL_USER: 'postgres',
+        DB_TYPE: 'postgres',
+        QUEUE_DRIVER: 'redis',
+        REDIS_HOST: 'redis',
+      },
     };
-    const files = compose(`web: ${JSON.stringify({ build: '.', environment })}`, 'postgres: { image: postgres }', 'redis: { image: valkey/valkey }');
+    const files = compose(
+      `web: ${JSON.stringify({ build: '.', environment })}`,
+      'postgres: { image: postgres }',
+      'redis: { image: valkey/valkey }',
+    );
     const short = JSON.stringify((await planOf(t, files)).values).replaceAll(/\$\{\{(\w)\w+\.(\w+)\}\}/g, '<$1.$2>');
     assert.deepEqual(JSON.parse(short), {
       DATABASE_URL: 'postgresql+asyncpg://<d.user>:<d.password>@<d.host>:<d.port>/<d.name>',
@@ -116,7 +149,9 @@ describe('A plan', () => {
 
   it('sends nothing from .env or the environment unasked, also not through the Compose file', async (t) => {
     const files = {
-      ...compose('web: { build: ., ports: [80], env_file: more.env, command: "serve $A --password=hunter2", environment: { B: "${A:-usual}", C: "${PATH:-none}" } }'),
+      ...compose(
+        'web: { build: ., ports: [80], env_file: more.env, command: "serve $A --password=hunter2", environment: { B: "${A:-usual}", C: "${PATH:-none}" } }',
+      ),
       ...{ '.env': 'A=private-1\nLOCAL=http://localhost:9/private-2', 'more.env': 'D=private-3' },
     };
     const { plan, values, leftOut } = await planOf(t, files);
@@ -138,7 +173,10 @@ describe('A plan', () => {
 
   it('makes an app public that a page calls from the browser, and never replaces an unrelated app', async (t) => {
     const files = {
-      ...compose('site: { build: site, ports: [80], depends_on: [api], environment: { VITE_API: "http://localhost:81/v1" } }', 'api: { build: api, ports: ["81:80"] }'),
+      ...compose(
+        'site: { build: site, ports: [80], depends_on: [api], environment: { VITE_API: "http://localhost:81/v1" } }',
+        'api: { build: api, ports: ["81:80"] }',
+      ),
       ...{ 'site/Dockerfile': Dockerfile, 'api/Dockerfile': Dockerfile },
     };
     const folder = await folderOf(t, files);
@@ -149,7 +187,10 @@ describe('A plan', () => {
     assert.match(taken.refusals, /would replace the app shop-api/);
     assert.doesNotMatch(taken.chosen, /shop-api/);
     const owner = { ...BARE, settings: { ...DEFAULT_SETTINGS, internalName: 'api' } };
-    assert.match((await planIn(folder, { existing: new Map([['old', owner]]) })).leftOut, /api, which leads to the app old/);
+    assert.match(
+      (await planIn(folder, { existing: new Map([['old', owner]]) })).leftOut,
+      /api, which leads to the app old/,
+    );
   });
 
   const REFUSED: [Files, RegExp][] = [
@@ -159,7 +200,10 @@ describe('A plan', () => {
     [compose('web: { build: ., volumes: ["/var/run/docker.sock:/var/run/docker.sock"] }'), /Docker socket/],
     [compose('web: { build: ., volumes: ["data:/data"] }'), /keeps data in \/data/],
     [compose('web: { build: ., privileged: true }'), /"privileged"/],
-    [compose('web: { build: ., ports: [80] }', 'run: { image: a/run, environment: { U: "http://web:81" } }'), /second port/],
+    [
+      compose('web: { build: ., ports: [80] }', 'run: { image: a/run, environment: { U: "http://web:81" } }'),
+      /second port/,
+    ],
   ];
   for (const [files, reason] of REFUSED)
     it(`names what can't work: ${reason.source}`, async (t) => assert.match((await planOf(t, files)).refusals, reason));
@@ -180,12 +224,23 @@ describe('A Compose file', { timeout: 60_000 }, () => {
     ['a bomb of merges', { 'compose.yaml': levels((before) => `{ <<: [${before}, ${before}] }`) }, /expand to more/],
     ['an alias of itself', { 'compose.yaml': 'services: &a { web: *a }' }, /expand to more/],
     ['deep nesting', { 'compose.yaml': `a: ${'['.repeat(50_000)}${']'.repeat(50_000)}` }, /not valid YAML/],
-    ['a bomb in .env', { ...compose('a: { image: a }'), '.env': `A0=aa\n${Array.from({ length: 60 }, (_, n) => `A${n + 1}=\${A${n}}\${A${n}}`).join('\n')}` }, /more than/],
+    [
+      'a bomb in .env',
+      {
+        ...compose('a: { image: a }'),
+        '.env': `A0=aa\n${Array.from({ length: 60 }, (_, n) => `A${n + 1}=\${A${n}}\${A${n}}`).join('\n')}`,
+      },
+      /more than/,
+    ],
     ['a cycle', compose('a: { extends: b }', 'b: { extends: a }'), /extends itself/],
     ['a mistake', { 'compose.yaml': 'services:\n  a: "secret\n b: [' }, /^(?!.*secret).*Line \d of compose\.yaml/],
     ['env_file outside', compose('a: { image: a, env_file: ../outside/values }'), /outside the folder/],
     ['env_file with backslashes', compose('a: { image: a, env_file: ..\\outside\\values }'), /outside the folder/],
-    ['an absolute path from .env', { ...compose('a: { image: a, env_file: $F }'), '.env': 'F=/outside' }, /outside the folder/],
+    [
+      'an absolute path from .env',
+      { ...compose('a: { image: a, env_file: $F }'), '.env': 'F=/outside' },
+      /outside the folder/,
+    ],
     ['extends outside', compose('a: { extends: { file: ../outside/values, service: a } }'), /outside the folder/],
     ['include outside', { 'compose.yaml': 'include: [../outside/values]' }, /outside the folder/],
     ['a build outside', compose('a: { build: ../outside }'), /outside the folder/],
@@ -204,7 +259,9 @@ describe('A Compose file', { timeout: 60_000 }, () => {
     });
 
   it('keeps any text whose dollar signs are doubled, and refuses no other text with a crash', () => {
-    const texts = fc.array(fc.constantFrom('$', '{', '}', 'A', ':-', ':?', '+', ' ', '\n')).map((parts) => parts.join(''));
+    const texts = fc
+      .array(fc.constantFrom('$', '{', '}', 'A', ':-', ':?', '+', ' ', '\n'))
+      .map((parts) => parts.join(''));
     fc.assert(
       fc.property(texts, (text) => {
         assert.equal(interpolate(text.replaceAll('$', '$$$$'), new Map()), text);

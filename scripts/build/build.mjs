@@ -160,6 +160,8 @@ const common = {
   logLevel: 'warning',
   plugins: [noNative, shellScripts],
   metafile: true,
+  // The package's default entry loads its parts in a way that esbuild can't follow.
+  alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
 };
 
 /**
@@ -207,8 +209,6 @@ export function buildAgent(outdir = 'dist', plugins = []) {
     plugins: [...common.plugins, ...plugins],
     minify: true,
     entryPoints: ['src/agent/daemon/main.ts'],
-    // The package's default entry loads its parts in a way that esbuild can't follow.
-    alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
     outfile: path.join(outdir, 'agent.cjs'),
     format: 'cjs',
   });
@@ -253,7 +253,7 @@ const TEST_FOLDERS = {
 /** Tests import parts of the product without its entry points, which register the descriptors of the providers. */
 const inject = ['./src/providers/descriptors.ts'];
 
-const testModule = { ...common, inject, format: 'esm', sourcemap: true, packages: 'external' };
+const testModule = { ...common, alias: {}, inject, format: 'esm', sourcemap: true, packages: 'external' };
 
 const findTests = (kind, isSelected) =>
   TEST_FOLDERS[kind].flatMap((folder) =>

@@ -27,7 +27,7 @@ export interface Service {
   readonly command: string | undefined;
   readonly entrypoint: string | undefined;
   readonly variables: readonly Variable[];
-  /** The TCP ports. `published` is empty for one that is only exposed. */
+  /** The TCP ports, the likeliest for HTTP first. `published` is empty for one that is only exposed. */
   readonly ports: readonly { readonly target: number; readonly published: string }[];
   readonly volumes: readonly Volume[];
   readonly dependsOn: readonly string[];
@@ -44,6 +44,8 @@ export interface Service {
 const USUAL = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
 const FOR_PRODUCTION = /^(?:docker-|)compose[.-](?:prod|production|deploy)\.ya?ml$/;
 const ANY = /^(?:docker-|)compose\b.*\.ya?ml$/;
+/** SSH, mail, TLS and debuggers. */
+const NOT_HTTP = [22, 25, 443, 2222, 5005, 8443, 9229];
 const LIMITS = { files: 50, characters: 20_000_000 } as const;
 
 interface Reader extends Loader {
@@ -93,8 +95,8 @@ async function openReader(read: Loader['read'], names: readonly string[], notes:
       const text = await readOnce(file);
       spend(10 * (text?.length ?? 0));
       if (text !== undefined && !/example|sample/.test(file)) return ownVariables(file, readValues(file, text, own));
-      const standIn = text === undefined ? (file === '.env' ? exampleFile : undefined) : file;
-      const other = standIn ?? (names.includes(`${file}.sample`) ? `${file}.sample` : `${file}.example`);
+      const isStandIn = (name: string): boolean => name.startsWith(file) && /^[.-](?:example|sample|template|dist)$/.test(name.slice(file.length));
+      const other = text === undefined ? (names.find(isStandIn) ?? (file === '.env' ? exampleFile : undefined) ?? `${file}.example`) : file;
       const example = await readOnce(other);
       if (example === undefined)
         notes.push({ text: 'The values of this env_file, which does not exist', source: file });
@@ -188,7 +190,9 @@ async function readService(reader: Reader, name: string, fields: Fields): Promis
             target: reader.fill(build.get('target')),
           },
     variables: [...new Map(variables.map((each) => [`${each.name} ${String(each.isForBuild)}`, each])).values()],
-    ports: ['ports', 'expose'].flatMap((key) => list(key).flatMap((entry) => readPort(reader, entry, key === 'ports'))),
+    ports: ['ports', 'expose']
+.flatMap((key) => list(key).flatMap((entry) => readPort(reader, entry, key === 'ports')))
+.sort((a, b) => Number(NOT_HTTP.includes(a.target)) - Number(NOT_HTTP.includes(b.target))),
     volumes: [...new Map(volumes.map((volume) => [volume.target, volume])).values()],
     dependsOn: [...mapping('depends_on').keys(), ...list('links')].map((other) => textOf(other).replace(/:.*/s, '')),
     waitsFor: [...mapping('depends_on')].flatMap(([other, how]) =>

@@ -33,6 +33,8 @@ export interface Needs {
   readonly health?: Sign | undefined;
   readonly migration?: Command | undefined;
   readonly worker?: Command | undefined;
+  /** The hosts that the code names without reading a variable. */
+  readonly fixedHosts?: readonly Sign[];
   readonly procfile?: ReadonlyMap<string, string>;
   readonly counts?: ReadonlyMap<string, number | undefined>;
   /** The first that says something about a name counts. */
@@ -117,9 +119,18 @@ function variablesInCode(source: string, text: string): Variable[] {
   const withScheme = new Set(code.match(/\b\w+(?==\()/g));
   return findReads(code).map(({ name, isRequired, fallback, rest }) => ({
     ...{ name, source, shape: fallback, isSpaced: /\.split\((?:["'] ["']|)\)/.test(rest) || undefined },
+    isOffByDefault: /^(?:0|false|)$/i.test(fallback ?? 'none') || (fallback === undefined && code.includes(`bool(os.environ.get("${name}"`)) || undefined,
     isRequired: (isRequired && unindented.has(name) && !withScheme.has(name)) || undefined,
   }));
 }
+
+const FIXED_HOST = /(?:\bhost["']? ?[:=] ?["']|["'][a-z+]{5,20}:\/\/(?:[^\s/"']{1,200}@|))([a-z][\w-]{0,60})["':/]/gi;
+
+/** A file that also reads such a variable has the host only as its default. */
+const fixedHostsIn = (source: string, text: string): Sign[] =>
+  /(?:DATABASE|DB|POSTGRES|SQL|REDIS|BROKER)_[A-Z]+["'\s]|PGHOST|dj_database_url|env\.db/.test(text.replaceAll(/^\w+ ?=/gm, ''))
+    ? []
+    : [...text.matchAll(FIXED_HOST)].slice(0, 100).map(([, sign = '']) => ({ sign, source }));
 
 const FRAMEWORKS: readonly (Rule & { readonly sets: Readonly<Record<string, string>> })[] = [
   { files: /^config\/application\.rb$/, pattern: /Rails::Application/, sets: { SECRET_KEY_BASE: '' } },
@@ -127,6 +138,11 @@ const FRAMEWORKS: readonly (Rule & { readonly sets: Readonly<Record<string, stri
     files: /^composer\.json$/,
     pattern: /"laravel\/framework"/,
     sets: { APP_KEY: '', APP_URL: '', APP_ENV: 'production', LOG_CHANNEL: 'stderr' },
+  },
+  {
+    files: /^(?:pom\.xml|build\.gradle[.kts]*)$/,
+    pattern: /spring-boot-starter-(?:data-jpa|jdbc|data-jdbc)/,
+    sets: { SPRING_DATASOURCE_URL: 'jdbc:postgresql://localhost', SPRING_DATASOURCE_USERNAME: '', SPRING_DATASOURCE_PASSWORD: '' },
   },
   { ...inPackage('next-auth'), sets: { AUTH_TRUST_HOST: 'true' } },
 ];
@@ -260,8 +276,12 @@ export async function readNeeds(
       exampleVariables,
     )) ?? []),
   );
+  const fixedHosts: Sign[] = [];
   for (const source of names.filter((each) => CONFIGURATION.test(each)).slice(0, LIMITS.sources))
-    variables.push(...((await use(source, variablesInCode))?.slice(0, 1000) ?? []));
+    await use(source, (_, code) => {
+      variables.push(...variablesInCode(source, code).slice(0, 1000));
+      fixedHosts.push(...fixedHostsIn(source, code));
+    });
 
   const lines = await use(beside('Procfile'), (_, content) => [...content.matchAll(/^[ \t]*([\w-]+)[ \t]*:(.*)/gm)]);
   const health = await findSign(files, HEALTH);
@@ -283,7 +303,7 @@ export async function readNeeds(
     worker: await findWorker(files),
     procfile: new Map(lines?.slice(0, 100).map(([, type = '', command = '']) => [type, command.trim()])),
     ...(appJson && { counts: appJson.counts }),
-    ...{ variables, leftOut },
+    ...{ variables, fixedHosts, leftOut },
   };
 }
 

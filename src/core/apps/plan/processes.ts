@@ -156,6 +156,7 @@ export function findProcesses({ services, build, needs }: Part, all: readonly Se
 const UPLOADS = /media|upload|storage|attachment|public\/system|\/(?:files|images|photos|documents)$/i;
 const DISPOSABLE =
   /node_modules|vendor|cache|static|bundle|venv|\/(?:logs?|tmp|dist|build|\.next|deps|_build|localtime|timezone)(?:$|\/)/;
+const CODE_OR_SETTINGS = /^\/etc\/|\/(?:conf|config|conf\.d|html|www|app|src|code|content)$/;
 const NEEDS_THE_NODE = ['privileged', 'cap_add', 'devices', 'network_mode', 'pid', 'gpus'];
 const NOT_IMPORTED = ['secrets', 'configs', 'user', 'working_dir', 'extra_hosts'];
 
@@ -181,7 +182,7 @@ export function findVolumes({ services, build }: Part, hasDatabase: boolean) {
         note(leftOut, `The volume at ${target}, whose files need not be kept`);
       else if (!isUploads && (isFile || !isData)) {
         if (build !== undefined) note(leftOut, `The mount at ${target}: the image has the files`);
-        else if (!isFile && /extensions|plugins|themes|custom|import/.test(target))
+        else if (!isFile && !CODE_OR_SETTINGS.test(target))
           note(leftOut, `The mount at ${target}. If you have files there, copy them in with a Dockerfile`);
         else
           note(refusals, `${name} mounts files at ${target}, which nodes don't have. Copy them in with a Dockerfile.`);

@@ -16,7 +16,7 @@ const STORES = {
 } as const;
 
 /** Returns the apps that have the store afterwards. A service goes to the first app that needs it. */
-export function addStores(role: keyof typeof STORES, apps: readonly App[], { others }: Facts): Set<App> {
+export function addStores(role: keyof typeof STORES, apps: readonly App[], { others, parts }: Facts): Set<App> {
   const { title, variable, url } = STORES[role];
   const services = others.filter((other) => other.role === role);
   const libraryOf = ({ needs }: App): Sign | undefined =>
@@ -24,7 +24,7 @@ export function addStores(role: keyof typeof STORES, apps: readonly App[], { oth
   const isNamed = (app: App): boolean => services.some((service) => uses(app.services, service));
   const sure = apps.filter((app) => libraryOf(app) !== undefined || (app.build === undefined && isNamed(app)));
   const users =
-    sure.length > 0 ? sure : apps.filter((app) => isNamed(app) || (services.length > 0 && apps.length === 1));
+    sure.length > 0 ? sure : apps.filter((app) => isNamed(app) || (services.length > 0 && parts.length === 1));
   const having = new Set<App>();
   for (const app of apps) {
     const { needs, found, name } = app;
@@ -40,7 +40,7 @@ export function addStores(role: keyof typeof STORES, apps: readonly App[], { oth
         each.example === '' &&
         (needs.sqlite ?? needs.otherStore) === undefined);
     const value =
-      apps.length === 1
+      parts.length === 1
         ? app.all.find((each) => (each.example ?? each.value ?? each.own) !== undefined && isAsked(each))
         : undefined;
     const source = service?.source ?? (library && app.inFolder(library.source)) ?? value?.source;
@@ -71,6 +71,9 @@ export function addStores(role: keyof typeof STORES, apps: readonly App[], { oth
       ? `${what}, in place of your own ${variable}`
       : `${what}${hasVector ? ' with pgvector' : ''}${reason ?? ''}`;
     if (app.add(role, step, text, source, { isDone, isChosen: isLikely && !hasOwn }) || isDone) having.add(app);
+    const fixed = needs.fixedHosts?.find(({ sign }) => having.has(app) && service?.hosts.includes(sign) === true);
+    if (fixed !== undefined)
+      app.refuse(`The code connects to the host ${fixed.sign}, but the ${title} has its own address and password. Read them from ${variable}.`, app.inFolder(fixed.source));
     const extension = having.has(app) ? /postgis|timescale/.exec(service?.image ?? '')?.[0] : undefined;
     // A published image usually works without it.
     if (extension !== undefined && app.build === undefined)

@@ -39,10 +39,10 @@ const FIELDS = [
   ['host', /(?:HOST|HOSTNAME|SERVER)$/],
   ['port', /PORT$/],
   ['user', /USER(?:NAME|)$/],
-  ['password', /(?:PASS|PASSWORD|PWD)$/],
+  ['password', /(?:PASS|PASSWORD|PASSWD|PWD)$/],
   ['name', /(?:NAME|DB|DATABASE)$/],
 ] as const;
-const fieldOf = (name: string): string | undefined => FIELDS.find(([, ending]) => ending.test(name))?.[0];
+export const fieldOf = (name: string): string | undefined => FIELDS.find(([, ending]) => ending.test(name))?.[0];
 
 const OF_DATABASE = /(?:^|_)(?:DB|DATABASE|POSTGRES(?:QL|DB|)|PG|SQL|DATASOURCE)_{1,2}[A-Z]+$|^PG[A-Z]+$/;
 const DATABASE_URL =
@@ -90,8 +90,8 @@ export function followRedis(given: string, sample: string, isOurs: boolean): str
 const OWN_WORDS =
   /^(?:DJANGO|FLASK|RAILS|APP|APPLICATION|JWT|SESSION|COOKIE|CSRF|AUTH|NEXTAUTH|BETTER|PAYLOAD|ADMIN|ACCESS|REFRESH|TOKEN|UTILS|OTP|CRON|PREVIEW|HASH|SIGNING|SECURITY|SERVER|KEY|BASE|SECRET)$/;
 
-/** How to generate the value, if it is a secret that only the app has to know. */
-export function secretFor(name: string, sample: string): Secret | undefined {
+/** How to generate the value, if it is a secret that only the app has to know. `ownWords` are those of its image. */
+export function secretFor(name: string, sample: string, ownWords: readonly string[]): Secret | undefined {
   if (name === 'APP_KEY' || sample.startsWith('base64:')) return { bytes: 32, encoding: 'base64', prefix: 'base64:' };
   if (name === 'APP_KEYS') return { bytes: 16, encoding: 'base64', count: 4 };
   if (name.endsWith('FERNET_KEY')) return { bytes: 32, encoding: 'fernet' };
@@ -99,7 +99,7 @@ export function secretFor(name: string, sample: string): Secret | undefined {
   // Many apps take the 32 characters as the key of AES-256.
   if (/ENCRYPTION_(?:\w{1,20}_|)KEY$/.test(name)) return { bytes: 16, encoding: 'hex' };
   const isOwn =
-    name.includes('SECRET') && !name.includes('ACCESS_KEY') && name.split('_').every((word) => OWN_WORDS.test(word));
+    name.includes('SECRET') && !name.includes('ACCESS_KEY') && name.split('_').every((word) => OWN_WORDS.test(word) || ownWords.some((own) => own.endsWith(word)));
   return isOwn || /(?:^|_)(?:SALT|(?:JWT|SESSION|COOKIE)_SECRET)$/.test(name)
     ? { bytes: 32, encoding: 'hex' }
     : undefined;

@@ -19,6 +19,8 @@ export interface Surroundings {
   readonly localPorts: ReadonlyMap<string, string>;
   /** The names under which the other apps reach this one. */
   readonly internalHosts: readonly string[];
+  /** The words in the name of the app's image, in capitals. */
+  readonly ownWords: readonly string[];
   /** The user has agreed to send the values of `.env`. */
   readonly sendsOwn: boolean;
 }
@@ -35,6 +37,8 @@ export interface Decision {
   readonly own?: { readonly value: string; readonly source: string } | undefined;
   readonly leftOut?: 'local' | 'tool' | 'name' | 'empty' | undefined;
   readonly isMissing?: boolean;
+  /** An example lists it without a value, and does not say whether it is required. */
+  readonly isGap?: boolean;
   /** Its example is only offered. */
   readonly isOption?: boolean;
 }
@@ -59,10 +63,6 @@ function merge(variables: readonly Variable[]): Variable[] {
     };
     merged.set(next.name, { ...next, ...Object.fromEntries(said), ...hidden });
   }
-  // The cluster's Redis has a password and a port of its own, which a Compose file for a plain one does not mention.
-  for (const { name, source } of [...merged.values()].filter((each) => each.name.endsWith('REDIS_HOST')))
-    for (const other of ['PORT', 'PASSWORD'].map((field) => name.replace(/HOST$/, field)))
-      if (!merged.has(other)) merged.set(other, { name: other, source });
   return [...merged.values()];
 }
 
@@ -87,7 +87,7 @@ function derive(variable: Variable, around: Surroundings): Decision['set'] {
     set('production', rules.forProduction(name, sample)) ??
     set('database', around.hasDatabase ? rules.followDatabase(name, sample, destination === 'postgres') : undefined) ??
     set('redis', around.hasRedis ? rules.followRedis(name, sample, destination === 'redis') : undefined) ??
-    set('secret', secret ?? rules.secretFor(name, sample)) ??
+    set('secret', secret ?? rules.secretFor(name, sample, around.ownWords)) ??
     set(
       'address',
       name.endsWith('ALLOWED_HOSTS') && sample !== '*'
@@ -110,10 +110,11 @@ function follow(name: string, value: string, { hosts }: Surroundings): string | 
   return value.slice(0, end - (host?.length ?? 0)) + internalHost(destination.app) + value.slice(end);
 }
 
-function decide(variable: Variable, around: Surroundings): Decision & { readonly isGap?: boolean } {
+function decide(variable: Variable, around: Surroundings): Decision {
   const { name, source, isRequired, isForBuild = false } = variable;
   const about = { name, source, isForBuild };
   if (checkConfigKey(name, NAME_LENGTH) !== undefined) return { ...about, leftOut: 'name' };
+  if (name.endsWith('DEBUG') && variable.isOffByDefault === true) return about;
   const derived = derive(variable, around);
   // The port of the developer's computer would take the place of the image's own.
   if (derived?.value === '' || (name === 'PORT' && variable.value === undefined && rules.sampleOf(variable) !== ''))
@@ -145,9 +146,30 @@ function decide(variable: Variable, around: Surroundings): Decision & { readonly
   return { ...about, own, leftOut, isMissing, isGap: isGap && isRequired === undefined };
 }
 
+/**
+ * The values beside a host, such as DBUSER beside DBHOST, follow it. A file may leave them out because they have defaults, but the
+ * cluster's user, password and port are not the usual ones.
+ */
+function withLogins(decisions: readonly Decision[]): Decision[] {
+  const all = new Map(decisions.map((each) => [each.name, each]));
+  for (const { name, source, set } of decisions) {
+    const prefix = name.replace(/(?:HOST|HOSTNAME|SERVER)$/, '');
+    if (typeof set?.value !== 'string' || !/^\$\{\{\w+\.host\}\}$/.test(set.value) || prefix === name) continue;
+    const { group } = set;
+    const valueOf = (field: string): string => `\${{${group}.${field}}}`;
+    const usual = group === 'redis' ? ['PORT', 'PASSWORD'] : ['USER', prefix.endsWith('DB') ? 'PASS' : 'PASSWORD', 'NAME'];
+    const beside = ['USER', 'USERNAME', 'PASS', 'PASSWD', 'PASSWORD', 'NAME'].filter((ending) => group !== 'redis' && all.has(prefix + ending));
+    const hasPassword = decisions.some((each) => each.set?.value === valueOf('password'));
+    const added = prefix === '' || (hasPassword && group !== 'redis') || beside.length > 0 ? [] : usual;
+    for (const ending of [...beside, ...added])
+      all.set(prefix + ending, { name: prefix + ending, source, isForBuild: false, set: { group, value: valueOf(rules.fieldOf(ending) ?? '') } });
+  }
+  return [...all.values()];
+}
+
 /** The first variable that says something about a name counts. With an example, `isMissing` says that the app needs that example. */
 export function decideValues(given: readonly Variable[], around: Surroundings): Decision[] {
-  const decisions = merge(given).map((variable) => decide(variable, around));
+  const decisions = withLogins(merge(given).map((variable) => decide(variable, around)));
   const hasFewGaps = decisions.filter(({ leftOut, isGap }) => isGap === true || leftOut === 'empty').length <= FEW_GAPS;
   const familyOf = ({ name }: Decision): string => name.replace(/_.*/s, '');
   const incomplete = new Set(

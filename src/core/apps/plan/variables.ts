@@ -21,6 +21,8 @@ export interface Variable {
   readonly isRequired?: boolean | undefined;
   readonly secret?: Secret | undefined;
   readonly isForBuild?: boolean;
+  /** The code takes it as false if it is not set, and perhaps takes any text as true. */
+  readonly isOffByDefault?: boolean | undefined;
   /** The code splits it at spaces. */
   readonly isSpaced?: boolean | undefined;
 }

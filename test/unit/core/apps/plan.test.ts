@@ -163,6 +163,15 @@ describe('A plan', () => {
     assert.deepEqual(agreed.values, { A: 'private-1', B: 'private-1', C: 'none', D: 'private-3' });
   });
 
+  it('adds the login that a file leaves to its defaults, takes the HTTP port, and leaves DEBUG unset if any text is true', async (t) => {
+    const { plan, values } = await planOf(t, {
+      ...compose('web: { build: ., ports: ["2222:22", 3000], environment: [X_DBHOST=db, DEBUG=1] }', 'db: { image: postgres }'),
+      ...{ Dockerfile: 'FROM a\nCMD ["a"]', 'settings.py': 'DEBUG = bool(os.environ.get("DEBUG", default=0))' },
+    });
+    assert.deepEqual(Object.keys(values), ['X_DBHOST', 'X_DBUSER', 'X_DBPASS', 'X_DBNAME']);
+    assert.match(JSON.stringify(chosenLines(plan, 'app')), /"port":3000/);
+  });
+
   it('keeps what the user has set', async (t) => {
     const settings = { ...DEFAULT_SETTINGS, commands: ['release: mine'] };
     const existing = new Map([['shop', { ...BARE, configNames: ['SECRET_KEY', 'DATABASE_URL'], settings }]]);
@@ -194,6 +203,7 @@ describe('A plan', () => {
   });
 
   const REFUSED: [Files, RegExp][] = [
+    [{ ...compose('web: { build: . }', 'redis: { image: redis }'), 'app.py': "Redis(host='redis')" }, /connects to the host redis/],
     [dependencies('mysql2'), /uses mysql2/],
     [dependencies('better-sqlite3'), /uses SQLite/],
     [compose('web: { build: . }', 'db: { image: "mariadb:11" }'), /db \(mariadb\) can't run here/],

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
+import { suggest } from '../../src/core/lifecycle/suggest';
 import type { Size } from '../../src/core/model/cloud';
 import type { Choices } from '../../src/core/model/requests';
+import type { Operator } from '../../src/core/operator';
+import { swarmPlatform } from '../../src/platforms/swarm/platform';
+import { askForSpec } from '../../src/ui/create/askForSpec';
 import { instanceItems, regionItems, sizeItems } from '../../src/ui/create/items';
 import { providerItems } from '../../src/ui/create/places';
 import { runSteps, type Outcome } from '../../src/ui/wizard';
@@ -61,6 +65,19 @@ describe('The questions of Create Cheap Cluster', () => {
       );
 
     assert.deepEqual([noted('swarm'), noted('deis')], [['512mb'], []]);
+  });
+
+  it("a deploy's plan with a database gets the cheapest size that has enough memory", async () => {
+    const sizes = choices(size(swarmPlatform.planning.sizeSlug, 20, 4), { ...size('1gb', 30, 6), memoryMb: 1024 }, { ...size('2gb', 30, 12), memoryMb: 2048 });
+    const clusters: Partial<Operator['clusters']> = {
+      choices: async () => sizes,
+      suggest: (provider, offered, wanted) => suggest(provider, swarmPlatform.planning, offered, wanted),
+    };
+    const operator = { clusters, snapshots: () => [] } as unknown as Operator;
+    const place = { provider: 'digitalocean', platform: 'swarm' } as const;
+    const sizeFor = async (nodeMb?: number) => (await askForSpec(operator, { place, skipsList: true, nodeMb }))?.spec.sizeSlug;
+
+    assert.deepEqual([await sizeFor(), await sizeFor(1024)], [swarmPlatform.planning.sizeSlug, '1gb']);
   });
 
   it('the size question offers only sizes that the region has', () => {

@@ -25,7 +25,7 @@ const COMPOSE = `services:
   web:
     build: .
     ports: ['8000:80']
-    environment: { DB_HOST: db, SECRET_KEY: dev, API_URL: 'http://api:3000/v1', TOKEN: '\${TOKEN:?}', SITE_URL: 'http://localhost:8000' }
+    environment: { DB_URL: 'postgres://db/shop', SECRET_KEY: dev, API_URL: 'http://api:3000/v1', TOKEN: '\${TOKEN:?}', SITE_URL: 'http://localhost:8000' }
   jobs: { build: ., command: work hard }
   api: { image: team/api, expose: [3000], environment: [SECRET_KEY] }
   db: { image: postgres }
@@ -168,7 +168,7 @@ describe("The plan before an app's first release", () => {
     assert.match(SECRET_KEY, /^[\da-f]{64}$/);
     assert.deepEqual(others, {
       ...{
-        DB_HOST: '${{database.host}}',
+        DB_URL: '${{database.url}}',
         API_URL: 'http://shop-api.internal:3000/v1',
         SITE_URL: 'http://shop.example.test',
       },

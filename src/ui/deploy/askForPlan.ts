@@ -93,7 +93,7 @@ export async function askForPlan(
     const chosen = await services.documents.showWhile(`Plan for ${plan.app}`, describePlan(plan, cluster), () =>
       choose(items, {
         title: `Deploy ${plan.app} to ${cluster ?? 'a new cluster'} with this plan?`,
-        placeHolder: 'What is left out is listed below',
+        placeHolder: `See the plan below${plan.leftOut.length === 0 ? '' : ', and what is left out'}`,
       }),
     );
     if (chosen === undefined || chosen.cancels === true) return undefined;

@@ -1,19 +1,18 @@
-/** Two folders go from the empty sidebar to a working page, with one plan and no failed deploy, in a real VS Code window. */
+/** A folder goes from the empty sidebar to a working page, with one plan and no failed deploy, in a real VS Code window. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { it } from 'node:test';
 import { ROOT } from '../../../scripts/shared/root.mjs';
 import { saveWindow } from '../../ui/guidePictures.mjs';
 import * as ui from '../../ui/recipes.mjs';
 import { storySteps } from '../../ui/storySteps.mjs';
-import { makeHome, openLocalWindow } from '../0-window/localWindow.mjs';
+import { makeHome, openLocalWindow } from './localWindow.mjs';
 
 const MINUTE = 60_000;
 const MAX_CLICKS = 6;
 
 /** Resolves when the app runs. Any error that the window shows until then fails the test. */
-async function waitForRelease(page, app) {
+export async function waitForRelease(page, app) {
   const toasts = page.locator('.notifications-toasts .notification-list-item');
   const ended = toasts.filter({ hasText: new RegExp(`${app} v\\d+ is (running|released)`) });
   const first = ended.or(toasts.filter({ has: page.locator('.codicon-error') })).first();
@@ -23,7 +22,7 @@ async function waitForRelease(page, app) {
 }
 
 /** Deploys a fixture with the plan's choice `deploy`, and gives `use` the window and the app's tab. */
-async function deployAndOpen(app, { deploy, planSays }, use) {
+export async function deployAndOpen(app, { deploy, planSays }, use) {
   const story = storySteps();
   story.hasFailed = true;
   try {
@@ -64,45 +63,3 @@ async function deployAndOpen(app, { deploy, planSays }, use) {
     await story.end();
   }
 }
-
-it('Miniflux gets its database, and its password from .env', { timeout: 15 * MINUTE }, () =>
-  deployAndOpen(
-    'miniflux',
-    {
-      deploy: 'Deploy with .env',
-      planSays: [/PostgreSQL database, in place of the service db/, /your own ADMIN_PASSWORD/],
-    },
-    async (_, tab) => {
-      await tab.locator('#form-username').fill('admin');
-      await tab.locator('#form-password').fill('a long password');
-      await tab.locator('button[type=submit]').first().click();
-      await tab.waitForURL(/\/unread$/);
-    },
-  ),
-);
-
-it('Django gets a database, Redis, a worker, a shared folder and a private app', { timeout: 15 * MINUTE }, () =>
-  deployAndOpen(
-    'photos',
-    { deploy: ui.DEPLOY, planSays: [/1 worker process/, /Left out[^]*The command of web[^]*The service mail/] },
-    async (page, tab) => {
-      await tab
-        .locator('input')
-        .setInputFiles({ name: 'cat.txt', mimeType: 'text/plain', buffer: Buffer.from('a cat') });
-      await tab.getByRole('button', { name: 'Upload' }).click();
-      const caption = tab.getByText('A photo of a cat, through the entry point');
-      for (let tries = 0; tries < 30 && !(await caption.isVisible()); tries++) {
-        await tab.reload();
-        await caption.waitFor({ timeout: 2000 }).catch(() => undefined);
-      }
-      assert.ok(await caption.isVisible(), await tab.locator('body').innerText());
-      const { port } = new URL(tab.url());
-      assert.equal((await tab.goto(`http://photos-captions.localhost:${port}/`)).status(), 404);
-
-      // The next deploy asks nothing.
-      await page.bringToFront();
-      await ui.runWithoutNotifications(page, 'Deis: Deploy This Folder');
-      await waitForRelease(page, 'photos');
-    },
-  ),
-);

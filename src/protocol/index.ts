@@ -302,8 +302,28 @@ export const CALLS = {
     input: OfApp,
     result: v.object({ values: v.record(v.string(), v.string()) }),
   },
-  /** Requests the app's first page through a router. Without `status` there was no answer. */
-  visitApp: { to: 'anyNode', input: OfApp, result: v.object({ status: v.optional(v.number()) }) },
+  /** Every value that the app's output may hold, so that the client can hide them. The result is secret. */
+  environments: {
+    to: 'anyNode',
+    waitsForQuorum: true,
+    feature: 'A coding agent',
+    ability: 'appSettings',
+    input: OfApp,
+    result: v.object({
+      /** What each stored release would run with now, newest first. */
+      releases: v.array(v.object({ version: v.number(), values: v.record(v.string(), v.string()) })),
+      /** Further names and values: those of processes that Swarm still lists, also of failed releases, and the databases' spare logins. */
+      others: v.array(v.tuple([v.string(), v.string()])),
+      /** The releases whose values are among these. */
+      versions: v.array(v.number()),
+    }),
+  },
+  /** Requests the app's first page through a router. `Visit` in core describes the result. */
+  visitApp: {
+    to: 'anyNode',
+    input: OfApp,
+    result: v.object({ status: v.optional(v.number()), refusal: v.optional(v.string()) }),
+  },
   /** These three end when the reachable routers have the change. */
   addDomain: {
     to: 'anyNode',

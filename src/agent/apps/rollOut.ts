@@ -14,7 +14,8 @@ import { withRestart } from './releases';
 import { checkOf, portOf, type ServiceTarget } from './serviceSpec';
 import { applyServices, listTasks, serviceTargets, type Task } from './services';
 
-const LAST_LINES = 30;
+/** Ruby and Java print the cause before a long stack trace. */
+const LAST_LINES = 100;
 /** If more processes than this start without a port, the fault is not temporary. */
 const MOST_REPLACED = 10;
 /** If listing the tasks takes longer than this, Swarm was waiting for a leader. */

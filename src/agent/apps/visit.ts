@@ -1,8 +1,10 @@
 /** Asks a router for an app's first page, as a visitor would. */
 import { get as getPlain, type IncomingMessage } from 'node:http';
 import { get as getSecure } from 'node:https';
+import { finished } from 'node:stream/promises';
 import { isGoodAnswer, STEADY_ERROR_MS } from '../../core/apps/deployNotes';
 import { internalHost, LOCAL_DOMAIN } from '../../core/model/names';
+import type { Visit } from '../../core/ports/apps';
 import { PORTS } from '../../protocol';
 import { INTERNAL_ROUTER } from '../../protocol/internalRouter';
 import { planRoutes } from '../routing/routes';
@@ -11,6 +13,7 @@ import type { Agent } from './agent';
 
 const VISIT_MS = 20 * SECOND;
 const MAX_REDIRECTS = 5;
+const REFUSAL_LENGTH = 2_000;
 
 /** Asks the first of the routers that runs. */
 function ask([router, ...others]: readonly string[], url: URL, signal: AbortSignal): Promise<IncomingMessage> {
@@ -29,11 +32,25 @@ function ask([router, ...others]: readonly string[], url: URL, signal: AbortSign
   });
 }
 
-/** The status of the page, or undefined without an answer. Redirects are followed while they lead to the same app. */
-export async function visitApp({ address, router, peers, view }: Agent, app: string): Promise<number | undefined> {
+const isRefusal = (status: number | undefined): boolean => status === 400 || status === 403;
+
+async function readStart(reply: IncomingMessage): Promise<string> {
+  let page = '';
+  // A page that is cut off still shows what has arrived.
+  await finished(
+    reply.setEncoding('utf8').on('data', (chunk: string) => {
+      page += chunk;
+      if (page.length >= REFUSAL_LENGTH) reply.destroy();
+    }),
+  ).catch(() => undefined);
+  return page.slice(0, REFUSAL_LENGTH).replaceAll(/\s+/g, ' ');
+}
+
+/** Redirects are followed while they lead to the same app. */
+export async function visitApp({ address, router, peers, view }: Agent, app: string): Promise<Visit> {
   const { routes, tls } = router.served ?? planRoutes(view.known.state, []);
   const route = routes.find((each) => each.app === app);
-  if (route === undefined) return undefined;
+  if (route === undefined) return {};
   const [hosts, routers] = route.settings.isPrivate
     ? [[internalHost(app)], [INTERNAL_ROUTER.forNode]]
     : [route.hosts, [address, ...peers.living]];
@@ -41,29 +58,34 @@ export async function visitApp({ address, router, peers, view }: Agent, app: str
   const origins = [...hosts.map((host) => `http://${host}`), ...secure.map((host) => `https://${host}`)];
   const signal = AbortSignal.timeout(VISIT_MS);
 
-  async function follow(url: URL, redirects: number): Promise<number> {
-    const { statusCode = 0, headers } = (await ask(routers, url, signal)).destroy();
+  async function follow(url: URL, redirects: number): Promise<Visit> {
+    const reply = await ask(routers, url, signal);
+    const { statusCode = 0, headers } = reply;
+    if (isRefusal(statusCode)) return { status: statusCode, refusal: await readStart(reply) };
+    reply.destroy();
     const isRedirect = statusCode >= 300 && statusCode < 400 && redirects < MAX_REDIRECTS;
     const { location = '' } = headers;
     const next = isRedirect && URL.canParse(location, url.href) ? new URL(location, url) : undefined;
-    return next !== undefined && origins.includes(next.origin) ? await follow(next, redirects + 1) : statusCode;
+    return next !== undefined && origins.includes(next.origin) ? await follow(next, redirects + 1) : { status: statusCode };
   }
 
-  let status: number | undefined;
+  const visit = (host: string): Promise<Visit> => follow(new URL(`http://${host}`), 0).catch(() => ({}));
+  let refusal: string | undefined;
   // Frameworks answer with 400 or 403 at a name that their settings do not list, which says nothing about the other names.
-  for (const host of [...hosts, `${app}.${LOCAL_DOMAIN}`]) {
-    status = await follow(new URL(`http://${host}`), 0).catch(() => undefined);
-    if (status !== 400 && status !== 403) break;
+  for (const host of hosts) {
+    const answer = await visit(host);
+    if (answer.refusal === undefined) return answer;
+    ({ refusal } = answer);
   }
-  return status;
+  return { status: (await visit(`${app}.${LOCAL_DOMAIN}`)).status, refusal };
 }
 
 /** The same, but gives an app that has just started some seconds to get ready. */
-export async function waitForVisit(agent: Agent, app: string): Promise<number | undefined> {
-  let status: number | undefined;
+export async function waitForVisit(agent: Agent, app: string): Promise<Visit> {
+  let visit: Visit = {};
   for await (const waited of every(SECOND)) {
-    status = await visitApp(agent, app);
-    if (isGoodAnswer(status) || waited >= STEADY_ERROR_MS) break;
+    visit = await visitApp(agent, app);
+    if (isGoodAnswer(visit.status) || waited >= STEADY_ERROR_MS) break;
   }
-  return status;
+  return visit;
 }

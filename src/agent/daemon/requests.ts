@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import type { Agent } from '../apps/agent';
 import { addDomain, createApp, destroyApp, removeDomain, setClusterDomain } from '../apps/appCalls';
 import { deployArchive, deployImage, restart, rollBack, scale, setConfig } from '../apps/appStreams';
+import { readEnvironments } from '../apps/environments';
 import { sendLogs } from '../apps/logs';
 import { runCommand } from '../apps/oneOff';
 import { setSettings, setTrustedProxies } from '../apps/settings';
@@ -78,7 +79,8 @@ const HANDLERS: Handlers = {
   config: async (_agent, _stream, { app }) => ({
     values: (await readRelease((await readApp(app)).releases[0])).config,
   }),
-  visitApp: async (agent, _, { app }) => ({ status: await visitApp(agent, app) }),
+  environments: (_agent, _stream, { app }) => readEnvironments(app),
+  visitApp: (agent, _, { app }) => visitApp(agent, app),
   addDomain: (agent, _, input) => addDomain(agent, input),
   removeDomain: (agent, _, input) => removeDomain(agent, input),
   setClusterDomain: (agent, _, { domain }) => setClusterDomain(agent, domain),

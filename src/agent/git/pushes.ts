@@ -15,6 +15,7 @@ import { AppName } from '../../protocol/schemas';
 import { defaultHost } from '../routing/routes';
 import { checkPush } from './checkPush';
 import { CommitId, PushHistory } from './history';
+import { adviseOnRelease, withAdvice } from './pushAdvice';
 import { internalAddress } from '../../core/model/names';
 
 const { source, port, publicValues, appJson, uploads } = STREAMS.deployArchive.input.entries;
@@ -104,7 +105,9 @@ export async function handlePush(
       warn();
     },
   };
-  const { version } = await deployArchive(agent, stream, { app, ...deploy }, push);
+  const { version } = await deployArchive(agent, stream, { app, ...deploy }, push).catch((error: unknown) => {
+    throw withAdvice(error, state, old);
+  });
   // The build has scrolled the first warning out of sight.
   warn();
   // The app is released: nothing may reject the push now.
@@ -115,5 +118,7 @@ export async function handlePush(
   if (rotation !== undefined) stream.send({ event: 'output', text: describeRotation(rotation) });
   if (processes === 0) return { lines: describeRelease(current, app, version) };
   stream.send({ event: 'step', step: 'route', text: 'Waiting for the first answer' });
-  return { lines: describeRelease(current, app, version, await waitForVisit(agent, app)) };
+  const visit = await waitForVisit(agent, app);
+  const advice = await adviseOnRelease(agent, current, old, { ...visit, version });
+  return { lines: [...describeRelease(current, app, version, visit.status), ...advice] };
 }

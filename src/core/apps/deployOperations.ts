@@ -3,10 +3,11 @@ import { ClusterError } from '../model/errors';
 import { internalAddress } from '../model/names';
 import type { OperatorParts } from '../operations/operatorParts';
 import { readDomain } from '../ssh/readDomain';
-import type { PlatformRun } from '../ports/platform';
 import { untilDestroyed } from '../plan/untilDestroyed';
 import type { DeployContext, DeploySource, Released } from '../ports/apps';
 import type { FolderReader, GitState } from '../ports/tools';
+import { adviseOnAnswer, adviseOnError, type FailedDeploy } from './adviseDeploy';
+import type { Advice } from './failureAdvice';
 import { localAddressOf, publicAddressOf } from './appAddresses';
 import { draftDockerfiles, explainNoDraft, type NewFiles } from './templates/draftDockerfiles';
 import { findContext, fromContext, type NeededContext } from './buildContext';
@@ -15,7 +16,8 @@ import { readPorts, type ExposedPorts } from './exposedPorts';
 import { waitForAnswer } from './waitForAnswer';
 import { describeWindowsScripts, findWindowsScripts, type WindowsScripts } from './windowsScripts';
 
-export interface Deployed extends Released {
+/** It has `advice` if the app does not work and its output shows why. */
+export interface Deployed extends Released, Partial<Advice> {
   readonly app: string;
   readonly address: string;
   /** False: the app's first page answers with 5xx, or did not answer within two minutes or until the user ended the wait. */
@@ -96,14 +98,16 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
           const source = await fromContext(tools.folders, given);
           const folders = tools.folders.withDockerfile(source.kind === 'docker' ? source.dockerfile : undefined);
           const deploy = { ...tools, folders, readOpenSsh: deps.readOpenSshKey, app, source, context };
+          const facts = { run, cluster: parts.snapshotOf(clusterId), app, source: given, folders: tools.folders };
           const released = await deployer.deploy(run, deploy).catch(async (error: unknown) => {
+            if ((await adviseOnError(facts, error)) !== undefined) throw error;
             throw source.kind === 'docker' ? await withWindowsScripts(error, folders, source.folder, signal) : error;
           });
           state.isReleased = true;
           // Otherwise the tree would list the new processes as missing until its next poll.
           deps.observer.refresh(clusterId).catch(() => undefined);
           parts.changed();
-          return await findAnswer(run, app, released, context);
+          return await findAnswer(facts, released, context);
         });
       } finally {
         running.delete(key);
@@ -134,17 +138,18 @@ async function withWindowsScripts(
 
 /** The app is released: a cancel ends only the wait for its first answer. */
 async function findAnswer(
-  run: PlatformRun,
-  app: string,
+  facts: FailedDeploy,
   released: Released,
   context: DeployContext,
 ): Promise<Deployed> {
+  const { run, app } = facts;
   const host = `${app}.${(await readDomain(untilDestroyed(run))) ?? run.journal.data.domain ?? ''}`;
   const isServed = released.isScaledToZero !== true && released.hasOnlyWorkers !== true;
   if (isServed) context.report('Waiting for the first answer', 0.9);
   const { deployer } = run.platform;
-  const status = isServed ? await waitForAnswer(run, host, deployer.visit?.bind(deployer, run, app)) : undefined;
+  const { status, refusal } = isServed ? await waitForAnswer(run, host, deployer.visit?.bind(deployer, run, app)) : {};
   const isAnswering = isGoodAnswer(status);
+  const mayShowCause = isServed && (!isAnswering || refusal !== undefined);
   return {
     app,
     address:
@@ -153,6 +158,7 @@ async function findAnswer(
         : (localAddressOf(run, app) ?? (await publicAddressOf(run, app, host))),
     isAnswering,
     ...(!isAnswering && status !== undefined && { errorStatus: status }),
+    ...(mayShowCause && (await adviseOnAnswer(facts, released.release, { status, refusal }))),
     ...released,
   };
 }

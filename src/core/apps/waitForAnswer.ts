@@ -5,6 +5,7 @@ import { isKnownToRouter, TO_HTTPS } from '../model/routers';
 import { onAnyNode } from '../ssh/nodes';
 import { waitFor } from '../plan/poll';
 import { Stopwatch } from '../plan/stopwatch';
+import type { Visit } from '../ports/apps';
 import type { Run } from '../ports/step';
 import { isGoodAnswer, STEADY_ERROR_MS } from './deployNotes';
 
@@ -13,14 +14,15 @@ const ANSWER_MS = 2 * 60_000;
 const REQUEST_MS = 5_000;
 
 /** See `Deployer.visit`. A platform that has it ends a release only when its routers know the new processes. */
-type Visit = () => Promise<{ readonly status?: number | undefined } | undefined>;
+type Visitor = () => Promise<Visit | undefined>;
 
-/** The last status of the app's first page. Undefined: no answer. A cancel ends the wait, but Destroy Cluster rejects. */
-export async function waitForAnswer(run: Run, host: string, visit?: Visit): Promise<number | undefined> {
+/** The last answer of the app's first page. A cancel ends the wait, but Destroy Cluster rejects. */
+export async function waitForAnswer(run: Run, host: string, visit?: Visitor): Promise<Visit> {
   let status: number | undefined;
+  let refusal: string | undefined;
   const failing = new Stopwatch(run.provider.clock);
   const isSettled = async (): Promise<boolean> => {
-    ({ status } = (await visit?.()) ?? { status: await askRouters(run, host) });
+    ({ status, refusal } = (await visit?.()) ?? { status: await askRouters(run, host) });
     // A router itself answers with 502 to 504 until it knows a process of the app.
     if (visit === undefined && status !== undefined && status >= 502 && status <= 504) status = undefined;
     if (status === undefined) failing.reset();
@@ -32,7 +34,7 @@ export async function waitForAnswer(run: Run, host: string, visit?: Visit): Prom
     const isGivenUp = run.signal.aborted && !isCancelledByDestroy(run.signal.reason);
     if (!isGivenUp && !ClusterError.is(error, 'timedOut')) throw error;
   }
-  return status;
+  return { status, refusal };
 }
 
 async function askRouters(run: Run, host: string): Promise<number | undefined> {

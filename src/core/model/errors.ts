@@ -153,6 +153,12 @@ export const ignoring =
     if (!ClusterError.is(error, ...codes)) throw error;
   };
 
+/** The last lines of the build, the command or the processes that failed, if the error or its cause has them. */
+export function lastLinesOf(error: unknown): readonly string[] {
+  if (!(error instanceof Error)) return [];
+  return 'lines' in error && Array.isArray(error.lines) ? error.lines.map(String) : lastLinesOf(error.cause);
+}
+
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** Whether a `Dialer` failed because the machine refused the connection. The machine is then on, because one without power does not answer at all. */

@@ -162,12 +162,19 @@ export interface Released {
   readonly rotation?: Rotation;
 }
 
+/** What a visitor gets from an app's first page. */
+export interface Visit {
+  readonly status?: number | undefined;
+  /** The start of the page, if the app answers with 400 or 403 at all its own names. */
+  readonly refusal?: string | undefined;
+}
+
 /** Makes a release of a folder or an image. */
 export interface Deployer {
   /** Creates the app if it does not exist. @throws ClusterError buildFailed, with the `line` of the Dockerfile if it is known */
   deploy(run: Run, deploy: Deploy): Promise<Released>;
   /** Requests the app's first page as a visitor. No `status`: no answer. Absent or undefined: the platform can't do that. */
-  visit?(run: Run, app: string): Promise<{ readonly status?: number | undefined } | undefined>;
+  visit?(run: Run, app: string): Promise<Visit | undefined>;
   /** Whether a source of the kind `git` can be built now. Absent: never. */
   canPush?(run: Run): Promise<boolean>;
 }

@@ -12,6 +12,7 @@ import { reportError } from '../reportError';
 import { appTarget, type Target } from '../target';
 import { findDockerfile, withBuildProblems } from './buildProblems';
 import { readDeployArguments, requireTrust, samplePath } from './deployArguments';
+import { offerFix } from './offerFix';
 import { findCluster, offerCluster } from './deployCluster';
 import { askForLogin, askForSource } from './deployQuestions';
 import { offeringBuildValues } from './deploySettings';
@@ -86,6 +87,8 @@ async function deployForUser(services: Services, plan: DeployPlan, target: Targe
   const isSample = source.kind !== 'image' && source.folder === samplePath(services);
   const where = { clusterId: cluster.id, app };
   const pointedAt = { ...plan, source: plan.origin ?? source };
+  const again = () => deployAgain(services, source, target, {});
+  const fixable = { target, showOutput: () => deployOutput(services).show(), deployAgain: again };
   try {
     const questions = { askForLogin, offerBuildValues: offeringBuildValues(services, where) };
     const deployed = await rememberingTarget(services, pointedAt, () =>
@@ -94,9 +97,10 @@ async function deployForUser(services: Services, plan: DeployPlan, target: Targe
     if (deployed.isAnswering && !isSample && !isSimulated(cluster))
       (await services.operator.get()).lessons.reach('own');
     // Not awaited: a notification may stay open for hours.
-    void reportResult(services, deployed, source, target);
+    if (!offerFix(services, deployed, fixable)) void reportResult(services, deployed, source, target);
     void offerAsTarget(services, pointedAt);
   } catch (error) {
+    if (offerFix(services, error, fixable)) return;
     if (!ClusterError.is(error) || (error.code !== 'buildFailed' && !('windowsScripts' in error))) throw error;
     reportFailure(services, error, source, target).catch((next: unknown) => reportError(next, services.log));
   }

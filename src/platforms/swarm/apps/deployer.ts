@@ -175,7 +175,8 @@ function explain(error: unknown, app: string, node: NodeConnection): unknown {
   if (!failedWith(error, 'buildFailed')) return error;
   const { lines } = error;
   const line = findFailedLine(lines);
-  return line === undefined ? error : new BuildFailure(explainBuild(lines, line), line, [], findBuildError(lines));
+  if (line === undefined) return error;
+  return Object.assign(new BuildFailure(explainBuild(lines, line), line, [], findBuildError(lines)), { lines });
 }
 
 /** What the extension checks about an app's build values before it sends a folder. */

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { rollBackSummary, terminalCommand, type App as AgentApp, type Input, type LogLine } from '../../../protocol';
+import { rollBackSummary, terminalCommand, type App as AgentApp, type Input } from '../../../protocol';
 import { REFERENCES_VERSION } from '../../../protocol/appDatabases';
 import { findNewSetting, PRIVATE_VERSION } from '../../../protocol/internalRouter';
 import { isTemplate } from '../../../protocol/references';
@@ -9,6 +9,7 @@ import { refuse, requireDomain } from '../../../core/model/appRules';
 import { DEFAULT_SETTINGS } from '../../../core/model/appSettings';
 import type { App, AppDetails } from '../../../core/model/apps';
 import { ClusterError } from '../../../core/model/errors';
+import { formatLogLine } from '../../../core/parse/appLog';
 import type { AppCommand, CommandOutput, LogFollower, PlatformApps } from '../../../core/ports/apps';
 import type { Run } from '../../../core/ports/step';
 import {
@@ -192,16 +193,13 @@ async function runInApp(run: Run, { app, command, terminal }: AppCommand): Promi
   });
 }
 
-const format = ({ time, process, version, text }: LogLine): string =>
-  `${time.slice(0, 19)}Z ${process} v${version}: ${text}`;
-
 const read = (run: Run, input: Input<'logs'>, onEvent: (event: Progress) => void): Promise<unknown> =>
   streamCluster(run, 'logs', input, { onEvent });
 
 export async function readLogs(run: Run, app: string, lines: number): Promise<string> {
   let text = '';
   await read(run, { app, lines, follow: false }, (event) => {
-    if (event.event === 'log') text += `${format(event)}\n`;
+    if (event.event === 'log') text += `${formatLogLine(event)}\n`;
   });
   return text;
 }
@@ -220,7 +218,7 @@ export function followLogs(app: string, lines: number): LogFollower {
       const process = `${event.process} ${event.version}`;
       if (event.time <= (shown.get(process) ?? '')) return;
       newest.set(process, event.time);
-      write([format(event)]);
+      write([formatLogLine(event)]);
     });
   };
 }

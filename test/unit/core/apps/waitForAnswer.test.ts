@@ -17,9 +17,8 @@ async function isAnswering(statusOf: (path: string, host?: string) => number): P
     request: ({ path, headers }: HttpRequest) =>
       Promise.resolve({ status: statusOf(path, headers?.['host']), headers: {}, body: '' }),
   };
-  return isGoodAnswer(
-    await waitForAnswer(runOnNodes(() => [node], { clock: new FakeClock() }).run, 'shop.example.com'),
-  );
+  const { run } = runOnNodes(() => [node], { clock: new FakeClock() });
+  return isGoodAnswer((await waitForAnswer(run, 'shop.example.com')).status);
 }
 
 describe('The first answer of a deployed app', () => {
@@ -38,7 +37,8 @@ describe('The first answer of a deployed app', () => {
     const clock = new FakeClock();
     const start = clock.now();
     const { run } = runOnNodes(() => [], { clock });
-    assert.equal(await waitForAnswer(run, 'shop.example.com', () => Promise.resolve({ status: 503 })), 503);
+    const { status } = await waitForAnswer(run, 'shop.example.com', () => Promise.resolve({ status: 503 }));
+    assert.equal(status, 503);
     assert.ok(clock.now() - start < 15_000);
   });
 

@@ -1,0 +1,80 @@
+/** Collects what `findAdvice` needs after a deploy from this computer. */
+import { ClusterError, lastLinesOf } from '../model/errors';
+import { internalHost } from '../model/names';
+import type { ClusterSnapshot } from '../model/snapshot';
+import { parseLog } from '../parse/appLog';
+import type { DeploySource, Visit } from '../ports/apps';
+import type { PlatformRun } from '../ports/platform';
+import type { FolderReader } from '../ports/tools';
+import { isGoodAnswer } from './deployNotes';
+import { findAdvice, type Advice } from './failureAdvice';
+import { CAUSE_LINES, findCauses } from './failureCause';
+
+export interface FailedDeploy {
+  readonly run: PlatformRun;
+  readonly cluster: ClusterSnapshot;
+  readonly app: string;
+  readonly source: DeploySource;
+  readonly folders: FolderReader;
+}
+
+const MAX_SETTINGS_FILES = 20;
+const HOSTS_VARIABLE = /^[ \t]*ALLOWED_HOSTS\b[^=\n]{0,40}=[^=]{0,200}?\b(?:env\w{0,4}|getenv|config)\b[^"'\n]{0,20}["']([A-Z][A-Z\d_]+)["']/m;
+
+async function findHostsVariable({ run, source, folders }: FailedDeploy): Promise<string | undefined> {
+  if (source.kind === 'image') return undefined;
+  const { names } = await folders.pack(source.folder, run.signal);
+  const files = names.filter((name) => /(?:^|\/)settings(?:\/\w+)?\.py$/.test(name) && !name.includes('site-packages'));
+  const texts = await Promise.all(files.slice(0, MAX_SETTINGS_FILES).map((name) => folders.readText(source.folder, name)));
+  return HOSTS_VARIABLE.exec(texts.join('\n'))?.[1];
+}
+
+/** It never rejects, because advice must not take the place of the deploy's own result. */
+async function advise(deploy: FailedDeploy, read: () => Promise<string>, isAnswering = false): Promise<Advice | undefined> {
+  const { run, cluster, app, source, folders } = deploy;
+  // The advice names commands that only such a platform has.
+  if (run.platform.databases === undefined) return undefined;
+  try {
+    const [output, { configNames, domains, settings }] = await Promise.all([read(), run.platform.apps.readDetails(run, app)]);
+    const hosts = settings?.isPrivate === true ? [internalHost(app)] : [...domains, `${app}.${cluster.domain ?? ''}`];
+    const isRefused = findCauses(output, hosts).some(({ kind }) => kind === 'host');
+    const isAttached = (each: { app: string; state: string }): boolean => each.app === app && each.state === 'attached';
+    const found = findAdvice(output, {
+      app,
+      configNames,
+      hosts,
+      isAnswering,
+      hasDatabase: cluster.database?.databases.some(isAttached) === true,
+      hasRedis: cluster.redis?.some(isAttached) === true,
+      hostsVariable: isRefused ? await findHostsVariable(deploy).catch(() => undefined) : undefined,
+    });
+    if (found?.fix?.kind !== 'addReleaseCommand') return found;
+    const canAdd =
+      source.kind === 'docker' && !/^\s*release\s*:/m.test((await folders.readText(source.folder, 'Procfile')) ?? '');
+    return canAdd ? found : { advice: found.advice };
+  } catch {
+    return undefined;
+  }
+}
+
+/** Adds the advice to the error of a release command or of new processes, and puts it at the start of the message. */
+export async function adviseOnError(deploy: FailedDeploy, error: unknown): Promise<Advice | undefined> {
+  const output = lastLinesOf(error).join('\n');
+  if (!ClusterError.is(error, 'unitFailed', 'commandFailed') || output === '') return undefined;
+  const found = await advise(deploy, () => Promise.resolve(output));
+  if (found !== undefined) Object.assign(error, found, { message: `${found.advice} ${error.message}` });
+  return found;
+}
+
+/** For a release whose first page is an error. */
+export function adviseOnAnswer(
+  deploy: FailedDeploy,
+  release: number | undefined,
+  { status, refusal = '' }: Visit,
+): Promise<Advice | undefined> {
+  const read = async (): Promise<string> => {
+    const log = parseLog(await deploy.run.platform.apps.readLogs(deploy.run, deploy.app, CAUSE_LINES));
+    return [...log.filter(({ version }) => version === release).map(({ text }) => text), refusal].join('\n');
+  };
+  return advise(deploy, read, isGoodAnswer(status));
+}

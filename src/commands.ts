@@ -51,6 +51,7 @@ import { resizeNodes } from './ui/commands/resizeNodes';
 import { giveReservedIpToken, withdrawReservedIpToken } from './ui/commands/reservedIpToken';
 
 export { dashboardPanels, quorumPanels };
+export { createTool } from './ui/tools/tools';
 
 /** The implementation of every command in package.json. This bundle is loaded when the first one runs. */
 export const commands: Readonly<Record<string, Command>> = {

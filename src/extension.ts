@@ -10,6 +10,7 @@ import { FOLDER_SCHEME, FolderFileSystem } from './ui/folders/fileSystem';
 import { followLesson, trackGuideInFront } from './ui/lesson/progress';
 import { followSpeedSetting } from './ui/practice/speedSetting';
 import { migrateSettings } from './ui/settings';
+import { registerTools } from './ui/tools/register';
 import { registerContextKeys } from './ui/window/contextKeys';
 import { openGuideOnce } from './ui/window/openGuideOnce';
 import { ClusterStatusBar } from './ui/window/statusBar';
@@ -41,6 +42,7 @@ function start(context: vscode.ExtensionContext): Api {
   context.subscriptions.push(
     registerCommands(services, () => (hasRunCommand = true)),
     registerPanels(services),
+    registerTools(services, async (name) => (await import('./commands.js')).createTool(services, name), vscode.lm),
     vscode.workspace.registerFileSystemProvider(FOLDER_SCHEME, new FolderFileSystem(operator), {
       isCaseSensitive: true,
     }),

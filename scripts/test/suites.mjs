@@ -195,6 +195,8 @@ export const SUITES = [
       covers: 'src/agent/folders src/agent/apps/folderMount.ts src/core/apps/copyFiles.ts test/fixtures/gallery' },
     { name: 'services-window', minutes: 2.5, needs: 'browser', files: 'servicesWindow',
       covers: 'src/ui/folders src/ui/redis' },
+    { name: 'agent-tools', minutes: 5, needs: 'browser', files: 'agentTools',
+      covers: 'src/ui/tools src/ui/deploy/offerFix.ts src/core/apps/adviseDeploy.ts src/agent/apps/environments.ts' },
     { name: 'droplet-folders', minutes: 1.5, files: 'foldersOnDroplets',
       covers: 'src/agent/folders src/agent/apps/folderMount.ts src/agent/limits/limitFiles.ts' },
     { name: 'server-services', minutes: 3.5, needs: 'servers', files: 'servicesOnServers',

@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import * as vscode from 'vscode';
 import { describeProgress, type OperationContext } from '../core/model/requests';
 import { breakLinks } from './breakLinks';
@@ -13,6 +14,20 @@ interface Status {
   fraction: number;
 }
 
+const outerSignal = new AsyncLocalStorage<AbortSignal>();
+let outerCalls = 0;
+
+/** Runs `work` so that `signal` cancels each task with progress in it, also inside a command that it calls. */
+export async function cancelledBy<T>(signal: AbortSignal, work: () => Promise<T>): Promise<T> {
+  outerCalls++;
+  try {
+    return await outerSignal.run(signal, work);
+  } finally {
+    // While it is enabled, every promise of the extension host is a little slower.
+    if (--outerCalls === 0) outerSignal.disable();
+  }
+}
+
 /**
  * Runs `task` with a progress notification. Its Cancel button aborts `context.signal`. `mainStepId` is the step that the title already
  * names, so only its detail is shown.
@@ -25,8 +40,9 @@ export async function withProgress<T>(
   const controller = new AbortController();
   let status: Status | undefined;
   let show: (status: Status) => void = () => undefined;
+  const outer = outerSignal.getStore();
   const work = task({
-    signal: controller.signal,
+    signal: outer === undefined ? controller.signal : AbortSignal.any([controller.signal, outer]),
     report(step, fraction = status?.fraction ?? 0, progress = {}) {
       const isMain = mainStepId !== undefined && progress.stepId === mainStepId;
       const message = isMain ? (progress.detail ?? '') : describeProgress(step, progress);

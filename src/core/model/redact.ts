@@ -1,6 +1,6 @@
 import { providersWithToken, tokenRulesOf } from './providers';
 
-const HIDDEN = '[hidden]';
+export const HIDDEN = '[hidden]';
 
 /** Patterns of secrets. */
 const PATTERNS: readonly (readonly [RegExp, string])[] = [

@@ -22,7 +22,7 @@ export const scaleApp: Command = async (services, call) => {
   tell(call, `Scaled ${found.app} to ${list(numbers)}.`);
 };
 
-function readProcesses(args: Arguments): Record<string, number> {
+export function readProcesses(args: Arguments): Record<string, number> {
   const value = args.allow('cluster', 'app', 'processes').value('processes');
   const entries = typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.entries(value) : [];
   const numbers = entries.filter((entry): entry is [string, number] => typeof entry[1] === 'number');

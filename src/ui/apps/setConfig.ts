@@ -47,7 +47,7 @@ async function change(call: Call, found: FoundApp, values: Values): Promise<{ wa
   return undefined;
 }
 
-function readValues(args: Arguments): Values {
+export function readValues(args: Arguments): Values {
   const value = args.allow('cluster', 'app', 'values').value('values');
   const entries = typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.entries(value) : [];
   const texts = entries.filter((entry): entry is [string, string | null] => typeof (entry[1] ?? '') === 'string');

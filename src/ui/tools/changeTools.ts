@@ -1,0 +1,122 @@
+/** The tools that change an app without a deploy. */
+import { compareConfig } from '../../core/apps/appOperations';
+import { refuse } from '../../core/model/appRules';
+import { invalidInput } from '../../core/model/errors';
+import { joinNames } from '../../core/model/format';
+import type { CommandOutput } from '../../core/ports/apps';
+import type { FoundApp } from '../apps/findApp';
+import { readProcesses } from '../apps/scale';
+import { readValues } from '../apps/setConfig';
+import { findApp, hidingValues, readIfExists, type Tool } from './toolCall';
+
+type Values = Readonly<Record<string, string>>;
+
+const whereOf = ({ cluster, app }: FoundApp) => ({ cluster: cluster.id, app });
+
+const DATA_NAME = /DATABASE|POSTGRES|MYSQL|MONGO|REDIS|^PG[A-Z]+$|(?:^|_)DB(?:_|$)|^ConnectionStrings_/i;
+const DATA_VALUE = /^(?:jdbc:|postgres|mysql|mariadb|mongodb|rediss?:|libsql:|sqlserver:)|\b(?:dbname|database)=/i;
+
+/** The app would leave its data behind, and the old value can't be read back. @throws ClusterError invalidInput */
+function keepDatabases(app: string, now: Values, affected: readonly string[], command: string): void {
+  const names = affected.filter((name) => DATA_NAME.test(name) || DATA_VALUE.test(now[name] ?? ''));
+  if (names.length === 0) return;
+  throw invalidInput(
+    `This would replace or remove ${joinNames(names)}, with which ${app} reaches its data. Nothing was changed. Ask the user to run ${command}.`,
+  );
+}
+
+const sentence = (start: string, names: readonly string[]): string =>
+  names.length === 0 ? '' : ` ${start} ${joinNames(names.map((name) => `\`${name}\``), Infinity)}.`;
+
+export const setValues: Tool = async (call) => {
+  const found = findApp(call, 'values');
+  const { core, cluster, app } = found;
+  const rules = core.apps.rulesOf(cluster.id);
+  const entries = Object.entries(readValues(call.args)).map(([name, value]) => {
+    refuse(rules.configKeyProblem(name));
+    if (value !== null && value.trim() !== '') return [name, value] as const;
+    throw invalidInput(`No tool removes or empties a value. Ask the user to remove ${name} with Set App Configuration.`);
+  });
+  const known = await readIfExists(found, call.signal);
+  const now = known?.releases[0]?.values ?? {};
+  // Equal values count too: otherwise the answer would confirm a guess.
+  const replaced = entries.flatMap(([name]) => (Object.hasOwn(now, name) ? name : []));
+  keepDatabases(app, now, replaced, 'Set App Configuration');
+  const set = async () => {
+    // A first deploy may need its values beforehand.
+    if (known === undefined) await call.command('deis.app.create', whereOf(found));
+    const args = { ...whereOf(found), values: Object.fromEntries(entries) };
+    const result = (await call.command('deis.app.setConfig', args)) as { warning: string } | undefined;
+    const names = joinNames(entries.map(([name]) => name));
+    return { said: `Set ${names} in ${app} on ${cluster.name}. Call deis_status to check it.`, output: () => result?.warning ?? '' };
+  };
+  return {
+    confirmation: {
+      app: found,
+      verb: 'Set values of',
+      effect: known === undefined ? 'The app does not exist yet, so it is created.' : `All its processes restart.${sentence('This overwrites the current value of', replaced)}`,
+      lines: entries.map(([name, value]) => `${name}=${value}`),
+    },
+    run: () => hidingValues(found, call.signal, set, { given: entries }),
+  };
+};
+
+export const scale: Tool = (call) => {
+  const found = findApp(call, 'processes');
+  const processes = readProcesses(call.args);
+  const lines = Object.entries(processes).map(([type, number]) => `${type}=${number}`);
+  for (const type of Object.keys(processes)) refuse(found.core.apps.rulesOf(found.cluster.id).processTypeProblem(type));
+  const offline = processes['web'] === 0 ? ' **The app will answer no requests.**' : '';
+  const change = async () => {
+    await call.command('deis.app.scale', { ...whereOf(found), processes });
+    return { said: `Scaled ${found.app} on ${found.cluster.name} to ${joinNames(lines)}.` };
+  };
+  return Promise.resolve({
+    confirmation: { app: found, verb: 'Scale', effect: `It gets these numbers of processes.${offline}`, lines },
+    run: () => hidingValues(found, call.signal, change),
+  });
+};
+
+export const rollBack: Tool = async (call) => {
+  const found = findApp(call, 'release');
+  const { cluster, app } = found;
+  const release = call.args.integer('release', { min: 1, max: 1_000_000, fallback: 0 });
+  const [current, ...earlier] = (await readIfExists(found, call.signal))?.releases ?? [];
+  const then = earlier.find(({ version }) => version === release)?.values;
+  if (current === undefined || then === undefined)
+    throw invalidInput(`${app} can't be rolled back to v${release}. Call deis_status with "app" for the releases that can run again.`);
+  const { changed } = compareConfig(current.values, then);
+  const removed = Object.keys(current.values).filter((name) => !Object.hasOwn(then, name));
+  keepDatabases(app, current.values, [...changed, ...removed], 'Roll Back');
+  const change = async () => {
+    await call.command('deis.app.rollBack', { ...whereOf(found), release });
+    return { said: `Rolled back ${app} on ${cluster.name} to v${release}. Call deis_logs to check it.` };
+  };
+  return {
+    confirmation: {
+      app: found,
+      verb: 'Roll back',
+      effect: `The image and the configuration of v${release} take the place of v${current.version}, and all processes restart.${sentence('This changes', changed)}${sentence('This removes', removed)}`,
+    },
+    run: () => hidingValues(found, call.signal, change),
+  };
+};
+
+export const run: Tool = (call) => {
+  const found = findApp(call, 'command');
+  const command = call.args.string('command');
+  refuse(found.core.apps.rulesOf(found.cluster.id).commandProblem(command));
+  const start = async () => {
+    const { exitCode, output } = (await call.command('deis.app.run', { ...whereOf(found), command })) as CommandOutput;
+    return { said: `The command exited with code ${exitCode}.`, output: () => output };
+  };
+  return Promise.resolve({
+    confirmation: {
+      app: found,
+      verb: 'Run a command in',
+      effect: "**Read it first.** It runs with the app's secrets, so it can reveal them, and change or delete the app's data.",
+      lines: [command],
+    },
+    run: () => hidingValues(found, call.signal, start),
+  });
+};

@@ -1,0 +1,95 @@
+/** The tools that plan and deploy a folder. */
+import { realpath } from 'node:fs/promises';
+import * as vscode from 'vscode';
+import { describeBadAnswer } from '../../core/apps/deployNotes';
+import type { Deployed } from '../../core/apps/deployOperations';
+import { hideValues } from '../../core/apps/hideValues';
+import type { describeForProgram, Note } from '../../core/apps/plan/plan';
+import { invalidInput, isCancelled, messageOf } from '../../core/model/errors';
+import { joinNames } from '../../core/model/format';
+import { isInside } from '../apps/localFiles';
+import { asData, clustersOf, findApp, findCluster, hidingValues, NO_CLUSTER, type Tool, type ToolCall } from './toolCall';
+
+type Plan = ReturnType<typeof describeForProgram>;
+
+/** A model must not upload any other folder of this computer, not even through a link. */
+async function findFolder({ args }: ToolCall): Promise<string> {
+  const open = (vscode.workspace.workspaceFolders ?? []).flatMap(({ uri }) => (uri.scheme === 'file' ? uri.fsPath : []));
+  const folder = args.has('folder') ? args.absolutePath('folder') : open.length === 1 ? open[0] : undefined;
+  const [real, ...roots] = await Promise.all([folder ?? '', ...open].map((each) => realpath(each).catch(() => undefined)));
+  if (folder !== undefined && real !== undefined && roots.some((root) => root !== undefined && isInside(root, real))) return folder;
+  throw invalidInput(`"folder" must be an open folder, or one inside it. Open folders: ${joinNames(open) || 'none'}.`);
+}
+
+const readPlan = async ({ command }: ToolCall, args: object): Promise<Plan> =>
+  (await command('deis.planDeploy', args).catch((error: unknown) => {
+    if (isCancelled(error)) throw error;
+    throw invalidInput(`No plan can be made. Remove the cause that is shown below.${asData(hideValues(messageOf(error), []))}`);
+  })) as Plan;
+
+const listed = (label: string, notes: readonly Note[]): string[] =>
+  notes.map(({ text, source }) => `${label}: ${text}${source === '' ? '' : ` (${source})`}`);
+
+/** The most important lines come last, because a long result loses its start. */
+const describePlan = ({ lines, leftOut, refusals }: Plan): string =>
+  [
+    ...listed('Left out', leftOut),
+    ...listed('Not chosen', lines.filter(({ isChosen }) => !isChosen)),
+    ...listed('Planned', lines.filter(({ isChosen }) => isChosen)),
+    ...listed('Refused', refusals),
+  ].join('\n');
+
+function findObstacle({ isReleased, refusals, missing }: Plan): string | undefined {
+  if (!isReleased && refusals.length > 0) return "The cluster can't run all of it. Remove what the plan refuses, or tell the user.";
+  if (missing.length === 0) return undefined;
+  return `It needs ${joinNames(missing)} first. Call deis_setValues, or for a secret ask the user to run Deploy This Folder.`;
+}
+
+const appsOf = ({ lines }: Plan): string[] => [...new Set(lines.flatMap(({ app, isChosen }) => (isChosen ? app : [])))];
+
+export const plan: Tool = (call) =>
+  Promise.resolve({
+    async run() {
+      const { core, args, signal } = call;
+      args.allow('cluster', 'app', 'folder');
+      const cluster = args.has('cluster') || clustersOf(core).length > 0 ? findCluster(call) : undefined;
+      const made = await readPlan(call, { folder: await findFolder(call), cluster: cluster?.id, app: args.value('app') });
+      const next = cluster === undefined ? NO_CLUSTER : (findObstacle(made) ?? 'Call deis_deploy to carry it out.');
+      const said = `This is the plan for ${made.app}. Nothing was changed. ${next}`;
+      if (cluster === undefined) return said + asData(hideValues(describePlan(made), []));
+      const outcome = Promise.resolve({ said, output: () => describePlan(made) });
+      return await hidingValues({ core, cluster, app: made.app }, signal, () => outcome, { apps: appsOf(made) });
+    },
+  });
+
+function describeDeployed(deployed: Deployed): string {
+  const { app, release, address, isAnswering, errorStatus, advice } = deployed;
+  const what = release === undefined ? app : `${app} v${release}`;
+  if (deployed.hasOnlyWorkers === true) return `${what} is running. It has no web process.`;
+  if (deployed.isScaledToZero === true) return `${what} is released, but scaled to 0. Call deis_scale to start it.`;
+  if (advice !== undefined) return `${what} is released at ${address}, but does not work yet.`;
+  if (isAnswering) return `${what} is running at ${address}`;
+  return `${what} is released, but ${describeBadAnswer(errorStatus)} at ${address}. Call deis_logs.`;
+}
+
+export const deploy: Tool = async (call) => {
+  const found = findApp(call, 'folder');
+  const where = { folder: await findFolder(call), cluster: found.cluster.id, app: found.app };
+  const made = await readPlan(call, where);
+  const obstacle = findObstacle(made);
+  if (obstacle !== undefined) throw invalidInput(`Nothing was changed. ${obstacle} deis_plan shows the plan.`);
+  const start = async () => {
+    const deployed = (await call.command('deis.app.deploy', { ...where, plan: true })) as Deployed;
+    return { said: describeDeployed(deployed), advice: deployed.advice, output: () => deployed.warnings?.join('\n') ?? '' };
+  };
+  const steps = made.lines.flatMap(({ isChosen, app, text }) => (isChosen ? `${app}: ${text}` : []));
+  return {
+    confirmation: {
+      app: found,
+      verb: 'Deploy',
+      effect: made.isReleased ? 'This folder takes the place of the release that runs now.' : 'This is its first release, so the cluster sets up the following.',
+      lines: [`Folder: ${where.folder}`, ...steps],
+    },
+    run: () => hidingValues(found, call.signal, start, { apps: appsOf(made) }),
+  };
+};

@@ -1,0 +1,76 @@
+/** The tools that change nothing, and so ask nothing. */
+import { isCancelled, messageOf } from '../../core/model/errors';
+import { joinNames } from '../../core/model/format';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { formatLogLine, parseLog } from '../../core/parse/appLog';
+import { describeStructure, type FoundApp } from '../apps/findApp';
+import { asData, clustersOf, findApp, findCluster, hidingValues, NO_CLUSTER, type Tool, type ToolCall } from './toolCall';
+
+const MAX_LISTED = 50;
+const MAX_RELEASES = 5;
+const LOG_LINES = { min: 1, max: 200, fallback: 50 };
+
+async function describeCluster({ core, signal }: ToolCall, cluster: ClusterSnapshot): Promise<string> {
+  const apps = await core.apps.list(cluster.id, signal).then(
+    (all) => all.map(({ id, structure, isFailing }) => `${id} (${describeStructure(structure)}${isFailing ? ', failing' : ''})`),
+    (error: unknown) => {
+      if (isCancelled(error)) throw error;
+      return [`unknown. ${messageOf(error)}`];
+    },
+  );
+  const state = [cluster.summary, cluster.problem].join(' ').trim();
+  return `Cluster ${cluster.name} (id ${cluster.id}): ${state}\nApps: ${joinNames(apps, MAX_LISTED) || 'none'}`;
+}
+
+/** It leaves out the output of health checks and jobs, which may hold values. */
+async function describeApp({ core, cluster, app }: FoundApp, signal: AbortSignal): Promise<string> {
+  const { processes, releases, withImage, domains, configNames } = await core.apps.readDetails(cluster.id, app, signal);
+  const list = (names: readonly string[]): string => joinNames(names, MAX_LISTED) || 'none';
+  const stateOf = (all: readonly { app: string; state: string }[] = []): string =>
+    all.find((each) => each.app === app)?.state ?? 'none';
+  const facts = [
+    `Processes: ${list(processes.map(({ type, number, release, state }) => `${type}.${number} ${release} ${state}`))}`,
+    `Domains: ${list(domains)}`,
+    `Names of its values: ${list(configNames)}`,
+    `Database: ${stateOf(cluster.database?.databases)}. Redis: ${stateOf(cluster.redis)}.`,
+    `Can roll back to: ${list(withImage.filter((version) => version !== releases[0]?.version).map((version) => `v${version}`))}`,
+    ...releases.slice(0, MAX_RELEASES).map(({ version, summary }) => `v${version}: ${summary}`),
+  ];
+  const next = withImage.length === 0 ? 'is not deployed yet. Call deis_plan.' : 'is deployed. Call deis_logs for its log.';
+  return `${app} on ${cluster.name} ${next}${asData(facts.join('\n'))}`;
+}
+
+export const status: Tool = (call) =>
+  Promise.resolve({
+    async run() {
+      const { core, args, signal } = call;
+      args.allow('cluster', 'app');
+      await core.refresh();
+      if (args.has('app')) return await describeApp(findApp(call), signal);
+      const clusters = args.has('cluster') ? [findCluster(call)] : clustersOf(core);
+      if (clusters.length === 0) return NO_CLUSTER;
+      const texts = await Promise.all(clusters.map((cluster) => describeCluster(call, cluster)));
+      return `Pass "app" for the processes and releases of one app.${asData(texts.join('\n'))}`;
+    },
+  });
+
+export const logs: Tool = (call) => {
+  const found = findApp(call, 'lines');
+  const { core, cluster, app } = found;
+  const count = call.args.integer('lines', LOG_LINES);
+  const read = async () => {
+    const log = parseLog(await core.apps.readLogs(cluster.id, app, count, call.signal));
+    return {
+      said:
+        log.length === 0
+          ? `${app} on ${cluster.name} has printed nothing. Call deis_status to see whether it runs.`
+          : `This is the end of the log of ${app} on ${cluster.name}.`,
+      output: (versions: readonly number[]) =>
+        log
+          .map((line) => (versions.includes(line.version) ? line : { ...line, text: '(withheld: its release is gone)' }))
+          .map(formatLogLine)
+          .join('\n'),
+    };
+  };
+  return Promise.resolve({ run: () => hidingValues(found, call.signal, read) });
+};

@@ -82,7 +82,9 @@ export const deploy: Tool = async (call) => {
     const deployed = (await call.command('deis.app.deploy', { ...where, plan: true })) as Deployed;
     return { said: describeDeployed(deployed), advice: deployed.advice, output: () => deployed.warnings?.join('\n') ?? '' };
   };
-  const steps = made.lines.flatMap(({ isChosen, app, text }) => (isChosen ? `${app}: ${text}` : []));
+  const steps = made.lines
+    .filter(({ kind, isChosen }) => isChosen && (!made.isReleased || kind === 'app' || kind === 'dockerfile'))
+    .map(({ app, text }) => `${app}: ${text}`);
   return {
     confirmation: {
       app: found,

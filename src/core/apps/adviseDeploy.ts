@@ -49,9 +49,9 @@ async function advise(deploy: FailedDeploy, read: () => Promise<string>, isAnswe
       hostsVariable: isRefused ? await findHostsVariable(deploy).catch(() => undefined) : undefined,
     });
     if (found?.fix?.kind !== 'addReleaseCommand') return found;
-    const canAdd =
-      source.kind === 'docker' && !/^\s*release\s*:/m.test((await folders.readText(source.folder, 'Procfile')) ?? '');
-    return canAdd ? found : { advice: found.advice };
+    const procfile = source.kind === 'image' ? '' : await folders.readText(source.folder, 'Procfile');
+    const hasCommand = /^[ \t]*release[ \t]*:/m.test([procfile, ...(settings?.commands ?? [])].join('\n'));
+    return hasCommand ? { advice: found.advice } : found;
   } catch {
     return undefined;
   }

@@ -80,7 +80,7 @@ function adviseOn(cause: Cause, facts: AppFacts): Advice | undefined {
       return setValues(`The database of ${app} lacks its tables. Set RUN_MIGRATIONS to 1`, { RUN_MIGRATIONS: '1' });
     case 'table':
       return {
-        advice: `A table that ${app} needs does not exist. Run the app's migrations in its release command, with a line such as "release: ${cause.migrate ?? 'COMMAND'}" in the Procfile. Then deploy again.`,
+        advice: `A table that ${app} needs does not exist. Run the app's migrations in its release command, with a line such as "release: ${cause.migrate ?? 'COMMAND'}" in the Procfile or in App Settings. Then deploy again.`,
         fix: { kind: 'addReleaseCommand', command: cause.migrate ?? '' },
       };
     case 'host':

@@ -1,7 +1,6 @@
-import path from 'node:path';
 import * as vscode from 'vscode';
 import type { Advice, Fix } from '../../core/apps/failureAdvice';
-import type { DeploySource } from '../../core/ports/apps';
+import { splitCommand } from '../../core/model/appSettings';
 import type { FoundApp } from '../apps/findApp';
 import type { Services } from '../calls/services';
 import { showError, showInputBox } from '../dialogs';
@@ -10,7 +9,6 @@ import { reportError } from '../reportError';
 import type { Target } from '../target';
 
 export interface FailedDeploy {
-  readonly source: DeploySource;
   readonly target: Target;
   readonly showOutput: () => void;
   readonly deployAgain: () => Promise<void>;
@@ -48,7 +46,7 @@ export function offerFix(services: Services, outcome: unknown, deploy: FailedDep
     const chosen = await showError(`${start} ${advice}`, titleOf(fix), isReleased ? LOGS : SHOW);
     if (chosen === SHOW) deploy.showOutput();
     if (chosen === LOGS) await vscode.commands.executeCommand('deis.app.showLogs', target);
-    if (chosen === titleOf(fix) && (fix === undefined || (await apply(services, fix, deploy))))
+    if (chosen === titleOf(fix) && (fix === undefined || (await apply(services, fix, target))))
       await deploy.deployAgain();
   };
   // Not awaited: a notification may stay open for hours.
@@ -57,14 +55,14 @@ export function offerFix(services: Services, outcome: unknown, deploy: FailedDep
 }
 
 /** False: the user has cancelled, or has been told why it failed. */
-async function apply({ operator }: Services, fix: Fix, { source, target }: FailedDeploy): Promise<boolean> {
+async function apply({ operator }: Services, fix: Fix, target: Target): Promise<boolean> {
   const core = await operator.get();
   const cluster = operator.find(target.clusterId);
   const app = target.app?.name;
   // The deploy then says that the cluster is gone.
   if (cluster === undefined || app === undefined) return true;
   if (fix.kind === 'setValues') return await setValues({ core, cluster, app }, fix.values);
-  if (fix.kind === 'addReleaseCommand') return source.kind !== 'image' && (await addReleaseCommand(source, fix.command));
+  if (fix.kind === 'addReleaseCommand') return await addReleaseCommand({ core, cluster, app }, fix.command);
   // These commands ask before they set up the nodes or replace a value.
   const isDatabase = fix.kind === 'addDatabase';
   await vscode.commands.executeCommand(isDatabase ? 'deis.database.add' : 'deis.redis.add', target);
@@ -96,20 +94,19 @@ async function setValues({ core, cluster, app }: FoundApp, suggested: Readonly<R
   return true;
 }
 
-/** Edits the Procfile as a document, so that it keeps its encoding and its line ends. */
-async function addReleaseCommand({ folder }: { readonly folder: string }, suggested: string): Promise<boolean> {
+async function addReleaseCommand({ core, cluster, app }: FoundApp, suggested: string): Promise<boolean> {
   const command = await showInputBox({
-    title: 'Add a Release Command to the Procfile',
-    prompt: "The command that runs the app's migrations. It runs before each release starts.",
+    title: `Release Command of ${app} on ${cluster.name}`,
+    prompt: "The command that runs the app's migrations before each release. It is kept in App Settings.",
     value: suggested,
     ignoreFocusOut: true,
-    validateInput: (text) => (text.trim() === '' ? 'Enter a command.' : undefined),
+    validateInput: core.apps.rulesOf(cluster.id).commandProblem,
   });
   if (command === undefined) return false;
-  const file = vscode.Uri.file(path.join(folder, 'Procfile'));
-  const edit = new vscode.WorkspaceEdit();
-  edit.createFile(file, { ignoreIfExists: true });
-  edit.insert(file, new vscode.Position(0, 0), `release: ${command.trim()}\n`);
-  await vscode.workspace.applyEdit(edit);
-  return await (await vscode.workspace.openTextDocument(file)).save();
+  await withProgress(`Changing the settings of ${app}`, async (context) => {
+    const { settings } = await core.apps.readDetails(cluster.id, app, context.signal);
+    const others = settings?.commands.filter((line) => splitCommand(line)[0] !== 'release') ?? [];
+    await core.apps.setSettings(cluster.id, app, { commands: [...others, `release: ${command.trim()}`] }, context);
+  });
+  return true;
 }

@@ -1,5 +1,6 @@
 /** A Django app whose first deploys fail is fixed with the buttons, and then operated with the tools for coding agents. */
 import assert from 'node:assert/strict';
+import { on } from 'node:events';
 import fs from 'node:fs';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -40,7 +41,7 @@ exports.activate = () => {
     const answer = call(await require('stream/consumers').json(request));
     reply.end(JSON.stringify(await answer.then((result) => ({ result }), (error) => ({ error: error.message }))));
   });
-  server.listen(0, '127.0.0.1', () => require('fs').writeFileSync(__dirname + '/port', String(server.address().port)));
+  server.listen(0, '127.0.0.1', () => require('fs').symlinkSync(String(server.address().port), __dirname + '/port'));
 };`;
 
 const home = makeHome();
@@ -51,7 +52,7 @@ const app = 'guestbook';
 let window, page, cluster;
 
 async function call(name, input) {
-  const port = fs.readFileSync(path.join(caller, 'port'), 'utf8');
+  const port = fs.readlinkSync(path.join(caller, 'port'));
   const reply = await fetch(`http://127.0.0.1:${port}`, { method: 'POST', body: JSON.stringify({ name, input }) });
   const { result, error } = await reply.json();
   if (name.startsWith('deis_')) console.log(`${name}: ${(result ?? error).slice(-1_200)}`);
@@ -91,12 +92,13 @@ describe('Failed deploys and coding agents', { timeout: 20 * MINUTE }, () => {
       path.join(caller, 'package.json'),
       JSON.stringify({ ...manifest, main: 'main.js', activationEvents: ['onStartupFinished'] }),
     );
+    const watcher = fs.watch(caller).unref();
+    const changes = on(watcher, 'change');
     window = await openLocalWindow(story, 'tools', { extension: [ROOT, caller], folder });
     ({ page } = window);
-    await ui.retry(page, 'The other extension does not start', async (timeout) => {
-      await page.getByRole('button', { name: 'Deploy This Folder' }).waitFor({ timeout });
-      assert.match(await call('deis_plan', {}), /plan for guestbook.*no Docker Swarm cluster/);
-    });
+    while (!fs.readdirSync(caller).includes('port')) await changes.next();
+    watcher.close();
+    assert.match(await call('deis_plan', {}), /plan for guestbook.*no Docker Swarm cluster/);
     cluster = await call('deis.cluster.create', { provider: 'local', instances: 3, confirmed: true });
     assert.ok(cluster.id, cluster);
   });
@@ -104,7 +106,8 @@ describe('Failed deploys and coding agents', { timeout: 20 * MINUTE }, () => {
 
   storyStep('a first deploy that lacks a value asks for it', async () => {
     await ui.runWithoutNotifications(page, 'Deis: Deploy This Folder');
-    // PLAN
+    await ui.question(page, 'with this plan?');
+    await ui.accept(page);
     await clickFix(/needs API_TOKEN, which is not set/, 'Set Value and Deploy Again…');
     await ui.inputMessage(page, 'API_TOKEN');
     assert.equal(await ui.answer(page, TOKEN), 'password');

@@ -1,0 +1,49 @@
+import assert from 'node:assert/strict';
+import type { Fix } from '../../src/core/apps/failureAdvice';
+import * as rules from '../../src/protocol/rules';
+import type { Services } from '../../src/ui/calls/services';
+import { offerFix } from '../../src/ui/deploy/offerFix';
+import { appTarget } from '../../src/ui/target';
+import { answerBoxes } from './window';
+
+describe('The button after a failed deploy', () => {
+  const cluster = { id: 'deis-aaaaa', name: 'deis' };
+  let done: unknown[];
+  let boxes: ReturnType<typeof answerBoxes> | undefined;
+  beforeEach(() => (done = []));
+  afterEach(() => boxes?.restore());
+
+  const apps = {
+    rulesOf: () => rules,
+    readDetails: async () => ({ settings: { commands: ['worker: work'] } }),
+    setConfig: async (_id: string, _app: string, values: object) => done.push(values),
+    setSettings: async (_id: string, _app: string, settings: object) => done.push(settings),
+  };
+  const services = {
+    operator: { get: async () => ({ apps }), find: () => cluster },
+    log: { error: () => undefined },
+  } as unknown as Services;
+
+  /** The stand-ins answer at once, so all has happened by the next turn of the event loop. */
+  async function fail(fix: Fix, ...answers: (string | undefined)[]): Promise<void> {
+    boxes?.restore();
+    boxes = answerBoxes(...answers);
+    const error = Object.assign(new Error('It ended.'), { advice: 'Do this.', fix });
+    const deployAgain = async () => void done.push('deployed');
+    assert.ok(offerFix(services, error, { target: appTarget(cluster, { name: 'shop' }), showOutput: () => 0, deployAgain }));
+    await new Promise(setImmediate);
+  }
+
+  it('sets all missing values and deploys again, or does nothing if one is cancelled', async () => {
+    const fix = { kind: 'setValues', values: { A: '', B: '' } } as const;
+    await fail(fix, 'Set Values and Deploy Again…', '1', undefined);
+    await fail(fix, 'Set Values and Deploy Again…', '1', '2');
+    assert.deepEqual(done, [{ A: '1', B: '2' }, 'deployed']);
+    assert.equal(boxes?.shown[0]?.text, 'The deploy failed. Do this.');
+  });
+
+  it('adds a release command, and keeps the other commands', async () => {
+    await fail({ kind: 'addReleaseCommand', command: '' }, 'Add Release Command and Deploy Again…', 'migrate');
+    assert.deepEqual(done, [{ commands: ['worker: work', 'release: migrate'] }, 'deployed']);
+  });
+});

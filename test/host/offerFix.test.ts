@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Fix } from '../../src/core/apps/failureAdvice';
+import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import * as rules from '../../src/protocol/rules';
 import type { Services } from '../../src/ui/calls/services';
 import { offerFix } from '../../src/ui/deploy/offerFix';
@@ -7,7 +8,7 @@ import { appTarget } from '../../src/ui/target';
 import { answerBoxes } from './window';
 
 describe('The button after a failed deploy', () => {
-  const cluster = { id: 'deis-aaaaa', name: 'deis' };
+  const cluster = { id: 'deis-aaaaa', name: 'deis' } as ClusterSnapshot;
   let done: unknown[];
   let boxes: ReturnType<typeof answerBoxes> | undefined;
   beforeEach(() => (done = []));

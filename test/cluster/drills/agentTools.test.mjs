@@ -22,10 +22,10 @@ EXPOSE 8000
 CMD ["gunicorn", "--bind=0.0.0.0:8000", "guestbook.wsgi"]
 `;
 const SETTINGS = `
-import json, os, urllib.parse
+import json, os, sys, urllib.parse
 token = os.environ["API_TOKEN"]
 print("token:", token, json.dumps(token), urllib.parse.quote(token), os.environ.get("DATABASE_URL"), flush=True)
-assert not token.startswith("failing"), token
+assert "migrate" in sys.argv or not token.startswith("failing"), token
 ALLOWED_HOSTS = os.environ.get("HOSTS", "").split(",")
 MIDDLEWARE += ["django.middleware.common.CommonMiddleware"]
 LOGGING = {"version": 1, "handlers": {"out": {"class": "logging.StreamHandler"}}, "loggers": {"django.request": {"handlers": ["out"]}}}
@@ -55,7 +55,7 @@ async function call(name, input) {
   const port = fs.readlinkSync(path.join(caller, 'port'));
   const reply = await fetch(`http://127.0.0.1:${port}`, { method: 'POST', body: JSON.stringify({ name, input }) });
   const { result, error } = await reply.json();
-  if (name.startsWith('deis_')) console.log(`${name}: ${(result ?? error).slice(-1_200)}`);
+  if (name.startsWith('deis_')) console.log(`${name}: ${(result ?? error)}`);
   return error === undefined ? result : `Error: ${error}`;
 }
 
@@ -107,7 +107,7 @@ describe('Failed deploys and coding agents', { timeout: 20 * MINUTE }, () => {
   storyStep('a first deploy that lacks a value asks for it', async () => {
     await ui.runWithoutNotifications(page, 'Deis: Deploy This Folder');
     await ui.question(page, 'with this plan?');
-    await ui.accept(page);
+    await ui.pick(page, /Deploy/);
     await clickFix(/needs API_TOKEN, which is not set/, 'Set Value and Deploy Again…');
     await ui.inputMessage(page, 'API_TOKEN');
     assert.equal(await ui.answer(page, TOKEN), 'password');
@@ -123,6 +123,7 @@ describe('Failed deploys and coding agents', { timeout: 20 * MINUTE }, () => {
     await clickFix(/needs a database/, 'Add Database and Deploy Again');
     await ui.question(page, 'Set up PostgreSQL');
     await ui.pick(page, /^Add Database/);
+    await ui.notification(page, 'now has a database');
     await clickFix(/A table that guestbook needs does not exist/, 'Add Release Command and Deploy Again…');
     await ui.inputMessage(page, 'migrations');
     await ui.accept(page);

@@ -14,7 +14,7 @@ const MINUTE = 60_000;
 const TOKEN = 'first "tök/en"+1';
 const SECRETS = /first|tök|second-token|failing-token|line two|app_guestbook|[\da-f]{48}/;
 
-/** The code is in a subfolder and has no list of dependencies, so the plan knows none of its needs. */
+/** The app has no list of dependencies and computes the name of its variable, so the plan knows none of its needs. */
 const DOCKERFILE = `FROM python:3.13-slim
 WORKDIR /app
 COPY code/deep .
@@ -23,7 +23,8 @@ CMD ["gunicorn", "--bind=0.0.0.0:8000", "guestbook.wsgi"]
 `;
 const SETTINGS = `
 import json, os, sys, urllib.parse
-token = os.environ["API_TOKEN"]
+name = "API_TOKEN"
+token = os.environ[name]
 print("token:", token, json.dumps(token), urllib.parse.quote(token), os.environ.get("DATABASE_URL"), flush=True)
 assert "migrate" in sys.argv or not token.startswith("failing"), token
 ALLOWED_HOSTS = os.environ.get("HOSTS", "").split(",")

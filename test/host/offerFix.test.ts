@@ -31,7 +31,9 @@ describe('The button after a failed deploy', () => {
     boxes = answerBoxes(...answers);
     const error = Object.assign(new Error('It ended.'), { advice: 'Do this.', fix });
     const deployAgain = async () => void done.push('deployed');
-    assert.ok(offerFix(services, error, { target: appTarget(cluster, { name: 'shop' }), showOutput: () => 0, deployAgain }));
+    assert.ok(
+      offerFix(services, error, { target: appTarget(cluster, { name: 'shop' }), showOutput: () => 0, deployAgain }),
+    );
     await new Promise(setImmediate);
   }
 

@@ -43,7 +43,12 @@ describe('The tools for coding agents in VS Code', () => {
 
 describe('The tools for coding agents on a cluster', () => {
   const URL = 'postgresql://app_shop:db-password@10.0.0.9:5432/app_shop';
-  const clusterOf = (id: string) => ({ id, name: 'prod', provider: 'local', software: { ...DEIS, hasAppSettings: true } });
+  const clusterOf = (id: string) => ({
+    id,
+    name: 'prod',
+    provider: 'local',
+    software: { ...DEIS, hasAppSettings: true },
+  });
   const { token } = new vscode.CancellationTokenSource();
   let clusters: object[];
   let releases: { version: number; values: Record<string, string> }[];
@@ -62,7 +67,8 @@ describe('The tools for coding agents on a cluster', () => {
   const core = {
     snapshots: () => clusters,
     onDidChange: () => ({ dispose: () => undefined }),
-    ask: async () => (readError === undefined ? { releases, others: [], versions: [1, 2, 3] } : Promise.reject(readError)),
+    ask: async () =>
+      readError === undefined ? { releases, others: [], versions: [1, 2, 3] } : Promise.reject(readError),
     apps: {
       list: async () => [{ id: 'shop' }],
       rulesOf: () => rules,
@@ -101,13 +107,17 @@ describe('The tools for coding agents on a cluster', () => {
   it('nothing runs and no output is returned if the values cannot be read', async () => {
     const gone = new ClusterError('A record is missing.', { code: 'notFound' });
     answer = () => ((readError = gone), { exitCode: 0, output: 'TOKEN=new-token' });
-    assert.match(await use('deis_run', { command: 'env' }), /^The command exited with code 0\. All output is withheld[^\n]*$/);
+    assert.match(
+      await use('deis_run', { command: 'env' }),
+      /^The command exited with code 0\. All output is withheld[^\n]*$/,
+    );
     await assert.rejects(use('deis_run', { command: 'env' }), /A record is missing/);
     assert.equal(calls.length, 1);
   });
 
   it('the error of a failed change hides the value that was never stored, and a long output is cut', async () => {
-    answer = () => Promise.reject(Object.assign(new Error('It ended: fresh-key'), { lines: ['x'.repeat(50_000), URL] }));
+    answer = () =>
+      Promise.reject(Object.assign(new Error('It ended: fresh-key'), { lines: ['x'.repeat(50_000), URL] }));
     const { message } = await rejection(use('deis_setValues', { values: { KEY: 'fresh-key' } }));
     assert.match(message, /x\n\[hidden\]\nIt ended: \[hidden\]\n<\/data-\w+>$/);
     assert.ok(message.length < 9_000);
@@ -134,7 +144,8 @@ describe('The tools for coding agents on a cluster', () => {
   });
 
   it('no value is removed or overwritten silently, and no address of a database is replaced', async () => {
-    for (const TOKEN of [null, '']) await assert.rejects(use('deis_setValues', { values: { TOKEN } }), /No tool removes/);
+    for (const TOKEN of [null, ''])
+      await assert.rejects(use('deis_setValues', { values: { TOKEN } }), /No tool removes/);
     for (const name of ['DATABASE_URL', 'STORE'])
       await assert.rejects(use('deis_setValues', { values: { [name]: '${{database.url}}x' } }), /reaches its data/);
     await assert.rejects(use('deis_rollBack', { release: 1 }), /STORE, with which shop reaches its data/);

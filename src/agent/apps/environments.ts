@@ -7,17 +7,26 @@ import { LABEL } from '../docker/containers';
 import { withDatabase } from './databaseValues';
 import { sparePasswordOf } from './spareLogin';
 
-const Task = v.object({ Spec: v.object({ ContainerSpec: v.object({ Labels, Env: v.optional(v.array(v.string()), []) }) }) });
+const Task = v.object({
+  Spec: v.object({ ContainerSpec: v.object({ Labels, Env: v.optional(v.array(v.string()), []) }) }),
+});
 
 /** A stopped process keeps its log for as long as Swarm lists its task, even if its release has failed or is no longer stored. */
 export async function readEnvironments(name: string): Promise<Result<'environments'>> {
   const [app, { cluster }] = await Promise.all([readApp(name), readState()]);
   const stored = app.releases.filter(({ tag }, index) => index === 0 || tag !== undefined);
-  const contents = await Promise.all((stored.length === 0 ? [undefined] : stored).map((release) => readRelease(release)));
-  const releases = contents.map((data, index) => ({ version: stored[index]?.version ?? 0, values: withDatabase(app, data).config }));
+  const contents = await Promise.all(
+    (stored.length === 0 ? [undefined] : stored).map((release) => readRelease(release)),
+  );
+  const releases = contents.map((data, index) => ({
+    version: stored[index]?.version ?? 0,
+    values: withDatabase(app, data).config,
+  }));
   // Add Database and Add Redis may have replaced values with which a release has run.
   const replaced = contents.flatMap(({ config, templates }, index) =>
-    Object.entries(config).filter(([key, value]) => templates?.includes(key) !== true && releases[index]?.values[key] !== value),
+    Object.entries(config).filter(
+      ([key, value]) => templates?.includes(key) !== true && releases[index]?.values[key] !== value,
+    ),
   );
   const tasks = await readDocker(v.array(Task), '/tasks', { filters: { label: [`${LABEL.app}=${name}`] } });
   const containers = tasks.map(({ Spec }) => Spec.ContainerSpec);
@@ -30,7 +39,14 @@ export async function readEnvironments(name: string): Promise<Result<'environmen
     'PGPASSWORD',
     sparePasswordOf(cluster?.secret ?? '', new URL(url).username),
   ]);
-  const versions = [...releases.map(({ version }) => version), ...containers.map((each) => Number(each.Labels[LABEL.version] ?? 0))];
+  const versions = [
+    ...releases.map(({ version }) => version),
+    ...containers.map((each) => Number(each.Labels[LABEL.version] ?? 0)),
+  ];
   // Every process has a PORT, which is a value of the app only if a release sets it.
-  return { releases, others: [...replaced, ...ofTasks.filter(([key]) => key !== 'PORT'), ...spares], versions: [...new Set(versions)] };
+  return {
+    releases,
+    others: [...replaced, ...ofTasks.filter(([key]) => key !== 'PORT'), ...spares],
+    versions: [...new Set(versions)],
+  };
 }

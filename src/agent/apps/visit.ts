@@ -66,7 +66,9 @@ export async function visitApp({ address, router, peers, view }: Agent, app: str
     const isRedirect = statusCode >= 300 && statusCode < 400 && redirects < MAX_REDIRECTS;
     const { location = '' } = headers;
     const next = isRedirect && URL.canParse(location, url.href) ? new URL(location, url) : undefined;
-    return next !== undefined && origins.includes(next.origin) ? await follow(next, redirects + 1) : { status: statusCode };
+    return next !== undefined && origins.includes(next.origin)
+      ? await follow(next, redirects + 1)
+      : { status: statusCode };
   }
 
   const visit = (host: string): Promise<Visit> => follow(new URL(`http://${host}`), 0).catch(() => ({}));

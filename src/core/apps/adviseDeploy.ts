@@ -19,23 +19,33 @@ export interface FailedDeploy {
 }
 
 const MAX_SETTINGS_FILES = 20;
-const HOSTS_VARIABLE = /^[ \t]*ALLOWED_HOSTS\b[^=\n]{0,40}=[^=]{0,200}?\b(?:env\w{0,4}|getenv|config)\b[^"'\n]{0,20}["']([A-Z][A-Z\d_]+)["']/m;
+const HOSTS_VARIABLE =
+  /^[ \t]*ALLOWED_HOSTS\b[^=\n]{0,40}=[^=]{0,200}?\b(?:env\w{0,4}|getenv|config)\b[^"'\n]{0,20}["']([A-Z][A-Z\d_]+)["']/m;
 
 async function findHostsVariable({ run, source, folders }: FailedDeploy): Promise<string | undefined> {
   if (source.kind === 'image') return undefined;
   const { names } = await folders.pack(source.folder, run.signal);
-  const files = names.filter((name) => /(?:^|\/)settings(?:\/\w+)?\.py$/.test(name) && !name.includes('site-packages'));
-  const texts = await Promise.all(files.slice(0, MAX_SETTINGS_FILES).map((name) => folders.readText(source.folder, name)));
+  const files = names.filter((name) => /(?:^|\/)settings(?:\/\w+|)\.py$/.test(name) && !name.includes('site-packages'));
+  const texts = await Promise.all(
+    files.slice(0, MAX_SETTINGS_FILES).map((name) => folders.readText(source.folder, name)),
+  );
   return HOSTS_VARIABLE.exec(texts.join('\n'))?.[1];
 }
 
 /** It never rejects, because advice must not take the place of the deploy's own result. */
-async function advise(deploy: FailedDeploy, read: () => Promise<string>, isAnswering = false): Promise<Advice | undefined> {
+async function advise(
+  deploy: FailedDeploy,
+  read: () => Promise<string>,
+  isAnswering = false,
+): Promise<Advice | undefined> {
   const { run, cluster, app, source, folders } = deploy;
   // The advice names commands that only such a platform has.
   if (run.platform.databases === undefined) return undefined;
   try {
-    const [output, { configNames, domains, settings }] = await Promise.all([read(), run.platform.apps.readDetails(run, app)]);
+    const [output, { configNames, domains, settings }] = await Promise.all([
+      read(),
+      run.platform.apps.readDetails(run, app),
+    ]);
     const hosts = settings?.isPrivate === true ? [internalHost(app)] : [...domains, `${app}.${cluster.domain ?? ''}`];
     const isRefused = findCauses(output, hosts).some(({ kind }) => kind === 'host');
     const isAttached = (each: { app: string; state: string }): boolean => each.app === app && each.state === 'attached';

@@ -137,11 +137,7 @@ async function withWindowsScripts(
 }
 
 /** The app is released: a cancel ends only the wait for its first answer. */
-async function findAnswer(
-  facts: FailedDeploy,
-  released: Released,
-  context: DeployContext,
-): Promise<Deployed> {
+async function findAnswer(facts: FailedDeploy, released: Released, context: DeployContext): Promise<Deployed> {
   const { run, app } = facts;
   const host = `${app}.${(await readDomain(untilDestroyed(run))) ?? run.journal.data.domain ?? ''}`;
   const isServed = released.isScaledToZero !== true && released.hasOnlyWorkers !== true;

@@ -57,12 +57,16 @@ function adviseOn(cause: Cause, facts: AppFacts): Advice | undefined {
     advice: `${app} has a database, but does not use it. Make the app read ${DATABASE_VARIABLE}, or give its own variables references such as \${{database.host}}. Then deploy again.`,
   };
   const addDatabase = (why: string): Advice =>
-    hasDatabase ? unusedDatabase : { advice: `${why} Run Add Database, then deploy again.`, fix: { kind: 'addDatabase' } };
+    hasDatabase
+      ? unusedDatabase
+      : { advice: `${why} Run Add Database, then deploy again.`, fix: { kind: 'addDatabase' } };
   switch (cause.kind) {
     case 'database':
       return addDatabase(`${app} needs a database, but has none in the cluster.`);
     case 'sqlite':
-      return addDatabase(`${app} uses SQLite, whose file the cluster can't keep. It must read ${DATABASE_VARIABLE} instead.`);
+      return addDatabase(
+        `${app} uses SQLite, whose file the cluster can't keep. It must read ${DATABASE_VARIABLE} instead.`,
+      );
     case 'redis':
       return hasRedis
         ? { advice: `${app} has a Redis, but does not use it. Make the app read ${REDIS_VARIABLE}, then deploy again.` }
@@ -74,7 +78,10 @@ function adviseOn(cause: Cause, facts: AppFacts): Advice | undefined {
       const names = cause.names.filter((name) => !configNames.includes(name)).slice(0, MAX_NAMES);
       if (names.length === 0) return undefined;
       const what = names.length === 1 ? 'which is not set. Set it' : 'which are not set. Set them';
-      return setValues(`${app} needs ${joinNames(names)}, ${what}`, Object.fromEntries(names.map((name) => [name, ''])));
+      return setValues(
+        `${app} needs ${joinNames(names)}, ${what}`,
+        Object.fromEntries(names.map((name) => [name, ''])),
+      );
     }
     case 'schema':
       return setValues(`The database of ${app} lacks its tables. Set RUN_MIGRATIONS to 1`, { RUN_MIGRATIONS: '1' });

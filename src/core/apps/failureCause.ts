@@ -71,7 +71,10 @@ function findMissing(lines: readonly string[], text: string): string[] {
     ...MISSING_VALUE.flatMap((each) => find(text, each)),
     ...OWN_WORDS.flatMap((each) => find(errors, each)),
     // Only os.environ raises it in these words.
-    ...find(text, pattern(String.raw`(?:<frozen os>|/os\.py)", line \d+, in __getitem__\n(?:.*\n)?KeyError: '${NAME}'`, 'g')),
+    ...find(
+      text,
+      pattern(String.raw`(?:<frozen os>|/os\.py)", line \d+, in __getitem__\n(?:.*\n)?KeyError: '${NAME}'`, 'g'),
+    ),
     // pydantic also checks requests and replies.
     ...(/validation errors? for \w{0,60}(?:Settings|Config)\b/.test(text)
       ? find(text, /^(\w{1,80})\n {1,8}[Ff]ield required/gm)

@@ -13,8 +13,16 @@ const NESTED_ESCAPES = 3;
 /** Only the end of a longer text is returned. */
 const MAX_TEXT = 64_000;
 
-const ESCAPE =
-  /%[0-7][\da-f]|%[c-f][\da-f](?:%[89ab][\da-f]){1,3}|(?:\\x[\da-f]{2}){1,4}|\\u[\da-f]{4}|\\.|&#x?[\da-f]{1,5};|&(?:amp|lt|gt|quot|apos);|[\s+]+/gi;
+/** One character as a URL, a string literal or HTML writes it, or white space. */
+const ESCAPE = new RegExp(
+  [
+    String.raw`%[0-7][\da-f]|%[c-f][\da-f](?:%[89ab][\da-f]){1,3}`,
+    String.raw`\\x[0-7][\da-f]|\\x[c-f][\da-f](?:\\x[89ab][\da-f]){1,3}|\\u[\da-f]{4}|\\.`,
+    String.raw`&#x?[\da-f]{1,5};|&(?:amp|lt|gt|quot|apos);`,
+    String.raw`[\s+]+`,
+  ].join('|'),
+  'gi',
+);
 const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" };
 
 /** White space and the plus sign of a form all become one space. */
@@ -54,13 +62,19 @@ const clean = (text: string): string => stripColours(text).replaceAll(/[^\P{C}\n
 
 /** The user, password, host, port, path and parameters of a URL, or the values of a connection string or of JSON. */
 function partsOf(value: string): string[] {
-  if (value.includes('://')) return value.replace(/^[\w+:]{1,40}:\/\//, '').replaceAll(/[?&]\w{1,40}=/g, '&').split(/[:@/&#,]/);
+  if (value.includes('://'))
+    return value
+      .replace(/^[\w+:]{1,40}:\/\//, '')
+      .replaceAll(/[?&]\w{1,40}=/g, '&')
+      .split(/[:@/&#,]/);
   return [...value.matchAll(/(?:=|": ?")([^\s;"]+)/g)].map(([, part = '']) => part);
 }
 
 /** Inside longer base64, such as that of a login, a value has one of three forms. */
 const base64Of = (value: string): string[] =>
-  [0, 1, 2].map((skip) => Buffer.from(value).subarray(skip).toString('base64url')).filter(({ length }) => length >= PART);
+  [0, 1, 2]
+    .map((skip) => Buffer.from(value).subarray(skip).toString('base64url'))
+    .filter(({ length }) => length >= PART);
 
 function formsOf(value: string): string[] {
   const plain = [value, ...value.split('\n'), ...partsOf(value)].map((form) => clean(form).trim());
@@ -73,9 +87,12 @@ function findForms(text: string, forms: readonly string[], hide: (start: number,
   for (let length = SHORTEST; length <= PART; length++) {
     const group = forms.filter((form) => Math.min(form.length, PART) === length);
     if (group.length === 0) continue;
-    const pieces = Array.from({ length: Math.max(0, text.length - length + 1) }, (_, at) => text.slice(at, at + length));
+    const pieces = Array.from({ length: Math.max(0, text.length - length + 1) }, (_, at) =>
+      text.slice(at, at + length),
+    );
     const innocent = new Set(pieces);
-    for (const form of group) for (let at = 0; at + length <= form.length; at++) innocent.delete(form.slice(at, at + length));
+    for (const form of group)
+      for (let at = 0; at + length <= form.length; at++) innocent.delete(form.slice(at, at + length));
     for (const [at, piece] of pieces.entries()) if (!innocent.has(piece)) hide(at, at + length);
   }
 }
@@ -83,10 +100,13 @@ function findForms(text: string, forms: readonly string[], hide: (start: number,
 function findShort(text: string, values: readonly NamedValue[], hide: (start: number, end: number) => void): void {
   const short = values.filter(([, value]) => value.trim().length < SHORTEST);
   const [names, texts] = [new Set(short.map(([name]) => name)), new Set(short.map(([, value]) => value.trim()))];
-  for (const { 0: start, 1: name = '', 2: value = '', index } of text.matchAll(/\b(\w+)["']? ?(?:=>|[=:]) ?["']?(?=([^\s"',]{1,3}))/g))
+  for (const { 0: start, 1: name = '', 2: value = '', index } of text.matchAll(
+    /\b(\w+)["']? ?(?:=>|[=:]) ?["']?(?=([^\s"',]{1,3}))/g,
+  ))
     if (names.has(name)) hide(index + start.length, index + start.length + value.length);
   // In a log, each line begins with its release.
-  for (const { 0: line, index } of text.matchAll(/(?<=^|\d: ).{1,3}$/gm)) if (texts.has(line)) hide(index, index + line.length);
+  for (const { 0: line, index } of text.matchAll(/(?<=^|\d: ).{1,3}$/gm))
+    if (texts.has(line)) hide(index, index + line.length);
 }
 
 export function hideValues(output: string, values: readonly NamedValue[]): string {

@@ -26,7 +26,12 @@ function keepDatabases(app: string, now: Values, affected: readonly string[], co
 }
 
 const sentence = (start: string, names: readonly string[]): string =>
-  names.length === 0 ? '' : ` ${start} ${joinNames(names.map((name) => `\`${name}\``), Infinity)}.`;
+  names.length === 0
+    ? ''
+    : ` ${start} ${joinNames(
+        names.map((name) => `\`${name}\``),
+        Infinity,
+      )}.`;
 
 export const setValues: Tool = async (call) => {
   const found = findApp(call, 'values');
@@ -35,7 +40,9 @@ export const setValues: Tool = async (call) => {
   const entries = Object.entries(readValues(call.args)).map(([name, value]) => {
     refuse(rules.configKeyProblem(name));
     if (value !== null && value.trim() !== '') return [name, value] as const;
-    throw invalidInput(`No tool removes or empties a value. Ask the user to remove ${name} with Set App Configuration.`);
+    throw invalidInput(
+      `No tool removes or empties a value. Ask the user to remove ${name} with Set App Configuration.`,
+    );
   });
   const known = await readIfExists(found, call.signal);
   const now = known?.releases[0]?.values ?? {};
@@ -48,13 +55,19 @@ export const setValues: Tool = async (call) => {
     const args = { ...whereOf(found), values: Object.fromEntries(entries) };
     const result = (await call.command('deis.app.setConfig', args)) as { warning: string } | undefined;
     const names = joinNames(entries.map(([name]) => name));
-    return { said: `Set ${names} in ${app} on ${cluster.name}. Call deis_status to check it.`, output: () => result?.warning ?? '' };
+    return {
+      said: `Set ${names} in ${app} on ${cluster.name}. Call deis_status to check it.`,
+      output: () => result?.warning ?? '',
+    };
   };
   return {
     confirmation: {
       app: found,
       verb: 'Set values of',
-      effect: known === undefined ? 'The app does not exist yet, so it is created.' : `All its processes restart.${sentence('This overwrites the current value of', replaced)}`,
+      effect:
+        known === undefined
+          ? 'The app does not exist yet, so it is created.'
+          : `All its processes restart.${sentence('This overwrites the current value of', replaced)}`,
       lines: entries.map(([name, value]) => `${name}=${value}`),
     },
     run: () => hidingValues(found, call.signal, set, { given: entries }),
@@ -84,7 +97,9 @@ export const rollBack: Tool = async (call) => {
   const [current, ...earlier] = (await readIfExists(found, call.signal))?.releases ?? [];
   const then = earlier.find(({ version }) => version === release)?.values;
   if (current === undefined || then === undefined)
-    throw invalidInput(`${app} can't be rolled back to v${release}. Call deis_status with "app" for the releases that can run again.`);
+    throw invalidInput(
+      `${app} can't be rolled back to v${release}. Call deis_status with "app" for the releases that can run again.`,
+    );
   const { changed } = compareConfig(current.values, then);
   const removed = Object.keys(current.values).filter((name) => !Object.hasOwn(then, name));
   keepDatabases(app, current.values, [...changed, ...removed], 'Roll Back');
@@ -114,7 +129,8 @@ export const run: Tool = (call) => {
     confirmation: {
       app: found,
       verb: 'Run a command in',
-      effect: "**Read it first.** It runs with the app's secrets, so it can reveal them, and change or delete the app's data.",
+      effect:
+        "**Read it first.** It runs with the app's secrets, so it can reveal them, and change or delete the app's data.",
       lines: [command],
     },
     run: () => hidingValues(found, call.signal, start),

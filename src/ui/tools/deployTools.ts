@@ -8,23 +8,39 @@ import type { describeForProgram, Note } from '../../core/apps/plan/plan';
 import { invalidInput, isCancelled, messageOf } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import { isInside } from '../apps/localFiles';
-import { asData, clustersOf, findApp, findCluster, hidingValues, NO_CLUSTER, type Tool, type ToolCall } from './toolCall';
+import {
+  asData,
+  clustersOf,
+  findApp,
+  findCluster,
+  hidingValues,
+  NO_CLUSTER,
+  type Tool,
+  type ToolCall,
+} from './toolCall';
 
 type Plan = ReturnType<typeof describeForProgram>;
 
 /** A model must not upload any other folder of this computer, not even through a link. */
 async function findFolder({ args }: ToolCall): Promise<string> {
-  const open = (vscode.workspace.workspaceFolders ?? []).flatMap(({ uri }) => (uri.scheme === 'file' ? uri.fsPath : []));
+  const open = (vscode.workspace.workspaceFolders ?? []).flatMap(({ uri }) =>
+    uri.scheme === 'file' ? uri.fsPath : [],
+  );
   const folder = args.has('folder') ? args.absolutePath('folder') : open.length === 1 ? open[0] : undefined;
-  const [real, ...roots] = await Promise.all([folder ?? '', ...open].map((each) => realpath(each).catch(() => undefined)));
-  if (folder !== undefined && real !== undefined && roots.some((root) => root !== undefined && isInside(root, real))) return folder;
+  const [real, ...roots] = await Promise.all(
+    [folder ?? '', ...open].map((each) => realpath(each).catch(() => undefined)),
+  );
+  if (folder !== undefined && real !== undefined && roots.some((root) => root !== undefined && isInside(root, real)))
+    return folder;
   throw invalidInput(`"folder" must be an open folder, or one inside it. Open folders: ${joinNames(open) || 'none'}.`);
 }
 
 const readPlan = async ({ command }: ToolCall, args: object): Promise<Plan> =>
   (await command('deis.planDeploy', args).catch((error: unknown) => {
     if (isCancelled(error)) throw error;
-    throw invalidInput(`No plan can be made. Remove the cause that is shown below.${asData(hideValues(messageOf(error), []))}`);
+    throw invalidInput(
+      `No plan can be made. Remove the cause that is shown below.${asData(hideValues(messageOf(error), []))}`,
+    );
   })) as Plan;
 
 const listed = (label: string, notes: readonly Note[]): string[] =>
@@ -34,13 +50,20 @@ const listed = (label: string, notes: readonly Note[]): string[] =>
 const describePlan = ({ lines, leftOut, refusals }: Plan): string =>
   [
     ...listed('Left out', leftOut),
-    ...listed('Not chosen', lines.filter(({ isChosen }) => !isChosen)),
-    ...listed('Planned', lines.filter(({ isChosen }) => isChosen)),
+    ...listed(
+      'Not chosen',
+      lines.filter(({ isChosen }) => !isChosen),
+    ),
+    ...listed(
+      'Planned',
+      lines.filter(({ isChosen }) => isChosen),
+    ),
     ...listed('Refused', refusals),
   ].join('\n');
 
 function findObstacle({ isReleased, refusals, missing }: Plan): string | undefined {
-  if (!isReleased && refusals.length > 0) return "The cluster can't run all of it. Remove what the plan refuses, or tell the user.";
+  if (!isReleased && refusals.length > 0)
+    return "The cluster can't run all of it. Remove what the plan refuses, or tell the user.";
   if (missing.length === 0) return undefined;
   return `It needs ${joinNames(missing)} first. Call deis_setValues, or for a secret ask the user to run Deploy This Folder.`;
 }
@@ -53,7 +76,11 @@ export const plan: Tool = (call) =>
       const { core, args, signal } = call;
       args.allow('cluster', 'app', 'folder');
       const cluster = args.has('cluster') || clustersOf(core).length > 0 ? findCluster(call) : undefined;
-      const made = await readPlan(call, { folder: await findFolder(call), cluster: cluster?.id, app: args.value('app') });
+      const made = await readPlan(call, {
+        folder: await findFolder(call),
+        cluster: cluster?.id,
+        app: args.value('app'),
+      });
       const next = cluster === undefined ? NO_CLUSTER : (findObstacle(made) ?? 'Call deis_deploy to carry it out.');
       const said = `This is the plan for ${made.app}. Nothing was changed. ${next}`;
       if (cluster === undefined) return said + asData(hideValues(describePlan(made), []));
@@ -80,7 +107,11 @@ export const deploy: Tool = async (call) => {
   if (obstacle !== undefined) throw invalidInput(`Nothing was changed. ${obstacle} deis_plan shows the plan.`);
   const start = async () => {
     const deployed = (await call.command('deis.app.deploy', { ...where, plan: true })) as Deployed;
-    return { said: describeDeployed(deployed), advice: deployed.advice, output: () => deployed.warnings?.join('\n') ?? '' };
+    return {
+      said: describeDeployed(deployed),
+      advice: deployed.advice,
+      output: () => deployed.warnings?.join('\n') ?? '',
+    };
   };
   const steps = made.lines
     .filter(({ kind, isChosen }) => isChosen && (!made.isReleased || kind === 'app' || kind === 'dockerfile'))
@@ -89,7 +120,9 @@ export const deploy: Tool = async (call) => {
     confirmation: {
       app: found,
       verb: 'Deploy',
-      effect: made.isReleased ? 'This folder takes the place of the release that runs now.' : 'This is its first release, so the cluster sets up the following.',
+      effect: made.isReleased
+        ? 'This folder takes the place of the release that runs now.'
+        : 'This is its first release, so the cluster sets up the following.',
       lines: [`Folder: ${where.folder}`, ...steps],
     },
     run: () => hidingValues(found, call.signal, start, { apps: appsOf(made) }),

@@ -4,7 +4,16 @@ import { joinNames } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { formatLogLine, parseLog } from '../../core/parse/appLog';
 import { describeStructure, type FoundApp } from '../apps/findApp';
-import { asData, clustersOf, findApp, findCluster, hidingValues, NO_CLUSTER, type Tool, type ToolCall } from './toolCall';
+import {
+  asData,
+  clustersOf,
+  findApp,
+  findCluster,
+  hidingValues,
+  NO_CLUSTER,
+  type Tool,
+  type ToolCall,
+} from './toolCall';
 
 const MAX_LISTED = 50;
 const MAX_RELEASES = 5;
@@ -12,7 +21,10 @@ const LOG_LINES = { min: 1, max: 200, fallback: 50 };
 
 async function describeCluster({ core, signal }: ToolCall, cluster: ClusterSnapshot): Promise<string> {
   const apps = await core.apps.list(cluster.id, signal).then(
-    (all) => all.map(({ id, structure, isFailing }) => `${id} (${describeStructure(structure)}${isFailing ? ', failing' : ''})`),
+    (all) =>
+      all.map(
+        ({ id, structure, isFailing }) => `${id} (${describeStructure(structure)}${isFailing ? ', failing' : ''})`,
+      ),
     (error: unknown) => {
       if (isCancelled(error)) throw error;
       return [`unknown. ${messageOf(error)}`];
@@ -36,7 +48,8 @@ async function describeApp({ core, cluster, app }: FoundApp, signal: AbortSignal
     `Can roll back to: ${list(withImage.filter((version) => version !== releases[0]?.version).map((version) => `v${version}`))}`,
     ...releases.slice(0, MAX_RELEASES).map(({ version, summary }) => `v${version}: ${summary}`),
   ];
-  const next = withImage.length === 0 ? 'is not deployed yet. Call deis_plan.' : 'is deployed. Call deis_logs for its log.';
+  const next =
+    withImage.length === 0 ? 'is not deployed yet. Call deis_plan.' : 'is deployed. Call deis_logs for its log.';
   return `${app} on ${cluster.name} ${next}${asData(facts.join('\n'))}`;
 }
 
@@ -67,7 +80,9 @@ export const logs: Tool = (call) => {
           : `This is the end of the log of ${app} on ${cluster.name}.`,
       output: (versions: readonly number[]) =>
         log
-          .map((line) => (versions.includes(line.version) ? line : { ...line, text: '(withheld: its release is gone)' }))
+          .map((line) =>
+            versions.includes(line.version) ? line : { ...line, text: '(withheld: its release is gone)' },
+          )
           .map(formatLogLine)
           .join('\n'),
     };

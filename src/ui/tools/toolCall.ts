@@ -39,7 +39,8 @@ export interface Action {
 /** Checks the input and says what would happen. It changes nothing, because it runs before and again after the confirmation. */
 export type Tool = (call: ToolCall) => Promise<Action>;
 
-export const NO_CLUSTER = 'There is no Docker Swarm cluster. Ask the user to run Deploy This Folder, which creates one.';
+export const NO_CLUSTER =
+  'There is no Docker Swarm cluster. Ask the user to run Deploy This Folder, which creates one.';
 
 /** The tools serve only platforms that can tell which values to hide. */
 export const clustersOf = (core: Operator): ClusterSnapshot[] =>
@@ -51,7 +52,9 @@ export function findCluster({ core, args }: ToolCall): ClusterSnapshot {
   const byId = all.filter(({ id }) => id === given);
   const [found, other] = byId.length > 0 ? byId : all.filter(({ name }) => given === undefined || name === given);
   if (found !== undefined && other === undefined) return found;
-  throw invalidInput(all.length === 0 ? NO_CLUSTER : `Pass one of these as "cluster": ${joinNames(all.map(({ id }) => id))}.`);
+  throw invalidInput(
+    all.length === 0 ? NO_CLUSTER : `Pass one of these as "cluster": ${joinNames(all.map(({ id }) => id))}.`,
+  );
 }
 
 /** `allowed` are the further arguments. The app need not exist. */
@@ -113,7 +116,8 @@ export async function hidingValues(
   work: () => Promise<Outcome>,
   { given = [], apps = [] }: { readonly given?: readonly NamedValue[]; readonly apps?: readonly string[] } = {},
 ): Promise<string> {
-  const read = () => Promise.all([...new Set([found.app, ...apps])].map((app) => readIfExists({ ...found, app }, signal)));
+  const read = () =>
+    Promise.all([...new Set([found.app, ...apps])].map((app) => readIfExists({ ...found, app }, signal)));
   const before = await read();
   const { isFailed, said, advice, output } = await work().then(
     (outcome) => ({ ...outcome, isFailed: false }),
@@ -126,10 +130,16 @@ export async function hidingValues(
     (after) => {
       const known = [...before, ...after].flatMap((each) => each ?? []);
       const values = known
-        .flatMap(({ releases, others }) => [...releases.flatMap((release) => Object.entries(release.values)), ...others])
+        .flatMap(({ releases, others }) => [
+          ...releases.flatMap((release) => Object.entries(release.values)),
+          ...others,
+        ])
         .concat(given.map(([name, value]) => [name, value]))
         // A command has broken the links in its error message.
-        .flatMap(([name, value]): NamedValue[] => [[name, value], [name, breakLinks(value)]]);
+        .flatMap(([name, value]): NamedValue[] => [
+          [name, value],
+          [name, breakLinks(value)],
+        ]);
       const next = advice === undefined ? '' : ` ${hideValues(advice, values)} Ask the user for what no tool can do.`;
       return said + next + asData(hideValues(output?.(known.flatMap(({ versions }) => versions)) ?? '', values));
     },

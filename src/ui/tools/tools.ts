@@ -32,12 +32,16 @@ const shown = new Map<string, string>();
 
 /** Line breaks and invisible characters could hide a part of the line, or change its order. */
 const visible = (line: string): string =>
-  line.replaceAll(/[\p{C}\p{Zl}\p{Zp}]/gu, (char) => (char === '\n' ? '⏎' : `\\u{${char.codePointAt(0)?.toString(16) ?? ''}}`));
+  line.replaceAll(/[\p{C}\p{Zl}\p{Zp}]/gu, (char) =>
+    char === '\n' ? '⏎' : `\\u{${char.codePointAt(0)?.toString(16) ?? ''}}`,
+  );
 
 function describe({ app: { cluster, app }, verb, effect, lines = [] }: Confirmation) {
   const code = lines.map(visible).join('\n');
   if (code.length > MAX_CONFIRMATION)
-    throw invalidInput(`The user would have to confirm ${code.length} characters, but the limit is ${MAX_CONFIRMATION}. Make smaller changes.`);
+    throw invalidInput(
+      `The user would have to confirm ${code.length} characters, but the limit is ${MAX_CONFIRMATION}. Make smaller changes.`,
+    );
   // Only a fence that is at least as long can end the block.
   const fence = '`'.repeat(Math.max(2, ...(code.match(/`+/g) ?? []).map(({ length }) => length)) + 1);
   const where = `App \`${app}\` on the cluster \`${cluster.id}\` (${providerTitle(cluster)}).`;
@@ -52,7 +56,11 @@ export function createTool(
   name: string,
   command = async (id: string, args: object): Promise<unknown> => await vscode.commands.executeCommand(id, args),
 ): Required<vscode.LanguageModelTool<object>> {
-  async function withAction<T>(input: object, token: vscode.CancellationToken, use: (action: Action, key: string) => Promise<T>) {
+  async function withAction<T>(
+    input: object,
+    token: vscode.CancellationToken,
+    use: (action: Action, key: string) => Promise<T>,
+  ) {
     const tool = TOOLS[name];
     if (tool === undefined) throw new Error(`The tool ${name} has no implementation.`);
     const controller = new AbortController();
@@ -62,7 +70,8 @@ export function createTool(
       const call = { core: await operator.get(), args: readArguments(input), signal, command };
       return await cancelledBy(signal, async () => await use(await tool(call), JSON.stringify([name, input])));
     } catch (error) {
-      // Its cause and its other fields may hold output.
+      // The error's cause and its other fields may hold output, so they are left behind.
+      // eslint-disable-next-line local/no-reading-messages -- It may quote an input of any length.
       throw isCancelled(error) ? new vscode.CancellationError() : new Error(messageOf(error).substring(0, MAX_ERROR));
     } finally {
       subscription.dispose();
@@ -83,7 +92,9 @@ export function createTool(
       withAction(input, token, async (action, key) => {
         // A confirmation may stay open for hours, while clusters, apps and files change.
         if (action.confirmation !== undefined && describe(action.confirmation).markdown !== shown.get(key))
-          throw invalidInput('Nothing was changed, because this is no longer what the user has confirmed. Call the tool again.');
+          throw invalidInput(
+            'Nothing was changed, because this is no longer what the user has confirmed. Call the tool again.',
+          );
         return new vscode.LanguageModelToolResult([new vscode.LanguageModelTextPart(await action.run())]);
       }),
   };

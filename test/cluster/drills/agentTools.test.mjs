@@ -56,7 +56,7 @@ async function call(name, input) {
   const port = fs.readlinkSync(path.join(caller, 'port'));
   const reply = await fetch(`http://127.0.0.1:${port}`, { method: 'POST', body: JSON.stringify({ name, input }) });
   const { result, error } = await reply.json();
-  if (name.startsWith('deis_')) console.log(`${name}: ${(result ?? error)}`);
+  if (name.startsWith('deis_')) console.log(`${name}: ${result ?? error}`);
   return error === undefined ? result : `Error: ${error}`;
 }
 
@@ -144,7 +144,10 @@ describe('Failed deploys and coding agents', { timeout: 20 * MINUTE }, () => {
     const log = await call('deis_logs', { app, lines: 200 });
     assert.match(log, /token: \[hidden\]/);
     for (const result of [before, failed, log]) assert.doesNotMatch(result, SECRETS);
-    assert.match(await call('deis_setValues', { app, values: { DATABASE_URL: '${{database.url}}2' } }), /reaches its data/);
+    assert.match(
+      await call('deis_setValues', { app, values: { DATABASE_URL: '${{database.url}}2' } }),
+      /reaches its data/,
+    );
   });
 
   it('the tools scale the app and roll it back', async () => {

@@ -38,7 +38,10 @@ describe("The agent's knowledge of an app", () => {
     ]);
     const spare = sparePasswordOf((await cluster.run(() => readState())).cluster?.secret ?? '', 'app_shop');
     for (const value of ['never {{stored}}', 'postgres://elsewhere', spare])
-      assert.ok(others.some(([, other]) => other === value), value);
+      assert.ok(
+        others.some(([, other]) => other === value),
+        value,
+      );
     assert.deepEqual(versions.toSorted(), [1, 2, 3, 4]);
   });
 
@@ -47,7 +50,8 @@ describe("The agent's knowledge of an app", () => {
     await cluster.release('shop', {});
     const [state, app] = await cluster.run(() => Promise.all([readState(), readApp('shop')]));
     const lines = ['dial tcp 127.0.0.1:5432: connect: connection refused'];
-    const explain = (code: 'unhealthy' | 'buildFailed') => String(withAdvice(new AgentError(code, 'It failed.', lines), state, app));
+    const explain = (code: 'unhealthy' | 'buildFailed') =>
+      String(withAdvice(new AgentError(code, 'It failed.', lines), state, app));
     assert.match(explain('unhealthy'), /It failed\. shop needs a database.* Run Add Database/);
     assert.equal(explain('buildFailed'), 'Error: It failed.');
   });

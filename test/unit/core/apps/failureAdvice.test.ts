@@ -2,23 +2,35 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { findAdvice, type AppFacts } from '../../../../src/core/apps/failureAdvice';
 
-const SHOP: AppFacts = { app: 'shop', hosts: ['shop.example.com'], configNames: [], hasDatabase: false, hasRedis: false };
+const SHOP: AppFacts = {
+  app: 'shop',
+  hosts: ['shop.example.com'],
+  configNames: [],
+  hasDatabase: false,
+  hasRedis: false,
+};
 const fixFor = (output: string, facts: Partial<AppFacts> = {}) => findAdvice(output, { ...SHOP, ...facts })?.fix;
 const adviceFor = (output: string, facts: Partial<AppFacts> = {}) => findAdvice(output, { ...SHOP, ...facts })?.advice;
 
 const NO_DATABASE = {
-  'Miniflux and pq': 'level=INFO msg="The default value for DATABASE_URL is used"\ndial tcp 127.0.0.1:5432: connect: connection refused',
+  'Miniflux and pq':
+    'level=INFO msg="The default value for DATABASE_URL is used"\ndial tcp 127.0.0.1:5432: connect: connection refused',
   pgx: 'failed to connect to `user=postgres database=shop`:\n\t[::1]:5432 (localhost): dial error: dial tcp [::1]:5432: connect: connection refused',
   'Go with a Compose name': 'dial tcp: lookup postgres on 127.0.0.11:53: no such host',
-  'node-postgres': 'Error: connect ECONNREFUSED ::1:5432\n    at TCPConnectWrap.afterConnect [as oncomplete] (node:net:1595:16)',
+  'node-postgres':
+    'Error: connect ECONNREFUSED ::1:5432\n    at TCPConnectWrap.afterConnect [as oncomplete] (node:net:1595:16)',
   Prisma: "Error: P1001: Can't reach database server at `localhost:5432`",
   'Prisma 4': "Error: P1001: Can't reach database server at `db`:`5432`",
   'Prisma without a URL': 'Error code: P1012\nerror: Environment variable not found: DATABASE_URL.',
-  Django: 'django.db.utils.OperationalError: connection to server at "localhost" (::1), port 5432 failed: Connection refused',
-  'Django with a Compose name': 'django.db.utils.OperationalError: could not translate host name "db" to address: Name or service not known',
-  'dj-database-url': 'django.core.exceptions.ImproperlyConfigured: settings.DATABASES is improperly configured. Please supply the ENGINE value.',
+  Django:
+    'django.db.utils.OperationalError: connection to server at "localhost" (::1), port 5432 failed: Connection refused',
+  'Django with a Compose name':
+    'django.db.utils.OperationalError: could not translate host name "db" to address: Name or service not known',
+  'dj-database-url':
+    'django.core.exceptions.ImproperlyConfigured: settings.DATABASES is improperly configured. Please supply the ENGINE value.',
   asyncpg: "ConnectionRefusedError: [Errno 111] Connect call failed ('127.0.0.1', 5432)",
-  Rails: 'ActiveRecord::ConnectionNotEstablished: connection to server on socket "/var/run/postgresql/.s.PGSQL.5432" failed: No such file or directory',
+  Rails:
+    'ActiveRecord::ConnectionNotEstablished: connection to server on socket "/var/run/postgresql/.s.PGSQL.5432" failed: No such file or directory',
   Laravel: 'SQLSTATE[08006] [7] connection to server at "127.0.0.1", port 5432 failed: Connection refused',
   Phoenix: '** (DBConnection.ConnectionError) tcp connect (localhost:5432): connection refused - :econnrefused',
   'Phoenix without a URL': '** (RuntimeError) environment variable DATABASE_URL is missing.',
@@ -36,23 +48,39 @@ const NO_REDIS = {
 
 const MISSING: Record<string, readonly [string, ...string[]]> = {
   'os.environ': ['  File "<frozen os>", line 716, in __getitem__\nKeyError: \'API_TOKEN\'', 'API_TOKEN'],
-  'django-environ': ['django.core.exceptions.ImproperlyConfigured: Set the SECRET_KEY environment variable', 'SECRET_KEY'],
-  decouple: ['decouple.UndefinedValueError: MAIL_HOST not found. Declare it as envvar or define a default value.', 'MAIL_HOST'],
+  'django-environ': [
+    'django.core.exceptions.ImproperlyConfigured: Set the SECRET_KEY environment variable',
+    'SECRET_KEY',
+  ],
+  decouple: [
+    'decouple.UndefinedValueError: MAIL_HOST not found. Declare it as envvar or define a default value.',
+    'MAIL_HOST',
+  ],
   pydantic: [
     'pydantic_core._pydantic_core.ValidationError: 2 validation errors for Settings\nbot_token\n  Field required [type=missing, input_value={}, input_type=dict]\n    For further information visit https://errors.pydantic.dev/2.3/v/missing\nAPI_KEY\n  Field required [type=missing, input_value={}, input_type=dict]',
     ...['BOT_TOKEN', 'API_KEY'],
   ],
-  't3-env': ["❌ Invalid environment variables: {\n  AUTH_SECRET: [ 'Required' ],\n  GITHUB_ID: [ 'Required' ]\n}", 'AUTH_SECRET', 'GITHUB_ID'],
+  't3-env': [
+    "❌ Invalid environment variables: {\n  AUTH_SECRET: [ 'Required' ],\n  GITHUB_ID: [ 'Required' ]\n}",
+    'AUTH_SECRET',
+    'GITHUB_ID',
+  ],
   'zod 4': [
     "[\n  {\n    expected: 'string',\n    code: 'invalid_type',\n    path: [ 'APP_URL' ],\n    message: 'Invalid input: expected string, received undefined'\n  }\n]",
     'APP_URL',
   ],
   'zod 3': ['ZodError: [\n  {\n    "path": [\n      "APP_URL"\n    ],\n    "message": "Required"\n  }\n]', 'APP_URL'],
-  Rails: ["ArgumentError: Missing `secret_key_base` for 'production' environment, set this string with", 'SECRET_KEY_BASE'],
+  Rails: [
+    "ArgumentError: Missing `secret_key_base` for 'production' environment, set this string with",
+    'SECRET_KEY_BASE',
+  ],
   Ruby: ['KeyError: key not found: "S3_BUCKET"', 'S3_BUCKET'],
   Laravel: ['production.ERROR: No application encryption key has been specified.', 'APP_KEY'],
   Elixir: ['** (System.EnvError) could not fetch environment variable "PHX_HOST" because it is not set', 'PHX_HOST'],
-  'an app itself, in colour': ['\u001b[31mError\u001b[0m: JWT_SECRET environment variable is required\r\n', 'JWT_SECRET'],
+  'an app itself, in colour': [
+    '\u001b[31mError\u001b[0m: JWT_SECRET environment variable is required\r\n',
+    'JWT_SECRET',
+  ],
 };
 
 const OTHER_FAILURES = [
@@ -75,7 +103,8 @@ const OTHER_FAILURES = [
 
 describe('The advice after a failed deploy', () => {
   it('offers a database or a Redis if the app finds none', () => {
-    for (const [name, output] of Object.entries(NO_DATABASE)) assert.deepEqual(fixFor(output), { kind: 'addDatabase' }, name);
+    for (const [name, output] of Object.entries(NO_DATABASE))
+      assert.deepEqual(fixFor(output), { kind: 'addDatabase' }, name);
     for (const [name, output] of Object.entries(NO_REDIS)) assert.deepEqual(fixFor(output), { kind: 'addRedis' }, name);
   });
 
@@ -88,13 +117,18 @@ describe('The advice after a failed deploy', () => {
 
   it('names the values that are missing', () => {
     for (const [name, [output, ...names]] of Object.entries(MISSING))
-      assert.deepEqual(fixFor(output), { kind: 'setValues', values: Object.fromEntries(names.map((key) => [key, ''])) }, name);
+      assert.deepEqual(
+        fixFor(output),
+        { kind: 'setValues', values: Object.fromEntries(names.map((key) => [key, ''])) },
+        name,
+      );
   });
 
   it("proposes the framework's migrations for a missing table", () => {
     const commands = {
       'django.db.utils.ProgrammingError: relation "shop_order" does not exist': 'python manage.py migrate',
-      'ActiveRecord::StatementInvalid (PG::UndefinedTable: ERROR:  relation "orders" does not exist': 'bin/rails db:migrate',
+      'ActiveRecord::StatementInvalid (PG::UndefinedTable: ERROR:  relation "orders" does not exist':
+        'bin/rails db:migrate',
       'The table `public.User` does not exist in the current database.': 'npx prisma migrate deploy',
       '{"level":"error","msg":"pq: relation \\"users\\" does not exist"}': '',
     };
@@ -105,8 +139,12 @@ describe('The advice after a failed deploy', () => {
   });
 
   it('sets the allowed hosts only if the app reads them from a variable', () => {
-    const django = "Invalid HTTP_HOST header: 'shop.example.com'. You may need to add 'shop.example.com' to ALLOWED_HOSTS.";
-    assert.deepEqual(fixFor(django, { hostsVariable: 'HOSTS' }), { kind: 'setValues', values: { HOSTS: 'shop.example.com' } });
+    const django =
+      "Invalid HTTP_HOST header: 'shop.example.com'. You may need to add 'shop.example.com' to ALLOWED_HOSTS.";
+    assert.deepEqual(fixFor(django, { hostsVariable: 'HOSTS' }), {
+      kind: 'setValues',
+      values: { HOSTS: 'shop.example.com' },
+    });
     assert.equal(fixFor(django), undefined);
     assert.match(adviceFor('<head> <title>Bad Request (400)</title>') ?? '', /shop.example.com.*ALLOWED_HOSTS/);
     const rails = '[ActionDispatch::HostAuthorization::DefaultResponseApp] Blocked hosts: shop.example.com';
@@ -120,7 +158,9 @@ describe('The advice after a failed deploy', () => {
   });
 
   it('is found in a large output', { timeout: 20_000 }, () => {
-    const noise = ['A_'.repeat(9_000), `refused ${'a'.repeat(18_000)}`, ' '.repeat(18_000)].map((line) => `Error ${line}\n`);
+    const noise = ['A_'.repeat(9_000), `refused ${'a'.repeat(18_000)}`, ' '.repeat(18_000)].map(
+      (line) => `Error ${line}\n`,
+    );
     assert.deepEqual(fixFor(noise.join('').repeat(100) + NO_REDIS.ioredis), { kind: 'addRedis' });
   });
 });

@@ -13,7 +13,12 @@ const FORMS: Record<string, (value: string) => string> = {
   'url in lowercase': (value) => encodeURIComponent(value).replaceAll(/%../g, (escape) => escape.toLowerCase()),
   form: (value) => new URLSearchParams({ a: value }).toString().slice(2),
   json: inJson,
-  'json of PHP': (value) => inJson(value).replaceAll('/', '\\/').replaceAll(/[^ -~]/g, (char) => `\\u${hex(char, 4)}`),
+  'json of PHP': (value) =>
+    inJson(value)
+      .replaceAll('/', '\\/')
+      .replaceAll(/[^ -~]/g, (char) => `\\u${hex(char, 4)}`),
+  'bytes of Python': (value) =>
+    inJson(value).replaceAll(/[^ -~]+/g, (run) => encodeURIComponent(run).replaceAll('%', '\\x')),
   'json in json': (value) => inJson(inJson(value)),
   'url in a url': (value) => encodeURIComponent(encodeURIComponent(value)),
   html: (value) => value.replaceAll('&', '&amp;').replaceAll('"', '&quot;').replaceAll("'", '&#x27;'),
@@ -24,7 +29,11 @@ describe('Hiding the values of an app', () => {
   it('hides a value however it is escaped, and nothing around it', () => {
     for (const value of ['hunter2', 'p@ss w/"ö\'&', 'a+b%41\\n=', 'пароль', 'sk_live_51Hx9/Qz+Lm0==', 'one\ntwo 🔑'])
       for (const [name, form] of Object.entries(FORMS))
-        assert.match(hide(`got <${form(value)}> here`, { KEY: value }), /^got <\[hidden\](\n\[hidden\])?> here$/, `${name}: ${value}`);
+        assert.match(
+          hide(`got <${form(value)}> here`, { KEY: value }),
+          /^got <\[hidden\](\n\[hidden\])?> here$/,
+          `${name}: ${value}`,
+        );
   });
 
   it('hides the parts of a URL and of a connection string', () => {
@@ -39,7 +48,10 @@ describe('Hiding the values of an app', () => {
 
   it('hides each line of a value in a log, and a value that was split or cut off', () => {
     const key = 'MIIEvQIBADANBgkqhkiG9w0BAQEF\nAb3=';
-    assert.equal(hide('web.1 v2: MIIEvQIBADANBgkqhkiG9w0BAQEF\nweb.1 v2: Ab3=', { key }), 'web.1 v2: [hidden]\nweb.1 v2: [hidden]');
+    assert.equal(
+      hide('web.1 v2: MIIEvQIBADANBgkqhkiG9w0BAQEF\nweb.1 v2: Ab3=', { key }),
+      'web.1 v2: [hidden]\nweb.1 v2: [hidden]',
+    );
     assert.equal(hide("input_value='MIIEvQIBADANB...kiG9w0BAQEF'", { key }), "input_value='[hidden]...[hidden]'");
     assert.doesNotMatch(hide(excerpt(`${'x'.repeat(192)}${key}`, 200), { key }), /MII/);
     assert.doesNotMatch(hide(`${key.slice(0, 28)}${'x'.repeat(63_995)}`, { key }), /AQEF/);
@@ -48,7 +60,10 @@ describe('Hiding the values of an app', () => {
   it('hides a value in the header of a login', () => {
     for (const user of ['a', 'ab', 'abc']) {
       const login = Buffer.from(`${user}:correct-horse-battery`).toString('base64');
-      assert.match(hide(`Basic ${login}`, { PASSWORD: 'correct-horse-battery' }), /^Basic \w{0,8}\[hidden\][\w=]{0,4}$/);
+      assert.match(
+        hide(`Basic ${login}`, { PASSWORD: 'correct-horse-battery' }),
+        /^Basic \w{0,8}\[hidden\][\w=]{0,4}$/,
+      );
     }
   });
 

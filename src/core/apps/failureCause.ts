@@ -9,8 +9,8 @@ export type Cause =
   | { readonly kind: 'schema' }
   | { readonly kind: 'host'; readonly framework: 'django' | 'rails' | 'vite' | 'starlette' };
 
-/** How much of the output is read: its last lines, and the start of each. */
-export const CAUSE_LINES = 200;
+/** How much of the output is read: its last lines, and the start of each. Chained tracebacks can have hundreds of lines. */
+export const CAUSE_LINES = 1_000;
 const LINE_LENGTH = 2_000;
 
 const pattern = (source: string, flags = ''): RegExp => new RegExp(source, flags);

@@ -56,7 +56,7 @@ async function call(name, input) {
   const port = fs.readlinkSync(path.join(caller, 'port'));
   const reply = await fetch(`http://127.0.0.1:${port}`, { method: 'POST', body: JSON.stringify({ name, input }) });
   const { result, error } = await reply.json();
-  if (name.startsWith('deis_')) console.log(`${name}: ${result ?? error}`);
+  if (name.startsWith('deis_')) console.log(`${name}: ${(result ?? error).slice(-600)}`);
   return error === undefined ? result : `Error: ${error}`;
 }
 
@@ -118,17 +118,12 @@ describe('Failed deploys and coding agents', { timeout: 20 * MINUTE }, () => {
     await clickFix(/refuses requests for guestbook\.localhost/, 'Set Value and Deploy Again…');
     await ui.inputMessage(page, 'HOSTS');
     await ui.accept(page);
+    await ui.notification(page, /needs a database|released, but answers/);
   });
 
-  storyStep('the app gets a database, and then its tables', async () => {
-    await clickFix(/needs a database/, 'Add Database and Deploy Again');
-    await ui.question(page, 'Set up PostgreSQL');
-    await ui.pick(page, /^Add Database/);
-    await ui.notification(page, 'now has a database');
-    await clickFix(/A table that guestbook needs does not exist/, 'Add Release Command and Deploy Again…');
-    await ui.inputMessage(page, 'migrations');
-    await ui.accept(page);
-    await ui.notification(page, /guestbook v\d+ is running/);
+  it('a tool scales the app', async () => {
+    assert.match((await confirm('deis_scale', { processes: { web: 1 } })).text, /^Scaled/);
+    assert.match(await call('deis_status', {}), /guestbook \(1 web\)/);
   });
 
   it('a change happens only after Yes, and no result has a value', async () => {
@@ -144,26 +139,39 @@ describe('Failed deploys and coding agents', { timeout: 20 * MINUTE }, () => {
     const log = await call('deis_logs', { app, lines: 200 });
     assert.match(log, /token: \[hidden\]/);
     for (const result of [before, failed, log]) assert.doesNotMatch(result, SECRETS);
-    assert.match(
-      await call('deis_setValues', { app, values: { DATABASE_URL: '${{database.url}}2' } }),
-      /reaches its data/,
-    );
   });
 
-  it('the tools scale the app and roll it back', async () => {
-    assert.match((await confirm('deis_scale', { processes: { web: 1 } })).text, /^Scaled/);
-    assert.match(await call('deis_status', {}), /guestbook \(1 web\)/);
+  it('a rollback names the value that it changes', async () => {
     const [, release] = /Can roll back to: v(\d+)/.exec(await call('deis_status', { app }));
     const { question, text } = await confirm('deis_rollBack', { release: Number(release) });
     assert.match(question, /changes API_TOKEN/);
     assert.match(text, /^Rolled back/);
   });
 
-  it("the deploy tool returns a build's error, and then the address", async () => {
+  it("the deploy tool returns a build's error, and the advice for an app that does not work", async () => {
     assert.match(await call('deis_plan', { app }), /Call deis_deploy/);
     fs.appendFileSync(path.join(folder, 'Dockerfile'), 'RUN echo no compiler $((6*7)); exit 3\n');
     assert.match((await confirm('deis_deploy', {})).text, /^Error: It failed[^]*no compiler 42[^]*line 6/);
     fs.writeFileSync(path.join(folder, 'Dockerfile'), DOCKERFILE);
-    assert.match((await confirm('deis_deploy', {})).text, /^guestbook v\d+ is running at http:/);
+    assert.match((await confirm('deis_deploy', {})).text, /^guestbook v\d+ is released at http:.*Run Add Database/);
+  });
+
+  storyStep('the app gets a database, and then its tables', async () => {
+    await clickFix(/needs a database/, 'Add Database and Deploy Again');
+    await ui.question(page, 'Set up PostgreSQL');
+    await ui.pick(page, /^Add Database/);
+    await ui.notification(page, 'now has a database');
+    await clickFix(/A table that guestbook needs does not exist/, 'Add Release Command and Deploy Again…');
+    await ui.inputMessage(page, 'migrations');
+    await ui.accept(page);
+    await ui.notification(page, /guestbook v\d+ is running/);
+  });
+
+  storyStep("the database's URL is hidden, and can't be replaced", async () => {
+    const { text } = await confirm('deis_run', { command: 'env; echo "${DATABASE_URL##*/}"' });
+    assert.match(text, /DATABASE_URL=\[hidden\]/);
+    assert.doesNotMatch(text, SECRETS);
+    const values = { DATABASE_URL: '${{database.url}}2' };
+    await assert.rejects(confirm('deis_setValues', { values }), /has asked nothing.*reaches its data/);
   });
 });

@@ -157,6 +157,10 @@ describe('The advice after a failed deploy', () => {
     assert.equal(adviceFor(`${NO_REDIS.ioredis}\nForbidden`, { isAnswering: true }), undefined);
   });
 
+  it('is found before a long traceback', () => {
+    assert.deepEqual(fixFor(NO_DATABASE.Django + '\n  File "app.py", line 1'.repeat(500)), { kind: 'addDatabase' });
+  });
+
   it('is found in a large output', { timeout: 20_000 }, () => {
     const noise = ['A_'.repeat(9_000), `refused ${'a'.repeat(18_000)}`, ' '.repeat(18_000)].map(
       (line) => `Error ${line}\n`,

@@ -68,14 +68,19 @@ describe('The questions of Create Cheap Cluster', () => {
   });
 
   it("a deploy's plan with a database gets the cheapest size that has enough memory", async () => {
-    const sizes = choices(size(swarmPlatform.planning.sizeSlug, 20, 4), { ...size('1gb', 30, 6), memoryMb: 1024 }, { ...size('2gb', 30, 12), memoryMb: 2048 });
+    const sizes = choices(
+      size(swarmPlatform.planning.sizeSlug, 20, 4),
+      { ...size('1gb', 30, 6), memoryMb: 1024 },
+      { ...size('2gb', 30, 12), memoryMb: 2048 },
+    );
     const clusters: Partial<Operator['clusters']> = {
       choices: async () => sizes,
       suggest: (provider, offered, wanted) => suggest(provider, swarmPlatform.planning, offered, wanted),
     };
     const operator = { clusters, snapshots: () => [] } as unknown as Operator;
     const place = { provider: 'digitalocean', platform: 'swarm' } as const;
-    const sizeFor = async (nodeMb?: number) => (await askForSpec(operator, { place, skipsList: true, nodeMb }))?.spec.sizeSlug;
+    const sizeFor = async (nodeMb?: number) =>
+      (await askForSpec(operator, { place, skipsList: true, nodeMb }))?.spec.sizeSlug;
 
     assert.deepEqual([await sizeFor(), await sizeFor(1024)], [swarmPlatform.planning.sizeSlug, '1gb']);
   });

@@ -95,8 +95,12 @@ async function openReader(read: Loader['read'], names: readonly string[], notes:
       const text = await readOnce(file);
       spend(10 * (text?.length ?? 0));
       if (text !== undefined && !/example|sample/.test(file)) return ownVariables(file, readValues(file, text, own));
-      const isStandIn = (name: string): boolean => name.startsWith(file) && /^[.-](?:example|sample|template|dist)$/.test(name.slice(file.length));
-      const other = text === undefined ? (names.find(isStandIn) ?? (file === '.env' ? exampleFile : undefined) ?? `${file}.example`) : file;
+      const isStandIn = (name: string): boolean =>
+        name.startsWith(file) && /^[.-](?:example|sample|template|dist)$/.test(name.slice(file.length));
+      const other =
+        text === undefined
+          ? (names.find(isStandIn) ?? (file === '.env' ? exampleFile : undefined) ?? `${file}.example`)
+          : file;
       const example = await readOnce(other);
       if (example === undefined)
         notes.push({ text: 'The values of this env_file, which does not exist', source: file });
@@ -191,8 +195,8 @@ async function readService(reader: Reader, name: string, fields: Fields): Promis
           },
     variables: [...new Map(variables.map((each) => [`${each.name} ${String(each.isForBuild)}`, each])).values()],
     ports: ['ports', 'expose']
-.flatMap((key) => list(key).flatMap((entry) => readPort(reader, entry, key === 'ports')))
-.sort((a, b) => Number(NOT_HTTP.includes(a.target)) - Number(NOT_HTTP.includes(b.target))),
+      .flatMap((key) => list(key).flatMap((entry) => readPort(reader, entry, key === 'ports')))
+      .sort((a, b) => Number(NOT_HTTP.includes(a.target)) - Number(NOT_HTTP.includes(b.target))),
     volumes: [...new Map(volumes.map((volume) => [volume.target, volume])).values()],
     dependsOn: [...mapping('depends_on').keys(), ...list('links')].map((other) => textOf(other).replace(/:.*/s, '')),
     waitsFor: [...mapping('depends_on')].flatMap(([other, how]) =>

@@ -240,7 +240,11 @@ function draftPlan(facts: Facts, situation: Situation, refused: Set<string>): Pl
     const databases = hasDatabase ? ['', ...(app.needs.furtherNames ?? [])].map(variableOf) : [];
     addValues(app, {
       ...{ app: app.name, hasDatabase, hasRedis, hosts, localPorts },
-      ownWords: app.services.map(({ image }) => image).join().toUpperCase().split(/\W+/),
+      ownWords: app.services
+        .map(({ image }) => image)
+        .join()
+        .toUpperCase()
+        .split(/\W+/),
       provided: [...databases, ...(hasRedis ? [REDIS_VARIABLE] : [])],
       internalHosts: apps.length > 1 ? [internalHost(app.name), ...(app.web?.hosts.slice(0, 1) ?? [])] : [],
     });

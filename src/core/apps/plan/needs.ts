@@ -119,7 +119,10 @@ function variablesInCode(source: string, text: string): Variable[] {
   const withScheme = new Set(code.match(/\b\w+(?==\()/g));
   return findReads(code).map(({ name, isRequired, fallback, rest }) => ({
     ...{ name, source, shape: fallback, isSpaced: /\.split\((?:["'] ["']|)\)/.test(rest) || undefined },
-    isOffByDefault: /^(?:0|false|)$/i.test(fallback ?? 'none') || (fallback === undefined && code.includes(`bool(os.environ.get("${name}"`)) || undefined,
+    isOffByDefault:
+      /^(?:0|false|)$/i.test(fallback ?? 'none') ||
+      (fallback === undefined && code.includes(`bool(os.environ.get("${name}"`)) ||
+      undefined,
     isRequired: (isRequired && unindented.has(name) && !withScheme.has(name)) || undefined,
   }));
 }
@@ -128,7 +131,9 @@ const FIXED_HOST = /(?:\bhost["']? ?[:=] ?["']|["'][a-z+]{5,20}:\/\/(?:[^\s/"']{
 
 /** A file that also reads such a variable has the host only as its default. */
 const fixedHostsIn = (source: string, text: string): Sign[] =>
-  /(?:DATABASE|DB|POSTGRES|SQL|REDIS|BROKER)_[A-Z]+["'\s]|PGHOST|dj_database_url|env\.db/.test(text.replaceAll(/^\w+ ?=/gm, ''))
+  /(?:DATABASE|DB|POSTGRES|SQL|REDIS|BROKER)_[A-Z]+["'\s]|PGHOST|dj_database_url|env\.db/.test(
+    text.replaceAll(/^\w+ ?=/gm, ''),
+  )
     ? []
     : [...text.matchAll(FIXED_HOST)].slice(0, 100).map(([, sign = '']) => ({ sign, source }));
 
@@ -142,7 +147,11 @@ const FRAMEWORKS: readonly (Rule & { readonly sets: Readonly<Record<string, stri
   {
     files: /^(?:pom\.xml|build\.gradle[.kts]*)$/,
     pattern: /spring-boot-starter-(?:data-jpa|jdbc|data-jdbc)/,
-    sets: { SPRING_DATASOURCE_URL: 'jdbc:postgresql://localhost', SPRING_DATASOURCE_USERNAME: '', SPRING_DATASOURCE_PASSWORD: '' },
+    sets: {
+      SPRING_DATASOURCE_URL: 'jdbc:postgresql://localhost',
+      SPRING_DATASOURCE_USERNAME: '',
+      SPRING_DATASOURCE_PASSWORD: '',
+    },
   },
   { ...inPackage('next-auth'), sets: { AUTH_TRUST_HOST: 'true' } },
 ];

@@ -73,7 +73,10 @@ export function addStores(role: keyof typeof STORES, apps: readonly App[], { oth
     if (app.add(role, step, text, source, { isDone, isChosen: isLikely && !hasOwn }) || isDone) having.add(app);
     const fixed = needs.fixedHosts?.find(({ sign }) => having.has(app) && service?.hosts.includes(sign) === true);
     if (fixed !== undefined)
-      app.refuse(`The code connects to the host ${fixed.sign}, but the ${title} has its own address and password. Read them from ${variable}.`, app.inFolder(fixed.source));
+      app.refuse(
+        `The code connects to the host ${fixed.sign}, but the ${title} has its own address and password. Read them from ${variable}.`,
+        app.inFolder(fixed.source),
+      );
     const extension = having.has(app) ? /postgis|timescale/.exec(service?.image ?? '')?.[0] : undefined;
     // A published image usually works without it.
     if (extension !== undefined && app.build === undefined)

@@ -99,7 +99,9 @@ export function secretFor(name: string, sample: string, ownWords: readonly strin
   // Many apps take the 32 characters as the key of AES-256.
   if (/ENCRYPTION_(?:\w{1,20}_|)KEY$/.test(name)) return { bytes: 16, encoding: 'hex' };
   const isOwn =
-    name.includes('SECRET') && !name.includes('ACCESS_KEY') && name.split('_').every((word) => OWN_WORDS.test(word) || ownWords.some((own) => own.endsWith(word)));
+    name.includes('SECRET') &&
+    !name.includes('ACCESS_KEY') &&
+    name.split('_').every((word) => OWN_WORDS.test(word) || ownWords.some((own) => own.endsWith(word)));
   return isOwn || /(?:^|_)(?:SALT|(?:JWT|SESSION|COOKIE)_SECRET)$/.test(name)
     ? { bytes: 32, encoding: 'hex' }
     : undefined;

@@ -157,12 +157,20 @@ function withLogins(decisions: readonly Decision[]): Decision[] {
     if (typeof set?.value !== 'string' || !/^\$\{\{\w+\.host\}\}$/.test(set.value) || prefix === name) continue;
     const { group } = set;
     const valueOf = (field: string): string => `\${{${group}.${field}}}`;
-    const usual = group === 'redis' ? ['PORT', 'PASSWORD'] : ['USER', prefix.endsWith('DB') ? 'PASS' : 'PASSWORD', 'NAME'];
-    const beside = ['USER', 'USERNAME', 'PASS', 'PASSWD', 'PASSWORD', 'NAME'].filter((ending) => group !== 'redis' && all.has(prefix + ending));
+    const usual =
+      group === 'redis' ? ['PORT', 'PASSWORD'] : ['USER', prefix.endsWith('DB') ? 'PASS' : 'PASSWORD', 'NAME'];
+    const beside = ['USER', 'USERNAME', 'PASS', 'PASSWD', 'PASSWORD', 'NAME'].filter(
+      (ending) => group !== 'redis' && all.has(prefix + ending),
+    );
     const hasPassword = decisions.some((each) => each.set?.value === valueOf('password'));
     const added = prefix === '' || (hasPassword && group !== 'redis') || beside.length > 0 ? [] : usual;
     for (const ending of [...beside, ...added])
-      all.set(prefix + ending, { name: prefix + ending, source, isForBuild: false, set: { group, value: valueOf(rules.fieldOf(ending) ?? '') } });
+      all.set(prefix + ending, {
+        name: prefix + ending,
+        source,
+        isForBuild: false,
+        set: { group, value: valueOf(rules.fieldOf(ending) ?? '') },
+      });
   }
   return [...all.values()];
 }

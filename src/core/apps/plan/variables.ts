@@ -85,7 +85,10 @@ const Setting = v.object({
 const AppJson = v.object({
   addons: v.optional(v.array(v.union([v.string(), v.object({ plan: v.string() })])), []),
   env: v.optional(v.pipe(v.record(v.string(), v.union([Scalar, Setting])), v.maxEntries(MAX_VALUES)), {}),
-  formation: v.optional(v.record(v.string(), v.object({ quantity: v.optional(v.pipe(Scalar, v.transform(Number), v.integer())) })), {}),
+  formation: v.optional(
+    v.record(v.string(), v.object({ quantity: v.optional(v.pipe(Scalar, v.transform(Number), v.integer())) })),
+    {},
+  ),
 });
 
 /** With comments and trailing commas, as for scheduled jobs. Undefined: it is invalid, or nested too deeply. */

@@ -165,7 +165,10 @@ describe('A plan', () => {
 
   it('adds the login that a file leaves to its defaults, takes the HTTP port, and leaves DEBUG unset if any text is true', async (t) => {
     const { plan, values } = await planOf(t, {
-      ...compose('web: { build: ., ports: ["2222:22", 3000], environment: [X_DBHOST=db, DEBUG=1] }', 'db: { image: postgres }'),
+      ...compose(
+        'web: { build: ., ports: ["2222:22", 3000], environment: [X_DBHOST=db, DEBUG=1] }',
+        'db: { image: postgres }',
+      ),
       ...{ Dockerfile: 'FROM a\nCMD ["a"]', 'settings.py': 'DEBUG = bool(os.environ.get("DEBUG", default=0))' },
     });
     assert.deepEqual(Object.keys(values), ['X_DBHOST', 'X_DBUSER', 'X_DBPASS', 'X_DBNAME']);
@@ -203,7 +206,10 @@ describe('A plan', () => {
   });
 
   const REFUSED: [Files, RegExp][] = [
-    [{ ...compose('web: { build: . }', 'redis: { image: redis }'), 'app.py': "Redis(host='redis')" }, /connects to the host redis/],
+    [
+      { ...compose('web: { build: . }', 'redis: { image: redis }'), 'app.py': "Redis(host='redis')" },
+      /connects to the host redis/,
+    ],
     [dependencies('mysql2'), /uses mysql2/],
     [dependencies('better-sqlite3'), /uses SQLite/],
     [compose('web: { build: . }', 'db: { image: "mariadb:11" }'), /db \(mariadb\) can't run here/],

@@ -191,14 +191,14 @@ describe('The palette', () => {
     assert.deepEqual(hidden.map(({ command }) => command.replace('deis.', '')).sort(), [
       ...['alerts.sendTest', 'dashboard.export', 'database.disconnect', 'database.listKeptData'],
       ...['database.setUrlScheme', 'https.showCertificates'],
-      ...['node.copyAddress', 'node.copyId', 'node.copySshCommand', 'node.openInControlPanel'],
+      ...['node.copyAddress', 'node.copyId', 'node.copySshCommand', 'node.openInControlPanel', 'planDeploy'],
       ...['unit.openTerminal', 'unit.restart', 'unit.showFile', 'unit.showJournal', 'unit.start', 'unit.stop'],
     ]);
-    // The export is a button of the dashboard, which test/ui/dashboard.test.mjs clicks.
-    assert.deepEqual(
-      hidden.filter(({ title }) => !onRows.includes(title)).map(({ command }) => command),
-      ['deis.dashboard.export'],
-    );
+    // The export is a button of the dashboard, which test/ui/dashboard.test.mjs clicks. The plan is for programs.
+    assert.deepEqual(hidden.flatMap(({ title, command }) => (onRows.includes(title) ? [] : command)).sort(), [
+      'deis.dashboard.export',
+      'deis.planDeploy',
+    ]);
   });
 
   it('has remedies only if a cluster needs them, or if the state is not current', () => {

@@ -17,7 +17,7 @@ const TEXTS: Readonly<Record<Group | 'typed', (names: string) => string>> = {
   typed: (names) => `Set ${names} as you entered`,
 };
 const LEFT_OUT: Readonly<Record<NonNullable<Decision['leftOut']>, string>> = {
-  local: 'Values that point to localhost or to a service that is left out',
+  unreachable: 'Values that point to localhost or to a service that is left out',
   tool: 'Values for development',
   name: 'Values whose names are not valid',
   empty: 'Values that seem optional and have none',

@@ -35,7 +35,7 @@ export interface Decision {
   readonly set?: { readonly group: Group; readonly value: string | Secret } | undefined;
   /** What `.env` has for it. */
   readonly own?: { readonly value: string; readonly source: string } | undefined;
-  readonly leftOut?: 'local' | 'tool' | 'name' | 'empty' | undefined;
+  readonly leftOut?: 'unreachable' | 'tool' | 'name' | 'empty' | undefined;
   readonly isMissing?: boolean;
   /** An example lists it without a value, and does not say whether it is required. */
   readonly isGap?: boolean;
@@ -141,7 +141,7 @@ function decide(variable: Variable, around: Surroundings): Decision {
   );
   if (isStandIn(variable.value) && !isStandIn(variable.example)) return { ...about, own, isMissing: true };
   const isGap = !given && variable.example !== undefined && variable.value === undefined;
-  const leftOut = own === undefined ? (given ? 'local' : isGap ? 'empty' : undefined) : undefined;
+  const leftOut = own === undefined ? (given ? 'unreachable' : isGap ? 'empty' : undefined) : undefined;
   const isMissing = isRequired === true && (given || variable.value !== '');
   return { ...about, own, leftOut, isMissing, isGap: isGap && isRequired === undefined };
 }
@@ -181,7 +181,7 @@ export function decideValues(given: readonly Variable[], around: Surroundings): 
   const hasFewGaps = decisions.filter(({ leftOut, isGap }) => isGap === true || leftOut === 'empty').length <= FEW_GAPS;
   const familyOf = ({ name }: Decision): string => name.replace(/_.*/s, '');
   const incomplete = new Set(
-    decisions.filter(({ leftOut }) => leftOut === 'empty' || leftOut === 'local').map(familyOf),
+    decisions.filter(({ leftOut }) => leftOut === 'empty' || leftOut === 'unreachable').map(familyOf),
   );
   return decisions.map(({ isGap, ...each }) => {
     if (isGap === true && hasFewGaps) return { ...each, isMissing: true };

@@ -84,14 +84,14 @@ export const toPlace = (provider: ProviderName, platform: PlatformName): Place =
 export const PLATFORM_ITEMS: Readonly<Record<PlatformName, Choice<PlatformName>>> = {
   deis: {
     label: 'Deis V1',
-    description: 'as in the guide',
-    detail: 'etcd, fleet and Ceph. No longer maintained: for learning.',
+    description: 'for learning only',
+    detail: "The 2016 guide's etcd, fleet and Ceph. It gets no security fixes.",
     value: 'deis',
   },
   swarm: {
     label: 'Docker Swarm',
-    description: 'for your own apps',
-    detail: "Debian 13's own packages, which Debian still patches.",
+    description: 'for your own apps and for production',
+    detail: 'Has databases, HTTPS, backups and alerts, and gets security fixes from Debian.',
     value: 'swarm',
   },
 };

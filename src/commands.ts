@@ -43,6 +43,7 @@ import { addGitKey, removeGitKey } from './ui/git/gitKeys';
 import { openGuide } from './ui/lesson/openGuide';
 import { startOver } from './ui/lesson/startOver';
 import { changeSpeed } from './ui/practice/changeSpeed';
+import { productionCommands } from './ui/production/commands';
 import { quorumPanels } from './ui/quorum/panel';
 import { reportError } from './ui/reportError';
 import { readCall, type Call } from './ui/target';
@@ -117,6 +118,7 @@ export const commands: Readonly<Record<string, Command>> = {
   'deis.git.addKey': addGitKey,
   'deis.git.removeKey': removeGitKey,
   ...dnsCommands,
+  ...productionCommands,
   'deis.drill.run': runFaultDrill,
   'deis.dashboard.open': dashboardPanels.open,
   'deis.dashboard.export': exportHistory,

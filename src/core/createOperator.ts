@@ -42,6 +42,7 @@ import { createReservedIpTokenOperations } from './reservedIp/reservedIpToken';
 import { createDatabaseOperations } from './database/databaseOperations';
 import { createBackupOperations } from './database/backupOperations';
 import { createAlertOperations } from './alerts/alertOperations';
+import { withProduction } from './production/productionOperations';
 
 /** Creates the operator. Resolves when the journals are read, so that `snapshots()` has every cluster. */
 export async function createOperator(deps: OperatorDeps): Promise<Operator> {
@@ -87,7 +88,17 @@ export async function createOperator(deps: OperatorDeps): Promise<Operator> {
   const areas = createAreas(parts, faults, unknown);
   observer.onDidChange(changed);
   const keeper = new ReservedIpKeeper(parts);
-  const watched = [faults, unknown, areas.admin, areas.apps, areas.git, areas.dns, areas.drills, areas.history];
+  const watched = [
+    faults,
+    unknown,
+    areas.admin,
+    areas.apps,
+    areas.git,
+    areas.dns,
+    areas.drills,
+    areas.history,
+    areas.production,
+  ];
 
   return {
     ...areas,
@@ -140,7 +151,7 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
     endFaults: (provider) => faults.remove(provider),
   });
   const dns = createDnsOperations(parts);
-  return {
+  const areas: Omit<Areas, 'production'> = {
     ask: createAsk(parts),
     clusters,
     nodes: createNodeOperations(parts),
@@ -177,6 +188,7 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
     faults: createFaultOperations(faults),
     speeds: createSpeedOperations(parts),
   };
+  return { ...areas, ...withProduction(parts, areas) };
 }
 
 function refuseUnknown(clusterId: string): never {

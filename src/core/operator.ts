@@ -32,6 +32,7 @@ import type { ReservedIpTokenOperations } from './reservedIp/reservedIpToken';
 import type { DatabaseOperations } from './database/databaseOperations';
 import type { BackupOperations } from './database/backupOperations';
 import type { AlertOperations } from './alerts/alertOperations';
+import type { ProductionOperations } from './production/productionOperations';
 
 /**
  * Everything the user can do. `createOperator.ts` implements it; only commands call it. Every operation can be repeated,
@@ -77,6 +78,7 @@ export interface Operator extends Disposable {
   readonly alerts: AlertOperations;
   readonly git: GitOperations;
   readonly dns: DnsOperations;
+  readonly production: ProductionOperations;
 
   readonly installation: InstallationOperations;
   readonly platformConfig: PlatformConfigOperations;

@@ -33,6 +33,7 @@ import { APP_DATABASE_CALLS, APP_DATABASE_STREAMS, AppDatabases } from './appDat
 import { BACKUP_CALLS, BACKUP_STREAMS, BackupStatus } from './backups';
 import { RESTORE_STREAMS } from './restores';
 import { ALERT_CALLS, AlertStatus } from './alerts';
+import { PRODUCTION_CALLS, ProductionStatus } from './production';
 import { JobStatus } from './jobs';
 import { FOLDER_CALLS, FOLDER_STREAMS, FolderStatus } from './sharedFolders';
 
@@ -292,7 +293,12 @@ export const CALLS = {
     to: 'anyNode',
     timeoutMs: 15_000,
     input: Nothing,
-    result: v.object({ apps: v.array(App), isCurrent: v.boolean(), alerts: v.optional(AlertStatus) }),
+    result: v.object({
+      apps: v.array(App),
+      isCurrent: v.boolean(),
+      alerts: v.optional(AlertStatus),
+      production: v.optional(ProductionStatus),
+    }),
   },
   createApp: { to: 'anyNode', waitsForQuorum: true, input: OfApp, result: Nothing },
   destroyApp: { to: 'anyNode', waitsForQuorum: true, input: OfApp, result: Nothing },
@@ -355,6 +361,7 @@ export const CALLS = {
   },
   ...HTTPS_CALLS,
   ...ALERT_CALLS,
+  ...PRODUCTION_CALLS,
   ...APP_DATABASE_CALLS,
   ...BACKUP_CALLS,
   ...FOLDER_CALLS,

@@ -1,4 +1,5 @@
 import type { PlatformName } from '../core/model/cluster';
+import { isForProduction } from '../core/model/production';
 import type { ClusterSnapshot } from '../core/model/snapshot';
 import { isPlatformInstalled } from '../core/model/units';
 import { isSimulated } from '../core/model/providers';
@@ -28,7 +29,8 @@ const WORDS: Record<PlatformName, PlatformWords> = {
     appsUnavailable: 'no answer',
     publicServices: 'Apps and git push',
     privateServices: [],
-    afterSetup: () => 'Next: run Deploy App on the folder of your app.',
+    afterSetup: (cluster) =>
+      `Next: run Deploy App on the folder of your app${isForProduction(cluster) ? ', and follow "Ready for production" in the Clusters view' : ''}.`,
   },
 };
 

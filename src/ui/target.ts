@@ -3,6 +3,7 @@ import type { Ability } from '../core/model/abilities';
 import type { AppSettings } from '../core/model/appSettings';
 import { ClusterError, invalidInput } from '../core/model/errors';
 import { joinNames, capitalize } from '../core/model/format';
+import type { ProductionLine } from '../core/model/production';
 import type { ClusterSnapshot, NodeSnapshot } from '../core/model/snapshot';
 import { providerTitle, machineWord } from '../core/model/providers';
 import { readArguments, type Arguments } from './arguments';
@@ -29,6 +30,8 @@ export class Target {
   readonly isTarget = true;
   /** The fingerprint, on the row of a git key. */
   declare readonly gitKey?: string;
+  /** On a line of "Ready for production". */
+  declare readonly productionLine?: ProductionLine;
 
   constructor(
     readonly clusterId: string,

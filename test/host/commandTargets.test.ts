@@ -4,6 +4,8 @@ import { cancelledByDestroy, ClusterError } from '../../src/core/model/errors';
 import type { ClusterSnapshot, NodeState } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
 import type { OperationContext, StepProgress } from '../../src/core/model/requests';
+import { describeSoftware } from '../../src/core/watch/describe';
+import { swarmPlatform } from '../../src/platforms/swarm/platform';
 import type { Services } from '../../src/ui/calls/services';
 import { readArguments } from '../../src/ui/arguments';
 import { copyInstanceId } from '../../src/ui/commands/copy';
@@ -53,6 +55,7 @@ class FakeWindow {
         resume: (id) =>
           this.#note(`resume ${id}`).then(() => Promise.reject(new DOMException('Cancelled.', 'AbortError'))),
       }),
+      dns: partOf<Operator['dns']>({ choiceOf: () => ({ kind: 'own' }) }),
       nodes: partOf<Operator['nodes']>({ power: (id, node, verb) => this.#note(`${verb} ${node} of ${id}`) }),
     };
     const services = {
@@ -130,40 +133,21 @@ describe('The cluster that a command acts on', () => {
     assert.deepEqual(await executed, ['deis.cluster.resume', new Target('deis-first')]);
   });
 
-  it('the end of a setup offers a token for a reserved IP that could move by itself, also before a deploy', async () => {
-    boxes = answerBoxes('Give Reserved IP Token');
-    const finish = (hasAddressMover: boolean, movesByItself: boolean) => {
-      const reservedIp = { address: '192.0.2.1', state: 'assigned', movesByItself } as const;
-      const cluster = {
-        ...createCluster('deis-first'),
-        provider: 'digitalocean' as const,
-        software: { ...DEIS, ...(hasAddressMover && { hasAddressMover }) },
-        reservedIp,
-      };
-      return runSetup(window.services, {
-        title: 'Creating',
-        isInteractive: true,
-        goesOn: true,
-        run: () => Promise.resolve(cluster),
-      });
+  it('the end of a setup points to the row for production in one notification, and shows none before a deploy', async () => {
+    boxes = answerBoxes('Deploy App');
+    const cluster = {
+      ...createCluster('deis-first'),
+      provider: 'digitalocean' as const,
+      software: describeSoftware(swarmPlatform),
+      reservedIp: { address: '192.0.2.1', state: 'assigned', movesByItself: false } as const,
     };
-    await finish(false, false);
-    await finish(true, true);
-    assert.equal(boxes.shown.length, 0);
+    const setup = { title: 'Creating', isInteractive: true, run: () => Promise.resolve(cluster) };
+    await runSetup(window.services, { ...setup, goesOn: true });
+    await runSetup(window.services, setup);
 
-    await finish(true, false);
-    assert.match(boxes.shown[0]?.text ?? '', /no expiry.*reserved_ip \(read, update\)/);
-    assert.deepEqual(await executed, ['deis.reservedIp.giveToken', new Target('deis-first')]);
-  });
-
-  it('the end of a setup offers alerts, except on this computer', async () => {
-    boxes = answerBoxes('Set Up Alerts');
-    for (const provider of ['local', 'servers'] as const) {
-      const cluster = { ...createCluster(provider), provider, software: { ...DEIS, hasAlerts: true as const } };
-      const run = () => Promise.resolve(cluster);
-      await runSetup(window.services, { title: 'Creating', isInteractive: true, goesOn: true, run });
-    }
-    assert.deepEqual(await executed, ['deis.alerts.setUp', new Target('servers')]);
+    assert.deepEqual(await executed, ['deis.app.deploy', new Target('deis-first')]);
+    assert.equal(boxes.shown.length, 1);
+    assert.match(boxes.shown[0]?.text ?? '', /^deis-first is up: [^.]+\. Next: .*"Ready for production"/);
   });
 
   it('a create that is refused offers nothing for a cluster that another setup has created meanwhile', async () => {

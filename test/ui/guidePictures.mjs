@@ -37,6 +37,13 @@ export async function savePictures(page, step, { selector, scale, ...size }) {
   }
 }
 
+/** Renews a picture of the manual. */
+export function shipPicture(name, input) {
+  if (!keepsPictures) return;
+  const small = execFileSync('pngquant', ['--nofs', '--strip', '--speed=1', '64', '-'], { input });
+  fs.writeFileSync(path.join(ROOT, `media/screenshots/${name}-dark.png`), small);
+}
+
 export async function saveQuorum(page, step) {
   if (!keepsPictures) return;
   await command(page, 'Deis: Show Quorum');

@@ -8,7 +8,7 @@ import { ROOT } from '../../scripts/shared/root.mjs';
 import { importTypeScript } from '../importTypeScript.mjs';
 import * as ui from './recipes.mjs';
 
-const EXTENSION_ID = 'deis-cheap-cluster.deis-cheap-cluster';
+export const EXTENSION_ID = 'deis-cheap-cluster.deis-cheap-cluster';
 
 /** `home` is the folder for `launch()`. */
 export const storageOf = (home) => path.join(home, 'data', 'User', 'globalStorage', EXTENSION_ID);

@@ -14,6 +14,7 @@ import { MoverSettings, Purpose } from '../../protocol/upkeep';
 import { DatabaseLogin } from '../../protocol/appDatabases';
 import { BackupsRecord } from '../../protocol/backups';
 import { FolderRecord } from '../../protocol/sharedFolders';
+import { ProductionNotes } from '../../protocol/production';
 import { AlertsRecord } from './alertsRecord';
 import { CronRecord, JobDefinition } from '../../protocol/jobs';
 
@@ -93,6 +94,9 @@ export type DatabaseRecord = v.InferOutput<typeof DatabaseRecord>;
 
 const DomainRecord = v.looseObject({ kind: v.literal('domain'), domain: Domain, app: AppName });
 
+const Production = v.looseObject({ ...ProductionNotes.entries, dismissed: v.array(v.string()) });
+type Production = v.InferOutput<typeof Production>;
+
 /** `secret` lets agents read each other's logs and ask for an invitation. `recoveredAt` grows with each Recover Quorum. */
 const ClusterRecord = v.looseObject({
   kind: v.literal('cluster'),
@@ -100,6 +104,7 @@ const ClusterRecord = v.looseObject({
   domain: v.optional(Domain),
   recoveredAt: v.optional(v.number()),
   trustedProxies: v.optional(Networks),
+  production: v.optional(Production),
 });
 
 /** The private host key is a secret. `revision` grows with each change. */
@@ -257,6 +262,12 @@ export const storeClusterDomain = (domain: string): Promise<unknown> =>
 
 export const storeTrustedProxies = (trustedProxies: string[]): Promise<unknown> =>
   update(CLUSTER_NAME, ClusterRecord, (record) => ({ ...record, trustedProxies }));
+
+export const updateProduction = (edit: (production: Production) => Production): Promise<unknown> =>
+  update(CLUSTER_NAME, ClusterRecord, (record) => ({
+    ...record,
+    production: edit(record.production ?? { dismissed: [] }),
+  }));
 
 /** The clock that gave `at` may be behind that of the last recovery. */
 export const storeRecovery = (at: number): Promise<unknown> =>

@@ -45,6 +45,7 @@ import {
   type Result,
 } from '../../protocol';
 import { REDIS_VERSION } from '../../protocol/redis';
+import { changeProduction } from './production';
 import { readApps, readStatus } from './status';
 import { endTurn, takeTurn } from '../upkeep/turn';
 import { giveAddressToken, setDroplets, withdrawAddressToken } from '../reservedIp/moverCalls';
@@ -94,6 +95,7 @@ const HANDLERS: Handlers = {
   testAlerts,
   turnOffAlerts,
   announceMaintenance: (_agent, _stream, input) => announceMaintenance(input),
+  changeProduction: (_agent, _stream, input) => changeProduction(input),
 
   appDatabases: async () => ({ databases: await readAppDatabases() }),
   databaseLogin: (agent, _, { app }) => readDatabaseLogin(agent, app),

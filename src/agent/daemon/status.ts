@@ -29,6 +29,7 @@ import { readUpkeepStatus } from '../upkeep/upkeepStatus';
 import { listAppDatabases } from '../database/apps/appDatabases';
 import { describeBackups } from '../database/backups/settings';
 import { describeJobs } from '../jobs/definitions/describeJobs';
+import { describeProduction } from './production';
 
 export async function readStatus(agent: Agent): Promise<NodeStatus> {
   const { address, sha256, view, peers, containers, images } = agent;
@@ -119,12 +120,14 @@ export async function readApps({ view, peers }: Agent): Promise<Result<'apps'>> 
   const state = view.hasQuorum ? await readState(3 * SECOND).catch(() => undefined) : undefined;
   const nodes = peers.living.map((address) => ({ address, containers: peers.lastReport(address)?.containers ?? [] }));
   const known = state === undefined ? view.known.state : withLastReadable(state, view.known.state);
+  const apps = describeApps(known, nodes, readReported(peers).incidents);
   return {
-    apps: describeApps(known, nodes, readReported(peers).incidents).map((app) => {
+    apps: apps.map((app) => {
       const folder = known.apps.find(({ name }) => name === app.name)?.folder;
       return folder === undefined ? app : { ...app, folder: describeFolder({ view, peers }, folder) };
     }),
     isCurrent: state !== undefined,
     alerts: describeAlerts(known),
+    production: describeProduction(known, apps),
   };
 }

@@ -5,6 +5,7 @@ import type { PlatformName } from './cluster';
 import type { Exposure } from './exposure';
 import type { DatabaseSnapshot } from './databases';
 import type { Process } from './processes';
+import type { ProductionStatus } from './production';
 import type { ProviderName } from './providers';
 import type { AlertStatus } from './alerts';
 
@@ -218,6 +219,8 @@ export interface ClusterSnapshot {
   readonly redis?: readonly RedisSnapshot[];
   /** Absent while alerts are off. */
   readonly alerts?: AlertStatus;
+  /** Absent if the platform or its agents don't report it. */
+  readonly production?: ProductionStatus;
   readonly nodes: readonly NodeSnapshot[];
   readonly units: readonly ObservedUnit[];
   /** The processes of all apps. Absent: none. */

@@ -12,6 +12,7 @@ import type { Databases } from './databases';
 import type { Process } from '../model/processes';
 import type { SharedFolders } from './sharedFolders';
 import type { Alerts } from './alerts';
+import type { Production } from './production';
 import type { PlainRequestSender } from './plainRequests';
 
 /** Makes machines a cluster that runs apps. What a platform lacks is absent, and so are its commands. */
@@ -55,6 +56,8 @@ export interface Platform extends PlatformTraits {
   readonly databases?: Databases;
   readonly redis?: RedisService;
   readonly alerts?: Alerts;
+  /** Remembers what the row "Ready for production" can't observe. */
+  readonly production?: Production;
   /** Serves `operator.ask`. */
   readonly plainRequests?: PlainRequestSender;
 

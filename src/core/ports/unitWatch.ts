@@ -49,6 +49,7 @@ export interface Units extends Required<
   readonly database?: ClusterSnapshot['database'];
   readonly redis?: ClusterSnapshot['redis'];
   readonly alerts?: ClusterSnapshot['alerts'];
+  readonly production?: ClusterSnapshot['production'];
   /** False if the states of all units are old. */
   readonly isCurrent: boolean;
   /** Whether the platform's services exist, as far as it is known. */

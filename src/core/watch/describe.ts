@@ -77,6 +77,7 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
     ...(database && { database }),
     ...(units.redis && { redis: units.redis }),
     ...(units.alerts && { alerts: units.alerts }),
+    ...(units.production && { production: units.production }),
     nodes: nodes.map((node) => {
       const upkeep = units.upkeep?.get(node.instanceId);
       const notIn = units.outsiders?.get(node.instanceId);

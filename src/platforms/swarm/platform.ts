@@ -22,6 +22,7 @@ import { swarmRepairs } from './members/repairs';
 import { swarmUpdates } from './members/updates';
 import { swarmReservedIpMover } from './members/reservedIpMover';
 import { swarmDatabases } from './database/swarmDatabases';
+import { callCluster } from './client';
 import { swarmPlainRequests } from './client/plainRequests';
 import { swarmAlerts } from './alerts/swarmAlerts';
 
@@ -40,6 +41,11 @@ export const swarmPlatform: Platform = {
   unitNames: SWARM_UNIT_NAMES,
   watch: swarmWatch,
   alerts: swarmAlerts,
+  production: {
+    async change(run, change) {
+      await callCluster(run, 'changeProduction', change);
+    },
+  },
 
   // Change nodes
   members: swarmMembership,

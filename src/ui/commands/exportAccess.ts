@@ -24,10 +24,11 @@ export const exportAccess: Command = async ({ operator, log }, call) => {
     return;
   }
   const { id, name } = found.cluster;
-  const { access } = await operator.get();
+  const { access, production } = await operator.get();
   if (call.by === 'program') {
     const file = vscode.Uri.file(call.args.absolutePath('file'));
     await saveText(file, await access.export(id, call.args.secret('passphrase')));
+    await production.noteAccess(id);
     return;
   }
   // Fail before asking for a passphrase.
@@ -39,6 +40,7 @@ export const exportAccess: Command = async ({ operator, log }, call) => {
   }
   const text = await withProgress(`Exporting access to ${name}`, ({ signal }) => access.export(id, passphrase, signal));
   await saveText(file, text);
+  void production.noteAccess(id);
   log.info(`Exported access to ${id}`);
   void showInfo(
     `Access to ${name} saved to ${file.fsPath}. On the other computer, run Import Access with this file and the passphrase. ` +

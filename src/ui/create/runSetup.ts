@@ -4,7 +4,6 @@ import { isCancelled, isCancelledByDestroy, type Remedy } from '../../core/model
 import { hasFinished } from '../../core/operations/finishedSetup';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { OperationContext } from '../../core/model/requests';
-import { canUse } from '../needs';
 import type { Services } from '../calls/services';
 import { showInfo, showWarning } from '../dialogs';
 import { platformWords } from '../platformWords';
@@ -14,7 +13,8 @@ import { Target } from '../target';
 import { machinesOf } from '../tree/subsystems';
 import { count } from '../words';
 import { isPlatformInstalled } from '../../core/model/units';
-import { isOnComputer, tokenRulesOf } from '../../core/model/providers';
+import { isForProduction } from '../../core/model/production';
+import { isOnComputer } from '../../core/model/providers';
 import { describeCancelled } from './describeCancelled';
 
 export interface Setup {
@@ -36,8 +36,6 @@ const DESTROY = 'Destroy Cluster';
 const TERMINAL = 'Open SSH Terminal';
 const COPY_RECORDS = 'Copy DNS Records';
 const DEPLOY = 'Deploy App';
-const GIVE_TOKEN = 'Give Reserved IP Token';
-const SET_UP_ALERTS = 'Set Up Alerts';
 
 /** Undefined until the new cluster has an id. */
 type FindCluster = () => ClusterSnapshot | undefined;
@@ -53,8 +51,6 @@ export async function runSetup(services: Services, setup: Setup): Promise<Cluste
       setup.run({ ...withNotes(context, services.tree, find), onCreated }),
     );
     if (setup.isInteractive && setup.goesOn !== true) void showNextSteps(services, cluster);
-    if (setup.isInteractive) void offerReservedIpToken(cluster);
-    if (setup.isInteractive) void offerAlerts(cluster);
     return cluster;
   } catch (error) {
     if (!setup.isInteractive) {
@@ -106,7 +102,7 @@ async function showNextSteps({ operator }: Services, cluster: ClusterSnapshot): 
     ? "deis-builder can't start, so git push does not work. Deploy apps from Docker images instead."
     : undefined;
   const isOwnDomain = !isOnComputer(cluster) && (await operator.get()).dns.choiceOf(cluster.id)?.kind === 'own';
-  const needsRecords = isOwnDomain && isInstalled(cluster);
+  const needsRecords = isOwnDomain && isInstalled(cluster) && !isForProduction(cluster);
   const records = needsRecords ? `Create the DNS records for ${cluster.domain ?? 'your domain'}.` : undefined;
   const sentences = [
     describeResult(cluster),
@@ -124,23 +120,6 @@ async function showNextSteps({ operator }: Services, cluster: ClusterSnapshot): 
   }
   if (chosen === COPY_RECORDS) await vscode.commands.executeCommand('deis.dns.copyRecords', new Target(cluster.id));
   if (chosen === DEPLOY) await vscode.commands.executeCommand('deis.app.deploy', new Target(cluster.id));
-}
-
-/** It has a notification of its own, because it is also needed when the caller goes on with a deploy. */
-async function offerReservedIpToken(cluster: ClusterSnapshot): Promise<void> {
-  if (!canUse(cluster, 'reservedIpMover') || cluster.reservedIp?.movesByItself === true) return;
-  const message =
-    `The reserved IP of ${cluster.name} moves away from a failed node only while VS Code is open. To let the cluster move it at any time, ` +
-    `give it a second token with ${tokenRulesOf(cluster).reservedIpScopes}.`;
-  if ((await showWarning(message, GIVE_TOKEN)) === GIVE_TOKEN)
-    await vscode.commands.executeCommand('deis.reservedIp.giveToken', new Target(cluster.id));
-}
-
-async function offerAlerts(cluster: ClusterSnapshot): Promise<void> {
-  if (!canUse(cluster, 'alerts') || isOnComputer(cluster) || cluster.alerts !== undefined) return;
-  const message = `${cluster.name} keeps running when a node fails, so you may not notice it. It can send alerts to Slack, Discord, ntfy or your own webhook.`;
-  if ((await showInfo(message, SET_UP_ALERTS)) === SET_UP_ALERTS)
-    await vscode.commands.executeCommand('deis.alerts.setUp', new Target(cluster.id));
 }
 
 /** The setup has verified every node and unit. The snapshot may be slightly older, so their states are not used here. */

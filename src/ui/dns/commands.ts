@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import type { DnsReport } from '../../core/dns/checkDns';
+import { isForProduction } from '../../core/model/production';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { isOnComputer } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
@@ -33,6 +34,7 @@ const checkDns: Command = async (services, call) => {
 };
 
 const COPY = 'Copy DNS Records';
+const CHECK = 'Check DNS';
 const OPEN = 'Open in Browser';
 
 async function showReport(
@@ -65,6 +67,8 @@ const copyText =
     readonly title: string;
     readonly read: (core: Operator, clusterId: string, signal: AbortSignal) => Promise<string>;
     readonly done: string;
+    /** Check DNS is the next step. */
+    readonly offersCheck?: true;
   }): Command =>
   async (services, call) => {
     const cluster = await findCluster(services, call, what.question);
@@ -75,7 +79,10 @@ const copyText =
     );
     if (call.by === 'program') return text;
     await vscode.env.clipboard.writeText(text);
-    void showInfo(what.done);
+    const buttons = what.offersCheck === true && isForProduction(cluster) ? [CHECK] : [];
+    void showInfo(what.done, ...buttons).then(async (chosen) => {
+      if (chosen === CHECK) await vscode.commands.executeCommand('deis.dns.check', new Target(cluster.id));
+    });
     return undefined;
   };
 
@@ -84,6 +91,7 @@ const copyRecords = copyText({
   title: 'Reading the DNS records',
   read: (core, clusterId, signal) => core.dns.records(clusterId, signal),
   done: 'DNS records copied. Import or create them at your DNS provider, then run Check DNS.',
+  offersCheck: true,
 });
 
 const copyHosts = copyText({

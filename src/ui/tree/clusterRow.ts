@@ -10,6 +10,7 @@ import { appsRow } from './appRows';
 import { CLUSTER_ICONS, COST_ICON, PROBLEM_ICON, SLOWED_ICON, withoutGreen } from './icons';
 import { nodesRow, replaceCommand } from './nodeRows';
 import { otherUnitsRow, platformRow } from './platformRows';
+import { productionRow } from './productionRow';
 import { reservedIpRow } from './reservedIpRow';
 import { Row, fitParts } from './row';
 import { clusterContext } from './rowContext';
@@ -101,6 +102,7 @@ function clusterChildren(
     troubleRow(cluster),
     problemRow(cluster),
     setupRow(cluster, note),
+    operator && productionRow(cluster, operator),
     operator && appsRow(cluster, operator),
     operator && databasesRow(cluster, operator),
     redisSection(cluster),

@@ -49,6 +49,13 @@ export const STEP_ICONS: Record<StepSnapshot['state'], vscode.ThemeIcon> = {
   failed: icon('error', ERROR),
 };
 
+export const LINE_ICONS = {
+  open: icon('circle-large-outline'),
+  done: icon('pass', SUCCESS),
+  dismissed: icon('eye-closed', MUTED),
+  inapplicable: icon('dash', MUTED),
+};
+
 export const UNKNOWN_CLUSTER_ICON = icon('remote', WARNING);
 export const PROBLEM_ICON = icon('warning', WARNING);
 export const FAILURE_ICON = icon('error', ERROR);

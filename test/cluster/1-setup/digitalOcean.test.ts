@@ -162,6 +162,14 @@ it('A Swarm cluster at DigitalOcean, on machines that cloud-init boots', async (
     await colleague.access.import(file, 'a long passphrase');
     await colleague.apps.addDomain(id, 'site', 'www.example.org', context);
     assert.deepEqual((await operator.apps.readDetails(id, 'site', context.signal)).domains, ['www.example.org']);
+
+    await colleague.production.change(id, { dismiss: 'drill' }, context);
+    const { production, nodes: now } = await cluster.look();
+    assert.deepEqual(production?.dismissed, ['drill']);
+    assert.deepEqual(
+      production.accessNodes,
+      now.map(({ instanceId }) => instanceId),
+    );
   });
 
   await story.test('leaves nothing in the account after a destroy', async () => {

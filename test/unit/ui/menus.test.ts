@@ -185,6 +185,7 @@ describe('The palette', () => {
     const rows = [
       nodeContext(cluster({ provider: 'digitalocean' }), node('ready')),
       ...['unit.up', 'unit.down', 'database.connected', 'alerts.on', 'appDomains.httpsFailed'],
+      ...['productionLine.open', 'productionLine.dismissed'],
     ];
     const onRows = rows.flatMap((row) => menuOf(row));
 
@@ -192,6 +193,7 @@ describe('The palette', () => {
       ...['alerts.sendTest', 'dashboard.export', 'database.disconnect', 'database.listKeptData'],
       ...['database.setUrlScheme', 'https.showCertificates'],
       ...['node.copyAddress', 'node.copyId', 'node.copySshCommand', 'node.openInControlPanel', 'planDeploy'],
+      ...['production.bringBack', 'production.dismiss'],
       ...['unit.openTerminal', 'unit.restart', 'unit.showFile', 'unit.showJournal', 'unit.start', 'unit.stop'],
     ]);
     // The export is a button of the dashboard, which test/ui/dashboard.test.mjs clicks. The plan is for programs.

@@ -46,6 +46,7 @@ export function describeUnits(seen: SwarmSeen | undefined, { nodes, activity, is
     isCurrent: current.length > 0,
     isInstalled: true,
     alerts: seen?.alerts,
+    production: seen?.production,
     database:
       describeDatabase(databasesIn(current.filter(({ report }) => report.hasAgent)), nodes) ??
       describeDatabase(databasesIn(reported), nodes, false),

@@ -5,6 +5,7 @@ import { nodeUpkeep } from './nodeUpkeep';
 import { DatabaseSeen } from '../database/describeDatabase';
 import { publicProcessName, type ProcessId } from '../../../core/model/processes';
 import { AlertStatus } from '../../../protocol/alerts';
+import { ProductionStatus } from '../../../protocol/production';
 
 const STORED_NAME = /^([a-z0-9-]+)_(v\d+)\.(.+)\.(\d+)\.service$/;
 const storedName = v.pipe(v.string(), v.regex(STORED_NAME));
@@ -62,6 +63,7 @@ export const swarmSeen = v.object({
   /** By instance id. */
   reports: v.record(v.string(), report),
   alerts: v.optional(AlertStatus),
+  production: v.optional(ProductionStatus),
 });
 export type SwarmSeen = v.InferOutput<typeof swarmSeen>;
 

@@ -23,7 +23,7 @@ export const swarmWatch: UnitWatch<SwarmSeen> = {
 /** Two calls, however many apps there are. */
 async function readCluster(look: Look<SwarmSeen>): Promise<void> {
   const { connection, signal } = look;
-  const [{ members }, { apps, alerts }] = await Promise.all([
+  const [{ members }, { apps, alerts, production }] = await Promise.all([
     readStatusInQuorum(connection, signal),
     callAgent(connection, 'apps', {}, signal),
   ]);
@@ -36,7 +36,7 @@ async function readCluster(look: Look<SwarmSeen>): Promise<void> {
         hasCrashed: recentEnds(incidents, name, process.type, at).length > 0,
       })),
     );
-    return { ...seen, machines, wanted, alerts };
+    return { ...seen, machines, wanted, alerts, production };
   });
 }
 

@@ -1,0 +1,83 @@
+/** The row "Ready for production" in a real VS Code window. productionEngine.ts stands in for the cluster. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { buildModule } from '../../scripts/build/build.mjs';
+import { temporaryFolder } from '../../scripts/serve/vscode.mjs';
+import { launch } from '../../scripts/serve/window.mjs';
+import { ROOT } from '../../scripts/shared/root.mjs';
+import { saveWindow } from './guidePictures.mjs';
+import * as ui from './recipes.mjs';
+import { storageOf } from './savedCluster.mjs';
+
+const VIEW = 'Clusters';
+let window, page;
+const row = (label) => ui.treeRow(page, VIEW, label);
+const countIs = (count) => ui.rowSays(page, VIEW, 'Ready for production', `Ready for production: ${count} of 7`);
+
+async function press(label, button) {
+  await row(label).hover();
+  await row(label).getByRole('button', { name: button }).click();
+}
+
+describe('Ready for production', () => {
+  before(async () => {
+    const [extension, home] = [temporaryFolder(), temporaryFolder()];
+    for (const name of ['package.json', 'media', 'dist/pages', 'dist/extension.js', 'dist/commands.js', 'dist/rows.js'])
+      fs.cpSync(path.join(ROOT, name), path.join(extension, name), { recursive: true });
+    const [real, standIn] = ['engine.js', 'test/ui/productionEngine.mjs'].map((name) => path.join(ROOT, 'dist', name));
+    await buildModule('test/ui/productionEngine.ts', standIn);
+    const engine = `exports.createEngine = async (options) => (await import(${JSON.stringify(pathToFileURL(standIn))}))
+      .withCluster(await require(${JSON.stringify(real)}).createEngine(options));`;
+    fs.writeFileSync(path.join(extension, 'dist/engine.js'), engine);
+    // The engine is loaded only if there is a cluster file.
+    fs.mkdirSync(path.join(storageOf(home), 'clusters'), { recursive: true });
+    fs.writeFileSync(path.join(storageOf(home), 'clusters/other.json'), '{}');
+    window = await launch({ extension, home });
+    ({ page } = window);
+    await ui.openContainer(page, 'Deis');
+    await ui.rowSays(page, VIEW, ui.CLUSTER, 'healthy');
+  });
+  after(() => window?.close());
+
+  it('shows seven lines, and tells a screen reader their states', async () => {
+    await countIs(3);
+    await row('Fault drill').waitFor();
+    assert.deepEqual(
+      (await ui.treeRows(page, VIEW)).slice(2, 9).map(({ spoken }) => spoken),
+      [
+        'Address failover, on. Done',
+        'DNS, works. Done',
+        'HTTPS, off. To do',
+        'Alerts, off. To do',
+        'Backups, no database. Does not apply',
+        'Second way of access, none. To do',
+        'Fault drill, not run yet. To do',
+      ],
+    );
+  });
+
+  it('a click on a line runs its command', async () => {
+    await ui.clickRow(page, row('Alerts'), 'Set Up Alerts for deis');
+    await page.keyboard.press('Escape');
+  });
+
+  it('a line can be dismissed and brought back', async () => {
+    await press('Fault drill', 'Dismiss Line');
+    await countIs(4);
+    await ui.rowSays(page, VIEW, 'Fault drill', 'dismissed');
+    await saveWindow(window, 'production');
+    await press('Fault drill', 'Bring Line Back');
+    await countIs(3);
+  });
+
+  it('folds up when no line is open', async () => {
+    for (const [index, label] of ['HTTPS', 'Alerts', 'Second way', 'Fault drill'].entries()) {
+      await press(label, 'Dismiss Line');
+      await countIs(4 + index);
+    }
+    await row('Fault drill').waitFor({ state: 'hidden' });
+  });
+});

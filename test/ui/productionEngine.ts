@@ -1,0 +1,38 @@
+/** Makes the real engine show one cluster of droplets that does not exist. */
+import type { ProductionChange } from '../../src/core/model/production';
+import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { Operator } from '../../src/core/operator';
+import { describeSoftware } from '../../src/core/watch/describe';
+import { Listeners } from '../../src/core/watch/listeners';
+import { swarmPlatform } from '../../src/platforms/swarm/platform';
+
+const CLUSTER: ClusterSnapshot = {
+  ...{ id: 'deis-aaaaa', name: 'deis', provider: 'digitalocean', software: describeSoftware(swarmPlatform) },
+  ...{ state: 'healthy', summary: '', units: [], missingUnits: [], steps: [], domain: 'apps.example.com' },
+  nodes: [1, 2, 3].map((n) => ({
+    name: `deis-${n}`,
+    instanceId: n,
+    state: 'ready',
+    vote: 'follower',
+    publicAddress: `203.0.113.${n}`,
+  })),
+  quorum: { members: 3, up: 3, needed: 2, mayFail: 1, isHeld: true },
+  reservedIp: { address: '203.0.113.10', state: 'assigned', movesByItself: true },
+  platform: { state: 'complete', missing: [], stopped: [] },
+  cost: { hourly: 0.027, monthly: 18, sinceCreation: 0 },
+};
+
+export function withCluster(real: Operator): Operator {
+  const { add: onDidChange, notify } = new Listeners();
+  let dismissed: string[] = [];
+  const change = (_: string, { dismiss, bringBack }: ProductionChange): Promise<void> => {
+    dismissed = [...dismissed, dismiss ?? []].flat().filter((line) => line !== bringBack);
+    return Promise.resolve(notify());
+  };
+  return {
+    ...real,
+    onDidChange,
+    snapshots: () => [{ ...CLUSTER, seenAt: Date.now(), production: { dismissed, dnsDomain: 'apps.example.com' } }],
+    production: { ...real.production, change },
+  };
+}

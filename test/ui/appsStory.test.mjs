@@ -1,16 +1,15 @@
 /**
  * An app on a practice cluster, in a real VS Code window: deploy the sample, open it and scale it.
- * With DEIS_KEEP_SCREENSHOTS=1 it follows all steps of the README, from the empty sidebar, and renews media/screenshots/.
+ * With DEIS_KEEP_SCREENSHOTS=1 it follows all steps of the README, from the empty sidebar, and renews the picture of apps in media/screenshots/.
  */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import http from 'node:http';
 import path from 'node:path';
 import { after, before, describe } from 'node:test';
 import { launch } from '../../scripts/serve/window.mjs';
 import { ROOT } from '../../scripts/shared/root.mjs';
-import { keepsPictures, saveWindow } from './guidePictures.mjs';
+import { keepsPictures, saveWindow, shipPicture } from './guidePictures.mjs';
 import * as ui from './recipes.mjs';
 import { launchWithCluster } from './savedCluster.mjs';
 import { storySteps } from './storySteps.mjs';
@@ -31,19 +30,12 @@ async function picture(name, of = page) {
   await of.screenshot({ path: path.join(PICTURES, `${name}.png`), animations: 'disabled' });
 }
 
-/** Renews a picture of the manual. Notifications would cover a part of it. */
-async function shipPicture(name) {
+/** Notifications would cover a part of the picture. */
+async function renewPicture(name) {
   if (!keepsPictures) return;
   await ui.runWithoutNotifications(page, 'Deis: Focus on Clusters View');
   await saveWindow(window, name);
-  const file = `${name}-dark.png`;
-  execFileSync('pngquant', [
-    '--nofs',
-    '--force',
-    '--output',
-    path.join(ROOT, 'media/screenshots', file),
-    path.join(PICTURES, file),
-  ]);
+  shipPicture(name, fs.readFileSync(path.join(PICTURES, `${name}-dark.png`)));
 }
 
 async function createFromSidebar() {
@@ -124,18 +116,8 @@ describe('An app from the first deploy to four processes', { timeout: 20 * MINUT
       await rowSays('hello', `${count} running`, 3 * MINUTE);
       if (!(await ui.dialog(page).innerText()).includes('Expect an outage')) break;
     }
-    // The lesson tests the drill itself. Here it runs only for the README's picture.
-    assert.doesNotMatch(await ui.answerDialog(page, keepsPictures ? /^Run / : 'Cancel'), /Expect an outage/);
-    if (!keepsPictures) return;
-    const report = ui.webview(page);
-    await report.getByRole('heading', { name: 'What moved' }).waitFor({ timeout: 8 * MINUTE });
-    assert.match(
-      await report.locator('body').innerText(),
-      /hello (kept answering while|for .*second.* after) deis-\d and deis-\d/,
-    );
-    await rowSays(ui.CLUSTER, 'healthy · 2 may fail');
-    await shipPicture('drill');
-    await ui.runCommand(page, 'View: Close All Editors');
+    // The lesson tests the drill itself.
+    assert.doesNotMatch(await ui.answerDialog(page, 'Cancel'), /Expect an outage/);
   });
 
   storyStep('Scale App starts more processes on several nodes', async () => {
@@ -144,7 +126,7 @@ describe('An app from the first deploy to four processes', { timeout: 20 * MINUT
     await ui.answer(page, '4');
     await rowSays('hello', /4 running/, 3 * MINUTE);
     await ui.expand(page, VIEW, 'hello');
-    await shipPicture('apps');
+    await renewPicture('apps');
   });
 
   storyStep('a deploy that a reload has interrupted is reported, and can be repeated', async () => {

@@ -78,6 +78,14 @@ export async function warnOfSqlite(files: SentFiles): Promise<string[]> {
 
 const argumentsOf = ({ rest }: Instruction): string[] => listOf(rest) ?? wordsOf(rest).map(unquoted);
 
+/** Where the whole folder is copied, or a build's top folder to the same place. The base image probably starts there. */
+const findCopyTarget = (instructions: readonly Instruction[]): string | undefined =>
+  instructions
+    .flatMap((each) => (each.name === 'COPY' ? [argumentsOf(each).slice(-2)] : []))
+    .find(
+      ([from, to = '']) => /^\/[\w/-]+$/.test(to) && (from === '.' || (from === to && to.lastIndexOf('/') === 0)),
+    )?.[1];
+
 /** What a plan offers a shared folder for. `path` is where the files probably go in the container. */
 export async function findUploads(
   files: SentFiles,
@@ -87,7 +95,8 @@ export async function findUploads(
   const having = (wanted: string, from: typeof stages): string[] =>
     from.flatMap(({ instructions }) => instructions.filter(({ name }) => name === wanted).flatMap(argumentsOf));
   // A last stage without WORKDIR mostly inherits that of an earlier one.
-  const workDir = having('WORKDIR', stages).reduce((from, to) => path.posix.resolve(from, to).slice(0, 1000), '/');
+  const named = having('WORKDIR', stages).reduce((from, to) => path.posix.resolve(from, to).slice(0, 1000), '/');
+  const workDir = named === '/' ? (findCopyTarget(stages.at(-1)?.instructions ?? []) ?? named) : named;
   const [volume] = having('VOLUME', stages.slice(-1));
   // An app with SQLite tends to keep that beside its uploads, as Rails does.
   if ((await findSqlite(files)) !== undefined) return undefined;

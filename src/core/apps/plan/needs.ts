@@ -57,11 +57,12 @@ const inGemfile = (names: string): Rule => ({
   pattern: new RegExp(`^gem[ (]+["'](${names})["']`, 'm'),
 });
 
+const HORIZON = { files: /^composer\.json$/, pattern: /"(laravel\/horizon)"/ };
 const QUEUES = [
   inPackage('bullmq|bull|bee-queue|connect-redis|@socket\\.io/redis-adapter'),
   inPython('django[-_]redis|django[-_]rq|rq|arq|channels[-_]redis|celery(?=\\[redis)'),
   inGemfile('sidekiq|resque'),
-  { files: /^composer\.json$/, pattern: /"(laravel\/horizon)"/ },
+  HORIZON,
 ];
 const REDIS = [
   inPackage('ioredis|redis'),
@@ -105,7 +106,7 @@ async function listFiles(folders: FolderReader, folder: string, place: string): 
 
 /** The files in which apps usually read their configuration. */
 const CONFIGURATION =
-  /(?:^|\/)(?:(?:settings|config)\/(?:base|common|prod|production)|settings|config|env|app|main|server|index|db|database|runtime|worker|celery|knexfile|__init__)\.(?:py|[cm]?[jt]s|go|exs)$|\.prisma$|^config\/database\.yml$|entrypoint(?:\.sh|)$/;
+  /(?:^|\/)(?:(?:settings|config)\/(?:base|common|prod|production)|settings|config|env|app|main|server|index|db|database|runtime|worker|celery|knexfile|__init__)\.(?:py|[cm]?[jt]s|go|exs)$|(?:^|\/)(?:auth|jwt|token)[\w.-]{0,20}\.(?:py|[cm]?[jt]s)$|\.prisma$|^config\/database\.yml$|entrypoint(?:\.sh|)$/;
 const READ = /(?:\benv\.|\b(?:env|ENV|Getenv|get_env|ENV\.fetch)[[(]["'])([A-Z][A-Z\d_]{2,80})\b/g;
 
 function variablesInCode(source: string, text: string): Variable[] {
@@ -155,6 +156,10 @@ const FRAMEWORKS: readonly (Rule & { readonly sets: Readonly<Record<string, stri
   },
   { ...inPackage('next-auth'), sets: { AUTH_TRUST_HOST: 'true' } },
 ];
+const READS_CREDENTIALS = {
+  files: /^config\/(?:initializers\/\w+|environments\/production)\.rb$/,
+  pattern: /Rails\.application\.credentials/,
+};
 const LARAVEL_DATABASE = ['HOST', 'PORT', 'DATABASE', 'USERNAME', 'PASSWORD'].map((field) => `DB_${field}`);
 
 /** Where other hosts have the command that runs before a release. */
@@ -207,6 +212,10 @@ async function findMigration(files: SentFiles, dockerfile: string): Promise<Comm
     having(/^rel\/overlays\/bin\/migrate$/, () => 'bin/migrate') ??
     having(/^bin\/rails$/, () => 'bin/rails db:prepare') ??
     having(/^artisan$/, () => 'php artisan migrate --force') ??
+    having(/^medusa-config\.[jt]s$/, () => 'npx medusa db:migrate', isWhole) ??
+    (find(/^src\/migrations$/) === undefined
+      ? undefined
+      : having(/^src\/payload\.config\.ts$/, () => 'npx payload migrate', isWhole)) ??
     having(/(?:^|\/)schema\.prisma$/, prisma, isWhole) ??
     having(/^drizzle\.config\.\w+$/, () => drizzle, isWhole && !isPruned) ??
     (script && { command: `npm run ${script.sign}`, source: script.source, isSure: isWhole })
@@ -219,6 +228,8 @@ async function findWorker(files: SentFiles): Promise<Command | undefined> {
     return { command: `celery -A ${celery.slice(0, -'.py'.length).replace('/', '.')} worker`, source: celery };
   const sidekiq = await findSign(files, [inGemfile('sidekiq')]);
   if (sidekiq !== undefined) return { command: 'bundle exec sidekiq', source: sidekiq.source };
+  const horizon = await findSign(files, [HORIZON]);
+  if (horizon !== undefined) return { command: 'php artisan horizon', source: horizon.source };
   return files.names.includes('bin/jobs') ? { command: 'bin/jobs', source: 'bin/jobs' } : undefined;
 }
 
@@ -264,6 +275,11 @@ export async function readNeeds(
     if (source !== undefined)
       variables.push(...Object.entries(rule.sets).map(([name, value]) => ({ name, source, value })));
   }
+  const credentials = names.includes('config/credentials.yml.enc')
+    ? await findSign(files, [READS_CREDENTIALS])
+    : undefined;
+  if (credentials !== undefined)
+    variables.push({ name: 'RAILS_MASTER_KEY', source: credentials.source, isRequired: true });
   // Laravel switches to PostgreSQL by a value, unless the image is made for another database.
   const isForOther = /pdo[_-]mysql|php[\d.]*-mysql/.test(text) && !text.includes('pgsql');
   const laravel = names.includes('artisan') ? { sign: 'Laravel', source: 'artisan' } : undefined;

@@ -33,6 +33,16 @@ const TYPE_LENGTH = 20;
 const ONE_SHOT = /(?:^|[-_])(?:migrat\w*|init|prestart|setup|release|prepare)(?:$|[-_])/;
 const WORKER = /worker|celery|sidekiq|queue|beat|cron|schedul|jobs?$|consumer|horizon|clock|bot$/;
 
+/** As in `./wait-for-it.sh db:5432 -- `, `dockerize -wait tcp://db:5432 ` or `until nc -z db 5432; do sleep 1; done; `. */
+const WAITING = new RegExp(
+  [
+    String.raw`(?<![^\s"'])(?:(?:ba|)sh |)[\w./-]{0,100}wait[-_]?for[\w.-]{0,20} [^&;|]{1,100}?:\d[^&;|]{0,100}? (?:--|&&) `,
+    String.raw`(?<![^\s"'])dockerize(?: -(?:wait|timeout) \S{1,100}){1,10} `,
+    String.raw`\b(?:until|while !) (?:nc|pg_isready) [^;]{1,100}; do [^;]{1,100}(?:;[^;]{1,100}|); done(?:;| &&) `,
+  ].join('|'),
+  'g',
+);
+
 export const toName = (text: string, length: number): string =>
   text
     .toLowerCase()
@@ -86,8 +96,10 @@ export function findProcesses({ services, build, needs }: Part, all: readonly Se
       entrypoint ?? (has('ENTRYPOINT') ? ENTRYPOINT : ''),
       command ?? (entrypoint === undefined ? CMD : ''),
     ];
+    // The services that it waits for have other names here, and are ready before the release.
+    const line = words.filter(Boolean).join(' ').replaceAll(WAITING, '');
     const exports = ownValues(service).map((each) => `export ${each.name}=${each.value ?? ''};`);
-    return [...exports, ...words].filter(Boolean).join(' ');
+    return [...exports, line].join(' ');
   }
 
   const procfile = needs.procfile ?? new Map<string, string>();
@@ -111,6 +123,8 @@ export function findProcesses({ services, build, needs }: Part, all: readonly Se
   if ((web !== undefined || services.length === 0) && !hasOnlyWorkers)
     add('web', webCommand, procfile.has('web') ? source : (web?.source ?? ''), web?.replicas);
   for (const type of listed) add(type, undefined, source);
+  const isOfOtherStage = ({ build: own }: Service): boolean =>
+    own !== undefined && web?.build !== undefined && own.target !== web.build.target;
   const hasWorkers = listed.some((type) => type !== 'web');
   for (const service of lasting.filter((each) => each !== web)) {
     const { name, source: file, ports: own, replicas } = service;
@@ -118,6 +132,7 @@ export function findProcesses({ services, build, needs }: Part, all: readonly Se
     const reason = [
       hasWorkers && 'the Procfile lists the workers',
       own.length > 0 && !WORKER.test(name) && 'only one process type of an app gets requests',
+      isOfOtherStage(service) && !WORKER.test(name) && 'it runs in another stage of the Dockerfile',
       isCopy && !WORKER.test(name) && 'it has no command of its own',
     ].find((each) => each !== false);
     const command = reason === undefined ? commandOf(service) : undefined;
@@ -129,8 +144,13 @@ export function findProcesses({ services, build, needs }: Part, all: readonly Se
     add('worker', needs.worker.command, needs.worker.source);
 
   const steps = services.filter(isOneShot).flatMap((service) => {
+    const { name, source: file, volumes } = service;
+    if (!name.includes('migrat') && volumes.some(({ target }) => target.endsWith('/.env'))) {
+      leftOut.push({ text: `The service ${name}, which prepares a .env file`, source: file });
+      return [];
+    }
     const command = commandOf(service);
-    return command === undefined ? [] : { command, source: service.source };
+    return command === undefined ? [] : { command, source: file };
   });
   const ownPort = webCommand === undefined ? ports.port : undefined;
   // The port and the paths are those of the other image.

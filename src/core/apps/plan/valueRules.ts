@@ -110,7 +110,7 @@ export function secretFor(name: string, sample: string, ownWords: readonly strin
 export const OWN_ADDRESS =
   /^(?:NEXT_PUBLIC_|VITE_|PUBLIC_|NUXT_PUBLIC_|DJANGO_|)(?:(?:APP|BASE|SITE|PUBLIC|ROOT|SERVER|WEBAPP|FRONTEND|NEXTAUTH|AUTH|BETTER_AUTH|)_?(?:BASE_|)URL|ORIGIN|SITE_ROOT|FRONTEND_HOST|(?:\w{1,20}_|)CSRF_TRUSTED_ORIGINS|\w{1,20}_CORS)$/;
 export const OWN_HOST =
-  /^(?:PHX_HOST|(?:APP|APPLICATION|SITE|LOCAL|PUBLIC)_(?:HOST|HOSTNAME|DOMAIN)|DOMAIN|DOMAIN_NAME)$/;
+  /^(?:PHX_HOST|(?:APP|APPLICATION|SITE|LOCAL|PUBLIC)_(?:HOST|HOSTNAME|DOMAIN)|(?!\w*(?:MAIL|SMTP|COOKIE|SESSION|AUTH|S3|CDN|LDAP))(?:[A-Z]+_|)DOMAIN(?:_NAME|))$/;
 
 /** What takes the place of a value that turns on development. Empty: nothing does. Undefined: it is no such value. */
 export function forProduction(name: string, sample: string): string | undefined {

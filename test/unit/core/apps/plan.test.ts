@@ -9,7 +9,13 @@ import { describeOffer } from '../../../../src/agent/git/printPlan';
 import { interpolate } from '../../../../src/core/apps/plan/interpolate';
 import { makePlan } from '../../../../src/core/apps/plan/makePlan';
 import { readFacts } from '../../../../src/core/apps/plan/parts';
-import { chosenLines, describeForProgram, type ExistingApp, type Situation } from '../../../../src/core/apps/plan/plan';
+import {
+  chosenLines,
+  describeForProgram,
+  hostMark,
+  type ExistingApp,
+  type Situation,
+} from '../../../../src/core/apps/plan/plan';
 import { DEFAULT_SETTINGS } from '../../../../src/core/model/appSettings';
 import { ClusterError } from '../../../../src/core/model/errors';
 
@@ -69,6 +75,51 @@ describe('A plan', () => {
     it(`proposes ${command} for ${Object.keys(files).join(', ')}`, async (t) => {
       assert.ok((await planOf(t, files)).chosen.split('\n').includes(`Release command: ${command}`));
     });
+
+  for (const wait of [
+    './wait-for-it.sh db:5432 -t 30 --',
+    'sh /app/wait-for db:5432 &&',
+    'dockerize -wait tcp://db:5432 -timeout 1m',
+    'until nc -z db 5432; do sleep 1; done;',
+  ])
+    it(`does not wait for a service that it replaces, as in ${wait}`, async (t) => {
+      const web = `web: { build: ., ports: [80], depends_on: [db], command: 'sh -c "${wait} serve"' }`;
+      const { chosen } = await planOf(t, compose(web, 'db: { image: postgres }'));
+      assert.match(chosen, /^3 web processes: sh -c "serve"$/m);
+    });
+
+  it('leaves out the services that build assets or prepare a .env file', async (t) => {
+    const { chosen, leftOut } = await planOf(
+      t,
+      compose(
+        'web: { build: { target: app }, ports: [80] }',
+        'css: { build: { target: assets }, command: tailwind }',
+        "setup: { build: { target: app }, command: write-env, volumes: ['./.env:/app/.env'] }",
+      ),
+    );
+    assert.doesNotMatch(chosen, /tailwind|write-env/);
+    assert.match(leftOut, /css, because it runs in another stage.*setup, which prepares/s);
+  });
+
+  it("puts the app's host into a local domain, but not into that of its mail", async (t) => {
+    const environment = '{ CMD_DOMAIN: localhost, MAIL_DOMAIN: localhost }';
+    const { values } = await planOf(t, compose(`web: { build: ., ports: [80], environment: ${environment} }`));
+    assert.deepEqual(values, { CMD_DOMAIN: hostMark('shop') });
+  });
+
+  it("asks for Rails' master key only if the app reads its credentials", async (t) => {
+    const reading = (code: string) => planOf(t, { 'config/credentials.yml.enc': '', 'config/initializers/a.rb': code });
+    assert.deepEqual((await reading('key = Rails.application.credentials.jwt')).missing, ['RAILS_MASTER_KEY']);
+    assert.deepEqual((await reading('# key = Rails.application.credentials.jwt')).missing, []);
+  });
+
+  it("finds Laravel's worker, and its storage in an image without WORKDIR", async (t) => {
+    const { chosen } = await planOf(t, {
+      Dockerfile: 'FROM base\nCOPY --chown=www . /var/www/html\n',
+      'composer.json': '{"require":{"laravel/framework":"1","laravel/horizon":"1"}}',
+    });
+    assert.match(chosen, /Shared folder at \/var\/www\/html\/storage.*1 worker process: php artisan horizon/s);
+  });
 
   it("reads Heroku's add-ons, values and formation", async (t) => {
     const env = { A: 'a', SIGNER: { generator: 'secret' }, TOKEN: {}, EXTRA: { required: false } };

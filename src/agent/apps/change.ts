@@ -25,7 +25,7 @@ import { warnOfLostDatabases } from './databaseValues';
 import { withCurrentCheck } from './healthOfRelease';
 import { checkOf, startSecondsOf } from './serviceSpec';
 import { runReleaseCommand } from './oneOff';
-import { rollOut, tasksOf } from './rollOut';
+import { rollOutInTurn, tasksOf } from './rollOut';
 import { applyServices, removeServices, serviceTargets } from './services';
 import { describeKill, isStopRequested } from './stopReleaseCommand';
 
@@ -131,7 +131,7 @@ export async function changeApp(
       await patiently(() => storeRelease(name, id, data), stream.signal);
     }
     try {
-      const running = await rollOut(agent, stream, { old, app, data, startSeconds, checkLock });
+      const running = await rollOutInTurn(agent, stream, { old, app, data, startSeconds, checkLock });
       stream.signal.throwIfAborted();
       // The lock stays in the record, so this write can be repeated if its reply is lost.
       await edit(({ change }) => ({ ...running, change }));

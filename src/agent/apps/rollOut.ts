@@ -100,6 +100,8 @@ function explainEnd({ type = '', state, error, exitCode }: Task): string {
 
 export interface RollOut {
   readonly old: AppRecord;
+  /** What runs now. The default is `old`. */
+  readonly running?: AppRecord;
   readonly app: AppRecord;
   readonly data: ReleaseData;
   readonly startSeconds: number;
@@ -113,9 +115,9 @@ export interface RollOut {
  * @throws AgentError unhealthy
  */
 export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, restartsLeft = 2): Promise<AppRecord> {
-  const { old, app, data, startSeconds, checkLock } = wanted;
+  const { old, running = old, app, data, startSeconds, checkLock } = wanted;
   const { signal } = stream;
-  const before = serviceTargets(old);
+  const before = serviceTargets(running);
   // A type that only shrinks is not waited for: it may be the one that keeps failing.
   const targets = serviceTargets(app).filter(
     ({ name, generation, count }) =>
@@ -138,7 +140,7 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
     );
   };
 
-  const findFailure = watchFailures(agent, await patiently(() => earlierTasks(old), signal));
+  const findFailure = watchFailures(agent, await patiently(() => earlierTasks(running), signal));
   const findLost = watchLostTasks(agent);
   await apply();
   const starting = new Durations();
@@ -192,4 +194,16 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
     await sleep(250, signal);
   }
   return app;
+}
+
+/**
+ * The same, but an app with a database that has no processes yet starts one web process before the others. Many apps create their tables
+ * when they start, and fail if two processes do that at once.
+ */
+export async function rollOutInTurn(agent: Agent, stream: Stream, wanted: RollOut): Promise<AppRecord> {
+  const { old, app } = wanted;
+  const isFirst = serviceTargets(old).length === 0 && app.database?.url !== undefined && (app.scale['web'] ?? 0) > 0;
+  if (!isFirst) return await rollOut(agent, stream, wanted);
+  const running = await rollOut(agent, stream, { ...wanted, app: { ...app, scale: { web: 1 } } });
+  return await rollOut(agent, stream, { ...wanted, running, app: { ...running, scale: app.scale } });
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { withRelease } from '../../../src/agent/apps/releases';
-import { rollOut } from '../../../src/agent/apps/rollOut';
+import { rollOut, rollOutInTurn } from '../../../src/agent/apps/rollOut';
 import type { AppRecord } from '../../../src/agent/cluster/records';
 import { SECOND, sleep } from '../../../src/agent/system/timing';
 import { BUILD, FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
@@ -57,6 +57,28 @@ describe('The start of a release', () => {
   it('replaces a task that a node with a full disk has accepted and then forgotten', async (test) => {
     assert.deepEqual((await start(test, 'accepted', {}, Infinity)).restarts, { web: 1 });
   });
+
+  for (const [kind, database, started] of [
+    ['with a database ends at its first process, before any other starts', { url: 'postgres://a:b@c/d' }, 1],
+    ['without one starts all its processes at once', undefined, 4],
+  ] as const)
+    it(`of a new app ${kind}`, async (test) => {
+      const cluster = new FakeCluster(test);
+      await cluster.start();
+      const empty = { ...old, scale: {}, database };
+      const app = { ...withRelease(empty, 'r', '', data), scale: { web: 3, worker: 1 } };
+      const wanted = { old: empty, app, data, startSeconds: 0, checkLock: () => Promise.resolve() };
+      const deploy = () => cluster.run((agent) => rollOutInTurn(agent, UNREAD_STREAM, wanted));
+
+      cluster.swarm.onTask = (task) => (task.Status = { State: 'failed' });
+      await assert.rejects(deploy(), /Nothing was released/);
+      assert.equal(cluster.swarm.tasks.length, started);
+
+      cluster.swarm.tasks = [];
+      cluster.swarm.onTask = () => undefined;
+      assert.deepEqual((await deploy()).scale, app.scale);
+      assert.equal(cluster.swarm.tasks.length, 4);
+    });
 
   it('fails if a process does not listen', (test) =>
     assert.rejects(start(test, 'starting'), /did not listen on port 80/));

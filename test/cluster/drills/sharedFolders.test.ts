@@ -221,6 +221,7 @@ it('Shared folders on five nodes', async (story) => {
     assert.deepEqual((await listObjects(place)).names, names);
     assert.equal((await add()).existing, place.url);
     assert.deepEqual((await folders.readStorage(id, signal)).localApps, [NOTES]);
+    assert.deepEqual(await folders.recallLocalApps(id), [NOTES]);
     await folders.remove(id, NOTES, true, context);
     assert.deepEqual(await folders.readStorage(id, signal), { localApps: [], locations: [] });
     await eventually(async () => assert.equal((await onAll('ls /run/deis-folders')).join(''), ''), 60_000, 1_000);

@@ -60,8 +60,10 @@ describe('the seam to the providers', () => {
     const comparison = new RegExp(
       `(?:[!=]==|case|includes\\(|startsWith\\()\\s*${name}|${name}(?: [!=]==|\\]\\.includes)`,
     );
+    // A shared folder's storage has a kind of the same name as a provider.
+    const read = (file: string): string => readFileSync(file, 'utf8').replaceAll("storage.kind === 'local'", '');
     const comparing = sources('src/core').filter(
-      (file) => file !== 'src/core/model/providers.ts' && comparison.test(readFileSync(file, 'utf8')),
+      (file) => file !== 'src/core/model/providers.ts' && comparison.test(read(file)),
     );
 
     assert.deepEqual(comparing, []);

@@ -49,7 +49,7 @@ async function findCommands(files: Files, types: ReadonlyMap<string, string>): P
   return [
     ...warningIf(
       release !== '' && !types.has('release'),
-      `The command that should run before a release is ignored in ${release}. Put it in a Procfile, as "release: COMMAND".`,
+      `The command that should run before a release is ignored in ${release}. Put it in a Procfile, as "release: COMMAND", unless App Settings has it.`,
     ),
     ...warningIf(
       processes !== '' && [...types.keys()].every((type) => type === 'release'),

@@ -24,6 +24,22 @@ export interface Sign {
 export const PACKAGE = /(?:^|\/)package\.json$/;
 export const PYTHON = /(?:^|\/)(?:requirements(?:[^/]*|\/[^/]*)\.(?:txt|in)|pyproject\.toml|Pipfile|setup\.py)$/;
 
+const GEMFILE = /(?:^|\/)Gemfile$/;
+
+/** `names` are alternatives of a regular expression. */
+export const inPackage = (names: string): Rule => ({
+  files: PACKAGE,
+  pattern: new RegExp(`"dependencies"\\s*:[^}]{0,50000}"(${names})"\\s*:`),
+});
+export const inPython = (names: string): Rule => ({
+  files: PYTHON,
+  pattern: new RegExp(`(?<![\\w.-])(${names})(?![\\w.-])`, 'i'),
+});
+export const inGemfile = (names: string): Rule => ({
+  files: GEMFILE,
+  pattern: new RegExp(`^gem[ (]+["'](${names})["']`, 'm'),
+});
+
 const MAX_FILES = 50;
 
 /** The first rule that a file matches outside its comments. */

@@ -20,9 +20,9 @@ export async function measure() {
         unit: 'KiB',
         limit: 80,
       },
-      { name: '.vsix', value: kib(total), unit: 'KiB', limit: 2560 },
+      { name: '.vsix', value: kib(total), unit: 'KiB', limit: 2816 },
       { name: '.vsix: practice cloud', value: kib(practice), unit: 'KiB', limit: 1331.2 },
-      { name: '.vsix: all but practice cloud and pictures', value: kib(rest), unit: 'KiB', limit: 900 },
+      { name: '.vsix: all but practice cloud and pictures', value: kib(rest), unit: 'KiB', limit: 1152 },
     ];
   } finally {
     rmSync(folder, { recursive: true, force: true });

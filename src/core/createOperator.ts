@@ -1,5 +1,6 @@
 import { createAccess } from './lifecycle/access/access';
 import { createPlanOperations } from './apps/plan/planOperations';
+import { followRosters } from './lifecycle/access/rosterFollower';
 import { createRedisOperations } from './redis/redisOperations';
 import { UnknownClusters } from './lifecycle/access/unknownClusters';
 import { ClusterError } from './model/errors';
@@ -88,9 +89,11 @@ export async function createOperator(deps: OperatorDeps): Promise<Operator> {
   const areas = createAreas(parts, faults, unknown);
   observer.onDidChange(changed);
   const keeper = new ReservedIpKeeper(parts);
+  const rosters = followRosters(parts);
   const watched = [
     faults,
     unknown,
+    rosters,
     areas.admin,
     areas.apps,
     areas.git,
@@ -110,7 +113,7 @@ export async function createOperator(deps: OperatorDeps): Promise<Operator> {
     },
     async refresh(clusterId) {
       await clusterStore.load();
-      const refreshes = [observer.refresh(clusterId), faults.refresh()];
+      const refreshes = [observer.refresh(clusterId), faults.refresh(), rosters.refresh(clusterId)];
       await Promise.all(clusterId === undefined ? [...refreshes, unknown.refresh()] : refreshes);
     },
     dispose() {

@@ -32,6 +32,7 @@ import { MoverStatus, UPKEEP_CALLS, UpkeepStatus } from './upkeep';
 import { APP_DATABASE_CALLS, APP_DATABASE_STREAMS, AppDatabases } from './appDatabases';
 import { BACKUP_CALLS, BACKUP_STREAMS, BackupStatus } from './backups';
 import { RESTORE_STREAMS } from './restores';
+import { ROSTER_CALLS } from './roster';
 import { ALERT_CALLS, AlertStatus } from './alerts';
 import { PRODUCTION_CALLS, ProductionStatus } from './production';
 import { JobStatus } from './jobs';
@@ -376,6 +377,7 @@ export const CALLS = {
     result: GitAccess,
   },
   removeGitKey: { to: 'anyNode', waitsForQuorum: true, input: v.object({ fingerprint: text(100) }), result: GitAccess },
+  ...ROSTER_CALLS,
   ...UPKEEP_CALLS,
   ...DATABASE_SERVER_CALLS,
 

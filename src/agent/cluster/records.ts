@@ -193,7 +193,7 @@ export type ReleaseData = v.InferOutput<typeof ReleaseData>;
 
 export const newId = (): string => randomBytes(12).toString('hex');
 
-const CLUSTER_NAME = 'deis.cluster';
+export const CLUSTER_NAME = 'deis.cluster';
 const GIT_NAME = 'deis.git';
 const appName = (app: string): string => `deis.app.${app}`;
 /** The id of a further database is too long for the released prefix. */

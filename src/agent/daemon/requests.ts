@@ -18,6 +18,7 @@ import {
   removeMember,
 } from '../cluster/membership';
 import { readApp, readRelease } from '../cluster/records';
+import { readRoster, storeRoster } from '../access/roster';
 import { dropDatabaseMember, inspectDatabaseCopy, recoverDatabase, startDatabase } from '../database/server/calls';
 import { checkDatabaseNode, installDatabase } from '../database/server/install';
 import { findDatabaseWork } from '../database/server/status';
@@ -46,6 +47,7 @@ import {
 } from '../../protocol';
 import { REDIS_VERSION } from '../../protocol/redis';
 import { changeProduction } from './production';
+import { ROSTER_VERSION } from '../../protocol/roster';
 import { readApps, readStatus } from './status';
 import { endTurn, takeTurn } from '../upkeep/turn';
 import { giveAddressToken, setDroplets, withdrawAddressToken } from '../reservedIp/moverCalls';
@@ -109,6 +111,9 @@ const HANDLERS: Handlers = {
   writeDrillRow: (agent, _, { number }) => writeDrillRow(agent, number),
   readDrillRows,
   endDrillRows,
+
+  readRoster,
+  storeRoster: (agent, _, input) => storeRoster(agent, input),
 
   gitAccess: readGitAccess,
   addGitKey: (agent, _, input) => addGitKey(agent, input),
@@ -186,7 +191,7 @@ export function parseInput<T>(schema: v.GenericSchema<unknown, T>, value: unknow
 export function parseRequest(
   line: string,
   offered: typeof CALLS | typeof STREAMS,
-  { databaseServer, redis }: Pick<State, 'databaseServer' | 'redis'> = {},
+  { databaseServer, redis, cluster }: Pick<State, 'databaseServer' | 'redis' | 'cluster'> = {},
 ): { name: Name; input: unknown } {
   const { version, oldestAgent, knowsDatabases, name, input } = parseInput(
     v.pipe(v.string(), v.parseJson(), Envelope),
@@ -209,6 +214,12 @@ export function parseRequest(
     throw new AgentError(
       'invalidInput',
       'This cluster has a Redis, and this version of the extension could lose its data by changing nodes. Update the extension.',
+    );
+  const hasRoster = cluster?.['roster'] !== undefined;
+  if (hasRoster && version < ROSTER_VERSION && isCall(name) && declarationOf(name).changesNodes)
+    throw new AgentError(
+      'invalidInput',
+      'This cluster keeps its own list of nodes, and this version of the extension would leave that list outdated. Update the extension.',
     );
   if (!Object.hasOwn(offered, name))
     throw new AgentError(

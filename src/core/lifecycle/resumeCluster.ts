@@ -19,6 +19,8 @@ export async function resumeCluster(
   context: OperationContext,
 ): Promise<void> {
   const { deps, clusterStore, runner, members, recovery } = parts;
+  // Another computer may have left a node change unfinished.
+  await runner.catchUp(clusterId, context.signal);
   if ((await clusterStore.open(clusterId)).data.recovery !== undefined) {
     await recovery.recover(clusterId, context);
   }

@@ -132,6 +132,7 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
 
   return {
     async forecast(clusterId, verb, nodeName, signal = new AbortController().signal) {
+      await runner.catchUp(clusterId, signal);
       await deps.observer.refresh(clusterId);
       const run = await runner.open(clusterId, signal);
       const { members, consensus } = run.platform;
@@ -174,7 +175,11 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
     async finish(clusterId, context) {
       const { nodeChange } = (await clusterStore.open(clusterId)).data;
       if (nodeChange === undefined) return false;
-      const wanted = ({ nodeChange: { verb, node } = nodeChange }: Journal): WantedChange => ({ verb, node });
+      const wanted = ({ nodeChange: current }: Journal): WantedChange => {
+        if (current === undefined)
+          throw invalidInput(`The change of ${nodeChange.node} has just been finished elsewhere.`);
+        return { verb: current.verb, node: current.node };
+      };
       for (const note of (await change(clusterId, wanted, context)).notes ?? []) context.onLeft?.(note);
       return true;
     },

@@ -30,6 +30,7 @@ export interface RecoveryOperations {
 
 export const createRecoveryOperations = (parts: OperatorParts): RecoveryOperations => ({
   async forecast(clusterId, signal) {
+    await parts.runner.catchUp(clusterId, signal);
     const run = await parts.runner.open(clusterId, signal);
     const loss = await findQuorumLoss(run, run.platform.recovery);
     const { recovery } = run.journal.data;

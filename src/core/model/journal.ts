@@ -139,6 +139,8 @@ export const journalSchema = v.object({
   /** The platform's domain if the owner has set it with deisctl: its DNS records are the owner's, too. */
   ownersDomain: v.optional(v.string()),
   nodes: v.array(node),
+  /** The last revision of the cluster's roster that this journal has agreed with, and the checksum of the shared fields then. */
+  agreed: v.optional(v.object({ revision: v.number(), sha256: v.string() })),
   /** etcd has formed its cluster: new machines don't become members by themselves. */
   isFormed: v.optional(v.boolean()),
   /** The latest transient unit that was started on a node. It may still run when the window is closed. The field keeps its released name. */

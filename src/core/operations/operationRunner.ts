@@ -13,6 +13,9 @@ import { stepsFor, type StepSettings, type OpenJournal, type Run, type Step } fr
 import type { Log, SecretStore } from '../ports/host';
 import type { Provider } from '../ports/provider';
 import type { Platform, PlatformRun } from '../ports/platform';
+import type { RosterView } from '../ports/roster';
+import { RosterSync } from './rosterSync';
+import { withRoster } from './withRoster';
 
 export interface RunnerDeps {
   openProvider(name: ProviderName): Promise<Provider>;
@@ -50,56 +53,34 @@ const SAME_COMMAND: RetryCommand = { title: 'the same command', remedy: 'refresh
 
 /** Runs plans, one at a time for each cluster. */
 export class OperationRunner {
+  readonly #sync: RosterSync;
+
   constructor(
     private readonly deps: RunnerDeps,
     private readonly clusterStore: ClusterStore,
     private readonly operations: RunningOperations,
-  ) {}
+  ) {
+    this.#sync = new RosterSync(clusterStore, operations);
+  }
 
   /** @throws ClusterError locked while anything else works on the cluster, in any window */
-  async run({
-    clusterId,
-    activity,
-    context,
-    steps,
-    command,
-    needsQuorum = false,
-    changesNodes = false,
-    before,
-    around = (_, work) => work(),
-    correctRecords,
-    onFailure,
-  }: Operation): Promise<void> {
+  async run(operation: Operation): Promise<void> {
+    const { clusterId, activity, context, command, needsQuorum = false, changesNodes = false } = operation;
+    await this.#sync.whenWritten(clusterId);
     await this.operations.run(clusterId, { activity, signal: context.signal }, async (signal) => {
-      const opened = await this.#open(clusterId, signal);
       const run: PlatformRun = {
-        ...opened,
+        ...(await this.#open(clusterId, signal)),
         ...(command === undefined ? {} : { command }),
         report: (detail) => this.clusterStore.note(clusterId, detail),
       };
-      const plan = steps(run.journal, opened.platform);
-      await before?.(run);
-      if (needsQuorum && run.journal.data.isFormed === true) {
-        context.report(`Checking the ${run.platform.consensus} quorum`, 0);
-        const isOutdated = async (): Promise<boolean> =>
-          (await ensureQuorum(run, { mayBeJoining: changesNodes })).isJournalOutdated === true && changesNodes;
-        if (await isOutdated()) {
-          if ((await correctRecords?.(run)) !== true || (await isOutdated())) throw outdatedRecords();
-        }
-      }
-      try {
-        await around(run, () =>
-          runPlan(stepsFor(run.provider, plan), run, {
-            ownsSteps: activity !== 'working',
-            onProgress: (...progress) => context.report(...progress),
-            explain: needsQuorum ? explainFailure : ensureSameAccount,
-          }),
-        );
-      } catch (error) {
-        await onFailure?.(run, error);
-        throw command === undefined ? error : withRemedy(error, command.remedy);
-      }
+      const needs = { needsQuorum, changesNodes, isDestroy: activity === 'destroying' };
+      await withRoster(run, needs, (current) => runOperation(current, operation));
     });
+  }
+
+  /** Brings the journal up to date with the cluster's roster, if a node answers and no operation runs. */
+  async catchUp(clusterId: string, signal: AbortSignal): Promise<RosterView | undefined> {
+    return await this.#sync.catchUp(await this.open(clusterId, signal));
   }
 
   /**
@@ -161,6 +142,34 @@ export class OperationRunner {
       settings: this.deps.settings(),
       report: () => undefined,
     };
+  }
+}
+
+async function runOperation(run: PlatformRun, operation: Operation): Promise<void> {
+  const { activity, context, steps, command, needsQuorum = false, changesNodes = false } = operation;
+  const { before, correctRecords, onFailure } = operation;
+  const around: Operation['around'] = operation.around ?? ((_, work) => work());
+  const plan = steps(run.journal, run.platform);
+  await before?.(run);
+  if (needsQuorum && run.journal.data.isFormed === true) {
+    context.report(`Checking the ${run.platform.consensus} quorum`, 0);
+    const isOutdated = async (): Promise<boolean> =>
+      (await ensureQuorum(run, { mayBeJoining: changesNodes })).isJournalOutdated === true && changesNodes;
+    if (await isOutdated()) {
+      if ((await correctRecords?.(run)) !== true || (await isOutdated())) throw outdatedRecords();
+    }
+  }
+  try {
+    await around(run, () =>
+      runPlan(stepsFor(run.provider, plan), run, {
+        ownsSteps: activity !== 'working',
+        onProgress: (...progress) => context.report(...progress),
+        explain: needsQuorum ? explainFailure : ensureSameAccount,
+      }),
+    );
+  } catch (error) {
+    await onFailure?.(run, error);
+    throw command === undefined ? error : withRemedy(error, command.remedy);
   }
 }
 

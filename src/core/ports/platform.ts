@@ -4,6 +4,7 @@ import type { PlatformTraits } from './platformTraits';
 import type { Installation, Settings, Units, Users } from './platformAdmin';
 import type { NodeConnection } from './nodeConnection';
 import type { ReservedIpMover, Membership, NodeUpdates, Recovery, Repairs } from './maintenance';
+import type { RosterStore } from './roster';
 import type { Run, Step } from './step';
 import type { UnitWatch } from './unitWatch';
 import type { ClusterSpec } from '../model/cluster';
@@ -28,6 +29,8 @@ export interface Platform extends PlatformTraits {
   // Change nodes
   /** Replace, Add and Remove Node. */
   readonly members: Membership;
+  /** Keeps the list of nodes in the cluster, for other computers. */
+  readonly roster?: RosterStore;
   /** Recover Quorum, after most nodes are lost. */
   readonly recovery: Recovery;
   /** What Repair Cluster restores besides the provider's parts. */

@@ -18,6 +18,7 @@ import { swarmVotes } from './watch/votes';
 import { swarmDrill } from './members/drill';
 import { swarmMembership } from './members/membership';
 import { swarmRecovery } from './members/recovery';
+import { swarmRoster } from './members/roster';
 import { swarmRepairs } from './members/repairs';
 import { swarmUpdates } from './members/updates';
 import { swarmReservedIpMover } from './members/reservedIpMover';
@@ -49,6 +50,7 @@ export const swarmPlatform: Platform = {
 
   // Change nodes
   members: swarmMembership,
+  roster: swarmRoster,
   recovery: swarmRecovery,
   repairs: swarmRepairs,
   updates: swarmUpdates,

@@ -23,7 +23,8 @@ import { parseJson } from '../../parse/reply';
 import { damaged, decryptAccess, encryptAccess, readAccessFile } from './accessFile';
 import { findPassphrase, importPassphrase } from './backupPassphrase';
 import { billedFor } from './billed';
-import { mergeRecords } from './mergeRecords';
+import { mergeRecords } from '../../operations/mergeRecords';
+import { checksumOf } from '../../operations/sharedFields';
 import { isClaimed } from '../../provision/ownServers/checkServers';
 
 /** Moves access to another computer: the cluster's journal and keys, encrypted. The token is not included. */
@@ -59,8 +60,8 @@ export function createAccess(
   const { deps, clusterStore, operations } = parts;
 
   /** Runs `work` with the cluster locked, so that no unfinished change is exported or imported. */
-  const locked = <T>(clusterId: string, signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> =>
-    operations.run(clusterId, { activity: 'working', signal: signal ?? new AbortController().signal }, work);
+  const locked = <T>(clusterId: string, signal: AbortSignal, work: () => Promise<T>): Promise<T> =>
+    operations.run(clusterId, { activity: 'working', signal }, work);
 
   const collect = async (clusterId: string): Promise<v.InferInput<typeof contentSchema>> => {
     const journal = await clusterStore.folder.read(clusterId);
@@ -93,15 +94,17 @@ export function createAccess(
       await collect(clusterId);
     },
 
-    export: (clusterId, passphrase, signal) =>
-      locked(clusterId, signal, async () => {
+    async export(clusterId, passphrase, signal = new AbortController().signal) {
+      await parts.runner.catchUp(clusterId, signal);
+      return await locked(clusterId, signal, async () => {
         await findPassphrase(parts, clusterId, signal);
         return await encryptAccess(clusterId, JSON.stringify(await collect(clusterId)), passphrase);
-      }),
+      });
+    },
 
     clusterOf: (text) => readAccessFile(text).cluster,
 
-    async import(text, passphrase, signal) {
+    async import(text, passphrase, signal = new AbortController().signal) {
       const file = readAccessFile(text);
       const { journal, secrets, backupPassphrase, backupPassphraseAt } = readContent(
         await decryptAccess(file, passphrase),
@@ -112,13 +115,13 @@ export function createAccess(
         const here = await clusterStore.folder.read(journal.id).catch(ignoring('notFound', 'journalDamaged'));
         const records =
           here === undefined
-            ? journal
+            ? asOldestRevision(journal)
             : await mergeRecords(here, journal, {
                 exists: (id) =>
                   createsMachines(here.spec) ? hasMachine(journal, id, signal) : hasServer([here, journal], id, signal),
                 isHereComplete: () => hasAllMembers(journal.id, signal),
               });
-        signal?.throwIfAborted();
+        signal.throwIfAborted();
         // The keys are stored first: without them the nodes of the journal could not be reached.
         for (const [key, secret] of Object.entries(secrets)) {
           if (!(await isNewerHere(key, journal.id))) await deps.secrets.store(key, secret);
@@ -127,6 +130,7 @@ export function createAccess(
           await importPassphrase(deps.secrets, journal.id, backupPassphrase, backupPassphraseAt);
         await clusterStore.create(records);
       });
+      await parts.runner.catchUp(journal.id, signal);
       await replaceRejectedLogin(journal.id, secrets[adminSecret(journal.id)], signal);
       await findPassphrase(parts, journal.id, signal);
       onImport(journal.id);
@@ -198,6 +202,12 @@ export function createAccess(
     }
   }
 }
+
+/** A file from before the cluster had a roster is older than every revision of it. */
+const asOldestRevision = (journal: Journal): Journal => ({
+  ...journal,
+  agreed: journal.agreed ?? { revision: 0, sha256: checksumOf(journal) },
+});
 
 /** Checks the decrypted content too: its author could have written anything. */
 function readContent(text: string): v.InferOutput<typeof contentSchema> {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { mergeRecords } from '../../../../src/core/lifecycle/access/mergeRecords';
+import { mergeRecords } from '../../../../src/core/operations/mergeRecords';
 import { moveIfLost } from '../../../../src/core/reservedIp/moveReservedIp';
 import { routerAddresses } from '../../../../src/core/provision/dnsRecords/routerNodes';
 import { ReservedIpMove } from '../../../../src/core/faultTolerance/drill/reservedIpMove';

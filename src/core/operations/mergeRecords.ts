@@ -1,9 +1,9 @@
-import { hasFinished } from '../../operations/finishedSetup';
-import { isSameRecord } from '../../model/dnsRecords';
-import { type ClusterError, invalidInput } from '../../model/errors';
-import type { Journal, JournalNode } from '../../model/journal';
-import { machineWord } from '../../model/providers';
-import { clusterName } from '../../model/names';
+import { hasFinished } from './finishedSetup';
+import { isSameRecord } from '../model/dnsRecords';
+import { type ClusterError, invalidInput } from '../model/errors';
+import type { Journal, JournalNode } from '../model/journal';
+import { machineWord } from '../model/providers';
+import { clusterName } from '../model/names';
 
 /** What the account and the nodes show. */
 export interface Evidence {
@@ -81,7 +81,7 @@ async function refuseRemoved(here: Journal, file: Journal, evidence: Evidence): 
   }
 }
 
-const namesOf = (machines: readonly KnownMachine[], { spec }: Journal): string =>
+export const namesOf = (machines: readonly KnownMachine[], { spec }: Journal): string =>
   machines.map(({ name, instanceId }) => `${name} (${machineWord(spec)} ${instanceId})`).join(', ');
 
 const byName = (node: JournalNode): [string, JournalNode] => [node.name, node];
@@ -127,7 +127,11 @@ function unknownMachines(journal: Journal, other: Journal): KnownMachine[] {
 }
 
 /** Those of them that exist. */
-async function findMissingMachines(journal: Journal, other: Journal, { exists }: Evidence): Promise<KnownMachine[]> {
+export async function findMissingMachines(
+  journal: Journal,
+  other: Journal,
+  { exists }: Evidence,
+): Promise<KnownMachine[]> {
   const candidates = unknownMachines(journal, other);
   const isThere = await Promise.all(candidates.map(({ instanceId }) => exists(instanceId)));
   return candidates.filter((_, i) => isThere[i]);

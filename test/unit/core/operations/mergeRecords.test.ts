@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { mergeRecords } from '../../../../../src/core/lifecycle/access/mergeRecords';
-import { newJournal, type Journal } from '../../../../../src/core/model/journal';
-import { SPEC } from '../../../../samples';
+import { mergeRecords } from '../../../../src/core/operations/mergeRecords';
+import { newJournal, type Journal } from '../../../../src/core/model/journal';
+import { SPEC } from '../../../samples';
 
 /** A finished cluster whose nodes have these droplets, in this order. */
 function records(...droplets: number[]): Journal {

@@ -1,7 +1,8 @@
 /** The part of the protocol that lets several computers manage one cluster. `core/ports/roster.ts` describes the fields. */
 import * as v from 'valibot';
+import { computerNameProblem } from '../core/model/computers';
 import type { Calls } from './declaration';
-import { Nothing, text, whole } from './schemas';
+import { Nothing, ruled, text, whole } from './schemas';
 
 /** The first agent and the first extension that know the roster. */
 export const ROSTER_VERSION = 3;
@@ -9,17 +10,29 @@ export const ROSTER_VERSION = 3;
 /** The agent does not read the text. Nine servers with two jump hosts each need about 20,000 characters. */
 export const Roster = v.object({ revision: whole(1, Number.MAX_SAFE_INTEGER), text: text(200_000) });
 
+const ComputerName = ruled(computerNameProblem);
+export const Work = v.object({ computer: ComputerName, command: text(200) });
+const LeaseId = text(64);
+
 const RosterView = v.object({
   /** False while the cluster has no roster and some agent is older. */
   isSupported: v.boolean(),
   isCurrent: v.boolean(),
   members: v.array(v.string()),
   roster: v.optional(Roster),
+  work: v.optional(Work),
+  leaseId: v.optional(LeaseId),
 });
 
 /** The client asks all nodes at once and then writes through the first with quorum, because an outdated list may name dead nodes. */
 export const ROSTER_CALLS = {
   readRoster: { to: 'chosenNode', timeoutMs: 10_000, input: Nothing, result: RosterView },
-  /** Refused unless `revision` follows the stored one. */
-  storeRoster: { to: 'chosenNode', input: Roster, result: Nothing },
+  storeRoster: {
+    to: 'chosenNode',
+    input: v.object({ roster: Roster, leaseId: v.optional(LeaseId) }),
+    result: Nothing,
+  },
+  takeLease: { to: 'chosenNode', input: v.object({ id: LeaseId, work: Work }), result: RosterView },
+  renewLease: { to: 'chosenNode', input: v.object({ id: LeaseId }), result: Nothing },
+  endLease: { to: 'chosenNode', input: v.object({ id: LeaseId }), result: Nothing },
 } as const satisfies Calls;

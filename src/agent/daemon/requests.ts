@@ -18,7 +18,7 @@ import {
   removeMember,
 } from '../cluster/membership';
 import { readApp, readRelease } from '../cluster/records';
-import { readRoster, storeRoster } from '../access/roster';
+import { endLease, readRoster, renewLease, storeRoster, takeLease } from '../access/roster';
 import { dropDatabaseMember, inspectDatabaseCopy, recoverDatabase, startDatabase } from '../database/server/calls';
 import { checkDatabaseNode, installDatabase } from '../database/server/install';
 import { findDatabaseWork } from '../database/server/status';
@@ -114,6 +114,9 @@ const HANDLERS: Handlers = {
 
   readRoster,
   storeRoster: (agent, _, input) => storeRoster(agent, input),
+  takeLease: (agent, _, input) => takeLease(agent, input),
+  renewLease: (agent, _, { id }) => renewLease(agent, id),
+  endLease: (_agent, _stream, { id }) => endLease(id),
 
   gitAccess: readGitAccess,
   addGitKey: (agent, _, input) => addGitKey(agent, input),

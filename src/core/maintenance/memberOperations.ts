@@ -6,9 +6,11 @@ import { findNamesakes } from '../provision/machines';
 import { explained } from '../provision/explain';
 import { refusePartlyDeleted } from '../provision/partlyDeleted';
 import { MAX_NODES, MIN_NODES } from '../model/cluster';
+import { describeBusyCluster } from '../model/computers';
 import { priceOf, type Price } from '../model/cost';
 import { describeUnfinished } from '../model/describeChange';
 import { ClusterError, invalidInput } from '../model/errors';
+import { capitalize } from '../model/format';
 import type { Journal, NodeChange } from '../model/journal';
 import { nodeName } from '../model/names';
 import type { OperationContext, PlanPreview } from '../model/requests';
@@ -82,7 +84,7 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
 
   async function change(
     clusterId: string,
-    choose: (journal: Journal, platform: Platform) => WantedChange,
+    { title, choose }: { title: string; choose: (journal: Journal, platform: Platform) => WantedChange },
     context: OperationContext,
     server?: ServerLogin,
   ): Promise<NodeChangeResult> {
@@ -92,6 +94,7 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
     const isLost = await hasLostNewMachine(await runner.open(clusterId, context.signal));
     await runner.run({
       clusterId,
+      title,
       activity: 'working',
       context,
       needsQuorum: true,
@@ -132,7 +135,8 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
 
   return {
     async forecast(clusterId, verb, nodeName, signal = new AbortController().signal) {
-      await runner.catchUp(clusterId, signal);
+      const work = await runner.catchUp(clusterId, signal);
+      if (work !== undefined) throw new ClusterError(describeBusyCluster(work), { code: 'locked', remedy: 'refresh' });
       await deps.observer.refresh(clusterId);
       const run = await runner.open(clusterId, signal);
       const { members, consensus } = run.platform;
@@ -161,11 +165,9 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
     },
 
     replace: (clusterId, nodeName, context, server) =>
-      change(clusterId, (journal, platform) => checkChange(journal, platform, 'replace', nodeName), context, server),
-    add: (clusterId, context, server) =>
-      change(clusterId, (journal, platform) => checkChange(journal, platform, 'add'), context, server),
-    remove: (clusterId, nodeName, context) =>
-      change(clusterId, (journal, platform) => checkChange(journal, platform, 'remove', nodeName), context),
+      change(clusterId, requestOf('replace', nodeName), context, server),
+    add: (clusterId, context, server) => change(clusterId, requestOf('add'), context, server),
+    remove: (clusterId, nodeName, context) => change(clusterId, requestOf('remove', nodeName), context),
 
     async previewServer(clusterId, server, replacedNode, { signal }) {
       const checked = await checkNewServer(await runner.open(clusterId, signal), server, replacedNode);
@@ -175,16 +177,22 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
     async finish(clusterId, context) {
       const { nodeChange } = (await clusterStore.open(clusterId)).data;
       if (nodeChange === undefined) return false;
-      const wanted = ({ nodeChange: current }: Journal): WantedChange => {
+      const choose = ({ nodeChange: current }: Journal): WantedChange => {
         if (current === undefined)
           throw invalidInput(`The change of ${nodeChange.node} has just been finished elsewhere.`);
         return { verb: current.verb, node: current.node };
       };
-      for (const note of (await change(clusterId, wanted, context)).notes ?? []) context.onLeft?.(note);
+      const { title } = requestOf(nodeChange.verb, nodeChange.node);
+      for (const note of (await change(clusterId, { title, choose }, context)).notes ?? []) context.onLeft?.(note);
       return true;
     },
   };
 }
+
+const requestOf = (verb: NodeVerb, nodeName?: string) => ({
+  title: `${capitalize(verb)} Node${nodeName === undefined ? '' : ` for ${nodeName.slice(0, 100)}`}`,
+  choose: (journal: Journal, platform: Platform) => checkChange(journal, platform, verb, nodeName),
+});
 
 /** An Add Node that has created no machine does not count, unless the change is for its node. */
 function withoutEmptyAdd(journal: Readonly<Journal>, nodeName?: string): Journal {

@@ -53,6 +53,7 @@ export const createRecoveryOperations = (parts: OperatorParts): RecoveryOperatio
   async recover(clusterId, context, { force } = { force: false }) {
     await parts.runner.run({
       clusterId,
+      title: 'Recover Quorum',
       activity: 'working',
       context,
       steps: (_journal, platform) => recoverPlan(platform, force),

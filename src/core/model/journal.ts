@@ -141,6 +141,8 @@ export const journalSchema = v.object({
   nodes: v.array(node),
   /** The last revision of the cluster's roster that this journal has agreed with, and the checksum of the shared fields then. */
   agreed: v.optional(v.object({ revision: v.number(), sha256: v.string() })),
+  /** The id under which this computer holds the cluster's lease. Present until the lease is given back. */
+  leaseId: v.optional(v.string()),
   /** etcd has formed its cluster: new machines don't become members by themselves. */
   isFormed: v.optional(v.boolean()),
   /** The latest transient unit that was started on a node. It may still run when the window is closed. The field keeps its released name. */

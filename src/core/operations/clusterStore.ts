@@ -2,6 +2,7 @@ import { watch, type FSWatcher } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { shownState } from '../provision/partlyDeleted';
 import type { ClusterSpec } from '../model/cluster';
+import { describeWork, type Work } from '../model/computers';
 import { unfinishedChange } from '../model/describeChange';
 import { ClusterError, messageOf } from '../model/errors';
 import { clusterNodes, stepSnapshots, type Journal } from '../model/journal';
@@ -36,6 +37,8 @@ export class ClusterStore {
   readonly #damaged = new Set<string>();
   /** What other windows do, as last read from their lock files. */
   readonly #elsewhere = new Map<string, Activity | undefined>();
+  /** What other computers do, as last read from the clusters. */
+  readonly #work = new Map<string, string | undefined>();
   /** Progress of the running step, in this window. */
   readonly #details = new Map<string, string>();
   /** Destroyed in this window. A read that is still running must not bring them back. */
@@ -177,6 +180,14 @@ export class ClusterStore {
     this.touch(id);
   }
 
+  /** While another computer changes the nodes, that is shown instead of the advice to finish the change. */
+  noteWork(id: string, work: Work | undefined): void {
+    const [text, journal] = [work && describeWork(work), this.#known.get(id)];
+    if (text === this.#work.get(id)) return;
+    this.#work.set(id, text);
+    if (journal !== undefined) this.#publish(journal);
+  }
+
   /** Publishes the cluster again after its activity has changed. */
   touch(id: string): void {
     this.#elsewhere.delete(id);
@@ -190,6 +201,7 @@ export class ClusterStore {
     this.#known.delete(id);
     this.#damaged.delete(id);
     this.#elsewhere.delete(id);
+    this.#work.delete(id);
     this.#deps.observer.untrack(id);
   }
 
@@ -204,7 +216,8 @@ export class ClusterStore {
     // While Resume Setup runs on a finished cluster, its nodes and quorum are what matters.
     const isPlanned = (activity === 'creating' && !hasFinished(journal)) || activity === 'destroying';
     const own = shownState(journal, activity === 'destroying');
-    const shown = { ...own, problem: own.problem ?? unfinishedChange(journal, activity !== undefined) };
+    const unfinished = unfinishedChange(journal, activity !== undefined);
+    const shown = { ...own, problem: own.problem ?? (unfinished && (this.#work.get(journal.id) ?? unfinished)) };
     const { steps, problem } = isPlanned ? shown : withFinishedSetup(journal, shown);
     this.#deps.observer.track({
       id: journal.id,

@@ -13,9 +13,9 @@ import { stepsFor, type StepSettings, type OpenJournal, type Run, type Step } fr
 import type { Log, SecretStore } from '../ports/host';
 import type { Provider } from '../ports/provider';
 import type { Platform, PlatformRun } from '../ports/platform';
-import type { RosterView } from '../ports/roster';
+import type { Work } from '../model/computers';
 import { RosterSync } from './rosterSync';
-import { withRoster } from './withRoster';
+import { withLease } from './withLease';
 
 export interface RunnerDeps {
   openProvider(name: ProviderName): Promise<Provider>;
@@ -32,6 +32,8 @@ export interface Operation {
   readonly context: OperationContext;
   /** Called with the lock held and the current journal. Throws if the state of the cluster does not allow the operation. */
   readonly steps: (journal: OpenJournal, platform: Platform) => readonly Step[];
+  /** What other computers are told. The default is the title of `command`. */
+  readonly title?: string;
   /** The command that error messages name instead of Resume Setup. */
   readonly command?: RetryCommand;
   /** Once the cluster has formed, refuses to start without quorum, and reports a lost quorum as the cause of a failure. */
@@ -51,6 +53,12 @@ export interface Operation {
 /** For errors of commands on one node, unit or app. Resume Setup would run the whole setup, but not the command. */
 const SAME_COMMAND: RetryCommand = { title: 'the same command', remedy: 'refresh' };
 
+const TITLES: Record<Activity, string> = {
+  creating: 'Resume Setup',
+  destroying: 'Destroy Cluster',
+  working: 'a command',
+};
+
 /** Runs plans, one at a time for each cluster. */
 export class OperationRunner {
   readonly #sync: RosterSync;
@@ -63,7 +71,7 @@ export class OperationRunner {
     this.#sync = new RosterSync(clusterStore, operations);
   }
 
-  /** @throws ClusterError locked while anything else works on the cluster, in any window */
+  /** @throws ClusterError locked while anything else works on the cluster, in any window or on another computer */
   async run(operation: Operation): Promise<void> {
     const { clusterId, activity, context, command, needsQuorum = false, changesNodes = false } = operation;
     await this.#sync.whenWritten(clusterId);
@@ -73,14 +81,20 @@ export class OperationRunner {
         ...(command === undefined ? {} : { command }),
         report: (detail) => this.clusterStore.note(clusterId, detail),
       };
-      const needs = { needsQuorum, changesNodes, isDestroy: activity === 'destroying' };
-      await withRoster(run, needs, (current) => runOperation(current, operation));
+      const title = operation.title ?? command?.title ?? TITLES[activity];
+      const needs = { command: title, needsQuorum, changesNodes, isDestroy: activity === 'destroying' };
+      await withLease(run, needs, (current) => runOperation(current, operation));
     });
   }
 
-  /** Brings the journal up to date with the cluster's roster, if a node answers and no operation runs. */
-  async catchUp(clusterId: string, signal: AbortSignal): Promise<RosterView | undefined> {
-    return await this.#sync.catchUp(await this.open(clusterId, signal));
+  /** Brings the journal up to date with the cluster's roster, if a node answers. Resolves with what another computer is doing. */
+  async catchUp(clusterId: string, signal: AbortSignal): Promise<Work | undefined> {
+    const run = await this.open(clusterId, signal);
+    const view = await this.#sync.catchUp(run);
+    // The lease may be one that this computer has not given back.
+    const work = view?.leaseId === run.journal.data.leaseId ? undefined : view?.work;
+    this.clusterStore.noteWork(clusterId, work);
+    return work;
   }
 
   /**

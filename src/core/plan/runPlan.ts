@@ -93,6 +93,7 @@ async function attempt(step: Step, run: Run): Promise<void> {
     run.log.debug(`${run.clusterId}: ${step.title}: already done`);
     return;
   }
+  await run.journal.confirm?.();
   run.signal.throwIfAborted();
   await step.apply(run);
   await verifyStep(step, run);

@@ -1,3 +1,4 @@
+import type { Work } from '../model/computers';
 import type { Run } from './step';
 
 /** The cluster's own copy of the shared fields of the journal: its nodes, and what it owns at its provider. */
@@ -14,12 +15,20 @@ export interface RosterView {
   readonly members: readonly string[];
   /** Absent until a computer has stored it. */
   readonly roster?: Roster | undefined;
+  /** Present while a computer holds the lease. */
+  readonly work?: Work | undefined;
+  readonly leaseId?: string | undefined;
 }
 
 /** Lets several computers manage one cluster. */
 export interface RosterStore {
   /** Undefined: the nodes' software is too old for a roster. Rejects if no node answers. */
   read(run: Run): Promise<RosterView | undefined>;
-  /** @throws ClusterError locked unless the revision follows the stored one */
-  store(run: Run, roster: Roster): Promise<unknown>;
+  /** Also renews the lease. Without one, the cluster must be free and the revision must be the next. @throws ClusterError locked */
+  store(run: Run, roster: Roster, leaseId?: string): Promise<unknown>;
+  /** The lease lets one computer work at a time. @throws ClusterError locked, which says who has it */
+  takeLease(run: Run, id: string, work: Work): Promise<RosterView>;
+  /** @throws ClusterError locked if another computer has taken it since */
+  renewLease(run: Run, id: string): Promise<unknown>;
+  endLease(run: Run, id: string): Promise<unknown>;
 }

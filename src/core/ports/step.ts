@@ -17,6 +17,8 @@ export interface OpenJournal {
   readonly data: Readonly<Journal>;
   /** Resolves when the change is on disk. Await it before the effect that it records. */
   change(edit: (journal: Journal) => void): Promise<void>;
+  /** Rejects if another computer has taken over the cluster. Await it before an effect. */
+  confirm?(): Promise<void>;
 }
 
 /** Everything that a step works with. Steps have no other input. */

@@ -29,6 +29,7 @@ export async function ensureSameAccount(run: Run): Promise<void> {
 /** Runs a call that changes something in the cloud, after checking the account and the cancel signal. */
 export async function effect<T>(run: Run, act: (signal: AbortSignal) => Promise<T>): Promise<T> {
   await ensureSameAccount(run);
+  await run.journal.confirm?.();
   run.signal.throwIfAborted();
   return await act(run.signal);
 }

@@ -86,7 +86,12 @@ export function createAccess(
       ...others
     } = secrets;
     const backupPassphraseAt = knownAt === undefined ? undefined : Number(knownAt);
-    return { journal: toStoredNames(journal), secrets: others, backupPassphrase, backupPassphraseAt };
+    return {
+      journal: toStoredNames({ ...journal, leaseId: undefined }),
+      secrets: others,
+      backupPassphrase,
+      backupPassphraseAt,
+    };
   };
 
   return {

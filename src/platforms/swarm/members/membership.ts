@@ -79,6 +79,8 @@ async function removeMembers(run: Run, name: string): Promise<void> {
     await abandonChange(run);
     throw new ClusterError(refusal ?? 'No other node has quorum.', { code: 'quorumLost', remedy: 'powerOnNode' });
   }
+  // The drain may have taken long, and members are found by their address.
+  await run.journal.confirm?.();
   for (const { id } of old)
     await withNode(run, other, (node) => callAgent(node, 'removeMember', { nodeId: id }, run.signal));
 }

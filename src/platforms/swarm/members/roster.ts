@@ -68,5 +68,8 @@ export const swarmRoster: RosterStore = {
     const { view } = await ask(run);
     return view.isSupported ? view : undefined;
   },
-  store: (run, roster) => write(run, 'storeRoster', roster),
+  store: (run, roster, leaseId) => write(run, 'storeRoster', { roster, leaseId }),
+  takeLease: (run, id, work) => write(run, 'takeLease', { id, work }),
+  renewLease: (run, id) => write(run, 'renewLease', { id }),
+  endLease: (run, id) => write(run, 'endLease', { id }),
 };

@@ -18,6 +18,7 @@ import { createCluster } from './ui/commands/createCluster';
 import { destroyCluster } from './ui/commands/destroyCluster';
 import { exportAccess } from './ui/commands/exportAccess';
 import { importAccess } from './ui/commands/importAccess';
+import { revokeAccess } from './ui/commands/revokeAccess';
 import { openTerminal } from './ui/commands/openTerminal';
 import { platformCommand } from './ui/commands/platform';
 import { powerCommand } from './ui/commands/power';
@@ -63,6 +64,7 @@ export const commands: Readonly<Record<string, Command>> = {
   'deis.cluster.destroy': destroyCluster,
   'deis.cluster.exportAccess': exportAccess,
   'deis.cluster.importAccess': importAccess,
+  'deis.cluster.revokeAccess': revokeAccess,
   'deis.node.powerOff': powerCommand('power_off'),
   'deis.node.powerOn': powerCommand('power_on'),
   'deis.node.reboot': powerCommand('reboot'),

@@ -1,5 +1,6 @@
 import { createAccess } from './lifecycle/access/access';
 import { createPlanOperations } from './apps/plan/planOperations';
+import { createKeyOperations } from './lifecycle/access/keyOperations';
 import { followRosters } from './lifecycle/access/rosterFollower';
 import { createRedisOperations } from './redis/redisOperations';
 import { UnknownClusters } from './lifecycle/access/unknownClusters';
@@ -160,6 +161,7 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
     nodes: createNodeOperations(parts),
     account: createAccountOperations(parts, unknown),
     access: createAccess(parts, (id) => unknown.forget(id)),
+    keys: createKeyOperations(parts),
 
     members,
     servers: createServerOperations(parts.deps, parts.clusterStore),

@@ -1,4 +1,5 @@
 import type { AccessOperations } from './lifecycle/access/access';
+import type { KeyOperations } from './lifecycle/access/keyOperations';
 import type { RedisOperations } from './redis/redisOperations';
 import type { AdminOperations } from './platformAdmin/adminOperations';
 import type { Ask } from './operations/ask';
@@ -53,6 +54,8 @@ export interface Operator extends Disposable {
   readonly account: AccountOperations;
   /** Export Access, Import Access. */
   readonly access: AccessOperations;
+  /** Revoke Access. */
+  readonly keys: KeyOperations;
 
   /** Replace Node, Add Node, Remove Node. */
   readonly members: MemberOperations;

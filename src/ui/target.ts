@@ -32,6 +32,8 @@ export class Target {
   declare readonly gitKey?: string;
   /** On a line of "Ready for production". */
   declare readonly productionLine?: ProductionLine;
+  /** The fingerprint, on the row of an access key. */
+  declare readonly accessKey?: string;
 
   constructor(
     readonly clusterId: string,

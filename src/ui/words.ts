@@ -1,3 +1,4 @@
+import type { ListedKey } from '../core/model/computers';
 import { formatPrice, formatHourly } from '../core/model/cost';
 import { formatAge, joinNames, MAX_NAMES } from '../core/model/format';
 import { describeTolerance } from '../core/model/quorum';
@@ -163,3 +164,11 @@ export const GIT_KEY_POWER = "A git key can replace any app, and so read that ap
 
 export const keyName = ({ comment, line }: { readonly comment: string; readonly line: string }): string =>
   comment === '' ? (line.split(' ')[0] ?? '') : comment;
+
+export const describeAccessKey = ({ isOwn, kind, addedAt }: ListedKey): string =>
+  [
+    isOwn && 'this computer',
+    kind === 'original' ? "the cluster's first key" : `added ${formatAge(Date.now() - addedAt)} ago`,
+  ]
+    .filter(Boolean)
+    .join(' · ');

@@ -1,6 +1,6 @@
 /** What the computers that manage the cluster share. It is part of the cluster's record, where older agents keep it without reading it. */
 import * as v from 'valibot';
-import { describeBusyCluster, LEASE_MINUTES } from '../../core/model/computers';
+import { accessKeySchema, describeBusyCluster, LEASE_MINUTES } from '../../core/model/computers';
 import type { Input, Result } from '../../protocol';
 import { Roster, ROSTER_VERSION, Work } from '../../protocol/roster';
 import type { Agent } from '../apps/agent';
@@ -11,13 +11,21 @@ import { CLUSTER_NAME, readState } from '../cluster/records';
 import { update } from '../cluster/recordStore';
 import { findOlderAgents, requireAgents } from '../cluster/versions';
 
+/** `revoked` has fingerprints, oldest first. */
+const Access = v.looseObject({ keys: v.array(v.looseObject(accessKeySchema.entries)), revoked: v.array(v.string()) });
+export type Access = v.InferOutput<typeof Access>;
+
 const Shared = v.looseObject({
+  access: v.optional(Access),
   roster: v.optional(Roster),
   lease: v.optional(v.looseObject({ id: v.string(), work: Work, renewedAt: v.number() })),
 });
 type Shared = v.InferOutput<typeof Shared>;
 
-const updateShared = (edit: (record: Shared) => Shared): Promise<Shared> => update(CLUSTER_NAME, Shared, edit);
+export const updateShared = (edit: (record: Shared) => Shared): Promise<Shared> => update(CLUSTER_NAME, Shared, edit);
+
+export const knownAccess = ({ view }: Agent): Access | undefined =>
+  v.parse(v.optional(Access), view.known.state.cluster?.['access']);
 
 const timeOf = ({ peers }: Agent): number => peers.time ?? Date.now();
 
@@ -48,6 +56,8 @@ function describe(agent: Agent, record: Shared, isCurrent: boolean): Result<'rea
     roster,
     work: isCurrent ? workOf(agent, record) : undefined,
     leaseId: record.lease?.id,
+    keys: record.access?.keys ?? [],
+    appliedKeys: agent.appliedKeys,
   };
 }
 

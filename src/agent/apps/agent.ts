@@ -31,6 +31,8 @@ export interface Agent {
   readonly alerts: { coversQuorum: boolean };
   /** What this node reports about the shared folders. */
   folders?: FolderReport[];
+  /** The fingerprints of the access keys that this node has last given to its sshd. */
+  appliedKeys?: string[];
   /** The ids of the changes of apps that this node is working on. */
   readonly changes: Set<string>;
   /** Announce here when the report for other nodes has changed. */

@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { addAccessKey, revokeAccessKey } from '../access/accessKeys';
 import type { Agent } from '../apps/agent';
 import { addDomain, createApp, destroyApp, removeDomain, setClusterDomain } from '../apps/appCalls';
 import { deployArchive, deployImage, restart, rollBack, scale, setConfig } from '../apps/appStreams';
@@ -117,6 +118,8 @@ const HANDLERS: Handlers = {
   takeLease: (agent, _, input) => takeLease(agent, input),
   renewLease: (agent, _, { id }) => renewLease(agent, id),
   endLease: (_agent, _stream, { id }) => endLease(id),
+  addAccessKey: (agent, _, input) => addAccessKey(agent, input),
+  revokeAccessKey: (agent, _, input) => revokeAccessKey(agent, input),
 
   gitAccess: readGitAccess,
   addGitKey: (agent, _, input) => addGitKey(agent, input),

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { chmod, readFile, rm } from 'node:fs/promises';
+import { keepAuthorizedKeys } from '../access/authorizedKeys';
 import type { Agent } from '../apps/agent';
 import { removeAbandonedCommands } from '../apps/oneOff';
 import { addressesOf, ClusterView, readKnown } from '../cluster/clusterView';
@@ -146,6 +147,7 @@ export async function serve(address: string, user: string): Promise<void> {
   const swarmGuard = new SwarmGuard(view, () => images.isFull());
   repeat('swarm', 2 * SECOND, () => swarmGuard.run());
   repeat('configuration', 5 * SECOND, () => mirrorConfigs(view), memberHints);
+  repeat('access keys', 5 * SECOND, keepAuthorizedKeys(agent), memberHints);
   repeat('version', 5 * SECOND, () => publishVersion(agent));
   startLimits(agent);
   const folders = new FolderKeeper(agent);

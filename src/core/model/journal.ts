@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { accessKeySchema } from './computers';
 import { nodeNames } from './names';
 import { PLATFORM_NAMES, type ClusterNode, type ClusterSpec } from './cluster';
 import type { StepSnapshot } from './snapshot';
@@ -143,6 +144,8 @@ export const journalSchema = v.object({
   agreed: v.optional(v.object({ revision: v.number(), sha256: v.string() })),
   /** The id under which this computer holds the cluster's lease. Present until the lease is given back. */
   leaseId: v.optional(v.string()),
+  /** The keys that may log in to the nodes, as last read from the cluster. */
+  accessKeys: v.optional(v.array(v.object({ ...accessKeySchema.entries, isOwn: v.boolean() }))),
   /** etcd has formed its cluster: new machines don't become members by themselves. */
   isFormed: v.optional(v.boolean()),
   /** The latest transient unit that was started on a node. It may still run when the window is closed. The field keeps its released name. */

@@ -64,11 +64,14 @@ export function parsePublicKey(given: string): PublicKey {
         .replaceAll(/\p{C}/gu, '')
         .slice(0, MAX_COMMENT)
         .replace(/\p{Surrogate}$/u, ''),
-      fingerprint: `SHA256:${createHash('sha256').update(blob).digest('base64').replace(/=$/, '')}`,
+      fingerprint: sha256Fingerprint(blob),
     };
   }
   throw invalidInput('The key is incomplete or damaged. Copy the whole .pub file again.');
 }
+
+export const sha256Fingerprint = (blob: Buffer): string =>
+  `SHA256:${createHash('sha256').update(blob).digest('base64').replace(/=$/, '')}`;
 
 /** The strings of SSH's wire format. Undefined if the last is cut off. */
 function fieldsOf(blob: Buffer): Buffer[] | undefined {

@@ -4,6 +4,7 @@ import { untilDestroyed } from '../plan/untilDestroyed';
 import type { PlatformRun } from '../ports/platform';
 import type { RosterStore, RosterView } from '../ports/roster';
 import { record, type OpenJournal, type Run } from '../ports/step';
+import { readListedKeys } from './listedKeys';
 import { reconcile } from './reconcile';
 import { checksumOf, rosterText } from './sharedFields';
 
@@ -34,6 +35,8 @@ export class Lease {
   /** `view` is the answer that gave this computer the lease. */
   async reconcile(view: RosterView): Promise<void> {
     const { run } = this;
+    const keys = await readListedKeys(run, this.store, view);
+    if (keys !== undefined) await record(run, keys);
     const fields = await reconcile(run, view, (revision, text) => this.store.store(run, { revision, text }, this.id));
     if (fields !== undefined) await record(run, fields);
     if (fields !== undefined || view.roster !== undefined) this.#revision = run.journal.data.agreed?.revision;

@@ -5,6 +5,7 @@ import type { PlatformRun } from '../ports/platform';
 import type { RosterView } from '../ports/roster';
 import { record } from '../ports/step';
 import type { ClusterStore } from './clusterStore';
+import { readListedKeys } from './listedKeys';
 import { reconcile, rosterStoreOf } from './reconcile';
 import { checksumOf } from './sharedFields';
 
@@ -18,6 +19,8 @@ export async function tryToReconcile(
   try {
     view = await store?.read(run);
     if (store === undefined || view === undefined) return undefined;
+    const keys = await readListedKeys(run, store, view);
+    if (keys !== undefined) await save(keys);
     const fields = await reconcile(run, view, (revision, text) => store.store(run, { revision, text }));
     if (fields !== undefined) await save(fields);
   } catch (error) {

@@ -4,7 +4,7 @@ import type { PlatformRun } from '../ports/platform';
 import type { RosterStore } from '../ports/roster';
 import { record } from '../ports/step';
 import { ensureQuorum } from '../provision/explain';
-import { defaultComputerName } from '../ssh/keys/computerName';
+import { computerNameOf } from '../ssh/keys/computerName';
 import { Lease } from './lease';
 import { rosterStoreOf } from './reconcile';
 import { tryToReconcile } from './rosterSync';
@@ -67,7 +67,7 @@ async function takeLease(run: PlatformRun, store: RosterStore, needs: Needs): Pr
   // A window that was killed has left its id, and the cluster's lock on this computer shows that it has ended.
   const id = run.journal.data.leaseId ?? randomBytes(12).toString('hex');
   await record(run, { leaseId: id });
-  const work = { computer: defaultComputerName(), command: needs.command };
+  const work = { computer: computerNameOf(run.journal.data), command: needs.command };
   const view = await store.takeLease(run, id, work).catch(tolerate);
   if (view === undefined) return undefined;
   const lease = new Lease(run, store, id);

@@ -1,4 +1,5 @@
-import type { Work } from '../model/computers';
+import type { AccessKey, Work } from '../model/computers';
+import type { NodeConnection } from './nodeConnection';
 import type { Run } from './step';
 
 /** The cluster's own copy of the shared fields of the journal: its nodes, and what it owns at its provider. */
@@ -18,6 +19,7 @@ export interface RosterView {
   /** Present while a computer holds the lease. */
   readonly work?: Work | undefined;
   readonly leaseId?: string | undefined;
+  readonly keys: readonly AccessKey[];
 }
 
 /** Lets several computers manage one cluster. */
@@ -31,4 +33,9 @@ export interface RosterStore {
   /** @throws ClusterError locked if another computer has taken it since */
   renewLease(run: Run, id: string): Promise<unknown>;
   endLease(run: Run, id: string): Promise<unknown>;
+  /** `by` is the fingerprint of the caller's key. Both resolve with the keys afterwards, before the nodes have followed. */
+  addKey(run: Run, key: Pick<AccessKey, 'line' | 'name' | 'kind'> & { by: string }): Promise<readonly AccessKey[]>;
+  revokeKey(run: Run, fingerprint: string, by: string): Promise<readonly AccessKey[]>;
+  /** The fingerprints of the keys that the node has followed last. */
+  readAppliedKeys(node: NodeConnection, signal: AbortSignal): Promise<readonly string[] | undefined>;
 }

@@ -1,11 +1,12 @@
 import { describeKey, readPrivateKey } from '../ssh/keys/privateKey';
+import { fingerprintOf } from '../ssh/keys/sshFormat';
 import type { SshKey } from '../model/cloud';
 import { ClusterError } from '../model/errors';
 import { sshKeyName } from '../model/names';
 import { vendorWord } from '../model/providers';
 import { partOf } from '../ports/cloud';
 import { record, type Run, type Step } from '../ports/step';
-import { effect } from './account';
+import { effect, ensureSameAccount } from './account';
 
 /** Uploads the public key, which the account must have before machines are created with it. */
 export const sshKeyStep: Step = {
@@ -14,7 +15,8 @@ export const sshKeyStep: Step = {
   needs: 'sshKeys',
 
   async observe(run) {
-    const { fingerprint } = describeKey(await readPrivateKey(run));
+    if (isRevoked(run)) return false;
+    const { fingerprint } = await chooseKey(run);
     const key = await partOf(run.provider, 'sshKeys').getSshKey(fingerprint, run.signal);
     if (key === undefined) {
       return false;
@@ -24,7 +26,11 @@ export const sshKeyStep: Step = {
   },
 
   async apply(run) {
-    const { fingerprint, publicLine } = describeKey(await readPrivateKey(run));
+    if (isRevoked(run)) {
+      await dropRegisteredKey(run);
+      if (await sshKeyStep.observe(run)) return;
+    }
+    const { fingerprint, publicLine } = await chooseKey(run);
     // Written first: if the reply is lost, the journal still shows that this cluster uploaded the key.
     await record(run, { sshKey: { fingerprint, isOurs: true } });
     const comment = sshKeyName(run.clusterId);
@@ -43,6 +49,30 @@ export const sshKeyStep: Step = {
       },
     ),
 };
+
+const findRegistered = ({ journal: { data } }: Run): string | undefined =>
+  data.accessKeys?.find(({ line }) => fingerprintOf(line) === data.sshKey?.fingerprint)?.line;
+
+/** All computers use the same key in the account. */
+async function chooseKey(run: Run): Promise<{ publicLine: string; fingerprint: string }> {
+  const publicLine = findRegistered(run) ?? describeKey(await readPrivateKey(run)).publicLine;
+  return { publicLine, fingerprint: fingerprintOf(publicLine) };
+}
+
+/** The provider would let that key log in to a new machine as root. */
+function isRevoked(run: Run): boolean {
+  const { sshKey, accessKeys } = run.journal.data;
+  return sshKey !== undefined && accessKeys?.some(({ isOwn }) => isOwn) === true && findRegistered(run) === undefined;
+}
+
+async function dropRegisteredKey(run: Run): Promise<void> {
+  const { sshKey } = run.journal.data;
+  const keys = partOf(run.provider, 'sshKeys');
+  await ensureSameAccount(run); // With another team's token the key looks deleted.
+  const key = sshKey?.isOurs === true ? await keys.getSshKey(sshKey.fingerprint, run.signal) : undefined;
+  if (key !== undefined) await effect(run, (signal) => keys.deleteSshKey(key.id, signal));
+  await run.journal.change((journal) => delete journal.sshKey);
+}
 
 /** Uses the key. One that was in the account before is never deleted. */
 async function adopt(run: Run, key: SshKey): Promise<void> {

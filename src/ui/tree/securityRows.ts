@@ -13,6 +13,7 @@ import type { Operator } from '../../core/operator';
 import { platformWords } from '../platformWords';
 import { Target } from '../target';
 import { age, count, list } from '../words';
+import { accessKeysRows } from './accessKeyRows';
 import { gitKeysRows } from './gitKeyRows';
 import { FACT_ICON, groupIcon, PROBLEM_ICON, STEP_ICONS } from './icons';
 import { Row } from './row';
@@ -57,7 +58,11 @@ export function securityRow(cluster: ClusterSnapshot, operator: Operator): Row |
     context: contextOf(cluster),
     target: new Target(cluster.id),
     tooltip: ['Who can reach the cluster and its platform.', ...wrong.map(({ explanation }) => explanation)].join('\n'),
-    children: () => [...facts.map((fact) => factRow(cluster, fact)), ...gitKeysRows(cluster, operator)],
+    children: () => [
+      ...facts.map((fact) => factRow(cluster, fact)),
+      ...accessKeysRows(cluster, operator),
+      ...gitKeysRows(cluster, operator),
+    ],
   });
 }
 

@@ -2,7 +2,8 @@ import * as v from 'valibot';
 import type { OperatorParts } from '../../operations/operatorParts';
 import { readMemberStatus } from '../../provision/memberStatus';
 import { compareOwner, wrongOwner } from '../../provision/owner';
-import { ClusterError, ignoring, invalidInput } from '../../model/errors';
+import { computerNameProblem, toComputerName } from '../../model/computers';
+import { ClusterError, ignoring, invalidInput, messageOf } from '../../model/errors';
 import { journalSchema, type Journal } from '../../model/journal';
 import { fromStoredNames, toStoredNames } from '../../model/storedNames';
 import {
@@ -22,6 +23,9 @@ import { clusterName } from '../../model/names';
 import { parseJson } from '../../parse/reply';
 import { damaged, decryptAccess, encryptAccess, readAccessFile } from './accessFile';
 import { findPassphrase, importPassphrase } from './backupPassphrase';
+import { findAccepting, issueKey, keyStoreOf, switchToNewKey } from './ownKeys';
+import { computerNameOf, defaultComputerName } from '../../ssh/keys/computerName';
+import type { PlatformRun } from '../../ports/platform';
 import { billedFor } from './billed';
 import { mergeRecords } from '../../operations/mergeRecords';
 import { checksumOf } from '../../operations/sharedFields';
@@ -31,15 +35,18 @@ import { isClaimed } from '../../provision/ownServers/checkServers';
 export interface AccessOperations {
   /** Rejects for a cluster that exists only on this computer, and if the private key is missing. */
   ensureExportable(clusterId: string): Promise<void>;
-  /** Resolves with the text of the file. Rejects like `ensureExportable`. */
+  /** Resolves with the text of the file, which has a key of its own if the cluster can add one. Rejects like `ensureExportable`. */
   export(clusterId: string, passphrase: string, signal?: AbortSignal): Promise<string>;
   /** Reads the cluster id from a file. @throws ClusterError invalidInput if the file is damaged or not an access file */
   clusterOf(text: string): string;
+  /** The name to suggest for this computer's key. Undefined if the cluster has one key for all. @throws ClusterError wrongPassphrase */
+  suggestName(text: string, passphrase: string): Promise<string | undefined>;
   /**
    * Imports a cluster, or updates its records if it is already on this computer. Rejects with wrongPassphrase, invalidInput
    * (also if the records here are newer), wrongAccount, or locked while another operation runs. Stores nothing if it rejects.
+   * This computer gets a key of its own with the given `name`. If the cluster can't add one, it uses the file's key.
    */
-  import(text: string, passphrase: string, signal?: AbortSignal): Promise<ClusterSnapshot>;
+  import(text: string, passphrase: string, signal?: AbortSignal, name?: string): Promise<ClusterSnapshot>;
 }
 
 const contentSchema = v.object({
@@ -54,7 +61,7 @@ const contentSchema = v.object({
 const CLUSTER_ID = /^[a-z0-9-]{1,100}$/;
 
 export function createAccess(
-  parts: Pick<OperatorParts, 'deps' | 'clusterStore' | 'operations' | 'runner' | 'snapshotOf'>,
+  parts: Pick<OperatorParts, 'deps' | 'clusterStore' | 'operations' | 'runner' | 'snapshotOf' | 'changed'>,
   onImport: (clusterId: string) => void,
 ): AccessOperations {
   const { deps, clusterStore, operations } = parts;
@@ -87,7 +94,7 @@ export function createAccess(
     } = secrets;
     const backupPassphraseAt = knownAt === undefined ? undefined : Number(knownAt);
     return {
-      journal: toStoredNames({ ...journal, leaseId: undefined }),
+      journal: toStoredNames({ ...journal, leaseId: undefined, accessKeys: undefined }),
       secrets: others,
       backupPassphrase,
       backupPassphraseAt,
@@ -101,15 +108,28 @@ export function createAccess(
 
     async export(clusterId, passphrase, signal = new AbortController().signal) {
       await parts.runner.catchUp(clusterId, signal);
-      return await locked(clusterId, signal, async () => {
+      const text = await locked(clusterId, signal, async () => {
         await findPassphrase(parts, clusterId, signal);
-        return await encryptAccess(clusterId, JSON.stringify(await collect(clusterId)), passphrase);
+        const content = await collect(clusterId);
+        const key = await issueFileKey(await parts.runner.open(clusterId, signal));
+        if (key !== undefined) content.secrets[privateKeySecret(clusterId)] = key;
+        return await encryptAccess(clusterId, JSON.stringify(content), passphrase);
       });
+      await parts.runner.catchUp(clusterId, signal);
+      parts.changed();
+      return text;
     },
 
     clusterOf: (text) => readAccessFile(text).cluster,
 
-    async import(text, passphrase, signal = new AbortController().signal) {
+    async suggestName(text, passphrase) {
+      const { journal } = readContent(await decryptAccess(readAccessFile(text), passphrase));
+      return hasOwnKeys(journal) ? computerNameOf(clusterStore.get(journal.id) ?? journal) : undefined;
+    },
+
+    async import(text, passphrase, signal = new AbortController().signal, name = defaultComputerName()) {
+      const problem = computerNameProblem(name);
+      if (problem !== undefined) throw invalidInput(problem);
       const file = readAccessFile(text);
       const { journal, secrets, backupPassphrase, backupPassphraseAt } = readContent(
         await decryptAccess(file, passphrase),
@@ -118,23 +138,18 @@ export function createAccess(
         await refuseOtherTeam(journal, signal);
         // The import replaces a damaged journal.
         const here = await clusterStore.folder.read(journal.id).catch(ignoring('notFound', 'journalDamaged'));
-        const records =
-          here === undefined
-            ? asOldestRevision(journal)
-            : await mergeRecords(here, journal, {
-                exists: (id) =>
-                  createsMachines(here.spec) ? hasMachine(journal, id, signal) : hasServer([here, journal], id, signal),
-                isHereComplete: () => hasAllMembers(journal.id, signal),
-              });
+        const records = here === undefined ? asOldestRevision(journal) : await merge(here, journal, signal);
         signal.throwIfAborted();
         // The keys are stored first: without them the nodes of the journal could not be reached.
         for (const [key, secret] of Object.entries(secrets)) {
-          if (!(await isNewerHere(key, journal.id))) await deps.secrets.store(key, secret);
+          if (!(await isNewerHere(key, journal))) await deps.secrets.store(key, secret);
         }
         if (backupPassphrase !== undefined)
           await importPassphrase(deps.secrets, journal.id, backupPassphrase, backupPassphraseAt);
         await clusterStore.create(records);
       });
+      const fileKey = secrets[privateKeySecret(journal.id)];
+      if (hasOwnKeys(journal) && fileKey !== undefined) await takeOwnKey(journal.id, fileKey, name.trim(), signal);
       await parts.runner.catchUp(journal.id, signal);
       await replaceRejectedLogin(journal.id, secrets[adminSecret(journal.id)], signal);
       await findPassphrase(parts, journal.id, signal);
@@ -144,10 +159,48 @@ export function createAccess(
     },
   };
 
-  /** The administrator's login and the push key can change after the file was saved. The other entries of `secrets` never change. */
-  async function isNewerHere(key: string, clusterId: string): Promise<boolean> {
-    const mayChange = [adminSecret, pushKeySecret].some((keyOf) => key === keyOf(clusterId));
-    return mayChange && (await deps.secrets.get(key)) !== undefined;
+  function hasOwnKeys({ spec, isFormed }: Journal): boolean {
+    return isFormed === true && createsMachines(spec) && deps.platformOf(spec).roster !== undefined;
+  }
+
+  async function merge(here: Journal, file: Journal, signal: AbortSignal): Promise<Journal> {
+    // The cluster has told this computer at least as much as it had told the other one.
+    const isKnown = (here.agreed?.revision ?? 0) >= Math.max(1, file.agreed?.revision ?? 0);
+    if (isKnown && here.createdAt === file.createdAt) return here;
+    return await mergeRecords(here, file, {
+      exists: (id) => (createsMachines(here.spec) ? hasMachine(file, id, signal) : hasServer([here, file], id, signal)),
+      isHereComplete: () => hasAllMembers(file.id, signal),
+    });
+  }
+
+  /** A computer keeps a key of its own that works, so that an old or revoked file can't lock it out. */
+  async function takeOwnKey(clusterId: string, fileKey: string, name: string, signal: AbortSignal): Promise<void> {
+    const own = await deps.secrets.get(privateKeySecret(clusterId));
+    const hasOther = own !== undefined && own !== fileKey;
+    const before = await parts.runner.open(clusterId, signal);
+    const isWorking = hasOther && (await findAccepting(before, own)).length > 0;
+    if (hasOther && !isWorking) {
+      if ((await findAccepting(before, fileKey)).length === 0) return;
+      await deps.secrets.store(privateKeySecret(clusterId), fileKey);
+    }
+    // The new key must be tried on the nodes of today.
+    await parts.runner.catchUp(clusterId, signal);
+    const { accessKeys = [] } = clusterStore.get(clusterId) ?? {};
+    if (isWorking && accessKeys.some(({ isOwn, kind }) => isOwn && kind === 'computer')) return;
+    await locked(clusterId, signal, async () => {
+      const run = await parts.runner.open(clusterId, signal);
+      const store = keyStoreOf(run);
+      if ((await store?.read(run))?.isCurrent === true && store !== undefined) await switchToNewKey(run, store, name);
+    }).catch((error: unknown) => {
+      signal.throwIfAborted();
+      deps.log.warn(`${clusterId}: This computer uses the key of the access file. ${messageOf(error)}`);
+    });
+  }
+
+  /** These may be newer than the file's. The other entries of `secrets` never change. */
+  async function isNewerHere(key: string, journal: Journal): Promise<boolean> {
+    const mayChange = [adminSecret, pushKeySecret, ...(hasOwnKeys(journal) ? [privateKeySecret] : [])];
+    return mayChange.some((keyOf) => key === keyOf(journal.id)) && (await deps.secrets.get(key)) !== undefined;
   }
 
   /** If the platform rejects the login that is stored here, that of the file is newer. */
@@ -205,6 +258,20 @@ export function createAccess(
     if (isOther) {
       throw wrongOwner(clusterName(journal), account, { consequence: 'Nothing was imported.' });
     }
+  }
+}
+
+/** Undefined: the file gets this computer's key. An export must work while the cluster is in trouble, when it is needed most. */
+async function issueFileKey(run: PlatformRun): Promise<string | undefined> {
+  const store = keyStoreOf(run);
+  try {
+    if (store === undefined || (await store.read(run))?.isCurrent !== true) return undefined;
+    const name = toComputerName(`Access file from ${computerNameOf(run.journal.data)}`);
+    return await issueKey(run, store, { name, kind: 'file' });
+  } catch (error) {
+    run.signal.throwIfAborted();
+    run.log.warn(`${run.clusterId}: The access file gets this computer's key. ${messageOf(error)}`);
+    return undefined;
   }
 }
 

@@ -8,6 +8,8 @@ export interface FirstLogin {
   readonly bootstrapHostKey: { readonly privateFile: string; readonly publicLine: string };
   /** An OpenSSH line: the public key that may log in as `core`. */
   readonly publicKey: string;
+  /** The keys of the other computers, so that one of them can finish a node change. */
+  readonly otherKeys?: readonly string[];
 }
 
 export const readFirstLogin = async (run: Run): Promise<FirstLogin> => ({
@@ -16,6 +18,7 @@ export const readFirstLogin = async (run: Run): Promise<FirstLogin> => ({
     publicLine: run.journal.data.bootstrapHostKey ?? throwMissing(run),
   },
   publicKey: describeKey(await readPrivateKey(run)).publicLine,
+  otherKeys: (run.journal.data.accessKeys ?? []).flatMap(({ line, isOwn }) => (isOwn ? [] : line)),
 });
 
 export const readBootstrapSecret = async (run: Run, keyOf: (clusterId: string) => string): Promise<string> =>

@@ -92,6 +92,6 @@ export const swarmRecovery: Recovery = {
   },
   steps: [forceStep, rejoinStep, databaseStep, recoverRedisStep],
   advice:
-    'Recent removals may be undone: check the git keys, the apps and their configuration, the domains and the reserved IP token. ' +
+    'Recent removals may be undone: check the access keys, the git keys, the apps and their configuration, the domains and the reserved IP token. ' +
     `A node that returns keeps a copy of its own state in ${SWARM_FOLDER}-before-recovery-<time>, unless its agent is old. Start with summary.txt there. ${RECOVERY_ADVICE} A Redis also continues from its newest remaining copy, which replaces that of a node that returns.`,
 };

@@ -15,7 +15,7 @@ interface Answer {
   readonly view: Result<'readRoster'>;
 }
 
-const OF_OLD_AGENT = { isSupported: false, isCurrent: false, members: [] };
+const OF_OLD_AGENT = { isSupported: false, isCurrent: false, members: [], keys: [] };
 
 /** The first answer from a node with quorum, or else the newest one. */
 async function ask(run: Run): Promise<Answer> {
@@ -72,4 +72,7 @@ export const swarmRoster: RosterStore = {
   takeLease: (run, id, work) => write(run, 'takeLease', { id, work }),
   renewLease: (run, id) => write(run, 'renewLease', { id }),
   endLease: (run, id) => write(run, 'endLease', { id }),
+  addKey: async (run, key) => (await write(run, 'addAccessKey', key)).keys,
+  revokeKey: async (run, fingerprint, by) => (await write(run, 'revokeAccessKey', { fingerprint, by })).keys,
+  readAppliedKeys: async (node, signal) => (await callAgent(node, 'readRoster', {}, signal)).appliedKeys,
 };

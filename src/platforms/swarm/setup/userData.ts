@@ -31,7 +31,12 @@ WantedBy=multi-user.target
 `;
 
 /** cloud-init applies it once, at the first boot of a Debian 13. */
-export function renderSwarmUserData({ bootstrapHostKey, publicKey, swapSizeMb }: SwarmUserDataInput): string {
+export function renderSwarmUserData({
+  bootstrapHostKey,
+  publicKey,
+  otherKeys = [],
+  swapSizeMb,
+}: SwarmUserDataInput): string {
   return cloudConfigText({
     disable_root: false,
     manage_etc_hosts: true,
@@ -44,7 +49,7 @@ export function renderSwarmUserData({ bootstrapHostKey, publicKey, swapSizeMb }:
         groups: ['docker', 'systemd-journal'],
         sudo: 'ALL=(ALL) NOPASSWD:ALL',
         lock_passwd: true,
-        ssh_authorized_keys: [publicKey],
+        ssh_authorized_keys: [publicKey, ...otherKeys],
       },
     ],
     ssh_keys: { ed25519_private: bootstrapHostKey.privateFile, ed25519_public: bootstrapHostKey.publicLine },

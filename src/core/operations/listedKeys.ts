@@ -1,0 +1,39 @@
+import type { AccessKey } from '../model/computers';
+import { messageOf } from '../model/errors';
+import type { Journal } from '../model/journal';
+import { createsMachines } from '../model/providers';
+import { parsePublicKey, type PublicKey } from '../model/publicKey';
+import type { RosterStore, RosterView } from '../ports/roster';
+import type { Run } from '../ports/step';
+import { computerNameOf } from '../ssh/keys/computerName';
+import { describeKey, readPrivateKey } from '../ssh/keys/privateKey';
+import { fingerprintOf } from '../ssh/keys/sshFormat';
+
+export const publicKeyOf = (pem: string): PublicKey => parsePublicKey(describeKey(pem).publicLine);
+
+/**
+ * The journal's copy of the cluster's keys, if it has changed. This computer's key is added to the list if it is missing there. Servers
+ * of the user have no such list, because they are reached with personal keys.
+ */
+export async function readListedKeys(
+  run: Run,
+  store: RosterStore,
+  view: RosterView,
+): Promise<Pick<Journal, 'accessKeys'> | undefined> {
+  const { data } = run.journal;
+  if (!view.isCurrent || !createsMachines(data.spec)) return undefined;
+  const pem = await readPrivateKey(run);
+  const line = describeKey(pem).publicLine;
+  const addOwn = async (): Promise<readonly AccessKey[]> => {
+    const kind = fingerprintOf(line) === data.sshKey?.fingerprint ? 'original' : 'computer';
+    return await store.addKey(run, { line, kind, name: computerNameOf(data), by: publicKeyOf(pem).fingerprint });
+  };
+  const keys = view.keys.some((key) => key.line === line)
+    ? view.keys
+    : await addOwn().catch((error: unknown) => {
+        run.log.warn(`${run.clusterId}: This computer's key was not added to the cluster's list. ${messageOf(error)}`);
+        return view.keys;
+      });
+  const accessKeys = keys.map((key) => ({ ...key, isOwn: key.line === line }));
+  return JSON.stringify(accessKeys) === JSON.stringify(data.accessKeys) ? undefined : { accessKeys };
+}

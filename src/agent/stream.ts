@@ -6,6 +6,8 @@ export interface Stream {
   readonly signal: AbortSignal;
   /** The bytes that follow the request's line, such as an archive. */
   readonly body: AsyncIterable<Buffer>;
+  /** Who has sent the request, in the sender's own words. */
+  readonly by?: string | undefined;
   readonly send: (event: AgentEvent) => void;
   /** Resolves when the client has caught up. Work with endless output waits for it. */
   readonly drained: () => Promise<void>;

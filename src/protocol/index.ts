@@ -236,6 +236,8 @@ export const Release = v.object({
   summary: v.string(),
   /** Milliseconds since the epoch. */
   createdAt: v.number(),
+  /** The computer or git key that has made it, if that is known. */
+  by: v.optional(v.string()),
   /** False: it was made before the first deploy, or its image has been removed. */
   canRollBack: v.boolean(),
 });
@@ -517,9 +519,9 @@ export const isCall = (name: string): name is CallName => Object.hasOwn(CALLS, n
 export const declarationOf = (name: keyof Requests): CallDeclaration | StreamDeclaration =>
   isCall(name) ? CALLS[name] : STREAMS[name];
 
-/** A request is one line of JSON. */
-export const encodeRequest = <Name extends keyof Requests>(name: Name, input: Input<Name>): string =>
-  `${JSON.stringify({ version: VERSION, oldestAgent: OLDEST_AGENT, knowsDatabases: true, name, input })}\n`;
+/** A request is one line of JSON. `by` is the name of the sender's computer, for the releases that the request makes. */
+export const encodeRequest = <Name extends keyof Requests>(name: Name, input: Input<Name>, by?: string): string =>
+  `${JSON.stringify({ version: VERSION, oldestAgent: OLDEST_AGENT, knowsDatabases: true, by, name, input })}\n`;
 
 /** Stored with the release. Extensions of every version recognize a completed rollback by it, so it must not be reworded. */
 export const rollBackSummary = (version: number): string => `Roll back to v${version}`;

@@ -117,7 +117,10 @@ export async function changeApp(
     const wanted = await prepare({ id, old, data: await patiently(() => readRelease(old.releases[0])), edit });
     if (wanted === undefined) return old;
 
-    const app = withCurrentCheck(agent, old, wanted.app);
+    const releases = wanted.app.releases.map((release) =>
+      release.id === id ? { ...release, by: stream.by } : release,
+    );
+    const app = withCurrentCheck(agent, old, { ...wanted.app, releases });
     const { data } = wanted;
     const startSeconds = request.startSeconds ?? startSecondsOf(data.config, checkOf(app, data));
     const checkLock = () => editOnce((record) => record);

@@ -31,6 +31,7 @@ const ReleaseEntry = v.looseObject({
   version: v.number(),
   summary: v.string(),
   createdAt: v.number(),
+  by: v.optional(v.string()),
   /** The tag of the release's image, as long as the image is kept. */
   tag: v.optional(v.string()),
   /** The push from which its image was built. */

@@ -48,7 +48,7 @@ import {
 } from '../../protocol';
 import { REDIS_VERSION } from '../../protocol/redis';
 import { changeProduction } from './production';
-import { ROSTER_VERSION } from '../../protocol/roster';
+import { ComputerName, ROSTER_VERSION } from '../../protocol/roster';
 import { readApps, readStatus } from './status';
 import { endTurn, takeTurn } from '../upkeep/turn';
 import { giveAddressToken, setDroplets, withdrawAddressToken } from '../reservedIp/moverCalls';
@@ -176,6 +176,7 @@ const Envelope = v.object({
   version: v.number(),
   oldestAgent: v.number(),
   knowsDatabases: v.optional(v.boolean(), false),
+  by: v.optional(ComputerName),
   name: v.string(),
   input: v.unknown(),
 });
@@ -198,8 +199,8 @@ export function parseRequest(
   line: string,
   offered: typeof CALLS | typeof STREAMS,
   { databaseServer, redis, cluster }: Pick<State, 'databaseServer' | 'redis' | 'cluster'> = {},
-): { name: Name; input: unknown } {
-  const { version, oldestAgent, knowsDatabases, name, input } = parseInput(
+): { name: Name; input: unknown; by?: string | undefined } {
+  const { version, oldestAgent, knowsDatabases, by, name, input } = parseInput(
     v.pipe(v.string(), v.parseJson(), Envelope),
     line,
   );
@@ -232,15 +233,15 @@ export function parseRequest(
       'incompatible',
       `This node's agent does not support ${JSON.stringify(name.slice(0, 40))} here. Run Repair Cluster to update it.`,
     );
-  return { name: name as Name, input: parseInput(declarationOf(name as Name).input, input) };
+  return { name: name as Name, input: parseInput(declarationOf(name as Name).input, input), by };
 }
 
 export async function handleRequest(
   agent: Agent,
   stream: Stream,
-  { name, input }: ReturnType<typeof parseRequest>,
+  { name, input, by }: ReturnType<typeof parseRequest>,
 ): Promise<unknown> {
   if (declarationOf(name).to === 'primary') await requirePrimary(agent.address);
   // `parseRequest` has checked the input with the schema of this name.
-  return (await HANDLERS[name](agent, stream, input as never)) ?? {};
+  return (await HANDLERS[name](agent, { ...stream, by }, input as never)) ?? {};
 }

@@ -101,10 +101,11 @@ export function describeApps(
       processes: processes.sort((a, b) => a.type.localeCompare(b.type) || a.number - b.number || b.version - a.version),
       domains: domains.flatMap(({ app, domain }) => (app === name ? domain : [])).sort(),
       certificates: hosts.get(name)?.map((host) => describeCertificate(known, host, Date.now())),
-      releases: releases.map(({ version, summary, createdAt, tag }) => ({
+      releases: releases.map(({ version, summary, createdAt, by, tag }) => ({
         version,
         summary,
         createdAt,
+        by,
         canRollBack: tag !== undefined,
       })),
       configNames,

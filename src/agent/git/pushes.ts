@@ -83,7 +83,8 @@ export async function handlePush(
 ): Promise<PushResult> {
   const state = await readCurrentState(agent, stream);
   // The sshd of a node that has just returned may still know a removed key, and a connection outlives its key.
-  if (state.git?.keys.some((key) => key.fingerprint === fingerprint) !== true)
+  const key = state.git?.keys.find((each) => each.fingerprint === fingerprint);
+  if (key === undefined)
     throw new AgentError('notFound', 'Your key was removed from the cluster. Run Add Git Key to push again.');
   const old = state.apps.find(({ name }) => name === app);
   if (old === undefined)
@@ -105,7 +106,8 @@ export async function handlePush(
       warn();
     },
   };
-  const { version } = await deployArchive(agent, stream, { app, ...deploy }, push).catch((error: unknown) => {
+  const named = { ...stream, by: `git key ${key.comment || fingerprint}` };
+  const { version } = await deployArchive(agent, named, { app, ...deploy }, push).catch((error: unknown) => {
     throw withAdvice(error, state, old);
   });
   // The build has scrolled the first warning out of sight.

@@ -37,6 +37,8 @@ export interface AppRelease {
   readonly summary: string;
   /** Milliseconds since the epoch; absent if the platform's date can't be read. */
   readonly createdAt?: number;
+  /** The computer or git key that has made it, if the summary does not say so. */
+  readonly by?: string;
 }
 
 /** A null removes the value. */

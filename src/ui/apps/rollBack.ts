@@ -36,10 +36,10 @@ export const rollBack: Command = async (services, call) => {
   tell(call, `Rolled back ${app} to v${chosen}.`);
 };
 
-const releaseItem = ({ version, summary, createdAt }: AppRelease): vscode.QuickPickItem => ({
+const releaseItem = ({ version, summary, createdAt, by }: AppRelease): vscode.QuickPickItem => ({
   label: `v${version}`,
   description: createdAt === undefined ? '' : `${age(Date.now() - createdAt)} ago`,
-  detail: summary,
+  detail: by === undefined ? summary : `${summary} · by ${by}`,
 });
 
 async function isConfirmed(app: string, cluster: string, version: number): Promise<boolean> {

@@ -215,7 +215,7 @@ function releasesRow(cluster: ClusterSnapshot, app: string, details: AppDetails 
 function releaseRow(
   cluster: ClusterSnapshot,
   app: string,
-  { version, summary, createdAt }: AppRelease,
+  { version, summary, createdAt, by }: AppRelease,
   { releases, withImage }: AppDetails,
 ): Row {
   const isCurrent = version === releases[0]?.version;
@@ -223,12 +223,21 @@ function releaseRow(
   return new Row({
     id: `${cluster.id}/app/${app}/release/${version}`,
     label: `v${version}`,
-    description: [isCurrent ? 'current' : undefined, summary, when].filter((part) => part).join(' · '),
+    description: [isCurrent ? 'current' : undefined, summary, by && `by ${by}`, when]
+      .filter((part) => part)
+      .join(' · '),
     icon: new vscode.ThemeIcon(isCurrent ? 'pass' : 'circle-outline'),
     // Roll Back is offered for earlier releases that have an image.
     context: isCurrent || !withImage.includes(version) ? 'appReleaseFixed' : 'appRelease',
     target: appTarget(cluster, { name: app, release: version }),
-    tooltip: tooltip(`Release v${version} of ${app}`, [['Created', when]], summary),
+    tooltip: tooltip(
+      `Release v${version} of ${app}`,
+      [
+        ['Created', when],
+        ['By', by],
+      ],
+      summary,
+    ),
   });
 }
 

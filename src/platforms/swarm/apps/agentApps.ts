@@ -3,6 +3,8 @@ import type { App, Step } from '../../../protocol';
 import { ClusterError, noteReleaseCommand } from '../../../core/model/errors';
 import { excerpt } from '../../../core/parse/reply';
 import { splitLines } from '../../../core/parse/lines';
+import { isPublic } from '../../../core/model/providers';
+import { computerNameOf } from '../../../core/ssh/keys/computerName';
 import type { Run } from '../../../core/ports/step';
 import { callCluster, failedWith, type StreamOptions, type Progress } from '../client';
 
@@ -34,6 +36,7 @@ export async function runChange<T>(
   try {
     return await start({
       signal: end.signal,
+      by: isPublic(run.journal.data.spec) ? computerNameOf(run.journal.data) : undefined,
       onEvent(event) {
         if (event.event === 'step') step = event.step;
         if (step === 'route') run.signal.removeEventListener('abort', cancel);

@@ -138,7 +138,7 @@ const appOf = ({
 
 const detailsOf = ({ processes, releases, domains, certificates, configNames, settings }: AgentApp): AppDetails => ({
   processes: processes.map(({ type, number, version, state }) => ({ type, number, release: `v${version}`, state })),
-  releases: releases.map(({ version, summary, createdAt }) => ({ version, summary, createdAt })),
+  releases: releases.map(({ version, summary, createdAt, by }) => ({ version, summary, createdAt, ...(by && { by }) })),
   withImage: releases.filter(({ canRollBack }) => canRollBack).map(({ version }) => version),
   domains: domains.toSorted(),
   ...(certificates && { certificates }),

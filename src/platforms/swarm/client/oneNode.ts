@@ -127,6 +127,8 @@ export interface StreamOptions {
   /** For `deployArchive` and `restoreDatabase`. */
   readonly archive?: Readable;
   readonly onEvent?: (event: Progress) => void;
+  /** The name of this computer, for a stream that may make a release. */
+  readonly by?: string | undefined;
 }
 
 /** Runs a stream on this node, without a time limit. */
@@ -134,9 +136,9 @@ export async function runStream<Name extends StreamName>(
   node: NodeConnection,
   name: Name,
   input: Input<Name>,
-  { archive, ...options }: StreamOptions,
+  { archive, by, ...options }: StreamOptions,
 ): Promise<Result<Name>> {
-  const request = encodeRequest(name, input);
+  const request = encodeRequest(name, input, by);
   async function* withArchive(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
     yield Buffer.from(request);
     yield* chunks;

@@ -161,6 +161,8 @@ export const SUITES = [
       covers: 'src/agent/database/backups src/core/lifecycle/access' },
     { name: 'backups-window', minutes: 7, needs: 'browser', files: 'backupsWindow',
       covers: 'src/ui/database src/ui/alerts' },
+    { name: 'two-computers', minutes: 6, needs: 'history', files: 'twoComputers',
+      covers: 'src/agent/access src/core/operations src/core/lifecycle/access' },
     { name: 'certificates', minutes: 5, mayRetry: true, files: 'certificates',
       covers: 'src/agent/https' },
     { name: 'company-network', minutes: 4, needs: 'history', files: 'companyNetwork',

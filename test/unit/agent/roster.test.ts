@@ -1,0 +1,69 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { withKeys } from '../../../src/agent/access/authorizedKeys';
+import { createClusterRecord, readState } from '../../../src/agent/cluster/records';
+import { readRoster, storeRoster, takeLease } from '../../../src/agent/access/roster';
+import { parseRequest } from '../../../src/agent/daemon/requests';
+import { sha256Fingerprint } from '../../../src/core/model/publicKey';
+import { CALLS, VERSION } from '../../../src/protocol';
+import { FakeCluster } from './fakes/fakeCluster';
+
+describe('The roster', () => {
+  const roster = { revision: 1, text: 'nodes' };
+
+  it('begins when all agents are new, and then keeps older extensions from changing nodes', async (test) => {
+    const cluster = new FakeCluster(test);
+    await cluster.start();
+    await cluster.run(createClusterRecord);
+    assert.equal((await cluster.run(readRoster)).isSupported, false);
+    await assert.rejects(
+      cluster.run((agent) => storeRoster(agent, { roster })),
+      /Update Nodes/,
+    );
+
+    for (const node of cluster.nodes) node.report = { agentVersion: VERSION };
+    await cluster.pass(5);
+    await cluster.run((agent) => storeRoster(agent, { roster }));
+
+    const state = await cluster.run(() => readState());
+    assert.deepEqual(state.unreadable, []);
+    const old = (name: string) => JSON.stringify({ version: 2, oldestAgent: 1, knowsDatabases: true, name, input: {} });
+    assert.throws(() => parseRequest(old('leave'), CALLS, state), /list of nodes.*Update the extension/);
+    assert.equal(parseRequest(old('apps'), CALLS, state).name, 'apps');
+
+    await cluster.pass(5);
+    cluster.cutOff = [cluster.nodes[0]];
+    const { isCurrent, roster: last } = await cluster.run(readRoster);
+    assert.deepEqual([isCurrent, last], [false, roster]);
+  });
+
+  it('gives its lease to one of two computers that ask at once', async (test) => {
+    const cluster = new FakeCluster(test);
+    await cluster.start();
+    await cluster.run(createClusterRecord);
+    const take = cluster.nodes.map((node) =>
+      cluster.on(node, (agent) => takeLease(agent, { id: node.address, work: { computer: 'a', command: 'b' } })),
+    );
+    const results = await cluster.run(() => Promise.allSettled(take));
+    assert.deepEqual(results.map(({ status }) => status).sort(), ['fulfilled', 'rejected', 'rejected']);
+  });
+});
+
+describe('authorized_keys', () => {
+  const keyOf = (blob: string) => ({
+    ...{ line: `ssh-rsa ${blob}`, fingerprint: sha256Fingerprint(Buffer.from(blob, 'base64')) },
+    ...{ name: 'Ada', kind: 'computer' as const, addedAt: 0, addedBy: '' },
+  });
+  const [ada, bob] = [keyOf('AAAAada1'), keyOf('AAAAbob1')];
+  const access = { keys: [ada], revoked: [bob.fingerprint] };
+
+  it("loses every line with a revoked key, and keeps the owner's lines", () => {
+    const own = '# mine\r\nfrom="10.0.0.1" ssh-ed25519 AAAAmine me';
+    const text = `no-pty,command="echo Log in as debian" ${bob.line} deis\n${bob.line}\r\n${own}`;
+    assert.equal(withKeys(text, access), `${own}\n${ada.line} deis\n`);
+  });
+
+  it('stays as it is if it has the key, also with options', () => {
+    assert.equal(withKeys(`from="10.0.0.1" ${ada.line} mine\n`, access), `from="10.0.0.1" ${ada.line} mine\n`);
+  });
+});

@@ -159,6 +159,8 @@ export const SUITES = [
       covers: 'src/agent/database/backups src/agent/database/restores src/core/database' },
     { name: 'restore-test', minutes: 2.5, files: 'restoreTest',
       covers: 'src/agent/database/backups src/core/lifecycle/access' },
+    { name: 'restore-cluster', minutes: 7, files: 'restoreCluster',
+      covers: 'src/agent/clusterRestore src/agent/database/backups src/core/database src/agent/apps/pause.ts' },
     { name: 'backups-window', minutes: 7, needs: 'browser', files: 'backupsWindow',
       covers: 'src/ui/database src/ui/alerts' },
     { name: 'two-computers', minutes: 6, needs: 'history', files: 'twoComputers',

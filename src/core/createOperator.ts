@@ -43,6 +43,7 @@ import { createResizeOperations } from './maintenance/resizeOperations';
 import { createReservedIpTokenOperations } from './reservedIp/reservedIpToken';
 import { createDatabaseOperations } from './database/databaseOperations';
 import { createBackupOperations } from './database/backupOperations';
+import { createClusterRestoreOperations } from './database/clusterRestoreOperations';
 import { createAlertOperations } from './alerts/alertOperations';
 import { withProduction } from './production/productionOperations';
 
@@ -175,6 +176,7 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
     databases,
     redis,
     backups: createBackupOperations(parts),
+    clusterRestores: createClusterRestoreOperations(parts, { databases, redis, apps }),
     alerts: createAlertOperations(parts),
     git: createGitOperations(parts, (id, app, context) => apps.create(id, app, context)),
     deploys: withDeployStep(createDeployOperations(parts), lessons),

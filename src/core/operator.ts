@@ -31,6 +31,7 @@ import type { UpdateOperations } from './maintenance/updateOperations';
 import type { ResizeOperations } from './maintenance/resizeOperations';
 import type { ReservedIpTokenOperations } from './reservedIp/reservedIpToken';
 import type { DatabaseOperations } from './database/databaseOperations';
+import type { ClusterRestoreOperations } from './database/clusterRestoreOperations';
 import type { BackupOperations } from './database/backupOperations';
 import type { AlertOperations } from './alerts/alertOperations';
 import type { ProductionOperations } from './production/productionOperations';
@@ -78,6 +79,7 @@ export interface Operator extends Disposable {
   readonly databases: DatabaseOperations;
   readonly redis: RedisOperations;
   readonly backups: BackupOperations;
+  readonly clusterRestores: ClusterRestoreOperations;
   readonly alerts: AlertOperations;
   readonly git: GitOperations;
   readonly dns: DnsOperations;

@@ -6,6 +6,7 @@ import { DatabaseId } from './appDatabases';
 import { Nothing } from './schemas';
 
 const cluster = v.pipe(v.string(), v.regex(/^[a-z0-9-]{1,100}$/));
+export const SnapshotId = v.pipe(v.string(), v.regex(/^[0-9a-f]{8,64}$/));
 export const Bucket = v.pipe(
   v.object({
     url: v.string(),
@@ -41,6 +42,7 @@ export const BackupStatus = v.object({
   lastAt: v.number(),
   problem: v.optional(v.string()),
   expiryProblem: v.optional(v.string()),
+  includesApps: v.optional(v.boolean()),
   databases: v.optional(v.array(OfDatabase)),
 });
 
@@ -65,6 +67,8 @@ export const BackupsRecord = v.looseObject({
   prunedAt: v.number(),
   /** Absent until an agent of version 3 has taken a backup. */
   databases: v.optional(v.array(History)),
+  /** The times of the backups of the apps. Absent: the user has not agreed to them. */
+  apps: v.optional(v.looseObject(v.omit(History, ['app', 'lifetime', 'restoreTest']).entries)),
   /** Why expired backups stay, and since when. */
   expiry: v.optional(v.looseObject({ problem: v.string(), firstAt: v.number() })),
   /** The node that has claimed the restore test. */
@@ -89,16 +93,22 @@ export const BACKUP_CALLS = {
   },
 } as const satisfies Calls;
 
+const onBackupNode = { to: 'primary', worksWithoutDatabase: true } as const;
+const preferBackupNode = { ...onBackupNode, to: 'preferPrimary' } as const;
+const plain = { ability: 'databases', changesSnapshot: true, input: Nothing, result: Nothing } as const;
+
 /** Where `bucket` is optional, the default is the cluster's own. `loginRejected` means a wrong passphrase. */
 export const BACKUP_STREAMS = {
-  /** The settings are stored only after a first backup. */
-  setUpBackups: { to: 'primary', input: v.object({ bucket: Bucket, cluster }), result: Nothing },
-  backUpNow: { to: 'primary', ability: 'databases', changesSnapshot: true, input: Nothing, result: Nothing },
+  /** The settings are stored only after a first backup. `includesApps` counts only if the cluster has no backups yet. */
+  setUpBackups: { ...onBackupNode, input: v.object({ bucket: Bucket, cluster, includesApps: v.optional(v.boolean()) }), result: Nothing },
+  backUpNow: { ...onBackupNode, ...plain },
+  /** Stores the user's consent, and takes a backup. */
+  includeAppsInBackups: { ...onBackupNode, ...plain, feature: 'Backing up apps' },
   /** Leaves the bucket as it is. */
-  stopBackups: { to: 'preferPrimary', ability: 'databases', changesSnapshot: true, input: Nothing, result: Nothing },
+  stopBackups: { ...preferBackupNode, ...plain },
   /** Newest first. */
   listBackups: {
-    to: 'preferPrimary',
+    ...preferBackupNode,
     input: v.object({ bucket: v.optional(Bucket) }),
     result: v.object({
       backups: v.array(
@@ -110,10 +120,10 @@ export const BACKUP_STREAMS = {
   dumpDatabase: { to: 'preferPrimary', input: v.object({ app: DatabaseId }), result: Nothing },
   /** Sends a stored dump in the same way. With `app`, it must be one of that database. */
   downloadBackup: {
-    to: 'preferPrimary',
+    ...preferBackupNode,
     feature: 'Downloading a stored backup',
     input: v.object({
-      id: v.pipe(v.string(), v.regex(/^[0-9a-f]{8,64}$/)),
+      id: SnapshotId,
       app: v.optional(DatabaseId),
       bucket: v.optional(Bucket),
     }),

@@ -9,6 +9,8 @@ interface Declaration {
   readonly waitsForQuorum?: true;
   /** The request may take a node out of the cluster. With a database, the agent refuses it from an extension that knows no databases. */
   readonly changesNodes?: true;
+  /** A request for the database's primary goes to Swarm's leader if the cluster has no database. */
+  readonly worksWithoutDatabase?: true;
   /** If the agent is too old to know the request, the error says that this feature needs Update Nodes. */
   readonly feature?: string;
   /** Lets commands send the request with `operator.ask`. Leave it out if `core` must check or record something first. */

@@ -33,6 +33,7 @@ import { APP_DATABASE_CALLS, APP_DATABASE_STREAMS, AppDatabases } from './appDat
 import { BACKUP_CALLS, BACKUP_STREAMS, BackupStatus } from './backups';
 import { RESTORE_STREAMS } from './restores';
 import { ROSTER_CALLS } from './roster';
+import { CLUSTER_RESTORE_STREAMS } from './clusterRestores';
 import { ALERT_CALLS, AlertStatus } from './alerts';
 import { PRODUCTION_CALLS, ProductionStatus } from './production';
 import { JobStatus } from './jobs';
@@ -276,6 +277,8 @@ export const App = v.object({
   isFailing: v.optional(v.boolean()),
   jobs: v.optional(v.array(JobStatus)),
   folder: v.optional(FolderStatus),
+  /** It was restored, and the user has yet to say that the old cluster is gone. */
+  isPaused: v.optional(v.boolean()),
 });
 export type App = v.InferOutput<typeof App>;
 
@@ -456,6 +459,7 @@ export const STREAMS = {
   ...BACKUP_STREAMS,
   ...REDIS_STREAMS,
   ...RESTORE_STREAMS,
+  ...CLUSTER_RESTORE_STREAMS,
   ...FOLDER_STREAMS,
   /** A null removes the value. If nothing changes, no release is made. */
   setConfig: {

@@ -8,7 +8,7 @@ import { AppName, Nothing, ruled, whole } from './schemas';
 export const FOLDERS_VERSION = 3;
 export const FOLDERS_FEATURE = 'A shared folder';
 
-const FolderBucket = v.pipe(
+export const FolderBucket = v.pipe(
   v.object({ url: v.string(), accessKeyId: v.string(), secretAccessKey: v.string(), region: v.optional(v.string()) }),
   v.check(
     (bucket) => folderBucketProblem(bucket) === undefined,

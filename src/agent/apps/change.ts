@@ -44,6 +44,7 @@ export interface Change {
 export interface Wanted {
   readonly app: AppRecord;
   readonly data: ReleaseData;
+  readonly skipsReleaseCommand?: boolean;
 }
 
 const lockLost = (app: string): AgentError =>
@@ -126,7 +127,7 @@ export async function changeApp(
     const checkLock = () => editOnce((record) => record);
     if (app.releases[0]?.id === id) {
       for (const text of warnOfLostDatabases(app, data)) stream.send({ event: 'warning', text });
-      await runReleaseCommand(stream, app, data, {
+      if (wanted.skipsReleaseCommand !== true) await runReleaseCommand(stream, app, data, {
         noteContainer: (container) =>
           edit((record) => ({ ...record, change: record.change && { ...record.change, container } })),
         isStopRequested: () => isStopRequested(agent, id),

@@ -6,17 +6,23 @@ import type { AppRecord, ReleaseData } from '../cluster/records';
 import { FOLDER_MOUNTS, LABEL } from '../docker/containers';
 import { AgentError, messageOf } from '../errors';
 
-/** A release, with what its app adds when it runs. */
-export type RunData = ReleaseData & Pick<AppRecord, 'folder'>;
+export type MountedFolder = FolderRecord & { readonly isReadOnly?: boolean };
 
-export const withFolder = ({ folder }: AppRecord, data: ReleaseData): RunData => ({ ...data, folder });
+/** During the pause after a restore, the files in a bucket still belong to the old cluster. */
+export const mountedFolder = ({ folder, pause }: Pick<AppRecord, 'folder' | 'pause'>): MountedFolder | undefined =>
+  folder?.bucket === undefined || pause === undefined ? folder : { ...folder, isReadOnly: true };
+
+/** A release, with what its app adds when it runs. */
+export type RunData = ReleaseData & { readonly folder?: MountedFolder | undefined };
+
+export const withFolder = (app: AppRecord, data: ReleaseData): RunData => ({ ...data, folder: mountedFolder(app) });
 
 /** This path exists only while the files are behind it, and Docker starts no container whose source is missing. */
 export const sourceOf = ({ id, app, bucket }: FolderRecord): string =>
   bucket === undefined ? `${LOCAL_VOLUME}/${app}` : `${FOLDER_MOUNTS}/${id}`;
 
-export const folderMounts = (folder: FolderRecord | undefined) =>
-  folder === undefined ? [] : [{ Type: 'bind', Source: sourceOf(folder), Target: folder.path }];
+export const folderMounts = (folder: MountedFolder | undefined) =>
+  folder === undefined ? [] : [{ Type: 'bind', Source: sourceOf(folder), Target: folder.path, ...(folder.isReadOnly === true && { ReadOnly: true }) }];
 
 export const folderLabel = (folder: FolderRecord | undefined) => folder && { [LABEL.folder]: folder.id };
 

@@ -4,7 +4,7 @@ import { pathCheck, webHealthcheck, type Check } from '../health/checkSpec';
 import { RESTART_SECONDS } from '../health/crashLoop';
 import { imageName } from '../images/registry';
 import { LIMITS } from '../../protocol/rules';
-import { folderLabel, folderMounts } from './folderMount';
+import { folderLabel, folderMounts, type MountedFolder } from './folderMount';
 
 /** One process type of an app, as it should run. */
 export interface ServiceTarget {
@@ -18,7 +18,7 @@ export interface ServiceTarget {
     AppRecord,
     'settings' | 'checkHost' | 'checkConnects' | 'database' | 'furtherDatabases' | 'redis'
   >;
-  readonly folder?: AppRecord['folder'];
+  readonly folder?: MountedFolder | undefined;
   /** Longer than usual in a crash loop. */
   readonly restartSeconds?: number;
 }

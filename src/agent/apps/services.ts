@@ -3,6 +3,7 @@ import type { AppRecord, ReleaseData } from '../cluster/records';
 import { Labels, readDocker, removeFromDocker, tellDocker, Version } from '../docker/api';
 import { LABEL, NANOSECONDS } from '../docker/containers';
 import { withDatabase } from './databaseValues';
+import { mountedFolder } from './folderMount';
 import { serviceSpec, type ServiceTarget } from './serviceSpec';
 
 const Service = v.pipe(
@@ -79,6 +80,7 @@ export function serviceTargets({
   scale,
   restarts,
   folder,
+  pause,
   settings,
   checkHost,
   checkConnects,
@@ -97,7 +99,7 @@ export function serviceTargets({
       type,
       count,
       version: release.version,
-      ...(folder && { folder }),
+      ...(folder && { folder: mountedFolder({ folder, pause }) }),
       generation: `${release.id}-${restarted.get(type) ?? 0}`,
       choices: { settings, checkHost, checkConnects, database, furtherDatabases, redis },
     }));

@@ -15,6 +15,7 @@ import { DatabaseLogin } from '../../protocol/appDatabases';
 import { BackupsRecord } from '../../protocol/backups';
 import { FolderRecord } from '../../protocol/sharedFolders';
 import { ProductionNotes } from '../../protocol/production';
+import { AlertSettings } from '../../protocol/alerts';
 import { AlertsRecord } from './alertsRecord';
 import { CronRecord, JobDefinition } from '../../protocol/jobs';
 
@@ -65,6 +66,16 @@ const AppRecord = v.looseObject({
   redis: v.optional(v.looseObject({ url: v.optional(v.string()) })),
   /** The last git push that was released. */
   lastPush: v.optional(Push),
+  /** The cluster from whose backup the app comes. `stage` is `data` until its rows are back, then `start`, and then `done`. */
+  restore: v.optional(v.looseObject({ cluster: v.string(), stage: v.string() })),
+  /** Present until the user says that the old cluster is gone. It has the scale, the names and the alerts of that cluster. */
+  pause: v.optional(
+    v.looseObject({
+      scale: v.record(v.string(), v.number()),
+      hosts: v.array(v.string()),
+      alerts: v.optional(AlertSettings),
+    }),
+  ),
   /** The lock. `id` is also that of the release being made, `tag` its new image. `container` is running its release command. */
   change: v.optional(
     v.looseObject({
@@ -184,7 +195,7 @@ const Build = v.object({
 });
 export type Build = v.InferOutput<typeof Build>;
 
-const ReleaseData = v.object({
+export const ReleaseData = v.object({
   config: v.record(v.string(), v.string()),
   /** The names of the values in which references to databases count. All others are plain text, whatever they look like. */
   templates: v.optional(v.array(v.string())),
@@ -310,8 +321,8 @@ const explainMissing =
     throw noSuchApp(app);
   };
 
-export const createAppRecord = (name: string): Promise<boolean> =>
-  createRecord(appName(name), { kind: 'app', name, releases: [], configNames: [], scale: {}, restarts: {} });
+export const createAppRecord = (name: string, marks: Pick<AppRecord, 'restore' | 'pause'> = {}): Promise<boolean> =>
+  createRecord(appName(name), { kind: 'app', name, releases: [], configNames: [], scale: {}, restarts: {}, ...marks });
 
 export const readApp = async (app: string): Promise<AppRecord> =>
   parseRecord(AppRecord, await readConfig(appName(app)).catch(explainMissing(app)));

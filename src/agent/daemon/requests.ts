@@ -23,7 +23,7 @@ import { endLease, readRoster, renewLease, storeRoster, takeLease } from '../acc
 import { dropDatabaseMember, inspectDatabaseCopy, recoverDatabase, startDatabase } from '../database/server/calls';
 import { checkDatabaseNode, installDatabase } from '../database/server/install';
 import { findDatabaseWork } from '../database/server/status';
-import { requirePrimary } from '../database/primary';
+import { hasDatabase as runsDatabase, requirePrimary } from '../database/primary';
 import { REDIS_HANDLERS } from '../redis/appRedis';
 import { prepareRedis } from '../redis/install';
 import { withRedisWork } from '../redis/status';
@@ -66,7 +66,11 @@ import { downloadBackup, dumpDatabase, listBackups } from '../database/backups/b
 import { readBackupPassphrase } from '../database/backups/settings';
 import { findRestoreTester, testRestore } from '../database/backups/testSchedule';
 import { RESTORE_HANDLERS } from '../database/restores/restoreStreams';
-import { backUpNow, setUpBackups, stopBackups } from '../database/backups/schedule';
+import { backUpNow, includeAppsInBackups, setUpBackups, stopBackups } from '../database/backups/schedule';
+import { beginAppRestore } from '../clusterRestore/beginApp';
+import { endPause } from '../clusterRestore/endPause';
+import { listClusterBackups, readClusterBackup } from '../clusterRestore/findApps';
+import { finishAppRestore } from '../clusterRestore/finishApp';
 import { announceMaintenance, setUpAlerts, testAlerts, turnOffAlerts } from '../alerts/alertCalls';
 import { requestRun } from '../jobs/scheduler';
 
@@ -151,6 +155,7 @@ const HANDLERS: Handlers = {
 
   setUpBackups,
   backUpNow,
+  includeAppsInBackups,
   stopBackups,
   backupPassphrase: readBackupPassphrase,
   findRestoreTester,
@@ -159,6 +164,11 @@ const HANDLERS: Handlers = {
   downloadBackup,
   dumpDatabase,
   ...RESTORE_HANDLERS,
+  listClusterBackups,
+  readClusterBackup,
+  beginAppRestore,
+  finishAppRestore,
+  endPause,
   ...FOLDER_HANDLERS,
 
   deployArchive,
@@ -241,7 +251,8 @@ export async function handleRequest(
   stream: Stream,
   { name, input, by }: ReturnType<typeof parseRequest>,
 ): Promise<unknown> {
-  if (declarationOf(name).to === 'primary') await requirePrimary(agent.address);
+  const { to, worksWithoutDatabase = false } = declarationOf(name);
+  if (to === 'primary' && (!worksWithoutDatabase || runsDatabase(agent.view.known.state))) await requirePrimary(agent.address);
   // `parseRequest` has checked the input with the schema of this name.
   return (await HANDLERS[name](agent, { ...stream, by }, input as never)) ?? {};
 }

@@ -111,6 +111,7 @@ export function describeApps(
       configNames,
       busyWith: change?.job,
       settings,
+      ...(record.pause && { isPaused: true }),
       jobs: describeJobs(known, record, Date.now()),
       ...describeHealth(record, { containers: all, incidents }),
     };

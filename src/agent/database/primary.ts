@@ -1,6 +1,10 @@
 import { DATABASE_PORTS } from '../../protocol/databaseServer';
+import type { State } from '../cluster/records';
 import { AgentError } from '../errors';
 import { answersOk } from '../system/http';
+
+export const hasDatabase = ({ databaseServer, databases = [] }: State): boolean =>
+  databaseServer?.isSetUp === true || databases.length > 0;
 
 /** Asks the node's own Patroni for its role, because Patroni's list of members is out of date after a split. */
 export const isPrimary = (address: string): Promise<boolean> =>

@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { pausedHosts } from '../apps/pause';
 import type { ClusterView } from '../cluster/clusterView';
 import type { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
 import { askPeer, type Peers } from '../cluster/peers';
@@ -67,8 +68,9 @@ export class Issuer {
           old.issued?.id === issued.id ? { ...old, issued: { ...old.issued, renewAt: 0 } } : old,
         );
     }
+    const paused = pausedHosts(state);
     const due = hosts.filter(
-      (host) => account && canBeCertified(host) && nextOrderAt(recordOf(state, host), account) <= Date.now(),
+      (host) => account && canBeCertified(host) && !paused.includes(host) && nextOrderAt(recordOf(state, host), account) <= Date.now(),
     );
     for (const domain of this.#looks.keys()) if (!due.includes(domain)) this.#looks.delete(domain);
     if (account === undefined) return;

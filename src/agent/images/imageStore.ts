@@ -63,10 +63,18 @@ export class ImageStore {
 
   /** Puts an image of the local Docker into the registry. `claim` writes its tag into a record before a clean-up can run. */
   add(name: string, tag: string, claim: () => Promise<unknown>, signal: AbortSignal): Promise<void> {
-    return this.#writes.run(async () => {
-      this.#synced.at = -Infinity;
+    const push = async (): Promise<void> => {
       await tagImage(name, REPOSITORY, tag);
       if (!(await listStoredTags()).includes(tag)) await pushImage(REPOSITORY, tag, signal);
+    };
+    return this.receive(tag, push, claim, signal);
+  }
+
+  /** The same for an image that `store` writes to the registry. */
+  receive(tag: string, store: () => Promise<void>, claim: () => Promise<unknown>, signal: AbortSignal): Promise<void> {
+    return this.#writes.run(async () => {
+      this.#synced.at = -Infinity;
+      await store();
       await claim();
       this.stored = new Set([...this.stored, tag]);
     }, signal);

@@ -1,4 +1,5 @@
 import type { IncomingMessage } from 'node:http';
+import type { Readable } from 'node:stream';
 import * as v from 'valibot';
 import { PORTS } from '../../protocol';
 import { answersOk, open, readAll, readJson, type Ask, type Target } from '../system/http';
@@ -8,6 +9,7 @@ import { MINUTE } from '../system/timing';
 /** The same name means "my own registry" on every node. With one repository, apps share their layers. */
 export const REPOSITORY = `127.0.0.1:${PORTS.registry}/apps`;
 export const REGISTRY_CONFIG = '/etc/deis/registry.yml';
+export const REGISTRY_FOLDER = '/var/lib/docker-registry';
 /** Docker can't connect to it. It goes through HAProxy, which lets in its pulls and pushes, and no download of a build. */
 export const OWN_REGISTRY = { host: '127.0.0.2', port: PORTS.registry };
 /** Also the name of its group. */
@@ -18,7 +20,17 @@ const MANIFEST = 'application/vnd.docker.distribution.manifest.v2+json';
 const ACCEPT = { accept: MANIFEST };
 
 const Blob = v.object({ digest: v.pipe(v.string(), v.regex(/^sha256:[0-9a-f]{64}$/)), size: v.number() });
+type Blob = v.InferOutput<typeof Blob>;
 const Manifest = v.object({ config: Blob, layers: v.array(Blob) });
+
+/** The image's configuration, and then its layers. */
+export function blobsOf(manifest: string): [Blob, ...Blob[]] {
+  const { config, layers } = v.parse(Manifest, JSON.parse(manifest));
+  return [config, ...layers];
+}
+
+export const storedBlobFile = (digest: string): string =>
+  `${REGISTRY_FOLDER}/docker/registry/v2/blobs/${digest.replace(/:(..)/, '/$1/$1')}/data`;
 
 export const imageName = (tag: string): string => `${REPOSITORY}:${tag}`;
 
@@ -45,19 +57,33 @@ export async function listStoredTags(): Promise<string[]> {
 export const peerHasImage = (host: string, tag: string): Promise<boolean> =>
   answersOk(peerRegistry(host), `${BASE}/manifests/${tag}`, { method: 'HEAD', headers: ACCEPT });
 
-/** Copies the layers that this node lacks, unless `checkRoom` refuses their size. The registry checks their digests. */
-export async function copyImage(host: string, tag: string, checkRoom: (bytes: number) => Promise<void>): Promise<void> {
+export const readManifest = async (registry: Target, tag: string): Promise<Buffer> =>
+  await readAll(await ask(registry, `${BASE}/manifests/${tag}`));
+
+export interface BlobSource {
+  /** Gets the size of the layers that this node lacks, and may refuse it. */
+  readonly checkRoom: (bytes: number) => Promise<void>;
+  readonly open: (blob: Blob) => Promise<Readable>;
+}
+
+export async function copyImage(host: string, tag: string, checkRoom: BlobSource['checkRoom']): Promise<void> {
   const peer = peerRegistry(host);
-  const manifest = await readAll(await ask(peer, `${BASE}/manifests/${tag}`));
-  const { config, layers } = v.parse(Manifest, JSON.parse(manifest.toString()));
+  await storeImage(tag, await readManifest(peer, tag), {
+    checkRoom,
+    open: ({ digest }) => ask(peer, `${BASE}/blobs/${digest}`, { idleMs: MINUTE / 4 }),
+  });
+}
+
+/** Stores the layers that this node lacks, and then the manifest. The registry checks their digests. */
+export async function storeImage(tag: string, manifest: Buffer, source: BlobSource): Promise<void> {
   const lacking = [];
-  for (const blob of [config, ...layers])
+  for (const blob of blobsOf(manifest.toString()))
     if (!(await answersOk(OWN_REGISTRY, `${BASE}/blobs/${blob.digest}`, { method: 'HEAD' }))) lacking.push(blob);
-  await checkRoom(lacking.reduce((sum, { size }) => sum + size, 0));
+  await source.checkRoom(lacking.reduce((sum, { size }) => sum + size, 0));
   for (const { digest, size } of lacking) {
     const upload = (await ask(OWN_REGISTRY, `${BASE}/blobs/uploads/`, { method: 'POST' })).resume();
     const { pathname, search } = new URL(upload.headers.location ?? '');
-    const body = await ask(peer, `${BASE}/blobs/${digest}`, { idleMs: MINUTE / 4 });
+    const body = await source.open({ digest, size });
     const put = { method: 'PUT', headers: { 'content-length': size }, body } as const;
     (await ask(OWN_REGISTRY, `${pathname}${search}&digest=${digest}`, put).finally(() => body.destroy())).resume();
   }

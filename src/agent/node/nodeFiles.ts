@@ -1,7 +1,7 @@
 /** How a node is configured. The files of Debian's packages stay as they are, except for Docker's daemon.json. */
 import { ACME_HOOK } from '../https/uacme';
 import { GIT_FILES } from '../git/sshd';
-import { OWN_REGISTRY, REGISTRY_CONFIG, REGISTRY_USER } from '../images/registry';
+import { OWN_REGISTRY, REGISTRY_CONFIG, REGISTRY_FOLDER, REGISTRY_USER } from '../images/registry';
 import { readNodeKind } from '../limits/budget';
 import { BUILD_SLICE } from '../limits/groups';
 import { limitFiles, RUNTIME_PATH } from '../limits/limitFiles';
@@ -56,7 +56,7 @@ const REGISTRY_SETTINGS = {
   version: '0.1',
   log: { level: 'error', accesslog: { disabled: true } },
   storage: {
-    filesystem: { rootdirectory: '/var/lib/docker-registry' },
+    filesystem: { rootdirectory: REGISTRY_FOLDER },
     delete: { enabled: true },
     maintenance: { uploadpurging: { enabled: true, age: '2h', interval: '1h', dryrun: false } },
   },

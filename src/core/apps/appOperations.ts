@@ -27,6 +27,8 @@ export interface AppOperations extends Disposable {
   appsOf(clusterId: string): ClusterApps | undefined;
   /** The last known details. While calls go on, they are kept up to date. */
   detailsOf(clusterId: string, app: string): AppDetails | undefined;
+  /** For other operations that have changed an app. */
+  reread(clusterId: string): void;
   rulesOf(clusterId: string): AppRules;
   readonly folders: FolderOperations;
 
@@ -157,6 +159,7 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
     folders: createFolderOperations(parts, (id) => void watch.reread(id)),
     https: createHttpsOperations(parts, (id) => void watch.reread(id)),
 
+    reread: (id) => void watch.reread(id),
     list,
     readDetails: (id, app, signal) =>
       read(id, signal, (apps, run) => apps.readDetails(run, app)).catch(explain(id, app, signal)),

@@ -20,6 +20,8 @@ export interface App {
   /** Only the other apps of the cluster reach it. */
   readonly isPrivate?: true;
   readonly internalName?: string;
+  /** It was restored, and the user has yet to say that the old cluster is gone. */
+  readonly isPaused?: true;
 }
 
 export interface AppProcess {

@@ -51,6 +51,8 @@ export interface BackupStatus {
   readonly problem?: string | undefined;
   /** Why no expired backup has been deleted for a day or more. */
   readonly expiryProblem?: string | undefined;
+  /** The backups also hold what the apps are. The user has to agree to that if they began with release 0.3.0. */
+  readonly includesApps?: boolean | undefined;
   /** Absent with the agents of release 0.3.0. */
   readonly databases?: readonly DatabaseBackups[] | undefined;
 }

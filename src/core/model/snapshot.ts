@@ -1,6 +1,7 @@
 import type { ActiveFault } from '../../../practice/src/protocol';
 import type { RedisSnapshot } from './redis';
 import type { AbilityFields } from './abilities';
+import type { BackupStatus } from './backups';
 import type { PlatformName } from './cluster';
 import type { Exposure } from './exposure';
 import type { DatabaseSnapshot } from './databases';
@@ -215,6 +216,8 @@ export interface ClusterSnapshot {
   readonly quorum?: QuorumSnapshot;
   /** Absent until the first Add Database. */
   readonly database?: DatabaseSnapshot;
+  /** Absent: backups are not set up. `database` has them too, if the cluster has one. */
+  readonly backups?: BackupStatus;
   /** One for each app that has a Redis. Absent until the first Add Redis. */
   readonly redis?: readonly RedisSnapshot[];
   /** Absent while alerts are off. */

@@ -1,4 +1,5 @@
 import type { Backup, Bucket, TestedDatabase } from '../model/backups';
+import type { ClusterRestores } from './clusterRestores';
 import type { Restores } from './restores';
 import type { Run } from './step';
 
@@ -10,8 +11,8 @@ export interface StoredBackup {
 }
 
 /** Where a bucket is optional, the default is the cluster's own. A call with a bucket may reject with wrongPassphrase. */
-export interface Backups extends Restores {
-  /** Takes a first backup, and only then replaces the cluster's settings. */
+export interface Backups extends Restores, ClusterRestores {
+  /** Takes a first backup, and only then replaces the cluster's settings. A cluster's first setup includes the apps. */
   setUp(run: Run, bucket: Bucket): Promise<void>;
   /** The backups of all clusters that use the bucket, newest first. */
   list(run: Run, bucket?: Bucket): Promise<readonly Backup[]>;

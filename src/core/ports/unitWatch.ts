@@ -47,6 +47,7 @@ export interface Units extends Required<
 > {
   readonly platform?: ClusterSnapshot['platform'];
   readonly database?: ClusterSnapshot['database'];
+  readonly backups?: ClusterSnapshot['backups'];
   readonly redis?: ClusterSnapshot['redis'];
   readonly alerts?: ClusterSnapshot['alerts'];
   readonly production?: ClusterSnapshot['production'];

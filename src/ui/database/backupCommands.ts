@@ -2,6 +2,7 @@ import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { BACKUP_SCHEDULE, describeRestoreTest, parseBucketUrl, type Bucket } from '../../core/model/backups';
+import { APP_BACKUP_CONTENTS } from '../../core/model/clusterBackups';
 import { invalidInput } from '../../core/model/errors';
 import { formatSize } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
@@ -18,10 +19,10 @@ import type { Call, TargetOptions } from '../target';
 import { askForBucket, BUCKET_ARGUMENTS, readBucket, readOptionalBucket } from './askForBucket';
 import { findDatabase, WITH_DATABASES } from './findDatabase';
 import { showKeptData } from './keptData';
+import { endPause, restoreCluster } from './restoreCluster';
 import { chooseBackup, restoreDatabase } from './restoreDatabase';
 
 const CLUSTERS: TargetOptions = {
-  ...WITH_DATABASES,
   question: "Which cluster's backups do you mean?",
   needs: 'databases',
 };
@@ -54,7 +55,7 @@ async function savePassphrase({ id }: ClusterSnapshot, { url, passphrase }: Buck
 
 /** The backups that the cluster has taken so far keep their passphrase, but the cluster and this computer forget it. */
 async function mayChangePassphrase(core: Operator, cluster: ClusterSnapshot, bucket: Bucket): Promise<boolean> {
-  const before = cluster.database?.backups?.url;
+  const before = cluster.backups?.url;
   if (before === undefined || before === parseBucketUrl(bucket.url)) return true;
   const found = await withProgress('Reading the passphrase', ({ signal }) =>
     core.backups.findPassphrase(cluster.id, signal),
@@ -68,7 +69,7 @@ async function mayChangePassphrase(core: Operator, cluster: ClusterSnapshot, buc
 }
 
 async function askForSettings(core: Operator, cluster: ClusterSnapshot): Promise<Bucket | undefined> {
-  const opened = await askForBucket(core, cluster.id, 'Set Up Backups', cluster.database?.backups?.url);
+  const opened = await askForBucket(core, cluster.id, 'Set Up Backups', cluster.backups?.url);
   if (opened === undefined || !(await mayChangePassphrase(core, cluster, opened.bucket))) return undefined;
   return opened.isPassphraseSaved || (await savePassphrase(cluster, opened.bucket)) ? opened.bucket : undefined;
 }
@@ -79,14 +80,24 @@ const setUp = clusterCommand(CLUSTERS, [...BUCKET_ARGUMENTS, 'confirmed'], async
   await withProgress(`Taking the first backup of ${cluster.name}`, (context) =>
     core.backups.setUp(cluster.id, bucket, context),
   );
-  tell(call, `The databases of ${cluster.name} are backed up. ${BACKUP_SCHEDULE}`);
+  const isWhole = core.snapshots().find(({ id }) => id === cluster.id)?.backups?.includesApps === true;
+  tell(call, `The ${isWhole ? 'apps and ' : ''}databases of ${cluster.name} are backed up. ${BACKUP_SCHEDULE}`);
 });
 
-const backUpNow = clusterCommand(CLUSTERS, [], async (core, { id, name }, call) => {
-  await withProgress(`Backing up the databases of ${name}`, (context) =>
-    core.ask(id, 'databases', 'backUpNow', {}, context),
+const backUpNow = clusterCommand(CLUSTERS, [], async (core, { id, name, backups }, call) => {
+  const what = `${backups?.includesApps === true ? 'apps and ' : ''}databases of ${name}`;
+  await withProgress(`Backing up the ${what}`, (context) => core.ask(id, 'databases', 'backUpNow', {}, context));
+  tell(call, `The ${what} are backed up.`);
+});
+
+const includeApps = clusterCommand(CLUSTERS, ['confirmed'], async (core, { id, name }, call) => {
+  const detail = `The backups then also hold ${APP_BACKUP_CONTENTS}. Restore Cluster needs them to bring the apps back.\n\nThey are encrypted like the databases, so anyone with the bucket's key and the passphrase can read them. The images take room in the bucket. Provider tokens are never included.`;
+  if (call.by === 'program') call.args.confirmed('Sending configuration and images to the bucket');
+  else if (!(await confirm(`Include the apps in the backups of ${name}?`, detail, 'Include Apps'))) return;
+  await withProgress(`Backing up the apps of ${name}`, (context) =>
+    core.ask(id, 'databases', 'includeAppsInBackups', {}, context),
   );
-  tell(call, `The databases of ${name} are backed up.`);
+  tell(call, `The apps and databases of ${name} are backed up.`);
 });
 
 const stop = clusterCommand(CLUSTERS, ['confirmed'], async (core, { id, name }, call) => {
@@ -99,7 +110,7 @@ const stop = clusterCommand(CLUSTERS, ['confirmed'], async (core, { id, name }, 
   );
 });
 
-const testRestore = clusterCommand(CLUSTERS, [], async (core, { id, name }, call) => {
+const testRestore = clusterCommand({ ...CLUSTERS, ...WITH_DATABASES }, [], async (core, { id, name }, call) => {
   const tests = await withProgress(`Testing the backups of ${name}`, (context) =>
     core.backups.testRestore(id, context),
   );
@@ -179,6 +190,9 @@ const download: Command = async (services, call) => {
 export const backupCommands: Readonly<Record<string, Command>> = {
   'deis.database.setUpBackups': setUp,
   'deis.database.backUpNow': backUpNow,
+  'deis.database.includeApps': includeApps,
+  'deis.cluster.restore': restoreCluster,
+  'deis.cluster.endPause': endPause,
   'deis.database.testRestore': testRestore,
   'deis.database.listBackups': list,
   'deis.database.copyBackupPassphrase': copyPassphrase,

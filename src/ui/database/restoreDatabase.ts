@@ -11,6 +11,7 @@ import type { Command, Services } from '../calls/services';
 import { choose, confirm, showInfo } from '../dialogs';
 import { withProgress } from '../progress';
 import { askForBucket, BUCKET_ARGUMENTS, readOptionalBucket } from './askForBucket';
+import { formatTime } from './describeClusterRestore';
 import { findDatabase } from './findDatabase';
 import { finishRestore, tellHowToFinish, UNDO_OR_FINISH } from './finishRestore';
 import { askForRoom, chooseKept, titleOf } from './keptData';
@@ -35,8 +36,7 @@ function readRequest(args: Arguments): { source: RestoreSource; choices: Restore
   return { source: readSource(args), choices: { allowMissing: args.boolean('allowMissing', false), deleteKept } };
 }
 
-const timeOf = ({ takenAt }: Backup): string =>
-  new Date(takenAt).toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'short' });
+const timeOf = ({ takenAt }: Backup): string => formatTime(takenAt);
 
 /** With `clusterId`, that cluster's own backups come first, and the others are flagged. */
 export async function chooseBackup(
@@ -44,7 +44,7 @@ export async function chooseBackup(
   title: string,
   clusterId?: string,
 ): Promise<Backup | undefined> {
-  if (backups.length === 0) throw invalidInput('The bucket has no backups. Check its address, including the folder.');
+  if (backups.length === 0) throw invalidInput('The bucket has no backups of databases. Check its address, including the folder.');
   const isForeign = ({ cluster }: Backup): boolean => clusterId !== undefined && cluster !== clusterId;
   const items = backups
     .toSorted((a, b) => Number(isForeign(a)) - Number(isForeign(b)))

@@ -62,7 +62,7 @@ const add = ({ core, cluster, app }: FoundApp, request: Omit<FolderRequest, 'app
 
 async function askForStorage({ cluster }: FoundApp, folder: SharedFolder | undefined): Promise<Storage | undefined> {
   if (folder === undefined ? isOnComputer(cluster) : folder.location === undefined) return { kind: 'local' };
-  const backups = cluster.database?.backups?.url;
+  const backups = cluster.backups?.url;
   const items = [
     ...(folder === undefined
       ? []

@@ -116,6 +116,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
       ...describeJobTrouble(app),
       healths.length === 0 ? 'no processes' : summarizeBriefly(healths),
       ...(app.isPrivate === true ? ['private'] : []),
+      ...(app.isPaused === true ? ['paused'] : []),
     ].join(' · '),
     icon: isBuilding
       ? BUILDING_ICON

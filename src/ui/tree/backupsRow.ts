@@ -2,11 +2,15 @@ import {
   BACKUP_SCHEDULE,
   describeRestoreTest,
   findBackupTrouble,
+  type BackupStatus,
   type DatabaseBackups,
   type RestoreTest,
 } from '../../core/model/backups';
+import { PAUSE_RULES } from '../../core/model/clusterBackups';
 import type { DatabaseSnapshot } from '../../core/model/databases';
-import { capitalize, formatAge } from '../../core/model/format';
+import { capitalize, formatAge, joinNames } from '../../core/model/format';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { Operator } from '../../core/operator';
 import { Target } from '../target';
 import { groupIcon, PROBLEM_ICON } from './icons';
 import { Row } from './row';
@@ -37,7 +41,7 @@ function describeDatabase({ app, problem, restoreTest }: DatabaseBackups, isPost
     : test;
 }
 
-export function backupsRow(clusterId: string, { backups, isCurrent }: DatabaseSnapshot): Row {
+export function backupsRow(clusterId: string, { backups, isCurrent }: Pick<DatabaseSnapshot, 'isCurrent'> & { readonly backups?: BackupStatus | undefined }): Row {
   const target = new Target(clusterId);
   const facts = { id: `${clusterId}/databases/backups`, target };
   if (backups === undefined)
@@ -70,11 +74,45 @@ export function backupsRow(clusterId: string, { backups, isCurrent }: DatabaseSn
       'Backups',
       [
         ['Bucket', url],
+        ['Contents', backups.includesApps === true ? 'apps and databases' : 'databases only'],
         ['Last backup', new Date(lastAt).toLocaleString()],
       ],
       problem ?? BACKUP_SCHEDULE,
       expiryProblem,
       ...(databases ?? []).map((database) => describeDatabase(database, problem === undefined)),
     ),
+  });
+}
+
+/** The rows of a cluster about its backups. With a database, the Backups row is below Databases instead. */
+export function clusterBackupRows({ id, backups, database, state }: ClusterSnapshot): Row[] {
+  if (backups === undefined) return [];
+  const isCurrent = ['healthy', 'degraded', 'atRisk'].includes(state);
+  const rows = database?.isSetUp === true ? [] : [backupsRow(id, { backups, isCurrent })];
+  if (backups.includesApps === true) return rows;
+  const target = new Target(id);
+  const offer = new Row({
+    id: `${id}/includeApps`,
+    label: 'Include apps in backups…',
+    icon: groupIcon('archive', 'stale'),
+    target,
+    tooltip: "The backups hold only databases, so Restore Cluster can't bring the apps back. Click to add them.",
+    command: { command: 'deis.database.includeApps', title: 'Include Apps in Backups', arguments: [target] },
+  });
+  return [...rows, offer];
+}
+
+export function pauseRow({ id }: ClusterSnapshot, { apps }: Operator): Row | undefined {
+  const paused = apps.appsOf(id)?.apps.flatMap((app) => (app.isPaused ? app.id : [])) ?? [];
+  if (paused.length === 0) return undefined;
+  const target = new Target(id);
+  return new Row({
+    id: `${id}/pause`,
+    label: 'Paused after a restore',
+    description: joinNames(paused, 3),
+    icon: PROBLEM_ICON,
+    target,
+    tooltip: `${PAUSE_RULES} No backups expire. Click when the old cluster is gone.`,
+    command: { command: 'deis.cluster.endPause', title: 'End Pause After Restore', arguments: [target] },
   });
 }

@@ -17,6 +17,7 @@ import { clusterContext } from './rowContext';
 import { securityRow } from './securityRows';
 import { setupRow } from './setupRows';
 import { tooltip } from './tooltip';
+import { clusterBackupRows, pauseRow } from './backupsRow';
 import { databasesRow } from './databaseRows';
 import { describeSlowdown, describeSpeed } from '../speedWords';
 import * as vscode from 'vscode';
@@ -103,8 +104,10 @@ function clusterChildren(
     problemRow(cluster),
     setupRow(cluster, note),
     operator && productionRow(cluster, operator),
+    operator && pauseRow(cluster, operator),
     operator && appsRow(cluster, operator),
     operator && databasesRow(cluster, operator),
+    ...clusterBackupRows(cluster),
     redisSection(cluster),
     nodesRow(cluster),
     isBuilding ? undefined : platformRow(cluster),

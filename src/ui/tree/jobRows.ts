@@ -34,7 +34,7 @@ function describeNext({ nextAt }: ScheduledJob): string {
   return `next in ${ms < 90_000 ? '1 min' : formatAge(ms)}`;
 }
 
-function jobRow(cluster: ClusterSnapshot, app: string, job: ScheduledJob): Row {
+function jobRow(cluster: ClusterSnapshot, { id: app, isPaused }: App, job: ScheduledJob): Row {
   const { name, command, schedules, nextAt, runningSince, last, missed } = job;
   const state = stateOfJob(job);
   const states = new Set([...(runningSince === undefined ? [] : ['running']), state]);
@@ -50,7 +50,7 @@ function jobRow(cluster: ClusterSnapshot, app: string, job: ScheduledJob): Row {
     tooltip: tooltip(
       command,
       [
-        ['Schedule', schedules.join('; ') || 'paused by "maintenance" in app.json'],
+        ['Schedule', schedules.join('; ') || (isPaused ? 'paused after a restore' : 'paused by "maintenance" in app.json')],
         ['Next run', nextAt === undefined ? undefined : formatUtc(nextAt)],
         ['Running since', runningSince === undefined ? undefined : formatUtc(runningSince)],
         [
@@ -78,7 +78,7 @@ export function jobRows(cluster: ClusterSnapshot, app: App): Row[] {
       icon: groupIcon('calendar', healthsOfJobs(app)[0]),
       tooltip: 'The "cron" list of app.json. The cluster runs these jobs even when VS Code is closed.',
       isExpanded: true,
-      children: () => jobs.map((job) => jobRow(cluster, id, job)),
+      children: () => jobs.map((job) => jobRow(cluster, app, job)),
     }),
   ];
 }

@@ -1,4 +1,4 @@
-/** A restic repository in the user's bucket. Each snapshot holds the dump of one database, as /APP.dump. */
+/** A restic repository in the user's bucket. A snapshot holds the dump of one database, as /APP.dump, or the apps. */
 import * as v from 'valibot';
 import {
   adviseOnService,
@@ -7,16 +7,21 @@ import {
   type Backup,
   type Bucket,
 } from '../../../core/model/backups';
+import type { ClusterBackup } from '../../../core/model/clusterBackups';
 import { AgentError, hasCode } from '../../errors';
 import { readAll, readJson } from '../../system/http';
-import { outputOf, type RunOptions } from '../../system/program';
+import { outputOf, runProgram, type RunOptions } from '../../system/program';
 import { MINUTE, within } from '../../system/timing';
+import { addPackage } from '../../upkeep/apt';
 import { PG_DUMP, runInBackground } from '../programs';
 import type { Author } from './author';
 import { dumpGivingWay, explainDump } from './giveWay';
 
 /** Tells our snapshots from others that the user keeps in the same repository. */
 const TAG = 'deis-database';
+/** Release 0.3.0 neither lists nor expires the snapshots with this tag. */
+const APPS_TAG = 'deis-apps';
+const LIFETIME = 'lifetime-';
 const EXIT = { noRepository: 10, locked: 11, wrongPassword: 12 } as const;
 const RETRY = /returned error, retrying after \S+ (.*)/;
 /** For work that the next backup repeats anyway. */
@@ -27,8 +32,11 @@ const Snapshot = v.object({
   time: v.string(),
   hostname: v.string(),
   paths: v.array(v.string()),
+  tags: v.optional(v.array(v.string()), []),
   summary: v.optional(v.object({ total_bytes_processed: v.number() })),
 });
+
+export type TaggedBackup = Backup & { readonly lifetime: string | undefined };
 
 export class Repository {
   constructor(
@@ -43,6 +51,8 @@ export class Repository {
    * @throws AgentError notFound if the bucket has no repository, loginRejected if the passphrase is wrong
    */
   async open(): Promise<void> {
+    // A node without a database gets restic when it first needs it.
+    if ((await runProgram(['sh', '-c', 'command -v restic'])) !== 0) await addPackage('restic');
     await this.#runBriefly(['cat', 'config', '--no-lock']);
   }
 
@@ -70,15 +80,22 @@ export class Repository {
    * @throws AgentError busy if the same call may succeed a little later
    */
   async backUp(app: string, database: string, { cluster, tag }: Author, lifetime?: string): Promise<void> {
-    const tags = [TAG, tag, ...(lifetime === undefined ? [] : [`lifetime-${lifetime}`])];
+    const tags = [TAG, tag, ...(lifetime === undefined ? [] : [LIFETIME + lifetime])];
     const labels = [`--host=${cluster}`, `--tag=${tags.join()}`, `--stdin-filename=${app}.dump`];
     const words = ['backup', '--retry-lock=1m', '--force', ...labels, '--stdin-from-command', '--', ...PG_DUMP];
     await dumpGivingWay(database, this.signal, (options) => this.#run([...words, '--compress=0'], options));
   }
 
+  /** The files are new hard links each time, so only their size and time show that they are unchanged. Layers are compressed already. */
+  async backUpApps(paths: readonly string[], { cluster, tag }: Author): Promise<void> {
+    const options = ['--retry-lock=1m', '--ignore-inode', '--compression=off', '--read-concurrency=1', '--no-scan'];
+    await this.#run(['backup', ...options, `--host=${cluster}`, `--tag=${APPS_TAG},${tag}`, ...paths]);
+  }
+
   async expire({ tag }: Author): Promise<void> {
     const policy = [`--keep-last=${KEPT_BACKUPS.newest}`, `--keep-daily=${KEPT_BACKUPS.days}`];
-    await this.#run(['forget', BRIEF_WAIT, `--tag=${TAG},${tag}`, '--group-by=paths,tags', ...policy]);
+    const own = [TAG, APPS_TAG].map((kind) => `--tag=${kind},${tag}`);
+    await this.#run(['forget', BRIEF_WAIT, ...own, '--group-by=paths,tags', ...policy]);
   }
 
   /** Deletes the data that no snapshot uses. */
@@ -91,24 +108,40 @@ export class Repository {
     return this.#list([`--tag=${TAG}`, ...ids]);
   }
 
+  listOfCluster(cluster: string): Promise<TaggedBackup[]> {
+    return this.#list([`--tag=${TAG}`, `--host=${cluster}`]);
+  }
+
+  async listApps(): Promise<ClusterBackup[]> {
+    return (await this.#snapshots([`--tag=${APPS_TAG}`])).map(({ id, cluster, takenAt }) => ({ id, cluster, takenAt }));
+  }
+
   async findNewest(app: string, { tag }: Author): Promise<Backup | undefined> {
     return (await this.#list([`--tag=${TAG},${tag}`, `--path=/${app}.dump`]))[0];
   }
 
-  async #list(filters: readonly string[]): Promise<Backup[]> {
+  async #list(filters: readonly string[]): Promise<TaggedBackup[]> {
+    return (await this.#snapshots(filters)).flatMap(({ id, cluster, takenAt, paths, tags, summary }) => {
+      const app = /^\/([\w.-]+)\.dump$/.exec(paths[0] ?? '')?.[1];
+      const lifetime = tags.find((tag) => tag.startsWith(LIFETIME))?.slice(LIFETIME.length);
+      return app === undefined ? [] : { id, app, cluster, takenAt, bytes: summary?.total_bytes_processed ?? 0, lifetime };
+    });
+  }
+
+  async #snapshots(filters: readonly string[]) {
     const found = await readJson(this.#read(['snapshots', '--json', ...filters]));
     return v
       .parse(v.array(Snapshot), found ?? [])
-      .flatMap(({ id, time, hostname, paths, summary }) => {
-        const app = /^\/([\w.-]+)\.dump$/.exec(paths[0] ?? '')?.[1];
-        const bytes = summary?.total_bytes_processed ?? 0;
-        return app === undefined ? [] : { id, app, cluster: hostname, takenAt: Date.parse(time), bytes };
-      })
+      .map(({ time, hostname, ...rest }) => ({ ...rest, cluster: hostname, takenAt: Date.parse(time) }))
       .sort((a, b) => b.takenAt - a.takenAt);
   }
 
   readDump({ id, app }: Backup): AsyncGenerator<Buffer> {
-    return this.#read(['dump', id, `/${app}.dump`]);
+    return this.readFile(id, `/${app}.dump`);
+  }
+
+  readFile(id: string, path: string): AsyncGenerator<Buffer> {
+    return this.#read(['dump', id, path]);
   }
 
   /** Without a lock, so that a key that may only read is enough. */

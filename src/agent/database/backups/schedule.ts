@@ -1,19 +1,23 @@
-/** The hourly backup. Every agent runs this loop, and the primary's acts. The times are in Swarm, so a new primary continues from them. */
+/** The hourly backup. Every agent runs this loop, and the primary's acts, or without a database the leader's. The times are in Swarm, so the next one continues from them. */
 import { existsSync } from 'node:fs';
 import { databaseNameOf } from '../../../protocol/appDatabases';
 import type { Agent } from '../../apps/agent';
+import { hasPausedApp } from '../../apps/pause';
 import type { BackupsRecord, History } from '../../../protocol/backups';
+import { CLUSTER_RESTORE_VERSION } from '../../../protocol/clusterRestores';
 import { readState, type State } from '../../cluster/records';
+import { requireAgents } from '../../cluster/versions';
 import { AgentError, hasCode, messageOf } from '../../errors';
 import type { Stream } from '../../stream';
 import type { Input } from '../../../protocol';
 import { log, MINUTE, Queue, within } from '../../system/timing';
 import { listAppDatabases, readStoredNames } from '../apps/appDatabases';
-import { isPrimary } from '../primary';
+import { hasDatabase, isPrimary } from '../primary';
 import { authorOf, lifetimeOf, type Author } from './author';
 import { CACHE, limitCache, removeCache } from './cache';
 import { GaveWay } from './giveWay';
 import { Repository } from './repository';
+import { saveApps } from './saveApps';
 import { DAY, hasPassed, HOUR, readSettings, removeSettings, storeSettings, updateSettings } from './settings';
 
 const RETRY_MS = { failed: 10 * MINUTE, postponed: 2 * MINUTE } as const;
@@ -24,6 +28,9 @@ const LONGEST_HOURS = 6;
 const TRIES_FOR_USER = 3;
 
 const oneAtATime = new Queue();
+
+/** Stands where messages name a database. */
+const APPS = 'the apps';
 
 type Times = Pick<History, 'lastAt' | 'triedAt' | 'problem' | 'postponedAt'>;
 
@@ -36,6 +43,7 @@ export const isBackupDue = (times: Times, time: number): boolean =>
 
 /** The databases that exist now. */
 async function readHistories(state: State, known: readonly History[] = []): Promise<History[]> {
+  if (!hasDatabase(state)) return [];
   return listAppDatabases({ ...state, databases: [] }, await readStoredNames()).map(({ app }) => {
     const lifetime = lifetimeOf(state, app);
     return known.find((each) => each.app === app && each.lifetime === lifetime) ?? { app, lifetime };
@@ -48,12 +56,16 @@ const describeFailures = (failed: readonly Pick<History, 'app' | 'problem'>[]): 
     .map(({ app, problem }) => `The backup of ${app} failed. ${problem}`)
     .join(' ') || undefined;
 
-/** The record's own `lastAt` and `problem` stand for all databases. */
-const summarize = (record: BackupsRecord, databases: History[]): Partial<BackupsRecord> => ({
-  databases,
-  lastAt: Math.min(record.triedAt, ...databases.map(({ lastAt = record.lastAt }) => lastAt)),
-  problem: describeFailures(databases.filter((each) => each.problem !== undefined && !isPostponed(each, Date.now()))),
-});
+/** The record's own `lastAt` and `problem` stand for all databases and the apps. */
+function summarize(record: BackupsRecord, databases = record.databases ?? [], apps = record.apps): Partial<BackupsRecord> {
+  const all = [...databases, ...(apps === undefined ? [] : [{ ...apps, app: APPS }])];
+  return {
+    databases,
+    apps,
+    lastAt: Math.min(record.triedAt, ...all.map(({ lastAt = record.lastAt }) => lastAt)),
+    problem: describeFailures(all.filter((each) => each.problem !== undefined && !isPostponed(each, Date.now()))),
+  };
+}
 
 function inTime<T>(signal: AbortSignal, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const late = new AgentError('failed', `It did not finish within ${LONGEST_HOURS} hours.`);
@@ -65,6 +77,8 @@ interface Round {
   readonly author: Author;
   readonly signal: AbortSignal;
   readonly isForUser: boolean;
+  /** False while restored apps are paused. The old cluster may use the same bucket, and must find its locks and data untouched. */
+  readonly mayDelete: boolean;
 }
 
 const repositoryOf = ({ settings }: Round, signal: AbortSignal): Repository =>
@@ -81,6 +95,31 @@ async function backUpOne(round: Round, { app, lifetime }: History): Promise<void
       if (!(error instanceof GaveWay && round.isForUser && tries < TRIES_FOR_USER)) throw error;
     }
   }
+}
+
+const backUpApps = (round: Round): Promise<void> =>
+  inTime(round.signal, (limited) => saveApps(repositoryOf(round, limited), round.author));
+
+/** Resolves with the new times. */
+async function attempt({ signal }: Round, before: Times, startedAt: number, work: Promise<void>): Promise<Times> {
+  try {
+    await work;
+    return { lastAt: startedAt, problem: undefined, postponedAt: undefined };
+  } catch (error) {
+    signal.throwIfAborted();
+    const postponedAt = before.postponedAt ?? (hasCode(error, 'busy') && !before.problem ? Date.now() : undefined);
+    return { problem: messageOf(error), postponedAt };
+  }
+}
+
+/** Resolves with its failure, if any. It comes after the dumps, so that a large image never delays them. */
+async function backUpAppsInRound(round: Round, settings: BackupsRecord, startedAt: number): Promise<History[]> {
+  const note = (times: Times) =>
+    updateSettings(settings, (record) => summarize(record, undefined, record.apps && { ...record.apps, ...times }));
+  await note({ triedAt: startedAt });
+  const outcome = await attempt(round, settings.apps ?? {}, startedAt, backUpApps(round));
+  await note(outcome);
+  return outcome.problem === undefined ? [] : [{ app: APPS, ...outcome }];
 }
 
 /** Its failure is not that of a backup. */
@@ -122,20 +161,13 @@ async function backUpEach(round: Round, settings: BackupsRecord, state: State): 
   const change = (edit: (history: History) => History | []) =>
     updateSettings(settings, (record) => summarize(record, (record.databases ?? []).flatMap(edit)));
   const repository = repositoryOf(round, round.signal);
-  const prepare = () => repository.open().then(() => repository.unlock());
+  const prepare = () => repository.open().then(() => (round.mayDelete ? repository.unlock() : undefined));
 
   await prepare();
   if (due.length === 0) await change((each) => each);
   const failed: History[] = [];
   for (const history of due) {
-    let outcome: Partial<History> = { lastAt: startedAt, problem: undefined, postponedAt: undefined };
-    try {
-      await backUpOne(round, history);
-    } catch (error) {
-      round.signal.throwIfAborted();
-      const postponedAt = history.postponedAt ?? (hasCode(error, 'busy') && !history.problem ? Date.now() : undefined);
-      outcome = { problem: messageOf(error), postponedAt };
-    }
+    const outcome = await attempt(round, history, startedAt, backUpOne(round, history));
     const hasFailed = outcome.problem !== undefined;
     const isGone = hasFailed && !(await readStoredNames()).includes(databaseNameOf(history.app));
     const stored = await change((each) => (each.app !== history.app ? each : isGone ? [] : { ...each, ...outcome }));
@@ -144,13 +176,17 @@ async function backUpEach(round: Round, settings: BackupsRecord, state: State): 
     // If the bucket is the cause, restic would spend 15 minutes on each further database.
     if (hasFailed) await prepare();
   }
-  if (failed.length < due.length) await expire(round, settings);
+  // The apps follow each new dump, so that a restore finds the release that goes with it.
+  const areAppsDue =
+    settings.apps !== undefined && (round.isForUser || failed.length < due.length || isBackupDue(settings.apps, startedAt));
+  if (areAppsDue) failed.push(...(await backUpAppsInRound(round, settings, startedAt)));
+  if (round.mayDelete && failed.length < due.length + Number(areAppsDue)) await expire(round, settings);
   return failed;
 }
 
 async function backUpAndExpire(signal: AbortSignal, isForUser: boolean): Promise<void> {
   const [settings, state] = await Promise.all([readSettings(), readState()]);
-  const round = { settings, author: authorOf(state, settings.cluster), signal, isForUser };
+  const round = { settings, author: authorOf(state, settings.cluster), signal, isForUser, mayDelete: !hasPausedApp(state) };
   const failed = await backUpEach(round, settings, state)
     .catch(async (error: unknown) => {
       if (!signal.aborted) await updateSettings(settings, () => ({ problem: messageOf(error) }));
@@ -164,6 +200,7 @@ async function backUpAndExpire(signal: AbortSignal, isForUser: boolean): Promise
 /** A destroyed database must leave the record soon, and so must its problems. Agents of version 2 kept no histories. */
 const hasWork = (state: State, backups: BackupsRecord, time: number): boolean =>
   isBackupDue(backups, time) ||
+  (backups.apps !== undefined && isBackupDue(backups.apps, time)) ||
   (backups.databases?.some((each) => isBackupDue(each, time) || each.lifetime !== lifetimeOf(state, each.app)) ?? true);
 
 export async function backUpWhenDue({ view, address }: Agent): Promise<void> {
@@ -171,7 +208,7 @@ export async function backUpWhenDue({ view, address }: Agent): Promise<void> {
   if (oneAtATime.length > 0) return;
   if (state.backups === undefined) {
     if (existsSync(CACHE)) await oneAtATime.run(removeCache);
-  } else if (hasWork(state, state.backups, Date.now()) && (await isPrimary(address))) {
+  } else if (hasWork(state, state.backups, Date.now()) && (hasDatabase(state) ? await isPrimary(address) : view.isLeader)) {
     await oneAtATime.run(() => backUpAndExpire(new AbortController().signal, false));
   }
 }
@@ -180,30 +217,43 @@ export async function backUpNow({ view }: Agent, { signal }: Stream): Promise<vo
   await oneAtATime.run(() => backUpAndExpire(signal, true), signal).finally(() => view.refresh());
 }
 
-async function backUpFirst(settings: Input<'setUpBackups'>, signal: AbortSignal): Promise<void> {
+export async function includeAppsInBackups(agent: Agent, stream: Stream): Promise<void> {
+  requireAgents(agent, CLUSTER_RESTORE_VERSION, 'Backing up apps');
+  await updateSettings(await readSettings(), ({ apps = {} }) => ({ apps }));
+  await backUpNow(agent, stream);
+}
+
+async function backUpFirst({ includesApps = false, ...settings }: Input<'setUpBackups'>, signal: AbortSignal): Promise<void> {
   const [state, startedAt] = [await readState(), Date.now()];
-  const round = { settings, author: authorOf(state, settings.cluster), signal, isForUser: true };
+  const round = { settings, author: authorOf(state, settings.cluster), signal, isForUser: true, mayDelete: !hasPausedApp(state) };
+  // A new key or bucket does not stand for the user's consent.
+  const hasApps = state.backups === undefined ? includesApps : state.backups.apps !== undefined;
   const repository = repositoryOf(round, signal);
   await removeCache();
   await repository.openOrCreate();
-  await repository.unlock();
+  if (round.mayDelete) await repository.unlock();
   const [histories, earlierLocks] = [await readHistories(state), await repository.listLocks()];
   const failed: History[] = [];
   for (const history of histories)
     await backUpOne(round, history).catch((error: unknown) => failed.push({ ...history, problem: messageOf(error) }));
+  if (hasApps && failed.length === 0)
+    await backUpApps(round).catch((error: unknown) => failed.push({ app: APPS, problem: messageOf(error) }));
   const problem = describeFailures(failed);
   if (problem !== undefined) throw new AgentError('failed', problem);
   // Expiring takes an exclusive lock. A key that may not delete has left its own locks in the way.
-  await repository.expire(round.author).catch(async (error: unknown) => {
+  if (round.mayDelete) await repository.expire(round.author).catch(async (error: unknown) => {
     if (!hasCode(error, 'busy') || (await repository.listLocks()).some((lock) => !earlierLocks.includes(lock)))
       throw error;
   });
   const times = { lastAt: startedAt, triedAt: startedAt };
   const databases = histories.map((history) => ({ ...history, ...times }));
-  await storeSettings({ kind: 'backups', ...settings, ...times, prunedAt: startedAt, databases });
+  await storeSettings({ kind: 'backups', ...settings, ...times, prunedAt: startedAt, databases, ...(hasApps && { apps: times }) });
 }
 
-export async function setUpBackups({ view }: Agent, { signal }: Stream, input: Input<'setUpBackups'>): Promise<void> {
+export async function setUpBackups(agent: Agent, { signal }: Stream, input: Input<'setUpBackups'>): Promise<void> {
+  const { view } = agent;
+  // An older agent would take no backup as the leader.
+  if (!hasDatabase(await readState())) requireAgents(agent, CLUSTER_RESTORE_VERSION, 'A backup without a database');
   // Until the view has the settings, the loop would take the cache for a leftover.
   await oneAtATime.run(() => backUpFirst(input, signal).then(() => view.refresh()), signal);
 }

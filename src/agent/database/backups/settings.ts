@@ -48,11 +48,12 @@ export async function readBackupPassphrase({ view }: Agent): Promise<Result<'bac
 
 export function describeBackups({ backups }: State): NodeStatus['backups'] {
   if (backups === undefined) return undefined;
-  const { bucket, lastAt, problem, expiry, databases } = backups;
+  const { bucket, lastAt, problem, expiry, databases, apps } = backups;
   return {
     url: bucket.url,
     lastAt,
     problem,
+    includesApps: apps !== undefined,
     // Mostly it is the lock of an interrupted backup, which ends by itself.
     expiryProblem: expiry !== undefined && hasPassed(DAY, expiry.firstAt) ? expiry.problem : undefined,
     databases: databases?.map(({ app, lastAt, problem, restoreTest }) => ({ app, lastAt, problem, restoreTest })),

@@ -7,9 +7,10 @@ import { nextDue } from './schedule';
 /** `id` is the name of the job's record. It stays the same across releases for as long as the command does. */
 export type AppJob = JobDefinition & { readonly id: string; readonly app: string };
 
-export const jobsOf = ({ name: app, releases: [release] }: AppRecord): AppJob[] =>
+export const jobsOf = ({ name: app, releases: [release], pause }: AppRecord): AppJob[] =>
   (release?.cron ?? []).map((job) => ({
     ...job,
+    ...(pause && { schedules: [] }),
     app,
     id: `deis.cron.${createHash('sha256').update(`${app} ${job.command}`).digest('hex').slice(0, 40)}`,
   }));

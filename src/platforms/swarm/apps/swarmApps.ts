@@ -117,7 +117,8 @@ const appOf = ({
   jobs = [],
   folder,
   settings,
-}: Pick<AgentApp, 'name' | 'scale' | 'incidents' | 'isFailing' | 'jobs' | 'folder' | 'settings'>): App => ({
+  isPaused,
+}: Pick<AgentApp, 'name' | 'scale' | 'incidents' | 'isFailing' | 'jobs' | 'folder' | 'settings' | 'isPaused'>): App => ({
   id: name,
   owner: '',
   structure: scale,
@@ -134,6 +135,7 @@ const appOf = ({
   ...(folder && { folder }),
   ...(settings?.isPrivate === true && { isPrivate: true }),
   ...(typeof settings?.internalName === 'string' && { internalName: settings.internalName }),
+  ...(isPaused === true && { isPaused }),
 });
 
 const detailsOf = ({ processes, releases, domains, certificates, configNames, settings }: AgentApp): AppDetails => ({

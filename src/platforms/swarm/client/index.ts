@@ -15,6 +15,7 @@ import {
   type StreamName,
 } from '../../../protocol';
 import { BACKUP_STREAMS } from '../../../protocol/backups';
+import { CLUSTER_RESTORE_STREAMS, CLUSTER_RESTORE_VERSION } from '../../../protocol/clusterRestores';
 import { RESTORE_STREAMS } from '../../../protocol/restores';
 import { LIMITS, oldAgentsMessage } from '../../../protocol/rules';
 import {
@@ -59,9 +60,9 @@ export function routeStream<T>(
   name: StreamName,
   send: (node: NodeConnection, status: NodeStatus) => Promise<T>,
 ): Promise<T> {
-  const { to, waitsForQuorum = false } = declarationOf(name);
+  const { to, waitsForQuorum = false, worksWithoutDatabase = false } = declarationOf(name);
   return asDeclared(run, name, () =>
-    to === 'anyNode' ? onOneAgent(run, send, { needsQuorum: waitsForQuorum }) : onPrimary(run, send),
+    to === 'anyNode' ? onOneAgent(run, send, { needsQuorum: waitsForQuorum }) : onPrimary(run, send, { worksWithoutDatabase }),
   );
 }
 
@@ -79,7 +80,8 @@ async function asDeclared<T>(run: Run, name: keyof Requests, send: () => Promise
     // A new agent checks the versions of all nodes itself. An old one only says that it does not know the request.
     if (feature !== undefined && failedWith(error, 'incompatible'))
       throw new AgentFailure('oldAgents', oldAgentsMessage(feature, 'every node'));
-    if ((name in BACKUP_STREAMS || name in RESTORE_STREAMS) && failedWith(error, 'loginRejected'))
+    const readsBucket = [BACKUP_STREAMS, RESTORE_STREAMS, CLUSTER_RESTORE_STREAMS].some((streams) => name in streams);
+    if (readsBucket && failedWith(error, 'loginRejected'))
       throw new ClusterError(error.message, { code: 'wrongPassphrase' });
     throw error;
   }
@@ -111,16 +113,27 @@ export async function onOneAgent<T>(
   return await withNode(run, name, (node) => work(node, status));
 }
 
+/** The address of the node that takes the backups of a cluster without a database. */
+function findLeader({ agent, members, address }: NodeStatus): string {
+  if (agent.version < CLUSTER_RESTORE_VERSION)
+    throw new AgentFailure('oldAgents', oldAgentsMessage('Using backups without a database', 'every node'));
+  return members.find(({ isLeader, answers }) => isLeader && answers)?.address ?? address;
+}
+
 /** Runs work once, on the node of the database's primary. */
 export async function onPrimary<T>(
   run: Run,
   work: (node: NodeConnection, status: NodeStatus) => Promise<T>,
+  { worksWithoutDatabase = false } = {},
 ): Promise<T> {
   const { name } = await onAnyNode(run, async (node) => {
-    const { database, hasQuorum } = await readStatus(node, run.signal);
-    if (hasQuorum && database === undefined)
+    const status = await readStatus(node, run.signal);
+    const { database, hasQuorum } = status;
+    const isForLeader = worksWithoutDatabase && hasQuorum && database?.isSetUp !== true;
+    const address = isForLeader ? findLeader(status) : database?.primary;
+    if (hasQuorum && database === undefined && !isForLeader)
       throw new AgentFailure('notFound', 'The cluster has no database. Run Add Database first.');
-    const primary = run.journal.data.nodes.find(({ privateAddress = '' }) => privateAddress === database?.primary);
+    const primary = run.journal.data.nodes.find(({ privateAddress = '' }) => privateAddress === address);
     if (primary !== undefined) return primary;
     throw new AgentFailure('noQuorum', 'The database has no primary. Check the nodes, or try again in a minute.');
   });

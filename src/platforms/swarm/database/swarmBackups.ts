@@ -2,6 +2,7 @@ import type { Backups } from '../../../core/ports/backups';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { withNode } from '../../../core/ssh/nodes';
 import { callCluster, routeStream, runStream, streamCluster, type Progress } from '../client';
+import { swarmClusterRestores } from './swarmClusterRestores';
 import { swarmRestores } from './swarmRestores';
 
 const onOutput =
@@ -13,7 +14,7 @@ const decodeTo = (write: (chunk: Buffer) => void) => onOutput((text) => write(Bu
 
 export const swarmBackups: Backups = {
   async setUp(run, bucket) {
-    await streamCluster(run, 'setUpBackups', { bucket, cluster: run.clusterId });
+    await streamCluster(run, 'setUpBackups', { bucket, cluster: run.clusterId, includesApps: true });
   },
   list: async (run, bucket) => (await streamCluster(run, 'listBackups', { bucket })).backups,
   async dump(run, app, write) {
@@ -34,4 +35,5 @@ export const swarmBackups: Backups = {
   },
   readPassphrase: (run) => callCluster(run, 'backupPassphrase', {}),
   ...swarmRestores,
+  ...swarmClusterRestores,
 };

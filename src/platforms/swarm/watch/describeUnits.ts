@@ -47,9 +47,7 @@ export function describeUnits(seen: SwarmSeen | undefined, { nodes, activity, is
     isInstalled: true,
     alerts: seen?.alerts,
     production: seen?.production,
-    database:
-      describeDatabase(databasesIn(current.filter(({ report }) => report.hasAgent)), nodes) ??
-      describeDatabase(databasesIn(reported), nodes, false),
+    ...describeData(current, reported, nodes),
     ...(redis && { redis }),
     trouble: describeTrouble(nodes, current) ?? redisTrouble,
     upkeep: new Map(current.flatMap(({ node, report: { upkeep } }) => (upkeep ? [[node.instanceId, upkeep]] : []))),
@@ -90,6 +88,16 @@ function describeProcesses(reported: readonly Reported[], wanted: SwarmSeen['wan
 }
 
 const databasesIn = (reported: readonly Reported[]) => reported.flatMap(({ report }) => report.database ?? []);
+
+function describeData(current: readonly Reported[], reported: readonly Reported[], nodes: Parameters<typeof describeDatabase>[1]) {
+  const answering = current.filter(({ report }) => report.hasAgent);
+  const database =
+    describeDatabase(databasesIn(answering), nodes) ?? describeDatabase(databasesIn(reported), nodes, false);
+  if (database !== undefined) return { database, backups: database.backups };
+  const all = databasesIn(answering.length > 0 ? answering : reported).flatMap(({ backups }) => backups ?? []);
+  // A node that is cut off still tells of an earlier backup.
+  return { database, backups: all.sort((a, b) => b.lastAt - a.lastAt)[0] };
+}
 
 const redisIn = (reported: readonly Reported[]) => reported.map(({ report }) => report.redis);
 

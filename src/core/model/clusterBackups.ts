@@ -1,0 +1,61 @@
+/** Backups of what the apps are, from which Restore Cluster fills another cluster. Times are in milliseconds since the epoch. */
+
+export const APP_BACKUP_CONTENTS =
+  "each app's configuration with its secrets, its settings, domains, scale, scheduled jobs and current image, as well as the git keys, alerts and certificates";
+export const PAUSE_RULES =
+  'Workers, scheduled jobs and alerts are paused, shared folders in a bucket are read-only, and restored certificates are not renewed.';
+
+export interface ClusterBackup {
+  readonly id: string;
+  /** The id of the cluster that took it. */
+  readonly cluster: string;
+  readonly takenAt: number;
+}
+
+/** An app in a backup, and what a restore into this cluster would do with it. */
+export interface FoundApp {
+  readonly name: string;
+  /**
+   * - `new`: the cluster has nothing of that name.
+   * - `needsData`, `needsStart`: a restore has stopped before or after the databases were loaded.
+   * - `restored`: an earlier restore has finished it.
+   * - `exists`: the cluster has another app of that name, or the data of one.
+   */
+  readonly state: 'new' | 'needsData' | 'needsStart' | 'restored' | 'exists';
+  readonly isPrivate: boolean;
+  /** The names that it brings along. */
+  readonly domains: readonly string[];
+  /** Without `backup`, the bucket has no dump of that database. */
+  readonly databases: readonly {
+    readonly id: string;
+    readonly backup?: { readonly id: string; readonly takenAt: number } | undefined;
+  }[];
+  readonly redis?: { readonly memoryMb: number; readonly isCache: boolean } | undefined;
+  /** Why it gets its configuration and data, but can't be started. */
+  readonly obstacle?: string | undefined;
+  /** What does not come back as it was, in sentences. */
+  readonly notes: readonly string[];
+}
+
+export interface FoundCluster extends ClusterBackup {
+  readonly apps: readonly FoundApp[];
+  /** The databases of that cluster that have dumps but belong to no app of this backup. */
+  readonly otherDatabases: readonly string[];
+}
+
+export const isRestorable = ({ state }: FoundApp): boolean => state !== 'restored' && state !== 'exists';
+
+export interface RestoredApp {
+  readonly name: string;
+  /** `skipped`: it exists. `unfinished`: the notes have the cause, and the same command goes on with it. */
+  readonly outcome: 'restored' | 'skipped' | 'unfinished';
+  /** The HTTP status of its first page, if this restore has started web processes and they have answered. */
+  readonly status?: number | undefined;
+  readonly notes: readonly string[];
+}
+
+export interface RestoredCluster {
+  readonly apps: readonly RestoredApp[];
+  /** The A records that lead the apps' domains to this cluster. A cluster on this computer has none. */
+  readonly records: readonly { readonly name: string; readonly addresses: readonly string[] }[];
+}

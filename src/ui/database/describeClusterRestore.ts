@@ -1,0 +1,64 @@
+/** The texts of Restore Cluster. They are plain text, because the notes quote dumps and the output of apps. */
+import { PAUSE_RULES } from '../../core/model/clusterBackups';
+import type { FoundApp, FoundCluster, RestoredApp, RestoredCluster } from '../../core/model/clusterBackups';
+import { TTL_SECONDS } from '../../core/model/dnsRecords';
+import { joinNames } from '../../core/model/format';
+
+/** A dialog can't scroll. */
+const SHOWN_NOTES = 6;
+
+export const END_PAUSE = 'End Pause After Restore';
+
+export const formatTime = (time: number): string =>
+  new Date(time).toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'short' });
+
+export const STATES: Record<FoundApp['state'], string> = {
+  new: '',
+  needsData: 'unfinished, will be resumed',
+  needsStart: 'unfinished, will be resumed',
+  restored: 'already restored',
+  exists: 'exists here, and is left as it is',
+};
+
+export const describeFound = ({ databases, redis, domains, obstacle }: FoundApp): string =>
+  [
+    ...(obstacle === undefined ? [] : ["can't be started"]),
+    ...databases.map(({ id, backup }) => `database ${id} ${backup ? `from ${formatTime(backup.takenAt)}` : 'missing'}`),
+    ...(redis === undefined ? [] : ['empty Redis']),
+    ...(domains.length === 0 ? [] : [joinNames(domains, 3)]),
+  ].join(' · ');
+
+export function describePlan({ otherDatabases }: FoundCluster, apps: readonly FoundApp[]): string {
+  const notes = [...apps.flatMap(({ obstacle }) => obstacle ?? []), ...apps.flatMap((app) => app.notes)];
+  return [
+    ...notes.slice(0, SHOWN_NOTES),
+    notes.length > SHOWN_NOTES && `The report at the end has ${notes.length - SHOWN_NOTES} more such notes.`,
+    otherDatabases.length > 0 &&
+      `These databases belong to no app of this backup, so only Restore Database brings them back: ${joinNames(otherDatabases)}.`,
+    'The git keys of the old cluster can push to this one. The nodes install PostgreSQL and Redis if the apps need them.',
+    `If the old cluster may still run, restore with a pause. ${PAUSE_RULES}`,
+  ]
+    .filter((paragraph) => paragraph !== false)
+    .join('\n\n');
+}
+
+function describeOutcome({ name, outcome, status }: RestoredApp): string {
+  if (outcome === 'skipped') return `${name} was left as it is.`;
+  if (outcome === 'unfinished') return `${name} is not finished. Remove the cause, then run Restore Cluster again.`;
+  return `${name} is restored${status === undefined ? '' : `, and answers with status ${status}`}.`;
+}
+
+export const describeResult = (title: string, { apps, records }: RestoredCluster, isPaused: boolean): string =>
+  [
+    title,
+    ...apps.map((app) => [describeOutcome(app), ...app.notes.map((note) => `- ${note}`)].join('\n')),
+    records.length > 0 &&
+      [
+        'To send visitors to this cluster, replace the A, AAAA and CNAME records of these names with:',
+        ...records.flatMap(({ name, addresses }) => addresses.map((to) => `${name}. ${TTL_SECONDS} IN A ${to}`)),
+      ].join('\n'),
+    isPaused && `${PAUSE_RULES} When the old cluster is gone, run ${END_PAUSE}.`,
+    'A restore does not set up backups. Run Set Up Backups if this cluster has none, and Add Git Remote to push to it.\n',
+  ]
+    .filter((paragraph) => paragraph !== false)
+    .join('\n\n');

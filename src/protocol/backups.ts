@@ -100,7 +100,11 @@ const plain = { ability: 'databases', changesSnapshot: true, input: Nothing, res
 /** Where `bucket` is optional, the default is the cluster's own. `loginRejected` means a wrong passphrase. */
 export const BACKUP_STREAMS = {
   /** The settings are stored only after a first backup. `includesApps` counts only if the cluster has no backups yet. */
-  setUpBackups: { ...onBackupNode, input: v.object({ bucket: Bucket, cluster, includesApps: v.optional(v.boolean()) }), result: Nothing },
+  setUpBackups: {
+    ...onBackupNode,
+    input: v.object({ bucket: Bucket, cluster, includesApps: v.optional(v.boolean()) }),
+    result: Nothing,
+  },
   backUpNow: { ...onBackupNode, ...plain },
   /** Stores the user's consent, and takes a backup. */
   includeAppsInBackups: { ...onBackupNode, ...plain, feature: 'Backing up apps' },

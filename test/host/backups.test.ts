@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
+import type { ClusterRestoreRequest } from '../../src/core/database/clusterRestoreOperations';
 import type { Bucket } from '../../src/core/model/backups';
 import type { DatabaseSnapshot } from '../../src/core/model/databases';
 import { ClusterError } from '../../src/core/model/errors';
@@ -11,7 +12,7 @@ import { resizeNodes } from '../../src/ui/commands/resizeNodes';
 import { backupCommands } from '../../src/ui/database/backupCommands';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { appTarget, readCall } from '../../src/ui/target';
-import { backupsRow } from '../../src/ui/tree/backupsRow';
+import { backupsRow, clusterBackupRows, pauseRow } from '../../src/ui/tree/backupsRow';
 import { DEIS } from '../software';
 import { answerBoxes, choosing } from './window';
 
@@ -22,6 +23,14 @@ const cluster = {
 } as unknown as ClusterSnapshot;
 const PLACE = { url: 'https://s3.example.com/data', accessKeyId: 'id', secretAccessKey: 'secret' };
 const TYPED = Object.values(PLACE).map((text) => ` ${text} `);
+const clusterBackups = [
+  { id: 'bbbbbbbb', cluster: 'old', takenAt: 2 },
+  { id: 'aaaaaaaa', cluster: 'other', takenAt: 1 },
+];
+const FOUND = [
+  { name: 'blog', state: 'exists', domains: [], databases: [], notes: ['A note on blog.'] },
+  { name: 'shop', state: 'new', domains: [], databases: [], notes: ['The Redis of shop starts empty.'] },
+];
 
 describe('The commands for backups and sizes', () => {
   let done: unknown[];
@@ -52,6 +61,17 @@ describe('The commands for backups and sizes', () => {
       setUp: async (_id: string, bucket: Bucket) => done.push(bucket),
       download: async (_id: string, source: unknown, file: string) => (done.push(source, file), 2 ** 23),
     },
+    clusterRestores: {
+      list: async () => clusterBackups,
+      read: async () => ({ ...clusterBackups[0], apps: FOUND, otherDatabases: ['gone'] }),
+      async restore(_id: string, { id, apps, isOldClusterGone }: ClusterRestoreRequest) {
+        done.push({ id, apps, isOldClusterGone });
+        const records = [{ name: 'shop.example.com', addresses: ['203.0.113.9'] }];
+        return { apps: [{ name: 'shop', outcome: 'restored', status: 200, notes: [] }], records };
+      },
+      endPause: async () => done.push('endPause'),
+    },
+    apps: { appsOf: () => ({ apps: [{ id: 'blog' }, { id: 'shop', isPaused: true }] }) },
     databases: { findDataAtRisk: async () => undefined },
     redis: { describeDataAtRisk: async () => undefined },
     sizes: {
@@ -130,8 +150,8 @@ describe('The commands for backups and sizes', () => {
 
   it('Set Up Backups asks before a bucket with another passphrase replaces the present one', async () => {
     passphrase = 'theirs';
-    Object.assign(cluster, { database: { backups: { url: 'https://s3.example.com/former' } } });
-    stub({ restore: () => Object.assign(cluster, { database: {} }) });
+    Object.assign(cluster, { backups: { url: 'https://s3.example.com/former' } });
+    stub({ restore: () => Object.assign(cluster, { backups: undefined }) });
     const { shown } = stub(answerBoxes(...TYPED, 'theirs', undefined, ...TYPED, 'theirs', 'Change Passphrase'));
     await run('setUpBackups');
     await run('setUpBackups');
@@ -176,6 +196,48 @@ describe('The commands for backups and sizes', () => {
       [says(), says(ago(20)), says({ ...ago(70), problem: 'No.' }), says(ago(180))],
       ["copies don't count", '20 min ago', 'failing · 70 min ago', 'overdue · 3 h ago'],
     );
+  });
+
+  it('the apps go to an existing bucket only after the user has agreed', async () => {
+    const labels = (includesApps: boolean) =>
+      clusterBackupRows({ ...cluster, backups: { url: PLACE.url, lastAt: 0, includesApps } }).map(
+        ({ facts }) => facts.label,
+      );
+    assert.deepEqual([labels(false), labels(true)], [['Backups', 'Include apps in backups…'], ['Backups']]);
+    const { shown } = stub(answerBoxes(undefined, 'Include Apps'));
+    await assert.rejects(run('includeApps', { cluster: cluster.id }), /"confirmed": true/);
+    await run('includeApps');
+    await run('includeApps');
+    assert.deepEqual(done, ['includeAppsInBackups']);
+    assert.match(shown[0]?.text ?? '', /configuration with its secrets/);
+  });
+
+  it('Restore Cluster says what does not come back, and ends with the DNS records', async () => {
+    const { showQuickPick } = vscode.window;
+    const pick = async (items: vscode.QuickPickItem[], { canPickMany = false }) =>
+      canPickMany ? items.filter(({ picked }) => picked) : items[0];
+    Object.assign(vscode.window, { showQuickPick: pick });
+    stub({ restore: () => Object.assign(vscode.window, { showQuickPick }) });
+    const { shown } = stub(answerBoxes(...TYPED, undefined, ...TYPED, 'Restore with a Pause'));
+    for (let round = 0; round < 2; round++) await backupCommands['deis.cluster.restore']?.(services, readCall(target));
+    assert.deepEqual(done, [{ id: 'bbbbbbbb', apps: ['shop'], isOldClusterGone: false }]);
+    assert.match(
+      shown[3]?.text ?? '',
+      /Restore shop of old from .* into deis.*Redis of shop starts empty.*back: gone/s,
+    );
+    const report = vscode.window.activeTextEditor?.document.getText() ?? '';
+    await vscode.commands.executeCommand('workbench.action.revertAndCloseActiveEditor');
+    assert.match(report, /status 200.*shop\.example\.com\. \d+ IN A 203\.0\.113\.9.*run End Pause/s);
+  });
+
+  it('a program must name the backup if several clusters use the bucket, and confirm the end of the pause', async () => {
+    const call = async (name: string, more: object) =>
+      backupCommands[`deis.cluster.${name}`]?.(services, readCall({ cluster: cluster.id, ...more }));
+    await assert.rejects(call('restore', { ...PLACE, passphrase }), /bbbbbbbb of old, aaaaaaaa of other/);
+    await assert.rejects(call('endPause', {}), /"confirmed": true/);
+    await call('endPause', { confirmed: true });
+    assert.deepEqual(done, ['endPause']);
+    assert.equal(pauseRow(cluster, core as unknown as Operator)?.facts.description, 'shop');
   });
 
   it('Resize Nodes offers the possible sizes, and has the new price confirmed', async () => {

@@ -21,7 +21,7 @@ const clusterOn = (provider: string) =>
     ...{ id: 'deis-aaaaa', name: 'deis', provider, state: 'healthy', nodes: [], units: [], steps: [] },
     software: { ...DEIS, hasSharedFolders: true },
     platform: { state: 'complete' },
-    database: { backups: { url: 'https://s3.test/backups' } },
+    backups: { url: 'https://s3.test/backups' },
   }) as unknown as ClusterSnapshot;
 
 describe('The commands for shared folders', () => {

@@ -127,11 +127,12 @@ export async function changeApp(
     const checkLock = () => editOnce((record) => record);
     if (app.releases[0]?.id === id) {
       for (const text of warnOfLostDatabases(app, data)) stream.send({ event: 'warning', text });
-      if (wanted.skipsReleaseCommand !== true) await runReleaseCommand(stream, app, data, {
-        noteContainer: (container) =>
-          edit((record) => ({ ...record, change: record.change && { ...record.change, container } })),
-        isStopRequested: () => isStopRequested(agent, id),
-      });
+      if (wanted.skipsReleaseCommand !== true)
+        await runReleaseCommand(stream, app, data, {
+          noteContainer: (container) =>
+            edit((record) => ({ ...record, change: record.change && { ...record.change, container } })),
+          isStopRequested: () => isStopRequested(agent, id),
+        });
       await patiently(() => storeRelease(name, id, data), stream.signal);
     }
     try {

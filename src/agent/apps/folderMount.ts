@@ -22,7 +22,16 @@ export const sourceOf = ({ id, app, bucket }: FolderRecord): string =>
   bucket === undefined ? `${LOCAL_VOLUME}/${app}` : `${FOLDER_MOUNTS}/${id}`;
 
 export const folderMounts = (folder: MountedFolder | undefined) =>
-  folder === undefined ? [] : [{ Type: 'bind', Source: sourceOf(folder), Target: folder.path, ...(folder.isReadOnly === true && { ReadOnly: true }) }];
+  folder === undefined
+    ? []
+    : [
+        {
+          Type: 'bind',
+          Source: sourceOf(folder),
+          Target: folder.path,
+          ...(folder.isReadOnly === true && { ReadOnly: true }),
+        },
+      ];
 
 export const folderLabel = (folder: FolderRecord | undefined) => folder && { [LABEL.folder]: folder.id };
 

@@ -46,7 +46,10 @@ export async function claimApp(state: State, contents: Contents, app: SavedApp, 
   const owner = state.domains.find(({ domain }) => domain === defaultHost(state, name));
   if (owner !== undefined)
     throw new AgentError('taken', `${owner.domain} belongs to the app ${owner.app}. Remove it there first.`);
-  await createAppRecord(name, { restore: { cluster, stage: 'data' }, pause: { scale, hosts, alerts: contents.alerts } });
+  await createAppRecord(name, {
+    restore: { cluster, stage: 'data' },
+    pause: { scale, hosts, alerts: contents.alerts },
+  });
   const record = await readApp(name);
   if (record.restore?.cluster !== cluster || !isUnfinished(record)) throw appExists(name);
 }
@@ -66,7 +69,11 @@ async function restoreCertificates({ https, certificates }: Contents, app: strin
       continue;
     }
     await storePem(pem);
-    await updateCertificate(domain, (old) => ({ ...old, hasPlainProxy, issued: { ...issued, id: idOf(pem), expiresAt } }));
+    await updateCertificate(domain, (old) => ({
+      ...old,
+      hasPlainProxy,
+      issued: { ...issued, id: idOf(pem), expiresAt },
+    }));
     // The leader may have removed it as unused before the record named it.
     await storePem(pem);
   }
@@ -80,7 +87,13 @@ async function restoreFolder(agent: Agent, stream: Stream, { name, folder }: Sav
   if (place === 'local' && !(await hasVolume())) return [lead];
   const storage =
     place === 'local' ? { kind: place } : ({ kind: 'bucket', bucket: place === 'backups' ? backups : place } as const);
-  return await noteRefusal(lead, addFolder(agent, stream, { app: name, path, storage, inherit: true }));
+  const add = (inherit: boolean) => addFolder(agent, stream, { app: name, path, storage, inherit });
+  const notes: string[] = [];
+  const attach = async (): Promise<void> => {
+    if ((await add(false)).existing !== undefined) await add(true);
+    else notes.push(`The shared folder of ${name} has no files.`);
+  };
+  return [...(await noteRefusal(lead, attach())), ...notes];
 }
 
 export async function beginAppRestore(

@@ -63,7 +63,7 @@ export function chooseDump(
   return own.find(({ takenAt }) => takenAt <= until) ?? own.at(-1);
 }
 
-function findObstacle({ name, image }: SavedApp, lacking: readonly string[]): string | undefined {
+export function findObstacle({ name, image }: SavedApp, lacking: readonly string[]): string | undefined {
   if (image !== undefined && image.architecture !== ARCHITECTURE)
     return `The image of ${name} is for ${image.architecture} processors, and the nodes have ${ARCHITECTURE}, so it is not restored. Deploy the app from its source afterwards, which keeps the restored configuration and data.`;
   return lacking.length === 0
@@ -76,6 +76,9 @@ const listNotes = ({ name, redis, folder, copiedLogins }: SavedApp): string[] =>
     redis && `The Redis of ${name} starts empty, because backups don't hold its queues, sessions and caches.`,
     folder?.storage === 'local' &&
       `The files of ${name} in ${folder.path} were in a volume on a computer, and are not in the backup. Move them with Copy from Shared Folder and Copy to Shared Folder before you destroy the old cluster.`,
+    folder !== undefined &&
+      folder.storage !== 'local' &&
+      `The shared folder of ${name} stays in ${folder.storage === 'backups' ? 'the bucket of the backups' : folder.storage.url}. Its files are not copied, so keep that bucket.`,
     copiedLogins.length > 0 &&
       `These values of ${name} contain the password of a database or a Redis, which is another one in this cluster: ${joinNames(copiedLogins)}. Set them again.`,
   ].filter((note) => typeof note === 'string');

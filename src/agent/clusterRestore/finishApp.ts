@@ -58,7 +58,10 @@ export function withConfiguration(state: State, { id, old, data: own }: Change, 
 function blobsIn(agent: Agent, stream: Stream, repository: Repository, backup: string): BlobSource {
   let [total, done] = [0, 0];
   return {
-    checkRoom: (bytes) => Promise.resolve(checkRoom(agent, (total = bytes) * UNPACKED)),
+    checkRoom(bytes) {
+      total = bytes;
+      checkRoom(agent, bytes * UNPACKED);
+    },
     open({ digest, size }) {
       stream.send(stepEvent('pull', 'Downloading the image', `${formatSize(done)} of ${formatSize(total)}`));
       done += size;
@@ -100,7 +103,7 @@ export async function finishAppRestore(
     return { app, data, skipsReleaseCommand: saved.databases.length === 0 };
   });
   if ((saved.scale['web'] ?? 0) === 0) return { notes };
-  const status = await waitForVisit(agent, name);
+  const { status } = await waitForVisit(agent, name);
   if (!isGoodAnswer(status)) notes.push(`${name} ${describeBadAnswer(status)}. Run Show App Logs to find the cause.`);
   return { notes, status };
 }

@@ -252,7 +252,8 @@ export async function handleRequest(
   { name, input, by }: ReturnType<typeof parseRequest>,
 ): Promise<unknown> {
   const { to, worksWithoutDatabase = false } = declarationOf(name);
-  if (to === 'primary' && (!worksWithoutDatabase || runsDatabase(agent.view.known.state))) await requirePrimary(agent.address);
+  if (to === 'primary' && (!worksWithoutDatabase || runsDatabase(agent.view.known.state)))
+    await requirePrimary(agent.address);
   // `parseRequest` has checked the input with the schema of this name.
   return (await HANDLERS[name](agent, { ...stream, by }, input as never)) ?? {};
 }

@@ -70,7 +70,11 @@ export class Issuer {
     }
     const paused = pausedHosts(state);
     const due = hosts.filter(
-      (host) => account && canBeCertified(host) && !paused.includes(host) && nextOrderAt(recordOf(state, host), account) <= Date.now(),
+      (host) =>
+        account &&
+        canBeCertified(host) &&
+        !paused.includes(host) &&
+        nextOrderAt(recordOf(state, host), account) <= Date.now(),
     );
     for (const domain of this.#looks.keys()) if (!due.includes(domain)) this.#looks.delete(domain);
     if (account === undefined) return;

@@ -62,7 +62,7 @@ export const readManifest = async (registry: Target, tag: string): Promise<Buffe
 
 export interface BlobSource {
   /** Gets the size of the layers that this node lacks, and may refuse it. */
-  readonly checkRoom: (bytes: number) => Promise<void>;
+  readonly checkRoom: (bytes: number) => Promise<void> | void;
   readonly open: (blob: Blob) => Promise<Readable>;
 }
 

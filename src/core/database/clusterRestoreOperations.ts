@@ -43,7 +43,9 @@ export function createClusterRestoreOperations(parts: OperatorParts, services: S
   const use = <T>(id: string, context: OperationContext, work: (backups: Backups, run: Run) => Promise<T>) =>
     parts.runner.use(id, 'databases', context, ({ backups }, run) => work(backups, run));
   const read: ClusterRestoreOperations['read'] = (id, source, context) =>
-    use(id, context, (backups, run) => backups.readClusterBackup(run, { id: source.id, bucket: checked(source.bucket) }));
+    use(id, context, (backups, run) =>
+      backups.readClusterBackup(run, { id: source.id, bucket: checked(source.bucket) }),
+    );
   const endPause = (id: string, context: OperationContext, app?: string): Promise<void> =>
     use(id, context, (backups, run) => backups.endPause(run, parts.snapshotOf(id).name, app));
 
@@ -64,7 +66,9 @@ export function createClusterRestoreOperations(parts: OperatorParts, services: S
       if (backup === undefined) continue;
       context.report(`Loading the database ${database}`);
       const source = { kind: 'backup', id: backup.id, bucket } as const;
-      notes.push(...(await use(id, context, (each, run) => each.restore(run, database, source, { allowMissing: true }))));
+      notes.push(
+        ...(await use(id, context, (each, run) => each.restore(run, database, source, { allowMissing: true }))),
+      );
     }
     return notes;
   }

@@ -44,7 +44,10 @@ async function readRequest(core: Operator, id: string, args: Arguments): Promise
   throw invalidInput(`Several clusters use this bucket, so pass "backup". The newest are ${joinNames(choices)}.`);
 }
 
-async function askForRequest(core: Operator, { id, name }: ClusterSnapshot): Promise<ClusterRestoreRequest | undefined> {
+async function askForRequest(
+  core: Operator,
+  { id, name }: ClusterSnapshot,
+): Promise<ClusterRestoreRequest | undefined> {
   const { bucket } = (await askForBucket(core, id, 'Restore Cluster')) ?? {};
   if (bucket === undefined) return undefined;
   const backups = (await listBackups(core, id, bucket)).map((backup) => ({

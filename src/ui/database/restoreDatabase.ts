@@ -44,7 +44,8 @@ export async function chooseBackup(
   title: string,
   clusterId?: string,
 ): Promise<Backup | undefined> {
-  if (backups.length === 0) throw invalidInput('The bucket has no backups of databases. Check its address, including the folder.');
+  if (backups.length === 0)
+    throw invalidInput('The bucket has no backups of databases. Check its address, including the folder.');
   const isForeign = ({ cluster }: Backup): boolean => clusterId !== undefined && cluster !== clusterId;
   const items = backups
     .toSorted((a, b) => Number(isForeign(a)) - Number(isForeign(b)))

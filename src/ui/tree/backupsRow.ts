@@ -41,7 +41,10 @@ function describeDatabase({ app, problem, restoreTest }: DatabaseBackups, isPost
     : test;
 }
 
-export function backupsRow(clusterId: string, { backups, isCurrent }: Pick<DatabaseSnapshot, 'isCurrent'> & { readonly backups?: BackupStatus | undefined }): Row {
+export function backupsRow(
+  clusterId: string,
+  { backups, isCurrent }: Pick<DatabaseSnapshot, 'isCurrent'> & { readonly backups?: BackupStatus | undefined },
+): Row {
   const target = new Target(clusterId);
   const facts = { id: `${clusterId}/databases/backups`, target };
   if (backups === undefined)

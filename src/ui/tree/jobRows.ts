@@ -50,7 +50,10 @@ function jobRow(cluster: ClusterSnapshot, { id: app, isPaused }: App, job: Sched
     tooltip: tooltip(
       command,
       [
-        ['Schedule', schedules.join('; ') || (isPaused ? 'paused after a restore' : 'paused by "maintenance" in app.json')],
+        [
+          'Schedule',
+          schedules.join('; ') || (isPaused ? 'paused after a restore' : 'paused by "maintenance" in app.json'),
+        ],
         ['Next run', nextAt === undefined ? undefined : formatUtc(nextAt)],
         ['Running since', runningSince === undefined ? undefined : formatUtc(runningSince)],
         [

@@ -49,7 +49,9 @@ const addressesOf = async (cluster: OpenCluster): Promise<string[]> =>
 
 async function visitSecurely(host: string, { root: ca }: Pebble) {
   const options = { host, servername: DOMAIN, ca, headers: { host: DOMAIN }, agent: false };
-  const [reply] = (await once(get({ ...options, signal: AbortSignal.timeout(10_000) }), 'response')) as [IncomingMessage];
+  const [reply] = (await once(get({ ...options, signal: AbortSignal.timeout(10_000) }), 'response')) as [
+    IncomingMessage,
+  ];
   return { serial: (reply.socket as TLSSocket).getPeerCertificate().serialNumber, page: await text(reply) };
 }
 
@@ -70,7 +72,11 @@ async function addShop(cluster: OpenCluster): Promise<void> {
   await operator.databases.add(id, 'shop', context);
   await operator.databases.add(id, 'shop', context, { names: ['cache'] });
   await operator.redis.add(id, 'shop', context, { isCache: true });
-  await psql(cluster, 'shop', 'CREATE TABLE releases (notes int); CREATE TABLE notes AS SELECT generate_series(1, 500)');
+  await psql(
+    cluster,
+    'shop',
+    'CREATE TABLE releases (notes int); CREATE TABLE notes AS SELECT generate_series(1, 500)',
+  );
   await psql(cluster, 'shop.cache', "CREATE TABLE entries AS SELECT 'cached'");
   await operator.apps.setConfig(id, 'shop', { KEY: 'grüße\n$1', COPY: '${{database.cache.url}}' }, context);
   const npm = await serveNpmPackages();
@@ -116,7 +122,11 @@ it('Restore Cluster', { timeout: 1_800_000 }, async (story) => {
   const [oldRouter = ''] = await addressesOf(old);
   addName(DOMAIN, oldRouter);
   await oldApps.https.enable(old.id, { directory: pebble.directory }, signal);
-  await oldApps.folders.add(old.id, { app: 'site', path: '/data', storage: { kind: 'backups' }, inherit: false }, context);
+  await oldApps.folders.add(
+    old.id,
+    { app: 'site', path: '/data', storage: { kind: 'backups' }, inherit: false },
+    context,
+  );
   await oldApps.run(old.id, 'site', 'echo uploaded > /data/file', context);
   await addShop(old);
   await old.operator.git.addKey(old.id, gitKey, signal);
@@ -159,7 +169,8 @@ it('Restore Cluster', { timeout: 1_800_000 }, async (story) => {
       if (step.startsWith('shop: Downloading the image')) cancel.abort();
     };
     t.after(() => t.diagnostic(steps.join('\n')));
-    await assert.rejects(clusterRestores.restore(id, source, { signal: cancel.signal, report }).then(console.log));
+    const first = await clusterRestores.restore(id, source, { signal: cancel.signal, report }).catch(String);
+    assert.ok(cancel.signal.aborted, JSON.stringify(first));
     assert.deepEqual(await readStates(), ['needsStart', 'new']);
     const result = await clusterRestores.restore(id, source, { signal, report });
     t.diagnostic(`The restore took ${Math.round((Date.now() - startedAt) / 1000)} s. ${JSON.stringify(result)}`);
@@ -167,11 +178,14 @@ it('Restore Cluster', { timeout: 1_800_000 }, async (story) => {
       result.apps.map(({ name, outcome, status, notes }) => [name, outcome, status, notes.join().slice(0, 30)]),
       [
         ['shop', 'restored', 200, 'The Redis of shop starts empty'],
-        ['site', 'restored', 200, ''],
+        ['site', 'restored', 200, 'The shared folder of site stay'],
       ],
     );
     const names = ['shop.old.test', DOMAIN, 'site.old.test'];
-    assert.deepEqual(result.records, names.map((name) => ({ name, addresses: routers })));
+    assert.deepEqual(
+      result.records,
+      names.map((name) => ({ name, addresses: routers })),
+    );
   });
 
   await story.test('serves the same pages and rows, with the same certificate', async () => {
@@ -187,14 +201,20 @@ it('Restore Cluster', { timeout: 1_800_000 }, async (story) => {
     const script = 'printf "%s|" "$KEY" "${REDIS_URL%%:*}"; node query.js "TABLE entries" "$COPY"';
     assert.match(await shell('shop', script), /^grüße\n\$1\|redis\|.*cached/);
     assert.equal((await operator.redis.list(id, signal))[0]?.isCache, true);
-    assert.deepEqual((await operator.git.listKeys(id, signal)).map((key) => key.fingerprint), [gitKey.fingerprint]);
+    assert.deepEqual(
+      (await operator.git.listKeys(id, signal)).map((key) => key.fingerprint),
+      [gitKey.fingerprint],
+    );
   });
 
   await story.test('is paused, and has written nothing to the backups or the shared folder', async () => {
     const [shop, site] = [await appOf('shop'), await appOf('site')];
     assert.deepEqual([shop.isPaused, shop.structure, site.structure], [true, { web: 1, worker: 0 }, { web: 2 }]);
     assert.match(await shell('site', 'cat /data/file; rm /data/file'), /uploaded.*Read-only/s);
-    assert.deepEqual(site.jobs?.map(({ nextAt }) => nextAt), [undefined]);
+    assert.deepEqual(
+      site.jobs?.map(({ nextAt }) => nextAt),
+      [undefined],
+    );
     assert.deepEqual([receiver.requests, (await cluster.look()).alerts], [[], undefined]);
     const writes = requests.filter((line) => !/^(GET|HEAD) /.test(line));
     assert.deepEqual([...new Set(writes)], ['PUT /backups/shared-folders/site/']);
@@ -229,7 +249,10 @@ it('Restore Cluster', { timeout: 1_800_000 }, async (story) => {
     await apps.destroy(id, 'site', context);
     await deploy(cluster, 'site', siteOf('another site'));
     const { apps: results } = await clusterRestores.restore(id, { ...source, apps: ['site'] }, context);
-    assert.deepEqual(results.map(({ outcome }) => outcome), ['skipped']);
+    assert.deepEqual(
+      results.map(({ outcome }) => outcome),
+      ['skipped'],
+    );
     assert.equal(await visitRouter(routers[0] ?? '', 'site.new.test'), 'another site');
   });
 });

@@ -11,8 +11,10 @@ describe('An agent', () => {
   it("refuses to change the database or its backups unless its node is the database's primary", async (t) => {
     t.mock.method(transport, 'send', async () => Object.assign(Readable.from([]), { statusCode: 503 }));
     const calls = ['destroyDatabase', 'enableVector', 'beginDrillRows', 'readDrillRows', 'endDrillRows'] as const;
+    const state = { databaseServer: { isSetUp: true } };
+    const agent = { address: 'node-1', view: { known: { state } } } as Agent;
     for (const name of [...calls, 'addDatabase', 'restoreDatabase', 'setUpBackups', 'backUpNow'] as const)
-      await assert.rejects(handleRequest({ address: 'node-1' } as Agent, UNREAD_STREAM, { name, input: {} }), {
+      await assert.rejects(handleRequest(agent, UNREAD_STREAM, { name, input: {} }), {
         code: 'noQuorum',
         message: /primary can't be reached/,
       });

@@ -124,7 +124,9 @@ export class Repository {
     return (await this.#snapshots(filters)).flatMap(({ id, cluster, takenAt, paths, tags, summary }) => {
       const app = /^\/([\w.-]+)\.dump$/.exec(paths[0] ?? '')?.[1];
       const lifetime = tags.find((tag) => tag.startsWith(LIFETIME))?.slice(LIFETIME.length);
-      return app === undefined ? [] : { id, app, cluster, takenAt, bytes: summary?.total_bytes_processed ?? 0, lifetime };
+      return app === undefined
+        ? []
+        : { id, app, cluster, takenAt, bytes: summary?.total_bytes_processed ?? 0, lifetime };
     });
   }
 

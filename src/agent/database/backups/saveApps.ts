@@ -71,7 +71,8 @@ export async function describeCluster(state: State): Promise<Contents> {
     );
   const [apps, certificates]: [SavedApp[], Contents['certificates']] = [[], []];
   // An app whose restore has yet to load its rows would come back empty.
-  for (const app of state.apps) if (app.restore?.stage !== 'data' || app.releases[0]?.tag !== undefined) apps.push(await describeApp(state, app));
+  for (const app of state.apps)
+    if (app.restore?.stage !== 'data' || app.releases[0]?.tag !== undefined) apps.push(await describeApp(state, app));
   for (const { kind, domain, issued, hasPlainProxy } of state.certificates ?? []) {
     const pem = issued && (await readPem(issued.id));
     if (pem !== undefined) certificates.push({ record: { kind, domain, issued, hasPlainProxy }, pem });

@@ -57,7 +57,11 @@ const describeFailures = (failed: readonly Pick<History, 'app' | 'problem'>[]): 
     .join(' ') || undefined;
 
 /** The record's own `lastAt` and `problem` stand for all databases and the apps. */
-function summarize(record: BackupsRecord, databases = record.databases ?? [], apps = record.apps): Partial<BackupsRecord> {
+function summarize(
+  record: BackupsRecord,
+  databases = record.databases ?? [],
+  apps = record.apps,
+): Partial<BackupsRecord> {
   const all = [...databases, ...(apps === undefined ? [] : [{ ...apps, app: APPS }])];
   return {
     databases,
@@ -178,7 +182,8 @@ async function backUpEach(round: Round, settings: BackupsRecord, state: State): 
   }
   // The apps follow each new dump, so that a restore finds the release that goes with it.
   const areAppsDue =
-    settings.apps !== undefined && (round.isForUser || failed.length < due.length || isBackupDue(settings.apps, startedAt));
+    settings.apps !== undefined &&
+    (round.isForUser || failed.length < due.length || isBackupDue(settings.apps, startedAt));
   if (areAppsDue) failed.push(...(await backUpAppsInRound(round, settings, startedAt)));
   if (round.mayDelete && failed.length < due.length + Number(areAppsDue)) await expire(round, settings);
   return failed;
@@ -186,7 +191,13 @@ async function backUpEach(round: Round, settings: BackupsRecord, state: State): 
 
 async function backUpAndExpire(signal: AbortSignal, isForUser: boolean): Promise<void> {
   const [settings, state] = await Promise.all([readSettings(), readState()]);
-  const round = { settings, author: authorOf(state, settings.cluster), signal, isForUser, mayDelete: !hasPausedApp(state) };
+  const round = {
+    settings,
+    author: authorOf(state, settings.cluster),
+    signal,
+    isForUser,
+    mayDelete: !hasPausedApp(state),
+  };
   const failed = await backUpEach(round, settings, state)
     .catch(async (error: unknown) => {
       if (!signal.aborted) await updateSettings(settings, () => ({ problem: messageOf(error) }));
@@ -208,7 +219,10 @@ export async function backUpWhenDue({ view, address }: Agent): Promise<void> {
   if (oneAtATime.length > 0) return;
   if (state.backups === undefined) {
     if (existsSync(CACHE)) await oneAtATime.run(removeCache);
-  } else if (hasWork(state, state.backups, Date.now()) && (hasDatabase(state) ? await isPrimary(address) : view.isLeader)) {
+  } else if (
+    hasWork(state, state.backups, Date.now()) &&
+    (hasDatabase(state) ? await isPrimary(address) : view.isLeader)
+  ) {
     await oneAtATime.run(() => backUpAndExpire(new AbortController().signal, false));
   }
 }
@@ -223,9 +237,18 @@ export async function includeAppsInBackups(agent: Agent, stream: Stream): Promis
   await backUpNow(agent, stream);
 }
 
-async function backUpFirst({ includesApps = false, ...settings }: Input<'setUpBackups'>, signal: AbortSignal): Promise<void> {
+async function backUpFirst(
+  { includesApps = false, ...settings }: Input<'setUpBackups'>,
+  signal: AbortSignal,
+): Promise<void> {
   const [state, startedAt] = [await readState(), Date.now()];
-  const round = { settings, author: authorOf(state, settings.cluster), signal, isForUser: true, mayDelete: !hasPausedApp(state) };
+  const round = {
+    settings,
+    author: authorOf(state, settings.cluster),
+    signal,
+    isForUser: true,
+    mayDelete: !hasPausedApp(state),
+  };
   // A new key or bucket does not stand for the user's consent.
   const hasApps = state.backups === undefined ? includesApps : state.backups.apps !== undefined;
   const repository = repositoryOf(round, signal);
@@ -241,13 +264,21 @@ async function backUpFirst({ includesApps = false, ...settings }: Input<'setUpBa
   const problem = describeFailures(failed);
   if (problem !== undefined) throw new AgentError('failed', problem);
   // Expiring takes an exclusive lock. A key that may not delete has left its own locks in the way.
-  if (round.mayDelete) await repository.expire(round.author).catch(async (error: unknown) => {
-    if (!hasCode(error, 'busy') || (await repository.listLocks()).some((lock) => !earlierLocks.includes(lock)))
-      throw error;
-  });
+  if (round.mayDelete)
+    await repository.expire(round.author).catch(async (error: unknown) => {
+      if (!hasCode(error, 'busy') || (await repository.listLocks()).some((lock) => !earlierLocks.includes(lock)))
+        throw error;
+    });
   const times = { lastAt: startedAt, triedAt: startedAt };
   const databases = histories.map((history) => ({ ...history, ...times }));
-  await storeSettings({ kind: 'backups', ...settings, ...times, prunedAt: startedAt, databases, ...(hasApps && { apps: times }) });
+  await storeSettings({
+    kind: 'backups',
+    ...settings,
+    ...times,
+    prunedAt: startedAt,
+    databases,
+    ...(hasApps && { apps: times }),
+  });
 }
 
 export async function setUpBackups(agent: Agent, { signal }: Stream, input: Input<'setUpBackups'>): Promise<void> {

@@ -118,7 +118,10 @@ const appOf = ({
   folder,
   settings,
   isPaused,
-}: Pick<AgentApp, 'name' | 'scale' | 'incidents' | 'isFailing' | 'jobs' | 'folder' | 'settings' | 'isPaused'>): App => ({
+}: Pick<
+  AgentApp,
+  'name' | 'scale' | 'incidents' | 'isFailing' | 'jobs' | 'folder' | 'settings' | 'isPaused'
+>): App => ({
   id: name,
   owner: '',
   structure: scale,

@@ -62,7 +62,9 @@ export function routeStream<T>(
 ): Promise<T> {
   const { to, waitsForQuorum = false, worksWithoutDatabase = false } = declarationOf(name);
   return asDeclared(run, name, () =>
-    to === 'anyNode' ? onOneAgent(run, send, { needsQuorum: waitsForQuorum }) : onPrimary(run, send, { worksWithoutDatabase }),
+    to === 'anyNode'
+      ? onOneAgent(run, send, { needsQuorum: waitsForQuorum })
+      : onPrimary(run, send, { worksWithoutDatabase }),
   );
 }
 

@@ -89,7 +89,11 @@ function describeProcesses(reported: readonly Reported[], wanted: SwarmSeen['wan
 
 const databasesIn = (reported: readonly Reported[]) => reported.flatMap(({ report }) => report.database ?? []);
 
-function describeData(current: readonly Reported[], reported: readonly Reported[], nodes: Parameters<typeof describeDatabase>[1]) {
+function describeData(
+  current: readonly Reported[],
+  reported: readonly Reported[],
+  nodes: Parameters<typeof describeDatabase>[1],
+) {
   const answering = current.filter(({ report }) => report.hasAgent);
   const database =
     describeDatabase(databasesIn(answering), nodes) ?? describeDatabase(databasesIn(reported), nodes, false);

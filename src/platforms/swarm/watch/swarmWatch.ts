@@ -84,7 +84,8 @@ function toReport(status: NodeStatus | undefined, before: Report | undefined, no
       })) ??
       before?.processes ??
       [],
-    database: status === undefined ? before?.database : (status.database ?? status.backups) && v.parse(DatabaseSeen, status),
+    database:
+      status === undefined ? before?.database : (status.database ?? status.backups) && v.parse(DatabaseSeen, status),
     redis: status === undefined ? before?.redis : status.redis,
     missingImages: status?.missingImages ?? 0,
     unreadableRecords: status?.unreadableRecords,

@@ -1,0 +1,191 @@
+import assert from 'node:assert/strict';
+import dns from 'node:dns';
+import { syncBuiltinESMExports } from 'node:module';
+import { describe, it, type TestContext } from 'node:test';
+import { changeApp } from '../../../src/agent/apps/change';
+import { withDatabase } from '../../../src/agent/apps/databaseValues';
+import { folderMounts, mountedFolder } from '../../../src/agent/apps/folderMount';
+import { createAppRecord, readApp, readRelease, readState, storeMover } from '../../../src/agent/cluster/records';
+import { claimDomain, databaseRecordName, updateApp, type AppRecord } from '../../../src/agent/cluster/records';
+import { createRecord } from '../../../src/agent/cluster/recordStore';
+import { claimApp } from '../../../src/agent/clusterRestore/beginApp';
+import { endPause } from '../../../src/agent/clusterRestore/endPause';
+import { chooseDump, domainsOf, findObstacle, stateOf } from '../../../src/agent/clusterRestore/findApps';
+import { withConfiguration } from '../../../src/agent/clusterRestore/finishApp';
+import { parseContents, type Contents, type SavedApp } from '../../../src/agent/database/backups/contents';
+import { describeCluster } from '../../../src/agent/database/backups/saveApps';
+import { Issuer } from '../../../src/agent/https/issuer';
+import { storeAccount } from '../../../src/agent/https/store';
+import { startScheduler } from '../../../src/agent/jobs/scheduler';
+import { Changes } from '../../../src/agent/system/timing';
+import { BUILD, FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
+
+const SHOP: SavedApp = {
+  name: 'shop',
+  release: { config: { KEY: 'old', HOST: '${{database.host}}' }, templates: ['HOST'] },
+  scale: { web: 2, worker: 3 },
+  settings: { stickySessions: true, primaryDomain: 'shop.1-2-3-4.sslip.io' },
+  domains: ['shop.test'],
+  databases: [{ id: 'shop', lifetime: 'first', scheme: 'postgres' }],
+  copiedLogins: [],
+};
+const alerts = { url: 'https://hooks.test/a', format: 'json' } as const;
+const CONTENTS: Contents = { format: 1, trustedProxies: [], gitKeys: [], certificates: [], alerts, apps: [SHOP] };
+const PAUSE = { scale: SHOP.scale, hosts: SHOP.domains, alerts };
+
+async function started(test: TestContext) {
+  const cluster = new FakeCluster(test);
+  await cluster.start();
+  for (const node of cluster.nodes) node.progress = { tags: [], routed: { hosts: [], ids: [] } };
+  return {
+    cluster,
+    edit: (changes: Partial<AppRecord>) => cluster.run(() => updateApp('shop', (app) => ({ ...app, ...changes }))),
+    claim: (from = 'old') => cluster.run(async () => claimApp(await readState(), CONTENTS, SHOP, from)),
+    state: () => cluster.run(async () => stateOf(await readState(), 'shop', 'old')),
+  };
+}
+
+describe('A backup of the apps', () => {
+  it("has neither the provider's token nor a generated password, and fails rather than leave out an app", async (test) => {
+    const { cluster, edit } = await started(test);
+    await cluster.run(async () => {
+      await createAppRecord('shop');
+      await createRecord(databaseRecordName('shop'), { kind: 'database', app: 'shop', password: 'abc123' });
+      await storeMover({ token: 'dop_v1_secret', ip: '203.0.113.5', apiUrl: 'https://api.test', droplets: {} });
+    });
+    await edit({ database: { url: 'postgres://app_shop:abc123@db/app_shop' }, scale: { worker: 0 }, pause: PAUSE });
+    const save = () => cluster.run(async () => JSON.stringify(await describeCluster(await readState())));
+    assert.doesNotMatch(await save(), /dop_v1|abc123/);
+    const saved = parseContents(await save());
+    assert.deepEqual(
+      [saved.apps[0]?.databases, saved.apps[0]?.scale, saved.alerts],
+      [[{ id: 'shop', scheme: 'postgres' }], { worker: 3 }, alerts],
+    );
+    cluster.makeUnreadable('deis.app.shop');
+    await assert.rejects(save(), /could lack an app.*deis\.app\.shop/);
+  });
+
+  it('is refused if it is damaged or newer, without showing a value', () => {
+    const parse = (changes: object) => () => parseContents(JSON.stringify({ ...CONTENTS, ...changes }));
+    assert.doesNotThrow(parse({}));
+    assert.throws(() => parseContents('{"format'), /not valid at the file/);
+    assert.throws(parse({ format: 2 }), /Update the extension/);
+    const build = { ...BUILD, tag: '../secret' };
+    for (const changes of [{ name: '../secret' }, { domains: ['a secret'] }, { release: { config: {}, build } }])
+      assert.throws(parse({ apps: [{ ...SHOP, ...changes }] }), /^(?!.*secret).*not valid at apps\.0/);
+  });
+
+  it('goes with the last dump before it, and never with one of an earlier database of that name', () => {
+    const dump = (takenAt: number, lifetime = 'first') => ({
+      id: '',
+      app: 'shop',
+      cluster: '',
+      bytes: 1,
+      takenAt,
+      lifetime,
+    });
+    const dumps = [dump(40, 'second'), dump(30), dump(20), dump(10, 'earlier')];
+    const choose = (until: number) => chooseDump(dumps, { id: 'shop', lifetime: 'first', scheme: 'postgres' }, until);
+    assert.deepEqual(
+      [Infinity, 25, 15].map((until) => choose(until)?.takenAt),
+      [30, 20, 20],
+    );
+  });
+});
+
+describe('Restore Cluster', () => {
+  it('starts no image of another processor type, and no app whose rows are missing', () => {
+    const image = { manifest: '', architecture: 's390x' };
+    assert.match(findObstacle({ ...SHOP, image }, []) ?? '', /for s390x processors.*Deploy the app from its source/);
+    assert.match(findObstacle(SHOP, ['shop.cache']) ?? '', /no backup of the database shop\.cache/);
+    assert.equal(findObstacle(SHOP, []), undefined);
+  });
+
+  it("brings the app's former name along only if it can lead to the new cluster", () => {
+    const from = (domain: string) => domainsOf({ apps: [], domains: [] }, { ...CONTENTS, domain }, SHOP).slice(1);
+    assert.deepEqual(['apps.test', 'localhost', '1-2-3-4.sslip.io'].flatMap(from), ['shop.apps.test']);
+  });
+
+  it('resumes its own app, but takes none that the user has made or deployed', async (test) => {
+    const { cluster, claim, state } = await started(test);
+    await claim();
+    await claim();
+    assert.equal(await state(), 'needsData');
+    await assert.rejects(claim('another'), { code: 'taken' });
+    await cluster.release('shop');
+    await assert.rejects(claim(), { code: 'taken' });
+  });
+
+  it('leaves the database of a destroyed app alone', async (test) => {
+    const { cluster, claim, state } = await started(test);
+    const record = { kind: 'database', app: 'shop.cache', password: 'ab' };
+    await cluster.run(() => createRecord(databaseRecordName('shop.cache'), record));
+    await assert.rejects(claim(), { code: 'taken' });
+    assert.equal(await state(), 'exists');
+  });
+
+  it('stores the configuration only with the databases, and resolves its references anew', async (test) => {
+    const { cluster, claim, edit } = await started(test);
+    await claim();
+    const configure = () =>
+      cluster.run((agent) =>
+        changeApp(agent, UNREAD_STREAM, { app: 'shop', what: 'restore' }, async (change) =>
+          withConfiguration(await readState(), change, SHOP),
+        ),
+      );
+    await assert.rejects(configure(), /database shop is missing/);
+    await edit({ database: { url: 'postgresql://app_shop:new@db/app_shop' } });
+    await configure();
+    const app = await cluster.run(() => readApp('shop'));
+    const { config } = withDatabase(app, await cluster.run(() => readRelease(app.releases[0])));
+    assert.deepEqual(config, { KEY: 'old', HOST: 'db', DATABASE_URL: 'postgres://app_shop:new@db/app_shop' });
+    assert.deepEqual([app.settings, app.formerScale], [{ stickySessions: true, primaryDomain: null }, { web: 2 }]);
+  });
+});
+
+describe('The pause after a restore', () => {
+  it('holds back jobs, workers, alerts and writes to the folder, and misses no run when it ends', async (test) => {
+    const { cluster, edit } = await started(test);
+    await cluster.release('shop', { cron: [{ name: 'mail', command: 'mail', schedules: ['* * * * *'] }] });
+    const bucket = { url: 'https://s3.test/a', accessKeyId: 'a', secretAccessKey: 'b', region: 'c' };
+    const folder = { id: '0'.repeat(24), app: 'shop', path: '/data', bucket };
+    const paused = await edit({ scale: { web: 1, worker: 0 }, pause: PAUSE, folder });
+    for (const node of cluster.nodes)
+      cluster.on(node, (agent) => {
+        agent.images.stored = new Set([BUILD.tag]);
+        startScheduler(agent, new Changes());
+      });
+    const countRuns = () => cluster.nodes.flatMap(({ docker }) => docker.started).length;
+    const isReadOnly = (app: AppRecord) => folderMounts(mountedFolder(app))[0]?.ReadOnly;
+    await cluster.pass(150);
+    assert.deepEqual([countRuns(), isReadOnly(paused)], [0, true]);
+
+    await cluster.run((agent) => endPause(agent, UNREAD_STREAM, { cluster: 'new' }));
+    await cluster.pass(50);
+    const state = await cluster.run(() => readState());
+    const [app = assert.fail()] = state.apps;
+    assert.deepEqual([countRuns(), state.cron?.[0]?.missed, isReadOnly(app)], [1, undefined, undefined]);
+    assert.deepEqual([app.scale, app.restarts['web'], state.alerts?.settings], [{ web: 1, worker: 3 }, 1, alerts]);
+  });
+
+  it('orders no certificate for a name of the old cluster', async (test) => {
+    const { cluster, claim } = await started(test);
+    await claim();
+    await cluster.run(async () => {
+      await claimDomain('shop.test', 'shop');
+      const times = { acceptedAt: 0, onSince: 0 };
+      await storeAccount({ kind: 'https', directory: 'https://ca.test/dir', key: '', thumbprint: 't', ...times });
+    });
+    const lookup = test.mock.method(dns.promises, 'lookup', () => Promise.reject(new Error('No such name.')));
+    syncBuiltinESMExports();
+    test.after(() => (lookup.mock.restore(), syncBuiltinESMExports()));
+    const isChecked = async (): Promise<boolean> => {
+      await cluster.pass(5);
+      await cluster.run((agent) => new Issuer({ ...agent, certificates: { lost: new Set() } as never }).run());
+      return lookup.mock.callCount() > 0;
+    };
+    assert.equal(await isChecked(), false);
+    await cluster.run((agent) => endPause(agent, UNREAD_STREAM, { cluster: 'new' }));
+    assert.equal(await isChecked(), true);
+  });
+});

@@ -112,6 +112,8 @@ export const SUITES = [
     { name: 'backup-lab', runs: 'always', minutes: 3.5, isPatient: true, files: '0-backups',
       covers: 'src/agent/database' },
 
+    { name: 'app-backups', minutes: 1, files: '0-backups/apps',
+      covers: 'src/agent/database/backups src/agent/clusterRestore' },
     { name: 'machines', minutes: 1.5, mayRetry: true, files: '0-machines',
       covers: 'src/providers/local src/platforms/swarm/setup scripts/cluster test/cluster/rig' },
     { name: 'router', minutes: 2.5, mayRetry: true, files: '0-router',

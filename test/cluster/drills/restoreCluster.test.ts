@@ -155,6 +155,7 @@ it('Restore Cluster', { timeout: 1_800_000 }, async (story) => {
   const appOf = async (name: string) => (await apps.list(id, signal)).find((app) => app.id === name) ?? assert.fail();
   const countOrders = () => pebble.log().split('Added order').length;
   const orders = countOrders();
+  assert.ok(orders > 1, pebble.log());
   requests.length = receiver.requests.length = 0;
   const startedAt = Date.now();
   const [newest] = await clusterRestores.list(id, bucket, context);

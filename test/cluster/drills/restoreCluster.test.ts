@@ -1,7 +1,7 @@
 /** One story: a cluster on droplets is backed up and destroyed, and another computer brings its apps back from the bucket. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { rmSync } from 'node:fs';
+import { mkdirSync, rmSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { get } from 'node:https';
 import { text } from 'node:stream/consumers';
@@ -32,7 +32,7 @@ const { signal } = context;
 /** The release command notes how many rows it has found. */
 const PROCFILE = `release: node query.js "CREATE TABLE IF NOT EXISTS visits (id serial); INSERT INTO releases SELECT count(*) FROM notes"
 web: node server.js
-worker: sleep 3600
+worker: node -e 'setInterval(() => {}, 1e6)'
 `;
 
 async function createCluster(t: TestContext, rig: DigitalOcean, name: string): Promise<OpenCluster> {
@@ -146,6 +146,8 @@ it('Restore Cluster', { timeout: 1_800_000 }, async (story) => {
 
   await old.operator.clusters.destroy(old.id, deletingData).finally(() => old.operator.dispose());
   rmSync(storageOf('old'), { recursive: true });
+  // The closed window may still write to its log.
+  mkdirSync(storageOf('old'));
 
   const cluster = await createCluster(story, rig, 'new');
   const { operator, id } = cluster;

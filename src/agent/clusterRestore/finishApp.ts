@@ -55,7 +55,7 @@ export function withConfiguration(state: State, { id, old, data: own }: Change, 
 }
 
 /** The layers go from restic to the registry as streams, and the registry checks their digests. */
-function blobsIn(agent: Agent, stream: Stream, repository: Repository, backup: string): BlobSource {
+export function blobsIn(agent: Agent, stream: Stream, repository: Repository, backup: string): BlobSource {
   let [total, done] = [0, 0];
   return {
     checkRoom(bytes) {

@@ -5,6 +5,7 @@ import { databaseRecordName, readState } from '../../../src/agent/cluster/record
 import { createRecord } from '../../../src/agent/cluster/recordStore';
 import { describeBackups, readSettings, storeSettings } from '../../../src/agent/database/backups/settings';
 import type { Login } from '../../../src/agent/database/dumps/load';
+import { OWN_REGISTRY } from '../../../src/agent/images/registry';
 import { transport, type Ask, type Target } from '../../../src/agent/system/http';
 import { databaseNameOf } from '../../../src/protocol/appDatabases';
 import type { BackupsRecord } from '../../../src/protocol/backups';
@@ -12,8 +13,11 @@ import { FakeSwarm, Refusal } from '../../unit/agent/fakes/fakeDocker';
 import { addDatabase, DEADLINE } from './lab';
 
 const swarm = new FakeSwarm();
+const { send } = transport;
 Object.assign(transport, {
-  async send(target: Target, path: string, { method = 'GET', body }: Ask) {
+  async send(target: Target, path: string, ask: Ask) {
+    if (target === OWN_REGISTRY) return await send(target, path, ask);
+    const { method = 'GET', body } = ask;
     const reply = (statusCode: number, value: unknown) =>
       Object.assign(Readable.from([Buffer.from(JSON.stringify(value))]), { statusCode, headers: {} });
     if ('host' in target) return reply(200, {});

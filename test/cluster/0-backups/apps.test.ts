@@ -1,24 +1,25 @@
-/** The backups of the apps, with Debian's restic and Swift. The registry's files are real, and its API answers from memory. */
+/** The backups of the apps, with Debian's restic, registry and Swift. */
 import assert from 'node:assert/strict';
 import { createHash, randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import path from 'node:path';
 import { Readable } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
 import { after, describe, it } from 'node:test';
 import { withRelease } from '../../../src/agent/apps/releases';
 import { createAppRecord, newId, storeRelease, updateApp } from '../../../src/agent/cluster/records';
 import { readClusterBackup, readContents } from '../../../src/agent/clusterRestore/findApps';
-import { blobFile, BLOBS_FOLDER, CONTENTS_FILE } from '../../../src/agent/database/backups/contents';
+import { blobsIn } from '../../../src/agent/clusterRestore/finishApp';
+import { BLOBS_FOLDER, CONTENTS_FILE } from '../../../src/agent/database/backups/contents';
 import { Repository } from '../../../src/agent/database/backups/repository';
 import { backUpNow, backUpWhenDue, includeAppsInBackups } from '../../../src/agent/database/backups/schedule';
 import { setUpBackups } from '../../../src/agent/database/backups/schedule';
-import { blobsOf, OWN_REGISTRY, REGISTRY_FOLDER, storedBlobFile } from '../../../src/agent/images/registry';
-import { transport, type Ask, type Target } from '../../../src/agent/system/http';
+import { listStoredTags, OWN_REGISTRY, REGISTRY_FOLDER, storeImage } from '../../../src/agent/images/registry';
+import { runProgram } from '../../../src/agent/system/program';
 import { KEPT_BACKUPS } from '../../../src/core/model/backups';
 import { BUILD } from '../../unit/agent/fakes/fakeCluster';
 import { countRequests } from '../rig/countingProxy';
+import { eventually } from '../rig/eventually';
 import { startS3Server } from '../rig/s3Server';
 import { addAppDatabase, agent, passMinutes, readStatus, stream } from './agent';
 import { DEADLINE } from './lab';
@@ -40,32 +41,35 @@ for (const name of ['link', 'mkdir', 'readFile', 'rename', 'rm', 'writeFile'] as
 }
 syncBuiltinESMExports();
 
-const manifests = new Map<string, string>();
-const { send } = transport;
-Object.assign(transport, {
-  async send(target: Target, url: string, ask: Ask) {
-    if (target !== OWN_REGISTRY) return await send(target, url, ask);
-    const body = manifests.get(path.basename(url)) ?? JSON.stringify({ tags: [...manifests.keys()] });
-    return Object.assign(Readable.from([Buffer.from(body)]), { statusCode: 200 });
-  },
-});
+const settings = {
+  version: '0.1',
+  storage: { filesystem: { rootdirectory: REGISTRY_FOLDER }, delete: { enabled: true } },
+  http: { addr: `${OWN_REGISTRY.host}:${OWN_REGISTRY.port}` },
+};
+fs.writeFileSync(`${root}/registry.yml`, JSON.stringify(settings));
+const ended = new AbortController();
+void runProgram(['docker-registry', 'serve', '/registry.yml'], { signal: ended.signal }).catch(() => undefined);
+after(() => ended.abort());
+await eventually(listStoredTags, 60_000);
 Object.assign(agent.view.known, { members: [] });
+Object.assign(agent, { peers: { living: [] } });
 
-const digestOf = (bytes: Buffer): string => `sha256:${createHash('sha256').update(bytes).digest('hex')}`;
-
-function storeBlob(bytes: Buffer) {
-  const file = root + storedBlobFile(digestOf(bytes));
-  fs.mkdirSync(path.dirname(file), { recursive: true });
-  fs.writeFileSync(file, bytes);
-  return { digest: digestOf(bytes), size: bytes.length };
-}
+const emptyRegistry = (): void => fs.rmSync(`${root}${REGISTRY_FOLDER}/docker`, { recursive: true, force: true });
 
 /** The registry loses all earlier images. */
 async function deployShop(architecture = 'amd64'): Promise<void> {
-  fs.rmSync(`${root}${REGISTRY_FOLDER}/docker`, { recursive: true, force: true });
+  emptyRegistry();
   const [id, tag] = [newId(), randomBytes(16).toString('hex')];
-  const config = storeBlob(Buffer.from(JSON.stringify({ architecture })));
-  manifests.set(tag, JSON.stringify({ config, layers: [storeBlob(randomBytes(2 ** 21))] }));
+  const blobs = [Buffer.from(JSON.stringify({ architecture })), randomBytes(2 ** 23)];
+  const [config, layer] = blobs.map((bytes) => ({
+    digest: `sha256:${createHash('sha256').update(bytes).digest('hex')}`,
+    size: bytes.length,
+  }));
+  const mediaType = 'application/vnd.docker.distribution.manifest.v2+json';
+  await storeImage(tag, Buffer.from(JSON.stringify({ schemaVersion: 2, mediaType, config, layers: [layer] })), {
+    checkRoom: () => undefined,
+    open: ({ size }) => Promise.resolve(Readable.from(blobs.filter(({ length }) => length === size))),
+  });
   const data = { config: { KEY: id }, build: { ...BUILD, tag } };
   await storeRelease('shop', id, data);
   await updateApp('shop', (app) => withRelease({ ...app, database: { url: 'postgres://db' } }, id, '', data));
@@ -83,7 +87,10 @@ describe('the backups of the apps', () => {
     await includeAppsInBackups(agent, stream);
     assert.deepEqual([(await repository.listApps()).length, (await readStatus())?.includesApps], [1, true]);
     assert.deepEqual([...new Set((await repository.list()).map(({ app }) => app))], ['shop']);
-    assert.deepEqual([CONTENTS_FILE, BLOBS_FOLDER].filter((each) => fs.existsSync(root + each)), []);
+    assert.deepEqual(
+      [CONTENTS_FILE, BLOBS_FOLDER].filter((each) => fs.existsSync(root + each)),
+      [],
+    );
   });
 
   it('keep the image of every backup that stays, also after a prune', async () => {
@@ -99,8 +106,11 @@ describe('the backups of the apps', () => {
     const dumps = await repository.list();
     for (const [index, { id }] of kept.entries()) {
       const [shop] = (await readContents(repository, id)).apps;
-      for (const { digest } of blobsOf(shop?.image?.manifest ?? ''))
-        assert.equal(digestOf(await buffer(repository.readFile(id, blobFile(digest)))), digest);
+      const tag = shop?.release.build?.tag ?? '';
+      emptyRegistry();
+      // The registry checks the digest of each layer.
+      await storeImage(tag, Buffer.from(shop?.image?.manifest ?? ''), blobsIn(agent, stream, repository, id));
+      assert.deepEqual(await listStoredTags(), [tag]);
       const [found] = (await readClusterBackup(agent, stream, { bucket, id })).apps;
       assert.equal(found?.databases[0]?.backup?.id, dumps[index]?.id);
       if (index === 0) assert.match(found?.obstacle ?? '', /s390x/);
@@ -108,16 +118,20 @@ describe('the backups of the apps', () => {
   });
 
   it('delete nothing but their own locks while a restored app is paused', async () => {
+    await deployShop();
     await updateApp('shop', (app) => ({ ...app, pause: { scale: {}, hosts: [] } }));
     await passMinutes(24 * 60);
     requests.length = 0;
     await backUpNow(agent, stream);
-    assert.deepEqual(requests.filter((line) => /^DELETE (?!\/backups\/locks\/)/.test(line)), []);
+    assert.deepEqual(
+      requests.filter((line) => /^DELETE (?!\/backups\/locks\/)/.test(line)),
+      [],
+    );
     assert.equal((await repository.listApps()).length, 3);
   });
 
   it('wait for an image that the node lacks, and fail after an hour, while the dumps go on', async () => {
-    manifests.clear();
+    emptyRegistry();
     const problems = [];
     for (let hour = 0; hour < 2; hour++) {
       await passMinutes(61);

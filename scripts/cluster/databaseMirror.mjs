@@ -38,7 +38,7 @@ export const prepareDatabaseMirror = (node, packages) =>
 /** Gives a layer whose apt-get asks that mirror for the database. For all else it is the usual stand-in. */
 export function prepareMirrorClient(address) {
   const script = `#!/bin/sh
-case " $* " in *' install '*' python3-etcd '* | *' install '*' tzdata-legacy '* | *' install '*' s3fs '* | *' install '*' valkey-tools '*)
+case " $* " in *' install '*' python3-etcd '* | *' install '*' tzdata-legacy '* | *' install '*' s3fs '* | *' install '*' valkey-tools '* | *' install '*' restic '*)
   mkdir -p /run/mirror/lists/partial; echo 'deb [trusted=yes] http://${address}:8099 ./' > /run/mirror/sources.list
   apt='/usr/bin/apt-get -o Dir::Etc::SourceList=/run/mirror/sources.list -o Dir::Etc::SourceParts=- -o Dir::State::Lists=/run/mirror/lists
     -o Acquire::http::Proxy=DIRECT -o DPkg::Options::=--force-unsafe-io'

@@ -49,6 +49,7 @@ import { quorumPanels } from './ui/quorum/panel';
 import { reportError } from './ui/reportError';
 import { readCall, type Call } from './ui/target';
 import { updateNodes } from './ui/commands/updateNodes';
+import { scheduleReboots } from './ui/commands/scheduleReboots';
 import { resizeNodes } from './ui/commands/resizeNodes';
 import { giveReservedIpToken, withdrawReservedIpToken } from './ui/commands/reservedIpToken';
 
@@ -72,6 +73,7 @@ export const commands: Readonly<Record<string, Command>> = {
   'deis.node.remove': removeNode,
   'deis.cluster.addNode': addNode,
   'deis.cluster.updateNodes': updateNodes,
+  'deis.cluster.scheduleReboots': scheduleReboots,
   'deis.cluster.resizeNodes': resizeNodes,
   'deis.reservedIp.giveToken': giveReservedIpToken,
   'deis.reservedIp.withdrawToken': withdrawReservedIpToken,

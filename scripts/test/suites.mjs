@@ -195,6 +195,8 @@ export const SUITES = [
       covers: 'media/screenshots' },
     { name: 'real-programs', minutes: 5, needs: 'programs', files: 'realPrograms',
       covers: 'src/agent/database/apps src/agent/database/dumps test/fixtures/programs' },
+    { name: 'reboots', minutes: 8, files: 'reboots',
+      covers: 'src/agent/reboots src/agent/upkeep' },
     { name: 'releases', minutes: 4, mayRetry: true, files: 'releases',
       covers: 'src/agent/apps src/agent/images' },
     { name: 'scheduled-jobs', minutes: 5.5, files: 'scheduledJobs',

@@ -3,6 +3,7 @@ import * as v from 'valibot';
 import { PRODUCTION_LINES } from '../core/model/production';
 import type { Calls } from './declaration';
 import { Nothing, text } from './schemas';
+import { RebootWindow } from './upkeep';
 
 export const ProductionNotes = v.object({
   dnsDomain: v.exactOptional(text(253)),
@@ -13,6 +14,7 @@ export const ProductionNotes = v.object({
 export const ProductionStatus = v.object({
   ...ProductionNotes.entries,
   dismissed: v.array(v.string()),
+  reboots: v.optional(v.object({ window: v.optional(RebootWindow), lateNode: v.optional(v.string()) })),
   https: v.optional(v.object({ isStaging: v.boolean(), uncertifiedApp: v.optional(v.string()) })),
 });
 

@@ -1,7 +1,8 @@
 /** The part of the protocol for updates, drains and the reserved IP. */
 import * as v from 'valibot';
+import { WEEKDAYS } from '../core/model/reboots';
 import type { Calls } from './declaration';
-import { Address, Nothing } from './schemas';
+import { Address, Nothing, whole } from './schemas';
 
 /** Installs the updates of a node's packages, in the node's turn. Starting it waits for the end. */
 export const UPDATE_UNIT = 'deis-update.service';
@@ -23,6 +24,11 @@ export const Purpose = v.picklist(['updates', 'reboot', 'leave']);
 export type Purpose = v.InferOutput<typeof Purpose>;
 
 const OfTurn = { address: Address, purpose: Purpose };
+
+/** The first agent that knows weekly reboots. */
+export const REBOOTS_VERSION = 3;
+
+export const RebootWindow = v.object({ day: v.picklist(WEEKDAYS), hour: whole(0, 23) });
 
 export const UpdateFailure = v.object({ since: v.number(), reason: v.string() });
 
@@ -95,6 +101,16 @@ export const UPKEEP_CALLS = {
   },
   /** When its last purpose has ended, the node takes processes again. `isWell`: it works after its updates. */
   endTurn: { to: 'anyNode', input: v.object({ ...OfTurn, isWell: v.optional(v.boolean()) }), result: Nothing },
+  /** Without `window`, it turns the weekly reboots off. */
+  scheduleReboots: {
+    to: 'anyNode',
+    waitsForQuorum: true,
+    feature: 'Schedule Reboots',
+    ability: 'updates',
+    changesSnapshot: true,
+    input: v.object({ window: v.optional(RebootWindow) }),
+    result: Nothing,
+  },
 
   /** From now on the leader moves the reserved IP. Fails unless this node can read the address with the token, which is a secret. */
   giveAddressToken: { to: 'anyNode', input: MoverSettings, result: Nothing },

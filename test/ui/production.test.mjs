@@ -64,6 +64,19 @@ describe('Ready for production', () => {
     await page.keyboard.press('Escape');
   });
 
+  it('offers weekly reboots below the seven lines, without counting them', async () => {
+    await ui.clickRow(page, row('Reboots'), 'Schedule Reboots of deis');
+    await ui.pick(page, 'Wednesday');
+    await ui.pick(page, 'Wednesday 03:00 UTC');
+    assert.match(await ui.answerDialog(page, 'Schedule Reboots'), /every Wednesday 03:00 UTC\?[^]*Alerts are off/);
+    await ui.rowSays(page, VIEW, 'Reboots', 'Wednesday 03:00 UTC');
+    await countIs(3);
+    await saveWindow(window, 'reboots');
+    await ui.clickRow(page, row('Reboots'), 'Schedule Reboots of deis');
+    await ui.pick(page, 'Turn Off Weekly Reboots');
+    await ui.rowSays(page, VIEW, 'Reboots', 'optional');
+  });
+
   it('a line can be dismissed and brought back', async () => {
     await press('Fault drill', 'Dismiss Line');
     await countIs(4);

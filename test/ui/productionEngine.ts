@@ -25,6 +25,7 @@ const CLUSTER: ClusterSnapshot = {
 export function withCluster(real: Operator): Operator {
   const { add: onDidChange, notify } = new Listeners();
   let dismissed: string[] = [];
+  let reboots = {};
   const change = (_: string, { dismiss, bringBack }: ProductionChange): Promise<void> => {
     dismissed = [...dismissed, dismiss ?? []].flat().filter((line) => line !== bringBack);
     return Promise.resolve(notify());
@@ -32,7 +33,13 @@ export function withCluster(real: Operator): Operator {
   return {
     ...real,
     onDidChange,
-    snapshots: () => [{ ...CLUSTER, seenAt: Date.now(), production: { dismissed, dnsDomain: 'apps.example.com' } }],
+    ask: (_id, _ability, _name, input) => {
+      reboots = input;
+      return Promise.resolve(notify() as never);
+    },
+    snapshots: () => [
+      { ...CLUSTER, seenAt: Date.now(), production: { dismissed, reboots, dnsDomain: 'apps.example.com' } },
+    ],
     production: { ...real.production, change },
   };
 }

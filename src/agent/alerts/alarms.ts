@@ -24,6 +24,9 @@ const DELAYS = {
   // The error of an order is not known while the next one runs.
   certificate: { begin: 120, end: 240 },
   reservedIp: { begin: 30, end: 30 },
+  reboot: { begin: 0, end: 0 },
+  // An agent that has just started needs a moment to find out.
+  rebootDue: { begin: 0, end: 120 },
 } as const;
 export type Kind = keyof typeof DELAYS;
 

@@ -6,6 +6,7 @@ import { Delivery } from './delivery';
 import { changeRecord, sharedLedger, type OwnLedger } from './ledgers';
 import { writeMessage } from './messages';
 import { checkNodes, checkQuorum, findMaintenance, summarize } from './nodeChecks';
+import { checkReboots } from './rebootChecks';
 import { checkServices } from './serviceChecks';
 import { sendHeartbeat, sendMessage } from './webhook';
 
@@ -63,7 +64,7 @@ export class AlertWatch {
 
   #observe(isOn: boolean): void {
     const [{ agent }, time] = [this, now()];
-    const checks = isOn ? [...checkNodes(agent), ...checkServices(agent)] : [];
+    const checks = isOn ? [...checkNodes(agent), ...checkServices(agent), ...checkReboots(agent)] : [];
     this.#alarms.shared.observe(checks, time);
     this.#alarms.own.observe(isOn ? [checkQuorum(agent)] : [], time);
   }

@@ -57,6 +57,11 @@ const ENDINGS: Readonly<Record<Kind, (name: string) => Record<'ended' | 'removed
     ended: `The certificate of ${name} has been renewed.`,
     removed: `The certificate of ${name} is no longer used.`,
   }),
+  reboot: (name) => ({
+    ended: `Node ${name} has returned from its weekly reboot. The other nodes wait for the next window.`,
+    removed: `Node ${name}, which did not return from its weekly reboot, has been removed.`,
+  }),
+  rebootDue: () => 'The nodes have rebooted, or will do so in the weekly window.',
   reservedIp: () => ({
     ended: 'The cluster can move its reserved IP again.',
     removed: 'The reserved IP token has been withdrawn.',

@@ -33,6 +33,8 @@ export interface Agent {
   folders?: FolderReport[];
   /** The fingerprints of the access keys that this node has last given to its sshd. */
   appliedKeys?: string[];
+  /** Since when this node has a reboot due. */
+  rebootDueSince?: number | undefined;
   /** The ids of the changes of apps that this node is working on. */
   readonly changes: Set<string>;
   /** Announce here when the report for other nodes has changed. */

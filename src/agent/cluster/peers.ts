@@ -27,6 +27,7 @@ const Report = v.object({
   missingImages: v.number(),
   recoveredAt: v.optional(v.number()),
   agentVersion: v.optional(v.number()),
+  rebootDueSince: v.optional(v.number()),
   incidents: v.optional(v.array(Incident)),
   folders: v.optional(v.array(FolderReport)),
   database: v.optional(CopyReport),

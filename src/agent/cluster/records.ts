@@ -17,6 +17,7 @@ import { FolderRecord } from '../../protocol/sharedFolders';
 import { ProductionNotes } from '../../protocol/production';
 import { AlertSettings } from '../../protocol/alerts';
 import { AlertsRecord } from './alertsRecord';
+import { RebootsRecord } from './rebootsRecord';
 import { CronRecord, JobDefinition } from '../../protocol/jobs';
 
 /** The label of releases, whose data is large and never changes. */
@@ -153,6 +154,7 @@ export type MoverRecord = v.InferOutput<typeof MoverRecord>;
 export const State = v.object({
   git: v.optional(GitRecord),
   turn: v.optional(TurnRecord),
+  reboots: v.optional(RebootsRecord),
   mover: v.optional(MoverRecord),
   cluster: v.optional(ClusterRecord),
   apps: v.array(AppRecord),
@@ -222,6 +224,7 @@ export function parseState(configs: v.InferOutput<typeof Config>[]): State {
   const records = configs.sort((a, b) => (a.Spec.Name < b.Spec.Name ? -1 : 1)).map(recordOf);
   const state = {
     turn: records.find((record) => v.is(TurnRecord, record)),
+    reboots: records.find((record) => v.is(RebootsRecord, record)),
     mover: records.find((record) => v.is(MoverRecord, record)),
     cluster: records.find((record) => v.is(ClusterRecord, record)),
     git: records.find((record) => v.is(GitRecord, record)),

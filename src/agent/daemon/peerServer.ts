@@ -29,6 +29,7 @@ async function readReport(agent: Agent, after: number): Promise<Report> {
     missingImages: agent.images.missing,
     recoveredAt: agent.view.known.state.cluster?.recoveredAt,
     agentVersion: VERSION,
+    rebootDueSince: agent.rebootDueSince,
     incidents: agent.incidents.list,
     folders: agent.folders,
     database: agent.database,

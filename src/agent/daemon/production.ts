@@ -14,7 +14,10 @@ export const changeProduction = ({ notes, dismiss, bringBack }: Input<'changePro
 const isMissing = ({ state, expiresAt, hasSharedQuota }: Certificate): boolean =>
   expiresAt === undefined && state !== 'impossible' && !hasSharedQuota;
 
-export const describeProduction = ({ cluster, https }: State, apps: readonly App[]): Result<'apps'>['production'] => ({
+export const describeProduction = (
+  { cluster, https }: State,
+  apps: readonly App[],
+): NonNullable<Result<'apps'>['production']> => ({
   dismissed: [],
   ...cluster?.production,
   ...(https?.onSince !== undefined && {

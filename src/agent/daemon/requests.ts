@@ -51,6 +51,7 @@ import { changeProduction } from './production';
 import { ComputerName, ROSTER_VERSION } from '../../protocol/roster';
 import { readApps, readStatus } from './status';
 import { endTurn, takeTurn } from '../upkeep/turn';
+import { scheduleReboots } from '../reboots/window';
 import { giveAddressToken, setDroplets, withdrawAddressToken } from '../reservedIp/moverCalls';
 import {
   addDatabase,
@@ -133,6 +134,7 @@ const HANDLERS: Handlers = {
     return takeTurn(agent, input, withRedisWork(...node, findDatabaseWork(...node)));
   },
   endTurn: (_agent, _stream, input) => endTurn(input),
+  scheduleReboots: (agent, _, input) => scheduleReboots(agent, input),
   giveAddressToken: (agent, _, input) => giveAddressToken(agent, input),
   withdrawAddressToken,
   setDroplets: (agent, _, input) => setDroplets(agent, input),

@@ -44,6 +44,7 @@ import { ReservedIpMover } from '../reservedIp/reservedIpMover';
 import { tidyAfterRestores } from '../database/restores/restoreStreams';
 import { backUpWhenDue } from '../database/backups/schedule';
 import { testRestoresWhenDue } from '../database/backups/testSchedule';
+import { startRebootRounds } from '../reboots/rounds';
 import { AlertWatch } from '../alerts/alertWatch';
 import { openOwnLedger } from '../alerts/ledgers';
 import { startScheduler } from '../jobs/scheduler';
@@ -160,6 +161,7 @@ export async function serve(address: string, user: string): Promise<void> {
   repeat('backups', 15 * SECOND, () => backUpWhenDue(agent));
   repeat('restore test', 15 * SECOND, () => testRestoresWhenDue(agent));
   repeat('restores', 60 * SECOND, () => tidyAfterRestores(agent));
+  startRebootRounds(agent);
   startScheduler(agent, memberHints);
   serveGit(agent, memberHints);
 

@@ -29,6 +29,7 @@ import { readUpkeepStatus } from '../upkeep/upkeepStatus';
 import { listAppDatabases } from '../database/apps/appDatabases';
 import { describeBackups } from '../database/backups/settings';
 import { describeJobs } from '../jobs/definitions/describeJobs';
+import { describeReboots } from '../reboots/window';
 import { describeProduction } from './production';
 
 export async function readStatus(agent: Agent): Promise<NodeStatus> {
@@ -130,6 +131,6 @@ export async function readApps({ view, peers }: Agent): Promise<Result<'apps'>> 
     }),
     isCurrent: state !== undefined,
     alerts: describeAlerts(known),
-    production: describeProduction(known, apps),
+    production: { ...describeProduction(known, apps), reboots: describeReboots(known, view.known.members) },
   };
 }

@@ -8,7 +8,7 @@ import { noQuorum } from '../docker/api';
 import { AgentError } from '../errors';
 import { HEALTH_PATH, PORTS, type Input, type Result } from '../../protocol';
 import { answersOk } from '../system/http';
-import { TURN } from '../../protocol/upkeep';
+import { TURN, type Purpose } from '../../protocol/upkeep';
 import { readUpdateFailure } from './upkeepStatus';
 
 const JOB_WAIT_MS = TURN.drainMs - 60_000;
@@ -34,7 +34,7 @@ export function withTurn(turn: TurnRecord, { address, purpose, drains }: Input<'
 }
 
 /** Why the cluster can't rely on a node. One with a full disk still votes and routes. */
-async function findFault({ peers }: Agent, member: SwarmMember): Promise<string | undefined> {
+export async function findFault({ peers }: Agent, member: SwarmMember): Promise<string | undefined> {
   const { address, hostname, isReachable, state } = member;
   const report = peers.lastReport(address);
   if (!isReachable || state !== 'ready' || !peers.answers(address)) return `${hostname} is down`;
@@ -71,7 +71,7 @@ async function readFaults(agent: Agent): Promise<Faults> {
   );
 }
 
-function findChange({ view, peers }: Agent): string | undefined {
+export function findChange({ view, peers }: Agent): string | undefined {
   const busy = view.known.members.find(
     ({ address }) => peers.answers(address) && (peers.lastReport(address)?.changes.length ?? 0) > 0,
   );
@@ -136,6 +136,14 @@ export async function takeTurn(
   const other = members.find((each) => each.address === address)?.hostname ?? address;
   return { purposes: [], waitsFor: other === undefined ? findRefusal(turn) : `${other} is being updated` };
 }
+
+/** Renews the turn of a node that is away. It never takes a turn that has ended. */
+export const renewTurn = (address: string, purpose: Purpose): Promise<unknown> =>
+  updateTurn((turn) =>
+    turn.address === address && turn.purposes.includes(purpose)
+      ? withTurn(turn, { address, purpose, drains: false }, Date.now())
+      : turn,
+  );
 
 export const endTurn = ({ address, purpose, isWell }: Input<'endTurn'>): Promise<unknown> =>
   updateTurn((turn) => {

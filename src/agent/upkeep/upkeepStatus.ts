@@ -49,6 +49,20 @@ async function isRebootDue(): Promise<boolean> {
   return found.includes(true) || existsSync('/run/reboot-required') || existsSync(REBOOT_DUE);
 }
 
+/** Since when a reboot is due, if it is. The file outlasts a restart of the agent, but not a boot. */
+export async function readRebootDueSince(): Promise<number | undefined> {
+  const file = `${RUN_FOLDER}/reboot-due-since`;
+  if (!(await isRebootDue())) {
+    await rm(file, { force: true });
+    return undefined;
+  }
+  const stored = Number(await readIfPresent(file));
+  if (stored > 0) return stored;
+  const since = Date.now();
+  await replaceFile(file, `${since}`);
+  return since;
+}
+
 export async function readUpkeepStatus({ view, images }: Agent): Promise<UpkeepStatus> {
   const { turn } = view.known.state;
   return {

@@ -1,5 +1,6 @@
 import { hasAbility, type AbilityFields } from './abilities';
 import { isPublic, type AtProvider } from './providers';
+import type { RebootStatus } from './reboots';
 
 /** The lines of "Ready for production". Failover is first, because it changes the DNS records. The cluster stores these names. */
 export const PRODUCTION_LINES = ['failover', 'dns', 'https', 'alerts', 'backups', 'access', 'drill'] as const;
@@ -23,6 +24,7 @@ export interface ProductionChange {
 
 export interface ProductionStatus extends ProductionNotes {
   readonly dismissed: readonly string[];
+  readonly reboots?: RebootStatus | undefined;
   /** Absent while HTTPS is off. `uncertifiedApp` has a domain without a valid certificate. */
   readonly https?: { readonly isStaging: boolean; readonly uncertifiedApp?: string | undefined } | undefined;
 }

@@ -1,9 +1,10 @@
 import { isForProduction, PRODUCTION_LINES, productionOf, type ProductionLine } from '../../core/model/production';
+import { describeWindow, type RebootStatus } from '../../core/model/reboots';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import { JUDGES, type ProductionFacts } from '../../core/production/lines';
 import { appTarget, Target } from '../target';
-import { groupIcon, LINE_ICONS } from './icons';
+import { groupIcon, LINE_ICONS, PROBLEM_ICON } from './icons';
 import { PRODUCTION_WORDS, type Outcome } from './productionWords';
 import { Row } from './row';
 import { tooltip } from './tooltip';
@@ -41,7 +42,7 @@ export function productionRow(cluster: ClusterSnapshot, { dns }: Pick<Operator, 
       'Click a line to run its command. A line that you dismiss, or that does not apply, counts as finished.',
     ),
     isExpanded: open > 0,
-    children: () => lines.map(({ row }) => row),
+    children: () => [...lines.map(({ row }) => row), rebootsRow(id, status.reboots)],
   });
 }
 
@@ -68,6 +69,26 @@ function describeLine(line: ProductionLine, facts: ProductionFacts): { state: St
     command: action && { command: action[0], title: action[1], arguments: [target] },
   });
   return { state, row };
+}
+
+/** It is offered but not counted, because an owner may prefer to be there when nodes reboot. */
+function rebootsRow(id: string, { window, lateNode }: RebootStatus = {}): Row {
+  const schedule = window === undefined ? 'optional' : describeWindow(window);
+  return new Row({
+    id: `${id}/production/reboots`,
+    label: 'Reboots',
+    description: lateNode === undefined ? schedule : `stopped at ${lateNode}`,
+    icon: lateNode === undefined ? groupIcon('calendar', window === undefined ? 'stale' : 'running') : PROBLEM_ICON,
+    context: 'reboots',
+    tooltip: tooltip(
+      `Weekly reboots: ${window === undefined ? 'off' : schedule}`,
+      [],
+      lateNode && `${lateNode} has not returned from its reboot. No other node reboots until it is back or replaced.`,
+      'A kernel fix takes effect only after a reboot. In a weekly window, the cluster reboots the nodes that need it, one at a time.',
+      'This line is not counted. Click to run Schedule Reboots.',
+    ),
+    command: { command: 'deis.cluster.scheduleReboots', title: 'Schedule Reboots', arguments: [new Target(id)] },
+  });
 }
 
 /** The agents of earlier releases don't report what the lines need. */

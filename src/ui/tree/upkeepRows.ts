@@ -13,7 +13,8 @@ interface Notice {
 
 const DRAINS: Record<NonNullable<NodeUpkeep['drainedFor']>, string> = {
   updates: 'The node is drained while it installs updates. It accepts processes again afterwards.',
-  reboot: 'Update Nodes has drained the node. If that command was interrupted, the drain ends within 3 minutes.',
+  reboot:
+    'The node is drained for Update Nodes or for its weekly reboot. If that was interrupted, the drain ends within 6 minutes.',
   leave:
     'The node was drained so that it can be removed. If the removal was interrupted, the drain ends within 3 minutes.',
   owner:
@@ -37,7 +38,11 @@ function noticesOf({ upkeep = {} }: NodeSnapshot): Notice[] {
       sentence: `Updates have failed since ${new Date(updateFailure.since).toLocaleDateString()}. ${updateFailure.reason}. Run Update Nodes to try again.`,
       needsUpdate: true,
     },
-    isRebootDue && { word: 'reboot due', sentence: 'An update needs a reboot. Run Update Nodes.', needsUpdate: true },
+    isRebootDue && {
+      word: 'reboot due',
+      sentence: 'An update needs a reboot. Run Update Nodes, or leave it to the window of Schedule Reboots.',
+      needsUpdate: true,
+    },
     isAgentOld && {
       word: 'old agent',
       sentence: "The agent is older than the extension's. Run Update Nodes.",

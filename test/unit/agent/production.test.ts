@@ -25,7 +25,7 @@ describe('What the agent knows for "Ready for production"', () => {
     const describeHttps = (onSince: number | undefined, certificate: object) =>
       describeProduction({ https: { directory: 'https://acme.example/', onSince } } as State, [
         { name: 'shop', certificates: [{ state: 'failed', hasSharedQuota: false, ...certificate }] } as App,
-      ])?.https;
+      ]).https;
 
     assert.equal(describeHttps(undefined, {}), undefined);
     assert.deepEqual(describeHttps(1, {}), { isStaging: false, uncertifiedApp: 'shop' });

@@ -13,6 +13,7 @@ import { ImageStore } from '../../../../src/agent/images/imageStore';
 import { OWN_REGISTRY } from '../../../../src/agent/images/registry';
 import { Silence, transport, type Ask, type Target } from '../../../../src/agent/system/http';
 import { Changes, repeat, SECOND, sleep } from '../../../../src/agent/system/timing';
+import { HEALTH_PATH } from '../../../../src/protocol';
 import { FakeEngine, FakeSwarm, Refusal, refuse, type Call } from './fakeDocker';
 import { FakeSystem, type Machine } from './fakeSystem';
 
@@ -191,10 +192,11 @@ export class FakeCluster {
     const peer = this.#reachedBy(node).find(({ address }) => address === host);
     if (peer === undefined) throw new Silence();
     if (line === 'GET /progress') return peer.progress;
+    if (line === `GET ${HEALTH_PATH}`) return {};
     if (line !== 'GET /report') refuse(404, 'Not found');
-    const { changes, alerts } = peer.agent;
+    const { changes, alerts, rebootDueSince } = peer.agent;
     const disk = { freeBytes: 9e9, totalBytes: 1e10, missingImages: 0 };
-    return { count: 0, containers: [], ...disk, changes: [...changes], alerts, ...peer.report };
+    return { count: 0, containers: [], ...disk, changes: [...changes], alerts, rebootDueSince, ...peer.report };
   }
 }
 

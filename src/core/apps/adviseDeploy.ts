@@ -12,7 +12,7 @@ import { CAUSE_LINES, findCauses } from './failureCause';
 
 export interface FailedDeploy {
   readonly run: PlatformRun;
-  readonly cluster: ClusterSnapshot;
+  readonly readCluster: () => ClusterSnapshot;
   readonly app: string;
   readonly source: DeploySource;
   readonly folders: FolderReader;
@@ -38,7 +38,7 @@ async function advise(
   read: () => Promise<string>,
   isAnswering = false,
 ): Promise<Advice | undefined> {
-  const { run, cluster, app, source, folders } = deploy;
+  const { run, readCluster, app, source, folders } = deploy;
   // The advice names commands that only such a platform has.
   if (run.platform.databases === undefined) return undefined;
   try {
@@ -46,6 +46,7 @@ async function advise(
       read(),
       run.platform.apps.readDetails(run, app),
     ]);
+    const cluster = readCluster();
     const hosts = settings?.isPrivate === true ? [internalHost(app)] : [...domains, `${app}.${cluster.domain ?? ''}`];
     const isRefused = findCauses(output, hosts).some(({ kind }) => kind === 'host');
     const isAttached = (each: { app: string; state: string }): boolean => each.app === app && each.state === 'attached';

@@ -98,7 +98,8 @@ export function createDeployOperations(parts: OperatorParts): DeployOperations {
           const source = await fromContext(tools.folders, given);
           const folders = tools.folders.withDockerfile(source.kind === 'docker' ? source.dockerfile : undefined);
           const deploy = { ...tools, folders, readOpenSsh: deps.readOpenSshKey, app, source, context };
-          const facts = { run, cluster: parts.snapshotOf(clusterId), app, source: given, folders: tools.folders };
+          const readCluster = () => parts.snapshotOf(clusterId);
+          const facts = { run, readCluster, app, source: given, folders: tools.folders };
           const released = await deployer.deploy(run, deploy).catch(async (error: unknown) => {
             if ((await adviseOnError(facts, error)) !== undefined) throw error;
             throw source.kind === 'docker' ? await withWindowsScripts(error, folders, source.folder, signal) : error;

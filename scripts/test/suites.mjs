@@ -26,7 +26,7 @@ const CODE = 'src practice scripts test';
 // prettier-ignore
 export const SUITES = [
   ...inPart('lint', {}, [{ name: 'lint', runs: 'always', minutes: 4, covers: `${CODE} eslint.config.mjs knip.json .dependency-cruiser.mjs` }]),
-  ...inPart('unit', {}, [{ name: 'unit', runs: 'quick', minutes: 2.5, isPatient: true, files: 'test/unit', covers: 'src scripts docs package.json' }]),
+  ...inPart('unit', {}, [{ name: 'unit', runs: 'quick', minutes: 2.5, files: 'test/unit', covers: 'src scripts docs package.json' }]),
   ...inPart('types', {}, [{ name: 'types', runs: 'always', minutes: 1, covers: `${CODE} tsconfig.json` }]),
 
   ...inPart('ui', { folder: 'test/ui', needs: 'browser', mayRetry: true }, [
@@ -103,7 +103,7 @@ export const SUITES = [
   ]),
 
   ...inPart('cluster', { folder: 'test/cluster', needs: 'machines' }, [
-    { name: 'outages', runs: 'always', minutes: 17, files: 'outages',
+    { name: 'outages', runs: 'always', minutes: 18, files: 'outages',
       covers: 'src/agent src/protocol src/platforms/swarm src/core/database src/core/maintenance test/cluster/observers test/cluster/rig' },
     { name: 'upgrade', runs: 'always', minutes: 5, needs: 'history', files: '0-upgrade/fromLastRelease',
       covers: 'src/agent src/protocol src/platforms/swarm test/cluster/0-upgrade' },

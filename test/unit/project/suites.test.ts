@@ -281,7 +281,7 @@ describe('The plan of a run', () => {
     );
     assert.deepEqual(
       steps.flatMap(({ suites, isDuringOutages }) => (isDuringOutages ? suites.map(({ name }) => name) : [])),
-      ['unit', 'compat', 'create', 'backup-lab'],
+      ['compat', 'create', 'backup-lab'],
     );
     assert.equal(steps.filter(({ part, isDuringOutages }) => part === 'cluster' && !isDuringOutages).length, 1);
     assert.ok(makePlan(['suite', 'unit', 'backup-lab', 'router']).steps.every((step) => !step.isDuringOutages));

@@ -78,16 +78,14 @@ export function makeStep(name, suites, options) {
 /** The suites of `cluster` that take turns are one step, because they share a rig. It comes before the other long steps. */
 function toSteps(suites) {
   const stepOf = (name, members) => makeStep(name, members, { suites: members.map((suite) => suite.name) });
-  const patient = suites.some(({ name }) => name === 'outages') ? suites.filter(({ isPatient }) => isPatient) : [];
-  const inRig = suites.filter((suite) => suite.part === 'cluster' && !patient.includes(suite));
+  const inRig = suites.filter((suite) => suite.part === 'cluster');
   const others = suites
     .filter((suite) => !inRig.includes(suite))
     .map((suite) => {
       // The checks have no timing that load could spoil, and a cluster leaves a core idle while it waits out an outage.
       const isInBackground = inRig.length > 0 && CHECKS.includes(suite.part);
-      const isDuringOutages = patient.includes(suite);
-      const isShared = !isInBackground && !isDuringOutages && ['quick', 'always'].includes(suite.runs);
-      return { ...stepOf(suite.name, [suite]), isShared, isInBackground, isDuringOutages };
+      const isShared = !isInBackground && ['quick', 'always'].includes(suite.runs);
+      return { ...stepOf(suite.name, [suite]), isShared, isInBackground };
     });
   return [
     ...others.filter(({ isShared }) => isShared),

@@ -21,15 +21,11 @@ function end(child, signal = 'SIGTERM') {
   setTimeout(() => child.kill('SIGKILL'), 10_000).unref();
 }
 
-/** A step beside the outages gets about a third of the cluster's share, so that it can't make a node look dead. */
-const niceOf = ({ isInBackground, isDuringOutages }) =>
-  isInBackground ? os.constants.priority.PRIORITY_LOW : isDuringOutages ? 5 : 0;
-
 /** The process must lead a session of its own, because Linux may share the processor among sessions before it looks at priorities. */
-function lowerPriority(pid, nice) {
-  os.setPriority(pid, Math.max(nice, os.getPriority()));
+function giveLowestPriority(pid) {
+  os.setPriority(pid, os.constants.priority.PRIORITY_LOW);
   try {
-    writeFileSync(`/proc/${pid}/autogroup`, `${nice}`, { flag: 'r+' });
+    writeFileSync(`/proc/${pid}/autogroup`, `${os.constants.priority.PRIORITY_LOW}`, { flag: 'r+' });
   } catch {
     // This system does not group processes by session.
   }
@@ -50,15 +46,14 @@ export async function runStep(step, isLive) {
 }
 
 async function runProcess(within, step, isLive) {
-  const { name, part, needs, options } = step;
-  const nice = niceOf(step);
+  const { name, part, needs, options, isInBackground = false } = step;
   if (isLive) console.log(`\n== ${name}`);
   const [program, ...args] = [...within, process.execPath, PART, part, JSON.stringify({ ...options, needs })];
   const child = spawn(program, args, {
     stdio: ['ignore', ...(isLive ? ['inherit', 'inherit'] : ['pipe', 'pipe']), 'ipc'],
-    detached: nice > 0,
+    detached: isInBackground,
   });
-  if (nice > 0) lowerPriority(child.pid, nice);
+  if (isInBackground) giveLowestPriority(child.pid);
   running.add(child);
   const output = [];
   for (const stream of [child.stdout, child.stderr]) stream?.on('data', (chunk) => output.push(chunk));

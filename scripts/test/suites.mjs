@@ -11,7 +11,6 @@
  *             history: earlier releases in git. qemu. clients: programs that Debian lacks.
  *   mayRetry  `--retry` gives a failed file a second try. Never set it for a suite that checks rows, backups, job runs or an upgrade:
  *             a race that loses data must fail the run.
- *   isPatient a busy machine only makes it slower, so in a run with the outages it runs while they wait for the product's timers
  *   isDrill   `npm test -- drills` runs it
  */
 
@@ -60,9 +59,9 @@ export const SUITES = [
   ...inPart('format', {}, [{ name: 'format', runs: 'always', minutes: 1, covers: `${CODE} docs README.md CHANGELOG.md CONTRIBUTING.md` }]),
 
   ...inPart('integration', { folder: 'test/integration', mayRetry: true }, [
-    { name: 'compat', runs: 'always', minutes: 1, isPatient: true, mayRetry: false, files: 'compat',
+    { name: 'compat', runs: 'always', minutes: 1, mayRetry: false, files: 'compat',
       covers: 'src/core src/providers/practice practice/src/state test/fixtures/compat' },
-    { name: 'create', runs: 'quick', minutes: 0.5, isPatient: true, files: 'core/create',
+    { name: 'create', runs: 'quick', minutes: 0.5, files: 'core/create',
       covers: 'src/core src/platforms/deis' },
     { name: 'compose', minutes: 0.5, needs: 'machines', mayRetry: false, files: 'compose',
       covers: 'src/core/apps/plan src/core/parse/envFile.ts test/fixtures/compose' },
@@ -109,7 +108,7 @@ export const SUITES = [
       covers: 'src/agent src/protocol src/platforms/swarm test/cluster/0-upgrade' },
     { name: 'swarm-story', runs: 'always', minutes: 3, needs: 'browser', files: '0-window/story',
       covers: `src/ui ${APPS} ${DATABASE} test/cluster/0-window` },
-    { name: 'backup-lab', runs: 'always', minutes: 3.5, isPatient: true, files: '0-backups',
+    { name: 'backup-lab', runs: 'always', minutes: 3.5, files: '0-backups',
       covers: 'src/agent/database' },
 
     { name: 'machines', minutes: 1.5, mayRetry: true, files: '0-machines',
@@ -230,7 +229,7 @@ export const SUITES = [
 function inPart(part, { folder, ...common }, rows) {
   const split = (words = '') => words.split(' ').filter((word) => word !== '');
   return rows.map((row) => ({
-    ...{ part, runs: 'rotates', mayRetry: false, isPatient: false, isDrill: false, ...common, ...row },
+    ...{ part, runs: 'rotates', mayRetry: false, isDrill: false, ...common, ...row },
     files: split(row.files).map((file) => (folder === undefined ? file : `${folder}/${file}`)),
     covers: split(row.covers),
     needs: [...split(common.needs), ...split(row.needs)],

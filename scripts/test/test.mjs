@@ -14,7 +14,6 @@
  *   --retry       a failed file runs once more, alone, if its suite allows that
  *   --shard=K/N   runs the Kth of N shares of the suites
  */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { makePlan, makeStep } from './plan.mjs';
 import { addUp, describeFailures, inLanes, retryFailed } from './results.mjs';
 import { endSteps, runStep } from './step.mjs';
@@ -27,8 +26,6 @@ const IN_RIG = ['cluster', 'cluster-faults', 'kernel'];
 const STEPS_AT_ONCE = 2;
 /** How many files of `integration` or `practice` run at once: when the step runs alone, and beside others. */
 const FILES_AT_ONCE = { alone: 3, beside: 2 };
-/** The setup of the outages' cluster needs both cores for about this long. */
-const OUTAGES_SETUP_MS = 4.5 * 60_000;
 
 let results = [];
 let flaky = [];
@@ -103,15 +100,8 @@ async function runSteps(planned) {
     await runAndCount(step, { isAlone: shared.length === 1 && inRig.length === 0, isLive: step === shared[0] });
   });
   await Promise.all([images, vscode]);
-  const duringOutages = steps.filter(({ isDuringOutages }) => isDuringOutages);
-  for (const step of steps.filter((each) => ![...shared, ...inBackground, ...duringOutages].includes(each))) {
-    const running = runAndCount(step, { isAlone: true });
-    if (step.part === 'cluster' && duringOutages.length > 0) {
-      await Promise.race([running, sleep(OUTAGES_SETUP_MS, undefined, { ref: false })]);
-      await inLanes(duringOutages, 1, (each) => runAndCount(each, { isAlone: false }));
-    }
-    await running;
-  }
+  for (const step of steps.filter((each) => ![...shared, ...inBackground].includes(each)))
+    await runAndCount(step, { isAlone: true });
   await background;
 }
 

@@ -28,7 +28,6 @@ interface Plan {
     options: object;
     isShared: boolean;
     isInBackground?: boolean;
-    isDuringOutages?: boolean;
   }[];
   readonly notes: readonly string[];
 }
@@ -269,7 +268,7 @@ describe('The plan of a run', () => {
     assert.deepEqual(['1/3', '2/3', '3/3'].flatMap((shard) => namesOf(['all'], shard)).sort(), all);
   });
 
-  it('runs only the checks and the patient suites beside real machines, and all clusters in one rig', () => {
+  it('runs only the checks beside real machines, and all clusters in one rig', () => {
     const { steps } = makePlan(['all']);
 
     assert.ok(
@@ -279,12 +278,7 @@ describe('The plan of a run', () => {
       steps.flatMap(({ part, isInBackground }) => (isInBackground ? part : [])),
       ['lint', 'types', 'format'],
     );
-    assert.deepEqual(
-      steps.flatMap(({ suites, isDuringOutages }) => (isDuringOutages ? suites.map(({ name }) => name) : [])),
-      ['compat', 'create', 'backup-lab'],
-    );
-    assert.equal(steps.filter(({ part, isDuringOutages }) => part === 'cluster' && !isDuringOutages).length, 1);
-    assert.ok(makePlan(['suite', 'unit', 'backup-lab', 'router']).steps.every((step) => !step.isDuringOutages));
+    assert.equal(steps.filter(({ part }) => part === 'cluster').length, 1);
   });
 
   it('takes a word after a part as a selection of files, even the name of a suite', () => {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import type { BackupsRecord } from '../../../src/protocol/backups';
 import { makeBackupDue, sqlOn, waitForDatabase } from '../rig/database';
 import { eventually } from '../rig/eventually';
 import type { S3Server } from '../rig/s3Server';
@@ -6,6 +7,8 @@ import { visitNode } from '../rig/visitRouter';
 import { context, type OpenCluster } from '../rig/window';
 import { hostOf, PAGES, psql, SHOP, SITE } from './apps';
 import type { Observer } from './observer';
+
+const RECORD_ONLY = '--format={{index .Spec.Labels "deis.record"}}';
 
 const FILL = `CREATE TABLE orders (id serial PRIMARY KEY, body text); INSERT INTO orders (body) SELECT md5(n::text) FROM generate_series(1, 20000) n;
 CREATE TABLE lines (order_id int REFERENCES orders, note text); INSERT INTO lines SELECT id, 'grüße' FROM orders WHERE id % 7 = 0;
@@ -39,6 +42,17 @@ export async function observeBackups(cluster: OpenCluster, s3: S3Server): Promis
         },
         180_000,
         2_000,
+      );
+      // The lock of an interrupted prune lasts 30 minutes. That is over before an hourly backup, but not before the next one here.
+      const { primary } = await waitForDatabase(cluster);
+      await eventually(
+        async () => {
+          const record = await cluster.onNode(primary, 'docker', 'config', 'inspect', RECORD_ONLY, 'deis.backups');
+          const { prunedAt, expiry } = JSON.parse(record) as BackupsRecord;
+          assert.ok(prunedAt > saved.at || expiry !== undefined, 'The deletion of expired backups has not ended.');
+        },
+        180_000,
+        1_000,
       );
     },
 

@@ -6,7 +6,8 @@ import { nodesOf } from '../rig/nodes';
 import type { OpenCluster } from '../rig/window';
 import type { Observer } from './observer';
 
-const HEAL_MS = 300_000;
+/** The leader spreads the processes of one app at a time. */
+const HEAL_MS = 480_000;
 /** A look at the cluster logs in to every node. */
 const LOOK_MS = 3_000;
 

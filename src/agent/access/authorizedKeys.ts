@@ -1,13 +1,16 @@
 /** Makes this node's sshd follow the cluster's keys. Lines with any other key are the owner's, and stay. */
-import { chown, rename, stat } from 'node:fs/promises';
+import { chown, readFile, realpath, rename, stat, writeFile } from 'node:fs/promises';
 import { sha256Fingerprint } from '../../core/model/publicKey';
 import type { Agent } from '../apps/agent';
 import { knownAccess, type Access } from './roster';
-import { readIfPresent, replaceFile } from '../system/files';
+import { readIfPresent, replaceFile, STATE_FOLDER } from '../system/files';
 import { runProgram } from '../system/program';
 import { log, SECOND, sleep } from '../system/timing';
 
-const LOGIN_FILE = '/home/core/.ssh/authorized_keys';
+/** The comment of the lines that the agent has added. */
+const MARK = ' deis-access-key';
+/** Has the path of the file that got those lines. */
+const PATH_NOTE = `${STATE_FOLDER}/authorized-keys-path`;
 /** The provider puts the key that is registered in the account into these. */
 const PROVIDER_FILES = ['/root/.ssh/authorized_keys', '/home/debian/.ssh/authorized_keys'];
 
@@ -18,19 +21,44 @@ const fingerprintsIn = (line: string): string[] =>
 export function withKeys(text: string, { keys, revoked }: Access): string {
   const lines = text.split('\n').filter((line) => !fingerprintsIn(line).some((each) => revoked.includes(each)));
   const present = new Set(lines.filter((line) => !line.trimStart().startsWith('#')).flatMap(fingerprintsIn));
-  const added = keys.filter(({ fingerprint }) => !present.has(fingerprint)).map(({ line }) => `${line} deis\n`);
+  const added = keys.filter(({ fingerprint }) => !present.has(fingerprint)).map(({ line }) => `${line}${MARK}\n`);
   const kept = lines.join('\n');
   return [kept, added.length > 0 && kept !== '' && !kept.endsWith('\n') ? '\n' : '', ...added].join('');
 }
 
-async function applyTo(file: string, access: Access): Promise<void> {
-  const text = await readIfPresent(file);
-  if (text === undefined || withKeys(text, access) === text) return;
+export const withoutAddedKeys = (text: string): string =>
+  text
+    .split('\n')
+    .filter((line) => !line.trimEnd().endsWith(MARK))
+    .join('\n');
+
+/** The file is the owner's. It may be a link or have any encoding, and a missing one means that sshd gets its keys elsewhere. */
+export async function editKeysFile(path: string, edit: (text: string) => string): Promise<void> {
+  if ((await readIfPresent(path)) === undefined) return;
+  const file = await realpath(path);
+  const text = await readFile(file, 'latin1');
+  if (edit(text) === text) return;
   // sshd reads the file as its user, so it must never have another owner.
-  const { uid, gid } = await stat(file);
-  await replaceFile(`${file}.deis`, withKeys(text, access), 0o600);
+  const { uid, gid, mode } = await stat(file);
+  await writeFile(`${file}.deis`, edit(text), { encoding: 'latin1', mode, flush: true });
   await chown(`${file}.deis`, uid, gid);
   await rename(`${file}.deis`, file);
+}
+
+async function findLoginFile(user: string): Promise<string> {
+  const entries: string[] = [];
+  await runProgram(['getent', 'passwd', user], { onLine: (line) => void entries.push(line) });
+  const home = entries[0]?.split(':')[5];
+  if (home === undefined) throw new Error(`The user ${user} has no home folder.`);
+  const file = `${home}/.ssh/authorized_keys`;
+  await replaceFile(PATH_NOTE, file);
+  return file;
+}
+
+/** For a server that leaves the cluster. */
+export async function removeAddedKeys(): Promise<void> {
+  const file = await readIfPresent(PATH_NOTE);
+  if (file !== undefined) await editKeysFile(file, withoutAddedKeys);
 }
 
 /** Only sshd's log tells which key has opened a connection. The last login of a process id counts, because ids are used again. */
@@ -53,13 +81,15 @@ async function endSessions(revoked: readonly string[]): Promise<void> {
 }
 
 /** Returns the work of a loop. It needs no quorum: a node that starts without one follows what it knew last. */
-export function keepAuthorizedKeys(agent: Agent): () => Promise<void> {
+export function keepAuthorizedKeys(agent: Agent, user: string): () => Promise<void> {
   let lastRevoked: string | undefined;
+  let loginFile: string | undefined;
   return async () => {
     const access = knownAccess(agent);
     if (access === undefined) return;
-    await applyTo(LOGIN_FILE, access);
-    for (const file of PROVIDER_FILES) await applyTo(file, { ...access, keys: [] });
+    loginFile ??= await findLoginFile(user);
+    await editKeysFile(loginFile, (text) => withKeys(text, access));
+    for (const file of PROVIDER_FILES) await editKeysFile(file, (text) => withKeys(text, { ...access, keys: [] }));
     if (access.revoked.at(-1) !== lastRevoked) {
       await sleep(SECOND); // A login of this moment is not in the log yet.
       await endSessions(access.revoked);

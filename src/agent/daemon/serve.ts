@@ -148,7 +148,7 @@ export async function serve(address: string, user: string): Promise<void> {
   const swarmGuard = new SwarmGuard(view, () => images.isFull());
   repeat('swarm', 2 * SECOND, () => swarmGuard.run());
   repeat('configuration', 5 * SECOND, () => mirrorConfigs(view), memberHints);
-  repeat('access keys', 5 * SECOND, keepAuthorizedKeys(agent), memberHints);
+  repeat('access keys', 5 * SECOND, keepAuthorizedKeys(agent, user), memberHints);
   repeat('version', 5 * SECOND, () => publishVersion(agent));
   startLimits(agent);
   const folders = new FolderKeeper(agent);

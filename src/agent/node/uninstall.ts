@@ -1,5 +1,6 @@
 import { readFile, rm, rmdir } from 'node:fs/promises';
 import path from 'node:path';
+import { removeAddedKeys } from '../access/authorizedKeys';
 import { uninstallDatabase } from '../database/server/units';
 import { unmountAll } from '../folders/mounts';
 import { uninstallRedis } from '../redis/units';
@@ -42,5 +43,6 @@ export async function uninstall(): Promise<void> {
   for (const user of (await readFile('/etc/passwd', 'utf8')).match(OWN_USERS) ?? []) {
     await mustRun(['userdel', '--force', user]);
   }
+  await removeAddedKeys();
   await rm(AGENT_PATH, { force: true });
 }

@@ -70,7 +70,7 @@ async function readNodeAccess(
     { clusterId, journal, secrets: deps.secrets },
     nodeName,
   );
-  if (login !== undefined) return { ...login, privateKey, login };
+  if (login !== undefined) return { ...login, privateKey: '', login };
   const place = (await provider.dialer.locate?.(address, SSH_PORT, signal)) ?? { host: address, port: SSH_PORT };
   return { ...place, user: 'core', privateKey, hostKeys: trustedHostKeys };
 }

@@ -50,5 +50,8 @@ export type AccessKey = v.InferOutput<typeof accessKeySchema>;
 /** `isOwn`: this computer logs in with it. */
 export type ListedKey = AccessKey & { readonly isOwn: boolean };
 
+export const NO_KEYS =
+  'The cluster has no access keys, because it is reached with your personal SSH keys. Export Access adds the first ones.';
+
 export const LAST_KEY =
   "The cluster's last key can't be revoked, because no computer could log in afterwards. Run Export Access first, which adds a key.";

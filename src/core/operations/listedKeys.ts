@@ -12,8 +12,8 @@ import { fingerprintOf } from '../ssh/keys/sshFormat';
 export const publicKeyOf = (pem: string): PublicKey => parsePublicKey(describeKey(pem).publicLine);
 
 /**
- * The journal's copy of the cluster's keys, if it has changed. This computer's key is added to the list if it is missing there. Servers
- * of the user have no such list, because they are reached with personal keys.
+ * The journal's copy of the cluster's keys, if it has changed. This computer's key is added to the list if it is missing there, except on
+ * the user's servers: those never had the first key, so older access files must not begin to open them.
  */
 export async function readListedKeys(
   run: Run,
@@ -21,19 +21,22 @@ export async function readListedKeys(
   view: RosterView,
 ): Promise<Pick<Journal, 'accessKeys'> | undefined> {
   const { data } = run.journal;
-  if (!view.isCurrent || !createsMachines(data.spec)) return undefined;
+  if (!view.isCurrent) return undefined;
   const pem = await readPrivateKey(run);
   const line = describeKey(pem).publicLine;
   const addOwn = async (): Promise<readonly AccessKey[]> => {
     const kind = fingerprintOf(line) === data.sshKey?.fingerprint ? 'original' : 'computer';
     return await store.addKey(run, { line, kind, name: computerNameOf(data), by: publicKeyOf(pem).fingerprint });
   };
-  const keys = view.keys.some((key) => key.line === line)
-    ? view.keys
-    : await addOwn().catch((error: unknown) => {
-        run.log.warn(`${run.clusterId}: This computer's key was not added to the cluster's list. ${messageOf(error)}`);
-        return view.keys;
-      });
+  const keys =
+    !createsMachines(data.spec) || view.keys.some((key) => key.line === line)
+      ? view.keys
+      : await addOwn().catch((error: unknown) => {
+          run.log.warn(
+            `${run.clusterId}: This computer's key was not added to the cluster's list. ${messageOf(error)}`,
+          );
+          return view.keys;
+        });
   const accessKeys = keys.map((key) => ({ ...key, isOwn: key.line === line }));
   return JSON.stringify(accessKeys) === JSON.stringify(data.accessKeys) ? undefined : { accessKeys };
 }

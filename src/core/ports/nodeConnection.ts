@@ -9,11 +9,13 @@ export interface NodeEndpoint {
   readonly address: string;
   /** Must not be empty: the adapter refuses to connect to a node without a known host key. */
   readonly trustedHostKeys: readonly string[];
-  /** PEM. Not used with `login`. */
+  /** PEM. With `login`, it is this computer's access key, or empty if it has none. */
   readonly privateKey: string;
   readonly passphrase?: string;
-  /** A server of the user: it is reached with this login, instead of as `core` with the cluster's key. */
+  /** A server of the user: it is reached with this login, instead of as `core`. */
   readonly login?: ServerLogin;
+  /** The login tests `privateKey`, so the user's personal keys are not offered to the node. */
+  readonly isTrial?: true;
 }
 
 export interface ExecOptions {

@@ -21,12 +21,14 @@ interface NodeContext {
 export async function endpointOf(run: NodeContext, name: string): Promise<NodeEndpoint> {
   const node = nodeNamed(run, name);
   const { login, publicAddress: address = '' } = node;
-  if (login !== undefined) {
-    return { clusterId: run.clusterId, name, address, trustedHostKeys: login.hostKeys, privateKey: '', login };
-  }
+  const { accessKeys, bootstrapHostKey } = run.journal.data;
   const privateKey = await run.secrets.get(privateKeySecret(run.clusterId));
+  if (login !== undefined) {
+    // fail2ban counts failed logins, so a key that is known not to be in the cluster's list is left out.
+    const accessKey = accessKeys?.some(({ isOwn }) => isOwn) === false ? '' : (privateKey ?? '');
+    return { clusterId: run.clusterId, name, address, trustedHostKeys: login.hostKeys, privateKey: accessKey, login };
+  }
   if (privateKey === undefined) throw missingSecret('The SSH key', run.journal.data);
-  const { bootstrapHostKey } = run.journal.data;
   const trusted = node.hostKeys.length > 0 ? node.hostKeys : bootstrapHostKey === undefined ? [] : [bootstrapHostKey];
   if (node.publicAddress === undefined || trusted.length === 0) {
     throw new ClusterError(`Node ${name} has no address yet.`, { code: 'sshUnreachable', remedy: 'tryAgain' });
@@ -48,7 +50,7 @@ export function nodeNamed(run: Pick<NodeContext, 'clusterId' | 'journal'>, name:
 
 /** Runs work over a node's shared connection. A time-out is reported as `sshUnreachable`, so that it is tried again. */
 export async function withNode<T>(run: Run, name: string, work: (node: NodeConnection) => Promise<T>): Promise<T> {
-  const node = await connect(run, name);
+  const node = await connectTo(run, await endpointOf(run, name));
   try {
     return await work(node);
   } catch (error) {
@@ -66,14 +68,13 @@ const tooBusy = (run: Run, name: string, cause: ClusterError): ClusterError =>
     cause,
   });
 
-async function connect(run: Run, name: string): Promise<NodeConnection> {
-  const endpoint = await endpointOf(run, name);
+export async function connectTo(run: Run, endpoint: NodeEndpoint): Promise<NodeConnection> {
   const deadline = run.provider.clock.deadline(CONNECT_MS, run.signal);
   try {
     return await run.provider.nodes.connect(endpoint, deadline.signal);
   } catch (error) {
     if (deadline.hasPassed) {
-      throw new ClusterError(`Node ${name} (${endpoint.address}) does not answer on SSH.`, {
+      throw new ClusterError(`Node ${endpoint.name} (${endpoint.address}) does not answer on SSH.`, {
         code: 'sshUnreachable',
         remedy: run.command?.remedy ?? 'tryAgain',
         cause: error,

@@ -24,7 +24,7 @@ export const exportAccess: Command = async ({ operator, log }, call) => {
     return;
   }
   const { id, name } = found.cluster;
-  const { access, production } = await operator.get();
+  const { access, keys, production } = await operator.get();
   if (call.by === 'program') {
     const file = vscode.Uri.file(call.args.absolutePath('file'));
     await saveText(file, await access.export(id, call.args.secret('passphrase')));
@@ -33,28 +33,30 @@ export const exportAccess: Command = async ({ operator, log }, call) => {
   }
   // Fail before asking for a passphrase.
   await access.ensureExportable(id);
-  const passphrase = await askForNewPassphrase(name);
+  const passphrase = await askForNewPassphrase(name, isOnServers(found.cluster));
   const file = passphrase === undefined ? undefined : await askWhere(id);
   if (passphrase === undefined || file === undefined) {
     return;
   }
+  const keysBefore = keys.keysOf(id)?.map(({ fingerprint }) => fingerprint) ?? [];
   const text = await withProgress(`Exporting access to ${name}`, ({ signal }) => access.export(id, passphrase, signal));
   await saveText(file, text);
   void production.noteAccess(id);
   log.info(`Exported access to ${id}`);
+  const hasOwnKey = keys.keysOf(id)?.some((key) => key.kind === 'file' && !keysBefore.includes(key.fingerprint));
   void showInfo(
     `Access to ${name} saved to ${file.fsPath}. On the other computer, run Import Access with this file and the passphrase. ` +
-      (isOnServers(found.cluster)
-        ? 'Your SSH keys are not in the file: the other computer needs a key at the same path or in its SSH agent.'
+      (isOnServers(found.cluster) && hasOwnKey !== true
+        ? 'The servers could not be given a key for the file, so the other computer needs your SSH key at the same path or in its SSH agent.'
         : 'The file and the passphrase together give access to every node, so send them separately.'),
   );
 };
 
-async function askForNewPassphrase(name: string): Promise<string | undefined> {
+async function askForNewPassphrase(name: string, hasServers: boolean): Promise<string | undefined> {
   const title = `Export Access to ${name}`;
   const first = await askPassphrase({
     title: `${title} (1 of 2)`,
-    prompt: "Choose a passphrase. It encrypts the file, which contains the cluster's records and keys.",
+    prompt: `Choose a passphrase. It encrypts the file, which contains the cluster's records and keys.${hasServers ? ' Keys for the file and for this computer are added to authorized_keys on your servers.' : ''}`,
     check: () => undefined,
   });
   if (first === undefined) {

@@ -4,7 +4,7 @@ import { computerNameProblem, type ListedKey } from '../../core/model/computers'
 import { ClusterError } from '../../core/model/errors';
 import { tokenSecret } from '../../core/model/secretKeys';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { createsMachines, needsToken, machineWord, vendorWord } from '../../core/model/providers';
+import { needsToken, machineWord, vendorWord } from '../../core/model/providers';
 import type { Command, Services } from '../calls/services';
 import { showInfo, showInputBox } from '../dialogs';
 import { withProgress } from '../progress';
@@ -70,7 +70,7 @@ async function importByHand(access: AccessOperations, text: string): Promise<Clu
 }
 
 function describeOwnKey(cluster: ClusterSnapshot, keys: readonly ListedKey[] = []): string {
-  if (cluster.software.name !== 'swarm' || !createsMachines(cluster)) return '';
+  if (cluster.software.name !== 'swarm') return '';
   const own = keys.find(({ isOwn }) => isOwn);
   return own?.kind === 'computer'
     ? ` This computer has the key "${own.name}".`

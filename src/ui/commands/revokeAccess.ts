@@ -1,6 +1,7 @@
-import type { ListedKey } from '../../core/model/computers';
+import { NO_KEYS, type ListedKey } from '../../core/model/computers';
+import { invalidInput } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
-import { isPublic, vendorWord } from '../../core/model/providers';
+import { isOnServers, isPublic, vendorWord } from '../../core/model/providers';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Command } from '../calls/services';
 import { choose, confirm, showInfo, showWarning } from '../dialogs';
@@ -22,6 +23,7 @@ export const revokeAccess: Command = async ({ operator, log }, call) => {
   let wanted = call.by === 'program' ? call.args.string('key') : undefined;
   if (call.by === 'user') {
     const all = await withProgress('Reading the keys', ({ signal }) => keys.list(id, signal));
+    if (all.length === 0) throw invalidInput(NO_KEYS);
     const key = all.find(({ fingerprint }) => fingerprint === call.target?.accessKey) ?? (await chooseKey(all));
     // The last key is refused without a question.
     if (key === undefined || (all.length > 1 && !(await isConfirmed(found.cluster, key, all)))) return undefined;
@@ -53,6 +55,7 @@ function isConfirmed(cluster: ClusterSnapshot, key: ListedKey, all: readonly Lis
   const added = all
     .filter((other) => other !== key && other.addedBy === key.fingerprint)
     .map(({ name }) => `"${name}"`);
+  const other = isOnServers(cluster) ? 'a personal SSH key for the servers' : `a ${vendorWord(cluster)} token`;
   const paragraphs = [
     `The key is removed from all nodes of ${cluster.name}, and its open connections end.`,
     key.isOwn && 'This computer uses that key, and gets a new one first.',
@@ -61,7 +64,7 @@ function isConfirmed(cluster: ClusterSnapshot, key: ListedKey, all: readonly Lis
     added.length > 0 && `These keys were added with it, and stay valid: ${joinNames(added)}.`,
     "Anyone who had this key was root on the nodes, and may still know the apps' configuration and data, the passwords of their databases, " +
       'the passphrase of the backups, the keys of your buckets, the addresses for alerts, the private keys of certificates and the reserved IP token. ' +
-      `They may also have a git key or a ${vendorWord(cluster)} token. Change or remove these if you no longer trust that person.`,
+      `They may also have a git key or ${other}. Change or remove these if you no longer trust that person.`,
   ];
   return confirm(`Revoke the key "${key.name}"?`, paragraphs.filter(Boolean).join('\n\n'), 'Revoke Key');
 }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { renameSync } from 'node:fs';
 import { it } from 'node:test';
 import { generateHostKey } from '../../../src/core/ssh/keys/hostKey';
 import { parsePublicKey } from '../../../src/core/model/publicKey';
@@ -26,6 +27,8 @@ const CUT_STEPS = [
   'Install the agent',
   'Form the swarm',
 ];
+
+const PASSPHRASE = 'a long passphrase';
 
 const visit = ({ publicAddress }: TestServer) => visitRouter(publicAddress, 'site.example.com');
 
@@ -125,6 +128,8 @@ it("A cluster on the user's servers", async (story) => {
     await assertHealthy([bare, second, hidden]);
   });
 
+  const file = await operator.access.export(id, PASSPHRASE);
+
   await story.test('replaces a node by another server, and leaves the old one as it was', async () => {
     await assert.rejects(operator.members.replace(id, 'own-3', context), /own-3 needs a server/);
     await assert.rejects(
@@ -148,6 +153,43 @@ it("A cluster on the user's servers", async (story) => {
     await assertHealthy([second, spare, hidden]);
     await assertLeft(bare);
     assert.equal(await findOpen(bare, hidden, ['80', '2377', '5003']), '80');
+  });
+
+  await story.test('lets in a computer that has only an old access file, until its keys are revoked', async (test) => {
+    const { signal } = context;
+    const members = [second, spare, hidden];
+    const personalKeys = members.flatMap(({ login }) => login.keyFiles);
+    for (const key of personalKeys) renameSync(key, `${key}.away`);
+    const other = await openOperator('other');
+    test.after(() => {
+      other.dispose();
+      for (const key of personalKeys) renameSync(`${key}.away`, key);
+    });
+
+    await other.access.import(file, PASSPHRASE, signal, 'Bob');
+
+    const { nodes } = await openCluster(other, id).look();
+    assert.deepEqual(
+      nodes.map(({ publicAddress }) => publicAddress),
+      members.map(({ publicAddress }) => publicAddress),
+    );
+    await deploy({ operator: other, id }, 'site', siteOf('from Bob'));
+    assert.equal((await operator.apps.readDetails(id, 'site', signal)).releases[0]?.by, 'Bob');
+    await other.nodes.power(id, 'own-4', 'reboot', context);
+    await eventually(() => Promise.resolve(assert.equal(hidden.machine.boots, 2)));
+    await assertHealthy(members);
+
+    const keys = await operator.keys.list(id, signal);
+    assert.deepEqual(
+      keys.map(({ kind, isOwn }) => `${kind} ${isOwn}`),
+      ['computer true', 'file false', 'computer false'],
+    );
+    for (const { fingerprint } of keys.slice(1)) {
+      const { down, late } = await operator.keys.revoke(id, fingerprint, context);
+      assert.deepEqual([down, late], [[], []]);
+    }
+    for (const { name } of nodes)
+      await eventually(() => assert.rejects(other.nodes.connect(id, name), { code: 'sshAuthFailed' }), 30_000);
   });
 
   await story.test('is removed, and names the server that it could not reach', async () => {

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
+import { lstat, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import os from 'node:os';
+import path from 'node:path';
 import { describe, it } from 'node:test';
-import { withKeys } from '../../../src/agent/access/authorizedKeys';
+import { editKeysFile, withKeys, withoutAddedKeys } from '../../../src/agent/access/authorizedKeys';
 import { createClusterRecord, readState } from '../../../src/agent/cluster/records';
 import { readRoster, storeRoster, takeLease } from '../../../src/agent/access/roster';
 import { parseRequest } from '../../../src/agent/daemon/requests';
@@ -60,7 +63,25 @@ describe('authorized_keys', () => {
   it("loses every line with a revoked key, and keeps the owner's lines", () => {
     const own = '# mine\r\nfrom="10.0.0.1" ssh-ed25519 AAAAmine me';
     const text = `no-pty,command="echo Log in as debian" ${bob.line} deis\n${bob.line}\r\n${own}`;
-    assert.equal(withKeys(text, access), `${own}\n${ada.line} deis\n`);
+    assert.equal(withKeys(text, access), `${own}\n${ada.line} deis-access-key\n`);
+  });
+
+  it("gets its bytes back when the server leaves, and the owner's link stays a link", async (test) => {
+    const folder = await mkdtemp(path.join(os.tmpdir(), 'deis-keys-'));
+    test.after(() => rm(folder, { recursive: true }));
+    const [link, file] = [path.join(folder, 'authorized_keys'), path.join(folder, 'managed')];
+    const own = Buffer.from('ssh-ed25519 AAAAmine J\xfcrgen\r\nssh-rsa AAAAother deis\n', 'latin1');
+    await editKeysFile(link, (text) => withKeys(text, access));
+    assert.deepEqual(await readdir(folder), []);
+    await writeFile(file, own, { mode: 0o400 });
+    await symlink(file, link);
+
+    await editKeysFile(link, (text) => withKeys(text, access));
+    assert.ok((await readFile(file, 'utf8')).includes(ada.line));
+    await editKeysFile(link, withoutAddedKeys);
+
+    assert.deepEqual(await readFile(file), own);
+    assert.deepEqual([(await lstat(link)).isSymbolicLink(), (await stat(file)).mode & 0o777], [true, 0o400]);
   });
 
   it('stays as it is if it has the key, also with options', () => {

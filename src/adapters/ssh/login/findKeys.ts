@@ -12,6 +12,8 @@ import type { Passphrases } from './passphrases';
 
 const WINDOWS_AGENT = '\\\\.\\pipe\\openssh-ssh-agent';
 const AGENT_MS = 5_000;
+/** Stands where messages name a key's file. */
+export const ACCESS_KEY = "this computer's access key";
 
 export interface UsableKey {
   readonly publicKey: ParsedKey;
@@ -37,6 +39,12 @@ export const usable = (file: string, key: ParsedKey): UsableKey => ({
   signer: new KeyAgent(key),
 });
 
+/** The key that the cluster has issued to this computer. None if there is no text, or if it can't be read. */
+export function accessKeyOf(pem = ''): UsableKey[] {
+  const key = ssh2.utils.parseKey(pem);
+  return key instanceof Error ? [] : [usable(ACCESS_KEY, key)];
+}
+
 /** Where the agent of a login listens now. Windows' agent sets no variable. */
 export function agentSocket({ agent }: Pick<SshHop, 'agent'>, user: SshUser): string | undefined {
   const socket = agent?.startsWith('$') === true ? user.env[agent.slice(1)] : agent;
@@ -49,11 +57,12 @@ export async function findKeys(
   hop: SshHop,
   user: SshUser,
   passphrases: Passphrases,
+  accessKey?: string,
 ): Promise<{ keys: UserKey[]; problems: string[] }> {
   const socket = agentSocket(hop, user);
   const inAgent = socket === undefined ? [] : await askAgent(socket);
   const problems = inAgent === undefined ? [`The SSH agent at ${socket ?? ''} does not answer.`] : [];
-  const named: UserKey[] = [];
+  const named: UserKey[] = accessKeyOf(accessKey);
   for (const file of hop.keyFiles) {
     const found = await readKeyFile(file);
     const { publicKey, block } = found ?? {};

@@ -3,7 +3,7 @@ import { describeHop, type SshHop } from '../../../core/model/serverLogin';
 import type { LoginAnswers } from '../../../core/ports/servers';
 import type { SshUser } from '../config/sshUser';
 import type { Transport } from '../transport';
-import { findKeys, lineOf, usable, type LockedKey, type UserKey } from './findKeys';
+import { ACCESS_KEY, findKeys, lineOf, usable, type LockedKey, type UserKey } from './findKeys';
 import { Offer } from './offer';
 import type { Passphrases } from './passphrases';
 
@@ -12,11 +12,15 @@ const MAX_REJECTIONS = 4;
 const MAX_PASSPHRASES = 3;
 /** Nodes are polled, so a key that never worked is left out for as long as fail2ban counts failures. */
 const REJECTED_MS = 10 * 60_000;
+/** A new server rejects the access key until its agent runs. This keeps the failures below fail2ban's five. */
+const ACCESS_KEY_REJECTED_MS = REJECTED_MS / 3;
 
 export interface KeyLogin {
   readonly hop: SshHop;
   readonly user: SshUser;
   readonly passphrases: Passphrases;
+  /** PEM. */
+  readonly accessKey?: string | undefined;
   /** Absent: a later login, which asks nothing and connects once. */
   readonly answers?: LoginAnswers;
   /** When a host last rejected a key. Only logins after the first one use this. */
@@ -28,12 +32,12 @@ export interface KeyLogin {
 /** Tries the user's keys until one is accepted. No connection waits while a passphrase is typed. */
 export async function logInWithKeys(login: KeyLogin): Promise<{ transport: Transport; key: string | undefined }> {
   const { hop, answers, rejectedAt } = login;
-  const { keys: all, problems } = await findKeys(hop, login.user, login.passphrases);
+  const { keys: all, problems } = await findKeys(hop, login.user, login.passphrases, login.accessKey);
   const nameOf = (key: UserKey): string => `${describeHop(hop)} ${lineOf(key) ?? ''}`;
-  const rejected = all.filter(
-    (key) =>
-      lineOf(key) !== hop.acceptedKey && performance.now() - (rejectedAt?.get(nameOf(key)) ?? -Infinity) < REJECTED_MS,
-  );
+  const isResting = (key: UserKey): boolean =>
+    performance.now() - (rejectedAt?.get(nameOf(key)) ?? -Infinity) <
+    (key.file === ACCESS_KEY ? ACCESS_KEY_REJECTED_MS : REJECTED_MS);
+  const rejected = all.filter((key) => lineOf(key) !== hop.acceptedKey && isResting(key));
   const keys = all.filter((key) => !rejected.includes(key));
   const unlockOrSkip = async (key: LockedKey): Promise<void> => {
     const unlocked = await unlock(key, login);
@@ -93,6 +97,7 @@ function noKey(hop: SshHop, rejected: readonly UserKey[], problems: readonly str
         ? `${untried} more keys were not tried: specify the right one with IdentityFile in ~/.ssh/config.`
         : 'Check the user name, and add your key to the server with ssh-copy-id.';
   const sentences = [`SSH login as ${describeHop(hop)} failed: ${cause}.`, ...problems, advice];
+  if (names.includes(ACCESS_KEY)) sentences.push('If the access key was revoked, run Import Access with a new file.');
   return new ClusterError(sentences.join(' '), { code: 'sshAuthFailed' });
 }
 

@@ -14,10 +14,11 @@ import { Connection, lease } from '../connection';
 import type { NodeLogins } from '../gateway';
 import { toLine, type PinnedKeys } from '../hostKeys';
 import { KEEPALIVE_MS, openTransport, type Transport } from '../transport';
+import { accessKeyOf } from './findKeys';
 import { FirstTrust } from './firstTrust';
 import { JumpHosts } from './jumpHosts';
 import { logInWithKeys } from './logInWithKeys';
-import type { Offer } from './offer';
+import { Offer } from './offer';
 import { Passphrases } from './passphrases';
 
 interface Deps {
@@ -36,6 +37,8 @@ class Logins implements SshLogins {
   readonly #passphrases: Passphrases;
   readonly #jumps: JumpHosts;
   readonly #rejectedAt = new Map<string, number>();
+  /** This computer's access key for each node and its jump hosts, for the logins that name no cluster. */
+  readonly #accessKeys = new Map<string, string>();
 
   constructor(private readonly deps: Deps) {
     this.#user = deps.user ?? currentUser();
@@ -74,8 +77,13 @@ class Logins implements SshLogins {
   }
 
   async openNode(endpoint: NodeEndpoint, login: ServerLogin, signal: AbortSignal): Promise<Connection> {
-    const keyFiles = [...login.jumps, login].flatMap((hop) => hop.keyFiles);
-    await this.#passphrases.sync(endpoint.clusterId, keyFiles);
+    if (endpoint.isTrial) return await this.#tryKey(endpoint, login, signal);
+    const hops = [...login.jumps, login];
+    await this.#passphrases.sync(
+      endpoint.clusterId,
+      hops.flatMap((hop) => hop.keyFiles),
+    );
+    for (const hop of hops) this.#accessKeys.set(idOf(hop), endpoint.privateKey);
     return await this.#connect(endpoint, login, signal);
   }
 
@@ -89,6 +97,12 @@ class Logins implements SshLogins {
 
   async #connect(endpoint: NodeEndpoint, login: ServerLogin, signal: AbortSignal): Promise<Connection> {
     return new Connection(await this.#logInAgain(endpoint, login, login.jumps, signal), endpoint, this.deps.clock);
+  }
+
+  async #tryKey(endpoint: NodeEndpoint, login: ServerLogin, signal: AbortSignal): Promise<Connection> {
+    const offer = new Offer(login.user, accessKeyOf(endpoint.privateKey));
+    const transport = await this.#open({ endpoint, hop: login, jumps: login.jumps, offer }, signal);
+    return new Connection(transport, endpoint, this.deps.clock);
   }
 
   async #logInFirst(
@@ -117,9 +131,8 @@ class Logins implements SshLogins {
     signal: AbortSignal,
   ): Promise<Transport> {
     const open = (offer: Offer): Promise<Transport> => this.#open({ endpoint, hop, jumps, offer }, signal);
-    return (
-      await logInWithKeys({ hop, user: this.#user, passphrases: this.#passphrases, rejectedAt: this.#rejectedAt, open })
-    ).transport;
+    const keys = { user: this.#user, passphrases: this.#passphrases, accessKey: this.#accessKeys.get(idOf(hop)) };
+    return (await logInWithKeys({ hop, ...keys, rejectedAt: this.#rejectedAt, open })).transport;
   }
 
   async #open({ hop, jumps, offer, ...peer }: Attempt, signal: AbortSignal): Promise<Transport> {
@@ -136,6 +149,9 @@ interface Attempt {
   readonly offer: Offer;
   readonly pinned?: PinnedKeys;
 }
+
+/** Servers in different private networks may have the same address. */
+const idOf = (hop: SshHop): string => [describeHop(hop), ...hop.hostKeys].join();
 
 /** All errors of a login name its host, except those about a key file or about the jump host before it. */
 const withHost = (error: unknown, { host }: SshHop): unknown =>

@@ -23,11 +23,13 @@ import { clusterName } from '../../model/names';
 import { parseJson } from '../../parse/reply';
 import { damaged, decryptAccess, encryptAccess, readAccessFile } from './accessFile';
 import { findPassphrase, importPassphrase } from './backupPassphrase';
-import { findAccepting, issueKey, keyStoreOf, switchToNewKey } from './ownKeys';
+import { findAccepting, issueKey, switchToNewKey } from './ownKeys';
 import { computerNameOf, defaultComputerName } from '../../ssh/keys/computerName';
 import type { PlatformRun } from '../../ports/platform';
 import { billedFor } from './billed';
 import { mergeRecords } from '../../operations/mergeRecords';
+import { readListedKeys } from '../../operations/listedKeys';
+import { rosterStoreOf } from '../../operations/reconcile';
 import { checksumOf } from '../../operations/sharedFields';
 import { isClaimed } from '../../provision/ownServers/checkServers';
 
@@ -146,7 +148,8 @@ export function createAccess(
         }
         if (backupPassphrase !== undefined)
           await importPassphrase(deps.secrets, journal.id, backupPassphrase, backupPassphraseAt);
-        await clusterStore.create(records);
+        // The import may change this computer's key.
+        await clusterStore.create({ ...records, accessKeys: undefined });
       });
       const fileKey = secrets[privateKeySecret(journal.id)];
       if (hasOwnKeys(journal) && fileKey !== undefined) await takeOwnKey(journal.id, fileKey, name.trim(), signal);
@@ -160,7 +163,7 @@ export function createAccess(
   };
 
   function hasOwnKeys({ spec, isFormed }: Journal): boolean {
-    return isFormed === true && createsMachines(spec) && deps.platformOf(spec).roster !== undefined;
+    return isFormed === true && deps.platformOf(spec).roster !== undefined;
   }
 
   async function merge(here: Journal, file: Journal, signal: AbortSignal): Promise<Journal> {
@@ -189,7 +192,7 @@ export function createAccess(
     if (isWorking && accessKeys.some(({ isOwn, kind }) => isOwn && kind === 'computer')) return;
     await locked(clusterId, signal, async () => {
       const run = await parts.runner.open(clusterId, signal);
-      const store = keyStoreOf(run);
+      const store = rosterStoreOf(run);
       if ((await store?.read(run))?.isCurrent === true && store !== undefined) await switchToNewKey(run, store, name);
     }).catch((error: unknown) => {
       signal.throwIfAborted();
@@ -263,11 +266,15 @@ export function createAccess(
 
 /** Undefined: the file gets this computer's key. An export must work while the cluster is in trouble, when it is needed most. */
 async function issueFileKey(run: PlatformRun): Promise<string | undefined> {
-  const store = keyStoreOf(run);
+  const store = rosterStoreOf(run);
   try {
-    if (store === undefined || (await store.read(run))?.isCurrent !== true) return undefined;
-    const name = toComputerName(`Access file from ${computerNameOf(run.journal.data)}`);
-    return await issueKey(run, store, { name, kind: 'file' });
+    const view = await store?.read(run);
+    if (store === undefined || view?.isCurrent !== true) return undefined;
+    const computer = computerNameOf(run.journal.data);
+    const { accessKeys = [] } = (await readListedKeys(run, store, view)) ?? run.journal.data;
+    // On the user's servers, the file would otherwise have the last key, which can't be revoked.
+    if (!accessKeys.some(({ isOwn }) => isOwn)) await switchToNewKey(run, store, computer);
+    return await issueKey(run, store, { name: toComputerName(`Access file from ${computer}`), kind: 'file' });
   } catch (error) {
     run.signal.throwIfAborted();
     run.log.warn(`${run.clusterId}: The access file gets this computer's key. ${messageOf(error)}`);

@@ -1,15 +1,15 @@
-import { LAST_KEY, type ListedKey } from '../../model/computers';
+import { LAST_KEY, NO_KEYS, type ListedKey } from '../../model/computers';
 import { ClusterError, invalidInput } from '../../model/errors';
 import { joinNames } from '../../model/format';
-import { createsMachines } from '../../model/providers';
 import type { OperationContext } from '../../model/requests';
 import type { OperatorParts } from '../../operations/operatorParts';
 import { readListedKeys } from '../../operations/listedKeys';
+import { rosterStoreOf } from '../../operations/reconcile';
 import type { PlatformRun } from '../../ports/platform';
 import type { RosterStore } from '../../ports/roster';
 import { ensureQuorum } from '../../provision/explain';
 import { computerNameOf } from '../../ssh/keys/computerName';
-import { keyStoreOf, ownFingerprint, switchToNewKey, waitForNodes, type Spread } from './ownKeys';
+import { ownFingerprint, switchToNewKey, waitForNodes, type Spread } from './ownKeys';
 
 export interface Revocation extends Spread {
   /** The keys that are left. */
@@ -55,14 +55,9 @@ export function createKeyOperations(parts: OperatorParts): KeyOperations {
 }
 
 async function readKeys(run: PlatformRun): Promise<{ store: RosterStore; keys: readonly ListedKey[] }> {
-  const store = keyStoreOf(run);
-  if (store === undefined) {
-    throw invalidInput(
-      createsMachines(run.journal.data.spec)
-        ? 'Only a running Docker Swarm cluster at a cloud provider has a key for each computer.'
-        : 'Your own servers are reached with personal SSH keys. Remove the key from ~/.ssh/authorized_keys on each server.',
-    );
-  }
+  const store = rosterStoreOf(run);
+  if (store === undefined)
+    throw invalidInput('Only a running Docker Swarm cluster on droplets or servers has a key for each computer.');
   await ensureQuorum(run);
   const view = await store.read(run);
   if (view === undefined) {
@@ -77,6 +72,7 @@ async function readKeys(run: PlatformRun): Promise<{ store: RosterStore; keys: r
 function findKey(keys: readonly ListedKey[], wanted: string): ListedKey {
   const [key, other] = keys.filter(({ name, fingerprint }) => [name, fingerprint].includes(wanted));
   if (key !== undefined && other === undefined) return key;
+  if (keys.length === 0) throw invalidInput(NO_KEYS);
   const all = joinNames(keys.map(({ name, fingerprint }) => `${name} (${fingerprint})`));
   throw key === undefined
     ? new ClusterError(`The cluster has no such key. Its keys: ${all}.`, { code: 'notFound', remedy: 'refresh' })

@@ -2,21 +2,15 @@
 import type { AccessKey } from '../../model/computers';
 import { ClusterError } from '../../model/errors';
 import { joinNames } from '../../model/format';
-import { createsMachines } from '../../model/providers';
 import { privateKeySecret } from '../../model/secretKeys';
 import { publicKeyOf } from '../../operations/listedKeys';
-import { rosterStoreOf } from '../../operations/reconcile';
 import { waitFor } from '../../plan/poll';
-import type { PlatformRun } from '../../ports/platform';
 import type { RosterStore } from '../../ports/roster';
 import type { Run } from '../../ports/step';
 import { generatePrivateKey, readPrivateKey } from '../../ssh/keys/privateKey';
-import { onEachNode } from '../../ssh/nodes';
+import { connectTo, endpointOf, nodesInScope, onEachNode } from '../../ssh/nodes';
 
 const APPLY_MS = 20_000;
-
-export const keyStoreOf = (run: PlatformRun): RosterStore | undefined =>
-  createsMachines(run.journal.data.spec) ? rosterStoreOf(run) : undefined;
 
 export const ownFingerprint = async (run: Run): Promise<string> => publicKeyOf(await readPrivateKey(run)).fingerprint;
 
@@ -53,13 +47,16 @@ export async function waitForNodes(
 export async function findAccepting(run: Run, pem: string): Promise<string[]> {
   // Under another id, the shared connections to the nodes stay open.
   const clusterId = `${run.clusterId}.trial`;
-  const secrets = { get: () => Promise.resolve(pem), store: () => Promise.resolve(), delete: () => Promise.resolve() };
-  try {
-    const outcomes = await onEachNode({ ...run, clusterId, secrets }, () => Promise.resolve());
-    return outcomes.flatMap((outcome) => ('value' in outcome ? outcome.name : []));
-  } finally {
-    for (const { name } of run.journal.data.nodes) run.provider.nodes.forget(clusterId, name);
-  }
+  const results = await Promise.allSettled(
+    nodesInScope(run).map(async ({ name }) => {
+      const endpoint = await endpointOf(run, name);
+      (await connectTo(run, { ...endpoint, clusterId, privateKey: pem, isTrial: true })).dispose();
+      run.provider.nodes.forget(clusterId, name);
+      return name;
+    }),
+  );
+  run.signal.throwIfAborted();
+  return results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
 }
 
 /** Resolves with a new private key that every node accepts to which this computer can log in. */

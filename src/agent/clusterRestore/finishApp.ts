@@ -83,7 +83,9 @@ export async function finishAppRestore(
   const repository = await openRepository(bucket, stream.signal);
   const saved = savedAppOf(await readContents(repository, backup), name);
   const request = { app: name, what: 'restore' };
-  await changeApp(agent, stream, request, async (change) => withConfiguration(await readState(), change, saved));
+  // The client stops cancelling at a change's last step, so it must not see that of this first change.
+  const quiet: Stream = { ...stream, send: (event) => (event.event === 'step' ? undefined : stream.send(event)) };
+  await changeApp(agent, quiet, request, async (change) => withConfiguration(await readState(), change, saved));
   const [{ build }, { image }] = [saved.release, saved];
   if (!starts || build === undefined || image === undefined) return { notes };
 

@@ -6,7 +6,7 @@ import {
   WINDOW_HOURS,
   type RebootWindow,
 } from '../../core/model/reboots';
-import { isPublic } from '../../core/model/providers';
+import { isOnServers, isPublic } from '../../core/model/providers';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Arguments } from '../arguments';
 import { clusterCommand } from '../calls/clusterCommand';
@@ -47,6 +47,7 @@ async function askForSchedule(cluster: ClusterSnapshot): Promise<Schedule | unde
   if (window === undefined) return undefined;
   const detail = [
     'Nodes that have a reboot due are drained and rebooted one at a time, even while VS Code is closed. A node reboots only while all others are healthy and every copy of your data is current.',
+    isOnServers(cluster) && 'A reboot also interrupts everything else that you run on the server.',
     database !== undefined && 'Queries are interrupted briefly when the primary of the database moves.',
     isPublic(cluster) &&
       reservedIp?.movesByItself !== true &&

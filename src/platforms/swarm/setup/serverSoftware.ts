@@ -40,6 +40,6 @@ export const SERVER_SOFTWARE: ServerSoftware = {
     "The user `deis-git` and a second SSH server are added for `git push`. They don't use the configuration or the keys of your own SSH server.",
     'Apps and builds get only the memory that your other programs leave free. Your own containers are not limited. The connection tracking limit of the kernel is raised to at least 65,536.',
     "The system's journal is limited to 100 MB, which drops its older entries.",
-    "apt's own timers are turned off. Instead the nodes take turns to install all updates that apt offers, and remove old kernels. Updates reboot a server only when you run Update Nodes.",
+    "apt's own timers are turned off. Instead the nodes take turns to install all updates that apt offers, and remove old kernels. Updates reboot a server only when you run Update Nodes or Schedule Reboots.",
   ],
 };

@@ -43,7 +43,7 @@ describe('Ready for production', () => {
   after(() => window?.close());
 
   it('shows seven lines, and tells a screen reader their states', async () => {
-    await countIs(3);
+    await countIs(2);
     await row('Fault drill').waitFor();
     assert.deepEqual(
       (await ui.treeRows(page, VIEW)).slice(2, 9).map(({ spoken }) => spoken),
@@ -52,7 +52,7 @@ describe('Ready for production', () => {
         'DNS, works. Done',
         'HTTPS, off. To do',
         'Alerts, off. To do',
-        'Backups, no database. Does not apply',
+        'Backups, off. To do',
         'Second way of access, none. To do',
         'Fault drill, not run yet. To do',
       ],
@@ -70,7 +70,7 @@ describe('Ready for production', () => {
     await ui.pick(page, 'Wednesday 03:00 UTC');
     assert.match(await ui.answerDialog(page, 'Schedule Reboots'), /every Wednesday 03:00 UTC\?[^]*Alerts are off/);
     await ui.rowSays(page, VIEW, 'Reboots', 'Wednesday 03:00 UTC');
-    await countIs(3);
+    await countIs(2);
     await saveWindow(window, 'reboots');
     await ui.clickRow(page, row('Reboots'), 'Schedule Reboots of deis');
     await ui.pick(page, 'Turn Off Weekly Reboots');
@@ -79,17 +79,17 @@ describe('Ready for production', () => {
 
   it('a line can be dismissed and brought back', async () => {
     await press('Fault drill', 'Dismiss Line');
-    await countIs(4);
+    await countIs(3);
     await ui.rowSays(page, VIEW, 'Fault drill', 'dismissed');
     await saveWindow(window, 'production');
     await press('Fault drill', 'Bring Line Back');
-    await countIs(3);
+    await countIs(2);
   });
 
   it('folds up when no line is open', async () => {
-    for (const [index, label] of ['HTTPS', 'Alerts', 'Second way', 'Fault drill'].entries()) {
+    for (const [index, label] of ['HTTPS', 'Alerts', 'Backups', 'Second way', 'Fault drill'].entries()) {
       await press(label, 'Dismiss Line');
-      await countIs(4 + index);
+      await countIs(3 + index);
     }
     await row('Fault drill').waitFor({ state: 'hidden' });
   });

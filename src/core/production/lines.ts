@@ -2,6 +2,7 @@
 import type { DnsReport } from '../dns/checkDns';
 import { isAutomaticDomain, type DnsChoice } from '../dns/dnsChoice';
 import { findBackupTrouble } from '../model/backups';
+import type { AccessKey } from '../model/computers';
 import type { ProductionLine, ProductionStatus } from '../model/production';
 import { hasAccount } from '../model/providers';
 import type { ClusterSnapshot } from '../model/snapshot';
@@ -12,6 +13,7 @@ export interface ProductionFacts {
   readonly dnsChoice: DnsChoice | undefined;
   /** The last check in this window. */
   readonly dnsReport: DnsReport | undefined;
+  readonly accessKeys: readonly AccessKey[] | undefined;
   readonly now: number;
 }
 
@@ -48,15 +50,15 @@ export const JUDGES = {
     if (alerts === undefined) return 'off';
     return alerts.problem === undefined ? 'done' : 'failing';
   },
-  backups({ cluster: { database }, now }) {
-    if (database?.isSetUp !== true) return 'inapplicable';
-    const { backups } = database;
+  backups({ cluster: { backups }, now }) {
     if (backups === undefined) return 'off';
     if (findBackupTrouble(backups, now) !== undefined) return 'failing';
-    return backups.databases?.some(({ restoreTest }) => restoreTest?.outcome === 'failed') ? 'testFailed' : 'done';
+    if (backups.databases?.some(({ restoreTest }) => restoreTest?.outcome === 'failed')) return 'testFailed';
+    return backups.includesApps === true ? 'done' : 'withoutApps';
   },
-  access({ cluster, status: { accessNodes } }) {
+  access({ cluster, status: { accessNodes }, accessKeys }) {
     if (accessNodes === undefined) return 'off';
+    if (accessKeys?.length === 1) return 'oneKey';
     return cluster.nodes.some(({ instanceId }) => accessNodes.includes(instanceId)) ? 'done' : 'outdated';
   },
   drill({ status: { drill } }) {

@@ -117,8 +117,8 @@ export function withProduction(
     },
     access: {
       ...access,
-      async import(text, passphrase, signal) {
-        const cluster = await access.import(text, passphrase, signal);
+      async import(...request) {
+        const cluster = await access.import(...request);
         await noteAccess(cluster.id);
         return cluster;
       },

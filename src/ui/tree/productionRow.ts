@@ -21,11 +21,15 @@ const SPOKEN: Readonly<Record<State, string>> = {
 };
 
 /** The steps from a new cluster to one that can be left alone. It is hidden while the cluster has worse problems. */
-export function productionRow(cluster: ClusterSnapshot, { dns }: Pick<Operator, 'dns'>): Row | undefined {
+export function productionRow(
+  cluster: ClusterSnapshot,
+  { dns, keys }: Pick<Operator, 'dns' | 'keys'>,
+): Row | undefined {
   const { id } = cluster;
   const status = productionOf(cluster);
   if (status === undefined) return oldAgentsRow(cluster);
-  const facts = { cluster, status, dnsChoice: dns.choiceOf(id), dnsReport: dns.lastCheck(id), now: Date.now() };
+  const known = { dnsChoice: dns.choiceOf(id), dnsReport: dns.lastCheck(id), accessKeys: keys.keysOf(id) };
+  const facts = { cluster, status, ...known, now: Date.now() };
   const lines = PRODUCTION_LINES.map((line) => describeLine(line, facts));
   const namesOf = (state: State): string[] =>
     lines.flatMap((line) => (line.state === state ? line.row.facts.label : []));

@@ -77,13 +77,13 @@ export const PRODUCTION_WORDS: { readonly [Line in ProductionLine]: Words<Line> 
   },
   backups: {
     label: 'Backups',
-    purpose: 'Copies are not a backup: a row that is deleted by mistake is deleted on every node.',
+    purpose: 'Copies are not a backup: an app or a row that is deleted by mistake is deleted on every node.',
     outcomes: {
       done: ['on'],
       off: ['off', ['deis.database.setUpBackups', 'Set Up Backups']],
       failing: ['failing', ['deis.database.backUpNow', 'Back Up Databases Now']],
       testFailed: ['restore test failed', ['deis.database.testRestore', 'Test Restore Now']],
-      inapplicable: ['no database', undefined, 'This line opens when an app gets a database.'],
+      withoutApps: ['databases only', ['deis.database.includeApps', 'Include Apps in Backups']],
     },
   },
   access: {
@@ -92,6 +92,7 @@ export const PRODUCTION_WORDS: { readonly [Line in ProductionLine]: Words<Line> 
     outcomes: {
       done: ['exported', EXPORT],
       off: ['none', EXPORT],
+      oneKey: ['no second key', EXPORT, 'Only one access key is left.'],
       outdated: ['outdated', EXPORT, 'All nodes that the last file knows have been replaced.'],
     },
   },

@@ -13,6 +13,7 @@ import { FakeTime } from './watch/fakeTime';
 
 const [DOMAIN, IP, MINUTE] = ['apps.example.com', '192.0.2.1', 60_000];
 const RESERVED = { address: IP, state: 'assigned', movesByItself: true } as const;
+const FACTS = { dnsChoice: { kind: 'own' }, dnsReport: undefined, accessKeys: undefined, now: 1e9 } as const;
 const context = { signal: new AbortController().signal, report: () => undefined };
 
 const clusterWith = (changes: object = {}): ClusterSnapshot =>
@@ -28,7 +29,7 @@ const reportOf = (state: DnsReport['state'], address = IP): DnsReport => ({
 
 function judge(line: ProductionLine, changes = {}, notes: Partial<ProductionStatus> = {}, dnsReport?: DnsReport) {
   const status = { dismissed: [], ...notes };
-  return JUDGES[line]({ cluster: clusterWith(changes), status, dnsChoice: { kind: 'own' }, dnsReport, now: 1e9 });
+  return JUDGES[line]({ ...FACTS, cluster: clusterWith(changes), status, dnsReport });
 }
 
 describe('The lines of "Ready for production"', () => {
@@ -68,23 +69,29 @@ describe('The lines of "Ready for production"', () => {
     );
     const alerts = (given?: object) => judge('alerts', { alerts: given });
     assert.deepEqual([alerts(), alerts({}), alerts({ problem: 'Down.' })], ['off', 'done', 'failing']);
-    const backups = (given?: object) => judge('backups', { database: { isSetUp: true, backups: given } });
+    const backups = (given?: object) => judge('backups', { backups: given && { includesApps: true, ...given } });
     const databases = [{ restoreTest: { outcome: 'failed' } }];
     assert.deepEqual(
       [
-        judge('backups'),
         backups(),
+        backups({ lastAt: 1e9, includesApps: false }),
         backups({ lastAt: 1e9 }),
         backups({ lastAt: 0 }),
         backups({ lastAt: 1e9, databases }),
       ],
-      ['inapplicable', 'off', 'done', 'failing', 'testFailed'],
+      ['off', 'withoutApps', 'done', 'failing', 'testFailed'],
     );
   });
 
   it('an access file counts while one of its nodes exists', () => {
     const access = (...accessNodes: number[]) => judge('access', {}, { accessNodes });
     assert.deepEqual([judge('access'), access(2, 9), access(8, 9)], ['off', 'done', 'outdated']);
+  });
+
+  it('there is no second way of access once all other keys are revoked', () => {
+    const facts = { ...FACTS, cluster: clusterWith(), status: { dismissed: [], accessNodes: [1] } };
+    const withKeys = (count: number) => JUDGES.access({ ...facts, accessKeys: Array<never>(count) });
+    assert.deepEqual([withKeys(2), withKeys(1)], ['done', 'oneKey']);
   });
 });
 

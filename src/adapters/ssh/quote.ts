@@ -1,8 +1,6 @@
 import { invalidInput } from '../../core/model/errors';
 import { quote } from '../../core/parse/shellWord';
 
-export { quote };
-
 /** Converts an argument list to the command line that sshd passes to the user's shell. Nothing else builds command lines. */
 export function commandLine(command: readonly string[]): string {
   if (command.length === 0) {

@@ -1,9 +1,9 @@
-import { quote } from '../../adapters/ssh/quote';
 import { ClusterError } from '../../core/model/errors';
 import type { ServerLogin } from '../../core/model/serverLogin';
 import { SERVER_OPEN_MARK, SERVER_TOOL } from '../../core/model/servers';
 import { splitLines } from '../../core/parse/lines';
 import { excerpt } from '../../core/parse/reply';
+import { quote } from '../../core/parse/shellWord';
 import type { ExecOptions, NodeConnection } from '../../core/ports/nodeConnection';
 import type { ServerSoftware } from '../../core/ports/servers';
 import exemptions from './exemptions.sh';

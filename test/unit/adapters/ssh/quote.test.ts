@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { commandLine, quote } from '../../../../src/adapters/ssh/quote';
+import { commandLine } from '../../../../src/adapters/ssh/quote';
+import { quote } from '../../../../src/core/parse/shellWord';
 
 const anyWord = fc
   .oneof(

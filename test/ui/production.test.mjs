@@ -1,16 +1,9 @@
-/** The row "Ready for production" in a real VS Code window. productionEngine.ts stands in for the cluster. */
+/** The row "Ready for production" in a real VS Code window. */
 import assert from 'node:assert/strict';
-import fs from 'node:fs';
-import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { pathToFileURL } from 'node:url';
-import { buildModule } from '../../scripts/build/build.mjs';
-import { temporaryFolder } from '../../scripts/serve/vscode.mjs';
-import { launch } from '../../scripts/serve/window.mjs';
-import { ROOT } from '../../scripts/shared/root.mjs';
 import { saveWindow } from './guidePictures.mjs';
 import * as ui from './recipes.mjs';
-import { storageOf } from './savedCluster.mjs';
+import { launchWithCluster } from './standInWindow.mjs';
 
 const VIEW = 'Clusters';
 let window, page;
@@ -24,21 +17,8 @@ async function press(label, button) {
 
 describe('Ready for production', () => {
   before(async () => {
-    const [extension, home] = [temporaryFolder(), temporaryFolder()];
-    for (const name of ['package.json', 'media', 'dist/pages', 'dist/extension.js', 'dist/commands.js', 'dist/rows.js'])
-      fs.cpSync(path.join(ROOT, name), path.join(extension, name), { recursive: true });
-    const [real, standIn] = ['engine.js', 'test/ui/productionEngine.mjs'].map((name) => path.join(ROOT, 'dist', name));
-    await buildModule('test/ui/productionEngine.ts', standIn);
-    const engine = `exports.createEngine = async (options) => (await import(${JSON.stringify(pathToFileURL(standIn))}))
-      .withCluster(await require(${JSON.stringify(real)}).createEngine(options));`;
-    fs.writeFileSync(path.join(extension, 'dist/engine.js'), engine);
-    // The engine is loaded only if there is a cluster file.
-    fs.mkdirSync(path.join(storageOf(home), 'clusters'), { recursive: true });
-    fs.writeFileSync(path.join(storageOf(home), 'clusters/other.json'), '{}');
-    window = await launch({ extension, home });
+    window = await launchWithCluster();
     ({ page } = window);
-    await ui.openContainer(page, 'Deis');
-    await ui.rowSays(page, VIEW, ui.CLUSTER, 'healthy');
   });
   after(() => window?.close());
 

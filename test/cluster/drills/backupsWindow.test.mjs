@@ -209,6 +209,35 @@ ALTER TABLE ONLY public.sessions ADD CONSTRAINT is_valid CHECK (expires > now())
     await page.keyboard.press('Escape');
   });
 
+  storyStep('Restore Cluster brings back an app that was destroyed with its database', async () => {
+    for (const command of ['Destroy App', 'Destroy Database']) {
+      await ui.runWithoutNotifications(page, `Deis: ${command}`);
+      await answerPrompt('Type guestbook', 'guestbook');
+      await ui.notification(page, 'is destroyed');
+    }
+    await ui.runWithoutNotifications(page, 'Deis: Restore Cluster…');
+    await enterBucket(bucket);
+    await ui.question(page, 'Which backup do you want to restore into deis?');
+    await picture('cluster-list');
+    await ui.accept(page);
+    await ui.question(page, 'Which apps of');
+    await picture('cluster-apps');
+    await page.locator('.quick-input-widget').getByRole('button', { name: 'OK' }).click();
+    await ui.dialog(page).waitFor();
+    await picture('cluster-confirm');
+    await ui.answerDialog(page, 'Restore with a Pause');
+    await page.getByText(/restored,.and.answers.with.status.200/).waitFor({ timeout: 3 * MINUTE });
+    await ui.rowSays(page, VIEW, 'Paused after a restore', 'guestbook');
+    await picture('cluster-report');
+    await assertEntries('first', 'second');
+
+    await ui.runWithoutNotifications(page, 'Deis: End Pause After Restore…');
+    await ui.answerDialog(page, 'End Pause');
+    await ui.treeRow(page, VIEW, 'Paused after a restore').waitFor({ state: 'hidden' });
+    await ui.runWithoutNotifications(page, 'Deis: Back Up Databases Now');
+    await ui.notification(page, 'are backed up');
+  });
+
   storyStep("Set Up Alerts sends its test only if the nodes trust the webhook's certificate", async () => {
     const webhook = await startReceiver(story, INTERNET);
     const url = await serveWithTls(story, `${webhook.origin}/topic`);

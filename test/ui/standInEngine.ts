@@ -1,4 +1,5 @@
 /** Makes the real engine show one cluster of droplets that does not exist. */
+import type { ListedKey } from '../../src/core/model/computers';
 import type { ProductionChange } from '../../src/core/model/production';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
@@ -22,10 +23,16 @@ const CLUSTER: ClusterSnapshot = {
   cost: { hourly: 0.027, monthly: 18, sinceCreation: 0 },
 };
 
+const keyOf = (name: string, kind: ListedKey['kind'], addedBy = ''): ListedKey => ({
+  ...{ name, kind, addedBy, fingerprint: `SHA256:${name}`, line: '' },
+  ...{ addedAt: Date.now() - 3_600_000, isOwn: kind === 'computer' },
+});
+
 export function withCluster(real: Operator): Operator {
   const { add: onDidChange, notify } = new Listeners();
   let dismissed: string[] = [];
   let reboots = {};
+  let keys = [keyOf('ada@laptop', 'original'), keyOf('Access file from ada@laptop', 'file')];
   const change = (_: string, { dismiss, bringBack }: ProductionChange): Promise<void> => {
     dismissed = [...dismissed, dismiss ?? []].flat().filter((line) => line !== bringBack);
     return Promise.resolve(notify());
@@ -41,5 +48,24 @@ export function withCluster(real: Operator): Operator {
       { ...CLUSTER, seenAt: Date.now(), production: { dismissed, reboots, dnsDomain: 'apps.example.com' } },
     ],
     production: { ...real.production, change },
+    access: {
+      ...real.access,
+      clusterOf: () => CLUSTER.id,
+      suggestName: () => Promise.resolve('bob@desktop'),
+      import(_text, _passphrase, _signal, name = '') {
+        keys = [...keys, keyOf(name, 'computer', keys[1]?.fingerprint)];
+        notify();
+        return Promise.resolve(CLUSTER);
+      },
+    },
+    keys: {
+      keysOf: () => keys,
+      list: () => Promise.resolve(keys),
+      revoke(_id, wanted) {
+        keys = keys.filter(({ fingerprint }) => fingerprint !== wanted);
+        notify();
+        return Promise.resolve({ keys, down: ['deis-3'], late: [] });
+      },
+    },
   };
 }

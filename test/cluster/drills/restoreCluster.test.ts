@@ -164,18 +164,22 @@ it('Restore Cluster', { timeout: 1_800_000 }, async (story) => {
   const source = { bucket, id: newest?.id ?? '' };
   const readStates = async () => (await clusterRestores.read(id, source, context)).apps.map(({ state }) => state);
 
-  await story.test('is resumed after a cancel, and ends with each app answering', async (t) => {
-    const cancel = new AbortController();
+  await story.test('is resumed after two cancels, and ends with each app answering', async (t) => {
     const steps: string[] = [];
-    const report = (step: string): void => {
-      steps.push(`${Math.round((Date.now() - startedAt) / 1000)} s ${step}`);
-      if (step.startsWith('shop: Downloading the image')) cancel.abort();
-    };
     t.after(() => t.diagnostic(steps.join('\n')));
-    const first = await clusterRestores.restore(id, source, { signal: cancel.signal, report }).catch(String);
-    assert.ok(cancel.signal.aborted, JSON.stringify(first));
+    function restore(cancelAt?: string) {
+      const cancel = new AbortController();
+      const report = (step: string): void => {
+        steps.push(`${Math.round((Date.now() - startedAt) / 1000)} s ${step}`);
+        if (cancelAt !== undefined && step.startsWith(cancelAt)) cancel.abort();
+      };
+      return clusterRestores.restore(id, source, { signal: cancel.signal, report });
+    }
+    await assert.rejects(restore('shop: Loading the database shop.cache'), { name: 'AbortError' });
+    assert.deepEqual(await readStates(), ['needsData', 'new']);
+    await assert.rejects(restore('shop: Downloading the image'), { name: 'AbortError' });
     assert.deepEqual(await readStates(), ['needsStart', 'new']);
-    const result = await clusterRestores.restore(id, source, { signal, report });
+    const result = await restore();
     t.diagnostic(`The restore took ${Math.round((Date.now() - startedAt) / 1000)} s. ${JSON.stringify(result)}`);
     assert.deepEqual(
       result.apps.map(({ name, outcome, status, notes }) => [name, outcome, status, notes.join().slice(0, 30)]),

@@ -175,6 +175,7 @@ it("A cluster on the user's servers", async (story) => {
     );
     await deploy({ operator: other, id }, 'site', siteOf('from Bob'));
     assert.equal((await operator.apps.readDetails(id, 'site', signal)).releases[0]?.by, 'Bob');
+    hidden.machine.onEnd = () => void hidden.machine.powerOn();
     await other.nodes.power(id, 'own-4', 'reboot', context);
     await eventually(() => Promise.resolve(assert.equal(hidden.machine.boots, 2)));
     await assertHealthy(members);

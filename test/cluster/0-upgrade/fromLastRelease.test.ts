@@ -151,6 +151,15 @@ it(`A cluster of the last release, ${LAST_RELEASE}`, needsRelease(LAST_RELEASE),
     assert.ok(backups.some((each) => each.id === backup.id));
   });
 
+  await story.test("sends the release's app to the bucket only when the user has agreed", async () => {
+    const { clusterRestores } = operator;
+    assert.deepEqual(await clusterRestores.list(id, bucket, context), []);
+    await operator.ask(id, 'databases', 'includeAppsInBackups', {}, context);
+    const [newest = assert.fail()] = await clusterRestores.list(id, bucket, context);
+    const [app] = (await clusterRestores.read(id, { bucket, id: newest.id }, context)).apps;
+    assert.deepEqual([app?.name, app?.databases.length, app?.obstacle], [APP, 1, undefined]);
+  });
+
   await story.test(
     'tells the webhook when the problem that the release reported is over, and nothing else',
     async () => {

@@ -160,7 +160,7 @@ export const SUITES = [
       covers: 'src/agent/database/backups src/agent/database/restores src/core/database' },
     { name: 'restore-test', minutes: 2.5, files: 'restoreTest',
       covers: 'src/agent/database/backups src/core/lifecycle/access' },
-    { name: 'restore-cluster', minutes: 7, files: 'restoreCluster',
+    { name: 'restore-cluster', minutes: 6, files: 'restoreCluster',
       covers: 'src/agent/clusterRestore src/agent/database/backups src/core/database src/agent/apps/pause.ts' },
     { name: 'move-apps', minutes: 2.5, needs: 'servers', files: 'moveApps',
       covers: 'src/agent/clusterRestore src/core/database/clusterRestoreOperations.ts' },

@@ -162,7 +162,7 @@ export const SUITES = [
       covers: 'src/agent/database/backups src/core/lifecycle/access' },
     { name: 'restore-cluster', minutes: 6, files: 'restoreCluster',
       covers: 'src/agent/clusterRestore src/agent/database/backups src/core/database src/agent/apps/pause.ts' },
-    { name: 'move-apps', minutes: 2.5, needs: 'servers', files: 'moveApps',
+    { name: 'move-apps', minutes: 1.5, needs: 'servers', files: 'moveApps',
       covers: 'src/agent/clusterRestore src/core/database/clusterRestoreOperations.ts' },
     { name: 'backups-window', minutes: 7, needs: 'browser', files: 'backupsWindow',
       covers: 'src/ui/database src/ui/alerts' },

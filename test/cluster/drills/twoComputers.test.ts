@@ -172,10 +172,24 @@ it('Two computers and one cluster', needsRelease(LAST_RELEASE), async (story) =>
     },
   );
 
-  await story.test('the access file still destroys the cluster without quorum, and leaves nothing', async () => {
-    const c = await open('cleo');
+  const c = await open('cleo');
+  await story.test('after the loss of three droplets, the old file is enough to recover the quorum', async () => {
+    const before = droplets();
+    for (const instanceId of before.slice(2)) await api.deleteMachine(instanceId);
+    await eventuallyInCloud(async () => assert.equal((await atA.look()).state, 'noQuorum'));
     await c.access.import(file, PASSPHRASE);
-    for (const instanceId of droplets().slice(0, 3)) await api.deleteMachine(instanceId);
+    assert.deepEqual(await idsAt('cleo'), before);
+
+    await eventuallyInCloud(() => c.recovery.forecast(id, signal));
+    await c.recovery.recover(id, context);
+    await c.members.replace(id, 'two-2', context);
+
+    await a.refresh(id);
+    assert.deepEqual([droplets().length, await idsAt('ada')], [3, await idsAt('cleo')]);
+  });
+
+  await story.test('the access file still destroys the cluster without quorum, and leaves nothing', async () => {
+    for (const instanceId of droplets().slice(0, 2)) await api.deleteMachine(instanceId);
     await c.clusters.destroy(id, { ...context, deleteDatabases: true });
     assert.deepEqual([await api.listMachineNames(), await api.listFirewalls(), await api.listSshKeys()], [[], [], []]);
   });

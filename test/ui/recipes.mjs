@@ -172,7 +172,7 @@ export async function chooseFile(page, title, file) {
   const box = page.locator('.quick-input-widget');
   await retry(page, `${file} can't be chosen`, async (timeout) => {
     await box.locator('.quick-input-box input').fill(file, { timeout });
-    await box.getByRole('button', { name: /^(OK|Choose|Copy|Copy Here)$/ }).click({ timeout });
+    await box.getByRole('button', { name: /^(OK|Choose|Copy|Copy Here|Import Access)$/ }).click({ timeout });
     await box.waitFor({ state: 'hidden', timeout });
   });
 }

@@ -39,7 +39,7 @@ export const SUITES = [
       covers: 'src/ui/apps src/ui/deploy media/sample' },
     { name: 'ui-views', minutes: 3, files: 'tree dashboard quorum',
       covers: 'src/ui/tree src/ui/dashboard src/ui/quorum src/pages src/rows.ts test/ui/recipes.mjs' },
-    { name: 'ui-production', minutes: 1, files: 'production access',
+    { name: 'ui-production', minutes: 0.5, files: 'production access',
       covers: 'src/ui/production src/ui/tree src/ui/commands src/core/production' },
     { name: 'ui-start', minutes: 3, files: 'start startDesktop startPackage',
       covers: 'scripts/serve scripts/build src/extension.ts package.json' },
@@ -145,7 +145,7 @@ export const SUITES = [
       covers: 'src/core/watch src/platforms/swarm/watch' },
     { name: 'members', minutes: 3.5, mayRetry: true, isDrill: true, files: '4-members',
       covers: MEMBERS },
-    { name: 'servers', minutes: 5.5, needs: 'servers', mayRetry: true, files: '5-servers',
+    { name: 'servers', minutes: 6, needs: 'servers', mayRetry: true, files: '5-servers',
       covers: `${SERVERS} src/agent/access src/adapters/ssh/login` },
   ]),
 

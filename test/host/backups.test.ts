@@ -67,7 +67,7 @@ describe('The commands for backups and sizes', () => {
       async restore(_id: string, { id, apps, isOldClusterGone }: ClusterRestoreRequest) {
         done.push({ id, apps, isOldClusterGone });
         const records = [{ name: 'shop.example.com', addresses: ['203.0.113.9'] }];
-        return { apps: [{ name: 'shop', outcome: 'restored', status: 200, notes: [] }], records };
+        return { apps: [{ name: 'shop', outcome: 'restored', status: 200, notes: ['[a](b)\n# c'] }], records };
       },
       endPause: async () => done.push('endPause'),
     },
@@ -85,12 +85,14 @@ describe('The commands for backups and sizes', () => {
     snapshots: () => [cluster],
     onDidChange: () => ({ dispose: () => undefined }),
   };
+  let report = '';
   const services = {
+    documents: { show: async (_title: string, markdown: string) => (report = markdown) },
     operator: new LazyOperator(
       async () => core as unknown as Operator,
       async () => true,
     ),
-  } as Services;
+  } as unknown as Services;
   const target = appTarget(cluster, { name: 'shop' });
   const run = async (name: string, argument: unknown = target) =>
     backupCommands[`deis.database.${name}`]?.(services, readCall(argument));
@@ -225,9 +227,8 @@ describe('The commands for backups and sizes', () => {
       shown[3]?.text ?? '',
       /Restore shop of old from .* into deis.*Redis of shop starts empty.*back: gone/s,
     );
-    const report = vscode.window.activeTextEditor?.document.getText() ?? '';
-    await vscode.commands.executeCommand('workbench.action.revertAndCloseActiveEditor');
-    assert.match(report, /status 200.*shop\.example\.com\. \d+ IN A 203\.0\.113\.9.*run End Pause/s);
+    assert.match(report, /status 200.*shop\.example\.com\. \d+ IN A 203\.0\.113\.9.*run \*\*End Pause/s);
+    assert.ok(report.includes('- \\[a\\]\\(b\\) \\# c'), report);
   });
 
   it('a program must name the backup if several clusters use the bucket, and confirm the end of the pause', async () => {

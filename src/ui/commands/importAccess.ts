@@ -87,6 +87,6 @@ async function showNextSteps(
     return;
   }
   const { title } = REMEDIES.setToken;
-  const message = `Imported access to ${name}.${aboutKey} To monitor and destroy its ${machineWord({ provider })}s, set a ${vendorWord({ provider })} token of its team.`;
+  const message = `Imported access to ${name}. To monitor and destroy its ${machineWord({ provider })}s, set a ${vendorWord({ provider })} token of its team.${aboutKey}`;
   if ((await showInfo(message, title)) === title) await runRemedy('setToken');
 }

@@ -1,13 +1,14 @@
-/** The texts of Restore Cluster. They are plain text, because the notes quote dumps and the output of apps. */
+/** The texts of Restore Cluster. */
 import { PAUSE_RULES } from '../../core/model/clusterBackups';
 import type { FoundApp, FoundCluster, RestoredApp, RestoredCluster } from '../../core/model/clusterBackups';
 import { TTL_SECONDS } from '../../core/model/dnsRecords';
 import { joinNames } from '../../core/model/format';
+import { escapeMarkdown } from '../escapeMarkdown';
 
 /** A dialog can't scroll. */
 const SHOWN_NOTES = 6;
 
-export const END_PAUSE = 'End Pause After Restore';
+const END_PAUSE = 'End Pause After Restore';
 
 export const formatTime = (time: number): string =>
   new Date(time).toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'short' });
@@ -48,17 +49,20 @@ function describeOutcome({ name, outcome, status }: RestoredApp): string {
   return `${name} is restored${status === undefined ? '' : `, and answers with status ${status}`}.`;
 }
 
-export const describeResult = (title: string, { apps, records }: RestoredCluster, isPaused: boolean): string =>
-  [
-    title,
-    ...apps.map((app) => [describeOutcome(app), ...app.notes.map((note) => `- ${note}`)].join('\n')),
-    records.length > 0 &&
-      [
-        'To send visitors to this cluster, replace the A, AAAA and CNAME records of these names with:',
-        ...records.flatMap(({ name, addresses }) => addresses.map((to) => `${name}. ${TTL_SECONDS} IN A ${to}`)),
-      ].join('\n'),
-    isPaused && `${PAUSE_RULES} When the old cluster is gone, run ${END_PAUSE}.`,
-    'A restore does not set up backups. Run Set Up Backups if this cluster has none, and Add Git Remote to push to it.\n',
+/** As Markdown. The notes quote dumps and the output of apps. */
+export function describeResult(title: string, { apps, records }: RestoredCluster, isPaused: boolean): string {
+  const zone = records.flatMap(({ name, addresses }) =>
+    addresses.map((to) => `    ${name}. ${TTL_SECONDS} IN A ${to}`),
+  );
+  return [
+    `# ${escapeMarkdown(title)}`,
+    ...apps.flatMap((app) => [describeOutcome(app), app.notes.map((note) => `- ${escapeMarkdown(note)}`).join('\n')]),
+    '## Next steps',
+    zone.length > 0 && 'To send visitors to this cluster, replace the A, AAAA and CNAME records of these names with:',
+    zone.join('\n'),
+    isPaused && `${PAUSE_RULES} When the old cluster is gone, run **${END_PAUSE}**.`,
+    'A restore does not set up backups. Run **Set Up Backups** if this cluster has none, and **Add Git Remote** to push to it.',
   ]
-    .filter((paragraph) => paragraph !== false)
+    .filter(Boolean)
     .join('\n\n');
+}

@@ -1,4 +1,3 @@
-import * as vscode from 'vscode';
 import type { ClusterRestoreRequest } from '../../core/database/clusterRestoreOperations';
 import type { Bucket } from '../../core/model/backups';
 import { isRestorable, type ClusterBackup } from '../../core/model/clusterBackups';
@@ -79,7 +78,7 @@ async function askForRequest(
 export const restoreCluster = clusterCommand(
   CLUSTERS,
   [...BUCKET_ARGUMENTS, 'backup', 'apps', 'oldClusterIsGone'],
-  async (core, cluster, call) => {
+  async (core, cluster, call, { documents }) => {
     const { id, name } = cluster;
     const request = await (call.by === 'program' ? readRequest(core, id, call.args) : askForRequest(core, cluster));
     if (request === undefined) return undefined;
@@ -88,8 +87,8 @@ export const restoreCluster = clusterCommand(
     );
     if (call.by === 'program') return result;
     const isPaused = request.isOldClusterGone !== true && result.apps.some(({ outcome }) => outcome !== 'skipped');
-    const content = describeResult(`Restore into ${name}`, result, isPaused);
-    await vscode.window.showTextDocument(await vscode.workspace.openTextDocument({ content, language: 'plaintext' }));
+    const title = `Restore into ${name}`;
+    await documents.show(title, describeResult(title, result, isPaused));
     const unfinished = result.apps.flatMap((app) => (app.outcome === 'unfinished' ? app.name : []));
     if (unfinished.length > 0)
       void showWarning(`The restore of ${joinNames(unfinished)} is not finished. The report has the cause.`, 'OK');

@@ -215,6 +215,7 @@ ALTER TABLE ONLY public.sessions ADD CONSTRAINT is_valid CHECK (expires > now())
       await answerPrompt('Type guestbook', 'guestbook');
       await ui.notification(page, 'is destroyed');
     }
+    await ui.runWithoutNotifications(page, 'View: Close All Editors');
     await ui.runWithoutNotifications(page, 'Deis: Restore Cluster…');
     await enterBucket(bucket);
     await ui.question(page, 'Which backup do you want to restore into deis?');
@@ -226,7 +227,8 @@ ALTER TABLE ONLY public.sessions ADD CONSTRAINT is_valid CHECK (expires > now())
     await ui.dialog(page).waitFor();
     await picture('cluster-confirm');
     await ui.answerDialog(page, 'Restore with a Pause');
-    await page.getByText(/restored,.and.answers.with.status.200/).waitFor({ timeout: 3 * MINUTE });
+    await page.getByRole('tab', { name: /Restore into deis/ }).waitFor({ timeout: 3 * MINUTE });
+    await ui.webview(page).getByText('guestbook is restored, and answers with status 200').waitFor();
     await ui.rowSays(page, VIEW, 'Paused after a restore', 'guestbook');
     await picture('cluster-report');
     await assertEntries('first', 'second');

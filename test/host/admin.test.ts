@@ -50,6 +50,7 @@ function fakeOperator(admin: Partial<AdminOperations>): Operator {
   const operator: Partial<Operator> = {
     admin: { seen: () => SEEN, ...admin } as AdminOperations,
     dns: { choiceOf: () => undefined } as Partial<Operator['dns']> as Operator['dns'],
+    keys: { keysOf: () => undefined } as Partial<Operator['keys']> as Operator['keys'],
     snapshots: () => [cluster],
     onDidChange: () => ({ dispose: () => undefined }),
   };

@@ -26,6 +26,7 @@ const operator = partOf<Operator>({
   deploys: partOf<Operator['deploys']>({ building: () => [] }),
   admin: partOf<Operator['admin']>({ seen: () => undefined }),
   dns: partOf<Operator['dns']>({ choiceOf: () => undefined }),
+  keys: partOf<Operator['keys']>({ keysOf: () => undefined }),
   git: partOf<Operator['git']>({ keysOf: () => undefined }),
   speeds: partOf<Operator['speeds']>({ current: () => undefined }),
 });

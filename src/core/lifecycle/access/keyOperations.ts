@@ -57,7 +57,9 @@ export function createKeyOperations(parts: OperatorParts): KeyOperations {
 async function readKeys(run: PlatformRun): Promise<{ store: RosterStore; keys: readonly ListedKey[] }> {
   const store = rosterStoreOf(run);
   if (store === undefined)
-    throw invalidInput('Only a running Docker Swarm cluster on droplets or servers has a key for each computer.');
+    throw invalidInput(
+      'Only a running Docker Swarm cluster that other computers can reach has a key for each computer.',
+    );
   await ensureQuorum(run);
   const view = await store.read(run);
   if (view === undefined) {

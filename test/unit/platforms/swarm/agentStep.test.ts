@@ -5,6 +5,7 @@ import { createClock } from '../../../../src/adapters/net/clock';
 import type { ExecOptions, NodeEndpoint } from '../../../../src/core/ports/nodeConnection';
 import type { Run } from '../../../../src/core/ports/step';
 import { agentStep } from '../../../../src/platforms/swarm/setup/agentStep';
+import { FakeSecrets } from '../../fakes/fakeWorld';
 
 const NAMES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const DONE = { event: 'done', result: {} };
@@ -31,6 +32,7 @@ async function startStep({ isLocal = true, scope }: { isLocal?: boolean; scope?:
     scope,
     signal: new AbortController().signal,
     report: () => undefined,
+    secrets: new FakeSecrets(),
     journal: { data: { nodes: NAMES.map((name) => ({ name, login: { hostKeys: [] } })) } },
     provider: { clock: createClock(), nodes: { connect }, computer: isLocal ? {} : undefined },
   } as unknown as Run;

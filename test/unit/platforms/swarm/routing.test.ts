@@ -7,6 +7,7 @@ import type { ExecOptions, NodeEndpoint } from '../../../../src/core/ports/nodeC
 import type { PlatformRun } from '../../../../src/core/ports/platform';
 import { swarmPlatform } from '../../../../src/platforms/swarm/platform';
 import type { ErrorCode } from '../../../../src/protocol';
+import { FakeSecrets } from '../../fakes/fakeWorld';
 
 const NODES = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];
 const PRIMARY = '10.0.0.2';
@@ -41,6 +42,7 @@ function openCluster(refuse: (address: string, attempt: number) => ErrorCode | u
   const nodes = NODES.map((name) => ({ name, publicAddress: name, privateAddress: name, login: {} }));
   const run = {
     ...{ ...context, clusterId: randomUUID(), platform: swarmPlatform, provider: { clock, nodes: { connect } } },
+    secrets: new FakeSecrets(),
     journal: { data: { id: 'deis-aaaaa', spec: { prefix: 'deis', instances: 3 }, nodes } },
   } as unknown as PlatformRun;
   const ask = createAsk({

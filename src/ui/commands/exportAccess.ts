@@ -38,15 +38,15 @@ export const exportAccess: Command = async ({ operator, log }, call) => {
   if (passphrase === undefined || file === undefined) {
     return;
   }
-  const keysBefore = keys.keysOf(id)?.map(({ fingerprint }) => fingerprint) ?? [];
   const text = await withProgress(`Exporting access to ${name}`, ({ signal }) => access.export(id, passphrase, signal));
   await saveText(file, text);
   void production.noteAccess(id);
   log.info(`Exported access to ${id}`);
-  const hasOwnKey = keys.keysOf(id)?.some((key) => key.kind === 'file' && !keysBefore.includes(key.fingerprint));
+  // A file without a key of its own has that of this computer.
+  const hasKey = keys.keysOf(id)?.some(({ isOwn }) => isOwn) === true;
   void showInfo(
     `Access to ${name} saved to ${file.fsPath}. On the other computer, run Import Access with this file and the passphrase. ` +
-      (isOnServers(found.cluster) && hasOwnKey !== true
+      (isOnServers(found.cluster) && !hasKey
         ? 'The servers could not be given a key for the file, so the other computer needs your SSH key at the same path or in its SSH agent.'
         : 'The file and the passphrase together give access to every node, so send them separately.'),
   );

@@ -53,6 +53,7 @@ it('git push to Docker Swarm', async (story) => {
     assert.match(output, /Warning: app\.json, line 3: [^]*Scheduled job cron\.1 .* runs next at .* UTC/);
     assert.equal([...output.matchAll(/^remote: (.*)/gm)].at(-1)?.[1]?.trim(), address);
     assert.equal(await visit(address), '200 one');
+    assert.match((await operator.apps.readDetails(id, 'pushed', signal)).releases[0]?.by ?? '', /^git key \S/);
   });
 
   await story.test('is refused if it lacks the last pushed commit, once the app has that setting', async () => {

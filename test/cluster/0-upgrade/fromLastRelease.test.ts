@@ -151,15 +151,6 @@ it(`A cluster of the last release, ${LAST_RELEASE}`, needsRelease(LAST_RELEASE),
     assert.ok(backups.some((each) => each.id === backup.id));
   });
 
-  await story.test("sends the release's app to the bucket only when the user has agreed", async () => {
-    const { clusterRestores } = operator;
-    assert.deepEqual(await clusterRestores.list(id, bucket, context), []);
-    await operator.ask(id, 'databases', 'includeAppsInBackups', {}, context);
-    const [newest = assert.fail()] = await clusterRestores.list(id, bucket, context);
-    const [app] = (await clusterRestores.read(id, { bucket, id: newest.id }, context)).apps;
-    assert.deepEqual([app?.name, app?.databases.length, app?.obstacle], [APP, 1, undefined]);
-  });
-
   await story.test(
     'tells the webhook when the problem that the release reported is over, and nothing else',
     async () => {
@@ -177,5 +168,20 @@ it(`A cluster of the last release, ${LAST_RELEASE}`, needsRelease(LAST_RELEASE),
   await story.test('has never run the job twice for one due time, or twice at once', (test) => {
     witness.check();
     test.diagnostic(`${witness.runs().length} runs`);
+  });
+
+  await story.test('backs up the app only when the user has agreed, and Restore Cluster brings it back', async () => {
+    const { apps, clusterRestores } = operator;
+    assert.deepEqual(await clusterRestores.list(id, bucket, context), []);
+    await operator.ask(id, 'databases', 'includeAppsInBackups', {}, context);
+    await apps.destroy(id, APP, context);
+    await operator.databases.destroy(id, APP, context);
+
+    const [newest = assert.fail()] = await clusterRestores.list(id, bucket, context);
+    const restored = await clusterRestores.restore(id, { bucket, id: newest.id }, context);
+
+    assert.deepEqual(restored.apps, [{ name: APP, outcome: 'restored', status: 200, notes: [] }]);
+    assert.match(await psql(operator, id, 'TABLE notes'), /in the backup/);
+    assert.equal((await apps.run(id, APP, 'echo $MENDED; cat /www/index.html', context)).output.trim(), 'yes\nhello');
   });
 });

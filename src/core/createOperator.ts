@@ -43,7 +43,7 @@ import { createResizeOperations } from './maintenance/resizeOperations';
 import { createReservedIpTokenOperations } from './reservedIp/reservedIpToken';
 import { createDatabaseOperations } from './database/databaseOperations';
 import { createBackupOperations } from './database/backupOperations';
-import { createClusterRestoreOperations } from './database/clusterRestoreOperations';
+import { createClusterRestoreOperations } from './clusterRestore/clusterRestoreOperations';
 import { createAlertOperations } from './alerts/alertOperations';
 import { withProduction } from './production/productionOperations';
 

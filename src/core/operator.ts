@@ -31,7 +31,7 @@ import type { UpdateOperations } from './maintenance/updateOperations';
 import type { ResizeOperations } from './maintenance/resizeOperations';
 import type { ReservedIpTokenOperations } from './reservedIp/reservedIpToken';
 import type { DatabaseOperations } from './database/databaseOperations';
-import type { ClusterRestoreOperations } from './database/clusterRestoreOperations';
+import type { ClusterRestoreOperations } from './clusterRestore/clusterRestoreOperations';
 import type { BackupOperations } from './database/backupOperations';
 import type { AlertOperations } from './alerts/alertOperations';
 import type { ProductionOperations } from './production/productionOperations';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import type { ClusterRestoreRequest } from '../../src/core/database/clusterRestoreOperations';
+import type { ClusterRestoreRequest } from '../../src/core/clusterRestore/clusterRestoreOperations';
 import type { Bucket } from '../../src/core/model/backups';
 import type { DatabaseSnapshot } from '../../src/core/model/databases';
 import { ClusterError } from '../../src/core/model/errors';

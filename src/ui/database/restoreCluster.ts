@@ -1,4 +1,4 @@
-import type { ClusterRestoreRequest } from '../../core/database/clusterRestoreOperations';
+import type { ClusterRestoreRequest } from '../../core/clusterRestore/clusterRestoreOperations';
 import type { Bucket } from '../../core/model/backups';
 import { isRestorable, type ClusterBackup } from '../../core/model/clusterBackups';
 import { invalidInput } from '../../core/model/errors';

@@ -15,8 +15,8 @@ import type { ClusterSource } from '../ports/clusterRestores';
 import type { Run } from '../ports/step';
 import { routerAddresses } from '../provision/dnsRecords/routerNodes';
 import type { RedisOperations } from '../redis/redisOperations';
-import { checked } from './backupInput';
-import type { DatabaseOperations } from './databaseOperations';
+import { checked } from '../database/backupInput';
+import type { DatabaseOperations } from '../database/databaseOperations';
 
 export interface ClusterRestoreRequest extends ClusterSource {
   /** The default is all apps of the backup. */

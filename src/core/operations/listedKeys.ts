@@ -1,5 +1,4 @@
-import type { AccessKey } from '../model/computers';
-import { messageOf } from '../model/errors';
+import { ignoring, messageOf } from '../model/errors';
 import type { Journal } from '../model/journal';
 import { createsMachines } from '../model/providers';
 import { parsePublicKey, type PublicKey } from '../model/publicKey';
@@ -22,21 +21,19 @@ export async function readListedKeys(
 ): Promise<Pick<Journal, 'accessKeys'> | undefined> {
   const { data } = run.journal;
   if (!view.isCurrent) return undefined;
-  const pem = await readPrivateKey(run);
-  const line = describeKey(pem).publicLine;
-  const addOwn = async (): Promise<readonly AccessKey[]> => {
+  const addsOwn = createsMachines(data.spec);
+  // The user's servers are still reached with personal keys if the secret storage is lost.
+  const pem = await (addsOwn ? readPrivateKey(run) : readPrivateKey(run).catch(ignoring('secretMissing')));
+  const own = pem === undefined ? undefined : publicKeyOf(pem);
+  let { keys } = view;
+  if (addsOwn && own !== undefined && !keys.some(({ line }) => line === own.line)) {
+    const { line, fingerprint: by } = own;
     const kind = fingerprintOf(line) === data.sshKey?.fingerprint ? 'original' : 'computer';
-    return await store.addKey(run, { line, kind, name: computerNameOf(data), by: publicKeyOf(pem).fingerprint });
-  };
-  const keys =
-    !createsMachines(data.spec) || view.keys.some((key) => key.line === line)
-      ? view.keys
-      : await addOwn().catch((error: unknown) => {
-          run.log.warn(
-            `${run.clusterId}: This computer's key was not added to the cluster's list. ${messageOf(error)}`,
-          );
-          return view.keys;
-        });
-  const accessKeys = keys.map((key) => ({ ...key, isOwn: key.line === line }));
+    keys = await store.addKey(run, { line, kind, name: computerNameOf(data), by }).catch((error: unknown) => {
+      run.log.warn(`${run.clusterId}: This computer's key was not added to the cluster's list. ${messageOf(error)}`);
+      return view.keys;
+    });
+  }
+  const accessKeys = keys.map((key) => ({ ...key, isOwn: key.line === own?.line }));
   return JSON.stringify(accessKeys) === JSON.stringify(data.accessKeys) ? undefined : { accessKeys };
 }

@@ -1,11 +1,25 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { revokeAccessKey } from '../../../../src/agent/access/accessKeys';
+import { privateKeySecret } from '../../../../src/core/model/secretKeys';
+import { readListedKeys } from '../../../../src/core/operations/listedKeys';
 import { fingerprintOf } from '../../../../src/core/ssh/keys/sshFormat';
+import { FakeSecrets } from '../../fakes/fakeWorld';
+import { OWN_KEY } from '../../fakes/harness';
 import { Computers, context, ID } from './computers';
 
 const { signal } = context;
 const PASSPHRASE = 'a passphrase';
+
+it("The user's servers never get the cluster's first key, and work without it", async () => {
+  const secrets = new FakeSecrets();
+  const run = { clusterId: ID, secrets, journal: { data: { id: ID, spec: { provider: 'servers', prefix: 'own' } } } };
+  const store = { addKey: () => assert.fail('A key was added.') };
+  const read = () => readListedKeys(run as never, store as never, { isCurrent: true, members: [], keys: [] });
+  assert.deepEqual(await read(), { accessKeys: [] });
+  await secrets.store(privateKeySecret(ID), OWN_KEY.privateKey);
+  assert.deepEqual(await read(), { accessKeys: [] });
+});
 
 it('Each computer has its own key', async (story) => {
   const all = new Computers(story);

@@ -15,7 +15,7 @@
  */
 
 const DATABASE = 'src/agent/database src/core/database src/platforms/swarm/database';
-const APPS = 'src/agent/apps src/core/apps src/platforms/swarm/apps';
+const APPS = 'src/agent/apps src/core/apps src/core/deploy src/platforms/swarm/apps';
 const MEMBERS = 'src/agent/cluster src/core/maintenance src/platforms/swarm/members';
 const ALERTS = 'src/agent/alerts src/core/alerts src/platforms/swarm/alerts';
 const SERVERS = 'src/providers/servers src/core/provision/ownServers';
@@ -64,13 +64,13 @@ export const SUITES = [
     { name: 'create', runs: 'quick', minutes: 0.5, files: 'core/create',
       covers: 'src/core src/platforms/deis' },
     { name: 'compose', minutes: 0.5, needs: 'machines', mayRetry: false, files: 'compose',
-      covers: 'src/core/apps/plan src/core/parse/envFile.ts test/fixtures/compose' },
+      covers: 'src/core/deploy/plan src/core/parse/envFile.ts test/fixtures/compose' },
     { name: 'engine', minutes: 3, files: 'core',
       covers: 'src/core src/engine.ts src/platforms/deis' },
     { name: 'adapters', minutes: 1.5, files: 'adapters address dns',
       covers: 'src/adapters src/providers src/core/dns src/core/reservedIp src/core/ssh' },
     { name: 'deis-apps', minutes: 3, files: 'admin apps deploy',
-      covers: 'src/platforms/deis/admin src/platforms/deis/apps src/platforms/deis/deploy src/core/apps src/adapters/folder src/adapters/git' },
+      covers: 'src/platforms/deis/admin src/platforms/deis/apps src/platforms/deis/deploy src/core/apps src/core/deploy src/adapters/folder src/adapters/git' },
     { name: 'deis-nodes', minutes: 3, files: 'deisctl etcd members practice',
       covers: 'src/platforms/deis/bases src/platforms/deis/clients src/platforms/deis/members src/providers/practice' },
     { name: 'deis-lesson', minutes: 2, files: 'drill lesson quorum',
@@ -134,7 +134,7 @@ export const SUITES = [
     { name: 'private-apps', minutes: 1, files: '2-apps/private',
       covers: 'src/agent/routing src/agent/node/firewall.ts src/agent/limits/limitFiles.ts src/agent/apps/settings.ts' },
     { name: 'templates', minutes: 2.5, needs: 'go', mayRetry: true, files: '2-apps/templates',
-      covers: 'src/core/apps/templates test/fixtures/frameworks' },
+      covers: 'src/core/deploy/templates test/fixtures/frameworks' },
     { name: 'agent', minutes: 3, mayRetry: true, files: '1-setup/shared 3-agent',
       covers: 'src/agent src/protocol src/platforms/swarm' },
     { name: 'limits', minutes: 1.5, mayRetry: true, files: '3-agent/fullDisk 3-agent/limits',
@@ -189,9 +189,9 @@ export const SUITES = [
     { name: 'older-server', minutes: 2, needs: 'servers history', files: 'olderServer',
       covers: `${SERVERS} ${UPGRADE}` },
     { name: 'plan-django', minutes: 6.5, needs: 'browser programs', files: 'planDjango',
-      covers: 'src/core/apps/plan src/ui/deploy test/fixtures/plans/photos' },
+      covers: 'src/core/deploy/plan src/ui/deploy test/fixtures/plans/photos' },
     { name: 'plan-miniflux', minutes: 4, needs: 'browser programs', files: 'planMiniflux',
-      covers: 'src/core/apps/plan src/ui/deploy test/fixtures/plans/miniflux' },
+      covers: 'src/core/deploy/plan src/ui/deploy test/fixtures/plans/miniflux' },
     { name: 'readme-picture', minutes: 5, needs: 'browser programs', files: 'readmePicture',
       covers: 'media/screenshots' },
     { name: 'real-programs', minutes: 5, needs: 'programs', files: 'realPrograms',
@@ -209,7 +209,7 @@ export const SUITES = [
     { name: 'services-window', minutes: 2.5, needs: 'browser', files: 'servicesWindow',
       covers: 'src/ui/folders src/ui/redis' },
     { name: 'agent-tools', minutes: 5, needs: 'browser', files: 'agentTools',
-      covers: 'src/ui/tools src/ui/deploy/offerFix.ts src/core/apps/adviseDeploy.ts src/agent/apps/environments.ts' },
+      covers: 'src/ui/tools src/ui/deploy/offerFix.ts src/core/deploy/adviseDeploy.ts src/agent/apps/environments.ts' },
     { name: 'droplet-folders', minutes: 1.5, files: 'foldersOnDroplets',
       covers: 'src/agent/folders src/agent/apps/folderMount.ts src/agent/limits/limitFiles.ts' },
     { name: 'server-services', minutes: 3.5, needs: 'servers', files: 'servicesOnServers',

@@ -1,5 +1,5 @@
 import { createAccess } from './lifecycle/access/access';
-import { createPlanOperations } from './apps/plan/planOperations';
+import { createPlanOperations } from './deploy/plan/planOperations';
 import { createKeyOperations } from './lifecycle/access/keyOperations';
 import { followRosters } from './lifecycle/access/rosterFollower';
 import { createRedisOperations } from './redis/redisOperations';
@@ -10,7 +10,7 @@ import { createAsk } from './operations/ask';
 import { ClusterStore } from './operations/clusterStore';
 import { createAdminOperations } from './platformAdmin/adminOperations';
 import { createAppOperations } from './apps/appOperations';
-import { createDeployOperations } from './apps/deployOperations';
+import { createDeployOperations } from './deploy/deployOperations';
 import { createDnsOperations } from './dns/dnsOperations';
 import { createDrillOperations } from './faultTolerance/drill/drillOperations';
 import { createGitOperations } from './apps/git/gitOperations';

@@ -1,7 +1,7 @@
 import { folderReader } from '../../adapters/folder/folderReader';
-import { makePlan } from '../../core/apps/plan/makePlan';
-import { readFacts } from '../../core/apps/plan/parts';
-import type { ExistingApp, Note } from '../../core/apps/plan/plan';
+import { makePlan } from '../../core/deploy/plan/makePlan';
+import { readFacts } from '../../core/deploy/plan/parts';
+import type { ExistingApp, Note } from '../../core/deploy/plan/plan';
 
 const indented = ({ text, source }: Note): string =>
   `  - ${text}${source === '' ? '' : ` (${source})`}`.replaceAll(/\p{Cc}/gu, ' ');

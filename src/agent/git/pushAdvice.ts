@@ -1,7 +1,7 @@
 /** What a push says when the app's output shows why it does not work. */
-import { isGoodAnswer } from '../../core/apps/deployNotes';
-import { findAdvice } from '../../core/apps/failureAdvice';
-import { CAUSE_LINES } from '../../core/apps/failureCause';
+import { isGoodAnswer } from '../../core/deploy/deployNotes';
+import { findAdvice } from '../../core/deploy/failureAdvice';
+import { CAUSE_LINES } from '../../core/deploy/failureCause';
 import { internalHost } from '../../core/model/names';
 import type { Visit } from '../../core/ports/apps';
 import type { Agent } from '../apps/agent';

@@ -1,6 +1,6 @@
 /** All that the git user may ask of the agent, and the agent's answers. */
 import * as v from 'valibot';
-import { describeBadAnswer, describeRotation, isGoodAnswer, rotationOf } from '../../core/apps/deployNotes';
+import { describeBadAnswer, describeRotation, isGoodAnswer, rotationOf } from '../../core/deploy/deployNotes';
 import type { Agent } from '../apps/agent';
 import { deployArchive } from '../apps/appStreams';
 import { expectedPushes } from '../apps/pushedCommits';

@@ -1,5 +1,5 @@
 /** Gives the apps of a plan what it lists. Each step skips what exists, so a plan can be applied again after a failure. */
-import { chosenLines, type Line, type Plan } from '../../core/apps/plan/plan';
+import { chosenLines, type Line, type Plan } from '../../core/deploy/plan/plan';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { DeploySource } from '../../core/ports/apps';
 import type { Services } from '../calls/services';

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import type { BuildFailure } from '../../core/apps/buildFailure';
-import { linesOf, type DockerfileProblem } from '../../core/apps/dockerfile';
+import type { BuildFailure } from '../../core/deploy/buildFailure';
+import { linesOf, type DockerfileProblem } from '../../core/deploy/dockerfile';
 import { ClusterError } from '../../core/model/errors';
 import { decodeText } from '../../core/parse/decodeText';
 import type { DeploySource } from '../../core/ports/apps';

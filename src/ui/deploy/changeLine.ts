@@ -1,6 +1,6 @@
 /** The questions with which the user changes one line of a plan. */
 import type * as vscode from 'vscode';
-import { valueId, type Edit, type Line } from '../../core/apps/plan/plan';
+import { valueId, type Edit, type Line } from '../../core/deploy/plan/plan';
 import { processCountProblem, type AppRules } from '../../core/model/appRules';
 import { healthCheckProblem } from '../../core/model/appSettings';
 import { folderPathProblem } from '../../core/model/sharedFolders';

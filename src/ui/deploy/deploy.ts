@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
-import { describeBadAnswer, describeRotation } from '../../core/apps/deployNotes';
-import type { Deployed } from '../../core/apps/deployOperations';
-import type { DeployFailure, WindowsScripts } from '../../core/apps/windowsScripts';
+import { describeBadAnswer, describeRotation } from '../../core/deploy/deployNotes';
+import type { Deployed } from '../../core/deploy/deployOperations';
+import type { DeployFailure, WindowsScripts } from '../../core/deploy/windowsScripts';
 import { ClusterError, isCancelled } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { DeployContext, DeploySource } from '../../core/ports/apps';

@@ -1,6 +1,6 @@
-import type { ExposedPorts } from '../../core/apps/exposedPorts';
+import type { ExposedPorts } from '../../core/deploy/exposedPorts';
 import type { AppRules } from '../../core/model/appRules';
-import { portProblem } from '../../core/apps/portRules';
+import { portProblem } from '../../core/deploy/portRules';
 import type { Services } from '../calls/services';
 import { showInputBox } from '../dialogs';
 import { list } from '../words';

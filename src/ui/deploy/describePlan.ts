@@ -1,4 +1,4 @@
-import { nodeMbFor, type Line, type Note, type Plan } from '../../core/apps/plan/plan';
+import { nodeMbFor, type Line, type Note, type Plan } from '../../core/deploy/plan/plan';
 import { describeDockerfile } from './offerDockerfile';
 
 /** The texts come from the folder's files, and must not become links, pictures or HTML. */

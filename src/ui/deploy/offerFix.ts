@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { Advice, Fix } from '../../core/apps/failureAdvice';
+import type { Advice, Fix } from '../../core/deploy/failureAdvice';
 import { splitCommand } from '../../core/model/appSettings';
 import type { FoundApp } from '../apps/findApp';
 import type { Services } from '../calls/services';

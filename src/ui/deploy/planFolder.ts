@@ -1,7 +1,7 @@
 /** A user's deploy of a folder to Docker Swarm: the plan before the first release, and one click afterwards. */
 import path from 'node:path';
-import type { Facts } from '../../core/apps/plan/parts';
-import { chosenLines, nodeMbFor, type Plan, type Situation } from '../../core/apps/plan/plan';
+import type { Facts } from '../../core/deploy/plan/parts';
+import { chosenLines, nodeMbFor, type Plan, type Situation } from '../../core/deploy/plan/plan';
 import { hasAbility } from '../../core/model/abilities';
 import { suggestAppName } from '../../core/model/appRules';
 import { invalidInput } from '../../core/model/errors';

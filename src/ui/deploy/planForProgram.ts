@@ -1,7 +1,7 @@
 /** The plan for programs, which are asked nothing. */
 import { stat } from 'node:fs/promises';
 import path from 'node:path';
-import { chosenLines, describeForProgram, type Plan } from '../../core/apps/plan/plan';
+import { chosenLines, describeForProgram, type Plan } from '../../core/deploy/plan/plan';
 import { hasAbility } from '../../core/model/abilities';
 import { refuse, suggestAppName } from '../../core/model/appRules';
 import { invalidInput } from '../../core/model/errors';

@@ -1,4 +1,4 @@
-import type { Edits, Line, Plan } from '../../core/apps/plan/plan';
+import type { Edits, Line, Plan } from '../../core/deploy/plan/plan';
 import type { Services } from '../calls/services';
 
 /** What the workspace keeps of an app's plan. It has no values. */

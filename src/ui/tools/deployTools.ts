@@ -1,10 +1,10 @@
 /** The tools that plan and deploy a folder. */
 import { realpath } from 'node:fs/promises';
 import * as vscode from 'vscode';
-import { describeBadAnswer } from '../../core/apps/deployNotes';
-import type { Deployed } from '../../core/apps/deployOperations';
+import { describeBadAnswer } from '../../core/deploy/deployNotes';
+import type { Deployed } from '../../core/deploy/deployOperations';
 import { hideValues } from '../../core/apps/hideValues';
-import type { describeForProgram, Note } from '../../core/apps/plan/plan';
+import type { describeForProgram, Note } from '../../core/deploy/plan/plan';
 import { invalidInput, isCancelled, messageOf } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import { isInside } from '../apps/localFiles';

@@ -1,6 +1,6 @@
 /** What all tools share: the cluster and the app of a call, and the only way in which an app's output gets into a result. */
 import { randomBytes } from 'node:crypto';
-import type { Advice } from '../../core/apps/failureAdvice';
+import type { Advice } from '../../core/deploy/failureAdvice';
 import { hideValues, type NamedValue } from '../../core/apps/hideValues';
 import { hasAbility } from '../../core/model/abilities';
 import { refuse } from '../../core/model/appRules';

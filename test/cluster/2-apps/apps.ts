@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
-import type { Deployed } from '../../../src/core/apps/deployOperations';
+import type { Deployed } from '../../../src/core/deploy/deployOperations';
 import type { DeployContext, DeploySource } from '../../../src/core/ports/apps';
 import { stage } from '../rig/stage';
 import { context, type OpenCluster } from '../rig/window';

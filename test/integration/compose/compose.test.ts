@@ -6,7 +6,7 @@ import path from 'node:path';
 import { it } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { folderReader } from '../../../src/adapters/folder/folderReader';
-import { readCompose, type Service } from '../../../src/core/apps/plan/compose';
+import { readCompose, type Service } from '../../../src/core/deploy/plan/compose';
 
 interface Reference {
   image?: string;

@@ -4,7 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import type { DeployContext } from '../../../src/core/ports/apps';
-import type { Deployed } from '../../../src/core/apps/deployOperations';
+import type { Deployed } from '../../../src/core/deploy/deployOperations';
 import { ClusterError } from '../../../src/core/model/errors';
 import type { ClusterSpec } from '../../../src/core/model/cluster';
 import { onMessage } from '../../onMessage';

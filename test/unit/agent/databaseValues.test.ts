@@ -14,7 +14,7 @@ import {
 } from '../../../src/agent/cluster/records';
 import { addFurtherDatabases, setUrlScheme } from '../../../src/agent/database/apps/appDatabases';
 import { withLink } from '../../../src/agent/cluster/databaseLinks';
-import { findFurtherNames } from '../../../src/core/apps/plan/findFurtherNames';
+import { findFurtherNames } from '../../../src/core/deploy/plan/findFurtherNames';
 import { Redactor } from '../../../src/core/model/redact';
 import type { FolderReader } from '../../../src/core/ports/tools';
 import { VERSION, type AgentEvent } from '../../../src/protocol';

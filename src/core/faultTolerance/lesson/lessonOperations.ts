@@ -1,4 +1,4 @@
-import type { DeployOperations } from '../../apps/deployOperations';
+import type { DeployOperations } from '../../deploy/deployOperations';
 import type { DrillOperations } from '../drill/drillOperations';
 import type { ClusterSpec } from '../../model/cluster';
 import type { ClusterSnapshot } from '../../model/snapshot';

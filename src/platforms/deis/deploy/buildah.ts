@@ -9,14 +9,14 @@ import script from './buildah.sh';
 import { BuildahOutput, explainPull, isLog, isPullLimit } from './buildahOutput';
 import { upload } from '../../../core/apps/upload';
 import { quietly, reportStep, type Builder, type BuildTarget } from './builder';
-import { BuildFailure } from '../../../core/apps/buildFailure';
+import { BuildFailure } from '../../../core/deploy/buildFailure';
 import type { DeployContext } from '../../../core/ports/apps';
 import type { PackedFolder } from '../../../core/ports/tools';
 import { guardDisk } from './diskGuard';
-import { parseDockerfile } from '../../../core/apps/dockerfile';
+import { parseDockerfile } from '../../../core/deploy/dockerfile';
 import { forBuildah, type Rewritten } from './forBuildah';
 import { installBuildah } from './installBuildah';
-import { neededImages, readStages, type NeededImage } from '../../../core/apps/stages';
+import { neededImages, readStages, type NeededImage } from '../../../core/deploy/stages';
 import { systemctl } from '../../../core/ssh/systemctl';
 
 /** One build at a time on a node: it has little memory, and cleaning up would hit the other build. */

@@ -1,11 +1,11 @@
 import { ClusterError } from '../../../core/model/errors';
 import { splitLines } from '../../../core/parse/lines';
 import { excerpt } from '../../../core/parse/reply';
-import { BuildFailure, lineFailure } from '../../../core/apps/buildFailure';
+import { BuildFailure, lineFailure } from '../../../core/deploy/buildFailure';
 import { stepFailure } from './buildOutput';
-import type { Instruction } from '../../../core/apps/dockerfile';
+import type { Instruction } from '../../../core/deploy/dockerfile';
 import type { Rewritten } from './forBuildah';
-import type { NeededImage } from '../../../core/apps/stages';
+import type { NeededImage } from '../../../core/deploy/stages';
 
 /** `[2/3] STEP 1/4: FROM …`, without the stage if there is only one. It may follow output without a line break. */
 const STEP = /(?:\[(\d+)\/\d+\] |)STEP (\d+)\/\d+: /;

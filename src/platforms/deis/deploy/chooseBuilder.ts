@@ -3,11 +3,11 @@ import { ClusterError } from '../../../core/model/errors';
 import type { Run } from '../../../core/ports/step';
 import { buildWithBuildah } from './buildah';
 import type { Builder } from './builder';
-import { lineFailure } from '../../../core/apps/buildFailure';
+import { lineFailure } from '../../../core/deploy/buildFailure';
 import type { PackedFolder } from '../../../core/ports/tools';
 import { buildWithDocker } from './dockerBuild';
-import { findProblem, parseDockerfile } from '../../../core/apps/dockerfile';
-import { readPorts, withPort } from '../../../core/apps/exposedPorts';
+import { findProblem, parseDockerfile } from '../../../core/deploy/dockerfile';
+import { readPorts, withPort } from '../../../core/deploy/exposedPorts';
 import { NoBuildah } from './installBuildah';
 import { checkDockerfile, lowPortWarning } from './oldDocker';
 

@@ -12,8 +12,8 @@ import {
   parseDockerfile,
   type Instruction,
   type Words,
-} from '../../../core/apps/dockerfile';
-import { findStage, readStages, type Stage } from '../../../core/apps/stages';
+} from '../../../core/deploy/dockerfile';
+import { findStage, readStages, type Stage } from '../../../core/deploy/stages';
 
 export interface Rewritten {
   readonly text: string;

@@ -1,10 +1,10 @@
 /** What Docker on the nodes can't do by itself. It is 17.03 or older. */
 import { ClusterError } from '../../../core/model/errors';
 import type { Run } from '../../../core/ports/step';
-import { BuildFailure } from '../../../core/apps/buildFailure';
-import { parseDockerfile, wordsOf, type DockerfileProblem, type Instruction } from '../../../core/apps/dockerfile';
-import { readPorts } from '../../../core/apps/exposedPorts';
-import { readStages } from '../../../core/apps/stages';
+import { BuildFailure } from '../../../core/deploy/buildFailure';
+import { parseDockerfile, wordsOf, type DockerfileProblem, type Instruction } from '../../../core/deploy/dockerfile';
+import { readPorts } from '../../../core/deploy/exposedPorts';
+import { readStages } from '../../../core/deploy/stages';
 
 /** The flags of Docker 17.03. */
 const KNOWN_FLAGS: Readonly<Record<string, RegExp>> = {

@@ -5,7 +5,7 @@ import { withController } from '../apps/withController';
 import { stripColours } from '../../../core/parse/lines';
 import type { Run } from '../../../core/ports/step';
 import { untilDestroyed } from '../../../core/plan/untilDestroyed';
-import { BuildFailure } from '../../../core/apps/buildFailure';
+import { BuildFailure } from '../../../core/deploy/buildFailure';
 import type { DeployContext } from '../../../core/ports/apps';
 import { orRestore, restoreIfPossible, serveAsBefore, throwIfTooLate, type Release } from './release';
 import { watchRelease, type ReleaseWatch } from './watchRelease';

@@ -2,9 +2,9 @@ import { explainBuild, findBuildError, findFailedLine } from '../../../protocol/
 import { packFolder, type PreparedFolder } from '../../../protocol/packFolder';
 import { SETTINGS_VERSION, type App, type NodeStatus, type Step } from '../../../protocol';
 import { asksForLogin, imageNameProblem, jobsIgnoredMessage } from '../../../protocol/rules';
-import { BuildFailure } from '../../../core/apps/buildFailure';
-import { rotationOf } from '../../../core/apps/deployNotes';
-import { neededImages, readStages } from '../../../core/apps/stages';
+import { BuildFailure } from '../../../core/deploy/buildFailure';
+import { rotationOf } from '../../../core/deploy/deployNotes';
+import { neededImages, readStages } from '../../../core/deploy/stages';
 import { upload } from '../../../core/apps/upload';
 import { refuse } from '../../../core/model/appRules';
 import { ClusterError } from '../../../core/model/errors';
@@ -24,7 +24,7 @@ import {
 } from '../client';
 import { readApp, runChange } from './agentApps';
 import { findNamedImage, registryOf, withLogins, type Login } from './registryLogins';
-import { findUses, namesOf } from '../../../core/apps/buildValues';
+import { findUses, namesOf } from '../../../core/deploy/buildValues';
 import { isPublicName, mayReachBuild } from '../../../core/model/buildValues';
 import { joinNames } from '../../../core/model/format';
 

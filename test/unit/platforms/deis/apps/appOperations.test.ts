@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import { ClusterError, isCancelled } from '../../../../../src/core/model/errors';
 import type { AppOperations } from '../../../../../src/core/apps/appOperations';
-import type { DeployOperations } from '../../../../../src/core/apps/deployOperations';
+import type { DeployOperations } from '../../../../../src/core/deploy/deployOperations';
 import { adminSecret } from '../../../../../src/core/model/secretKeys';
 import { SPEC } from '../../../../samples';
 import { code, context, Harness, OWN_KEY } from '../../../fakes/harness';

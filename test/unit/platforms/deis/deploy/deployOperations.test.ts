@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import type { Controller } from '../../../../../src/platforms/deis/clients/controllerApi';
-import { createDeployOperations, type Deployed } from '../../../../../src/core/apps/deployOperations';
+import { createDeployOperations, type Deployed } from '../../../../../src/core/deploy/deployOperations';
 import type { DeploySource } from '../../../../../src/core/ports/apps';
 import { preparePushKey } from '../../../../../src/platforms/deis/deploy/pushKey';
 import { cancelledByDestroy, ClusterError, isCancelledByDestroy } from '../../../../../src/core/model/errors';

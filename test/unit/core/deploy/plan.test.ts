@@ -6,16 +6,16 @@ import { describe, it, type TestContext } from 'node:test';
 import fc from 'fast-check';
 import { folderReader } from '../../../../src/adapters/folder/folderReader';
 import { describeOffer } from '../../../../src/agent/git/printPlan';
-import { interpolate } from '../../../../src/core/apps/plan/interpolate';
-import { makePlan } from '../../../../src/core/apps/plan/makePlan';
-import { readFacts } from '../../../../src/core/apps/plan/parts';
+import { interpolate } from '../../../../src/core/deploy/plan/interpolate';
+import { makePlan } from '../../../../src/core/deploy/plan/makePlan';
+import { readFacts } from '../../../../src/core/deploy/plan/parts';
 import {
   chosenLines,
   describeForProgram,
   hostMark,
   type ExistingApp,
   type Situation,
-} from '../../../../src/core/apps/plan/plan';
+} from '../../../../src/core/deploy/plan/plan';
 import { DEFAULT_SETTINGS } from '../../../../src/core/model/appSettings';
 import { ClusterError } from '../../../../src/core/model/errors';
 

@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { after, describe, it } from 'node:test';
-import { folderReader } from '../../../src/adapters/folder/folderReader';
-import { draftDockerfiles } from '../../../src/core/apps/templates/draftDockerfiles';
+import { folderReader } from '../../../../src/adapters/folder/folderReader';
+import { draftDockerfiles } from '../../../../src/core/deploy/templates/draftDockerfiles';
 
 type Files = Readonly<Record<string, string>>;
 

@@ -1,5 +1,5 @@
 import { findDjango, type Django } from './django';
-import { readManifest } from './manifest';
+import { readManifest } from '../code/manifest';
 import {
   command,
   findPort,

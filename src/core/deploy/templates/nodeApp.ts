@@ -1,6 +1,6 @@
 /** Decides what a folder with a package.json is. */
 import path from 'node:path';
-import { expandScripts, packagesOf, readManifest, type Manifest } from './manifest';
+import { expandScripts, packagesOf, readManifest, type Manifest } from '../code/manifest';
 import { findFramework, lacksStart, type NodeApp, type Server } from './nodeFrameworks';
 import { isPlain, misfit, PYTHON_COMMAND, readWebCommand, type Misfit, type Project } from './project';
 

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { parseJson } from '../../parse/reply';
-import type { Project } from './project';
+import type { Project } from '../templates/project';
 
 const Texts = v.fallback(v.record(v.string(), v.fallback(v.string(), '')), {});
 const Manifest = v.looseObject({

@@ -5,8 +5,8 @@ import { LOCAL_DOMAIN } from '../../model/names';
 import type { OperationContext } from '../../model/requests';
 import type { OperatorParts } from '../../operations/operatorParts';
 import type { PlatformRun } from '../../ports/platform';
-import { localAddressOf } from '../appAddresses';
-import type { AppOperations } from '../appOperations';
+import { localAddressOf } from '../../apps/appAddresses';
+import type { AppOperations } from '../../apps/appOperations';
 import { makePlan } from './makePlan';
 import { readFacts, type Facts } from './parts';
 import {

@@ -8,7 +8,7 @@ import type { DeployContext, DeploySource, Released } from '../ports/apps';
 import type { FolderReader, GitState } from '../ports/tools';
 import { adviseOnAnswer, adviseOnError, type FailedDeploy } from './adviseDeploy';
 import type { Advice } from './failureAdvice';
-import { localAddressOf, publicAddressOf } from './appAddresses';
+import { localAddressOf, publicAddressOf } from '../apps/appAddresses';
 import { draftDockerfiles, explainNoDraft, type NewFiles } from './templates/draftDockerfiles';
 import { findContext, fromContext, type NeededContext } from './buildContext';
 import { isGoodAnswer } from './deployNotes';

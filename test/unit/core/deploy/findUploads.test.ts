@@ -4,7 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { it, type TestContext } from 'node:test';
 import { folderReader } from '../../../../src/adapters/folder/folderReader';
-import { findUploads } from '../../../../src/core/apps/findUploads';
+import { findUploads } from '../../../../src/core/deploy/findUploads';
 import { packFolder } from '../../../../src/protocol/packFolder';
 
 const DOCKERFILE = 'FROM node:20\nWORKDIR /srv\nWORKDIR app\n';

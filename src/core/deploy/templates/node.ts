@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { PUBLIC_VALUE_LINES } from '../../model/buildValues';
-import { expandScripts, packagesOf, readManifest, type Manifest } from './manifest';
+import { expandScripts, packagesOf, readManifest, type Manifest } from '../code/manifest';
 import { ENTRIES, findNodeApp } from './nodeApp';
 import type { BuiltSite } from './nodeFrameworks';
 import {

@@ -4,7 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { it } from 'node:test';
 import { folderReader } from '../../../../src/adapters/folder/folderReader';
-import { findClient } from '../../../../src/core/apps/plan/findClient';
+import { findClient } from '../../../../src/core/deploy/plan/findClient';
 
 const CASES: [file: string, text: string, client?: string][] = [
   ['package.json', '{"homepage":"https://a.test","dependencies":{"pg":"8"}}', 'pg'],

@@ -3,11 +3,15 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { after, describe, it } from 'node:test';
-import { folderReader } from '../../../src/adapters/folder/folderReader';
-import { findProblem, parseDockerfile } from '../../../src/core/apps/dockerfile';
-import { readPorts } from '../../../src/core/apps/exposedPorts';
-import { draftDockerfiles, explainNoDraft, type NewFiles } from '../../../src/core/apps/templates/draftDockerfiles';
-import { chooseVersion } from '../../../src/core/apps/templates/versions';
+import { folderReader } from '../../../../src/adapters/folder/folderReader';
+import { findProblem, parseDockerfile } from '../../../../src/core/deploy/dockerfile';
+import { readPorts } from '../../../../src/core/deploy/exposedPorts';
+import {
+  draftDockerfiles,
+  explainNoDraft,
+  type NewFiles,
+} from '../../../../src/core/deploy/templates/draftDockerfiles';
+import { chooseVersion } from '../../../../src/core/deploy/templates/versions';
 
 type Files = Readonly<Record<string, string | object>>;
 

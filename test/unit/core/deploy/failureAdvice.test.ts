@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { findAdvice, type AppFacts } from '../../../../src/core/apps/failureAdvice';
+import { findAdvice, type AppFacts } from '../../../../src/core/deploy/failureAdvice';
 
 const SHOP: AppFacts = {
   app: 'shop',

@@ -1,5 +1,5 @@
 /** What the build of a JavaScript framework makes: a server, or static files. */
-import { expandScripts, optionOf, packagesOf, readConfig, type Manifest } from './manifest';
+import { expandScripts, optionOf, packagesOf, readConfig, type Manifest } from '../code/manifest';
 import { misfit, type Misfit, type Project } from './project';
 import type { Site } from './staticServer';
 

@@ -24,5 +24,6 @@ export function errorEvent(error: unknown): AgentEvent {
     code: isDiskFull ? 'diskFull' : code,
     message: isDiskFull ? "The node's disk is full. Make the image smaller, or destroy an app." : message,
     ...(lines && { lines: [...lines] }),
+    ...(error instanceof AgentError && 'hasNoPort' in error && { hasNoPort: true }),
   };
 }

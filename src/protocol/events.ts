@@ -68,6 +68,8 @@ export const AgentEvent = v.variant('event', [
     code: v.picklist(ERROR_CODES),
     message: v.string(),
     lines: v.optional(v.array(v.string())),
+    /** A new web process has kept running, but has opened no port. */
+    hasNoPort: v.optional(v.boolean()),
   }),
 ]);
 export type AgentEvent = v.InferOutput<typeof AgentEvent>;

@@ -1,10 +1,12 @@
 import { lineFailure } from '../core/deploy/buildFailure';
 import { findProblem, parseDockerfile, type Instruction } from '../core/deploy/dockerfile';
 import { readPorts } from '../core/deploy/exposedPorts';
-import { findUploadLibrary, warnOfSqlite } from '../core/deploy/findUploads';
+import { findPackage, readCode } from '../core/deploy/code/code';
+import { openProject } from '../core/deploy/code/project';
+import { recognize } from '../core/deploy/frameworks/frameworks';
+import { findStore, findUploads, STICKY } from '../core/deploy/frameworks/libraries';
 import { findIgnoredRequests } from '../core/deploy/ignoredRequests';
 import { readPublicValues } from '../core/deploy/publicValues';
-import { findStickyLibrary } from '../core/deploy/stickyLibraries';
 import { findUnfetchedFiles } from '../core/deploy/unfetchedFiles';
 import { messageOf } from '../core/model/errors';
 import { joinNames } from '../core/model/format';
@@ -80,10 +82,14 @@ export async function packFolder(
     publicValues = {};
   }
   const ownNames = packed.names.filter((name) => name.startsWith(place) || !name.includes('/'));
-  const project = { folders, folder, names: ownNames };
-  const stickyLibrary = (await findStickyLibrary(project))?.sign;
-  if (databases.length === 0) for (const text of await warnOfSqlite(project)) warn(text);
-  const uploads = (await findUploadLibrary(project))?.sign;
+  const code = await readCode(await openProject(folders, folder), ownNames, false);
+  const ask = recognize(code, dockerfile);
+  const store = findStore(code, ask);
+  if (databases.length === 0 && store?.kind === 'sqlite')
+    warn(
+      `The app uses ${store.sign}. Each process gets its own SQLite file, which is lost at the next deploy or restart, and a shared folder can't hold one. Run Add Database to get PostgreSQL.`,
+    );
+  const [stickyLibrary, uploads] = [findPackage(code, STICKY)?.sign, findUploads(code, ask)?.sign];
   const appJson = await readAppJson(folders, folder, place, warn);
   // The built image does not distinguish its own EXPOSE from that of its base image.
   return {

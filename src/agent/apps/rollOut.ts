@@ -172,7 +172,8 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
       const listeners = (await readLastLines(agent, { ...query, only: 'listeners' }, LAST_LINES)).map(
         ({ text }) => text,
       );
-      throw await unhealthy(explainUnreachable(listeners, portOf(data.config, data.build), startSeconds), slow);
+      const error = await unhealthy(explainUnreachable(listeners, portOf(data.config, data.build), startSeconds), slow);
+      throw Object.assign(error, listeners.length === 0 && { hasNoPort: true });
     }
 
     const { ready, total, isDone } = countReady(targets, tasks);

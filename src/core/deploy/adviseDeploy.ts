@@ -1,4 +1,5 @@
 /** Collects what `findAdvice` needs after a deploy from this computer. */
+import { CMD, ENTRYPOINT } from '../model/appSettings';
 import { ClusterError, lastLinesOf } from '../model/errors';
 import { internalHost } from '../model/names';
 import type { ClusterSnapshot } from '../model/snapshot';
@@ -6,6 +7,7 @@ import { parseLog } from '../parse/appLog';
 import type { DeploySource, Visit } from '../ports/apps';
 import type { PlatformRun } from '../ports/platform';
 import type { FolderReader } from '../ports/tools';
+import { parseProcfile } from './code/project';
 import { isGoodAnswer } from './deployNotes';
 import { findAdvice, type Advice } from './failureAdvice';
 import { CAUSE_LINES, findCauses } from './failureCause';
@@ -36,7 +38,7 @@ async function findHostsVariable({ run, source, folders }: FailedDeploy): Promis
 async function advise(
   deploy: FailedDeploy,
   read: () => Promise<string>,
-  isAnswering = false,
+  { isAnswering = false, hasNoPort = false },
 ): Promise<Advice | undefined> {
   const { run, readCluster, app, source, folders } = deploy;
   // The advice names commands that only such a platform has.
@@ -59,10 +61,22 @@ async function advise(
       hasRedis: cluster.redis?.some(isAttached) === true,
       hostsVariable: isRefused ? await findHostsVariable(deploy).catch(() => undefined) : undefined,
     });
-    if (found?.fix?.kind !== 'addReleaseCommand') return found;
     const procfile = source.kind === 'image' ? '' : await folders.readText(source.folder, 'Procfile');
-    const hasCommand = /^[ \t]*release[ \t]*:/m.test([procfile, ...(settings?.commands ?? [])].join('\n'));
-    return hasCommand ? { advice: found.advice } : found;
+    const commands = parseProcfile([...(settings?.commands ?? []), procfile].join('\n'));
+    if (found?.fix?.kind === 'addReleaseCommand' && commands.has('release')) return { advice: found.advice };
+    const isOnly = [...commands.keys()].every((type) => type === 'web' || type === 'release');
+    // An app that has served requests has a fault, and only a type that never ran gets its number from a deploy.
+    if (
+      found !== undefined ||
+      !hasNoPort ||
+      !isOnly ||
+      (await run.platform.apps.list(run)).some(({ id, structure }) => id === app && 'web' in structure)
+    )
+      return found;
+    return {
+      advice: `${app} runs, but listens on no port. If it serves no requests, like a chat bot, run it as a worker.`,
+      fix: { kind: 'runAsWorker', command: commands.get('web') ?? `${ENTRYPOINT} ${CMD}` },
+    };
   } catch {
     return undefined;
   }
@@ -71,8 +85,10 @@ async function advise(
 /** Adds the advice to the error of a release command or of new processes, and puts it at the start of the message. */
 export async function adviseOnError(deploy: FailedDeploy, error: unknown): Promise<Advice | undefined> {
   const output = lastLinesOf(error).join('\n');
-  if (!ClusterError.is(error, 'unitFailed', 'commandFailed') || output === '') return undefined;
-  const found = await advise(deploy, () => Promise.resolve(output));
+  if (!ClusterError.is(error, 'unitFailed', 'commandFailed')) return undefined;
+  const hasNoPort = 'hasNoPort' in error;
+  if (output === '' && !hasNoPort) return undefined;
+  const found = await advise(deploy, () => Promise.resolve(output), { hasNoPort });
   if (found !== undefined) Object.assign(error, found, { message: `${found.advice} ${error.message}` });
   return found;
 }
@@ -87,5 +103,5 @@ export function adviseOnAnswer(
     const log = parseLog(await deploy.run.platform.apps.readLogs(deploy.run, deploy.app, CAUSE_LINES));
     return [...log.filter(({ version }) => version === release).map(({ text }) => text), refusal].join('\n');
   };
-  return advise(deploy, read, isGoodAnswer(status));
+  return advise(deploy, read, { isAnswering: isGoodAnswer(status) });
 }

@@ -9,7 +9,7 @@ export type Fix =
   | { readonly kind: 'addDatabase' | 'addRedis' }
   /** Each name with the value to suggest, which may be empty. */
   | { readonly kind: 'setValues'; readonly values: Readonly<Record<string, string>> }
-  | { readonly kind: 'addReleaseCommand'; readonly command: string };
+  | { readonly kind: 'addReleaseCommand' | 'runAsWorker'; readonly command: string };
 
 export interface Advice {
   /** The cause, then what to do. It quotes no output except the names of variables. */

@@ -1,6 +1,8 @@
 /** Finds what a folder asks of another host, or of a buildpack, and a deploy does not do. */
 import { joinNames } from '../model/format';
 import type { FolderReader } from '../ports/tools';
+import { readOtherHosts } from './code/otherHosts';
+import { parseProcfile } from './code/project';
 import type { Instruction } from './dockerfile';
 import { neededImages, readStages } from './stages';
 import { readPin } from './templates/versions';
@@ -19,33 +21,13 @@ interface Files {
   read(name: string): Promise<string>;
 }
 
-/** Where other hosts have the command that runs before a release, which is usually a migration. */
-const RELEASE_COMMANDS: Readonly<Record<string, RegExp>> = {
-  'heroku.yml': /^release:/m,
-  'app.json': /"predeploy"\s*:/,
-  'fly.toml': /^[ \t]*release_command[ \t]*=/m,
-  'render.yaml': /^[ \t-]*preDeployCommand:/m,
-  'railway.json': /"preDeployCommand"\s*:/,
-  'railway.toml': /^[ \t]*preDeployCommand[ \t]*=/m,
-};
-
-/** Where they have the commands of processes. */
-const PROCESSES: Readonly<Record<string, RegExp>> = {
-  'heroku.yml': /^run:/m,
-  'fly.toml': /^[ \t]*\[processes\]/m,
-  'render.yaml': /^[ \t-]*(?:dockerCommand:|type:[ \t]*worker)/m,
-};
-
 const warningIf = (isDue: boolean, text: string): string[] => (isDue ? [text] : []);
 
 async function findCommands(files: Files, types: ReadonlyMap<string, string>): Promise<string[]> {
-  const having = async (signs: typeof PROCESSES): Promise<string> => {
-    const found = [];
-    for (const [name, sign] of Object.entries(signs)) if (sign.test(await files.read(name))) found.push(name);
-    return joinNames(found);
-  };
-  const [release, processes] = [await having(RELEASE_COMMANDS), await having(PROCESSES)];
-  const appJson = await files.read('app.json');
+  const asked = await readOtherHosts(files);
+  const [release, processes] = [asked.release, asked.processes].map((signs) =>
+    joinNames(signs.map(({ source }) => source)),
+  );
   return [
     ...warningIf(
       release !== '' && !types.has('release'),
@@ -56,11 +38,11 @@ async function findCommands(files: Files, types: ReadonlyMap<string, string>): P
       `The processes in ${processes} are ignored. List them in a Procfile, as in "worker: COMMAND".`,
     ),
     ...warningIf(
-      /"postdeploy"\s*:/.test(appJson) && !types.has('release'),
+      asked.once.length > 0 && !types.has('release'),
       'The "postdeploy" script in app.json is ignored. Run it with Run Command in App, and remove it. If every release needs it, put it in a Procfile, as "release: COMMAND".',
     ),
     ...warningIf(
-      /"healthchecks"\s*:/.test(appJson),
+      asked.health.some(({ source }) => source === 'app.json'),
       'The "healthchecks" in app.json are ignored. Set the health check in App Settings, and remove them.',
     ),
   ];
@@ -113,8 +95,7 @@ export async function findIgnoredRequests(
   const files = { read: (name: string) => read(place + name) };
   const hasProcfile = names.includes('Procfile');
   const procfile = hasProcfile ? (await files.read('Procfile')) || (await read('Procfile')) : '';
-  const lines = [...procfile.matchAll(/^[ \t\uFEFF]*([\w-]+)[ \t]*:(.*)/gm)];
-  const types = new Map(lines.map(([, type = '', command = '']) => [type, command]));
+  const types = parseProcfile(procfile.replace(/^\uFEFF/, ''));
   const misnamed = names.find(
     (name) => name.startsWith(place) && /^procfile(?:\.txt|)$/i.test(name.slice(place.length)),
   );

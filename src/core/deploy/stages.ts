@@ -7,6 +7,10 @@ export interface Stage {
   /** In lower case. */
   readonly name: string | undefined;
   readonly instructions: readonly Instruction[];
+  /** The stage that it starts from. */
+  readonly parent: Stage | undefined;
+  /** Puts the stage's variables into a word. */
+  expand(word: string): string;
   /** The stages that it starts from, copies from or mounts. */
   readonly needs: readonly Stage[];
   /** The same for images. Names that only the build can work out are left out. */
@@ -101,7 +105,17 @@ function readStage(instructions: readonly Instruction[], earlier: readonly Stage
   }
   const name = /\sAS\s+(\S+)$/i.exec(from?.rest ?? '')?.[1]?.toLowerCase();
   const user = instructions.findLast((one) => one.name === 'USER')?.rest ?? parent?.user;
-  return { name, user, instructions, needs, images, exposed, environment };
+  return {
+    name,
+    parent,
+    expand: (word) => expand(word, variables),
+    user,
+    instructions,
+    needs,
+    images,
+    exposed,
+    environment,
+  };
 }
 
 /** The images that the last stage needs, each once. A stage that it does not need is not built. */
@@ -111,3 +125,7 @@ export function neededImages(stages: readonly Stage[]): NeededImage[] {
   const images = stages.filter((stage) => needed.has(stage)).flatMap((stage) => stage.images);
   return images.filter(({ name }, index) => images.findIndex((image) => image.name === name) === index);
 }
+
+/** The Dockerfile whose image is that of `stage`, as with Docker's `--target`. Each instruction stays on its line. */
+export const withStage = (dockerfile: string, stage: string | undefined): string =>
+  stage === undefined ? dockerfile : `${dockerfile}\n\nFROM ${stage}\n`;

@@ -28,3 +28,9 @@ export interface ValueUse {
   readonly id: string;
   readonly hasDefault?: boolean;
 }
+
+/** Whether the name is that of a password, a key or a token. */
+export const isSecretName = (name: string): boolean =>
+  /(?:PASSWORD|PASSWD|SECRET|TOKEN|SALT|APIKEY|(?:^|_|DB)(?:PASS|PWD|KEYS?)|KEY_BASE|KEY_ID)$/i.test(name) &&
+  !/PUBLIC|PUBLISHABLE/i.test(name) &&
+  !isPublicName(name);

@@ -12,8 +12,11 @@ const REST_OF_LINE = /[^\n]*/y;
 
 const ESCAPES: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' };
 
-/** A problem names the line, but never shows it: it may be a part of a secret. The last value of a name counts. */
-export function parseEnvFile(given: string): EnvFile {
+/**
+ * A problem names the line, but never shows it: it may be a part of a secret. The last value of a name counts. With `plain`, the values
+ * are templates: a dollar sign is doubled if it is in single quotes, has a backslash, or matches `plain`.
+ */
+export function parseEnvFile(given: string, plain?: RegExp): EnvFile {
   if (given.length > MAX_LENGTH) {
     return { problem: `The text has ${given.length} characters, but the limit is ${MAX_LENGTH}.` };
   }
@@ -41,10 +44,10 @@ export function parseEnvFile(given: string): EnvFile {
     if (/["']/.test(text.charAt(at))) {
       const quoted = take(QUOTED)?.[0];
       if (quoted === undefined) return refuse('has a quote that is not closed. Close it, or remove it.');
-      values.set(name, unquote(quoted));
+      values.set(name, unquote(plain === undefined ? quoted : asTemplate(quoted, plain)));
       closedAt = at;
     } else {
-      values.set(name, withoutComment(take(REST_OF_LINE)?.[0] ?? '', blank !== ''));
+      values.set(name, doubled(withoutComment(take(REST_OF_LINE)?.[0] ?? '', blank !== ''), plain));
     }
   }
   return { values };
@@ -53,6 +56,15 @@ export function parseEnvFile(given: string): EnvFile {
 /** `a#b` and `#fff` are values. `NAME= # fill in` has none, as Compose's manual says, although its program keeps the comment. */
 const withoutComment = (value: string, isAfterBlank: boolean): string =>
   isAfterBlank && /^#+(?:\s|$)/.test(value) ? '' : (value.split(/\s#/, 1)[0] ?? '').trimEnd();
+
+const doubled = (text: string, signs: RegExp | undefined): string =>
+  signs === undefined ? text : text.replaceAll(signs, '$&$&');
+
+function asTemplate(quoted: string, plain: RegExp): string {
+  if (quoted.startsWith("'")) return doubled(quoted, /\$/g);
+  const parts = quoted.split(/(\\.)/s);
+  return parts.map((part, index) => (part === '\\$' ? '$$' : index % 2 === 0 ? doubled(part, plain) : part)).join('');
+}
 
 function unquote(quoted: string): string {
   const inner = quoted.slice(1, -1);

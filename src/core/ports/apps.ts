@@ -122,6 +122,8 @@ export type DeploySource =
       readonly port?: number;
       readonly dockerfile?: string;
       readonly context?: string;
+      /** The stage of the Dockerfile that is built in place of the last. Only Docker Swarm reads it. */
+      readonly stage?: string;
       readonly counts?: App['structure'];
     }
   | { readonly kind: 'git'; readonly folder: string; readonly withChanges: boolean }

@@ -47,11 +47,13 @@ export async function applyPlan(
 ): Promise<boolean> {
   const core = await services.operator.get();
   const { id } = cluster;
-  for (const line of chosenLines(plan, 'app', 'database', 'redis', 'folder')) {
+  for (const { app, exists } of chosenLines(plan, 'app'))
+    if (!exists) await withProgress(`Creating ${app}`, (context) => core.apps.create(id, app, context));
+  // If the rest is cancelled, no private app is public, and no database is without the keys of its app.
+  await withProgress(`Configuring ${plan.app}`, (context) => core.plans.configure(id, plan, edits, context, true));
+  for (const line of chosenLines(plan, 'database', 'redis', 'folder')) {
     const { app, isDone } = line;
     const found = { core, cluster, app };
-    if (line.kind === 'app' && !isDone)
-      await withProgress(`Creating ${app}`, (context) => core.apps.create(id, app, context));
     if (line.kind === 'database' && !(await addPlannedDatabases(found, line))) return false;
     if (line.kind === 'redis' && !isDone && !(await addRedis(found))) return false;
     if (line.kind === 'folder' && !isDone && !(await addPlannedFolder(found, line.path, canAsk))) return false;

@@ -21,7 +21,8 @@ interface Question extends Situation {
   /** Its name. Absent: it is still to be created. */
   readonly cluster: string | undefined;
   /** Absent: the app keeps its name. */
-  readonly rename?: ((app: string) => Promise<Pick<Situation, 'app' | 'existing'> | undefined>) | undefined;
+  readonly rename?:
+    ((app: string) => Promise<Pick<Situation, 'app' | 'existing' | 'keptData'> | undefined>) | undefined;
 }
 
 type Item = vscode.QuickPickItem & { readonly line?: Line; readonly deploysWith?: Edits; readonly cancels?: true };
@@ -32,24 +33,38 @@ const withIcon = (icon: string, text: string): string => `$(${icon}) ${text.repl
 
 /** The values of `.env` get a choice of their own, so that sending them is one click, and never happens unasked. */
 function deployItems(plan: Plan, edits: Edits, make: (edits: Edits) => Plan): Item[] {
-  const item = (label: string, deploysWith: Edits): Item & { missing: number } => {
-    const missing = chosenLines(make(deploysWith), 'missing').length;
+  const item = (label: string, deploysWith: Edits, details: string[] = []): Item & { missing: number } => {
+    const made = make(deploysWith);
+    const missing = chosenLines(made, 'missing').length;
+    const dropped = chosenLines(plan, 'database', 'redis').filter(
+      ({ id }) => !made.lines.some((line) => line.id === id && line.isChosen),
+    );
+    const detail = [
+      ...details,
+      ...dropped.map(({ kind }) => `Uses your own ${kind === 'redis' ? 'Redis' : kind}, and adds none`),
+    ].join('. ');
     return {
-      label: withIcon('cloud-upload', label),
+      label: withIcon('cloud-upload', `${made.refusals.length === 0 ? 'Deploy' : 'Deploy Anyway'}${label}`),
       description: missing === 0 ? '' : `asks for ${count(missing, 'value')}`,
-      deploysWith,
-      missing,
+      ...(detail !== '' && { detail }),
+      ...{ deploysWith, missing },
     };
   };
-  const deploy = plan.refusals.length === 0 ? 'Deploy' : 'Deploy Anyway';
+  const copied = chosenLines(plan, 'app').flatMap(({ copiedFiles }) => copiedFiles);
+  const warning =
+    copied.length === 0
+      ? []
+      : [
+          `$(warning) The build gets ${joinNames([...new Set(copied)])} as a file, because no .dockerignore excludes it`,
+        ];
   const offered = plan.lines.filter((line) => line.kind === 'envFile' && !line.isChosen);
-  if (offered.length === 0) return [item(deploy, edits)];
+  if (offered.length === 0) return [item('', edits, warning)];
   const files = joinNames([...new Set(offered.map(({ source }) => source))]);
   const names = new Set(offered.flatMap((line) => ('values' in line ? [...line.values.keys()] : [])));
   const sending = new Map<string, Edit>([...edits, ...offered.map(({ id }) => [id, { isChosen: true }] as const)]);
   const both = [
-    item(`${deploy} Without ${files}`, edits),
-    { ...item(`${deploy} with ${files}`, sending), detail: `Sends ${joinNames([...names])}` },
+    item(copied.length === 0 ? ` Without ${files}` : '', edits, warning),
+    item(` with ${files}`, sending, [`Sends ${joinNames([...names])}`]),
   ];
   return both.sort((a, b) => a.missing - b.missing);
 }

@@ -18,10 +18,14 @@ async function askForText(
   return (await showInputBox({ title, value, ignoreFocusOut: true, validateInput }))?.trim();
 }
 
-export const askForValue = (rules: AppRules, { app, source }: Line, name: string): Thenable<string | undefined> =>
+export const askForValue = (
+  rules: AppRules,
+  { app, source, ...line }: Line,
+  name: string,
+): Thenable<string | undefined> =>
   showInputBox({
     title: `${name} for ${app}`,
-    prompt: `${source === '' ? '' : `The name is from ${source}. `}Enter the value, or leave it empty to deploy without it.`,
+    prompt: `${source === '' ? '' : `The name is from ${source}. `}Enter the value, or leave it empty to ${'canGenerate' in line && line.canGenerate ? "generate a new one, which can't read what the old one has encrypted" : 'deploy without it'}.`,
     password: true,
     ignoreFocusOut: true,
     validateInput: (text) => (text === '' ? undefined : rules.configValueProblem(text, name)),

@@ -87,7 +87,8 @@ async function deployForUser(services: Services, plan: DeployPlan, target: Targe
   const isSample = source.kind !== 'image' && source.folder === samplePath(services);
   const where = { clusterId: cluster.id, app };
   const pointedAt = { ...plan, source: plan.origin ?? source };
-  const again = () => deployAgain(services, source, target, {});
+  const again = (counts?: Readonly<Record<string, number>>) =>
+    deployAgain(services, { ...source, ...(counts && { counts }) }, target, {});
   const fixable = { target, showOutput: () => deployOutput(services).show(), deployAgain: again };
   try {
     const questions = { askForLogin, offerBuildValues: offeringBuildValues(services, where) };
@@ -247,7 +248,8 @@ async function deployAgain(
       const { apps, deploys } = await services.operator.get();
       if (windowsScripts !== undefined) await deploys.convertLineEnds(windowsScripts);
       // A plan's port is from the Compose file.
-      const isSettled = before.counts !== undefined && before.port !== undefined && again.port !== true;
+      const isSettled =
+        (before.counts ?? before.stage) !== undefined && before.port !== undefined && again.port !== true;
       const settled = isSettled ? before : await askForSource(services, apps.rulesOf(target.clusterId), before, again);
       if (settled === undefined) return;
       source = settled;

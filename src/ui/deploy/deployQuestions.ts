@@ -25,7 +25,7 @@ export async function askForSource(
   switch (way.kind) {
     case 'bare':
     case 'docker': {
-      const { folder, dockerfile, counts } = way;
+      const { folder, dockerfile, counts, stage } = way;
       if (folder === samplePath(services)) return { kind: 'docker', folder };
       const context = await settleContext(services, folder, dockerfile, again.context === true);
       const port =
@@ -38,6 +38,7 @@ export async function askForSource(
           ...context,
           ...port,
           ...(counts && { counts }),
+          ...(stage !== undefined && { stage }),
         }
       );
     }

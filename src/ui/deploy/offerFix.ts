@@ -11,7 +11,7 @@ import type { Target } from '../target';
 export interface FailedDeploy {
   readonly target: Target;
   readonly showOutput: () => void;
-  readonly deployAgain: () => Promise<void>;
+  readonly deployAgain: (counts?: Readonly<Record<string, number>>) => Promise<void>;
 }
 
 const [SHOW, LOGS, AGAIN] = ['Show Output', 'Show Logs', 'Deploy Again'];
@@ -26,6 +26,8 @@ function titleOf(fix: Fix | undefined): string {
       return `Add Redis and ${AGAIN}`;
     case 'addReleaseCommand':
       return `Add Release Command and ${AGAIN}…`;
+    case 'runAsWorker':
+      return `Run as Worker and ${AGAIN}`;
     case 'setValues':
       return `Set ${Object.keys(fix.values).length === 1 ? 'Value' : 'Values'} and ${AGAIN}…`;
   }
@@ -47,7 +49,7 @@ export function offerFix(services: Services, outcome: unknown, deploy: FailedDep
     if (chosen === SHOW) deploy.showOutput();
     if (chosen === LOGS) await vscode.commands.executeCommand('deis.app.showLogs', target);
     if (chosen === titleOf(fix) && (fix === undefined || (await apply(services, fix, target))))
-      await deploy.deployAgain();
+      await deploy.deployAgain(fix?.kind === 'runAsWorker' ? { web: 0, worker: 1 } : undefined);
   };
   // Not awaited: a notification may stay open for hours.
   offer().catch((error: unknown) => reportError(error, services.log, target));
@@ -63,6 +65,7 @@ async function apply({ operator }: Services, fix: Fix, target: Target): Promise<
   if (cluster === undefined || app === undefined) return true;
   if (fix.kind === 'setValues') return await setValues({ core, cluster, app }, fix.values);
   if (fix.kind === 'addReleaseCommand') return await addReleaseCommand({ core, cluster, app }, fix.command);
+  if (fix.kind === 'runAsWorker') return await setCommand({ core, cluster, app }, 'worker', fix.command);
   // These commands ask before they set up the nodes or replace a value.
   const isDatabase = fix.kind === 'addDatabase';
   await vscode.commands.executeCommand(isDatabase ? 'deis.database.add' : 'deis.redis.add', target);
@@ -94,7 +97,8 @@ async function setValues({ core, cluster, app }: FoundApp, suggested: Readonly<R
   return true;
 }
 
-async function addReleaseCommand({ core, cluster, app }: FoundApp, suggested: string): Promise<boolean> {
+async function addReleaseCommand(found: FoundApp, suggested: string): Promise<boolean> {
+  const { core, cluster, app } = found;
   const command = await showInputBox({
     title: `Release Command of ${app} on ${cluster.name}`,
     prompt: "The command that runs the app's migrations before each release. It is kept in App Settings.",
@@ -102,11 +106,14 @@ async function addReleaseCommand({ core, cluster, app }: FoundApp, suggested: st
     ignoreFocusOut: true,
     validateInput: core.apps.rulesOf(cluster.id).commandProblem,
   });
-  if (command === undefined) return false;
+  return command !== undefined && (await setCommand(found, 'release', command.trim()));
+}
+
+async function setCommand({ core, cluster, app }: FoundApp, type: string, command: string): Promise<true> {
   await withProgress(`Changing the settings of ${app}`, async (context) => {
     const { settings } = await core.apps.readDetails(cluster.id, app, context.signal);
-    const others = settings?.commands.filter((line) => splitCommand(line)[0] !== 'release') ?? [];
-    await core.apps.setSettings(cluster.id, app, { commands: [...others, `release: ${command.trim()}`] }, context);
+    const others = settings?.commands.filter((line) => splitCommand(line)[0] !== type) ?? [];
+    await core.apps.setSettings(cluster.id, app, { commands: [...others, `${type}: ${command}`] }, context);
   });
   return true;
 }

@@ -52,10 +52,10 @@ export async function readApps(
   services: Services,
   cluster: ClusterSnapshot | undefined,
   app: string,
-): Promise<Situation['existing']> {
+): Promise<Pick<Situation, 'existing' | 'keptData'>> {
   const { plans } = await services.operator.get();
   return cluster === undefined
-    ? new Map()
+    ? { existing: new Map() }
     : await withProgress(`Reading the apps of ${cluster.name}`, ({ signal }) =>
         plans.readApps(cluster.id, app, signal),
       );
@@ -134,7 +134,7 @@ export async function planFolder(
   const { facts, origin } = folder;
   const { rules } = plans;
   const memory = cluster && recallPlan(services, { clusterId: cluster.id, app });
-  const known = { app, existing: await readApps(services, cluster, app) };
+  const known = { app, ...(await readApps(services, cluster, app)) };
   const edits = recallEdits(plans.make(facts, known), memory);
   const plan = plans.make(facts, { ...known, edits });
   const question = { ...known, edits, facts, rules, cluster: cluster?.name };
@@ -144,7 +144,7 @@ export async function planFolder(
       const name = await (cluster === undefined
         ? askForAppName({ rules, title: `Name of the App in ${path.basename(origin.folder)}`, value: suggested })
         : askForApp({ rules, cluster, apps: [...known.existing.keys()], suggested, gone: undefined }));
-      return name === undefined ? undefined : { app: name, existing: await readApps(services, cluster, name) };
+      return name === undefined ? undefined : { app: name, ...(await readApps(services, cluster, name)) };
     };
     const agreed = await askForPlan(services, { ...question, rename: isNamed ? undefined : rename });
     if (agreed?.plan.isReleased === true && agreed.plan.app !== app)
@@ -169,7 +169,7 @@ export async function planFolder(
   async function mentionNewNeeds(): Promise<Deployment | undefined> {
     const message = `${app} seems to need something new. ${needs.map(({ text }) => text).join('. ')}.`;
     if ((await showInfo(message, 'Show Plan…')) === undefined) return undefined;
-    const agreed = await askForPlan(services, { ...question, existing: await readApps(services, cluster, app) });
+    const agreed = await askForPlan(services, { ...question, ...(await readApps(services, cluster, app)) });
     return agreed && (await carryOut(services, folder, cluster, agreed, false));
   }
   return { ...settled, origin, ...(needs.length > 0 && { mentionNewNeeds }) };

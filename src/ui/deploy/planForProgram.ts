@@ -28,7 +28,7 @@ async function readPlan(services: Services, folder: string, cluster: ClusterSnap
   const facts = await plans.readFolder(folder);
   const situation = {
     app,
-    existing: await readApps(services, cluster, app),
+    ...(await readApps(services, cluster, app)),
     lacksBucket: cluster !== undefined && !isOnComputer(cluster),
   };
   const memory = cluster && recallPlan(services, { clusterId: cluster.id, app });
@@ -94,7 +94,9 @@ export async function applyForProgram(
   for (const line of chosenLines(plan, 'dockerfile'))
     if (sources.some((each) => each.app === line.app)) await writeFiles(line.folder, line.drafts[0]);
   if (plan.isReleased) return sources;
-  await rememberPlan(services, cluster.id, plan, { isPlanned: true, usesCompose: usesCompose(facts) });
+  // Nobody has declined a folder that only lacks its bucket.
+  const lines = plan.lines.filter(({ kind, isChosen }) => isChosen || kind !== 'folder');
+  await rememberPlan(services, cluster.id, { ...plan, lines }, { isPlanned: true, usesCompose: usesCompose(facts) });
   await applyPlan(services, cluster, { plan, edits }, false);
   return sources;
 }

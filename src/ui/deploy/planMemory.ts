@@ -38,9 +38,10 @@ export async function rememberPlan(
 
 /** What the user has left out stays out, and so does what a released app has lost since. */
 export function recallEdits({ lines, isReleased }: Plan, memory: PlanMemory | undefined): Edits {
-  const isOut = ({ id, isDone, kind }: Line): boolean =>
+  const unfinished = lines.flatMap((line) => (line.kind === 'app' && line.exists && !line.isDone ? line.app : []));
+  const isOut = ({ id, isDone, kind, app }: Line): boolean =>
     !isDone &&
     kind !== 'dockerfile' &&
-    (isReleased ? memory?.choices[id] !== undefined : memory?.choices[id] === false);
+    (isReleased && !unfinished.includes(app) ? memory?.choices[id] !== undefined : memory?.choices[id] === false);
   return new Map(lines.filter(isOut).map(({ id }) => [id, { isChosen: false }]));
 }

@@ -18,6 +18,7 @@ export interface FolderWay {
   /** The deploy to repeat. */
   readonly last?: LastDeploy | undefined;
   /** From a plan. */
+  readonly stage?: string;
   readonly counts?: Readonly<Record<string, number>>;
 }
 

@@ -46,19 +46,23 @@ const readPlan = async ({ command }: ToolCall, args: object): Promise<Plan> =>
 const listed = (label: string, notes: readonly Note[]): string[] =>
   notes.map(({ text, source }) => `${label}: ${text}${source === '' ? '' : ` (${source})`}`);
 
+const describeDropped = ({ lines, leftOut }: Plan): string[] => [
+  ...listed('Left out', leftOut),
+  ...listed(
+    'Not chosen',
+    lines.filter(({ isChosen }) => !isChosen),
+  ),
+];
+
 /** The most important lines come last, because a long result loses its start. */
-const describePlan = ({ lines, leftOut, refusals }: Plan): string =>
+const describePlan = (made: Plan): string =>
   [
-    ...listed('Left out', leftOut),
-    ...listed(
-      'Not chosen',
-      lines.filter(({ isChosen }) => !isChosen),
-    ),
+    ...describeDropped(made),
     ...listed(
       'Planned',
-      lines.filter(({ isChosen }) => isChosen),
+      made.lines.filter(({ isChosen }) => isChosen),
     ),
-    ...listed('Refused', refusals),
+    ...listed('Refused', made.refusals),
   ].join('\n');
 
 function findObstacle({ isReleased, refusals, missing }: Plan): string | undefined {
@@ -105,12 +109,13 @@ export const deploy: Tool = async (call) => {
   const made = await readPlan(call, where);
   const obstacle = findObstacle(made);
   if (obstacle !== undefined) throw invalidInput(`Nothing was changed. ${obstacle} deis_plan shows the plan.`);
+  const dropped = made.isReleased ? [] : describeDropped(made);
   const start = async () => {
     const deployed = (await call.command('deis.app.deploy', { ...where, plan: true })) as Deployed;
     return {
       said: describeDeployed(deployed),
       advice: deployed.advice,
-      output: () => deployed.warnings?.join('\n') ?? '',
+      output: () => [...dropped, ...(deployed.warnings ?? [])].join('\n'),
     };
   };
   const steps = made.lines
@@ -123,7 +128,7 @@ export const deploy: Tool = async (call) => {
       effect: made.isReleased
         ? 'This folder takes the place of the release that runs now.'
         : 'This is its first release, so the cluster sets up the following.',
-      lines: [`Folder: ${where.folder}`, ...steps],
+      lines: [`Folder: ${where.folder}`, ...steps, ...dropped],
     },
     run: () => hidingValues(found, call.signal, start, { apps: appsOf(made) }),
   };

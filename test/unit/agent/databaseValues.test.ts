@@ -14,9 +14,7 @@ import {
 } from '../../../src/agent/cluster/records';
 import { addFurtherDatabases, setUrlScheme } from '../../../src/agent/database/apps/appDatabases';
 import { withLink } from '../../../src/agent/cluster/databaseLinks';
-import { findFurtherNames } from '../../../src/core/deploy/plan/findFurtherNames';
 import { Redactor } from '../../../src/core/model/redact';
-import type { FolderReader } from '../../../src/core/ports/tools';
 import { VERSION, type AgentEvent } from '../../../src/protocol';
 import {
   DatabaseId,
@@ -192,15 +190,6 @@ describe('A further database', () => {
       ['blog', 'shop'],
     );
     assert.deepEqual(ungroup(groupByApp(databases)), databases);
-  });
-
-  it("is found in a Rails app's database.yml", async () => {
-    const find = (...lines: string[]) =>
-      findFurtherNames({ readText: async () => lines.join('\r\n') } as unknown as FolderReader, '');
-    const entry = (name: string, line = '<<: *base') => `  ${name}:\r\n    ${line}`;
-    const several = [entry('primary'), entry('cache'), '  # a comment', entry('copy', 'replica: true'), entry('queue')];
-    assert.deepEqual(await find('production:', ...several, 'test:', entry('other')), ['cache', 'queue']);
-    assert.deepEqual(await find('development:', ...several, 'production:', '  database: shop'), []);
   });
 });
 

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { parseJson } from '../../parse/reply';
-import type { Project } from '../templates/project';
+import type { Project } from './project';
 
 const Texts = v.fallback(v.record(v.string(), v.fallback(v.string(), '')), {});
 const Manifest = v.looseObject({
@@ -30,7 +30,7 @@ export const packagesOf = (manifest: Manifest): Record<string, string> => ({
 });
 
 /** The command with the text of the scripts that it calls. It is for recognizing tools, not for running. */
-export function expandScripts(line: string, manifest: Manifest, depth = MAX_SCRIPT_DEPTH): string {
+export function expandScripts(line: string, manifest: Pick<Manifest, 'scripts'>, depth = MAX_SCRIPT_DEPTH): string {
   const scripts = new Map(Object.entries(manifest.scripts));
   const expanded = line
     .slice(0, MAX_COMMAND)

@@ -9,11 +9,13 @@ export interface App extends Part, Processes {
   readonly found: ExistingApp | undefined;
   /** From its services and from its folder. */
   readonly all: readonly Variable[];
+  /** The names of all services of the Compose file. */
+  readonly allHosts: readonly string[];
   edit(id: string): Edit;
   /** The path from the top of the open folder. */
   inFolder(file: string): string;
   /** Returns whether the line is chosen. */
   add(id: string, step: Step, text: string, source: string, state?: { isDone?: boolean; isChosen?: boolean }): boolean;
-  leaveOut(text: string, source: string): void;
-  refuse(text: string, source: string): void;
+  readonly leaveOut: (text: string, source: string) => void;
+  readonly refuse: (text: string, source: string) => void;
 }

@@ -1,84 +1,96 @@
-/** Finds the commands that a folder's framework needs: its migrations and its worker. */
+/** Finds the release command and the worker. One that the project does not declare is chosen only if its image can run it. */
 import path from 'node:path';
-import { findSign, inGemfile, inPackage, type SentFiles } from '../signs';
-import { isPlain } from '../templates/project';
+import { findPackage } from '../code/code';
+import { expandScripts } from '../code/manifest';
+import { isPlain } from '../code/project';
+import type { Command } from '../frameworks/framework';
+import type { Stage } from '../stages';
+import type { Needs } from './needs';
 
-export interface Command {
+export interface Offer {
   readonly command: string;
   readonly source: string;
-  /** False: it is only offered. */
-  readonly isSure?: boolean;
+  /** Why it is not chosen. */
+  readonly doubt?: string | undefined;
 }
 
-export const HORIZON = { files: /^composer\.json$/, pattern: /"(laravel\/horizon)"/ };
+export const MIGRATES =
+  /\bmigrate\b|migration:(?:run|up)|db:(?:prepare|push)|\bdb (?:push|upgrade)|kit push|upgrade head/;
+const INSTALLS =
+  /\b(?:npm|pnpm) (?:ci|i|install|prune)\b[^&;]*|\byarn(?: install| workspaces focus| -|\s*$|\s*&)[^&;]*/g;
+const OMITS_TOOLS = /--omit[= ]dev|--prod\b|--production(?!=false)|--only=prod/;
 
-/** Where other hosts have the command that runs before a release. */
-const RELEASE_COMMANDS = [
-  { files: /^fly\.toml$/, pattern: /^[ \t]*release_command ?= ?["'](.{1,500})["']\s*$/m },
-  { files: /^app\.json$/, pattern: /"(?:predeploy|postdeploy(?=" ?: ?"[^"]{0,200}migrat))" ?: ?"([^"\\]{1,500})"/ },
-];
-
-export async function findMigration(files: SentFiles, dockerfile: string): Promise<Command | undefined> {
-  const named = await findSign(files, RELEASE_COMMANDS);
-  if (named !== undefined) return { command: named.sign, source: named.source };
-  const workDir = [...dockerfile.matchAll(/^WORKDIR +(\S+)/gim)].at(-1)?.[1]?.replace(/\/?$/, '/') ?? '';
-  /** The path in the container, if the image starts in the file's top folder or has only that folder. */
-  const inImage = (file: string): string => {
-    const top = file.slice(0, file.indexOf('/') + 1);
-    const isCopiedAlone = dockerfile
-      .split('\n')
-      .some((line) => /^COPY (?:--\S+ |)(?:\.\/|)(\w+)\/? (?:\.\/?|\/\w+\/?)\s*$/.exec(line)?.[1] === top.slice(0, -1));
-    return workDir.endsWith(`/${top}`) || isCopiedAlone ? file.slice(top.length) : file;
+function findLack({ code, image }: Needs, folder: string, { root = '', tool }: Command): string | undefined {
+  if (tool === undefined) return undefined;
+  if ('python' in tool) {
+    const hasOwnEnvironment = /\b(?:poetry|uv|pipenv|pdm|conda|venv|virtualenv)\b/i.test(image.text);
+    const isOnPath =
+      /PATH[= ].{0,200}(?:env|VIRTUAL_ENV\}?)\/bin|virtualenvs.create[= ]"?false|--system|poetry export|ENVIRONMENT="?\/usr/i;
+    return hasOwnEnvironment && !isOnPath.test(image.text)
+      ? `the image does not have ${tool.python} on its PATH`
+      : undefined;
+  }
+  const { isForDevelopment } = findPackage(code, tool.npm, true) ?? {};
+  const installs = (command: string, { environment }: Stage): boolean | undefined => {
+    const last = command.match(INSTALLS)?.at(-1);
+    const isPruned =
+      OMITS_TOOLS.test(last ?? '') ||
+      (environment.get('NODE_ENV') === 'production' && !/include[= ]dev|=false/.test(last ?? ''));
+    return last === undefined ? undefined : isForDevelopment === false || (isForDevelopment === true && !isPruned);
   };
-  const find = (pattern: RegExp): string | undefined =>
-    files.names.find(
-      (name) =>
-        isPlain(name) &&
-        pattern.test(name.endsWith('manage.py') || /alembic|prestart/.test(name) ? inImage(name) : name),
-    );
-  const having = (pattern: RegExp, command: (file: string) => string, isSure = true): Command | undefined => {
-    const source = find(pattern);
-    return source === undefined ? undefined : { command: command(source), source, isSure };
-  };
-  const script = await findSign(files, [{ files: /^package\.json$/, pattern: /"((?:db:|)migrate)" ?:/ }]);
-  // A last stage that takes only the output of a build has neither the tool nor the migrations.
-  const stages = dockerfile.split(/^FROM\s/im);
-  const last = stages.at(-1) ?? '';
-  const isWhole = stages.length <= 2 || /^COPY .{0,200}(?: \.|\/app\/?|prisma\/?|drizzle\/?) \S+\s*$/im.test(last);
-  const prisma = (file: string): string => {
-    const how = files.names.includes(`${path.posix.dirname(file)}/migrations`) ? 'migrate deploy' : 'db push';
-    return `npx prisma ${how}${file === 'prisma/schema.prisma' ? '' : ` --schema ${file}`}`;
-  };
-  const hasDrizzle = (await findSign(files, [inPackage('drizzle-kit')])) !== undefined;
-  const isPruned = /--omit[= ]dev|--prod\b|--production|--only=prod/.test(dockerfile) && !hasDrizzle;
-  const drizzle = `npx drizzle-kit ${find(/\/meta\/_journal\.json$/) === undefined ? 'push' : 'migrate'}`;
-  return (
-    having(/^(?:\w+\/|)manage\.py$/, (file) => `python ${inImage(file)} migrate --noinput`) ??
-    having(/^(?:scripts\/|)prestart\.sh$/, (file) => `bash ${inImage(file)}`) ??
-    having(/^alembic\.ini$/, () => 'alembic upgrade head') ??
-    (files.names.includes('migrations/alembic.ini')
-      ? { command: 'flask db upgrade', source: 'migrations/alembic.ini' }
-      : undefined) ??
-    having(/^rel\/overlays\/bin\/migrate$/, () => 'bin/migrate') ??
-    having(/^bin\/rails$/, () => 'bin/rails db:prepare') ??
-    having(/^artisan$/, () => 'php artisan migrate --force') ??
-    having(/^medusa-config\.[jt]s$/, () => 'npx medusa db:migrate', isWhole) ??
-    (find(/^src\/migrations$/) === undefined
-      ? undefined
-      : having(/^src\/payload\.config\.ts$/, () => 'npx payload migrate', isWhole)) ??
-    having(/(?:^|\/)schema\.prisma$/, prisma, isWhole) ??
-    having(/^drizzle\.config\.\w+$/, () => drizzle, isWhole && !isPruned) ??
-    (script && { command: `npm run ${script.sign}`, source: script.source, isSure: isWhole })
+  const isInstalled = [root, ''].some((top) =>
+    image
+      .placesOf(`${top}node_modules`, installs)
+      .some((place) => `${folder}/`.startsWith(place.replace(/node_modules$/, ''))),
   );
+  return isInstalled && !/bun|distroless/.test(image.base)
+    ? undefined
+    : `the Dockerfile does not install ${tool.npm} and npm in the image`;
 }
 
-export async function findWorker(files: SentFiles): Promise<Command | undefined> {
-  const celery = files.names.find((name) => /^\w+\/celery(?:_app|)\.py$/.test(name));
-  if (celery !== undefined)
-    return { command: `celery -A ${celery.slice(0, -'.py'.length).replace('/', '.')} worker`, source: celery };
-  const sidekiq = await findSign(files, [inGemfile('sidekiq')]);
-  if (sidekiq !== undefined) return { command: 'bundle exec sidekiq', source: sidekiq.source };
-  const horizon = await findSign(files, [HORIZON]);
-  if (horizon !== undefined) return { command: 'php artisan horizon', source: horizon.source };
-  return files.names.includes('bin/jobs') ? { command: 'bin/jobs', source: 'bin/jobs' } : undefined;
+function check(needs: Needs, given: Command): Offer {
+  const { root = '', files, isBuilt = false } = given;
+  const { workDir, placesOf } = needs.image;
+  const foldersWith = (file: string): string[] =>
+    placesOf(root + file).flatMap((place) =>
+      place.endsWith(`/${file}`) ? path.posix.join(place.slice(0, -file.length), '.') : [],
+    );
+  const found = foldersWith(files[0]).map((folder) => path.posix.resolve(folder));
+  const folder = found.includes(workDir) ? workDir : (found[0] ?? workDir);
+  const lacking = files.find(
+    (file) => !isBuilt && !foldersWith(file).some((each) => path.posix.resolve(each) === folder),
+  );
+  const way =
+    needs.image.isKnown(folder) && !folder.startsWith(`${workDir}/`) ? folder : path.posix.relative(workDir, folder);
+  return {
+    command: folder === workDir || !isPlain(way.replace(/^\//, '')) ? given.command : `cd ${way} && ${given.command}`,
+    source: root + files[0],
+    doubt:
+      given.doubt ||
+      (lacking && `the Dockerfile does not copy ${lacking} into the image`) ||
+      findLack(needs, folder, given),
+  };
+}
+
+export const findWorker = (needs: Needs): Offer | undefined =>
+  needs.ask('worker').map(({ value }) => check(needs, value))[0];
+
+/** `start` is the command of the web process, if it is not the image's. */
+export function findMigration(needs: Needs, start: string | undefined): Offer | undefined {
+  const { code, image, ask } = needs;
+  const script = ['db:migrate', 'migrate'].find((name) => name in code.scripts);
+  const [known] = ask('migration').map(({ value }) => check(needs, value));
+  const offer =
+    known ??
+    (script && { command: `npm run ${script}`, source: 'package.json', doubt: 'the script may be for development' });
+  const line = expandScripts(start ?? [...image.last('ENTRYPOINT'), ...image.last('CMD')].join(' '), code);
+  const scripts = [...code.texts].flatMap(([file, text]) =>
+    /\.sh$|entrypoint$/.test(file) && line.includes(path.posix.basename(file)) ? text : [],
+  );
+  const run = [line, ...scripts].join('\n');
+  if (!offer || !MIGRATES.test(run)) return offer || undefined;
+  // A script may migrate only under a condition, and a second migration does no harm.
+  return /\bif\b/.test(run) && offer.doubt === undefined
+    ? offer
+    : { ...offer, doubt: "the app's start command has a migration of its own" };
 }

@@ -62,7 +62,7 @@ async function openReader(read: Loader['read'], names: readonly string[], notes:
     return texts.get(file);
   };
   const exampleFile = names.find((name) => EXAMPLE_FILE.test(name));
-  const own = readValues('.env', (await readOnce('.env')) ?? '');
+  const own = readValues('.env', (await readOnce('.env')) ?? '', new Map());
   const examples = readValues(exampleFile ?? '', (exampleFile && (await readOnce(exampleFile))) ?? '');
   const known = names.includes('.env') ? own : examples;
   let characters = 0;
@@ -129,24 +129,32 @@ function readVolume(reader: Reader, entry: unknown): Volume {
   return { from: second === undefined ? '' : first, target: path.posix.resolve('/', second ?? first) };
 }
 
+/** `$$`, `$NAME`, or `${NAME}` with an operator and plain text. A shell means the same by the last two. */
+const EXPRESSION = /\$\$|\$(\w+)|\$\{(\w+)(?::?[-+?][^{}"`$\\]*|)\}/g;
+const WORD = /(?:[^\s"'\\]|\\.|"(?:[^"\\]|\\.)*"|'[^']*')+/gs;
+
+/** Compose uses no shell, so each word is quoted. Its variables are left to the shell, and added to `unset`. */
 function readCommand(value: unknown, unset: Set<string>): string | undefined {
   if (value === undefined || value === null) return undefined;
-  const isList = Array.isArray(value);
-  const words = itemsOf(value).map((word) =>
-    interpolate(textOf(word), new Map())
-      .split(/\0\??(\w+)\0/)
-      .map((part, index, all) => {
-        if (index % 2 === 0) return isList && (part !== '' || all.length === 1) ? quote(part) : part;
-        unset.add(part);
-        return isList ? `"$${part}"` : `\${${part}}`;
-      })
-      .join(''),
+  const expressions: string[] = [];
+  const marked = itemsOf(value).map((item) =>
+    textOf(item)
+      .replaceAll('\0', '')
+      .replaceAll(EXPRESSION, (whole, plain?: string, braced?: string) => {
+        if (whole !== '$$') unset.add(plain ?? braced ?? '');
+        return whole === '$$' ? '$' : `\0${expressions.push(whole) - 1}\0`;
+      }),
   );
-  // Compose takes a line break outside quotes for a space, but a shell would begin another command.
-  return words
-    .join(' ')
-    .replaceAll(/"(?:[^"\\]|\\.)*(?:"|\\?$)|'[^']*(?:'|$)|\\?\n/gs, (token) => (/^["']/.test(token) ? token : ' '))
-    .trim();
+  const unquoted = (word: string): string =>
+    word.replaceAll(
+      /\\(.)|"((?:[^"\\]|\\.)*)"|'([^']*)'/gs,
+      (_, char?: string, double?: string, single?: string) =>
+        char ?? single ?? double?.replaceAll(/\\(.)/gs, '$1') ?? '',
+    );
+  const words = Array.isArray(value) ? marked : (marked.join().match(WORD) ?? []).map(unquoted);
+  const inShell = (part: string, index: number, { length }: string[]): string =>
+    index % 2 === 1 ? `"${expressions[Number(part)] ?? ''}"` : part === '' && length > 1 ? '' : quote(part);
+  return words.map((word) => word.split('\0').map(inShell).join('')).join(' ');
 }
 
 async function readService(reader: Reader, name: string, fields: Fields): Promise<Service> {
@@ -239,7 +247,7 @@ export async function readCompose(
   }
   const used = new Set([...files, ...services.map(({ source }) => source)]);
   for (const source of names.filter((name) => ANY.test(name) && !used.has(name)))
-    leftOut.push({ text: 'This Compose file, which is taken to be for development', source });
+    leftOut.push({ text: 'This Compose file, which is not read', source });
   return { services, leftOut };
 }
 

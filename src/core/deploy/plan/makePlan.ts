@@ -1,45 +1,36 @@
 /** Makes the plan from what the folder says, what the cluster has and what the user has changed. It does no I/O. */
-import { APP_NAME_LENGTH, FIRST_WEB_PROCESSES, MAX_PROCESSES } from '../../model/appRules';
-import { internalNameProblem, splitCommand } from '../../model/appSettings';
+import { APP_NAME_LENGTH } from '../../model/appRules';
+import { internalNameProblem } from '../../model/appSettings';
 import { variableOf } from '../../model/databaseNames';
+import { joinNames } from '../../model/format';
 import { internalHost } from '../../model/names';
 import { REDIS_VARIABLE } from '../../model/redis';
 import type { DeploySource } from '../../ports/apps';
+import { readPorts } from '../exposedPorts';
 import type { App } from './app';
-import { addValues } from './valueLines';
 import { uses, type Facts } from './parts';
 import type { Line, Note, Plan, Situation } from './plan';
 import { findProcesses, toName } from './processes';
-import { addStorage, addStores, noteOthers } from './storeLines';
-import { hostOf, isLocal, sampleOf } from './valueRules';
-import type { Destination } from './values';
-import type { Variable } from './variables';
-
-/** Hides what a command may have of passwords. */
-const shown = (command: string): string =>
-  command
-    .replaceAll(/export \w+=\S*; |\$ENTRYPOINT /g, '')
-    .replaceAll(/(:\/\/)[^\s/]{1,200}@|((?:pass|secret|token|key|auth)[\w-]{0,30}[= ])[^\s-]\S*/gi, '$1$2***')
-    .replace('$CMD', "the image's command");
+import { addProcesses } from './processLines';
+import { addStorage, addStores, findOwnServer, noteOthers } from './storeLines';
+import { addValues } from './valueLines';
+import { COMMON_VALUES, hostOf, isAbout, sampleOf } from './valueRules';
+import { merge, type Destination } from './values';
 
 function sourceOf({ build, services, port }: App): DeploySource | undefined {
-  const known = port === undefined ? {} : { port };
-  if (build === undefined) return { kind: 'image', image: services[0]?.image ?? '', ...known };
-  const { folder, dockerfile = 'Dockerfile', problem } = build;
-  return problem === undefined
-    ? { kind: 'docker', folder, ...(dockerfile !== 'Dockerfile' && { dockerfile }), ...known }
-    : undefined;
-}
-
-/** Whether a page of another app calls it from the browser, or no other app could. */
-function isPublic(app: App, apps: readonly App[]): boolean {
-  const others = apps.filter((other) => other !== app);
-  const ports = app.web?.ports.map(({ published }) => published).filter(Boolean) ?? [];
-  const isCalledLocally = (variable: Variable): boolean =>
-    isLocal(hostOf(variable)) && ports.includes(/^https?:\/\/[^/:]+:(\d+)/.exec(sampleOf(variable))?.[1] ?? '');
-  if (app.web?.isRouted === true || others.some(({ all }) => all.some(isCalledLocally))) return true;
-  const isUsed = others.some(({ services }) => app.services.some((service) => uses(services, service)));
-  return ports.length > 0 && !isUsed && app.build !== undefined;
+  if (build === undefined)
+    return { kind: 'image', image: services[0]?.image ?? '', ...(port !== undefined && { port }) };
+  const { folder, dockerfile = 'Dockerfile', stage, problem } = build;
+  // A later question about the port would look at the last stage.
+  const known = port ?? (stage === undefined ? undefined : readPorts(build.text, true).port);
+  if (problem !== undefined) return undefined;
+  return {
+    kind: 'docker',
+    folder,
+    ...(dockerfile !== 'Dockerfile' && { dockerfile }),
+    ...(stage !== undefined && { stage }),
+    ...(known !== undefined && { port: known }),
+  };
 }
 
 /** Returns whether the app is chosen. */
@@ -48,9 +39,9 @@ function addApp(app: App, apps: readonly App[], { existing }: Situation): boolea
   const isMain = app === apps[0];
   const [service] = [web ?? [], services].flat();
   const source = service?.source ?? build?.dockerfile ?? '';
-  // A plan sets both at once, so another app without an internal name has only been created.
-  const current = isMain || found?.settings.internalName !== null ? found?.settings.isPrivate : undefined;
-  const isPrivate = app.edit('app').isPrivate ?? current ?? (!isMain && !isPublic(app, apps));
+  // A plan sets the internal name last, so another app without one has only been created.
+  const isDone = found !== undefined && (isMain || found.settings.internalName !== null);
+  const isPrivate = app.edit('app').isPrivate ?? (isDone ? found.settings.isPrivate : !isMain);
   const wanted = apps.length > 1 ? service?.hosts[0] : undefined;
   const owner = [...existing].find(([other, { settings }]) => other !== name && settings.internalName === wanted)?.[0];
   const isFree = wanted !== undefined && owner === undefined && internalNameProblem(wanted) === undefined;
@@ -78,17 +69,35 @@ function addApp(app: App, apps: readonly App[], { existing }: Situation): boolea
     !/nginx|apache|caddy|supervisor/i.test(build?.text ?? '')
   )
     app.refuse('The image runs PHP-FPM, but the routers speak only HTTP. Use an image with a web server.', source);
+  const stage = build?.stage === undefined ? '' : `, stage ${build.stage}`;
   const from =
-    build === undefined ? `the image ${service?.image ?? ''}` : build.place + (build.dockerfile ?? 'Dockerfile');
-  const reached = isPrivate && web !== undefined && isFree ? `, at http://${wanted}` : '';
-  const text = `${isPrivate ? 'Private app' : 'App'} ${name}, from ${from}${reached}`;
-  const step = { kind: 'app', deploys: sourceOf(app), isPrivate, internalName } as const;
-  const isChosen = app.add('app', step, text, source, {
-    isDone: found !== undefined,
-    isChosen: app.isDoubtful !== true,
-  });
+    build === undefined
+      ? `the image ${service?.image ?? ''}`
+      : build.place + (build.dockerfile ?? 'Dockerfile') + stage;
+  const { copiedFiles } = app.needs;
+  const isChosen = isMain || isDone || (build !== undefined && app.isDoubtful !== true);
+  const text = [
+    `${isPrivate ? 'Private app' : 'App'} ${name}, from ${from}${isPrivate && web !== undefined && isFree ? `, at http://${wanted}` : ''}`,
+    isPrivate &&
+      (web?.isRouted === true || web?.ports.some(({ published }) => published !== '') === true) &&
+      'Browsers reach it only if you make it public',
+    !isChosen && 'It is only offered. Without it, calls to it fail',
+    copiedFiles.length > 0 &&
+      `The build gets ${joinNames(copiedFiles)} with every secret in it, unless you add it to .dockerignore`,
+  ];
+  const step = {
+    kind: 'app',
+    deploys: sourceOf(app),
+    isPrivate,
+    internalName,
+    exists: found !== undefined,
+    copiedFiles,
+  } as const;
+  if (!app.add('app', step, text.filter(Boolean).join('. '), source, { isDone, isChosen })) return false;
+  for (const note of app.needs.ask('edits').flatMap(({ value }) => value))
+    app.refuse(note.text, app.inFolder(note.source));
   const draft = build?.drafts.find(({ kind }) => kind === app.edit('dockerfile').text) ?? build?.drafts[0];
-  if (isChosen && build !== undefined && draft !== undefined) {
+  if (build !== undefined && draft !== undefined) {
     const files = draft.dockerignore === undefined ? 'a Dockerfile' : 'a Dockerfile and a .dockerignore';
     const drafts = [draft, ...build.drafts.filter((other) => other !== draft)] as const;
     app.add(
@@ -98,61 +107,7 @@ function addApp(app: App, apps: readonly App[], { existing }: Situation): boolea
       build.place,
     );
   }
-  return isChosen;
-}
-
-function addProcesses(app: App, hasDatabase: boolean): void {
-  const { needs, found, build } = app;
-  const stored = new Map(found?.settings.commands.map(splitCommand));
-  const isReleased = found?.isReleased === true;
-  for (const { type, source, ...given } of app.types) {
-    const edit = app.edit(`process/${type}`);
-    const command = needs.procfile?.has(type) === true ? undefined : (edit.text ?? stored.get(type) ?? given.command);
-    const usual = type === 'web' ? Math.max(given.count ?? 0, FIRST_WEB_PROCESSES) : (given.count ?? 1);
-    const count = edit.number ?? Math.max(0, Math.min(usual, MAX_PROCESSES));
-    const text = `${count} ${type} process${count === 1 ? '' : 'es'}${command === undefined ? '' : `: ${shown(command)}`}`;
-    const isDone = isReleased && (command === undefined || stored.has(type));
-    app.add(`process/${type}`, { kind: 'process', type, count, command }, text, source, { isDone });
-  }
-  const listed = needs.procfile?.get('release');
-  const migration =
-    hasDatabase && needs.migration ? { ...needs.migration, source: app.inFolder(needs.migration.source) } : undefined;
-  const release = app.release ?? migration;
-  const command = app.edit('release').text ?? stored.get('release') ?? release?.command;
-  const describe = (text: string): string => `Release command: ${shown(text)}`;
-  if (listed !== undefined)
-    app.add('release', { kind: 'release', command: undefined }, describe(listed), app.inFolder('Procfile'), {
-      isDone: isReleased,
-    });
-  else if (command !== undefined) {
-    const isDone = stored.has('release');
-    app.add('release', { kind: 'release', command }, describe(command), release?.source ?? '', {
-      isDone,
-      isChosen: isDone || release?.isSure !== false,
-    });
-  }
-  const checked = /\b(?:localhost|127\.0\.0\.1|0\.0\.0\.0)[^/\s]*(\/[\w./-]*)(?![\0\w./-])/.exec(
-    app.web?.healthcheck ?? '',
-  )?.[1];
-  const health =
-    checked === undefined
-      ? needs.health && { ...needs.health, source: app.inFolder(needs.health.source) }
-      : { sign: checked, source: app.web?.source ?? '' };
-  const current = found?.settings.healthCheck ?? 'image';
-  if (health !== undefined && build?.text.includes('HEALTHCHECK') !== true) {
-    const path = app.edit('health').text ?? (current === 'image' ? health.sign : current);
-    app.add('health', { kind: 'health', path }, `Health check: ${path}`, health.source, {
-      isDone: current !== 'image',
-    });
-  }
-  if (needs.sticky !== undefined)
-    app.add(
-      'sticky',
-      { kind: 'sticky' },
-      `Sticky sessions, for ${needs.sticky.sign}`,
-      app.inFolder(needs.sticky.source),
-      { isDone: found?.settings.stickySessions === true },
-    );
+  return true;
 }
 
 /** A router passes every request for an app to its web port. */
@@ -200,10 +155,11 @@ function draftPlan(facts: Facts, situation: Situation, refused: Set<string>): Pl
     const edit = (id: string) => edits?.get(`${key}/${id}`) ?? {};
     return {
       ...{ ...part, ...processes, name, found: existing.get(name), edit, inFolder },
-      all: [
+      all: merge([
         ...processes.variables,
-        ...(part.needs.variables ?? []).map((each) => ({ ...each, source: inFolder(each.source) })),
-      ],
+        ...part.needs.variables.map((each) => ({ ...each, source: inFolder(each.source) })),
+      ]),
+      allHosts: [...services, ...facts.others].flatMap(({ hosts }) => hosts),
       add(id, step, text, source, { isDone = false, isChosen: isProposed = true } = {}) {
         const isChosen = edit(id).isChosen ?? isProposed;
         lines.push({ ...step, id: `${key}/${id}`, app: name, text, source, isChosen, isDone });
@@ -217,37 +173,48 @@ function draftPlan(facts: Facts, situation: Situation, refused: Set<string>): Pl
     };
   });
   const apps = all.filter((app) => addApp(app, all, situation));
-  const [withDatabase, withRedis] = [addStores('postgres', apps, facts), addStores('redis', apps, facts)];
+  const [withDatabase, withRedis] = [addStores('database', apps, facts), addStores('redis', apps, facts)];
   const hosts = new Map<string, Destination>();
   for (const { role, hosts: names } of facts.others)
-    for (const host of names) hosts.set(host, role === 'postgres' || role === 'redis' ? role : 'gone');
+    for (const host of names) hosts.set(host, role === 'postgres' ? 'database' : role === 'redis' ? role : 'gone');
   for (const app of all)
     for (const host of app.services.flatMap((service) => service.hosts))
       hosts.set(host, apps.includes(app) ? { app: app.name } : 'gone');
   const localPorts = new Map(
-    apps.flatMap(({ web, name }) => web?.ports.map(({ published }) => [published, name] as const) ?? []),
+    apps.toReversed().flatMap(({ web, name, all: variables, build }) => {
+      const own =
+        sampleOf(variables.find((each) => each.name === 'PORT') ?? { name }) ||
+        String(readPorts(build?.text ?? '', true).port);
+      const isPrivate = lines.some((line) => line.kind === 'app' && line.app === name && line.isPrivate);
+      return (web?.ports.map(({ published }) => published) ?? [own])
+        .filter(Boolean)
+        .map((port) => [port, { app: name, isPrivate }] as const);
+    }),
   );
-  localPorts.delete('');
   for (const app of apps) {
+    const { ask, leftOut } = app.needs;
     const [hasDatabase, hasRedis] = [withDatabase.has(app), withRedis.has(app)];
-    notes.leftOut.push(
-      ...app.leftOut,
-      ...(app.needs.leftOut ?? []).map((note) => ({ ...note, source: app.inFolder(note.source) })),
-    );
+    notes.leftOut.push(...app.leftOut);
+    for (const note of [...leftOut, ...ask('advice').flatMap(({ value }) => value)])
+      app.leaveOut(note.text, app.inFolder(note.source));
     addStorage(app, hasDatabase, situation);
     addProcesses(app, hasDatabase);
     refuseOtherPorts(app, apps);
-    const databases = hasDatabase ? ['', ...(app.needs.furtherNames ?? [])].map(variableOf) : [];
-    addValues(app, {
-      ...{ app: app.name, hasDatabase, hasRedis, hosts, localPorts },
-      ownWords: app.services
-        .map(({ image }) => image)
-        .join()
-        .toUpperCase()
-        .split(/\W+/),
+    const databases = hasDatabase ? ['', ...(ask('furtherDatabases')[0]?.value ?? [])].map(variableOf) : [];
+    const hasData = hasDatabase
+      ? app.found?.hasDatabase === true || situation.keptData?.includes(app.name) === true
+      : app.found?.configNames.includes(variableOf('')) === true ||
+        findOwnServer(app, (name, text) => isAbout('database', name, text)) !== undefined;
+    const around = {
+      ...{ app: app.name, hosts, localPorts, sendsOwn: app.edit('own').isChosen === true },
+      stores: [...(hasDatabase ? (['database'] as const) : []), ...(hasRedis ? (['redis'] as const) : [])],
       provided: [...databases, ...(hasRedis ? [REDIS_VARIABLE] : [])],
       internalHosts: apps.length > 1 ? [internalHost(app.name), ...(app.web?.hosts.slice(0, 1) ?? [])] : [],
-    });
+      meanings: new Map(
+        [COMMON_VALUES, ...ask('values').map(({ value }) => value)].flatMap((each) => Object.entries(each)),
+      ),
+    };
+    addValues(app, around, hasData);
   }
   noteOthers(facts, apps, notes);
   const once = (given: readonly Note[]): Note[] => [

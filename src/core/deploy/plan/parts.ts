@@ -3,9 +3,10 @@ import path from 'node:path';
 import { ClusterError } from '../../model/errors';
 import type { FolderReader } from '../../ports/tools';
 import { baseImageOf, parseDockerfile } from '../dockerfile';
+import { findStage, readStages, withStage } from '../stages';
 import { draftDockerfiles, explainNoDraft, type NewFiles } from '../templates/draftDockerfiles';
 import { isComposeFile, readCompose, type Service } from './compose';
-import { needsOfImage, readNeeds, type Needs } from './needs';
+import { NEEDS_OF_IMAGE, readNeeds, type Needs } from './needs';
 import type { Note } from './plan';
 import { roleOf, shortName, type Role } from './roles';
 import { hostOf } from './valueRules';
@@ -16,6 +17,9 @@ export interface Build {
   readonly place: string;
   /** Absent: it has to be written. */
   readonly dockerfile: string | undefined;
+  /** The stage that is built, if the Compose file names one. */
+  readonly stage?: string;
+  /** With that stage as its last. */
   readonly text: string;
   readonly drafts: readonly NewFiles[];
   /** Why there is neither a Dockerfile nor a draft. */
@@ -78,9 +82,8 @@ async function readBuild(
     }
     return undefined;
   };
-  const preferred = isFixed ? named : named.replace(/\b(?:dev|development|local)\b/, 'production');
   const found = await take(
-    ...(isFixed || !FOR_DEVELOPMENT.test(preferred) ? [preferred] : []),
+    ...(isFixed || !FOR_DEVELOPMENT.test(named) ? [named] : []),
     'Dockerfile',
     ...FOR_PRODUCTION,
   );
@@ -90,6 +93,17 @@ async function readBuild(
   if (drafts.length > 0) return drafted;
   const problem = (await explainNoDraft(folders, where.folder)) ?? 'No app was found in it.';
   return (await take(named)) ?? { ...drafted, problem };
+}
+
+/** A stage for development gives way to one for production, or to the last. */
+function withTarget(build: Build, services: readonly Service[]): Build {
+  const stages = readStages(parseDockerfile(build.text));
+  const { build: given } = services.find(({ ports }) => ports.length > 0) ?? services[0] ?? {};
+  const target = given?.dockerfile === build.dockerfile ? (given?.target ?? '') : '';
+  const stage = (FOR_DEVELOPMENT.test(target) ? ['production', 'prod'] : [target]).find(
+    (name) => /^[\w.-]+$/.test(name) && findStage(stages, name),
+  );
+  return stage === undefined ? build : { ...build, stage, text: withStage(build.text, stage) };
 }
 
 async function findRole(folders: FolderReader, top: string, service: Service): Promise<Role> {
@@ -185,10 +199,9 @@ export async function readFacts(folders: FolderReader, folder: string, dockerfil
     refusals.push({ text: `The Compose file is not used. ${error.message}`, source: names.find(isComposeFile) ?? '' });
   }
   const withNeeds = async (group: Group): Promise<Part> => {
-    const { build } = group;
-    const needs =
-      build && (await readNeeds(folders, build.folder, { name: build.dockerfile ?? 'Dockerfile', text: build.text }));
-    return { ...group, needs: needs ?? needsOfImage(group.services) };
+    const build = group.build && withTarget(group.build, group.services);
+    const needs = build && (await readNeeds(folders, build.folder, { name: build.dockerfile, text: build.text }));
+    return { ...group, build, needs: needs ?? NEEDS_OF_IMAGE };
   };
   const [main, ...rest] = withMainFirst(groups, own, others, dockerfile !== undefined);
   return { parts: [await withNeeds(main), ...(await Promise.all(rest.map(withNeeds)))], others, leftOut, refusals };

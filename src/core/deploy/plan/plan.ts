@@ -2,23 +2,10 @@
 import type { AppSettings } from '../../model/appSettings';
 import { DATABASE_NODE_MB } from '../../model/databases';
 import type { DeploySource } from '../../ports/apps';
+import type { Note, Secret } from '../frameworks/framework';
 import type { NewFiles } from '../templates/draftDockerfiles';
 
-/** Its text never contains a configuration value. */
-export interface Note {
-  readonly text: string;
-  /** The file that says so. Empty if none does. */
-  readonly source: string;
-}
-
-/** How to generate a secret. */
-export interface Secret {
-  readonly bytes: number;
-  readonly encoding: 'hex' | 'base64' | 'fernet';
-  readonly prefix?: string;
-  /** It is a list of this many, with commas between them. */
-  readonly count?: number;
-}
+export type { Note };
 
 export type Values = ReadonlyMap<string, string | Secret>;
 
@@ -30,6 +17,10 @@ export type Step =
       readonly deploys: DeploySource | undefined;
       readonly isPrivate: boolean;
       readonly internalName: string | undefined;
+      /** It may exist without being done, if its plan was not finished. */
+      readonly exists: boolean;
+      /** The .env files that reach its build as files. */
+      readonly copiedFiles: readonly string[];
     }
   | { readonly kind: 'dockerfile'; readonly folder: string; readonly drafts: readonly [NewFiles, ...NewFiles[]] }
   | { readonly kind: 'database'; readonly names: readonly string[]; readonly hasVector: boolean }
@@ -38,7 +29,7 @@ export type Step =
   | { readonly kind: 'process'; readonly type: string; readonly count: number; readonly command: string | undefined }
   | { readonly kind: 'release'; readonly command: string | undefined }
   | { readonly kind: 'values' | 'envFile'; readonly values: Values; readonly forBuild: readonly string[] }
-  | { readonly kind: 'missing'; readonly name: string };
+  | { readonly kind: 'missing'; readonly name: string; readonly canGenerate: boolean };
 
 export type Line = Step &
   Note & {
@@ -87,6 +78,8 @@ export interface Situation {
   readonly app: string;
   /** The apps that the cluster has. */
   readonly existing: ReadonlyMap<string, ExistingApp>;
+  /** The destroyed apps whose database the cluster has kept. */
+  readonly keptData?: readonly string[];
   readonly edits?: Edits;
   /** A shared folder needs a bucket, and there is no user to ask for it. */
   readonly lacksBucket?: boolean;

@@ -7,18 +7,10 @@ import type { OperatorParts } from '../../operations/operatorParts';
 import type { PlatformRun } from '../../ports/platform';
 import { localAddressOf } from '../../apps/appAddresses';
 import type { AppOperations } from '../../apps/appOperations';
+import type { Secret } from '../frameworks/framework';
 import { makePlan } from './makePlan';
 import { readFacts, type Facts } from './parts';
-import {
-  chosenLines,
-  valueId,
-  type Edits,
-  type ExistingApp,
-  type Line,
-  type Plan,
-  type Secret,
-  type Situation,
-} from './plan';
+import { chosenLines, valueId, type Edits, type ExistingApp, type Line, type Plan, type Situation } from './plan';
 
 /** The plan before an app's first release on Docker Swarm. */
 export interface PlanOperations {
@@ -27,10 +19,13 @@ export interface PlanOperations {
   /** `dockerfile` is one that the user has chosen. @throws ClusterError invalidInput */
   readFolder(folder: string, dockerfile?: string): Promise<Facts>;
   /** The details are read only for `app` and for the apps that may be part of it. */
-  readApps(clusterId: string, app: string, signal: AbortSignal): Promise<Situation['existing']>;
+  readApps(clusterId: string, app: string, signal: AbortSignal): Promise<Pick<Situation, 'existing' | 'keptData'>>;
   make(facts: Facts, situation: Situation): Plan;
-  /** Gives the apps, which must exist, the plan's values and settings. It replaces only what `edits` names. */
-  configure(clusterId: string, plan: Plan, edits: Edits, context: OperationContext): Promise<void>;
+  /**
+   * Gives the apps, which must exist, the plan's values and settings. It replaces only what `edits` names. `isEarly`: they have no
+   * stores yet, so they get only their privacy and their keys.
+   */
+  configure(clusterId: string, plan: Plan, edits: Edits, context: OperationContext, isEarly?: boolean): Promise<void>;
 }
 
 function generate({ bytes, encoding, prefix = '', count = 1 }: Secret): string {
@@ -105,10 +100,13 @@ export function createPlanOperations(parts: OperatorParts, apps: AppOperations):
           settings: details?.settings ?? { ...DEFAULT_SETTINGS, internalName },
         });
       }
-      return existing;
+      return {
+        existing,
+        keptData: database?.databases.flatMap((each) => (each.state === 'kept' ? each.app : [])) ?? [],
+      };
     },
 
-    async configure(id, plan, edits, context) {
+    async configure(id, plan, edits, context, isEarly = false) {
       const run = await parts.runner.open(id, context.signal);
       const withAddresses = await readAddresses(run, plan.app, parts.snapshotOf(id).domain);
       const configs = new Map<string, Readonly<Record<string, string>>>();
@@ -117,15 +115,21 @@ export function createPlanOperations(parts: OperatorParts, apps: AppOperations):
       const secrets = new Map([...configs.values()].flatMap((config) => Object.entries(config)));
       for (const [app, config] of configs) {
         const lines = plan.lines.filter((line) => line.app === app);
+        const [own] = chosenLines({ lines }, 'app');
+        // A change of a running app is a release, so it gets all at once.
+        if (isEarly && plan.isReleased && own?.isDone === true) continue;
+        if (isEarly && own?.isPrivate === true) await apps.setSettings(id, app, { isPrivate: true }, context);
         const values = new Map<string, string>();
         for (const line of chosenLines({ lines }, 'values', 'envFile')) {
           for (const [name, value] of line.values) {
+            if (isEarly && typeof value === 'string') continue;
             if (Object.hasOwn(config, name) && edits.get(valueId(line.id, name))?.text === undefined) continue;
             if (typeof value !== 'string' && !secrets.has(name)) secrets.set(name, generate(value));
             values.set(name, typeof value === 'string' ? withAddresses(value) : (secrets.get(name) ?? ''));
           }
         }
         if (values.size > 0) await apps.setConfig(id, app, Object.fromEntries(values), context);
+        if (isEarly) continue;
         const { settings = DEFAULT_SETTINGS } = await apps.readDetails(id, app, context.signal);
         const changes = changesOf(lines, settings);
         if (Object.keys(changes).length > 0) await apps.setSettings(id, app, changes, context);

@@ -1,14 +1,13 @@
-/** Turns the services of one build into process types, and its volumes into a shared folder. */
+/** Turns the services of one build into process types. */
 import { CMD, ENTRYPOINT } from '../../model/appSettings';
-import { folderPathProblem } from '../../model/sharedFolders';
+import { isSecretName } from '../../model/buildValues';
 import { parseDockerfile } from '../dockerfile';
 import { readPorts } from '../exposedPorts';
-import type { Command } from './commands';
+import { findWorker, type Offer } from './commands';
 import type { Service } from './compose';
 import type { Part } from './parts';
 import type { Note } from './plan';
 import { isForDevelopment } from './roles';
-import { isSensitive } from './valueRules';
 import type { Variable } from './variables';
 
 export interface ProcessType {
@@ -17,11 +16,12 @@ export interface ProcessType {
   readonly command: string | undefined;
   readonly count: number | undefined;
   readonly source: string;
+  readonly doubt?: string | undefined;
 }
 
 export interface Processes {
   readonly types: readonly ProcessType[];
-  readonly release: Command | undefined;
+  readonly release: Offer | undefined;
   /** The service that answers requests. */
   readonly web: Service | undefined;
   readonly port: number | undefined;
@@ -69,13 +69,13 @@ export function findProcesses({ services, build, needs }: Part, all: readonly Se
     web !== undefined &&
     (web.build === undefined
       ? build.dockerfile === undefined
-      : web.build.dockerfile !== build.dockerfile || /^(?:dev|local)/.test(web.build.target));
+      : web.build.dockerfile !== build.dockerfile || (web.build.target !== '' && web.build.target !== build.stage));
 
   /** The values that choose the role of a process, such as `MODE=worker`. */
   const ownValues = (service: Service): Variable[] =>
     service.variables.filter(({ name, value, own }) => {
       const usual = web?.variables.find((each) => each.name === name);
-      const isPlain = /^\w+$/.test(name) && /^[\w.-]+$/.test(value ?? '') && own === undefined && !isSensitive(name);
+      const isPlain = /^\w+$/.test(name) && /^[\w.-]+$/.test(value ?? '') && own === undefined && !isSecretName(name);
       const differs = usual === undefined ? /(?:MODE|ROLE|WORKER)\w{0,20}$/.test(name) : usual.value !== value;
       return web !== undefined && service !== web && isPlain && differs;
     });
@@ -86,8 +86,6 @@ export function findProcesses({ services, build, needs }: Part, all: readonly Se
       isForDevelopment(`${entrypoint ?? ''} ${command ?? ''}`) ||
       (service === web && isOtherBuild && command !== undefined);
     if (isLocal && (service !== web || has('CMD') || has('ENTRYPOINT'))) {
-      const inner = /\bcelery .{1,500}/.exec(command ?? '')?.[0];
-      if (inner !== undefined && !/["']/.test(inner)) return inner;
       leftOut.push({ text: `The command of ${name}, which is for development`, source });
       return undefined;
     }
@@ -102,12 +100,12 @@ export function findProcesses({ services, build, needs }: Part, all: readonly Se
     return [...exports, line].join(' ');
   }
 
-  const procfile = needs.procfile ?? new Map<string, string>();
+  const { procfile } = needs;
   const source = `${build?.place ?? ''}Procfile`;
   const listed = [...procfile.keys()].filter((type) => type !== 'release');
   const types = new Map<string, ProcessType>();
   const add = (type: string, command: string | undefined, from: string, count?: number): void => {
-    const formation = needs.counts?.get(type);
+    const formation = needs.appJson?.counts.get(type);
     if (!types.has(type))
       types.set(type, {
         type,
@@ -132,7 +130,9 @@ export function findProcesses({ services, build, needs }: Part, all: readonly Se
     const reason = [
       hasWorkers && 'the Procfile lists the workers',
       own.length > 0 && !WORKER.test(name) && 'only one process type of an app gets requests',
-      isOfOtherStage(service) && !WORKER.test(name) && 'it runs in another stage of the Dockerfile',
+      isOfOtherStage(service) &&
+        !(WORKER.test(name) && service.command !== undefined) &&
+        'it runs in another stage of the Dockerfile',
       isCopy && !WORKER.test(name) && 'it has no command of its own',
     ].find((each) => each !== false);
     const command = reason === undefined ? commandOf(service) : undefined;
@@ -140,18 +140,23 @@ export function findProcesses({ services, build, needs }: Part, all: readonly Se
     if (command !== undefined)
       add(toName(name, TYPE_LENGTH).replace(/^(?:web|release|)$/, 'worker'), command, file, replicas);
   }
-  if (needs.worker !== undefined && [...types.keys()].join() === 'web')
-    add('worker', needs.worker.command, needs.worker.source);
+  const worker = [...types.keys()].join() === 'web' ? findWorker(needs) : undefined;
+  if (worker !== undefined) types.set('worker', { ...worker, type: 'worker', count: undefined });
 
-  const steps = services.filter(isOneShot).flatMap((service) => {
-    const { name, source: file, volumes } = service;
-    if (!name.includes('migrat') && volumes.some(({ target }) => target.endsWith('/.env'))) {
-      leftOut.push({ text: `The service ${name}, which prepares a .env file`, source: file });
-      return [];
-    }
+  const once = services.filter(isOneShot).flatMap((service) => {
     const command = commandOf(service);
-    return command === undefined ? [] : { command, source: file };
+    // Another service may seed or reset data, which must not happen at every release.
+    const isMigration =
+      /migrat|upgrade|db:prepare/.test(`${service.name} ${command ?? ''}`) &&
+      !/seed|reset|fresh|drop/.test(command ?? '');
+    return command === undefined ? [] : { ...service, command, isMigration };
   });
+  const steps = once.some(({ isMigration }) => isMigration) ? once.filter(({ isMigration }) => isMigration) : once;
+  for (const { name, source: file } of once.filter((each) => !steps.includes(each)))
+    leftOut.push({
+      text: `The service ${name}, which runs once. If the app needs it, use Run Command in App`,
+      source: file,
+    });
   const ownPort = webCommand === undefined ? ports.port : undefined;
   // The port and the paths are those of the other image.
   const ofOtherBuild = isOtherBuild
@@ -160,7 +165,13 @@ export function findProcesses({ services, build, needs }: Part, all: readonly Se
   const ofRoles = new Set([...services.flatMap(ownValues), ...ofOtherBuild]);
   return {
     types: [...types.values()],
-    release: steps[0] && { command: steps.map(({ command }) => command).join(' && '), source: steps[0].source },
+    release: steps[0] && {
+      command: steps.map(({ command }) => command).join(' && '),
+      source: steps[0].source,
+      doubt: steps[0].isMigration
+        ? undefined
+        : `the service ${steps[0].name} may do more than migrate, and would run at every release`,
+    },
     web,
     port:
       ownPort === undefined
@@ -171,54 +182,4 @@ export function findProcesses({ services, build, needs }: Part, all: readonly Se
       .flatMap((service) => service.variables.filter((each) => !ofRoles.has(each))),
     leftOut,
   };
-}
-
-const UPLOADS = /media|upload|storage|attachment|public\/system|\/(?:files|images|photos|documents)$/i;
-const DISPOSABLE =
-  /node_modules|vendor|cache|static|bundle|venv|\/(?:logs?|tmp|dist|build|\.next|deps|_build|localtime|timezone)(?:$|\/)/;
-const CODE_OR_SETTINGS = /^\/etc\/|\/(?:conf|config|conf\.d|html|www|app|src|code|content)$/;
-const NEEDS_THE_NODE = ['privileged', 'cap_add', 'devices', 'network_mode', 'pid', 'gpus'];
-const NOT_IMPORTED = ['secrets', 'configs', 'user', 'working_dir', 'extra_hosts'];
-
-/** `hasDatabase`: a volume without a telling name then holds files, not an embedded database. */
-export function findVolumes({ services, build }: Part, hasDatabase: boolean) {
-  const [leftOut, refusals]: [Note[], Note[]] = [[], []];
-  const kept = new Map<string, string>();
-  for (const { name, source, volumes, fields } of services) {
-    const note = (notes: Note[], text: string): number => notes.push({ text, source });
-    for (const field of fields) {
-      if (NEEDS_THE_NODE.includes(field))
-        note(refusals, `${name} sets "${field}", but apps get no access to their node.`);
-      if (NOT_IMPORTED.includes(field)) note(leftOut, `The field "${field}" of ${name}, which apps don't have`);
-    }
-    for (const { from, target } of volumes) {
-      const isBind = /[/\\]|^\./.test(from);
-      const isFile = /[^/]\.\w{1,8}$/.test(target) && !/\.(?:db|sqlite3?)$/.test(target);
-      const isData = !isBind || /\b(?:data|db|sqlite3?)\b/i.test(`${from} ${target}`);
-      const isUploads = !isFile && UPLOADS.test(target);
-      if (from.includes('docker.sock'))
-        note(refusals, `${name} mounts the Docker socket, which would give it control of the whole cluster.`);
-      else if (from === '' || (DISPOSABLE.test(target) && !isUploads))
-        note(leftOut, `The volume at ${target}, whose files need not be kept`);
-      else if (!isUploads && (isFile || !isData)) {
-        if (build !== undefined) note(leftOut, `The mount at ${target}: the image has the files`);
-        else if (!isFile && !CODE_OR_SETTINGS.test(target))
-          note(leftOut, `The mount at ${target}. If you have files there, copy them in with a Dockerfile`);
-        else
-          note(refusals, `${name} mounts files at ${target}, which nodes don't have. Copy them in with a Dockerfile.`);
-      } else if ((isUploads || hasDatabase) && folderPathProblem(target) === undefined) kept.set(target, source);
-      else
-        note(
-          refusals,
-          `${name} keeps data in ${target}, probably in SQLite or a similar file. That needs a disk of its own, which is lost with its node. Use PostgreSQL.`,
-        );
-    }
-  }
-  const [folder, ...more] = [...kept].sort(([a], [b]) => Number(UPLOADS.test(b)) - Number(UPLOADS.test(a)));
-  for (const [path, source] of more)
-    refusals.push({
-      text: `An app has only one shared folder, so the files in ${path} are lost at each deploy.`,
-      source,
-    });
-  return { folder: folder && { path: folder[0], source: folder[1] }, leftOut, refusals };
 }

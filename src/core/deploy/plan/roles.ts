@@ -18,7 +18,7 @@ const ROLES: readonly (readonly [Role, RegExp])[] = [
   ['proxy', /^(?:nginx(?:-proxy|-unprivileged|)|traefik|caddy(?:-docker-proxy|)|haproxy|https-portal|cloudflared)$/],
 ];
 const TOOL_NAME =
-  /(?:^|[-_])(?:tests?|e2e|lint|docs|storybook|flower|debug|shell|watch|devcontainer|backups?|awscli)(?:$|[-_])/;
+  /(?:^|[-_])(?:tests?|e2e|lint|docs|storybook|flower|debug|shell|watch|devcontainer|backups?)(?:$|[-_])/;
 
 /** `redis` for `docker.io/library/redis:7`. */
 export const shortName = (image: string): string =>

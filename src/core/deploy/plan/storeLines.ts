@@ -1,26 +1,68 @@
 /** The lines of a plan about data: databases, Redis, shared folders, and what the cluster can't keep. */
+import path from 'node:path';
 import { DATABASE_VARIABLE } from '../../model/databases';
 import { REDIS_VARIABLE } from '../../model/redis';
-import type { Sign } from '../signs';
+import { folderPathProblem } from '../../model/sharedFolders';
+import { CONFIGURATION, findPackage, findText, type Sign } from '../code/code';
+import { findStore, findUploads, QUEUES, REDIS } from '../frameworks/libraries';
 import type { App } from './app';
 import type { Service } from './compose';
 import { uses, type Facts } from './parts';
 import type { Note, Situation } from './plan';
-import { findVolumes } from './processes';
 import { shortName } from './roles';
-import { hostOf, sampleOf } from './valueRules';
+import { findHost, hostOf, isAbout, sampleOf, type Store } from './valueRules';
+import { isRemote, writtenOf } from './values';
+import { findVolumes } from './volumes';
 
 const STORES = {
-  postgres: { title: 'PostgreSQL database', variable: DATABASE_VARIABLE, url: /^(?:jdbc:|)postgres/ },
-  redis: { title: 'Redis', variable: REDIS_VARIABLE, url: /^rediss?:/ },
+  database: { role: 'postgres', title: 'PostgreSQL database', variable: DATABASE_VARIABLE, addon: /postgres/ },
+  redis: { role: 'redis', title: 'Redis', variable: REDIS_VARIABLE, addon: /redis|valkey/ },
 } as const;
+const OTHER_ADDON = /mysql|jawsdb|cleardb|maria|mongo/;
+
+const findAddon = ({ needs }: App, pattern: RegExp): Sign | undefined =>
+  needs.appJson?.addons.flatMap((sign) => (pattern.test(sign) ? { sign, source: 'app.json' } : []))[0];
+
+/** The value with which the user has pointed the app to a server outside the cluster, unless another points to one that is replaced. */
+export function findOwnServer(app: App, isStore: (name: string, text: string) => boolean): string | undefined {
+  const written = app.all.flatMap((each) => {
+    const text = writtenOf(each, app.edit('own').isChosen === true) ?? '';
+    return isStore(each.name, text) && findHost(each.name, text) !== undefined ? { ...each, text } : [];
+  });
+  return written.every(({ name, text }) => isRemote(name, text, new Set(app.allHosts))) ? written[0]?.name : undefined;
+}
+
+/** A host that the code names, although it reads no value for the store. */
+function findFixedHost({ all, needs }: App, store: Store, hosts: readonly string[]): string | undefined {
+  if (
+    all.some(
+      (each) =>
+        each.isRead === true && (isAbout(store, each.name, sampleOf(each)) || hosts.includes(hostOf(each) ?? '')),
+    )
+  )
+    return undefined;
+  const [names, local] = [hosts.filter((host) => /^[\w-]+$/.test(host)), String.raw`localhost|127\.0\.0\.1`];
+  const inUrl = String.raw`["']${STORES[store].role}[\w+]*://(?:[^\s/"']{1,200}@|)(?:${[...names, local].join('|')})["':/]`;
+  const beside = String.raw`(?=[^]{0,200}\b${store === 'redis' ? 6379 : 5432}\b)`;
+  const asHost = String.raw`\bhost["']? ?[:=] ?["'](?:${[...names, `(?:${local})${beside}`].join('|')})["']`;
+  // A field of a class may be filled from the environment by its name.
+  return findText(needs.code, CONFIGURATION, new RegExp(`${inUrl}|${asHost}`, 'i')).find(
+    ({ source }) => !/\.(?:sh|yml|go)$/.test(source),
+  )?.place;
+}
 
 /** Returns the apps that have the store afterwards. A service goes to the first app that needs it. */
-export function addStores(role: keyof typeof STORES, apps: readonly App[], { others, parts }: Facts): Set<App> {
-  const { title, variable, url } = STORES[role];
+export function addStores(store: Store, apps: readonly App[], { others, parts }: Facts): Set<App> {
+  const { role, title, variable, addon } = STORES[store];
   const services = others.filter((other) => other.role === role);
-  const libraryOf = ({ needs }: App): Sign | undefined =>
-    role === 'postgres' ? needs.postgres : (needs.queue ?? needs.redis);
+  const neededOf = (app: App): Sign | undefined => {
+    const { code, ask } = app.needs;
+    const client =
+      store === 'redis' ? findPackage(code, QUEUES) : [findStore(code, ask)].find((each) => each?.kind === 'postgres');
+    return findAddon(app, addon) ?? client;
+  };
+  const libraryOf = (app: App): Sign | undefined =>
+    neededOf(app) ?? (store === 'redis' ? findPackage(app.needs.code, REDIS) : undefined);
   const isNamed = (app: App): boolean => services.some((service) => uses(app.services, service));
   const sure = apps.filter((app) => libraryOf(app) !== undefined || (app.build === undefined && isNamed(app)));
   const users =
@@ -32,17 +74,11 @@ export function addStores(role: keyof typeof STORES, apps: readonly App[], { oth
     const service = users.includes(app)
       ? (services.find((each) => uses(app.services, each)) ?? services[0])
       : undefined;
-    // A framework may bring its client along, so that only the example of the configuration shows the need.
-    const isAsked = (each: (typeof app.all)[number]): boolean =>
-      url.test(sampleOf(each)) ||
-      (each.name === DATABASE_VARIABLE &&
-        role === 'postgres' &&
-        each.example === '' &&
-        (needs.sqlite ?? needs.otherStore) === undefined);
-    const value =
-      parts.length === 1
-        ? app.all.find((each) => (each.example ?? each.value ?? each.own) !== undefined && isAsked(each))
-        : undefined;
+    // A framework may bring its client along, so that only the configuration shows the need.
+    const value = app.all.find(
+      (each) =>
+        parts.length === 1 && sampleOf({ ...each, fallback: '' }).startsWith(role) && sampleOf(each).includes('://'),
+    );
     const source = service?.source ?? (library && app.inFolder(library.source)) ?? value?.source;
     if (source === undefined) continue;
     const [owner] = having;
@@ -53,35 +89,40 @@ export function addStores(role: keyof typeof STORES, apps: readonly App[], { oth
       );
       continue;
     }
-    const isDone = (role === 'postgres' ? found?.hasDatabase : found?.hasRedis) === true;
-    const hasOwn = !isDone && found?.configNames.includes(variable) === true;
+    const isDone = (store === 'database' ? found?.hasDatabase : found?.hasRedis) === true;
+    const own =
+      found?.configNames.includes(variable) === true
+        ? variable
+        : findOwnServer(app, (key, text) => key === variable || isAbout(store, key, text));
     // Many apps only use a Redis if they have one.
     const isLikely =
-      role === 'postgres' ||
-      service !== undefined ||
-      needs.queue !== undefined ||
-      (others.length === 0 && (needs.worker ?? value) !== undefined);
-    const names = needs.furtherNames ?? [];
+      store === 'database' || (service ?? neededOf(app) ?? value ?? needs.ask('worker')[0]) !== undefined;
+    const names = needs.ask('furtherDatabases')[0]?.value ?? [];
     const reason =
       service === undefined ? library && `, for ${library.sign}` : `, in place of the service ${service.name}`;
-    const what = role === 'postgres' && names.length > 0 ? `${title}s: the app's own, ${names.join(', ')}` : title;
-    const hasVector = service?.image.includes('vector') === true;
-    const step = role === 'postgres' ? ({ kind: 'database', names, hasVector } as const) : ({ kind: 'redis' } as const);
-    const text = hasOwn
-      ? `${what}, in place of your own ${variable}`
-      : `${what}${hasVector ? ' with pgvector' : ''}${reason ?? ''}`;
-    if (app.add(role, step, text, source, { isDone, isChosen: isLikely && !hasOwn }) || isDone) having.add(app);
-    const fixed = needs.fixedHosts?.find(({ sign }) => having.has(app) && service?.hosts.includes(sign) === true);
+    const what = store === 'database' && names.length > 0 ? `${title}s: the app's own, ${names.join(', ')}` : title;
+    const hasVector = service?.image.includes('vector') === true || findPackage(needs.code, 'pgvector') !== undefined;
+    const step =
+      store === 'database' ? ({ kind: 'database', names, hasVector } as const) : ({ kind: 'redis' } as const);
+    const text =
+      own !== undefined && !isDone
+        ? `${what}, in place of your own ${own}`
+        : `${what}${hasVector && store === 'database' ? ' with pgvector' : ''}${reason ?? ''}`;
+    if (!app.add(role, step, text, source, { isDone, isChosen: isDone || (isLikely && own === undefined) }) && !isDone)
+      continue;
+    having.add(app);
+    const fixed = findFixedHost(app, store, service?.hosts ?? []);
     if (fixed !== undefined)
       app.refuse(
-        `The code connects to the host ${fixed.sign}, but the ${title} has its own address and password. Read them from ${variable}.`,
-        app.inFolder(fixed.source),
+        `The code names the host of its ${title}, but the cluster's has another address and password. Read ${variable} in this line.`,
+        app.inFolder(fixed),
       );
-    const extension = having.has(app) ? /postgis|timescale/.exec(service?.image ?? '')?.[0] : undefined;
-    // A published image usually works without it.
-    if (extension !== undefined && app.build === undefined)
-      app.leaveOut(`The extension ${extension}, which the cluster's PostgreSQL lacks`, source);
-    else if (extension !== undefined) app.refuse(`The cluster's PostgreSQL lacks the extension ${extension}.`, source);
+    const extension = /postgis|timescale/.exec(service?.image ?? '')?.[0];
+    if (extension !== undefined)
+      app.leaveOut(
+        `The extension ${extension}, which the cluster's PostgreSQL lacks. A migration that needs it fails`,
+        source,
+      );
     for (const other of services.filter(
       (each) => each !== service && !each.image.includes('bouncer') && uses(app.services, each),
     ))
@@ -93,33 +134,74 @@ export function addStores(role: keyof typeof STORES, apps: readonly App[], { oth
   return having;
 }
 
+/** A VOLUME, or the folder of a library. `path` is where the files go in the container, if that is known. */
+export function findUploadFolder({ code, ask, image }: App['needs']): (Sign & { path?: string }) | undefined {
+  // An app with SQLite tends to keep that beside its uploads, as Rails does.
+  if (findStore(code, ask)?.kind === 'sqlite' && ask('store').length === 0) return undefined;
+  const library = findUploads(code, ask);
+  const top =
+    library &&
+    image
+      .placesOf(library.source)
+      .find((place) => place.endsWith(`/${library.source}`))
+      ?.slice(0, -library.source.length);
+  const usual = library && path.posix.resolve(top ?? image.workDir, library.path);
+  const declared = image.last('VOLUME').map((volume) => path.posix.resolve(image.workDir, volume))[0];
+  const isOfLibrary = declared === undefined || (usual !== undefined && declared.startsWith(`${usual}/`));
+  const [found, place = '$'] = isOfLibrary ? [library, usual] : [{ sign: 'a VOLUME', source: 'Dockerfile' }, declared];
+  const isValid = !place.includes('$') && image.isKnown(place) && folderPathProblem(place) === undefined;
+  return found && { sign: found.sign, source: found.source, ...(isValid && { path: place }) };
+}
+
 export function addStorage(app: App, hasDatabase: boolean, { lacksBucket = false }: Situation): void {
   const { needs, found } = app;
   const volumes = findVolumes(app, hasDatabase);
-  const hasOwnStore = hasDatabase || found?.configNames.includes(DATABASE_VARIABLE) === true;
-  for (const { text, source } of volumes.leftOut) app.leaveOut(text, source);
-  for (const { text, source } of volumes.refusals) app.refuse(text, source);
-  if (!hasOwnStore && needs.otherStore !== undefined)
+  const isElsewhere = (name: string, text = ''): boolean =>
+    /^(?:DATABASE_URL|MONGO\w*UR[LI]|(?:DB|MYSQL)_HOST)$/.test(name) || /^(?:mongo|mysql|postgres)/.test(text);
+  const hasOwnStore =
+    hasDatabase ||
+    found?.configNames.some((name) => isElsewhere(name)) === true ||
+    findOwnServer(app, isElsewhere) !== undefined;
+  const store = findStore(needs.code, needs.ask);
+  const other = findAddon(app, OTHER_ADDON) ?? (store?.kind === 'other' ? store : undefined);
+  for (const name of needs.appJson?.addons ?? [])
+    if (![STORES.database.addon, STORES.redis.addon, OTHER_ADDON].some((pattern) => pattern.test(name)))
+      app.leaveOut(`The add-on ${name}, which only Heroku has`, 'app.json');
+  if (!hasOwnStore && other !== undefined)
     app.refuse(
-      `The app uses ${needs.otherStore.sign}, but PostgreSQL is the only database that the cluster keeps when nodes fail. Switch to it, or use a database outside the cluster.`,
-      app.inFolder(needs.otherStore.source),
+      `The app uses ${other.sign}, but PostgreSQL is the only database that the cluster keeps when nodes fail. Switch to it, or use a database outside the cluster.`,
+      app.inFolder(other.source),
     );
-  else if (!hasOwnStore && needs.sqlite !== undefined && needs.postgres === undefined)
+  else if (
+    !hasOwnStore &&
+    store?.kind === 'sqlite' &&
+    !needs.ask('edits').some(({ value }) => value.some(({ text }) => text.includes('SQLite')))
+  )
     app.refuse(
-      `The app uses SQLite (${needs.sqlite.sign}). Each process would have its own file, and lose it at every deploy. Switch to PostgreSQL.`,
-      app.inFolder(needs.sqlite.source),
+      `The app uses SQLite (${store.sign}). Each process would have its own file, and lose it at every deploy. Switch to PostgreSQL.`,
+      app.inFolder(store.source),
     );
-  const { uploads } = needs;
-  const path = app.edit('folder').text ?? volumes.folder?.path ?? uploads?.path;
-  const source = volumes.folder?.source ?? app.inFolder(uploads?.source ?? '');
+  const uploads = findUploadFolder(needs);
+  const place = app.edit('folder').text ?? volumes?.path ?? uploads?.path;
+  const source = volumes?.source ?? app.inFolder(uploads?.source ?? '');
   const isDone = found?.hasFolder === true;
-  const reason = volumes.folder === undefined ? `for ${uploads?.sign ?? ''}` : 'in place of a volume';
-  if (path === undefined && uploads === undefined) return;
-  const text = `Shared folder${path === undefined ? ', whose path you have to enter' : ` at ${path}`}, ${reason}${lacksBucket && !isDone ? '. It needs a bucket: run Add Shared Folder' : ''}`;
-  app.add('folder', { kind: 'folder', path: path ?? '' }, text, source, {
-    isDone,
-    isChosen: isDone || (path !== undefined && !lacksBucket),
-  });
+  if (place === undefined && uploads === undefined) return;
+  const isChosen = isDone || (place !== undefined && !lacksBucket);
+  const reason = volumes === undefined ? `for ${uploads?.sign ?? ''}` : 'in place of a volume';
+  const advice = lacksBucket ? 'It needs a bucket: run Add Shared Folder. ' : '';
+  const text = `Shared folder${place === undefined ? ', whose path you have to enter' : ` at ${place}`}, ${reason}`;
+  app.add(
+    'folder',
+    { kind: 'folder', path: place ?? '' },
+    isChosen ? text : `${text}. ${advice}Without it, files there are lost at each deploy`,
+    source,
+    { isDone, isChosen },
+  );
+  if (!isChosen && volumes !== undefined)
+    app.refuse(
+      `The files in ${volumes.path} would be lost at each deploy. Create ${app.name}, and run Add Shared Folder, which needs a bucket.`,
+      source,
+    );
 }
 
 /** The services that become nothing. */
@@ -153,5 +235,10 @@ export function noteOthers(
         `The service ${name} (${shortName(image) || 'a data store'}) can't run here: apps have no disk of their own, and get only HTTP requests. Use PostgreSQL, Redis or a shared folder, or run it outside the cluster.`,
       );
     else if (role === 'store') note(leftOut, `The service ${name}, which no app names`);
+    else if (volumes.some(({ target }) => target.includes('initdb')))
+      note(
+        leftOut,
+        `The scripts that the service ${name} runs at its first start. If they create tables, run them with Open psql`,
+      );
   }
 }

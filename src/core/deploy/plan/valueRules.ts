@@ -1,16 +1,17 @@
 /** What a configuration value means, judged by its name and by where it points. */
-import type { Secret } from './plan';
+import { KEY, type Meaning } from '../frameworks/framework';
 import type { Variable } from './variables';
 
 /** Longer values are keys or certificates. */
 const MAX_ADDRESS = 2000;
 
-export const sampleOf = ({ shape, value, own, example }: Omit<Variable, 'source'>): string =>
-  [shape, value, own?.value, example].find((text) => text !== undefined && text !== '')?.slice(0, MAX_ADDRESS) ?? '';
+/** The value as far as any file shows it. */
+export const sampleOf = ({ shape, value, own, example, fallback }: Omit<Variable, 'source'>): string =>
+  [shape, value, own?.value, example, fallback].find(Boolean)?.slice(0, MAX_ADDRESS) ?? '';
 
 /** Each ends with the host. */
 const HOSTS = [
-  /^[\w+.:-]{1,40}:\/\/(?:[^\s/]*@|)([\w.-]+|\[::1\])/,
+  /^(?:\["|)[\w+.:-]{1,40}:\/\/(?:[^\s/]*@|)([\w.-]+|\[::1\])/,
   /(?:^|[\s;])(?:host|server)=([\w.-]+)/i,
   /^([a-z][\w.-]*|127\.0\.0\.1)(?=:\d+$)/i,
 ];
@@ -29,98 +30,91 @@ export const isLocal = (host: string | undefined): boolean =>
   /^(?:localhost|127\.0\.0\.1|\[::1\]|host\.docker\.internal)$|\.(?:localhost|local|test)$/.test(host ?? '');
 
 export const isPlaceholder = (text: string): boolean =>
-  /^$|^<.*>$|^\[[a-z_ -]+\]$|\$\{|\*{3}|x{4}|\.{3}|(?:^|[\W_])(?:your|my)[\W_]|change[\W_]?(?:me|this|it)|replace|placeholder|todo|example\.(?:com|org)|^null$|:\/\/$/i.test(
+  /^$|^<.*>$|^\[[a-z_ -]+\]$|\$\{|\*{3}|x{4}|\.{3}|(?:^|[\W_])(?:your|my)[\W_]|change[\W_]?(?:me|this|it)|replace|placeholder|todo|example\.(?:com|org)|^(?:null|None)$/i.test(
     text.slice(0, MAX_ADDRESS),
   );
 
-export const isSensitive = (name: string): boolean => /PASS(?:WORD|WD|)$|SECRET|TOKEN$|KEY$|KEY_ID$/i.test(name);
+/** The names that many frameworks share. The others are in the file of their framework. */
+export const COMMON_VALUES: Readonly<Record<string, Meaning>> = {
+  ...{ SECRET_KEY_BASE: { bytes: 64, encoding: 'hex' }, FERNET_KEY: { bytes: 32, encoding: 'fernet' } },
+  // Many apps take the 32 characters as the key of AES-256.
+  ENCRYPTION_KEY: { bytes: 16, encoding: 'hex' },
+  ...{
+    NODE_ENV: { switchTo: 'production' },
+    RAILS_ENV: { switchTo: 'production' },
+    RACK_ENV: { switchTo: 'production' },
+  },
+  ...{ FLASK_ENV: { switchTo: 'production' }, FLASK_DEBUG: { switchTo: '0' }, GIN_MODE: { switchTo: 'release' } },
+  ...{ ASPNETCORE_ENVIRONMENT: { switchTo: 'Production' }, DEBUG: { switchTo: 'False' } },
+  ...{ ALLOWED_HOSTS: 'hosts', DOMAIN: 'host', APP_DOMAIN: 'host' },
+  ...{ APP_URL: 'address', BASE_URL: 'address', SITE_URL: 'address', ROOT_URL: 'address', ORIGIN: 'address' },
+};
+
+/** The words before SECRET show that only the app has to know it, and no service such as Stripe. */
+export const ownSecret = (name: string): Meaning | undefined =>
+  /^(?:(?:APP|FLASK|JWT|SESSION|COOKIE|CSRF|AUTH|ACCESS|REFRESH|TOKEN)_){0,3}SECRET(?:_KEY|)$/.test(name) &&
+  name !== 'ACCESS_SECRET_KEY'
+    ? KEY
+    : undefined;
 
 const FIELDS = [
   ['host', /(?:HOST|HOSTNAME|SERVER)$/],
   ['port', /PORT$/],
-  ['user', /USER(?:NAME|)$/],
+  ['user', /USER(?:NAME| ID|)$/],
   ['password', /(?:PASS|PASSWORD|PASSWD|PWD)$/],
   ['name', /(?:NAME|DB|DATABASE)$/],
 ] as const;
-export const fieldOf = (name: string): string | undefined => FIELDS.find(([, ending]) => ending.test(name))?.[0];
+export const fieldOf = (name: string): string | undefined =>
+  FIELDS.find(([, ending]) => ending.test(name.toUpperCase()))?.[0];
 
-const OF_DATABASE = /(?:^|_)(?:DB|DATABASE|POSTGRES(?:QL|DB|)|PG|SQL|DATASOURCE)_{1,2}[A-Z]+$|^PG[A-Z]+$/;
-const DATABASE_URL =
-  /(?:^|_)(?:DB|DATABASE|POSTGRES(?:QL|)|PG|DATASOURCE)_(?:PRISMA_|CONNECTION_|)(?:URL|URI|DSN|STRING)(?:_NON_POOLING|)$|^DIRECT_URL$/;
-const IN_CONNECTION = /(?<=^|[\s;])(host|server|port|user id|username|user|password|dbname|database)=[^\s;]*/gi;
+export type Store = 'database' | 'redis';
 
-/** The value with references to the app's database. Undefined: it is about something else. `isOurs`: its host is the service that we replace. */
-export function followDatabase(given: string, sample: string, isOurs: boolean): string | undefined {
-  const name = given.toUpperCase();
-  const field = (each: string): string => `\${{database.${each}}}`;
-  const place = `${field('host')}:${field('port')}/${field('name')}`;
-  const scheme = /^(?:jdbc:|r2dbc:|)(?:postgres|pgsql|psql|ecto)[\w+]*(?=:\/\/)/.exec(sample)?.[0];
-  if (scheme?.includes(':') === true) return `${scheme}://${place}`;
-  if (scheme?.includes('+') === true) return `${scheme}://${field('user')}:${field('password')}@${place}`;
-  if (scheme !== undefined || DATABASE_URL.test(name)) return field('url');
-  const isSwitch = /(?:^|_)(?:DB|DATABASE|SQL)_(?:CONNECTION|CLIENT|TYPE|ENGINE)$|^DB$/.test(name);
-  if (isSwitch && /^(?:django\.db\.backends\.|)(?:pg|pgsql|postgres(?:ql|db|))$/.test(sample)) return sample;
-  if (isSwitch && /^$|sqlite|mysql|mariadb/.test(sample)) {
-    const isOfDjango = sample.startsWith('django.') || (sample === '' && /^[A-Z]+_ENGINE$/.test(name));
-    return isOfDjango ? 'django.db.backends.postgresql' : name === 'DB_CONNECTION' ? 'pgsql' : 'postgres';
+/** How a value shows that it is about a store: by its scheme, by its whole name, or by its name before a field such as HOST. */
+const SIGNS = {
+  database: {
+    scheme: /^(?:jdbc:|r2dbc:|prisma\+|)(?:postgres|pgsql|psql|ecto)[\w+]*(?=:\/\/.)/,
+    url: /^(?:(?:SQLALCHEMY_|)DATABASE|DB|PG|(?:\w+_|)POSTGRES(?:QL|))_(?:PRISMA_|CONNECTION_|)(?:URL|URI|DSN|STRING)(?:_NON_POOLING|_UNPOOLED|)$|^DIRECT_URL$/,
+    field:
+      /(?:(?:^|_)(?:DB|DATABASE|POSTGRES(?:QL|DB|)|PG|SQL)_{0,2})(?:HOST|HOSTNAME|SERVER|PORT|USER|USERNAME|PASS|PASSWORD|PASSWD|PWD|NAME|DB|DATABASE)$/,
+  },
+  redis: {
+    scheme: /^(?:rediss?|valkey)(?=:\/\/.)/,
+    url: /(?:^|_)(?:REDIS|VALKEY)_(?:[A-Z]+_|)UR[LI]$|^(?:CELERY_|)BROKER_URL$/,
+    field: /(?:^|_)(?:REDIS|VALKEY)_{0,2}(?:HOST|HOSTNAME|SERVER|ADDR|ADDRESS|PORT|USER|USERNAME|PASS|PASSWORD)$/,
+  },
+} as const;
+/** Tests and Prisma's shadow database erase what they point to. */
+const OF_ANOTHER = /MONGO|MYSQL|MARIA|MSSQL|ORACLE|INFLUX|CLICKHOUSE|TLS|(?:^|_)(?:TEST|SHADOW)/;
+
+export function isAbout(store: Store, given: string, sample: string): boolean {
+  const [name, { scheme, url, field }] = [given.toUpperCase(), SIGNS[store]];
+  return (
+    !OF_ANOTHER.test(name) && (scheme.test(sample) || ((url.test(name) || field.test(name)) && !/:\/\/./.test(sample)))
+  );
+}
+
+export const redisNumberOf = (sample: string): number => Number(/^\w+:\/\/[^/]*\/(1[0-5]|\d)\b/.exec(sample)?.[1] ?? 0);
+
+/** The value in its own form, with references to the store. `REDIS_URL` has no number, so the one that it had changes places with 0. */
+export function pointTo(store: Store, name: string, sample: string, usualNumber: number): string {
+  const field = (each = 'host'): string => `\${{${store}.${each}}}`;
+  const place = `${field('host')}:${field('port')}`;
+  const scheme = SIGNS[store].scheme.exec(sample)?.[0];
+  if (scheme === undefined && sample.includes('=') && findHost('', sample) !== undefined) {
+    const pairs = sample.matchAll(/(?<=^|[\s;])(host|server|user id|username|user|password|dbname|database)=/gi);
+    return [...[...pairs].map(([, key = '']) => key), 'port']
+      .map((key) => `${key}=${field(fieldOf(key))}`)
+      .join(sample.includes(';') ? ';' : ' ');
   }
-  if (isOurs && sample.includes('=')) {
-    const parts = [...sample.matchAll(IN_CONNECTION)].map(([, key = '']) => key).filter((key) => !/^port$/i.test(key));
-    const fill = (key: string): string => `${key}=${field(fieldOf(key.toUpperCase().replace(' ID', '')) ?? '')}`;
-    return [...parts, 'port'].map(fill).join(sample.includes(';') ? ';' : ' ');
+  if (scheme === undefined && !SIGNS[store].url.test(name.toUpperCase())) {
+    const own = fieldOf(name) ?? 'host';
+    return own === 'host' && (sample.includes(':') || /ADDR/i.test(name)) ? place : field(own);
   }
-  if (isOurs) return sample.includes(':') ? `${field('host')}:${field('port')}` : field('host');
-  const named = OF_DATABASE.test(name) ? fieldOf(name) : undefined;
-  return named === undefined ? undefined : field(named);
-}
-
-/** The same for Redis. A URL keeps the number of its database. */
-export function followRedis(given: string, sample: string, isOurs: boolean): string | undefined {
-  const name = given.toUpperCase();
-  if (name.includes('TLS')) return undefined;
-  const isUrl = /(?:REDIS|VALKEY)\w{0,20}_UR[LI]$|BROKER_URL$/.test(name) && (sample === '' || !sample.includes('://'));
-  if (/^(?:rediss?|valkey):\/\//.test(sample) || isUrl)
-    return `\${{redis.url}}${/\/(?:[1-9]|1[0-5])$/.exec(sample)?.[0] ?? ''}`;
-  if (isOurs) return sample.includes(':') ? '${{redis.host}}:${{redis.port}}' : '${{redis.host}}';
-  const named = /(?:^|_)(?:REDIS|VALKEY)_{1,2}[A-Z]+$/.test(name) ? fieldOf(name) : undefined;
-  return named === undefined || named === 'name' ? undefined : `\${{redis.${named}}}`;
-}
-
-/** The words before SECRET that show that it is the app's own, and not one of a service such as Stripe. */
-const OWN_WORDS =
-  /^(?:DJANGO|FLASK|RAILS|APP|APPLICATION|JWT|SESSION|COOKIE|CSRF|AUTH|NEXTAUTH|BETTER|PAYLOAD|ADMIN|ACCESS|REFRESH|TOKEN|UTILS|OTP|CRON|PREVIEW|HASH|SIGNING|SECURITY|SERVER|KEY|BASE|SECRET)$/;
-
-/** How to generate the value, if it is a secret that only the app has to know. `ownWords` are those of its image. */
-export function secretFor(name: string, sample: string, ownWords: readonly string[]): Secret | undefined {
-  if (name === 'APP_KEY' || sample.startsWith('base64:')) return { bytes: 32, encoding: 'base64', prefix: 'base64:' };
-  if (name === 'APP_KEYS') return { bytes: 16, encoding: 'base64', count: 4 };
-  if (name.endsWith('FERNET_KEY')) return { bytes: 32, encoding: 'fernet' };
-  if (name.endsWith('SECRET_KEY_BASE')) return { bytes: 64, encoding: 'hex' };
-  // Many apps take the 32 characters as the key of AES-256.
-  if (/ENCRYPTION_(?:\w{1,20}_|)KEY$/.test(name)) return { bytes: 16, encoding: 'hex' };
-  const isOwn =
-    name.includes('SECRET') &&
-    !name.includes('ACCESS_KEY') &&
-    name.split('_').every((word) => OWN_WORDS.test(word) || ownWords.some((own) => own.endsWith(word)));
-  return isOwn || /(?:^|_)(?:SALT|(?:JWT|SESSION|COOKIE)_SECRET)$/.test(name)
-    ? { bytes: 32, encoding: 'hex' }
-    : undefined;
-}
-
-export const OWN_ADDRESS =
-  /^(?:NEXT_PUBLIC_|VITE_|PUBLIC_|NUXT_PUBLIC_|DJANGO_|)(?:(?:APP|BASE|SITE|PUBLIC|ROOT|SERVER|WEBAPP|FRONTEND|NEXTAUTH|AUTH|BETTER_AUTH|)_?(?:BASE_|)URL|ORIGIN|SITE_ROOT|FRONTEND_HOST|(?:\w{1,20}_|)CSRF_TRUSTED_ORIGINS|\w{1,20}_CORS)$/;
-export const OWN_HOST =
-  /^(?:PHX_HOST|(?:APP|APPLICATION|SITE|LOCAL|PUBLIC)_(?:HOST|HOSTNAME|DOMAIN)|(?!\w*(?:MAIL|SMTP|COOKIE|SESSION|AUTH|S3|CDN|LDAP))(?:[A-Z]+_|)DOMAIN(?:_NAME|))$/;
-
-/** What takes the place of a value that turns on development. Empty: nothing does. Undefined: it is no such value. */
-export function forProduction(name: string, sample: string): string | undefined {
-  if (/(?:^|_)(?:ENV|ENVIRONMENT|ACTIVE)$/.test(name) && /^(?:dev|development|local|debug|production)$/i.test(sample))
-    return name === 'MIX_ENV' ? 'prod' : /^[A-Z]/.test(sample) ? 'Production' : 'production';
-  if (/(?:^|_)DEBUG$/.test(name) && /^(?:[01]|true|false|on|yes)$/i.test(sample))
-    return /\d/.test(sample) ? '0' : /^[TF][a-z]/.test(sample) ? 'False' : 'false';
-  if (name === 'DEBUG' && sample !== '') return '';
-  const isLocalSettings = name === 'DJANGO_SETTINGS_MODULE' && /\.(?:dev|development|local|test)$/.test(sample);
-  const isForTools =
-    /^(?:COMPOSE|CHOKIDAR|WATCHPACK|XDEBUG|SAIL|PGADMIN|FORWARD)_|(?:^|_)(?:TEST|SHADOW)(?:$|_)|AUTO_RELOAD/.test(name);
-  return isLocalSettings || isForTools ? '' : undefined;
+  const number = redisNumberOf(sample);
+  const swapped = number === usualNumber ? 0 : number === 0 ? usualNumber : number;
+  if (store === 'redis') return field('url') + (swapped === 0 || sample === '' ? '' : `/${swapped}`);
+  if (scheme?.includes(':') === true) return `${scheme}://${place}/${field('name')}`;
+  return /^p\w+\+/.test(scheme ?? '') && scheme !== 'prisma+postgres'
+    ? `${scheme ?? ''}://${field('user')}:${field('password')}@${place}/${field('name')}`
+    : field('url');
 }

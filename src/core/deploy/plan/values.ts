@@ -1,102 +1,98 @@
-/** Decides where each configuration value of an app comes from. */
+/** Decides where each configuration value of an app comes from. What the user wrote wins, unless it can't be right in the cluster. */
+import { isPublicName, isSecretName } from '../../model/buildValues';
 import { checkConfigKey } from '../../model/nameRules';
 import { internalHost, LOCAL_DOMAIN } from '../../model/names';
-import { addressMark, hostMark, type Secret } from './plan';
+import type { Meaning, Secret } from '../frameworks/framework';
+import { addressMark, hostMark } from './plan';
 import * as rules from './valueRules';
 import type { Variable } from './variables';
 
 /** What a host in a value stands for. `gone`: a service that is left out. */
-export type Destination = 'postgres' | 'redis' | 'gone' | { readonly app: string };
+export type Destination = rules.Store | 'gone' | { readonly app: string };
 
 export interface Surroundings {
   readonly app: string;
-  readonly hasDatabase: boolean;
-  readonly hasRedis: boolean;
+  readonly stores: readonly rules.Store[];
   /** The variables that the cluster sets itself. */
   readonly provided: readonly string[];
   readonly hosts: ReadonlyMap<string, Destination>;
   /** The apps by the port that they have on the developer's computer. */
-  readonly localPorts: ReadonlyMap<string, string>;
+  readonly localPorts: ReadonlyMap<string, { readonly app: string; readonly isPrivate: boolean }>;
   /** The names under which the other apps reach this one. */
   readonly internalHosts: readonly string[];
-  /** The words in the name of the app's image, in capitals. */
-  readonly ownWords: readonly string[];
+  readonly meanings: ReadonlyMap<string, Meaning>;
   /** The user has agreed to send the values of `.env`. */
   readonly sendsOwn: boolean;
 }
 
-export type Group = 'database' | 'redis' | 'secret' | 'address' | 'production' | 'file' | 'example' | 'own';
+export type Group = rules.Store | 'secret' | 'address' | 'production' | 'file' | 'example' | 'options' | 'own';
 
-export interface Decision {
-  readonly name: string;
-  readonly source: string;
-  readonly isForBuild: boolean;
-  /** Absent: the name gets no value, unless `own` is sent. */
-  readonly set?: { readonly group: Group; readonly value: string | Secret } | undefined;
-  /** What `.env` has for it. */
-  readonly own?: { readonly value: string; readonly source: string } | undefined;
-  readonly leftOut?: 'unreachable' | 'tool' | 'name' | 'empty' | undefined;
-  readonly isMissing?: boolean;
-  /** An example lists it without a value, and does not say whether it is required. */
-  readonly isGap?: boolean;
-  /** Its example is only offered. */
-  readonly isOption?: boolean;
+export interface Decision extends Pick<Variable, 'name' | 'source' | 'isForBuild'> {
+  readonly set?: { readonly group: Group; readonly value: string | Secret };
+  /** Why it gets no value. */
+  readonly lack?: 'unreachable' | 'tool' | 'name' | 'empty' | 'missing' | undefined;
 }
 
-/** An example with more gaps than this lists options, not requirements. */
-const FEW_GAPS = 5;
 const NAME_LENGTH = 200;
+const FOR_DEVELOPMENT = /(?:^|\.)(?:dev|development|local|debug|test|1|true|on|yes)$/i;
+/** The words by which apps choose a store. */
+const NAMES_STORE = {
+  database: /^(?:django\.db\.backends\.|)(?:pg|pgsql|postgres\w{0,12})(?:\+\w+|)(?::\/\/|)$/,
+  redis: /^redis$/,
+};
 
-function merge(variables: readonly Variable[]): Variable[] {
+/** The first variable that says something about a name counts. As in Compose, a value in its file hides the one in .env. */
+export function merge(variables: readonly Variable[]): Variable[] {
   const merged = new Map<string, Variable>();
-  const isForTools = ({ name, ...rest }: Variable): boolean =>
-    rules.forProduction(name, rules.sampleOf({ name, ...rest })) === '';
-  // A value for development gives way to any other.
-  for (const next of variables.toSorted((a, b) => Number(isForTools(a)) - Number(isForTools(b)))) {
+  for (const next of variables) {
     const first = merged.get(next.name);
-    const said = Object.entries(first ?? {}).filter(([, value]) => value !== undefined);
-    // As in Compose, a value in its file hides the one in .env. A default in the code only counts if no file has a value.
-    const hidden = first !== undefined && {
-      ...(first.value !== undefined && first.value !== '' && { own: first.own }),
-      ...(rules.sampleOf(first) !== '' && { shape: first.shape }),
-      ...(next.isRequired === true && { isRequired: true }),
-    };
-    merged.set(next.name, { ...next, ...Object.fromEntries(said), ...hidden });
+    const said = Object.fromEntries(Object.entries(first ?? {}).filter(([, value]) => value !== undefined));
+    const own = first?.value ? first.own : (first?.own ?? next.own);
+    merged.set(next.name, { ...next, ...said, own, ...(next.isRequired === true && { isRequired: true }) });
   }
   return [...merged.values()];
 }
 
-/** Keeps the form of the example: a JSON list, or words with spaces or commas between them. */
-const listLike = (sample: string, items: readonly string[]): string =>
-  sample.startsWith('["') ? `["${items.join('","')}"]` : items.join(/^[^,]+ [^,]+$/.test(sample) ? ' ' : ',');
+/** A secret in `.env` that is a copy of the example's, or only asks to be changed, is not the user's own. */
+function ownValueOf({ name, own, example }: Variable): string | undefined {
+  const isCopy = isSecretName(name) && (own?.value === example || /^change[\W_]?(?:me|this)/i.test(own?.value ?? ''));
+  return isCopy ? undefined : own?.value || undefined;
+}
 
-/** The value that follows from the cluster, whatever the files say. */
-function derive(variable: Variable, around: Surroundings): Decision['set'] {
-  const { name, secret } = variable;
-  const [sample, host] = [rules.sampleOf(variable), rules.hostOf(variable)];
-  const destination = around.hosts.get(host ?? '');
-  const set = (group: Group, value: string | Secret | undefined) =>
-    value === undefined ? undefined : { group, value };
-  const isOpen = rules.isPlaceholder(sample) || rules.isLocal(host);
-  const local = rules.isLocal(host) ? /^https?:\/\/[^/:]+:(\d+)(\/[\w/.-]*|)$/.exec(sample) : null;
-  const owner =
-    around.localPorts.get(local?.[1] ?? '') ?? (rules.OWN_ADDRESS.test(name) && isOpen ? around.app : undefined);
-  const address = owner && addressMark(owner) + (local?.[2] ?? '');
-  const hosts = [hostMark(around.app), `${around.app}.${LOCAL_DOMAIN}`, ...around.internalHosts];
-  return (
-    set('production', rules.forProduction(name, sample)) ??
-    set('database', around.hasDatabase ? rules.followDatabase(name, sample, destination === 'postgres') : undefined) ??
-    set('redis', around.hasRedis ? rules.followRedis(name, sample, destination === 'redis') : undefined) ??
-    set('secret', secret ?? rules.secretFor(name, sample, around.ownWords)) ??
-    set(
-      'address',
-      name.endsWith('ALLOWED_HOSTS') && sample !== '*'
-        ? listLike(variable.isSpaced === true ? 'a b' : sample, hosts)
-        : undefined,
-    ) ??
-    set('address', rules.OWN_HOST.test(name) && isOpen ? hostMark(around.app) : undefined) ??
-    set('address', address && listLike(sample, [address]))
-  );
+export const writtenOf = (variable: Variable, sendsOwn: boolean): string | undefined =>
+  (sendsOwn ? ownValueOf(variable) : undefined) ?? (variable.value || undefined);
+
+/** Whether the text names a server that the cluster can reach as it is. */
+export function isRemote(name: string, text: string | undefined, hosts: { has(host: string): boolean }): boolean {
+  const host = rules.findHost(name, text ?? '')?.[1]?.toLowerCase() ?? '';
+  return host.includes('.') && !rules.isLocal(host) && !hosts.has(host) && host !== '0.0.0.0';
+}
+
+/** Keeps the form of the sample: a JSON list, or words with spaces or commas between them. */
+const listLike = (sample: string, items: readonly string[], isSpaced = /^[^,]+ [^,]+$/.test(sample)): string =>
+  sample.startsWith('["') ? `["${items.join('","')}"]` : items.join(isSpaced ? ' ' : ',');
+
+/** The address of an app, for a value that pointed to it on the user's computer, or that its framework needs. */
+function findAddress(variable: Variable, sample: string, isWritten: boolean, around: Surroundings): string | undefined {
+  const meaning = around.meanings.get(variable.name);
+  const items = sample.split(/[\s,"[\]]+/).filter(Boolean);
+  const isNear = (item: string): boolean =>
+    rules.isLocal(rules.findHost('HOST', item)?.[1]) || /^(?:0\.0\.0\.0|::1)$/.test(item);
+  const kept = isWritten ? items.filter((item) => !isNear(item)) : [];
+  const names = [...kept, hostMark(around.app), `${around.app}.${LOCAL_DOMAIN}`, ...around.internalHosts];
+  if (meaning === 'hosts') return kept.includes('*') ? undefined : listLike(sample, names, variable.isSpaced);
+  const [, port = '', path = ''] =
+    (isNear(items[0] ?? '') && /^https?:\/\/[^/:]+(?::(\d+)|)(\S*)$/.exec(items[0] ?? '')) || [];
+  const owner = around.localPorts.get(port);
+  // A default in the code may be the address of another service, and a path is no address.
+  const isOpen = isWritten
+    ? items.some(isNear)
+    : !/^\/|^\w+:\/\/(?!localhost|127)/.test(variable.fallback ?? '') && !sample.startsWith('/');
+  if (meaning === 'host' && isOpen && !sample.includes('://')) return hostMark(around.app);
+  if (owner === undefined && !((meaning === 'address' || meaning === 'host') && isOpen)) return undefined;
+  const isInside = owner?.isPrivate === true && !isPublicName(variable.name);
+  const address = isInside ? `http://${internalHost(owner.app)}` : addressMark(owner?.app ?? around.app);
+  return listLike(sample, [address + path, ...kept], variable.isSpaced);
 }
 
 /** Points the value to the app that its service has become. Undefined: it points to something that the cluster lacks. */
@@ -110,87 +106,87 @@ function follow(name: string, value: string, { hosts }: Surroundings): string | 
   return value.slice(0, end - (host?.length ?? 0)) + internalHost(destination.app) + value.slice(end);
 }
 
-function decide(variable: Variable, around: Surroundings): Decision {
-  const { name, source, isRequired, isForBuild = false } = variable;
-  const about = { name, source, isForBuild };
-  if (checkConfigKey(name, NAME_LENGTH) !== undefined) return { ...about, leftOut: 'name' };
-  if (name.endsWith('DEBUG') && variable.isOffByDefault === true) return about;
-  const derived = derive(variable, around);
+/** A login follows the host beside it. Without one, only the usual names do. */
+function followsHost(name: string, all: ReadonlyMap<string, Variable>, around: Surroundings): boolean {
+  const family = name.replace(/(?:PORT|USER(?:NAME|)|PASS(?:WORD|WD|)|PWD|NAME|DB|DATABASE)$/i, '');
+  const host = ['HOST', 'HOSTNAME', 'SERVER', 'ADDR', 'host'].map((ending) => all.get(family + ending)).find(Boolean);
+  if (host !== undefined) return !isRemote(host.name, writtenOf(host, around.sendsOwn), around.hosts);
+  return family === name || name.endsWith('HOSTNAME') || /^(?:DB|DATABASE|POSTGRES|PG|SQL|REDIS|VALKEY)/i.test(name);
+}
+
+function decide(
+  variable: Variable,
+  all: ReadonlyMap<string, Variable>,
+  around: Surroundings,
+): Pick<Decision, 'set' | 'lack'> {
+  const { name, example, fallback, isRequired } = variable;
+  const set = (group: Group, value: string | Secret) => ({ set: { group, value } });
+  const written = writtenOf(variable, around.sendsOwn);
+  const sample = written ?? rules.sampleOf(variable);
+  const isOwn = written !== undefined && written !== variable.value;
+  if (checkConfigKey(name, NAME_LENGTH) !== undefined) return { lack: 'name' };
   // The port of the developer's computer would take the place of the image's own.
-  if (derived?.value === '' || (name === 'PORT' && variable.value === undefined && rules.sampleOf(variable) !== ''))
-    return { ...about, leftOut: 'tool' };
+  if (name === 'PORT' && variable.value === undefined) return { lack: variable.own && 'tool' };
+
+  const destination = around.hosts.get(rules.findHost(name, sample)?.[1]?.toLowerCase() ?? '');
+  const isOurs = (each: rules.Store): boolean =>
+    !isPublicName(name) &&
+    !isRemote(name, written, around.hosts) &&
+    (rules.isAbout(each, name, sample) || (destination === each && !/:\/\/|TEST|SHADOW/.test(name + sample)));
+  const store = followsHost(name, all, around) ? around.stores.find(isOurs) : undefined;
+  const usual = all.get('REDIS_URL') ?? { name, source: '' };
+  const usualNumber = rules.redisNumberOf(writtenOf(usual, around.sendsOwn) ?? rules.sampleOf(usual));
+  const reference = store && rules.pointTo(store, name, sample, usualNumber);
   // A driver in the scheme, as in postgresql+asyncpg, is the only reason to compose one of the cluster's own URLs.
+  if (around.provided.includes(name) && reference?.includes('+') !== true) return {};
+  if (store !== undefined && reference !== undefined) return set(store, reference);
+
+  const meaning = variable.secret ?? around.meanings.get(name) ?? rules.ownSecret(name);
   if (
-    around.provided.includes(name) &&
-    !(derived?.group === 'database' && typeof derived.value === 'string' && derived.value.includes('+'))
-  )
-    return about;
-  if (derived !== undefined) return { ...about, set: derived };
-  const isStandIn = (text = ''): boolean => rules.isSensitive(name) && /^change[\W_]?(?:me|this)/i.test(text);
-  const usable = (text: string | undefined): string | undefined =>
-    text === undefined || text === '' || isStandIn(text) ? undefined : follow(name, text, around);
-  const [value, ownValue, example] = [variable.value, variable.own?.value, variable.example].map(usable);
-  const own = variable.own !== undefined && ownValue !== undefined ? { ...variable.own, value: ownValue } : undefined;
-  if (own !== undefined && around.sendsOwn) return { ...about, own };
-  if (value !== undefined) return { ...about, own, set: { group: 'file', value } };
-  // The password of an example is public.
-  if (example !== undefined && !rules.isPlaceholder(example) && !rules.isSensitive(name))
-    return { ...about, own, set: { group: 'example', value: example }, isMissing: isRequired === true };
-  const given = [variable.value, variable.own?.value, variable.example].some(
-    (text) => text && !isStandIn(text) && !usable(text),
-  );
-  if (isStandIn(variable.value) && !isStandIn(variable.example)) return { ...about, own, isMissing: true };
-  const isGap = !given && variable.example !== undefined && variable.value === undefined;
-  const leftOut = own === undefined ? (given ? 'unreachable' : isGap ? 'empty' : undefined) : undefined;
-  const isMissing = isRequired === true && (given || variable.value !== '');
-  return { ...about, own, leftOut, isMissing, isGap: isGap && isRequired === undefined };
-}
-
-/**
- * The values beside a host, such as DBUSER beside DBHOST, follow it. A file may leave them out because they have defaults, but the
- * cluster's user, password and port are not the usual ones.
- */
-function withLogins(decisions: readonly Decision[]): Decision[] {
-  const all = new Map(decisions.map((each) => [each.name, each]));
-  for (const { name, source, set } of decisions) {
-    const prefix = name.replace(/(?:HOST|HOSTNAME|SERVER)$/, '');
-    if (typeof set?.value !== 'string' || !/^\$\{\{\w+\.host\}\}$/.test(set.value) || prefix === name) continue;
-    const { group } = set;
-    const valueOf = (field: string): string => `\${{${group}.${field}}}`;
-    const usual =
-      group === 'redis' ? ['PORT', 'PASSWORD'] : ['USER', prefix.endsWith('DB') ? 'PASS' : 'PASSWORD', 'NAME'];
-    const beside = ['USER', 'USERNAME', 'PASS', 'PASSWD', 'PASSWORD', 'NAME'].filter(
-      (ending) => group !== 'redis' && all.has(prefix + ending),
-    );
-    const hasPassword = decisions.some((each) => each.set?.value === valueOf('password'));
-    const added = prefix === '' || (hasPassword && group !== 'redis') || beside.length > 0 ? [] : usual;
-    for (const ending of [...beside, ...added])
-      all.set(prefix + ending, {
-        name: prefix + ending,
-        source,
-        isForBuild: false,
-        set: { group, value: valueOf(rules.fieldOf(ending) ?? '') },
-      });
+    typeof meaning === 'object' &&
+    'switchTo' in meaning &&
+    (written === undefined || FOR_DEVELOPMENT.test(written)) &&
+    written !== meaning.switchTo
+  ) {
+    if (meaning.switchTo !== 'False') return set('production', meaning.switchTo);
+    // Some code takes any text for true, so DEBUG is set only if it would be on or lacking otherwise.
+    const isNeeded = isRequired === true || FOR_DEVELOPMENT.test(fallback ?? '');
+    return isNeeded
+      ? set('production', /^\d$/.test(fallback ?? sample) ? '0' : 'False')
+      : { lack: written === undefined ? undefined : 'tool' };
   }
-  return [...all.values()];
+  const address = findAddress(variable, sample, written !== undefined, around);
+  if (address !== undefined) return set('address', address);
+
+  const isSecret =
+    (isSecretName(name) && !/^(?:true|false)$/i.test(sample)) ||
+    (!isOwn && /:\/\/[^/:]*:[^/@]+@[\w-]+\./.test(sample) && isRemote(name, written, around.hosts));
+  if (!isOwn && typeof meaning === 'object' && 'bytes' in meaning) return set('secret', meaning);
+  // Whoever can read the repository knows such a secret.
+  if (
+    !isOwn &&
+    isSecret &&
+    (written !== undefined ||
+      [example, fallback].some((text) => !rules.isPlaceholder(text ?? '') && isRequired !== false))
+  )
+    return { lack: 'missing' };
+  const lack = (why: Decision['lack']) => ({ lack: isRequired === true ? ('missing' as const) : why });
+  const value = follow(name, written ?? example ?? '', around);
+  if (value === undefined || (value === '' && follow(name, ownValueOf(variable) ?? '', around) === undefined))
+    return lack('unreachable');
+  if (written !== undefined) return set(isOwn ? 'own' : 'file', value);
+  if (rules.isPlaceholder(value) || isSecret)
+    return variable.value === ''
+      ? {}
+      : lack(example === undefined || ownValueOf(variable) !== undefined ? undefined : 'empty');
+  // An example is written for a developer's computer, or for its author's servers.
+  const isChoice = around.stores.some((each) => NAMES_STORE[each].test(value));
+  if (isChoice || value !== example || (isRequired === true && rules.findHost(name, value) === undefined))
+    return set('example', value);
+  return { ...set('options', value), ...lack(undefined) };
 }
 
-/** The first variable that says something about a name counts. With an example, `isMissing` says that the app needs that example. */
-export function decideValues(given: readonly Variable[], around: Surroundings): Decision[] {
-  const decisions = withLogins(merge(given).map((variable) => decide(variable, around)));
-  const hasFewGaps = decisions.filter(({ leftOut, isGap }) => isGap === true || leftOut === 'empty').length <= FEW_GAPS;
-  const familyOf = ({ name }: Decision): string => name.replace(/_.*/s, '');
-  const incomplete = new Set(
-    decisions.filter(({ leftOut }) => leftOut === 'empty' || leftOut === 'unreachable').map(familyOf),
-  );
-  return decisions.map(({ isGap, ...each }) => {
-    if (isGap === true && hasFewGaps) return { ...each, isMissing: true };
-    // S3_ENABLED=true would turn on a feature whose S3_BUCKET has no value.
-    const isOption =
-      each.set?.group === 'example' &&
-      each.isMissing !== true &&
-      incomplete.has(familyOf(each)) &&
-      (!hasFewGaps || each.name.includes('ENABLE'));
-    return isOption ? { ...each, isOption } : each;
-  });
+export function decideValues(variables: readonly Variable[], around: Surroundings): Decision[] {
+  const all = new Map(variables.map((each) => [each.name, each]));
+  return variables.map((variable) => ({ ...variable, ...decide(variable, all, around) }));
 }

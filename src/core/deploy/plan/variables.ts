@@ -1,14 +1,13 @@
 /** What the files of a folder say about configuration values. */
-import { parse, type ParseError } from 'jsonc-parser';
 import * as v from 'valibot';
 import { invalidInput } from '../../model/errors';
 import { parseEnvFile } from '../../parse/envFile';
-import type { Variables } from './interpolate';
-import type { Secret } from './plan';
+import { parseDocument } from '../code/documents';
+import type { Read } from '../code/reads';
+import type { Secret } from '../frameworks/framework';
+import { interpolate, UNSET, type Variables } from './interpolate';
 
-export interface Variable {
-  readonly name: string;
-  readonly source: string;
+export interface Variable extends Read {
   /** From a file that is meant to be shared, such as a Compose file. */
   readonly value?: string | undefined;
   /** From a file such as `.env`. It is sent only if the user agrees. */
@@ -17,35 +16,27 @@ export interface Variable {
   readonly example?: string | undefined;
   /** The value as far as it is known, as in `postgres://:@db/`. It only tells where the value points. */
   readonly shape?: string | undefined;
-  /** Absent: the file does not say. */
-  readonly isRequired?: boolean | undefined;
   readonly secret?: Secret | undefined;
   readonly isForBuild?: boolean;
-  /** The code takes it as false if it is not set, and perhaps takes any text as true. */
-  readonly isOffByDefault?: boolean | undefined;
-  /** The code splits it at spaces. */
-  readonly isSpaced?: boolean | undefined;
+  /** The app's code or its framework reads it. */
+  readonly isRead?: boolean;
 }
 
 export const EXAMPLE_FILE = /^(?:\.?env[.-](?:example|sample|template|dist)|\.?(?:example|sample)\.env)$/;
 const MAX_VALUES = 1000;
-const MAX_EXPANDED = 32_768;
 
-/** `${NAME}` is filled in from the lines above, and from `outer`. @throws ClusterError invalidInput */
-export function readValues(file: string, text: string, outer: Variables = new Map()): Map<string, string> {
-  const parsed = parseEnvFile(text);
+/**
+ * Compose fills in `$NAME` from the lines above and from `outer`. Without `outer`, the file is for a library such as dotenv, which
+ * leaves a lone dollar sign alone. @throws ClusterError invalidInput
+ */
+export function readValues(file: string, text: string, outer?: Variables): Map<string, string> {
+  const parsed = parseEnvFile(text, outer === undefined ? /\$(?!\{\w+(?:\}|:?-[^{}]*\}))/g : /\0/g);
   if ('problem' in parsed) throw invalidInput(`${file} can't be read. ${parsed.problem}`);
   if (parsed.values.size > MAX_VALUES) throw invalidInput(`${file} has more than ${MAX_VALUES} values.`);
-  const values = new Map<string, string>();
-  for (const [name, value] of parsed.values) {
-    let length = 0;
-    const fill = (whole: string, other: string, fallback?: string): string => {
-      const part = values.get(other) ?? outer.get(other) ?? fallback ?? whole;
-      length += part.length;
-      if (length > MAX_EXPANDED) throw invalidInput(`A value in ${file} has more than ${MAX_EXPANDED} characters.`);
-      return part;
-    };
-    values.set(name, value.replaceAll('\0', '').replaceAll(/\$\{(\w+)(?::?-([^${}]*)|)\}/g, fill));
+  const [values, known] = [new Map<string, string>(), new Map(outer)];
+  for (const [name, template] of parsed.values) {
+    values.set(name, interpolate(template, known).replaceAll(UNSET, outer === undefined ? '$${$2}' : ''));
+    known.set(name, values.get(name) ?? '');
   }
   return values;
 }
@@ -91,20 +82,9 @@ const AppJson = v.object({
   ),
 });
 
-/** With comments and trailing commas, as for scheduled jobs. Undefined: it is invalid, or nested too deeply. */
-function parseLoosely(text: string): unknown {
-  const errors: ParseError[] = [];
-  try {
-    const value: unknown = parse(text, errors, { allowTrailingComma: true });
-    return errors.length === 0 ? value : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
 /** Heroku's manifest. @throws ClusterError invalidInput */
 export function readAppJson(source: string, text: string) {
-  const parsed = v.safeParse(AppJson, text.trim() === '' ? {} : parseLoosely(text));
+  const parsed = v.safeParse(AppJson, text.trim() === '' ? {} : parseDocument('app.json', text));
   if (!parsed.success) {
     const where = v.getDotPath(parsed.issues[0]);
     throw invalidInput(`${source} ${where === null ? 'is not a valid JSON object' : `has an invalid "${where}"`}.`);
@@ -116,7 +96,7 @@ export function readAppJson(source: string, text: string) {
     variables: Object.entries(env).map(([name, given]): Variable => {
       if (typeof given === 'string') return { name, source, value: given };
       const secret = given.generator === 'secret' ? ({ bytes: 32, encoding: 'hex' } as const) : undefined;
-      return { name, source, value: given.value, isRequired: given.required, secret };
+      return { name, source, value: given.value, isRequired: given.required && given.value === undefined, secret };
     }),
   };
 }

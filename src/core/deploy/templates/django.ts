@@ -1,5 +1,6 @@
 import path from 'node:path';
-import type { Project } from './project';
+import type { Project } from '../code/project';
+import { findPythonReads } from '../code/reads';
 
 export interface Django {
   /** The folder of manage.py. Empty at the top. */
@@ -19,9 +20,6 @@ export interface Django {
 }
 
 const MAX_SETTINGS_FILES = 20;
-/** `os.environ["A"]`, `os.getenv("A")`, `env.int("A", 1)`, `config("A", cast=bool)`: the reader, the name and the rest of the line. */
-const READ =
-  /\b(environ\[|environ\.get\(|getenv\(|(?:env|env\.\w+|config)\()\s*["']([A-Z][A-Z\d_]*)["'](?=(.{0,500}))/g;
 
 const settingsIn = (text: string): string | undefined =>
   /DJANGO_SETTINGS_MODULE["'],\s*["']([\w.]+)["']/.exec(text)?.[1];
@@ -56,18 +54,9 @@ export async function findDjango(project: Project, sources: ReadonlyMap<string, 
   };
 }
 
-/** The variables that Python code reads. `fallback` is the first word of a default. */
-export const findReads = (code: string) =>
-  [...code.matchAll(READ)].map(([, reader = '', name = '', rest = '']) => {
-    const hasDefault = /^\s*,(?!\s*cast=)|default=/.test(rest);
-    const isRequired = !hasDefault && (!reader.includes('get') || rest.startsWith(').')) && !/^\] ?= /.test(rest);
-    const fallback = hasDefault ? /(?:^, ?(?! |cast=|default=)|default=)["']?([^"',)]*)/.exec(rest)?.[1] : undefined;
-    return { name, hasDefault, isRequired, fallback, rest };
-  });
-
 /** Optional values stay unset, because they may turn on a service such as S3. */
 function placeholdersFor(settings: string): string[] {
-  const names = findReads(settings).flatMap(({ name, hasDefault, isRequired }) => {
+  const names = findPythonReads(settings).flatMap(({ name, hasDefault, isRequired }) => {
     const isNeeded = isRequired || (/SECRET_KEY|DATABASE_URL|PORT$/.test(name) && !hasDefault);
     // Settings often choose their storage of static files by DEBUG.
     return name.endsWith('DEBUG') || isNeeded ? [name] : [];

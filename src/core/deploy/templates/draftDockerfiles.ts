@@ -2,7 +2,9 @@ import type { FolderReader } from '../../ports/tools';
 import { go } from './go';
 import { ignoreList, isNeeded } from './ignoreList';
 import { node } from './node';
-import { isPlain, misfit, type Draft, type Misfit, type Project } from './project';
+import { misfit, type Misfit } from '../code/outputs';
+import { isPlain, openProject, type Project } from '../code/project';
+import { type Draft } from './project';
 import { python } from './python';
 import { BUILT_ROOTS, site, SITE_ROOTS } from './site';
 
@@ -14,6 +16,8 @@ export interface NewFiles extends Pick<Draft, 'kind' | 'dockerfile' | 'notes'> {
   readonly letIn: readonly string[];
 }
 
+/** Rack and Laravel are started by these, so a package.json beside them only builds their pages. */
+const OTHER_SERVERS = ['config.ru', 'artisan'];
 const MAX_FOLDERS = 100;
 /** How other hosts are told to serve a static site. */
 const SERVER_FILES = ['.htaccess', '_redirects', '_headers', 'netlify.toml', 'vercel.json', 'static.json'];
@@ -50,12 +54,6 @@ export async function explainNoDraft(folders: FolderReader, folder: string): Pro
   return (await recognize(await openProject(folders, folder))).find((one) => 'reason' in one)?.reason;
 }
 
-const openProject = async (folders: FolderReader, folder: string): Promise<Project> => ({
-  names: new Set(await folders.list(folder, '.')),
-  list: (name) => folders.list(folder, name).catch(() => []),
-  read: async (name) => ((await folders.readText(folder, name).catch(() => undefined)) ?? '').replace(/^\uFEFF/, ''),
-});
-
 async function recognize(project: Project): Promise<(Draft | Misfit)[]> {
   // Apps in other languages often have a package.json for their pages, so Node leads only if nothing else is listed.
   const isPython = ['requirements.txt', 'pyproject.toml', 'Pipfile'].some((name) => project.names.has(name));
@@ -64,7 +62,7 @@ async function recognize(project: Project): Promise<(Draft | Misfit)[]> {
   const drafts = found.filter((one) => 'dockerfile' in one);
   const servers = drafts.filter(({ isStatic }) => isStatic !== true);
   // The pages of an app don't work without its server.
-  if (servers.length > 0) return servers;
+  if (servers.length > 0 && !OTHER_SERVERS.some((name) => project.names.has(name))) return servers;
   const other = findOtherApp(project, await listPaths(project));
   if (other !== undefined) return [other];
   const generator = drafts.length > 0 ? undefined : await findGenerator(project);

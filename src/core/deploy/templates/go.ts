@@ -1,13 +1,12 @@
+import { isPlain, type Project } from '../code/project';
 import {
   command,
   findPort,
-  isPlain,
   listenNote,
   portLines,
   readWebCommand,
   shellCommand,
   textOf,
-  type Project,
   type Template,
 } from './project';
 

@@ -2,20 +2,12 @@ import path from 'node:path';
 import { PUBLIC_VALUE_LINES } from '../../model/buildValues';
 import { expandScripts, packagesOf, readManifest, type Manifest } from '../code/manifest';
 import { ENTRIES, findNodeApp } from './nodeApp';
-import type { BuiltSite } from './nodeFrameworks';
-import {
-  command,
-  findPort,
-  HEADER_BYTES,
-  isPlain,
-  listenNote,
-  misfit,
-  portLines,
-  shellCommand,
-  textOf,
-  type Project,
-  type Template,
-} from './project';
+import { listFiles, readCode } from '../code/code';
+import { recognize } from '../frameworks/frameworks';
+import { checkPlaceholders, orWithoutDatabase, placeholderLines } from './placeholders';
+import { misfit, type BuiltSite } from '../code/outputs';
+import { isPlain, type Project } from '../code/project';
+import { command, findPort, HEADER_BYTES, listenNote, portLines, shellCommand, textOf, type Template } from './project';
 import { BUILT_ROOTS } from './site';
 import { routesNote, serverLines } from './staticServer';
 import { chooseVersion, readPin, unmetVersionNote } from './versions';
@@ -50,12 +42,23 @@ export const node: Template = async (project) => {
   const version = fitting ?? chooseVersion(VERSIONS, range) ?? '24';
   const versionNotes = fitting === undefined ? [unmetVersionNote('Node', version)] : [];
   const manager = await findManager(project, manifest);
+  const code = await readCode(project, await listFiles(project), true);
+  const ask = recognize(code);
+  // A static site has nothing but its build, so a placeholder would be published.
+  const placeholders = 'outputs' in start ? [] : placeholderLines(code, ask);
+  const steps = ask('build').map(({ value }) => value);
+  const setup = steps.flatMap((step) => step.setup ?? []);
+  const fallback = placeholders.length === 0 ? undefined : steps.find((step) => step.withoutDatabase)?.withoutDatabase;
   const build = [
     `FROM node:${version}-slim AS build`,
+    ...setup,
     ...manager.setup,
     'WORKDIR /app',
+    ...placeholders,
     ...installLines(project, manifest, manager),
-    ...(hasBuild ? [...PUBLIC_VALUE_LINES, `RUN ${manager.name} run ${buildScript}`] : []),
+    ...steps.flatMap((step) => step.before ?? []),
+    ...(hasBuild ? [...PUBLIC_VALUE_LINES, ...orWithoutDatabase(`${manager.name} run ${buildScript}`, fallback)] : []),
+    ...(placeholders.length === 0 ? [] : checkPlaceholders),
   ];
   const ignored = ['.next', '.nuxt', '.output', '.svelte-kit'];
   if ('outputs' in start) {
@@ -82,6 +85,8 @@ export const node: Template = async (project) => {
   // Without npm between them, the app gets the signal to stop, and needs less memory.
   const isDirect = file !== undefined && manifest.scripts[`pre${start.script ?? ''}`] === undefined;
   const line = expandScripts(start.line, manifest);
+  const hasMigration =
+    ask('migration').length > 0 || Object.keys(manifest.scripts).some((name) => name.includes('migrat'));
   const envFile = /--env-file[= ]([\w.][\w./-]*)/.exec(line)?.[1];
   const dockerfile = textOf(
     ...build,
@@ -90,13 +95,15 @@ export const node: Template = async (project) => {
     hasBuild &&
       line.includes('.next/standalone') &&
       'RUN mkdir -p public && cp -r public .next/standalone/ && cp -r .next/static .next/standalone/.next/',
-    // Any other command may be a tool for development, such as tsx.
+    // Any other command may be a tool for development, such as tsx. So may the tool of the migration.
     isDirect &&
+      !hasMigration &&
       manager.name === 'npm' &&
       Object.keys(manifest.devDependencies).length > 0 &&
       'RUN npm prune --omit=dev',
     '',
     `FROM node:${version}-slim`,
+    ...setup,
     ...(new RegExp(`\\b${manager.name}\\b`).test(`${start.line} ${line} ${await project.read('Procfile')}`)
       ? manager.setup
       : []),
@@ -106,8 +113,7 @@ export const node: Template = async (project) => {
     'ENV NODE_ENV=production HOST=0.0.0.0 PATH=/app/node_modules/.bin:$PATH',
     `ENV NODE_OPTIONS=--max-http-header-size=${HEADER_BYTES}`,
     line.includes('.next/standalone') && 'ENV HOSTNAME=0.0.0.0',
-    // Without it, SvelteKit assumes HTTPS and refuses each form that is sent over HTTP.
-    '@sveltejs/kit' in packagesOf(manifest) && 'ENV PROTOCOL_HEADER=x-forwarded-proto',
+    ...steps.flatMap((step) => step.running ?? []),
     ...portLines(port),
     isDirect
       ? command('node', file)

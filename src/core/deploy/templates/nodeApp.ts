@@ -1,8 +1,10 @@
 /** Decides what a folder with a package.json is. */
 import path from 'node:path';
 import { expandScripts, packagesOf, readManifest, type Manifest } from '../code/manifest';
-import { findFramework, lacksStart, type NodeApp, type Server } from './nodeFrameworks';
-import { isPlain, misfit, PYTHON_COMMAND, readWebCommand, type Misfit, type Project } from './project';
+import { findFramework, lacksStart } from './nodeFrameworks';
+import { misfit, type Misfit, type NodeApp, type Server } from '../code/outputs';
+import { isPlain, type Project } from '../code/project';
+import { PYTHON_COMMAND, readWebCommand } from './project';
 
 export const ENTRIES = ['', 'src/', 'server/', 'backend/'].flatMap((folder) =>
   ['server', 'index', 'app', 'main'].flatMap((name) =>

@@ -1,56 +1,18 @@
 /** What the build of a JavaScript framework makes: a server, or static files. */
 import { expandScripts, optionOf, packagesOf, readConfig, type Manifest } from '../code/manifest';
-import { misfit, type Misfit, type Project } from './project';
-import type { Site } from './staticServer';
-
-export interface Server {
-  readonly line: string;
-  /** The script of package.json that has this line. */
-  readonly script?: string;
-}
-
-export interface BuiltSite extends Site {
-  /** Where the build may put the site, the likeliest first. */
-  readonly outputs: readonly (string | undefined)[];
-}
-
-export type NodeApp = Server | BuiltSite | Misfit;
-
-const pages = (...outputs: (string | undefined)[]): BuiltSite => ({ isSinglePage: false, outputs });
-const singlePage = (...outputs: (string | undefined)[]): BuiltSite => ({ isSinglePage: true, outputs });
-
-/** The path of `/docs/` or `https://example.com/docs`. */
-const toBase = (address = ''): string | undefined => /^(?:https?:\/\/[^/]+|)(\/\w[\w./-]*?)\/?$/.exec(address)?.[1];
+import { misfit, pages, singlePage, toBase, type Misfit, type NodeApp } from '../code/outputs';
+import type { Project } from '../code/project';
+import { next } from '../frameworks/next';
+import { svelteKit } from '../frameworks/svelteKit';
 
 type Framework = (project: Project, build: string, manifest: Manifest) => NodeApp | Promise<NodeApp>;
 
 /** By package. Frameworks come before the bundlers that they use. */
 const FRAMEWORKS: Readonly<Record<string, Framework>> = {
-  async next(project, build) {
-    const config = await readConfig(project, 'next');
-    if (optionOf(config, 'output') === 'export' || build.includes('next export'))
-      return { ...pages('out', optionOf(config, 'distDir')), base: toBase(optionOf(config, 'basePath')) };
-    return /["'`]export["'`]/.test(config)
-      ? misfit(
-          'a Next.js app that is exported only under a condition',
-          'Give output a fixed value, or add a Dockerfile.',
-        )
-      : { line: 'next start' };
-  },
+  next: next.output,
   nuxt: (_, build) =>
     /\bgenerate\b|--prerender/.test(build) ? singlePage('.output/public') : { line: 'node .output/server/index.mjs' },
-  async '@sveltejs/kit'(project, _, manifest) {
-    const config = (await readConfig(project, 'svelte')) + (await readConfig(project, 'vite'));
-    const adapter = /adapter-(\w+)/.exec(`${config} ${Object.keys(packagesOf(manifest)).join(' ')}`)?.[1];
-    if (adapter === 'node') return { line: `node ${optionOf(config, 'out') ?? 'build'}/index.js` };
-    if (adapter !== 'static')
-      return misfit(
-        'a SvelteKit app whose adapter builds for other hosts',
-        'Use @sveltejs/adapter-node or @sveltejs/adapter-static, then deploy again.',
-      );
-    const kind = /^(?:200|index)\.html$/.test(optionOf(config, 'fallback') ?? '') ? singlePage : pages;
-    return { ...kind(optionOf(config, 'pages'), 'build'), base: toBase(optionOf(config, 'base')) };
-  },
+  '@sveltejs/kit': svelteKit.output,
   async astro(project) {
     const config = await readConfig(project, 'astro');
     const output = optionOf(config, 'outDir') ?? 'dist';

@@ -1,12 +1,5 @@
-/** The files of a folder, by their paths with slashes. */
-export interface Project {
-  /** The names at its top. */
-  readonly names: ReadonlySet<string>;
-  /** Empty if there is no such folder. */
-  list(folder: string): Promise<readonly string[]>;
-  /** Empty if the file is missing, too large or can't be read. */
-  read(file: string): Promise<string>;
-}
+import type { Misfit } from '../code/outputs';
+import { parseProcfile, type Project } from '../code/project';
 
 /** A Dockerfile for a folder that has none. */
 export interface Draft {
@@ -23,21 +16,8 @@ export interface Draft {
   readonly notes: readonly string[];
 }
 
-/** A project that was recognized, but that no template fits. */
-export interface Misfit {
-  /** What it is and what to do, in whole sentences. */
-  readonly reason: string;
-}
-
-export const misfit = (kind: string, advice = 'Add a Dockerfile of your own.'): Misfit => ({
-  reason: `It is ${kind}. ${advice}`,
-});
-
 /** Undefined: the folder is not of this kind, or nothing in it says how the app starts. */
 export type Template = (project: Project) => Promise<Draft | Misfit | undefined>;
-
-/** Only such names from the folder get into a Dockerfile: they need no quotes. */
-export const isPlain = (name: string): boolean => /^\w[\w./-]*$/.test(name) && !name.includes('..');
 
 export const textOf = (...lines: readonly (string | false)[]): string =>
   `${lines.filter((line) => line !== false).join('\n')}\n`;
@@ -57,7 +37,7 @@ export const PYTHON_COMMAND = /\b(?:python3?|gunicorn|uvicorn|daphne|hypercorn|w
 export const HEADER_BYTES = 65_536;
 
 export const readWebCommand = async (project: Project): Promise<string | undefined> =>
-  /^web:[ \t]*(\S.*)$/m.exec(await project.read('Procfile'))?.[1]?.trim();
+  parseProcfile(await project.read('Procfile')).get('web') || undefined;
 
 /** `listen(3000)`, `ListenAndServe(":8080"`, `--port 80`, `port = process.env.PORT || 3000`. Not `DB_PORT`, nor `{ port: 5432 }`. */
 const PORTS = [

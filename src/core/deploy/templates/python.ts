@@ -1,18 +1,19 @@
+import { listFiles, readCode } from '../code/code';
+import { recognize } from '../frameworks/frameworks';
 import { findDjango, type Django } from './django';
 import { readManifest } from '../code/manifest';
+import { misfit } from '../code/outputs';
+import { isPlain, type Project } from '../code/project';
 import {
   command,
   findPort,
   HEADER_BYTES,
-  isPlain,
   listenNote,
-  misfit,
   portLines,
   PYTHON_COMMAND,
   readWebCommand,
   shellCommand,
   textOf,
-  type Project,
   type Template,
 } from './project';
 import { chooseVersion, readPin, unmetVersionNote } from './versions';
@@ -69,11 +70,13 @@ export const python: Template = async (project) => {
   const fitting = pinned?.startsWith('3.') === true ? pinned : chooseVersion(VERSIONS, pinned ?? range?.[1] ?? '');
   const version = fitting ?? '3.13';
   const listed = [pyproject, await project.read('requirements.txt'), await project.read('Pipfile')].join('\n');
+  const ask = recognize(await readCode(project, isListed ? [] : await listFiles(project), false));
+  const unlisted = ask('build').flatMap(({ value }) => value.packages ?? []);
   const dockerfile = textOf(
     `FROM python:${version}${NEEDS_COMPILER.test(listed) ? '' : '-slim'}`,
     'ENV PYTHONUNBUFFERED=1 PIP_NO_CACHE_DIR=1 PIP_DISABLE_PIP_VERSION_CHECK=1',
     'WORKDIR /app',
-    ...(await installLines(project, pyproject, version, start.server)),
+    ...(await installLines(project, pyproject, version, [start.server ?? [], unlisted].flat().join(' ') || undefined)),
     ...(start.steps ?? []),
     ...SERVER_SETTINGS,
     ...portLines(start.port ?? PORT),
@@ -91,7 +94,7 @@ export const python: Template = async (project) => {
         : [
             'The build script of `package.json` is not run. Run it first, and make sure that `.dockerignore` does not exclude its output.',
           ]),
-      ...(isListed ? [] : ['The folder has no `requirements.txt`. If the app imports packages, add one first.']),
+      ...(isListed ? [] : ['The folder has no `requirements.txt`. If the app imports more packages, add one first.']),
     ],
   };
 };

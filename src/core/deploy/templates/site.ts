@@ -1,4 +1,6 @@
-import { misfit, readWebCommand, textOf, type Draft, type Misfit, type Project } from './project';
+import { misfit, type Misfit } from '../code/outputs';
+import { type Project } from '../code/project';
+import { readWebCommand, textOf, type Draft } from './project';
 import { routesNote, serverLines } from './staticServer';
 
 /** Where builds put a site. */

@@ -1,11 +1,5 @@
+import type { Site } from '../code/outputs';
 import { portLines, shellCommand } from './project';
-
-export interface Site {
-  /** Whether the browser does the routing, so that a path without a file gets the app's page. */
-  readonly isSinglePage: boolean;
-  /** The path, such as `/docs`, below which the pages look for their files. */
-  readonly base?: string | undefined;
-}
 
 /** Types that nginx does not know. Browsers refuse a module or subtitles with another type. */
 const TYPES = [

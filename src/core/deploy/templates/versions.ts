@@ -1,4 +1,4 @@
-import type { Project } from './project';
+import type { Project } from '../code/project';
 
 /** A major version of Node, or a major and a minor one of Python. */
 type Version = readonly number[];

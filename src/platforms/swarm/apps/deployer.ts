@@ -4,7 +4,7 @@ import { SETTINGS_VERSION, type App, type NodeStatus, type Step } from '../../..
 import { asksForLogin, imageNameProblem, jobsIgnoredMessage } from '../../../protocol/rules';
 import { BuildFailure } from '../../../core/deploy/buildFailure';
 import { rotationOf } from '../../../core/deploy/deployNotes';
-import { neededImages, readStages } from '../../../core/deploy/stages';
+import { neededImages, readStages, withStage } from '../../../core/deploy/stages';
 import { upload } from '../../../core/apps/upload';
 import { refuse } from '../../../core/model/appRules';
 import { ClusterError } from '../../../core/model/errors';
@@ -39,6 +39,9 @@ const FRACTIONS: Readonly<Record<Step, number>> = {
   route: 0.85,
   undo: 0.85,
 };
+
+/** The agent's error has only the last lines of a build, which are often a stack trace. */
+const KEPT_LINES = 500;
 
 type SendDeploy = (node: NodeConnection, options: StreamOptions) => Promise<{ readonly version: number }>;
 
@@ -90,14 +93,17 @@ async function deployFolder(
 ): Promise<Released> {
   const { app, context, folders } = request;
   const { folder } = source;
-  const dockerfile = await folders.readText(folder, 'Dockerfile');
-  if (dockerfile === undefined || source.kind !== 'docker') {
-    const reason = dockerfile === undefined ? `${folder} has no Dockerfile. Add one` : 'Leave "way" out';
+  const text = await folders.readText(folder, 'Dockerfile');
+  if (text === undefined || source.kind !== 'docker') {
+    const reason = text === undefined ? `${folder} has no Dockerfile. Add one` : 'Leave "way" out';
     throw new ClusterError(`${reason}: Docker Swarm builds from a Dockerfile only.`, { code: 'invalidInput' });
   }
+  const dockerfile = withStage(text, source.stage);
   context.report('Reading the folder', 0.05);
   const place = source.dockerfile?.slice(0, source.dockerfile.lastIndexOf('/') + 1);
-  const prepared = await packFolder(folders, { folder, dockerfile, place }, run.signal, (text) => warn(request, text));
+  const prepared = await packFolder(folders, { folder, dockerfile, place }, run.signal, (warning) =>
+    warn(request, warning),
+  );
   const { packed, instructions, publicValues, appJson, uploads } = prepared;
   const input = { app, publicValues, appJson, uploads, port: source.port ?? prepared.port, counts: source.counts };
   const needed = neededImages(readStages(instructions));
@@ -114,7 +120,12 @@ async function deployFolder(
   const build =
     (logins: Login[]): SendDeploy =>
     (node, options) =>
-      runStream(node, 'deployArchive', { ...input, logins }, { ...options, archive: upload(node, packed, context) });
+      runStream(
+        node,
+        'deployArchive',
+        { ...input, logins },
+        { ...options, archive: upload(node, packed, context, source.stage && dockerfile) },
+      );
   return await withLogins(run, { images, findRefused }, context, (logins, onPulled) =>
     release(run, { ...request, prepared }, build(logins), onPulled),
   );
@@ -122,8 +133,10 @@ async function deployFolder(
 
 async function release(run: Run, request: Request, send: SendDeploy, onImage?: () => void): Promise<Released> {
   const { app, context, warnings, prepared } = request;
+  const printed: string[] = [];
   const onEvent = (event: Progress): void => {
     if (event.event === 'output') context.write(`${event.text}\n`);
+    if (event.event === 'output' && printed.push(event.text) > KEPT_LINES) printed.shift();
     if (event.event === 'warning') warn(request, event.text);
     // The upload is reported from here, with its size.
     if (event.event !== 'step' || event.step === 'upload') return;
@@ -138,12 +151,12 @@ async function release(run: Run, request: Request, send: SendDeploy, onImage?: (
       if (prepared !== undefined && old !== undefined) await offerUnlisted(old, prepared, context);
       return { old, ...(await runChange(run, onEvent, (options) => send(node, options))) };
     } catch (error) {
-      throw explain(error, app, node);
+      throw explain(error, app, node, printed);
     }
   });
   // The app is released, so neither a cancel nor a failure here ends the deploy.
   const scale = (await readApp(untilDestroyed(run), app).catch(() => undefined))?.scale ?? { web: 1 };
-  const hasOnlyWorkers = scale['web'] === undefined && Object.values(scale).some((count) => count > 0);
+  const hasOnlyWorkers = (scale['web'] ?? 0) === 0 && Object.values(scale).some((count) => count > 0);
   const rotation = rotationOf(scale['web'] ?? 0, old?.settings?.stickySessions === true, prepared?.stickyLibrary);
   return {
     release: version,
@@ -167,7 +180,7 @@ async function ensureApp(node: NodeConnection, app: string, signal: AbortSignal)
   return undefined;
 }
 
-function explain(error: unknown, app: string, node: NodeConnection): unknown {
+function explain(error: unknown, app: string, node: NodeConnection, printed: readonly string[]): unknown {
   if (ClusterError.is(error, 'sshClosed')) {
     const message = `The connection to ${node.endpoint.name} was lost during the deploy. Unless the deploy had already finished, ${app} keeps its last release. A release command that has already started will run to completion. Deploy again.`;
     return new ClusterError(message, { code: 'sshClosed', remedy: 'refresh', cause: error });
@@ -176,7 +189,9 @@ function explain(error: unknown, app: string, node: NodeConnection): unknown {
   const { lines } = error;
   const line = findFailedLine(lines);
   if (line === undefined) return error;
-  return Object.assign(new BuildFailure(explainBuild(lines, line), line, [], findBuildError(lines)), { lines });
+  return Object.assign(new BuildFailure(explainBuild([...printed, ...lines], line), line, [], findBuildError(lines)), {
+    lines,
+  });
 }
 
 /** What the extension checks about an app's build values before it sends a folder. */

@@ -4,12 +4,13 @@ import os from 'node:os';
 import path from 'node:path';
 import { it, type TestContext } from 'node:test';
 import { folderReader } from '../../../../src/adapters/folder/folderReader';
-import { findUploads } from '../../../../src/core/deploy/findUploads';
+import { readNeeds } from '../../../../src/core/deploy/plan/needs';
+import { findUploadFolder } from '../../../../src/core/deploy/plan/storeLines';
 import { packFolder } from '../../../../src/protocol/packFolder';
 
 const DOCKERFILE = 'FROM node:20\nWORKDIR /srv\nWORKDIR app\n';
 const { signal } = new AbortController();
-const RAILS = { 'config/environments/production.rb': '  config.active_storage.service = :local\n' };
+const RAILS = { 'bin/rails': '', 'config/environments/production.rb': '  config.active_storage.service = :local\n' };
 
 async function folderOf(t: TestContext, files: Record<string, string>): Promise<string> {
   const folder = await mkdtemp(path.join(os.tmpdir(), 'deis-uploads-'));
@@ -27,10 +28,10 @@ const CASES: [title: string, files: Record<string, string>, found?: { sign: stri
   ["a dependency's multer", { 'node_modules/a/package.json': '{"dependencies":{"multer":"2"}}' }],
   [
     'MEDIA_ROOT',
-    { 'shop/settings/base.py': 'MEDIA_ROOT = BASE_DIR / "media"\r\n' },
+    { 'manage.py': '', 'shop/settings/base.py': 'MEDIA_ROOT = BASE_DIR / "media"\r\n' },
     { sign: "Django's MEDIA_ROOT", path: '/srv/app/media' },
   ],
-  ['MEDIA_ROOT in a comment', { 'shop/settings.py': '# MEDIA_ROOT = "media"\n' }],
+  ['MEDIA_ROOT in a comment', { 'manage.py': '', 'shop/settings.py': '# MEDIA_ROOT = "media"\n' }],
   ['Active Storage', { ...RAILS, Gemfile: 'gem "pg"\n' }, { sign: "Active Storage's disk", path: '/srv/app/storage' }],
   ['Active Storage beside SQLite', { ...RAILS, Gemfile: 'gem "sqlite3", ">= 2.1"\n' }],
   ['a VOLUME', { Dockerfile: 'FROM a\nVOLUME ["/data/"]\n' }, { sign: 'a VOLUME', path: '/data' }],
@@ -39,8 +40,8 @@ const CASES: [title: string, files: Record<string, string>, found?: { sign: stri
 
 for (const [title, files, found] of CASES)
   it(`A deploy offers ${found === undefined ? 'no' : 'a'} shared folder for ${title}`, async (t) => {
-    const sent = { folders: folderReader, folder: await folderOf(t, files), names: Object.keys(files) };
-    const uploads = await findUploads(sent, files['Dockerfile'] ?? DOCKERFILE);
+    const dockerfile = { name: 'Dockerfile', text: files['Dockerfile'] ?? DOCKERFILE };
+    const uploads = findUploadFolder(await readNeeds(folderReader, await folderOf(t, files), dockerfile));
     assert.deepEqual([uploads?.sign, uploads?.path], [found?.sign, found?.path]);
   });
 

@@ -1,80 +1,17 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
-import os from 'node:os';
+import { symlink } from 'node:fs/promises';
 import path from 'node:path';
-import { describe, it, type TestContext } from 'node:test';
+import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { folderReader } from '../../../../src/adapters/folder/folderReader';
 import { describeOffer } from '../../../../src/agent/git/printPlan';
 import { interpolate } from '../../../../src/core/deploy/plan/interpolate';
-import { makePlan } from '../../../../src/core/deploy/plan/makePlan';
-import { readFacts } from '../../../../src/core/deploy/plan/parts';
-import {
-  chosenLines,
-  describeForProgram,
-  hostMark,
-  type ExistingApp,
-  type Situation,
-} from '../../../../src/core/deploy/plan/plan';
+import { chosenLines, describeForProgram, hostMark } from '../../../../src/core/deploy/plan/plan';
 import { DEFAULT_SETTINGS } from '../../../../src/core/model/appSettings';
 import { ClusterError } from '../../../../src/core/model/errors';
-
-type Files = Record<string, string>;
-
-const Dockerfile = 'FROM base\nWORKDIR /app\nCOPY . .\nEXPOSE 8000\nCMD ["serve"]\n';
-const BARE: ExistingApp = {
-  ...{ isReleased: false, hasDatabase: false, hasRedis: false, hasFolder: false },
-  ...{ configNames: [], settings: DEFAULT_SETTINGS },
-};
-const dependencies = (...names: string[]): Files => ({
-  'package.json': JSON.stringify({ dependencies: Object.fromEntries(names.map((name) => [name, '1'])) }),
-});
-const compose = (...services: string[]): Files => ({ 'compose.yaml': `services:\n  ${services.join('\n  ')}\n` });
-
-/** Beside the folder is a file that no plan may read. */
-async function folderOf(t: TestContext, files: Files): Promise<string> {
-  const home = await mkdtemp(path.join(os.tmpdir(), 'deis-plan-'));
-  t.after(() => rm(home, { recursive: true }));
-  const all = { '../outside/values': 'LEAKED=1', '../outside/Dockerfile': Dockerfile, ...files };
-  for (const [name, text] of Object.entries(all)) {
-    await mkdir(path.dirname(path.join(home, 'shop', name)), { recursive: true });
-    await writeFile(path.join(home, 'shop', name), text);
-  }
-  return path.join(home, 'shop');
-}
-
-async function planIn(folder: string, situation: Partial<Situation> = {}) {
-  const plan = makePlan(await readFacts(folderReader, folder), { app: 'shop', existing: new Map(), ...situation });
-  const texts = (notes: readonly { text: string }[]): string => notes.map(({ text }) => text).join('\n');
-  return {
-    plan,
-    chosen: texts(plan.lines.filter(({ isChosen }) => isChosen)),
-    leftOut: texts(plan.leftOut),
-    refusals: texts(plan.refusals),
-    values: Object.fromEntries(chosenLines(plan, 'values', 'envFile').flatMap(({ values }) => [...values])),
-    missing: describeForProgram(plan).missing,
-  };
-}
-const planOf = async (t: TestContext, files: Files, situation?: Partial<Situation>) =>
-  await planIn(await folderOf(t, { Dockerfile, ...files }), situation);
+import { BARE, compose, dependencies, Dockerfile, folderOf, planIn, planOf, type Files } from './plans';
 
 describe('A plan', () => {
   const PG = { 'requirements.txt': 'psycopg2' };
-  const MIGRATIONS: [Files, string][] = [
-    [{ ...PG, 'manage.py': '' }, 'python manage.py migrate --noinput'],
-    [{ ...PG, 'src/manage.py': '', Dockerfile: 'FROM a\nCOPY src .\n' }, 'python manage.py migrate --noinput'],
-    [{ ...PG, 'alembic.ini': '' }, 'alembic upgrade head'],
-    [{ 'prisma/schema.prisma': 'provider = "postgresql"', 'prisma/migrations/a': '' }, 'npx prisma migrate deploy'],
-    [{ ...dependencies('pg'), 'drizzle.config.ts': '', 'drizzle/meta/_journal.json': '' }, 'npx drizzle-kit migrate'],
-    [{ Gemfile: 'gem "pg"', 'bin/rails': '' }, 'bin/rails db:prepare'],
-    [{ artisan: '' }, 'php artisan migrate --force'],
-    [{ ...PG, 'manage.py': '', Procfile: 'release: mine\r\n' }, 'mine'],
-    [compose('web: { build: ., ports: [80] }', 'migrate: { build: ., command: [up, a b] }'), "up 'a b'"],
-  ];
-  for (const [files, command] of MIGRATIONS)
-    it(`proposes ${command} for ${Object.keys(files).join(', ')}`, async (t) => {
-      assert.ok((await planOf(t, files)).chosen.split('\n').includes(`Release command: ${command}`));
-    });
 
   for (const wait of [
     './wait-for-it.sh db:5432 -t 30 --',
@@ -85,10 +22,10 @@ describe('A plan', () => {
     it(`does not wait for a service that it replaces, as in ${wait}`, async (t) => {
       const web = `web: { build: ., ports: [80], depends_on: [db], command: 'sh -c "${wait} serve"' }`;
       const { chosen } = await planOf(t, compose(web, 'db: { image: postgres }'));
-      assert.match(chosen, /^3 web processes: sh -c "serve"$/m);
+      assert.match(chosen, /^3 web processes: sh -c 'serve'$/m);
     });
 
-  it('leaves out the services that build assets or prepare a .env file', async (t) => {
+  it('leaves out the services that build assets or do not migrate', async (t) => {
     const { chosen, leftOut } = await planOf(
       t,
       compose(
@@ -98,27 +35,47 @@ describe('A plan', () => {
       ),
     );
     assert.doesNotMatch(chosen, /tailwind|write-env/);
-    assert.match(leftOut, /css, because it runs in another stage.*setup, which prepares/s);
+    assert.match(leftOut, /css, because it runs in another stage/);
   });
 
   it("puts the app's host into a local domain, but not into that of its mail", async (t) => {
-    const environment = '{ CMD_DOMAIN: localhost, MAIL_DOMAIN: localhost }';
+    const environment = '{ DOMAIN: localhost, MAIL_DOMAIN: localhost }';
     const { values } = await planOf(t, compose(`web: { build: ., ports: [80], environment: ${environment} }`));
-    assert.deepEqual(values, { CMD_DOMAIN: hostMark('shop') });
+    assert.deepEqual(values, { DOMAIN: hostMark('shop') });
   });
 
   it("asks for Rails' master key only if the app reads its credentials", async (t) => {
-    const reading = (code: string) => planOf(t, { 'config/credentials.yml.enc': '', 'config/initializers/a.rb': code });
+    const reading = (code: string) =>
+      planOf(t, { 'bin/rails': '', 'config/credentials.yml.enc': '', 'config/initializers/a.rb': code });
     assert.deepEqual((await reading('key = Rails.application.credentials.jwt')).missing, ['RAILS_MASTER_KEY']);
     assert.deepEqual((await reading('# key = Rails.application.credentials.jwt')).missing, []);
+  });
+
+  it("finds the further databases in Rails' database.yml", async (t) => {
+    const find = async (...lines: string[]) => {
+      const { plan } = await planOf(t, {
+        Gemfile: 'gem "pg"',
+        'bin/rails': '',
+        'config/database.yml': lines.join('\r\n'),
+      });
+      return chosenLines(plan, 'database')[0]?.names;
+    };
+    const entry = (name: string, line = '<<: *base') => `  ${name}:\r\n    ${line}`;
+    const several = [entry('primary'), entry('cache'), '  # a comment', entry('copy', 'replica: true'), entry('queue')];
+    assert.deepEqual(await find('production:', ...several, 'test:', entry('other')), ['cache', 'queue']);
+    assert.deepEqual(await find('development:', ...several, 'production:', '  database: shop'), []);
   });
 
   it("finds Laravel's worker, and its storage in an image without WORKDIR", async (t) => {
     const { chosen } = await planOf(t, {
       Dockerfile: 'FROM base\nCOPY --chown=www . /var/www/html\n',
+      artisan: '',
       'composer.json': '{"require":{"laravel/framework":"1","laravel/horizon":"1"}}',
     });
-    assert.match(chosen, /Shared folder at \/var\/www\/html\/storage.*1 worker process: php artisan horizon/s);
+    assert.match(
+      chosen,
+      /Shared folder at \/var\/www\/html\/storage.*1 worker process: cd \/var\/www\/html && php artisan horizon/s,
+    );
   });
 
   it("reads Heroku's add-ons, values and formation", async (t) => {
@@ -139,11 +96,10 @@ describe('A plan', () => {
 
   it("generates the app's own secrets in their forms, and asks for those of other services", async (t) => {
     const example =
-      'APP_KEY=\nSECRET_KEY_BASE=\nJWT_SECRET=dev\n# openssl rand -base64 24\nSIGNING_KEY=\n\nSTRIPE_SECRET_KEY=sk_test_1\n# Optional\nSENTRY_DSN=\n\nPORT=3000\nNODE_ENV=development';
+      'SECRET_KEY_BASE=\nJWT_SECRET=dev\n# openssl rand -base64 24\nSIGNING_KEY=\n\nSTRIPE_SECRET_KEY=sk_test_1\n# Optional\nSENTRY_DSN=\n\nPORT=3000\nNODE_ENV=development';
     const { values, missing } = await planOf(t, { '.env.example': example });
     assert.deepEqual(values, {
       ...{
-        APP_KEY: { bytes: 32, encoding: 'base64', prefix: 'base64:' },
         SECRET_KEY_BASE: { bytes: 64, encoding: 'hex' },
       },
       ...{
@@ -160,6 +116,7 @@ describe('A plan', () => {
       'BASE = Path(__file__).parent.parent\nMEDIA_ROOT = os.path.join(BASE, "files")\nDEBUG = env("DEBUG", default=True)\nHOSTS = os.environ.get("ALLOWED_HOSTS", "").split(" ")\nA = os.environ["NEEDED"]\nif A:\n    B = os.environ["MAYBE"]';
     const { chosen, values, missing } = await planOf(t, {
       'shop/settings.py': settings,
+      'manage.py': '',
       'shop/celery.py': '',
       'requirements.txt': 'celery[redis]',
     });
@@ -194,7 +151,7 @@ describe('A plan', () => {
       JDBC: 'jdbc:postgresql://<d.host>:<d.port>/<d.name>',
       ConnectionStrings__Main: 'Host=<d.host>;Database=<d.name>;Username=<d.user>;Password=<d.password>;port=<d.port>',
       ...{ SQL_HOST: '<d.host>', SQL_USER: '<d.user>', DB_TYPE: 'postgres', QUEUE_DRIVER: 'redis' },
-      ...{ REDIS_HOST: '<r.host>', REDIS_PORT: '<r.port>', REDIS_PASSWORD: '<r.password>' },
+      REDIS_HOST: '<r.host>',
     });
   });
 
@@ -214,15 +171,16 @@ describe('A plan', () => {
     assert.deepEqual(agreed.values, { A: 'private-1', B: 'private-1', C: 'none', D: 'private-3' });
   });
 
-  it('adds the login that a file leaves to its defaults, takes the HTTP port, and leaves DEBUG unset if any text is true', async (t) => {
-    const { plan, values } = await planOf(t, {
+  it('names the login that a file leaves to its defaults, takes the HTTP port, and leaves DEBUG unset if any text is true', async (t) => {
+    const { plan, values, chosen } = await planOf(t, {
       ...compose(
         'web: { build: ., ports: ["2222:22", 3000], environment: [X_DBHOST=db, DEBUG=1] }',
         'db: { image: postgres }',
       ),
       ...{ Dockerfile: 'FROM a\nCMD ["a"]', 'settings.py': 'DEBUG = bool(os.environ.get("DEBUG", default=0))' },
     });
-    assert.deepEqual(Object.keys(values), ['X_DBHOST', 'X_DBUSER', 'X_DBPASS', 'X_DBNAME']);
+    assert.deepEqual(Object.keys(values), ['X_DBHOST']);
+    assert.match(chosen, /also needs .*database.user.*database.password.*database.name/);
     assert.match(JSON.stringify(chosenLines(plan, 'app')), /"port":3000/);
   });
 
@@ -234,7 +192,7 @@ describe('A plan', () => {
     assert.deepEqual(values, {});
   });
 
-  it('makes an app public that a page calls from the browser, and never replaces an unrelated app', async (t) => {
+  it('says that browsers do not reach a private app, and never replaces an unrelated app', async (t) => {
     const files = {
       ...compose(
         'site: { build: site, ports: [80], depends_on: [api], environment: { VITE_API: "http://localhost:81/v1" } }',
@@ -244,7 +202,7 @@ describe('A plan', () => {
     };
     const folder = await folderOf(t, files);
     const { chosen, values } = await planIn(folder);
-    assert.match(chosen, /^App shop, from site\/Dockerfile[^]*^App shop-api/m);
+    assert.match(chosen, /^App shop, from site\/Dockerfile[^]*^Private app shop-api.*only if you make it public/m);
     assert.deepEqual(values, { VITE_API: '\0address shop-api\0/v1' });
     const taken = await planIn(folder, { existing: new Map([['shop-api', { ...BARE, isReleased: true }]]) });
     assert.match(taken.refusals, /would replace the app shop-api/);
@@ -259,7 +217,7 @@ describe('A plan', () => {
   const REFUSED: [Files, RegExp][] = [
     [
       { ...compose('web: { build: . }', 'redis: { image: redis }'), 'app.py': "Redis(host='redis')" },
-      /connects to the host redis/,
+      /names the host of its Redis/,
     ],
     [dependencies('mysql2'), /uses mysql2/],
     [dependencies('better-sqlite3'), /uses SQLite/],
@@ -268,7 +226,10 @@ describe('A plan', () => {
     [compose('web: { build: ., volumes: ["data:/data"] }'), /keeps data in \/data/],
     [compose('web: { build: ., privileged: true }'), /"privileged"/],
     [
-      compose('web: { build: ., ports: [80] }', 'run: { image: a/run, environment: { U: "http://web:81" } }'),
+      compose(
+        'web: { build: ., ports: [80] }',
+        'run: { build: ., command: work, environment: { U: "http://web:81" } }',
+      ),
       /second port/,
     ],
   ];

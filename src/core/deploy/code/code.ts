@@ -1,0 +1,107 @@
+/** The files of an app that say what it needs. They are read once, so that the rules about them do no I/O. */
+import { listPackages, MANIFEST, namesInRequirement, type Package } from './packages';
+import { parseDocument, entriesOf, valuesAt } from './documents';
+import type { Project } from './project';
+
+export interface Code {
+  /** Files and folders. */
+  readonly files: readonly string[];
+  /** Source code has lost its comments, but each line keeps its number. */
+  readonly texts: ReadonlyMap<string, string>;
+  readonly packages: readonly Package[];
+  /** Of the package.json at the top. */
+  readonly scripts: Readonly<Record<string, string>>;
+}
+
+export interface Sign {
+  /** Follows "The app uses". */
+  readonly sign: string;
+  /** The file that shows it. */
+  readonly source: string;
+}
+
+const SOURCE = /\.(?:py|[cm]?[jt]sx?|go|exs)$/;
+/** The files that an app loads when it starts, and in which it usually reads its configuration. */
+export const CONFIGURATION =
+  /(?:^|\/)(?:(?:settings|config)\/(?:base|common|prod|production|\w+\.config)|settings|config|configuration|env|app|app\.module|main|server|index|db|database|data-source|runtime|worker|celery|knexfile|__init__|(?:auth|jwt|token)[\w.-]{0,20})\.(?:py|[cm]?[jt]s|go|exs)$|\.prisma$|^config\/(?:database\.yml|cable\.yml|routes\.rb|(?:initializers\/\w+|environments\/production)\.rb)$|^bootstrap\/app\.php$|(?:^|\/)(?:drizzle|prisma\d?)\.config\.\w+$|\/Media\.ts$|\.sh$|entrypoint$/;
+const NOT_THE_APP =
+  /\.|^(?:node_modules|site-packages|vendor|venv|tests?|__tests__|spec|e2e|docs?|examples?|dist|build|target|tmp|public|static|assets|locales?|templates|components|fixtures|generated)$/;
+const NOT_FOR_PRODUCTION =
+  /\.(?:test|spec|d)\.\w+$|_test\.go$|(?:^|\/)(?:test\w*|conftest|dev|development|local)\.(?:py|exs)$/;
+const LIMITS = { folders: 300, depth: 5, sources: 500, characters: 8_000_000 } as const;
+
+/** The paths near the top. A folder with a Dockerfile of its own is another app, unless it is `place`. */
+export async function listFiles(project: Project, place = ''): Promise<string[]> {
+  const names: string[] = [];
+  const waiting = [''];
+  for (const parent of waiting) {
+    const inside = await project.list(parent);
+    if (!place.startsWith(parent) && inside.includes('Dockerfile')) continue;
+    for (const name of inside) {
+      names.push(parent + name);
+      const isOpened = !NOT_THE_APP.test(name) && parent.split('/').length <= LIMITS.depth;
+      if (isOpened && waiting.length < LIMITS.folders) waiting.push(`${parent}${name}/`);
+    }
+  }
+  return names;
+}
+
+function withoutComments(file: string, text: string): string {
+  if (/\.(?:json|toml)$|Pipfile$/.test(file)) return text;
+  if (file.endsWith('go.mod')) return text.replaceAll(/^.*\/\/ indirect|\/\/.*/gm, '');
+  const comments = /\.(?:[cm]?[jt]sx?|go|php|prisma|gradle|kts)$/.test(file)
+    ? /(?<=^|\s)\/\/.*|^[ \t]{0,80}\/\*[^]*?(?:\*\/|$(?![^]))/gm
+    : /(?<=^|\s)#.*|^[ \t]{0,80}"""[^]*?(?:"""|$(?![^]))/gm;
+  return text.replaceAll(comments, (comment) => comment.replaceAll(/.+/g, ''));
+}
+
+/** `isWhole`: also the source files that are no configuration. */
+export async function readCode(project: Project, all: readonly string[], isWhole: boolean): Promise<Code> {
+  const files = all.filter((name) => !/(?:^|\/)(?:node_modules|site-packages|vendor)\//.test(name));
+  const wanted = [MANIFEST, CONFIGURATION, ...(isWhole ? [SOURCE] : [])].flatMap((kind) =>
+    files.filter((name) => kind.test(name) && !NOT_FOR_PRODUCTION.test(name)),
+  );
+  const texts = new Map<string, string>();
+  let characters = 0;
+  for (const file of [...new Set(wanted)].slice(0, LIMITS.sources)) {
+    const text = characters > LIMITS.characters ? '' : await project.read(file);
+    characters += text.length;
+    texts.set(file, withoutComments(file, text.replaceAll('\r\n', '\n')));
+  }
+  const installed = (await project.read('Dockerfile')).match(/\bpip3? install [^\n&;]*/g) ?? [];
+  const scripts = valuesAt(parseDocument('package.json', texts.get('package.json') ?? ''), 'scripts').flatMap(
+    entriesOf,
+  );
+  return {
+    files,
+    texts,
+    scripts: Object.fromEntries(scripts.map(([name, line]) => [name, String(line)])),
+    packages: [
+      ...[...texts].flatMap(([file, text]) => (MANIFEST.test(file) ? listPackages(file, text) : [])),
+      ...installed
+        .flatMap((line) => line.split(' ').flatMap(namesInRequirement))
+        .map((name) => ({ name, source: 'Dockerfile', isForDevelopment: false })),
+    ],
+  };
+}
+
+/** `names` have spaces between them. */
+export function findPackage(
+  { packages }: Code,
+  names: string,
+  alsoForDevelopment = false,
+): (Package & Sign) | undefined {
+  const wanted = new Set(names.split(' '));
+  const found = packages.find(
+    ({ name, isForDevelopment }) => wanted.has(name) && (alsoForDevelopment || !isForDevelopment),
+  );
+  return found && { ...found, sign: found.name };
+}
+
+/** The first match in each such file. `sign` is the pattern's first group, and `place` is the file with the line. */
+export const findText = ({ texts }: Code, files: RegExp, pattern: RegExp): (Sign & { readonly place: string })[] =>
+  [...texts].flatMap(([source, text]) => {
+    const found = files.test(source) ? pattern.exec(text) : null;
+    if (found === null) return [];
+    return { sign: found[1] ?? '', source, place: `${source}:${text.slice(0, found.index).split('\n').length}` };
+  });

@@ -1,0 +1,28 @@
+import type { FolderReader } from '../../ports/tools';
+
+/** The files of a folder, by their paths with slashes. */
+export interface Project {
+  /** The names at its top. */
+  readonly names: ReadonlySet<string>;
+  /** Empty if there is no such folder. */
+  list(folder: string): Promise<readonly string[]>;
+  /** Empty if the file is missing, too large or can't be read. */
+  read(file: string): Promise<string>;
+}
+
+export const openProject = async (folders: FolderReader, folder: string): Promise<Project> => ({
+  names: new Set(await folders.list(folder, '.')),
+  list: (name) => folders.list(folder, name).catch(() => []),
+  read: async (name) => ((await folders.readText(folder, name).catch(() => undefined)) ?? '').replace(/^\uFEFF/, ''),
+});
+
+/** Only such names from the folder get into a Dockerfile or a command: they need no quotes. */
+export const isPlain = (name: string): boolean => /^\w[\w./-]*$/.test(name) && !name.includes('..');
+
+/** The commands by process type. The agent refuses the lines that this skips. */
+export const parseProcfile = (text: string): Map<string, string> =>
+  new Map(
+    [...text.matchAll(/^[ \t]*([\w-]+)[ \t]*:(.*)/gm)]
+      .slice(0, 100)
+      .map(([, type = '', line = '']) => [type, line.trim()]),
+  );

@@ -1,0 +1,80 @@
+/** The configuration values that code reads. */
+import { CONFIGURATION, type Code } from './code';
+
+export interface Read {
+  readonly name: string;
+  readonly source: string;
+  /** What the code takes if the value is not set. */
+  readonly fallback?: string | undefined;
+  readonly isRequired?: boolean | undefined;
+  /** The code splits it at spaces. */
+  readonly isSpaced?: boolean | undefined;
+}
+
+const NAME = String.raw`([A-Z][A-Z\d_]{2,80})\b`;
+const MAX_READS = 1000;
+
+/** `os.environ["A"]`, `os.getenv("A")`, `env.int("A", 1)`, `config("A", cast=bool)`: the reader, the name and the rest of the line. */
+const IN_PYTHON =
+  /\b(environ\[|environ\.get\(|getenv\(|(?:env|env\.\w+|config)\()\s*["']([A-Z][A-Z\d_]*)["'](?=(.{0,500}))/g;
+/** The name and its default. Vite fills in `import.meta.env` when it builds. */
+const IN_OTHERS = new RegExp(
+  String.raw`(?:(?<!meta\.)\benv\.|\b(?:env|ENV|Getenv|LookupEnv|get_env|ENV\.fetch|get(?:OrThrow|)(?:<\w+>|))[[(]["'])${NAME}(?:["'][\])]|)(?: (?:\|\||\?\?) ["']([^"'\n]{0,200})["']|)`,
+  'g',
+);
+/** A field of zod or Joi, a check that throws, and Nest's getOrThrow. */
+const REQUIRED = [
+  String.raw`^[ \t]{0,40}${NAME}: (?:z\.(?![^,]{0,300}(?:optional|default|nullish|catch))|Joi\.[^,]{0,300}required)`,
+  String.raw`^if \(!(?:process\.|)env\.${NAME}\)\s{1,20}\{?\s{0,20}throw`,
+  String.raw`getOrThrow(?:<\w+>|)\(["']${NAME}`,
+].map((source) => new RegExp(source, 'gm'));
+
+/** `fallback` is the first word of a default. */
+export const findPythonReads = (code: string) =>
+  [...code.matchAll(IN_PYTHON)].map(([, reader = '', name = '', rest = '']) => {
+    const hasDefault = /^\s*,(?!\s*cast=)|default=/.test(rest);
+    const isRequired = !hasDefault && (!reader.includes('get') || rest.startsWith(').')) && !/^\] ?= /.test(rest);
+    const fallback = hasDefault ? /(?:^, ?(?! |cast=|default=)|default=)["']?([^"',)]*)/.exec(rest)?.[1] : undefined;
+    return { name, hasDefault, isRequired, fallback, rest };
+  });
+
+/** The fields of Pydantic's settings are named like their variables. */
+function inSettingsClass(source: string, text: string): Read[] {
+  const body = /^class \w+\((?:\w+\.|)BaseSettings\):\n((?:[ \t].*\n|\n)*)/m.exec(`${text}\n`)?.[1] ?? '';
+  const prefix = /env_prefix ?= ?["'](\w+)/.exec(body)?.[1] ?? '';
+  return [...body.matchAll(/^ {4}([a-z]\w*): ([^=\n]{1,100}?)(?: = ["']?([^"'\n]*).*|)$/gim)].map(
+    ([, field = '', type = '', fallback]) => ({
+      ...{ name: (prefix + field).toUpperCase(), source, fallback },
+      isRequired: (fallback === undefined && !/None|Optional|[[(]/.test(type)) || undefined,
+    }),
+  );
+}
+
+function inPython(source: string, text: string): Read[] {
+  // An indented line may be under a condition, and django-environ takes defaults as in `DEBUG=(bool, False)`.
+  const always = new Set(findPythonReads(text.replaceAll(/^[ \t].*|^.{0,200} if .*/gm, '')).map(({ name }) => name));
+  const withScheme = new Set(text.match(/\b\w+(?==\()/g));
+  const reads = findPythonReads(text).map(({ name, isRequired, fallback, rest }) => ({
+    ...{ name, source, fallback, isSpaced: /\.split\((?:["'] ["']|)\)/.test(rest) || undefined },
+    isRequired: (isRequired && always.has(name) && !withScheme.has(name)) || undefined,
+  }));
+  const readsUrl = /\bdj_database_url\.config\(|\benv\.db(?:_url|)\((?!["'])/.test(text);
+  return [...reads, ...inSettingsClass(source, text), ...(readsUrl ? [{ name: 'DATABASE_URL', source }] : [])];
+}
+
+function inFile(source: string, text: string): Read[] {
+  const all = (pattern: RegExp): Read[] =>
+    [...text.matchAll(pattern)].map(([, name = '', fallback]) => ({ name, source, fallback }));
+  if (/\.sh$|entrypoint$/.test(source))
+    return source.includes('entrypoint') ? all(new RegExp(String.raw`\$\{?${NAME}`, 'g')) : [];
+  if (source.endsWith('.py')) return inPython(source, text);
+  return [...REQUIRED.flatMap(all).map((each) => ({ ...each, isRequired: true })), ...all(IN_OTHERS)];
+}
+
+/** Another file than the configuration may never be loaded, so it requires nothing. */
+export const findReads = ({ texts }: Code): Read[] =>
+  [...texts].flatMap(([source, text]) =>
+    inFile(source, text)
+      .slice(0, MAX_READS)
+      .map((read) => (CONFIGURATION.test(source) ? read : { ...read, isRequired: undefined })),
+  );

@@ -1,0 +1,100 @@
+import path from 'node:path';
+import { findPackage, findText } from '../code/code';
+import { KEY, type Found, type Framework, type Note } from './framework';
+
+const SETTINGS = /(?:^|\/)settings(?:\/\w+|)\.py$/;
+const MAX_STEPS = 5;
+
+/** The line that gives a setting this literal value, unless another line or Heroku's helper may change it. */
+function findLiteral(code: Found, name: string, value: string, text: string): Note[] {
+  const all = [...code.texts].flatMap(([file, content]) => (SETTINGS.test(file) ? content : [])).join('\n');
+  const changes = all.match(
+    new RegExp(String.raw`^[ \t]*${name}(?: ?[+:]?=|\[|\.)|django_(?:on_|)heroku\.settings`, 'gm'),
+  );
+  const lines = changes?.length === 1 ? findText(code, SETTINGS, new RegExp(`^${name} ?= ?${value}`, 'm')) : [];
+  return lines.map(({ place }) => ({ text, source: place }));
+}
+
+const findSqlite = (code: Found): Note[] =>
+  findLiteral(
+    code,
+    'DATABASES',
+    String.raw`\{\s*["']default["']: ?\{\s*["']ENGINE["']: ?["']django\.db\.backends\.sqlite3`,
+    'The settings use SQLite, so each process would have its own file, and lose it at every deploy. Write "import dj_database_url" and DATABASES = {"default": dj_database_url.config()}, and list the packages dj-database-url and psycopg2-binary.',
+  );
+
+/** Follows the usual ways to write a path, such as `BASE_DIR / "media"` with `BASE_DIR = Path(__file__).parent.parent`. */
+function findPath(file: string, settings: string, name: string, steps = 0): string | undefined {
+  const expression = new RegExp(`^${name} ?= ?(.{1,300})`, 'm').exec(settings)?.[1];
+  if (expression === undefined || steps > MAX_STEPS) return undefined;
+  // A name in capitals is that of an environment variable.
+  const parts = [...expression.matchAll(/["'](?![A-Z_]+["'])([\w./-]+)["']/g)].map(([, part = '']) => part);
+  const code = expression.replaceAll(/["'][^"']*["']/g, '');
+  const other = /\b[A-Z][A-Z_]+\b/.exec(code)?.[0];
+  const base = code.includes('__file__') ? file : other === undefined ? '' : findPath(file, settings, other, steps + 1);
+  if (base === undefined || (base === '' && parts.length === 0)) return undefined;
+  const ups = (code.match(/\.parent\b|dirname\(/g)?.length ?? 0) + Number(/parents\[(\d)\]/.exec(code)?.[1] ?? -1) + 1;
+  return path.posix.join(base, '../'.repeat(ups), ...parts);
+}
+
+const findProduction = ({ files, root }: Found): string | undefined =>
+  files
+    .find((file) => /^\w+\/settings\/prod(?:uction|)\.py$/.test(file.slice(root.length)))
+    ?.slice(root.length, -'.py'.length);
+
+const findPostgres = (code: Found) => findText(code, SETTINGS, /backends\.postgresql|dj_database_url|\benv\.db/)[0];
+
+export const django: Framework = {
+  sign: /^(?:[\w-]+\/){0,2}manage\.py$/,
+  values(code) {
+    const production = findProduction(code)?.replaceAll('/', '.');
+    return {
+      ...{ DJANGO_SECRET_KEY: KEY, DJANGO_DEBUG: { switchTo: 'False' } },
+      ...{ DJANGO_ALLOWED_HOSTS: 'hosts', CSRF_TRUSTED_ORIGINS: 'address', DJANGO_CSRF_TRUSTED_ORIGINS: 'address' },
+      ...(production !== undefined && { DJANGO_SETTINGS_MODULE: { switchTo: production } }),
+    };
+  },
+  reads: (code) => (findProduction(code) === undefined ? [] : ['DJANGO_SETTINGS_MODULE']),
+  // Its client has to be installed, which a written Dockerfile does if the project lists no packages.
+  store: (code) =>
+    code.packages.every(({ source }) => source === 'Dockerfile') && findPostgres(code) !== undefined
+      ? { kind: 'postgres', sign: 'Django', source: code.source }
+      : findText(code, SETTINGS, /backends\.(sqlite3)/).map((found) => ({ ...found, kind: 'sqlite' as const }))[0],
+  migration: (code) =>
+    findText(code, /manage\.py$/, /\bflask/i).length > 0 || findPackage(code, 'flask') !== undefined
+      ? undefined
+      : {
+          command: 'python manage.py migrate --noinput',
+          root: code.root,
+          files: ['manage.py'],
+          tool: { python: 'django' },
+        },
+  uploads: (code) =>
+    findText(code, SETTINGS, /^MEDIA_ROOT ?=/m).map(({ source }) => ({
+      ...{ sign: "Django's MEDIA_ROOT", source },
+      path: findPath(source, code.texts.get(source) ?? '', 'MEDIA_ROOT') ?? `${code.root}media`,
+    }))[0],
+  edits: (code) => [
+    ...findLiteral(
+      code,
+      'DEBUG',
+      'True *$',
+      'DEBUG is on, so each error would show visitors your code and settings. Write DEBUG = False.',
+    ),
+    ...findLiteral(
+      code,
+      'ALLOWED_HOSTS',
+      String.raw`\[(?:\s|,|["'](?:localhost|[\d.]+)["'])*\] *$`,
+      `ALLOWED_HOSTS lacks the app's name, so Django would refuse every request. Write "import os" and ALLOWED_HOSTS = os.environ["ALLOWED_HOSTS"].split(",").`,
+    ),
+    ...findSqlite(code),
+  ],
+  advice: (code) =>
+    findLiteral(
+      code,
+      'SECRET_KEY',
+      `["']`,
+      'A new SECRET_KEY. Whoever can read this line can forge logins. Write SECRET_KEY = os.environ["SECRET_KEY"], and the plan generates one',
+    ),
+  build: (code) => ({ packages: ['django', ...(findPostgres(code) ? ['dj-database-url', 'psycopg2-binary'] : [])] }),
+};

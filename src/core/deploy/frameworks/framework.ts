@@ -1,0 +1,93 @@
+import type { Code, Sign } from '../code/code';
+import type { Manifest } from '../code/manifest';
+import type { NodeApp } from '../code/outputs';
+import type { Project } from '../code/project';
+
+/** How to generate a secret. */
+export interface Secret {
+  readonly bytes: number;
+  readonly encoding: 'hex' | 'base64' | 'fernet';
+  readonly prefix?: string;
+  /** It is a list of this many, with commas between them. */
+  readonly count?: number;
+}
+
+export const KEY: Secret = { bytes: 32, encoding: 'hex' };
+
+/** What a value is in production. `address` is the app's URL, `host` its name, and `hosts` a list of all its names. */
+export type Meaning = Secret | 'address' | 'host' | 'hosts' | { readonly switchTo: string };
+
+/** Its text never contains a configuration value. */
+export interface Note {
+  readonly text: string;
+  /** The file that says so. Empty if none does. */
+  readonly source: string;
+}
+
+export interface Command {
+  readonly command: string;
+  /** The folder in which it runs, empty or with a slash at its end. */
+  readonly root?: string;
+  /** What the image must have in that folder. The first is the reason for the command. */
+  readonly files: readonly [string, ...string[]];
+  /** The build makes the program from these files, so the image need not have them. */
+  readonly isBuilt?: boolean;
+  /** The package that has its program. */
+  readonly tool?: { readonly npm: string } | { readonly python: string };
+  /** Why it may not work, even with all of that. */
+  readonly doubt?: string | false;
+}
+
+export interface Found extends Code {
+  /** The file by which the framework was recognized. */
+  readonly source: string;
+  /** Its folder, empty or with a slash at its end. */
+  readonly root: string;
+  readonly dockerfile: string;
+}
+
+/** A field may depend on the project. */
+type Field<T> = T | ((code: Found) => T | undefined);
+
+export interface Knowledge {
+  /** By their exact names. */
+  readonly values: Readonly<Record<string, Meaning>>;
+  /** The values that it reads itself, so they are set although no file names them. */
+  readonly reads: readonly string[];
+  /** The user has to supply these. */
+  readonly requires: readonly string[];
+  /** The data store that it is set up for. */
+  readonly store: Sign & { readonly kind: 'postgres' | 'sqlite' | 'other' };
+  /** Set if the app gets a database. */
+  readonly databaseValues: Readonly<Record<string, string>>;
+  readonly furtherDatabases: readonly string[];
+  readonly migration: Command;
+  readonly worker: Command;
+  /** `path` is absolute, or starts at the top of the folder. */
+  readonly uploads: Sign & { readonly path: string };
+  readonly health: string;
+  /** The lines that the user has to edit before the app can run. */
+  readonly edits: readonly Note[];
+  /** What the app runs without, but should not. */
+  readonly advice: readonly Note[];
+  /** For a written Dockerfile. */
+  readonly build: {
+    /** Lines before the packages are installed, in each stage. */
+    readonly setup?: readonly string[];
+    /** Lines before the build script. */
+    readonly before?: readonly string[];
+    /** What builds the app if its build script asks the database. */
+    readonly withoutDatabase?: string;
+    /** Lines of the last stage. */
+    readonly running?: readonly string[];
+    /** For a project that lists no packages. */
+    readonly packages?: readonly string[];
+  };
+}
+
+export type Framework = { readonly [Key in keyof Knowledge]?: Field<Knowledge[Key]> } & {
+  /** It is recognized by one of these packages, with spaces between them, or by such a file. */
+  readonly sign: string | RegExp;
+  /** What its build script makes. */
+  readonly output?: (project: Project, build: string, manifest: Manifest) => Promise<NodeApp>;
+};

@@ -1,0 +1,33 @@
+import { findPackage, findText } from '../code/code';
+import type { Framework } from './framework';
+
+export const laravel: Framework = {
+  sign: /^artisan$/,
+  values: {
+    APP_KEY: { bytes: 32, encoding: 'base64', prefix: 'base64:' },
+    APP_ENV: { switchTo: 'production' },
+    APP_DEBUG: { switchTo: 'false' },
+    LOG_CHANNEL: { switchTo: 'stderr' },
+  },
+  reads: [
+    'APP_KEY',
+    'APP_URL',
+    'APP_ENV',
+    'LOG_CHANNEL',
+    'DB_HOST',
+    'DB_PORT',
+    'DB_DATABASE',
+    'DB_USERNAME',
+    'DB_PASSWORD',
+  ],
+  // A value chooses its database, but the image needs the driver.
+  store: ({ dockerfile, source }) =>
+    /pdo[_-]mysql|php[\d.]*-mysql|^FROM php:/im.test(dockerfile) && !dockerfile.includes('pgsql')
+      ? { kind: 'other', sign: 'an image without the extension pdo_pgsql', source: 'Dockerfile' }
+      : { kind: 'postgres', sign: 'Laravel', source },
+  databaseValues: { DB_CONNECTION: 'pgsql' },
+  migration: { command: 'php artisan migrate --force', files: ['artisan'] },
+  worker: (code) => findPackage(code, 'laravel/horizon') && { command: 'php artisan horizon', files: ['artisan'] },
+  uploads: { sign: "Laravel's storage", source: 'artisan', path: 'storage/app' },
+  health: (code) => findText(code, /^bootstrap\/app\.php$/, /\bhealth: ["'](\/[\w/-]+)["']/)[0]?.sign,
+};

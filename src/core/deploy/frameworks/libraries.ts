@@ -1,0 +1,35 @@
+/** Libraries of which only one thing matters. The lists have spaces between their names. */
+import { findPackage, type Code, type Sign } from '../code/code';
+import type { Knowledge } from './framework';
+import type { Ask } from './frameworks';
+
+const POSTGRES = `pg pg-promise pg-boss postgres slonik @prisma/adapter-pg @mikro-orm/postgresql @payloadcms/db-postgres psycopg psycopg2 psycopg2-binary asyncpg pg8000 aiopg jackc/pgx lib/pq driver/postgres go-pg/pg tokio-postgres org.postgresql npgsql npgsql.entityframeworkcore.postgresql postgrex ext-pgsql ext-pdo_pgsql`;
+const SQLITE = 'better-sqlite3 sqlite3 sqlite aiosqlite sqlite-utils mattn/go-sqlite3 rusqlite';
+const OTHER_STORES = `mysql mysql2 mariadb mongoose mongodb mssql mysqlclient pymysql mysql-connector-python pymongo mongoengine motor trilogy mongoid go-sql-driver/mysql mongo-driver mysql-connector-j mysql-connector-java myxql spring-boot-starter-data-mongodb`;
+/** These can't work without Redis. */
+export const QUEUES = `bullmq bull bee-queue connect-redis @socket.io/redis-adapter django-redis django-rq rq arq channels-redis celery[redis] sidekiq resque laravel/horizon`;
+export const REDIS = `ioredis redis valkey redis/go-redis go-redis/redis gomodule/redigo redix stackexchange.redis spring-boot-starter-data-redis`;
+/** Servers that keep a visitor's session in one process, and reach it with several requests. */
+export const STICKY = `socket.io engine.io sockjs primus @nestjs/platform-socket.io @feathersjs/socketio fastify-socket.io sails-hook-sockets python-socketio flask-socketio fastapi-socketio python-engineio sockjs-tornado streamlit gradio nicegui chainlit shiny googollee/go-socket.io zishang520/socket.io igm/sockjs-go socketioxide netty-socketio com.vaadin microsoft.aspnetcore.signalr`;
+const UPLOADS = 'multer express-fileupload formidable @fastify/multipart koa-body flask-uploads flask-reuploaded';
+/** With one of these, the uploads probably go to a bucket already. */
+const BUCKETS = `multer-s3 @aws-sdk/client-s3 @strapi/provider-upload-aws-s3 @payloadcms/storage-s3 cloudinary django-storages league/flysystem-aws-s3-v3`;
+
+/** An app that has a client for PostgreSQL may use the others only in development. A bundler takes its client from the packages for development. */
+export function findStore(code: Code, ask: Ask): Knowledge['store'] | undefined {
+  const declared = ask('store')[0]?.value;
+  const as = (kind: Knowledge['store']['kind'], found: Sign | undefined) => found && { ...found, kind };
+  return (
+    (declared?.kind === 'postgres' ? declared : as('postgres', findPackage(code, POSTGRES, true))) ??
+    as('other', findPackage(code, OTHER_STORES)) ??
+    declared ??
+    as('sqlite', findPackage(code, SQLITE))
+  );
+}
+
+/** Where the app keeps uploads on its own disk. */
+export function findUploads(code: Code, ask: Ask): Knowledge['uploads'] | undefined {
+  const library = findPackage(code, UPLOADS);
+  if (findPackage(code, BUCKETS) !== undefined) return undefined;
+  return ask('uploads')[0]?.value ?? (library && { ...library, path: 'uploads' });
+}

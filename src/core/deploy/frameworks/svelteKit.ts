@@ -1,0 +1,31 @@
+import { ALL_PUBLIC } from '../../model/buildValues';
+import { findText } from '../code/code';
+import { optionOf, packagesOf, readConfig } from '../code/manifest';
+import { misfit, pages, singlePage, toBase } from '../code/outputs';
+import type { Framework } from './framework';
+
+export const svelteKit = {
+  sign: '@sveltejs/kit',
+  // A Dockerfile of the user's own may get the values from an ARG, a secret or a file.
+  edits: (code) =>
+    findText(code, /./, /["']\$env\/static\/private["']/)
+      .filter(() => code.dockerfile.includes(ALL_PUBLIC))
+      .map(({ place }) => ({
+        text: `$env/static/private copies values into the image, but a build has no secrets. Write import { env } from '$env/dynamic/private', and read env.NAME.`,
+        source: place,
+      })),
+  // Without the header, SvelteKit assumes HTTPS and refuses each form that is sent over HTTP.
+  build: { running: ['ENV PROTOCOL_HEADER=x-forwarded-proto'] },
+  async output(project, _, manifest) {
+    const config = (await readConfig(project, 'svelte')) + (await readConfig(project, 'vite'));
+    const adapter = /adapter-(\w+)/.exec(`${config} ${Object.keys(packagesOf(manifest)).join(' ')}`)?.[1];
+    if (adapter === 'node') return { line: `node ${optionOf(config, 'out') ?? 'build'}/index.js` };
+    if (adapter !== 'static')
+      return misfit(
+        'a SvelteKit app whose adapter builds for other hosts',
+        'Use @sveltejs/adapter-node or @sveltejs/adapter-static, then deploy again.',
+      );
+    const kind = /^(?:200|index)\.html$/.test(optionOf(config, 'fallback') ?? '') ? singlePage : pages;
+    return { ...kind(optionOf(config, 'pages'), 'build'), base: toBase(optionOf(config, 'base')) };
+  },
+} satisfies Framework;

@@ -1,0 +1,48 @@
+/** Turns a volume of an app's services into its shared folder, and lists the others. */
+import { folderPathProblem } from '../../model/sharedFolders';
+import type { App } from './app';
+
+const UPLOADS = /media|upload|storage|attachment|public\/system|\/(?:files|images|photos|documents)$/i;
+const DISPOSABLE =
+  /node_modules|vendor|cache|static|bundle|venv|\/(?:logs?|tmp|dist|build|\.next|deps|_build|localtime|timezone)(?:$|\/)/;
+const NEEDS_THE_NODE = ['privileged', 'cap_add', 'devices', 'network_mode', 'pid', 'gpus'];
+const NOT_IMPORTED = ['secrets', 'configs', 'user', 'working_dir', 'extra_hosts'];
+
+/** `hasDatabase`: a volume without a telling name then holds files, not an embedded database. */
+export function findVolumes({ services, build, leaveOut, refuse }: App, hasDatabase: boolean) {
+  const kept = new Map<string, string>();
+  for (const { name, source, volumes, fields } of services) {
+    for (const field of fields) {
+      if (NEEDS_THE_NODE.includes(field))
+        refuse(`${name} sets "${field}", but apps get no access to their node.`, source);
+      if (NOT_IMPORTED.includes(field)) leaveOut(`The field "${field}" of ${name}, which apps don't have`, source);
+    }
+    for (const { from, target } of volumes) {
+      const isFile = /[^/]\.\w{1,8}$/.test(target) && !/\.(?:db|sqlite3?)$/.test(target);
+      const isData =
+        !isFile && from !== '' && (!/[/\\]|^\./.test(from) || /\b(?:data|db|sqlite3?)\b/i.test(`${from} ${target}`));
+      const isUploads = !isFile && from !== '' && UPLOADS.test(target);
+      if (from.includes('docker.sock'))
+        refuse(`${name} mounts the Docker socket, which would give it control of the whole cluster.`, source);
+      else if (!isUploads && (!isData || DISPOSABLE.test(target))) {
+        const isNeeded = build === undefined && from !== '' && !DISPOSABLE.test(target);
+        if (isNeeded)
+          refuse(`${name} mounts files at ${target}, which nodes don't have. Copy them in with a Dockerfile.`, source);
+        else
+          leaveOut(
+            `The mount at ${target}. The app sees what its image has there, and files that it writes there are lost at each deploy`,
+            source,
+          );
+      } else if ((isUploads || hasDatabase) && folderPathProblem(target) === undefined) kept.set(target, source);
+      else
+        refuse(
+          `${name} keeps data in ${target}, which would be lost at each deploy. Use PostgreSQL, or for plain files a shared folder.`,
+          source,
+        );
+    }
+  }
+  const [folder, ...more] = [...kept].sort(([a], [b]) => Number(UPLOADS.test(b)) - Number(UPLOADS.test(a)));
+  for (const [path, source] of more)
+    refuse(`An app has only one shared folder, so the files in ${path} are lost at each deploy.`, source);
+  return folder && { path: folder[0], source: folder[1] };
+}

@@ -1,0 +1,317 @@
+/** The four rules of docs/plan.md, each with the inputs that once broke it. */
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { addressMark, chosenLines } from '../../../../src/core/deploy/plan/plan';
+import { BARE, compose, dependencies, Dockerfile, folderOf, planIn, planOf, WITH_ENV, type Files } from './plans';
+
+const PG = dependencies('pg');
+const web = (fields: object): string => `web: ${JSON.stringify({ build: '.', ports: ['8000:8000'], ...fields })}`;
+const envFile = (values: Files): string =>
+  Object.entries(values)
+    .map(([name, value]) => `${name}=${value}`)
+    .join('\n');
+
+describe('What the user wrote wins', () => {
+  it('keeps every value that does not point to their computer', async (t) => {
+    const own = {
+      ...{
+        NUXT_PUBLIC_FIREBASE_DATABASE_URL: 'https://shop-1.firebase.invalid',
+        MONGO_DB_URL: 'mongodb://a.invalid/b',
+      },
+      ...{
+        SUPABASE_JWT_SECRET: 'theirs',
+        ENCRYPTION_KEY: 'mine',
+        SECRET_KEY: 'pa$word$$',
+        PAYMENTS_ENV: 'development',
+      },
+      ...{ DB_SCHEME_PREFIX: 'postgresql+asyncpg://', SETTINGS_ENV: 'local', NODE_ENV: 'staging' },
+      ...{ REPORTS_DB_HOST: 'reports.invalid', APP_URL: 'https://shop.invalid', DB_POOL_NAME: 'main' },
+    };
+    const { values } = await planOf(
+      t,
+      { ...PG, '.env': envFile({ ...own, DATABASE_URL: 'postgres://localhost/a' }) },
+      WITH_ENV,
+    );
+    assert.deepEqual(values, own);
+  });
+
+  it('uses their own database instead of adding one, and asks for the key of its data', async (t) => {
+    const own = { DB_HOST: 'db.invalid', DB_USER: 'me', DB_PASSWORD: 'mine' };
+    const files = { ...PG, '.env': envFile(own), '.env.example': 'SECRET_KEY=' };
+    const sent = await planOf(t, files, WITH_ENV);
+    assert.deepEqual([sent.values, sent.missing], [own, ['SECRET_KEY']]);
+    assert.match(sent.offered, /PostgreSQL database, in place of your own DB_HOST/);
+    assert.equal((await planOf(t, files)).values['DB_PASSWORD'], '${{database.password}}');
+  });
+
+  it('keeps the login of a second server, and has no refusal for a MongoDB outside', async (t) => {
+    const second = { OLD_DB_HOST: 'old.invalid', OLD_DB_USER: 'me', OLD_DB_PASSWORD: 'mine' };
+    const both = await planOf(t, { ...PG, '.env': envFile({ ...second, DB_HOST: 'localhost' }) }, WITH_ENV);
+    assert.deepEqual(both.values, { ...second, DB_HOST: '${{database.host}}' });
+    const mongo = { ...dependencies('mongoose'), '.env': 'STORE=mongodb+srv://me:mine@cluster.invalid/shop' };
+    assert.equal((await planOf(t, mongo, WITH_ENV)).refusals, '');
+  });
+
+  it('puts no secret into a public value, and no database into that of the tests', async (t) => {
+    const example =
+      'NEXT_PUBLIC_DATABASE_URL=postgres://localhost/a\nVITE_DB_PASSWORD=\nVITE_JWT_SECRET=\nTEST_DATABASE_URL=postgres://localhost/t';
+    assert.deepEqual((await planOf(t, { ...PG, '.env.example': example })).values, {});
+  });
+
+  it('keeps the form of an address, and the hosts that they listed', async (t) => {
+    const environment = {
+      CLIENT_DOMAIN: 'http://localhost:8000/a',
+      ALLOWED_HOSTS: 'localhost shop.invalid',
+      OTHER: 'http://localhost:9',
+    };
+    assert.deepEqual((await planOf(t, compose(web({ environment })))).values, {
+      CLIENT_DOMAIN: `${addressMark('shop')}/a`,
+      ALLOWED_HOSTS: 'shop.invalid \0host shop\0 shop.localhost',
+    });
+  });
+
+  it('keeps the databases of Redis apart', async (t) => {
+    const environment = {
+      REDIS_URL: 'redis://redis:6379/1',
+      CELERY_BROKER_URL: 'redis://redis:6379/0',
+      A: 'redis://redis/1',
+      B: 'redis://redis/2',
+    };
+    const { values } = await planOf(t, compose(web({ environment }), 'redis: { image: redis }'));
+    assert.deepEqual(values, { CELERY_BROKER_URL: '${{redis.url}}/1', A: '${{redis.url}}', B: '${{redis.url}}/2' });
+  });
+
+  for (const [title, situation] of Object.entries({
+    'was kept': { keptData: ['shop'] },
+    'was filled before the first release': { existing: new Map([['shop', { ...BARE, hasDatabase: true }]]) },
+  }))
+    it(`asks before it generates a key for a database that ${title}`, async (t) => {
+      const asked = await planOf(t, { artisan: '' }, situation);
+      assert.deepEqual([asked.missing, asked.values['APP_KEY']], [['APP_KEY'], undefined]);
+      const answered = await planOf(
+        t,
+        { artisan: '' },
+        { ...situation, edits: new Map([['/value/APP_KEY', { isChosen: false }]]) },
+      );
+      assert.deepEqual([answered.missing, typeof answered.values['APP_KEY']], [[], 'object']);
+    });
+});
+
+describe('A guess never exposes or destroys', () => {
+  const OTHERS = {
+    ...compose(
+      web({}),
+      'traces: { image: team/viewer, ports: [4318] }',
+      'admin: { build: admin, ports: ["127.0.0.1:4000:80"] }',
+    ),
+    ...{ 'admin/Dockerfile': Dockerfile, '.env': 'TRACES_ENDPOINT=http://localhost:4318' },
+  };
+
+  it("makes only the folder's own app public, and only offers an image", async (t) => {
+    const { plan, offered } = await planOf(t, OTHERS);
+    assert.deepEqual(
+      chosenLines(plan, 'app').map(({ app, isPrivate }) => [app, isPrivate]),
+      [
+        ['shop', false],
+        ['shop-admin', true],
+      ],
+    );
+    assert.match(offered, /^Private app shop-traces/m);
+  });
+
+  it('does not take another app for done that has only been created', async (t) => {
+    const existing = new Map([
+      ['shop', { ...BARE, isReleased: true }],
+      ['shop-admin', BARE],
+    ]);
+    const [, admin] = chosenLines((await planOf(t, OTHERS, { existing })).plan, 'app');
+    assert.deepEqual([admin?.isDone, admin?.isPrivate], [false, true]);
+  });
+
+  const IN_REPOSITORY: Record<string, Files> = {
+    'app.json': { 'app.json': '{"env":{"ADMIN_PASSWORD":{"value":"admin"},"SECRET_KEY":"dev"}}' },
+    'a default of Compose': {
+      ...compose(web({ environment: { ADMIN_PASSWORD: '${ADMIN_PASSWORD:-admin}', SECRET_KEY: 'dev' } })),
+      '.env': 'COLOUR=red',
+    },
+    'a copy of the example': Object.fromEntries(
+      ['.env', '.env.example'].map((file) => [file, 'ADMIN_PASSWORD=admin\nSECRET_KEY=dev']),
+    ),
+    'the code': { 'app.js': 'use(process.env.ADMIN_PASSWORD || "admin", process.env.SECRET_KEY ?? "dev")' },
+  };
+  for (const [title, files] of Object.entries(IN_REPOSITORY))
+    it(`generates or asks for a secret that stands in ${title}`, async (t) => {
+      const { values, missing } = await planOf(t, files, WITH_ENV);
+      assert.deepEqual(
+        [values['ADMIN_PASSWORD'], typeof values['SECRET_KEY'], missing],
+        [undefined, 'object', ['ADMIN_PASSWORD']],
+      );
+    });
+
+  it('only offers the values of an example', async (t) => {
+    const example =
+      'LINKS_URL=https://the-authors-demo.invalid\nSMTP_HOST=mail-server\nSKIP_LOGIN=true\nDB_TYPE=postgres';
+    const { values, offered } = await planOf(t, { ...PG, '.env.example': example });
+    assert.deepEqual(values, { DB_TYPE: 'postgres' });
+    assert.match(offered, /LINKS_URL, SMTP_HOST, SKIP_LOGIN/);
+  });
+
+  it('runs no script at every release that is meant to run once', async (t) => {
+    const scripts = { postdeploy: 'php artisan migrate:fresh --seed' };
+    const manifest = { scripts, environments: { review: { scripts: { ...scripts, dokku: { predeploy: 'wipe' } } } } };
+    const heroku = await planOf(t, { artisan: '', 'app.json': JSON.stringify(manifest) });
+    assert.match(heroku.chosen, /^Release command: php artisan migrate --force$/m);
+    assert.match(heroku.leftOut, /"postdeploy"/);
+    const seeding = await planOf(t, compose(web({}), 'setup: { build: ., command: rails db:migrate db:seed }'));
+    assert.match(seeding.offered, /Release command: rails db:migrate db:seed/);
+  });
+});
+
+describe('A command is chosen only if it can run', () => {
+  const PYTHON = { 'requirements.txt': 'psycopg2\nalembic' };
+  const ALEMBIC = { ...PYTHON, 'alembic.ini': '', 'alembic/env.py': 'config.set_main_option("sqlalchemy.url", url)' };
+  const withTool = (name: string, range = '1'): Files => ({
+    'package.json': JSON.stringify({ dependencies: { pg: '8' }, devDependencies: { [name]: range } }),
+  });
+  const NODE = 'FROM node AS build\nWORKDIR /app\nCOPY . .\nRUN npm ci\n';
+  const PRISMA = {
+    ...withTool('prisma'),
+    'prisma/schema.prisma': 'provider = "postgresql"',
+    'prisma/migrations/a': '',
+    Dockerfile: NODE,
+  };
+  const DRIZZLE = { ...withTool('drizzle-kit'), 'drizzle.config.ts': '', 'drizzle/0.sql': '', Dockerfile: NODE };
+  const CHOSEN: [Files, string][] = [
+    [{ ...PYTHON, 'manage.py': '' }, 'python manage.py migrate --noinput'],
+    [{ ...PYTHON, 'src/manage.py': '', Dockerfile: 'FROM a\nCOPY src .\n' }, 'python manage.py migrate --noinput'],
+    [{ ...PYTHON, 'src/manage.py': '' }, 'cd src && python manage.py migrate --noinput'],
+    [ALEMBIC, 'alembic upgrade head'],
+    [PRISMA, 'npx prisma migrate deploy'],
+    [
+      {
+        ...PRISMA,
+        Dockerfile: `${NODE}FROM node\nWORKDIR /srv\nCOPY --from=build /app/node_modules node_modules\nCOPY prisma ./prisma/\n`,
+      },
+      'npx prisma migrate deploy',
+    ],
+    [DRIZZLE, 'npx drizzle-kit migrate'],
+    [{ Gemfile: 'gem "pg"', 'bin/rails': '' }, 'bin/rails db:prepare'],
+    [{ ...PYTHON, 'manage.py': '', Procfile: 'release: mine\r\n' }, 'mine'],
+    [{ 'fly.toml': '[deploy]\n# release_command = \'old\'\n"release_command" = "say \\"a\\""' }, 'say "a"'],
+    [{ 'render.yaml': 'services:\n  - { type: web, preDeployCommand: mine }' }, 'mine'],
+    [compose(web({}), 'migrate: { build: ., command: [up, a b] }'), "up 'a b'"],
+  ];
+  for (const [files, command] of CHOSEN)
+    it(`chooses ${command} for ${Object.keys(files).join(', ')}`, async (t) => {
+      const { chosen, offered } = await planOf(t, files);
+      assert.ok(chosen.split('\n').includes(`Release command: ${command}`), `${chosen}\n${offered}`);
+    });
+
+  const OFFERED: [Files, RegExp][] = [
+    [{ ...ALEMBIC, Dockerfile: 'FROM a\nCOPY . .\nRUN poetry install\nCMD poetry run serve' }, /alembic on its PATH/],
+    [
+      { ...ALEMBIC, Dockerfile: 'FROM a\nCOPY . .\nCMD ./start.sh', 'start.sh': 'alembic upgrade head\nserve' },
+      /migration of its own/,
+    ],
+    [{ ...DRIZZLE, ...withTool('drizzle-kit', '^0.20.14') }, /only from version 0.21/],
+    [{ ...DRIZZLE, Dockerfile: `${NODE}RUN npm prune --omit=dev` }, /does not install drizzle-kit/],
+    [
+      { ...PRISMA, Dockerfile: `${NODE}FROM node\nCOPY --from=build /app/dist dist\n` },
+      /does not copy prisma\/schema.prisma/,
+    ],
+    [
+      { 'package.json': '{"dependencies":{"pg":"8"},"scripts":{"migrate":"tool migrate dev"}}' },
+      /may be for development/,
+    ],
+  ];
+  for (const [files, reason] of OFFERED)
+    it(`only offers it, and says why: ${reason.source}`, async (t) => {
+      const { chosen, offered } = await planOf(t, files);
+      assert.doesNotMatch(chosen, /Release command/);
+      assert.match(offered, new RegExp(`${reason.source}.*Without it, no migration runs`));
+    });
+});
+
+describe('The plan says only what it has checked', () => {
+  it("names the lines of Django's settings that must change, and no comment", async (t) => {
+    const settings = `"""\nDEBUG = False\n"""\nSECRET_KEY = 'django-insecure-a'\nDEBUG = True\nALLOWED_HOSTS = []\n# 'HOST': 'db',\nDATABASES = {\n    'default': {\n        'ENGINE': 'django.db.backends.sqlite3',\n    }\n}`;
+    const files = { ...compose(web({}), 'db: { image: postgres }'), 'manage.py': '', 'requirements.txt': 'psycopg2' };
+    const { plan, leftOut } = await planOf(t, { ...files, 'shop/settings.py': settings });
+    assert.deepEqual(
+      plan.refusals.map(({ source }) => source),
+      [5, 6, 8].map((line) => `shop/settings.py:${line}`),
+    );
+    assert.match(leftOut, /SECRET_KEY/);
+    const overridden = `${settings}\nif os.environ.get("LIVE"):\n    DEBUG = False\n    ALLOWED_HOSTS += ["*"]\n    DATABASES["default"] = dj_database_url.config()`;
+    assert.equal((await planOf(t, { ...files, 'shop/settings.py': overridden })).refusals, '');
+  });
+
+  it('says that the build gets .env, unless it does not', async (t) => {
+    const says = async (files: Files) => /build gets \.env/.test((await planOf(t, { '.env': 'A=b', ...files })).chosen);
+    assert.deepEqual(
+      [await says({}), await says({ '.dockerignore': '.env' }), await says({ Dockerfile: 'FROM a\nCOPY src .' })],
+      [true, false, false],
+    );
+  });
+
+  it('lists empty values and mounts without calling them harmless', async (t) => {
+    const files = {
+      ...compose(web({ volumes: ['./avatars:/code/avatars'] })),
+      '.env.example': 'A=\nB=\nC=\nD=\nE=\nF=',
+    };
+    const { leftOut } = await planOf(t, files);
+    assert.match(leftOut, /\/code\/avatars.*lost at each deploy[^]*A, B, C, D, E, F/);
+    assert.doesNotMatch(leftOut, /optional|has the files/);
+  });
+
+  it('builds the stage that Compose names, unless it is for development', async (t) => {
+    const stages = 'FROM a AS live\nEXPOSE 80\nCMD a\nFROM live AS production\nFROM a AS dev\nEXPOSE 90';
+    for (const [target, stage] of [
+      ['live', 'live'],
+      ['dev', 'production'],
+    ]) {
+      const { plan } = await planOf(t, { Dockerfile: stages, ...compose(web({ build: { target } })) });
+      assert.match(JSON.stringify(chosenLines(plan, 'app')[0]?.deploys), new RegExp(`"stage":"${stage}","port":80}`));
+    }
+  });
+
+  it('means by a command and an env file what Compose means', async (t) => {
+    const { chosen, values } = await planOf(
+      t,
+      {
+        ...compose(web({ command: 'serve --port ${PORT:-8000} --allow * "a b"', env_file: 'more.env' })),
+        'more.env': `A=1\nB='\${A}'\nC=$A$$\nD="\\$A $A"`,
+      },
+      WITH_ENV,
+    );
+    assert.match(chosen, /: serve --port "\$\{PORT:-8000\}" --allow '\*' 'a b'$/m);
+    assert.deepEqual(values, { A: '1', B: '${A}', C: '1$', D: '$A 1' });
+  });
+
+  it('refuses a program the loss of a volume', async (t) => {
+    const { refusals } = await planOf(t, compose(web({ volumes: ['uploads:/app/uploads'] })), { lacksBucket: true });
+    assert.match(refusals, /\/app\/uploads would be lost/);
+  });
+
+  const WITHOUT_DOCKERFILE: [Files, RegExp][] = [
+    [{ 'config.ru': '', Procfile: 'web: bin/puma', 'package.json': '{}' }, /It is a Ruby app/],
+    [
+      {
+        'package.json':
+          '{"dependencies":{"pg":"8","next":"15"},"scripts":{"build":"npm run db:migrate && next build","db:migrate":"tsx lib/migrate.ts"}}',
+      },
+      /build script runs a migration/,
+    ],
+    [
+      {
+        'package.json':
+          '{"devDependencies":{"@sveltejs/kit":"2","@sveltejs/adapter-node":"5"},"scripts":{"build":"vite build"}}',
+        'src/lib/db.ts': "import { DATABASE_URL } from '$env/static/private';",
+      },
+      /\$env\/dynamic\/private/,
+    ],
+  ];
+  for (const [files, reason] of WITHOUT_DOCKERFILE)
+    it(`says first that no build can work: ${reason.source}`, async (t) =>
+      assert.match((await planIn(await folderOf(t, files))).refusals, reason));
+});

@@ -47,7 +47,7 @@ ln -s python3 files/python/usr/bin/python; rm files/python/usr/lib/python3.13/EX
 pack python files/python
 
 mkdir -p files/npm/usr/{bin,lib} files/npm/root; cp -r "$7" files/npm/usr/lib/npm; rm -rf files/npm/usr/lib/npm/{docs,man}
-ln -s ../lib/npm/bin/npm-cli.js files/npm/usr/bin/npm
+for name in npm npx; do ln -s ../lib/npm/bin/$name-cli.js files/npm/usr/bin/$name; done
 printf 'audit=false\nupdate-notifier=false\n' > files/npm/usr/lib/npm/npmrc
 pack npm files/npm
 

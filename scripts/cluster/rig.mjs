@@ -13,6 +13,7 @@ import { inGroup, secondsOf } from '../shared/meter.mjs';
 import { ROOT } from '../shared/root.mjs';
 import { prepareBackupLayers } from './backupLayer.mjs';
 import { prepareDatabaseMirror, prepareMirrorClient } from './databaseMirror.mjs';
+import { prepareGenerated } from './generators.mjs';
 import { prepareImages, REGISTRIES } from './images.mjs';
 import { prepareLayers } from './layers.mjs';
 
@@ -21,14 +22,15 @@ const UNSET = ['DOCKER_HOST', 'DOCKER_CONTEXT', 'DOCKER_CONFIG', 'DOCKER_TLS_VER
   ['HTTP_PROXY', 'HTTPS_PROXY'].flatMap((name) => [name, name.toLowerCase()]),
 );
 
-/** The images that only some suites need (scripts/test/suites.mjs). */
-const OPTIONAL_IMAGES = ['servers', 'go', 'programs'];
+/** The images and projects that only some suites need (scripts/test/suites.mjs). */
+const OPTIONAL_IMAGES = ['servers', 'go', 'programs', 'svelte', 't3', 'next', 'nest'];
 
 /** Builds what the cache lacks, and gives its folders. */
 export async function prepareRig(needs = OPTIONAL_IMAGES) {
   const layers = await prepareLayers(await readNodePackages(), needs);
   return {
     layers,
+    generated: prepareGenerated(needs),
     images: prepareImages(layers),
     mirror: prepareMirrorClient(REGISTRIES.public.address),
     backupLayers: prepareBackupLayers(layers.node),
@@ -41,7 +43,7 @@ export async function withRig(work, needs) {
   await removeLeftovers(CACHE);
   let holder;
   try {
-    const { layers, images, mirror, backupLayers, debs } = await prepareRig(needs);
+    const { layers, images, mirror, backupLayers, debs, generated } = await prepareRig(needs);
     const trusting = (lower) => [path.join(images, 'trust'), ...lower].join(':');
     const folder = path.join(fs.realpathSync(CACHE), runName);
     fs.mkdirSync(folder);
@@ -52,6 +54,7 @@ export async function withRig(work, needs) {
       serverLayers: layers.server && trusting(layers.server),
       firewallLayers: layers.firewalls && trusting([mirror, ...layers.firewalls]),
       backupLayers: backupLayers.join(':'),
+      generated,
     };
     const script = path.join(ROOT, 'scripts', 'cluster', 'rig.sh');
     const [program, ...args] = [...countedIn(stage.groups), ...contained('--net'), 'bash', script];

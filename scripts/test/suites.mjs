@@ -8,6 +8,7 @@
  *   files     its test files and folders. A file belongs to the suite with the longest path that matches it.
  *   covers    the sources whose change should make it run
  *   needs     browser: Chromium. machines: Linux, root, systemd-nspawn and debootstrap. servers, go, programs: further images of the rig.
+ *             svelte, t3, next, nest: projects that their generators make.
  *             history: earlier releases in git. qemu. clients: programs that Debian lacks.
  *   mayRetry  `--retry` gives a failed file a second try. Never set it for a suite that checks rows, backups, job runs or an upgrade:
  *             a race that loses data must fail the run.
@@ -110,7 +111,11 @@ export const SUITES = [
       covers: `src/ui ${APPS} ${DATABASE} test/cluster/0-window` },
     { name: 'backup-lab', runs: 'always', minutes: 3.5, files: '0-backups',
       covers: 'src/agent/database' },
+    { name: 'first-deploy', runs: 'always', minutes: 2.5, needs: 'svelte', files: 'generators/svelteKit',
+      covers: 'src/core/deploy' },
 
+    { name: 'generators', minutes: 9, needs: 't3 next nest', files: 'generators',
+      covers: 'src/core/deploy scripts/cluster/generators.mjs test/fixtures/generated' },
     { name: 'app-backups', minutes: 1, files: '0-backups/apps',
       covers: 'src/agent/database/backups src/agent/clusterRestore' },
     { name: 'machines', minutes: 1.5, mayRetry: true, files: '0-machines',

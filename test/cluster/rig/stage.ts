@@ -13,6 +13,8 @@ const schema = v.object({
   firewallLayers: v.optional(v.string(), ''),
   /** That of a Debian with PostgreSQL, restic and an S3 server. */
   backupLayers: v.optional(v.string(), ''),
+  /** The folders of the projects that official generators have made. */
+  generated: v.optional(v.record(v.string(), v.string()), {}),
 });
 
 const given = process.env['DEIS_TEST_CLUSTER'];

@@ -27,7 +27,7 @@ export const CONFIGURATION =
 const NOT_THE_APP =
   /\.|^(?:node_modules|site-packages|vendor|venv|tests?|__tests__|spec|e2e|docs?|examples?|dist|build|target|tmp|public|static|assets|locales?|templates|components|fixtures|generated)$/;
 const NOT_FOR_PRODUCTION =
-  /\.(?:test|spec|d)\.\w+$|_test\.go$|(?:^|\/)(?:test\w*|conftest|dev|development|local)\.(?:py|exs)$/;
+  /\.(?:test|spec|d)\.\w+$|_test\.go$|(?:^|\/)scripts\/.*\.(?:py|[cm]?[jt]s)$|^(?:playwright|cypress|jest|vitest)\.|(?:^|\/)(?:test\w*|conftest|dev|development|local)\.(?:py|exs)$/;
 const LIMITS = { folders: 300, depth: 5, sources: 500, characters: 8_000_000 } as const;
 
 /** The paths near the top. A folder with a Dockerfile of its own is another app, unless it is `place`. */
@@ -51,7 +51,7 @@ function withoutComments(file: string, text: string): string {
   if (file.endsWith('go.mod')) return text.replaceAll(/^.*\/\/ indirect|\/\/.*/gm, '');
   const comments = /\.(?:[cm]?[jt]sx?|go|php|prisma|gradle|kts)$/.test(file)
     ? /(?<=^|\s)\/\/.*|^[ \t]{0,80}\/\*[^]*?(?:\*\/|$(?![^]))/gm
-    : /(?<=^|\s)#.*|^[ \t]{0,80}"""[^]*?(?:"""|$(?![^]))/gm;
+    : /(?<=^|\s)#.*|"""[^]*?(?:"""|$(?![^]))/gm;
   return text.replaceAll(comments, (comment) => comment.replaceAll(/.+/g, ''));
 }
 

@@ -22,11 +22,12 @@ const IN_OTHERS = new RegExp(
   String.raw`(?:(?<!meta\.)\benv\.|\b(?:env|ENV|Getenv|LookupEnv|get_env|ENV\.fetch|get(?:OrThrow|)(?:<\w+>|))[[(]["'])${NAME}(?:["'][\])]|)(?: (?:\|\||\?\?) ["']([^"'\n]{0,200})["']|)`,
   'g',
 );
-/** A field of zod or Joi, a check that throws, and Nest's getOrThrow. */
+const SAME_FIELD = String.raw`(?:(?!\n\s{0,40}\w{1,80}:)[^]){0,500}?`;
+/** A field of zod or Joi, a check that throws, and the readers of Nest and Elixir that throw. */
 const REQUIRED = [
-  String.raw`^[ \t]{0,40}${NAME}: (?:z\.(?![^,]{0,300}(?:optional|default|nullish|catch))|Joi\.[^,]{0,300}required)`,
+  String.raw`^[ \t]{0,40}${NAME}: (?:z\s{0,40}\.(?!${SAME_FIELD}(?:optional|default|nullish|catch|preprocess))|Joi\.${SAME_FIELD}required\()`,
   String.raw`^if \(!(?:process\.|)env\.${NAME}\)\s{1,20}\{?\s{0,20}throw`,
-  String.raw`getOrThrow(?:<\w+>|)\(["']${NAME}`,
+  String.raw`(?:getOrThrow(?:<\w+>|)|fetch_env!)\(["']${NAME}`,
 ].map((source) => new RegExp(source, 'gm'));
 
 /** `fallback` is the first word of a default. */

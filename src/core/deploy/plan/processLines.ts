@@ -37,7 +37,12 @@ function addRelease(app: App, hasDatabase: boolean, stored: string | undefined):
     : hasDatabase
       ? findMigration(needs, start?.includes('$') === true ? undefined : start)
       : undefined;
-  const release = app.release ?? (found && { ...found, source: app.inFolder(found.source) });
+  const offers = [app.release, found && { ...found, source: app.inFolder(found.source) }].filter(
+    (each) => each !== undefined,
+  );
+  const release = offers.find(({ doubt }) => doubt === undefined) ?? offers[0];
+  if (app.release !== undefined && release !== app.release)
+    app.leaveOut('The service that runs once. If the app needs it, use Run Command in App', app.release.source);
   const given = app.edit('release').text ?? stored;
   const command = given ?? release?.command;
   const doubt = given === undefined ? release?.doubt : undefined;

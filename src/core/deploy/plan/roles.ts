@@ -4,10 +4,11 @@ import type { Service } from './compose';
 /** `store`: it keeps data, or speaks something other than HTTP. `tool`: it is for development. */
 export type Role = 'postgres' | 'redis' | 'store' | 'tool' | 'proxy' | 'app';
 
+const MAIL_CATCHER = /mailhog|mailpit|maildev|mailcatcher|mailcrab|inbucket|smtp4dev/;
 const ROLES: readonly (readonly [Role, RegExp])[] = [
   [
     'tool',
-    /mailhog|mailpit|maildev|mailcatcher|mailcrab|inbucket|smtp4dev|adminer|pgadmin|pgweb|phpmyadmin|mongo-express|redis-?(?:commander|insight)|flower|selenium|playwright|cypress|localstack|ngrok|stripe-cli|watchtower|portainer|dozzle|certbot|backup|exporter|fake|mock|^mc$/,
+    /adminer|pgadmin|pgweb|phpmyadmin|mongo-express|redis-?(?:commander|insight)|flower|selenium|playwright|cypress|localstack|ngrok|stripe-cli|watchtower|portainer|dozzle|certbot|backup|exporter|fake|mock|^mc$/,
   ],
   ['postgres', /^(?:postgres(?:ql|)|postgis|pgvector(?:-rs|)|pgvecto-rs|timescaledb.*|pgautoupgrade|pgbouncer)$/],
   ['redis', /^(?:redis(?:-stack.*|)|valkey|keydb|dragonfly)$/],
@@ -30,6 +31,7 @@ export const shortName = (image: string): string =>
 export function roleOf({ name, image, build, command = '' }: Service, bases: readonly string[]): Role {
   if (TOOL_NAME.test(name) || /\bcelery .{0,200}flower\b/.test(command)) return 'tool';
   const short = shortName(build === undefined ? image : (bases.at(-1) ?? ''));
+  if (MAIL_CATCHER.test(`${name} ${short}`)) return 'tool';
   const role = ROLES.find(([, pattern]) => pattern.test(short))?.[0] ?? 'app';
   // A build that ends in nginx is usually a site.
   const isSite = build !== undefined && (bases.length > 1 || !/nginx|proxy|traefik|caddy|gateway/.test(name));

@@ -61,8 +61,12 @@ export function addStores(store: Store, apps: readonly App[], { others, parts }:
       store === 'redis' ? findPackage(code, QUEUES) : [findStore(code, ask)].find((each) => each?.kind === 'postgres');
     return findAddon(app, addon) ?? client;
   };
+  // A second Dockerfile in one folder need not use the folder's packages.
+  const hasOwnCode = (app: App): boolean => apps.find(({ build }) => build?.place === app.build?.place) === app;
   const libraryOf = (app: App): Sign | undefined =>
-    neededOf(app) ?? (store === 'redis' ? findPackage(app.needs.code, REDIS) : undefined);
+    hasOwnCode(app) || isNamed(app)
+      ? (neededOf(app) ?? (store === 'redis' ? findPackage(app.needs.code, REDIS) : undefined))
+      : undefined;
   const isNamed = (app: App): boolean => services.some((service) => uses(app.services, service));
   const sure = apps.filter((app) => libraryOf(app) !== undefined || (app.build === undefined && isNamed(app)));
   const users =

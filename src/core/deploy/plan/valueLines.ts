@@ -62,7 +62,8 @@ export function addValues(app: App, around: Surroundings, hasData: boolean): voi
   const isAsked = (each: Decision): boolean =>
     isKey(each)
       ? editOf(each).isChosen !== false
-      : each.lack === 'missing' && (each.set === undefined || app.edit('options').isChosen !== true);
+      : (each.lack === 'missing' || each.lack === 'engine') &&
+        (each.set === undefined || app.edit('options').isChosen !== true);
   const offered = around.sendsOwn
     ? open
     : decideValues(app.all, { ...around, sendsOwn: true, provided: [] }).filter(isOpen);
@@ -101,7 +102,9 @@ export function addValues(app: App, around: Surroundings, hasData: boolean): voi
     const { name, source } = each;
     const why = isKey(each)
       ? 'because data that exists may need the key that it was written with'
-      : 'which has no value of its own';
+      : each.lack === 'engine'
+        ? "because without the app's word for PostgreSQL it chooses another database"
+        : 'which has no value of its own';
     app.add(`missing/${name}`, { kind: 'missing', name, canGenerate: isKey(each) }, `Ask for ${name}, ${why}`, source);
   }
   for (const [reason, text] of Object.entries(LEFT_OUT)) {

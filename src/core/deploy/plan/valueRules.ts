@@ -73,18 +73,19 @@ export type Store = 'database' | 'redis';
 const SIGNS = {
   database: {
     scheme: /^(?:jdbc:|r2dbc:|prisma\+|)(?:postgres|pgsql|psql|ecto)[\w+]*(?=:\/\/.)/,
-    url: /^(?:(?:SQLALCHEMY_|)DATABASE|DB|PG|(?:\w+_|)POSTGRES(?:QL|))_(?:PRISMA_|CONNECTION_|)(?:URL|URI|DSN|STRING)(?:_NON_POOLING|_UNPOOLED|)$|^DIRECT_URL$/,
+    url: /^(?:(?:SQLALCHEMY_|)DATABASE|DB|PG|POSTGRES(?:QL|))_(?:PRISMA_|CONNECTION_|)(?:URL|URI|DSN|STRING)(?:_NON_POOLING|_UNPOOLED|)$|^DIRECT_URL$/,
     field:
       /(?:(?:^|_)(?:DB|DATABASE|POSTGRES(?:QL|DB|)|PG|SQL)_{0,2})(?:HOST|HOSTNAME|SERVER|PORT|USER|USERNAME|PASS|PASSWORD|PASSWD|PWD|NAME|DB|DATABASE)$/,
   },
   redis: {
     scheme: /^(?:rediss?|valkey)(?=:\/\/.)/,
     url: /(?:^|_)(?:REDIS|VALKEY)_(?:[A-Z]+_|)UR[LI]$|^(?:CELERY_|)BROKER_URL$/,
-    field: /(?:^|_)(?:REDIS|VALKEY)_{0,2}(?:HOST|HOSTNAME|SERVER|ADDR|ADDRESS|PORT|USER|USERNAME|PASS|PASSWORD)$/,
+    field:
+      /(?:^|_)(?:REDIS|VALKEY)_{0,2}(?:[A-Z]+_){0,2}(?:HOST|HOSTNAME|SERVER|ADDR|ADDRESS|PORT|USER|USERNAME|PASS|PASSWORD)$/,
   },
 } as const;
 /** Tests and Prisma's shadow database erase what they point to. */
-const OF_ANOTHER = /MONGO|MYSQL|MARIA|MSSQL|ORACLE|INFLUX|CLICKHOUSE|TLS|(?:^|_)(?:TEST|SHADOW)/;
+const OF_ANOTHER = /MONGO|MYSQL|MARIA|MSSQL|ORACLE|INFLUX|CLICKHOUSE|TLS|SENTINEL|(?:^|_)(?:TEST|SHADOW)/;
 
 export function isAbout(store: Store, given: string, sample: string): boolean {
   const [name, { scheme, url, field }] = [given.toUpperCase(), SIGNS[store]];

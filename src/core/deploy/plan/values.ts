@@ -30,11 +30,12 @@ export type Group = rules.Store | 'secret' | 'address' | 'production' | 'file' |
 export interface Decision extends Pick<Variable, 'name' | 'source' | 'isForBuild'> {
   readonly set?: { readonly group: Group; readonly value: string | Secret };
   /** Why it gets no value. */
-  readonly lack?: 'unreachable' | 'tool' | 'name' | 'empty' | 'missing' | undefined;
+  readonly lack?: 'unreachable' | 'tool' | 'name' | 'empty' | 'missing' | 'engine' | undefined;
 }
 
 const NAME_LENGTH = 200;
 const FOR_DEVELOPMENT = /(?:^|\.)(?:dev|development|local|debug|test|1|true|on|yes)$/i;
+const OTHER_ENGINE = /^(django\.db\.backends\.)?(?:(?:better-|)sqlite3?|mysql2?|mariadb)$/i;
 /** The words by which apps choose a store. */
 const NAMES_STORE = {
   database: /^(?:django\.db\.backends\.|)(?:pg|pgsql|postgres\w{0,12})(?:\+\w+|)(?::\/\/|)$/,
@@ -140,6 +141,13 @@ function decide(
   // A driver in the scheme, as in postgresql+asyncpg, is the only reason to compose one of the cluster's own URLs.
   if (around.provided.includes(name) && reference?.includes('+') !== true) return {};
   if (store !== undefined && reference !== undefined) return set(store, reference);
+
+  // The app would go on without the database that it gets, and only Django's word for PostgreSQL is known.
+  const engine = OTHER_ENGINE.exec(
+    written === undefined && around.stores.includes('database') ? fallback || sample : '',
+  );
+  if (engine !== null && !NAMES_STORE.database.test(sample))
+    return engine[1] === undefined ? { lack: 'engine' } : set('database', `${engine[1]}postgresql`);
 
   const meaning = variable.secret ?? around.meanings.get(name) ?? rules.ownSecret(name);
   if (

@@ -22,7 +22,8 @@ export interface Variable extends Read {
   readonly isRead?: boolean;
 }
 
-export const EXAMPLE_FILE = /^(?:\.?env[.-](?:example|sample|template|dist)|\.?(?:example|sample)\.env)$/;
+export const EXAMPLE_FILE =
+  /^(?:\.?env[.-](?:local\.|production\.|)(?:example|sample|template|dist)|\.?(?:example|sample)\.env)$/;
 const MAX_VALUES = 1000;
 
 /**

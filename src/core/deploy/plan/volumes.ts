@@ -9,7 +9,7 @@ const NEEDS_THE_NODE = ['privileged', 'cap_add', 'devices', 'network_mode', 'pid
 const NOT_IMPORTED = ['secrets', 'configs', 'user', 'working_dir', 'extra_hosts'];
 
 /** `hasDatabase`: a volume without a telling name then holds files, not an embedded database. */
-export function findVolumes({ services, build, leaveOut, refuse }: App, hasDatabase: boolean) {
+export function findVolumes({ services, build, all, leaveOut, refuse }: App, hasDatabase: boolean) {
   const kept = new Map<string, string>();
   for (const { name, source, volumes, fields } of services) {
     for (const field of fields) {
@@ -22,10 +22,13 @@ export function findVolumes({ services, build, leaveOut, refuse }: App, hasDatab
       const isData =
         !isFile && from !== '' && (!/[/\\]|^\./.test(from) || /\b(?:data|db|sqlite3?)\b/i.test(`${from} ${target}`));
       const isUploads = !isFile && from !== '' && UPLOADS.test(target);
+      // A shared folder can't hold SQLite, and an app that gets a database does not need the file.
+      const isReplaced =
+        hasDatabase && all.some(({ value = '' }) => value.includes(`${target}/`) && /\.(?:db|sqlite3?)$/.test(value));
       if (from.includes('docker.sock'))
         refuse(`${name} mounts the Docker socket, which would give it control of the whole cluster.`, source);
-      else if (!isUploads && (!isData || DISPOSABLE.test(target))) {
-        const isNeeded = build === undefined && from !== '' && !DISPOSABLE.test(target);
+      else if (isReplaced || (!isUploads && (!isData || DISPOSABLE.test(target)))) {
+        const isNeeded = build === undefined && from !== '' && !isReplaced && !DISPOSABLE.test(target);
         if (isNeeded)
           refuse(`${name} mounts files at ${target}, which nodes don't have. Copy them in with a Dockerfile.`, source);
         else

@@ -246,6 +246,23 @@ describe('The plan says only what it has checked', () => {
     assert.equal((await planOf(t, { ...files, 'shop/settings.py': overridden })).refusals, '');
   });
 
+  it('asks which word chooses PostgreSQL if the app would stay with SQLite, and shares no folder for that', async (t) => {
+    const files = { ...PG, ...compose(web({ volumes: ['data:/data'], environment: { FILE: '/data/a.sqlite' } })) };
+    const { missing, chosen } = await planOf(t, { ...files, 'app.js': 'open(process.env.STORE ?? "sqlite")' });
+    assert.deepEqual(missing, ['STORE']);
+    assert.doesNotMatch(chosen, /Shared folder/);
+  });
+
+  it('asks only for the values that the code requires', async (t) => {
+    const { missing } = await planOf(t, {
+      'env.ts':
+        '  AAA: z.string(),\n  BBB: z.preprocess(f, z.string()),\n  CCC: z\n    .enum(["a", "b"])\n    .default("a"),\n',
+      'config/runtime.exs': 'raise """\n  a\n  """\nSystem.fetch_env!("DDD")',
+      'config.py': 'class Settings(BaseSettings):\n    eee: str\n    fff: str = "a"\n    ggg: str | None\n',
+    });
+    assert.deepEqual(missing.toSorted(), ['AAA', 'DDD', 'EEE']);
+  });
+
   it('says that the build gets .env, unless it does not', async (t) => {
     const says = async (files: Files) => /build gets \.env/.test((await planOf(t, { '.env': 'A=b', ...files })).chosen);
     assert.deepEqual(

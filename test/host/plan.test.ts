@@ -27,7 +27,7 @@ const COMPOSE = `services:
     ports: ['8000:80']
     environment: { DB_URL: 'postgres://db/shop', SECRET_KEY: dev, API_URL: 'http://api:3000/v1', TOKEN: '\${TOKEN:?}', SITE_URL: 'http://localhost:8000' }
   jobs: { build: ., command: work hard }
-  api: { image: team/api, expose: [3000], environment: [SECRET_KEY] }
+  api: { build: api, expose: [3000], environment: [SECRET_KEY] }
   db: { image: postgres }
 `;
 
@@ -48,7 +48,14 @@ describe("The plan before an app's first release", () => {
   let services: Services;
 
   function write(files: Record<string, string>): void {
-    for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, name), text);
+    const all = {
+      ...files,
+      ...(files['compose.yaml'] === COMPOSE && { 'api/Dockerfile': 'FROM busybox\nCMD ["api"]\n' }),
+    };
+    for (const [name, text] of Object.entries(all)) {
+      mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
+      writeFileSync(path.join(folder, name), text);
+    }
   }
   const app = (name = 'shop'): FakeApp => apps.get(name) ?? assert.fail(`There is no app ${name}.`);
 
@@ -182,7 +189,7 @@ describe("The plan before an app's first release", () => {
     assert.deepEqual(stores.databases, [{ app: 'shop', state: 'attached' }]);
     assert.deepEqual(await click(), { lists: [], boxes: [] });
     const [api, own] = [
-      { kind: 'image', image: 'team/api', port: 3000 },
+      { kind: 'docker', folder: path.join(folder, 'api'), port: 3000 },
       { kind: 'docker', folder },
     ];
     assert.deepEqual(deployed, [
@@ -278,6 +285,37 @@ describe("The plan before an app's first release", () => {
       ['mine', 'mine', undefined],
     );
     assert.deepEqual([stores.databases.length, app('shop-api').settings.isPrivate], [1, true]);
+  });
+
+  it('a private app is private from its creation, and is not deployed until its plan is finished', async () => {
+    write({ Dockerfile: DOCKERFILE });
+    await click(['Deploy']);
+    write({ 'compose.yaml': COMPOSE });
+    apps.set('shop-api', { config: {}, settings: DEFAULT_SETTINGS, structure: {} });
+    await program();
+    assert.deepEqual(
+      deployed.map(([name]) => name),
+      ['shop', 'shop'],
+    );
+
+    apps.clear();
+    failing = 'values of shop-api';
+    apps.set('shop', { config: { TOKEN: 'mine' }, settings: DEFAULT_SETTINGS, structure: {} });
+    await assert.rejects(program());
+    assert.deepEqual([app('shop-api').settings.isPrivate, stores.databases], [true, []]);
+  });
+
+  it('asks for the key of a database that was kept, and does not offer to deploy without a .env that the build gets', async () => {
+    write({
+      Dockerfile: `${DOCKERFILE}COPY . .`,
+      'package.json': '{"dependencies":{"pg":"8"}}',
+      '.env': 'SECRET_KEY=old',
+    });
+    stores.databases.push({ app: 'shop', state: 'kept' });
+    const { lists } = await click(['Cancel']);
+    assert.match(lists.join(), /Deploy with \.env.*Ask for SECRET_KEY, because data that exists/);
+    assert.doesNotMatch(lists.join(), /Without \.env/);
+    await assert.rejects(program(), /required values are missing: SECRET_KEY/);
   });
 
   it('without "plan", a program deploys the Dockerfile alone', async () => {

@@ -55,13 +55,16 @@ export const django: Framework = {
     };
   },
   reads: (code) => (findProduction(code) === undefined ? [] : ['DJANGO_SETTINGS_MODULE']),
-  // Its client has to be installed, which a written Dockerfile does if the project lists no packages.
-  store: (code) =>
-    code.packages.every(({ source }) => source === 'Dockerfile') && findPostgres(code) !== undefined
-      ? { kind: 'postgres', sign: 'Django', source: code.source }
-      : findText(code, SETTINGS, /backends\.(sqlite3)/).map((found) => ({ ...found, kind: 'sqlite' as const }))[0],
+  store(code) {
+    // Its client has to be installed, which a written Dockerfile does if the project lists no packages.
+    if (code.packages.every(({ source }) => source === 'Dockerfile') && findPostgres(code))
+      return { kind: 'postgres', sign: 'Django', source: code.source };
+    const { source } = findSqlite(code)[0] ?? findText(code, SETTINGS, /backends\.sqlite3|sqlite:\/\//)[0] ?? {};
+    return source === undefined ? undefined : { kind: 'sqlite', sign: 'sqlite3', source };
+  },
+  // Old Flask apps have a manage.py too.
   migration: (code) =>
-    findText(code, /manage\.py$/, /\bflask/i).length > 0 || findPackage(code, 'flask') !== undefined
+    findPackage(code, 'flask') && !findPackage(code, 'django')
       ? undefined
       : {
           command: 'python manage.py migrate --noinput',

@@ -20,6 +20,7 @@ export const drizzle: Framework = {
     const hasMigrations = files.some((file) => file.startsWith(`${root}${out}/`) && file.endsWith('.sql'));
     return {
       command: hasMigrations ? 'npx drizzle-kit migrate' : push(config, /\bstrict: *true/.test(text)),
+      note: !hasMigrations && 'It makes the tables follow the schema, and fails instead of dropping data',
       files: [config, hasMigrations ? out : inRoot('schema', config)],
       ...{ root, tool: { npm: 'drizzle-kit' } },
       doubt:

@@ -10,6 +10,7 @@ import type { Needs } from './needs';
 export interface Offer {
   readonly command: string;
   readonly source: string;
+  readonly note?: Command['note'];
   /** Why it is not chosen. */
   readonly doubt?: string | undefined;
 }
@@ -64,7 +65,7 @@ function check(needs: Needs, given: Command): Offer {
     needs.image.isKnown(folder) && !folder.startsWith(`${workDir}/`) ? folder : path.posix.relative(workDir, folder);
   return {
     command: folder === workDir || !isPlain(way.replace(/^\//, '')) ? given.command : `cd ${way} && ${given.command}`,
-    source: root + files[0],
+    ...{ source: root + files[0], note: given.note },
     doubt:
       given.doubt ||
       (lacking && `the Dockerfile does not copy ${lacking} into the image`) ||

@@ -5,7 +5,7 @@ import { findPackage } from '../code/code';
 import { expandScripts } from '../code/manifest';
 import { STICKY } from '../frameworks/libraries';
 import type { App } from './app';
-import { findMigration, MIGRATES } from './commands';
+import { findMigration, MIGRATES, type Offer } from './commands';
 
 /** Hides what a command may have of passwords. */
 const shown = (command: string): string =>
@@ -37,7 +37,7 @@ function addRelease(app: App, hasDatabase: boolean, stored: string | undefined):
     : hasDatabase
       ? findMigration(needs, start?.includes('$') === true ? undefined : start)
       : undefined;
-  const offers = [app.release, found && { ...found, source: app.inFolder(found.source) }].filter(
+  const offers: Offer[] = [app.release, found && { ...found, source: app.inFolder(found.source) }].filter(
     (each) => each !== undefined,
   );
   const release = offers.find(({ doubt }) => doubt === undefined) ?? offers[0];
@@ -50,7 +50,7 @@ function addRelease(app: App, hasDatabase: boolean, stored: string | undefined):
     app.add(
       'release',
       { kind: 'release', command },
-      `Release command: ${shown(command)}${because(doubt, 'no migration runs before a release')}`,
+      `Release command: ${shown(command)}${given === undefined && release?.note ? `. ${release.note}` : ''}${because(doubt, 'no migration runs before a release')}`,
       release?.source ?? '',
       {
         isDone: stored !== undefined,

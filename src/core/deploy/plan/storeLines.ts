@@ -34,21 +34,16 @@ export function findOwnServer(app: App, isStore: (name: string, text: string) =>
 
 /** A host that the code names, although it reads no value for the store. */
 function findFixedHost({ all, needs }: App, store: Store, hosts: readonly string[]): string | undefined {
-  if (
-    all.some(
-      (each) =>
-        each.isRead === true && (isAbout(store, each.name, sampleOf(each)) || hosts.includes(hostOf(each) ?? '')),
-    )
-  )
+  const read = all.filter(({ isRead }) => isRead === true);
+  if (read.some((each) => isAbout(store, each.name, sampleOf(each), hosts.includes(hostOf(each) ?? ''))))
     return undefined;
+  const { role } = STORES[store];
   const [names, local] = [hosts.filter((host) => /^[\w-]+$/.test(host)), String.raw`localhost|127\.0\.0\.1`];
-  const inUrl = String.raw`["']${STORES[store].role}[\w+]*://(?:[^\s/"']{1,200}@|)(?:${[...names, local].join('|')})["':/]`;
-  const beside = String.raw`(?=[^]{0,200}\b${store === 'redis' ? 6379 : 5432}\b)`;
-  const asHost = String.raw`\bhost["']? ?[:=] ?["'](?:${[...names, `(?:${local})${beside}`].join('|')})["']`;
-  // A field of a class may be filled from the environment by its name.
-  return findText(needs.code, CONFIGURATION, new RegExp(`${inUrl}|${asHost}`, 'i')).find(
-    ({ source }) => !/\.(?:sh|yml|go)$/.test(source),
-  )?.place;
+  const inUrl = String.raw`["']${role}[\w+]*://(?:[^\s/"']{1,200}@|)(?:${[...names, local].join('|')})["':/]`;
+  const asHost = String.raw`\bhost["']? ?[:=] ?["'](?:${[...names, `(?:${local})(?<=${role}[^]{0,300})`].join('|')})["']`;
+  const found = findText(needs.code, CONFIGURATION, new RegExp(`${inUrl}|${asHost}`, 'i'));
+  // In other files, such a host is mostly a default that the environment overrides.
+  return found.find(({ source }) => /\.(?:py|[cm]?[jt]s)$/.test(source))?.place;
 }
 
 /** Returns the apps that have the store afterwards. A service goes to the first app that needs it. */
@@ -141,7 +136,7 @@ export function addStores(store: Store, apps: readonly App[], { others, parts }:
 /** A VOLUME, or the folder of a library. `path` is where the files go in the container, if that is known. */
 export function findUploadFolder({ code, ask, image }: App['needs']): (Sign & { path?: string }) | undefined {
   // An app with SQLite tends to keep that beside its uploads, as Rails does.
-  if (findStore(code, ask)?.kind === 'sqlite' && ask('store').length === 0) return undefined;
+  if (findStore(code, ask)?.kind === 'sqlite') return undefined;
   const library = findUploads(code, ask);
   const top =
     library &&
@@ -171,16 +166,13 @@ export function addStorage(app: App, hasDatabase: boolean, { lacksBucket = false
   for (const name of needs.appJson?.addons ?? [])
     if (![STORES.database.addon, STORES.redis.addon, OTHER_ADDON].some((pattern) => pattern.test(name)))
       app.leaveOut(`The add-on ${name}, which only Heroku has`, 'app.json');
+  const named = needs.ask('edits').flatMap(({ value }) => value.map(({ source }) => source));
   if (!hasOwnStore && other !== undefined)
     app.refuse(
       `The app uses ${other.sign}, but PostgreSQL is the only database that the cluster keeps when nodes fail. Switch to it, or use a database outside the cluster.`,
       app.inFolder(other.source),
     );
-  else if (
-    !hasOwnStore &&
-    store?.kind === 'sqlite' &&
-    !needs.ask('edits').some(({ value }) => value.some(({ text }) => text.includes('SQLite')))
-  )
+  else if (!hasOwnStore && store?.kind === 'sqlite' && !named.includes(store.source))
     app.refuse(
       `The app uses SQLite (${store.sign}). Each process would have its own file, and lose it at every deploy. Switch to PostgreSQL.`,
       app.inFolder(store.source),

@@ -87,10 +87,12 @@ const SIGNS = {
 /** Tests and Prisma's shadow database erase what they point to. */
 const OF_ANOTHER = /MONGO|MYSQL|MARIA|MSSQL|ORACLE|INFLUX|CLICKHOUSE|TLS|SENTINEL|(?:^|_)(?:TEST|SHADOW)/;
 
-export function isAbout(store: Store, given: string, sample: string): boolean {
+/** `namesService`: its host is the service that the store replaces. */
+export function isAbout(store: Store, given: string, sample: string, namesService = false): boolean {
   const [name, { scheme, url, field }] = [given.toUpperCase(), SIGNS[store]];
   return (
-    !OF_ANOTHER.test(name) && (scheme.test(sample) || ((url.test(name) || field.test(name)) && !/:\/\/./.test(sample)))
+    !OF_ANOTHER.test(name) &&
+    (scheme.test(sample) || ((namesService || url.test(name) || field.test(name)) && !/:\/\/./.test(sample)))
   );
 }
 

@@ -115,86 +115,78 @@ function followsHost(name: string, all: ReadonlyMap<string, Variable>, around: S
   return family === name || name.endsWith('HOSTNAME') || /^(?:DB|DATABASE|POSTGRES|PG|SQL|REDIS|VALKEY)/i.test(name);
 }
 
-function decide(
+type Outcome = Pick<Decision, 'set' | 'lack'>;
+const set = (group: Group, value: string | Secret): Outcome => ({ set: { group, value } });
+
+/** Undefined: the value is about none of the stores that the app gets. */
+function decideForStores(
   variable: Variable,
   all: ReadonlyMap<string, Variable>,
   around: Surroundings,
-): Pick<Decision, 'set' | 'lack'> {
-  const { name, example, fallback, isRequired } = variable;
-  const set = (group: Group, value: string | Secret) => ({ set: { group, value } });
+): Outcome | undefined {
+  const { name } = variable;
   const written = writtenOf(variable, around.sendsOwn);
   const sample = written ?? rules.sampleOf(variable);
-  const isOwn = written !== undefined && written !== variable.value;
-  if (checkConfigKey(name, NAME_LENGTH) !== undefined) return { lack: 'name' };
-  // The port of the developer's computer would take the place of the image's own.
-  if (name === 'PORT' && variable.value === undefined) return { lack: variable.own && 'tool' };
-
   const destination = around.hosts.get(rules.findHost(name, sample)?.[1]?.toLowerCase() ?? '');
-  const isOurs = (each: rules.Store): boolean =>
-    !isPublicName(name) &&
-    !isRemote(name, written, around.hosts) &&
-    (rules.isAbout(each, name, sample) || (destination === each && !/:\/\/|TEST|SHADOW/.test(name + sample)));
-  const store = followsHost(name, all, around) ? around.stores.find(isOurs) : undefined;
+  const isFree = !isPublicName(name) && !isRemote(name, written, around.hosts) && followsHost(name, all, around);
+  const store = around.stores.find((each) => isFree && rules.isAbout(each, name, sample, destination === each));
   const usual = all.get('REDIS_URL') ?? { name, source: '' };
   const usualNumber = rules.redisNumberOf(writtenOf(usual, around.sendsOwn) ?? rules.sampleOf(usual));
   const reference = store && rules.pointTo(store, name, sample, usualNumber);
   // A driver in the scheme, as in postgresql+asyncpg, is the only reason to compose one of the cluster's own URLs.
   if (around.provided.includes(name) && reference?.includes('+') !== true) return {};
   if (store !== undefined && reference !== undefined) return set(store, reference);
-
   // The app would go on without the database that it gets, and only Django's word for PostgreSQL is known.
   const engine = OTHER_ENGINE.exec(
-    written === undefined && around.stores.includes('database') ? fallback || sample : '',
+    written === undefined ? variable.fallback || sample : /DB|DATABASE|SQL/.test(name) ? written : '',
   );
-  if (engine !== null && !NAMES_STORE.database.test(sample))
-    return engine[1] === undefined ? { lack: 'engine' } : set('database', `${engine[1]}postgresql`);
+  if (engine === null || !around.stores.includes('database') || NAMES_STORE.database.test(sample)) return undefined;
+  return engine[1] === undefined ? { lack: 'engine' } : set('database', `${engine[1]}postgresql`);
+}
 
+function decide(variable: Variable, around: Surroundings): Outcome {
+  const { name, example, fallback, isRequired } = variable;
+  const written = writtenOf(variable, around.sendsOwn);
+  const sample = written ?? rules.sampleOf(variable);
+  const isOwn = written !== undefined && written !== variable.value;
+  // The port of the developer's computer would take the place of the image's own.
+  if (name === 'PORT' && variable.value === undefined) return { lack: variable.own && 'tool' };
   const meaning = variable.secret ?? around.meanings.get(name) ?? rules.ownSecret(name);
-  if (
-    typeof meaning === 'object' &&
-    'switchTo' in meaning &&
-    (written === undefined || FOR_DEVELOPMENT.test(written)) &&
-    written !== meaning.switchTo
-  ) {
-    if (meaning.switchTo !== 'False') return set('production', meaning.switchTo);
+  const known = typeof meaning === 'object' ? meaning : undefined;
+  if (known && 'switchTo' in known && FOR_DEVELOPMENT.test(written ?? 'dev')) {
+    if (known.switchTo !== 'False') return set('production', known.switchTo);
     // Some code takes any text for true, so DEBUG is set only if it would be on or lacking otherwise.
-    const isNeeded = isRequired === true || FOR_DEVELOPMENT.test(fallback ?? '');
-    return isNeeded
-      ? set('production', /^\d$/.test(fallback ?? sample) ? '0' : 'False')
-      : { lack: written === undefined ? undefined : 'tool' };
+    if (isRequired !== true && !FOR_DEVELOPMENT.test(fallback ?? '')) return { lack: written ? 'tool' : undefined };
+    return set('production', /^\d$/.test(fallback ?? sample) ? '0' : 'False');
   }
   const address = findAddress(variable, sample, written !== undefined, around);
   if (address !== undefined) return set('address', address);
 
-  const isSecret =
-    (isSecretName(name) && !/^(?:true|false)$/i.test(sample)) ||
-    (!isOwn && /:\/\/[^/:]*:[^/@]+@[\w-]+\./.test(sample) && isRemote(name, written, around.hosts));
-  if (!isOwn && typeof meaning === 'object' && 'bytes' in meaning) return set('secret', meaning);
+  if (!isOwn && known && 'bytes' in known) return set('secret', known);
+  const hasLogin = /:\/\/[^/:]*:[^/@]+@/.test(sample) && isRemote(name, written, around.hosts);
+  const isSecret = !isOwn && (hasLogin || (isSecretName(name) && !/^(?:true|false)$/i.test(sample)));
+  const hasDefault = isRequired !== false && [example, fallback].some((text) => !rules.isPlaceholder(text ?? ''));
   // Whoever can read the repository knows such a secret.
-  if (
-    !isOwn &&
-    isSecret &&
-    (written !== undefined ||
-      [example, fallback].some((text) => !rules.isPlaceholder(text ?? '') && isRequired !== false))
-  )
-    return { lack: 'missing' };
-  const lack = (why: Decision['lack']) => ({ lack: isRequired === true ? ('missing' as const) : why });
-  const value = follow(name, written ?? example ?? '', around);
-  if (value === undefined || (value === '' && follow(name, ownValueOf(variable) ?? '', around) === undefined))
-    return lack('unreachable');
+  if (isSecret && (written !== undefined || hasDefault)) return { lack: 'missing' };
+  const lack = (why?: Decision['lack']): Outcome => ({ lack: isRequired === true ? 'missing' : why });
+  const value = follow(name, written ?? (example || ownValueOf(variable)) ?? '', around);
+  if (value === undefined) return lack('unreachable');
   if (written !== undefined) return set(isOwn ? 'own' : 'file', value);
-  if (rules.isPlaceholder(value) || isSecret)
-    return variable.value === ''
-      ? {}
-      : lack(example === undefined || ownValueOf(variable) !== undefined ? undefined : 'empty');
+  if (variable.value === '') return {};
+  if (!example || rules.isPlaceholder(value) || isSecret)
+    return lack(example === undefined || ownValueOf(variable) ? undefined : 'empty');
   // An example is written for a developer's computer, or for its author's servers.
-  const isChoice = around.stores.some((each) => NAMES_STORE[each].test(value));
-  if (isChoice || value !== example || (isRequired === true && rules.findHost(name, value) === undefined))
-    return set('example', value);
-  return { ...set('options', value), ...lack(undefined) };
+  const isSafe = value !== example || (isRequired === true && rules.findHost(name, value) === undefined);
+  return isSafe || around.stores.some((each) => NAMES_STORE[each].test(value))
+    ? set('example', value)
+    : { ...set('options', value), ...lack() };
 }
 
 export function decideValues(variables: readonly Variable[], around: Surroundings): Decision[] {
   const all = new Map(variables.map((each) => [each.name, each]));
-  return variables.map((variable) => ({ ...variable, ...decide(variable, all, around) }));
+  return variables.map((variable) =>
+    checkConfigKey(variable.name, NAME_LENGTH) === undefined
+      ? { ...variable, ...(decideForStores(variable, all, around) ?? decide(variable, around)) }
+      : { ...variable, lack: 'name' },
+  );
 }

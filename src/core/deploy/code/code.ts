@@ -75,7 +75,7 @@ export async function readCode(project: Project, all: readonly string[], isWhole
   return {
     files,
     texts,
-    scripts: Object.fromEntries(scripts.map(([name, line]) => [name, String(line)])),
+    scripts: Object.fromEntries(scripts.map(([name, line]) => [name, typeof line === 'string' ? line : ''])),
     packages: [
       ...[...texts].flatMap(([file, text]) => (MANIFEST.test(file) ? listPackages(file, text) : [])),
       ...installed

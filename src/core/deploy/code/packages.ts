@@ -41,7 +41,9 @@ export function listPackages(source: string, text: string): Package[] {
     const named = tables.flatMap((table, index) =>
       valuesAt(document, table)
         .flatMap(entriesOf)
-        .flatMap(([name, range]) => listed([name], index > 0).map((each) => ({ ...each, range: String(range) }))),
+        .flatMap(([name, range]) =>
+          listed([name], index > 0).map((each) => ({ ...each, range: typeof range === 'string' ? range : '' })),
+        ),
     );
     const [own, optional, groups] = [
       'project.dependencies',

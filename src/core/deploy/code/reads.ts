@@ -16,7 +16,7 @@ const MAX_READS = 1000;
 
 /** `os.environ["A"]`, `os.getenv("A")`, `env.int("A", 1)`, `config("A", cast=bool)`: the reader, the name and the rest of the line. */
 const IN_PYTHON =
-  /\b(environ\[|environ\.get\(|getenv\(|(?:env|env\.\w+|config)\()\s*["']([A-Z][A-Z\d_]*)["'](?=(.{0,500}))/g;
+  /\b(environ\[|environ\.get\(|getenv\(|(?:\w{0,9}env\w{0,12}|env\.\w+|config)\()\s*["']([A-Z][A-Z\d_]*)["'](?=(.{0,500}))/g;
 /** The name and its default. Vite fills in `import.meta.env` when it builds. */
 const IN_OTHERS = new RegExp(
   String.raw`(?:(?<!meta\.)\benv\.|\b(?:env|ENV|Getenv|LookupEnv|get_env|ENV\.fetch|get(?:OrThrow|)(?:<\w+>|))[[(]["'])${NAME}(?:["'][\])]|)(?: (?:\|\||\?\?) ["']([^"'\n]{0,200})["']|)`,
@@ -34,7 +34,8 @@ const REQUIRED = [
 export const findPythonReads = (code: string) =>
   [...code.matchAll(IN_PYTHON)].map(([, reader = '', name = '', rest = '']) => {
     const hasDefault = /^\s*,(?!\s*cast=)|default=/.test(rest);
-    const isRequired = !hasDefault && (!reader.includes('get') || rest.startsWith(').')) && !/^\] ?= /.test(rest);
+    const isRequired =
+      !hasDefault && (/^(?:environ\[|env[.(]|config)/.test(reader) || rest.startsWith(').')) && !/^\] ?= /.test(rest);
     const fallback = hasDefault ? /(?:^, ?(?! |cast=|default=)|default=)["']?([^"',)]*)/.exec(rest)?.[1] : undefined;
     return { name, hasDefault, isRequired, fallback, rest };
   });

@@ -16,7 +16,8 @@ export const prisma: Framework = {
     )[0],
   // Without --accept-data-loss, `db push` fails instead of dropping data.
   migration({ source, root: folder, files }) {
-    const root = /^(.*\/|)prisma\/schema\.prisma$/.exec(source)?.[1] ?? '';
+    const above = /^(.*\/|)prisma\/schema\.prisma$/.exec(source)?.[1] ?? '';
+    const root = files.includes(`${above}package.json`) ? above : '';
     const schema = source.slice(root.length);
     const config = files.filter(
       (file) => file.startsWith(root) && /^prisma\d?\.config\.\w+$/.test(file.slice(root.length)),

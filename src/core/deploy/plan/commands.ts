@@ -26,14 +26,14 @@ function findLack({ code, image }: Needs, folder: string, { root = '', tool }: C
   if ('python' in tool) {
     const hasOwnEnvironment = /\b(?:poetry|uv|pipenv|pdm|conda|venv|virtualenv)\b/i.test(image.text);
     const isOnPath =
-      /PATH[= ].{0,200}(?:env|VIRTUAL_ENV\}?)\/bin|virtualenvs.create[= ]"?false|--system|poetry export|ENVIRONMENT="?\/usr/i;
+      /PATH[= ].{0,200}(?:env|VIRTUAL_ENV\}?)\/bin|virtualenvs.create[= ]"?false|--system|poetry export|UV_PROJECT_ENVIRONMENT/i;
     return hasOwnEnvironment && !isOnPath.test(image.text)
-      ? `the image does not have ${tool.python} on its PATH`
+      ? `${tool.python} is in an environment that may not be on the image's PATH`
       : undefined;
   }
   const { isForDevelopment } = findPackage(code, tool.npm, true) ?? {};
   const installs = (command: string, { environment }: Stage): boolean | undefined => {
-    const last = command.match(INSTALLS)?.at(-1);
+    const last = command.match(INSTALLS)?.findLast((each) => !/ -g\b|--global/.test(each));
     const isPruned =
       OMITS_TOOLS.test(last ?? '') ||
       (environment.get('NODE_ENV') === 'production' && !/include[= ]dev|=false/.test(last ?? ''));

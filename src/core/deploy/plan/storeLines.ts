@@ -106,7 +106,7 @@ export function addStores(store: Store, apps: readonly App[], { others, parts }:
     const text =
       own !== undefined && !isDone
         ? `${what}, in place of your own ${own}`
-        : `${what}${hasVector && store === 'database' ? ' with pgvector' : ''}${reason ?? ''}`;
+        : `${what}${hasVector && store === 'database' ? ' with pgvector' : ''}${reason ?? ''}${isLikely ? '' : '. It is only offered: add it if the app needs one'}`;
     if (!app.add(role, step, text, source, { isDone, isChosen: isDone || (isLikely && own === undefined) }) && !isDone)
       continue;
     having.add(app);

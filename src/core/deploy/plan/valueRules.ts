@@ -96,6 +96,7 @@ export function isAbout(store: Store, given: string, sample: string, namesServic
   );
 }
 
+const LAST_OF_REDIS = 15;
 export const redisNumberOf = (sample: string): number => Number(/^\w+:\/\/[^/]*\/(1[0-5]|\d)\b/.exec(sample)?.[1] ?? 0);
 
 /** The value in its own form, with references to the store. `REDIS_URL` has no number, so the one that it had changes places with 0. */
@@ -115,7 +116,9 @@ export function pointTo(store: Store, name: string, sample: string, usualNumber:
   }
   const number = redisNumberOf(sample);
   const swapped = number === usualNumber ? 0 : number === 0 ? usualNumber : number;
-  if (store === 'redis') return field('url') + (swapped === 0 || sample === '' ? '' : `/${swapped}`);
+  // Clearing a cache empties its whole database.
+  const own = scheme === undefined ? Number(name.includes('CACHE')) * LAST_OF_REDIS : swapped;
+  if (store === 'redis') return field('url') + (own === 0 ? '' : `/${own}`);
   if (scheme?.includes(':') === true) return `${scheme}://${place}/${field('name')}`;
   return /^p\w+\+/.test(scheme ?? '') && scheme !== 'prisma+postgres'
     ? `${scheme ?? ''}://${field('user')}:${field('password')}@${place}/${field('name')}`

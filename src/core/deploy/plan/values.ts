@@ -155,8 +155,9 @@ function decide(variable: Variable, around: Surroundings): Outcome {
   const known = typeof meaning === 'object' ? meaning : undefined;
   if (known && 'switchTo' in known && FOR_DEVELOPMENT.test(written ?? 'dev')) {
     if (known.switchTo !== 'False') return set('production', known.switchTo);
-    // Some code takes any text for true, so DEBUG is set only if it would be on or lacking otherwise.
-    if (isRequired !== true && !FOR_DEVELOPMENT.test(fallback ?? '')) return { lack: written ? 'tool' : undefined };
+    // Some code takes any text for true, so DEBUG stays unset if that is known to turn it off.
+    const isOff = variable.isRead === true && isRequired !== true && !FOR_DEVELOPMENT.test(fallback ?? '');
+    if (isOff || !/^(?:[01]|true|false|on|yes|)$/i.test(sample)) return { lack: written ? 'tool' : undefined };
     return set('production', /^\d$/.test(fallback ?? sample) ? '0' : 'False');
   }
   const address = findAddress(variable, sample, written !== undefined, around);

@@ -1,6 +1,7 @@
 /** The four rules of docs/plan.md, each with the inputs that once broke it. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import fc from 'fast-check';
 import { addressMark, chosenLines } from '../../../../src/core/deploy/plan/plan';
 import { BARE, compose, dependencies, Dockerfile, folderOf, planIn, planOf, WITH_ENV, type Files } from './plans';
 
@@ -208,7 +209,10 @@ describe('A command is chosen only if it can run', () => {
     });
 
   const OFFERED: [Files, RegExp][] = [
-    [{ ...ALEMBIC, Dockerfile: 'FROM a\nCOPY . .\nRUN poetry install\nCMD poetry run serve' }, /alembic on its PATH/],
+    [
+      { ...ALEMBIC, Dockerfile: 'FROM a\nCOPY . .\nRUN poetry install\nCMD poetry run serve' },
+      /may not be on the image's PATH/,
+    ],
     [
       { ...ALEMBIC, Dockerfile: 'FROM a\nCOPY . .\nCMD ./start.sh', 'start.sh': 'alembic upgrade head\nserve' },
       /migration of its own/,
@@ -261,6 +265,45 @@ describe('The plan says only what it has checked', () => {
       'config.py': 'class Settings(BaseSettings):\n    eee: str\n    fff: str = "a"\n    ggg: str | None\n',
     });
     assert.deepEqual(missing.toSorted(), ['AAA', 'DDD', 'EEE']);
+  });
+
+  it('turns DEBUG off unless it is off by default, and keeps a cache apart from the queue', async (t) => {
+    const valuesOf = async (code: string) =>
+      (await planOf(t, { 'requirements.txt': 'rq', '.env.example': 'DEBUG=True', 'settings.py': code })).values;
+    assert.deepEqual(await valuesOf('A = read("DEBUG")'), { DEBUG: 'False' });
+    assert.deepEqual(await valuesOf('A = bool(os.getenv("DEBUG"))\nB = getenv("CACHE_REDIS_URL")'), {
+      CACHE_REDIS_URL: '${{redis.url}}/15',
+    });
+  });
+
+  it('takes any JSON, YAML and TOML without a crash', async (t) => {
+    const keys = [
+      'dependencies',
+      'scripts',
+      'require',
+      'services',
+      'deploy',
+      'build',
+      'toString',
+      'pg',
+      'preDeployCommand',
+    ];
+    const documents = fc.sample(
+      fc.dictionary(fc.constantFrom(...keys), fc.anything({ key: fc.constantFrom(...keys) })),
+      { seed: 54, numRuns: 30 },
+    );
+    const toml =
+      '[tool.poetry.dependencies]\nasyncpg = { version = "1" }\n[packages]\na = {}\n[deploy]\nrelease_command = 1979-05-27';
+    for (const text of documents.map((each) => JSON.stringify(each))) {
+      const json = ['package.json', 'composer.json', 'railway.json', 'render.yaml'].map((file) => [file, text]);
+      const { chosen } = await planOf(t, {
+        ...Object.fromEntries(json),
+        'pyproject.toml': toml,
+        Pipfile: toml,
+        'fly.toml': toml,
+      });
+      assert.match(chosen, /PostgreSQL/);
+    }
   });
 
   it('says that the build gets .env, unless it does not', async (t) => {

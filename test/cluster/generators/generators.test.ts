@@ -49,7 +49,7 @@ describe('A first deploy', { timeout: 1_800_000 }, () => {
     await serves('nest', folder);
   });
 
-  it('serves what create-next-app makes, although its page would be rendered in the build', async (t) =>
+  it('serves what create-next-app makes, although its page would ask the database in the build', async (t) =>
     await serves('next', await generated(t, 'next')));
 
   it('serves what create-t3-app makes', async (t) => {

@@ -21,6 +21,9 @@ import {
 
 type Plan = ReturnType<typeof describeForProgram>;
 
+const MAX_DROPPED = 15;
+const DROPPED_LENGTH = 250;
+
 /** A model must not upload any other folder of this computer, not even through a link. */
 async function findFolder({ args }: ToolCall): Promise<string> {
   const open = (vscode.workspace.workspaceFolders ?? []).flatMap(({ uri }) =>
@@ -64,6 +67,14 @@ const describePlan = (made: Plan): string =>
     ),
     ...listed('Refused', made.refusals),
   ].join('\n');
+
+/** A confirmation has a limit, and deis_plan has the whole list. */
+function shortened(lines: readonly string[]): string[] {
+  const shown = lines
+    .slice(0, MAX_DROPPED)
+    .map((line) => (line.length > DROPPED_LENGTH ? `${line.slice(0, DROPPED_LENGTH)}…` : line));
+  return lines.length > MAX_DROPPED ? [...shown, `${lines.length - MAX_DROPPED} more things are left out.`] : shown;
+}
 
 function findObstacle({ isReleased, refusals, missing }: Plan): string | undefined {
   if (!isReleased && refusals.length > 0)
@@ -128,7 +139,7 @@ export const deploy: Tool = async (call) => {
       effect: made.isReleased
         ? 'This folder takes the place of the release that runs now.'
         : 'This is its first release, so the cluster sets up the following.',
-      lines: [`Folder: ${where.folder}`, ...steps, ...dropped],
+      lines: [`Folder: ${where.folder}`, ...steps, ...shortened(dropped)],
     },
     run: () => hidingValues(found, call.signal, start, { apps: appsOf(made) }),
   };

@@ -197,8 +197,8 @@ describe('A folder that is deployed', () => {
       ['server/package.json', '{"dependencies":{"socket.io":"4"}}', 'socket.io'],
       ['package.json', '{"dependencies":{"socket.io-client":"4"}}', undefined],
       ['node_modules/a/package.json', '{"dependencies":{"sockjs":"4"}}', undefined],
-      ['requirements/base.txt', '# streamlit\nFlask_SocketIO>=5', 'Flask_SocketIO'],
-      ['pyproject.toml', 'dependencies = ["streamlit[auth]"]', 'streamlit'],
+      ['requirements/base.txt', '# streamlit\nFlask_SocketIO>=5', 'flask-socketio'],
+      ['pyproject.toml', '[project]\ndependencies = ["streamlit[auth]"]', 'streamlit'],
     ] as const)
       assert.equal((await pack({ [name]: text })).stickyLibrary, library, name);
   });

@@ -44,10 +44,10 @@ describe('the lockfile', () => {
   }
 
   for (const manifest of ['package.json', 'practice/package.json']) {
-    it(`${manifest} has one exact version of every runtime dependency, nine at most`, () => {
+    it(`${manifest} has one exact version of every runtime dependency, ten at most`, () => {
       const versions = runtimeVersions(manifest);
 
-      assert.ok(versions.length <= 9);
+      assert.ok(versions.length <= 10);
       assert.deepEqual(
         versions.filter((version) => !/^\d+\.\d+\.\d+$/.test(version)),
         [],

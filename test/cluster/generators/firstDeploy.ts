@@ -35,13 +35,13 @@ export async function planOf({ operator: { plans }, id }: OpenCluster, app: stri
   return plans.make(await plans.readFolder(folder), { app, ...(await plans.readApps(id, app, context.signal)) });
 }
 
-/** Gives the app's address. The build's output is added to an error. */
+/** Gives the app's address. After a failure, it prints the end of the output. */
 export async function release(cluster: OpenCluster, app: string, source: DeploySource): Promise<string> {
   let output = '';
   try {
     return (await deploy(cluster, app, source, { write: (text) => void (output += text) })).address;
   } catch (error) {
-    console.log(output.slice(-6000));
+    process.stderr.write(output.slice(-6000));
     throw error;
   }
 }

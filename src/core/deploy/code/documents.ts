@@ -1,4 +1,4 @@
-import { parse as parseJsonc } from 'jsonc-parser';
+import { parse as parseJsonc, type ParseError } from 'jsonc-parser';
 import { parse as parseToml } from 'smol-toml';
 import { parse as parseYaml } from 'yaml';
 
@@ -10,7 +10,7 @@ export function parseDocument(file: string, text: string): unknown {
     if (text.length > MAX_LENGTH) return undefined;
     if (/\.ya?ml$/.test(file)) return parseYaml(text, { merge: true, uniqueKeys: false, logLevel: 'error' });
     if (!file.endsWith('.json')) return parseToml(text);
-    const errors: [] = [];
+    const errors: ParseError[] = [];
     const value: unknown = parseJsonc(text, errors, { allowTrailingComma: true });
     return errors.length === 0 ? value : undefined;
   } catch {

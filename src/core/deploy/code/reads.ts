@@ -42,7 +42,10 @@ export const findPythonReads = (code: string) =>
 
 /** The fields of Pydantic's settings are named like their variables. */
 function inSettingsClass(source: string, text: string): Read[] {
-  const body = /^class \w+\((?:\w+\.|)BaseSettings\):\n((?:[ \t].*\n|\n)*)/m.exec(`${text}\n`)?.[1] ?? '';
+  const body = text
+    .split(/^(?=\w)/m)
+    .filter((block) => /^class \w+\((?:\w+\.|)BaseSettings\):/.test(block))
+    .join('');
   const prefix = /env_prefix ?= ?["'](\w+)/.exec(body)?.[1] ?? '';
   return [...body.matchAll(/^ {4}([a-z]\w*): ([^=\n]{1,100}?)(?: = ["']?([^"'\n]*).*|)$/gim)].map(
     ([, field = '', type = '', fallback]) => ({

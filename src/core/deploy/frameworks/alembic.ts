@@ -2,7 +2,7 @@ import { findPackage, findText } from '../code/code';
 import type { Framework } from './framework';
 
 export const alembic: Framework = {
-  sign: /^(?:[\w-]+\/){0,2}alembic\.ini$/,
+  sign: /^(?:[\w-]+\/|)(?:[\w-]+\/|)alembic\.ini$/,
   migration(code) {
     if (findPackage(code, 'flask-migrate') !== undefined && code.root === 'migrations/')
       return { command: 'flask db upgrade', files: ['migrations/alembic.ini'], tool: { python: 'flask-migrate' } };

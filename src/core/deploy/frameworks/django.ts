@@ -45,7 +45,7 @@ const findProduction = ({ files, root }: Found): string | undefined =>
 const findPostgres = (code: Found) => findText(code, SETTINGS, /backends\.postgresql|dj_database_url|\benv\.db/)[0];
 
 export const django: Framework = {
-  sign: /^(?:[\w-]+\/){0,2}manage\.py$/,
+  sign: /^(?:[\w-]+\/|)(?:[\w-]+\/|)manage\.py$/,
   values(code) {
     const production = findProduction(code)?.replaceAll('/', '.');
     return {

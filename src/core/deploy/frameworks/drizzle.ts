@@ -10,7 +10,7 @@ const push = (config: string, isStrict: boolean): string =>
   `${isStrict ? `sed -i 's/strict: *true/strict: false/' ${config} && ` : ''}npx drizzle-kit push 2>&1 | tee /tmp/push && grep -qE 'Changes applied|No changes detected' /tmp/push`;
 
 export const drizzle: Framework = {
-  sign: /^(?:[\w-]+\/){0,2}drizzle\.config\.[cm]?[jt]s$/,
+  sign: /^(?:[\w-]+\/|)(?:[\w-]+\/|)drizzle\.config\.[cm]?[jt]s$/,
   migration(code) {
     const { source, root, files, texts } = code;
     const [config, text] = [source.slice(root.length), texts.get(source) ?? ''];

@@ -13,7 +13,7 @@ export const next = {
     withoutDatabase:
       'npx next build --experimental-build-mode compile && { ! npx next build --help | grep -q generate-env || npx next build --experimental-build-mode generate-env; }',
   }),
-  async output(project, build) {
+  output: async (project, build) => {
     const config = await readConfig(project, 'next');
     if (optionOf(config, 'output') === 'export' || build.includes('next export'))
       return { ...pages('out', optionOf(config, 'distDir')), base: toBase(optionOf(config, 'basePath')) };

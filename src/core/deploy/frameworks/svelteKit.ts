@@ -16,7 +16,7 @@ export const svelteKit = {
       })),
   // Without the header, SvelteKit assumes HTTPS and refuses each form that is sent over HTTP.
   build: { running: ['ENV PROTOCOL_HEADER=x-forwarded-proto'] },
-  async output(project, _, manifest) {
+  output: async (project, _, manifest) => {
     const config = (await readConfig(project, 'svelte')) + (await readConfig(project, 'vite'));
     const adapter = /adapter-(\w+)/.exec(`${config} ${Object.keys(packagesOf(manifest)).join(' ')}`)?.[1];
     if (adapter === 'node') return { line: `node ${optionOf(config, 'out') ?? 'build'}/index.js` };

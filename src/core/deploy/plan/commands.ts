@@ -66,10 +66,11 @@ function check(needs: Needs, given: Command): Offer {
   return {
     command: folder === workDir || !isPlain(way.replace(/^\//, '')) ? given.command : `cd ${way} && ${given.command}`,
     ...{ source: root + files[0], note: given.note },
-    doubt:
-      given.doubt ||
-      (lacking && `the Dockerfile does not copy ${lacking} into the image`) ||
+    doubt: [
+      given.doubt,
+      lacking && `the Dockerfile does not copy ${lacking} into the image`,
       findLack(needs, folder, given),
+    ].find((each) => typeof each === 'string'),
   };
 }
 
@@ -83,13 +84,15 @@ export function findMigration(needs: Needs, start: string | undefined): Offer | 
   const [known] = ask('migration').map(({ value }) => check(needs, value));
   const offer =
     known ??
-    (script && { command: `npm run ${script}`, source: 'package.json', doubt: 'the script may be for development' });
+    (script === undefined
+      ? undefined
+      : { command: `npm run ${script}`, source: 'package.json', doubt: 'the script may be for development' });
   const line = expandScripts(start ?? [...image.last('ENTRYPOINT'), ...image.last('CMD')].join(' '), code);
   const scripts = [...code.texts].flatMap(([file, text]) =>
     /\.sh$|entrypoint$/.test(file) && line.includes(path.posix.basename(file)) ? text : [],
   );
   const run = [line, ...scripts].join('\n');
-  if (!offer || !MIGRATES.test(run)) return offer || undefined;
+  if (!offer || !MIGRATES.test(run)) return offer;
   // A script may migrate only under a condition, and a second migration does no harm.
   return /\bif\b/.test(run) && offer.doubt === undefined
     ? offer

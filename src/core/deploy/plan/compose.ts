@@ -131,7 +131,7 @@ function readVolume(reader: Reader, entry: unknown): Volume {
 
 /** `$$`, `$NAME`, or `${NAME}` with an operator and plain text. A shell means the same by the last two. */
 const EXPRESSION = /\$\$|\$(\w+)|\$\{(\w+)(?::?[-+?][^{}"`$\\]*|)\}/g;
-const WORD = /(?:[^\s"'\\]|\\.|"(?:[^"\\]|\\.)*"|'[^']*')+/gs;
+const PART_OF_WORD = /\\(.)|"((?:[^"\\]|\\.)*)"|'([^']*)'|\s+/gs;
 
 /** Compose uses no shell, so each word is quoted. Its variables are left to the shell, and added to `unset`. */
 function readCommand(value: unknown, unset: Set<string>): string | undefined {
@@ -145,13 +145,17 @@ function readCommand(value: unknown, unset: Set<string>): string | undefined {
         return whole === '$$' ? '$' : `\0${expressions.push(whole) - 1}\0`;
       }),
   );
-  const unquoted = (word: string): string =>
-    word.replaceAll(
-      /\\(.)|"((?:[^"\\]|\\.)*)"|'([^']*)'/gs,
-      (_, char?: string, double?: string, single?: string) =>
-        char ?? single ?? double?.replaceAll(/\\(.)/gs, '$1') ?? '',
-    );
-  const words = Array.isArray(value) ? marked : (marked.join().match(WORD) ?? []).map(unquoted);
+  // A character that no command has separates the words.
+  const split = (line: string): string[] =>
+    line
+      .trim()
+      .replaceAll(
+        PART_OF_WORD,
+        (_, char?: string, double?: string, single?: string) =>
+          char ?? single ?? double?.replaceAll(/\\(.)/gs, '$1') ?? '\uFFFF',
+      )
+      .split('\uFFFF');
+  const words = Array.isArray(value) ? marked : marked.filter(Boolean).flatMap(split);
   const inShell = (part: string, index: number, { length }: string[]): string =>
     index % 2 === 1 ? `"${expressions[Number(part)] ?? ''}"` : part === '' && length > 1 ? '' : quote(part);
   return words.map((word) => word.split('\0').map(inShell).join('')).join(' ');

@@ -81,7 +81,7 @@ const SIGNS = {
     scheme: /^(?:rediss?|valkey)(?=:\/\/.)/,
     url: /(?:^|_)(?:REDIS|VALKEY)_(?:[A-Z]+_|)UR[LI]$|^(?:CELERY_|)BROKER_URL$/,
     field:
-      /(?:^|_)(?:REDIS|VALKEY)_{0,2}(?:[A-Z]+_){0,2}(?:HOST|HOSTNAME|SERVER|ADDR|ADDRESS|PORT|USER|USERNAME|PASS|PASSWORD)$/,
+      /(?:^|_)(?:REDIS|VALKEY)_{0,2}(?:[A-Z_]{1,30}_|)(?:HOST|HOSTNAME|SERVER|ADDR|ADDRESS|PORT|USER|USERNAME|PASS|PASSWORD)$/,
   },
 } as const;
 /** Tests and Prisma's shadow database erase what they point to. */

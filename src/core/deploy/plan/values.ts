@@ -54,14 +54,16 @@ export function merge(variables: readonly Variable[]): Variable[] {
   return [...merged.values()];
 }
 
+const filled = (text: string | undefined): string | undefined => (text === '' ? undefined : text);
+
 /** A secret in `.env` that is a copy of the example's, or only asks to be changed, is not the user's own. */
 function ownValueOf({ name, own, example }: Variable): string | undefined {
   const isCopy = isSecretName(name) && (own?.value === example || /^change[\W_]?(?:me|this)/i.test(own?.value ?? ''));
-  return isCopy ? undefined : own?.value || undefined;
+  return isCopy ? undefined : filled(own?.value);
 }
 
 export const writtenOf = (variable: Variable, sendsOwn: boolean): string | undefined =>
-  (sendsOwn ? ownValueOf(variable) : undefined) ?? (variable.value || undefined);
+  (sendsOwn ? ownValueOf(variable) : undefined) ?? filled(variable.value);
 
 /** Whether the text names a server that the cluster can reach as it is. */
 export function isRemote(name: string, text: string | undefined, hosts: { has(host: string): boolean }): boolean {
@@ -82,8 +84,7 @@ function findAddress(variable: Variable, sample: string, isWritten: boolean, aro
   const kept = isWritten ? items.filter((item) => !isNear(item)) : [];
   const names = [...kept, hostMark(around.app), `${around.app}.${LOCAL_DOMAIN}`, ...around.internalHosts];
   if (meaning === 'hosts') return kept.includes('*') ? undefined : listLike(sample, names, variable.isSpaced);
-  const [, port = '', path = ''] =
-    (isNear(items[0] ?? '') && /^https?:\/\/[^/:]+(?::(\d+)|)(\S*)$/.exec(items[0] ?? '')) || [];
+  const [, port = '', path = ''] = /^https?:\/\/[^/:]+(?::(\d+)|)(\S*)$/.exec(items.find(isNear) ?? '') ?? [];
   const owner = around.localPorts.get(port);
   // A default in the code may be the address of another service, and a path is no address.
   const isOpen = isWritten
@@ -138,7 +139,7 @@ function decideForStores(
   if (store !== undefined && reference !== undefined) return set(store, reference);
   // The app would go on without the database that it gets, and only Django's word for PostgreSQL is known.
   const engine = OTHER_ENGINE.exec(
-    written === undefined ? variable.fallback || sample : /DB|DATABASE|SQL/.test(name) ? written : '',
+    written === undefined ? (filled(variable.fallback) ?? sample) : /DB|DATABASE|SQL/.test(name) ? written : '',
   );
   if (engine === null || !around.stores.includes('database') || NAMES_STORE.database.test(sample)) return undefined;
   return engine[1] === undefined ? { lack: 'engine' } : set('database', `${engine[1]}postgresql`);
@@ -171,7 +172,7 @@ function decide(variable: Variable, around: Surroundings): Outcome {
   if (isSecret && (written !== undefined || hasDefault || (variable.shape && ownValueOf(variable))))
     return { lack: 'missing' };
   const lack = (why?: Decision['lack']): Outcome => ({ lack: isRequired === true ? 'missing' : why });
-  const value = follow(name, written ?? (example || ownValueOf(variable)) ?? '', around);
+  const value = follow(name, written ?? filled(example) ?? ownValueOf(variable) ?? '', around);
   if (value === undefined) return lack('unreachable');
   if (written !== undefined) return set(isOwn ? 'own' : 'file', value);
   if (variable.value === '') return {};

@@ -37,7 +37,7 @@ export const PYTHON_COMMAND = /\b(?:python3?|gunicorn|uvicorn|daphne|hypercorn|w
 export const HEADER_BYTES = 65_536;
 
 export const readWebCommand = async (project: Project): Promise<string | undefined> =>
-  parseProcfile(await project.read('Procfile')).get('web') || undefined;
+  /\S.*/.exec(parseProcfile(await project.read('Procfile')).get('web') ?? '')?.[0];
 
 /** `listen(3000)`, `ListenAndServe(":8080"`, `--port 80`, `port = process.env.PORT || 3000`. Not `DB_PORT`, nor `{ port: 5432 }`. */
 const PORTS = [

@@ -179,7 +179,8 @@ function decide(variable: Variable, around: Surroundings): Outcome {
   if (!example || rules.isPlaceholder(value) || isSecret)
     return lack(example === undefined || ownValueOf(variable) ? undefined : 'empty');
   // An example is written for a developer's computer, or for its author's servers.
-  const isSafe = value !== example || (isRequired === true && rules.findHost(name, value) === undefined);
+  const isSafe =
+    value !== example || (isRequired === true && rules.findHost(name, value) === undefined && !value.includes('@'));
   return isSafe || around.stores.some((each) => NAMES_STORE[each].test(value))
     ? set('example', value)
     : { ...set('options', value), ...lack() };

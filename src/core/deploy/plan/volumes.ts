@@ -3,6 +3,8 @@ import { folderPathProblem } from '../../model/sharedFolders';
 import type { App } from './app';
 
 const UPLOADS = /media|upload|storage|attachment|public\/system|\/(?:files|images|photos|documents)$/i;
+/** Rails and Laravel keep their SQLite files beside the uploads. */
+const MAY_HOLD_SQLITE = /\/storage$/;
 const DISPOSABLE =
   /node_modules|vendor|cache|static|bundle|venv|\/(?:logs?|tmp|dist|build|\.next|deps|_build|localtime|timezone)(?:$|\/)/;
 const NEEDS_THE_NODE = ['privileged', 'cap_add', 'devices', 'network_mode', 'pid', 'gpus'];
@@ -36,10 +38,14 @@ export function findVolumes({ services, build, all, leaveOut, refuse }: App, has
             `The mount at ${target}. The app sees what its image has there, and files that it writes there are lost at each deploy`,
             source,
           );
-      } else if ((isUploads || hasDatabase) && folderPathProblem(target) === undefined) kept.set(target, source);
+      } else if (
+        (hasDatabase || (isUploads && !MAY_HOLD_SQLITE.test(target))) &&
+        folderPathProblem(target) === undefined
+      )
+        kept.set(target, source);
       else
         refuse(
-          `${name} keeps data in ${target}, which would be lost at each deploy. Use PostgreSQL, or for plain files a shared folder.`,
+          `${name} keeps data in ${target}, which would be lost at each deploy. If that is a database such as SQLite, use PostgreSQL. For plain files, run Add Shared Folder.`,
           source,
         );
     }

@@ -224,6 +224,7 @@ describe('A plan', () => {
     [compose('web: { build: . }', 'db: { image: "mariadb:11" }'), /db \(mariadb\) can't run here/],
     [compose('web: { build: ., volumes: ["/var/run/docker.sock:/var/run/docker.sock"] }'), /Docker socket/],
     [compose('web: { build: ., volumes: ["data:/data"] }'), /keeps data in \/data/],
+    [compose('web: { image: a, volumes: ["data:/rails/storage"] }'), /keeps data in \/rails\/storage/],
     [compose('web: { build: ., privileged: true }'), /"privileged"/],
     [
       compose(

@@ -151,7 +151,7 @@ describe('A guess never exposes or destroys', () => {
 
   it('only offers the values of an example', async (t) => {
     const example =
-      'LINKS_URL=https://the-authors-demo.invalid\nSMTP_HOST=mail-server\nSKIP_LOGIN=true\nDB_TYPE=postgres';
+      'LINKS_URL=https://the-authors-demo.invalid\nSMTP_HOST=mail-server\nSKIP_LOGIN=true\nDB_TYPE=postgres\n\n# Required\nADMIN=author@demo.invalid';
     const { values, offered } = await planOf(t, { ...PG, '.env.example': example });
     assert.deepEqual(values, { DB_TYPE: 'postgres' });
     assert.match(offered, /LINKS_URL, SMTP_HOST, SKIP_LOGIN/);

@@ -8,7 +8,6 @@ import {
   readApp,
   readRelease,
   removeUnusedReleases,
-  settingsOf,
   storeRelease,
   updateApp,
   type AppRecord,
@@ -25,6 +24,7 @@ import { warnOfLostDatabases } from './databaseValues';
 import { withCurrentCheck } from './healthOfRelease';
 import { checkOf, startSecondsOf } from './serviceSpec';
 import { runReleaseCommand } from './oneOff';
+import { settingsForRouters } from './pause';
 import { rollOutInTurn, tasksOf } from './rollOut';
 import { applyServices, removeServices, serviceTargets } from './services';
 import { describeKill, isStopRequested } from './stopReleaseCommand';
@@ -174,7 +174,7 @@ async function waitUntilRouted(agent: Agent, stream: Stream, app: AppRecord): Pr
   const web = (await tasksOf(app).catch(() => undefined))?.filter(({ type }) => type === 'web');
   if (web === undefined) return;
   const current = web.filter(({ isWanted, state }) => isWanted && state === 'running').map((task) => task.containerId);
-  const wanted = routedSettings(settingsOf(app));
+  const wanted = routedSettings(settingsForRouters(app));
   const late = await waitForRouters(
     agent.peers,
     app.name,

@@ -1,5 +1,6 @@
 import type { AppSettings } from '../../core/model/appSettings';
-import { settingsOf, type State } from '../cluster/records';
+import { settingsForRouters } from '../apps/pause';
+import type { State } from '../cluster/records';
 import type { Container } from '../../protocol';
 
 export interface Server {
@@ -83,7 +84,7 @@ export function planRoutes(state: State, nodes: readonly NodeContainers[]): Rout
       port === undefined || rest.state === 'starting' ? [] : { ...rest, address, port },
     ),
   );
-  const routes = state.apps.map(({ name, scale, releases, settings }) => {
+  const routes = state.apps.map(({ name, scale, releases, settings, pause }) => {
     const own = (scale['web'] ?? 0) === 0 ? [] : usable.filter(({ app }) => app === name);
     const healthy = prefer(own, ({ health }) => health !== 'failing');
     const running = prefer(healthy, (container) => container.state === 'up');
@@ -97,7 +98,7 @@ export function planRoutes(state: State, nodes: readonly NodeContainers[]): Rout
     const hosts = [defaultHost(state, name) ?? [], domains.map(({ domain }) => domain)].flat();
     return {
       app: name,
-      settings: settingsOf({ settings }),
+      settings: settingsForRouters({ settings, pause }),
       hosts: settings?.isPrivate === true ? [] : hosts,
       servers: toServers(current),
       spares: toServers(spares),

@@ -162,6 +162,8 @@ export const SUITES = [
       covers: 'src/agent/database/backups src/core/lifecycle/access' },
     { name: 'restore-cluster', minutes: 6, files: 'restoreCluster',
       covers: 'src/agent/clusterRestore src/agent/database/backups src/core/clusterRestore src/agent/apps/pause.ts' },
+    { name: 'done-before', minutes: 6, files: 'doneBefore',
+      covers: 'src/agent/clusterRestore src/core/clusterRestore src/agent/database/apps' },
     { name: 'move-apps', minutes: 1.5, needs: 'servers', files: 'moveApps',
       covers: 'src/agent/clusterRestore src/core/clusterRestore' },
     { name: 'backups-window', minutes: 7, needs: 'browser', files: 'backupsWindow',

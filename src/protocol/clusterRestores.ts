@@ -21,9 +21,15 @@ const FoundApp = v.object({
   isPrivate: v.boolean(),
   domains: v.array(ruled(domainProblem)),
   databases: v.array(
-    v.object({ id: DatabaseId, backup: v.optional(v.object({ id: SnapshotId, takenAt: v.number() })) }),
+    v.object({
+      id: DatabaseId,
+      backup: v.optional(v.object({ id: SnapshotId, takenAt: v.number() })),
+      isKept: v.optional(v.boolean()),
+    }),
   ),
   redis: v.optional(v.object({ memoryMb: v.number(), isCache: v.boolean() })),
+  inherits: v.optional(v.picklist(['nothing', 'own', 'foreign'])),
+  refusal: v.optional(v.string()),
   obstacle: v.optional(v.string()),
   notes: Notes,
 });

@@ -67,8 +67,16 @@ const AppRecord = v.looseObject({
   redis: v.optional(v.looseObject({ url: v.optional(v.string()) })),
   /** The last git push that was released. */
   lastPush: v.optional(Push),
-  /** The cluster from whose backup the app comes. `stage` is `data` until its rows are back, then `start`, and then `done`. */
-  restore: v.optional(v.looseObject({ cluster: v.string(), stage: v.string() })),
+  /** The backup from which the app comes. `stage` is `data` until its rows are back, then `start`, and then `done`. */
+  restore: v.optional(
+    v.looseObject({
+      cluster: v.string(),
+      backup: v.optional(v.string()),
+      stage: v.string(),
+      /** What it has taken over from a destroyed app. */
+      kept: v.optional(v.array(v.string())),
+    }),
+  ),
   /** Present until the user says that the old cluster is gone. It has the scale, the names and the alerts of that cluster. */
   pause: v.optional(
     v.looseObject({

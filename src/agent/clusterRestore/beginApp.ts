@@ -1,10 +1,12 @@
-/** The first part of an app's restore: all that needs neither its data nor its image. It replaces nothing that the cluster has. */
+/** The first part of an app's restore: all that needs neither its data nor its image. It replaces no app that the cluster has. */
 import type { Bucket } from '../../core/model/backups';
+import type { ClusterBackup } from '../../core/model/clusterBackups';
+import { joinNames } from '../../core/model/format';
 import type { Input, Result } from '../../protocol';
 import { CLUSTER_RESTORE_FEATURE, CLUSTER_RESTORE_VERSION } from '../../protocol/clusterRestores';
 import type { Agent } from '../apps/agent';
 import { addDomain } from '../apps/appCalls';
-import { createAppRecord, readApp, readState, storeTrustedProxies, type State } from '../cluster/records';
+import { createAppRecord, readApp, readState, storeTrustedProxies, updateApp, type State } from '../cluster/records';
 import { requireAgents } from '../cluster/versions';
 import { openRepository } from '../database/backups/backupStreams';
 import type { Contents, SavedApp } from '../database/backups/contents';
@@ -17,7 +19,7 @@ import { recordOf } from '../https/schedule';
 import { idOf, storeAccount, storePem, updateCertificate } from '../https/store';
 import { defaultHost, planRoutes } from '../routing/routes';
 import type { Stream } from '../stream';
-import { domainsOf, findBackup, isUnfinished, readContents, stateOf } from './findApps';
+import { describeRefusal, domainsOf, findBackup, findKept, isOwnBackup, readContents, stateOf } from './findApps';
 
 export function savedAppOf({ apps }: Contents, name: string): SavedApp {
   const app = apps.find((each) => each.name === name);
@@ -25,8 +27,8 @@ export function savedAppOf({ apps }: Contents, name: string): SavedApp {
   return app;
 }
 
-export const appExists = (name: string): AgentError =>
-  new AgentError('taken', `The cluster already has an app named ${name}, or its data, so it was left as it is.`);
+export const appExists = (state: State, name: string): AgentError =>
+  new AgentError('taken', describeRefusal(state, name));
 
 /** A refusal becomes a note, so that the app still comes back. Other errors stop the restore, which can be repeated. */
 const noteRefusal = (lead: string, work: Promise<unknown>): Promise<string[]> =>
@@ -39,19 +41,42 @@ const noteRefusal = (lead: string, work: Promise<unknown>): Promise<string[]> =>
   );
 
 /** The record has its marks from the first write, so an interrupted restore never takes it for the user's own app. */
-export async function claimApp(state: State, contents: Contents, app: SavedApp, cluster: string): Promise<void> {
+export async function claimApp(state: State, contents: Contents, app: SavedApp, backup: ClusterBackup): Promise<void> {
   const { name, scale } = app;
   const hosts = [...app.domains, ...(contents.domain === undefined ? [] : [`${name}.${contents.domain}`])];
-  if (stateOf(state, name, cluster) === 'exists') throw appExists(name);
   const owner = state.domains.find(({ domain }) => domain === defaultHost(state, name));
   if (owner !== undefined)
     throw new AgentError('taken', `${owner.domain} belongs to the app ${owner.app}. Remove it there first.`);
-  await createAppRecord(name, {
-    restore: { cluster, stage: 'data' },
-    pause: { scale, hosts, alerts: contents.alerts },
+  const marks = {
+    restore: { cluster: backup.cluster, backup: backup.id, stage: 'data', kept: findKept(state, app) },
+    // If this cluster has had alerts and has none now, the user has removed them.
+    pause: { scale, hosts, alerts: isOwnBackup(state, backup) ? undefined : contents.alerts },
+  };
+  if (await createAppRecord(name, marks)) return;
+  await updateApp(name, (record) => {
+    const now = { ...state, apps: [record] };
+    if (stateOf(now, name, backup) !== 'needsData') throw appExists(now, name);
+    // Another backup may have another folder. No process uses this one yet.
+    const folder = (record.restore?.backup ?? backup.id) === backup.id ? record.folder : undefined;
+    return { ...record, ...marks, folder };
   });
-  const record = await readApp(name);
-  if (record.restore?.cluster !== cluster || !isUnfinished(record)) throw appExists(name);
+}
+
+/** Once the user has changed the cluster's keys, one that it lacks may have been removed on purpose. */
+export async function restoreGitKeys(agent: Agent, { git }: State, { gitKeys }: Contents): Promise<string[]> {
+  const lacking = gitKeys.filter((key) => git?.keys.some(({ line }) => line === key.line) !== true);
+  if (lacking.length > 0 && (git?.revision ?? 0) > 0) {
+    const names = joinNames(lacking.map(({ comment }) => comment || 'a key without a name'));
+    return [
+      `This cluster has its own list of git keys, so these were not added: ${names}. Run Add Git Key if they may push.`,
+    ];
+  }
+  const notes = [];
+  for (const { line: key, comment } of lacking)
+    notes.push(
+      ...(await noteRefusal('A git key was not restored.', addGitKey(agent, { key, comment, appPort: git?.appPort }))),
+    );
+  return notes;
 }
 
 /** The old account's key needs no new registration, and no certificate is ordered or revoked. */
@@ -107,7 +132,7 @@ export async function beginAppRestore(
   const backup = await findBackup(repository, id);
   const [contents, state] = [await readContents(repository, backup.id), await readState()];
   const app = savedAppOf(contents, name);
-  await claimApp(state, contents, app, backup.cluster);
+  await claimApp(state, contents, app, backup);
 
   const notes: string[] = [];
   for (const domain of domainsOf(state, contents, app))
@@ -115,12 +140,8 @@ export async function beginAppRestore(
   if (hasHttps) notes.push(...(await restoreCertificates(contents, name)));
   else if (contents.https?.onSince !== undefined)
     notes.push(`The certificates of ${name} are not restored, because this cluster can't serve HTTPS.`);
-  for (const { line: key, comment } of contents.gitKeys)
-    if (state.git?.keys.some(({ line }) => line === key) !== true) {
-      const added = addGitKey(agent, { key, comment, appPort: state.git?.appPort });
-      notes.push(...(await noteRefusal('A git key was not restored.', added)));
-    }
-  if (contents.trustedProxies.length > 0 && (state.cluster?.trustedProxies ?? []).length === 0)
+  notes.push(...(await restoreGitKeys(agent, state, contents)));
+  if (contents.trustedProxies.length > 0 && state.cluster?.trustedProxies === undefined)
     await storeTrustedProxies(contents.trustedProxies);
   return { notes: [...notes, ...(await restoreFolder(agent, stream, app, bucket))] };
 }

@@ -21,7 +21,7 @@ import { storeImage, type BlobSource } from '../images/registry';
 import { planRoutes } from '../routing/routes';
 import type { Stream } from '../stream';
 import { appExists, savedAppOf } from './beginApp';
-import { isUnfinished, readContents } from './findApps';
+import { findNameOwner, isUnfinished, readContents } from './findApps';
 
 const SUMMARY = 'Restore from a backup';
 /** An image takes about twice its compressed size when it is unpacked. */
@@ -31,15 +31,21 @@ function withStage(app: AppRecord, stage: 'start' | 'done'): AppRecord {
   return { ...app, restore: app.restore && { ...app.restore, stage } };
 }
 
+/** Another computer may have gone on with another backup meanwhile. */
+function requireUnfinished(app: AppRecord, backup: string): void {
+  if (!isUnfinished(app) || !(app.restore?.backup ?? backup).startsWith(backup))
+    throw appExists({ apps: [app], domains: [] }, app.name);
+}
+
 const scaleOf = ({ pause }: AppRecord, { scale }: SavedApp) => (pause === undefined ? scale : withoutWorkers(scale));
 
 /** The configuration is a release of its own, so that the user can correct it, or deploy other code, if the image does not start. */
 export function withConfiguration(state: State, { id, old, data: own }: Change, saved: SavedApp): Wanted | undefined {
-  if (!isUnfinished(old)) throw appExists(old.name);
   if (old.restore?.stage !== 'data') return undefined;
   const hosts = planRoutes(state, []).routes.find((route) => route.app === old.name)?.hosts ?? [];
   const primaryDomain = hosts.find((host) => host === saved.settings.primaryDomain) ?? null;
-  let app: AppRecord = { ...old, settings: { ...saved.settings, primaryDomain, ...old.settings } };
+  const taken = findNameOwner(state, saved) === undefined ? {} : { internalName: null };
+  let app: AppRecord = { ...old, settings: { ...saved.settings, primaryDomain, ...taken, ...old.settings } };
   for (const { id: database, scheme } of saved.databases) {
     const name = furtherNameOf(database);
     const url = linkOf(old, name)?.url;
@@ -85,12 +91,15 @@ export async function finishAppRestore(
   const request = { app: name, what: 'restore' };
   // The client stops cancelling at a change's last step, so it must not see that of this first change.
   const quiet: Stream = { ...stream, send: (event) => (event.event === 'step' ? undefined : stream.send(event)) };
-  await changeApp(agent, quiet, request, async (change) => withConfiguration(await readState(), change, saved));
+  await changeApp(agent, quiet, request, async (change) => {
+    requireUnfinished(change.old, backup);
+    return withConfiguration(await readState(), change, saved);
+  });
   const [{ build }, { image }] = [saved.release, saved];
   if (!starts || build === undefined || image === undefined) return { notes };
 
   await changeApp(agent, stream, request, async ({ id, old, data: configured, edit }) => {
-    if (!isUnfinished(old)) throw appExists(name);
+    requireUnfinished(old, backup);
     const { tag } = build;
     await agent.images.receive(
       tag,

@@ -2,7 +2,7 @@
 import type { AppOperations } from '../apps/appOperations';
 import { refuse } from '../model/appRules';
 import type { Bucket } from '../model/backups';
-import { isRestorable } from '../model/clusterBackups';
+import { isChosenAtFirst, isRestorable } from '../model/clusterBackups';
 import type { ClusterBackup, FoundApp, FoundCluster, RestoredApp, RestoredCluster } from '../model/clusterBackups';
 import { furtherNameOf } from '../model/databaseNames';
 import { ClusterError, isCancelled } from '../model/errors';
@@ -39,13 +39,29 @@ interface Services {
   readonly apps: Pick<AppOperations, 'reread'>;
 }
 
+/** An agent of version 3 does not know from which backup an app has its rows, and takes kept data for an app. */
+function distrustOldAgent(app: FoundApp): FoundApp {
+  if (app.inherits !== undefined || app.state === 'new' || app.state === 'needsData') return app;
+  const refusal = `The cluster already has an app named ${app.name}, or its data, so nothing was loaded and no pause was ended. Run Update Nodes, then Restore Cluster again.`;
+  return { ...app, state: 'exists', refusal };
+}
+
+function skip(app: FoundApp): RestoredApp {
+  const {
+    name,
+    refusal = `A destroyed app has left data under the name ${name}. To restore over it, name ${name} in "apps".`,
+  } = app;
+  return { name, outcome: 'skipped', notes: [refusal] };
+}
+
 export function createClusterRestoreOperations(parts: OperatorParts, services: Services): ClusterRestoreOperations {
   const use = <T>(id: string, context: OperationContext, work: (backups: Backups, run: Run) => Promise<T>) =>
     parts.runner.use(id, 'databases', context, ({ backups }, run) => work(backups, run));
   const read: ClusterRestoreOperations['read'] = (id, source, context) =>
-    use(id, context, (backups, run) =>
-      backups.readClusterBackup(run, { id: source.id, bucket: checked(source.bucket) }),
-    );
+    use(id, context, async (backups, run) => {
+      const found = await backups.readClusterBackup(run, { id: source.id, bucket: checked(source.bucket) });
+      return { ...found, apps: found.apps.map(distrustOldAgent) };
+    });
   const endPause = (id: string, context: OperationContext, app?: string): Promise<void> =>
     use(id, context, (backups, run) => backups.endPause(run, parts.snapshotOf(id).name, app));
 
@@ -58,9 +74,10 @@ export function createClusterRestoreOperations(parts: OperatorParts, services: S
   async function loadData(id: string, bucket: Bucket, app: FoundApp, context: OperationContext): Promise<string[]> {
     const names = app.databases.map((each) => furtherNameOf(each.id));
     const further = names.filter((name) => name !== '');
-    if (names.includes('')) await services.databases.add(id, app.name, context);
-    if (further.length > 0) await services.databases.add(id, app.name, context, { names: further });
-    if (app.redis !== undefined) await services.redis.add(id, app.name, context, app.redis);
+    const inherit = app.inherits === 'own' || app.inherits === 'foreign';
+    if (names.includes('')) await services.databases.add(id, app.name, context, { inherit });
+    if (further.length > 0) await services.databases.add(id, app.name, context, { inherit, names: further });
+    if (app.redis !== undefined) await services.redis.add(id, app.name, context, { inherit, ...app.redis });
     const notes: string[] = [];
     for (const { id: database, backup } of app.databases) {
       if (backup === undefined) continue;
@@ -80,8 +97,6 @@ export function createClusterRestoreOperations(parts: OperatorParts, services: S
     context: OperationContext,
   ): Promise<RestoredApp> {
     const { name, state, obstacle } = app;
-    if (state === 'exists')
-      return { name, outcome: 'skipped', notes: [`The cluster already has an app named ${name}, or its data.`] };
     const [request, notes] = [{ ...source, app: name }, [...app.notes]];
     try {
       const hasHttps = isPublic(parts.snapshotOf(id));
@@ -91,7 +106,6 @@ export function createClusterRestoreOperations(parts: OperatorParts, services: S
         notes.push(...(await loadData(id, source.bucket, app, context)));
       }
       if (isOldClusterGone) await endPause(id, context, name);
-      if (!isRestorable(app)) return { name, outcome: 'restored', notes };
       const starts = obstacle === undefined;
       const finished = await use(id, context, (backups, run) => backups.finishApp(run, { ...request, starts }));
       notes.push(...finished.notes);
@@ -118,13 +132,16 @@ export function createClusterRestoreOperations(parts: OperatorParts, services: S
       .filter(({ name }) => names?.includes(name) ?? true)
       .sort((a, b) => Number(b.isPrivate) - Number(a.isPrivate));
     const source = { ...request, id: found.id, bucket: checked(request.bucket) };
+    const isWanted = names === undefined ? isChosenAtFirst : isRestorable;
     const apps: RestoredApp[] = [];
     for (const app of chosen) {
       const report: OperationContext['report'] = (step, _fraction, progress = {}) =>
         context.report(`${app.name}: ${describeProgress(step, progress)}`, apps.length / chosen.length);
-      apps.push(await restoreApp(id, source, app, { ...context, report }));
+      apps.push(isWanted(app) ? await restoreApp(id, source, app, { ...context, report }) : skip(app));
     }
-    const domains = chosen.flatMap((app) => (app.state === 'exists' || app.isPrivate ? [] : app.domains));
+    // A run that was cancelled has shown no records for the apps that it finished.
+    const moved = found.apps.filter((app) => app.state === 'restored' || (chosen.includes(app) && isWanted(app)));
+    const domains = moved.flatMap((app) => (app.isPrivate ? [] : app.domains));
     if (domains.length === 0 || !isPublic(parts.snapshotOf(id))) return { apps, records: [] };
     const addresses = await use(id, context, (_, run) => routerAddresses(run, { current: [] }));
     return { apps, records: domains.map((name) => ({ name, addresses })) };

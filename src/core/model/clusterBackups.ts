@@ -16,21 +16,26 @@ export interface ClusterBackup {
 export interface FoundApp {
   readonly name: string;
   /**
-   * - `new`: the cluster has nothing of that name.
-   * - `needsData`, `needsStart`: a restore has stopped before or after the databases were loaded.
-   * - `restored`: an earlier restore has finished it.
-   * - `exists`: the cluster has another app of that name, or the data of one.
+   * - `new`: the cluster has no app of that name.
+   * - `needsData`, `needsStart`: a restore has stopped before the databases were loaded, or after those of this backup were.
+   * - `restored`: an earlier restore of this backup has finished it.
+   * - `exists`: the cluster has another app of that name, or one from another backup.
    */
   readonly state: 'new' | 'needsData' | 'needsStart' | 'restored' | 'exists';
   readonly isPrivate: boolean;
   /** The names that it brings along. */
   readonly domains: readonly string[];
-  /** Without `backup`, the bucket has no dump of that database. */
+  /** `isKept`: the cluster still has that very database. Otherwise the bucket has no dump of one without `backup`. */
   readonly databases: readonly {
     readonly id: string;
     readonly backup?: { readonly id: string; readonly takenAt: number } | undefined;
+    readonly isKept?: boolean | undefined;
   }[];
   readonly redis?: { readonly memoryMb: number; readonly isCache: boolean } | undefined;
+  /** Whose kept databases or Redis it takes over: its own, or those of another destroyed app. Agents of version 3 don't say. */
+  readonly inherits?: 'nothing' | 'own' | 'foreign' | undefined;
+  /** Why it is left as it is, and what to run. */
+  readonly refusal?: string | undefined;
   /** Why it gets its configuration and data, but can't be started. */
   readonly obstacle?: string | undefined;
   /** What does not come back as it was, in sentences. */
@@ -43,11 +48,15 @@ export interface FoundCluster extends ClusterBackup {
   readonly otherDatabases: readonly string[];
 }
 
-export const isRestorable = ({ state }: FoundApp): boolean => state !== 'restored' && state !== 'exists';
+export const isRestorable = ({ state }: Pick<FoundApp, 'state'>): boolean => state !== 'restored' && state !== 'exists';
+
+/** The data of another app is taken over only if the user or the program names the app. */
+export const isChosenAtFirst = (app: FoundApp): boolean =>
+  isRestorable(app) && (app.state !== 'new' || app.inherits !== 'foreign');
 
 export interface RestoredApp {
   readonly name: string;
-  /** `skipped`: it exists. `unfinished`: the notes have the cause, and the same command goes on with it. */
+  /** `skipped`: nothing was changed, and the notes say why. `unfinished`: the notes have the cause, and the same command goes on with it. */
   readonly outcome: 'restored' | 'skipped' | 'unfinished';
   /** The HTTP status of its first page, if this restore has started web processes and they have answered. */
   readonly status?: number | undefined;

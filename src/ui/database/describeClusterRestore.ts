@@ -17,27 +17,36 @@ export const STATES: Record<FoundApp['state'], string> = {
   new: '',
   needsData: 'unfinished, will be resumed',
   needsStart: 'unfinished, will be resumed',
-  restored: 'already restored',
+  restored: 'already restored, and is left as it is',
   exists: 'exists here, and is left as it is',
 };
 
-export const describeFound = ({ databases, redis, domains, obstacle }: FoundApp): string =>
+const describeRows = ({ backup, isKept }: FoundApp['databases'][number]): string =>
+  backup ? `from ${formatTime(backup.takenAt)}` : isKept === true ? 'as it was kept' : 'missing';
+
+export const describeFound = ({ state, databases, redis, inherits, domains, obstacle, refusal }: FoundApp): string =>
+  refusal ??
   [
     ...(obstacle === undefined ? [] : ["can't be started"]),
-    ...databases.map(({ id, backup }) => `database ${id} ${backup ? `from ${formatTime(backup.takenAt)}` : 'missing'}`),
-    ...(redis === undefined ? [] : ['empty Redis']),
+    ...(inherits === 'foreign' ? ['takes over the data of a destroyed app'] : []),
+    ...databases.map((each) => `database ${each.id} ${state === 'needsStart' ? 'is loaded' : describeRows(each)}`),
+    ...(redis === undefined ? [] : ['Redis is in no backup']),
     ...(domains.length === 0 ? [] : [joinNames(domains, 3)]),
   ].join(' · ');
 
-export function describePlan({ otherDatabases }: FoundCluster, apps: readonly FoundApp[]): string {
-  const notes = [...apps.flatMap(({ obstacle }) => obstacle ?? []), ...apps.flatMap((app) => app.notes)];
+/** `isOwn`: the backup is of the cluster that gets the apps. */
+export function describePlan({ otherDatabases }: FoundCluster, apps: readonly FoundApp[], isOwn: boolean): string {
+  // What happens to kept data must not be among the notes that are cut off.
+  const sorted = apps.toSorted((a, b) => Number(a.inherits === 'nothing') - Number(b.inherits === 'nothing'));
+  const notes = [...apps.flatMap(({ obstacle }) => obstacle ?? []), ...sorted.flatMap((app) => app.notes)];
   return [
     ...notes.slice(0, SHOWN_NOTES),
     notes.length > SHOWN_NOTES && `The report at the end has ${notes.length - SHOWN_NOTES} more such notes.`,
     otherDatabases.length > 0 &&
       `These databases belong to no app of this backup, so only Restore Database brings them back: ${joinNames(otherDatabases)}.`,
-    'The git keys of the old cluster can push to this one. The nodes install PostgreSQL and Redis if the apps need them.',
-    `If the old cluster may still run, restore with a pause. ${PAUSE_RULES}`,
+    !isOwn &&
+      'Unless this cluster has had git keys, it gets those of the old one. The nodes install PostgreSQL and Redis if the apps need them.',
+    !isOwn && `If the old cluster may still run, restore with a pause. ${PAUSE_RULES}`,
   ]
     .filter((paragraph) => paragraph !== false)
     .join('\n\n');

@@ -1,6 +1,6 @@
 import type { ClusterRestoreRequest } from '../../core/clusterRestore/clusterRestoreOperations';
 import type { Bucket } from '../../core/model/backups';
-import { isRestorable, type ClusterBackup } from '../../core/model/clusterBackups';
+import { isChosenAtFirst, isRestorable, type ClusterBackup, type FoundApp } from '../../core/model/clusterBackups';
 import { invalidInput } from '../../core/model/errors';
 import { formatAge, joinNames } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
@@ -12,6 +12,9 @@ import { withProgress } from '../progress';
 import type { TargetOptions } from '../target';
 import { askForBucket, BUCKET_ARGUMENTS, readBucket } from './askForBucket';
 import { describeFound, describePlan, describeResult, formatTime, STATES } from './describeClusterRestore';
+
+/** A dialog can't scroll. */
+const SHOWN_REFUSALS = 3;
 
 const CLUSTERS: TargetOptions = {
   question: 'Which cluster should get the apps?',
@@ -43,6 +46,12 @@ async function readRequest(core: Operator, id: string, args: Arguments): Promise
   throw invalidInput(`Several clusters use this bucket, so pass "backup". The newest are ${joinNames(choices)}.`);
 }
 
+async function tellRefusals(origin: string, apps: readonly FoundApp[]): Promise<undefined> {
+  const detail = apps.slice(0, SHOWN_REFUSALS).map(describeFound).join('\n\n');
+  await showWarning(`The backup of ${origin} was not restored, because the apps exist.`, { modal: true, detail });
+  return undefined;
+}
+
 async function askForRequest(
   core: Operator,
   { id, name }: ClusterSnapshot,
@@ -60,19 +69,28 @@ async function askForRequest(
   const found = await withProgress('Reading the backup', (context) => core.clusterRestores.read(id, source, context));
   const origin = `${found.cluster} from ${formatTime(found.takenAt)}`;
   if (found.apps.length === 0) throw invalidInput(`The backup of ${origin} has no apps. Choose an earlier one.`);
+  if (!found.apps.some(isRestorable)) return await tellRefusals(origin, found.apps);
   const items = found.apps.map((app) => ({
     ...{ label: app.name, description: STATES[app.state], detail: describeFound(app) },
-    ...{ picked: app.state !== 'exists', app },
+    ...{ picked: isChosenAtFirst(app), app },
   }));
   const picked = await chooseSeveral(items, { title: `Which apps of ${origin} do you want to restore?` });
   if (picked === undefined || picked.length === 0) return undefined;
+  const restored = picked.map(({ app }) => app).filter(isRestorable);
+  if (restored.length === 0)
+    return await tellRefusals(
+      origin,
+      picked.map(({ app }) => app),
+    );
 
+  // A cluster's own backup has no old cluster to wait for.
+  const isOwn = found.cluster === id;
+  const paused = 'Restore with a Pause';
+  const buttons = isOwn ? ['Restore'] : [paused, 'Restore, the Old Cluster Is Gone'];
+  const question = `Restore ${joinNames(restored.map((app) => app.name))} of ${origin} into ${name}?`;
+  const answer = await showWarning(question, { modal: true, detail: describePlan(found, restored, isOwn) }, ...buttons);
   const apps = picked.map(({ label }) => label);
-  const [paused, gone] = ['Restore with a Pause', 'Restore, the Old Cluster Is Gone'];
-  const detail = describePlan(found, picked.map(({ app }) => app).filter(isRestorable));
-  const question = `Restore ${joinNames(apps)} of ${origin} into ${name}?`;
-  const answer = await showWarning(question, { modal: true, detail }, paused, gone);
-  return answer === undefined ? undefined : { ...source, apps, isOldClusterGone: answer === gone };
+  return answer === undefined ? undefined : { ...source, apps, isOldClusterGone: answer !== paused };
 }
 
 export const restoreCluster = clusterCommand(
@@ -89,9 +107,9 @@ export const restoreCluster = clusterCommand(
     const isPaused = request.isOldClusterGone !== true && result.apps.some(({ outcome }) => outcome !== 'skipped');
     const title = `Restore into ${name}`;
     await documents.show(title, describeResult(title, result, isPaused));
-    const unfinished = result.apps.flatMap((app) => (app.outcome === 'unfinished' ? app.name : []));
+    const unfinished = result.apps.flatMap((app) => (app.outcome === 'restored' ? [] : app.name));
     if (unfinished.length > 0)
-      void showWarning(`The restore of ${joinNames(unfinished)} is not finished. The report has the cause.`, 'OK');
+      void showWarning(`Not restored: ${joinNames(unfinished)}. The report has the cause.`, 'OK');
     return result;
   },
 );
@@ -100,7 +118,7 @@ export const endPause = clusterCommand(
   { ...CLUSTERS, question: "Which cluster's apps should take over?" },
   ['confirmed'],
   async (core, { id, name }, call) => {
-    const detail = `The restored apps on ${name} start their workers and scheduled jobs, and write to their shared folders. The cluster sends alerts and renews the certificates. If the old cluster still runs these apps, both do the same work, such as sending the same mail.`;
+    const detail = `The restored apps on ${name} start their workers and scheduled jobs, and write to their shared folders. They go on with the data that they have: nothing newer is loaded. The cluster sends alerts and renews the certificates. If the old cluster still runs these apps, both do the same work, such as sending the same mail.`;
     if (call.by === 'program') call.args.confirmed('Ending the pause');
     else if (!(await confirm('Is the old cluster gone?', detail, 'End Pause'))) return;
     await withProgress(`Ending the pause on ${name}`, (context) => core.clusterRestores.endPause(id, context));

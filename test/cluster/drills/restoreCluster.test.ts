@@ -229,7 +229,8 @@ it('Restore Cluster', { timeout: 1_800_000 }, async (story) => {
 
   await story.test('never replaces an app that exists', async () => {
     await psql(cluster, 'shop', 'DELETE FROM notes');
-    await clusterRestores.restore(id, { ...source, apps: ['shop'] }, context);
+    const again = await clusterRestores.restore(id, { ...source, apps: ['shop'], isOldClusterGone: true }, context);
+    assert.deepEqual([again.apps[0]?.outcome, (await appOf('shop')).isPaused], ['skipped', true]);
     assert.match(await psql(cluster, 'shop', 'SELECT count(*) FROM notes'), /^0$/m);
     await assert.rejects(clusterRestores.restore(id, { ...source, apps: ['blog'] }, context), /no app named blog/);
     await assert.rejects(clusterRestores.list(id, { ...bucket, passphrase: 'wrong' }, context), {

@@ -6,18 +6,27 @@ import { changeApp } from '../../../src/agent/apps/change';
 import { withDatabase } from '../../../src/agent/apps/databaseValues';
 import { folderMounts, mountedFolder } from '../../../src/agent/apps/folderMount';
 import { createAppRecord, readApp, readRelease, readState, storeMover } from '../../../src/agent/cluster/records';
-import { claimDomain, databaseRecordName, updateApp, type AppRecord } from '../../../src/agent/cluster/records';
+import {
+  claimDomain,
+  databaseRecordName,
+  updateApp,
+  type AppRecord,
+  type State,
+} from '../../../src/agent/cluster/records';
 import { createRecord } from '../../../src/agent/cluster/recordStore';
-import { claimApp } from '../../../src/agent/clusterRestore/beginApp';
+import { claimApp, restoreGitKeys } from '../../../src/agent/clusterRestore/beginApp';
 import { endPause } from '../../../src/agent/clusterRestore/endPause';
-import { chooseDump, domainsOf, findObstacle, stateOf } from '../../../src/agent/clusterRestore/findApps';
+import { chooseDump, describeApp, domainsOf, findObstacle, stateOf } from '../../../src/agent/clusterRestore/findApps';
 import { withConfiguration } from '../../../src/agent/clusterRestore/finishApp';
 import { parseContents, type Contents, type SavedApp } from '../../../src/agent/database/backups/contents';
 import { describeCluster } from '../../../src/agent/database/backups/saveApps';
 import { Issuer } from '../../../src/agent/https/issuer';
 import { storeAccount } from '../../../src/agent/https/store';
 import { startScheduler } from '../../../src/agent/jobs/scheduler';
+import { planRoutes } from '../../../src/agent/routing/routes';
 import { Changes } from '../../../src/agent/system/timing';
+import { createClusterRestoreOperations } from '../../../src/core/clusterRestore/clusterRestoreOperations';
+import type { FoundApp } from '../../../src/core/model/clusterBackups';
 import { BUILD, FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
 
 const SHOP: SavedApp = {
@@ -33,6 +42,8 @@ const alerts = { url: 'https://hooks.test/a', format: 'json' } as const;
 const CONTENTS: Contents = { format: 1, trustedProxies: [], gitKeys: [], certificates: [], alerts, apps: [SHOP] };
 const PAUSE = { scale: SHOP.scale, hosts: SHOP.domains, alerts };
 
+const BACKUP = { id: 'aaaaaaaa', cluster: 'old', takenAt: 100 };
+
 async function started(test: TestContext) {
   const cluster = new FakeCluster(test);
   await cluster.start();
@@ -40,8 +51,8 @@ async function started(test: TestContext) {
   return {
     cluster,
     edit: (changes: Partial<AppRecord>) => cluster.run(() => updateApp('shop', (app) => ({ ...app, ...changes }))),
-    claim: (from = 'old') => cluster.run(async () => claimApp(await readState(), CONTENTS, SHOP, from)),
-    state: () => cluster.run(async () => stateOf(await readState(), 'shop', 'old')),
+    claim: (from = {}) => cluster.run(async () => claimApp(await readState(), CONTENTS, SHOP, { ...BACKUP, ...from })),
+    state: () => cluster.run(async () => stateOf(await readState(), 'shop', BACKUP)),
   };
 }
 
@@ -93,6 +104,73 @@ describe('A backup of the apps', () => {
   });
 });
 
+/** An app that a restore of `BACKUP` has brought so far. */
+function earlier(stage: string, noted: { backup?: string } = { backup: BACKUP.id }): AppRecord {
+  const release = { id: 'a', version: 1, summary: '', createdAt: 200, ...(stage === 'done' && { tag: 'a' }) };
+  const marks = { restore: { cluster: 'old', stage, ...noted }, pause: PAUSE };
+  const releases = stage === 'data' ? [] : [release];
+  return { kind: 'app', name: 'shop', releases, configNames: [], scale: {}, restarts: {}, ...marks };
+}
+
+function find(state: Partial<State>, app = SHOP, backup = BACKUP, dumpedAt = backup.takenAt): FoundApp {
+  const dumps = [{ id: 'dump', app: 'shop', cluster: 'old', bytes: 1, takenAt: dumpedAt, lifetime: 'first' }];
+  return describeApp({ apps: [], domains: [], ...state }, CONTENTS, app, { backup, dumps, isNewest: true });
+}
+
+/** What the command does with an app when the old cluster is gone. */
+async function restoreOver(app: FoundApp, apps?: string[]): Promise<string> {
+  const steps: string[] = [];
+  const step = (name: string, result: unknown) => async () => (steps.push(name), result);
+  const backups = {
+    readClusterBackup: async () => ({ ...BACKUP, apps: [app] }),
+    ...{ beginApp: step('begin', []), restore: step('load', []) },
+    ...{ endPause: step('unpause', undefined), finishApp: step('start', { notes: [] }) },
+  };
+  const parts = {
+    runner: { use: (...given: unknown[]) => (given.at(-1) as (port: unknown) => unknown)({ backups }) },
+    snapshotOf: () => ({ provider: 'local' }),
+    deps: { observer: { refresh: async () => undefined } },
+  };
+  const add = async (...[, , , { inherit }]: [string, string, unknown, { inherit: boolean }]) =>
+    steps.push(inherit ? 'inherit' : 'add');
+  const services = { databases: { add }, apps: { reread: () => undefined } };
+  const bucket = { url: 'https://s3.test/a', accessKeyId: 'a', secretAccessKey: 'b', passphrase: 'c' };
+  const request = { bucket, id: BACKUP.id, apps, isOldClusterGone: true };
+  const context = { signal: UNREAD_STREAM.signal, report: () => undefined };
+  const operations = createClusterRestoreOperations(parts as never, services as never);
+  const [{ outcome, notes } = assert.fail()] = (await operations.restore('new', request, context)).apps;
+  return `${[...steps, outcome].join(' ')}. ${notes.join(' ')}`;
+}
+
+describe('"Restored" means the chosen backup', () => {
+  const newer = { ...BACKUP, id: 'bbbbbbbb', takenAt: 300 };
+  const over = (app: AppRecord, backup = BACKUP, dumpedAt?: number) => find({ apps: [app] }, SHOP, backup, dumpedAt);
+  const kept = (lifetime: string) => find({ databases: [{ kind: 'database', app: 'shop', password: '', lifetime }] });
+  const ofOldAgent = (app: FoundApp): FoundApp => ({ ...app, inherits: undefined, refusal: undefined });
+  const [LOADED, RESUMED] = [/^begin add load unpause start restored/, /^unpause start restored/];
+  const REFUSED = /^skipped.*nothing was loaded, and it stays paused.*Destroy App/;
+  const CASES: [string, FoundApp, RegExp, named?: string[]][] = [
+    ['in an empty cluster', find({}), LOADED],
+    ['after a rehearsal', over(earlier('done'), newer), REFUSED],
+    ['after a rehearsal of the same backup', over(earlier('done')), REFUSED],
+    ['after a rehearsal by the last release', over(earlier('done', {}), newer), REFUSED],
+    ["with the last release's agent", ofOldAgent(over(earlier('done'))), /^skipped.*Update Nodes/],
+    ["with the last release's agent, in an empty cluster", ofOldAgent(find({})), LOADED],
+    ['after a cancel before the rows of another backup', over(earlier('data'), newer), LOADED],
+    ['after a cancel behind the rows of this backup', over(earlier('start')), RESUMED],
+    ['after a cancel behind the rows of an older one', over(earlier('start'), newer), REFUSED],
+    ['after a cancel behind the rows of a newer one', over(earlier('start', { backup: newer.id })), REFUSED],
+    ['after a cancel, if the dumps have gone on', over(earlier('start'), BACKUP, 300), REFUSED],
+    ['after a cancel in the last release', over(earlier('start', {})), RESUMED],
+    ['after a cancel in the last release, with a newer backup', over(earlier('start', {}), newer), REFUSED],
+    ['unless the very database was kept', kept('first'), /^begin inherit unpause start restored.*was kept/],
+    ["over another app's database, unasked", kept('second'), /^skipped.*name shop in "apps"/],
+    ["over another app's database", kept('second'), /^begin inherit load unpause start restored.*undo/, ['shop']],
+  ];
+  for (const [name, app, expected, named] of CASES)
+    it(name, async () => assert.match(await restoreOver(app, named), expected));
+});
+
 describe('Restore Cluster', () => {
   it('starts no image of another processor type, and no app whose rows are missing', () => {
     const image = { manifest: '', architecture: 's390x' };
@@ -111,17 +189,34 @@ describe('Restore Cluster', () => {
     await claim();
     await claim();
     assert.equal(await state(), 'needsData');
-    await assert.rejects(claim('another'), { code: 'taken' });
+    await assert.rejects(claim({ cluster: 'another' }), { code: 'taken' });
     await cluster.release('shop');
     await assert.rejects(claim(), { code: 'taken' });
   });
 
-  it('leaves the database of a destroyed app alone', async (test) => {
-    const { cluster, claim, state } = await started(test);
-    const record = { kind: 'database', app: 'shop.cache', password: 'ab' };
-    await cluster.run(() => createRecord(databaseRecordName('shop.cache'), record));
-    await assert.rejects(claim(), { code: 'taken' });
-    assert.equal(await state(), 'exists');
+  it('goes on with another backup until the rows are back, and remembers what it has taken over', async (test) => {
+    const { cluster, claim } = await started(test);
+    await cluster.run(() =>
+      createRecord(databaseRecordName('shop'), { kind: 'database', app: 'shop', password: 'ab' }),
+    );
+    await claim();
+    await claim({ id: 'bbbbbbbb' });
+    const { restore } = await cluster.run(() => readApp('shop'));
+    assert.deepEqual(restore, { cluster: 'old', backup: 'bbbbbbbb', stage: 'data', kept: ['shop'] });
+  });
+
+  it('adds no git key once the user has changed the keys of the cluster', async () => {
+    const state = { git: { revision: 2, keys: [] } } as unknown as State;
+    const notes = await restoreGitKeys({} as never, state, { ...CONTENTS, gitKeys: [{ line: 'a', comment: 'ada' }] });
+    assert.match(notes.join(), /not added: ada/);
+  });
+
+  it('leaves an internal name to the app that has it, and names the processes that will not start', () => {
+    const saved = { ...SHOP, databases: [], scale: { web: 0, worker: 1 }, settings: { internalName: 'api' } };
+    const state = { apps: [{ ...earlier('done'), name: 'blog', settings: saved.settings }], domains: [] };
+    assert.match(find(state, saved).notes.join(), /with web scaled to 0.*internal name api, because blog has it/);
+    const change = { id: 'a', old: earlier('data'), data: { config: {} } } as never;
+    assert.equal(withConfiguration(state, change, saved)?.app.settings?.internalName, null);
   });
 
   it('stores the configuration only with the databases, and resolves its references anew', async (test) => {
@@ -166,6 +261,15 @@ describe('The pause after a restore', () => {
     const [app = assert.fail()] = state.apps;
     assert.deepEqual([countRuns(), state.cron?.[0]?.missed, isReadOnly(app)], [1, undefined, undefined]);
     assert.deepEqual([app.scale, app.restarts['web'], state.alerts?.settings], [{ web: 1, worker: 3 }, 1, alerts]);
+  });
+
+  it('redirects nobody to the primary domain, which leads to the old cluster', () => {
+    const paused = { ...earlier('done'), settings: { primaryDomain: 'shop.test' } };
+    const { routes } = planRoutes({ apps: [paused, { ...paused, pause: undefined }], domains: [] }, []);
+    assert.deepEqual(
+      routes.map(({ settings }) => settings.primaryDomain),
+      [null, 'shop.test'],
+    );
   });
 
   it('orders no certificate for a name of the old cluster', async (test) => {

@@ -99,6 +99,14 @@ describe('The connections of an app', () => {
     assert.deepEqual(await versions(), before);
   });
 
+  it('are shared out while a request changes the same role', async () => {
+    for (let round = 0; round < 15; round++) {
+      await runSql(`ALTER ROLE ${shop} CONNECTION LIMIT 1`);
+      const added = Promise.all([1, 2].map(() => runSql(createRoleScript(shop, 'secret', 2))));
+      await Promise.all([added, share().then(share)]);
+    }
+  });
+
   it('have no spare login once the database is destroyed', async () => {
     await runSql(dropRoleScript(cache) + dropRoleScript(spareRoleOf(cache)));
     await share();

@@ -35,6 +35,7 @@ import { removeFromDocker } from '../../docker/api';
 import { AgentError } from '../../errors';
 import type { Stream } from '../../stream';
 import type { Input, Result } from '../../../protocol';
+import { catalogChanges } from '../restores/keptData';
 import { appConnections, readNodeMb } from '../server/sizing';
 import { runSql } from '../sql';
 import { linkOf, schemeOf, withLink } from '../../cluster/databaseLinks';
@@ -174,7 +175,9 @@ export async function destroyDatabase(
 ): Promise<void> {
   const [app, name] = [appOfDatabase(id), furtherNameOf(id)];
   const drop = async (): Promise<void> => {
-    await runSql(dropRoleScript(databaseNameOf(id)) + dropRoleScript(spareRoleOf(databaseNameOf(id))));
+    const script = dropRoleScript(databaseNameOf(id)) + dropRoleScript(spareRoleOf(databaseNameOf(id)));
+    // The role's kept data may be expiring right now.
+    await catalogChanges.run(() => runSql(script), signal);
     await removeFromDocker(`/configs/${databaseRecordName(id)}`);
   };
   if (!(await readState()).apps.some((each) => each.name === app)) return drop();

@@ -8,6 +8,7 @@ import type { AppTrouble } from '../../cluster/databaseServerRecord';
 import { log } from '../../system/timing';
 import { LOCK_SECONDS } from '../server/appTroubles';
 import { quoteName, quoteText, readRows, runSql } from '../sql';
+import { QUIT_IF_LOCKED } from './roles';
 import { createSpareScript, HAS_CURRENT_SPARE } from './spareRole';
 
 const NEARLY_ALL = 0.9;
@@ -66,7 +67,7 @@ export async function shareConnections(
     ...[...apps.values()].flatMap((roles) => shareScript(roles, share)),
     ...all.flatMap(({ name, hasSpare }) => (hasSpare ? [] : createSpareScript(name, secret))),
   ];
-  const output = script.length === 0 ? [] : await runSql([NEVER_WAIT, ...script].join('\n'));
+  const output = script.length === 0 ? [] : await runSql([QUIT_IF_LOCKED, NEVER_WAIT, ...script].join('\n'));
   for (const line of output) if (line.includes('ERROR:')) log(`database connections: ${line}`);
 
   const troubles: AppTrouble[] = [];

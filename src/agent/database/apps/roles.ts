@@ -3,10 +3,19 @@ import { APPS_ROLE } from '../../../protocol/databaseServer';
 import { ADD_LOCALE_NAMES, databaseOptions } from '../collation';
 import { quoteName, quoteText } from '../sql';
 
+/**
+ * PostgreSQL fails one of two sessions that alter a role at once, so each script that changes roles takes this lock until its session ends.
+ * Apps can't take it, because such a lock belongs to one database, and they may not connect to `postgres`.
+ */
+const LOCK = 1;
+const AWAIT_LOCK = `DO $$ BEGIN PERFORM pg_advisory_lock(${LOCK}); END $$;`;
+/** For a loop, whose next round makes up for it. */
+export const QUIT_IF_LOCKED = `SELECT NOT pg_try_advisory_lock(${LOCK}) AS is_locked \\gset\n\\if :is_locked\n\\quit\n\\endif`;
+
 /** The limit is on the role, because the owner of a database can change the limit of that database. */
 export function createRoleScript(name: string, password: string, connections: number): string {
   const [role, text] = [quoteName(name), quoteText(name)];
-  return `
+  return `${AWAIT_LOCK}
 SELECT format('CREATE ROLE %I IN ROLE ${APPS_ROLE}', ${text}) WHERE ${text} NOT IN (SELECT rolname FROM pg_roles) \\gexec
 SELECT format('CREATE DATABASE %1$I OWNER %1$I ', ${text}) || ${quoteText(databaseOptions())} WHERE ${text} NOT IN (SELECT datname FROM pg_database) \\gexec
 REVOKE ALL ON DATABASE ${role} FROM PUBLIC;
@@ -16,7 +25,7 @@ ${ADD_LOCALE_NAMES}`;
 }
 
 /** The role also owns the databases that a restore has left. PostgreSQL refuses to drop one that its owner has made a template. */
-export const dropRoleScript = (name: string): string => `
+export const dropRoleScript = (name: string): string => `${AWAIT_LOCK}
 SELECT format('ALTER ROLE %I NOLOGIN', rolname) FROM pg_roles WHERE rolname = ${quoteText(name)} \\gexec
 SELECT CASE WHEN datistemplate THEN format('ALTER DATABASE %I IS_TEMPLATE false', datname) END,
   format('DROP DATABASE %I WITH (FORCE)', datname)

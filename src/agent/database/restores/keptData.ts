@@ -15,7 +15,7 @@ const IS_HALF_DROPPED = 'datconnlimit = -2';
 
 export type Kept = Pick<KeptData, 'id' | 'kind' | 'keptAt' | 'bytes'> & { readonly owner: string };
 
-/** Keeps a database from being dropped in the middle of the switch to it. */
+/** Keeps a database from being dropped twice at once, or in the middle of the switch to it. */
 export const catalogChanges = new Queue();
 
 const unfinished = new Set<string>();

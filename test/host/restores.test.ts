@@ -120,7 +120,7 @@ describe('Restore Database', () => {
     stub(choosing('From a Backup', 'shop', 'Restore Without Them'));
     const { shown } = stub(answerBoxes('Show Details', 'Restore Without Them'));
     await run();
-    assert.match(shown[0]?.text ?? '', /objects without rows could not be restored:\n.*The index x failed/);
+    assert.match(shown[0]?.text ?? '', /some things could not be restored:\n.*The index x failed/);
     assert.match(shown[1]?.text ?? '', /released or restored meanwhile/);
     assert.match(state.document, /\r {4}!\[a.*\n {4}# b[^]*t2999/);
     assert.equal(done.length, 3);

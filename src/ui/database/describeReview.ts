@@ -42,7 +42,7 @@ function describeTotals({ before, after }: RestoreReview): string[] {
 const describeChanges = ({ changes }: RestoreReview): string =>
   `Tables: ${TABLE_CHANGES.flatMap((kind) => (changes[kind] === undefined ? [] : `${changes[kind]} ${CHANGES[kind]}`)).join(', ') || 'none'}`;
 
-export const INCOMPLETE = 'Some objects without rows could not be restored';
+export const INCOMPLETE = 'No row is missing, but some things could not be restored';
 
 const countTables = ({ changes }: RestoreReview): number => Object.values(changes).reduce((sum, each) => sum + each, 0);
 

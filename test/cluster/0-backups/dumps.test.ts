@@ -1,12 +1,14 @@
 /** Dumps as people bring them, loaded into Debian's PostgreSQL. */
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
 import { describe, it } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { restore } from '../../../src/agent/database/restores/restore';
-import { dump, query, restoreFrom } from './lab';
+import { addDatabase, dump, query, restoreFrom } from './lab';
 import { CONTENT, content, custom, former, plain, root, sessionAppears, shop, sideDatabases } from './shop';
+
+const windows = await addDatabase('app_windows');
 
 describe("a dump of another owner's database", () => {
   const FORMS: Record<string, () => string | Buffer | Promise<Buffer>> = {
@@ -31,6 +33,38 @@ describe("a dump of another owner's database", () => {
         `${shop.name}|`,
       );
     });
+});
+
+describe('a dump that PowerShell has saved', () => {
+  const saved = async (city: string): Promise<Buffer> => {
+    await query(windows, "DROP TABLE IF EXISTS cities; CREATE TABLE cities AS SELECT 'Köln'");
+    const sql = (await dump(windows, '--table=cities', '--encoding=WIN1252')).toString('latin1');
+    return Buffer.from(`\ufeff${sql.replace('Köln', city).replaceAll('\n', '\r\n')}`, 'utf16le');
+  };
+
+  it('keeps its letters, although it names another encoding', async () => {
+    assert.deepEqual(await restoreFrom(windows, await saved('Köln')), []);
+    assert.equal(await query(windows, 'TABLE cities'), 'Köln');
+  });
+
+  it('is not switched to if they are damaged already', async () => {
+    await assert.rejects(restoreFrom(windows, await saved('K├╢ln')), /damaged its letters, as in "K├╢ln"/);
+    assert.equal(await query(windows, 'TABLE cities'), 'Köln');
+  });
+});
+
+describe('a part of a dump in the directory format', () => {
+  it('is refused with the way to convert the folder', async () => {
+    await dump(former, '--format=directory', '--file=/tmp/folder');
+    const parts = readdirSync(`${root}/tmp/folder`).filter((name) => /^(?:toc\.dat|\d+\.dat\.gz)$/.test(name));
+    assert.ok(parts.length > 1);
+    for (const name of parts)
+      await assert.rejects(
+        restoreFrom(shop, readFileSync(`${root}/tmp/folder/${name}`)),
+        /pg_restore --file=dump/,
+        name,
+      );
+  });
 });
 
 describe("the app's data stays as it is", () => {

@@ -84,6 +84,15 @@ describe('a backup', () => {
       await assert.rejects(again.ask(`INSERT INTO ${table} VALUES ('2020-01-01')`), /violates check constraint/);
   });
 
+  it('keeps values that name an index, also as INSERT statements', async () => {
+    const source = await create('');
+    await source.ask(RECIPES['namesOfIndexes']?.(quoteName, 3, quoteName) ?? '');
+    for (const options of [[], ['--inserts'], ['--format=plain', '--quote-all-identifiers']]) {
+      const loaded = await load(await backUp(source, ...options));
+      assert.deepEqual([loaded.missing, await contentOf(loaded)], [[], await contentOf(source)]);
+    }
+  });
+
   it('keeps the rows of a table whose generated column can no longer be computed', async () => {
     const source = await create('');
     const define = (value: string) =>

@@ -9,12 +9,12 @@ import { splitSql } from '../../../src/agent/database/dumps/splitSql';
 import { isBackupDue } from '../../../src/agent/database/backups/schedule';
 import { parseBucketUrl } from '../../../src/core/model/backups';
 
-function adapt(file: string | Buffer, chunkBytes = 65_536): Promise<string> {
+function adapt(file: string | Buffer, chunkBytes = 65_536, adapter = new Adapter()): Promise<string> {
   const bytes = Buffer.from(file);
   const chunks = Array.from({ length: Math.ceil(bytes.length / chunkBytes) }, (_, i) =>
     bytes.subarray(i * chunkBytes, (i + 1) * chunkBytes),
   );
-  return text(new Adapter().adapt(splitSql(readSql(Readable.from(chunks), new AbortController().signal))));
+  return text(adapter.adapt(splitSql(readSql(Readable.from(chunks), new AbortController().signal, adapter.saved))));
 }
 
 describe('A dump file', () => {
@@ -44,6 +44,60 @@ DROP TABLE t;
         );
   });
 
+  const naming = (encoding: string, rows: string): string =>
+    `SET client_encoding = '${encoding}';\r\nCREATE TABLE t (a text);\r\nCOPY t FROM stdin;\r\n${rows}\r\n\\.\r\n`;
+  const asUnicode = (file: string): Buffer[] => {
+    const little = Buffer.from(`\ufeff${file}`, 'utf16le');
+    return [little, Buffer.from(little).swap16(), little.subarray(2), Buffer.from(`\ufeff${file}`)];
+  };
+  async function findDamage(file: Buffer): Promise<string> {
+    const adapter = new Adapter();
+    await adapt(file, 65_536, adapter);
+    return adapter.saved.findDamage().join();
+  }
+
+  it('that was saved as Unicode loses the encoding that it names, and no other does', async () => {
+    for (const encoding of ['WIN1252', 'LATIN1', 'WIN1251', 'SJIS'])
+      for (const file of asUnicode(naming(encoding, 'Köln'))) assert.match(await adapt(file), /^\n[^]*\nKöln\n/);
+    assert.match(await adapt(Buffer.from(naming('WIN1252', 'Köln'), 'latin1')), /^SET client_encoding = 'WIN1252'/);
+  });
+
+  it('is called damaged if a code page has garbled its letters', async () => {
+    const garbled = [
+      'K├╢ln',
+      'K├Âln',
+      'KÃ¶ln',
+      'K÷ln',
+      'Mⁿller',
+      'cafÚ',
+      'Stra▀e',
+      'K\ufffdln',
+      'itΓÇÖs',
+      '╨£╨╕╤Ç',
+      'µ¥▒Σ║¼',
+    ];
+    for (const word of garbled)
+      for (const file of asUnicode(naming('UTF8', word))) assert.match(await findDamage(file), /has damaged/, word);
+    // PowerShell 7 writes UTF-8 without a mark.
+    for (const file of [naming('UTF8', 'K├╢ln'), naming('WIN1252', 'Köln')])
+      assert.match(await findDamage(Buffer.from(file)), /has damaged/);
+
+    const sound = [
+      'Köln',
+      'SÃO JOÃO',
+      'it’s 25 °C, 3 m²',
+      'Привет',
+      '東京タワー',
+      '├── src',
+      '😀',
+      'Köln Zoë café K├╢ln',
+    ];
+    for (const words of sound)
+      for (const file of asUnicode(naming('WIN1252', words))) assert.equal(await findDamage(file), '', words);
+    assert.equal(await findDamage(Buffer.from(naming('WIN1252', 'Köln'), 'latin1')), '');
+    assert.equal(await findDamage(Buffer.from(naming('UTF8', 'K├╢ln').replaceAll('\r', ''))), '');
+  });
+
   it('is refused with its cause', async () => {
     for (const [file, message] of [
       ['', /creates no tables/],
@@ -53,6 +107,10 @@ DROP TABLE t;
       ['--\n-- PostgreSQL database cluster dump\n', /pg_dumpall/],
       ['\\connect a\n\\connect b\n', /several databases/],
       [Buffer.from('\ufeffPGDMP', 'utf16le'), /saved as text/],
+      ['\ufeffPGDMP', /saved as text/],
+      ['PGDMP\x01\x10\0\x04\x08\x03', /one part of a dump that is a folder/],
+      ['1\tone\n\\.\n\n\n', /one part of a dump that is a folder/],
+      ['--\n-- NOTE:\n--\n-- File paths need to be edited. Search for $$PATH$$ and\n', /one part of a dump/],
       [`${KEPT}\\! date\n`, /psql command \\!/],
       [`${KEPT}\0\0`, /NUL bytes/],
       [`${KEPT}DELETE FROM t`, /incomplete/],

@@ -8,8 +8,10 @@ import { DumpedRows } from './dumpedRows';
 import { Extensions } from './extensions';
 import { AFTER_ROWS, GeneratedColumns } from './generatedColumns';
 import { call } from './helper';
+import { LateRows } from './lateRows';
 import { bytesOfParts, FULL_NAME, literal, NAME, starting } from './names';
 import { RowGuards } from './rowGuards';
+import { SavedText } from './savedText';
 import { EMPTYING, SearchPath } from './searchPath';
 import { fitCollation, prepareCollations } from './sorting';
 import { BYTE_ORDER_MARK, type Piece } from './splitSql';
@@ -107,10 +109,12 @@ export class Adapter {
   readonly notes = new Set<string>();
   readonly rows = new DumpedRows();
   readonly path = new SearchPath();
+  readonly saved = new SavedText();
   private readonly extensions = new Extensions(this.path, this.notes);
   private readonly supabase = new Supabase(this.notes);
   private readonly guards = new RowGuards();
   private readonly generated = new GeneratedColumns();
+  private readonly late = new LateRows();
   private readonly seen = { dumps: 0, ends: 0, hasCreated: false, hasDumpedTables: false, hasRows: false };
   private readonly collations = new Set<string>();
   private readonly databases = new Set<string>();
@@ -133,7 +137,12 @@ export class Adapter {
       this.notes.add(`The file has tables, but no rows. ${JOIN_FILES.replace('schema is', 'data is')}`);
     // Neither --schema-only nor --data-only fills materialized views.
     const refresh = this.hasSeparateData ? call('refresh_later') : '';
-    const ending = this.fillGenerated() + this.extensions.prepareBodies() + call('silence_triggers', false) + refresh;
+    const ending =
+      this.late.before() +
+      this.fillGenerated() +
+      this.extensions.prepareBodies() +
+      call('silence_triggers', false) +
+      refresh;
     yield Buffer.from(ending + call('finish', ...this.path.lists.map(literal)), 'latin1');
   }
 
@@ -143,9 +152,11 @@ export class Adapter {
     const breaks = countLineBreaks(text);
     this.line += breaks;
     this.rows.see(piece, breaks);
+    if (this.saved.takes(piece)) return '\n'.repeat(breaks);
     if (kind === 'command') return this.adaptCommand(text);
     if (kind === 'statement') {
-      const filling = AFTER_ROWS.test(text) ? this.fillGenerated() : '';
+      const late = this.late.before(this.guards.isInDump ? text : '');
+      const filling = late + (AFTER_ROWS.test(text) ? this.fillGenerated() : '');
       const [before, instead] = this.adaptStatement(text, line);
       // The line breaks stay, so that an error names the line of the user's file.
       return filling + before + (instead === undefined ? text : '\n'.repeat(breaks) + instead);
@@ -179,7 +190,10 @@ export class Adapter {
   /** The SQL to run first, and what replaces the statement, if anything does. */
   private adaptStatement(text: string, line: number): [before: string, instead?: string | undefined] {
     const table = ROWS.exec(text)?.[1];
-    if (table !== undefined) return [this.prepareRows(text, table)];
+    if (table !== undefined) {
+      const [before = '', instead] = (this.guards.isInDump ? this.late.defer(text, table, line) : undefined) ?? [];
+      return [this.prepareRows(text, table) + before, instead];
+    }
     // Supabase's schema file has lost pg_dump's comments.
     if (EMPTYING.test(text)) this.beginDump();
     if (this.path.takes(text) || this.guards.takes(text) || OF_OLD_SERVER.test(text)) return ['', ''];
@@ -203,6 +217,7 @@ export class Adapter {
   }
 
   private adaptDefinition(text: string, line: number): [before: string, instead?: string | undefined] {
+    this.late.see(text);
     const extension = this.extensions.replace(text);
     if (extension !== undefined) return ['', call('attempt', line, literal(extension))];
     const before =

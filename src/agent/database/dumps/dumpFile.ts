@@ -5,11 +5,16 @@ import { encodingOf } from '../../../core/parse/decodeText';
 import { AgentError } from '../../errors';
 import { outputOf } from '../../system/program';
 import { runInBackground, unprivileged } from '../programs';
+import type { SavedText } from './savedText';
 
 type Bytes = AsyncIterable<Buffer>;
 
 const HEAD_BYTES = 4_096;
 const UNPACK = 'Unpack it, and restore the dump that it contains.';
+/** The byte after the versions and sizes names the format. Without its tar archive, that of tar is a folder's toc.dat. */
+const TABLE_OF_CONTENTS = /^PGDMP.{5}\x03/s;
+export const PART_OF_FOLDER =
+  'The file is only one part of a dump that is a folder. Convert the whole folder with pg_restore --file=dump.sql FOLDER, and restore the result.';
 const OTHER_FORMATS: readonly (readonly [RegExp, string])[] = [
   [/^(?:PK\W|BZh\d|\xfd7zXZ|7z\xbc|\(\xb5\/\xfd|."M\W|Rar!)/s, `The file is compressed, but not with gzip. ${UNPACK}`],
   [/^.{257}ustar[\0 ]/s, `The file is a tar archive that pg_dump did not write. ${UNPACK}`],
@@ -21,6 +26,7 @@ const OTHER_FORMATS: readonly (readonly [RegExp, string])[] = [
     /^-- PostgreSQL database cluster dump/m,
     'The file is from pg_dumpall, and holds a whole server. Dump one database with pg_dump.',
   ],
+  [/^-- File paths need to be edited\. Search for \$\$PATH/m, PART_OF_FOLDER],
   [
     /^PGDMP/,
     'The dump was saved as text, which has damaged it. Dump again with pg_dump --file=FILE instead of > FILE.',
@@ -72,19 +78,22 @@ async function* toUtf8(stream: Bytes, encoding: string): Bytes {
   for await (const chunk of stream) yield Buffer.from(decoder.decode(chunk, { stream: true }));
 }
 
-/** Yields one character for each byte, because the dump itself names its encoding. */
-export async function* readSql(file: Bytes, signal: AbortSignal): AsyncGenerator<string> {
+/** Yields one character for each byte, because the dump itself names its encoding. `saved` learns how the file was saved. */
+export async function* readSql(file: Bytes, signal: AbortSignal, saved: SavedText): AsyncGenerator<string> {
   let { head, whole } = await peek(file);
   if (head.startsWith('\x1f\x8b')) ({ head, whole } = await peek(gunzip(whole)));
+  if (TABLE_OF_CONTENTS.test(head)) throw badDump(PART_OF_FOLDER);
   if (/^(?:PGDMP|toc\.dat\0)/.test(head)) ({ head, whole } = await peek(readArchive(whole, signal)));
   const encoding = encodingOf(Buffer.from(head, 'latin1'));
   if (encoding !== 'utf-8') ({ head, whole } = await peek(toUtf8(whole, encoding)));
-  const [, refusal] = OTHER_FORMATS.find(([pattern]) => pattern.test(head)) ?? [];
+  const mark = head.startsWith('\xef\xbb\xbf') ? 3 : 0;
+  const [, refusal] = OTHER_FORMATS.find(([pattern]) => pattern.test(head.slice(mark))) ?? [];
   if (refusal !== undefined) throw badDump(refusal);
 
   // In a file with Unix line ends, a carriage return is a part of the data.
   const isFromWindows = /^[^\n]*\r\n/.test(head);
-  let [start, held] = [head.startsWith('\xef\xbb\xbf') ? 3 : 0, ''];
+  [saved.isUnicode, saved.isFromWindows] = [encoding !== 'utf-8' || mark > 0, isFromWindows];
+  let [start, held] = [mark, ''];
   for await (const chunk of whole) {
     const text = held + chunk.toString('latin1', start);
     [start, held] = [0, isFromWindows && text.endsWith('\r') ? '\r' : ''];

@@ -62,6 +62,11 @@ END $$;
 CREATE PROCEDURE ${H}.postpone(line int, statement text, outcome text) LANGUAGE sql AS $$
   INSERT INTO ${H}.postponed (line, statement, outcome) VALUES (line, statement, outcome) $$;
 
+CREATE PROCEDURE ${H}.load_late_rows() LANGUAGE plpgsql AS $$ DECLARE job ${H}.postponed; BEGIN
+  FOR job IN SELECT * FROM ${H}.postponed WHERE outcome = 'rows' ORDER BY id LOOP EXECUTE job.statement; END LOOP;
+  DELETE FROM ${H}.postponed WHERE outcome = 'rows';
+END $$;
+
 CREATE PROCEDURE ${H}.create_table(line int, whole text, bare text, parts text[]) LANGUAGE plpgsql AS $$ DECLARE part text; BEGIN
   IF (${H}.run(whole)).state IS NULL THEN RETURN; END IF;
   EXECUTE bare;

@@ -32,7 +32,7 @@ export interface Target {
 export interface Loaded {
   /** What was left out on purpose. */
   readonly notes: readonly string[];
-  /** A sentence for each object without rows that could not be created, with its cause. */
+  /** A sentence for each object without rows that could not be created, with its cause, and one if the text is damaged. */
   readonly missing: readonly string[];
   /** The rows in the dump, with the keys of `countRows`. A table has no entry if its number can't be known. */
   readonly dumpedRows: ReadonlyMap<string, number>;
@@ -118,10 +118,17 @@ const unlessAborted = <T>(work: Promise<T>, signal: AbortSignal): Promise<T> =>
   });
 
 /** If it fails, the caller drops the database. Abort `signal` afterwards: that stops the programs that still read a refused dump. */
-export async function loadDump(target: Target, dump: AsyncIterable<Buffer>, signal: AbortSignal): Promise<Loaded> {
+export async function loadDump(
+  target: Target,
+  dump: AsyncIterable<Buffer>,
+  signal: AbortSignal,
+  pace = (sql: AsyncIterable<string>) => sql,
+): Promise<Loaded> {
   const { database, login, sockets } = target;
   const adapter = new Adapter();
-  const { creation, whole } = await unlessAborted(peekAtHeader(splitSql(readSql(dump, signal))), signal);
+  // The pause must come after the unpacking, because the compressed bytes in a pipe can stand for hundreds of megabytes.
+  const sql = pace(readSql(dump, signal, adapter.saved));
+  const { creation, whole } = await unlessAborted(peekAtHeader(splitSql(sql)), signal);
   const collation = await chooseCollation(creation, login.name, adapter.notes, { sockets, signal });
   await runSql(
     `CREATE DATABASE ${database} OWNER ${quoteName(login.name)} ${databaseOptions(collation)};
@@ -138,7 +145,7 @@ ALTER DATABASE ${database} SET temp_file_limit = -1;`,
     if (!(error instanceof UnknownObject)) throw error;
     throw new AgentError(error.code, error.message + (await readEarlierFailure(place).catch(() => '')));
   }
-  const missing = await readMissing(place, adapter.notes);
+  const missing = [...adapter.saved.findDamage(), ...(await readMissing(place, adapter.notes))];
   await runSql(`DROP SCHEMA ${HELPER_SCHEMA} CASCADE`, place);
   const tables = (await listTables(place)).map(({ name }) => name);
   const searchPath = adapter.path.result;

@@ -1,6 +1,6 @@
 /** Splits a psql script as it arrives, so that text in strings and rows is never taken for a statement. */
 import { megabytes } from '../../system/files';
-import { badDump } from './dumpFile';
+import { badDump, PART_OF_FOLDER } from './dumpFile';
 import { starting } from './names';
 
 /** A statement is held in memory. The rows of COPY are not, so they have no limit. */
@@ -117,6 +117,8 @@ export async function* splitSql(script: AsyncIterable<string>): AsyncGenerator<P
       );
   }
   yield [...takeComplete()];
+  // Rows without their COPY, as in the .dat files of such a dump.
+  if (!state.isInRows && /^(?!.*\sFROM stdin;).*\n\\\.\n+$/s.test(state.rest)) throw badDump(PART_OF_FOLDER);
   if (state.rest !== '')
     throw badDump(
       `The file is incomplete or damaged: it ends in ${state.isInRows ? 'the rows of a table' : 'a statement that lacks its semicolon or a closing quote'}. Copy it again, or dump again.`,

@@ -17,7 +17,7 @@ const WATCH = String.raw`SELECT max(flush_lsn), pg_current_wal_lsn() - max(flush
 `;
 
 /** Passes `dump` on, and pauses while the standbys that commits wait for are behind. */
-export async function* atPaceOfStandbys(dump: AsyncIterable<Buffer>, signal: AbortSignal): AsyncGenerator<Buffer> {
+export async function* atPaceOfStandbys<T>(dump: AsyncIterable<T>, signal: AbortSignal): AsyncGenerator<T> {
   const [readings, ended] = [new Changes(), new AbortController()];
   let last = { position: '', movedAt: now(), lag: 0 };
   const onLine = (line: string): void => {

@@ -1,6 +1,5 @@
 /** A restore fills a new database beside the app's own, and then switches to it. */
 import { AgentError, messageOf } from '../../errors';
-import { readSql } from '../dumps/dumpFile';
 import { loadDump, type Login } from '../dumps/load';
 import { runSql } from '../sql';
 import { findKept, newKeptId, SLOW, withUnfinished } from './keptData';
@@ -24,7 +23,7 @@ function requireComplete(missing: readonly string[]): void {
   const more = missing.length > NAMED_OBJECTS ? ' More are missing.' : '';
   throw new AgentError(
     'failed',
-    `The rows can be restored, but not all other objects. ${named.join(' ')}${more} To restore without them, run Restore Database in the newest extension, or pass "allowMissing": true.`,
+    `The rows can be restored, but not everything else. ${named.join(' ')}${more} To restore anyway, run Restore Database in the newest extension, or pass "allowMissing": true.`,
   );
 }
 
@@ -35,11 +34,6 @@ function unchanged(error: unknown): never {
   );
 }
 
-/** The pause must come after the unpacking, because the compressed bytes in a pipe can stand for hundreds of megabytes. */
-async function* unpack(dump: AsyncIterable<Buffer>, signal: AbortSignal): AsyncGenerator<Buffer> {
-  for await (const text of readSql(dump, signal)) yield Buffer.from(text, 'latin1');
-}
-
 /** Loads a dump as kept data, and resolves with its id. Abort `signal` afterwards: that stops the programs that still read a refused dump. */
 export const load = (
   login: Login,
@@ -48,7 +42,7 @@ export const load = (
   { allowMissing = false, title }: Choices = {},
 ): Promise<string> =>
   withUnfinished(async (database) => {
-    const loaded = await loadDump({ database, login }, atPaceOfStandbys(unpack(dump, signal), signal), signal);
+    const loaded = await loadDump({ database, login }, dump, signal, (sql) => atPaceOfStandbys(sql, signal));
     if (!allowMissing) requireComplete(loaded.missing);
     const id = await newKeptId('loaded', login.name);
     await runSql(

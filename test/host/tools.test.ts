@@ -149,8 +149,14 @@ describe('The tools for coding agents on a cluster', () => {
     for (const name of ['DATABASE_URL', 'STORE'])
       await assert.rejects(use('deis_setValues', { values: { [name]: '${{database.url}}x' } }), /reaches its data/);
     await assert.rejects(use('deis_rollBack', { release: 1 }), /STORE, with which shop reaches its data/);
-    assert.match((await prepare('deis_setValues', { values: { TOKEN: 'a', B: 'b' } })).markdown, /value of `TOKEN`\./);
-    assert.match((await prepare('deis_rollBack', { release: 2 })).markdown, /changes `TOKEN`\. This removes `ADDED`\./);
+    assert.match(
+      (await prepare('deis_setValues', { values: { TOKEN: 'a', B: 'b' } })).markdown,
+      /value of `TOKEN`\..* release command/,
+    );
+    assert.match(
+      (await prepare('deis_rollBack', { release: 2 })).markdown,
+      /changes `TOKEN`\. This removes `ADDED`\..* release command/,
+    );
     assert.deepEqual(calls, []);
   });
 

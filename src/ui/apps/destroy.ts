@@ -19,7 +19,11 @@ export const destroyApp: Command = async (services, call) => {
     (length === 0 ? '' : ` Its ${subject} kept until you run Destroy Database.`) +
     (hasRedis ? ' Its Redis is kept until you run Destroy Redis.' : '') +
     files;
-  const prompt = `This stops ${app} on ${cluster.name} and permanently deletes its releases, configuration, domains and logs.${kept} Type ${app} to confirm.`;
+  const keys =
+    kept === ''
+      ? ''
+      : ' If the app has encrypted that data, it needs its keys, such as APP_KEY. Unless a backup has the app, read them first with Run Command in App.';
+  const prompt = `This stops ${app} on ${cluster.name} and permanently deletes its releases, configuration, domains and logs.${kept}${keys} Type ${app} to confirm.`;
   if (call.by === 'user' && !(await confirmByTyping(app, `Destroy App ${app}`, prompt))) return;
   await withProgress(`Destroying ${app} on ${cluster.name}`, (context) => core.apps.destroy(cluster.id, app, context));
   tell(call, `${app} is destroyed.${kept}`);

@@ -13,6 +13,8 @@ type Values = Readonly<Record<string, string>>;
 
 const whereOf = ({ cluster, app }: FoundApp) => ({ cluster: cluster.id, app });
 
+const RELEASE_COMMAND = 'If the app has a release command, such as a migration, it runs against the database first.';
+
 const DATA_NAME = /DATABASE|POSTGRES|MYSQL|MONGO|REDIS|^PG[A-Z]+$|(?:^|_)DB(?:_|$)|^ConnectionStrings_/i;
 const DATA_VALUE = /^(?:jdbc:|postgres|mysql|mariadb|mongodb|rediss?:|libsql:|sqlserver:)|\b(?:dbname|database)=/i;
 
@@ -67,7 +69,7 @@ export const setValues: Tool = async (call) => {
       effect:
         known === undefined
           ? 'The app does not exist yet, so it is created.'
-          : `All its processes restart.${sentence('This overwrites the current value of', replaced)}`,
+          : `All its processes restart.${sentence('This overwrites the current value of', replaced)} ${RELEASE_COMMAND}`,
       lines: entries.map(([name, value]) => `${name}=${value}`),
     },
     run: () => hidingValues(found, call.signal, set, { given: entries }),
@@ -111,7 +113,7 @@ export const rollBack: Tool = async (call) => {
     confirmation: {
       app: found,
       verb: 'Roll back',
-      effect: `The image and the configuration of v${release} take the place of v${current.version}, and all processes restart.${sentence('This changes', changed)}${sentence('This removes', removed)}`,
+      effect: `The image and the configuration of v${release} take the place of v${current.version}, and all processes restart.${sentence('This changes', changed)}${sentence('This removes', removed)} ${RELEASE_COMMAND}`,
     },
     run: () => hidingValues(found, call.signal, change),
   };

@@ -38,7 +38,7 @@ describe("a dump of another owner's database", () => {
 describe('a dump that PowerShell has saved', () => {
   const saved = async (city: string): Promise<Buffer> => {
     await query(windows, "DROP TABLE IF EXISTS cities; CREATE TABLE cities AS SELECT 'Köln'");
-    const sql = (await dump(windows, '--table=cities', '--encoding=WIN1252')).toString('latin1');
+    const sql = (await dump(windows, '--encoding=WIN1252')).toString('latin1');
     return Buffer.from(`\ufeff${sql.replace('Köln', city).replaceAll('\n', '\r\n')}`, 'utf16le');
   };
 

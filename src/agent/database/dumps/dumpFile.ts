@@ -27,6 +27,8 @@ const OTHER_FORMATS: readonly (readonly [RegExp, string])[] = [
     'The file is from pg_dumpall, and holds a whole server. Dump one database with pg_dump.',
   ],
   [/^-- File paths need to be edited\. Search for \$\$PATH/m, PART_OF_FOLDER],
+  // The rows of an empty table.
+  [/^\\\.\n/, PART_OF_FOLDER],
   [
     /^PGDMP/,
     'The dump was saved as text, which has damaged it. Dump again with pg_dump --file=FILE instead of > FILE.',

@@ -35,12 +35,13 @@ const FOUND = [
 describe('The commands for backups and sizes', () => {
   let done: unknown[];
   let passphrase: string;
+  let found: object;
   const stubs: { restore(): void }[] = [];
   function stub<T extends { restore(): void }>(made: T): T {
     stubs.unshift(made);
     return made;
   }
-  beforeEach(() => ([done, passphrase] = [[], 'new']));
+  beforeEach(() => ([done, passphrase, found] = [[], 'new', {}]));
   afterEach(() => stubs.splice(0).forEach((each) => each.restore()));
 
   const size = { memoryMb: 1024, vcpus: 1, priceMonthly: 6, priceHourly: 0.009 };
@@ -63,7 +64,7 @@ describe('The commands for backups and sizes', () => {
     },
     clusterRestores: {
       list: async () => clusterBackups,
-      read: async () => ({ ...clusterBackups[0], apps: FOUND, otherDatabases: ['gone'] }),
+      read: async () => ({ ...clusterBackups[0], apps: FOUND, otherDatabases: ['gone'], ...found }),
       async restore(_id: string, { id, apps, isOldClusterGone }: ClusterRestoreRequest) {
         done.push({ id, apps, isOldClusterGone });
         const records = [{ name: 'shop.example.com', addresses: ['203.0.113.9'] }];
@@ -214,12 +215,27 @@ describe('The commands for backups and sizes', () => {
     assert.match(shown[0]?.text ?? '', /configuration with its secrets/);
   });
 
-  it('Restore Cluster says what does not come back, and ends with the DNS records', async () => {
+  function takeFirstChoices(): void {
     const { showQuickPick } = vscode.window;
     const pick = async (items: vscode.QuickPickItem[], { canPickMany = false }) =>
       canPickMany ? items.filter(({ picked }) => picked) : items[0];
     Object.assign(vscode.window, { showQuickPick: pick });
     stub({ restore: () => Object.assign(vscode.window, { showQuickPick }) });
+  }
+
+  it("Restore Cluster says why it leaves a rehearsal alone, and offers no pause for the cluster's own backup", async () => {
+    takeFirstChoices();
+    const { shown } = stub(answerBoxes(...TYPED, undefined, ...TYPED, 'Restore'));
+    const rehearsed = { ...FOUND[1], state: 'restored', refusal: 'shop stays paused.' };
+    for (found of [{ apps: [rehearsed] }, { cluster: cluster.id }])
+      await backupCommands['deis.cluster.restore']?.(services, readCall(target));
+    assert.match(shown[3]?.text ?? '', /was not restored.*shop stays paused/s);
+    assert.doesNotMatch(shown[7]?.text ?? '', /pause/);
+    assert.deepEqual(done, [{ id: 'bbbbbbbb', apps: ['shop'], isOldClusterGone: true }]);
+  });
+
+  it('Restore Cluster says what does not come back, and ends with the DNS records', async () => {
+    takeFirstChoices();
     const { shown } = stub(answerBoxes(...TYPED, undefined, ...TYPED, 'Restore with a Pause'));
     for (let round = 0; round < 2; round++) await backupCommands['deis.cluster.restore']?.(services, readCall(target));
     assert.deepEqual(done, [{ id: 'bbbbbbbb', apps: ['shop'], isOldClusterGone: false }]);

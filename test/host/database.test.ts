@@ -3,6 +3,7 @@ import type { DatabasePlan } from '../../src/core/database/databaseOperations';
 import { noteReleaseCommand } from '../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
+import { destroyApp } from '../../src/ui/apps/destroy';
 import type { Services } from '../../src/ui/calls/services';
 import { addPlannedDatabases } from '../../src/ui/database/addDatabase';
 import { databaseCommands } from '../../src/ui/database/commands';
@@ -122,6 +123,12 @@ describe('The commands for databases', () => {
     const { shown } = stub(answerBoxes(undefined));
     await run('add');
     assert.deepEqual([shown[0]?.buttons, done], [['Resize Nodes…'], []]);
+  });
+
+  it("Destroy App says that the kept database may need the app's keys", async () => {
+    const { shown } = stub(answerBoxes(undefined));
+    await destroyApp(services, readCall(appTarget(cluster, { name: 'shop' })));
+    assert.match(shown[0]?.text ?? '', /database is kept.*needs its keys/);
   });
 
   it('Destroy Database needs the name from a user, and "confirmed" from a program', async () => {

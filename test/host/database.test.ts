@@ -127,6 +127,8 @@ describe('The commands for databases', () => {
 
   it("Destroy App says that the kept database may need the app's keys", async () => {
     const { shown } = stub(answerBoxes(undefined));
+    Object.assign(cluster, { database: { databases: [{ app: 'shop' }] } });
+    stub({ restore: () => Object.assign(cluster, { database: undefined }) });
     await destroyApp(services, readCall(appTarget(cluster, { name: 'shop' })));
     assert.match(shown[0]?.text ?? '', /database is kept.*needs its keys/);
   });

@@ -46,10 +46,9 @@ async function readRequest(core: Operator, id: string, args: Arguments): Promise
   throw invalidInput(`Several clusters use this bucket, so pass "backup". The newest are ${joinNames(choices)}.`);
 }
 
-async function tellRefusals(origin: string, apps: readonly FoundApp[]): Promise<undefined> {
+async function tellRefusals(origin: string, apps: readonly FoundApp[]): Promise<void> {
   const detail = apps.slice(0, SHOWN_REFUSALS).map(describeFound).join('\n\n');
   await showWarning(`The backup of ${origin} was not restored, because the apps exist.`, { modal: true, detail });
-  return undefined;
 }
 
 async function askForRequest(
@@ -69,19 +68,19 @@ async function askForRequest(
   const found = await withProgress('Reading the backup', (context) => core.clusterRestores.read(id, source, context));
   const origin = `${found.cluster} from ${formatTime(found.takenAt)}`;
   if (found.apps.length === 0) throw invalidInput(`The backup of ${origin} has no apps. Choose an earlier one.`);
-  if (!found.apps.some(isRestorable)) return await tellRefusals(origin, found.apps);
   const items = found.apps.map((app) => ({
     ...{ label: app.name, description: STATES[app.state], detail: describeFound(app) },
     ...{ picked: isChosenAtFirst(app), app },
   }));
-  const picked = await chooseSeveral(items, { title: `Which apps of ${origin} do you want to restore?` });
+  const title = `Which apps of ${origin} do you want to restore?`;
+  const picked = found.apps.some(isRestorable) ? await chooseSeveral(items, { title }) : items;
   if (picked === undefined || picked.length === 0) return undefined;
-  const restored = picked.map(({ app }) => app).filter(isRestorable);
-  if (restored.length === 0)
-    return await tellRefusals(
-      origin,
-      picked.map(({ app }) => app),
-    );
+  const chosen = picked.map(({ app }) => app);
+  const restored = chosen.filter(isRestorable);
+  if (restored.length === 0) {
+    await tellRefusals(origin, chosen);
+    return undefined;
+  }
 
   // A cluster's own backup has no old cluster to wait for.
   const isOwn = found.cluster === id;

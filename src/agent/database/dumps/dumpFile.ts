@@ -11,8 +11,8 @@ type Bytes = AsyncIterable<Buffer>;
 
 const HEAD_BYTES = 4_096;
 const UNPACK = 'Unpack it, and restore the dump that it contains.';
-/** The byte after the versions and sizes names the format. Without its tar archive, that of tar is a folder's toc.dat. */
-const TABLE_OF_CONTENTS = /^PGDMP.{5}\x03/s;
+/** An archive names its format in its eleventh byte. Only the toc.dat of a folder names tar without being inside a tar archive. */
+const isTableOfContents = (head: string): boolean => head.startsWith('PGDMP') && head.charCodeAt(10) === 3;
 export const PART_OF_FOLDER =
   'The file is only one part of a dump that is a folder. Convert the whole folder with pg_restore --file=dump.sql FOLDER, and restore the result.';
 const OTHER_FORMATS: readonly (readonly [RegExp, string])[] = [
@@ -84,7 +84,7 @@ async function* toUtf8(stream: Bytes, encoding: string): Bytes {
 export async function* readSql(file: Bytes, signal: AbortSignal, saved: SavedText): AsyncGenerator<string> {
   let { head, whole } = await peek(file);
   if (head.startsWith('\x1f\x8b')) ({ head, whole } = await peek(gunzip(whole)));
-  if (TABLE_OF_CONTENTS.test(head)) throw badDump(PART_OF_FOLDER);
+  if (isTableOfContents(head)) throw badDump(PART_OF_FOLDER);
   if (/^(?:PGDMP|toc\.dat\0)/.test(head)) ({ head, whole } = await peek(readArchive(whole, signal)));
   const encoding = encodingOf(Buffer.from(head, 'latin1'));
   if (encoding !== 'utf-8') ({ head, whole } = await peek(toUtf8(whole, encoding)));

@@ -13,6 +13,7 @@ import {
   type AppRecord,
   type State,
 } from '../../../src/agent/cluster/records';
+import { createGitRecord } from '../../../src/agent/cluster/records';
 import { createRecord } from '../../../src/agent/cluster/recordStore';
 import { claimApp, restoreGitKeys } from '../../../src/agent/clusterRestore/beginApp';
 import { endPause } from '../../../src/agent/clusterRestore/endPause';
@@ -20,6 +21,7 @@ import { chooseDump, describeApp, domainsOf, findObstacle, stateOf } from '../..
 import { withConfiguration } from '../../../src/agent/clusterRestore/finishApp';
 import { parseContents, type Contents, type SavedApp } from '../../../src/agent/database/backups/contents';
 import { describeCluster } from '../../../src/agent/database/backups/saveApps';
+import { removeGitKey } from '../../../src/agent/git/keys';
 import { Issuer } from '../../../src/agent/https/issuer';
 import { storeAccount } from '../../../src/agent/https/store';
 import { startScheduler } from '../../../src/agent/jobs/scheduler';
@@ -27,6 +29,8 @@ import { planRoutes } from '../../../src/agent/routing/routes';
 import { Changes } from '../../../src/agent/system/timing';
 import { createClusterRestoreOperations } from '../../../src/core/clusterRestore/clusterRestoreOperations';
 import type { FoundApp } from '../../../src/core/model/clusterBackups';
+import { parsePublicKey } from '../../../src/core/model/publicKey';
+import { generateHostKey } from '../../../src/core/ssh/keys/hostKey';
 import { BUILD, FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
 
 const SHOP: SavedApp = {
@@ -205,10 +209,20 @@ describe('Restore Cluster', () => {
     assert.deepEqual(restore, { cluster: 'old', backup: 'bbbbbbbb', stage: 'data', kept: ['shop'] });
   });
 
-  it('adds no git key once the user has changed the keys of the cluster', async () => {
-    const state = { git: { revision: 2, keys: [] } } as unknown as State;
-    const notes = await restoreGitKeys({} as never, state, { ...CONTENTS, gitKeys: [{ line: 'a', comment: 'ada' }] });
-    assert.match(notes.join(), /not added: ada/);
+  it('adds the git keys, but none that the user has removed since', async (test) => {
+    const hostKey = await generateHostKey();
+    const { line, fingerprint } = parsePublicKey(hostKey.publicLine);
+    const { cluster } = await started(test);
+    await cluster.run(() => createGitRecord(hostKey));
+    const restore = () =>
+      cluster.run(async (agent) => {
+        const contents = { ...CONTENTS, gitKeys: [{ line, comment: 'ada' }] };
+        const notes = await restoreGitKeys(agent, await readState(), contents);
+        return `${(await readState()).git?.keys.length} ${notes.join()}`;
+      });
+    assert.deepEqual([await restore(), await restore()], ['1 ', '1 ']);
+    await cluster.run((agent) => removeGitKey(agent, { fingerprint }));
+    assert.match(await restore(), /^0 .*not added: ada/);
   });
 
   it('leaves an internal name to the app that has it, and names the processes that will not start', () => {

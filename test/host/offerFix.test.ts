@@ -30,7 +30,7 @@ describe('The button after a failed deploy', () => {
     boxes?.restore();
     boxes = answerBoxes(...answers);
     const error = Object.assign(new Error('It ended.'), { advice: 'Do this.', fix });
-    const deployAgain = async () => void done.push('deployed');
+    const deployAgain = async (counts?: object) => void done.push(counts ?? 'deployed');
     assert.ok(
       offerFix(services, error, { target: appTarget(cluster, { name: 'shop' }), showOutput: () => 0, deployAgain }),
     );
@@ -43,6 +43,11 @@ describe('The button after a failed deploy', () => {
     await fail(fix, 'Set Values and Deploy Again…', '1', '2');
     assert.deepEqual(done, [{ A: '1', B: '2' }, 'deployed']);
     assert.equal(boxes?.shown[0]?.text, 'The deploy failed. Do this.');
+  });
+
+  it('runs a program without a port as the only worker', async () => {
+    await fail({ kind: 'runAsWorker', command: 'bot' }, 'Run as Worker and Deploy Again');
+    assert.deepEqual(done, [{ commands: ['worker: bot'] }, { web: 0, worker: 1 }]);
   });
 
   it('adds a release command, and keeps the other commands', async () => {

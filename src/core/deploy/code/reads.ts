@@ -7,6 +7,8 @@ export interface Read {
   /** What the code takes if the value is not set. */
   readonly fallback?: string | undefined;
   readonly isRequired?: boolean | undefined;
+  /** The code takes any other text for true, as in `!= "False"`. */
+  readonly offWord?: string | undefined;
   /** The code splits it at spaces. */
   readonly isSpaced?: boolean | undefined;
 }
@@ -61,6 +63,7 @@ function inPython(source: string, text: string): Read[] {
   const withScheme = new Set(text.match(/\b\w+(?==\()/g));
   const reads = findPythonReads(text).map(({ name, isRequired, fallback, rest }) => ({
     ...{ name, source, fallback, isSpaced: /\.split\((?:["'] ["']|)\)/.test(rest) || undefined },
+    offWord: /!= ?["'](\w+)["']/.exec(rest)?.[1],
     isRequired: (isRequired && always.has(name) && !withScheme.has(name)) || undefined,
   }));
   const readsUrl = /\bdj_database_url\.config\(|\benv\.db(?:_url|)\((?!["'])/.test(text);

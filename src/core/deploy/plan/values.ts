@@ -156,6 +156,7 @@ function decide(variable: Variable, around: Surroundings): Outcome {
   const known = typeof meaning === 'object' ? meaning : undefined;
   if (known && 'switchTo' in known && FOR_DEVELOPMENT.test(written ?? 'dev')) {
     if (known.switchTo !== 'False') return set('production', known.switchTo);
+    if (variable.offWord !== undefined) return set('production', variable.offWord);
     // Some code takes any text for true, so DEBUG stays unset if that is known to turn it off.
     const isOff = variable.isRead === true && isRequired !== true && !FOR_DEVELOPMENT.test(fallback ?? '');
     if (isOff || !/^(?:[01]|true|false|on|yes|)$/i.test(sample)) return { lack: written ? 'tool' : undefined };

@@ -270,6 +270,7 @@ describe('The plan says only what it has checked', () => {
   it('turns DEBUG off unless it is off by default, and keeps a cache apart from the queue', async (t) => {
     const valuesOf = async (code: string) =>
       (await planOf(t, { 'requirements.txt': 'rq', '.env.example': 'DEBUG=True', 'settings.py': code })).values;
+    assert.deepEqual(await valuesOf('A = os.getenv("DEBUG", "") != "false"'), { DEBUG: 'false' });
     assert.deepEqual(await valuesOf('A = read("DEBUG")'), { DEBUG: 'False' });
     assert.deepEqual(await valuesOf('A = bool(os.getenv("DEBUG"))\nB = getenv("CACHE_REDIS_URL")'), {
       CACHE_REDIS_URL: '${{redis.url}}/15',

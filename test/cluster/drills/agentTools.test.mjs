@@ -17,7 +17,7 @@ const SECRETS = /first|tök|second-token|failing-token|line two|app_guestbook|[\
 /** The app has no list of dependencies and computes the name of its variable, so the plan knows none of its needs. */
 const DOCKERFILE = `FROM python:3.13-slim
 WORKDIR /app
-COPY code/deep .
+COPY code/very/deep .
 EXPOSE 8000
 CMD ["gunicorn", "--bind=0.0.0.0:8000", "guestbook.wsgi"]
 `;
@@ -81,7 +81,7 @@ async function clickFix(advice, button) {
 
 describe('Failed deploys and coding agents', { timeout: 20 * MINUTE }, () => {
   before(async () => {
-    const code = path.join(folder, 'code/deep');
+    const code = path.join(folder, 'code/very/deep');
     copyGuestbook(code);
     for (const name of ['requirements.txt', 'Procfile']) fs.rmSync(path.join(code, name));
     fs.appendFileSync(path.join(code, 'guestbook/settings.py'), SETTINGS);

@@ -9,13 +9,16 @@ import { FOLDER_MOUNTS } from '../docker/containers';
 import { MB } from '../limits/budget';
 import { readDisk, replaceFile, STATE_FOLDER } from '../system/files';
 import { mustRun, runProgram } from '../system/program';
-import { SECOND } from '../system/timing';
+import { Queue, SECOND } from '../system/timing';
 import { addPackage } from '../upkeep/apt';
 import { partsOf, type Place } from './bucket';
+import { buildNoModes } from './noModes';
 
 const S3FS = '/usr/bin/s3fs';
 /** s3fs keeps each open file here. Debian has /tmp in memory. */
 const TEMPORARY = `${STATE_FOLDER}/open-files`;
+/** No library can be loaded from /run. */
+const NO_MODES = `${STATE_FOLDER}/no-modes.so`;
 /** Temporary files leave this much free, so the database stays writable and deploys have room. */
 const RESERVE_MB = 2560;
 
@@ -25,6 +28,8 @@ const OPTIONS = [
   ...['disable_noobj_cache', 'stat_cache_expire=1', 'attr_timeout=0', 'entry_timeout=0', 'max_stat_cache_size=5000'],
   // An upload then succeeds or fails as a whole, and a dead node leaves no parts in the bucket that are billed.
   'nomultipart',
+  // Each read downloads the product of these two, in MB. This is the least that s3fs accepts.
+  ...['multipart_size=5', 'parallel_count=1'],
   ...['retries=3', 'connect_timeout=5', 'readwrite_timeout=60'],
 ];
 
@@ -80,6 +85,8 @@ export async function unmount(id: string): Promise<void> {
 const AWAIT_MOUNT = `until grep -qF " $0 " /proc/self/mountinfo; do systemctl -q is-active "$1" || exit; sleep 0.1; done
 stat "$0" && systemctl -q is-active "$1"`;
 
+const writing = new Queue();
+
 export async function mount(id: string, place: Place): Promise<void> {
   await unmount(id);
   await mkdir(FOLDER_MOUNTS, { recursive: true, mode: 0o700 });
@@ -88,7 +95,10 @@ export async function mount(id: string, place: Place): Promise<void> {
   const quoted = (text: string): string => `"${text.replaceAll(/["\\$`]/g, String.raw`\$&`)}"`;
   const key = `AWS_ACCESS_KEY_ID=${quoted(place.accessKeyId)}\nAWS_SECRET_ACCESS_KEY=${quoted(place.secretAccessKey)}\n`;
   await replaceFile(keyOf(id), key, 0o600);
+  const library = buildNoModes();
+  if (library !== undefined) await writing.run(() => replaceFile(NO_MODES, library));
   const properties = [
+    ...(library === undefined ? [] : [`Environment=LD_PRELOAD=${NO_MODES}`]),
     ...[`EnvironmentFile=${keyOf(id)}`, 'Environment=MALLOC_ARENA_MAX=1', 'OOMScoreAdjust=-500'],
     // At a shutdown, the apps end first and the network last.
     ...['Before=docker.service containerd.service', 'After=network.target'],

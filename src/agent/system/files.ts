@@ -11,7 +11,7 @@ export const readIfPresent = (file: string): Promise<string | undefined> =>
   });
 
 /** A loss of power leaves the old text or the new one. */
-export async function replaceFile(file: string, text: string, mode = 0o644): Promise<void> {
+export async function replaceFile(file: string, text: string | Buffer, mode = 0o644): Promise<void> {
   await mkdir(path.dirname(file), { recursive: true });
   await writeFile(`${file}.next`, text, { mode, flush: true });
   await rename(`${file}.next`, file);

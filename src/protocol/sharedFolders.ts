@@ -27,13 +27,17 @@ export const FolderRecord = v.looseObject({
 });
 export type FolderRecord = v.InferOutput<typeof FolderRecord>;
 
-/** What a node tells the others about one folder. `hasStale`: processes on it still have a mount that has ended. */
+/**
+ * What a node tells the others about one folder. `hasStale`: processes on it still have a mount that has ended. `isInDoubt`: it leads, and
+ * its last request with the key has failed.
+ */
 export const FolderReport = v.object({
   id: v.string(),
   isReady: v.boolean(),
   problem: v.optional(v.string()),
   hasStale: v.optional(v.boolean()),
   hasSqlite: v.optional(v.boolean()),
+  isInDoubt: v.optional(v.boolean()),
 });
 export type FolderReport = v.InferOutput<typeof FolderReport>;
 
@@ -77,8 +81,8 @@ export const FOLDER_CALLS = {
 
 export const FOLDER_STREAMS = {
   /**
-   * Adds the folder, or changes its path or key. `backups` stands for the bucket and key of the backups. If files are there already and
-   * `inherit` is false, nothing changes, and the result has their place as `existing`.
+   * Adds the folder, or changes its path or key. `backups` stands for the bucket and key of the backups. If the place has files or is
+   * another cluster's, and `inherit` is false, nothing changes, and the result has the place as `existing`.
    */
   addFolder: {
     ...common,

@@ -1,4 +1,5 @@
 /** Adds and removes the shared folder of an app. Neither makes a release, so a rollback keeps the folder. */
+import { createHash } from 'node:crypto';
 import { chmod, mkdir } from 'node:fs/promises';
 import { adviseOnService, parseBucketUrl } from '../../core/model/backups';
 import { joinNames } from '../../core/model/format';
@@ -14,7 +15,7 @@ import { stepEvent, type Input, type Result } from '../../protocol';
 import { FOLDERS_FEATURE, FOLDERS_VERSION, type FolderRecord } from '../../protocol/sharedFolders';
 import type { Agent } from '../apps/agent';
 import { changeApp, withLock } from '../apps/change';
-import { refuseSqlite, sourceOf } from '../apps/folderMount';
+import { mountedFolder, refuseSqlite, sourceOf } from '../apps/folderMount';
 import { withRestart } from '../apps/releases';
 import { readState, type AppRecord, type ReleaseData, type State } from '../cluster/records';
 import { requireAgents } from '../cluster/versions';
@@ -22,7 +23,7 @@ import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { mustRun } from '../system/program';
 import { Durations, every, MINUTE, SECOND } from '../system/timing';
-import { listObjects, locate, markFolder, type BucketProblem, type Place } from './bucket';
+import { isMarkedBy, listObjects, locate, markFolder, tryKey, type Place, type Refusal } from './bucket';
 import { hasVolume, inspectImageAt, listLocalApps, listLocalFiles, MOST_NAMES } from './contents';
 import { findMountProblems, reportsOn } from './status';
 
@@ -37,13 +38,20 @@ function failure(app: string, problem: FolderProblem): AgentError {
   return new AgentError('failed', `${cause} Nothing was changed. ${advice}`);
 }
 
-function refuseBucket(url: string, problem: BucketProblem): AgentError {
+function refuseBucket(place: Place, refusal: Refusal | undefined): void {
+  if (refusal === undefined) return;
+  const { problem, action, said } = refusal;
+  const url = place.url.replace(/\/[^/]+\/[^/]+$/, '');
   const reason = {
-    unreachable: 'does not answer. Check the address and its certificate, then try again.',
-    keyRejected: 'rejects the key. Enter a key that may list, read and write the bucket.',
+    unreachable:
+      said === undefined
+        ? 'does not answer. Check the address and its certificate, then try again.'
+        : 'answers with an error. Check the status of your storage provider, then try again.',
+    keyRejected: `rejects the key when it is asked to ${action}. Enter a key that may list, read, write and delete.`,
     noBucket: 'is not an existing bucket. Check the address, or create the bucket first.',
+    refused: `refuses to ${action}. Check the address, the limits of your account and the clocks of the nodes.`,
   }[problem];
-  return refuse(`${url} ${reason}${adviseOnService(url)}`);
+  throw refuse(`${url} ${reason}${adviseOnService(url)}${said === undefined ? '' : ` Its answer was "${said}".`}`);
 }
 
 async function choosePlace(state: State, old: AppRecord, { storage }: Input<'addFolder'>): Promise<Place | undefined> {
@@ -69,20 +77,24 @@ async function choosePlace(state: State, old: AppRecord, { storage }: Input<'add
   return await locate({ url: base + own, accessKeyId, secretAccessKey, region });
 }
 
-/** The names of some of the files that are there already. */
-async function openStorage(folder: FolderRecord): Promise<string[]> {
+/** `claimed`: it has no files, but another cluster has added it, and may be waiting for the first upload. */
+async function inspectStorage(folder: FolderRecord, owner: string): Promise<'free' | 'claimed' | 'files'> {
   const { bucket } = folder;
-  if (bucket === undefined) {
-    // Without the volume, `waitForMounts` names all nodes that lack it.
-    if (!(await hasVolume())) return [];
+  if (bucket === undefined) return (await listLocalFiles(sourceOf(folder))).length > 0 ? 'files' : 'free';
+  const { refusal, entries } = await listObjects(bucket);
+  refuseBucket(bucket, refusal);
+  if (entries.some(({ name }) => name !== '')) return 'files';
+  return entries.length === 0 || (await isMarkedBy(bucket, owner)) ? 'free' : 'claimed';
+}
+
+async function prepareStorage(folder: FolderRecord, owner: string): Promise<void> {
+  const { bucket } = folder;
+  if (bucket !== undefined) refuseBucket(bucket, (await tryKey(bucket)) ?? (await markFolder(bucket, owner)));
+  // Without the volume, `waitForMounts` names all nodes that lack it.
+  else if (await hasVolume()) {
     await mkdir(sourceOf(folder), { recursive: true });
     await chmod(sourceOf(folder), 0o777);
-    return await listLocalFiles(sourceOf(folder));
   }
-  const listed = await listObjects(bucket);
-  const problem = listed.problem ?? (await markFolder(bucket, { always: true }));
-  if (problem !== undefined) throw refuseBucket(bucket.url.replace(/\/[^/]+\/[^/]+$/, ''), problem);
-  return listed.names;
 }
 
 async function checkPath(stream: Stream, data: ReleaseData, path: string): Promise<void> {
@@ -144,10 +156,15 @@ export async function addFolder(agent: Agent, stream: Stream, input: Input<'addF
         `The files of ${app} are in ${old.folder.bucket?.url ?? 'a volume on this computer'}, and would not move along. Copy them to the new place, run Remove Shared Folder, then add it again.`,
       );
     await checkPath(stream, data, path);
-    if ((await openStorage(folder)).length > 0 && !isSamePlace && !inherit) {
+    const owner = createHash('sha256').update(`shared folder ${state.cluster?.secret}`).digest('hex');
+    const found = await inspectStorage(folder, owner);
+    // A restore has its user's consent, and only wants to know if there are files.
+    const isUsed = found === 'files' || (found === 'claimed' && old.restore?.stage !== 'data');
+    if (isUsed && !isSamePlace && !inherit) {
       existing = bucket?.url ?? 'The volume on this computer';
       return undefined;
     }
+    if (found === 'free' || mountedFolder({ ...old, folder })?.isReadOnly !== true) await prepareStorage(folder, owner);
     await edit((record) => ({ ...record, change: record.change && { ...record.change, folder } }));
     await waitForMounts(agent, stream, folder);
     return { app: withRestart({ ...old, folder }, Object.keys(old.scale)), data };

@@ -31,13 +31,26 @@ export async function listLocalFiles(folder: string): Promise<string[]> {
   return names;
 }
 
-/** Undefined if the bucket does not tell. */
-export async function hasSqliteFile(folder: FolderRecord): Promise<boolean | undefined> {
-  const { bucket } = folder;
-  if (bucket === undefined) return (await listLocalFiles(sourceOf(folder))).some(isSqliteName);
-  const { problem, names, isCut } = await listObjects(bucket);
-  if (problem !== undefined) return undefined;
-  return [...names, ...(isCut ? (await listObjects(bucket, { isFlat: true })).names : [])].some(isSqliteName);
+/** Looks for SQLite files, with one request at a time. In a large folder, it takes turns between the first files and the top level. */
+export class SqliteSearch {
+  #isFlat = false;
+  #found = { first: false, top: false };
+
+  constructor(private readonly folder: FolderRecord) {}
+
+  /** Undefined if the bucket does not tell. */
+  async run(): Promise<boolean | undefined> {
+    const { bucket } = this.folder;
+    if (bucket === undefined) return (await listLocalFiles(sourceOf(this.folder))).some(isSqliteName);
+    const isFlat = this.#isFlat;
+    this.#isFlat = false;
+    const { refusal, entries, next } = await listObjects(bucket, { isFlat });
+    if (refusal !== undefined) return undefined;
+    const isFound = entries.some(({ name }) => isSqliteName(name));
+    this.#isFlat = !isFlat && next !== undefined;
+    this.#found = isFlat ? { ...this.#found, top: isFound } : { first: isFound, top: this.#isFlat && this.#found.top };
+    return this.#found.first || this.#found.top;
+  }
 }
 
 /** Whether a process on this node has made an SQLite file at the path that the folder is about to take. */

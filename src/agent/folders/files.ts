@@ -3,17 +3,22 @@
  * but the folder, because the app may have made links that lead anywhere.
  */
 import path from 'node:path';
-import { describeFolderProblem, FOLDER_LIMITS, type FolderEntry } from '../../core/model/sharedFolders';
+import {
+  describeFolderProblem,
+  FOLDER_LIMITS,
+  type FolderEntry,
+  type FolderProblem,
+} from '../../core/model/sharedFolders';
 import type { Input, Result } from '../../protocol';
-import type { FolderRecord } from '../../protocol/sharedFolders';
 import type { Agent } from '../apps/agent';
-import { sourceOf } from '../apps/folderMount';
+import { mountedFolder, sourceOf, type MountedFolder } from '../apps/folderMount';
 import { newId, readApp } from '../cluster/records';
 import { BUSYBOX_MOUNT } from '../docker/containers';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { runProgram, type RunOptions } from '../system/program';
 import { MINUTE } from '../system/timing';
+import { listObjects, type Place } from './bucket';
 import { findMountProblems } from './status';
 
 const NOT_FOUND = 40;
@@ -25,22 +30,31 @@ umask 0; script=$1; shift; exec chroot . /busybox sh -ec "$script" sh "$@"`;
 const MUST_EXIST = `said=$(/busybox stat -c '' "$1" 2>&1) || case $said in
   *': No such file or directory' | *': Not a directory') exit ${NOT_FOUND} ;; *) echo "$said" >&2; exit 1 ;; esac`;
 
-async function folderOf({ view }: Agent, app: string): Promise<FolderRecord> {
-  const { folder } = view.hasQuorum
-    ? await readApp(app)
-    : (view.known.state.apps.find(({ name }) => name === app) ?? {});
+async function folderOf({ view }: Agent, app: string, use: 'read' | 'change'): Promise<MountedFolder> {
+  const record = view.hasQuorum ? await readApp(app) : view.known.state.apps.find(({ name }) => name === app);
+  const folder = record && mountedFolder(record);
   if (folder === undefined)
     throw new AgentError('invalidInput', `${app} has no shared folder. Run Add Shared Folder first.`);
+  if (use === 'change' && folder.isReadOnly === true)
+    throw new AgentError(
+      'invalidInput',
+      `${app} is paused after a restore, so its files still belong to the old cluster and can only be read. Run End Pause After Restore when that cluster no longer uses them.`,
+    );
   return folder;
+}
+
+function explain(app: string, problem: FolderProblem): AgentError {
+  const { cause, advice } = describeFolderProblem(app, problem);
+  return new AgentError('failed', `${cause} ${advice}`);
 }
 
 async function inFolder(
   agent: Agent,
-  app: string,
+  folder: MountedFolder,
   [script, ...names]: readonly [script: string, name: string, ...string[]],
   options: Omit<RunOptions, 'onLine'>,
 ): Promise<void> {
-  const folder = await folderOf(agent, app);
+  const { app } = folder;
   let last = '';
   const code = await runProgram(
     ['unshare', '--mount', 'sh', '-ec', JAIL, sourceOf(folder), script, ...names.map((name) => `/files/${name}`)],
@@ -49,13 +63,35 @@ async function inFolder(
   if (code === 0) return;
   if (code === NOT_FOUND) throw new AgentError('notFound', `The shared folder of ${app} has no ${names[0]}.`);
   const [problem] = findMountProblems(agent, folder.id);
-  const known = problem && describeFolderProblem(app, problem);
-  throw new AgentError(
-    'failed',
-    known === undefined
-      ? `The shared folder of ${app} reports an error: ${last.replaceAll('/files/', '').slice(0, 300)}`
-      : `${known.cause} ${known.advice}`,
+  if (problem !== undefined) throw explain(app, problem);
+  const said = last.replaceAll('/files/', '').slice(0, 300);
+  throw new AgentError('failed', `The shared folder of ${app} reports an error: ${said}`);
+}
+
+const refuseToList = (name: string): AgentError =>
+  new AgentError(
+    'invalidInput',
+    `The folder /${name} has more than ${FOLDER_LIMITS.entries} entries. Use a client for S3, or Run Command in App.`,
   );
+
+/** The mount would send three requests for each entry. Undefined: the bucket has nothing there, and only the mount can tell why. */
+async function listBucket(app: string, bucket: Place, folder: string): Promise<FolderEntry[] | undefined> {
+  const found = new Map<string, FolderEntry>();
+  for (let marker: string | undefined = '', read = 0; marker !== undefined;) {
+    const { refusal, entries, next } = await listObjects(bucket, { folder, isFlat: true, marker });
+    if (refusal !== undefined) throw explain(app, { kind: refusal.problem, nodes: [] });
+    if (entries.length === 0 && marker === '' && next === undefined) return undefined;
+    for (const entry of entries) {
+      const name = entry.name.replace(/\/$/, '');
+      // As in the mount, a file hides a folder of its name unless it is empty. Other tools can make names that no path reaches.
+      if (/^(?!\.\.?$)[^/]+$/.test(name) && !found.get(name)?.bytes) found.set(name, { ...entry, name });
+    }
+    // The second limit ends a listing whose pages repeat.
+    if (found.size > FOLDER_LIMITS.entries || (read += entries.length + 10) > 3 * FOLDER_LIMITS.entries)
+      throw refuseToList(folder);
+    marker = next;
+  }
+  return [...found.values()];
 }
 
 const KINDS: Readonly<Record<string, FolderEntry['kind']>> = { 4: 'folder', 8: 'file' };
@@ -66,18 +102,20 @@ export async function listFiles(
   input: Input<'listFiles'>,
 ): Promise<Result<'listFiles'>> {
   const { app, name, isListing } = input;
+  const folder = await folderOf(agent, app, 'read');
+  const entries = isListing && folder.bucket !== undefined ? await listBucket(app, folder.bucket, name) : undefined;
+  if (entries !== undefined) return { entries };
   const script = isListing
     ? `cd "$1"; /busybox find . -mindepth 1 -maxdepth 1 -exec /busybox stat -c '%f %s %Y %n/' {} +`
     : `/busybox stat -c '%f %s %Y .//' "$1"`;
   const [chunks, tooMany] = [[] as Buffer[], new AbortController()];
   let lines = 0;
-  await inFolder(agent, app, [`${MUST_EXIST}\n${script}`, name], {
+  await inFolder(agent, folder, [`${MUST_EXIST}\n${script}`, name], {
     signal: AbortSignal.any([signal, tooMany.signal]),
     onData(chunk) {
       chunks.push(chunk);
       lines += chunk.filter((byte) => byte === 0x0a).length;
-      const message = `The folder /${name} has more than ${FOLDER_LIMITS.entries} entries. Use a client for S3, or Run Command in App.`;
-      if (lines > FOLDER_LIMITS.entries) tooMany.abort(new AgentError('invalidInput', message));
+      if (lines > FOLDER_LIMITS.entries) tooMany.abort(refuseToList(name));
       return Promise.resolve();
     },
   });
@@ -95,10 +133,10 @@ export async function listFiles(
   };
 }
 
-export const readFile = (agent: Agent, stream: Stream, { app, name }: Input<'readFile'>): Promise<void> =>
+export const readFile = async (agent: Agent, stream: Stream, { app, name }: Input<'readFile'>): Promise<void> =>
   inFolder(
     agent,
-    app,
+    await folderOf(agent, app, 'read'),
     [`${MUST_EXIST}\n[ -f "$1" ] || { echo "$1 is not a file." >&2; exit 1; }; /busybox cat "$1"`, name],
     {
       signal: stream.signal,
@@ -111,6 +149,7 @@ export const readFile = (agent: Agent, stream: Stream, { app, name }: Input<'rea
 
 export async function writeFile(agent: Agent, { body, signal }: Stream, input: Input<'writeFile'>): Promise<void> {
   const { app, name, bytes } = input;
+  const folder = await folderOf(agent, app, 'change');
   const partial = path.posix.join(path.posix.dirname(name), `.deis-upload-${newId()}`);
   async function* whole(): AsyncGenerator<Buffer> {
     let got = 0;
@@ -125,9 +164,9 @@ export async function writeFile(agent: Agent, { body, signal }: Stream, input: I
   const script =
     '/busybox mkdir -p "${1%/*}"; /busybox dd of="$1" bs=128k conv=fsync status=none; /busybox mv -fT "$1" "$2"';
   try {
-    await inFolder(agent, app, [script, partial, name], { stdin: whole(), signal });
+    await inFolder(agent, folder, [script, partial, name], { stdin: whole(), signal });
   } catch (error) {
-    await inFolder(agent, app, ['/busybox rm -f "$1"', partial], { signal: AbortSignal.timeout(MINUTE) }).catch(
+    await inFolder(agent, folder, ['/busybox rm -f "$1"', partial], { signal: AbortSignal.timeout(MINUTE) }).catch(
       () => undefined,
     );
     throw error;
@@ -140,9 +179,14 @@ const CHANGES = {
   rename: `${MUST_EXIST}\n/busybox mv -fT "$1" "$2"`,
 };
 
-export const changeFile = (
+export const changeFile = async (
   agent: Agent,
   { signal }: Stream,
   { app, name, change }: Input<'changeFile'>,
 ): Promise<void> =>
-  inFolder(agent, app, [CHANGES[change.kind], name, ...(change.kind === 'rename' ? [change.to] : [])], { signal });
+  inFolder(
+    agent,
+    await folderOf(agent, app, 'change'),
+    [CHANGES[change.kind], name, ...(change.kind === 'rename' ? [change.to] : [])],
+    { signal },
+  );

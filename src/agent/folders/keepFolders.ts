@@ -6,7 +6,7 @@ import { readReported } from '../cluster/reported';
 import { describeProcess, inspectContainer, LABEL, listContainers, type ListedContainer } from '../docker/containers';
 import { messageOf } from '../errors';
 import { Durations, log, MINUTE, now, SECOND } from '../system/timing';
-import { hasSqliteFile, hasVolume, holdsDatabase } from './contents';
+import { hasVolume, holdsDatabase, SqliteSearch } from './contents';
 import { listMounted, readMounts, unmount } from './mounts';
 import { OwnMount } from './ownMount';
 import { reportsOn } from './status';
@@ -17,9 +17,11 @@ const PATIENCE_MS = 20 * SECOND;
 interface Kept {
   readonly folder: FolderRecord;
   readonly mount: OwnMount | undefined;
+  readonly search: SqliteSearch;
   isBusy: boolean;
   scannedAt: number;
-  hasSqlite: boolean;
+  /** What the leader's last search has found. */
+  scan: Pick<FolderReport, 'hasSqlite' | 'isInDoubt'>;
   /** Whether the path may be taken. Only a folder that is being added needs this check. */
   path: 'checking' | 'free' | 'appDatabase';
 }
@@ -59,7 +61,8 @@ export class FolderKeeper {
 
   #keep(folder: FolderRecord): void {
     const mount = folder.bucket && new OwnMount(folder.id, folder.bucket);
-    const kept: Kept = { folder, mount, isBusy: false, scannedAt: -Infinity, hasSqlite: false, path: 'free' };
+    const search = new SqliteSearch(folder);
+    const kept: Kept = { folder, mount, search, isBusy: false, scannedAt: -Infinity, scan: {}, path: 'free' };
     this.#kept.set(folder.id, kept);
     if (this.agent.view.known.state.apps.some((app) => app.folder?.id === folder.id)) return;
     kept.path = 'checking';
@@ -72,27 +75,32 @@ export class FolderKeeper {
   #tend(kept: Kept): void {
     const { folder, mount } = kept;
     const complain = (error: unknown): void => log(`The shared folder of ${folder.app}: ${messageOf(error)}`);
-    if (!this.agent.view.isLeader) kept.hasSqlite = false;
+    const { view } = this.agent;
+    if (!view.isLeader) kept.scan = {};
     else if (now() - kept.scannedAt > MINUTE) {
       kept.scannedAt = now();
-      hasSqliteFile(folder).then((found) => (kept.hasSqlite = found ?? kept.hasSqlite), complain);
+      kept.search.run().then((found) => {
+        kept.scan = { hasSqlite: found ?? kept.scan.hasSqlite, isInDoubt: found === undefined };
+      }, complain);
     }
     if (mount === undefined || kept.isBusy) return;
     kept.isBusy = true;
+    // A provider may bill each request, so the leader's search also tries the key for all nodes.
+    const isInDoubt = !view.hasQuorum || reportsOn(this.agent, folder.id).some(({ report }) => report?.isInDoubt);
     void mount
-      .run()
+      .run(isInDoubt)
       .catch(complain)
       .finally(() => (kept.isBusy = false));
   }
 
   async #report(): Promise<void> {
     const isShared = await hasVolume();
-    const reports = [...this.#kept].map(([id, { mount, hasSqlite, path }]): FolderReport => {
+    const reports = [...this.#kept].map(([id, { mount, scan, path }]): FolderReport => {
       if (path !== 'free') return { id, isReady: false, problem: path === 'checking' ? undefined : path };
       const hasStale = this.#stale.some(({ Labels }) => Labels[LABEL.folder] === id);
       return mount === undefined
-        ? { id, isReady: isShared, problem: isShared ? undefined : 'noVolume', hasSqlite }
-        : { id, isReady: mount.device !== undefined, problem: mount.problem, hasStale, hasSqlite };
+        ? { id, isReady: isShared, problem: isShared ? undefined : 'noVolume', ...scan }
+        : { id, isReady: mount.device !== undefined, problem: mount.problem, hasStale, ...scan };
     });
     if (JSON.stringify(reports) === JSON.stringify(this.agent.folders)) return;
     this.agent.folders = reports;

@@ -1,13 +1,13 @@
 import type { FolderProblemKind } from '../../core/model/sharedFolders';
 import { messageOf } from '../errors';
-import { log, now, Queue, SECOND } from '../system/timing';
-import { answers, markFolder, type BucketProblem, type Place } from './bucket';
+import { log, MINUTE, now, Queue, SECOND } from '../system/timing';
+import { answers, keepMarked, type BucketProblem, type Place } from './bucket';
 import { hasPackage, hasRoom, installPackage, isLinked, mount, readDevice, unmount } from './mounts';
 
 /** s3fs retries each of its many requests, and serves one lookup at a time. So only its end makes all writes fail in time. */
 const OUTAGE = { ms: 15 * SECOND, probes: 3 };
-const KEY_CHECK_MS = 30 * SECOND;
-const KEY_RECHECK_MS = 5 * SECOND;
+/** The rare check finds what concerns only this node, such as a wrong clock. */
+const KEY_CHECK_MS = { rare: 60 * MINUTE, inDoubt: 30 * SECOND, failed: 5 * SECOND };
 const RETRY_MS = 10 * SECOND;
 
 const installs = new Queue();
@@ -33,7 +33,8 @@ export class OwnMount {
     private readonly place: Place,
   ) {}
 
-  async run(): Promise<void> {
+  /** `isInDoubt`: no leader has just used the key with success. */
+  async run(isInDoubt: boolean): Promise<void> {
     await this.#readDevice();
     const askedAt = now();
     if (!(await answers(this.place))) {
@@ -46,8 +47,9 @@ export class OwnMount {
       // With a key that is rejected, s3fs claims that every file exists.
       await this.#end(problem);
     } else if (this.device !== undefined) {
+      const pause = KEY_CHECK_MS[failures > 0 ? 'failed' : isInDoubt ? 'inDoubt' : 'rare'];
       // Not awaited: a slow answer must not delay the next probe.
-      if (now() - this.#checkedAt > (failures === 0 ? KEY_CHECK_MS : KEY_RECHECK_MS)) void this.#checkKey();
+      if (now() - this.#checkedAt > pause) void this.#checkKey();
       this.problem = (await hasRoom()) ? undefined : 'noRoom';
     } else if (now() - this.#failedAt > RETRY_MS) {
       this.problem = await this.#start();
@@ -63,7 +65,9 @@ export class OwnMount {
 
   async #checkKey(): Promise<void> {
     this.#checkedAt = now();
-    const problem = await markFolder(this.place).catch(() => 'keyRejected' as const);
+    const { problem, said } = (await keepMarked(this.place)) ?? {};
+    if (said !== undefined && problem !== this.#key.problem)
+      log(`The bucket of the shared folder ${this.id} answers: ${said}`);
     this.#key = { problem, failures: problem === undefined ? 0 : this.#key.failures + 1 };
   }
 

@@ -31,7 +31,9 @@ export interface Copied {
   readonly skipped: readonly string[];
 }
 
-interface Item extends Pick<FolderEntry, 'kind' | 'bytes'> {
+interface Item {
+  kind: FolderEntry['kind'];
+  readonly bytes: number;
   readonly from: string;
   readonly to: string;
 }
@@ -67,21 +69,24 @@ async function transfer(
   { run, report }: Copier,
   copy: (item: Item, advance: (bytes: number) => void) => Promise<unknown>,
 ): Promise<Copied> {
-  const files = items.filter(({ kind }) => kind === 'file');
-  const bytes = files.reduce((sum, each) => sum + each.bytes, 0);
+  const count = () => {
+    const files = items.filter(({ kind }) => kind === 'file');
+    return { files: files.length, bytes: files.reduce((sum, each) => sum + each.bytes, 0) };
+  };
+  const { files, bytes } = count();
   let [done, number] = [0, 0];
   for (const item of items.filter(({ kind }) => kind !== 'other')) {
     run.signal.throwIfAborted();
     if (item.kind === 'file') number += 1;
     const advance = (more: number): void => {
       done += more;
-      const step = `File ${number} of ${files.length}, ${formatSize(done)} of ${formatSize(bytes)}`;
-      report(step, Math.min(1, (done + number) / (bytes + files.length + 1)));
+      const step = `File ${number} of ${files}, ${formatSize(done)} of ${formatSize(bytes)}`;
+      report(step, Math.min(1, (done + number) / (bytes + files + 1)));
     };
     advance(0);
     await copy(item, advance);
   }
-  return { files: files.length, bytes, skipped: items.flatMap(({ kind, from }) => (kind === 'other' ? from : [])) };
+  return { ...count(), skipped: items.flatMap(({ kind, from }) => (kind === 'other' ? from : [])) };
 }
 
 /** Undefined: `mayReplace` has declined. */
@@ -156,21 +161,30 @@ export async function copyOut(
   for (const { kind, to } of items) if (kind === 'file' && (await lstat(to).catch(() => undefined))) replaced.push(to);
   if (replaced.length > 0 && !(await mayReplace(replaced))) return undefined;
   await mkdir(into, { recursive: true });
-  return await transfer(items, copier, async ({ kind, from: name, to }, advance) => {
+  return await transfer(items, copier, async (item, advance) => {
+    const { kind, from: name, to, bytes } = item;
     if (kind === 'folder') {
       await mkdir(to, { recursive: true });
       return;
     }
     const partial = path.join(path.dirname(to), `.deis-download-${randomUUID()}`);
     const file = openSync(partial, 'wx');
+    let got = 0;
     // Writing at once makes the connection wait for a slow disk.
     const write = (chunk: Buffer): void => {
       writeFileSync(file, chunk);
+      got += chunk.length;
       advance(chunk.length);
     };
     try {
-      await members.read(run, { app, name, write }).finally(() => closeSync(file));
-      await rename(partial, to);
+      const reading = members.read(run, { app, name, write }).finally(() => closeSync(file));
+      const [{ status }] = await Promise.allSettled([reading]);
+      // The listing of a bucket takes a link for a file with the size of its text.
+      if (status === 'rejected' || got !== bytes) {
+        const [found] = await members.list(run, { app, name, isListing: false }).catch(() => []);
+        if (found !== undefined && found.kind !== 'file') item.kind = 'other';
+      }
+      if (item.kind === 'file') await reading.then(() => rename(partial, to));
     } finally {
       await rm(partial, { force: true });
     }

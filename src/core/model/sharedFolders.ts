@@ -53,7 +53,13 @@ const FOLDER_PROBLEMS = {
   keyRejected: {
     brief: 'key rejected',
     cause: 'has a key that its bucket rejects',
-    advice: 'Run Add Shared Folder again, and enter a key that may read and write the bucket.',
+    advice: 'Run Add Shared Folder again, and enter a key that may list, read, write and delete.',
+  },
+  refused: {
+    brief: 'bucket refuses',
+    cause: 'is refused by its bucket',
+    advice:
+      'Check the limits of your storage account and the clocks of the nodes. To see the answer, open an SSH terminal and run "sudo journalctl -u deis-agent".',
   },
   noBucket: {
     brief: 'bucket missing',

@@ -12,7 +12,7 @@ export interface FolderRequest {
   readonly inherit: boolean;
 }
 
-/** `existing`: nothing was changed, because files are in this place already. */
+/** `existing`: nothing was changed, because this place has files already, or another cluster has added it. */
 export interface AddedFolder {
   readonly existing?: string | undefined;
   readonly warnings: readonly string[];
@@ -38,7 +38,7 @@ export interface SharedFolders {
   /** `deleteFiles` never concerns a bucket. */
   remove(run: Run, request: { readonly app: string; readonly deleteFiles: boolean }): Promise<void>;
   readStorage(run: Run): Promise<FolderStorage>;
-  /** Without `isListing`, the one entry is the file itself. */
+  /** Without `isListing`, the one entry is the file itself. The listing of a bucket takes links for files. */
   list(run: Run, file: FileOfApp & { readonly isListing: boolean }): Promise<readonly FolderEntry[]>;
   read(run: Run, file: FileOfApp & { readonly write: (chunk: Buffer) => void }): Promise<void>;
   /** Creates missing folders. An old file stays unless all `bytes` arrive. */

@@ -23,7 +23,7 @@ it('A shared folder on droplets', async (story) => {
   const { apps } = operator;
   const bucket = s3.bucket('backups');
   const place = { ...bucket, url: `${bucket.url}/shared-folders/${APP}`, region: 'us-east-1' };
-  const objects = async () => (await listObjects(place)).names.map((name) => name.replace(/.*\//, ''));
+  const objects = async () => (await listObjects(place)).entries.flatMap(({ name }) => name || []);
   const shell = (node: string, script: string) => cluster.onNode(node, 'sudo', 'sh', '-c', script);
   const onAll = (script: string) => Promise.all([1, 2, 3].map((number) => shell(`ocean-${number}`, script)));
   const hasMounted = (node: string) =>
@@ -46,6 +46,12 @@ it('A shared folder on droplets', async (story) => {
     const [job] = (await apps.list(id, context.signal))[0]?.jobs ?? [];
     await apps.runJob(id, APP, job?.name ?? '', context);
     await eventually(async () => assert.deepEqual(await objects(), ['job', 'release', 'worker', 'worker2']), 30_000);
+  });
+
+  await story.test("a container's user copies over a file of root, and changes its mode and owner", async () => {
+    await shell('ocean-1', 'cd /run/deis-folders/*[0-9a-f]; echo old > owned');
+    const script = 'cd /data; cp -p /etc/passwd owned && chmod 0 . owned && chown 7:7 . owned && cmp owned /etc/passwd';
+    assert.equal((await apps.run(id, APP, `${script} && rm owned && echo done`, context)).output.trim(), 'done');
   });
 
   await story.test('a large file stops at the reserve of the disk', async () => {

@@ -103,6 +103,6 @@ it('A private app with Redis and a shared folder on servers of the user', async 
     await operator.clusters.destroy(id, deletingData);
     assert.doesNotMatch(await third.sh('ps -e; cat /proc/mounts; iptables-save'), /valkey|s3fs|deis-/i);
     assert.match(await third.sh('ls /var/lib/deis-redis/*'), /appendonlydir/);
-    assert.equal((await listObjects(place)).names.filter((name) => !name.endsWith('/')).length, 3);
+    assert.equal((await listObjects(place)).entries.filter(({ name }) => /[^/]$/.test(name)).length, 3);
   });
 });

@@ -23,7 +23,7 @@ import { relayBucket } from '../rig/bucketRelay';
 import { eventually } from '../rig/eventually';
 import { readJournals } from '../rig/journals';
 import { containers, docker, nodesOf } from '../rig/nodes';
-import { mountBackupPrograms, startS3Server } from '../rig/s3Server';
+import { mountBackupPrograms, putObject, startS3Server } from '../rig/s3Server';
 import { context, openCluster, openOperator, swarmSpec } from '../rig/window';
 
 const NOTES = 'notes';
@@ -116,14 +116,33 @@ it('Shared folders on five nodes', async (story) => {
     const [{ warnings }] = await Promise.all([add(), add({ app: NOTES, path: '/data', storage: { kind: 'local' } })]);
     assert.match(warnings.join(), /hides .*logo\.png/);
     await worksEverywhere();
-    assert.equal((await listObjects(place)).names.filter((name) => name.endsWith('.png')).length, 10);
+    assert.equal((await listObjects(place)).entries.filter(({ name }) => name.endsWith('.png')).length, 10);
     assert.equal(await run(GALLERY, 'ls media/images | wc -l'), '10');
     assert.ok(!(await run(GALLERY, 'env; cat /proc/mounts')).includes(relay.bucket.secretAccessKey));
   });
 
+  await step('any user copies over any object, and changes its mode and owner', async () => {
+    await putObject(relay.bucket, `shared-folders/${GALLERY}/foreign/a`, Buffer.from('old'));
+    const program = `const fs = require("fs");
+      for (const name of ["foreign/a", "foreign/new"]) fs.copyFileSync("/etc/debian_version", name);
+      for (const name of [".", "foreign", "foreign/a"]) fs.chownSync(name, 5, 5), fs.chmodSync(name, 0);`;
+    const script = `cd /run/deis-folders/*[0-9a-f]; for user in 1000 33; do setpriv --reuid=$user node -e '${program}' || exit; done
+      cmp foreign/a /etc/debian_version && echo same`;
+    assert.equal((await shell('folders-1', script)).trim(), 'same');
+    const python = `python -c "import shutil; shutil.copy2('gallery.py', 'media/foreign/a')"`;
+    assert.equal(await run(GALLERY, `${python} && cmp gallery.py media/foreign/a && echo same`), 'same');
+  });
+
+  await step('a small read of a large file downloads at most 10 MB', async () => {
+    await putObject(relay.bucket, `shared-folders/${GALLERY}/video`, Buffer.alloc(30_000_000));
+    const read = () => shell('folders-1', 'head -c 64K /run/deis-folders/*[0-9a-f]/video > /dev/null');
+    const { downloadedBytes } = await relay.count(read);
+    assert.ok(downloadedBytes > 64_000 && downloadedBytes < 10_000_000, `${downloadedBytes}`);
+  });
+
   await step('files and folders are copied in and out, and links lead nowhere', async () => {
     for (const app of [GALLERY, NOTES]) {
-      const { folder } = folderOf({ 'set/a b$(x).txt': 'one', 'set/deep/ü\n.txt': '' });
+      const { folder } = folderOf({ 'set/a b$(x).txt': 'one', "set/deep (a&b's) ~*+/ü\n.txt": '' });
       const large = randomBytes(3_000_000);
       writeFileSync(`${folder}/set/large`, large);
       mkdirSync(`${folder}/set/empty`);
@@ -216,9 +235,9 @@ it('Shared folders on five nodes', async (story) => {
 
   await step('removing the folders leaves the objects, and deletes local files only on request', async () => {
     await eventually(async () => assert.equal((await cluster.look()).state, 'healthy'), 90_000, 1_000);
-    const { names } = await listObjects(place);
+    const { entries } = await listObjects(place);
     await Promise.all([folders.remove(id, GALLERY, true, context), folders.remove(id, NOTES, false, context)]);
-    assert.deepEqual((await listObjects(place)).names, names);
+    assert.deepEqual((await listObjects(place)).entries, entries);
     assert.equal((await add()).existing, place.url);
     assert.deepEqual((await folders.readStorage(id, signal)).localApps, [NOTES]);
     assert.deepEqual(await folders.recallLocalApps(id), [NOTES]);

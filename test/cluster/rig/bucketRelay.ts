@@ -2,19 +2,31 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import type { FolderBucket } from '../../../src/core/model/sharedFolders';
 
-/** The same bucket behind a relay that a test can silence. It then accepts connections and never answers, which is the slowest failure. */
+/**
+ * The same bucket behind a relay that counts the traffic, and that a test can move away or silence. A silent relay accepts connections and
+ * never answers, which is the slowest failure.
+ */
 export async function relayBucket({ url, accessKeyId, secretAccessKey }: FolderBucket) {
   const { hostname, port, pathname } = new URL(url);
   const sockets = new Set<Socket>();
-  let isSilent = false;
+  const traffic = { signedRequests: 0, downloadedBytes: 0 };
+  let [isSilent, delayMs] = [false, 0];
   const keep = (socket: Socket): Socket => {
     sockets.add(socket);
     return socket.on('error', () => undefined).on('close', () => sockets.delete(socket));
   };
   const server = createServer({ noDelay: true }, (client) => {
     const upstream = keep(connect({ port: Number(port), host: hostname, noDelay: true }));
-    keep(client).on('data', (chunk) => isSilent || upstream.write(chunk));
-    upstream.on('data', (chunk) => isSilent || client.write(chunk));
+    keep(client).on('data', (chunk: Buffer) => {
+      if (/\r\nauthorization: AWS/i.test(chunk.toString('latin1', 0, 4096))) traffic.signedRequests += 1;
+      if (isSilent) return;
+      if (delayMs === 0) upstream.write(chunk);
+      else setTimeout(() => upstream.write(chunk), delayMs);
+    });
+    upstream.on('data', (chunk: Buffer) => {
+      traffic.downloadedBytes += chunk.length;
+      if (!isSilent) client.write(chunk);
+    });
     client.on('close', () => upstream.destroy());
     upstream.on('close', () => isSilent || client.end());
   });
@@ -26,6 +38,14 @@ export async function relayBucket({ url, accessKeyId, secretAccessKey }: FolderB
       accessKeyId,
       secretAccessKey,
     },
+    /** What has passed since `work` began. */
+    async count(work: () => Promise<unknown>): Promise<typeof traffic> {
+      Object.assign(traffic, { signedRequests: 0, downloadedBytes: 0 });
+      await work();
+      return { ...traffic };
+    },
+    /** Adds this time to each round trip. */
+    delay: (ms: number): void => void (delayMs = ms),
     silence: (): void => void (isSilent = true),
     resume(): void {
       isSilent = false;

@@ -1,8 +1,11 @@
+import assert from 'node:assert/strict';
 import childProcess from 'node:child_process';
+import { createHmac } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import type { Bucket } from '../../../src/core/model/backups';
+import type { FolderBucket } from '../../../src/core/model/sharedFolders';
 import { run } from '../../base/program';
 import { INTERNET, stage } from './stage';
 
@@ -42,4 +45,13 @@ export async function startS3Server(root: string): Promise<S3Server> {
     bucket: (name) => ({ url: `http://${INTERNET}:${port}/${name}`, ...KEY, passphrase: 'correct horse battery' }),
     stop: () => void server.kill('SIGKILL'),
   };
+}
+
+/** Stores an object as any S3 client does, without the owner and mode that s3fs adds. */
+export async function putObject(bucket: FolderBucket, key: string, body: Buffer): Promise<void> {
+  const [url, date] = [new URL(`${bucket.url}/${key}`), new Date().toUTCString()];
+  const signature = createHmac('sha1', bucket.secretAccessKey).update(`PUT\n\n\n${date}\n${url.pathname}`);
+  const authorization = `AWS ${bucket.accessKeyId}:${signature.digest('base64')}`;
+  const reply = await fetch(url, { method: 'PUT', headers: { date, authorization }, body: new Uint8Array(body) });
+  assert.equal(reply.status, 200, await reply.text());
 }

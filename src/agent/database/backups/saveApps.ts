@@ -31,9 +31,8 @@ async function describeImage(app: string, tag: string): Promise<SavedApp['image'
 function describeFolder({ backups }: State, { name, folder }: AppRecord): SavedApp['folder'] {
   if (folder === undefined) return undefined;
   const { path, bucket } = folder;
-  const isWithBackups =
-    bucket?.url === `${backups?.bucket.url}/shared-folders/${name}` &&
-    bucket.accessKeyId === backups?.bucket.accessKeyId;
+  // The key with which the user restores is valid, while the folder's own may be one that the backups had before.
+  const isWithBackups = bucket?.url === `${backups?.bucket.url}/shared-folders/${name}`;
   return { path, storage: isWithBackups ? 'backups' : (bucket ?? 'local') };
 }
 

@@ -1,0 +1,245 @@
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { describe, it, type TestContext } from 'node:test';
+import { createAppRecord, readApp, readState, updateApp, type AppRecord } from '../../../src/agent/cluster/records';
+import { createRecord } from '../../../src/agent/cluster/recordStore';
+import { describeCluster } from '../../../src/agent/database/backups/saveApps';
+import { addFolder } from '../../../src/agent/folders/changeFolder';
+import { changeFile, listFiles, writeFile } from '../../../src/agent/folders/files';
+import { FolderKeeper } from '../../../src/agent/folders/keepFolders';
+import { describeFolder } from '../../../src/agent/folders/status';
+import { repeat, SECOND } from '../../../src/agent/system/timing';
+import { VERSION } from '../../../src/protocol';
+import { FakeBucket, s3Error, type Action } from './fakes/fakeBucket';
+import { FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
+
+const [app, PREFIX] = ['shop', 'shared-folders/shop/'];
+const PAUSE = { scale: {}, hosts: [] };
+
+const numbered = (count: number, start = PREFIX): string[] =>
+  Array.from({ length: count }, (_, number) => `${start}${number}.png`);
+
+async function withShop(test: TestContext) {
+  const [bucket, cluster] = [new FakeBucket(test), new FakeCluster(test)];
+  await cluster.run(() => createRecord('deis.cluster', { kind: 'cluster', secret: 'one' }));
+  await cluster.run(() => createAppRecord(app));
+  const place = { ...bucket.key, url: `${bucket.key.url}/shared-folders/${app}`, region: 'us-east-1' };
+  return {
+    bucket,
+    cluster,
+    folder: { id: 'a'.repeat(24), app, path: '/data', bucket: place },
+    edit: (changes: Partial<AppRecord>) => cluster.run(() => updateApp(app, (old) => ({ ...old, ...changes }))),
+  };
+}
+
+describe('Adding a folder in a bucket', () => {
+  /** The nodes mount every folder at once. */
+  async function withNodes(test: TestContext) {
+    const shop = await withShop(test);
+    const { cluster, bucket } = shop;
+    for (const node of cluster.nodes) {
+      node.progress = { tags: [], routed: { hosts: [], ids: [] } };
+      node.report = {
+        agentVersion: VERSION,
+        get folders() {
+          return node.agent.view.known.state.apps.map(({ change }) => ({ id: change?.id ?? '', isReady: true }));
+        },
+      };
+    }
+    await cluster.start();
+    await cluster.pass(5);
+    const storage = { kind: 'bucket', bucket: bucket.key } as const;
+    const add = (inherit = false) =>
+      cluster.run((agent) => addFolder(agent, UNREAD_STREAM, { app, path: '/data', storage, inherit }));
+    return { ...shop, add, hasFolder: async () => (await cluster.run(() => readApp(app))).folder !== undefined };
+  }
+
+  it('signs all its headers, leaves only the marker, and asks nothing when the same cluster adds it again', async (test) => {
+    const { bucket, add, edit, hasFolder } = await withNodes(test);
+    assert.equal((await add()).existing, undefined);
+    assert.deepEqual([...bucket.objects.keys()], [PREFIX]);
+    await edit({ folder: undefined });
+    assert.deepEqual([(await add()).existing, await hasFolder()], [undefined, true]);
+  });
+
+  for (const [what, key, headers] of [
+    ['a file', `${PREFIX}a.png`, {}],
+    ['an empty folder', `${PREFIX}images/`, {}],
+    ["another cluster's marker", PREFIX, { 'x-amz-meta-deis-owner': 'other' }],
+    ["an earlier version's marker", PREFIX, {}],
+  ] as const)
+    it(`asks first and writes nothing if it finds ${what}`, async (test) => {
+      const { bucket, folder, add, hasFolder } = await withNodes(test);
+      bucket.objects.set(key, headers);
+      assert.deepEqual([(await add()).existing, await hasFolder()], [folder.bucket.url, false]);
+      assert.ok(bucket.requests.every((action) => action === 'list' || action === 'read'));
+      assert.deepEqual([(await add(true)).existing, await hasFolder()], [undefined, true]);
+    });
+
+  it('writes nothing during the pause after a restore, and tells the restore only of files', async (test) => {
+    const { bucket, add, edit, hasFolder } = await withNodes(test);
+    bucket.put([PREFIX]);
+    await edit({ pause: PAUSE, restore: { cluster: 'old', stage: 'data' } });
+    assert.equal((await add()).existing, undefined);
+    await edit({ folder: undefined });
+    bucket.put([`${PREFIX}a.png`]);
+    assert.ok((await add()).existing);
+    await add(true);
+    assert.ok((await hasFolder()) && bucket.requests.every((action) => action === 'list' || action === 'read'));
+  });
+
+  it('names what a key may not do, and leaves nothing in the bucket', async (test) => {
+    const { bucket, add, hasFolder } = await withNodes(test);
+    for (const action of ['list', 'read', 'write', 'delete'] satisfies Action[]) {
+      bucket.refusals = { [action]: s3Error(403, 'AccessDenied') };
+      await assert.rejects(add(), new RegExp(`rejects the key when it is asked to ${action}\\.`));
+      assert.deepEqual([bucket.objects.size, await hasFolder()], [0, false]);
+    }
+  });
+
+  it('quotes the server, and blames the key only if it is the key', async (test) => {
+    const { bucket, add } = await withNodes(test);
+    for (const [answer, isKey, said] of [
+      [s3Error(403, 'InvalidAccessKeyId', 'It is unknown.'), true, 'InvalidAccessKeyId It is unknown.'],
+      [s3Error(403, 'SignatureDoesNotMatch'), true, 'SignatureDoesNotMatch'],
+      [{ status: 401 }, true, 'HTTP 401'],
+      [s3Error(403, 'RequestTimeTooSkewed'), false, 'RequestTimeTooSkewed'],
+      [s3Error(403, 'QuotaExceeded'), false, 'QuotaExceeded'],
+      [s3Error(403, 'AccessDenied', 'Storage cap exceeded'), false, 'AccessDenied Storage cap exceeded'],
+      [s3Error(400, 'AuthorizationHeaderMalformed'), false, 'AuthorizationHeaderMalformed'],
+      [s3Error(301, 'PermanentRedirect'), false, 'PermanentRedirect'],
+      [s3Error(507, 'XMinioStorageFull'), false, 'XMinioStorageFull'],
+      [{ status: 403, body: '<html>Forbidden</html>' }, false, 'HTTP 403'],
+    ] as const) {
+      bucket.refusals = { write: answer };
+      const { message } = (await add().catch((error: unknown) => error)) as Error;
+      assert.deepEqual([/\bkey\b/.test(message), message.endsWith(`"${said}".`)], [isKey, true], message);
+    }
+  });
+});
+
+describe('The files of a folder in a bucket', () => {
+  async function withFiles(test: TestContext) {
+    const shop = await withShop(test);
+    await shop.edit({ folder: shop.folder });
+    await shop.cluster.start();
+    const list = async (name = '') =>
+      (await shop.cluster.run((agent) => listFiles(agent, UNREAD_STREAM, { app, name, isListing: true }))).entries;
+    return { ...shop, list, commands: shop.cluster.nodes[0].commands };
+  }
+
+  it('are listed in pages up to the limit, without the mount', async (test) => {
+    const { bucket, list, commands } = await withFiles(test);
+    bucket.put([PREFIX, ...numbered(7_000), ...numbered(3_000, `${PREFIX}d`).map((name) => `${name}/inner`)]);
+    for (const hasNextMarker of [true, false]) {
+      bucket.hasNextMarker = hasNextMarker;
+      assert.equal((await list()).length, 10_000);
+    }
+    assert.deepEqual([bucket.requests.length, commands], [22, []]);
+    bucket.put([`${PREFIX}one more`]);
+    await assert.rejects(list(), /more than 10000 entries/);
+  });
+
+  it('keep odd names, and leave out those that no path reaches', async (test) => {
+    const { bucket, list } = await withFiles(test);
+    const folder = "it's (a) *~+ü &amp; <b>";
+    const names = ['ö\r\n.txt', ' a&b ', 'both', 'both/x', 'sub/', '', '/x', './x', '../x'];
+    bucket.put(names.map((name) => `${PREFIX}${folder}/${name}`));
+    assert.deepEqual(await list(), [{ name: folder, kind: 'folder', bytes: 0, changedAt: 0 }]);
+    assert.deepEqual(
+      (await list(folder)).map(({ name, kind, bytes }) => `${name}:${kind}:${bytes}`),
+      [' a&b :file:5', 'both:file:5', 'ö\r\n.txt:file:5', 'sub:folder:0'],
+    );
+  });
+
+  it('are never reported as none if the bucket refuses, or has no such folder', async (test) => {
+    const { bucket, list, commands } = await withFiles(test);
+    await list('missing');
+    assert.match(commands.join(), /^unshare .*\/files\/missing$/s);
+    bucket.refusals = { list: s3Error(403, 'InvalidAccessKeyId') };
+    await assert.rejects(list(), /a key that its bucket rejects/);
+  });
+
+  it("can't be changed during the pause after a restore", async (test) => {
+    const { cluster, bucket, edit, list, commands } = await withFiles(test);
+    bucket.put([`${PREFIX}a`]);
+    await edit({ pause: PAUSE });
+    const [name, paused] = ['a', /belong to the old cluster.*End Pause/];
+    await assert.rejects(
+      cluster.run((agent) => writeFile(agent, UNREAD_STREAM, { app, name, bytes: 0 })),
+      paused,
+    );
+    for (const change of [{ kind: 'makeFolder' }, { kind: 'remove' }, { kind: 'rename', to: 'b' }] as const)
+      await assert.rejects(
+        cluster.run((agent) => changeFile(agent, UNREAD_STREAM, { app, name, change })),
+        paused,
+      );
+    assert.deepEqual([(await list()).length, commands], [1, []]);
+  });
+
+  it("are restored with the backups' key, also if that has changed", async (test) => {
+    const { cluster, bucket } = await withFiles(test);
+    const backups = { bucket: { ...bucket.key, accessKeyId: 'NEWER' } };
+    const { apps } = await cluster.run(async () => describeCluster(Object.assign(await readState(), { backups })));
+    assert.deepEqual(apps[0]?.folder, { path: '/data', storage: 'backups' });
+  });
+});
+
+describe('A mounted folder', () => {
+  async function withMounts(test: TestContext) {
+    const shop = await withShop(test);
+    const { cluster, bucket, folder } = shop;
+    const rmdir = test.mock.method(fs.promises, 'rmdir', async () => undefined);
+    syncBuiltinESMExports();
+    test.after(() => (rmdir.mock.restore(), syncBuiltinESMExports()));
+    bucket.put([PREFIX, ...numbered(1_001, `${PREFIX}images/`)]);
+    await shop.edit({ folder });
+    await cluster.start((agent, node) => {
+      const link = `/run/deis-folders/${folder.id}`;
+      node.files.set(link, '').set('/usr/bin/s3fs', '');
+      node.files.set('/proc/self/mountinfo', `1 1 0:50 / ${link}.mount rw - fuse.s3fs s3fs rw`);
+      node.report = {
+        get folders() {
+          return agent.folders;
+        },
+      };
+      const keeper = new FolderKeeper(agent);
+      repeat('shared folders', 2 * SECOND, () => keeper.run());
+    });
+    await cluster.pass(10);
+    return { ...shop, problems: () => describeFolder(cluster.nodes[0].agent, folder).problems };
+  }
+
+  it('sends one request a minute from the whole cluster while it is idle, and finds SQLite beside many files', async (test) => {
+    const { cluster, bucket, problems } = await withMounts(test);
+    bucket.requests.length = 0;
+    bucket.put([`${PREFIX}z.sqlite3`]);
+    for (let minute = 1; minute <= 6; minute++) {
+      await cluster.pass(62);
+      assert.deepEqual([bucket.requests.length, problems()], [minute, [{ kind: 'sqlite', nodes: [] }]]);
+    }
+    bucket.objects.delete(`${PREFIX}z.sqlite3`);
+    await cluster.until(() => problems().length === 0);
+  });
+
+  for (const [code, kind] of [
+    ['InvalidAccessKeyId', 'keyRejected'],
+    ['AccountProblem', 'refused'],
+  ] as const)
+    it(`ends on all nodes within a minute and a half after ${code}`, async (test) => {
+      const { cluster, bucket, problems } = await withMounts(test);
+      bucket.refusals = { list: s3Error(403, code), read: s3Error(403, code) };
+      await cluster.pass(90);
+      assert.deepEqual(problems(), [{ kind, nodes: ['node-1', 'node-2', 'node-3'] }]);
+      for (const { commands, log } of cluster.nodes)
+        assert.ok(/umount/.test(commands.join()) && log.join().includes(code));
+    });
+
+  it('stays if only the listing fails', async (test) => {
+    const { cluster, bucket, problems } = await withMounts(test);
+    bucket.refusals = { list: s3Error(503, 'SlowDown') };
+    await cluster.pass(150);
+    assert.deepEqual(problems(), []);
+  });
+});

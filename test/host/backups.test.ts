@@ -71,7 +71,14 @@ describe('The commands for backups and sizes', () => {
       },
       endPause: async () => done.push('endPause'),
     },
-    apps: { appsOf: () => ({ apps: [{ id: 'blog' }, { id: 'shop', isPaused: true }] }) },
+    apps: {
+      appsOf: () => ({ apps: [{ id: 'blog' }, { id: 'shop', isPaused: true }] }),
+      folders: {
+        readStorage: async () => ({
+          locations: [`${PLACE.url}/shared-folders/shop`, `${PLACE.url}2/shared-folders/blog`],
+        }),
+      },
+    },
     databases: { findDataAtRisk: async () => undefined },
     redis: { describeDataAtRisk: async () => undefined },
     sizes: {
@@ -122,6 +129,15 @@ describe('The commands for backups and sizes', () => {
     await run('stopBackups');
     assert.deepEqual(done, ['stopBackups']);
     assert.match(shown[0]?.text ?? '', /existing backups stay in the bucket/);
+  });
+
+  it('Set Up Backups and Stop Backups name the apps whose folders keep the old key', async () => {
+    Object.assign(cluster, { backups: { url: PLACE.url } });
+    stub({ restore: () => Object.assign(cluster, { backups: undefined }) });
+    const { shown } = stub(answerBoxes(undefined, ...TYPED, 'Copy for a Password Manager', 'new', 'OK'));
+    await run('stopBackups');
+    await run('setUpBackups');
+    for (const box of [shown[0], shown.at(-1)]) assert.match(box?.text ?? '', /own copy of the key.* for shop\./);
   });
 
   it('Download Backup asks where to save the dump, and says that it is not encrypted', async () => {

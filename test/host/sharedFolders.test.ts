@@ -92,6 +92,17 @@ describe('The commands for shared folders', () => {
     await assert.rejects(run('add', { path: '/a' }), /"url"/);
   });
 
+  it('Whoever adds a folder in a bucket is told that uploads need unique names', async () => {
+    stub(choosing('Use the Bucket and Key of the Backups', 'Use the Bucket and Key of the Backups'));
+    const { shown } = stub(answerBoxes('/app/media', 'OK', 'OK'));
+    await run('add');
+    await addPlannedFolder({ core, cluster, app: 'shop' }, '/app/uploads', true);
+    const result = JSON.stringify(await run('add', { path: '/a', useBackupKey: true }));
+    for (const text of [shown[1]?.text, shown[2]?.text, result]) assert.match(text ?? '', /unique name/);
+    cluster = clusterOn('local');
+    assert.deepEqual(await run('add', { path: '/a' }), { warnings: [] });
+  });
+
   it("The folder of a deploy's plan needs no bucket on this computer, and a program never gets existing files", async () => {
     const found = { core, cluster: clusterOn('local'), app: 'shop' };
     assert.equal(await addPlannedFolder(found, '/app/uploads', true), true);

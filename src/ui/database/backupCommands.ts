@@ -5,6 +5,7 @@ import { BACKUP_SCHEDULE, describeRestoreTest, parseBucketUrl, type Bucket } fro
 import { APP_BACKUP_CONTENTS } from '../../core/model/clusterBackups';
 import { invalidInput } from '../../core/model/errors';
 import { formatSize } from '../../core/model/format';
+import { isInFolder } from '../../core/model/sharedFolders';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import type { StoredBackup } from '../../core/ports/backups';
@@ -74,6 +75,17 @@ async function askForSettings(core: Operator, cluster: ClusterSnapshot): Promise
   return opened.isPassphraseSaved || (await savePassphrase(cluster, opened.bucket)) ? opened.bucket : undefined;
 }
 
+/** A folder has its own copy of the key with which it was added. Empty if none is in the bucket of the backups. */
+async function describeFolderKeys(core: Operator, { id, backups }: ClusterSnapshot): Promise<string> {
+  if (backups === undefined) return '';
+  const bucket = backups.url.split('/', 4).join('/');
+  const found = await core.apps.folders.readStorage(id, AbortSignal.timeout(10_000)).catch(() => undefined);
+  const apps = (found?.locations ?? []).flatMap((url) => (isInFolder(bucket, url) ? path.posix.basename(url) : []));
+  return apps.length === 0
+    ? ''
+    : ` Shared folders in ${bucket} keep their own copy of the key with which they were added. Before you delete that key, run Add Shared Folder with another one for ${apps.join(', ')}.`;
+}
+
 const setUp = clusterCommand(CLUSTERS, [...BUCKET_ARGUMENTS, 'confirmed'], async (core, cluster, call) => {
   const bucket = call.by === 'program' ? readBucket(call.args) : await askForSettings(core, cluster);
   if (bucket === undefined) return;
@@ -81,7 +93,10 @@ const setUp = clusterCommand(CLUSTERS, [...BUCKET_ARGUMENTS, 'confirmed'], async
     core.backups.setUp(cluster.id, bucket, context),
   );
   const isWhole = core.snapshots().find(({ id }) => id === cluster.id)?.backups?.includesApps === true;
-  tell(call, `The ${isWhole ? 'apps and ' : ''}databases of ${cluster.name} are backed up. ${BACKUP_SCHEDULE}`);
+  const done = `The ${isWhole ? 'apps and ' : ''}databases of ${cluster.name} are backed up. ${BACKUP_SCHEDULE}`;
+  const folders = call.by === 'user' ? await describeFolderKeys(core, cluster) : '';
+  if (folders === '') tell(call, done);
+  else void showWarning(done + folders, 'OK');
 });
 
 const backUpNow = clusterCommand(CLUSTERS, [], async (core, { id, name, backups }, call) => {
@@ -100,11 +115,15 @@ const includeApps = clusterCommand(CLUSTERS, ['confirmed'], async (core, { id, n
   tell(call, `The apps and databases of ${name} are backed up.`);
 });
 
-const stop = clusterCommand(CLUSTERS, ['confirmed'], async (core, { id, name }, call) => {
+const stop = clusterCommand(CLUSTERS, ['confirmed'], async (core, cluster, call) => {
+  const { id, name } = cluster;
   const detail =
-    'The cluster forgets the bucket and its key. The existing backups stay in the bucket, and no longer expire.';
+    'The cluster forgets where its backups are, and their key. The existing backups stay in the bucket, and no longer expire.';
   if (call.by === 'program') call.args.confirmed('Stopping the backups');
-  else if (!(await confirm(`Stop the backups of ${name}?`, detail, 'Stop Backups'))) return;
+  else if (
+    !(await confirm(`Stop the backups of ${name}?`, detail + (await describeFolderKeys(core, cluster)), 'Stop Backups'))
+  )
+    return;
   await withProgress(`Stopping the backups of ${name}`, (context) =>
     core.ask(id, 'databases', 'stopBackups', {}, context),
   );

@@ -15,6 +15,11 @@ type Storage = FolderRequest['storage'];
 
 const KEY_ARGUMENTS = ['url', 'accessKeyId', 'secretAccessKey', 'region'];
 const TITLE = 'Add Shared Folder';
+const UNIQUE_NAMES =
+  'Two uploads with the same name at the same moment become one file, even if the app checks that the name is free. Let the app give each upload a unique name, such as a UUID.';
+
+const describeExisting = (existing: string, app: string): string =>
+  `${existing} already has files of an app named ${app}${existing.includes('://') ? ', or another cluster has added it for such an app' : ''}.`;
 
 export const addFolder: Command = async (services, call) => {
   const found = await findApp(
@@ -36,9 +41,7 @@ export const addFolder: Command = async (services, call) => {
   const request = { path: args.string('path', folder?.path), inherit: args.boolean('inherit', false) };
   const { existing, warnings } = await add(found, { ...request, storage: readStorage(args, found.cluster, folder) });
   if (existing !== undefined)
-    throw invalidInput(
-      `${existing} already has files of an app named ${found.app}. To use them, pass "inherit": true.`,
-    );
+    throw invalidInput(`${describeExisting(existing, found.app)} To use it, pass "inherit": true.`);
   return { warnings };
 };
 
@@ -55,10 +58,13 @@ function readStorage(args: Arguments, cluster: ClusterSnapshot, folder: SharedFo
   return { kind: 'bucket', bucket: { ...key, region: args.has('region') ? read('region') : undefined } };
 }
 
-const add = ({ core, cluster, app }: FoundApp, request: Omit<FolderRequest, 'app'>): Promise<AddedFolder> =>
-  withProgress(`Adding a shared folder to ${app}`, (context) =>
+async function add({ core, cluster, app }: FoundApp, request: Omit<FolderRequest, 'app'>): Promise<AddedFolder> {
+  const added = await withProgress(`Adding a shared folder to ${app}`, (context) =>
     core.apps.folders.add(cluster.id, { app, ...request }, context),
   );
+  const isInBucket = request.storage.kind === 'bucket' || request.storage.kind === 'backups';
+  return isInBucket ? { ...added, warnings: [...added.warnings, UNIQUE_NAMES] } : added;
+}
 
 async function askForStorage({ cluster }: FoundApp, folder: SharedFolder | undefined): Promise<Storage | undefined> {
   if (folder === undefined ? isOnComputer(cluster) : folder.location === undefined) return { kind: 'local' };
@@ -94,8 +100,8 @@ async function addOrInherit(
   const { cluster, app } = found;
   const added = await add(found, { ...request, inherit: false });
   if (added.existing === undefined) return added;
-  const earlier = `${added.existing} already has files of an app named ${app}.`;
-  if (!canAsk) throw invalidInput(`${earlier} To use them, run Add Shared Folder first.`);
+  const earlier = describeExisting(added.existing, app);
+  if (!canAsk) throw invalidInput(`${earlier} To use it, run Add Shared Folder first.`);
   const detail = `${earlier} If that app still runs on another cluster, both will change the same files.`;
   const isWanted = await confirm(`Give ${app} on ${cluster.name} the existing files?`, detail, 'Use Existing Files');
   return isWanted ? await add(found, { ...request, inherit: true }) : undefined;
@@ -132,5 +138,8 @@ async function askAndAdd(found: FoundApp, folder: SharedFolder | undefined, isDe
 /** For a deploy's plan. False: the user has cancelled. */
 export async function addPlannedFolder(found: FoundApp, path: string, canAsk: boolean): Promise<boolean> {
   const storage = await askForStorage(found, undefined);
-  return storage !== undefined && (await addOrInherit(found, { path, storage }, canAsk)) !== undefined;
+  const added = storage && (await addOrInherit(found, { path, storage }, canAsk));
+  if (canAsk && added !== undefined && added.warnings.length > 0)
+    void showWarning([`${found.app} has the shared folder ${path}.`, ...added.warnings].join(' '), 'OK');
+  return added !== undefined;
 }

@@ -212,6 +212,8 @@ export const SUITES = [
       covers: 'src/ui/tools src/ui/deploy/offerFix.ts src/core/apps/adviseDeploy.ts src/agent/apps/environments.ts' },
     { name: 'droplet-folders', minutes: 1.5, files: 'foldersOnDroplets',
       covers: 'src/agent/folders src/agent/apps/folderMount.ts src/agent/limits/limitFiles.ts' },
+    { name: 'folder-upgrade', minutes: 3, needs: 'history', files: 'folderUpgrade',
+      covers: 'src/agent/folders' },
     { name: 'server-services', minutes: 3.5, needs: 'servers', files: 'servicesOnServers',
       covers: `src/agent/folders src/agent/redis ${SERVERS}` },
     { name: 'starved-nodes', minutes: 4, mayRetry: true, files: 'starvedNodes',

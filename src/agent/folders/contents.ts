@@ -4,7 +4,7 @@ import { isSqliteName, LOCAL_VOLUME } from '../../core/model/sharedFolders';
 import type { FolderRecord } from '../../protocol/sharedFolders';
 import { sourceOf } from '../apps/folderMount';
 import { createContainer } from '../apps/oneOff';
-import type { ReleaseData } from '../cluster/records';
+import { readApp, readRelease, type ReleaseData } from '../cluster/records';
 import { BUSYBOX, LABEL, listContainers, removeContainer } from '../docker/containers';
 import { runProgram } from '../system/program';
 import { SECOND } from '../system/timing';
@@ -12,6 +12,7 @@ import { listObjects } from './bucket';
 import { readMounts } from './mounts';
 
 export const MOST_NAMES = 1000;
+const ROOT = '0:0';
 
 export const hasVolume = async (): Promise<boolean> => (await readMounts()).some(({ point }) => point === LOCAL_VOLUME);
 
@@ -68,7 +69,7 @@ export async function holdsDatabase({ app, path }: FolderRecord): Promise<boolea
   return found;
 }
 
-const INSPECT = `echo "dir $PWD"; ${BUSYBOX} env | ${BUSYBOX} sed 's/^/env /'
+const INSPECT = `echo "dir $PWD"; echo "user $(${BUSYBOX} id -u):$(${BUSYBOX} id -g)"; ${BUSYBOX} env | ${BUSYBOX} sed 's/^/env /'
 ${BUSYBOX} find "$0/" -type f 2> /dev/null | ${BUSYBOX} head -n ${MOST_NAMES} | ${BUSYBOX} sed 's/^/file /'`;
 
 /** Looks into a container of the release that has no shared folder. */
@@ -85,5 +86,22 @@ export async function inspectImageAt(data: ReleaseData, path: string, signal: Ab
   const after = (word: string): string[] =>
     lines.flatMap((line) => (line.startsWith(word) ? line.slice(word.length) : []));
   const values = after('env ').map((line) => [line.replace(/=.*/, ''), line.replace(/^[^=]*=/, '')] as const);
-  return { workDir: after('dir ')[0] ?? '/', values: Object.fromEntries(values), files: after('file ') };
+  const user = /^\d+:\d+$/.exec(after('user ')[0] ?? '')?.[0];
+  return { workDir: after('dir ')[0] ?? '/', user, values: Object.fromEntries(values), files: after('file ') };
+}
+
+/** By app: its last image that was inspected. */
+const users = new Map<string, { readonly tag: string; readonly user: string }>();
+
+/** `UID:GID` of the app's image. It is root's if there is no image, or if it can't be started. */
+export async function findUser(app: string, signal: AbortSignal): Promise<string> {
+  try {
+    const data = await readRelease((await readApp(app)).releases[0]);
+    const tag = data.build?.tag;
+    if (tag !== undefined && tag !== users.get(app)?.tag)
+      users.set(app, { tag, user: (await inspectImageAt(data, '/.deis', signal)).user ?? ROOT });
+    return (tag && users.get(app)?.user) ?? ROOT;
+  } catch {
+    return ROOT;
+  }
 }

@@ -19,6 +19,7 @@ import type { Stream } from '../stream';
 import { runProgram, type RunOptions } from '../system/program';
 import { MINUTE } from '../system/timing';
 import { listObjects, type Place } from './bucket';
+import { findUser } from './contents';
 import { findMountProblems } from './status';
 
 const NOT_FOUND = 40;
@@ -147,6 +148,16 @@ export const readFile = async (agent: Agent, stream: Stream, { app, name }: Inpu
     },
   );
 
+/**
+ * A script that gives `$1` to the owner of the file `$2`, or else to the app's user. On this computer, only its owner can copy over a file
+ * with its mode, and Node deletes the file if that fails.
+ */
+async function handOver({ app, bucket }: MountedFolder, signal: AbortSignal): Promise<string> {
+  if (bucket !== undefined) return 'true';
+  return `owner=$([ ! -f "$2" ] || /busybox stat -c %u:%g "$2")
+    case $owner in '' | 0:*) owner=${await findUser(app, signal)} ;; esac; /busybox chown -h $owner "$1"`;
+}
+
 export async function writeFile(agent: Agent, { body, signal }: Stream, input: Input<'writeFile'>): Promise<void> {
   const { app, name, bytes } = input;
   const folder = await folderOf(agent, app, 'change');
@@ -161,8 +172,8 @@ export async function writeFile(agent: Agent, { body, signal }: Stream, input: I
       throw new AgentError('interrupted', `${name} changed or was cut off while it was copied. Copy it again.`);
   }
   // Unlike a redirection, dd reports an upload that fails when the file is closed.
-  const script =
-    '/busybox mkdir -p "${1%/*}"; /busybox dd of="$1" bs=128k conv=fsync status=none; /busybox mv -fT "$1" "$2"';
+  const script = `/busybox mkdir -p "\${1%/*}"; /busybox dd of="$1" bs=128k conv=fsync status=none
+    ${await handOver(folder, signal)}; /busybox mv -fT "$1" "$2"`;
   try {
     await inFolder(agent, folder, [script, partial, name], { stdin: whole(), signal });
   } catch (error) {
@@ -174,19 +185,16 @@ export async function writeFile(agent: Agent, { body, signal }: Stream, input: I
 }
 
 const CHANGES = {
-  makeFolder: '/busybox mkdir -p "$1"',
   remove: `${MUST_EXIST}\n/busybox rm -rf "$1"`,
   rename: `${MUST_EXIST}\n/busybox mv -fT "$1" "$2"`,
 };
 
-export const changeFile = async (
-  agent: Agent,
-  { signal }: Stream,
-  { app, name, change }: Input<'changeFile'>,
-): Promise<void> =>
-  inFolder(
-    agent,
-    await folderOf(agent, app, 'change'),
-    [CHANGES[change.kind], name, ...(change.kind === 'rename' ? [change.to] : [])],
-    { signal },
-  );
+export async function changeFile(agent: Agent, { signal }: Stream, input: Input<'changeFile'>): Promise<void> {
+  const { app, name, change } = input;
+  const folder = await folderOf(agent, app, 'change');
+  const script =
+    change.kind === 'makeFolder'
+      ? `[ ! -d "$1" ] || exit 0; /busybox mkdir -p "$1"; ${await handOver(folder, signal)}`
+      : CHANGES[change.kind];
+  await inFolder(agent, folder, [script, name, ...(change.kind === 'rename' ? [change.to] : [])], { signal });
+}

@@ -165,6 +165,18 @@ it('Shared folders on five nodes', async (story) => {
     }
   });
 
+  await step("what is copied into a folder on this computer belongs to the image's user", async () => {
+    await deploy(
+      cluster,
+      NOTES,
+      folderOf({ Dockerfile: 'FROM busybox\nUSER node\nEXPOSE 8080\nCMD exec httpd -f -p 8080\n' }),
+    );
+    await folders.change(id, { app: NOTES, name: 'in/own', change: { kind: 'makeFolder' } }, signal);
+    for (const name of ['in/own/new', 'in/set/large'])
+      await folders.write(id, { app: NOTES, name, bytes: 1, open: () => Readable.from([Buffer.from('x')]) }, signal);
+    assert.equal(await run(NOTES, 'cd /data/in; chmod 755 own own/new set/large && echo done'), 'done');
+  });
+
   await step('SQLite is refused in the configuration', async () => {
     const values = { DATABASE_URL: `sqlite://${MEDIA}/app.db` };
     await assert.rejects(apps.setConfig(id, GALLERY, values, context), /Add Database/);

@@ -83,8 +83,9 @@ export async function takeFolderFigures() {
     return [
       {
         ...{ name: 'signed requests of an idle shared folder', unit: 'a day', limit: 2000 },
-        value: (idle.signedRequests * 24 * 60) / IDLE_MINUTES,
-        note: `from ${IDLE_MINUTES} minutes, so without each node's hourly one`,
+        // The next request may have been due just after the end.
+        value: ((idle.signedRequests + 1) * 24 * 60) / IDLE_MINUTES,
+        note: `rounded up from ${idle.signedRequests} in ${IDLE_MINUTES} minutes, without each node's hourly one`,
       },
       { name: `listing ${names.length} files of a shared folder`, value: seconds, unit: 's', limit: 10 },
       { name: 'download for a read of 64 KB', value: read.downloadedBytes / 1e6, unit: 'MB', limit: 10 },

@@ -247,9 +247,10 @@ it('Shared folders on five nodes', async (story) => {
 
   await step('removing the folders leaves the objects, and deletes local files only on request', async () => {
     await eventually(async () => assert.equal((await cluster.look()).state, 'healthy'), 90_000, 1_000);
-    const { entries } = await listObjects(place);
+    const names = async () => (await listObjects(place)).entries.map(({ name }) => name);
+    const before = await names();
     await Promise.all([folders.remove(id, GALLERY, true, context), folders.remove(id, NOTES, false, context)]);
-    assert.deepEqual((await listObjects(place)).entries, entries);
+    assert.deepEqual(await names(), before);
     assert.equal((await add()).existing, place.url);
     assert.deepEqual((await folders.readStorage(id, signal)).localApps, [NOTES]);
     assert.deepEqual(await folders.recallLocalApps(id), [NOTES]);

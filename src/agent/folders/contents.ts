@@ -4,7 +4,7 @@ import { isSqliteName, LOCAL_VOLUME } from '../../core/model/sharedFolders';
 import type { FolderRecord } from '../../protocol/sharedFolders';
 import { sourceOf } from '../apps/folderMount';
 import { createContainer } from '../apps/oneOff';
-import type { ReleaseData } from '../cluster/records';
+import { readApp, readRelease, type ReleaseData } from '../cluster/records';
 import { BUSYBOX, LABEL, listContainers, removeContainer } from '../docker/containers';
 import { runProgram } from '../system/program';
 import { SECOND } from '../system/timing';
@@ -12,6 +12,7 @@ import { listObjects } from './bucket';
 import { readMounts } from './mounts';
 
 export const MOST_NAMES = 1000;
+const ROOT = '0:0';
 
 export const hasVolume = async (): Promise<boolean> => (await readMounts()).some(({ point }) => point === LOCAL_VOLUME);
 
@@ -31,13 +32,26 @@ export async function listLocalFiles(folder: string): Promise<string[]> {
   return names;
 }
 
-/** Undefined if the bucket does not tell. */
-export async function hasSqliteFile(folder: FolderRecord): Promise<boolean | undefined> {
-  const { bucket } = folder;
-  if (bucket === undefined) return (await listLocalFiles(sourceOf(folder))).some(isSqliteName);
-  const { problem, names, isCut } = await listObjects(bucket);
-  if (problem !== undefined) return undefined;
-  return [...names, ...(isCut ? (await listObjects(bucket, { isFlat: true })).names : [])].some(isSqliteName);
+/** Looks for SQLite files, with one request at a time. In a large folder, it takes turns between the first files and the top level. */
+export class SqliteSearch {
+  #isFlat = false;
+  #found = { first: false, top: false };
+
+  constructor(private readonly folder: FolderRecord) {}
+
+  /** Undefined if the bucket does not tell. */
+  async run(): Promise<boolean | undefined> {
+    const { bucket } = this.folder;
+    if (bucket === undefined) return (await listLocalFiles(sourceOf(this.folder))).some(isSqliteName);
+    const isFlat = this.#isFlat;
+    this.#isFlat = false;
+    const { refusal, entries, next } = await listObjects(bucket, { isFlat });
+    if (refusal !== undefined) return undefined;
+    const isFound = entries.some(({ name }) => isSqliteName(name));
+    this.#isFlat = !isFlat && next !== undefined;
+    this.#found = isFlat ? { ...this.#found, top: isFound } : { first: isFound, top: this.#isFlat && this.#found.top };
+    return this.#found.first || this.#found.top;
+  }
 }
 
 /** Whether a process on this node has made an SQLite file at the path that the folder is about to take. */
@@ -55,7 +69,7 @@ export async function holdsDatabase({ app, path }: FolderRecord): Promise<boolea
   return found;
 }
 
-const INSPECT = `echo "dir $PWD"; ${BUSYBOX} env | ${BUSYBOX} sed 's/^/env /'
+const INSPECT = `echo "dir $PWD"; echo "user $(${BUSYBOX} id -u):$(${BUSYBOX} id -g)"; ${BUSYBOX} env | ${BUSYBOX} sed 's/^/env /'
 ${BUSYBOX} find "$0/" -type f 2> /dev/null | ${BUSYBOX} head -n ${MOST_NAMES} | ${BUSYBOX} sed 's/^/file /'`;
 
 /** Looks into a container of the release that has no shared folder. */
@@ -72,5 +86,22 @@ export async function inspectImageAt(data: ReleaseData, path: string, signal: Ab
   const after = (word: string): string[] =>
     lines.flatMap((line) => (line.startsWith(word) ? line.slice(word.length) : []));
   const values = after('env ').map((line) => [line.replace(/=.*/, ''), line.replace(/^[^=]*=/, '')] as const);
-  return { workDir: after('dir ')[0] ?? '/', values: Object.fromEntries(values), files: after('file ') };
+  const user = /^\d+:\d+$/.exec(after('user ')[0] ?? '')?.[0];
+  return { workDir: after('dir ')[0] ?? '/', user, values: Object.fromEntries(values), files: after('file ') };
+}
+
+/** By app: its last image that was inspected. */
+const users = new Map<string, { readonly tag: string; readonly user: string }>();
+
+/** `UID:GID` of the app's image. It is root's if there is no image, or if it can't be started. */
+export async function findUser(app: string, signal: AbortSignal): Promise<string> {
+  try {
+    const data = await readRelease((await readApp(app)).releases[0]);
+    const tag = data.build?.tag;
+    if (tag !== undefined && tag !== users.get(app)?.tag)
+      users.set(app, { tag, user: (await inspectImageAt(data, '/.deis', signal)).user ?? ROOT });
+    return (tag && users.get(app)?.user) ?? ROOT;
+  } catch {
+    return ROOT;
+  }
 }

@@ -111,7 +111,7 @@ export const SUITES = [
       covers: `src/ui ${APPS} ${DATABASE} test/cluster/0-window` },
     { name: 'backup-lab', runs: 'always', minutes: 3.5, files: '0-backups',
       covers: 'src/agent/database' },
-    { name: 'first-deploy', runs: 'always', minutes: 2.5, needs: 'svelte', files: 'generators/svelteKit',
+    { name: 'first-deploy', runs: 'always', minutes: 3.5, needs: 'svelte', files: 'generators/svelteKit',
       covers: 'src/core/deploy' },
 
     { name: 'generators', minutes: 9, needs: 't3 next nest', files: 'generators',

@@ -224,7 +224,7 @@ it('Restore Cluster', { timeout: 1_800_000 }, async (story) => {
     );
     assert.deepEqual([receiver.requests, (await cluster.look()).alerts], [[], undefined]);
     const writes = requests.filter((line) => !/^(GET|HEAD) /.test(line));
-    assert.deepEqual([...new Set(writes)], ['PUT /backups/shared-folders/site/']);
+    assert.deepEqual(writes, []);
   });
 
   await story.test('never replaces an app that exists', async () => {

@@ -107,32 +107,31 @@ frontend apps
   acl plain path ${HEALTH_PATH}
   acl plain var(txn.inside) -m found`;
 
-const FORWARDED_RULES = `  http-request del-header Forwarded
-  http-request set-header X-Forwarded-For %[src]
-  http-request set-header X-Forwarded-Proto %[ssl_fc,iif(https,http)]
-  http-request set-header X-Forwarded-Host %[req.hdr(host)]
-  http-request set-header X-Forwarded-Port %[ssl_fc,iif(${PORTS.https},${PORTS.router})]
-  http-request set-header X-Forwarded-Port %[req.hdr(host),port_only] if { req.hdr(host),port_only gt 0 }`;
-
-/** Saves what a trusted proxy says, and restores it after the usual rules. `set-var` does nothing when a header is missing. */
-const trustingRules = (networks: readonly string[]): string[] => [
-  '  http-request set-var(txn.forwardedFor) src',
+/**
+ * Starts from what the router sees, and replaces it with what a trusted proxy or a caller inside the cluster says. `set-var` does nothing
+ * when a header is missing.
+ */
+const forwardedRules = (networks: readonly string[]): string[] => [
+  '  acl trusted var(txn.inside) -m found',
   ...networks.map((network) => `  acl trusted var(txn.forwardedFor) -m ip ${network}`),
-  '  http-request set-var(txn.forwardedProto) req.hdr(x-forwarded-proto,1),lower if trusted { req.hdr(x-forwarded-proto,1) -i -m str http https }',
-  ...Object.entries({ http: PORTS.router, https: PORTS.https }).map(
-    ([proto, port]) =>
-      `  http-request set-var(txn.forwardedPort) int(${port}) if { var(txn.forwardedProto) -m str ${proto} } { req.hdr(host),port_only eq 0 }`,
-  ),
-  '  http-request set-var(txn.forwardedPort) req.hdr_val(x-forwarded-port,1) if trusted { req.hdr_val(x-forwarded-port,1) 1:65535 }',
-  '  http-request set-var(txn.forwardedHost) req.hdr(x-forwarded-host) if trusted',
-  // The visitor is the last address that is not trusted. The visitor may have written those before it.
-  ...[1, 2, 3, 4].map(
-    (hop) => `  http-request set-var(txn.forwardedFor) req.hdr_ip(x-forwarded-for,-${hop}) if trusted`,
-  ),
-  FORWARDED_RULES,
+  ...[
+    'set-var(txn.forwardedFor) src',
+    'set-var(txn.forwardedProto) ssl_fc,iif(https,http)',
+    'set-var(txn.forwardedProto) req.hdr(x-forwarded-proto,1),lower if trusted { req.hdr(x-forwarded-proto,1) -i -m str http https }',
+    'set-var(txn.forwardedHost) req.hdr(host)',
+    'set-var(txn.forwardedHost) req.hdr(x-forwarded-host) if trusted',
+    // An app that passes a request on may append to what the router has told it.
+    'set-var(txn.forwardedHost) req.hdr(x-forwarded-host,1) if inside',
+    `set-var(txn.forwardedPort) int(${PORTS.router})`,
+    `set-var(txn.forwardedPort) int(${PORTS.https}) if { var(txn.forwardedProto) -m str https }`,
+    'set-var(txn.forwardedPort) var(txn.forwardedHost),port_only if { var(txn.forwardedHost),port_only gt 0 }',
+    'set-var(txn.forwardedPort) req.hdr_val(x-forwarded-port,1) if trusted { req.hdr_val(x-forwarded-port,1) 1:65535 }',
+    // The visitor is the last address that is not trusted. The visitor may have written those before it.
+    ...[1, 2, 3, 4].map((hop) => `set-var(txn.forwardedFor) req.hdr_ip(x-forwarded-for,-${hop}) if trusted`),
+  ].map((rule) => `  http-request ${rule}`),
+  '  http-request del-header Forwarded if !inside',
   ...['For', 'Proto', 'Host', 'Port'].map(
-    (name) =>
-      `  http-request set-header X-Forwarded-${name} %[var(txn.forwarded${name})] if { var(txn.forwarded${name}) -m found }`,
+    (name) => `  http-request set-header X-Forwarded-${name} %[var(txn.forwarded${name})]`,
   ),
 ];
 
@@ -182,7 +181,7 @@ function haproxyConfig(address: string, { domain, routes, tls, trustedProxies = 
   return [
     fixedPart(address),
     ...(domain === undefined ? [`  ${reply(503, 'This node has not joined.')} if { path ${JOINED_PATH} }`] : []),
-    ...(trustedProxies.length === 0 ? [FORWARDED_RULES] : trustingRules(trustedProxies)),
+    ...forwardedRules(trustedProxies),
     ...routes.flatMap((route) => primaryDomainRules(route, tls)),
     ...(tls === undefined ? [] : tlsRules(tls)),
     shareRules('var(txn.app)'),

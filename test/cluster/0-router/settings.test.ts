@@ -142,6 +142,38 @@ describe('A running router', { timeout: 300_000 }, () => {
     assert.equal((await router.visit('shop.test', { headers })).text, direct);
   });
 
+  it('passes on what a caller inside the cluster says of its visitor', async (t) => {
+    const names = ['x-forwarded-for', 'x-forwarded-proto', 'x-forwarded-host', 'x-forwarded-port', 'forwarded'];
+    const router = await startRouter(t);
+    const api = await startProcesses(t, 1, ({ headers }, reply) =>
+      reply.end(
+        names
+          .map((name) => headers[name])
+          .join(' ')
+          .trim(),
+      ),
+    );
+    const seen = (...values: string[]) =>
+      router.run(
+        ...['busybox', 'wget', '-qO-', '--header', 'Host: api.internal:3000'],
+        ...values.flatMap((value, index) => ['--header', `${names[index]}: ${value}`]),
+        `http://${INTERNAL_ROUTER.forNode}/`,
+      );
+    for (const trustedProxies of [[], ['198.51.100.0/24']]) {
+      await router.serve([routeOf('api', api)], { trustedProxies });
+      assert.match(await seen(), /^127\.[\d.]+ http api.internal:3000 3000$/);
+      assert.equal(await seen('2001:db8::7', 'https', 'shop.test'), '2001:db8::7 https shop.test 443');
+      assert.equal(await seen('192.0.2.1', 'http', 'shop.test:8080'), '192.0.2.1 http shop.test:8080 8080');
+      // Most proxies append what they see themselves.
+      assert.equal(
+        await seen('192.0.2.1, 172.17.0.1', 'https,http', 'shop.test, front.internal', '443,80', 'for=192.0.2.1'),
+        '192.0.2.1 https shop.test 443 for=192.0.2.1',
+      );
+      const headers = Object.fromEntries(names.map((name) => [name, '127.0.0.1']));
+      assert.equal((await router.visit('api.test', { headers })).text, `${INTERNET} http api.test 80`);
+    }
+  });
+
   it('passes 32 KB of headers in both directions', async (t) => {
     const [router, large] = [await startRouter(t), 'Xy7_'.repeat(8_192)];
     const shop = await startProcesses(t, 1, ({ headers }, reply) =>

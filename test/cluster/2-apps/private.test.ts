@@ -8,7 +8,7 @@ import { deploy, destroyApps, folderOf, siteOf, visit } from './apps';
 const cluster = await sharedCluster();
 const { id, operator } = cluster;
 const { apps } = operator;
-after(() => destroyApps(cluster, 'caller', 'inner', 'eager'));
+after(() => destroyApps(cluster, 'caller', 'inner', 'eager', 'echo'));
 
 const UNKNOWN = '404 No app has this address.\n';
 const nodes = (await cluster.look()).nodes.map(({ name }) => name);
@@ -34,6 +34,24 @@ it('An app that is private from its first release', async (t) => {
     assert.deepEqual(await onAllNodes('docker ps -q --filter label=deis.app=caller'), processes);
     const { output } = await apps.run(id, 'inner', 'wget -qO- http://caller.internal; hostname -i', context);
     assert.match(output, /^caller[\d.]+\n/);
+  });
+
+  await t.test('sees the visitor whose request a public app passes on', async () => {
+    const script =
+      'printf "Content-Type: text/plain\\n\\n$HTTP_X_FORWARDED_FOR $HTTP_X_FORWARDED_PROTO $HTTP_X_FORWARDED_HOST"';
+    const echo = folderOf({
+      Dockerfile:
+        'FROM busybox\nCOPY seen /www/cgi-bin/\nRUN chmod +x /www/cgi-bin/seen\nEXPOSE 80\nCMD exec httpd -f -h /www\n',
+      seen: `#!/bin/sh\n${script}\n`,
+    });
+    await apps.create(id, 'echo', context);
+    await apps.setSettings(id, 'echo', { isPrivate: true }, context);
+    await deploy(cluster, 'echo', echo);
+    const headers = ['For: 198.51.100.7', 'Proto: https', 'Host: shop.example.com'].map(
+      (each) => `--header 'X-Forwarded-${each}'`,
+    );
+    const seen = await inCallers(`wget -T 10 -qO- ${headers.join(' ')} http://echo.internal/cgi-bin/seen`);
+    assert.deepEqual(seen, Array(3).fill('198.51.100.7 https shop.example.com'));
   });
 
   await t.test('is known to a new process at once, also while the agent of its node is stopped', async () => {

@@ -137,6 +137,8 @@ const TurnRecord = v.looseObject({
   purposes: v.array(Purpose),
   drains: v.boolean(),
   renewedAt: v.number(),
+  /** The weekly window has taken it for `reboot`, not a user's command. */
+  isWeekly: v.optional(v.boolean()),
   /** The last node that began to install updates, until it has reported that it works. */
   unproven: v.optional(v.string()),
 });

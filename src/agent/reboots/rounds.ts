@@ -9,7 +9,7 @@ import { withRedisWork } from '../redis/status';
 import { replaceFile, RUN_FOLDER } from '../system/files';
 import { mustRun } from '../system/program';
 import { Durations, log, MINUTE, repeat, SECOND } from '../system/timing';
-import { endTurn, findFault, findJobDelay, renewTurn, takeTurn } from '../upkeep/turn';
+import { endTurn, findCommandDelay, findFault, findJobDelay, renewTurn, takeTurn } from '../upkeep/turn';
 import { readRebootDueSince } from '../upkeep/upkeepStatus';
 import { findHeldAddress, findUnhealthyNode, findUnrest } from './obstacles';
 
@@ -88,7 +88,7 @@ class RebootRounds {
     const appsWithRuns = cron.flatMap(({ app, run }) => (run?.node === address ? app : []));
     const obstacle = isNext ? ((await findUnhealthyNode(agent)) ?? findUnrest(agent)) : undefined;
     const isCalm = this.#calm.longerThan(CALM_MS, isNext && obstacle === undefined ? ['calm'] : []).length > 0;
-    const job = isNext ? findJobDelay(appsWithRuns) : undefined;
+    const job = isNext ? (findJobDelay(appsWithRuns) ?? (await findCommandDelay())) : undefined;
     this.#tell(obstacle ?? job);
     if (!isCalm || job !== undefined) return;
     await updateReboots((record) => {
@@ -101,7 +101,7 @@ class RebootRounds {
 
   /** The turn ends first, because nothing would end it once the record has forgotten the node. */
   async #end(current: Current, outcome: string, edit: Parameters<typeof advance>[1] = () => ({})): Promise<void> {
-    await endTurn({ address: current.address, purpose: 'reboot' });
+    await endTurn({ address: current.address, purpose: 'reboot', isWeekly: true });
     await advance(current, (record) => ({ current: undefined, ...edit(record) }));
     log(`The weekly reboot of ${current.address} ${outcome}.`);
   }
@@ -122,10 +122,10 @@ class RebootRounds {
   async #rebootIfDrained(current: Current, time: number): Promise<void> {
     const { agent } = this;
     const node = [agent, agent.address, false] as const;
-    const turn = { address: agent.address, purpose: 'reboot', drains: true } as const;
+    const turn = { address: agent.address, purpose: 'reboot', drains: true, isWeekly: true } as const;
     const { waitsFor, purposes } = await takeTurn(agent, turn, withRedisWork(...node, findDatabaseWork(...node)));
     const update = purposes.includes('updates') ? 'updates are being installed' : undefined;
-    this.#tell(waitsFor ?? update ?? findUnrest(agent) ?? (await findHeldAddress(agent)));
+    this.#tell(waitsFor ?? update ?? findUnrest(agent) ?? (await findHeldAddress(agent)) ?? (await findCommandDelay()));
     if (this.#waitsFor !== undefined) return;
     await replaceFile(BEFORE_BOOT, '');
     const next = { ...current, stage: 'rebooting', since: time } as const;
@@ -158,7 +158,7 @@ class RebootRounds {
         current: { ...current, stage: 'late' },
         round: round && { ...round, isStopped: true },
       }));
-    else if (stage === 'rebooting') await renewTurn(address, 'reboot');
+    else if (stage === 'rebooting') await renewTurn(address);
   }
 }
 

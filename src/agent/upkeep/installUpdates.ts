@@ -13,6 +13,7 @@ import { mustRun } from '../system/program';
 import { every, log, MINUTE, SECOND } from '../system/timing';
 import { TURN } from '../../protocol/upkeep';
 import { aptGet, findAbsent, finishInstalls, readPackageLists, simulate } from './apt';
+import { findCommandDelay } from './turn';
 import { planUpgrade, readBlacklist, UPGRADE } from './upgradePlan';
 import { storeUpdateFailure } from './upkeepStatus';
 
@@ -27,16 +28,18 @@ const isOfRedis = (name: string): boolean => name === REDIS_PACKAGE && existsSyn
 const isDisruptive = (name: string): boolean => DISRUPTIVE.includes(name) || isOfDatabase(name) || isOfRedis(name);
 const WAIT_MS = 30 * MINUTE;
 
-/** Resolves when the node may go down. */
-async function waitForTurn(turn: Input<'takeTurn'>): Promise<Result<'takeTurn'>> {
+/** Resolves when the node may go down. `endsCommands`: the containers will stop. A reboot decides that by itself. */
+async function waitForTurn(turn: Input<'takeTurn'>, endsCommands = false): Promise<Result<'takeTurn'>> {
   let [shown, askedUntil] = ['', 0];
   for await (const waited of every(2 * SECOND)) {
-    const answer = await callOwnAgent('takeTurn', turn).catch((error: unknown) => ({
+    const answer: Result<'takeTurn'> = await callOwnAgent('takeTurn', turn).catch((error: unknown) => ({
       purposes: [],
       waitsFor: messageOf(error),
     }));
-    if (answer.waitsFor === undefined) return answer;
-    if (answer.waitsFor !== shown) log(`Waiting: ${(shown = answer.waitsFor)}`);
+    const sparesCommands = endsCommands && !answer.purposes.includes('reboot');
+    const waitsFor = answer.waitsFor ?? (sparesCommands ? await findCommandDelay() : undefined);
+    if (waitsFor === undefined) return answer;
+    if (waitsFor !== shown) log(`Waiting: ${(shown = waitsFor)}`);
     if (answer.purposes.length === 0) askedUntil = waited;
     if (waited > WAIT_MS || waited - askedUntil > TURN.drainMs) break;
   }
@@ -72,8 +75,11 @@ async function upgrade(
       postponed.length === 0
         ? planned
         : (await planUpgrade((name) => isBlacklisted(name) || isDisruptive(name))).packages;
-    turn.drains = packages.some((name) => ENGINE.includes(name) || isOfDatabase(name) || isOfRedis(name));
-    if (turn.drains) await waitForTurn(turn);
+    const isOfEngine = packages.some((name) => ENGINE.includes(name));
+    // Before the drain too, so that a long command does not keep the node drained in vain.
+    if (isOfEngine) await waitForTurn(turn, true);
+    turn.drains = isOfEngine || packages.some((name) => isOfDatabase(name) || isOfRedis(name));
+    if (turn.drains) await waitForTurn(turn, isOfEngine);
     log(`Upgrading ${packages.join(', ') || 'nothing'}`);
     await finishInstalls();
     await aptGet(...UPGRADE);

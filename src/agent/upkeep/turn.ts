@@ -5,14 +5,16 @@ import type { Agent } from '../apps/agent';
 import type { SwarmMember } from '../cluster/members';
 import { updateTurn, type TurnRecord } from '../cluster/records';
 import { noQuorum } from '../docker/api';
+import { LABEL, listContainers } from '../docker/containers';
 import { AgentError } from '../errors';
 import { HEALTH_PATH, PORTS, type Input, type Result } from '../../protocol';
 import { answersOk } from '../system/http';
-import { TURN, type Purpose } from '../../protocol/upkeep';
+import { SECOND } from '../system/timing';
+import { TURN } from '../../protocol/upkeep';
 import { readUpdateFailure } from './upkeepStatus';
 
 const JOB_WAIT_MS = TURN.drainMs - 60_000;
-/** Once a node's updates are this late, they no longer wait for scheduled jobs. */
+/** Once a node's updates are this late, they no longer wait for scheduled jobs. A command that is this old delays nothing. */
 const MAX_POSTPONED_MS = 24 * 3_600_000;
 
 export const routerAnswers = (host: string): Promise<boolean> => answersOk({ host, port: PORTS.router }, HEALTH_PATH);
@@ -22,15 +24,27 @@ export const withoutTurn = (turn: TurnRecord): TurnRecord => ({
   address: undefined,
   purposes: [],
   drains: false,
+  isWeekly: undefined,
 });
 
-/** Returns `turn` unchanged if another node holds it, or if it already covers the request and was just renewed. */
-export function withTurn(turn: TurnRecord, { address, purpose, drains }: Input<'takeTurn'>, time: number): TurnRecord {
-  if (turn.address !== undefined && turn.address !== address) return turn;
+type Claim<Name extends 'takeTurn' | 'endTurn'> = Input<Name> & { readonly isWeekly?: boolean | undefined };
+
+/** A node's updates share its turn with anything. The weekly window and a user's command never share one, because each ends it. */
+function isOthers(turn: TurnRecord, { address, purpose, isWeekly = false }: Claim<'endTurn'>): boolean {
+  if (turn.address !== address) return turn.address !== undefined;
+  const isTaken = turn.purposes.some((each) => each !== 'updates');
+  return purpose !== 'updates' && isTaken && (turn.isWeekly ?? false) !== isWeekly;
+}
+
+/** Returns `turn` unchanged if others hold it, or if it already covers the request and was just renewed. */
+export function withTurn(turn: TurnRecord, claim: Claim<'takeTurn'>, time: number): TurnRecord {
+  const { address, purpose, drains } = claim;
+  if (isOthers(turn, claim)) return turn;
   const isSame = turn.purposes.includes(purpose) && (turn.drains || !drains);
   if (isSame && Math.abs(time - turn.renewedAt) < TURN.renewMs / 2) return turn;
   const purposes = [...new Set([...turn.purposes, purpose])];
-  return { ...turn, address, purposes, drains: drains || turn.drains, renewedAt: time };
+  const { isWeekly } = purpose === 'updates' ? turn : claim;
+  return { ...turn, address, purposes, drains: drains || turn.drains, renewedAt: time, isWeekly };
 }
 
 /** Why the cluster can't rely on a node. One with a full disk still votes and routes. */
@@ -84,6 +98,14 @@ export const findJobDelay = (apps: readonly string[], postponedSince = Date.now(
     ? `a scheduled job of ${joinNames(apps)} is running`
     : undefined;
 
+/** Why this node should not go down while nobody watches. The limit is for a terminal that was left open. */
+export async function findCommandDelay(): Promise<string | undefined> {
+  const commands = await listContainers([LABEL.owner]).catch(() => []);
+  return commands.some(({ Created }) => Date.now() - Created * SECOND < MAX_POSTPONED_MS)
+    ? 'a one-off command is running'
+    : undefined;
+}
+
 /** What keeps a node that has the turn from going down. */
 export function findWork({ peers, view }: Agent, { address, availability, state }: SwarmMember): string | undefined {
   // It has died during its drain. Its last report still lists its processes.
@@ -103,7 +125,7 @@ export function findWork({ peers, view }: Agent, { address, availability, state 
 /** Quorum is checked here only for automatic updates, because a user's command has already checked it. */
 export async function takeTurn(
   agent: Agent,
-  input: Input<'takeTurn'>,
+  input: Claim<'takeTurn'>,
   database: { readonly shortage?: string | undefined; readonly delay?: string },
 ): Promise<Result<'takeTurn'>> {
   const { view } = agent;
@@ -126,7 +148,7 @@ export async function takeTurn(
     return faults.get(input.address) === undefined ? { ...taken, unproven: input.address } : taken;
   });
   const { address, purposes } = turn;
-  if (address === input.address) {
+  if (address === input.address && !isOthers(turn, input)) {
     const neededBecause = purposes.includes('reboot')
       ? undefined
       : (judgeUpdate(faults, address, turn).neededBecause ?? database.shortage);
@@ -134,20 +156,22 @@ export async function takeTurn(
     return { purposes, neededBecause, appsWithRuns, waitsFor: input.drains ? work : undefined };
   }
   const other = members.find((each) => each.address === address)?.hostname ?? address;
-  return { purposes: [], waitsFor: other === undefined ? findRefusal(turn) : `${other} is being updated` };
+  const doing = turn.isWeekly === true ? 'in its weekly reboot' : 'being updated';
+  return { purposes: [], waitsFor: other === undefined ? findRefusal(turn) : `${other} is ${doing}` };
 }
 
 /** Renews the turn of a node that is away. It never takes a turn that has ended. */
-export const renewTurn = (address: string, purpose: Purpose): Promise<unknown> =>
+export const renewTurn = (address: string): Promise<unknown> =>
   updateTurn((turn) =>
-    turn.address === address && turn.purposes.includes(purpose)
-      ? withTurn(turn, { address, purpose, drains: false }, Date.now())
+    turn.address === address && turn.purposes.includes('reboot')
+      ? withTurn(turn, { address, purpose: 'reboot', drains: false, isWeekly: turn.isWeekly }, Date.now())
       : turn,
   );
 
-export const endTurn = ({ address, purpose, isWell }: Input<'endTurn'>): Promise<unknown> =>
+export const endTurn = (claim: Claim<'endTurn'>): Promise<unknown> =>
   updateTurn((turn) => {
-    if (turn.address !== address) return turn;
+    const { address, purpose, isWell } = claim;
+    if (turn.address !== address || isOthers(turn, claim)) return turn;
     const purposes = turn.purposes.filter((each) => each !== purpose);
     const rest = { ...turn, purposes, ...(isWell === true && { unproven: undefined }) };
     return purposes.length === 0 ? withoutTurn(rest) : rest;

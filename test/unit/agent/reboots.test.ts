@@ -3,13 +3,14 @@ import { describe, it, type TestContext } from 'node:test';
 import { checkReboots } from '../../../src/agent/alerts/rebootChecks';
 import { updateRedis } from '../../../src/agent/cluster/redisRecord';
 import { readState, storeMover } from '../../../src/agent/cluster/records';
-import { createRecord } from '../../../src/agent/cluster/recordStore';
+import { createRecord, RECORD } from '../../../src/agent/cluster/recordStore';
 import { Reconciler } from '../../../src/agent/daemon/reconcile';
 import { startRebootRounds } from '../../../src/agent/reboots/rounds';
 import { scheduleReboots } from '../../../src/agent/reboots/window';
+import { LABEL } from '../../../src/agent/docker/containers';
 import { reservedIpApi } from '../../../src/agent/reservedIp/reservedIpApi';
 import { repeat, SECOND } from '../../../src/agent/system/timing';
-import { takeTurn } from '../../../src/agent/upkeep/turn';
+import { endTurn, takeTurn } from '../../../src/agent/upkeep/turn';
 import { isOpen, type RebootWindow } from '../../../src/core/model/reboots';
 import { VERSION } from '../../../src/protocol';
 import { FakeCluster, type FakeNode } from './fakes/fakeCluster';
@@ -212,6 +213,47 @@ describe('Weekly reboots', () => {
     await cluster.run((agent) => takeTurn(agent, { address: second.address, purpose: 'updates', drains: false }, {}));
     assert.equal(await nextReboot(), first);
     assert.equal(availabilityOf(second), 'active');
+  });
+
+  for (const purpose of ['reboot', 'leave'] as const)
+    it(`do not share a node's turn with a command that takes it for ${purpose}`, async (test) => {
+      const { cluster, nextReboot, boot, assertNoReboot, availabilityOf } = await setUp(test);
+      const [first, second, third] = cluster.nodes;
+      for (const node of [first, third]) node.files.delete(DUE);
+      const claim = { address: second.address, purpose, drains: true };
+      const take = () => cluster.run((agent) => takeTurn(agent, claim, {}));
+
+      // The command gets in just after the node has begun its round.
+      await cluster.until(
+        () => cluster.swarm.configs.find('deis.reboots').Spec.Labels[RECORD]?.includes('draining') === true,
+      );
+      assert.deepEqual((await take()).purposes, [purpose]);
+      await assertNoReboot(60);
+      await cluster.run(() => endTurn(claim));
+
+      await nextReboot();
+      assert.deepEqual(await take(), { purposes: [], waitsFor: 'node-2 is in its weekly reboot' });
+      await cluster.run(() => endTurn(claim));
+      await assertNoReboot(20);
+      assert.equal(availabilityOf(second), 'drain');
+      boot(second);
+      await assertNoReboot(20);
+      assert.deepEqual((await take()).purposes, [purpose]);
+    });
+
+  it('wait for a one-off command, also one that begins during the drain, but not for a forgotten terminal', async (test) => {
+    const { cluster, nextReboot, assertNoReboot, availabilityOf } = await setUp(test);
+    const [first, second, third] = cluster.nodes;
+    for (const node of [first, third]) node.files.delete(DUE);
+    const command = second.docker.addContainer({ Labels: { [LABEL.owner]: '1' } });
+    await assertNoReboot(400);
+    assert.equal(availabilityOf(second), 'active');
+    Object.assign(command, { State: 'exited' });
+    await cluster.until(() => second.agent.view.known.state.reboots?.current !== undefined);
+    Object.assign(command, { State: 'running' });
+    await assertNoReboot();
+    Object.assign(command, { Created: command.Created - 24 * 3_600 });
+    await nextReboot();
   });
 
   it('wait until the reserved IP has left the node', async (test) => {

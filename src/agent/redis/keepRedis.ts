@@ -8,16 +8,20 @@ import { updateStore, type RedisReport, type Store } from '../cluster/redisRecor
 import { messageOf } from '../errors';
 import { Durations, log, MINUTE, repeat, SECOND, sleep } from '../system/timing';
 import { installRedis, isInstalled } from './install';
-import { OwnCopy } from './ownCopy';
-import { planStore } from './plan';
+import { OwnCopy, type Departure } from './ownCopy';
+import { planElection, planStore } from './plan';
 import { describeRedis, readNodes } from './status';
 import { deleteData, listPrepared, removeUnits } from './units';
 
-function mustHandOver(agent: Agent, { app }: Store): boolean {
+function readDeparture(agent: Agent, store: Store): Departure | undefined {
   const { turn } = agent.view.known.state;
-  if (turn?.address !== agent.address || !turn.drains) return false;
-  const own = describeRedis(agent).filter((each) => each.app === app);
-  return findRedisShortage(own, agent.address, turn.purposes.includes('leave')) === undefined;
+  if (turn?.address !== agent.address || !turn.drains) return undefined;
+  const own = describeRedis(agent).filter(({ app }) => app === store.app);
+  const others = readNodes(agent).filter(({ isLeaving }) => !isLeaving);
+  return {
+    isSpare: findRedisShortage(own, agent.address, turn.purposes.includes('leave')) === undefined,
+    canOthersElect: planElection(store, others) !== undefined,
+  };
 }
 
 function followRecord(agent: Agent, report: RedisReport, applyFirewall: () => Promise<void>): () => Promise<void> {
@@ -28,7 +32,7 @@ function followRecord(agent: Agent, report: RedisReport, applyFirewall: () => Pr
     copies.set(store.id, copy);
     running.add(store.id);
     const seen = await copy
-      .run(store, mustHandOver(agent, store))
+      .run(store, readDeparture(agent, store))
       .catch((error: unknown) => ({ problem: messageOf(error) }));
     report.copies = { ...report.copies, [store.id]: seen };
     running.delete(store.id);

@@ -6,6 +6,7 @@ import type { RedisCopy, Store } from '../cluster/redisRecord';
 import { readIfPresent } from '../system/files';
 import { Durations, log, MINUTE, now, SECOND } from '../system/timing';
 import { ask, fieldsOf, tell, type Command, type Login } from './client';
+import { dataBytesOf, trimCache } from './memory';
 import {
   folderOf,
   isSentinelCurrent,
@@ -21,7 +22,7 @@ import {
   SILENT_SECONDS,
   STAMP,
 } from './settings';
-import { control, fileOf, prepareUnits, unitOf, writeSettings } from './units';
+import { control, fileOf, PARTS, prepareUnits, unitOf, writeSettings } from './units';
 
 /** Longer than a failover takes. */
 const CANDIDATE_MS = 30 * SECOND;
@@ -34,8 +35,15 @@ async function readServed(store: Store): Promise<RedisCopy['served']> {
     const [, address = '', lag] = /^ip=([\d.]+),.*state=online,.*lag=(\d+)/.exec(value) ?? [];
     return store.members.includes(address) && Number(lag) <= SILENT_SECONDS ? address : [];
   });
-  const usedBytes = Number(fields.get('used_memory')) - Number(fields.get('mem_not_counted_for_evict'));
-  return { primary, replicas: [...new Set(replicas)], usedBytes };
+  return { primary, replicas: [...new Set(replicas)], usedBytes: dataBytesOf(fields) };
+}
+
+/** Present while the node is being drained. */
+export interface Departure {
+  /** Enough current copies remain for writes. */
+  readonly isSpare: boolean;
+  /** The other nodes get a primary without this one, even if their Sentinels find none. */
+  readonly canOthersElect: boolean;
 }
 
 export class OwnCopy {
@@ -43,27 +51,28 @@ export class OwnCopy {
   readonly #behind = new Durations();
   #preparedFor: number | undefined;
   #applied = '';
-  #startedAt = -Infinity;
-  #handedOverAt = -Infinity;
+  #started = { parts: '', at: 0 };
 
   constructor(
     private readonly address: string,
     private readonly applyFirewall: () => Promise<void>,
   ) {}
 
-  /** `mustHandOver`: the node is about to go down, and the others can do without it. */
-  async run(store: Store, mustHandOver: boolean): Promise<RedisCopy> {
+  async run(store: Store, departure: Departure | undefined): Promise<RedisCopy> {
     await this.#keepUnits(store);
     const served = await readServed(store).catch(() => undefined);
-    const state = await this.#keepServer(store, served?.primary);
+    // A server that has handed over returns only when it has a successor, so it can't get in the way of the failover.
+    const staysDown = departure?.canOthersElect === true && (served?.primary ?? this.address) === this.address;
+    await this.#start(store, staysDown);
+    const state = await this.#keepServer(store, served?.primary, departure !== undefined);
     await this.#keepSentinel(store);
-    if (mustHandOver && served?.primary === this.address && now() - this.#handedOverAt > MINUTE) {
-      this.#handedOverAt = now();
+    if (departure?.isSpare === true && served?.primary === this.address && state.own?.isPrimary === true) {
       log(`Handing the Redis of ${store.app} over to another node.`);
-      // It first waits for its replicas, so no write is lost. systemd starts it again.
-      await ask(loginOf(store, this.address), ['SHUTDOWN']).catch(() => undefined);
+      this.#started.parts = '';
+      // It first waits for its replicas, so no write is lost.
+      await control('stop', store.id, 'server');
     }
-    return { ...state, served };
+    return { ...(staysDown && state.own === undefined ? {} : state), served };
   }
 
   async #keepUnits(store: Store): Promise<void> {
@@ -75,10 +84,13 @@ export class OwnCopy {
     await writeSettings(store, 'server', serverSettings(store, this.address));
     // After a reload, HAProxy would no longer cut the older sessions of a former primary.
     if (await writeSettings(store, 'proxy', proxySettings(store))) await control('restart', store.id, 'proxy');
-    if (now() - this.#startedAt < 30 * SECOND) return;
-    this.#startedAt = now();
-    const hasSentinel = existsSync(fileOf(store, 'sentinel'));
-    await control('start', store.id, 'proxy', 'server', ...(hasSentinel ? (['sentinel'] as const) : []));
+  }
+
+  async #start(store: Store, withoutServer: boolean): Promise<void> {
+    const parts = PARTS.filter((part) => existsSync(fileOf(store, part)) && !(withoutServer && part === 'server'));
+    if (parts.join() === this.#started.parts && now() - this.#started.at < 30 * SECOND) return;
+    this.#started = { parts: parts.join(), at: now() };
+    await control('start', store.id, ...parts);
   }
 
   async #keepSentinel(store: Store): Promise<void> {
@@ -89,11 +101,11 @@ export class OwnCopy {
     await control('start', store.id, 'sentinel');
   }
 
-  async #keepServer(store: Store, primary: string | undefined): Promise<RedisCopy> {
+  async #keepServer(store: Store, primary: string | undefined, isLeaving: boolean): Promise<RedisCopy> {
     const login = loginOf(store, this.address);
     const [info, auth, , stored] = await ask(
       login,
-      ['INFO', 'server', 'replication', 'persistence'],
+      ['INFO', 'server', 'replication', 'persistence', 'memory'],
       ['CONFIG', 'GET', 'primaryauth'],
       ['SELECT', OWN_DATABASE],
       ['GETRANGE', STAMP, 0, 14],
@@ -117,7 +129,9 @@ export class OwnCopy {
     const stamp = (typeof stored === 'string' && /^\d+$/.test(stored) && Number(stored)) || 0;
     if (fields.get('master_port') === `${NO_PRIMARY[1]}` && primary !== undefined && primary !== this.address)
       await tell(login, ['REPLICAOF', primary, portOf(store, 'server')]);
-    if (!isPrimary) await this.#keepCandidacy(login, fields, primary);
+    // Without replicas, a primary refuses the writes of a trim.
+    if (isPrimary) await trimCache(login, store, fields).catch(() => undefined);
+    else await this.#keepCandidacy(login, fields, primary, isLeaving);
 
     const canWrite = ['aof_last_write_status', 'aof_last_bgrewrite_status'].every((key) => fields.get(key) === 'ok');
     return {
@@ -127,12 +141,17 @@ export class OwnCopy {
   }
 
   /** Sentinels would also promote a replica that has followed a cut-off primary for hours, if all the newer copies have just restarted. */
-  async #keepCandidacy(login: Login, fields: ReadonlyMap<string, string>, primary: string | undefined): Promise<void> {
+  async #keepCandidacy(
+    login: Login,
+    fields: ReadonlyMap<string, string>,
+    primary: string | undefined,
+    isLeaving: boolean,
+  ): Promise<void> {
     const isCurrent = fields.get('master_link_status') === 'up' && fields.get('master_host') === primary;
     const isStale = this.#behind.longerThan(CANDIDATE_MS, isCurrent ? [] : ['replica']).length > 0;
     const isCandidate = fields.get('slave_priority') !== '0';
-    if (isCandidate ? isStale : isCurrent)
-      await tell(login, ['CONFIG', 'SET', 'replica-priority', isCurrent ? 100 : 0]);
+    const mayLead = !isLeaving && (isCandidate ? !isStale : isCurrent);
+    if (mayLead !== isCandidate) await tell(login, ['CONFIG', 'SET', 'replica-priority', mayLead ? 100 : 0]);
   }
 
   /** It may be stuck in a script, or its files may be damaged. Those are given up only while another node has the data. */

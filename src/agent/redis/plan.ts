@@ -10,6 +10,8 @@ import { MINUTE, SECOND } from '../system/timing';
 export interface NodeSeen {
   readonly address: string;
   readonly report: RedisReport | undefined;
+  /** It is being drained, and will go down. */
+  readonly isLeaving: boolean;
 }
 
 /** It is carried out when the same `reason` has held for `afterMs`. */
@@ -22,15 +24,20 @@ export interface Plan {
 /** Longer than the Sentinels take for a failover with a tied vote. Nodes that boot a little later also get this time. */
 const SENTINELS_MS = 20 * SECOND;
 
-function planElection({ id, members, generation, elected }: Store, nodes: readonly NodeSeen[]): Plan | undefined {
-  const copies = nodes.flatMap(({ address, report }) => {
+export function planElection(store: Store, nodes: readonly NodeSeen[]): Plan | undefined {
+  const { id, members, generation, elected } = store;
+  const copies = nodes.flatMap(({ address, report, isLeaving }) => {
     const own = report?.copies[id]?.own;
-    return members.includes(address) && own?.generation === generation ? { address, ...own } : [];
+    return members.includes(address) && own?.generation === generation ? { address, isLeaving, ...own } : [];
   });
   const areAllThere = copies.length === members.length;
   // Writes need a majority, so every majority has a recent copy. One that has lost its data can't vouch for anything.
   const witnesses = copies.filter(({ stamp }) => stamp > 0 || elected === undefined);
-  const [newest] = copies.toSorted((a, b) => b.stamp - a.stamp || Number(b.isPrimary) - Number(a.isPrimary));
+  // A node that is leaving wins only with writes that no other copy has. It then hands them over.
+  const [newest] = copies.toSorted(
+    (a, b) =>
+      b.stamp - a.stamp || Number(a.isLeaving) - Number(b.isLeaving) || Number(b.isPrimary) - Number(a.isPrimary),
+  );
   if (newest === undefined || (!areAllThere && witnesses.length < quorumSize(members.length))) return undefined;
   const change = { elected: { address: newest.address, runId: newest.runId } };
   if (elected === undefined) return { reason: 'it is new', afterMs: 0, change };

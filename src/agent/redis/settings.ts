@@ -38,13 +38,16 @@ export const loginOf = (store: Store, address?: string): Login => ({
   password: store.secret,
 });
 
-/** The settings that may change while the server runs. */
-export const liveSettings = ({ memoryMb, isCache, members }: Store): Record<string, string | number> => ({
-  maxmemory: `${memoryMb}mb`,
+/** What the commands and replies that are under way may take. Beyond it, the connection that has the most is closed. */
+export const buffersMbOf = (memoryMb: number): number => Math.max(64, memoryMb);
+
+/** The settings that may change while the server runs. `memory.ts` explains the `maxmemory` of a cache. */
+export const liveSettings = ({ memoryMb, isCache, members }: Store) => ({
+  maxmemory: `${memoryMb + (isCache ? buffersMbOf(memoryMb) : 0)}mb`,
   'maxmemory-policy': isCache ? 'allkeys-lru' : 'noeviction',
-  'maxmemory-clients': `${memoryMb}mb`,
+  'maxmemory-clients': `${buffersMbOf(memoryMb)}mb`,
   'proto-max-bulk-len': `${Math.min(512, Math.ceil(memoryMb / 2))}mb`,
-  'client-output-buffer-limit': `replica ${memoryMb}mb 0 0`,
+  'client-output-buffer-limit': `replica ${buffersMbOf(memoryMb)}mb 0 0`,
   'repl-backlog-size': `${Math.ceil(memoryMb / 32)}mb`,
   // The primary and these replicas are a majority, so only one side of a split takes writes.
   'min-replicas-to-write': quorumSize(members.length) - 1,
@@ -58,6 +61,8 @@ const APP_RULES = `~* &* +@all -@admin -migrate -script|debug -publish +client|l
 /**
  * A server always starts as a replica without a primary, which no Sentinel may promote. As a primary, one with an empty or older file would
  * overwrite its replicas. It can't write this file, so the CONFIG REWRITE of a Sentinel does not change that.
+ *
+ * The app's URL has an empty user, which some clients send as it is, such as valkey-cli.
  */
 export const serverSettings = (store: Store, address: string): string => `bind ${address}
 bind-source-addr ${address}
@@ -79,6 +84,7 @@ latency-tracking no
 primaryuser peer
 primaryauth ${peerPasswordOf(store)}
 user default on >${store.password} ${APP_RULES}
+user "" on >${store.password} ${APP_RULES}
 user agent on >${store.secret} ~* &* +@all
 user peer on >${peerPasswordOf(store)} ~* &* +@all
 ${Object.entries(liveSettings(store))

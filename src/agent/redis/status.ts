@@ -3,6 +3,7 @@ import { findRedisShortage } from '../../core/model/redis';
 import type { RedisStatus } from '../../protocol/redis';
 import type { Agent } from '../apps/agent';
 import type { State } from '../cluster/records';
+import { drainedMember } from '../upkeep/placement';
 import type { NodeSeen } from './plan';
 
 /** One for each node of the swarm. */
@@ -12,6 +13,7 @@ export const readNodes = ({ view, peers }: Agent): (NodeSeen & { hostname: strin
     .map(({ address, hostname }) => ({
       address,
       hostname,
+      isLeaving: address === drainedMember(view.known.members, view.known.state.turn)?.address,
       report: peers.answers(address) ? peers.lastReport(address)?.redis : undefined,
     }));
 

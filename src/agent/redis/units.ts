@@ -8,9 +8,9 @@ import { readIfPresent, replaceFile } from '../system/files';
 import { mustRun, runProgram } from '../system/program';
 import { addSystemUser } from '../system/users';
 import { Queue } from '../system/timing';
-import { folderOf, SILENT_SECONDS } from './settings';
+import { buffersMbOf, folderOf, SILENT_SECONDS } from './settings';
 
-const PARTS = ['proxy', 'sentinel', 'server'] as const;
+export const PARTS = ['proxy', 'sentinel', 'server'] as const;
 type Part = (typeof PARTS)[number];
 
 /** The name under which the program is started decides what it does. */
@@ -39,7 +39,7 @@ ExecStart=${REDIS_SETTINGS}/${store.id}/valkey-${part} ${fileOf(store, part)}`;
 RestartSec=${SILENT_SECONDS + 3}
 LimitNOFILE=10240
 # maxmemory does not limit what a script allocates.
-MemoryMax=${3 * store.memoryMb + 64}M
+MemoryMax=${2 * store.memoryMb + buffersMbOf(store.memoryMb) + 64}M
 MemorySwapMax=0
 OOMPolicy=continue`,
     sentinel: `${valkey}\nRestartSec=2\nMemorySwapMax=0\nNice=-5`,

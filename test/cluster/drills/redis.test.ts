@@ -6,7 +6,7 @@ import { begin } from '../../faults/cluster/breakage';
 import { deployQueue, observeQueue, QUEUE } from '../observers/queue';
 import { eventually } from '../rig/eventually';
 import { containers, nodesOf } from '../rig/nodes';
-import { startDrill, valkeyCli, waitForRedis } from '../rig/redis';
+import { redisUrlOf, startDrill, valkeyCli, waitForRedis } from '../rig/redis';
 import { context } from '../rig/window';
 
 it('The Redis of apps', { timeout: 1_500_000 }, async (t) => {
@@ -54,14 +54,53 @@ it('The Redis of apps', { timeout: 1_500_000 }, async (t) => {
     each.diagnostic(await shell(first, memory));
   });
 
-  await step('refuses writes when it is full, unless it is a cache', async () => {
-    const fill = (name: string) =>
-      inOther(Array.from({ length: 100 }, (_, n) => `SETRANGE ${name}${n} 200000 x`).join('\n'));
+  const url = await redisUrlOf(cluster, 'other');
+  const byUrl = `valkey-cli --no-auth-warning -u ${url}`;
+  const fill = (name: string) =>
+    inOther(Array.from({ length: 100 }, (_, n) => `SETRANGE ${name}${n} 200000 x`).join('\n'));
+  /** The largest value that the manual allows is stored, replaced and read. */
+  async function checkLargestValue() {
+    const bytes = Math.floor((16 * 2 ** 20) / 5);
+    const store = `head -c ${bytes} /dev/zero | ${byUrl} -x SET large`;
+    const script = `${store}; ${store}; ${byUrl} GET large | wc -c; ${byUrl} DEL large`;
+    assert.equal(await shell(first, script), `OK\nOK\n${bytes + 1}\n1`);
+  }
+  /** Asks for 50 MB at once. All of it arrives, and no key is evicted. */
+  async function checkBurst() {
+    const { password, port } = new URL(url);
+    const before = await inOther('DBSIZE');
+    const gets = `printf 'AUTH ${password}\\n${'GET page\\n'.repeat(100)}QUIT\\n'`;
+    const bytes = await shell(first, `bash -c "exec 3<> /dev/tcp/${REDIS_HOST}/${port}; ${gets} >&3; wc -c <&3"`);
+    assert.ok(Number(bytes) > 50_000_000, bytes);
+    assert.equal(await inOther('DBSIZE'), before);
+  }
+
+  await step('opens with its URL as it is, and stores the largest value', async () => {
+    assert.match(
+      await shell(first, `${byUrl} CONFIG GET dir; ${byUrl} PUBLISH __sentinel__:hello x`),
+      /NOPERM[^]*NOPERM/,
+    );
+    await checkLargestValue();
+  });
+
+  await step('refuses writes when it is full, but answers a burst of reads and fails over', async () => {
+    await inOther('SETRANGE page 500000 x');
     assert.match(await fill('a'), /OOM/);
-    assert.equal(await inOther('GET kept'), 'yes');
     await eventually(async () => assert.ok(isNearlyFull(await waitForRedis(cluster, 'other'))), 30_000);
+    await checkBurst();
+    const [{ primary }, keys] = [await waitForRedis(cluster, 'other'), await inOther('DBSIZE')];
+    await shell(primary, 'systemctl kill --signal=KILL "deis-redis-server-other-*"');
+    await eventually(async () => assert.notEqual((await waitForRedis(cluster, 'other')).primary, primary), 60_000);
+    assert.equal(await inOther('DBSIZE\nGET kept\nDEL a0'), `${keys}\nyes\n1`);
+  });
+
+  await step('as a cache, evicts keys for writes but not for reads', async () => {
     await redis.set(id, 'other', { isCache: true }, context);
     await eventually(async () => assert.doesNotMatch(await fill('b'), /OOM/), 30_000, 2_000);
+    await inOther('SETRANGE page 500000 x');
+    await eventually(async () => assert.ok(Number(await inOther('DBSIZE')) < 70), 30_000);
+    await checkBurst();
+    await checkLargestValue();
     assert.equal(await inOther('FLUSHALL\nSET kept again'), 'OK\nOK');
   });
 

@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { clusterTag } from '../../../src/core/model/cluster';
+import { REDIS_HOST } from '../../../src/protocol/redis';
+import { askAgent } from './database';
 import { eventually } from './eventually';
 import { readJournals } from './journals';
 import { containers, faults, nodesOf } from './nodes';
@@ -9,6 +11,13 @@ import { context, openCluster, openOperator, swarmSpec, type OpenCluster } from 
 
 export const valkeyCli = async ({ operator, id }: OpenCluster, app: string, commands: string): Promise<string> =>
   (await operator.redis.runCli(id, app, `${commands}\n`, context)).output.trim();
+
+/** The app's `REDIS_URL`, which also works on the nodes. */
+export async function redisUrlOf(cluster: OpenCluster, app: string): Promise<string> {
+  const { primary } = await waitForRedis(cluster, app);
+  const { port, password } = await askAgent(cluster, primary, 'redisLogin', { app });
+  return `redis://:${password}@${REDIS_HOST}:${port}`;
+}
 
 /** Waits until the app's Redis has a primary and so many current copies, by default one on each node. */
 export const waitForRedis = (cluster: OpenCluster, app: string, copies?: number, timeoutMs = 120_000) =>

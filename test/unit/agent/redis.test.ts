@@ -21,7 +21,7 @@ const nodesWith = (stamps: readonly (number | undefined)[], served?: RedisCopy['
   stamps.map((stamp, index) => {
     const own = { generation: 'second', runId: `run${index + 1}`, stamp: stamp ?? 0, isPrimary: false };
     const report = { isInstalled: true, copies: { [STORE.id]: { own, served } } };
-    return { address: at(index + 1), report: stamp === undefined ? undefined : report };
+    return { address: at(index + 1), report: stamp === undefined ? undefined : report, isLeaving: false };
   });
 const changesFor = (nodes: NodeSeen[], store = STORE) => planStore(store, nodes).map(({ change }) => change);
 const SERVED = { primary: at(2), replicas: [], usedBytes: 0 };
@@ -29,6 +29,18 @@ const SERVED = { primary: at(2), replicas: [], usedBytes: 0 };
 describe('The election of a Redis primary by the agents', () => {
   it('takes the newest copy, not a former primary that is empty', () => {
     assert.deepEqual(changesFor(nodesWith([0, 7, 9, 8, 1])), [{ elected: { address: at(3), runId: 'run3' } }]);
+  });
+
+  it('passes over a node that is leaving, unless only that one has the last writes', () => {
+    const elect = (stamps: number[], store = STORE) =>
+      changesFor(
+        nodesWith(stamps).map((node) => ({ ...node, isLeaving: node.address === at(1) })),
+        store,
+      );
+    assert.deepEqual(elect([9, 8, 9, 9, 9]), [{ elected: { address: at(3), runId: 'run3' } }]);
+    const fresh = { ...STORE, elected: undefined };
+    assert.deepEqual(elect([0, 0, 0, 0, 0], fresh), [{ elected: { address: at(2), runId: 'run2' } }]);
+    assert.deepEqual(elect([9, 8, 8, 8, 8]), [{ elected: { address: at(1), runId: 'run1' } }]);
   });
 
   it('needs a majority of copies that have data', () => {

@@ -156,6 +156,8 @@ export const SUITES = [
       covers: 'src/agent/redis src/core/redis src/platforms/swarm/redis' },
     { name: 'redis-nodes', minutes: 6, files: 'redisNodes',
       covers: 'src/agent/redis src/platforms/swarm/redis' },
+    { name: 'redis-upgrade', minutes: 3, needs: 'history', files: 'redisUpgrade',
+      covers: 'src/agent/redis src/platforms/swarm/members' },
     { name: 'backups', minutes: 3.5, files: 'backups',
       covers: 'src/agent/database/backups src/agent/database/restores src/core/database' },
     { name: 'restore-test', minutes: 2.5, files: 'restoreTest',

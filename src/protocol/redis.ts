@@ -6,6 +6,8 @@ import { Address, AppName, Nothing, OfApp } from './schemas';
 
 /** The first agent that knows Redis. */
 export const REDIS_VERSION = 3;
+/** An older agent can take back the primary that it has handed over, so that its drain never ends. */
+export const HANDOVER_VERSION = 4;
 /** Each has ports of its own, and three processes on every node. */
 export const MAX_REDIS = 10;
 /**

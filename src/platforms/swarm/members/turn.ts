@@ -14,7 +14,7 @@ const TURN_MS = 30 * 60_000;
 const END_MS = 40_000;
 
 /**
- * Only one node may go down at a time. This waits for the node's turn, starts moving its processes away, and runs `work`. `drain`
+ * Only one node may go down at a time. This waits for the node's turn, and runs `work`. `drain` moves the node's processes away, and
  * waits until they have moved.
  */
 export async function inTurn(
@@ -23,10 +23,10 @@ export async function inTurn(
   purpose: Purpose,
   work: (drain: () => Promise<void>) => Promise<void>,
 ): Promise<void> {
-  const turn = { address: nodeNamed(run, name).privateAddress ?? '', purpose };
+  const turn = { address: nodeNamed(run, name).privateAddress ?? '', purpose, drains: false };
   let reason = 'the cluster does not answer';
   const ask = async () => {
-    const answer = await callCluster(run, 'takeTurn', { ...turn, drains: true });
+    const answer = await callCluster(run, 'takeTurn', turn);
     if (answer.waitsFor !== undefined) run.report(`Waiting: ${(reason = answer.waitsFor)}`);
     return answer;
   };
@@ -44,7 +44,10 @@ export async function inTurn(
     }
     return waitsFor === undefined;
   };
-  const drain = (): Promise<void> => waitFor(run, isDrained, wait(TURN.drainMs));
+  const drain = (): Promise<void> => {
+    turn.drains = true;
+    return waitFor(run, isDrained, wait(TURN.drainMs));
+  };
 
   const ended = new AbortController();
   let renewing: Promise<void> | undefined;
@@ -53,7 +56,7 @@ export async function inTurn(
     renewing = (async () => {
       for (;;) {
         await run.provider.clock.sleep(TURN.renewMs, ended.signal);
-        await callCluster(run, 'takeTurn', { ...turn, drains: true }).catch(() => undefined);
+        await callCluster(run, 'takeTurn', turn).catch(() => undefined);
       }
     })().catch(() => undefined);
     await work(drain);

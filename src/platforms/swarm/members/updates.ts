@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import { UPLOAD_PATH } from '../../../protocol';
-import { Misfits, UPDATE_UNIT } from '../../../protocol/upkeep';
+import { HANDOVER_VERSION } from '../../../protocol/redis';
+import { Misfits, TURN, UPDATE_UNIT } from '../../../protocol/upkeep';
 import { ClusterError } from '../../../core/model/errors';
 import type { Misfit } from '../../../core/model/misfits';
 import { commandFailed } from '../../../core/ssh/command';
@@ -9,7 +10,7 @@ import { waitFor } from '../../../core/plan/poll';
 import { tryAgain } from '../../../core/plan/tryAgain';
 import type { NodeUpdates } from '../../../core/ports/maintenance';
 import type { Run } from '../../../core/ports/step';
-import { readStatus, runProgram } from '../client';
+import { callCluster, readStatus, runProgram } from '../client';
 import { readDatabase, waitForCopies } from '../database/serverSteps';
 import { rememberRedisCopies } from '../redis/nodeChanges';
 import { installAgent, uploadAgent } from '../setup/agentStep';
@@ -33,6 +34,25 @@ async function findMisfitsOn(run: Run, name: string): Promise<Misfit[]> {
   return apps.map(({ app, bytes }) => ({ app, node: name, usedMb: inMb(bytes), limitMb: inMb(limitBytes) }));
 }
 
+async function updateAgent(run: Run, name: string): Promise<void> {
+  run.report(`Updating the agent on ${name}`);
+  await installAgent(run, name);
+  await waitUntilServing(run, name);
+}
+
+/** The node's own agent hands a Redis over. Its restart would end a change of an app, so that is awaited, as a drain does. */
+async function prepareHandover(run: Run, name: string): Promise<void> {
+  const { agent, redis = [] } = await readNodeStatus(run, name);
+  if (redis.length === 0 || agent.version >= HANDOVER_VERSION) return;
+  const isIdle = async (): Promise<boolean> =>
+    (await callCluster(run, 'apps', {})).apps.every(({ busyWith }) => busyWith === undefined);
+  await waitFor(run, isIdle, {
+    timeoutMs: TURN.drainMs,
+    message: `An app is still being changed, so ${name} was not updated. ${tryAgain(run)}`,
+  });
+  await updateAgent(run, name);
+}
+
 export const swarmUpdates: NodeUpdates = {
   async findMisfits(run) {
     const names = await nodesLacking(run, async (node) => {
@@ -46,17 +66,15 @@ export const swarmUpdates: NodeUpdates = {
     for (const name of await nodesLacking(
       run,
       async (node) => (await readStatus(node, run.signal)).upkeep !== undefined,
-    )) {
-      run.report(`Updating the agent on ${name}`);
-      await installAgent(run, name);
-      await waitUntilServing(run, name);
-    }
+    ))
+      await updateAgent(run, name);
   },
 
   whileDrained: (run, name, work) =>
     inTurn(run, name, 'reboot', async (drain) => {
       const hadCopy = (await readDatabase(run))?.copies.includes(nodeNamed(run, name).privateAddress ?? '');
       const waitForRedis = await rememberRedisCopies(run, name);
+      await prepareHandover(run, name);
       await drain();
       await work(drain);
       if (hadCopy === true) await waitForCopies({ ...run, scope: [name] });

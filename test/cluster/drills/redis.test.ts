@@ -97,9 +97,13 @@ it('The Redis of apps', { timeout: 1_500_000 }, async (t) => {
   await step('as a cache, evicts keys for writes but not for reads', async () => {
     await redis.set(id, 'other', { isCache: true }, context);
     await eventually(async () => assert.doesNotMatch(await fill('b'), /OOM/), 30_000, 2_000);
-    await inOther('SETRANGE page 500000 x');
-    await eventually(async () => assert.ok(Number(await inOther('DBSIZE')) < 70), 30_000);
-    await checkBurst();
+    // The eviction for these writes comes a moment later, and may take the page too.
+    await eventually(async () => {
+      await inOther('SETRANGE page 500000 x');
+      assert.ok(Number(await inOther('DBSIZE')) < 70);
+      await checkBurst();
+    }, 60_000);
+    assert.ok(Number(await inOther('DBSIZE')) > 40);
     await checkLargestValue();
     assert.equal(await inOther('FLUSHALL\nSET kept again'), 'OK\nOK');
   });

@@ -39,7 +39,7 @@ function describeGaps(group: string, decisions: readonly Decision[]): string {
   const fields = group === 'redis' ? ['port', 'password'] : ['user', 'password', 'name'];
   const gaps = fields.map((field) => `\${{${group}.${field}}}`).filter((reference) => !values.includes(reference));
   return values.includes('.host}}') && gaps.length > 0
-    ? `. The app also needs ${joinNames(gaps)}, but no variable was found for that`
+    ? `. Unless the app reads ${group.toUpperCase()}_URL, it also needs ${joinNames(gaps)}, but no variable was found for that`
     : '';
 }
 

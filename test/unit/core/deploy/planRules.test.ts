@@ -195,6 +195,7 @@ describe('A command is chosen only if it can run', () => {
       },
       'npx prisma migrate deploy',
     ],
+    [{ ...PRISMA, 'prisma/models/user.prisma': '' }, 'npx prisma migrate deploy --schema prisma'],
     [DRIZZLE, 'npx drizzle-kit migrate'],
     [{ Gemfile: 'gem "pg"', 'bin/rails': '' }, 'bin/rails db:prepare'],
     [{ ...PYTHON, 'manage.py': '', Procfile: 'release: mine\r\n' }, 'mine'],

@@ -33,12 +33,11 @@ assert.ok(chosen.length > 0, `DEIS_TEST_OUTAGE must be one of ${Object.keys(OUTA
 async function startObservers(cluster: OpenCluster, story: TestContext) {
   const job = await observeJobRuns(cluster);
   const starting = mountBackupPrograms().then(startS3Server);
-  const [s3] = await Promise.all([
-    starting,
-    starting.then((server) => deployGallery(cluster, server.bucket('backups'))),
-    deployApps(cluster, job.command),
-    deployQueue(cluster),
-  ]);
+  // A server that is left running would keep a failed run from ending.
+  story.after(async () => (await starting).stop());
+  // Five PostgreSQL servers that start beside other work starve a node of two slow cores, which then loses its lock on an app.
+  const [s3] = await Promise.all([starting, deployApps(cluster, job.command)]);
+  await Promise.all([deployGallery(cluster, s3.bucket('backups')), deployQueue(cluster)]);
   const writers = await startWriters(cluster);
   const observers = await Promise.all([
     observeRows(cluster, writers),

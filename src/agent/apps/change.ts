@@ -16,7 +16,7 @@ import {
 import { patiently } from '../docker/api';
 import { AgentError, hasCode, messageOf } from '../errors';
 import type { Stream } from '../stream';
-import { routedSettings } from '../routing/routes';
+import { routedSettings, settingsForRouters } from '../routing/routes';
 import { waitForRouters } from '../routing/waitForRouters';
 import { LIMITS } from '../../protocol/rules';
 import { log, now, SECOND, sleep } from '../system/timing';
@@ -24,7 +24,6 @@ import { warnOfLostDatabases } from './databaseValues';
 import { withCurrentCheck } from './healthOfRelease';
 import { checkOf, startSecondsOf } from './serviceSpec';
 import { runReleaseCommand } from './oneOff';
-import { settingsForRouters } from './pause';
 import { rollOutInTurn, tasksOf } from './rollOut';
 import { applyServices, removeServices, serviceTargets } from './services';
 import { describeKill, isStopRequested } from './stopReleaseCommand';

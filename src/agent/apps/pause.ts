@@ -1,15 +1,10 @@
 /** A restored app is paused while the old cluster may still run. Its web processes answer, but it does nothing twice. */
-import type { AppSettings } from '../../core/model/appSettings';
-import { settingsOf, type AppRecord, type State } from '../cluster/records';
+import type { AppRecord, State } from '../cluster/records';
 
 export const hasPausedApp = ({ apps }: State): boolean => apps.some(({ pause }) => pause !== undefined);
 
 /** The old cluster renews the certificates of these names. */
 export const pausedHosts = ({ apps }: State): string[] => apps.flatMap(({ pause }) => pause?.hosts ?? []);
-
-/** The primary domain still leads to the old cluster, so a redirect would send those who check the app to production. */
-export const settingsForRouters = (app: Pick<AppRecord, 'settings' | 'pause'>): AppSettings =>
-  app.pause === undefined ? settingsOf(app) : { ...settingsOf(app), primaryDomain: null };
 
 export const withoutWorkers = (scale: AppRecord['scale']): AppRecord['scale'] =>
   Object.fromEntries(Object.entries(scale).map(([type, count]) => [type, type === 'web' ? count : 0]));

@@ -3,7 +3,10 @@ import * as v from 'valibot';
 import { DATABASE_PORTS, POSTGRES_PROGRAMS, POSTGRES_SOCKETS } from '../../protocol/databaseServer';
 import { AgentError } from '../errors';
 import { runProgram } from '../system/program';
-import { SECOND, within } from '../system/timing';
+import { Queue, SECOND, within } from '../system/timing';
+
+/** Keeps a database from being dropped twice at once, or in the middle of the switch to it. */
+export const catalogChanges = new Queue();
 
 /** For PostgreSQL's programs. Such a session can write even while the disk guard stops the apps. */
 export const SOCKET_ENV = {

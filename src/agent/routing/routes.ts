@@ -1,6 +1,5 @@
 import type { AppSettings } from '../../core/model/appSettings';
-import { settingsForRouters } from '../apps/pause';
-import type { State } from '../cluster/records';
+import { settingsOf, type AppRecord, type State } from '../cluster/records';
 import type { Container } from '../../protocol';
 
 export interface Server {
@@ -108,3 +107,7 @@ export function planRoutes(state: State, nodes: readonly NodeContainers[]): Rout
 }
 
 export const allHosts = (state: State): string[] => planRoutes(state, []).routes.flatMap(({ hosts }) => hosts);
+
+/** The primary domain of a paused app still leads to the old cluster, so a redirect would send those who check the app to production. */
+export const settingsForRouters = (app: Pick<AppRecord, 'settings' | 'pause'>): AppSettings =>
+  app.pause === undefined ? settingsOf(app) : { ...settingsOf(app), primaryDomain: null };

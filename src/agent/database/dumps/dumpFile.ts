@@ -5,7 +5,6 @@ import { encodingOf } from '../../../core/parse/decodeText';
 import { AgentError } from '../../errors';
 import { outputOf } from '../../system/program';
 import { runInBackground, unprivileged } from '../programs';
-import type { SavedText } from './savedText';
 
 type Bytes = AsyncIterable<Buffer>;
 
@@ -81,7 +80,11 @@ async function* toUtf8(stream: Bytes, encoding: string): Bytes {
 }
 
 /** Yields one character for each byte, because the dump itself names its encoding. `saved` learns how the file was saved. */
-export async function* readSql(file: Bytes, signal: AbortSignal, saved: SavedText): AsyncGenerator<string> {
+export async function* readSql(
+  file: Bytes,
+  signal: AbortSignal,
+  saved: { isUnicode: boolean; isFromWindows: boolean },
+): AsyncGenerator<string> {
   let { head, whole } = await peek(file);
   if (head.startsWith('\x1f\x8b')) ({ head, whole } = await peek(gunzip(whole)));
   if (isTableOfContents(head)) throw badDump(PART_OF_FOLDER);

@@ -6,17 +6,14 @@ import * as v from 'valibot';
 import { UNDO_HOURS } from '../../../core/model/backups';
 import { KEPT_ID, type KeptData } from '../../../core/model/restores';
 import { AgentError } from '../../errors';
-import { MINUTE, now, Queue } from '../../system/timing';
-import { quoteText, readRows, runSql } from '../sql';
+import { MINUTE, now } from '../../system/timing';
+import { catalogChanges, quoteText, readRows, runSql } from '../sql';
 
 export const SLOW = { timeoutMs: 5 * MINUTE };
 /** A DROP DATABASE that was interrupted leaves a database that can only be dropped. */
 const IS_HALF_DROPPED = 'datconnlimit = -2';
 
 export type Kept = Pick<KeptData, 'id' | 'kind' | 'keptAt' | 'bytes'> & { readonly owner: string };
-
-/** Keeps a database from being dropped twice at once, or in the middle of the switch to it. */
-export const catalogChanges = new Queue();
 
 const unfinished = new Set<string>();
 let droppedAt = -Infinity;

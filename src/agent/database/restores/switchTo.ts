@@ -1,8 +1,8 @@
 /** One transaction exchanges the names of the app's database and of a kept one. */
 import { AgentError, messageOf } from '../../errors';
 import { sleep } from '../../system/timing';
-import { quoteName, runSql } from '../sql';
-import { catalogChanges, findKept, newKeptId, oidOf, SLOW, type Kept } from './keptData';
+import { catalogChanges, quoteName, runSql } from '../sql';
+import { findKept, newKeptId, oidOf, SLOW, type Kept } from './keptData';
 import { searchPathScript } from './searchPath';
 
 /** The rename keeps new sessions out while it waits for the old ones to end. So a crash here can't leave the app locked out. */

@@ -3,8 +3,8 @@ import { folderPathProblem } from '../../model/sharedFolders';
 import type { App } from './app';
 
 const UPLOADS = /media|upload|storage|attachment|public\/system|\/(?:files|images|photos|documents)$/i;
-/** Rails and Laravel keep their SQLite files beside the uploads. */
-const MAY_HOLD_SQLITE = /\/storage$/;
+/** Rails and Laravel keep their SQLite files here, beside the uploads. */
+const MAY_HOLD_SQLITE = '/storage';
 const DISPOSABLE =
   /node_modules|vendor|cache|static|bundle|venv|\/(?:logs?|tmp|dist|build|\.next|deps|_build|localtime|timezone)(?:$|\/)/;
 const NEEDS_THE_NODE = ['privileged', 'cap_add', 'devices', 'network_mode', 'pid', 'gpus'];
@@ -39,7 +39,7 @@ export function findVolumes({ services, build, all, leaveOut, refuse }: App, has
             source,
           );
       } else if (
-        (hasDatabase || (isUploads && !MAY_HOLD_SQLITE.test(target))) &&
+        (hasDatabase || (isUploads && !target.endsWith(MAY_HOLD_SQLITE))) &&
         folderPathProblem(target) === undefined
       )
         kept.set(target, source);

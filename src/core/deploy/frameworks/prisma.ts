@@ -9,7 +9,8 @@ function locate({ source, root: folder, files }: Found) {
   const above = /^(.*\/|)prisma\//.exec(source)?.[1] ?? '';
   const root = files.includes(`${above}package.json`) ? above : '';
   const inRoot = files.flatMap((file) => (file.startsWith(root) ? file.slice(root.length) : []));
-  const isSplit = folder !== root && files.filter((file) => file.startsWith(folder) && SCHEMA.test(file)).length > 1;
+  const isSplit =
+    folder !== root && files.filter((file) => file.startsWith(folder) && file.endsWith('.prisma')).length > 1;
   const schema = (isSplit ? folder.slice(0, -1) : source).slice(root.length);
   const config = inRoot.filter((file) => /^prisma\d?\.config\.\w+$/.test(file));
   const migrations = inRoot.filter((file) =>

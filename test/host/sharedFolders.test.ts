@@ -92,7 +92,7 @@ describe('The commands for shared folders', () => {
     await assert.rejects(run('add', { path: '/a' }), /"url"/);
   });
 
-  it('Whoever adds a folder in a bucket is told that uploads need unique names', async () => {
+  it('Adding a folder in a bucket warns that uploads need unique names', async () => {
     stub(choosing('Use the Bucket and Key of the Backups', 'Use the Bucket and Key of the Backups'));
     const { shown } = stub(answerBoxes('/app/media', 'OK', 'OK'));
     await run('add');

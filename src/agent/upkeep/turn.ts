@@ -98,7 +98,7 @@ export const findJobDelay = (apps: readonly string[], postponedSince = Date.now(
     ? `a scheduled job of ${joinNames(apps)} is running`
     : undefined;
 
-/** Why this node should not go down while nobody watches. The limit is for a terminal that was left open. */
+/** Why this node should not go down unattended. The limit is for a terminal that was left open. */
 export async function findCommandDelay(): Promise<string | undefined> {
   const commands = await listContainers([LABEL.owner]).catch(() => []);
   return commands.some(({ Created }) => Date.now() - Created * SECOND < MAX_POSTPONED_MS)

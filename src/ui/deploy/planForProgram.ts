@@ -94,7 +94,7 @@ export async function applyForProgram(
   for (const line of chosenLines(plan, 'dockerfile'))
     if (sources.some((each) => each.app === line.app)) await writeFiles(line.folder, line.drafts[0]);
   if (plan.isReleased) return sources;
-  // Nobody has declined a folder that only lacks its bucket.
+  // A folder that only lacks its bucket is not remembered as declined.
   const lines = plan.lines.filter(({ kind, isChosen }) => isChosen || kind !== 'folder');
   await rememberPlan(services, cluster.id, { ...plan, lines }, { isPlanned: true, usesCompose: usesCompose(facts) });
   await applyPlan(services, cluster, { plan, edits }, false);

@@ -277,7 +277,7 @@ describe('The pause after a restore', () => {
     assert.deepEqual([app.scale, app.restarts['web'], state.alerts?.settings], [{ web: 1, worker: 3 }, 1, alerts]);
   });
 
-  it('redirects nobody to the primary domain, which leads to the old cluster', () => {
+  it('does not redirect to the primary domain, which leads to the old cluster', () => {
     const paused = { ...earlier('done'), settings: { primaryDomain: 'shop.test' } };
     const { routes } = planRoutes({ apps: [paused, { ...paused, pause: undefined }], domains: [] }, []);
     assert.deepEqual(

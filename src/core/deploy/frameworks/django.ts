@@ -97,7 +97,7 @@ export const django: Framework = {
       code,
       'SECRET_KEY',
       `["']`,
-      'A new SECRET_KEY, because the code has one. Whoever can read this line can forge logins. Write SECRET_KEY = os.environ["SECRET_KEY"], and the plan generates one',
+      'A new SECRET_KEY, because the code has one. Anyone with access to the code can forge logins. Write SECRET_KEY = os.environ["SECRET_KEY"], and the plan generates one',
     ),
   build: (code) => ({ packages: ['django', ...(findPostgres(code) ? ['dj-database-url', 'psycopg2-binary'] : [])] }),
 };

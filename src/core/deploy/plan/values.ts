@@ -169,7 +169,7 @@ function decide(variable: Variable, around: Surroundings): Outcome {
   const hasLogin = /:\/\/[^/:]*:[^/@]+@/.test(sample) && isRemote(name, written, around.hosts);
   const isSecret = !isOwn && (hasLogin || (isSecretName(name) && !/^(?:true|false)$/i.test(sample)));
   const hasDefault = isRequired !== false && [example, fallback].some((text) => !rules.isPlaceholder(text ?? ''));
-  // Whoever can read the repository knows such a secret. Compose would have taken the one in .env.
+  // A secret in the repository is not secret. Compose would have taken the one in .env.
   if (isSecret && (written !== undefined || hasDefault || (variable.shape && ownValueOf(variable))))
     return { lack: 'missing' };
   const lack = (why?: Decision['lack']): Outcome => ({ lack: isRequired === true ? 'missing' : why });

@@ -36,6 +36,11 @@ import { exportHistory } from './ui/dashboard/exportHistory';
 import { dashboardPanels } from './ui/dashboard/panel';
 import { showPlan } from './ui/deploy/planForProgram';
 import { deployApp, deployAppTo, deployFolder } from './ui/deploy/deploy';
+import { databaseCommands } from './ui/database/commands';
+import { backupCommands } from './ui/database/backupCommands';
+import { showKeptData } from './ui/database/keptData';
+import { endPause, restoreCluster } from './ui/database/restoreCluster';
+import { restoreDatabase } from './ui/database/restoreDatabase';
 import { dnsCommands } from './ui/dns/commands';
 import { runFaultDrill } from './ui/drill/runFaultDrill';
 import { folderCommands } from './ui/folders/commands';
@@ -116,6 +121,10 @@ export const commands: Readonly<Record<string, Command>> = {
   ...databaseCommands,
   ...redisCommands,
   ...backupCommands,
+  'deis.cluster.restore': restoreCluster,
+  'deis.cluster.endPause': endPause,
+  'deis.database.restore': restoreDatabase,
+  'deis.database.listKeptData': showKeptData,
   ...alertCommands,
   ...folderCommands,
   'deis.git.addRemote': addGitRemote,
@@ -133,8 +142,6 @@ export const commands: Readonly<Record<string, Command>> = {
 };
 
 export { offerToRepeat } from './ui/deploy/deploy';
-import { databaseCommands } from './ui/database/commands';
-import { backupCommands } from './ui/database/backupCommands';
 
 /** Shows errors to the user, with a remedy. A program gets the rejected promise. */
 export async function runCommand(services: Services, id: string, argument: unknown): Promise<unknown> {

@@ -13,7 +13,7 @@ import { runToEnd } from '../shared/child.mjs';
 import { globSync } from '../shared/files.mjs';
 import { measure } from '../shared/meter.mjs';
 import { addUp, FAILED, inLanes } from './results.mjs';
-import { suiteOf, SUITES } from './suites.mjs';
+import { suiteOf, SUITES, turnOf } from './suites.mjs';
 import { ROOT, relativePath } from '../shared/root.mjs';
 
 // Only now are its packages installed.
@@ -48,8 +48,9 @@ export async function runNodeTests(kind, part = '', { isWanted = () => true, isB
   // Large files tend to take long. Started last, one of them would run alone at the end.
   const sizeOf = ({ source, bundle }) => statSync(source ?? bundle).size;
   const bySize = tests.toSorted((a, b) => sizeOf(b) - sizeOf(a));
-  const placeOf = ({ source, bundle }) => SUITES.indexOf(suiteOf(relativePath(source ?? bundle)));
-  const bySuite = tests.toSorted((a, b) => placeOf(a) - placeOf(b));
+  const fileOf = ({ source, bundle }) => relativePath(source ?? bundle);
+  const placeOf = (test) => SUITES.indexOf(suiteOf(fileOf(test)));
+  const bySuite = tests.toSorted((a, b) => placeOf(a) - placeOf(b) || turnOf(fileOf(a)) - turnOf(fileOf(b)));
   let last;
   await inLanes(lanes === 1 ? bySuite : bySize, lanes, async (test) => {
     if (last !== undefined && placeOf(last) !== placeOf(test)) await options.betweenSuites?.();

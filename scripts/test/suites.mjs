@@ -268,6 +268,9 @@ export function suiteOf(file) {
   return matches.sort((a, b) => b.length - a.length)[0]?.suite;
 }
 
+/** Files that run one after the other do so in the order of their suite's `files`. */
+export const turnOf = (file) => suiteOf(file)?.files.findIndex((place) => isIn(file, place)) ?? 0;
+
 /** Whether a change of the file should make the suite run. */
 export const isCovered = (suite, file) =>
   suite.covers.some((place) => isIn(file, place)) ||

@@ -1,17 +1,25 @@
 import type * as vscode from 'vscode';
+import type { StepProgress } from '../../core/model/requests';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Log, SecretStore } from '../../core/ports/host';
 import type { LazyOperator } from '../lazyOperator';
 import type { PlanDocuments } from '../planDocument';
 import type { Call } from '../target';
-import type { ClusterTree } from '../tree/clusterTree';
-import type { UnitFiles } from '../unitFile';
+
+/** What commands need of the Clusters view. The view imports the rows of every feature, so no feature may import it. */
+export interface Tree {
+  reveal(cluster: ClusterSnapshot): Promise<void>;
+  refreshIfVisible(): void;
+  /** Shows the progress of the running step. */
+  note(clusterId: string, progress: StepProgress): void;
+}
 
 /** Everything a command needs. */
 export interface Services {
   readonly operator: LazyOperator;
-  readonly tree: ClusterTree;
+  readonly tree: Tree;
   readonly documents: PlanDocuments;
-  readonly unitFiles: UnitFiles;
+  readonly unitFiles: { show(clusterId: string, unitName: string, text: string): Promise<void> };
   readonly log: Log;
   readonly channel: vscode.LogOutputChannel;
   readonly secrets: SecretStore;

@@ -19,9 +19,7 @@ import { saveText } from '../saveText';
 import type { Call, TargetOptions } from '../target';
 import { askForBucket, BUCKET_ARGUMENTS, readBucket, readOptionalBucket } from './askForBucket';
 import { findDatabase, WITH_DATABASES } from './findDatabase';
-import { showKeptData } from './keptData';
-import { endPause, restoreCluster } from './restoreCluster';
-import { chooseBackup, restoreDatabase } from './restoreDatabase';
+import { chooseBackup } from './chooseBackup';
 
 const CLUSTERS: TargetOptions = {
   question: "Which cluster's backups do you mean?",
@@ -210,13 +208,9 @@ export const backupCommands: Readonly<Record<string, Command>> = {
   'deis.database.setUpBackups': setUp,
   'deis.database.backUpNow': backUpNow,
   'deis.database.includeApps': includeApps,
-  'deis.cluster.restore': restoreCluster,
-  'deis.cluster.endPause': endPause,
   'deis.database.testRestore': testRestore,
   'deis.database.listBackups': list,
   'deis.database.copyBackupPassphrase': copyPassphrase,
   'deis.database.stopBackups': stop,
   'deis.database.download': download,
-  'deis.database.restore': restoreDatabase,
-  'deis.database.listKeptData': showKeptData,
 };

@@ -1,17 +1,20 @@
 /** The texts of Restore Cluster. */
-import { PAUSE_RULES } from '../../core/model/clusterBackups';
-import type { FoundApp, FoundCluster, RestoredApp, RestoredCluster } from '../../core/model/clusterBackups';
+import {
+  PAUSE_RULES,
+  type FoundApp,
+  type FoundCluster,
+  type RestoredApp,
+  type RestoredCluster,
+} from '../../core/model/clusterBackups';
 import { TTL_SECONDS } from '../../core/model/dnsRecords';
 import { joinNames } from '../../core/model/format';
 import { escapeMarkdown } from '../escapeMarkdown';
+import { formatTime } from './chooseBackup';
 
 /** A dialog can't scroll. */
 const SHOWN_NOTES = 6;
 
 const END_PAUSE = 'End Pause After Restore';
-
-export const formatTime = (time: number): string =>
-  new Date(time).toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'short' });
 
 export const STATES: Record<FoundApp['state'], string> = {
   new: '',

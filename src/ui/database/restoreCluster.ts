@@ -11,7 +11,8 @@ import { choose, chooseSeveral, confirm, showWarning, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import type { TargetOptions } from '../target';
 import { askForBucket, BUCKET_ARGUMENTS, readBucket } from './askForBucket';
-import { describeFound, describePlan, describeResult, formatTime, STATES } from './describeClusterRestore';
+import { describeFound, describePlan, describeResult, STATES } from './describeClusterRestore';
+import { formatTime } from './chooseBackup';
 
 /** A dialog can't scroll. */
 const SHOWN_REFUSALS = 3;

@@ -2,7 +2,6 @@ import * as vscode from 'vscode';
 import type { DumpSource, RestoreSource } from '../../core/database/restoreOperations';
 import { UNDO_HOURS, type Backup } from '../../core/model/backups';
 import { ClusterError, invalidInput } from '../../core/model/errors';
-import { formatAge, formatSize } from '../../core/model/format';
 import type { RestoreChoices } from '../../core/ports/restores';
 import type { FoundApp } from '../apps/findApp';
 import { pathOf } from '../apps/localFiles';
@@ -11,7 +10,7 @@ import type { Command, Services } from '../calls/services';
 import { choose, confirm, showInfo } from '../dialogs';
 import { withProgress } from '../progress';
 import { askForBucket, BUCKET_ARGUMENTS, readOptionalBucket } from './askForBucket';
-import { formatTime } from './describeClusterRestore';
+import { chooseBackup, formatTime } from './chooseBackup';
 import { findDatabase } from './findDatabase';
 import { finishRestore, tellHowToFinish, UNDO_OR_FINISH } from './finishRestore';
 import { askForRoom, chooseKept, titleOf } from './keptData';
@@ -36,29 +35,6 @@ function readRequest(args: Arguments): { source: RestoreSource; choices: Restore
   return { source: readSource(args), choices: { allowMissing: args.boolean('allowMissing', false), deleteKept } };
 }
 
-const timeOf = ({ takenAt }: Backup): string => formatTime(takenAt);
-
-/** With `clusterId`, that cluster's own backups come first, and the others are flagged. */
-export async function chooseBackup(
-  backups: readonly Backup[],
-  title: string,
-  clusterId?: string,
-): Promise<Backup | undefined> {
-  if (backups.length === 0)
-    throw invalidInput('The bucket has no backups of databases. Check its address, including the folder.');
-  const isForeign = ({ cluster }: Backup): boolean => clusterId !== undefined && cluster !== clusterId;
-  const items = backups
-    .toSorted((a, b) => Number(isForeign(a)) - Number(isForeign(b)))
-    .map((backup) => {
-      const facts = `${formatAge(Date.now() - backup.takenAt)} ago · ${formatSize(backup.bytes)}`;
-      const label = `${backup.app} · ${timeOf(backup)}`;
-      return isForeign(backup)
-        ? { label: `$(warning) ${label} · other cluster ${backup.cluster}`, description: facts, backup }
-        : { label, description: `${facts} · cluster ${backup.cluster}`, backup };
-    });
-  return (await choose(items, { title, matchOnDescription: true }))?.backup;
-}
-
 /** `title` completes "Replace the data with …". */
 interface Chosen<Source = DumpSource> {
   readonly source: Source;
@@ -80,7 +56,7 @@ async function askForBackup({ core, cluster, app }: FoundApp, isOwnBucket: boole
   const origin = backup.cluster === cluster.id ? cluster.name : `the other cluster ${backup.cluster}`;
   return {
     source: { kind: 'backup', id: backup.id, bucket: opened.bucket },
-    title: `the backup of ${backup.app} on ${origin} from ${timeOf(backup)}`,
+    title: `the backup of ${backup.app} on ${origin} from ${formatTime(backup.takenAt)}`,
   };
 }
 

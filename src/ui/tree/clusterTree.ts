@@ -110,7 +110,6 @@ export class ClusterTree implements vscode.TreeDataProvider<Row>, vscode.Disposa
     if (this.#view.visible) void this.#refresh();
   }
 
-  /** Shows the progress of the running step. */
   note(clusterId: string, progress: StepProgress): void {
     this.#notes.set(clusterId, progress);
     this.#changed();

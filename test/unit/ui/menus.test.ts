@@ -53,9 +53,10 @@ const NODES = Object.keys(NODE_STATES).flatMap((state) =>
 );
 
 /** The other rows have fixed contexts. Taking every quoted word of the tree's code includes those of new rows. */
-const FIXED = readdirSync('src/ui/tree').flatMap((file) =>
-  [...readFileSync(`src/ui/tree/${file}`, 'utf8').matchAll(/['`]([a-z][\w.-]*)/g)].map(([, word = '']) => word),
-);
+const FIXED = readdirSync('src/ui', { recursive: true, encoding: 'utf8' })
+  .filter((file) => /^(rows|tree)[\\/]|Rows?\.ts$/.test(file))
+  .flatMap((file) => [...readFileSync(`src/ui/${file}`, 'utf8').matchAll(/['`]([a-z][\w.-]*)/g)])
+  .map(([, word = '']) => word);
 const CONTEXTS = new Set([
   ...CLUSTERS.flatMap((each) => [
     clusterContext(each),

@@ -9,7 +9,7 @@ import { PlanDocuments } from './ui/planDocument';
 import { redactingLog } from './ui/redactingLog';
 import { readEngineSettings } from './ui/settings';
 import { ClusterTree, type Rows } from './ui/tree/clusterTree';
-import { UnitFiles } from './ui/unitFile';
+import { UnitFiles } from './ui/units/unitFile';
 import { hasToken } from './ui/window/contextKeys';
 
 /** Creates a window's services. They are disposed with the extension. */

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { ClusterError } from '../src/core/model/errors';
 import type { Account } from '../src/core/model/cloud';
 import { newJournal } from '../src/core/model/journal';
-import { JournalFile } from '../src/core/plan/journalFile';
+import { JournalFile } from '../src/core/steps/journalFile';
 import type { Clock } from '../src/core/ports/host';
 import type { CloudApi } from '../src/core/ports/cloud';
 import type { ExecResult, HttpReply, HttpRequest } from '../src/core/ports/nodeConnection';

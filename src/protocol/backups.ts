@@ -2,7 +2,7 @@
 import * as v from 'valibot';
 import { bucketProblem } from '../core/model/backups';
 import type { Calls, Streams } from './declaration';
-import { DatabaseId } from './appDatabases';
+import { DatabaseId } from './database/apps';
 import { Nothing } from './schemas';
 
 const cluster = v.pipe(v.string(), v.regex(/^[a-z0-9-]{1,100}$/));

@@ -12,25 +12,25 @@
  */
 import type * as v from 'valibot';
 import { ALERT_CALLS } from './alerts';
-import { APP_DATABASE_CALLS, APP_DATABASE_STREAMS } from './appDatabases';
-import { APP_CALLS, APP_STREAMS } from './appRequests';
+import { APP_DATABASE_CALLS, APP_DATABASE_STREAMS } from './database/apps';
+import { APP_CALLS, APP_STREAMS } from './apps/requests';
 import { BACKUP_CALLS, BACKUP_STREAMS } from './backups';
-import { CLUSTER_RESTORE_STREAMS } from './clusterRestores';
-import { DATABASE_SERVER_CALLS } from './databaseServer';
+import { CLUSTER_RESTORE_STREAMS } from './restore/cluster';
+import { DATABASE_SERVER_CALLS } from './database/server';
 import type { Calls, Streams, CallDeclaration, StreamDeclaration } from './declaration';
 import { GIT_CALLS } from './git';
 import { HTTPS_CALLS } from './https';
-import { MEMBERSHIP_CALLS } from './membership';
+import { MEMBERSHIP_CALLS } from './nodes';
 import { PRODUCTION_CALLS } from './production';
 import { REDIS_CALLS, REDIS_STREAMS } from './redis';
-import { RESTORE_STREAMS } from './restores';
-import { ROSTER_CALLS } from './roster';
+import { RESTORE_STREAMS } from './restore/database';
+import { ROSTER_CALLS } from './access';
 import { Nothing } from './schemas';
-import { FOLDER_CALLS, FOLDER_STREAMS } from './sharedFolders';
+import { FOLDER_CALLS, FOLDER_STREAMS } from './folders';
 import { NodeStatus } from './status';
 import { UPKEEP_CALLS } from './upkeep';
 
-export * from './apps';
+export * from './apps/schemas';
 export * from './events';
 export * from './node';
 export * from './status';

@@ -1,8 +1,8 @@
 /** What a node reports about itself. */
 import * as v from 'valibot';
-import { AppDatabases } from './appDatabases';
+import { AppDatabases } from './database/apps';
 import { BackupStatus } from './backups';
-import { DatabaseStatus } from './databaseServer';
+import { DatabaseStatus } from './database/server';
 import { RedisStatus } from './redis';
 import { AppName, whole } from './schemas';
 import { MoverStatus, UpkeepStatus } from './upkeep';

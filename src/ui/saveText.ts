@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { ClusterError, messageOf } from '../core/model/errors';
-import { writeFileAtomically } from '../core/plan/atomicFile';
+import { writeFileAtomically } from '../core/steps/atomicFile';
 
 /** Writes a file that the user has chosen. With `isSecret`, other users of the computer can't read it. @throws ClusterError invalidInput */
 export async function saveText(file: vscode.Uri, text: string, { isSecret = false } = {}): Promise<void> {

@@ -1,4 +1,4 @@
-import type { ListedKey } from '../core/model/computers';
+import type { ListedKey } from '../core/model/access';
 import { formatPrice, formatHourly } from '../core/model/cost';
 import { formatAge, joinNames, MAX_NAMES } from '../core/model/format';
 import { describeTolerance } from '../core/model/quorum';

@@ -4,7 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { ClusterError } from '../../src/core/model/errors';
-import { askPassphrase } from '../../src/ui/commands/askPassphrase';
+import { askPassphrase } from '../../src/ui/askPassphrase';
 import { call, rejection } from './deis';
 
 /** Types each answer and presses Enter. Collects the validation messages. */

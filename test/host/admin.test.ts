@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import type { AdminOperations } from '../../src/core/platformAdmin/adminOperations';
-import type { SecuritySeen } from '../../src/core/platformAdmin/securityWatch';
+import type { AdminOperations } from '../../src/core/admin/adminOperations';
+import type { SecuritySeen } from '../../src/core/admin/securityWatch';
 import type { Exposure } from '../../src/core/model/exposure';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';

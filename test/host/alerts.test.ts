@@ -5,7 +5,7 @@ import { alertCommands } from '../../src/ui/alerts/commands';
 import type { Services } from '../../src/ui/calls/services';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { readCall, Target } from '../../src/ui/target';
-import { alertsRow } from '../../src/ui/tree/alertsRow';
+import { alertsRow } from '../../src/ui/alerts/alertsRow';
 import { DEIS } from '../software';
 import { answerBoxes } from './window';
 

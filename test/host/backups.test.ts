@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import type { ClusterRestoreRequest } from '../../src/core/clusterRestore/clusterRestoreOperations';
+import type { ClusterRestoreRequest } from '../../src/core/restore/clusterRestoreOperations';
 import type { Bucket } from '../../src/core/model/backups';
-import type { DatabaseSnapshot } from '../../src/core/model/databases';
+import type { DatabaseSnapshot } from '../../src/core/model/database';
 import { ClusterError } from '../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
 import type { Services } from '../../src/ui/calls/services';
-import { destroyCluster } from '../../src/ui/commands/destroyCluster';
-import { resizeNodes } from '../../src/ui/commands/resizeNodes';
-import { backupCommands } from '../../src/ui/database/backupCommands';
+import { destroyCluster } from '../../src/ui/setup/destroyCluster';
+import { resizeNodes } from '../../src/ui/nodes/resizeNodes';
+import { backupCommands } from '../../src/ui/backups/commands';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { appTarget, readCall } from '../../src/ui/target';
-import { backupsRow, clusterBackupRows, pauseRow } from '../../src/ui/tree/backupsRow';
+import { backupsRow, clusterBackupRows, pauseRow } from '../../src/ui/backups/backupsRow';
 import { DEIS } from '../software';
 import { answerBoxes, choosing } from './window';
 

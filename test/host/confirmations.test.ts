@@ -1,23 +1,23 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { ClusterError } from '../../src/core/model/errors';
-import type { RecoveryForecast } from '../../src/core/maintenance/recoverQuorum';
+import type { RecoveryForecast } from '../../src/core/nodes/recoverQuorum';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
 import type { Billed, PowerOffForecast, UnknownCluster } from '../../src/core/model/requests';
 import type { Services } from '../../src/ui/calls/services';
 import { readArguments } from '../../src/ui/arguments';
-import { clearToken } from '../../src/ui/commands/clearToken';
-import { destroyCluster } from '../../src/ui/commands/destroyCluster';
-import { recoverQuorum } from '../../src/ui/commands/recoverQuorum';
-import { repairCluster } from '../../src/ui/commands/repairCluster';
-import { powerCommand } from '../../src/ui/commands/power';
+import { clearToken } from '../../src/ui/account/clearToken';
+import { destroyCluster } from '../../src/ui/setup/destroyCluster';
+import { recoverQuorum } from '../../src/ui/nodes/recoverQuorum';
+import { repairCluster } from '../../src/ui/nodes/repairCluster';
+import { powerCommand } from '../../src/ui/nodes/power';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { Target } from '../../src/ui/target';
 import { answerBoxes } from './window';
 import { partOf } from './partOf';
 import { DEIS } from '../software';
-import type { DataAtRisk } from '../../src/core/model/databases';
+import type { DataAtRisk } from '../../src/core/model/database';
 
 const cluster: ClusterSnapshot = {
   id: 'deis-aaaaa',

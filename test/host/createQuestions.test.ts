@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { suggest } from '../../src/core/lifecycle/suggest';
+import { suggest } from '../../src/core/setup/suggest';
 import type { Size } from '../../src/core/model/cloud';
 import type { Choices } from '../../src/core/model/requests';
 import type { Operator } from '../../src/core/operator';
 import { swarmPlatform } from '../../src/platforms/swarm/platform';
-import { askForSpec } from '../../src/ui/create/askForSpec';
-import { instanceItems, regionItems, sizeItems } from '../../src/ui/create/items';
-import { providerItems } from '../../src/ui/create/places';
+import { askForSpec } from '../../src/ui/setup/askForSpec';
+import { instanceItems, regionItems, sizeItems } from '../../src/ui/setup/items';
+import { providerItems } from '../../src/ui/setup/places';
 import { runSteps, type Outcome } from '../../src/ui/wizard';
 
 const size = (slug: string, diskGb: number, priceMonthly: number, regionSlugs = ['nyc3']): Size => ({

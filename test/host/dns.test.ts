@@ -5,7 +5,7 @@ import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
 import type { Services } from '../../src/ui/calls/services';
 import { readArguments } from '../../src/ui/arguments';
-import { askForDomain, type DomainQuestion } from '../../src/ui/create/askForDomain';
+import { askForDomain, type DomainQuestion } from '../../src/ui/setup/askForDomain';
 import { dnsCommands } from '../../src/ui/dns/commands';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { Target, type Call } from '../../src/ui/target';

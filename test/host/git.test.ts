@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import type { RemotePlan } from '../../src/core/apps/git/gitOperations';
+import type { RemotePlan } from '../../src/core/git/gitOperations';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
 import { describeSoftware } from '../../src/core/watch/describe';
@@ -11,7 +11,7 @@ import { addGitRemote } from '../../src/ui/git/addGitRemote';
 import { addGitKey, removeGitKey } from '../../src/ui/git/gitKeys';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { appTarget, readCall } from '../../src/ui/target';
-import { gitKeysRows } from '../../src/ui/tree/gitKeyRows';
+import { gitKeysRows } from '../../src/ui/git/gitKeyRows';
 import { DEIS } from '../software';
 import { partOf } from './partOf';
 import { answerBoxes } from './window';

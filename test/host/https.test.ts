@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { AppDetails } from '../../src/core/model/apps';
-import type { Certificate } from '../../src/core/model/certificates';
+import type { Certificate } from '../../src/core/model/https';
 import { ClusterError } from '../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
@@ -8,7 +8,7 @@ import { appCommands } from '../../src/ui/apps/commands';
 import type { Services } from '../../src/ui/calls/services';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { readCall } from '../../src/ui/target';
-import { domainsRow } from '../../src/ui/tree/domainsRow';
+import { domainsRow } from '../../src/ui/router/domainsRow';
 import { DEIS } from '../software';
 import { answerBoxes } from './window';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import type { LessonStep } from '../../src/core/faultTolerance/lesson/reachedSteps';
+import type { LessonStep } from '../../src/core/lesson/reachedSteps';
 import type { Services } from '../../src/ui/calls/services';
 import { readArguments } from '../../src/ui/arguments';
 import { followLesson, forgetProgress } from '../../src/ui/lesson/progress';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { nodesOf } from '../../src/core/faultTolerance/history/sampler';
+import { nodesOf } from '../../src/core/dashboard/sampler';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
 import { describeHistory } from '../../src/ui/dashboard/data';
 import { describeQuorum } from '../../src/ui/quorum/describeQuorum';
 import { clusterRow } from '../../src/ui/tree/clusterRow';
-import type { Row } from '../../src/ui/tree/row';
+import type { Row } from '../../src/ui/rows/row';
 import { nameWithState } from '../../src/ui/window/statusBar';
 import { partOf } from './partOf';
 import { randomClusters } from './randomClusters';

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import type { Services } from '../../src/ui/calls/services';
 import { askForSplit } from '../../src/ui/practice/askForFault';
 import { showNodeMenu } from '../../src/ui/quorum/nodeMenu';
-import { clusterOf, OFF } from '../unit/core/faultTolerance/quorum/cluster';
+import { clusterOf, OFF } from '../unit/core/quorum/cluster';
 import { answerBoxes } from './window';
 
 describe('Splits of the network', () => {

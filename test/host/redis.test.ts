@@ -6,7 +6,7 @@ import type { Services } from '../../src/ui/calls/services';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { redisCommands } from '../../src/ui/redis/commands';
 import { appTarget, readCall } from '../../src/ui/target';
-import { appRedisRows } from '../../src/ui/tree/redisRows';
+import { appRedisRows } from '../../src/ui/redis/redisRows';
 import { DEIS } from '../software';
 import { answerBoxes, choosing } from './window';
 

@@ -5,7 +5,7 @@ import { swarmPlatform } from '../../src/platforms/swarm/platform';
 import { describeUnits } from '../../src/platforms/swarm/watch/describeUnits';
 import type { Report } from '../../src/platforms/swarm/watch/swarmSeen';
 import { clusterRow } from '../../src/ui/tree/clusterRow';
-import type { Row } from '../../src/ui/tree/row';
+import type { Row } from '../../src/ui/rows/row';
 import { PRACTICE_SPEC } from '../samples';
 import type { MarkdownString } from 'vscode';
 

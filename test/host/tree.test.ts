@@ -3,9 +3,9 @@ import * as vscode from 'vscode';
 import type { ClusterSnapshot, NodeSnapshot } from '../../src/core/model/snapshot';
 import { Target } from '../../src/ui/target';
 import { clusterRow } from '../../src/ui/tree/clusterRow';
-import { faultsRow } from '../../src/ui/tree/faultRows';
+import { faultsRow } from '../../src/ui/practice/faultRows';
 import { failuresOf } from '../../src/ui/tree/clusterTree';
-import type { Row } from '../../src/ui/tree/row';
+import type { Row } from '../../src/ui/rows/row';
 import { DEIS } from '../software';
 
 const node = (n: number, changes: Partial<NodeSnapshot> = {}): NodeSnapshot => ({

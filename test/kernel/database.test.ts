@@ -8,7 +8,7 @@ import {
   DATABASE_UNITS,
   POSTGRES_PROGRAMS,
   POSTGRES_SOCKETS,
-} from '../../src/protocol/databaseServer';
+} from '../../src/protocol/database/server';
 import { swapSizeMbFor } from '../../src/platforms/swarm/setup/userData';
 import { TURN_SYNCHRONOUS_MODE_OFF } from '../cluster/rig/database';
 import { eventually } from '../cluster/rig/eventually';

@@ -55,7 +55,7 @@ export async function writeSavedCluster(home, id, options = {}) {
     path.join(storage, 'clusters', `${id}.json`),
     JSON.stringify({ ...journal, isDestroying: false, steps: [], wasSetUp: true }),
   );
-  const { writeThirtyDays } = await importTypeScript('test/unit/core/faultTolerance/history/samples.ts');
+  const { writeThirtyDays } = await importTypeScript('test/unit/core/dashboard/samples.ts');
   await writeThirtyDays(path.join(storage, 'history'), id, { now: Date.now(), ...options });
   return path.join(storage, 'history', `${id}.history`);
 }

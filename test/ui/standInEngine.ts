@@ -1,5 +1,5 @@
 /** Makes the real engine show one cluster of droplets that does not exist. */
-import type { ListedKey } from '../../src/core/model/computers';
+import type { ListedKey } from '../../src/core/model/access';
 import type { ProductionChange } from '../../src/core/model/production';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';

@@ -2,7 +2,7 @@ import { readdir, readFile, readlink, realpath, stat, writeFile } from 'node:fs/
 import path from 'node:path';
 import { ClusterError, invalidInput } from '../../core/model/errors';
 import { decodeText } from '../../core/parse/decodeText';
-import type { FolderReader, PackedFolder } from '../../core/ports/tools';
+import type { FolderReader, PackedFolder } from '../../core/ports/programs';
 import { createArchive, type ArchiveEntry } from './archive';
 import { findDatabases } from './databases';
 import { parseDockerignore, type Verdict } from './dockerignore';

@@ -4,7 +4,7 @@
  */
 import path from 'node:path';
 import { invalidInput } from '../../core/model/errors';
-import type { FolderReader, GitIgnored } from '../../core/ports/tools';
+import type { FolderReader, GitIgnored } from '../../core/ports/programs';
 import { parseDockerignore, type Verdict } from './dockerignore';
 import { compilePattern } from './ignorePattern';
 import { findRepository, listEntries } from './links';

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
-import type { GitClient, GitPush, GitState } from '../../core/ports/tools';
+import type { GitClient, GitPush, GitState } from '../../core/ports/programs';
 import { checkVersion, readGitFolder, runGitOrThrow } from './repository';
 import { runGit, type GitResult, type GitRun } from './runGit';
 import { makeSnapshot } from './snapshot';

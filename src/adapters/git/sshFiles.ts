@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { GitPush } from '../../core/ports/tools';
+import type { GitPush } from '../../core/ports/programs';
 
 /** The name of the server in git's address and in ssh's configuration. */
 export const HOST_ALIAS = 'deis-builder';

@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { invalidInput } from '../../core/model/errors';
-import type { Repository, UserRepositories } from '../../core/ports/tools';
+import type { Repository, UserRepositories } from '../../core/ports/programs';
 import { checkVersion, readPrefix, runGitOrThrow } from './repository';
 import { runGit, type GitRun } from './runGit';
 

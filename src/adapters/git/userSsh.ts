@@ -7,7 +7,7 @@ import { generateHostKey } from '../../core/ssh/keys/hostKey';
 import { MAX_KEY_TEXT, parsePublicKey, type PublicKey } from '../../core/model/publicKey';
 import { hasCode, invalidInput, messageOf } from '../../core/model/errors';
 import { decodeText } from '../../core/parse/decodeText';
-import type { OwnKey, UserSsh } from '../../core/ports/tools';
+import type { OwnKey, UserSsh } from '../../core/ports/programs';
 import { HostSettings } from '../ssh/config/hostSettings';
 import { readConfig } from '../ssh/config/readConfig';
 import { currentUser, expandPath } from '../ssh/config/sshUser';

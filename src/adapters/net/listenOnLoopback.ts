@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
-import type { ListenOnLoopback } from '../../core/ports/tools';
+import type { ListenOnLoopback } from '../../core/ports/programs';
 
 const MAX_CLIENTS = 100;
 

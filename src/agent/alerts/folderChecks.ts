@@ -1,4 +1,4 @@
-import { describeFolderProblem } from '../../core/model/sharedFolders';
+import { describeFolderProblem } from '../../core/model/folders';
 import type { Agent } from '../apps/agent';
 import { describeFolder } from '../folders/status';
 import type { Check } from './alarms';

@@ -1,5 +1,5 @@
 /** The checks of nodes, their disks and the quorum. */
-import { limitByCopies } from '../../core/model/databases';
+import { limitByCopies } from '../../core/model/database';
 import { isDiskNearlyFull } from '../../core/model/disks';
 import { remainingTolerance } from '../../core/model/quorum';
 import type { Agent } from '../apps/agent';

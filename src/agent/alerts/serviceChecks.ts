@@ -1,23 +1,23 @@
 /** The checks of what runs on the nodes. They apply the same rules as the tree. */
 import { findBackupTrouble, type DatabaseBackups } from '../../core/model/backups';
-import { findDatabaseTrouble } from '../../core/model/databases';
+import { findDatabaseTrouble } from '../../core/model/database';
 import { capitalize } from '../../core/model/format';
 import type { Agent } from '../apps/agent';
 import type { AppRecord, State } from '../cluster/records';
 import { readReported, type Reported } from '../cluster/reported';
 import { describeTrouble } from '../database/server/appTroubles';
-import { describeBackups } from '../database/backups/settings';
+import { describeBackups } from '../backups/settings';
 import { readCopies, readDatabaseStatus } from '../database/server/status';
 import { describeHealth, incidentsOfRelease } from '../health/appHealth';
 import { activeAccount, describeCertificate, recordOf } from '../https/schedule';
-import { allHosts } from '../routing/routes';
+import { allHosts } from '../router/routes';
 import { MINUTE } from '../system/timing';
 import type { Check } from './alarms';
 import { checkFolders } from './folderChecks';
 import { plainName } from './messages';
 import { checkRedis } from './redisChecks';
 import { findMaintenance } from './nodeChecks';
-import { describeResult, formatUtc } from '../../core/model/scheduledJobs';
+import { describeResult, formatUtc } from '../../core/model/jobs';
 import { jobsOf } from '../jobs/definitions/describeJobs';
 
 /** Nodes remember incidents for an hour. */

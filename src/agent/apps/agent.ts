@@ -1,13 +1,13 @@
-import type { FolderReport } from '../../protocol/sharedFolders';
+import type { FolderReport } from '../../protocol/folders';
 import type { ClusterView } from '../cluster/clusterView';
 import type { RedisReport } from '../cluster/redisRecord';
 import type { CopyReport } from '../cluster/databaseServerRecord';
 import type { Peers } from '../cluster/peers';
-import type { Builder } from '../images/builder';
-import type { ImageStore } from '../images/imageStore';
+import type { Builder } from '../deploy/builder';
+import type { ImageStore } from '../deploy/imageStore';
 import type { Incidents } from '../cluster/incidents';
-import type { OwnContainers } from '../routing/ownContainers';
-import type { Router } from '../routing/router';
+import type { OwnContainers } from '../router/ownContainers';
+import type { Router } from '../router/router';
 import type { Changes } from '../system/timing';
 
 /** The parts of the agent's daemon. `daemon/serve.ts` creates them and keeps them running. */

@@ -13,8 +13,8 @@ import {
 } from '../cluster/records';
 import { AgentError, hasCode } from '../errors';
 import type { Input } from '../../protocol';
-import { defaultHost } from '../routing/routes';
-import { waitForRouters } from '../routing/waitForRouters';
+import { defaultHost } from '../router/routes';
+import { waitForRouters } from '../router/waitForRouters';
 import { LIMITS } from '../../protocol/rules';
 import { withLock } from './change';
 import { removeServices } from './services';

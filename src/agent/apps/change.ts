@@ -16,8 +16,8 @@ import {
 import { patiently } from '../docker/api';
 import { AgentError, hasCode, messageOf } from '../errors';
 import type { Stream } from '../stream';
-import { routedSettings, settingsForRouters } from '../routing/routes';
-import { waitForRouters } from '../routing/waitForRouters';
+import { routedSettings, settingsForRouters } from '../router/routes';
+import { waitForRouters } from '../router/waitForRouters';
 import { LIMITS } from '../../protocol/rules';
 import { log, now, SECOND, sleep } from '../system/timing';
 import { warnOfLostDatabases } from './databaseValues';

@@ -5,7 +5,14 @@
 import { databaseIdOf, variableOf } from '../../core/model/databaseNames';
 import { checkRedisValue, redisValuesOf } from './redisValue';
 import { joinNames } from '../../core/model/format';
-import { FIELDS, fillTemplate, isTemplate, OF_REDIS, referencesIn, type Reference } from '../../protocol/references';
+import {
+  FIELDS,
+  fillTemplate,
+  isTemplate,
+  OF_REDIS,
+  referencesIn,
+  type Reference,
+} from '../../protocol/database/references';
 import { configValueProblem } from '../../protocol/rules';
 import type { AppRecord, ReleaseData } from '../cluster/records';
 import { urlsOf, type Linked } from '../cluster/databaseLinks';

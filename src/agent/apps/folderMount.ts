@@ -1,7 +1,7 @@
 /** How a container gets the shared folder of its app. */
 import path from 'node:path';
-import { isInFolder, isSqliteName, LOCAL_VOLUME, NO_SQLITE } from '../../core/model/sharedFolders';
-import type { FolderRecord } from '../../protocol/sharedFolders';
+import { isInFolder, isSqliteName, LOCAL_VOLUME, NO_SQLITE } from '../../core/model/folders';
+import type { FolderRecord } from '../../protocol/folders';
 import type { AppRecord, ReleaseData } from '../cluster/records';
 import { FOLDER_MOUNTS, LABEL } from '../docker/containers';
 import { AgentError, messageOf } from '../errors';

@@ -4,7 +4,7 @@ import { settingsOf, type AppRecord, type ReleaseData } from '../cluster/records
 import { findOlderAgents } from '../cluster/versions';
 import type { Stream } from '../stream';
 import { SETTINGS_VERSION } from '../../protocol';
-import { defaultHost } from '../routing/routes';
+import { defaultHost } from '../router/routes';
 import { jobsIgnoredMessage, oldAgentsMessage } from '../../protocol/rules';
 import type { Agent } from './agent';
 import { serviceTargets } from './services';

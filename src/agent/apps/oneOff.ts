@@ -10,7 +10,7 @@ import { patiently, readDocker } from '../docker/api';
 import { BUSYBOX_MOUNT, KILLED, LABEL, listContainers, removeContainer } from '../docker/containers';
 import { hasImage, pullImage } from '../docker/images';
 import { AgentError } from '../errors';
-import { imageName } from '../images/registry';
+import { imageName } from '../deploy/registry';
 import { outputTo, type Stream } from '../stream';
 import { LIMITS } from '../../protocol/rules';
 import { runProgram } from '../system/program';

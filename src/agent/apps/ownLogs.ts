@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import * as v from 'valibot';
-import { describeIncident } from '../../core/model/incidents';
+import { describeIncident } from '../../core/model/health';
 import { openDocker } from '../docker/api';
 import { describeProcess, LABEL, listContainers, logMessages, type ListedContainer } from '../docker/containers';
 import { readCheckOutput } from '../health/checkOutput';

@@ -7,8 +7,8 @@ import { settingsOf, type AppRecord, type Build, type ReleaseData, type ReleaseE
 import type { Image } from '../docker/images';
 import { AgentError } from '../errors';
 import { imageCheck } from '../health/checkSpec';
-import type { Source } from '../images/builder';
-import { tagOf } from '../images/registry';
+import type { Source } from '../deploy/builder';
+import { tagOf } from '../deploy/registry';
 import { configValueProblem, DEFAULT_PORT, LIMITS } from '../../protocol/rules';
 import { lastPushOf, pushOfImage } from './pushedCommits';
 import { parseAppJson } from '../jobs/definitions/appJson';

@@ -2,7 +2,7 @@ import { settingsOf, type AppRecord, type Build, type ReleaseData } from '../clu
 import { BUSYBOX, BUSYBOX_MOUNT, LABEL, NANOSECONDS as SECONDS, SIGNAL_GROUP } from '../docker/containers';
 import { pathCheck, webHealthcheck, type Check } from '../health/checkSpec';
 import { RESTART_SECONDS } from '../health/crashLoop';
-import { imageName } from '../images/registry';
+import { imageName } from '../deploy/registry';
 import { LIMITS } from '../../protocol/rules';
 import { folderLabel, folderMounts, type MountedFolder } from './folderMount';
 

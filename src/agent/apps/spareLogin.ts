@@ -3,8 +3,8 @@
  * help, because its pools would take the new connections too. So each database has a spare login, which acts as the app's role.
  */
 import { createHmac } from 'node:crypto';
-import { DATABASE_PREFIX } from '../../protocol/appDatabases';
-import { POSTGRES_PROGRAMS } from '../../protocol/databaseServer';
+import { DATABASE_PREFIX } from '../../protocol/database/apps';
+import { POSTGRES_PROGRAMS } from '../../protocol/database/server';
 import { runProgram } from '../system/program';
 import { SECOND } from '../system/timing';
 import { urlsOf, withLink, type Linked } from '../cluster/databaseLinks';

@@ -6,8 +6,8 @@ import { isGoodAnswer, STEADY_ERROR_MS } from '../../core/deploy/deployNotes';
 import { internalHost, LOCAL_DOMAIN } from '../../core/model/names';
 import type { Visit } from '../../core/ports/apps';
 import { PORTS } from '../../protocol';
-import { INTERNAL_ROUTER } from '../../protocol/internalRouter';
-import { planRoutes } from '../routing/routes';
+import { INTERNAL_ROUTER } from '../../protocol/router';
+import { planRoutes } from '../router/routes';
 import { every, SECOND } from '../system/timing';
 import type { Agent } from './agent';
 

@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { RedisReport } from './redisRecord';
 import * as v from 'valibot';
 import { Container, Incident, PORTS } from '../../protocol';
-import { FolderReport } from '../../protocol/sharedFolders';
+import { FolderReport } from '../../protocol/folders';
 import { open, readJson, type Ask } from '../system/http';
 import { Durations, now, SECOND, sleep } from '../system/timing';
 import { CopyReport } from './databaseServerRecord';

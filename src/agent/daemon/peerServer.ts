@@ -7,10 +7,10 @@ import { readServedRevision } from '../git/keys';
 import { readDisk } from '../system/files';
 import { drained, signalOf } from '../system/http';
 import { HOLD_MS, type Progress, type Report } from '../cluster/peers';
-import { inviteOldManager } from '../cluster/rejoin';
+import { inviteOldManager } from '../nodes/rejoin';
 import { findReach } from '../https/reach';
 import { Domain, VERSION } from '../../protocol';
-import { routedSettings } from '../routing/routes';
+import { routedSettings } from '../router/routes';
 
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
 

@@ -17,7 +17,7 @@ import {
   leaveSwarm,
   recoverQuorum,
   removeMember,
-} from '../cluster/membership';
+} from '../nodes/membership';
 import { readApp, readRelease } from '../cluster/records';
 import { endLease, readRoster, renewLease, storeRoster, takeLease } from '../access/roster';
 import { dropDatabaseMember, inspectDatabaseCopy, recoverDatabase, startDatabase } from '../database/server/calls';
@@ -47,8 +47,8 @@ import {
   type Result,
 } from '../../protocol';
 import { REDIS_VERSION } from '../../protocol/redis';
-import { changeProduction } from './production';
-import { ComputerName, ROSTER_VERSION } from '../../protocol/roster';
+import { changeProduction } from '../production/production';
+import { ComputerName, ROSTER_VERSION } from '../../protocol/access';
 import { readApps, readStatus } from './status';
 import { endTurn, takeTurn } from '../upkeep/turn';
 import { scheduleReboots } from '../reboots/window';
@@ -63,15 +63,15 @@ import {
   setUrlScheme,
 } from '../database/apps/appDatabases';
 import { beginDrillRows, endDrillRows, readDrillRows, writeDrillRow } from '../database/apps/drillRows';
-import { downloadBackup, dumpDatabase, listBackups } from '../database/backups/backupStreams';
-import { readBackupPassphrase } from '../database/backups/settings';
-import { findRestoreTester, testRestore } from '../database/backups/testSchedule';
-import { RESTORE_HANDLERS } from '../database/restores/restoreStreams';
-import { backUpNow, includeAppsInBackups, setUpBackups, stopBackups } from '../database/backups/schedule';
-import { beginAppRestore } from '../clusterRestore/beginApp';
-import { endPause } from '../clusterRestore/endPause';
-import { listClusterBackups, readClusterBackup } from '../clusterRestore/findApps';
-import { finishAppRestore } from '../clusterRestore/finishApp';
+import { downloadBackup, dumpDatabase, listBackups } from '../backups/backupStreams';
+import { readBackupPassphrase } from '../backups/settings';
+import { findRestoreTester, testRestore } from '../backups/testSchedule';
+import { RESTORE_HANDLERS } from '../restore/database/restoreStreams';
+import { backUpNow, includeAppsInBackups, setUpBackups, stopBackups } from '../backups/schedule';
+import { beginAppRestore } from '../restore/cluster/beginApp';
+import { endPause } from '../restore/cluster/endPause';
+import { listClusterBackups, readClusterBackup } from '../restore/cluster/findApps';
+import { finishAppRestore } from '../restore/cluster/finishApp';
 import { announceMaintenance, setUpAlerts, testAlerts, turnOffAlerts } from '../alerts/alertCalls';
 import { requestRun } from '../jobs/scheduler';
 

@@ -7,7 +7,7 @@ import { describeFolder } from '../folders/status';
 import { describeHealth } from '../health/appHealth';
 import { describeAlerts } from '../alerts/alertCalls';
 import { describeCertificate } from '../https/schedule';
-import { OWN_REGISTRY } from '../images/registry';
+import { OWN_REGISTRY } from '../deploy/registry';
 import {
   HEALTH_PATH,
   OLDEST_CLIENT,
@@ -19,18 +19,18 @@ import {
   type Process,
   type Result,
 } from '../../protocol';
-import { groupByApp } from '../../protocol/appDatabases';
-import { planRoutes, type NodeContainers } from '../routing/routes';
+import { groupByApp } from '../../protocol/database/apps';
+import { planRoutes, type NodeContainers } from '../router/routes';
 import { readDisk } from '../system/files';
 import { answersOk } from '../system/http';
 import { SECOND } from '../system/timing';
 import { readChangedAt } from '../cluster/clusterView';
 import { readUpkeepStatus } from '../upkeep/upkeepStatus';
 import { listAppDatabases } from '../database/apps/appDatabases';
-import { describeBackups } from '../database/backups/settings';
+import { describeBackups } from '../backups/settings';
 import { describeJobs } from '../jobs/definitions/describeJobs';
 import { describeReboots } from '../reboots/window';
-import { describeProduction } from './production';
+import { describeProduction } from '../production/production';
 
 export async function readStatus(agent: Agent): Promise<NodeStatus> {
   const { address, sha256, view, peers, containers, images } = agent;

@@ -1,4 +1,4 @@
-import { DATABASE_PORTS } from '../../protocol/databaseServer';
+import { DATABASE_PORTS } from '../../protocol/database/server';
 import type { State } from '../cluster/records';
 import { AgentError } from '../errors';
 import { answersOk } from '../system/http';

@@ -1,4 +1,4 @@
-import { POSTGRES_PROGRAMS } from '../../protocol/databaseServer';
+import { POSTGRES_PROGRAMS } from '../../protocol/database/server';
 import { runProgram, type RunOptions } from '../system/program';
 
 /** Children inherit the agent's high priority. A backup or a restore must give way to the database instead. */

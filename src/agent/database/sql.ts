@@ -1,6 +1,6 @@
 /** Runs SQL on this node's PostgreSQL as the superuser, which root may do through the socket. */
 import * as v from 'valibot';
-import { DATABASE_PORTS, POSTGRES_PROGRAMS, POSTGRES_SOCKETS } from '../../protocol/databaseServer';
+import { DATABASE_PORTS, POSTGRES_PROGRAMS, POSTGRES_SOCKETS } from '../../protocol/database/server';
 import { AgentError } from '../errors';
 import { runProgram } from '../system/program';
 import { Queue, SECOND, within } from '../system/timing';

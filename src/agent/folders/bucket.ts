@@ -1,7 +1,7 @@
 /** The few requests that the agent itself sends to a bucket. s3fs only logs why it fails, and takes minutes to give up. */
 import { createHash, createHmac } from 'node:crypto';
 import http from 'node:http';
-import type { FolderBucket, FolderEntry, FolderProblemKind } from '../../core/model/sharedFolders';
+import type { FolderBucket, FolderEntry, FolderProblemKind } from '../../core/model/folders';
 import { SECOND } from '../system/timing';
 
 /** A thousand of the longest names fit, also if they are escaped. */

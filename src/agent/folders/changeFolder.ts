@@ -10,9 +10,9 @@ import {
   isSqliteName,
   NO_SQLITE,
   type FolderProblem,
-} from '../../core/model/sharedFolders';
+} from '../../core/model/folders';
 import { stepEvent, type Input, type Result } from '../../protocol';
-import { FOLDERS_FEATURE, FOLDERS_VERSION, type FolderRecord } from '../../protocol/sharedFolders';
+import { FOLDERS_FEATURE, FOLDERS_VERSION, type FolderRecord } from '../../protocol/folders';
 import type { Agent } from '../apps/agent';
 import { changeApp, withLock } from '../apps/change';
 import { mountedFolder, refuseSqlite, sourceOf } from '../apps/folderMount';

@@ -1,7 +1,7 @@
 /** What is in a folder, or at its path in the app's image. */
 import { readdir } from 'node:fs/promises';
-import { isSqliteName, LOCAL_VOLUME } from '../../core/model/sharedFolders';
-import type { FolderRecord } from '../../protocol/sharedFolders';
+import { isSqliteName, LOCAL_VOLUME } from '../../core/model/folders';
+import type { FolderRecord } from '../../protocol/folders';
 import { sourceOf } from '../apps/folderMount';
 import { createContainer } from '../apps/oneOff';
 import { readApp, readRelease, type ReleaseData } from '../cluster/records';

@@ -1,5 +1,5 @@
 /** Makes this node follow the shared folders of the apps, and tells the other nodes how far it is. */
-import type { FolderRecord, FolderReport } from '../../protocol/sharedFolders';
+import type { FolderRecord, FolderReport } from '../../protocol/folders';
 import type { Agent } from '../apps/agent';
 import { isUnderstood } from '../cluster/records';
 import { readReported } from '../cluster/reported';

@@ -1,4 +1,4 @@
-import type { FolderProblemKind } from '../../core/model/sharedFolders';
+import type { FolderProblemKind } from '../../core/model/folders';
 import { messageOf } from '../errors';
 import { log, MINUTE, now, Queue, SECOND } from '../system/timing';
 import { answers, keepMarked, type BucketProblem, type Place } from './bucket';

@@ -1,5 +1,5 @@
-import type { FolderProblem, SharedFolder } from '../../core/model/sharedFolders';
-import type { FolderRecord, FolderReport } from '../../protocol/sharedFolders';
+import type { FolderProblem, SharedFolder } from '../../core/model/folders';
+import type { FolderRecord, FolderReport } from '../../protocol/folders';
 import type { Agent } from '../apps/agent';
 
 type Cluster = Pick<Agent, 'view' | 'peers'>;

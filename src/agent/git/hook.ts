@@ -8,7 +8,7 @@ import { describeWindowsScripts, findWindowsScripts } from '../../core/deploy/wi
 import { DEFAULT_SETTINGS } from '../../core/model/appSettings';
 import { joinNames } from '../../core/model/format';
 import { AgentError } from '../errors';
-import { packFolder, type PreparedFolder } from '../../protocol/packFolder';
+import { packFolder, type PreparedFolder } from '../../protocol/deploy/packFolder';
 import { readDisk } from '../system/files';
 import { askAgent, say } from './askAgent';
 import { checkOut, refuseMissingFiles } from './checkOut';

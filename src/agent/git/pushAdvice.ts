@@ -8,7 +8,7 @@ import type { Agent } from '../apps/agent';
 import { readLastLines } from '../apps/logs';
 import type { AppRecord, State } from '../cluster/records';
 import { AgentError } from '../errors';
-import { defaultHost } from '../routing/routes';
+import { defaultHost } from '../router/routes';
 
 const hostsOf = (state: State, { name, settings }: AppRecord): string[] =>
   settings?.isPrivate === true

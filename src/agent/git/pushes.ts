@@ -12,7 +12,7 @@ import { addressOf } from '../https/schedule';
 import type { Stream } from '../stream';
 import { Settings, STREAMS } from '../../protocol';
 import { AppName } from '../../protocol/schemas';
-import { defaultHost } from '../routing/routes';
+import { defaultHost } from '../router/routes';
 import { checkPush } from './checkPush';
 import { CommitId, PushHistory } from './history';
 import { adviseOnRelease, withAdvice } from './pushAdvice';

@@ -3,7 +3,7 @@ import type { Peers } from '../cluster/peers';
 import { readState, type State } from '../cluster/records';
 import { AgentError } from '../errors';
 import type { Input } from '../../protocol';
-import { waitForRouters } from '../routing/waitForRouters';
+import { waitForRouters } from '../router/waitForRouters';
 import { findEndangered } from './schedule';
 import { storeAccount, storeOff } from './store';
 import { newAccountKey, register, thumbprintOf } from './uacme';

@@ -6,7 +6,7 @@ import { askPeer, type Peers } from '../cluster/peers';
 import { isUnderstood, readState } from '../cluster/records';
 import { patiently } from '../docker/api';
 import { messageOf } from '../errors';
-import { allHosts } from '../routing/routes';
+import { allHosts } from '../router/routes';
 import { readJson } from '../system/http';
 import { log, MINUTE, now, Queue, SECOND } from '../system/timing';
 import { checkPem, type OwnCertificates } from './ownCertificates';

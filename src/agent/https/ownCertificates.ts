@@ -1,8 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import type { ClusterView } from '../cluster/clusterView';
-import { certificateCheck } from '../routing/haproxyConfig';
-import type { ServedCertificate, Tls } from '../routing/routes';
+import { certificateCheck } from '../router/haproxyConfig';
+import type { ServedCertificate, Tls } from '../router/routes';
 import { readIfPresent, replaceFile, RUN_FOLDER, STATE_FOLDER } from '../system/files';
 import { runProgram } from '../system/program';
 import { Changes, log, SECOND } from '../system/timing';

@@ -1,6 +1,6 @@
 /** A self-signed certificate, with which a proxy can pass the authority's challenge on over HTTPS. No visitor is redirected to it. */
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import type { ServedCertificate } from '../routing/routes';
+import type { ServedCertificate } from '../router/routes';
 import { replaceFile, RUN_FOLDER } from '../system/files';
 import { mustRun } from '../system/program';
 

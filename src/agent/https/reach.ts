@@ -9,7 +9,7 @@ import { inNetworks } from '../../adapters/net/inNetworks';
 import { PRIVATE_NETWORKS } from '../../core/model/network';
 import type { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
 import { isLetsEncrypt } from '../../protocol/https';
-import { CHALLENGE_PATH } from '../routing/haproxyConfig';
+import { CHALLENGE_PATH } from '../router/haproxyConfig';
 import { SECOND } from '../system/timing';
 
 const ASK_MS = 6 * SECOND;

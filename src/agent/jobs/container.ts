@@ -1,7 +1,7 @@
 /** The container of one run. It does not depend on the agent's process, and it stays after its end, because it holds the log. */
 import { constants, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import * as v from 'valibot';
-import { JOB_HOURS } from '../../core/model/scheduledJobs';
+import { JOB_HOURS } from '../../core/model/jobs';
 import { withDatabase } from '../apps/databaseValues';
 import { withFolder } from '../apps/folderMount';
 import { createContainer } from '../apps/oneOff';

@@ -1,6 +1,6 @@
 /** Any node may start a job that is due, and then holds a lease on it. The leader records what no node has started or finished. */
 import type { Agent } from '../apps/agent';
-import { isChangingMembers } from '../cluster/membership';
+import { isChangingMembers } from '../nodes/membership';
 import { claimOnce } from '../cluster/once';
 import { isUnderstood, newId, readApp, readState, type State } from '../cluster/records';
 import { createRecord, update, upsert } from '../cluster/recordStore';

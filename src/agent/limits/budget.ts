@@ -1,6 +1,6 @@
 /** How much of a node the apps may use together. */
 import { existsSync } from 'node:fs';
-import { DATABASE_MEMORY } from '../../protocol/databaseServer';
+import { DATABASE_MEMORY } from '../../protocol/database/server';
 import { POSTGRES, readKernel, sumOf } from './groups';
 import type { Workload } from './workloads';
 

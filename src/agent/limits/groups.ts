@@ -1,6 +1,6 @@
 /** The kernel's control groups, in version 1 and 2. Their files are in memory, so they are read synchronously. */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { DATABASE_UNITS } from '../../protocol/databaseServer';
+import { DATABASE_UNITS } from '../../protocol/database/server';
 
 /** Holds the processes, one-off commands and builds of all apps. */
 export const APPS_SLICE = 'deisapps.slice';

@@ -1,7 +1,7 @@
 /** The command of deis-update.service. It runs beside the agent's service, so that a restart of that does not cut dpkg off. */
 import { existsSync } from 'node:fs';
 import { joinNames } from '../../core/model/format';
-import { DATABASE_SETTINGS, DATABASE_UNITS } from '../../protocol/databaseServer';
+import { DATABASE_SETTINGS, DATABASE_UNITS } from '../../protocol/database/server';
 import { OLD_TIME_ZONES } from '../../protocol/packages';
 import { REDIS_PACKAGE, REDIS_SETTINGS } from '../../protocol/redis';
 import { messageOf } from '../errors';

@@ -1,9 +1,9 @@
 import type { Duplex } from 'node:stream';
 import { hasAbility, required } from '../model/abilities';
 import type { AppDetails } from '../model/apps';
-import { addressOfHost } from '../model/certificates';
+import { addressOfHost } from '../model/https';
 import { ClusterError } from '../model/errors';
-import { nodesWithRouter } from '../model/routers';
+import { nodesWithRouter } from '../model/router';
 import { LOCAL_DOMAIN } from '../model/names';
 import { HTTP_PORT } from '../model/network';
 import type { OperatorParts } from '../operations/operatorParts';

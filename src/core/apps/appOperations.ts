@@ -12,9 +12,9 @@ import type { OperationContext } from '../model/requests';
 import { realTime } from '../watch/pollInterval';
 import { createAppAddresses, type AppAddresses } from './appAddresses';
 import { AppWatch } from './appWatch';
-import { createFolderOperations, type FolderOperations } from './folderOperations';
-import { createHttpsOperations, type HttpsOperations } from './httpsOperations';
-import type { JobResult } from '../model/scheduledJobs';
+import { createFolderOperations, type FolderOperations } from '../folders/folderOperations';
+import { createHttpsOperations, type HttpsOperations } from '../https/httpsOperations';
+import type { JobResult } from '../model/jobs';
 
 /** These errors are answers from the platform, so there is no need to look for an underlying cause. */
 const ANSWERS: readonly ErrorCode[] = ['notFound', 'loginRejected', 'invalidInput', 'locked'];

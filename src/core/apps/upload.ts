@@ -1,6 +1,6 @@
 import { Transform, type Readable } from 'node:stream';
 import type { DeployContext } from '../ports/apps';
-import type { PackedFolder } from '../ports/tools';
+import type { PackedFolder } from '../ports/programs';
 import type { NodeConnection } from '../ports/nodeConnection';
 
 const BYTES_PER_MB = 1024 * 1024;

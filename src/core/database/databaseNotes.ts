@@ -1,10 +1,10 @@
 import path from 'node:path';
 import * as v from 'valibot';
 import type { OperatorParts } from '../operations/operatorParts';
-import type { DataAtRisk, DatabaseSnapshot } from '../model/databases';
+import type { DataAtRisk, DatabaseSnapshot } from '../model/database';
 import { ignoring, messageOf } from '../model/errors';
 import { PROVIDER_NAMES, createsMachines, isBilled } from '../model/providers';
-import { ClusterFiles } from '../plan/clusterFiles';
+import { ClusterFiles } from '../steps/clusterFiles';
 import type { Run } from '../ports/step';
 
 const Note = v.object({ apps: v.array(v.string()), lastBackupAt: v.optional(v.number()) });

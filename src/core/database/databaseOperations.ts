@@ -9,12 +9,12 @@ import {
   type AppBeforeDatabase,
   type DataAtRisk,
   type DatabaseSnapshot,
-} from '../model/databases';
+} from '../model/database';
 import { ClusterError, ignoring, messageOf } from '../model/errors';
 import type { OperationContext } from '../model/requests';
 import { isBilled } from '../model/providers';
 import type { CommandOutput, CommandTerminal } from '../ports/apps';
-import type { Databases } from '../ports/databases';
+import type { Databases } from '../ports/database';
 import type { Disposable } from '../ports/host';
 import type { PlatformRun } from '../ports/platform';
 import { record } from '../ports/step';

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import type { Duplex } from 'node:stream';
-import type { UserTools } from '../ports/tools';
+import type { UserTools } from '../ports/programs';
 import { invalidInput, messageOf } from '../model/errors';
 
 export const TUNNEL_HOST = '127.0.0.1';

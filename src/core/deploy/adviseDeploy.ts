@@ -6,7 +6,7 @@ import type { ClusterSnapshot } from '../model/snapshot';
 import { parseLog } from '../parse/appLog';
 import type { DeploySource, Visit } from '../ports/apps';
 import type { PlatformRun } from '../ports/platform';
-import type { FolderReader } from '../ports/tools';
+import type { FolderReader } from '../ports/programs';
 import { parseProcfile } from './code/project';
 import { isGoodAnswer } from './deployNotes';
 import { findAdvice, type Advice } from './failureAdvice';

@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import path from 'node:path';
 import { invalidInput } from '../model/errors';
 import type { DeploySource } from '../ports/apps';
-import type { FolderReader } from '../ports/tools';
+import type { FolderReader } from '../ports/programs';
 import { flagValue, listOf, mountOf, parseDockerfile, unquoted, wordsOf, type Instruction } from './dockerfile';
 
 export interface NeededContext {

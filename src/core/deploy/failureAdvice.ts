@@ -1,5 +1,5 @@
 /** What to do about the cause of a failed deploy. The window, programs and git push get the same text. */
-import { DATABASE_VARIABLE } from '../model/databases';
+import { DATABASE_VARIABLE } from '../model/database';
 import { joinNames, MAX_NAMES } from '../model/format';
 import { REDIS_VARIABLE } from '../model/redis';
 import { findCauses, type Cause } from './failureCause';

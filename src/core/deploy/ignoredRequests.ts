@@ -1,6 +1,6 @@
 /** Finds what a folder asks of another host, or of a buildpack, and a deploy does not do. */
 import { joinNames } from '../model/format';
-import type { FolderReader } from '../ports/tools';
+import type { FolderReader } from '../ports/programs';
 import { readOtherHosts } from './code/otherHosts';
 import { parseProcfile } from './code/project';
 import type { Instruction } from './dockerfile';

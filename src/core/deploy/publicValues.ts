@@ -1,7 +1,7 @@
 /** The public values in a folder's .env files, which frameworks read for a production build. */
 import { ClusterError } from '../model/errors';
 import { parseEnvFile } from '../parse/envFile';
-import type { FolderReader } from '../ports/tools';
+import type { FolderReader } from '../ports/programs';
 import { isPublicName } from '../model/buildValues';
 
 type Values = Readonly<Record<string, string>>;

@@ -1,10 +1,10 @@
 import { ClusterError, isCancelledByDestroy } from '../model/errors';
 import { LOCAL_DOMAIN } from '../model/names';
 import { HTTP_PORT } from '../model/network';
-import { isKnownToRouter, TO_HTTPS } from '../model/routers';
+import { isKnownToRouter, TO_HTTPS } from '../model/router';
 import { onAnyNode } from '../ssh/nodes';
-import { waitFor } from '../plan/poll';
-import { Stopwatch } from '../plan/stopwatch';
+import { waitFor } from '../steps/poll';
+import { Stopwatch } from '../steps/stopwatch';
 import type { Visit } from '../ports/apps';
 import type { Run } from '../ports/step';
 import { isGoodAnswer, STEADY_ERROR_MS } from './deployNotes';

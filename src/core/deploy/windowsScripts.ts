@@ -2,7 +2,7 @@
 import path from 'node:path';
 import type { ClusterError } from '../model/errors';
 import { joinNames } from '../model/format';
-import type { FolderReader } from '../ports/tools';
+import type { FolderReader } from '../ports/programs';
 
 export interface WindowsScripts {
   readonly folder: string;

@@ -2,7 +2,7 @@ import { onAnyNode } from '../ssh/nodes';
 import type { PlatformApps } from '../ports/apps';
 import type { Run } from '../ports/step';
 import type { DnsChoice } from './dnsChoice';
-import { isWithin, type DomainRecord } from '../model/dnsRecords';
+import { isWithin, type DomainRecord } from '../model/dns';
 import { joinNames } from '../model/format';
 import { partOf } from '../ports/cloud';
 

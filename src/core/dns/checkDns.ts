@@ -3,7 +3,7 @@ import { holderOf, readReservedIp } from '../reservedIp/readReservedIp';
 import type { Remedy } from '../model/errors';
 import { HTTP_PORT } from '../model/network';
 import { describeMoving } from '../model/reservedIp';
-import { HEALTH_CHECK_PATH } from '../model/routers';
+import { HEALTH_CHECK_PATH } from '../model/router';
 import { hasOpenedPorts } from '../provision/firewall';
 import type { Journal } from '../model/journal';
 import type { PlatformRun } from '../ports/platform';

@@ -2,7 +2,7 @@ import type { OperatorParts } from '../operations/operatorParts';
 import { danglingRecordsOf } from '../provision/danglingRecords';
 import { changedRecordsOf, wasCreatedFor } from '../provision/ownRecords';
 import type { ClusterSpec } from '../model/cluster';
-import { describeMissingZone, freeDomain, isWithin } from '../model/dnsRecords';
+import { describeMissingZone, freeDomain, isWithin } from '../model/dns';
 import { ClusterError, invalidInput } from '../model/errors';
 import { HTTP_PORT } from '../model/network';
 import { type ProviderName, descriptorOf, isPublic, needsDns } from '../model/providers';

@@ -4,13 +4,13 @@ import { ensureSameAccount } from '../provision/account';
 import type { ClusterSnapshot } from '../model/snapshot';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { Journal } from '../model/journal';
-import { runPlan } from '../plan/runPlan';
+import { runPlan } from '../steps/runPlan';
 import type { Run } from '../ports/step';
 import type { Disposable } from '../ports/host';
 import { WatchedLoop } from '../watch/watchedLoop';
 import { dnsRecordsStep } from '../provision/dnsRecords/dnsSteps';
 import { selfMovingAddress } from '../model/reservedIp';
-import { isRouter, isStarted } from '../model/routers';
+import { isRouter, isStarted } from '../model/router';
 import { managedDomain } from '../provision/dnsRecords/syncRecords';
 
 /** Long enough for a router to restart. Both pauses are measured on the provider's clock. */

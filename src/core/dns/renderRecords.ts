@@ -1,4 +1,4 @@
-import { TTL_SECONDS, wantedRecords } from '../model/dnsRecords';
+import { TTL_SECONDS, wantedRecords } from '../model/dns';
 
 interface RecordsFacts {
   readonly clusterId: string;

@@ -1,9 +1,9 @@
 import type { AppSettings } from './appSettings';
-import type { AppIncident } from './incidents';
-import type { Certificate } from './certificates';
+import type { AppIncident } from './health';
+import type { Certificate } from './https';
 import type { ClusterSnapshot } from './snapshot';
-import type { SharedFolder } from './sharedFolders';
-import type { ScheduledJob } from './scheduledJobs';
+import type { SharedFolder } from './folders';
+import type { ScheduledJob } from './jobs';
 
 export interface App {
   /** The name, which is also the first part of its address. */

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { accessKeySchema } from './computers';
+import { accessKeySchema } from './access';
 import { nodeNames } from './names';
 import { PLATFORM_NAMES, type ClusterNode, type ClusterSpec } from './cluster';
 import type { StepSnapshot } from './snapshot';

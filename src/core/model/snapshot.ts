@@ -4,7 +4,7 @@ import type { AbilityFields } from './abilities';
 import type { BackupStatus } from './backups';
 import type { PlatformName } from './cluster';
 import type { Exposure } from './exposure';
-import type { DatabaseSnapshot } from './databases';
+import type { DatabaseSnapshot } from './database';
 import type { Process } from './processes';
 import type { ProductionStatus } from './production';
 import type { ProviderName } from './providers';

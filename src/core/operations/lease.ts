@@ -1,8 +1,8 @@
 import pLimit from 'p-limit';
 import { ClusterError, messageOf } from '../model/errors';
-import { untilDestroyed } from '../plan/untilDestroyed';
+import { untilDestroyed } from '../steps/untilDestroyed';
 import type { PlatformRun } from '../ports/platform';
-import type { RosterStore, RosterView } from '../ports/roster';
+import type { RosterStore, RosterView } from '../ports/access';
 import { record, type OpenJournal, type Run } from '../ports/step';
 import { readListedKeys } from './listedKeys';
 import { reconcile } from './reconcile';

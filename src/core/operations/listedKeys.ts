@@ -2,7 +2,7 @@ import { ignoring, messageOf } from '../model/errors';
 import type { Journal } from '../model/journal';
 import { createsMachines } from '../model/providers';
 import { parsePublicKey, type PublicKey } from '../model/publicKey';
-import type { RosterStore, RosterView } from '../ports/roster';
+import type { RosterStore, RosterView } from '../ports/access';
 import type { Run } from '../ports/step';
 import { computerNameOf } from '../ssh/keys/computerName';
 import { describeKey, readPrivateKey } from '../ssh/keys/privateKey';

@@ -1,5 +1,5 @@
 import { hasFinished } from './finishedSetup';
-import { isSameRecord } from '../model/dnsRecords';
+import { isSameRecord } from '../model/dns';
 import { type ClusterError, invalidInput } from '../model/errors';
 import type { Journal, JournalNode } from '../model/journal';
 import { machineWord } from '../model/providers';

@@ -6,14 +6,14 @@ import { ensureQuorum, explainFailure, outdatedRecords } from '../provision/expl
 import type { ClusterSpec } from '../model/cluster';
 import type { OperationContext } from '../model/requests';
 import type { ProviderName } from '../model/providers';
-import type { Activity } from '../plan/lock';
-import type { RunningOperations } from '../plan/runningOperations';
-import { runPlan } from '../plan/runPlan';
+import type { Activity } from '../steps/lock';
+import type { RunningOperations } from '../steps/runningOperations';
+import { runPlan } from '../steps/runPlan';
 import { stepsFor, type StepSettings, type OpenJournal, type Run, type Step } from '../ports/step';
 import type { Log, SecretStore } from '../ports/host';
 import type { Provider } from '../ports/provider';
 import type { Platform, PlatformRun } from '../ports/platform';
-import type { Work } from '../model/computers';
+import type { Work } from '../model/access';
 import { RosterSync } from './rosterSync';
 import { withLease } from './withLease';
 

@@ -1,12 +1,12 @@
 import type { ClusterStore } from './clusterStore';
-import type { DeployTools, UserTools } from '../ports/tools';
+import type { DeployTools, UserTools } from '../ports/programs';
 import type { OpenSshReader } from '../ssh/keys/privateKey';
 import type { OperationRunner } from './operationRunner';
 import type { Account } from '../model/cloud';
 import type { ClusterSpec } from '../model/cluster';
 import type { ClusterSnapshot } from '../model/snapshot';
 import type { ProviderName } from '../model/providers';
-import type { RunningOperations } from '../plan/runningOperations';
+import type { RunningOperations } from '../steps/runningOperations';
 import type { StepSettings } from '../ports/step';
 import type { Log, SecretStore } from '../ports/host';
 import type { Provider, SpeedApi } from '../ports/provider';

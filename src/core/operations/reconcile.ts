@@ -3,10 +3,10 @@ import { ClusterError, invalidInput } from '../model/errors';
 import type { Journal } from '../model/journal';
 import { createsMachines, isPublic } from '../model/providers';
 import type { PlatformRun } from '../ports/platform';
-import type { RosterStore, RosterView } from '../ports/roster';
+import type { RosterStore, RosterView } from '../ports/access';
 import type { Run } from '../ports/step';
 import { ensureSameAccount } from '../provision/account';
-import { isClaimed } from '../provision/ownServers/checkServers';
+import { isClaimed } from '../servers/checkServers';
 import { findMissingMachines, mergeRecords, namesOf, type Evidence } from './mergeRecords';
 import { checksumOf, parseRoster, rosterText, sharedFieldsOf, type SharedFields } from './sharedFields';
 

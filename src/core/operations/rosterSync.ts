@@ -1,8 +1,8 @@
 import { messageOf } from '../model/errors';
 import type { Journal } from '../model/journal';
-import type { RunningOperations } from '../plan/runningOperations';
+import type { RunningOperations } from '../steps/runningOperations';
 import type { PlatformRun } from '../ports/platform';
-import type { RosterView } from '../ports/roster';
+import type { RosterView } from '../ports/access';
 import { record } from '../ports/step';
 import type { ClusterStore } from './clusterStore';
 import { readListedKeys } from './listedKeys';

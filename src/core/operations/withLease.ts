@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { ClusterError, messageOf } from '../model/errors';
 import type { PlatformRun } from '../ports/platform';
-import type { RosterStore } from '../ports/roster';
+import type { RosterStore } from '../ports/access';
 import { record } from '../ports/step';
 import { ensureQuorum } from '../provision/explain';
 import { computerNameOf } from '../ssh/keys/computerName';

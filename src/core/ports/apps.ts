@@ -7,10 +7,10 @@ import type { Run } from './step';
 import type { AppSettings } from '../model/appSettings';
 import type { ValueUse } from '../model/buildValues';
 import type { OperationContext } from '../model/requests';
-import type { DeployTools } from './tools';
+import type { DeployTools } from './programs';
 import type { PublicKey } from '../model/publicKey';
 import type { Process } from '../model/processes';
-import type { JobResult } from '../model/scheduledJobs';
+import type { JobResult } from '../model/jobs';
 
 /** The apps of a cluster. Calls reject with `notFound` for an unknown app, and with `loginRejected` if a login is missing. */
 export interface PlatformApps {

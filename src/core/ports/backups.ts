@@ -1,6 +1,6 @@
 import type { Backup, Bucket, TestedDatabase } from '../model/backups';
 import type { ClusterRestores } from './clusterRestores';
-import type { Restores } from './restores';
+import type { Restores } from './restore';
 import type { Run } from './step';
 
 export interface StoredBackup {

@@ -14,7 +14,7 @@ import type {
   Size,
   SshKey,
 } from '../model/cloud';
-import type { DomainRecord, StoredRecord } from '../model/dnsRecords';
+import type { DomainRecord, StoredRecord } from '../model/dns';
 import { invalidInput } from '../model/errors';
 import type { EngineSettings } from './engine';
 import type { Clock } from './host';

@@ -1,5 +1,5 @@
 import type { Bucket } from '../model/backups';
-import type { ClusterBackup, FoundCluster } from '../model/clusterBackups';
+import type { ClusterBackup, FoundCluster } from '../model/restoreCluster';
 import type { Run } from './step';
 
 /** A backup of the apps. */

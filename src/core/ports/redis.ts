@@ -1,6 +1,6 @@
 import type { AddRedisChoices, RedisSettings, RedisSnapshot } from '../model/redis';
 import type { CommandOutput, CommandTerminal } from './apps';
-import type { Databases } from './databases';
+import type { Databases } from './database';
 import type { Run } from './step';
 
 /** A replicated Redis for each app. */

@@ -15,7 +15,7 @@ import { checkSpec } from './specRules';
 import { takeSurvey, type Survey } from './survey';
 import { evaluate, lacksToken } from './verdict';
 import type { ServerCheck } from '../ports/servers';
-import { checkServers } from '../provision/ownServers/checkServers';
+import { checkServers } from '../servers/checkServers';
 
 /** Local facts for the preflight. */
 export interface Known {

@@ -1,5 +1,5 @@
 import { once, setMaxListeners } from 'node:events';
-import type { DomainRecord } from '../model/dnsRecords';
+import type { DomainRecord } from '../model/dns';
 import { ClusterError } from '../model/errors';
 import type { Account, Image, Region, Size } from '../model/cloud';
 import type { ClusterSpec } from '../model/cluster';

@@ -2,7 +2,7 @@
 import type { DnsReport } from '../dns/checkDns';
 import { isAutomaticDomain, type DnsChoice } from '../dns/dnsChoice';
 import { findBackupTrouble } from '../model/backups';
-import type { AccessKey } from '../model/computers';
+import type { AccessKey } from '../model/access';
 import type { ProductionLine, ProductionStatus } from '../model/production';
 import { hasAccount } from '../model/providers';
 import type { ClusterSnapshot } from '../model/snapshot';

@@ -1,7 +1,7 @@
 import type { DnsOperations } from '../dns/dnsOperations';
-import type { DrillOperations } from '../faultTolerance/drill/drillOperations';
-import type { DrillReport } from '../faultTolerance/drill/drillReport';
-import type { AccessOperations } from '../lifecycle/access/access';
+import type { DrillOperations } from '../drill/drillOperations';
+import type { DrillReport } from '../drill/drillReport';
+import type { AccessOperations } from '../access/access';
 import { productionOf, type ProductionChange, type ProductionNotes } from '../model/production';
 import type { OperationContext } from '../model/requests';
 import type { ClusterSnapshot } from '../model/snapshot';

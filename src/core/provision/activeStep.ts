@@ -3,7 +3,7 @@ import type { ClusterSpec } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import { machineWord, billedNote } from '../model/providers';
 import { nodesInScope } from '../ssh/nodes';
-import { waitForNone, WHILE_BOOTING } from '../plan/poll';
+import { waitForNone, WHILE_BOOTING } from '../steps/poll';
 import type { Run, Step } from '../ports/step';
 import { findMachines } from './machines';
 import { noticeLostQuorum } from './noticeLostQuorum';

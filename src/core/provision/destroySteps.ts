@@ -5,7 +5,7 @@ import { joinNames } from '../model/format';
 import { machineWord, isBilled, vendorWord } from '../model/providers';
 import { clusterSecrets } from '../model/secretKeys';
 import { formatHourly } from '../model/cost';
-import { waitFor } from '../plan/poll';
+import { waitFor } from '../steps/poll';
 import { partOf } from '../ports/cloud';
 import { unverified, type Run, type Step } from '../ports/step';
 import { ensureSameAccount } from './account';

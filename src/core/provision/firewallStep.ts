@@ -2,7 +2,7 @@ import type { Firewall, FirewallRule } from '../model/cloud';
 import { ClusterError } from '../model/errors';
 import type { Journal } from '../model/journal';
 import { listPorts } from '../model/network';
-import { tryAgain } from '../plan/tryAgain';
+import { tryAgain } from '../steps/tryAgain';
 import { partOf } from '../ports/cloud';
 import type { Run, Step } from '../ports/step';
 import { effect } from './account';

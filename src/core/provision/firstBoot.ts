@@ -3,7 +3,7 @@ import { billedNote } from '../model/providers';
 import { runCommand, succeeds } from '../ssh/command';
 import { nodesInScope, withNode } from '../ssh/nodes';
 import { systemctl } from '../ssh/systemctl';
-import { waitFor, WHILE_BOOTING } from '../plan/poll';
+import { waitFor, WHILE_BOOTING } from '../steps/poll';
 import type { NodeConnection } from '../ports/nodeConnection';
 import type { Run } from '../ports/step';
 import { noticeLostQuorum } from './noticeLostQuorum';

@@ -1,6 +1,6 @@
 import { ClusterError } from '../model/errors';
 import { excerpt } from '../parse/reply';
-import { tryAgain } from '../plan/tryAgain';
+import { tryAgain } from '../steps/tryAgain';
 import type { Step } from '../ports/step';
 
 const MAX_LINE = 80;

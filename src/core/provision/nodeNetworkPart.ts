@@ -1,7 +1,7 @@
 import { clusterTag } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import { joinNames } from '../model/format';
-import type { Part } from '../ports/maintenance';
+import type { Part } from '../ports/nodes';
 
 /** Nodes on this computer follow the network settings of the user's Docker, which may have changed since they were created. */
 export const nodeNetworkPart: Part = {

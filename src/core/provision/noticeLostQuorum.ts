@@ -1,5 +1,5 @@
 import type { Run } from '../ports/step';
-import { Stopwatch } from '../plan/stopwatch';
+import { Stopwatch } from '../steps/stopwatch';
 import { ensureQuorum } from './explain';
 
 /** Looking at all members at each poll would be slow while a node is down. */

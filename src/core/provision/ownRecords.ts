@@ -2,7 +2,7 @@ import type { JournalRecord } from '../model/journal';
 import type { Run, Step } from '../ports/step';
 import { ensureSameAccount } from './account';
 import type { Deletions } from './deletions';
-import { isSameRecord, type StoredRecord } from '../model/dnsRecords';
+import { isSameRecord, type StoredRecord } from '../model/dns';
 import { partOf } from '../ports/cloud';
 
 /** A record that exists in the account. */

@@ -1,5 +1,5 @@
 import { unverified, type Run, type Step } from '../ports/step';
-import { Stopwatch } from '../plan/stopwatch';
+import { Stopwatch } from '../steps/stopwatch';
 import { SSH_PORT } from '../model/network';
 import { probePorts, waitUntilClosed } from '../ssh/portProbe';
 import { findFirewall, opensPorts } from './firewall';

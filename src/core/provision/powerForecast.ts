@@ -3,7 +3,7 @@ import { ClusterError } from '../model/errors';
 import { describeTolerance, quorumSize, remainingTolerance } from '../model/quorum';
 import type { PowerOffForecast } from '../model/requests';
 import type { MemberStatus } from './memberStatus';
-import type { DatabaseSnapshot } from '../model/databases';
+import type { DatabaseSnapshot } from '../model/database';
 
 /**
  * The quorum after this node is powered off. All configured members count, dead ones too; proxies don't. Members

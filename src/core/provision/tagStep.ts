@@ -2,7 +2,7 @@ import type { Machine } from '../model/cloud';
 import { clusterTag } from '../model/cluster';
 import { ClusterError } from '../model/errors';
 import { vendorWord } from '../model/providers';
-import { tryAgain } from '../plan/tryAgain';
+import { tryAgain } from '../steps/tryAgain';
 import { partOf } from '../ports/cloud';
 import type { Run, Step } from '../ports/step';
 import { effect } from './account';

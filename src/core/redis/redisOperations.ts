@@ -1,4 +1,4 @@
-import { AppNotes } from '../apps/appNotes';
+import { AppNotes } from '../operations/appNotes';
 import { refuse } from '../model/appRules';
 import { ClusterError, ignoring } from '../model/errors';
 import { joinNames } from '../model/format';

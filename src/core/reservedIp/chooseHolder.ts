@@ -2,7 +2,7 @@ import { readMachines } from '../provision/readMachines';
 import type { JournalNode } from '../model/journal';
 import { HTTP_PORT } from '../model/network';
 import { quorumSize } from '../model/quorum';
-import { JOINED_PATH } from '../model/routers';
+import { JOINED_PATH } from '../model/router';
 import { withNode } from '../ssh/nodes';
 import { partOf } from '../ports/cloud';
 import type { NodeConnection } from '../ports/nodeConnection';

@@ -1,9 +1,9 @@
 import { effect } from '../provision/account';
 import type { ReservedIp } from '../model/cloud';
 import { ClusterError } from '../model/errors';
-import { readExactTime } from '../plan/readExactTime';
-import { Stopwatch } from '../plan/stopwatch';
-import { tryAgain } from '../plan/tryAgain';
+import { readExactTime } from '../steps/readExactTime';
+import { Stopwatch } from '../steps/stopwatch';
+import { tryAgain } from '../steps/tryAgain';
 import { partOf } from '../ports/cloud';
 import type { Run } from '../ports/step';
 import { askForFitness, chooseHolder, FITNESS, isLostToMajority, type Candidate } from './chooseHolder';

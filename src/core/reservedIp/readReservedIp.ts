@@ -1,7 +1,7 @@
 import type { ReservedIp } from '../model/cloud';
 import type { JournalNode } from '../model/journal';
-import { tryAgain } from '../plan/tryAgain';
-import { waitForValue } from '../plan/poll';
+import { tryAgain } from '../steps/tryAgain';
+import { waitForValue } from '../steps/poll';
 import { partOf } from '../ports/cloud';
 import type { Run } from '../ports/step';
 

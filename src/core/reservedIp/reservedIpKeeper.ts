@@ -2,7 +2,7 @@ import { moveIfLost } from './moveReservedIp';
 import { readReservedIp } from './readReservedIp';
 import { instanceIds, readMachines } from '../provision/readMachines';
 import { ClusterError, isCancelled } from '../model/errors';
-import { nodesWithRouter } from '../model/routers';
+import { nodesWithRouter } from '../model/router';
 import type { ClusterSnapshot } from '../model/snapshot';
 import { startsOnDemand } from '../model/providers';
 import type { Disposable } from '../ports/host';

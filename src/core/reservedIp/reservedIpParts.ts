@@ -6,8 +6,8 @@ import { ClusterError } from '../model/errors';
 import { wildcardDomain } from '../model/names';
 import { machineWord } from '../model/providers';
 import { readDomain } from '../ssh/readDomain';
-import type { Findings, Part } from '../ports/maintenance';
-import type { Settings } from '../ports/platformAdmin';
+import type { Findings, Part } from '../ports/nodes';
+import type { Settings } from '../ports/admin';
 import type { Run } from '../ports/step';
 
 const missing = (what: string): Findings => ({ missing: [what], left: [] });

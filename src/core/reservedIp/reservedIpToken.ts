@@ -8,7 +8,7 @@ import { tokenSecret } from '../model/secretKeys';
 import type { ClusterSnapshot } from '../model/snapshot';
 import { vendorWord, tokenRulesOf } from '../model/providers';
 import { clusterName } from '../model/names';
-import type { ReservedIpMover, MoverState } from '../ports/maintenance';
+import type { ReservedIpMover, MoverState } from '../ports/nodes';
 import { type Cloud, partOf } from '../ports/cloud';
 import type { PlatformRun } from '../ports/platform';
 import { unverified, type Run, type Step } from '../ports/step';

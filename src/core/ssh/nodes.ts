@@ -3,9 +3,9 @@ import type { Journal, JournalNode } from '../model/journal';
 import { missingSecret, privateKeySecret } from '../model/secretKeys';
 import type { NodeConnection, NodeEndpoint } from '../ports/nodeConnection';
 import type { SecretStore } from '../ports/host';
-import { isTransient } from '../plan/retry';
+import { isTransient } from '../steps/retry';
 import type { Run } from '../ports/step';
-import { tryAgain } from '../plan/tryAgain';
+import { tryAgain } from '../steps/tryAgain';
 
 /** Waiting longer for a connection would delay the work on the other nodes. */
 const CONNECT_MS = 15_000;

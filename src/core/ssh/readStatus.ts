@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
 import { connect as startTls } from 'node:tls';
 import { HTTP_PORT, HTTPS_PORT } from '../model/network';
-import { TO_HTTPS } from '../model/routers';
+import { TO_HTTPS } from '../model/router';
 import type { Clock } from '../ports/host';
 import type { Dialer } from '../ports/nodeConnection';
 

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
-import { ClusterFiles } from '../plan/clusterFiles';
+import { ClusterFiles } from '../steps/clusterFiles';
 import type { Log } from '../ports/host';
-import type { UnitWatch } from '../ports/unitWatch';
+import type { UnitWatch } from '../ports/units';
 import { cachedObservation, type Observation } from './observation';
 
 const VERSION = 2;

@@ -2,7 +2,7 @@ import { hasWholeSwap, type ClusterNode } from '../model/cluster';
 import { ClusterError, isCancelled } from '../model/errors';
 import { memberOf } from '../model/quorum';
 import type { NodeConnection } from '../ports/nodeConnection';
-import type { Look, UnitsSeen } from '../ports/unitWatch';
+import type { Look, UnitsSeen } from '../ports/units';
 import { isHung, logFailure, tryToRead, withDeadline, type Check } from './check';
 import { createFirstAnswer, type FirstAnswer } from './firstAnswer';
 import { currentStatus, withNode, without, type NodeSeen, type Observation, type VoteSeen } from './observation';

@@ -19,7 +19,7 @@ import { markNamesakes } from './namesakes';
 import { NOTHING_SEEN, type MachineSeen, type Observation } from './observation';
 import type { TrackedCluster } from './tracked';
 import { countDown, countQuorum, evaluate, type Quorum } from './verdict';
-import { limitByCopies } from '../model/databases';
+import { limitByCopies } from '../model/database';
 import { findOverload } from './overload';
 
 /** Builds the snapshot of a cluster from its journal and the observed state. A pure function. */

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import type { UnitsSeen } from '../ports/unitWatch';
+import type { UnitsSeen } from '../ports/units';
 import type { Role } from '../ports/platformTraits';
 import type { CpuCounters } from '../parse/proc';
 

@@ -4,7 +4,7 @@ import type { FirewallTrouble } from './describeFirewall';
 import type { Observation } from './observation';
 import type { TrackedCluster } from './tracked';
 import { isLongWithoutQuorum } from './seenVotes';
-import { findDatabaseTrouble, limitByCopies, type DatabaseSnapshot } from '../model/databases';
+import { findDatabaseTrouble, limitByCopies, type DatabaseSnapshot } from '../model/database';
 import { machineWord } from '../model/providers';
 
 export interface Quorum {

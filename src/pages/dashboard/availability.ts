@@ -1,4 +1,4 @@
-import { evaluatePeriods, formatShare, type Outage, type Period } from '../../core/faultTolerance/history/availability';
+import { evaluatePeriods, formatShare, type Outage, type Period } from '../../core/dashboard/availability';
 import { age, count } from '../../ui/words';
 import type { TargetHistory } from '../../ui/dashboard/data';
 import { element, shape } from '../shared/dom';

@@ -1,4 +1,4 @@
-import { addSlowToRecover } from '../../core/plan/retry';
+import { addSlowToRecover } from '../../core/steps/retry';
 import type { Platform } from '../../core/ports/platform';
 import { users } from './admin/users';
 import { deisApps } from './apps/deisApps';
@@ -7,8 +7,8 @@ import { correctDeisctl } from './bases/deisctl/correctDeisctl';
 import { createClients, type Clients } from './clients/clients';
 import { deployer } from './deploy/deployer';
 import { drillSupport } from './drill/drillSupport';
-import { membership } from './members/membership';
-import { recovery } from './members/recoverSteps';
+import { membership } from './nodes/membership';
+import { recovery } from './nodes/recoverSteps';
 import { UNIT_NAMES } from './model/platformUnits';
 import { DEIS_PORTS } from './model/ports';
 import { deisPlanning } from './preflight/planning';

@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto';
 import * as v from 'valibot';
 import type { MachineActionType } from '../../core/model/cloud';
 import { ClusterError } from '../../core/model/errors';
-import { LOCAL_VOLUME } from '../../core/model/sharedFolders';
+import { LOCAL_VOLUME } from '../../core/model/folders';
 import { addressesOf, LOOPBACK, MAX_NODES, publishedPorts } from './addresses';
 import { asJson, ignoring, parseLine, type Docker } from './docker';
 import { checkEngine } from './engine';

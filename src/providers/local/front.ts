@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { BUFFER_SIZE, COUNTERS, MOST_CONNECTIONS, shareRules } from '../../adapters/net/haproxyLimits';
 import { ClusterError } from '../../core/model/errors';
 import { HTTP_PORT } from '../../core/model/network';
-import { JOINED_PATH } from '../../core/model/routers';
+import { JOINED_PATH } from '../../core/model/router';
 import { appPortOf, blockOf, gitPortOf, LOOPBACK, MAX_NODES } from './addresses';
 import { ignoring, type Docker } from './docker';
 import { label, nameOf, withLabel } from './labels';

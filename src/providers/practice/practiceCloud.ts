@@ -3,7 +3,7 @@ import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import type { ProcessFacts } from '../../../practice/src/protocol';
 import { ClusterError } from '../../core/model/errors';
-import { acquireLock } from '../../core/plan/lock';
+import { acquireLock } from '../../core/steps/lock';
 import type { Disposable, SecretStore } from '../../core/ports/host';
 import { attach, type Attached, type OpenPractice } from './attach';
 import { launch } from './launch';

@@ -1,5 +1,5 @@
 import { ignoring } from '../../core/model/errors';
-import { JournalFolder } from '../../core/plan/journalFile';
+import { JournalFolder } from '../../core/steps/journalFile';
 import type { FitServer } from '../../core/ports/servers';
 
 export interface KnownServer extends FitServer {

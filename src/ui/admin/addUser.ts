@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { parseEmail, parseNewPassword, parseUsername } from '../../core/model/credentials';
-import type { Invitation, UserRequest } from '../../core/ports/platformAdmin';
+import type { Invitation, UserRequest } from '../../core/ports/admin';
 import type { Arguments } from '../arguments';
 import type { Command } from '../calls/services';
 import { showInfo } from '../dialogs';

@@ -1,5 +1,5 @@
 import { parsePassword, parseUsername } from '../../core/model/credentials';
-import type { Login } from '../../core/ports/platformAdmin';
+import type { Login } from '../../core/ports/admin';
 import type { Command } from '../calls/services';
 import { askFor, runSteps } from '../wizard';
 import { tell } from '../dialogs';

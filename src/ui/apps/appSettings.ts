@@ -3,11 +3,11 @@ import { DEFAULT_SETTINGS, SETTING_LIMITS, type AppSettings } from '../../core/m
 import { invalidInput } from '../../core/model/errors';
 import type { Arguments } from '../arguments';
 import type { Command } from '../calls/services';
-import { describeAppSettings } from '../describeAppSettings';
+import { describeAppSettings } from './describeAppSettings';
 import { choose, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { appTarget } from '../target';
-import { findApp, offerDeploy, type FoundApp } from './findApp';
+import { findApp, offerDeploy, type FoundApp } from '../calls/findApp';
 import { SETTING_QUESTIONS, type SettingsOfApp } from './settingQuestions';
 
 /** A user changes one setting at a time. A program changes any number, and gets all settings back. */

@@ -2,17 +2,17 @@ import type { Command } from '../calls/services';
 import { appSettings } from './appSettings';
 import { createApp } from './create';
 import { destroyApp } from './destroy';
-import { addDomain, removeDomain } from './domains';
-import { disableHttps, enableHttps, showCertificates } from './https';
+import { addDomain, removeDomain } from '../router/domains';
+import { disableHttps, enableHttps, showCertificates } from '../https/commands';
 import { openApp } from './open';
 import { rollBack } from './rollBack';
 import { runInApp } from './runInApp';
 import { scaleApp } from './scale';
-import { runJob } from './scheduledJobs';
+import { runJob } from '../jobs/commands';
 import { setConfig } from './setConfig';
 import { showLogs } from './showLogs';
 import { stopReleaseCommand } from './stopReleaseCommand';
-import { trustProxy } from './trustProxy';
+import { trustProxy } from '../router/trustProxy';
 
 export const appCommands: Readonly<Record<string, Command>> = {
   'deis.app.create': createApp,

@@ -10,9 +10,9 @@ import type { Services } from '../calls/services';
 import { showInfo } from '../dialogs';
 import { withProgress } from '../progress';
 import { appTarget, type Call, type Target } from '../target';
-import { findApp, type FoundApp } from './findApp';
+import { findApp, type FoundApp } from '../calls/findApp';
 import { lastDeploys } from './lastDeploys';
-import { isInside } from './localFiles';
+import { isInside } from '../localFiles';
 
 const MAX_BYTES = 1024 * 1024;
 const MAX_NAMED = 60;

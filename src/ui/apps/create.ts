@@ -4,7 +4,7 @@ import type { Command } from '../calls/services';
 import { withProgress } from '../progress';
 import { appTarget } from '../target';
 import { askForAppName } from './askForAppName';
-import { findPlatform, offerDeploy } from './findApp';
+import { findPlatform, offerDeploy } from '../calls/findApp';
 
 /** Creates an app without a release. Resolves with its name for a program. */
 export const createApp: Command = async (services, call) => {

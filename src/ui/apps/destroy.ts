@@ -3,8 +3,8 @@ import type { Command } from '../calls/services';
 import { confirmByTyping } from '../confirmLoss';
 import { tell } from '../dialogs';
 import { withProgress } from '../progress';
-import { describeFilesOfApp } from './appFolder';
-import { findApp } from './findApp';
+import { describeFilesOfApp } from '../folders/appFolder';
+import { findApp } from '../calls/findApp';
 
 export const destroyApp: Command = async (services, call) => {
   if (call.by === 'program') call.args.allow('cluster', 'app', 'confirmed').confirmed('Destroying an app');

@@ -12,7 +12,7 @@ import { showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { Target } from '../target';
 import { findBrowserAddress, hasAddress } from './browserAddress';
-import { findApp, type FoundApp } from './findApp';
+import { findApp, type FoundApp } from '../calls/findApp';
 
 const CONNECT_MS = 5_000;
 

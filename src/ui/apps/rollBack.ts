@@ -4,7 +4,7 @@ import type { Command } from '../calls/services';
 import { choose, confirm, showInfo, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { age } from '../words';
-import { findApp } from './findApp';
+import { findApp } from '../calls/findApp';
 
 /** Releases an earlier version of the app again, with its configuration. */
 export const rollBack: Command = async (services, call) => {

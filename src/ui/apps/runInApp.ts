@@ -4,8 +4,8 @@ import type { Command } from '../calls/services';
 import { showInputBox } from '../dialogs';
 import { withProgress } from '../progress';
 import { openClusterTerminal } from '../terminals/clusterTerminal';
-import { AppCommandTerminal } from './commandTerminal';
-import { findApp } from './findApp';
+import { AppCommandTerminal } from '../terminals/commandTerminal';
+import { findApp } from '../calls/findApp';
 
 /** Runs a command in a new container of the app: in a terminal for a user. Resolves with exit code and output for a program. */
 export const runInApp: Command = async (services, call) => {

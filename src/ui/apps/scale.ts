@@ -6,7 +6,7 @@ import { choose, showInputBox, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { appTarget, type Target } from '../target';
 import { list } from '../words';
-import { describeProcesses, describeStructure, findApp, offerDeploy, type FoundApp } from './findApp';
+import { describeProcesses, describeStructure, findApp, offerDeploy, type FoundApp } from '../calls/findApp';
 
 /** Changes the number of processes of one type, or of several for a program. */
 export const scaleApp: Command = async (services, call) => {

@@ -9,8 +9,8 @@ import type { Call } from '../target';
 import { count, list } from '../words';
 import { askForConfigLines, askForValue } from './configInput';
 import { confirmEnvFile } from './confirmEnvFile';
-import { findApp, type FoundApp } from './findApp';
-import { pathOf } from './localFiles';
+import { findApp, type FoundApp } from '../calls/findApp';
+import { pathOf } from '../localFiles';
 
 type Values = Readonly<Record<string, string | null>>;
 

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { Command } from '../calls/services';
 import { openClusterTerminal } from '../terminals/clusterTerminal';
-import { findApp } from './findApp';
+import { findApp } from '../calls/findApp';
 import { LOG_LINES, LogTerminal } from './logTerminal';
 
 /** Follows the log in a terminal. A program gets the last lines. */

@@ -1,7 +1,7 @@
 import type { Command } from '../calls/services';
 import { confirm, tell } from '../dialogs';
 import { withProgress } from '../progress';
-import { findApp } from './findApp';
+import { findApp } from '../calls/findApp';
 
 export const stopReleaseCommand: Command = async (services, call) => {
   if (call.by === 'program') call.args.confirmed('Stopping a release command');

@@ -1,16 +1,12 @@
-import {
-  findClosestToLimit,
-  REMOVE_APP_IMAGES,
-  type ClosestNode,
-} from '../../core/faultTolerance/history/closestToLimit';
-import { findPeriods, type Period } from '../../core/faultTolerance/history/availability';
-import type { Sample } from '../../core/faultTolerance/history/sample';
+import { findClosestToLimit, REMOVE_APP_IMAGES, type ClosestNode } from '../../core/dashboard/closestToLimit';
+import { findPeriods, type Period } from '../../core/dashboard/availability';
+import type { Sample } from '../../core/dashboard/sample';
 import { formatCostSoFar, formatPrice } from '../../core/model/cost';
 import { capitalize } from '../../core/model/format';
 import { type ClusterSnapshot, harmfulOverload } from '../../core/model/snapshot';
 import { canResize } from '../needs';
 import { CLUSTER_STATES, NODE_STATES, isStale, lastSeen } from '../words';
-import { routerName } from '../../core/model/routers';
+import { routerName } from '../../core/model/router';
 import {
   isBilled,
   hasControlPanel,

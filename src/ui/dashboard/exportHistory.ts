@@ -1,7 +1,7 @@
 import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { toCsv } from '../../core/faultTolerance/history/csv';
+import { toCsv } from '../../core/dashboard/csv';
 import type { Command } from '../calls/services';
 import { showInfo } from '../dialogs';
 import { saveText } from '../saveText';

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { nodesOf } from '../../core/faultTolerance/history/sampler';
-import type { Sample } from '../../core/faultTolerance/history/sample';
+import { nodesOf } from '../../core/dashboard/sampler';
+import type { Sample } from '../../core/dashboard/sample';
 import type { Disposable } from '../../core/ports/host';
 import type { Services } from '../calls/services';
 import { ClusterPanel, ClusterPanels } from '../calls/clusterPanels';

@@ -1,11 +1,11 @@
 import * as vscode from 'vscode';
 import type { DatabasePlan } from '../../core/database/databaseOperations';
 import { appOfDatabase, furtherNameOf, furtherNamesProblem, variableOf } from '../../core/model/databaseNames';
-import { DATABASE_VARIABLE, type AppBeforeDatabase } from '../../core/model/databases';
+import { DATABASE_VARIABLE, type AppBeforeDatabase } from '../../core/model/database';
 import { invalidInput } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import { isBilled } from '../../core/model/providers';
-import { findApp, type FoundApp } from '../apps/findApp';
+import { findApp, type FoundApp } from '../calls/findApp';
 import type { Arguments } from '../arguments';
 import type { Command, Services } from '../calls/services';
 import { choose, confirm, showInfo, showInputBox } from '../dialogs';

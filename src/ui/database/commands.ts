@@ -1,16 +1,16 @@
 import * as vscode from 'vscode';
 import { appOfDatabase, furtherNameOf, variableOf } from '../../core/model/databaseNames';
-import { describeDataAtRisk, URL_SCHEMES, type UrlScheme } from '../../core/model/databases';
+import { describeDataAtRisk, URL_SCHEMES, type UrlScheme } from '../../core/model/database';
 import { invalidInput } from '../../core/model/errors';
-import { AppCommandTerminal } from '../apps/commandTerminal';
-import type { FoundApp } from '../apps/findApp';
+import { AppCommandTerminal } from '../terminals/commandTerminal';
+import type { FoundApp } from '../calls/findApp';
 import type { Command } from '../calls/services';
 import { confirmByTyping } from '../confirmLoss';
 import { choose, showInfo, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { openClusterTerminal } from '../terminals/clusterTerminal';
 import { addDatabase } from './addDatabase';
-import { findDatabase } from './findDatabase';
+import { findDatabase } from '../calls/findDatabase';
 
 /** A program passes `sql`, and gets the exit code and the output instead of a terminal. */
 const openPsql: Command = async (services, call) => {

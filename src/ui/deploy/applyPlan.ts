@@ -8,7 +8,7 @@ import { confirm } from '../dialogs';
 import { addPlannedFolder } from '../folders/addFolder';
 import { withProgress } from '../progress';
 import type { Agreed } from './askForPlan';
-import type { FoundApp } from '../apps/findApp';
+import type { FoundApp } from '../calls/findApp';
 
 export interface AppSource {
   readonly app: string;

@@ -3,7 +3,7 @@ import type * as vscode from 'vscode';
 import { valueId, type Edit, type Line } from '../../core/deploy/plan/plan';
 import { processCountProblem, type AppRules } from '../../core/model/appRules';
 import { healthCheckProblem } from '../../core/model/appSettings';
-import { folderPathProblem } from '../../core/model/sharedFolders';
+import { folderPathProblem } from '../../core/model/folders';
 import { choose, showInputBox } from '../dialogs';
 
 type Change = readonly [id: string, edit: Edit];

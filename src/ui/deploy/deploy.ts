@@ -16,7 +16,7 @@ import { offerFix } from './offerFix';
 import { findCluster, offerCluster } from './deployCluster';
 import { askForLogin, askForSource } from './deployQuestions';
 import { offeringBuildValues } from './deploySettings';
-import { saveEditors } from '../apps/localFiles';
+import { saveEditors } from '../localFiles';
 import { planDeploy, type DeployPlan } from './planDeploy';
 import { stripColours } from '../../core/parse/lines';
 import type { OperationContext } from '../../core/model/requests';

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import type { Services } from '../calls/services';
 import { choose } from '../dialogs';
-import { saveEditors } from '../apps/localFiles';
+import { saveEditors } from '../localFiles';
 
 interface Answer {
   /** The folder that was offered. */

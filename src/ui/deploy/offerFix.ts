@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { Advice, Fix } from '../../core/deploy/failureAdvice';
 import { splitCommand } from '../../core/model/appSettings';
-import type { FoundApp } from '../apps/findApp';
+import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
 import { showError, showInputBox } from '../dialogs';
 import { withProgress } from '../progress';

@@ -10,7 +10,7 @@ import { samplePath } from './deployArguments';
 import { chooseCluster, offerCluster } from './deployCluster';
 import { askForApp, askForSource, nameOf } from './deployQuestions';
 import { findLastDeploy, type LastDeploy } from '../apps/lastDeploys';
-import { saveEditors } from '../apps/localFiles';
+import { saveEditors } from '../localFiles';
 import { offerDockerfile } from './offerDockerfile';
 import { planFolder, readFolder, type Deployment } from './planFolder';
 import { askForWay, wayOf, type Way } from './ways';

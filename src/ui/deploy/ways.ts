@@ -8,7 +8,7 @@ import { choose } from '../dialogs';
 import { samplePath } from './deployArguments';
 import { lastDeploys, type LastDeploy } from '../apps/lastDeploys';
 import { recallPlan } from './planMemory';
-import { pathOf } from '../apps/localFiles';
+import { pathOf } from '../localFiles';
 
 /** `bare`: the folder has no Dockerfile yet. */
 export interface FolderWay {

@@ -1,7 +1,7 @@
 import os from 'node:os';
 import * as vscode from 'vscode';
-import type { DrillReport } from '../../core/faultTolerance/drill/drillReport';
-import type { DrillPlan, DrillRequest } from '../../core/faultTolerance/drill/prepareDrill';
+import type { DrillReport } from '../../core/drill/drillReport';
+import type { DrillPlan, DrillRequest } from '../../core/drill/prepareDrill';
 import { ClusterError, invalidInput, isCancelled } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { unitWords } from '../../core/model/units';

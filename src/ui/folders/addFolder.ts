@@ -1,13 +1,13 @@
 import { invalidInput } from '../../core/model/errors';
 import { isOnComputer } from '../../core/model/providers';
-import { folderPathProblem, type SharedFolder } from '../../core/model/sharedFolders';
+import { folderPathProblem, type SharedFolder } from '../../core/model/folders';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { AddedFolder, FolderRequest } from '../../core/ports/sharedFolders';
-import { readApp } from '../apps/appFolder';
-import { findApp, type FoundApp } from '../apps/findApp';
+import type { AddedFolder, FolderRequest } from '../../core/ports/folders';
+import { readApp } from './appFolder';
+import { findApp, type FoundApp } from '../calls/findApp';
 import type { Arguments } from '../arguments';
 import type { Command } from '../calls/services';
-import { askForKey } from '../database/askForBucket';
+import { askForKey } from '../backups/askForBucket';
 import { choose, confirm, showInfo, showInputBox, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 

@@ -1,13 +1,13 @@
 import { homedir } from 'node:os';
 import * as vscode from 'vscode';
-import type { CopyRequest } from '../../core/apps/copyFiles';
+import type { CopyRequest } from '../../core/folders/copyFiles';
 import { refuse } from '../../core/model/appRules';
 import { invalidInput } from '../../core/model/errors';
 import { formatSize, joinNames } from '../../core/model/format';
-import { fileNameProblem, type SharedFolder } from '../../core/model/sharedFolders';
-import { readApp } from '../apps/appFolder';
-import { findApp, type FoundApp } from '../apps/findApp';
-import { pathOf } from '../apps/localFiles';
+import { fileNameProblem, type SharedFolder } from '../../core/model/folders';
+import { readApp } from './appFolder';
+import { findApp, type FoundApp } from '../calls/findApp';
+import { pathOf } from '../localFiles';
 import type { Command, Services } from '../calls/services';
 import { choose, confirm, showInfo, showWarning, tell } from '../dialogs';
 import { withProgress } from '../progress';

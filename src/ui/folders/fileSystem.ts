@@ -1,11 +1,11 @@
 /** Shows shared folders in the Explorer, at `deis-folder://CLUSTER/APP/PATH`. */
 import { Readable } from 'node:stream';
 import * as vscode from 'vscode';
-import type { FolderOperations } from '../../core/apps/folderOperations';
+import type { FolderOperations } from '../../core/folders/folderOperations';
 import { ClusterError } from '../../core/model/errors';
 import { formatSize } from '../../core/model/format';
-import type { FolderEntry } from '../../core/model/sharedFolders';
-import type { FileChange, FileOfApp } from '../../core/ports/sharedFolders';
+import type { FolderEntry } from '../../core/model/folders';
+import type { FileChange, FileOfApp } from '../../core/ports/folders';
 import type { LazyOperator } from '../lazyOperator';
 
 export const FOLDER_SCHEME = 'deis-folder';

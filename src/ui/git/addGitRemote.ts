@@ -1,7 +1,7 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
-import type { AddedRemote, RemotePlan, RemoteRequest } from '../../core/apps/git/gitOperations';
-import { DEFAULT_REMOTE, remoteNameProblem } from '../../core/apps/git/remoteName';
+import type { AddedRemote, RemotePlan, RemoteRequest } from '../../core/git/gitOperations';
+import { DEFAULT_REMOTE, remoteNameProblem } from '../../core/git/remoteName';
 import { suggestAppName } from '../../core/model/appRules';
 import { invalidInput, isCancelled, messageOf } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';

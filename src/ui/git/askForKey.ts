@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { parsePublicKey, type PublicKey } from '../../core/model/publicKey';
 import { invalidInput, messageOf } from '../../core/model/errors';
 import type { Operator } from '../../core/operator';
-import type { OwnKey } from '../../core/ports/tools';
+import type { OwnKey } from '../../core/ports/programs';
 import type { Arguments } from '../arguments';
 import { choose, showInputBox } from '../dialogs';
 import { withProgress } from '../progress';

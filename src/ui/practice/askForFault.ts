@@ -5,7 +5,7 @@ import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { hasMachine } from '../calls/nodes';
 import { choose, showWarning } from '../dialogs';
 import { count, list } from '../words';
-import { API_LIE_TEXTS } from '../faults/faultWords';
+import { API_LIE_TEXTS } from './faultWords';
 
 /** An item of the first question. The next questions depend on its kind. */
 interface KindItem extends vscode.QuickPickItem {

@@ -2,11 +2,11 @@ import { describeTolerance } from '../../core/model/quorum';
 import { type ClusterSnapshot, type NodeSnapshot, harmfulOverload } from '../../core/model/snapshot';
 import { canSplitNetwork, isSimulated, providerTitle } from '../../core/model/providers';
 import type { Speed } from '../../core/ports/provider';
-import type { Line } from '../../core/faultTolerance/quorum/lines';
-import type { QuorumRecord } from '../../core/faultTolerance/quorum/quorumFiles';
-import { runningUnits } from '../../core/faultTolerance/quorum/scene';
-import { countVotes, findSides, hasQuorum, isSplit, isVoting, reach } from '../../core/faultTolerance/quorum/sides';
-import { describeSlowdown } from '../speedWords';
+import type { Line } from '../../core/quorum/lines';
+import type { QuorumRecord } from '../../core/quorum/quorumFiles';
+import { runningUnits } from '../../core/quorum/scene';
+import { countVotes, findSides, hasQuorum, isSplit, isVoting, reach } from '../../core/quorum/sides';
+import { describeSlowdown } from '../practice/speedWords';
 import { describeIdleNode, describeNoMember, describeState, NO_MEMBER, NODE_STATES, isStale, lastSeen } from '../words';
 import type { LineData, MemberData, QuorumData, UnitData } from './pageData';
 

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { canPowerOn, canSplitNetwork } from '../../core/model/providers';
-import { isAlone } from '../../core/faultTolerance/quorum/sides';
+import { isAlone } from '../../core/quorum/sides';
 import { isPoweredOn } from '../calls/nodes';
 import type { Services } from '../calls/services';
 import { choose, showInfo } from '../dialogs';

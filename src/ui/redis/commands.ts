@@ -9,8 +9,8 @@ import {
   type RedisSnapshot,
 } from '../../core/model/redis';
 import { failureTolerance } from '../../core/model/quorum';
-import { AppCommandTerminal } from '../apps/commandTerminal';
-import { findApp, type FoundApp } from '../apps/findApp';
+import { AppCommandTerminal } from '../terminals/commandTerminal';
+import { findApp, type FoundApp } from '../calls/findApp';
 import type { Arguments } from '../arguments';
 import type { Command, Services } from '../calls/services';
 import { confirmByTyping } from '../confirmLoss';

@@ -4,7 +4,7 @@ import type { ServerLogin } from '../../core/model/serverLogin';
 import { formatServerList, parseServerList, type NamedServer } from '../../core/model/serverNames';
 import type { Operator } from '../../core/operator';
 import type { ConfiguredHost } from '../../core/ports/servers';
-import type { Purpose } from '../../core/provision/ownServers/serverOperations';
+import type { Purpose } from '../../core/servers/serverOperations';
 import { confirm } from '../dialogs';
 import { ask, pick, pickMany, type Choice, type Outcome, type StepInfo } from '../wizard';
 import { logInForUser } from './logInForUser';

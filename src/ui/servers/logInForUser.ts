@@ -4,7 +4,7 @@ import type { ServerLogin } from '../../core/model/serverLogin';
 import type { NamedServer } from '../../core/model/serverNames';
 import type { Operator } from '../../core/operator';
 import type { LoginAnswers, UnknownHostKey } from '../../core/ports/servers';
-import type { Purpose } from '../../core/provision/ownServers/serverOperations';
+import type { Purpose } from '../../core/servers/serverOperations';
 import { confirm, showInputBox, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { count } from '../words';

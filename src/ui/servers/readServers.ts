@@ -3,7 +3,7 @@ import type { ServerLogin } from '../../core/model/serverLogin';
 import { parseServerName, type NamedServer } from '../../core/model/serverNames';
 import type { Operator } from '../../core/operator';
 import type { LoginAnswers } from '../../core/ports/servers';
-import type { Purpose } from '../../core/provision/ownServers/serverOperations';
+import type { Purpose } from '../../core/servers/serverOperations';
 import { Arguments } from '../arguments';
 import { withProgress } from '../progress';
 

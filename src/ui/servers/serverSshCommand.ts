@@ -3,7 +3,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { hasCode, invalidInput } from '../../core/model/errors';
 import type { ServerLogin, SshHop } from '../../core/model/serverLogin';
-import { commandLine, slashed } from '../sshCommand';
+import { commandLine, slashed } from '../terminals/sshCommand';
 
 const HEADER = '# Written by Copy SSH Command of Deis: Cheap Cluster.';
 

@@ -3,11 +3,11 @@ import { realpath } from 'node:fs/promises';
 import * as vscode from 'vscode';
 import { describeBadAnswer } from '../../core/deploy/deployNotes';
 import type { Deployed } from '../../core/deploy/deployOperations';
-import { hideValues } from '../../core/apps/hideValues';
+import { hideValues } from '../../core/tools/hideValues';
 import type { describeForProgram, Note } from '../../core/deploy/plan/plan';
 import { invalidInput, isCancelled, messageOf } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
-import { isInside } from '../apps/localFiles';
+import { isInside } from '../localFiles';
 import {
   asData,
   clustersOf,

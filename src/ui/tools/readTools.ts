@@ -3,7 +3,7 @@ import { isCancelled, messageOf } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { formatLogLine, parseLog } from '../../core/parse/appLog';
-import { describeStructure, type FoundApp } from '../apps/findApp';
+import { describeStructure, type FoundApp } from '../calls/findApp';
 import {
   asData,
   clustersOf,

@@ -1,14 +1,14 @@
 /** What all tools share: the cluster and the app of a call, and the only way in which an app's output gets into a result. */
 import { randomBytes } from 'node:crypto';
 import type { Advice } from '../../core/deploy/failureAdvice';
-import { hideValues, type NamedValue } from '../../core/apps/hideValues';
+import { hideValues, type NamedValue } from '../../core/tools/hideValues';
 import { hasAbility } from '../../core/model/abilities';
 import { refuse } from '../../core/model/appRules';
 import { ClusterError, invalidInput, isCancelled, lastLinesOf, messageOf } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
-import type { FoundApp } from '../apps/findApp';
+import type { FoundApp } from '../calls/findApp';
 import type { Arguments } from '../arguments';
 import { breakLinks } from '../breakLinks';
 

@@ -5,10 +5,10 @@ import type { LazyOperator } from '../lazyOperator';
 import { Target } from '../target';
 import { count, shortHourly } from '../words';
 import { clusterRow } from './clusterRow';
-import { faultsRow } from './faultRows';
-import { UNKNOWN_CLUSTER_ICON } from './icons';
-import { Row } from './row';
-import { tooltip } from './tooltip';
+import { faultsRow } from '../practice/faultRows';
+import { UNKNOWN_CLUSTER_ICON } from '../rows/icons';
+import { Row } from '../rows/row';
+import { tooltip } from '../rows/tooltip';
 import { machineWord } from '../../core/model/providers';
 
 /** The parent of the view's top rows. `notes` has the progress of each cluster's running step. */

@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import type { DnsReport } from '../../core/dns/checkDns';
 import type { DnsChoice } from '../../core/dns/dnsChoice';
 import { hasAbility } from '../../core/model/abilities';
-import type { SecuritySeen } from '../../core/platformAdmin/securityWatch';
+import type { SecuritySeen } from '../../core/admin/securityWatch';
 import { describeServices } from '../../core/model/exposure';
 import { wildcardDomain } from '../../core/model/names';
 import { describeMoving } from '../../core/model/reservedIp';
@@ -13,10 +13,10 @@ import type { Operator } from '../../core/operator';
 import { platformWords } from '../platformWords';
 import { Target } from '../target';
 import { age, count, list } from '../words';
-import { accessKeysRows } from './accessKeyRows';
-import { gitKeysRows } from './gitKeyRows';
-import { FACT_ICON, groupIcon, PROBLEM_ICON, STEP_ICONS } from './icons';
-import { Row } from './row';
+import { accessKeysRows } from '../access/accessKeyRows';
+import { gitKeysRows } from '../git/gitKeyRows';
+import { FACT_ICON, groupIcon, PROBLEM_ICON, STEP_ICONS } from '../rows/icons';
+import { Row } from '../rows/row';
 
 /** One thing that protects the cluster, as last observed. */
 interface Fact {

@@ -1,6 +1,6 @@
 /** pgbench on the primary's node against the database, a plain PostgreSQL with the same standbys, and one without any. */
 import assert from 'node:assert/strict';
-import { DATABASE_FOLDER, POSTGRES_PROGRAMS } from '../../../src/protocol/databaseServer';
+import { DATABASE_FOLDER, POSTGRES_PROGRAMS } from '../../../src/protocol/database/server';
 import { waitForFullTolerance } from '../../cluster/rig/database';
 import { eventually } from '../../cluster/rig/eventually';
 import type { OpenCluster } from '../../cluster/rig/window';

@@ -1,7 +1,7 @@
 /** Backups with Debian's PostgreSQL, restic and Swift. drills/backups.test.ts does the same on clusters. */
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
-import { Repository } from '../../../src/agent/database/backups/repository';
+import { Repository } from '../../../src/agent/backups/repository';
 import { runSql } from '../../../src/agent/database/sql';
 import { KEPT_BACKUPS } from '../../../src/core/model/backups';
 import { startS3Server } from '../rig/s3Server';

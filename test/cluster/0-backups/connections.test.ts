@@ -7,8 +7,8 @@ import { createRoleScript, dropRoleScript } from '../../../src/agent/database/ap
 import { chooseLogin, sparePasswordOf, spareRoleOf } from '../../../src/agent/apps/spareLogin';
 import { runSql, SOCKET_ENV } from '../../../src/agent/database/sql';
 import { runProgram } from '../../../src/agent/system/program';
-import { databaseNameOf } from '../../../src/protocol/appDatabases';
-import { APPS_ROLE, POSTGRES_PROGRAMS } from '../../../src/protocol/databaseServer';
+import { databaseNameOf } from '../../../src/protocol/database/apps';
+import { APPS_ROLE, POSTGRES_PROGRAMS } from '../../../src/protocol/database/server';
 import { eventually } from '../rig/eventually';
 import { mountBackupPrograms } from '../rig/s3Server';
 import { DEADLINE, startPostgres, stopPostgres } from './lab';

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
 import { describe, it } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { restore } from '../../../src/agent/database/restores/restore';
+import { restore } from '../../../src/agent/restore/database/restore';
 import { addDatabase, dump, query, restoreFrom } from './lab';
 import { CONTENT, content, custom, former, plain, root, sessionAppears, shop, sideDatabases } from './shop';
 

@@ -4,9 +4,9 @@ import { syncBuiltinESMExports } from 'node:module';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import type { Login } from '../../../src/agent/database/dumps/load';
-import { restore } from '../../../src/agent/database/restores/restore';
+import { restore } from '../../../src/agent/restore/database/restore';
 import { runSql, SUPERUSER_ENV } from '../../../src/agent/database/sql';
-import { DATABASE_PORTS, POSTGRES_PROGRAMS, POSTGRES_SOCKETS } from '../../../src/protocol/databaseServer';
+import { DATABASE_PORTS, POSTGRES_PROGRAMS, POSTGRES_SOCKETS } from '../../../src/protocol/database/server';
 import { mustRun, outputOf } from '../../../src/agent/system/program';
 
 /** After a failure, restic would retry for a long time. */

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import { databaseRecordName } from '../../../src/agent/cluster/records';
-import { downloadBackup, dumpDatabase } from '../../../src/agent/database/backups/backupStreams';
-import { CACHE, limitCache } from '../../../src/agent/database/backups/cache';
-import { Repository } from '../../../src/agent/database/backups/repository';
-import { backUpNow, backUpWhenDue, setUpBackups } from '../../../src/agent/database/backups/schedule';
+import { downloadBackup, dumpDatabase } from '../../../src/agent/backups/backupStreams';
+import { CACHE, limitCache } from '../../../src/agent/backups/cache';
+import { Repository } from '../../../src/agent/backups/repository';
+import { backUpNow, backUpWhenDue, setUpBackups } from '../../../src/agent/backups/schedule';
 import { runSql } from '../../../src/agent/database/sql';
 import { removeFromDocker } from '../../../src/agent/docker/api';
 import { mustRun, runProgram } from '../../../src/agent/system/program';

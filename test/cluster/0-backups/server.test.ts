@@ -8,7 +8,7 @@ import { renewLostSlot } from '../../../src/agent/database/server/slots';
 import { runSql, SOCKET_ENV } from '../../../src/agent/database/sql';
 import { MB } from '../../../src/agent/limits/budget';
 import { runProgram } from '../../../src/agent/system/program';
-import { APPS_ROLE, POSTGRES_PROGRAMS } from '../../../src/protocol/databaseServer';
+import { APPS_ROLE, POSTGRES_PROGRAMS } from '../../../src/protocol/database/server';
 import { eventually } from '../rig/eventually';
 import { mountBackupPrograms } from '../rig/s3Server';
 import { addDatabase, DEADLINE, startPostgres, stopPostgres } from './lab';

@@ -5,7 +5,7 @@ import { PassThrough } from 'node:stream';
 import { after } from 'node:test';
 import { runSql, SOCKET_ENV } from '../../../src/agent/database/sql';
 import { runProgram } from '../../../src/agent/system/program';
-import { POSTGRES_PROGRAMS } from '../../../src/protocol/databaseServer';
+import { POSTGRES_PROGRAMS } from '../../../src/protocol/database/server';
 import { eventually } from '../rig/eventually';
 import { mountBackupPrograms } from '../rig/s3Server';
 import { addDatabase, DEADLINE, dump, query, startPostgres, stopPostgres } from './lab';

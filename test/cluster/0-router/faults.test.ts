@@ -6,7 +6,7 @@ import type { Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { describe, it, type TestContext } from 'node:test';
 import { PORTS } from '../../../src/protocol';
-import { HAPROXY_CONFIG } from '../../../src/agent/routing/haproxyConfig';
+import { HAPROXY_CONFIG } from '../../../src/agent/router/haproxyConfig';
 import { routerAnswers } from '../../../src/agent/upkeep/turn';
 import { APPS_CONFIG } from '../../../src/providers/local/front';
 import { repeatedly, routeOf, soon, startProcesses, startRouter, tlsFor, type Process, type TestRouter } from './lab';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { INTRODUCTION_MS } from '../../../src/agent/routing/handover';
-import type { Route } from '../../../src/agent/routing/routes';
+import { INTRODUCTION_MS } from '../../../src/agent/router/handover';
+import type { Route } from '../../../src/agent/router/routes';
 import { repeatedly, routeOf, soon, startProcesses, startRouter, type Process, type TestRouter } from './lab';
 
 /** Its page names its script. Other paths get a page with `otherStatus`. */

@@ -4,9 +4,9 @@ import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { connect } from 'node:net';
 import { describe, it } from 'node:test';
 import { createGunzip, gunzipSync } from 'node:zlib';
-import { CHALLENGE_PATH } from '../../../src/agent/routing/haproxyConfig';
+import { CHALLENGE_PATH } from '../../../src/agent/router/haproxyConfig';
 import { readStatus } from '../../../src/core/ssh/readStatus';
-import { INTERNAL_ROUTER } from '../../../src/protocol/internalRouter';
+import { INTERNAL_ROUTER } from '../../../src/protocol/router';
 import { INTERNET } from '../rig/stage';
 import { repeatedly, routeOf, soon, startProcesses, startRouter, tlsFor } from './lab';
 

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import type { Message } from '../../../src/agent/cluster/alertsRecord';
-import type { UpdateResult } from '../../../src/core/maintenance/updateOperations';
+import type { UpdateResult } from '../../../src/core/upkeep/updateOperations';
 import type { Operator } from '../../../src/core/operator';
 import { startReceiver } from '../../webhookReceiver';
 import { underRequests } from '../1-setup/underRequests';

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { it } from 'node:test';
 import { LABEL } from '../../../src/agent/docker/containers';
 import { APPS_SLICE } from '../../../src/agent/limits/groups';
-import { DAEMON_JSON } from '../../../src/agent/node/nodeFiles';
+import { DAEMON_JSON } from '../../../src/agent/setup/nodeFiles';
 import { AGENT_PATH, UNITS, VERSION } from '../../../src/protocol';
 import { runCommand } from '../../../src/core/ssh/command';
 import type { NodeConnection } from '../../../src/core/ports/nodeConnection';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, it } from 'node:test';
-import { HAPROXY_CONFIG } from '../../../src/agent/routing/haproxyConfig';
-import { nodesWithRouter } from '../../../src/core/model/routers';
+import { HAPROXY_CONFIG } from '../../../src/agent/router/haproxyConfig';
+import { nodesWithRouter } from '../../../src/core/model/router';
 import type { ClusterSnapshot, NodeSnapshot } from '../../../src/core/model/snapshot';
 import { healthOfProcess } from '../../../src/core/model/units';
 import { describeQuorum } from '../../../src/ui/quorum/describeQuorum';

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { createRequire } from 'node:module';
 import { it } from 'node:test';
-import { DATABASE_PORTS, DATABASE_PROXY } from '../../../src/protocol/databaseServer';
+import { DATABASE_PORTS, DATABASE_PROXY } from '../../../src/protocol/database/server';
 import { clusterTag } from '../../../src/core/model/cluster';
-import { connectionsOfApp } from '../../../src/core/model/databases';
+import { connectionsOfApp } from '../../../src/core/model/database';
 import { leavesReleaseCommand } from '../../../src/core/model/errors';
 import { visit } from '../2-apps/apps';
 import { deployWritten, fixturePath } from '../2-apps/written';

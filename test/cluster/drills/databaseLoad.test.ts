@@ -7,7 +7,7 @@ import {
   DATABASE_PORTS,
   POSTGRES_PROGRAMS,
   POSTGRES_SOCKETS,
-} from '../../../src/protocol/databaseServer';
+} from '../../../src/protocol/database/server';
 import { begin } from '../../faults/cluster/breakage';
 import { databaseCluster, deletingData, sqlOn, waitForDatabase, withholdLog } from '../rig/database';
 import { eventually } from '../rig/eventually';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { DATABASE_FOLDER, DATABASE_PORTS, DATABASE_PROXY } from '../../../src/protocol/databaseServer';
+import { DATABASE_FOLDER, DATABASE_PORTS, DATABASE_PROXY } from '../../../src/protocol/database/server';
 import { begin } from '../../faults/cluster/breakage';
 import { startReceiver } from '../../webhookReceiver';
 import { deploy, folderOf } from '../2-apps/apps';

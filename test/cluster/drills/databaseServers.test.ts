@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { DATABASE_FOLDER, DATABASE_PORTS, DATABASE_PROXY } from '../../../src/protocol/databaseServer';
+import { DATABASE_FOLDER, DATABASE_PORTS, DATABASE_PROXY } from '../../../src/protocol/database/server';
 import { deletingData, askAgent, setUpDatabaseServer, sqlOn, waitForDatabase } from '../rig/database';
 import { eventually } from '../rig/eventually';
 import { findOpen, listenOn, startServer, testLogins } from '../rig/servers';

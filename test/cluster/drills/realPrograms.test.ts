@@ -6,7 +6,7 @@ import { request, type IncomingMessage } from 'node:http';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { it } from 'node:test';
-import { POSTGRES_PROGRAMS } from '../../../src/protocol/databaseServer';
+import { POSTGRES_PROGRAMS } from '../../../src/protocol/database/server';
 import { run } from '../../base/program';
 import { deploy } from '../2-apps/apps';
 import { databaseCluster } from '../rig/database';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync } from 'node:fs';
 import { it } from 'node:test';
-import { SCRATCH_FOLDER } from '../../../src/agent/database/backups/scratchServer';
+import { SCRATCH_FOLDER } from '../../../src/agent/backups/scratchServer';
 import { backupPassphraseSecret } from '../../../src/core/model/secretKeys';
 import { databaseCluster, sqlOn, waitForDatabase } from '../rig/database';
 import { eventually } from '../rig/eventually';

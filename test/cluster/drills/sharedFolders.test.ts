@@ -5,8 +5,8 @@ import { Readable } from 'node:stream';
 import { it, type TestContext } from 'node:test';
 import { listObjects } from '../../../src/agent/folders/bucket';
 import { clusterTag } from '../../../src/core/model/cluster';
-import { LOCAL_VOLUME } from '../../../src/core/model/sharedFolders';
-import type { FolderRequest } from '../../../src/core/ports/sharedFolders';
+import { LOCAL_VOLUME } from '../../../src/core/model/folders';
+import type { FolderRequest } from '../../../src/core/ports/folders';
 import { begin } from '../../faults/cluster/breakage';
 import { deploy, folderOf, siteOf } from '../2-apps/apps';
 import {

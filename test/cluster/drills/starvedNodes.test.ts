@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { nodesOf } from '../../../src/core/faultTolerance/history/sampler';
+import { nodesOf } from '../../../src/core/dashboard/sampler';
 import { clusterTag } from '../../../src/core/model/cluster';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import { healthOf } from '../../../src/core/model/units';

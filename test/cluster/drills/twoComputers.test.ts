@@ -5,7 +5,7 @@ import { it } from 'node:test';
 import { createClock } from '../../../src/adapters/net/clock';
 import type { OperationContext } from '../../../src/core/model/requests';
 import { tokenSecret } from '../../../src/core/model/secretKeys';
-import { JournalFolder } from '../../../src/core/plan/journalFile';
+import { JournalFolder } from '../../../src/core/steps/journalFile';
 import { createCloudApi } from '../../../src/providers/digitalocean/cloudApi';
 import { buildRelease, LAST_RELEASE, needsRelease } from '../0-upgrade/builds';
 import { assertFormed, namesOf } from '../1-setup/formed';

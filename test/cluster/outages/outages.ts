@@ -1,7 +1,7 @@
 /** The three outages. Each begins and ends with five healthy nodes, so each can run alone. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { DATABASE_FOLDER } from '../../../src/protocol/databaseServer';
+import { DATABASE_FOLDER } from '../../../src/protocol/database/server';
 import type { Container } from '../../../src/providers/local/containers';
 import type { Outage } from '../observers/observer';
 import { waitForDatabase } from '../rig/database';

@@ -5,7 +5,7 @@ import {
   POSTGRES_PROGRAMS,
   POSTGRES_SOCKETS,
   type DatabaseStatus,
-} from '../../../src/protocol/databaseServer';
+} from '../../../src/protocol/database/server';
 import type { CallName, Input, Result } from '../../../src/protocol';
 import { callAgent } from '../../../src/platforms/swarm/client';
 import { eventually } from './eventually';

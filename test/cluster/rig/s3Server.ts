@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import type { Bucket } from '../../../src/core/model/backups';
-import type { FolderBucket } from '../../../src/core/model/sharedFolders';
+import type { FolderBucket } from '../../../src/core/model/folders';
 import { run } from '../../base/program';
 import { INTERNET, stage } from './stage';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { APPS_ROLE, DATABASE_PROXY } from '../../../src/protocol/databaseServer';
+import { APPS_ROLE, DATABASE_PROXY } from '../../../src/protocol/database/server';
 import { findRivals, longestPause, type Commit } from '../../faults/cluster/commits';
 import { sqlOn, waitForDatabase } from './database';
 import { eventually } from './eventually';

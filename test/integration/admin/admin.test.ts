@@ -4,7 +4,7 @@ import { request, type IncomingMessage } from 'node:http';
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import type { SecuritySeen } from '../../../src/core/platformAdmin/securityWatch';
+import type { SecuritySeen } from '../../../src/core/admin/securityWatch';
 import { ClusterError, type ErrorCode } from '../../../src/core/model/errors';
 import type { Journal } from '../../../src/core/model/journal';
 import { adminSecret } from '../../../src/core/model/secretKeys';

@@ -8,7 +8,7 @@ import * as v from 'valibot';
 import { tokenSecret } from '../../../src/core/model/secretKeys';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import type { Operator } from '../../../src/core/operator';
-import type { SecuritySeen } from '../../../src/core/platformAdmin/securityWatch';
+import type { SecuritySeen } from '../../../src/core/admin/securityWatch';
 import { MAX_WAIT_MS, startPractice, TOKEN } from '../../../practice/test/integration/support';
 import { Computer, context, output } from '../core/window';
 import { SUITE_LIMIT } from '../../suiteLimit';

@@ -8,7 +8,7 @@ import { BUILDER } from '../../../src/platforms/deis/model/platformUnits';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import type { Operator } from '../../../src/core/operator';
 import type { ShellChannel } from '../../../src/core/ports/nodeConnection';
-import { saveHostKeys, saveKey, sshCommand } from '../../../src/ui/sshCommand';
+import { saveHostKeys, saveKey, sshCommand } from '../../../src/ui/terminals/sshCommand';
 import { SMALL } from '../faults/world';
 import { fileSecrets, openReadyClusterOn } from '../readyCluster';
 import { Computer, context } from './window';

@@ -9,7 +9,7 @@ import { createControllerApi } from '../../../src/platforms/deis/clients/control
 import { createEtcdApi } from '../../../src/platforms/deis/clients/etcdClient';
 import { readAdminAccount } from '../../../src/platforms/deis/apps/adminAccount';
 import { ClusterError } from '../../../src/core/model/errors';
-import { REMOVE_APP_IMAGES } from '../../../src/core/faultTolerance/history/closestToLimit';
+import { REMOVE_APP_IMAGES } from '../../../src/core/dashboard/closestToLimit';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import { tokenSecret } from '../../../src/core/model/secretKeys';
 import { listAt, at } from '../../../practice/test/integration/support';

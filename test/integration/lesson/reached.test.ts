@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import type { LessonStep } from '../../../src/core/faultTolerance/lesson/reachedSteps';
+import type { LessonStep } from '../../../src/core/lesson/reachedSteps';
 import type { Operator } from '../../../src/core/operator';
 import { SUITE_LIMIT } from '../../suiteLimit';
 import { context } from '../core/window';

@@ -5,7 +5,7 @@ import { after, before, describe, it } from 'node:test';
 import type { ClusterSnapshot, NodeSnapshot } from '../../../src/core/model/snapshot';
 import { formatDuration } from '../../../src/core/model/format';
 import type { Disposable } from '../../../src/core/ports/host';
-import type { Line } from '../../../src/core/faultTolerance/quorum/lines';
+import type { Line } from '../../../src/core/quorum/lines';
 import { tokenSecret } from '../../../src/core/model/secretKeys';
 import { at, listAt } from '../../../practice/test/integration/support';
 import { SUITE_LIMIT } from '../../suiteLimit';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { isBackupDue } from '../../../src/agent/database/backups/schedule';
-import { isTestDue } from '../../../src/agent/database/backups/testSchedule';
+import { isBackupDue } from '../../../src/agent/backups/schedule';
+import { isTestDue } from '../../../src/agent/backups/testSchedule';
 import { adviseOnService, parseBucketUrl, type RestoreTest } from '../../../src/core/model/backups';
 
 const [MINUTE, DAY] = [60_000, 86_400_000];

@@ -6,7 +6,7 @@ import { gzipSync } from 'node:zlib';
 import { Adapter } from '../../../src/agent/database/dumps/adaptSql';
 import { readSql } from '../../../src/agent/database/dumps/dumpFile';
 import { splitSql } from '../../../src/agent/database/dumps/splitSql';
-import { isBackupDue } from '../../../src/agent/database/backups/schedule';
+import { isBackupDue } from '../../../src/agent/backups/schedule';
 import { parseBucketUrl } from '../../../src/core/model/backups';
 
 function adapt(file: string | Buffer, chunkBytes = 65_536, adapter = new Adapter()): Promise<string> {

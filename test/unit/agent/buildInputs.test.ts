@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { planBuildInputs, type AppValues } from '../../../src/agent/images/buildInputs';
-import { adviseOnSyntax, withoutSyntaxDownload } from '../../../src/agent/images/dockerfile';
+import { planBuildInputs, type AppValues } from '../../../src/agent/deploy/buildInputs';
+import { adviseOnSyntax, withoutSyntaxDownload } from '../../../src/agent/deploy/dockerfile';
 
 const plan = (steps: string, values: Partial<AppValues>) =>
   planBuildInputs(`FROM a\n${steps}`, { config: {}, listed: [], fromFiles: {}, ...values });

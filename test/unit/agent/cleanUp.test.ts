@@ -6,7 +6,7 @@ import { createRecord } from '../../../src/agent/cluster/recordStore';
 import { removeOldRuns } from '../../../src/agent/jobs/container';
 import { newRecord } from '../../../src/agent/jobs/decisions';
 import { LABEL } from '../../../src/agent/docker/containers';
-import { imageName } from '../../../src/agent/images/registry';
+import { imageName } from '../../../src/agent/deploy/registry';
 import { FakeCluster } from './fakes/fakeCluster';
 
 const lockShop = (cluster: FakeCluster) =>

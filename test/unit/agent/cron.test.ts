@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { abandon, begin, findWaiting, finish, newRecord, renew, settle } from '../../../src/agent/jobs/decisions';
 import type { CronRecord } from '../../../src/protocol/jobs';
-import { stateOfJob } from '../../../src/core/model/scheduledJobs';
+import { stateOfJob } from '../../../src/core/model/jobs';
 import { findViolations } from '../../faults/cluster/jobRuns';
 import { createRandom } from '../../faults/random.mjs';
 import type { Agent } from '../../../src/agent/apps/agent';

@@ -23,7 +23,7 @@ import {
   databaseUrlOf,
   groupByApp,
   ungroup,
-} from '../../../src/protocol/appDatabases';
+} from '../../../src/protocol/database/apps';
 import { AppName } from '../../../src/protocol/schemas';
 import { BUILD, FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
 

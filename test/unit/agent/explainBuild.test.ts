@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { explainBuild, findFailedLine } from '../../../src/protocol/explainBuild';
+import { explainBuild, findFailedLine } from '../../../src/protocol/deploy/explainBuild';
 
 it('A failed build names its line of the Dockerfile, unless it ran out of memory', () => {
   const lines = ['Dockerfile:3', '   3 | >>> RUN make', 'ERROR: exit code: 2'];

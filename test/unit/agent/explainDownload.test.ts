@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { explainDownload, isImageDownload } from '../../../src/agent/images/explainDownload';
+import { explainDownload, isImageDownload } from '../../../src/agent/deploy/explainDownload';
 
 const AT_FROM = 'failed to solve: node:20: failed to resolve source metadata for docker.io/library/node:20: ';
 

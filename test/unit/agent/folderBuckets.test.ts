@@ -4,7 +4,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { describe, it, type TestContext } from 'node:test';
 import { createAppRecord, readApp, readState, updateApp, type AppRecord } from '../../../src/agent/cluster/records';
 import { createRecord } from '../../../src/agent/cluster/recordStore';
-import { describeCluster } from '../../../src/agent/database/backups/saveApps';
+import { describeCluster } from '../../../src/agent/backups/saveApps';
 import { addFolder } from '../../../src/agent/folders/changeFolder';
 import { changeFile, listFiles, writeFile } from '../../../src/agent/folders/files';
 import { FolderKeeper } from '../../../src/agent/folders/keepFolders';

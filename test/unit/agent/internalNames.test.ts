@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, describe, it } from 'node:test';
-import { addNames } from '../../../src/agent/routing/internalNames';
-import { routedSettings } from '../../../src/agent/routing/routes';
+import { addNames } from '../../../src/agent/router/internalNames';
+import { routedSettings } from '../../../src/agent/router/routes';
 import { DEFAULT_SETTINGS } from '../../../src/core/model/appSettings';
 
 describe('Internal names', () => {

@@ -3,8 +3,8 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { describe, it } from 'node:test';
-import { namesDockerResolver, relayNames } from '../../../src/agent/node/nameRelay';
-import { DAEMON_JSON, nodeFiles } from '../../../src/agent/node/nodeFiles';
+import { namesDockerResolver, relayNames } from '../../../src/agent/setup/nameRelay';
+import { DAEMON_JSON, nodeFiles } from '../../../src/agent/setup/nodeFiles';
 import { freePort } from '../../freePort';
 
 const host = '127.0.0.1';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { createClusterRecord, readState, type State } from '../../../src/agent/cluster/records';
-import { changeProduction, describeProduction } from '../../../src/agent/daemon/production';
+import { changeProduction, describeProduction } from '../../../src/agent/production/production';
 import type { App } from '../../../src/protocol';
 import { FakeCluster } from './fakes/fakeCluster';
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { parseProcfile } from '../../../src/agent/images/procfile';
+import { parseProcfile } from '../../../src/agent/deploy/procfile';
 import { changeConfig, describeBuild, withCommands, withRelease } from '../../../src/agent/apps/releases';
 import { serviceSpec } from '../../../src/agent/apps/serviceSpec';
 import type { AppRecord } from '../../../src/agent/cluster/records';
 import type { Image } from '../../../src/agent/docker/images';
-import { lastExposedPort, withoutSyntaxDownload } from '../../../src/agent/images/dockerfile';
-import { wantedTags } from '../../../src/agent/images/imageStore';
+import { lastExposedPort, withoutSyntaxDownload } from '../../../src/agent/deploy/dockerfile';
+import { wantedTags } from '../../../src/agent/deploy/imageStore';
 import { LIMITS } from '../../../src/protocol/rules';
 
 const NEW: AppRecord = { kind: 'app', name: 'shop', releases: [], configNames: [], scale: {}, restarts: {} };

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { Readable } from 'node:stream';
 import { describe, it } from 'node:test';
 import { logMessages } from '../../../src/agent/docker/containers';
-import { readUnpacked } from '../../../src/agent/images/archive';
+import { readUnpacked } from '../../../src/agent/deploy/archive';
 import { CALLS, encodeRequest, STREAMS, VERSION } from '../../../src/protocol';
 import { parseRequest } from '../../../src/agent/daemon/requests';
 import { splitRequest } from '../../../src/agent/daemon/socketServer';

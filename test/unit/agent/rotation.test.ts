@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { AppRecord } from '../../../src/agent/cluster/records';
 import type { Container } from '../../../src/protocol';
-import { Handover } from '../../../src/agent/routing/handover';
-import { planRoutes, type Routing } from '../../../src/agent/routing/routes';
+import { Handover } from '../../../src/agent/router/handover';
+import { planRoutes, type Routing } from '../../../src/agent/router/routes';
 
 const SHOP: AppRecord = {
   ...{ kind: 'app', name: 'shop', configNames: [], scale: { web: 3 }, restarts: {} },

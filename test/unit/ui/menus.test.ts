@@ -6,7 +6,7 @@ import { PROVIDER_NAMES } from '../../../src/core/model/providers';
 import { describeSoftware } from '../../../src/core/watch/describe';
 import { swarmPlatform } from '../../../src/platforms/swarm/platform';
 import { findLacks, menuSuffix } from '../../../src/ui/needs';
-import { clusterContext, nodeContext, platformContext } from '../../../src/ui/tree/rowContext';
+import { clusterContext, nodeContext, platformContext } from '../../../src/ui/rows/rowContext';
 import { CLUSTER_STATES, NODE_STATES } from '../../../src/ui/words';
 import { DEIS } from '../../software';
 import { commands, menuOf, menus, paletteOf, paletteRuleOf, submenus } from './menus';

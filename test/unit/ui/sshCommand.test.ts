@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { sshCommand } from '../../../src/ui/sshCommand';
+import { sshCommand } from '../../../src/ui/terminals/sshCommand';
 
 const access = { host: '203.0.113.1', port: 22, user: 'core', privateKey: '', hostKeys: [] } as const;
 

@@ -6,7 +6,7 @@ import {
   MAX_FURTHER_DATABASES,
   variableOf,
 } from '../../../core/model/databaseNames';
-import { addDatabaseProblem, connectionsOfApp } from '../../../core/model/databases';
+import { addDatabaseProblem, connectionsOfApp } from '../../../core/model/database';
 import {
   databaseIdFrom,
   databaseNameOf,
@@ -16,7 +16,7 @@ import {
   REFERENCES_VERSION,
   type AppDatabases,
   type ListedDatabase,
-} from '../../../protocol/appDatabases';
+} from '../../../protocol/database/apps';
 import type { Agent } from '../../apps/agent';
 import { changeApp, withLock } from '../../apps/change';
 import { withValues } from '../../apps/databaseValues';

@@ -1,7 +1,7 @@
 /** The numbered rows of a fault drill. They have a database of their own, so no app's data is touched. */
 import { createHmac } from 'node:crypto';
 import type { Agent } from '../../apps/agent';
-import { DATABASE_PROXY, POSTGRES_PROGRAMS } from '../../../protocol/databaseServer';
+import { DATABASE_PROXY, POSTGRES_PROGRAMS } from '../../../protocol/database/server';
 import { AgentError } from '../../errors';
 import { runProgram } from '../../system/program';
 import { SECOND } from '../../system/timing';

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { databaseNameOf } from '../../../protocol/appDatabases';
-import { POSTGRES_PROGRAMS } from '../../../protocol/databaseServer';
+import { databaseNameOf } from '../../../protocol/database/apps';
+import { POSTGRES_PROGRAMS } from '../../../protocol/database/server';
 import { callOwnAgent } from '../../system/callOwnAgent';
 import { SOCKET_ENV } from '../sql';
 import { chooseLogin } from '../../apps/spareLogin';

@@ -1,5 +1,5 @@
 /** A role with one database of the same name. Both scripts can be repeated after an interruption. */
-import { APPS_ROLE } from '../../../protocol/databaseServer';
+import { APPS_ROLE } from '../../../protocol/database/server';
 import { ADD_LOCALE_NAMES, databaseOptions } from '../collation';
 import { quoteName, quoteText } from '../sql';
 

@@ -1,5 +1,5 @@
 /** The role behind a database's spare login. */
-import { DATABASE_PREFIX } from '../../../protocol/appDatabases';
+import { DATABASE_PREFIX } from '../../../protocol/database/apps';
 import { SPARE_CONNECTIONS, SPARE_PREFIX, sparePasswordOf, spareRoleOf } from '../../apps/spareLogin';
 import { quoteName, quoteText } from '../sql';
 

@@ -5,7 +5,7 @@ import { DatabaseServerRecord } from '../../cluster/databaseServerRecord';
 import { newId } from '../../cluster/records';
 import { createRecord, update } from '../../cluster/recordStore';
 import { requireAgents } from '../../cluster/versions';
-import { DATABASE_VERSION } from '../../../protocol/databaseServer';
+import { DATABASE_VERSION } from '../../../protocol/database/server';
 import { AgentError } from '../../errors';
 import type { Input, Result } from '../../../protocol';
 import { readIdentity, readLogPosition } from './folders';

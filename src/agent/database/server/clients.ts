@@ -1,7 +1,7 @@
 /** The HTTP interfaces of this node's etcd and Patroni. */
 import * as v from 'valibot';
 import type { DatabaseServerRecord } from '../../cluster/databaseServerRecord';
-import { DATABASE_PORTS } from '../../../protocol/databaseServer';
+import { DATABASE_PORTS } from '../../../protocol/database/server';
 import { open, readAll, readJson } from '../../system/http';
 import { MINUTE, SECOND } from '../../system/timing';
 

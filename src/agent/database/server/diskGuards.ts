@@ -1,6 +1,6 @@
 /** On the primary, the session that is about to use up the disk's spare room is ended, so that the other databases go on. */
 import * as v from 'valibot';
-import { APPS_ROLE, DATABASE_FOLDER } from '../../../protocol/databaseServer';
+import { APPS_ROLE, DATABASE_FOLDER } from '../../../protocol/database/server';
 import type { Agent } from '../../apps/agent';
 import { MB } from '../../limits/budget';
 import { readDisk } from '../../system/files';

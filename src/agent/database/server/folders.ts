@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import * as v from 'valibot';
-import { ASIDE_FOLDER, DATABASE_FOLDER, POSTGRES_PROGRAMS, type LogPosition } from '../../../protocol/databaseServer';
+import { ASIDE_FOLDER, DATABASE_FOLDER, POSTGRES_PROGRAMS, type LogPosition } from '../../../protocol/database/server';
 import { readNodeKind } from '../../limits/budget';
 import { readIfPresent, replaceFile } from '../../system/files';
 import { mustRun, runProgram } from '../../system/program';

@@ -7,7 +7,7 @@ import { hostname, totalmem } from 'node:os';
 import path from 'node:path';
 import { joinNames } from '../../../core/model/format';
 import { newId } from '../../cluster/records';
-import { DATABASE_PORTS, DATABASE_PROXY } from '../../../protocol/databaseServer';
+import { DATABASE_PORTS, DATABASE_PROXY } from '../../../protocol/database/server';
 import { AgentError } from '../../errors';
 import { databaseNodeMb, MB, readNodeKind } from '../../limits/budget';
 import { findMisfits } from '../../limits/misfits';

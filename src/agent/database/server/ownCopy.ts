@@ -4,7 +4,7 @@ import { uptime } from 'node:os';
 import type { Agent } from '../../apps/agent';
 import { addressesOf } from '../../cluster/clusterView';
 import type { DatabaseMember, DatabaseServerRecord } from '../../cluster/databaseServerRecord';
-import { DATABASE_FOLDER, DATABASE_UNITS } from '../../../protocol/databaseServer';
+import { DATABASE_FOLDER, DATABASE_UNITS } from '../../../protocol/database/server';
 import { messageOf } from '../../errors';
 import { readDisk } from '../../system/files';
 import { Durations, MINUTE, now, repeat, SECOND, sleep, type Changes } from '../../system/timing';

@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { quorumSize } from '../../../core/model/quorum';
 import type { Agent } from '../../apps/agent';
 import { PrimaryReport, type DatabaseServerRecord } from '../../cluster/databaseServerRecord';
-import { APPS_ROLE } from '../../../protocol/databaseServer';
+import { APPS_ROLE } from '../../../protocol/database/server';
 import { log, now, SECOND } from '../../system/timing';
 import { readRows, runSql } from '../sql';
 import { updateServer } from './calls';

@@ -8,7 +8,7 @@ import {
   DATABASE_SETTINGS,
   POSTGRES_PROGRAMS,
   POSTGRES_SOCKETS,
-} from '../../../protocol/databaseServer';
+} from '../../../protocol/database/server';
 import { diskParameters, type DiskLimits } from './diskLimits';
 import { DATA, DATABASE_USER, ETCD_DATA } from './folders';
 import { MAX_CONNECTIONS, memoryParameters, readNodeMb, type Access } from './sizing';

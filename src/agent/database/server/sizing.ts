@@ -1,7 +1,7 @@
 /** How much memory and disk the server may use. */
 import { totalmem } from 'node:os';
 import { quorumSize } from '../../../core/model/quorum';
-import { DATABASE_MEMORY } from '../../../protocol/databaseServer';
+import { DATABASE_MEMORY } from '../../../protocol/database/server';
 import { databaseNodeMb, MB, readNodeKind } from '../../limits/budget';
 import { SPARE_CONNECTIONS } from '../../apps/spareLogin';
 

@@ -12,7 +12,7 @@ import {
   DATABASE_SETTINGS,
   DATABASE_UNITS,
   POSTGRES_SOCKETS,
-} from '../../../protocol/databaseServer';
+} from '../../../protocol/database/server';
 import { readIfPresent, replaceFile, RUN_FOLDER } from '../../system/files';
 import { mustRun, runProgram } from '../../system/program';
 import { DATABASE_USER, retireCopy } from './folders';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { formatUtc } from '../../../core/model/scheduledJobs';
+import { formatUtc } from '../../../core/model/jobs';
 import type { AppRecord, State } from '../../cluster/records';
 import type { JobDefinition, JobStatus } from '../../../protocol/jobs';
 import { nextDue } from './schedule';

@@ -1,4 +1,4 @@
-import type { FolderReader } from '../../ports/tools';
+import type { FolderReader } from '../../ports/programs';
 
 /** The files of a folder, by their paths with slashes. */
 export interface Project {

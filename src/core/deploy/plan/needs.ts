@@ -1,6 +1,6 @@
 /** Reads what the code in one folder needs. */
 import { ClusterError } from '../../model/errors';
-import type { FolderReader } from '../../ports/tools';
+import type { FolderReader } from '../../ports/programs';
 import { listFiles, readCode, type Code } from '../code/code';
 import { openImage, type Image } from '../code/inImage';
 import { readOtherHosts } from '../code/otherHosts';

@@ -1,7 +1,7 @@
 /** Reads a folder, and divides it into the apps that it will be. This is all the I/O of a plan. */
 import path from 'node:path';
 import { ClusterError } from '../../model/errors';
-import type { FolderReader } from '../../ports/tools';
+import type { FolderReader } from '../../ports/programs';
 import { baseImageOf, parseDockerfile } from '../dockerfile';
 import { findStage, readStages, withStage } from '../stages';
 import { draftDockerfiles, explainNoDraft, type NewFiles } from '../templates/draftDockerfiles';

@@ -1,6 +1,6 @@
 /** What an app gets before its first release. */
 import type { AppSettings } from '../../model/appSettings';
-import { DATABASE_NODE_MB } from '../../model/databases';
+import { DATABASE_NODE_MB } from '../../model/database';
 import type { DeploySource } from '../../ports/apps';
 import type { Note, Secret } from '../frameworks/framework';
 import type { NewFiles } from '../templates/draftDockerfiles';

@@ -1,8 +1,8 @@
 /** The lines of a plan about data: databases, Redis, shared folders, and what the cluster can't keep. */
 import path from 'node:path';
-import { DATABASE_VARIABLE } from '../../model/databases';
+import { DATABASE_VARIABLE } from '../../model/database';
 import { REDIS_VARIABLE } from '../../model/redis';
-import { folderPathProblem } from '../../model/sharedFolders';
+import { folderPathProblem } from '../../model/folders';
 import { CONFIGURATION, findPackage, findText, type Sign } from '../code/code';
 import { findStore, findUploads, QUEUES, REDIS } from '../frameworks/libraries';
 import type { App } from './app';

@@ -1,5 +1,5 @@
 /** Turns a volume of an app's services into its shared folder, and lists the others. */
-import { folderPathProblem } from '../../model/sharedFolders';
+import { folderPathProblem } from '../../model/folders';
 import type { App } from './app';
 
 const UPLOADS = /media|upload|storage|attachment|public\/system|\/(?:files|images|photos|documents)$/i;

@@ -1,4 +1,4 @@
-import type { FolderReader } from '../../ports/tools';
+import type { FolderReader } from '../../ports/programs';
 import { go } from './go';
 import { ignoreList, isNeeded } from './ignoreList';
 import { node } from './node';

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import type { GitIgnored } from '../../ports/tools';
+import type { GitIgnored } from '../../ports/programs';
 import { textOf, type Draft } from './project';
 
 /** `.git` is never sent, but `docker build` would take it. */

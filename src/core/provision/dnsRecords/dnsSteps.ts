@@ -1,7 +1,7 @@
 import type { ClusterSpec } from '../../model/cluster';
 import { isCancelled } from '../../model/errors';
 import { vendorWord } from '../../model/providers';
-import { waitFor } from '../../plan/poll';
+import { waitFor } from '../../steps/poll';
 import { unverified, type Run, type Step } from '../../ports/step';
 import { applyRecords, areRecordsListed, compareRecords, deleteAddress, hasOwnersDomain } from './syncRecords';
 

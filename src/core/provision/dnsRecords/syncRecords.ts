@@ -12,7 +12,7 @@ import {
   type Existing,
   type FoundRecords,
 } from '../ownRecords';
-import { isSameRecord, isWithin, wantedRecords, type DomainRecord } from '../../model/dnsRecords';
+import { isSameRecord, isWithin, wantedRecords, type DomainRecord } from '../../model/dns';
 import { routerAddresses } from './routerNodes';
 import { partOf } from '../../ports/cloud';
 

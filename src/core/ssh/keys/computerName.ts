@@ -1,5 +1,5 @@
 import os from 'node:os';
-import { toComputerName } from '../../model/computers';
+import { toComputerName } from '../../model/access';
 import type { Journal } from '../../model/journal';
 
 /** `ada@laptop`. */

@@ -1,10 +1,10 @@
 import { localUrlOf } from '../../../core/dns/checkDns';
 import { generatePassword, parseEmail, parseNewPassword, parseUsername } from '../../../core/model/credentials';
 import { ClusterError, invalidInput } from '../../../core/model/errors';
-import { HEALTH_CHECK_PATH } from '../../../core/model/routers';
+import { HEALTH_CHECK_PATH } from '../../../core/model/router';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';
-import type { Invitation, UserRequest } from '../../../core/ports/platformAdmin';
+import type { Invitation, UserRequest } from '../../../core/ports/admin';
 import { readAdminAccount } from '../apps/adminAccount';
 import { withController } from '../apps/withController';
 import { clientsOf } from '../clients/clients';

@@ -1,7 +1,7 @@
 import type { RegistrationMode } from '../../../core/model/credentials';
 import { onAnyNode } from '../../../core/ssh/nodes';
-import { waitFor } from '../../../core/plan/poll';
-import { tryAgain } from '../../../core/plan/tryAgain';
+import { waitFor } from '../../../core/steps/poll';
+import { tryAgain } from '../../../core/steps/tryAgain';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';
 import { readAdminAccount } from '../apps/adminAccount';

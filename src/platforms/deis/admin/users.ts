@@ -2,7 +2,7 @@ import { ClusterError } from '../../../core/model/errors';
 import { onAnyNode } from '../../../core/ssh/nodes';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { unverified, type Run } from '../../../core/ports/step';
-import type { Login, Users } from '../../../core/ports/platformAdmin';
+import type { Login, Users } from '../../../core/ports/admin';
 import { readAdminAccount, requireAdminAccount, storeAdminAccount } from '../apps/adminAccount';
 import { waitForController } from '../apps/askController';
 import { withController } from '../apps/withController';

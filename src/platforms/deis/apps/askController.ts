@@ -1,7 +1,7 @@
 import { ensureQuorum } from '../../../core/provision/explain';
 import { ignoring } from '../../../core/model/errors';
 import { onAnyNode } from '../../../core/ssh/nodes';
-import { waitForValue } from '../../../core/plan/poll';
+import { waitForValue } from '../../../core/steps/poll';
 import type { Run } from '../../../core/ports/step';
 import { clientsOf } from '../clients/clients';
 

@@ -1,6 +1,6 @@
 import type { App } from '../../../core/model/apps';
 import { ClusterError } from '../../../core/model/errors';
-import { waitForValue } from '../../../core/plan/poll';
+import { waitForValue } from '../../../core/steps/poll';
 import type { Run } from '../../../core/ports/step';
 import type { Controller } from '../clients/controllerApi';
 import { readReleases } from './appDetails';

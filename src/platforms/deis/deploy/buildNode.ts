@@ -1,7 +1,7 @@
 import { ClusterError } from '../../../core/model/errors';
 import { onEachNode, throwPermanentError } from '../../../core/ssh/nodes';
 import { runCommand } from '../../../core/ssh/command';
-import { REMOVE_APP_IMAGES } from '../../../core/faultTolerance/history/closestToLimit';
+import { REMOVE_APP_IMAGES } from '../../../core/dashboard/closestToLimit';
 import { parseMeminfo } from '../../../core/parse/proc';
 import type { Run } from '../../../core/ports/step';
 import { hasBuildah } from './chooseBuilder';

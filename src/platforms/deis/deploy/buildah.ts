@@ -11,7 +11,7 @@ import { upload } from '../../../core/apps/upload';
 import { quietly, reportStep, type Builder, type BuildTarget } from './builder';
 import { BuildFailure } from '../../../core/deploy/buildFailure';
 import type { DeployContext } from '../../../core/ports/apps';
-import type { PackedFolder } from '../../../core/ports/tools';
+import type { PackedFolder } from '../../../core/ports/programs';
 import { guardDisk } from './diskGuard';
 import { parseDockerfile } from '../../../core/deploy/dockerfile';
 import { forBuildah, type Rewritten } from './forBuildah';

@@ -4,7 +4,7 @@ import type { Run } from '../../../core/ports/step';
 import { buildWithBuildah } from './buildah';
 import type { Builder } from './builder';
 import { lineFailure } from '../../../core/deploy/buildFailure';
-import type { PackedFolder } from '../../../core/ports/tools';
+import type { PackedFolder } from '../../../core/ports/programs';
 import { buildWithDocker } from './dockerBuild';
 import { findProblem, parseDockerfile } from '../../../core/deploy/dockerfile';
 import { readPorts, withPort } from '../../../core/deploy/exposedPorts';

@@ -1,8 +1,8 @@
 import { refuse } from '../../../core/model/appRules';
 import { ClusterError, invalidInput } from '../../../core/model/errors';
-import { untilDestroyed } from '../../../core/plan/untilDestroyed';
+import { untilDestroyed } from '../../../core/steps/untilDestroyed';
 import type { Deploy, Deployer, DeploySource, Released } from '../../../core/ports/apps';
-import type { GitState, PackedFolder } from '../../../core/ports/tools';
+import type { GitState, PackedFolder } from '../../../core/ports/programs';
 import type { Run } from '../../../core/ports/step';
 import { askController } from '../apps/askController';
 import { configProblem } from '../apps/configRules';

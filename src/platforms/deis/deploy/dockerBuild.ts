@@ -2,7 +2,7 @@ import { ClusterError } from '../../../core/model/errors';
 import { upload } from '../../../core/apps/upload';
 import { quietly, reportStep, type Builder } from './builder';
 import { BuildOutput, explainFailure } from './buildOutput';
-import type { PackedFolder } from '../../../core/ports/tools';
+import type { PackedFolder } from '../../../core/ports/programs';
 
 /** Builds with the node's own Docker. `dockerfile` replaces that of the folder. */
 export function buildWithDocker(folder: PackedFolder, dockerfile: string): Builder {

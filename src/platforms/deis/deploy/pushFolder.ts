@@ -3,7 +3,7 @@ import { ClusterError } from '../../../core/model/errors';
 import { onAnyNode } from '../../../core/ssh/nodes';
 import { stripColours } from '../../../core/parse/lines';
 import type { DeployContext } from '../../../core/ports/apps';
-import type { GitClient } from '../../../core/ports/tools';
+import type { GitClient } from '../../../core/ports/programs';
 import type { Run } from '../../../core/ports/step';
 import { getKey } from '../clients/anyNode';
 import { clientsOf } from '../clients/clients';

@@ -5,9 +5,9 @@ import { countServing, keepServing } from '../apps/serving';
 import { waitForController } from '../apps/askController';
 import { withController } from '../apps/withController';
 import { ClusterError } from '../../../core/model/errors';
-import { isTransient } from '../../../core/plan/retry';
+import { isTransient } from '../../../core/steps/retry';
 import type { Run } from '../../../core/ports/step';
-import { untilDestroyed } from '../../../core/plan/untilDestroyed';
+import { untilDestroyed } from '../../../core/steps/untilDestroyed';
 import { findRegistry } from '../apps/registry';
 import { watchRelease } from './watchRelease';
 

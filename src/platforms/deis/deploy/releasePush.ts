@@ -4,7 +4,7 @@ import { waitForController } from '../apps/askController';
 import { withController } from '../apps/withController';
 import { stripColours } from '../../../core/parse/lines';
 import type { Run } from '../../../core/ports/step';
-import { untilDestroyed } from '../../../core/plan/untilDestroyed';
+import { untilDestroyed } from '../../../core/steps/untilDestroyed';
 import { BuildFailure } from '../../../core/deploy/buildFailure';
 import type { DeployContext } from '../../../core/ports/apps';
 import { orRestore, restoreIfPossible, serveAsBefore, throwIfTooLate, type Release } from './release';

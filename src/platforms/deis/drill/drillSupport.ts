@@ -1,8 +1,8 @@
 import type { DrillStorage, DrillSupport, StoredDataState } from '../../../core/ports/platform';
 import type { Run } from '../../../core/ports/step';
 import { clientsOf } from '../clients/clients';
-import { cephHealth } from '../members/ceph';
-import { ceph, hasCeph } from '../members/cephClient';
+import { cephHealth } from '../nodes/ceph';
+import { ceph, hasCeph } from '../nodes/cephClient';
 import { findProcesses } from '../model/processUnits';
 
 const storage: DrillStorage = {

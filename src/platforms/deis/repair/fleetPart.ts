@@ -1,5 +1,5 @@
-import { waitFor } from '../../../core/plan/poll';
-import type { Part } from '../../../core/ports/maintenance';
+import { waitFor } from '../../../core/steps/poll';
+import type { Part } from '../../../core/ports/nodes';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';
 import { runCommand } from '../../../core/ssh/command';

@@ -1,8 +1,8 @@
 import { onEachNode } from '../../../core/ssh/nodes';
 import { activeState, systemctl } from '../../../core/ssh/systemctl';
-import { waitFor } from '../../../core/plan/poll';
+import { waitFor } from '../../../core/steps/poll';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
-import type { Part } from '../../../core/ports/maintenance';
+import type { Part } from '../../../core/ports/nodes';
 import { verifyStep, type Run } from '../../../core/ports/step';
 import { hasSwapUnit } from '../bases/shared/swapUnit';
 import { SWAP_UNIT } from '../model/platformUnits';

@@ -1,8 +1,8 @@
 import { joinNames } from '../../../core/model/format';
 import { conditionOf } from '../../../core/model/units';
-import { SILENCE_MS, waitFor } from '../../../core/plan/poll';
-import { tryAgain } from '../../../core/plan/tryAgain';
-import type { Part, Repairs } from '../../../core/ports/maintenance';
+import { SILENCE_MS, waitFor } from '../../../core/steps/poll';
+import { tryAgain } from '../../../core/steps/tryAgain';
+import type { Part, Repairs } from '../../../core/ports/nodes';
 import { unverified, type Run, type Step } from '../../../core/ports/step';
 import { putUnit } from '../clients/anyNode';
 import { highestRouter, isStateful, platformUnits } from '../model/platformUnits';

@@ -9,7 +9,7 @@ import { describeFullDisk } from '../../../core/ssh/freeDisk';
 import { lastJournalLines } from '../../../core/ssh/journalctl';
 import { nodeNamed, onAllNodes, onEachNode, throwPermanentError, withNode } from '../../../core/ssh/nodes';
 import { systemctl, writeDropIn } from '../../../core/ssh/systemctl';
-import { waitForNone } from '../../../core/plan/poll';
+import { waitForNone } from '../../../core/steps/poll';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { record, type Run, type Step } from '../../../core/ports/step';
 import { MEMBER_DATA, renderStaticMembers, STATIC_MEMBERS_FILE } from '../bases/shared/staticMembers';

@@ -1,7 +1,7 @@
 import { describeFullDisk } from '../../../core/ssh/freeDisk';
 import { nodesInScope, withNode } from '../../../core/ssh/nodes';
-import { waitForNone } from '../../../core/plan/poll';
-import { tryAgain } from '../../../core/plan/tryAgain';
+import { waitForNone } from '../../../core/steps/poll';
+import { tryAgain } from '../../../core/steps/tryAgain';
 import type { Run, Step } from '../../../core/ports/step';
 import { listMachines } from '../clients/anyNode';
 

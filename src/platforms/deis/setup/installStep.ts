@@ -3,9 +3,9 @@ import { ClusterError } from '../../../core/model/errors';
 import { joinNames } from '../../../core/model/format';
 import { describeLog, lastJournalLines } from '../../../core/ssh/journalctl';
 import { withNode } from '../../../core/ssh/nodes';
-import { isTransient } from '../../../core/plan/retry';
-import { Stopwatch } from '../../../core/plan/stopwatch';
-import { tryAgain } from '../../../core/plan/tryAgain';
+import { isTransient } from '../../../core/steps/retry';
+import { Stopwatch } from '../../../core/steps/stopwatch';
+import { tryAgain } from '../../../core/steps/tryAgain';
 import type { Run, Step } from '../../../core/ports/step';
 import {
   countRouters,

@@ -1,4 +1,4 @@
-import type { Installation, Settings } from '../../../core/ports/platformAdmin';
+import type { Installation, Settings } from '../../../core/ports/admin';
 import { DOCKER, ETCD, FLEET } from '../model/sources';
 import { platformImages } from '../model/platformImages';
 import { platformUnits } from '../model/platformUnits';

@@ -1,7 +1,7 @@
 import { ClusterError } from '../../../core/model/errors';
 import { joinNames } from '../../../core/model/format';
 import { hasStopped } from '../../../core/model/units';
-import { SILENCE_MS, waitForNone } from '../../../core/plan/poll';
+import { SILENCE_MS, waitForNone } from '../../../core/steps/poll';
 import type { Step } from '../../../core/ports/step';
 import { readPlatform, type PlatformState } from '../units/platformState';
 import { deisctlState, startDeisctl } from './backgroundDeisctl';

@@ -1,5 +1,5 @@
 import { ensureQuorum } from '../../../core/provision/explain';
-import type { Units } from '../../../core/ports/platformAdmin';
+import type { Units } from '../../../core/ports/admin';
 import { getUnit } from '../clients/anyNode';
 import { onHealthyMember } from '../clients/etcdMembers';
 import type { UnitOption } from '../model/units';

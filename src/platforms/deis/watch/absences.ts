@@ -1,5 +1,5 @@
 import type { NodeSnapshot } from '../../../core/model/snapshot';
-import type { Look, UnitView } from '../../../core/ports/unitWatch';
+import type { Look, UnitView } from '../../../core/ports/units';
 import type { FleetSeen } from './fleetSeen';
 
 /** After a boot or a loss of quorum, a node needs some seconds to register with fleet again. */

@@ -4,7 +4,7 @@ import { joinNames } from '../../../core/model/format';
 import { wantedRouters } from '../model/routerCount';
 import type { PlatformSnapshot } from '../../../core/model/snapshot';
 import type { FleetSeen } from './fleetSeen';
-import type { UnitView } from '../../../core/ports/unitWatch';
+import type { UnitView } from '../../../core/ports/units';
 
 /** Whether a user has run `deisctl install stateless-platform`. `names`: the platform's units in fleet. */
 export const isStatelessPlatform = (spec: Pick<ClusterSpec, 'installPlatform'>, names: readonly string[]): boolean =>

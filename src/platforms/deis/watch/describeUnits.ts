@@ -1,7 +1,7 @@
 import { hasWholeSwap } from '../../../core/model/cluster';
 import type { NodeSnapshot, ObservedUnit, PlatformSnapshot } from '../../../core/model/snapshot';
 import { conditionOf, healthOf, isDeisUnit, isRunning } from '../../../core/model/units';
-import type { UnitView, Units } from '../../../core/ports/unitWatch';
+import type { UnitView, Units } from '../../../core/ports/units';
 import { hasSwapUnit } from '../bases/shared/swapUnit';
 import { BUILDER, isPlatformUnit, SWAP_UNIT } from '../model/platformUnits';
 import { isMoving } from './arrivals';

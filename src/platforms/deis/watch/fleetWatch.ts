@@ -1,4 +1,4 @@
-import type { Look, UnitWatch } from '../../../core/ports/unitWatch';
+import type { Look, UnitWatch } from '../../../core/ports/units';
 import type { Clients } from '../clients/clients';
 import { isPlatformUnit } from '../model/platformUnits';
 import { hasRoomForRouter, parseRouterCount, ROUTER_COUNT_KEY } from '../model/routerCount';

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { rollBackSummary, terminalCommand, type App as AgentApp, type Input } from '../../../protocol';
-import { REFERENCES_VERSION } from '../../../protocol/appDatabases';
-import { findNewSetting, PRIVATE_VERSION } from '../../../protocol/internalRouter';
-import { isTemplate } from '../../../protocol/references';
+import { REFERENCES_VERSION } from '../../../protocol/database/apps';
+import { findNewSetting, PRIVATE_VERSION } from '../../../protocol/router';
+import { isTemplate } from '../../../protocol/database/references';
 import * as rules from '../../../protocol/rules';
 import { lostCommand, runInTerminal } from '../../../core/apps/runInTerminal';
 import { refuse, requireDomain } from '../../../core/model/appRules';

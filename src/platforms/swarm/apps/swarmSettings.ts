@@ -1,5 +1,5 @@
 import { PORTS } from '../../../protocol';
-import { INTERNAL_ROUTER } from '../../../protocol/internalRouter';
+import { INTERNAL_ROUTER } from '../../../protocol/router';
 import { commandLineProblem, configKeyProblem, domainProblem, networkProblem } from '../../../protocol/rules';
 import { refuse } from '../../../core/model/appRules';
 import type { AppSettingsSupport } from '../../../core/ports/apps';

@@ -15,8 +15,8 @@ import {
   type StreamName,
 } from '../../../protocol';
 import { BACKUP_STREAMS } from '../../../protocol/backups';
-import { CLUSTER_RESTORE_STREAMS, CLUSTER_RESTORE_VERSION } from '../../../protocol/clusterRestores';
-import { RESTORE_STREAMS } from '../../../protocol/restores';
+import { CLUSTER_RESTORE_STREAMS, CLUSTER_RESTORE_VERSION } from '../../../protocol/restore/cluster';
+import { RESTORE_STREAMS } from '../../../protocol/restore/database';
 import { LIMITS, oldAgentsMessage } from '../../../protocol/rules';
 import {
   AgentFailure,

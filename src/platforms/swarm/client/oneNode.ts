@@ -20,7 +20,7 @@ import { CALL_MS, type CallDeclaration } from '../../../protocol/declaration';
 import { ClusterError, type ErrorFacts } from '../../../core/model/errors';
 import { commandFailed } from '../../../core/ssh/command';
 import { badReply, parseReply } from '../../../core/parse/reply';
-import { addSlowToRecover } from '../../../core/plan/retry';
+import { addSlowToRecover } from '../../../core/steps/retry';
 import type { ExecOptions, NodeConnection } from '../../../core/ports/nodeConnection';
 
 declare module '../../../core/model/errors' {

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
-import { databaseNameOf, ungroup } from '../../../protocol/appDatabases';
+import { databaseNameOf, ungroup } from '../../../protocol/database/apps';
 import { NodeStatus } from '../../../protocol';
-import type { DatabaseSnapshot } from '../../../core/model/databases';
+import type { DatabaseSnapshot } from '../../../core/model/database';
 
 /** What one node says about the database. */
 export const DatabaseSeen = v.pick(NodeStatus, ['address', 'database', 'appDatabases', 'backups']);

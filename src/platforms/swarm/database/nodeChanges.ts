@@ -1,13 +1,13 @@
 /** The database's part in Remove Node, Replace Node, Repair Cluster and Recover Quorum. */
-import { findCopyShortage } from '../../../protocol/databaseCopies';
-import { ASIDE_FOLDER } from '../../../protocol/databaseServer';
-import { findGone } from '../../../core/maintenance/quorumLoss';
+import { findCopyShortage } from '../../../protocol/database/copies';
+import { ASIDE_FOLDER } from '../../../protocol/database/server';
+import { findGone } from '../../../core/nodes/quorumLoss';
 import { ClusterError } from '../../../core/model/errors';
 import { joinNames } from '../../../core/model/format';
 import { quorumSize } from '../../../core/model/quorum';
-import { waitFor } from '../../../core/plan/poll';
-import { tryAgain } from '../../../core/plan/tryAgain';
-import type { Part } from '../../../core/ports/maintenance';
+import { waitFor } from '../../../core/steps/poll';
+import { tryAgain } from '../../../core/steps/tryAgain';
+import type { Part } from '../../../core/ports/nodes';
 import type { Run } from '../../../core/ports/step';
 import { nodeNamed, nodesLacking, onAllNodes, onEachNode, withNode } from '../../../core/ssh/nodes';
 import { callAgent, readStatus } from '../client';

@@ -1,9 +1,9 @@
 /** Sets up the database server on the nodes. Once a node has the packages, the agents do the rest. */
-import { DATABASE_VERSION, type DatabaseStatus } from '../../../protocol/databaseServer';
+import { DATABASE_VERSION, type DatabaseStatus } from '../../../protocol/database/server';
 import { oldAgentsMessage } from '../../../protocol/rules';
 import { joinNames } from '../../../core/model/format';
-import { waitFor } from '../../../core/plan/poll';
-import { tryAgain } from '../../../core/plan/tryAgain';
+import { waitFor } from '../../../core/steps/poll';
+import { tryAgain } from '../../../core/steps/tryAgain';
 import { unverified, type Run, type Step } from '../../../core/ports/step';
 import { holdsOnAll, nodesInScope, onAllNodes, onAnyNode } from '../../../core/ssh/nodes';
 import { AgentFailure, callAgent, callCluster, readStatus, readStatusInQuorum } from '../client';

@@ -1,16 +1,16 @@
-import { databaseUrlOf } from '../../../protocol/appDatabases';
-import { DATABASE_MEMORY, DATABASE_PROXY } from '../../../protocol/databaseServer';
+import { databaseUrlOf } from '../../../protocol/database/apps';
+import { DATABASE_MEMORY, DATABASE_PROXY } from '../../../protocol/database/server';
 import { psqlCommand, type NodeStatus } from '../../../protocol';
 import { runInTerminal } from '../../../core/apps/runInTerminal';
 import { failureTolerance } from '../../../core/model/quorum';
-import type { DatabaseReading, Databases } from '../../../core/ports/databases';
+import type { DatabaseReading, Databases } from '../../../core/ports/database';
 import type { Run } from '../../../core/ports/step';
 import { nodesToAsk, withNode } from '../../../core/ssh/nodes';
 import { runChange } from '../apps/agentApps';
 import { callAgent, callCluster, onPrimary, readStatus, routeStream, runStream, type Progress } from '../client';
 import { describeDatabase } from './describeDatabase';
 import { databaseServerSteps } from './serverSteps';
-import { swarmBackups } from './swarmBackups';
+import { swarmBackups } from '../backups/swarmBackups';
 
 const READ_MS = 10_000;
 const SCRIPT_MS = 30 * 60_000;

@@ -1,7 +1,7 @@
 /** The part of Redis in changes of nodes. The agents install and copy it by themselves, so the extension only waits. */
 import { findRedisShortage, spareCopies } from '../../../core/model/redis';
-import { waitFor } from '../../../core/plan/poll';
-import { tryAgain } from '../../../core/plan/tryAgain';
+import { waitFor } from '../../../core/steps/poll';
+import { tryAgain } from '../../../core/steps/tryAgain';
 import { unverified, type Run, type Step } from '../../../core/ports/step';
 import { nodeNamed, onAnyNode } from '../../../core/ssh/nodes';
 import type { RedisStatus } from '../../../protocol/redis';

@@ -4,7 +4,7 @@ import { BEFORE_REBOOT } from '../../../protocol/upkeep';
 import { ClusterError } from '../../../core/model/errors';
 import { runCommand } from '../../../core/ssh/command';
 import { nodeNamed, nodesLacking, withNode } from '../../../core/ssh/nodes';
-import { tryAgain } from '../../../core/plan/tryAgain';
+import { tryAgain } from '../../../core/steps/tryAgain';
 import type { Run, Step } from '../../../core/ports/step';
 import { failedWith, readStatus, runProgram } from '../client';
 import { chooseAgent, isOutdated } from './chooseAgent';

@@ -7,7 +7,7 @@ import { ClusterError } from '../../../core/model/errors';
 import { joinNames } from '../../../core/model/format';
 import { runCommand } from '../../../core/ssh/command';
 import { isNodeFailure, nodeNamed, withNode } from '../../../core/ssh/nodes';
-import { tryAgain } from '../../../core/plan/tryAgain';
+import { tryAgain } from '../../../core/steps/tryAgain';
 import type { Run } from '../../../core/ports/step';
 import { callCluster } from '../client';
 

@@ -1,4 +1,4 @@
-import { LOCAL_FILES } from '../../../protocol/localFiles';
+import { LOCAL_FILES } from '../../../protocol/deploy/localFiles';
 import boot from './boot.sh';
 import { NODE_PACKAGES } from './nodePackages';
 import setup from './setup.sh';

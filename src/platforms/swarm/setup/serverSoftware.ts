@@ -1,4 +1,4 @@
-import { DATABASE_FOLDER } from '../../../protocol/databaseServer';
+import { DATABASE_FOLDER } from '../../../protocol/database/server';
 import { REDIS_FOLDER } from '../../../protocol/redis';
 import { GIT_UNIT, AGENT_PATH, PORTS, UNITS } from '../../../protocol';
 import type { ServerSoftware } from '../../../core/ports/servers';

@@ -2,8 +2,8 @@ import type { NodeStatus, Result } from '../../../protocol';
 import { noticeLostQuorum } from '../../../core/provision/noticeLostQuorum';
 import { ClusterError } from '../../../core/model/errors';
 import { holdsOnAll, nodeNamed, nodesInScope, withNode } from '../../../core/ssh/nodes';
-import { tryAgain } from '../../../core/plan/tryAgain';
-import { waitFor } from '../../../core/plan/poll';
+import { tryAgain } from '../../../core/steps/tryAgain';
+import { waitFor } from '../../../core/steps/poll';
 import { record, type Run, type Step } from '../../../core/ports/step';
 import { callAgent, callCluster, failedWith, readStatus } from '../client';
 

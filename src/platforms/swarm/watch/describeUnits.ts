@@ -3,7 +3,7 @@ import { findRedisTrouble } from '../../../core/model/redis';
 import { describeRedis } from '../redis/describeRedis';
 import { joinNames } from '../../../core/model/format';
 import type { NodeSnapshot, NodeUpkeep, ObservedUnit } from '../../../core/model/snapshot';
-import type { Units, UnitView } from '../../../core/ports/unitWatch';
+import type { Units, UnitView } from '../../../core/ports/units';
 import { NOTHING_SEEN, type Report, type SwarmSeen } from './swarmSeen';
 import { describeDatabase } from '../database/describeDatabase';
 import { processName, type Process } from '../../../core/model/processes';

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { UNITS, type NodeStatus, type Part } from '../../../protocol';
-import type { Look, UnitWatch } from '../../../core/ports/unitWatch';
+import type { Look, UnitWatch } from '../../../core/ports/units';
 import { callAgent, failedWith, readStatus, readStatusInQuorum } from '../client';
 import { describeUnits } from './describeUnits';
 import { NOTHING_SEEN, swarmSeen, type Report, type SwarmSeen, toStored } from './swarmSeen';

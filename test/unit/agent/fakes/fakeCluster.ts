@@ -9,8 +9,8 @@ import { HOLD_MS, Peers, type Progress, type Report } from '../../../../src/agen
 import { createAppRecord, newId, storeRelease, updateApp } from '../../../../src/agent/cluster/records';
 import type { AppRecord, Build } from '../../../../src/agent/cluster/records';
 import { RECORD } from '../../../../src/agent/cluster/recordStore';
-import { ImageStore } from '../../../../src/agent/images/imageStore';
-import { OWN_REGISTRY } from '../../../../src/agent/images/registry';
+import { ImageStore } from '../../../../src/agent/deploy/imageStore';
+import { OWN_REGISTRY } from '../../../../src/agent/deploy/registry';
 import { Silence, transport, type Ask, type Target } from '../../../../src/agent/system/http';
 import { Changes, repeat, SECOND, sleep } from '../../../../src/agent/system/timing';
 import { HEALTH_PATH } from '../../../../src/protocol';

@@ -6,7 +6,7 @@ import { it, type TestContext } from 'node:test';
 import { folderReader } from '../../../../src/adapters/folder/folderReader';
 import { readNeeds } from '../../../../src/core/deploy/plan/needs';
 import { findUploadFolder } from '../../../../src/core/deploy/plan/storeLines';
-import { packFolder } from '../../../../src/protocol/packFolder';
+import { packFolder } from '../../../../src/protocol/deploy/packFolder';
 
 const DOCKERFILE = 'FROM node:20\nWORKDIR /srv\nWORKDIR app\n';
 const { signal } = new AbortController();

@@ -4,15 +4,15 @@ import os from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import * as v from 'valibot';
-import { QuorumFiles } from '../../../../src/core/faultTolerance/quorum/quorumFiles';
+import { QuorumFiles } from '../../../../src/core/quorum/quorumFiles';
 import { newJournal } from '../../../../src/core/model/journal';
 import { toPublicResult, toPublicSnapshot } from '../../../../src/core/model/publicSnapshot';
-import { JournalFile, JournalFolder } from '../../../../src/core/plan/journalFile';
+import { JournalFile, JournalFolder } from '../../../../src/core/steps/journalFile';
 import { Cache } from '../../../../src/core/watch/cache';
 import { NOTHING_SEEN } from '../../../../src/core/watch/observation';
 import { SPEC } from '../../../samples';
 import { FakeWorld } from '../../fakes/fakeWorld';
-import { clusterOf } from '../faultTolerance/quorum/cluster';
+import { clusterOf } from '../quorum/cluster';
 
 const ID = 'deis-abcde';
 

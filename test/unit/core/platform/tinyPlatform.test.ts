@@ -10,7 +10,7 @@ import { createObserver } from '../../../../src/core/watch/observer';
 import { SETTINGS, SPEC } from '../../../samples';
 import { TinyWorld, unused } from './tinyWorld';
 import type { Misfit } from '../../../../src/core/model/misfits';
-import type { NodeUpdates } from '../../../../src/core/ports/maintenance';
+import type { NodeUpdates } from '../../../../src/core/ports/nodes';
 
 const TINY: ClusterSpec = {
   ...SPEC,

@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { describe, it } from 'node:test';
 import { ClusterError } from '../../../../src/core/model/errors';
-import { isTransient } from '../../../../src/core/plan/retry';
+import { isTransient } from '../../../../src/core/steps/retry';
 import type { ExecOptions, NodeConnection } from '../../../../src/core/ports/nodeConnection';
 import { callAgent, failedWith, runStream, type Progress } from '../../../../src/platforms/swarm/client';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { LABEL } from '../../../../src/agent/docker/containers';
-import { stagedName } from '../../../../src/agent/images/builder';
-import { REPOSITORY } from '../../../../src/agent/images/registry';
+import { stagedName } from '../../../../src/agent/deploy/builder';
+import { REPOSITORY } from '../../../../src/agent/deploy/registry';
 import { RUNTIME_PATH } from '../../../../src/agent/limits/limitFiles';
 import { SERVER_SOFTWARE } from '../../../../src/platforms/swarm/setup/serverSoftware';
 

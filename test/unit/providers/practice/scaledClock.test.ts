@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it, mock } from 'node:test';
-import { waitUntil } from '../../../../src/core/plan/poll';
+import { waitUntil } from '../../../../src/core/steps/poll';
 import { createScaledClock, type ScaledClock } from '../../../../src/providers/practice/scaledClock';
 
 const BEGIN = 1_000_000;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ClusterSnapshot } from '../../../../src/core/model/snapshot';
 import { describeQuorum } from '../../../../src/ui/quorum/describeQuorum';
-import { ALONE, clusterOf, OFF, SILENT } from '../../core/faultTolerance/quorum/cluster';
+import { ALONE, clusterOf, OFF, SILENT } from '../../core/quorum/cluster';
 
 const FOLLOWS = { vote: 'member' } as const;
 

@@ -5,13 +5,9 @@ import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { disposeClusters } from '../../../../../practice/test/unit/node/fakes';
 import { ceph, storeOnFourNodes, type Store } from '../../../../../practice/test/unit/node/store';
-import { ensureAllowed, prepareDrill } from '../../../../../src/core/faultTolerance/drill/prepareDrill';
-import {
-  DrillRecords,
-  recordDrillEnd,
-  recordDrillStart,
-} from '../../../../../src/core/faultTolerance/drill/recordDrill';
-import { waitForData } from '../../../../../src/core/faultTolerance/drill/waitForData';
+import { ensureAllowed, prepareDrill } from '../../../../../src/core/drill/prepareDrill';
+import { DrillRecords, recordDrillEnd, recordDrillStart } from '../../../../../src/core/drill/recordDrill';
+import { waitForData } from '../../../../../src/core/drill/waitForData';
 import { isCancelled } from '../../../../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../../../../src/core/model/snapshot';
 import type { PlatformRun } from '../../../../../src/core/ports/platform';
@@ -19,7 +15,7 @@ import { checkStoredData } from '../../../../../src/platforms/deis/drill/drillSu
 import { installed, type NodesRun } from '../../../../nodesRun';
 import { unitSeen } from '../../../../samples';
 import { DEIS } from '../../../../software';
-import { runOnHosts } from '../members/hostsRun';
+import { runOnHosts } from '../nodes/hostsRun';
 
 const MINUTE = 60_000;
 const plan = {

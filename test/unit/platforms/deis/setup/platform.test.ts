@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, it } from 'node:test';
 import { ClusterError } from '../../../../../src/core/model/errors';
 import { addressKey, platformUnits } from '../../../../../src/platforms/deis/model/platformUnits';
 import type { Operator } from '../../../../../src/core/operator';
-import { JournalFile } from '../../../../../src/core/plan/journalFile';
+import { JournalFile } from '../../../../../src/core/steps/journalFile';
 import { onMessage } from '../../../../onMessage';
 import { code, context, Harness, OWN_KEY } from '../../../fakes/harness';
 import { SPEC } from '../../../../samples';

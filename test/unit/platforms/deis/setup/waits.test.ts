@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { waitForRecovery } from '../../../../../src/core/faultTolerance/drill/runDrill';
+import { waitForRecovery } from '../../../../../src/core/drill/runDrill';
 import { explainFailure } from '../../../../../src/core/provision/explain';
 import { activeStep } from '../../../../../src/core/provision/activeStep';
 import { baseStep } from '../../../../../src/platforms/deis/setup/baseStep';
@@ -9,8 +9,8 @@ import { etcdStep } from '../../../../../src/platforms/deis/setup/etcdStep';
 import { hostKeyStep } from '../../../../../src/core/provision/hostKeyStep';
 import { installStep } from '../../../../../src/platforms/deis/setup/installStep';
 import { powerPlan } from '../../../../../src/core/provision/powerSteps';
-import { JournalFile } from '../../../../../src/core/plan/journalFile';
-import { runPlan } from '../../../../../src/core/plan/runPlan';
+import { JournalFile } from '../../../../../src/core/steps/journalFile';
+import { runPlan } from '../../../../../src/core/steps/runPlan';
 import { inScope, type Run, type Step } from '../../../../../src/core/ports/step';
 import { unitPlan } from '../../../../../src/platforms/deis/units/unitSteps';
 import { SETTINGS, SPEC } from '../../../../samples';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { readChoices, suggest } from '../../../../../src/core/lifecycle/suggest';
+import { readChoices, suggest } from '../../../../../src/core/setup/suggest';
 import type { Image, Size } from '../../../../../src/core/model/cloud';
 import type { ClusterSpec } from '../../../../../src/core/model/cluster';
 import { ClusterError } from '../../../../../src/core/model/errors';

@@ -1,0 +1,58 @@
+/** The streams that list backups and get data out of a database. */
+import type { Bucket } from '../../core/model/backups';
+import type { Input, Result } from '../../protocol';
+import { databaseNameOf } from '../../protocol/database/apps';
+import type { Agent } from '../apps/agent';
+import { AgentError, hasCode } from '../errors';
+import type { Stream } from '../stream';
+import { readDatabaseLogin } from '../database/apps/appDatabases';
+import { PG_DUMP, runInBackground } from '../database/programs';
+import { dumpGivingWay, explainDump } from './giveWay';
+import { Repository } from './repository';
+import { readSettings } from './settings';
+
+export async function openRepository(bucket: Bucket | undefined, signal: AbortSignal): Promise<Repository> {
+  const repository = new Repository(bucket ?? (await readSettings()).bucket, signal);
+  await repository.open();
+  return repository;
+}
+
+export async function listBackups(
+  _: Agent,
+  { signal }: Stream,
+  { bucket }: Input<'listBackups'>,
+): Promise<Result<'listBackups'>> {
+  try {
+    return { backups: await (await openRepository(bucket, signal)).list() };
+  } catch (error) {
+    if (bucket !== undefined && hasCode(error, 'notFound')) return { backups: [] };
+    throw error;
+  }
+}
+
+async function sendChunk(stream: Stream, chunk: Buffer): Promise<void> {
+  stream.send({ event: 'output', text: chunk.toString('base64') });
+  await stream.drained();
+}
+
+export async function dumpDatabase(agent: Agent, stream: Stream, { app }: Input<'dumpDatabase'>): Promise<void> {
+  await readDatabaseLogin(agent, app);
+  const explain = (lines: string[]): AgentError =>
+    explainDump(lines) ?? new AgentError('failed', `The dump failed. ${lines[0]}`);
+  await dumpGivingWay(databaseNameOf(app), stream.signal, (options) =>
+    runInBackground(PG_DUMP, { ...options, onData: (chunk) => sendChunk(stream, chunk) }, explain),
+  );
+}
+
+export async function downloadBackup(
+  _: Agent,
+  stream: Stream,
+  { id, app, bucket }: Input<'downloadBackup'>,
+): Promise<void> {
+  const repository = await openRepository(bucket, stream.signal);
+  const [backup] = await repository.list(id);
+  if (backup === undefined) throw new AgentError('notFound', `The bucket has no backup ${id}. It may have expired.`);
+  if (app !== undefined && app !== backup.app)
+    throw new AgentError('invalidInput', `The backup ${id} is of ${backup.app}, not of ${app}. Choose another one.`);
+  for await (const chunk of repository.readDump(backup)) await sendChunk(stream, chunk);
+}

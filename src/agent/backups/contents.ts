@@ -1,0 +1,77 @@
+/** What a backup of the apps holds. It is a format of the bucket, which later versions must go on reading. */
+import * as v from 'valibot';
+import { URL_SCHEMES } from '../../core/model/database';
+import { redisMemoryProblem } from '../../core/model/redis';
+import { folderPathProblem } from '../../core/model/folders';
+import { Domain, Networks, Settings } from '../../protocol';
+import { AlertSettings } from '../../protocol/alerts';
+import { DatabaseId } from '../../protocol/database/apps';
+import { LIMITS, processTypeProblem } from '../../protocol/rules';
+import { AppName, ruled, text, whole } from '../../protocol/schemas';
+import { FolderBucket } from '../../protocol/folders';
+import { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
+import { ReleaseData } from '../cluster/records';
+import { AgentError } from '../errors';
+import { REGISTRY_FOLDER } from '../deploy/registry';
+
+/** The paths on the node are also those in the snapshot. The file has secrets, so it is written only to memory. */
+export const CONTENTS_FILE = '/run/deis/backup/cluster.json';
+export const BLOBS_FOLDER = `${REGISTRY_FOLDER}/deis-backup`;
+export const blobFile = (digest: string): string => `${BLOBS_FOLDER}/${digest.replace('sha256:', '')}`;
+export const MOST_CONTENTS_BYTES = 16 * 2 ** 20;
+
+const SavedApp = v.object({
+  name: AppName,
+  /** Its references to databases are still text, and it has none of the URLs that the cluster generates. */
+  release: v.pipe(
+    ReleaseData,
+    v.check(({ build }) => build === undefined || /^[0-9a-f]{32}$/.test(build.tag)),
+  ),
+  /** `manifest` is the registry's, byte for byte. `architecture` is in Docker's words, such as `amd64`. */
+  image: v.optional(v.object({ manifest: v.string(), architecture: text(30) })),
+  scale: v.record(ruled(processTypeProblem), whole(0, LIMITS.processes)),
+  settings: Settings,
+  domains: v.pipe(v.array(Domain), v.maxLength(LIMITS.domainsOfApp)),
+  databases: v.array(v.object({ id: DatabaseId, lifetime: v.optional(v.string()), scheme: v.picklist(URL_SCHEMES) })),
+  redis: v.optional(
+    v.object({
+      memoryMb: v.pipe(
+        v.number(),
+        v.check((megabytes) => redisMemoryProblem(megabytes) === undefined),
+      ),
+      isCache: v.boolean(),
+    }),
+  ),
+  /** The bucket of the backups is not written out, because its address and key may be others at the restore. */
+  folder: v.optional(
+    v.object({ path: ruled(folderPathProblem), storage: v.union([v.picklist(['local', 'backups']), FolderBucket]) }),
+  ),
+  /** The names of the values into which the user has copied the password of a database or a Redis. */
+  copiedLogins: v.array(v.string()),
+});
+export type SavedApp = v.InferOutput<typeof SavedApp>;
+
+const Contents = v.object({
+  format: v.literal(1),
+  domain: v.optional(Domain),
+  trustedProxies: Networks,
+  gitKeys: v.pipe(v.array(v.object({ line: v.string(), comment: text(100) })), v.maxLength(LIMITS.gitKeys)),
+  alerts: v.optional(AlertSettings),
+  https: v.optional(HttpsRecord),
+  certificates: v.array(v.object({ record: CertificateRecord, pem: v.string() })),
+  apps: v.array(SavedApp),
+});
+export type Contents = v.InferOutput<typeof Contents>;
+
+/** The message never shows a value, which may be a secret. */
+export function parseContents(json: string): Contents {
+  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), Contents), json, { abortEarly: true });
+  if (parsed.success) return parsed.output;
+  const field = v.getDotPath(parsed.issues[0])?.slice(0, 100) ?? 'the file';
+  throw new AgentError(
+    'failed',
+    field === 'format'
+      ? 'A newer version has taken this backup. Update the extension, then run Update Nodes.'
+      : `The description of the apps is not valid at ${field}. Choose another backup.`,
+  );
+}

@@ -1,0 +1,116 @@
+/**
+ * The backup of what the apps are. Each snapshot has all the files of their images, so expiry can't take an image from a snapshot that
+ * stays. restic reads and uploads only the files that have changed.
+ */
+import { link, mkdir, readFile, rm } from 'node:fs/promises';
+import * as v from 'valibot';
+import { databaseIdOf } from '../../core/model/databaseNames';
+import { formatSize, joinNames } from '../../core/model/format';
+import { scaleWithoutPause } from '../apps/pause';
+import { schemeOf, urlsOf } from '../cluster/databaseLinks';
+import { isUnderstood, readRelease, readState, type AppRecord, type State } from '../cluster/records';
+import { AgentError } from '../errors';
+import { readPem } from '../https/store';
+import { blobsOf, listStoredTags, OWN_REGISTRY, readManifest, storedBlobFile } from '../deploy/registry';
+import { replaceFile } from '../system/files';
+import { lifetimeOf, type Author } from './author';
+import { blobFile, BLOBS_FOLDER, CONTENTS_FILE, MOST_CONTENTS_BYTES, parseContents } from './contents';
+import type { Contents, SavedApp } from './contents';
+import type { Repository } from './repository';
+
+const ImageConfig = v.pipe(v.string(), v.parseJson(), v.object({ architecture: v.string() }));
+
+async function describeImage(app: string, tag: string): Promise<SavedApp['image']> {
+  if (!(await listStoredTags()).includes(tag))
+    throw new AgentError('busy', `The node that takes the backups has yet to copy the image of ${app}.`);
+  const manifest = String(await readManifest(OWN_REGISTRY, tag));
+  const config = await readFile(storedBlobFile(blobsOf(manifest)[0].digest), 'utf8');
+  return { manifest, ...v.parse(ImageConfig, config) };
+}
+
+function describeFolder({ backups }: State, { name, folder }: AppRecord): SavedApp['folder'] {
+  if (folder === undefined) return undefined;
+  const { path, bucket } = folder;
+  // The key with which the user restores is valid, while the folder's own may be one that the backups had before.
+  const isWithBackups = bucket?.url === `${backups?.bucket.url}/shared-folders/${name}`;
+  return { path, storage: isWithBackups ? 'backups' : (bucket ?? 'local') };
+}
+
+async function describeApp(state: State, app: AppRecord): Promise<SavedApp> {
+  const { name } = app;
+  const release = await readRelease(app.releases[0]);
+  const stores = state.redis?.stores ?? [];
+  const store = app.redis?.url === undefined ? undefined : stores.find((each) => each.app === name);
+  const passwords = [...(state.databases ?? []), ...stores].map(({ password }) => password);
+  return {
+    name,
+    release,
+    image: release.build && (await describeImage(name, release.build.tag)),
+    scale: scaleWithoutPause(app),
+    settings: app.settings ?? {},
+    domains: state.domains.flatMap((each) => (each.app === name ? each.domain : [])),
+    databases: [...urlsOf(app)].map(([further, url]) => {
+      const id = databaseIdOf(name, further);
+      return { id, lifetime: lifetimeOf(state, id), scheme: schemeOf(url) };
+    }),
+    redis: store && { memoryMb: store.memoryMb, isCache: store.isCache },
+    folder: describeFolder(state, app),
+    copiedLogins: Object.entries(release.config).flatMap(([key, value]) =>
+      passwords.some((password) => value.includes(password)) ? key : [],
+    ),
+  };
+}
+
+/** It names each field, so that the provider's token and the cluster's own secrets stay out of the bucket. */
+export async function describeCluster(state: State): Promise<Contents> {
+  if (!isUnderstood(state))
+    throw new AgentError(
+      'failed',
+      `It could lack an app, because these records can't be read: ${joinNames(state.unreadable ?? [])}. Run Update Nodes.`,
+    );
+  const [apps, certificates]: [SavedApp[], Contents['certificates']] = [[], []];
+  // An app whose restore has yet to load its rows would come back empty.
+  for (const app of state.apps)
+    if (app.restore?.stage !== 'data' || app.releases[0]?.tag !== undefined) apps.push(await describeApp(state, app));
+  for (const { kind, domain, issued, hasPlainProxy } of state.certificates ?? []) {
+    const pem = issued && (await readPem(issued.id));
+    if (pem !== undefined) certificates.push({ record: { kind, domain, issued, hasPlainProxy }, pem });
+  }
+  return {
+    format: 1,
+    domain: state.cluster?.domain,
+    trustedProxies: state.cluster?.trustedProxies ?? [],
+    gitKeys: state.git?.keys.map(({ line, comment }) => ({ line, comment })) ?? [],
+    alerts: state.alerts?.settings ?? state.apps.find(({ pause }) => pause?.alerts)?.pause?.alerts,
+    https: state.https,
+    certificates,
+    apps,
+  };
+}
+
+async function removeStaged(): Promise<void> {
+  for (const path of [CONTENTS_FILE, BLOBS_FOLDER]) await rm(path, { recursive: true, force: true });
+}
+
+export async function saveApps(repository: Repository, author: Author): Promise<void> {
+  const contents = await describeCluster(await readState());
+  const json = JSON.stringify(contents);
+  if (Buffer.byteLength(json) > MOST_CONTENTS_BYTES)
+    throw new AgentError(
+      'failed',
+      `The configuration of all apps together exceeds the limit of ${formatSize(MOST_CONTENTS_BYTES)}. Remove large values.`,
+    );
+  // What a restore would refuse must not count as a backup.
+  parseContents(json);
+  const digests = contents.apps.flatMap(({ image }) => (image ? blobsOf(image.manifest) : [])).map((b) => b.digest);
+  await removeStaged();
+  try {
+    await mkdir(BLOBS_FOLDER, { mode: 0o700 });
+    // Hard links take no room, and keep the files if the registry removes an image meanwhile.
+    for (const digest of new Set(digests)) await link(storedBlobFile(digest), blobFile(digest));
+    await replaceFile(CONTENTS_FILE, json, 0o600);
+    await repository.backUpApps([CONTENTS_FILE, BLOBS_FOLDER], author);
+  } finally {
+    await removeStaged();
+  }
+}

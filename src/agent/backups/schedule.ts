@@ -1,0 +1,295 @@
+/** The hourly backup. Every agent runs this loop, and the primary's acts, or without a database the leader's. The times are in Swarm, so the next one continues from them. */
+import { existsSync } from 'node:fs';
+import { databaseNameOf } from '../../protocol/database/apps';
+import type { Agent } from '../apps/agent';
+import { hasPausedApp } from '../apps/pause';
+import type { BackupsRecord, History } from '../../protocol/backups';
+import { CLUSTER_RESTORE_VERSION } from '../../protocol/restore/cluster';
+import { readState, type State } from '../cluster/records';
+import { requireAgents } from '../cluster/versions';
+import { AgentError, hasCode, messageOf } from '../errors';
+import type { Stream } from '../stream';
+import type { Input } from '../../protocol';
+import { log, MINUTE, Queue, within } from '../system/timing';
+import { listAppDatabases, readStoredNames } from '../database/apps/appDatabases';
+import { hasDatabase, isPrimary } from '../database/primary';
+import { authorOf, lifetimeOf, type Author } from './author';
+import { CACHE, limitCache, removeCache } from './cache';
+import { GaveWay } from './giveWay';
+import { Repository } from './repository';
+import { saveApps } from './saveApps';
+import { DAY, hasPassed, HOUR, readSettings, removeSettings, storeSettings, updateSettings } from './settings';
+
+const RETRY_MS = { failed: 10 * MINUTE, postponed: 2 * MINUTE } as const;
+/** A backup that has to wait for longer than this counts as failed. restic keeps a stale lock for half of it. */
+const PATIENCE_MS = HOUR;
+const LONGEST_HOURS = 6;
+/** While a user waits, a dump that has given way starts again at once. It then waits for the migration. */
+const TRIES_FOR_USER = 3;
+
+const oneAtATime = new Queue();
+
+/** Stands where messages name a database. */
+const APPS = 'the apps';
+
+type Times = Pick<History, 'lastAt' | 'triedAt' | 'problem' | 'postponedAt'>;
+
+const isPostponed = ({ postponedAt }: Times, time: number): boolean => !hasPassed(PATIENCE_MS, postponedAt, time);
+
+/** For one database, and for the record as a whole. */
+export const isBackupDue = (times: Times, time: number): boolean =>
+  (times.problem !== undefined || hasPassed(HOUR, times.lastAt, time)) &&
+  hasPassed(RETRY_MS[isPostponed(times, time) ? 'postponed' : 'failed'], times.triedAt, time);
+
+/** The databases that exist now. */
+async function readHistories(state: State, known: readonly History[] = []): Promise<History[]> {
+  if (!hasDatabase(state)) return [];
+  return listAppDatabases({ ...state, databases: [] }, await readStoredNames()).map(({ app }) => {
+    const lifetime = lifetimeOf(state, app);
+    return known.find((each) => each.app === app && each.lifetime === lifetime) ?? { app, lifetime };
+  });
+}
+
+const describeFailures = (failed: readonly Pick<History, 'app' | 'problem'>[]): string | undefined =>
+  failed
+    .slice(0, 3)
+    .map(({ app, problem }) => `The backup of ${app} failed. ${problem}`)
+    .join(' ') || undefined;
+
+/** The record's own `lastAt` and `problem` stand for all databases and the apps. */
+function summarize(
+  record: BackupsRecord,
+  databases = record.databases ?? [],
+  apps = record.apps,
+): Partial<BackupsRecord> {
+  const all = [...databases, ...(apps === undefined ? [] : [{ ...apps, app: APPS }])];
+  return {
+    databases,
+    apps,
+    lastAt: Math.min(record.triedAt, ...all.map(({ lastAt = record.lastAt }) => lastAt)),
+    problem: describeFailures(all.filter((each) => each.problem !== undefined && !isPostponed(each, Date.now()))),
+  };
+}
+
+function inTime<T>(signal: AbortSignal, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  const late = new AgentError('failed', `It did not finish within ${LONGEST_HOURS} hours.`);
+  return within({ ms: LONGEST_HOURS * HOUR, late, signal }, work);
+}
+
+interface Round {
+  readonly settings: Pick<BackupsRecord, 'bucket'>;
+  readonly author: Author;
+  readonly signal: AbortSignal;
+  readonly isForUser: boolean;
+  /** False while restored apps are paused. The old cluster may use the same bucket, and must find its locks and data untouched. */
+  readonly mayDelete: boolean;
+}
+
+const repositoryOf = ({ settings }: Round, signal: AbortSignal): Repository =>
+  new Repository(settings.bucket, signal, CACHE);
+
+async function backUpOne(round: Round, { app, lifetime }: History): Promise<void> {
+  for (let tries = 1; ; tries++) {
+    try {
+      await inTime(round.signal, (limited) =>
+        repositoryOf(round, limited).backUp(app, databaseNameOf(app), round.author, lifetime),
+      );
+      return;
+    } catch (error) {
+      if (!(error instanceof GaveWay && round.isForUser && tries < TRIES_FOR_USER)) throw error;
+    }
+  }
+}
+
+const backUpApps = (round: Round): Promise<void> =>
+  inTime(round.signal, (limited) => saveApps(repositoryOf(round, limited), round.author));
+
+/** Resolves with the new times. */
+async function attempt({ signal }: Round, before: Times, startedAt: number, work: Promise<void>): Promise<Times> {
+  try {
+    await work;
+    return { lastAt: startedAt, problem: undefined, postponedAt: undefined };
+  } catch (error) {
+    signal.throwIfAborted();
+    const postponedAt = before.postponedAt ?? (hasCode(error, 'busy') && !before.problem ? Date.now() : undefined);
+    return { problem: messageOf(error), postponedAt };
+  }
+}
+
+/** Resolves with its failure, if any. It comes after the dumps, so that a large image never delays them. */
+async function backUpAppsInRound(round: Round, settings: BackupsRecord, startedAt: number): Promise<History[]> {
+  const note = (times: Times) =>
+    updateSettings(settings, (record) => summarize(record, undefined, record.apps && { ...record.apps, ...times }));
+  await note({ triedAt: startedAt });
+  const outcome = await attempt(round, settings.apps ?? {}, startedAt, backUpApps(round));
+  await note(outcome);
+  return outcome.problem === undefined ? [] : [{ app: APPS, ...outcome }];
+}
+
+/** Its failure is not that of a backup. */
+async function expire(round: Round, settings: BackupsRecord): Promise<void> {
+  const startedAt = Date.now();
+  const prunes = hasPassed(DAY, settings.prunedAt);
+  try {
+    await inTime(round.signal, async (limited) => {
+      const repository = repositoryOf(round, limited);
+      await repository.expire(round.author);
+      if (prunes) await repository.prune();
+    });
+  } catch (error) {
+    round.signal.throwIfAborted();
+    const problem = `Expired backups were not deleted. ${messageOf(error)}`;
+    log(`backups: ${problem}`);
+    await updateSettings(settings, ({ expiry }) => ({ expiry: { problem, firstAt: expiry?.firstAt ?? startedAt } }));
+    return;
+  }
+  await updateSettings(settings, () => ({ expiry: undefined, ...(prunes && { prunedAt: startedAt }) }));
+}
+
+/** Resolves with the databases that have failed. It rejects only if none can be saved. */
+async function backUpEach(round: Round, settings: BackupsRecord, state: State): Promise<History[]> {
+  const startedAt = Date.now();
+  await updateSettings(settings, () => ({ triedAt: startedAt }));
+  const histories = await readHistories(state, settings.databases);
+  // A database that has failed may take hours to fail again, so it comes last.
+  const due = histories
+    .filter((each) => round.isForUser || isBackupDue(each, startedAt))
+    .sort((a, b) => Number(a.problem !== undefined) - Number(b.problem !== undefined));
+  await updateSettings(settings, ({ databases = [] }) => ({
+    databases: histories.map((each) => ({
+      // Another node may have stored a restore test meanwhile.
+      ...(databases.find(({ app, lifetime }) => app === each.app && lifetime === each.lifetime) ?? each),
+      ...(due.includes(each) && { triedAt: startedAt }),
+    })),
+  }));
+  const change = (edit: (history: History) => History | []) =>
+    updateSettings(settings, (record) => summarize(record, (record.databases ?? []).flatMap(edit)));
+  const repository = repositoryOf(round, round.signal);
+  const prepare = () => repository.open().then(() => (round.mayDelete ? repository.unlock() : undefined));
+
+  await prepare();
+  if (due.length === 0) await change((each) => each);
+  const failed: History[] = [];
+  for (const history of due) {
+    const outcome = await attempt(round, history, startedAt, backUpOne(round, history));
+    const hasFailed = outcome.problem !== undefined;
+    const isGone = hasFailed && !(await readStoredNames()).includes(databaseNameOf(history.app));
+    const stored = await change((each) => (each.app !== history.app ? each : isGone ? [] : { ...each, ...outcome }));
+    if (stored === undefined) throw new AgentError('interrupted', 'The backups have been stopped or moved meanwhile.');
+    if (hasFailed && !isGone) failed.push({ ...history, ...outcome });
+    // If the bucket is the cause, restic would spend 15 minutes on each further database.
+    if (hasFailed) await prepare();
+  }
+  // The apps follow each new dump, so that a restore finds the release that goes with it.
+  const areAppsDue =
+    settings.apps !== undefined &&
+    (round.isForUser || failed.length < due.length || isBackupDue(settings.apps, startedAt));
+  if (areAppsDue) failed.push(...(await backUpAppsInRound(round, settings, startedAt)));
+  if (round.mayDelete && failed.length < due.length + Number(areAppsDue)) await expire(round, settings);
+  return failed;
+}
+
+async function backUpAndExpire(signal: AbortSignal, isForUser: boolean): Promise<void> {
+  const [settings, state] = await Promise.all([readSettings(), readState()]);
+  const round = {
+    settings,
+    author: authorOf(state, settings.cluster),
+    signal,
+    isForUser,
+    mayDelete: !hasPausedApp(state),
+  };
+  const failed = await backUpEach(round, settings, state)
+    .catch(async (error: unknown) => {
+      if (!signal.aborted) await updateSettings(settings, () => ({ problem: messageOf(error) }));
+      throw error;
+    })
+    .finally(limitCache);
+  const problem = describeFailures(failed);
+  if (problem !== undefined) throw new AgentError('failed', problem);
+}
+
+/** A destroyed database must leave the record soon, and so must its problems. Agents of version 2 kept no histories. */
+const hasWork = (state: State, backups: BackupsRecord, time: number): boolean =>
+  isBackupDue(backups, time) ||
+  (backups.apps !== undefined && isBackupDue(backups.apps, time)) ||
+  (backups.databases?.some((each) => isBackupDue(each, time) || each.lifetime !== lifetimeOf(state, each.app)) ?? true);
+
+export async function backUpWhenDue({ view, address }: Agent): Promise<void> {
+  const { state } = view.known;
+  if (oneAtATime.length > 0) return;
+  if (state.backups === undefined) {
+    if (existsSync(CACHE)) await oneAtATime.run(removeCache);
+  } else if (
+    hasWork(state, state.backups, Date.now()) &&
+    (hasDatabase(state) ? await isPrimary(address) : view.isLeader)
+  ) {
+    await oneAtATime.run(() => backUpAndExpire(new AbortController().signal, false));
+  }
+}
+
+export async function backUpNow({ view }: Agent, { signal }: Stream): Promise<void> {
+  await oneAtATime.run(() => backUpAndExpire(signal, true), signal).finally(() => view.refresh());
+}
+
+export async function includeAppsInBackups(agent: Agent, stream: Stream): Promise<void> {
+  requireAgents(agent, CLUSTER_RESTORE_VERSION, 'Backing up apps');
+  await updateSettings(await readSettings(), ({ apps = {} }) => ({ apps }));
+  await backUpNow(agent, stream);
+}
+
+async function backUpFirst(
+  { includesApps = false, ...settings }: Input<'setUpBackups'>,
+  signal: AbortSignal,
+): Promise<void> {
+  const [state, startedAt] = [await readState(), Date.now()];
+  const round = {
+    settings,
+    author: authorOf(state, settings.cluster),
+    signal,
+    isForUser: true,
+    mayDelete: !hasPausedApp(state),
+  };
+  // A new key or bucket does not stand for the user's consent.
+  const hasApps = state.backups === undefined ? includesApps : state.backups.apps !== undefined;
+  const repository = repositoryOf(round, signal);
+  await removeCache();
+  await repository.openOrCreate();
+  if (round.mayDelete) await repository.unlock();
+  const [histories, earlierLocks] = [await readHistories(state), await repository.listLocks()];
+  const failed: History[] = [];
+  for (const history of histories)
+    await backUpOne(round, history).catch((error: unknown) => failed.push({ ...history, problem: messageOf(error) }));
+  if (hasApps && failed.length === 0)
+    await backUpApps(round).catch((error: unknown) => failed.push({ app: APPS, problem: messageOf(error) }));
+  const problem = describeFailures(failed);
+  if (problem !== undefined) throw new AgentError('failed', problem);
+  // Expiring takes an exclusive lock. A key that may not delete has left its own locks in the way.
+  if (round.mayDelete)
+    await repository.expire(round.author).catch(async (error: unknown) => {
+      if (!hasCode(error, 'busy') || (await repository.listLocks()).some((lock) => !earlierLocks.includes(lock)))
+        throw error;
+    });
+  const times = { lastAt: startedAt, triedAt: startedAt };
+  const databases = histories.map((history) => ({ ...history, ...times }));
+  await storeSettings({
+    kind: 'backups',
+    ...settings,
+    ...times,
+    prunedAt: startedAt,
+    databases,
+    ...(hasApps && { apps: times }),
+  });
+}
+
+export async function setUpBackups(agent: Agent, { signal }: Stream, input: Input<'setUpBackups'>): Promise<void> {
+  const { view } = agent;
+  // An older agent would take no backup as the leader.
+  if (!hasDatabase(await readState())) requireAgents(agent, CLUSTER_RESTORE_VERSION, 'A backup without a database');
+  // Until the view has the settings, the loop would take the cache for a leftover.
+  await oneAtATime.run(() => backUpFirst(input, signal).then(() => view.refresh()), signal);
+}
+
+export async function stopBackups({ view }: Agent): Promise<void> {
+  await removeSettings();
+  await view.refresh();
+}

@@ -1,0 +1,181 @@
+import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { NODE_NETWORK_FILE, parseNodeNetwork } from '../../core/model/nodeNetwork';
+import { tellDocker } from '../docker/api';
+import { hasImage, listTags, pullImage, tagImage, untagImage, withTag } from '../docker/images';
+import { explainBuild, findBuildError } from '../../protocol/deploy/explainBuild';
+import { LOGIN_FOLDER, withLoginFile } from './loginFile';
+import { parseProcfile, type Procfile } from './procfile';
+import { AgentError, messageOf } from '../errors';
+import { outputTo, type Stream } from '../stream';
+import { readNodeKind } from '../limits/budget';
+import { BUILD_GROUP } from '../limits/groups';
+import type { Input } from '../../protocol';
+import { asksForLogin, LIMITS } from '../../protocol/rules';
+import { readDisk, readIfPresent, STATE_FOLDER } from '../system/files';
+import { runProgram } from '../system/program';
+import { MINUTE, Queue, repeat, SECOND, within } from '../system/timing';
+import { readUnpacked, unpackArchive } from './archive';
+import { planBuildInputs, withProxy, type AppValues, type BuildInputs } from './buildInputs';
+import { adviseOnSyntax, lastExposedPort, withoutSyntaxDownload } from './dockerfile';
+import { explainDownload, isImageDownload } from './explainDownload';
+import { readAppJson } from '../../protocol/deploy/packFolder';
+import { folderReader } from '../../adapters/folder/folderReader';
+
+/** Not in /tmp, which is memory on Debian 13. */
+const FOLDER = `${STATE_FOLDER}/builds`;
+/** Where a new image has its name until it is in the registry. */
+const STAGING = 'deis-staging';
+/** With less free disk space than this, the build cache is cleared. */
+const LOW_DISK_BYTES = 3 * LIMITS.diskReserveBytes;
+
+export const stagedName = (id: string): string => `${STAGING}:${id}`;
+
+/** What a deploy knows in addition to the image. */
+export interface Source {
+  readonly procfile: Procfile | undefined;
+  readonly appJson?: string;
+  readonly exposedPort?: number | undefined;
+}
+
+/** Makes images on this node, under `stagedName(id)`. */
+export class Builder {
+  /** One build at a time: two would not fit into a small node's memory. */
+  readonly #builds = new Queue();
+  /** Ends the build that is running. */
+  #running: AbortController | undefined;
+
+  /** Removes what a crash has left, and watches the disk from then on. */
+  async start(isInUse: (id: string) => boolean): Promise<void> {
+    await rm(FOLDER, { recursive: true, force: true });
+    repeat('staged images', 10 * MINUTE, async () => {
+      for (const id of await listTags(STAGING)) if (!isInUse(id)) await untagImage(stagedName(id));
+    });
+    repeat('build cache', MINUTE, () => this.makeRoom());
+    repeat('disk', SECOND, async () => {
+      if (this.#running !== undefined && (await readDisk()).freeBytes < LIMITS.fullDiskBytes)
+        this.#running.abort(
+          new AgentError(
+            'diskFull',
+            "The build was about to fill the node's disk. Make the image smaller, or destroy an app.",
+          ),
+        );
+    });
+  }
+
+  async makeRoom(): Promise<void> {
+    if ((await readDisk()).freeBytes < LOW_DISK_BYTES)
+      await tellDocker('/build/prune', { query: { all: true }, idleMs: 5 * MINUTE });
+  }
+
+  async build(
+    stream: Stream,
+    id: string,
+    { logins = [], appJson }: Input<'deployArchive'>,
+    values: AppValues,
+  ): Promise<Source> {
+    const folder = `${FOLDER}/${id}`;
+    const context = `${folder}/context`;
+    try {
+      stream.send({ event: 'step', step: 'upload', text: 'Uploading the folder' });
+      await mkdir(context, { recursive: true });
+      await unpackArchive(stream, context, (await readDisk()).freeBytes);
+      const dockerfile = await readUnpacked(context, 'Dockerfile');
+      if (dockerfile === undefined) throw new AgentError('invalidInput', 'The folder has no Dockerfile. Add one.');
+      const procfile = parseProcfile(await readUnpacked(context, 'Procfile'));
+      const { proxy } = parseNodeNetwork(await readIfPresent(NODE_NETWORK_FILE));
+      const inputs = withProxy(planBuildInputs(withoutSyntaxDownload(dockerfile), values), proxy);
+      for (const text of inputs.notes) stream.send({ event: 'output', text });
+      const warn = (text: string): void => stream.send({ event: 'warning', text });
+      inputs.warnings.forEach(warn);
+      await writeFile(`${folder}/Dockerfile`, inputs.dockerfile);
+      // BuildKit looks for it beside the Dockerfile, and prefers it to .dockerignore.
+      const ignored = await readUnpacked(context, 'Dockerfile.dockerignore');
+      if (ignored !== undefined) await writeFile(`${folder}/Dockerfile.dockerignore`, ignored);
+      await this.#guarded(stream, 'build', 'Building the image', (signal) =>
+        withLoginFile(logins, proxy, () => runBuild(stream, folder, id, inputs, signal)),
+      );
+      return {
+        procfile,
+        appJson: appJson ?? (await readAppJson(folderReader, context, '', warn)),
+        exposedPort: lastExposedPort(dockerfile),
+      };
+    } finally {
+      await rm(folder, { recursive: true, force: true });
+    }
+  }
+
+  async pull(stream: Stream, id: string, input: Input<'deployImage'>): Promise<Source> {
+    const procfile = parseProcfile(input.procfile);
+    const image = withTag(input.image);
+    await this.#guarded(stream, 'pull', `Pulling ${image}`, async (signal) => {
+      try {
+        const wasHere = await hasImage(image);
+        await pullImage(image, { login: input.login, signal, onLine: outputTo(stream).onLine });
+        await tagImage(image, STAGING, id);
+        if (!wasHere) await untagImage(image);
+      } catch (error) {
+        throw explainDownload(messageOf(error), readNodeKind()) ?? explainPull(image, messageOf(error));
+      }
+    });
+    return { procfile };
+  }
+
+  async #guarded(
+    stream: Stream,
+    step: 'build' | 'pull',
+    text: string,
+    work: (signal: AbortSignal) => Promise<void>,
+  ): Promise<void> {
+    if (this.#builds.length > 0) stream.send({ event: 'step', step, text: 'Waiting for another build on this node' });
+    await this.#builds.run(async () => {
+      stream.send({ event: 'step', step, text });
+      const running = (this.#running = new AbortController());
+      const cancel = (): void => running.abort();
+      stream.signal.addEventListener('abort', cancel);
+      const late = new AgentError(
+        `${step}Failed`,
+        `The ${step} took more than ${LIMITS.buildMinutes} minutes and was stopped.`,
+      );
+      try {
+        await within({ ms: LIMITS.buildMinutes * MINUTE, late, signal: running.signal }, work);
+      } finally {
+        this.#running = undefined;
+        stream.signal.removeEventListener('abort', cancel);
+      }
+    }, stream.signal);
+  }
+}
+
+async function runBuild(
+  stream: Stream,
+  folder: string,
+  id: string,
+  inputs: BuildInputs,
+  signal: AbortSignal,
+): Promise<void> {
+  const { last, onLine } = outputTo(stream);
+  const command = [
+    ...['nice', '-n', '15', 'docker', `--config=${LOGIN_FOLDER}`],
+    ...['buildx', 'build', '--progress=plain', `--cgroup-parent=${BUILD_GROUP}`],
+    ...inputs.flags,
+    ...[`--tag=${stagedName(id)}`, `--file=${folder}/Dockerfile`, `${folder}/context`],
+  ];
+  const options = { signal, env: inputs.env, onLine: (line: string) => onLine(inputs.redact(line)) };
+  if ((await runProgram(command, options)) === 0) return;
+  const reason = findBuildError(last);
+  const download = isImageDownload(reason) ? explainDownload(reason, readNodeKind()) : undefined;
+  if (download !== undefined) throw download;
+  const advice = adviseOnSyntax(inputs.dockerfile);
+  if (advice !== undefined) stream.send({ event: 'warning', text: advice });
+  throw new AgentError('buildFailed', explainBuild(last), last);
+}
+
+function explainPull(image: string, reason: string): AgentError {
+  return asksForLogin(reason)
+    ? new AgentError(
+        'loginRejected',
+        `The registry refused ${image}. Check the name, and the login if the image is private.`,
+        [reason],
+      )
+    : new AgentError('pullFailed', `${image} could not be pulled: ${reason}`);
+}

@@ -1,0 +1,147 @@
+/** The first part of an app's restore: all that needs neither its data nor its image. It replaces no app that the cluster has. */
+import type { Bucket } from '../../../core/model/backups';
+import type { ClusterBackup } from '../../../core/model/restoreCluster';
+import { joinNames } from '../../../core/model/format';
+import type { Input, Result } from '../../../protocol';
+import { CLUSTER_RESTORE_FEATURE, CLUSTER_RESTORE_VERSION } from '../../../protocol/restore/cluster';
+import type { Agent } from '../../apps/agent';
+import { addDomain } from '../../apps/appCalls';
+import { createAppRecord, readApp, readState, storeTrustedProxies, updateApp, type State } from '../../cluster/records';
+import { requireAgents } from '../../cluster/versions';
+import { openRepository } from '../../backups/backupStreams';
+import type { Contents, SavedApp } from '../../backups/contents';
+import { AgentError, hasCode, messageOf } from '../../errors';
+import { addFolder } from '../../folders/changeFolder';
+import { hasVolume } from '../../folders/contents';
+import { addGitKey } from '../../git/keys';
+import { checkPem } from '../../https/ownCertificates';
+import { recordOf } from '../../https/schedule';
+import { idOf, storeAccount, storePem, updateCertificate } from '../../https/store';
+import { defaultHost, planRoutes } from '../../router/routes';
+import type { Stream } from '../../stream';
+import { describeRefusal, domainsOf, findBackup, findKept, isOwnBackup, readContents, stateOf } from './findApps';
+
+export function savedAppOf({ apps }: Contents, name: string): SavedApp {
+  const app = apps.find((each) => each.name === name);
+  if (app === undefined) throw new AgentError('notFound', `The backup has no app named ${name}.`);
+  return app;
+}
+
+export const appExists = (state: State, name: string): AgentError =>
+  new AgentError('taken', describeRefusal(state, name));
+
+/** A refusal becomes a note, so that the app still comes back. Other errors stop the restore, which can be repeated. */
+const noteRefusal = (lead: string, work: Promise<unknown>): Promise<string[]> =>
+  work.then(
+    () => [],
+    (error: unknown) => {
+      if (!hasCode(error, 'invalidInput') && !hasCode(error, 'taken')) throw error;
+      return [`${lead} ${messageOf(error)}`];
+    },
+  );
+
+/** The record has its marks from the first write, so an interrupted restore never takes it for the user's own app. */
+export async function claimApp(state: State, contents: Contents, app: SavedApp, backup: ClusterBackup): Promise<void> {
+  const { name, scale } = app;
+  const hosts = [...app.domains, ...(contents.domain === undefined ? [] : [`${name}.${contents.domain}`])];
+  const owner = state.domains.find(({ domain }) => domain === defaultHost(state, name));
+  if (owner !== undefined)
+    throw new AgentError('taken', `${owner.domain} belongs to the app ${owner.app}. Remove it there first.`);
+  const marks = {
+    restore: { cluster: backup.cluster, backup: backup.id, stage: 'data', kept: findKept(state, app) },
+    // If this cluster has had alerts and has none now, the user has removed them.
+    pause: { scale, hosts, alerts: isOwnBackup(state, backup) ? undefined : contents.alerts },
+  };
+  if (await createAppRecord(name, marks)) return;
+  await updateApp(name, (record) => {
+    const now = { ...state, apps: [record] };
+    if (stateOf(now, name, backup) !== 'needsData') throw appExists(now, name);
+    // Another backup may have another folder. No process uses this one yet.
+    const folder = (record.restore?.backup ?? backup.id) === backup.id ? record.folder : undefined;
+    return { ...record, ...marks, folder };
+  });
+}
+
+/** Once the user has changed the cluster's keys, one that it lacks may have been removed on purpose. */
+export async function restoreGitKeys(agent: Agent, { git }: State, { gitKeys }: Contents): Promise<string[]> {
+  const lacking = gitKeys.filter((key) => git?.keys.some(({ line }) => line === key.line) !== true);
+  if (lacking.length > 0 && (git?.revision ?? 0) > 0) {
+    const names = joinNames(lacking.map(({ comment }) => comment || 'a key without a name'));
+    return [
+      `This cluster has its own list of git keys, so these were not added: ${names}. Run Add Git Key if they may push.`,
+    ];
+  }
+  const notes = [];
+  for (const { line: key, comment } of lacking)
+    notes.push(
+      ...(await noteRefusal('A git key was not restored.', addGitKey(agent, { key, comment, appPort: git?.appPort }))),
+    );
+  return notes;
+}
+
+/** The old account's key needs no new registration, and no certificate is ordered or revoked. */
+async function restoreCertificates({ https, certificates }: Contents, app: string): Promise<string[]> {
+  const state = await readState();
+  if (https !== undefined && state.https === undefined) await storeAccount(https);
+  const hosts = planRoutes(state, []).routes.find((route) => route.app === app)?.hosts ?? [];
+  const notes = [];
+  for (const { record, pem } of certificates) {
+    const { domain, issued, hasPlainProxy } = record;
+    if (issued === undefined || !hosts.includes(domain) || recordOf(state, domain).issued !== undefined) continue;
+    const expiresAt = (await checkPem(domain, pem)) ?? 0;
+    if (expiresAt <= Date.now()) {
+      notes.push(`The certificate of ${domain} is no longer valid. The cluster orders a new one after the pause.`);
+      continue;
+    }
+    await storePem(pem);
+    await updateCertificate(domain, (old) => ({
+      ...old,
+      hasPlainProxy,
+      issued: { ...issued, id: idOf(pem), expiresAt },
+    }));
+    // The leader may have removed it as unused before the record named it.
+    await storePem(pem);
+  }
+  return notes;
+}
+
+async function restoreFolder(agent: Agent, stream: Stream, { name, folder }: SavedApp, backups: Bucket) {
+  if (folder === undefined || (await readApp(name)).folder !== undefined) return [];
+  const { path, storage: place } = folder;
+  const lead = `${name} has no shared folder, so the files that it stores in ${path} are not kept. Run Add Shared Folder.`;
+  if (place === 'local' && !(await hasVolume())) return [lead];
+  const storage =
+    place === 'local' ? { kind: place } : ({ kind: 'bucket', bucket: place === 'backups' ? backups : place } as const);
+  const add = (inherit: boolean) => addFolder(agent, stream, { app: name, path, storage, inherit });
+  const notes: string[] = [];
+  const attach = async (): Promise<void> => {
+    if ((await add(false)).existing !== undefined) await add(true);
+    else notes.push(`The shared folder of ${name} has no files.`);
+  };
+  return [...(await noteRefusal(lead, attach())), ...notes];
+}
+
+export async function beginAppRestore(
+  agent: Agent,
+  stream: Stream,
+  { bucket, id, app: name, hasHttps }: Input<'beginAppRestore'>,
+): Promise<Result<'beginAppRestore'>> {
+  // An older agent would run the scheduled jobs during the pause.
+  requireAgents(agent, CLUSTER_RESTORE_VERSION, CLUSTER_RESTORE_FEATURE);
+  const repository = await openRepository(bucket, stream.signal);
+  const backup = await findBackup(repository, id);
+  const [contents, state] = [await readContents(repository, backup.id), await readState()];
+  const app = savedAppOf(contents, name);
+  await claimApp(state, contents, app, backup);
+
+  const notes: string[] = [];
+  for (const domain of domainsOf(state, contents, app))
+    notes.push(...(await noteRefusal(`${name} did not get ${domain}.`, addDomain(agent, { app: name, domain }))));
+  if (hasHttps) notes.push(...(await restoreCertificates(contents, name)));
+  else if (contents.https?.onSince !== undefined)
+    notes.push(`The certificates of ${name} are not restored, because this cluster can't serve HTTPS.`);
+  notes.push(...(await restoreGitKeys(agent, state, contents)));
+  if (contents.trustedProxies.length > 0 && state.cluster?.trustedProxies === undefined)
+    await storeTrustedProxies(contents.trustedProxies);
+  return { notes: [...notes, ...(await restoreFolder(agent, stream, app, bucket))] };
+}

@@ -1,0 +1,35 @@
+import type { Input } from '../../../protocol';
+import type { Agent } from '../../apps/agent';
+import { withLock } from '../../apps/change';
+import { scaleWithoutPause } from '../../apps/pause';
+import { withRestart } from '../../apps/releases';
+import { ALERTS_NAME, EMPTY_LEDGER } from '../../cluster/alertsRecord';
+import { readState, updateApp, type AppRecord } from '../../cluster/records';
+import { createRecord } from '../../cluster/recordStore';
+import type { Stream } from '../../stream';
+
+function withoutPause(old: AppRecord): AppRecord {
+  const { pause, ...rest } = old;
+  if (pause === undefined) return old;
+  // An app that has no image yet gets its workers with its first deploy.
+  const formerScale = old.releases[0]?.tag === undefined ? pause.scale : old.formerScale;
+  const app = { ...rest, scale: scaleWithoutPause(old), formerScale };
+  // Only a new process can write to the shared folder.
+  return old.folder?.bucket === undefined ? app : withRestart(app, Object.keys(app.scale));
+}
+
+/** The leader starts the processes. Nothing waits for them, so a worker that crashes does not keep the rest paused. */
+export async function endPause(agent: Agent, { signal }: Stream, input: Input<'endPause'>): Promise<void> {
+  for (const { name: app, pause } of (await readState()).apps) {
+    if (pause === undefined || app !== (input.app ?? app)) continue;
+    // This leaves alerts that the user has set up in the meantime.
+    if (pause.alerts !== undefined)
+      await createRecord(ALERTS_NAME, {
+        kind: 'alerts',
+        cluster: input.cluster,
+        settings: pause.alerts,
+        ledger: EMPTY_LEDGER,
+      });
+    await withLock(agent, { app, what: 'restore', signal }, () => updateApp(app, withoutPause));
+  }
+}

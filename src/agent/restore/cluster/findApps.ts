@@ -1,0 +1,205 @@
+/** Reads a backup of the apps, and compares it with this cluster. */
+import { UNDO_HOURS } from '../../../core/model/backups';
+import { isRestorable, type ClusterBackup, type FoundApp } from '../../../core/model/restoreCluster';
+import { formatSize, joinNames } from '../../../core/model/format';
+import type { Input, Result } from '../../../protocol';
+import type { Agent } from '../../apps/agent';
+import { readState, type AppRecord, type State } from '../../cluster/records';
+import { lifetimeOf } from '../../backups/author';
+import { openRepository } from '../../backups/backupStreams';
+import { CONTENTS_FILE, MOST_CONTENTS_BYTES, parseContents } from '../../backups/contents';
+import type { Contents, SavedApp } from '../../backups/contents';
+import type { Repository, TaggedBackup } from '../../backups/repository';
+import { AgentError } from '../../errors';
+import { canBeCertified, hasSharedQuota } from '../../https/schedule';
+import { defaultHost } from '../../router/routes';
+import type { Stream } from '../../stream';
+
+/** In Docker's words. */
+const ARCHITECTURE = process.arch === 'x64' ? 'amd64' : process.arch;
+
+export async function readContents(repository: Repository, id: string): Promise<Contents> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of repository.readFile(id, CONTENTS_FILE)) {
+    chunks.push(chunk);
+    if ((bytes += chunk.length) > MOST_CONTENTS_BYTES)
+      throw new AgentError(
+        'failed',
+        `The description of the apps exceeds the limit of ${formatSize(MOST_CONTENTS_BYTES)}. Choose another backup.`,
+      );
+  }
+  return parseContents(Buffer.concat(chunks).toString());
+}
+
+/** An app that has an image is never touched, even if the user has deployed it in the middle of a restore. */
+export const isUnfinished = ({ restore, releases }: AppRecord): boolean =>
+  restore !== undefined && restore.stage !== 'done' && releases[0]?.tag === undefined;
+
+/** The rows are loaded before the first release, so nothing newer can be among them. Older agents did not note the backup. */
+const comesFrom = ({ restore, releases }: AppRecord, { id, takenAt }: ClusterBackup): boolean =>
+  (restore?.backup ?? id) === id && takenAt <= (releases.at(-1)?.createdAt ?? 0);
+
+/** Until its configuration is stored, an app has used nothing of a backup, so it can go on with another one. */
+export function stateOf({ apps }: State, name: string, backup: ClusterBackup): FoundApp['state'] {
+  const app = apps.find((each) => each.name === name);
+  if (app === undefined) return 'new';
+  if (app.restore?.cluster !== backup.cluster) return 'exists';
+  if (app.restore.stage === 'data') return isUnfinished(app) ? 'needsData' : 'exists';
+  if (!comesFrom(app, backup)) return 'exists';
+  return isUnfinished(app) ? 'needsStart' : 'restored';
+}
+
+export function describeRefusal({ apps }: State, name: string): string {
+  const app = apps.find((each) => each.name === name);
+  const { restore, pause, redis } = app ?? {};
+  const destroy = redis === undefined ? 'Destroy App' : 'Destroy App and Destroy Redis';
+  return [
+    restore === undefined
+      ? `The cluster already has an app named ${name}, so nothing was loaded.`
+      : `${name} keeps the data of an earlier restore, so nothing was loaded${pause === undefined ? '' : ', and it stays paused'}.`,
+    `To replace it with this backup, run ${destroy}, then Restore Cluster again. For the rows alone, run Restore Database.`,
+    ...(app !== undefined && isUnfinished(app)
+      ? ['To finish the earlier restore, choose its backup.']
+      : pause === undefined
+        ? []
+        : ['To go on with what it has, run End Pause After Restore.']),
+  ].join(' ');
+}
+
+/** No database has this id. */
+const REDIS = 'Redis';
+
+/** What a destroyed app has left, and the restored one takes over. Once it has begun to, only its record tells. */
+export function findKept({ apps, databases = [], redis }: State, app: SavedApp): string[] {
+  const record = apps.find(({ name }) => name === app.name);
+  if (record !== undefined) return record.restore?.kept ?? [];
+  const hasRedis = app.redis !== undefined && redis?.stores.some((each) => each.app === app.name) === true;
+  const ids = app.databases.map(({ id }) => id).filter((id) => databases.some((each) => each.app === id));
+  return hasRedis ? [...ids, REDIS] : ids;
+}
+
+export const isOwnBackup = ({ backups }: State, { cluster }: ClusterBackup): boolean => backups?.cluster === cluster;
+
+export const findNameOwner = ({ apps }: State, { name, settings: { internalName } }: SavedApp): string | undefined =>
+  apps.find(
+    (each) => each.name !== name && typeof internalName === 'string' && each.settings?.internalName === internalName,
+  )?.name;
+
+/** The app's name below the old cluster's domain comes along, unless it only worked there, as one with an IP address in it. */
+export function domainsOf(state: State, { domain }: Contents, app: SavedApp): string[] {
+  const former = domain === undefined || app.settings.isPrivate === true ? [] : [`${app.name}.${domain}`];
+  const moving = former.filter((host) => canBeCertified(host) && !hasSharedQuota(host));
+  return [...new Set([...app.domains, ...moving])].filter((host) => host !== defaultHost(state, app.name));
+}
+
+/** `dumps` are the old cluster's, newest first. A round dumps the databases before it saves the apps. */
+export function chooseDump(
+  dumps: readonly TaggedBackup[],
+  { id, lifetime }: SavedApp['databases'][number],
+  until: number,
+): TaggedBackup | undefined {
+  const own = dumps.filter((dump) => dump.app === id && dump.lifetime === lifetime);
+  return own.find(({ takenAt }) => takenAt <= until) ?? own.at(-1);
+}
+
+export function findObstacle({ name, image }: SavedApp, lacking: readonly string[]): string | undefined {
+  if (image !== undefined && image.architecture !== ARCHITECTURE)
+    return `The image of ${name} is for ${image.architecture} processors, and the nodes have ${ARCHITECTURE}, so it is not restored. Deploy the app from its source afterwards, which keeps the restored configuration and data.`;
+  return lacking.length === 0
+    ? undefined
+    : `The bucket has no backup of the database ${joinNames(lacking)}, so ${name} is not started. Fill it with Restore Database, then run Restore Cluster again.`;
+}
+
+function listNotes(state: State, app: SavedApp, kept: readonly string[], own: readonly string[]): string[] {
+  const { name, redis, folder, copiedLogins, scale, settings } = app;
+  const replaced = kept.filter((id) => id !== REDIS && !own.includes(id));
+  const [stopped, owner] = [Object.keys(scale).filter((type) => scale[type] === 0), findNameOwner(state, app)];
+  return [
+    own.length > 0 &&
+      `${name} gets back the database ${joinNames(own)} that was kept when it was destroyed, with its latest rows, so no backup of it is loaded. For the rows of a backup, run Restore Database afterwards.`,
+    replaced.length > 0 &&
+      `The backup replaces the rows that a destroyed app has left in the database ${joinNames(replaced)}. For ${UNDO_HOURS} hours, Restore Database can undo that.`,
+    redis &&
+      (kept.includes(REDIS)
+        ? `${name} gets the Redis that a destroyed app has left, with its keys and waiting jobs. For an empty one, run Destroy Redis before the restore.`
+        : `The Redis of ${name} starts empty, because backups don't hold its queues, sessions and caches.`),
+    stopped.length > 0 &&
+      `The backup has ${name} with ${joinNames(stopped)} scaled to 0, so no such process starts. Run Scale App afterwards.`,
+    owner !== undefined &&
+      `${name} does not get its internal name ${settings.internalName}, because ${owner} has it here. Choose one in App Settings.`,
+    folder?.storage === 'local' &&
+      `The files of ${name} in ${folder.path} were in a volume on a computer, and are not in the backup. Move them with Copy from Shared Folder and Copy to Shared Folder before you destroy the old cluster.`,
+    folder !== undefined &&
+      folder.storage !== 'local' &&
+      `The shared folder of ${name} stays in ${folder.storage === 'backups' ? 'the bucket of the backups' : folder.storage.url}. Its files are not copied, so keep that bucket.`,
+    copiedLogins.length > 0 &&
+      `These values of ${name} contain the password of a database or a Redis, which may be another one now: ${joinNames(copiedLogins)}. Set them again.`,
+  ].filter((note) => typeof note === 'string');
+}
+
+/** `dumps` are those of the backup's cluster, newest first. */
+export function describeApp(
+  state: State,
+  contents: Contents,
+  app: SavedApp,
+  { backup, dumps, isNewest }: { backup: ClusterBackup; dumps: readonly TaggedBackup[]; isNewest: boolean },
+): Result<'readClusterBackup'>['apps'][number] {
+  const kept = findKept(state, app);
+  const databases = app.databases.map((database) => {
+    const { id, lifetime } = database;
+    // Loading a backup of this very database could only lose rows.
+    if (
+      kept.includes(id) &&
+      lifetimeOf(state, id) === lifetime &&
+      (lifetime !== undefined || isOwnBackup(state, backup))
+    )
+      return { id, isKept: true };
+    // The dumps may have gone on while the backups of the apps were failing.
+    return { id, backup: chooseDump(dumps, database, isNewest ? Infinity : backup.takenAt) };
+  });
+  const own = databases.flatMap(({ id, isKept }) => (isKept === true ? id : []));
+  const takenAt = Math.max(backup.takenAt, ...databases.map((each) => each.backup?.takenAt ?? 0));
+  const found = stateOf(state, app.name, { ...backup, takenAt });
+  const lacking = databases.flatMap(({ id, backup }) =>
+    backup || own.includes(id) || found === 'needsStart' ? [] : id,
+  );
+  const isForeign = (id: string): boolean => (id === REDIS ? !isOwnBackup(state, backup) : !own.includes(id));
+  return {
+    ...{ name: app.name, state: found, isPrivate: app.settings.isPrivate === true, databases, redis: app.redis },
+    ...{ domains: domainsOf(state, contents, app), obstacle: findObstacle(app, lacking) },
+    inherits: kept.length === 0 ? 'nothing' : kept.some(isForeign) ? 'foreign' : 'own',
+    refusal: isRestorable({ state: found }) ? undefined : describeRefusal(state, app.name),
+    notes: listNotes(state, app, kept, own),
+  };
+}
+
+export async function listClusterBackups(
+  _: Agent,
+  { signal }: Stream,
+  { bucket }: Input<'listClusterBackups'>,
+): Promise<Result<'listClusterBackups'>> {
+  return { backups: await (await openRepository(bucket, signal)).listApps() };
+}
+
+export async function findBackup(repository: Repository, id: string) {
+  const all = await repository.listApps();
+  const backup = all.find((each) => each.id.startsWith(id));
+  if (backup === undefined)
+    throw new AgentError('notFound', `The bucket has no backup ${id} of apps. It may have expired.`);
+  return { ...backup, isNewest: backup === all.find(({ cluster }) => cluster === backup.cluster) };
+}
+
+export async function readClusterBackup(
+  _: Agent,
+  { signal }: Stream,
+  { bucket, id }: Input<'readClusterBackup'>,
+): Promise<Result<'readClusterBackup'>> {
+  const repository = await openRepository(bucket, signal);
+  const { isNewest, ...backup } = await findBackup(repository, id);
+  const [contents, state] = [await readContents(repository, backup.id), await readState()];
+  const dumps = await repository.listOfCluster(backup.cluster);
+  const apps = contents.apps.map((app) => describeApp(state, contents, app, { backup, dumps, isNewest }));
+  const used = new Set(apps.flatMap(({ databases }) => databases.map((each) => each.id)));
+  return { ...backup, apps, otherDatabases: [...new Set(dumps.map(({ app }) => app))].filter((app) => !used.has(app)) };
+}

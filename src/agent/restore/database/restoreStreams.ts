@@ -1,0 +1,194 @@
+/** The streams that get data back into a database. */
+import { formatSize } from '../../../core/model/format';
+import { describeRows, type KeptData } from '../../../core/model/restore';
+import type { Input, Result } from '../../../protocol';
+import { appOfDatabase, databaseNameOf } from '../../../protocol/database/apps';
+import type { Agent } from '../../apps/agent';
+import { withLock } from '../../apps/change';
+import { readState } from '../../cluster/records';
+import { AgentError } from '../../errors';
+import type { Stream } from '../../stream';
+import { now, Queue, SECOND } from '../../system/timing';
+import { readDatabaseLogin } from '../../database/apps/appDatabases';
+import { openRepository } from '../../backups/backupStreams';
+import { isPrimary } from '../../database/primary';
+import { runSql } from '../../database/sql';
+import { dropKept, dropLeftovers, listKept, oidOf } from './keptData';
+import { readReport } from './loadReport';
+import { load, restoreKept, type Choices } from './restore';
+import { readContents, review } from './review';
+import { KeptDataInTheWay, whileDisksHaveRoom } from './room';
+import { switchTo } from './switchTo';
+
+/** For all kept data of an app together. */
+const COUNT_MS = 5 * SECOND;
+const MOST_READ = 30;
+
+const loads = new Queue();
+
+/** A connection that is cut can look like the end of the file. */
+async function* receive({ body }: Stream, bytes: number): AsyncGenerator<Buffer> {
+  let received = 0;
+  for await (const chunk of body) {
+    received += chunk.length;
+    yield chunk;
+  }
+  if (received !== bytes)
+    throw new AgentError('interrupted', 'The upload was interrupted, or the file changed during it.');
+}
+
+async function* withProgress({ send }: Stream, chunks: AsyncIterable<Buffer>, bytes: number): AsyncGenerator<Buffer> {
+  let [read, sentAt] = [0, now()];
+  for await (const chunk of chunks) {
+    read += chunk.length;
+    if (now() - sentAt > SECOND || read === bytes) {
+      send({ event: 'step', step: 'pull', text: `${formatSize(read)} of ${formatSize(bytes)}` });
+      sentAt = now();
+    }
+    yield chunk;
+  }
+}
+
+type Dump = Input<'loadRestore'>['source'];
+
+async function openDump(stream: Stream, source: Dump): Promise<{ bytes: number; chunks: AsyncIterable<Buffer> }> {
+  if (source.kind === 'file') return { bytes: source.bytes, chunks: receive(stream, source.bytes) };
+  const repository = await openRepository(source.bucket, stream.signal);
+  const [backup] = await repository.list(source.id);
+  if (backup === undefined)
+    throw new AgentError('notFound', `The bucket has no backup ${source.id}. It may have expired.`);
+  return { bytes: backup.bytes, chunks: withProgress(stream, repository.readDump(backup), backup.bytes) };
+}
+
+/** Resolves with the id of the loaded data. */
+async function loadInTurn(
+  agent: Agent,
+  stream: Stream,
+  { app, source, deleteKept = [], ...choices }: Choices & { app: string; source: Dump; deleteKept?: readonly string[] },
+): Promise<string> {
+  const login = { ...(await readDatabaseLogin(agent, app)), name: databaseNameOf(app) };
+  if (loads.length > 0) stream.send({ event: 'step', step: 'start', text: 'Waiting for another restore' });
+  return await loads.run(async () => {
+    const { bytes, chunks } = await openDump(stream, source);
+    await dropKept(deleteKept);
+    try {
+      const limits = { bytes, signal: stream.signal };
+      return await whileDisksHaveRoom(agent, limits, (signal) => load(login, chunks, signal, choices));
+    } catch (error) {
+      const isFaultOfDump = error instanceof AgentError && ['failed', 'invalidInput'].includes(error.code);
+      if (source.kind === 'file' || !isFaultOfDump) throw error;
+      // Show Backups lists only the cluster's own bucket.
+      const first = source.bucket === undefined ? '' : 'run Set Up Backups with this bucket, then ';
+      const advice = `To mend the dump or take rows from it, ${first}download this backup with Show Backups.`;
+      throw new AgentError(error.code, `${error.message} ${advice}`);
+    }
+  }, stream.signal);
+}
+
+const findApp = async (database: string) =>
+  (await readState()).apps.find(({ name }) => name === appOfDatabase(database));
+
+/** The lock keeps a release from migrating the data that is about to be replaced. It is never held while the user is asked. */
+async function withAppLocked<T>(agent: Agent, { signal }: Stream, app: string, work: () => Promise<T>): Promise<T> {
+  await readDatabaseLogin(agent, app);
+  return (await findApp(app)) === undefined
+    ? await work()
+    : await withLock(agent, { app: appOfDatabase(app), what: 'restore', signal }, work);
+}
+
+/** A caller that is not asked learns at least this. */
+async function warnIfEmpty(name: string, id: string, signal: AbortSignal): Promise<string[]> {
+  const after = await readContents(id, signal, SECOND);
+  const before = after?.rows === 0 && after.accuracy === 'exact' ? await readContents(name, signal) : undefined;
+  return before === undefined || before.rows === 0
+    ? []
+    : [`The restored data has no rows, and the data that it replaced has ${describeRows(before)}. You can undo this.`];
+}
+
+async function restoreAtOnce(
+  agent: Agent,
+  stream: Stream,
+  { source, ...input }: Input<'restoreAtOnce'>,
+): Promise<Result<'restoreAtOnce'>> {
+  const name = databaseNameOf(input.app);
+  return await withAppLocked(agent, stream, input.app, async () => {
+    if (source.kind === 'undo') return { notes: await restoreKept(name, source.id, input) };
+    const id = await loadInTurn(agent, stream, { ...input, source });
+    try {
+      const warnings = await warnIfEmpty(name, id, stream.signal);
+      return { notes: [...warnings, ...(await restoreKept(name, id, input))] };
+    } catch (error) {
+      // If the switch has taken effect after all, no database has this name. If the drop fails, the data expires.
+      await dropKept([id]).catch(() => undefined);
+      throw error;
+    }
+  });
+}
+
+const restoreDatabase = (agent: Agent, stream: Stream, input: Input<'restoreDatabase'>) =>
+  restoreAtOnce(agent, stream, { ...input, allowMissing: false, deleteKept: [] });
+
+async function loadRestore(agent: Agent, stream: Stream, input: Input<'loadRestore'>): Promise<Result<'loadRestore'>> {
+  try {
+    const work = (): Promise<string> => loadInTurn(agent, stream, { ...input, allowMissing: true });
+    return { id: await withAppLocked(agent, stream, input.app, work) };
+  } catch (error) {
+    if (!(error instanceof KeptDataInTheWay)) throw error;
+    return error.shortage;
+  }
+}
+
+const readBasis = async (app: string): Promise<string> =>
+  [...(await runSql(oidOf(databaseNameOf(app)))), (await findApp(app))?.releases[0]?.id].join();
+
+async function reviewRestore(
+  agent: Agent,
+  { signal }: Stream,
+  { app, id }: Input<'reviewRestore'>,
+): Promise<Result<'reviewRestore'>> {
+  await readDatabaseLogin(agent, app);
+  return { basis: await readBasis(app), ...(await review(databaseNameOf(app), id, signal)) };
+}
+
+const finishRestore = (agent: Agent, stream: Stream, { app, id, basis }: Input<'finishRestore'>) =>
+  withAppLocked(agent, stream, app, async () => {
+    if (basis !== (await readBasis(app))) return { isSwitched: false };
+    stream.signal.throwIfAborted();
+    await switchTo(databaseNameOf(app), id);
+    return { isSwitched: true };
+  });
+
+async function listKeptData(
+  agent: Agent,
+  { signal }: Stream,
+  { app }: Input<'listKeptData'>,
+): Promise<Result<'listKeptData'>> {
+  await readDatabaseLogin(agent, app);
+  const all = await listKept(databaseNameOf(app));
+  const kept: KeptData[] = [];
+  for (const each of all) {
+    const { id, kind, keptAt, bytes } = each;
+    const countMs = COUNT_MS / Math.min(all.length, MOST_READ);
+    const contents = kept.length < MOST_READ ? await readContents(id, signal, countMs) : undefined;
+    kept.push({ id, app, kind, keptAt, bytes, title: (await readReport(each)).title, contents });
+  }
+  return { kept };
+}
+
+const deleteKeptData = (_agent: Agent, _stream: Stream, { ids }: Input<'deleteKeptData'>): Promise<void> =>
+  dropKept(ids);
+
+export const RESTORE_HANDLERS = {
+  restoreDatabase,
+  restoreAtOnce,
+  loadRestore,
+  reviewRestore,
+  finishRestore,
+  listKeptData,
+  deleteKeptData,
+};
+
+/** Removes what a restore left when its node died, and kept data that has expired. */
+export async function tidyAfterRestores({ view, address }: Agent): Promise<void> {
+  if (view.known.state.databaseServer?.isSetUp === true && (await isPrimary(address))) await dropLeftovers();
+}

@@ -1,0 +1,205 @@
+import { BUFFER_SIZE, COUNTERS, MOST_CONNECTIONS, shareRules } from '../../adapters/net/haproxyLimits';
+import { JOINED_PATH } from '../../core/model/router';
+import { OWN_REGISTRY } from '../deploy/registry';
+import { HEALTH_PATH, PORTS } from '../../protocol';
+import { INTERNAL_ROUTER } from '../../protocol/router';
+import { RUN_FOLDER } from '../system/files';
+import {
+  appBackends,
+  chooseProcess,
+  HOST_MAP,
+  hostMap,
+  INNER_PROXIES,
+  INTERNAL_MAP,
+  internalMap,
+  PROCESS_MAP,
+  processMap,
+  reply,
+} from './appBackends';
+import type { Route, Routing, ServedCertificate, Tls } from './routes';
+
+export const HAPROXY_CONFIG = `${RUN_FOLDER}/haproxy.cfg`;
+const CERTIFICATE_LIST = `${RUN_FOLDER}/certificates.list`;
+export const CHALLENGE_PATH = '/.well-known/acme-challenge/';
+export const MASTER_SOCKET = '/run/haproxy-master.sock';
+export const WORKER_SOCKET = `${RUN_FOLDER}/haproxy.sock`;
+
+/** A request passes three frontends at most. The rest is for copies of images, which visitors can't take away. */
+const ALL_CONNECTIONS = 3 * MOST_CONNECTIONS + 200;
+
+/** A proxy announces itself with one of these. */
+const PROXY_HEADERS = ['via', 'cdn-loop', 'cf-visitor'];
+
+const fixedPart = (address: string): string => `global
+  user haproxy
+  group haproxy
+  stats socket ${WORKER_SOCKET} mode 600 level admin
+  maxconn ${ALL_CONNECTIONS}
+  no strict-limits              # start even where the limit of open files is lower
+  ${BUFFER_SIZE}
+  tune.memory.hot-size 4194304  # the default keeps only 10 such buffers for reuse
+  nbthread 1
+  httpclient.ssl.verify none    # that client is not used, and loading its CA bundle doubles the time of a reload
+  tune.ssl.cachesize 1000       # the default takes 4 MB
+  hard-stop-after 24h           # each reload leaves a process until its last WebSocket ends
+
+defaults
+  mode http
+  balance roundrobin
+  timeout connect 500ms         # what a request loses at a dead node until the check notices
+  timeout client 60s
+  timeout http-request 10s
+  timeout http-keep-alive 8s    # after a reload an idle connection has the old servers, which drain for 10 s
+  timeout server 20m
+  timeout tunnel 1h
+  retries 8                     # 3 are too few with four of five processes dead
+  option redispatch 1           # every retry goes to another process
+  option abortonclose           # a visitor who gives up frees the connection
+  option clitcpka               # and so does one who has vanished
+  clitcpka-idle 60s
+  clitcpka-intvl 20s
+  clitcpka-cnt 6
+  option srvtcpka               # ends requests that were under way when the node died
+  srvtcpka-idle 3s
+  srvtcpka-intvl 1s
+  srvtcpka-cnt 3
+  option idle-close-on-response # a reload does not cut idle connections
+
+# Other nodes may read this node's registry. Only the node itself writes to it.
+listen images
+  bind ${address}:${PORTS.images}
+  option http-server-close
+  http-request deny unless METH_GET
+  server own ${OWN_REGISTRY.host}:${OWN_REGISTRY.port}
+
+# Docker's pulls and pushes. What it downloads for a build has another User-Agent, which a Dockerfile can't set.
+listen docker
+  bind 127.0.0.1:${PORTS.registry}
+  option http-server-close
+  http-request deny unless { req.fhdr(user-agent) -m beg docker/ }
+  server own ${OWN_REGISTRY.host}:${OWN_REGISTRY.port}
+
+backend unknown
+  ${reply(200, 'OK')} if { path_beg ${HEALTH_PATH} }
+  ${reply(404, 'No app has this address.')}
+
+${COUNTERS}
+
+${INNER_PROXIES}
+
+frontend apps
+  maxconn ${MOST_CONNECTIONS}
+  bind :${PORTS.router}
+  bind :${PORTS.https} ssl strict-sni crt-list ${CERTIFICATE_LIST}
+  http-request set-var(txn.host) req.hdr(host),host_only,rtrim(.)
+  ${reply(421, 'This connection is for another address.')} if { ssl_fc } !{ ssl_fc_sni,lower,strcmp(txn.host) eq 0 }
+  # After a redirect of the firewall, dst is still the address that the client has asked for.
+  http-request set-var(txn.inside) bool(1) if { dst ${INTERNAL_ROUTER.forApps} } || { dst ${INTERNAL_ROUTER.forNode} } { src 127.0.0.0/8 }
+  acl inside var(txn.inside) -m found
+  http-request set-var(txn.app) var(txn.host),map(${HOST_MAP}) if !inside
+  http-request set-var(txn.app) var(txn.host),map(${INTERNAL_MAP}) if inside
+  ${reply(404, 'No app has this internal address. The Host header must be APP.internal.')} if inside !{ var(txn.app) -m found }
+  acl https req.hdr(x-forwarded-proto) -m str https
+  # Behind a proxy that forwards HTTPS as HTTP, a redirect would never end, whether or not the proxy is trusted.
+  http-request set-var(txn.proxyProto) req.hdr(x-forwarded-proto,1),lower if ${PROXY_HEADERS.map((name) => `{ req.hdr(${name}) -m found }`).join(' || ')}
+  acl https var(txn.proxyProto) -m str https
+  acl plain path_beg ${CHALLENGE_PATH} ${HEALTH_PATH}/
+  acl plain path ${HEALTH_PATH}
+  acl plain var(txn.inside) -m found`;
+
+/**
+ * Starts from what the router sees, and replaces it with what a trusted proxy or a caller inside the cluster says. `set-var` does nothing
+ * when a header is missing.
+ */
+const forwardedRules = (networks: readonly string[]): string[] => [
+  '  acl trusted var(txn.inside) -m found',
+  ...networks.map((network) => `  acl trusted var(txn.forwardedFor) -m ip ${network}`),
+  ...[
+    'set-var(txn.forwardedFor) src',
+    'set-var(txn.forwardedProto) ssl_fc,iif(https,http)',
+    'set-var(txn.forwardedProto) req.hdr(x-forwarded-proto,1),lower if trusted { req.hdr(x-forwarded-proto,1) -i -m str http https }',
+    'set-var(txn.forwardedHost) req.hdr(host)',
+    'set-var(txn.forwardedHost) req.hdr(x-forwarded-host) if trusted',
+    // An app that passes a request on may append to what the router has told it.
+    'set-var(txn.forwardedHost) req.hdr(x-forwarded-host,1) if inside',
+    `set-var(txn.forwardedPort) int(${PORTS.router})`,
+    `set-var(txn.forwardedPort) int(${PORTS.https}) if { var(txn.forwardedProto) -m str https }`,
+    'set-var(txn.forwardedPort) var(txn.forwardedHost),port_only if { var(txn.forwardedHost),port_only gt 0 }',
+    'set-var(txn.forwardedPort) req.hdr_val(x-forwarded-port,1) if trusted { req.hdr_val(x-forwarded-port,1) 1:65535 }',
+    // The visitor is the last address that is not trusted. The visitor may have written those before it.
+    ...[1, 2, 3, 4].map((hop) => `set-var(txn.forwardedFor) req.hdr_ip(x-forwarded-for,-${hop}) if trusted`),
+  ].map((rule) => `  http-request ${rule}`),
+  '  http-request del-header Forwarded if !inside',
+  ...['For', 'Proto', 'Host', 'Port'].map(
+    (name) => `  http-request set-header X-Forwarded-${name} %[var(txn.forwarded${name})]`,
+  ),
+];
+
+const seconds = (time: number): number => Math.floor(time / 1_000);
+const whileValid = ({ redirectFrom, expiresAt }: ServedCertificate): string =>
+  `{ date ${seconds(redirectFrom)}:${seconds(expiresAt)} }`;
+
+/** 308 keeps the method. It is not cached, so that the setting can be changed. The extension knows it by `x-redirect-by`. */
+const redirect = (origin: string, condition: string): string =>
+  `  http-request return status 308 hdr location "${origin}%[pathq]" hdr cache-control no-store hdr x-redirect-by deis if ${condition} !plain`;
+
+const tlsRules = ({ thumbprint, certificates }: Tls): string[] => [
+  `  http-request return status 200 content-type text/plain lf-string "%[path,field(-1,/)].${thumbprint}" if { path_reg ^${CHALLENGE_PATH.replace('.', '[.]')}[-_a-zA-Z0-9]+$ }`,
+  ...certificates
+    .filter((each) => each.hasPlainProxy !== true)
+    .map((each) =>
+      redirect(`https://${each.host}`, `{ var(txn.host) -m str ${each.host} } !https ${whileValid(each)}`),
+    ),
+];
+
+/** A visitor who came by the router's HTTPS stays until the primary domain has a certificate too. */
+function primaryDomainRules({ app, hosts, settings: { primaryDomain } }: Route, tls: Tls | undefined): string[] {
+  if (primaryDomain === null || !hosts.includes(primaryDomain)) return [];
+  const isOther = `{ var(txn.app) -m str ${app} } !{ var(txn.host) -m str ${primaryDomain} ${app}.localhost }`;
+  const certificate = tls?.certificates.find(({ host }) => host === primaryDomain);
+  const origin = `%[req.hdr(x-forwarded-proto)]://${primaryDomain}`;
+  return [
+    ...(certificate === undefined
+      ? []
+      : [redirect(`https://${primaryDomain}`, `${isOther} ${whileValid(certificate)}`)]),
+    redirect(`${origin}:%[req.hdr(host),port_only]`, `${isOther} !{ ssl_fc } { req.hdr(host),port_only gt 0 }`),
+    redirect(origin, `${isOther} !{ ssl_fc }`),
+  ];
+}
+
+/** A configuration that `haproxy -c` accepts if a router can load this certificate. */
+export const certificateCheck = (file: string): string => `global
+  maxconn 10
+  httpclient.ssl.verify none
+frontend check
+  timeout client 1s
+  bind :${PORTS.https} ssl crt ${file}
+`;
+
+/** Names, hosts and ids have passed the protocol's schemas, which allow no character with a meaning here. */
+function haproxyConfig(address: string, { domain, routes, tls, trustedProxies = [] }: Routing): string {
+  return [
+    fixedPart(address),
+    ...(domain === undefined ? [`  ${reply(503, 'This node has not joined.')} if { path ${JOINED_PATH} }`] : []),
+    ...forwardedRules(trustedProxies),
+    ...routes.flatMap((route) => primaryDomainRules(route, tls)),
+    ...(tls === undefined ? [] : tlsRules(tls)),
+    shareRules('var(txn.app)'),
+    chooseProcess(routes),
+    '',
+    ...routes.map(appBackends),
+    '',
+  ].join('\n');
+}
+
+const table = (rows: Iterable<readonly string[]>): string => [...rows].map((row) => `${row.join(' ')}\n`).join('');
+
+/** The text of each file that HAProxy reads, by its path. */
+export const haproxyFiles = (address: string, routing: Routing): Map<string, string> =>
+  new Map([
+    [CERTIFICATE_LIST, table(routing.tls?.certificates.map(({ file, host }) => [file, host]) ?? [])],
+    [HOST_MAP, table(hostMap(routing))],
+    [INTERNAL_MAP, table(internalMap(routing))],
+    [PROCESS_MAP, table(processMap(routing))],
+    [HAPROXY_CONFIG, haproxyConfig(address, routing)],
+  ]);

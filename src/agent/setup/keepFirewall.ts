@@ -1,0 +1,74 @@
+import { existsSync } from 'node:fs';
+import { SERVER_TOOL } from '../../core/model/servers';
+import { REDIS_SETTINGS } from '../../protocol/redis';
+import type { Agent } from '../apps/agent';
+import { addressesOf, type ClusterView } from '../cluster/clusterView';
+import { readMembers } from '../cluster/members';
+import { fenceRules, openFence, readDockerStart } from '../router/portFence';
+import { mustRun, runProgram } from '../system/program';
+import { log, repeat, SECOND, type Changes } from '../system/timing';
+import { hasDockerFilter, hasDockerNat, restoreDockerRules } from './dockerRules';
+import { applyFirewall, hasAppRules } from './firewall';
+
+async function readForwardRules(): Promise<string[]> {
+  const rules: string[] = [];
+  await runProgram(['iptables', '--wait', '--list-rules', 'FORWARD'], { onLine: (line) => void rules.push(line) });
+  return rules;
+}
+
+/** A reload of nftables removes all rules. Those that close ports return before those that publish them. */
+function restoreLostRules(view: ClusterView): () => Promise<void> {
+  let [dropsByDefault, isUnfinished] = [false, false];
+  return async () => {
+    const forward = await readForwardRules();
+    // iptables can't list a chain that also has rules of nft.
+    const hasFilter = forward.includes('-A FORWARD -o docker0 -j DOCKER') || (await hasDockerFilter());
+    if (hasFilter && !isUnfinished) {
+      dropsByDefault = forward.includes('-P FORWARD DROP');
+      if ((await hasDockerNat()) && (await hasAppRules())) return;
+    }
+    // Docker has not run since the boot.
+    if (!existsSync('/sys/class/net/docker0')) return;
+    isUnfinished = true;
+    if (existsSync(SERVER_TOOL)) await mustRun([SERVER_TOOL, 'firewall']);
+    await applyFirewall(addressesOf(view.known.members));
+    // Without Docker's policy, the node would forward packets for its neighbours.
+    if (dropsByDefault) await mustRun(['iptables', '--wait', '--policy', 'FORWARD', 'DROP']);
+    await restoreDockerRules();
+    isUnfinished = false;
+    log('Firewall rules were missing, and have been restored.');
+  };
+}
+
+/** The extension sets the host firewall of a server, and can't do that while the server is down. */
+function admitNewMembers(view: ClusterView): () => Promise<void> {
+  let admitted = '';
+  return async () => {
+    const known = addressesOf(view.known.members).join();
+    if (known === admitted || !view.hasQuorum || !existsSync(SERVER_TOOL)) return;
+    // The view may still have a node that has just been removed.
+    await mustRun([SERVER_TOOL, 'admit', ...addressesOf(await readMembers())]);
+    admitted = known;
+  };
+}
+
+/** Writes the rules again when the members, the database or the fenced ports change. */
+function followMembers(agent: Agent): () => Promise<void> {
+  const { view, peers } = agent;
+  let applied: string | undefined;
+  return async () => {
+    const members = addressesOf(view.known.members);
+    await openFence(members, (member) => (peers.answers(member) ? peers.lastReport(member) : undefined));
+    const stores = [agent.database.name, existsSync(REDIS_SETTINGS)];
+    const wanted = JSON.stringify([members, stores, await readDockerStart(), await fenceRules(members)]);
+    if (wanted !== applied) await applyFirewall(members);
+    applied = wanted;
+  };
+}
+
+export function keepFirewall(agent: Agent, hints: Changes): void {
+  const { view } = agent;
+  repeat('firewall', 5 * SECOND, followMembers(agent), hints);
+  repeat('lost rules', 5 * SECOND, restoreLostRules(view));
+  repeat('host firewall', 5 * SECOND, admitNewMembers(view));
+}

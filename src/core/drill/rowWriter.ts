@@ -1,0 +1,112 @@
+import { ClusterError, messageOf } from '../model/errors';
+import { capitalize } from '../model/format';
+import { Stopwatch } from '../steps/stopwatch';
+import { untilDestroyed } from '../steps/untilDestroyed';
+import type { Databases } from '../ports/database';
+import type { Run } from '../ports/step';
+import { withNode } from '../ssh/nodes';
+import type { DatabaseReport } from './drillReport';
+
+const PAUSE_MS = 200;
+/** An acknowledged write that took longer has waited for a failed node. */
+const SLOW_MS = 2_000;
+/** No write takes this long, unless this computer was asleep meanwhile. */
+const ASLEEP_MS = 30_000;
+const FIRST_ROW_MS = 60_000;
+const MAX_CATCH_UP_MS = 5 * 60_000;
+
+interface Store extends Pick<Databases, 'drillRows'> {
+  read(
+    run: Run,
+  ): Promise<{ database?: { primary?: string | undefined; copies: readonly string[] } | undefined } | undefined>;
+}
+
+/** Writes numbered rows throughout a drill, and then looks for each one whose commit was acknowledged. */
+export class RowWriter {
+  readonly #acknowledged: number[] = [];
+  readonly #end = new AbortController();
+  #writing = Promise.resolve();
+  #withoutWritesMs = 0;
+  /** Whether the last write was acknowledged. */
+  isWriting = false;
+
+  /** `through` are nodes that stay on. */
+  constructor(
+    private readonly run: Run,
+    private readonly databases: Store,
+    private readonly through: readonly string[],
+    readonly name = 'the database',
+  ) {}
+
+  /** Resolves when the first row is written. */
+  async start(): Promise<void> {
+    const { provider, signal } = this.run;
+    await this.databases.drillRows.begin(this.run);
+    this.#writing = this.#write();
+    const stopwatch = new Stopwatch(provider.clock);
+    while (!this.isWriting) {
+      if (stopwatch.elapsedMs > FIRST_ROW_MS)
+        throw new ClusterError(
+          `${capitalize(this.name)} accepted no writes, so the drill did not start. Check its row in the Clusters view.`,
+          { code: 'unitFailed', remedy: 'refresh' },
+        );
+      await provider.clock.sleep(PAUSE_MS, signal);
+    }
+    this.#withoutWritesMs = 0;
+  }
+
+  /** Waits until the database has `copies` again. The drill is complete by then, so a cancel only ends the wait. */
+  async finish(copies: number, report: (message: string) => void): Promise<DatabaseReport> {
+    const { databases, run } = this;
+    const lasting = untilDestroyed(run);
+    const stopwatch = new Stopwatch(run.provider.clock);
+    let after = (await databases.read(lasting))?.database;
+    while ((after?.copies.length ?? 0) < copies && stopwatch.elapsedMs < MAX_CATCH_UP_MS && !run.signal.aborted) {
+      report(`Waiting for ${this.name}: ${after?.copies.length ?? 0} of ${copies} copies are current`);
+      await run.provider.clock.sleep(1_000, lasting.signal);
+      after = (await databases.read(lasting))?.database;
+    }
+    await this.#stop();
+    const found = await databases.drillRows.read(lasting).then((numbers) => new Set(numbers), this.#warn);
+    return {
+      rowsAcknowledged: this.#acknowledged.length,
+      rowsLost: found === undefined ? null : this.#acknowledged.filter((number) => !found.has(number)).length,
+      secondsWithoutWrites: Math.ceil(this.#withoutWritesMs / 1000),
+      primary: after?.primary ?? null,
+      copies: after?.copies.length ?? 0,
+    };
+  }
+
+  /** If this fails, the next drill removes the rows. */
+  async cleanUp(): Promise<void> {
+    await this.#stop();
+    await this.databases.drillRows.end(untilDestroyed(this.run)).catch(this.#warn);
+  }
+
+  #stop(): Promise<void> {
+    this.#end.abort();
+    return this.#writing;
+  }
+
+  async #write(): Promise<void> {
+    const run = { ...this.run, signal: this.#end.signal };
+    const { clock } = run.provider;
+    for (let number = 1; !run.signal.aborted; number++) {
+      const sentAt = clock.now();
+      const isAcknowledged = await withNode(run, this.through[number % this.through.length] ?? '', (node) =>
+        this.databases.drillRows.write(run, node, number),
+      ).catch(() => undefined);
+      await clock.sleep(PAUSE_MS, run.signal).catch(() => undefined);
+      // A node that this computer can't reach says nothing about the database.
+      if (isAcknowledged === undefined) continue;
+      this.isWriting = isAcknowledged;
+      if (isAcknowledged) this.#acknowledged.push(number);
+      const tookMs = clock.now() - sentAt;
+      if ((!isAcknowledged || tookMs > SLOW_MS) && tookMs < ASLEEP_MS) this.#withoutWritesMs += tookMs;
+    }
+  }
+
+  readonly #warn = (error: unknown): undefined => {
+    this.run.log.warn(`${this.run.clusterId}: Could not read or remove the rows of the drill: ${messageOf(error)}`);
+  };
+}

@@ -1,0 +1,163 @@
+import type { OperatorParts } from '../operations/operatorParts';
+import { hasAbility } from '../model/abilities';
+import { isPortOpen } from '../provision/isPortOpen';
+import type { PublicKey } from '../model/publicKey';
+import { refuse } from '../model/appRules';
+import { hasPlatform } from '../model/apps';
+import { ClusterError } from '../model/errors';
+import { joinNames } from '../model/format';
+import type { OperationContext } from '../model/requests';
+import type { Disposable } from '../ports/host';
+import type { GitAccess, GitKey } from '../ports/apps';
+import type { UserSsh } from '../ports/programs';
+import { ClusterPoller } from '../watch/clusterPoller';
+import { realTime } from '../watch/pollInterval';
+import { findGitAddresses, type GitAddress } from './gitAddress';
+import { remoteNameProblem } from './remoteName';
+
+/** Keys rarely change on another computer. */
+const INTERVAL_MS = 60_000;
+
+export interface RemoteRequest {
+  readonly app: string;
+  readonly folder: string;
+  readonly name: string;
+}
+
+export interface RemotePlan extends RemoteRequest {
+  readonly url: string;
+  /** Where the remote of that name leads now, if that is elsewhere. */
+  readonly replaces?: string;
+}
+
+export interface AddedKey {
+  readonly keys: readonly GitKey[];
+  /** Lines for known_hosts, for every address of the cluster. */
+  readonly knownHosts: readonly string[];
+}
+
+export interface AddedRemote extends AddedKey {
+  readonly url: string;
+  /** What deploys the current branch. */
+  readonly command: string;
+  /** False: no node answers this computer at the port for git. */
+  readonly isPortOpen: boolean;
+}
+
+/** `git push` with the user's own git and key. */
+export interface GitOperations extends Disposable {
+  /** Polls until the returned handle is disposed. */
+  watch(): Disposable;
+  /** The last known keys. Undefined: never read. */
+  keysOf(clusterId: string): readonly GitKey[] | undefined;
+  readonly ownKeys: Omit<UserSsh, 'addKnownHosts'>;
+
+  listKeys(clusterId: string, signal: AbortSignal): Promise<readonly GitKey[]>;
+  addKey(clusterId: string, key: PublicKey, signal: AbortSignal): Promise<AddedKey>;
+  /** Resolves with the keys that are left. @throws ClusterError notFound */
+  removeKey(clusterId: string, fingerprint: string, signal: AbortSignal): Promise<readonly GitKey[]>;
+
+  /** Changes neither the repository nor the cluster's apps and keys. */
+  planRemote(clusterId: string, request: RemoteRequest, signal: AbortSignal): Promise<RemotePlan>;
+  /** Creates the app if it does not exist, adds the key, makes the host key known, and sets the remote. */
+  addRemote(clusterId: string, plan: RemotePlan, key: PublicKey, context: OperationContext): Promise<AddedRemote>;
+}
+
+type CreateApp = (clusterId: string, app: string, context: OperationContext) => Promise<unknown>;
+
+export function createGitOperations(parts: OperatorParts, createApp: CreateApp): GitOperations {
+  const { deps, runner } = parts;
+  const tools = deps.userTools;
+  const known = new Map<string, readonly GitKey[]>();
+
+  function remember(id: string, { keys }: GitAccess): readonly GitKey[] {
+    const isNews = JSON.stringify(keys) !== JSON.stringify(known.get(id));
+    known.set(id, keys);
+    if (isNews) parts.changed();
+    return keys;
+  }
+
+  const listKeys: GitOperations['listKeys'] = (id, signal) =>
+    runner.use(id, 'git', { signal }, async (server, run) => remember(id, await server.read(run)));
+
+  const addKey: GitOperations['addKey'] = (id, key, signal) =>
+    runner.use(id, 'git', { signal }, async (server, run) => {
+      const addresses = await findGitAddresses(run, parts.snapshotOf(id), server);
+      const access = await server.addKey(run, key);
+      const knownHosts = addresses.map(({ host, port }) => `[${host}]:${port} ${access.hostKey}`);
+      return { keys: remember(id, access), knownHosts };
+    });
+
+  const poller = new ClusterPoller({
+    clusters: () => deps.observer.snapshots(),
+    time: realTime,
+    intervalMs: INTERVAL_MS,
+    markOf: (cluster) => (hasPlatform(cluster) && hasAbility(cluster, 'git') ? cluster.state : undefined),
+    async read({ id }, signal) {
+      try {
+        const run = await runner.open(id, signal);
+        const before = known.get(id);
+        const access = await run.platform.git?.read(run);
+        // If the keys were changed during this read, the result of that change is newer.
+        if (access !== undefined && known.get(id) === before) remember(id, access);
+      } catch (error) {
+        deps.log.debug(`Can't read the git keys of ${id}: ${String(error)}`);
+      }
+    },
+    forget: (id) => known.delete(id),
+  });
+  const subscription = deps.observer.onDidChange(() => poller.noticeChange());
+
+  return {
+    watch: () => poller.watch(),
+    keysOf: (id) => known.get(id),
+    get ownKeys() {
+      return tools.ssh;
+    },
+    listKeys,
+    addKey,
+
+    async removeKey(id, fingerprint, signal) {
+      const all = (await listKeys(id, signal)).map((key) => key.fingerprint);
+      if (!all.includes(fingerprint)) {
+        const message = `The cluster has no such git key. Its keys: ${joinNames(all) || 'none'}.`;
+        throw new ClusterError(message, { code: 'notFound', remedy: 'refresh' });
+      }
+      return await runner.use(id, 'git', { signal }, async (server, run) =>
+        remember(id, await server.removeKey(run, fingerprint)),
+      );
+    },
+
+    planRemote: (id, { app, folder, name }, signal) =>
+      runner.use(id, 'git', { signal }, async (server, run) => {
+        refuse(run.platform.apps.rules.appNameProblem(app) ?? remoteNameProblem(name));
+        const present = (await tools.repositories.read(folder, run.signal)).remotes.get(name) ?? [];
+        const urlAt = (at: GitAddress): string => `ssh://${server.user}@${at.host}:${at.port}/${app}.git`;
+        const urls = (await findGitAddresses(run, parts.snapshotOf(id), server)).map(urlAt);
+        // Replacing another URL of the same app needs no warning.
+        const others = present.filter((url) => !urls.includes(url));
+        return { app, folder, name, url: urls[0] ?? '', ...(others.length > 0 && { replaces: others.join(', ') }) };
+      }),
+
+    async addRemote(id, { app, folder, name, url }, key, context) {
+      const { signal } = context;
+      context.report('Adding the key', 0.2);
+      const added = await addKey(id, key, signal);
+      const [apps, isOpen] = await runner.use(id, 'git', { signal }, ({ port }, run) =>
+        Promise.all([run.platform.apps.list(run), isPortOpen(run, parts.snapshotOf(id), port)]),
+      );
+      if (!apps.some((one) => one.id === app)) await createApp(id, app, context);
+      await tools.ssh.addKnownHosts(added.knownHosts);
+      await tools.repositories.setRemote(folder, name, url, signal);
+      const { branch } = await tools.repositories.read(folder, signal);
+      const refspec =
+        branch === 'main' || branch === 'master' ? branch : `HEAD:${branch === undefined ? 'refs/heads/' : ''}main`;
+      return { ...added, url, command: `git push ${name} ${refspec}`, isPortOpen: isOpen };
+    },
+
+    dispose() {
+      subscription.dispose();
+      poller.dispose();
+    },
+  };
+}

@@ -1,0 +1,70 @@
+import { formatDuration } from '../model/format';
+import { quorumSize } from '../model/quorum';
+import type { Change, ConditionChange } from './changes';
+import type { Moment } from './moments';
+import type { NodeCondition, Scene } from './scene';
+import { MEMBER_DOWN } from '../model/snapshot';
+
+/** A line of the timeline. */
+export interface Line extends Moment {
+  /** Grows with each new line. */
+  readonly id: number;
+  readonly text: string;
+}
+
+export const MAX_LINES = 200;
+/** A unit that starts on another node later than this after the loss of its node moves for another reason. */
+const MAX_MOVE_MS = 30 * 60_000;
+
+/** Adds lines, newest first. The oldest are dropped. */
+export const addLines = (lines: readonly Line[], added: readonly Line[]): Line[] =>
+  [...lines, ...added].sort((a, b) => b.at - a.at || b.id - a.id).slice(0, MAX_LINES);
+
+interface Words {
+  readonly consensus: string;
+  readonly machine: string;
+}
+
+/** The text of a change. `scene` is that after it. */
+export function describeChange(change: Change, { at, isExact }: Moment, scene: Scene, words: Words): string {
+  switch (change.kind) {
+    case 'node':
+      return describeNode(change, words);
+    case 'leader':
+      return `${change.node} leads`;
+    case 'quorum':
+      return change.isHeld ? 'quorum again' : 'no quorum: nothing can be changed or moved';
+    case 'unit': {
+      const { lostAt = Infinity, isLossExact = true } = scene.nodes[change.from] ?? {};
+      const tookMs = at - lostAt;
+      const after = tookMs >= 0 && tookMs <= MAX_MOVE_MS;
+      const about = isExact && isLossExact ? '' : 'about ';
+      return `${change.name} moved to ${change.to}${after ? ` after ${about}${formatDuration(tookMs)}` : ''}`;
+    }
+  }
+}
+
+function describeNode({ node, from, to }: ConditionChange, { consensus, machine }: Words): string {
+  const texts: Readonly<Record<Exclude<NodeCondition, 'up'>, string>> = {
+    off: `${node} off`,
+    booting: `${node} on`,
+    silent: `${node} does not answer`,
+    cutOff: `${node} cut off from the majority`,
+    [MEMBER_DOWN]: `${consensus} on ${node} down`,
+  };
+  if (to !== 'up') return texts[to];
+  if (from === 'replaced') return `${node} is back as a new ${machine}`;
+  if (from === 'added') return `${node} joins`;
+  if (from === 'cutOff') return `${node} reaches the majority again`;
+  // It may have voted all the time, and only this computer could not reach it.
+  return from === 'silent' ? `${node} answers again` : `${node} votes again`;
+}
+
+/** When too many members were lost, if the moment of each loss is known. */
+export function findQuorumLoss({ members, nodes }: Scene): Moment | undefined {
+  const losses = Object.values(nodes)
+    .filter(({ condition }) => condition !== 'up')
+    .flatMap(({ lostAt: at, isLossExact: isExact = true }) => (at === undefined ? [] : { at, isExact }))
+    .sort((a, b) => a.at - b.at);
+  return losses[members - quorumSize(members)];
+}

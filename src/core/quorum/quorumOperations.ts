@@ -1,0 +1,33 @@
+import type { OperatorParts } from '../operations/operatorParts';
+import type { Disposable } from '../ports/host';
+import { QuorumFiles, type QuorumRecord } from './quorumFiles';
+import { Recorder } from './recorder';
+
+/** The timeline of who votes, who leads and what moves. */
+export interface QuorumOperations extends Disposable {
+  /** Writes the timeline of a cluster until the handle is disposed. It needs `watch` of the operator. */
+  record(clusterId: string): Disposable;
+  /** The timeline so far. Undefined until the first state of the cluster is known. `onDidChange` fires when it changes. */
+  read(clusterId: string): QuorumRecord | undefined;
+}
+
+export function createQuorumOperations(parts: OperatorParts): QuorumOperations {
+  const files = new QuorumFiles(parts.deps.storageFolder);
+  const recorders = new Map<string, Recorder>();
+  parts.clusterStore.onRemove((id) => files.remove(id));
+  return {
+    record(clusterId) {
+      recorders.get(clusterId)?.dispose();
+      const recorder = new Recorder(parts, files, clusterId);
+      recorders.set(clusterId, recorder);
+      return {
+        dispose() {
+          recorder.dispose();
+          if (recorders.get(clusterId) === recorder) recorders.delete(clusterId);
+        },
+      };
+    },
+    read: (clusterId) => recorders.get(clusterId)?.record,
+    dispose: () => recorders.forEach((recorder) => recorder.dispose()),
+  };
+}

@@ -1,0 +1,156 @@
+/** Restore Cluster. The apps' records say how far a restore has come, so any computer can resume it. */
+import type { AppOperations } from '../apps/appOperations';
+import { refuse } from '../model/appRules';
+import type { Bucket } from '../model/backups';
+import { isChosenAtFirst, isRestorable } from '../model/restoreCluster';
+import type { ClusterBackup, FoundApp, FoundCluster, RestoredApp, RestoredCluster } from '../model/restoreCluster';
+import { furtherNameOf } from '../model/databaseNames';
+import { ClusterError, isCancelled } from '../model/errors';
+import { joinNames } from '../model/format';
+import { isPublic } from '../model/providers';
+import { describeProgress, type OperationContext } from '../model/requests';
+import type { OperatorParts } from '../operations/operatorParts';
+import type { Backups } from '../ports/backups';
+import type { ClusterSource } from '../ports/clusterRestores';
+import type { Run } from '../ports/step';
+import { routerAddresses } from '../provision/dnsRecords/routerNodes';
+import type { RedisOperations } from '../redis/redisOperations';
+import { checked } from '../model/backupInput';
+import type { DatabaseOperations } from '../database/databaseOperations';
+
+export interface ClusterRestoreRequest extends ClusterSource {
+  /** The default is all apps of the backup. */
+  readonly apps?: readonly string[] | undefined;
+  /** Otherwise the apps are paused. */
+  readonly isOldClusterGone?: boolean;
+}
+
+export interface ClusterRestoreOperations {
+  list(clusterId: string, bucket: Bucket, context: OperationContext): Promise<readonly ClusterBackup[]>;
+  read(clusterId: string, source: ClusterSource, context: OperationContext): Promise<FoundCluster>;
+  /** An app that fails is a result, and does not stop the others. */
+  restore(clusterId: string, request: ClusterRestoreRequest, context: OperationContext): Promise<RestoredCluster>;
+  endPause(clusterId: string, context: OperationContext): Promise<void>;
+}
+
+interface Services {
+  readonly databases: Pick<DatabaseOperations, 'add'>;
+  readonly redis: Pick<RedisOperations, 'add'>;
+  readonly apps: Pick<AppOperations, 'reread'>;
+}
+
+/** An agent of version 3 does not know from which backup an app has its rows, and takes kept data for an app. */
+function distrustOldAgent(app: FoundApp): FoundApp {
+  if (app.inherits !== undefined || app.state === 'new' || app.state === 'needsData') return app;
+  const refusal = `The cluster already has an app named ${app.name}, or its data, so nothing was loaded and no pause was ended. Run Update Nodes, then Restore Cluster again.`;
+  return { ...app, state: 'exists', refusal };
+}
+
+function skip(app: FoundApp): RestoredApp {
+  const {
+    name,
+    refusal = `A destroyed app has left data under the name ${name}. To restore over it, name ${name} in "apps".`,
+  } = app;
+  return { name, outcome: 'skipped', notes: [refusal] };
+}
+
+export function createClusterRestoreOperations(parts: OperatorParts, services: Services): ClusterRestoreOperations {
+  const use = <T>(id: string, context: OperationContext, work: (backups: Backups, run: Run) => Promise<T>) =>
+    parts.runner.use(id, 'databases', context, ({ backups }, run) => work(backups, run));
+  const read: ClusterRestoreOperations['read'] = (id, source, context) =>
+    use(id, context, async (backups, run) => {
+      const found = await backups.readClusterBackup(run, { id: source.id, bucket: checked(source.bucket) });
+      return { ...found, apps: found.apps.map(distrustOldAgent) };
+    });
+  const endPause = (id: string, context: OperationContext, app?: string): Promise<void> =>
+    use(id, context, (backups, run) => backups.endPause(run, parts.snapshotOf(id).name, app));
+
+  async function refresh(id: string): Promise<void> {
+    await parts.deps.observer.refresh(id);
+    services.apps.reread(id);
+  }
+
+  /** The app has no image yet, so neither a process nor its release command sees a database before its rows are back. */
+  async function loadData(id: string, bucket: Bucket, app: FoundApp, context: OperationContext): Promise<string[]> {
+    const names = app.databases.map((each) => furtherNameOf(each.id));
+    const further = names.filter((name) => name !== '');
+    const inherit = app.inherits === 'own' || app.inherits === 'foreign';
+    if (names.includes('')) await services.databases.add(id, app.name, context, { inherit });
+    if (further.length > 0) await services.databases.add(id, app.name, context, { inherit, names: further });
+    if (app.redis !== undefined) await services.redis.add(id, app.name, context, { inherit, ...app.redis });
+    const notes: string[] = [];
+    for (const { id: database, backup } of app.databases) {
+      if (backup === undefined) continue;
+      context.report(`Loading the database ${database}`);
+      const source = { kind: 'backup', id: backup.id, bucket } as const;
+      notes.push(
+        ...(await use(id, context, (each, run) => each.restore(run, database, source, { allowMissing: true }))),
+      );
+    }
+    return notes;
+  }
+
+  async function restoreApp(
+    id: string,
+    { isOldClusterGone = false, ...source }: Omit<ClusterRestoreRequest, 'apps'>,
+    app: FoundApp,
+    context: OperationContext,
+  ): Promise<RestoredApp> {
+    const { name, state, obstacle } = app;
+    const [request, notes] = [{ ...source, app: name }, [...app.notes]];
+    try {
+      const hasHttps = isPublic(parts.snapshotOf(id));
+      if (state === 'new' || state === 'needsData') {
+        context.report('Creating the app');
+        notes.push(...(await use(id, context, (backups, run) => backups.beginApp(run, { ...request, hasHttps }))));
+        notes.push(...(await loadData(id, source.bucket, app, context)));
+      }
+      if (isOldClusterGone) await endPause(id, context, name);
+      const starts = obstacle === undefined;
+      const finished = await use(id, context, (backups, run) => backups.finishApp(run, { ...request, starts }));
+      notes.push(...finished.notes);
+      if (obstacle !== undefined) return { name, outcome: 'unfinished', notes: [obstacle, ...notes] };
+      return { name, outcome: 'restored', status: finished.status, notes };
+    } catch (error) {
+      if (!ClusterError.is(error) || isCancelled(error) || context.signal.aborted) throw error;
+      return { name, outcome: 'unfinished', notes: [error.message, ...notes] };
+    }
+  }
+
+  async function restore(
+    id: string,
+    { apps: names, ...request }: ClusterRestoreRequest,
+    context: OperationContext,
+  ): Promise<RestoredCluster> {
+    const found = await read(id, request, context);
+    const all = found.apps.map(({ name }) => name);
+    const unknown = names?.filter((name) => !all.includes(name)) ?? [];
+    if (unknown.length > 0)
+      refuse(`The backup has no app named ${joinNames(unknown)}. It has: ${joinNames(all) || 'none'}.`);
+    // Other apps may need a private one to start.
+    const chosen = found.apps
+      .filter(({ name }) => names?.includes(name) ?? true)
+      .sort((a, b) => Number(b.isPrivate) - Number(a.isPrivate));
+    const source = { ...request, id: found.id, bucket: checked(request.bucket) };
+    const isWanted = names === undefined ? isChosenAtFirst : isRestorable;
+    const apps: RestoredApp[] = [];
+    for (const app of chosen) {
+      const report: OperationContext['report'] = (step, _fraction, progress = {}) =>
+        context.report(`${app.name}: ${describeProgress(step, progress)}`, apps.length / chosen.length);
+      apps.push(isWanted(app) ? await restoreApp(id, source, app, { ...context, report }) : skip(app));
+    }
+    // A run that was cancelled has shown no records for the apps that it finished.
+    const moved = found.apps.filter((app) => app.state === 'restored' || (chosen.includes(app) && isWanted(app)));
+    const domains = moved.flatMap((app) => (app.isPrivate ? [] : app.domains));
+    if (domains.length === 0 || !isPublic(parts.snapshotOf(id))) return { apps, records: [] };
+    const addresses = await use(id, context, (_, run) => routerAddresses(run, { current: [] }));
+    return { apps, records: domains.map((name) => ({ name, addresses })) };
+  }
+
+  return {
+    list: (id, bucket, context) => use(id, context, (backups, run) => backups.listClusterBackups(run, checked(bucket))),
+    read,
+    restore: (id, request, context) => restore(id, request, context).finally(() => refresh(id)),
+    endPause: (id, context) => endPause(id, context).finally(() => refresh(id)),
+  };
+}

@@ -1,0 +1,62 @@
+import { createReadStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { counted } from '../apps/upload';
+import { refuse } from '../model/appRules';
+import { formatSize } from '../model/format';
+import type { OperationContext } from '../model/requests';
+import { MOST_TITLE_CHARACTERS, type Shortage } from '../model/restore';
+import type { OperatorParts } from '../operations/operatorParts';
+import type { Dump, RestoreChoices, BackupSource, Undo } from '../ports/restore';
+import { cannot, checked } from '../model/backupInput';
+
+export type DumpSource = BackupSource | { readonly kind: 'file'; readonly path: string };
+export type RestoreSource = DumpSource | Undo;
+
+/** `Restores` says what the calls of the same names do. The steps after `loadRestore` go through `operator.ask`. */
+export interface RestoreOperations {
+  restore(
+    clusterId: string,
+    app: string,
+    source: RestoreSource,
+    context: OperationContext,
+    choices?: RestoreChoices,
+  ): Promise<readonly string[]>;
+  canReviewRestores(clusterId: string, context: OperationContext): Promise<boolean>;
+  loadRestore(
+    clusterId: string,
+    app: string,
+    dump: { readonly source: DumpSource; readonly title: string },
+    context: OperationContext,
+  ): Promise<{ readonly id: string } | Shortage>;
+}
+
+async function prepare(source: DumpSource, context: OperationContext): Promise<Dump> {
+  if (source.kind === 'backup') return { ...source, bucket: source.bucket && checked(source.bucket) };
+  const found = await stat(source.path).catch(cannot('read', source.path));
+  if (!found.isFile())
+    refuse(
+      `${source.path} is not a file. Convert a dump in the directory format with pg_restore --file=dump.sql FOLDER.`,
+    );
+  const onSent = (sent: number): void =>
+    context.report(`${formatSize(sent)} of ${formatSize(found.size)}`, (0.9 * sent) / found.size);
+  return { kind: 'file', bytes: found.size, open: () => counted(createReadStream(source.path), onSent) };
+}
+
+export function createRestoreOperations({ deps, runner }: Pick<OperatorParts, 'deps' | 'runner'>): RestoreOperations {
+  return {
+    restore: (id, app, source, context, choices = {}) =>
+      runner
+        .use(id, 'databases', context, async ({ backups }, run) => {
+          const prepared = source.kind === 'undo' ? source : await prepare(source, context);
+          return await backups.restore(run, app, prepared, choices);
+        })
+        .finally(() => deps.observer.refresh(id)),
+    canReviewRestores: (id, context) =>
+      runner.use(id, 'databases', context, ({ backups }, run) => backups.canReviewRestores(run)),
+    loadRestore: (id, app, { source, title }, context) =>
+      runner.use(id, 'databases', context, async ({ backups }, run) => {
+        const dump = await prepare(source, context);
+        return await backups.loadRestore(run, app, dump, title.slice(0, MOST_TITLE_CHARACTERS));
+      }),
+  };
+}

@@ -1,0 +1,39 @@
+import { optionalReservedIpStep, placeReservedIpStep } from '../reservedIp/reservedIpSteps';
+import { dnsSteps } from '../provision/dnsRecords/dnsSteps';
+import { activeStep } from '../provision/activeStep';
+import { machinesStep } from '../provision/machinesStep';
+import { firewallStep, openPortsStep } from '../provision/firewallStep';
+import { hostKeyStep } from '../provision/hostKeyStep';
+import { createPortCheck } from '../provision/portCheck';
+import { sshKeyStep } from '../provision/sshKeyStep';
+import { tagStep } from '../provision/tagStep';
+import type { ClusterSpec } from '../model/cluster';
+import { createsMachines, hasHostFirewall } from '../model/providers';
+import type { Platform } from '../ports/platform';
+import { startAlongside, type Step } from '../ports/step';
+import { nodeImageStep } from '../provision/nodeImageStep';
+import { hostFirewallStep } from '../servers/hostFirewall';
+import { setupSteps } from '../servers/setupSteps';
+
+/** The steps of a setup. The firewall comes before the machines, the public ports come last. */
+export function createPlan(spec: ClusterSpec, { setup, ports, settings }: Platform): Step[] {
+  const portCheck = createPortCheck(setup);
+  return [
+    ...(setup.first?.(spec) ?? []),
+    nodeImageStep,
+    sshKeyStep,
+    tagStep,
+    firewallStep,
+    ...(setup.beforeMachines?.(spec) ?? []),
+    ...(createsMachines(spec) ? [machinesStep(spec, setup), activeStep(spec), hostKeyStep] : setupSteps),
+    ...(hasHostFirewall(spec) ? [hostFirewallStep] : []),
+    ...(spec.reservedIp === true ? [optionalReservedIpStep] : []),
+    ...setup.form(spec),
+    ...setup.install(spec).map((step) => startAlongside(step, portCheck.start)),
+    ...(spec.reservedIp === true ? [placeReservedIpStep(settings)] : []),
+    // Without the platform, nothing listens on these ports.
+    ...(spec.openPorts && spec.installPlatform ? [openPortsStep(ports.public)] : []),
+    ...(spec.installPlatform ? dnsSteps(spec) : []),
+    portCheck.step,
+  ];
+}

@@ -1,0 +1,188 @@
+/** The requests that read and change apps. */
+import * as v from 'valibot';
+import { AlertStatus } from '../alerts';
+import { App, Command, Domain, Networks, Settings } from './schemas';
+import type { Calls, Streams } from '../declaration';
+import { ProductionStatus } from '../production';
+import { configKeyProblem, configValueProblem, imageNameProblem, LIMITS, processTypeProblem } from '../rules';
+import { AppName, Nothing, OfApp, ruled, text, whole } from '../schemas';
+
+const ProcessType = ruled(processTypeProblem);
+
+const ConfigChanges = v.pipe(
+  v.record(ruled(configKeyProblem), v.nullable(v.string())),
+  v.rawCheck(({ dataset, addIssue }) => {
+    for (const [key, value] of dataset.typed ? Object.entries(dataset.value) : []) {
+      const message = configValueProblem(value ?? '1', key);
+      if (message !== undefined) addIssue({ message });
+    }
+  }),
+);
+
+export const APP_CALLS = {
+  /** One call to Swarm. Without quorum `isCurrent` is false: the apps are the last known, their processes are current. */
+  apps: {
+    to: 'anyNode',
+    timeoutMs: 15_000,
+    input: Nothing,
+    result: v.object({
+      apps: v.array(App),
+      isCurrent: v.boolean(),
+      alerts: v.optional(AlertStatus),
+      production: v.optional(ProductionStatus),
+    }),
+  },
+  createApp: { to: 'anyNode', waitsForQuorum: true, input: OfApp, result: Nothing },
+  destroyApp: { to: 'anyNode', waitsForQuorum: true, input: OfApp, result: Nothing },
+  config: {
+    to: 'anyNode',
+    waitsForQuorum: true,
+    input: OfApp,
+    result: v.object({ values: v.record(v.string(), v.string()) }),
+  },
+  /** Every value that the app's output may hold, so that the client can hide them. The result is secret. */
+  environments: {
+    to: 'anyNode',
+    waitsForQuorum: true,
+    feature: 'A coding agent',
+    ability: 'appSettings',
+    input: OfApp,
+    result: v.object({
+      /** What each stored release would run with now, newest first. */
+      releases: v.array(v.object({ version: v.number(), values: v.record(v.string(), v.string()) })),
+      /** Further names and values: those of processes that Swarm still lists, also of failed releases, and the databases' spare logins. */
+      others: v.array(v.tuple([v.string(), v.string()])),
+      /** The releases whose values are among these. */
+      versions: v.array(v.number()),
+    }),
+  },
+  /** Requests the app's first page through a router. `Visit` in core describes the result. */
+  visitApp: {
+    to: 'anyNode',
+    input: OfApp,
+    result: v.object({ status: v.optional(v.number()), refusal: v.optional(v.string()) }),
+  },
+  /** These three end when the reachable routers have the change. */
+  addDomain: {
+    to: 'anyNode',
+    waitsForQuorum: true,
+    input: v.object({ app: AppName, domain: Domain }),
+    result: Nothing,
+  },
+  removeDomain: {
+    to: 'anyNode',
+    waitsForQuorum: true,
+    input: v.object({ app: AppName, domain: Domain }),
+    result: Nothing,
+  },
+  setClusterDomain: { to: 'anyNode', input: v.object({ domain: Domain }), result: Nothing },
+  /** Routers trust the X-Forwarded-* headers of requests from these networks. Replaces the list. */
+  setTrustedProxies: {
+    to: 'anyNode',
+    waitsForQuorum: true,
+    feature: 'Trusting a proxy',
+    input: v.object({ networks: Networks }),
+    result: Nothing,
+  },
+  /** Asks for one run of a scheduled job outside its schedule. A repeated `requestId` is ignored. */
+  requestRun: {
+    to: 'anyNode',
+    waitsForQuorum: true,
+    input: v.object({ app: AppName, name: text(100), requestId: text(100) }),
+    result: Nothing,
+  },
+} as const satisfies Calls;
+
+const change = { app: AppName, startSeconds: v.optional(whole(1, LIMITS.startSeconds.most)) };
+/** `source` names what is deployed in the release's summary, such as a commit. `port` takes the place of the image's own. */
+const deploy = {
+  ...change,
+  source: v.optional(text(100)),
+  port: v.optional(whole(1, 65_535)),
+  /** The numbers of processes for types that the app has never had. */
+  counts: v.optional(v.record(ruled(processTypeProblem), whole(0, LIMITS.processes))),
+};
+/** Used for one deploy, and not stored. */
+const login = { username: text(1_000), password: text(16_384) };
+/** The current release after the change. */
+const Released = v.object({ version: v.number() });
+
+/** A stream that changes an app ends when all reachable routers serve the change. The app must exist. */
+export const APP_STREAMS = {
+  /** The archive is a plain, complete tar with `Dockerfile`, and perhaps `Procfile`, at its top. */
+  deployArchive: {
+    to: 'anyNode',
+    waitsForQuorum: true,
+    input: v.object({
+      ...deploy,
+      logins: v.optional(v.array(v.object({ ...login, registry: text(300) }))),
+      /** From the folder's .env files, with their references to other values. */
+      publicValues: v.optional(v.record(v.string(), text(LIMITS.configBytes))),
+      /** The text of app.json, or an empty text if the app has none. Absent: it is read from the archive. */
+      appJson: v.optional(text(LIMITS.textFileBytes)),
+      /** What shows that the app stores uploads, such as `multer`. */
+      uploads: v.optional(text(100)),
+    }),
+    result: Released,
+  },
+  deployImage: {
+    to: 'anyNode',
+    waitsForQuorum: true,
+    input: v.object({
+      ...deploy,
+      image: ruled(imageNameProblem),
+      login: v.optional(v.object(login)),
+      procfile: v.optional(text(LIMITS.textFileBytes)),
+    }),
+    result: Released,
+  },
+  /** A null removes the value. If nothing changes, no release is made. */
+  setConfig: {
+    to: 'anyNode',
+    waitsForQuorum: true,
+    input: v.object({ ...change, values: ConfigChanges }),
+    result: Released,
+  },
+  /** Settings that are not named keep their value. No release is made. */
+  setSettings: {
+    to: 'anyNode',
+    waitsForQuorum: true,
+    feature: 'App Settings',
+    input: v.object({ ...change, settings: Settings }),
+    result: Nothing,
+  },
+  /** Makes a new release with the image and the config of an old one. */
+  rollBack: {
+    to: 'anyNode',
+    waitsForQuorum: true,
+    input: v.object({ ...change, version: whole(1, 1e9) }),
+    result: Released,
+  },
+  /** Types that are not named keep their number. */
+  scale: {
+    to: 'anyNode',
+    waitsForQuorum: true,
+    input: v.object({ ...change, counts: v.record(ProcessType, whole(0, LIMITS.processes)) }),
+    result: Nothing,
+  },
+  /** Replaces the processes one by one, without a new release. */
+  restart: {
+    to: 'anyNode',
+    waitsForQuorum: true,
+    input: v.object({ ...change, type: v.optional(ProcessType) }),
+    result: Nothing,
+  },
+  /** Sends `log` events: the last lines of all processes by time, then new ones if `follow` is set. Needs no quorum. */
+  logs: {
+    to: 'anyNode',
+    input: v.object({ app: AppName, lines: whole(0, LIMITS.logLines), follow: v.boolean() }),
+    result: Nothing,
+  },
+  /** Runs a command without a terminal, and sends `output` events. */
+  run: {
+    to: 'anyNode',
+    waitsForQuorum: true,
+    input: v.object({ app: AppName, command: Command }),
+    result: v.object({ exitCode: v.number() }),
+  },
+} as const satisfies Streams;

@@ -1,0 +1,105 @@
+/** The schemas of an app and its parts. */
+import * as v from 'valibot';
+import { healthCheckProblem, internalNameProblem, memoryProblem, SETTING_LIMITS } from '../../core/model/appSettings';
+import { Certificate } from '../https';
+import { JobStatus } from '../jobs';
+import { commandLineProblem, commandProblem, configKeyProblem, domainProblem, networkProblem } from '../rules';
+import { ruled } from '../schemas';
+import { FolderStatus } from '../folders';
+
+export const Domain = ruled(domainProblem);
+export const Command = ruled(commandProblem);
+
+/** Only the settings that the owner has chosen. `AppSettings` in core describes them. */
+export const Settings = v.object({
+  memoryMb: v.exactOptional(
+    v.nullable(
+      v.pipe(
+        v.number(),
+        v.check(
+          (megabytes) => memoryProblem(megabytes) === undefined,
+          ({ input }) => memoryProblem(input) ?? '',
+        ),
+      ),
+    ),
+  ),
+  healthCheck: v.exactOptional(ruled(healthCheckProblem)),
+  buildValues: v.exactOptional(v.pipe(v.array(ruled(configKeyProblem)), v.maxLength(SETTING_LIMITS.buildValues))),
+  stickySessions: v.exactOptional(v.boolean()),
+  compression: v.exactOptional(v.boolean()),
+  primaryDomain: v.exactOptional(v.nullable(Domain)),
+  refuseStalePushes: v.exactOptional(v.boolean()),
+  isPrivate: v.exactOptional(v.boolean()),
+  commands: v.exactOptional(v.pipe(v.array(ruled(commandLineProblem)), v.maxLength(SETTING_LIMITS.commands))),
+  internalName: v.exactOptional(v.nullable(ruled(internalNameProblem))),
+});
+
+export const Networks = v.pipe(v.array(ruled(networkProblem)), v.maxLength(SETTING_LIMITS.trustedProxies));
+
+/** Something that went wrong with one process. */
+export const Incident = v.object({
+  /** The id of the process's container. */
+  id: v.string(),
+  app: v.string(),
+  type: v.string(),
+  number: v.number(),
+  version: v.number(),
+  /** An `IncidentKind`, or a kind that only a newer agent knows. */
+  kind: v.string(),
+  /** When it was last seen, in milliseconds since the epoch. */
+  at: v.number(),
+  /** Sentences for the user. Other nodes read them without a login, so they never quote the app's output. */
+  detail: v.string(),
+});
+export type Incident = v.InferOutput<typeof Incident>;
+
+export const Release = v.object({
+  version: v.number(),
+  /** `Deploy 4e3d2f1`, `Set A, B`, `Roll back to v3`. */
+  summary: v.string(),
+  /** Milliseconds since the epoch. */
+  createdAt: v.number(),
+  /** The computer or git key that has made it, if that is known. */
+  by: v.optional(v.string()),
+  /** False: it was made before the first deploy, or its image has been removed. */
+  canRollBack: v.boolean(),
+});
+export type Release = v.InferOutput<typeof Release>;
+
+export const Process = v.object({
+  type: v.string(),
+  number: v.number(),
+  version: v.number(),
+  /** `down`: wanted, but on no node that answers. */
+  state: v.picklist(['starting', 'up', 'stopping', 'down']),
+  /** The private address of its node. */
+  node: v.optional(v.string()),
+});
+export type Process = v.InferOutput<typeof Process>;
+
+export const App = v.object({
+  name: v.string(),
+  /** The wanted number for every type of the current release. Empty before the first deploy. */
+  scale: v.record(v.string(), v.number()),
+  processes: v.array(Process),
+  /** The domains that were added to the app, which excludes APP.domain. */
+  domains: v.array(v.string()),
+  /** One for APP.domain and for each of its own. Absent at an agent without HTTPS. */
+  certificates: v.optional(v.array(Certificate)),
+  /** Newest first. The first is the current one. */
+  releases: v.array(Release),
+  configNames: v.array(v.string()),
+  /** The kind of change that is under way, such as `deploy`. */
+  busyWith: v.optional(v.string()),
+  /** Absent at an agent without settings. */
+  settings: v.optional(Settings),
+  /** The newest of each kind that the current release has had lately, newest first. */
+  incidents: v.optional(v.array(Incident)),
+  /** All processes of a type fail their health check or keep ending. */
+  isFailing: v.optional(v.boolean()),
+  jobs: v.optional(v.array(JobStatus)),
+  folder: v.optional(FolderStatus),
+  /** It was restored, and the user has yet to say that the old cluster is gone. */
+  isPaused: v.optional(v.boolean()),
+});
+export type App = v.InferOutput<typeof App>;

@@ -1,0 +1,165 @@
+/** The part of the protocol for the databases of apps. */
+import * as v from 'valibot';
+import {
+  appOfDatabase,
+  databaseIdOf,
+  furtherNameOf,
+  furtherNameProblem,
+  MAX_FURTHER_DATABASES,
+} from '../../core/model/databaseNames';
+import { URL_SCHEMES, type UrlScheme } from '../../core/model/database';
+import type { Calls, Streams } from '../declaration';
+import { DATABASE_PROXY } from './server';
+import { appNameProblem } from '../rules';
+import { AppName, Nothing, OfApp, ruled } from '../schemas';
+
+export { appOfDatabase };
+
+/** The first agent that knows further databases, and references to databases. */
+export const REFERENCES_VERSION = 3;
+export const DATABASE_PREFIX = 'app_';
+/** An empty database takes 8 MB on every node, and all of them share the connections. */
+export const MAX_DATABASES = 50;
+
+/**
+ * The name of both the role and the database: `app_my_shop`, or `app__my_shop_cache` for `my-shop.cache`. No two ids get the same one,
+ * because no app's name begins with a dash or has an underscore, and a further name has neither.
+ */
+export const databaseNameOf = (id: string): string =>
+  DATABASE_PREFIX + (id.includes('.') ? '_' : '') + id.replaceAll(/[-.]/g, '_');
+
+function databaseIdProblem(id: string): string | undefined {
+  return appNameProblem(appOfDatabase(id)) ?? (id.includes('.') ? furtherNameProblem(furtherNameOf(id)) : undefined);
+}
+
+/** The reverse of `databaseNameOf`. Undefined for a database or a role that is no app's. */
+export function databaseIdFrom(name: string): string | undefined {
+  const id = name
+    .slice(DATABASE_PREFIX.length)
+    .replace(/^_(.*)_/, '$1.')
+    .replaceAll('_', '-');
+  return databaseIdProblem(id) === undefined && databaseNameOf(id) === name ? id : undefined;
+}
+
+/** It has no `sslmode`: with `prefer` or `require`, node-postgres would refuse the cluster's own certificate. */
+export function databaseUrlOf(
+  { app, password }: { readonly app: string; readonly password: string },
+  scheme: UrlScheme,
+): string {
+  const { host, port } = DATABASE_PROXY;
+  return `${scheme}://${databaseNameOf(app)}:${password}@${host}:${port}/${databaseNameOf(app)}`;
+}
+
+/** Names a database in requests and in the bucket: `APP`, or `APP.NAME` for a further one. */
+export const DatabaseId = ruled(databaseIdProblem);
+const OfDatabase = v.object({ app: DatabaseId });
+const FurtherName = ruled(furtherNameProblem);
+const Scheme = v.picklist(URL_SCHEMES);
+const Password = v.pipe(v.string(), v.hexadecimal());
+
+export const DatabaseLogin = v.object({ app: DatabaseId, password: Password });
+
+/** `AppDatabase` in core describes these fields. */
+const Facts = v.object({ state: v.picklist(['attached', 'unfinished', 'kept']), scheme: v.exactOptional(Scheme) });
+export type ListedDatabase = v.InferOutput<typeof Facts> & { readonly app: string };
+
+/**
+ * One entry for each app, because older extensions refuse an id with a dot. With `hasOnlyFurther`, they take the entry for the app's own
+ * database, and so still warn before Destroy Cluster.
+ */
+export const AppDatabases = v.array(
+  v.object({
+    app: AppName,
+    ...Facts.entries,
+    further: v.optional(v.array(v.object({ name: FurtherName, ...Facts.entries }))),
+    hasOnlyFurther: v.optional(v.boolean()),
+  }),
+);
+export type AppDatabases = v.InferOutput<typeof AppDatabases>;
+
+export function groupByApp(databases: readonly ListedDatabase[]): AppDatabases {
+  return [...new Set(databases.map(({ app }) => appOfDatabase(app)))].map((app) => {
+    const own = databases.find((each) => each.app === app) ?? { app, state: 'kept', hasOnlyFurther: true };
+    const further = databases.flatMap(({ app: id, ...facts }) =>
+      id.startsWith(`${app}.`) ? { name: furtherNameOf(id), ...facts } : [],
+    );
+    return { ...own, ...(further.length > 0 && { further }) };
+  });
+}
+
+export const ungroup = (apps: AppDatabases): ListedDatabase[] =>
+  apps.flatMap(({ further = [], hasOnlyFurther = false, ...own }) => [
+    ...(hasOnlyFurther ? [] : [own]),
+    ...further.map(({ name, ...facts }) => ({ app: databaseIdOf(own.app, name), ...facts })),
+  ]);
+
+export const APP_DATABASE_CALLS = {
+  /** Reads the current records from Swarm, whereas `status` answers from memory. */
+  appDatabases: { to: 'anyNode', input: Nothing, result: v.object({ databases: AppDatabases }) },
+  /** Needs no quorum. Agents that don't state the scheme give every app `postgres`. */
+  databaseLogin: {
+    to: 'anyNode',
+    input: OfDatabase,
+    result: v.object({
+      ...DatabaseLogin.entries,
+      scheme: v.optional(Scheme, 'postgres'),
+      sparePassword: v.optional(Password),
+    }),
+  },
+  /** Kills the app's release command, if one runs. The change that it belongs to then fails. */
+  stopReleaseCommand: {
+    to: 'anyNode',
+    waitsForQuorum: true,
+    feature: 'Stop Release Command',
+    ability: 'databases',
+    changesSnapshot: true,
+    input: OfApp,
+    result: v.object({ wasRunning: v.boolean() }),
+  },
+  /** Writes through this node's proxy, as an app does. */
+  writeDrillRow: {
+    to: 'chosenNode',
+    input: v.object({ number: v.pipe(v.number(), v.safeInteger()) }),
+    result: v.object({ isAcknowledged: v.boolean() }),
+  },
+
+  destroyDatabase: { to: 'primary', waitsForQuorum: true, input: OfDatabase, result: Nothing },
+  enableVector: { to: 'primary', ability: 'databases', input: OfDatabase, result: Nothing },
+  /** Makes an empty database for a fault drill. */
+  beginDrillRows: { to: 'primary', input: Nothing, result: Nothing },
+  readDrillRows: { to: 'primary', input: Nothing, result: v.object({ numbers: v.array(v.number()) }) },
+  endDrillRows: { to: 'primary', input: Nothing, result: Nothing },
+} as const satisfies Calls;
+
+export const APP_DATABASE_STREAMS = {
+  /** It can be repeated. `AddDatabaseChoices` in core describes the flags. */
+  addDatabase: {
+    to: 'primary',
+    waitsForQuorum: true,
+    input: v.object({ app: AppName, inherit: v.boolean(), replace: v.boolean() }),
+    result: Nothing,
+  },
+  /** The same for further databases of the app, with one release for all. */
+  addFurtherDatabases: {
+    to: 'primary',
+    waitsForQuorum: true,
+    feature: 'A further database',
+    input: v.object({
+      app: AppName,
+      names: v.pipe(v.array(FurtherName), v.minLength(1), v.maxLength(MAX_FURTHER_DATABASES)),
+      inherit: v.boolean(),
+      replace: v.boolean(),
+    }),
+    result: Nothing,
+  },
+  /** Replaces the app's processes, without a release. If they fail, the old scheme stays. */
+  setUrlScheme: {
+    to: 'anyNode',
+    waitsForQuorum: true,
+    feature: "Changing the scheme of a database's URL",
+    ability: 'databases',
+    changesSnapshot: true,
+    input: v.object({ app: DatabaseId, scheme: Scheme }),
+    result: Nothing,
+  },
+} as const satisfies Streams;

@@ -1,0 +1,104 @@
+import { lineFailure } from '../../core/deploy/buildFailure';
+import { findProblem, parseDockerfile, type Instruction } from '../../core/deploy/dockerfile';
+import { readPorts } from '../../core/deploy/exposedPorts';
+import { findPackage, readCode } from '../../core/deploy/code/code';
+import { openProject } from '../../core/deploy/code/project';
+import { recognize } from '../../core/deploy/frameworks/frameworks';
+import { findStore, findUploads, STICKY } from '../../core/deploy/frameworks/libraries';
+import { findIgnoredRequests } from '../../core/deploy/ignoredRequests';
+import { readPublicValues } from '../../core/deploy/publicValues';
+import { findUnfetchedFiles } from '../../core/deploy/unfetchedFiles';
+import { messageOf } from '../../core/model/errors';
+import { joinNames } from '../../core/model/format';
+import type { FolderReader, PackedFolder } from '../../core/ports/programs';
+import { LIMITS } from '../rules';
+
+export interface PreparedFolder {
+  readonly packed: PackedFolder;
+  readonly port: number | undefined;
+  readonly instructions: readonly Instruction[];
+  readonly publicValues: Readonly<Record<string, string>>;
+  readonly appJson: string;
+  readonly stickyLibrary: string | undefined;
+  readonly uploads?: string | undefined;
+}
+
+interface Folder {
+  readonly folder: string;
+  /** Its text. */
+  readonly dockerfile: string;
+  /** Where the Dockerfile is, such as `apps/web/`. Absent: at the top. */
+  readonly place?: string | undefined;
+}
+
+/** As in Dokku, .dockerignore does not hide the file. In a monorepo, each app.json belongs to the Dockerfile beside it. */
+export async function readAppJson(
+  folders: FolderReader,
+  folder: string,
+  place: string,
+  warn: (text: string) => void,
+): Promise<string> {
+  try {
+    let text = await folders.readText(folder, `${place}app.json`);
+    if (place !== '' && !(await folders.list(folder, '.')).some((name) => name.toLowerCase() === 'dockerfile'))
+      text ??= await folders.readText(folder, 'app.json');
+    if (Buffer.byteLength(text ?? '') <= LIMITS.textFileBytes) return text ?? '';
+    warn(`app.json is larger than ${LIMITS.textFileBytes} bytes, so no jobs are scheduled.`);
+  } catch (error) {
+    warn(`app.json can't be read, so no jobs are scheduled. ${messageOf(error)}`);
+  }
+  return '';
+}
+
+/** Makes a folder ready for `deployArchive`: in the editor, and on a node after a git push. */
+export async function packFolder(
+  folders: FolderReader,
+  { folder, dockerfile, place = '' }: Folder,
+  signal: AbortSignal,
+  warn: (text: string) => void,
+): Promise<PreparedFolder> {
+  const instructions = parseDockerfile(dockerfile);
+  const problem = findProblem(instructions);
+  if (problem !== undefined) throw lineFailure(problem);
+  const packed = await folders.pack(folder, signal);
+  if (
+    !packed.names.includes('Procfile') &&
+    (await folders.readText(folder, `${place}Procfile`).catch(() => '')) !== undefined
+  )
+    warn('The Procfile is not sent, so it has no effect. Check .dockerignore and the case of its name.');
+  for (const text of await findIgnoredRequests(folders, { folder, place, instructions, names: packed.names }))
+    warn(text);
+  for (const text of await findUnfetchedFiles(folders, folder, packed.names)) warn(text);
+  const databases = await packed.findDatabases();
+  if (databases.length > 0)
+    warn(
+      `SQLite data is sent with the app: ${joinNames(databases, 3)}. Each process writes to its own copy, which is lost at the next deploy or restart. For data that changes, run Add Database to get PostgreSQL.`,
+    );
+  let publicValues = await readPublicValues(folders, folder, [...new Set(['', place])], warn);
+  if (Buffer.byteLength(JSON.stringify(publicValues)) > LIMITS.configBytes) {
+    warn(
+      `The public values in the .env files exceed ${LIMITS.configBytes} bytes, so none of them is passed to the build.`,
+    );
+    publicValues = {};
+  }
+  const ownNames = packed.names.filter((name) => name.startsWith(place) || !name.includes('/'));
+  const code = await readCode(await openProject(folders, folder), ownNames, false);
+  const ask = recognize(code, dockerfile);
+  const store = findStore(code, ask);
+  if (databases.length === 0 && store?.kind === 'sqlite')
+    warn(
+      `The app uses ${store.sign}. Each process gets its own SQLite file, which is lost at the next deploy or restart, and a shared folder can't hold one. Run Add Database to get PostgreSQL.`,
+    );
+  const [stickyLibrary, uploads] = [findPackage(code, STICKY)?.sign, findUploads(code, ask)?.sign];
+  const appJson = await readAppJson(folders, folder, place, warn);
+  // The built image does not distinguish its own EXPOSE from that of its base image.
+  return {
+    packed,
+    instructions,
+    publicValues,
+    appJson,
+    stickyLibrary,
+    uploads,
+    port: readPorts(dockerfile, true).port,
+  };
+}

@@ -1,0 +1,91 @@
+import type { App, AppProcess } from '../../core/model/apps';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { healthOf, type UnitHealth, healthOfProcess } from '../../core/model/units';
+import { describeUnitState } from '../rows/unitSummary';
+import type { Process, ProcessId, ProcessState } from '../../core/model/processes';
+
+/** A process as the tree shows it. */
+export interface ShownProcess extends ProcessId, Pick<Process, 'unit' | 'node' | 'machineId'> {
+  readonly health: UnitHealth;
+  /** `running`, `activating start-pre`. */
+  readonly state: string;
+  readonly isStopping?: boolean;
+}
+
+const STATES: Readonly<Record<ProcessState, string>> = {
+  starting: 'starting',
+  running: 'running',
+  stopping: 'stopping',
+  stopped: 'stopped',
+  failing: 'failing its health check',
+  pending: 'waiting for a node',
+  restarting: 'waiting to restart',
+};
+
+/** The controller's states. Others, such as `created`, come before `up`. */
+const HEALTHS: Readonly<Record<string, UnitHealth>> = {
+  up: 'running',
+  down: 'stopped',
+  crashed: 'failed',
+  error: 'failed',
+};
+
+type Running = Pick<ClusterSnapshot, 'units' | 'processes' | 'unitsSeenAt'>;
+
+/** `known` are the processes in the app's details. They are shown if no node reports them. */
+export function processesOf(cluster: Running, app: string, known: readonly AppProcess[] = []): ShownProcess[] {
+  const observed = (cluster.processes ?? [])
+    .filter((each) => each.app === app)
+    .map((each) => showProcess(cluster, each));
+  const others = known
+    .filter(({ state }) => state !== 'destroyed')
+    .filter(({ type, number }) => !observed.some((process) => process.type === type && process.number === number))
+    .map((process): ShownProcess =>
+      cluster.unitsSeenAt === undefined
+        ? { ...process, app, health: HEALTHS[process.state] ?? 'starting' }
+        : { ...process, app, health: 'stale', state: `last seen ${process.state}` },
+    );
+  return [...observed, ...others].sort(
+    (a, b) => compare(a.type, b.type) || a.number - b.number || compare(a.release, b.release),
+  );
+}
+
+/** If a unit runs the process, its state is shown, because it has more detail. */
+export function showProcess({ units }: Running, process: Process): ShownProcess {
+  const { state, isStale } = process;
+  const unit = units.find(({ name, machineId }) => name === process.unit && machineId === process.machineId);
+  return {
+    ...process,
+    health: unit === undefined ? healthOfProcess(process) : healthOf(unit),
+    state: unit === undefined ? `${isStale ? 'last seen ' : ''}${STATES[state]}` : describeUnitState(unit),
+    isStopping: state === 'stopping' && !isStale,
+  };
+}
+
+/** One for each process that there should be. One that is stopping has been replaced, or scaled away. */
+export function healthsOf({ structure }: App, processes: readonly ShownProcess[], only?: string): UnitHealth[] {
+  const types = new Set([...Object.keys(structure), ...processes.map(({ type }) => type)]);
+  return [...types]
+    .filter((type) => only === undefined || type === only)
+    .flatMap((type) => {
+      const healths = processes
+        .filter((process) => process.type === type && process.isStopping !== true)
+        .map(({ health }) => health);
+      const missing = Math.max(0, (structure[type] ?? 0) - healths.length);
+      return [...healths, ...Array<UnitHealth>(missing).fill('missing')];
+    });
+}
+
+/** The apps that the controller listed. When it does not answer, also those whose processes run. */
+export function appsToShow(
+  listed: readonly App[],
+  isCurrent: boolean,
+  { processes = [] }: Pick<Running, 'processes'>,
+): readonly App[] {
+  if (isCurrent) return listed;
+  const running = new Set(processes.map(({ app }) => app));
+  const others = [...running].filter((id) => !listed.some((app) => app.id === id));
+  return [...listed, ...others.map((id) => ({ id, owner: '', structure: {} }))].sort((a, b) => compare(a.id, b.id));
+}
+
+const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);

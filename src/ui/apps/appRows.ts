@@ -1,0 +1,272 @@
+import * as vscode from 'vscode';
+import { appRedisRows } from '../redis/redisRows';
+import { hasAbility } from '../../core/model/abilities';
+import { hasPlatform, type App, type AppDetails, type AppRelease, type ClusterApps } from '../../core/model/apps';
+import { internalAddress } from '../../core/model/names';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { Operator } from '../../core/operator';
+import { menuSuffix } from '../needs';
+import { platformWords } from '../platformWords';
+import { appTarget, Target } from '../target';
+import { age, count, lastSeen, READING } from '../words';
+import { appsToShow, healthsOf, processesOf, type ShownProcess } from './appProcesses';
+import { describeIncidents, healthsOfIncidents, incidentRows } from '../health/incidentRows';
+import { appSettingsRows } from './appSettingsRows';
+import { domainsRow } from '../router/domainsRow';
+import { describeFolderTrouble, folderRows, healthsOfFolder } from '../folders/folderRows';
+import { groupIcon, UNIT_ICONS } from '../rows/icons';
+import { Row, fitParts } from '../rows/row';
+import { tooltip } from '../rows/tooltip';
+import { summarizeUnits, worstHealth, summarizeBriefly } from '../rows/unitSummary';
+import { appDatabaseRows } from '../database/databaseRows';
+import { describeJobTrouble, healthsOfJobs, jobRows } from '../jobs/jobRows';
+
+/** Older releases are offered by Roll Back. */
+const MAX_RELEASES = 20;
+
+/** The Apps section of a cluster. Undefined without a running platform. */
+export function appsRow(cluster: ClusterSnapshot, operator: Operator): Row | undefined {
+  if (!hasPlatform(cluster)) return undefined;
+  const known = operator.apps.appsOf(cluster.id);
+  const apps = appsToShow(known?.apps ?? [], known !== undefined && known.problem === undefined, cluster);
+  const newApps = operator.deploys.building(cluster.id).filter((name) => !apps.some(({ id }) => id === name));
+  const total = apps.length + newApps.length;
+  const healths = apps.flatMap(({ id }) => processesOf(cluster, id).map(({ health }) => health));
+  return new Row({
+    id: `${cluster.id}/apps`,
+    label: 'Apps',
+    description: describeApps(cluster, known, total),
+    icon: groupIcon('package', worstHealth([...healths, ...apps.flatMap(healthsOfIncidents)])),
+    context: 'apps',
+    target: new Target(cluster.id),
+    tooltip: tooltip(
+      'Apps',
+      [['Processes', healths.length === 0 ? undefined : summarizeUnits(healths)]],
+      'Deploy a folder or an image as an app. The platform runs its processes on several nodes.',
+      known?.problem,
+    ),
+    isExpanded: true,
+    children: () => [
+      ...(known?.needsLogin === true ? [loginRow(cluster)] : []),
+      ...apps.map((app) => appRow(cluster, operator, app)),
+      ...newApps.map((name) => newAppRow(cluster, name)),
+      ...(known !== undefined && known.problem === undefined && total === 0 ? [firstDeployRow(cluster)] : []),
+    ],
+  });
+}
+
+function describeApps(cluster: ClusterSnapshot, known: ClusterApps | undefined, number: number): string {
+  if (known === undefined) return READING;
+  const apps = number === 0 ? 'none' : String(number);
+  if (known.needsLogin === true) return 'not logged in';
+  if (known.problem === undefined) return apps;
+  if (known.seenAt === undefined) return platformWords(cluster).appsUnavailable;
+  const seen = lastSeen(known);
+  return seen === undefined ? apps : `${apps} · seen ${seen}`;
+}
+
+const firstDeployRow = (cluster: ClusterSnapshot): Row =>
+  new Row({
+    id: `${cluster.id}/apps/first`,
+    label: 'Deploy your first app…',
+    icon: new vscode.ThemeIcon('cloud-upload'),
+    context: 'firstApp',
+    target: new Target(cluster.id),
+    tooltip: 'Click to deploy the open folder, the sample app or an image.',
+    command: { command: 'deis.app.deploy', title: 'Deploy App', arguments: [new Target(cluster.id)] },
+  });
+
+const loginRow = (cluster: ClusterSnapshot): Row =>
+  new Row({
+    id: `${cluster.id}/apps/login`,
+    label: 'Log in as administrator…',
+    icon: new vscode.ThemeIcon('key'),
+    context: 'appsLogin',
+    target: new Target(cluster.id),
+    tooltip: 'No administrator login for the platform is stored on this computer. Click to log in.',
+    command: { command: 'deis.admin.logIn', title: 'Log In as Administrator', arguments: [new Target(cluster.id)] },
+  });
+
+const BUILDING_ICON = new vscode.ThemeIcon('loading~spin');
+
+/** An app during its first deploy, before the platform lists it. */
+const newAppRow = (cluster: ClusterSnapshot, name: string): Row =>
+  new Row({
+    id: `${cluster.id}/newApp/${name}`,
+    label: name,
+    description: 'building',
+    icon: BUILDING_ICON,
+    tooltip: `${name} is being deployed for the first time.`,
+    screenReaderText: 'App',
+  });
+
+function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
+  const processes = processesOf(cluster, app.id);
+  const healths = healthsOf(app, processes);
+  const port = operator.apps.appsOf(cluster.id)?.localPort;
+  const address = cluster.domain && `${app.id}.${cluster.domain}${port === undefined ? '' : `:${port}`}`;
+  const isBuilding = operator.deploys.building(cluster.id).includes(app.id);
+  return new Row({
+    id: `${cluster.id}/app/${app.id}`,
+    label: app.id,
+    description: [
+      ...(isBuilding ? ['building'] : []),
+      ...describeFolderTrouble(app),
+      ...describeIncidents(app),
+      ...describeJobTrouble(app),
+      healths.length === 0 ? 'no processes' : summarizeBriefly(healths),
+      ...(app.isPrivate === true ? ['private'] : []),
+      ...(app.isPaused === true ? ['paused'] : []),
+    ].join(' · '),
+    icon: isBuilding
+      ? BUILDING_ICON
+      : groupIcon(
+          'package',
+          worstHealth([...healths, ...healthsOfIncidents(app), ...healthsOfJobs(app), ...healthsOfFolder(app)]),
+        ),
+    context: `app${menuSuffix(cluster)}`,
+    target: appTarget(cluster, { name: app.id }),
+    tooltip: tooltip(app.id, [
+      ['Processes', healths.length === 0 ? 'none' : summarizeUnits(healths)],
+      ['Owner', app.owner === '' ? undefined : app.owner],
+      ['Address', app.isPrivate === true ? 'none, because the app is private' : address],
+      ['For other apps', hasAbility(cluster, 'appSettings') ? internalAddress(app.id) : undefined],
+    ]),
+    screenReaderText: 'App',
+    // The details are read while the row is open.
+    children: () => {
+      const details = operator.apps.detailsOf(cluster.id, app.id);
+      return [
+        ...incidentRows(cluster, app),
+        ...typeRows(cluster, app, processesOf(cluster, app.id, details?.processes)),
+        ...jobRows(cluster, app),
+        releasesRow(cluster, app.id, details),
+        domainsRow(cluster, app.id, details),
+        configRow(cluster, app.id, details),
+        ...appDatabaseRows(cluster, operator, app.id),
+        ...appRedisRows(cluster, app.id),
+        ...folderRows(cluster, app),
+        ...appSettingsRows(cluster, app.id, details?.settings),
+      ];
+    },
+  });
+}
+
+function typeRows(cluster: ClusterSnapshot, app: App, processes: readonly ShownProcess[]): Row[] {
+  const types = new Set([...Object.keys(app.structure), ...processes.map(({ type }) => type)]);
+  return [...types].sort().map((type) => {
+    const own = processes.filter((process) => process.type === type);
+    const healths = healthsOf(app, own, type);
+    return new Row({
+      id: `${cluster.id}/app/${app.id}/processes/${type}`,
+      label: type,
+      description: healths.length === 0 ? 'scaled to 0' : summarizeBriefly(healths),
+      icon: groupIcon('server-process', worstHealth(healths)),
+      context: 'appProcesses',
+      target: appTarget(cluster, { name: app.id, processType: type }),
+      tooltip: tooltip(`${type} processes of ${app.id}`, [['State', summarizeUnits(healths)]]),
+      screenReaderText: 'Processes',
+      ...(own.length === 0
+        ? {}
+        : { isExpanded: true, children: () => own.map((process) => processRow(cluster, process)) }),
+    });
+  });
+}
+
+function processRow(cluster: ClusterSnapshot, process: ShownProcess): Row {
+  const { app, type, number, release, node, machineId, health, state, unit } = process;
+  const place = [node, release].filter((part) => part !== undefined);
+  return new Row({
+    id: `${cluster.id}/app/${app}/process/${release}.${type}.${number}/${machineId ?? ''}`,
+    label: `${type}.${number}`,
+    // A problem comes first, because a narrow sidebar cuts off the end.
+    description: health === 'running' ? place.join(' · ') : fitParts([state, ...place], 26),
+    icon: UNIT_ICONS[health],
+    context: `appProcess${menuSuffix(cluster)}`,
+    target: new Target(cluster.id, node, unit, { name: app, processType: type }),
+    tooltip: tooltip(`${app} ${type}.${number}`, [
+      ['State', state],
+      ['Node', node],
+      ['Release', release],
+      ['Unit', unit],
+    ]),
+    screenReaderText: `Process, ${state}`,
+  });
+}
+
+function releasesRow(cluster: ClusterSnapshot, app: string, details: AppDetails | undefined): Row {
+  const [newest] = details?.releases ?? [];
+  return new Row({
+    id: `${cluster.id}/app/${app}/releases`,
+    label: 'Releases',
+    description: details === undefined ? READING : newest === undefined ? 'none' : `v${newest.version}`,
+    icon: new vscode.ThemeIcon('history'),
+    context: `appReleases${menuSuffix(cluster)}`,
+    target: appTarget(cluster, { name: app }),
+    tooltip: 'Every deploy and every configuration change creates a release. Roll Back runs an earlier one again.',
+    ...(details === undefined || newest === undefined
+      ? {}
+      : {
+          children: () =>
+            details.releases.slice(0, MAX_RELEASES).map((release) => releaseRow(cluster, app, release, details)),
+        }),
+  });
+}
+
+function releaseRow(
+  cluster: ClusterSnapshot,
+  app: string,
+  { version, summary, createdAt, by }: AppRelease,
+  { releases, withImage }: AppDetails,
+): Row {
+  const isCurrent = version === releases[0]?.version;
+  const when = createdAt === undefined ? undefined : `${age(Date.now() - createdAt)} ago`;
+  return new Row({
+    id: `${cluster.id}/app/${app}/release/${version}`,
+    label: `v${version}`,
+    description: [isCurrent ? 'current' : undefined, summary, by && `by ${by}`, when]
+      .filter((part) => part)
+      .join(' · '),
+    icon: new vscode.ThemeIcon(isCurrent ? 'pass' : 'circle-outline'),
+    // Roll Back is offered for earlier releases that have an image.
+    context: isCurrent || !withImage.includes(version) ? 'appReleaseFixed' : 'appRelease',
+    target: appTarget(cluster, { name: app, release: version }),
+    tooltip: tooltip(
+      `Release v${version} of ${app}`,
+      [
+        ['Created', when],
+        ['By', by],
+      ],
+      summary,
+    ),
+  });
+}
+
+function configRow(cluster: ClusterSnapshot, app: string, details: AppDetails | undefined): Row {
+  const names = details?.configNames ?? [];
+  return new Row({
+    id: `${cluster.id}/app/${app}/config`,
+    label: 'Configuration',
+    description: details === undefined ? READING : names.length === 0 ? 'empty' : count(names.length, 'value'),
+    icon: new vscode.ThemeIcon('settings-gear'),
+    context: 'appConfig',
+    target: appTarget(cluster, { name: app }),
+    tooltip: 'The environment variables of the app. The values are not shown.',
+    ...(names.length === 0 ? {} : { children: () => names.map((name) => configNameRow(cluster, app, name)) }),
+  });
+}
+
+function configNameRow(cluster: ClusterSnapshot, app: string, name: string): Row {
+  const target = appTarget(cluster, { name: app, configName: name });
+  return new Row({
+    id: `${cluster.id}/app/${app}/config/${name}`,
+    label: name,
+    description: '••••••',
+    icon: new vscode.ThemeIcon('symbol-variable'),
+    context: 'appConfigName',
+    target,
+    tooltip: 'Click to change or remove the value.',
+    screenReaderText: 'Value hidden',
+    command: { command: 'deis.app.setConfig', title: 'Set App Configuration', arguments: [target] },
+  });
+}

@@ -1,0 +1,42 @@
+import * as vscode from 'vscode';
+import type { AppSettings } from '../../core/model/appSettings';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { describeAppSettings, type DescribedSetting } from './describeAppSettings';
+import { appTarget } from '../target';
+import { FACT_ICON } from '../rows/icons';
+import { Row } from '../rows/row';
+import { tooltip } from '../rows/tooltip';
+
+/** The Settings row of an app. There is none until they are read, or if the platform has no settings. */
+export function appSettingsRows(cluster: ClusterSnapshot, app: string, settings: AppSettings | undefined): Row[] {
+  if (settings === undefined) return [];
+  const described = describeAppSettings(settings);
+  const changed = described.filter(({ isDefault }) => !isDefault).length;
+  return [
+    new Row({
+      id: `${cluster.id}/app/${app}/settings`,
+      label: 'Settings',
+      description: changed === 0 ? 'defaults' : `${changed} changed`,
+      icon: new vscode.ThemeIcon('settings'),
+      context: 'appSettings',
+      target: appTarget(cluster, { name: app }),
+      tooltip: 'How the app is built, checked and served. A rollback keeps the settings.',
+      children: () => described.map((setting) => settingRow(cluster, app, setting)),
+    }),
+  ];
+}
+
+function settingRow(cluster: ClusterSnapshot, app: string, setting: DescribedSetting): Row {
+  const { name, label, description, detail, isDefault } = setting;
+  const target = appTarget(cluster, { name: app, setting: name });
+  return new Row({
+    id: `${cluster.id}/app/${app}/settings/${name}`,
+    label,
+    description,
+    icon: isDefault ? FACT_ICON : new vscode.ThemeIcon('check'),
+    context: 'appSettings',
+    target,
+    tooltip: tooltip(`${label}: ${description}`, [], detail, 'Click to change the setting.'),
+    command: { command: 'deis.app.settings', title: 'App Settings', arguments: [target] },
+  });
+}

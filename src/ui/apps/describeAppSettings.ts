@@ -1,0 +1,83 @@
+import { DEFAULT_SETTINGS, splitCommand, type AppSettings } from '../../core/model/appSettings';
+
+export interface DescribedSetting {
+  readonly name: keyof AppSettings;
+  readonly label: string;
+  /** The current value. */
+  readonly description: string;
+  readonly detail: string;
+  readonly isDefault: boolean;
+}
+
+const onOrOff = (isOn: boolean): string => (isOn ? 'on' : 'off');
+
+/** The words for an app's settings, in the tree and in App Settings. */
+export function describeAppSettings(settings: AppSettings): DescribedSetting[] {
+  const { memoryMb, healthCheck, buildValues, stickySessions, compression, primaryDomain } = settings;
+  const all: Omit<DescribedSetting, 'isDefault'>[] = [
+    {
+      name: 'memoryMb',
+      label: 'Memory limit',
+      description: memoryMb === null ? 'shared' : `${memoryMb} MB`,
+      detail: 'A process that needs more memory is killed and restarted.',
+    },
+    {
+      name: 'healthCheck',
+      label: 'Health check',
+      description: healthCheck === 'image' ? 'from the image' : healthCheck,
+      detail: 'A web process receives requests once it passes the check, and is replaced if it fails later.',
+    },
+    {
+      name: 'buildValues',
+      label: 'Build values',
+      description: buildValues.length === 0 ? 'public names only' : buildValues.join(', '),
+      detail: 'The configuration values that a build may read, besides public ones such as VITE_*.',
+    },
+    {
+      name: 'stickySessions',
+      label: 'Sticky sessions',
+      description: onOrOff(stickySessions),
+      detail: 'A cookie keeps each visitor on one process, as Socket.IO requires.',
+    },
+    {
+      name: 'compression',
+      label: 'Compression',
+      description: onOrOff(compression),
+      detail: 'The routers compress text, but never event streams.',
+    },
+    {
+      name: 'primaryDomain',
+      label: 'Primary domain',
+      description: primaryDomain ?? 'none',
+      detail: "The app's other domains redirect to this one.",
+    },
+    {
+      name: 'refuseStalePushes',
+      label: 'Refuse stale pushes',
+      description: onOrOff(settings.refuseStalePushes),
+      detail: 'A git push that lacks the last pushed commit needs -o force.',
+    },
+    {
+      name: 'isPrivate',
+      label: 'Visibility',
+      description: settings.isPrivate ? 'private' : 'public',
+      detail: 'A private app answers only the other apps of its cluster.',
+    },
+    {
+      name: 'commands',
+      label: 'Commands',
+      description: settings.commands.map((line) => splitCommand(line)[0]).join(', ') || 'from the Procfile',
+      detail: 'The release command and the process types that the Procfile does not have.',
+    },
+    {
+      name: 'internalName',
+      label: 'Internal name',
+      description: settings.internalName ?? 'none',
+      detail: 'The other apps also reach it under this name, as in a Compose file.',
+    },
+  ];
+  return all.map((each) => ({
+    ...each,
+    isDefault: String(settings[each.name]) === String(DEFAULT_SETTINGS[each.name]),
+  }));
+}

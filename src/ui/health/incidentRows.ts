@@ -1,0 +1,48 @@
+import type { App } from '../../core/model/apps';
+import { describeIncident } from '../../core/model/health';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { UnitHealth } from '../../core/model/units';
+import { appTarget } from '../target';
+import { age } from '../words';
+import { PROBLEM_ICON } from '../rows/icons';
+import { Row } from '../rows/row';
+import { tooltip } from '../rows/tooltip';
+
+/** For this long an incident also marks the row of its app. */
+const RECENT_MS = 10 * 60_000;
+
+/** The first words in the row of an app: `failing`, `out of memory`. */
+export const describeIncidents = ({ isFailing, incidents = [] }: App): string[] => [
+  ...(isFailing === true ? ['failing'] : []),
+  ...incidents.filter(({ at }) => Date.now() - at < RECENT_MS).map(({ kind }) => describeIncident(kind)),
+];
+
+/** Gives a failing app the colour of an error, and an app with a recent incident that of a warning. */
+export const healthsOfIncidents = (app: App): UnitHealth[] =>
+  describeIncidents(app).map(() => (app.isFailing === true ? 'failed' : 'starting'));
+
+export function incidentRows(cluster: ClusterSnapshot, { id, incidents = [] }: App): Row[] {
+  const target = appTarget(cluster, { name: id });
+  return incidents.map(({ kind, process, at, detail }) => {
+    const label = describeIncident(kind).replace(/^./, (first) => first.toUpperCase());
+    const when = `${age(Math.max(0, Date.now() - at))} ago`;
+    return new Row({
+      id: `${cluster.id}/app/${id}/incident/${kind}`,
+      label,
+      description: `${process} · ${when}`,
+      icon: PROBLEM_ICON,
+      context: 'appIncident',
+      target,
+      tooltip: tooltip(
+        label,
+        [
+          ['Process', process],
+          ['Last seen', when],
+        ],
+        detail,
+        "Click to show the app's log.",
+      ),
+      command: { command: 'deis.app.showLogs', title: 'Show App Logs', arguments: [target] },
+    });
+  });
+}

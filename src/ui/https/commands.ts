@@ -1,0 +1,139 @@
+import * as vscode from 'vscode';
+import { hasPlatform } from '../../core/model/apps';
+import { isStaging, LETS_ENCRYPT_HOST, SHARED_QUOTA } from '../../core/model/https';
+import { ClusterError, invalidInput } from '../../core/model/errors';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { Operator } from '../../core/operator';
+import type { Authority } from '../../core/ports/apps';
+import type { Arguments } from '../arguments';
+import type { Command } from '../calls/services';
+import { describeCertificate } from './describeCertificate';
+import { choose, confirm, showInfo, showInputBox, tell } from '../dialogs';
+import { withProgress } from '../progress';
+import { readSetting } from '../settings';
+import { resolveTarget } from '../target';
+import { findApp } from '../calls/findApp';
+
+const CHOICE = {
+  cluster: hasPlatform,
+  needs: 'https' as const,
+  none: 'HTTPS needs a Docker Swarm cluster that can be reached from the Internet.',
+};
+
+const STAGING =
+  'This certificate authority is for testing: browsers reject its certificates, so visitors will see a security error.';
+const CHECK_SETTING = 'If you did not mean to use it, correct the setting deis.https.directoryUrl.';
+
+export const enableHttps: Command = async ({ operator }, call) => {
+  const given = call.by === 'program' ? readAuthority(call.args) : undefined;
+  const found = await resolveTarget(operator, call, { question: 'Which cluster should get HTTPS?', ...CHOICE });
+  if (found === undefined) return undefined;
+  const { id, name } = found.cluster;
+  const core = await operator.get();
+  const directory = given?.directory ?? readSetting('https.directoryUrl').trim();
+  const termsUrl = await withProgress('Asking the certificate authority for its terms', ({ signal }) =>
+    core.apps.https.readTerms(id, directory, signal),
+  );
+  const authority = given ?? (await askForConsent(core, found.cluster, directory, termsUrl));
+  if (authority === undefined) return undefined;
+  const enable = (chosen: Authority): Promise<void> =>
+    withProgress(`Enabling HTTPS on ${name}`, ({ signal }) => core.apps.https.enable(id, chosen, signal));
+  try {
+    await enable(authority);
+  } catch (error) {
+    if (!ClusterError.is(error, 'replacesCertificates')) throw error;
+    const risk = `${error.message} ${isStaging(directory) ? STAGING : 'Browsers may not trust this authority.'}`;
+    if (call.by === 'program')
+      throw invalidInput(`${risk} Nothing was changed. Pass another "directoryUrl", or "replaceCertificates": true.`);
+    if (
+      !(await confirm(`Replace the valid certificates of ${name}?`, `${risk} ${CHECK_SETTING}`, 'Replace Certificates'))
+    )
+      return undefined;
+    await enable({ ...authority, replaceCertificates: true });
+  }
+  tell(
+    call,
+    `HTTPS is on. Each domain gets a certificate once it points to ${name}. Its row under Domains shows the state.`,
+  );
+  return call.by === 'program' ? { termsUrl } : undefined;
+};
+
+function readAuthority(args: Arguments): Authority {
+  args.allow('cluster', 'acceptTerms', 'email', 'directoryUrl', 'replaceCertificates', 'confirmed');
+  if (!args.boolean('acceptTerms', false))
+    throw invalidInput('Enable HTTPS needs "acceptTerms": true, which accepts the terms of the certificate authority.');
+  return {
+    directory: args.string('directoryUrl', readSetting('https.directoryUrl')).trim(),
+    email: args.has('email') ? args.string('email').trim() : undefined,
+    ...(args.boolean('replaceCertificates', false) && { replaceCertificates: true }),
+  };
+}
+
+async function askForConsent(
+  { apps }: Operator,
+  cluster: ClusterSnapshot,
+  directory: string,
+  termsUrl: string | undefined,
+): Promise<Authority | undefined> {
+  const { host } = new URL(directory);
+  const title = host === LETS_ENCRYPT_HOST ? "Let's Encrypt" : host;
+  const withEmail = (text: string): Authority => ({ directory, email: text.trim() === '' ? undefined : text.trim() });
+  const email = await showInputBox({
+    title: `Enable HTTPS on ${cluster.name}`,
+    prompt: `An email address for notices from ${title}. It is optional: the cluster renews certificates by itself.`,
+    placeHolder: 'No address',
+    ignoreFocusOut: true,
+    validateInput: (text) => apps.https.findProblem(cluster.id, withEmail(text)),
+  });
+  if (email === undefined) return undefined;
+  const detail = [
+    ...(isStaging(directory) ? [`${STAGING} ${CHECK_SETTING}`] : []),
+    termsUrl === undefined ? `${title} has no terms of service.` : `The terms: ${termsUrl}`,
+    `${cluster.name} will order and renew a certificate for every domain of its apps, and redirect HTTP to HTTPS. The names appear in public certificate logs.`,
+    ...(/\.(sslip|nip)\.io$/.test(cluster.domain ?? '') ? [SHARED_QUOTA] : []),
+  ].join('\n\n');
+  const [accept, read] = ['Accept and Enable', 'Read Terms'];
+  // A modal dialog shows no links.
+  const link = /^https?:\/\//.test(termsUrl ?? '') ? termsUrl : undefined;
+  const buttons = link === undefined ? [accept] : [accept, read];
+  for (;;) {
+    const question = `Accept the terms of ${title}?`;
+    const answer = await showInfo(question, { modal: true, detail }, ...buttons);
+    if (answer !== read || link === undefined) return answer === accept ? withEmail(email) : undefined;
+    await vscode.env.openExternal(vscode.Uri.parse(link));
+  }
+}
+
+export const disableHttps: Command = async ({ operator }, call) => {
+  if (call.by === 'program') call.args.allow('cluster', 'confirmed').confirmed('Disable HTTPS');
+  const found = await resolveTarget(operator, call, {
+    question: 'On which cluster do you want to disable HTTPS?',
+    ...CHOICE,
+  });
+  if (found === undefined) return;
+  const { id, name } = found.cluster;
+  const detail =
+    'All its apps will be served over HTTP only. Links with https:// will fail, and certificates will not be renewed.';
+  if (call.by === 'user' && !(await confirm(`Disable HTTPS on ${name}?`, detail, 'Disable HTTPS'))) return;
+  const core = await operator.get();
+  await withProgress(`Disabling HTTPS on ${name}`, ({ signal }) => core.apps.https.disable(id, signal));
+  tell(call, `HTTPS is off on ${name}.`);
+};
+
+/** A row of the tree has no room for the authority's whole answer. */
+export const showCertificates: Command = async (services, call) => {
+  const found = await findApp(services, call, 'see the certificates of');
+  if (found === undefined) return undefined;
+  const { core, cluster, app } = found;
+  const { certificates = [] } = await withProgress(`Reading the certificates of ${app}`, ({ signal }) =>
+    core.apps.readDetails(cluster.id, app, signal),
+  );
+  if (call.by === 'program') return certificates;
+  const items = certificates.map((certificate) => {
+    const { short, long } = describeCertificate(cluster, certificate);
+    return { label: certificate.domain, description: short, detail: long };
+  });
+  if (items.length === 0) tell(call, `${cluster.name} does not order certificates.`);
+  else await choose(items, { title: `Certificates of ${app}` });
+  return undefined;
+};

@@ -1,0 +1,104 @@
+import os from 'node:os';
+import path from 'node:path';
+import * as vscode from 'vscode';
+import type { NodeAccess } from '../../core/nodes/nodeOperations';
+import { ClusterError } from '../../core/model/errors';
+import type { NodeSnapshot } from '../../core/model/snapshot';
+import { descriptorOf, hasControlPanel } from '../../core/model/providers';
+import type { Command } from '../calls/services';
+import { showInfo } from '../dialogs';
+import { serverSshCommand } from '../servers/serverSshCommand';
+import { isKeySaved, saveHostKeys, saveKey, sshCommand } from '../terminals/sshCommand';
+import { resolveTarget } from '../target';
+
+const notFound = (message: string): ClusterError => new ClusterError(message, { code: 'notFound', remedy: 'refresh' });
+
+/** Copies one property of a node to the clipboard. A program gets it as the result instead. */
+const copyProperty =
+  (name: string, read: (node: NodeSnapshot) => string | undefined): Command =>
+  async ({ operator }, call) => {
+    if (call.by === 'program') call.args.allow('cluster', 'node');
+    const found = await resolveTarget(operator, call, {
+      question: `Which node's ${name} do you want to copy?`,
+      node: () => true,
+      anyMachine: true,
+    });
+    if (found?.node === undefined) return undefined;
+    const value = read(found.node);
+    if (value === undefined) throw notFound(`${found.node.name} has no ${name} yet.`);
+    return await copyOrReturn(value, call.by === 'program');
+  };
+
+async function copyOrReturn(text: string, isProgram: boolean): Promise<string | undefined> {
+  if (isProgram) return text;
+  await vscode.env.clipboard.writeText(text);
+  vscode.window.setStatusBarMessage(`Copied: ${text}`, 5_000);
+  return undefined;
+}
+
+export const copyAddress = copyProperty('address', ({ publicAddress }) => publicAddress);
+export const copyInstanceId = copyProperty('ID', ({ instanceId }) =>
+  instanceId === 0 ? undefined : String(instanceId),
+);
+
+export const copySshCommand: Command = async ({ operator }, call) => {
+  const isProgram = call.by === 'program';
+  if (isProgram) call.args.allow('cluster', 'node', 'keyFile');
+  const given = isProgram && call.args.has('keyFile') ? call.args.absolutePath('keyFile') : undefined;
+  const found = await resolveTarget(operator, call, {
+    question: 'Which node do you want to log in to?',
+    node: () => true,
+  });
+  if (found?.node === undefined) return undefined;
+  const { cluster, node } = found;
+  const access = await (await operator.get()).nodes.readAccess(cluster.id, node.name);
+  const defaultFile = path.join(os.homedir(), '.ssh', `deis-${cluster.id}`);
+  if (access.login !== undefined) {
+    return await copyOrReturn(await serverSshCommand(access.login, node.name, given ?? defaultFile), isProgram);
+  }
+  const keyFile = given ?? (isProgram ? defaultFile : await askForKeyFile(defaultFile, access, cluster.name));
+  if (keyFile === undefined) return undefined;
+  if (!(await isKeySaved(keyFile, access))) await saveKey(keyFile, access);
+  await saveHostKeys(keyFile, access);
+  return await copyOrReturn(sshCommand(access, keyFile), isProgram);
+};
+
+/** ssh needs the key in a file, but it is only in secret storage. Asks before writing it to disk. */
+async function askForKeyFile(defaultFile: string, access: NodeAccess, cluster: string): Promise<string | undefined> {
+  const state = await isKeySaved(defaultFile, access).then(
+    (isSaved) => (isSaved ? 'saved' : 'free'),
+    () => 'taken',
+  );
+  if (state === 'saved') return defaultFile;
+  const save = 'Save Key';
+  const choose = 'Choose File…';
+  const chosen = await showInfo(
+    `Save the SSH key of ${cluster} to a file?`,
+    {
+      modal: true,
+      detail: `ssh needs the key in a file, but it is only in VS Code's secret storage. ${state === 'free' ? defaultFile : 'The file'} will be readable only by you.`,
+    },
+    ...(state === 'free' ? [save, choose] : [choose]),
+  );
+  if (chosen === save) return defaultFile;
+  if (chosen !== choose) return undefined;
+  const options = { defaultUri: vscode.Uri.file(defaultFile), saveLabel: save, title: 'File for the SSH key' };
+  return (await vscode.window.showSaveDialog(options))?.fsPath;
+}
+
+const NO_PAGE = 'Only the nodes of a real cloud account have a page in a control panel.';
+
+export const openInControlPanel: Command = async ({ operator }, call) => {
+  if (call.by === 'program') call.args.allow('cluster', 'node');
+  const found = await resolveTarget(operator, call, {
+    question: 'Which node do you want to open?',
+    cluster: hasControlPanel,
+    node: ({ instanceId }) => instanceId !== 0,
+    anyMachine: true,
+    none: NO_PAGE,
+  });
+  if (found?.node === undefined) return;
+  const { controlPanel } = descriptorOf(found.cluster);
+  if (controlPanel === undefined) throw notFound(NO_PAGE);
+  await vscode.env.openExternal(vscode.Uri.parse(controlPanel.machine(found.node.instanceId)));
+};

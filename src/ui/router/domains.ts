@@ -1,0 +1,73 @@
+import * as vscode from 'vscode';
+import { cleanDomain, type AppRules } from '../../core/model/appRules';
+import { SHARED_QUOTA } from '../../core/model/https';
+import { canUse } from '../needs';
+import type { Command } from '../calls/services';
+import { choose, confirm, showInfo, showInputBox, tell } from '../dialogs';
+import { withProgress } from '../progress';
+import { Target } from '../target';
+import { findApp, type FoundApp } from '../calls/findApp';
+
+const DETAILS_MS = 5_000;
+
+export const addDomain: Command = async (services, call) => {
+  const found = await findApp(services, call, 'add a domain to', 'domain');
+  if (found === undefined) return;
+  const { core, cluster, app } = found;
+  const domain =
+    call.by === 'program' ? call.args.string('domain') : await askForDomain(core.apps.rulesOf(cluster.id), app);
+  if (domain === undefined) return;
+  await withProgress(`Adding ${domain} to ${app} on ${cluster.name}`, (context) =>
+    core.apps.addDomain(cluster.id, app, domain, context),
+  );
+  const message = `${app} answers requests for ${domain} as soon as its DNS record points to the routers.`;
+  if (call.by === 'user' && canUse(cluster, 'https')) void offerHttps(found, cleanDomain(domain), message);
+  else tell(call, message);
+};
+
+async function offerHttps({ core, cluster, app }: FoundApp, domain: string, message: string): Promise<void> {
+  const details = await core.apps.readDetails(cluster.id, app, AbortSignal.timeout(DETAILS_MS)).catch(() => undefined);
+  const { state = 'impossible', hasSharedQuota } = details?.certificates?.find((one) => one.domain === domain) ?? {};
+  const isOn = state !== 'off' && state !== 'impossible';
+  const notes = [...(isOn ? ['Then it gets a certificate.'] : []), ...(isOn && hasSharedQuota ? [SHARED_QUOTA] : [])];
+  const buttons = state === 'off' ? ['Enable HTTPS…'] : [];
+  if ((await showInfo([message, ...notes].join(' '), ...buttons)) !== undefined)
+    await vscode.commands.executeCommand('deis.https.enable', new Target(cluster.id));
+}
+
+const askForDomain = (rules: AppRules, app: string): Thenable<string | undefined> =>
+  showInputBox({
+    title: `Add Domain to ${app}`,
+    prompt: 'Enter the full domain name. The app also keeps its current address.',
+    placeHolder: 'www.example.com',
+    ignoreFocusOut: true,
+    validateInput: (text) => rules.domainProblem(cleanDomain(text)),
+  });
+
+export const removeDomain: Command = async (services, call) => {
+  const found = await findApp(services, call, 'remove a domain from', 'domain');
+  if (found === undefined) return;
+  const { core, cluster, app } = found;
+  let domain = call.by === 'program' ? call.args.string('domain') : call.target?.app?.domain;
+  if (domain === undefined) {
+    const { domains } = await withProgress(`Reading the domains of ${app}`, ({ signal }) =>
+      core.apps.readDetails(cluster.id, app, signal),
+    );
+    if (domains.length === 0) {
+      void showInfo(`${app} has no domains of its own.`);
+      return;
+    }
+    domain = await choose(domains, { title: `Which domain of ${app} do you want to remove?` });
+  }
+  if (domain === undefined || (call.by === 'user' && !(await isRemovalConfirmed(app, cluster.name, domain)))) return;
+  const chosen = domain;
+  await withProgress(`Removing ${chosen} from ${app} on ${cluster.name}`, (context) =>
+    core.apps.removeDomain(cluster.id, app, chosen, context),
+  );
+  tell(call, `Removed ${chosen} from ${app}.`);
+};
+
+async function isRemovalConfirmed(app: string, cluster: string, domain: string): Promise<boolean> {
+  const detail = `${app} will no longer answer requests for ${domain}. The DNS record is not deleted.`;
+  return await confirm(`Remove ${domain} from ${app} on ${cluster}?`, detail, 'Remove Domain');
+}

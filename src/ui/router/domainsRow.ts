@@ -1,0 +1,71 @@
+import * as vscode from 'vscode';
+import type { AppDetails } from '../../core/model/apps';
+import type { Certificate } from '../../core/model/https';
+import { internalAddress } from '../../core/model/names';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { isPublic } from '../../core/model/providers';
+import { describeCertificate } from '../https/describeCertificate';
+import { appTarget } from '../target';
+import { READING } from '../words';
+import { PROBLEM_ICON } from '../rows/icons';
+import { Row } from '../rows/row';
+import { tooltip } from '../rows/tooltip';
+
+/** The app's own domains. Its address is listed too where it can have a certificate. */
+export function domainsRow(cluster: ClusterSnapshot, app: string, details: AppDetails | undefined): Row {
+  const { domains: own = [], certificates = [] } = details ?? {};
+  const possible = certificates.filter((certificate) => httpsSuffix(cluster, certificate) !== '');
+  const domains = [...new Set([...possible.map(({ domain }) => domain).filter((one) => !own.includes(one)), ...own])];
+  const isPrivate = details?.settings?.isPrivate === true;
+  const troubled = certificates.filter(hasProblem).length;
+  const number = isPrivate ? 'off while private' : domains.length === 0 ? 'none of its own' : String(domains.length);
+  const address = cluster.domain === undefined ? "the app's address" : `${app}.${cluster.domain}`;
+  const rowOf = (domain: string): Row =>
+    domainRow(
+      cluster,
+      { app, domain, isOwn: own.includes(domain) },
+      certificates.find((one) => one.domain === domain),
+    );
+  return new Row({
+    id: `${cluster.id}/app/${app}/domains`,
+    label: 'Domains',
+    description: details === undefined ? READING : troubled === 0 ? number : `${number} · ${troubled} with a problem`,
+    icon: new vscode.ThemeIcon('globe'),
+    context: `appDomains${httpsSuffix(cluster, possible.find(hasFailed) ?? possible[0])}`,
+    target: appTarget(cluster, { name: app }),
+    tooltip: isPrivate
+      ? `${app} is private, so only the other apps reach it, at ${internalAddress(app)}. Its domains answer again when it is public.`
+      : domains.length > own.length
+        ? `The names of ${app}, and their certificates.`
+        : `Domains in addition to ${address}.`,
+    ...(domains.length === 0 ? {} : { children: () => domains.map(rowOf) }),
+  });
+}
+
+const hasFailed = ({ state }: Certificate): boolean => state === 'failed' || state === 'givenUp';
+const hasProblem = ({ problem }: Certificate): boolean => problem !== undefined;
+
+/** Chooses the commands for HTTPS in a row's menu. Empty: the name can't have a certificate. */
+function httpsSuffix(cluster: ClusterSnapshot, certificate: Certificate | undefined): string {
+  if (certificate === undefined || certificate.state === 'impossible') return '';
+  if (certificate.state === 'off') return isPublic(cluster) ? '.httpsOff' : '';
+  return hasFailed(certificate) ? '.httpsFailed' : '.httpsOn';
+}
+
+function domainRow(
+  cluster: ClusterSnapshot,
+  { app, domain, isOwn }: { readonly app: string; readonly domain: string; readonly isOwn: boolean },
+  certificate: Certificate | undefined,
+): Row {
+  const words = certificate && describeCertificate(cluster, certificate);
+  const icon = new vscode.ThemeIcon(certificate?.expiresAt === undefined ? 'link' : 'lock');
+  return new Row({
+    id: `${cluster.id}/app/${app}/domain/${domain}`,
+    label: domain,
+    description: words?.short,
+    icon: certificate !== undefined && hasProblem(certificate) ? PROBLEM_ICON : icon,
+    context: `${isOwn ? 'appDomain' : 'appAddress'}${httpsSuffix(cluster, certificate)}`,
+    target: appTarget(cluster, { name: app, ...(isOwn && { domain }) }),
+    tooltip: tooltip(domain, [], `The routers send its requests to ${app}.`, words?.long),
+  });
+}

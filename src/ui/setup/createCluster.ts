@@ -1,0 +1,43 @@
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { Command, Services } from '../calls/services';
+import { askForSpec, type Answers, type Start } from './askForSpec';
+import { readSpec } from './readSpec';
+import { review } from './review';
+import { runSetup, type Setup } from './runSetup';
+
+export const createCluster: Command = async (services, call) => {
+  if (call.by === 'user') return await createForUser(services);
+  const spec = await readSpec(call.args, await services.operator.get());
+  return await create(services, { spec }, { isInteractive: false });
+};
+
+/**
+ * Asks for the settings, checks the requirements, shows the plan and its price, and creates the cluster after confirmation.
+ * Undefined: the user cancelled, or the setup failed and the user has been told.
+ */
+export async function createForUser(
+  services: Services,
+  options: Start & Pick<Setup, 'goesOn'> = {},
+): Promise<ClusterSnapshot | undefined> {
+  const operator = await services.operator.get();
+  const answers = await askForSpec(operator, options);
+  if (answers === undefined) return undefined;
+  const spec = await review(operator, services.documents, answers.spec);
+  if (spec === 'swarm') {
+    return await createForUser(services, { ...options, place: { provider: answers.spec.provider, platform: spec } });
+  }
+  return spec && (await create(services, { ...answers, spec }, { ...options, isInteractive: true }));
+}
+
+async function create(
+  services: Services,
+  { spec, ownKey }: Answers,
+  how: Pick<Setup, 'isInteractive' | 'goesOn'>,
+): Promise<ClusterSnapshot | undefined> {
+  const { clusters } = await services.operator.get();
+  return await runSetup(services, {
+    ...how,
+    title: `Creating ${spec.prefix}`,
+    run: (context) => clusters.create(spec, context, ownKey),
+  });
+}

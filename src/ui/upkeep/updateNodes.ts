@@ -1,0 +1,57 @@
+import type { UpdateResult } from '../../core/upkeep/updateOperations';
+import { describeMisfits, type Misfit } from '../../core/model/misfits';
+import { canBeChanged } from '../calls/nodes';
+import type { Command } from '../calls/services';
+import { confirm, showWarning, tell } from '../dialogs';
+import { withProgress } from '../progress';
+import { resolveTarget } from '../target';
+
+const DETAIL =
+  'One node at a time hands its processes to the others, installs its updates and reboots. The other nodes keep serving the apps. ' +
+  'It takes a few minutes for each node. If you cancel, run the command again to continue.';
+
+const askAboutMisfits = (misfits: readonly Misfit[]): Promise<boolean> =>
+  confirm(
+    'Some running apps would not fit after the update. Update anyway?',
+    describeMisfits(misfits),
+    'Update Anyway',
+  );
+
+function describeGaps({ cluster: { name, nodes }, skipped }: UpdateResult): string[] {
+  const incomplete = nodes.filter((node) => node.upkeep?.updateFailure !== undefined && !skipped.includes(node.name));
+  const reason = incomplete[0]?.upkeep?.updateFailure?.reason;
+  return [
+    ...(skipped.length === 0
+      ? []
+      : [`These nodes are down and were not updated: ${skipped.join(', ')}. The other nodes of ${name} are updated.`]),
+    ...(reason === undefined
+      ? []
+      : [`Some updates may be missing on ${incomplete.map((node) => node.name).join(', ')}. ${reason}.`]),
+  ];
+}
+
+export const updateNodes: Command = async ({ operator }, call) => {
+  if (call.by === 'program')
+    call.args.allow('cluster', 'node', 'confirmed', 'acceptMemoryLimits').confirmed('Rebooting the nodes');
+  const only = call.by === 'program' && call.args.has('node') ? call.args.string('node') : undefined;
+  const isAccepted = call.by === 'program' && call.args.boolean('acceptMemoryLimits', false);
+  const confirmMisfits = call.by === 'user' ? askAboutMisfits : isAccepted ? () => Promise.resolve(true) : undefined;
+  const found = await resolveTarget(operator, call, {
+    question: "Which cluster's nodes do you want to update?",
+    cluster: canBeChanged,
+    needs: 'updates',
+    none: 'No cluster runs Docker Swarm.',
+  });
+  if (found === undefined) return undefined;
+  const { id, name } = found.cluster;
+  if (call.by === 'user' && !(await confirm(`Update and reboot the nodes of ${name}?`, DETAIL, 'Update Nodes')))
+    return undefined;
+  const { updates } = await operator.get();
+  const result = await withProgress(`Updating ${name}`, (context) =>
+    updates.update(id, { ...context, confirmMisfits }, only),
+  );
+  const gaps = describeGaps(result);
+  if (gaps.length === 0) tell(call, `The nodes of ${name} are updated.`);
+  else if (call.by === 'user') void showWarning(gaps.join(' '));
+  return result;
+};

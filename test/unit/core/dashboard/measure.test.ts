@@ -1,0 +1,98 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer, type Server } from 'node:http';
+import net, { type AddressInfo } from 'node:net';
+import { after, before, describe, it } from 'node:test';
+import { ClusterError } from '../../../../src/core/model/errors';
+import { measure, routersOf } from '../../../../src/core/dashboard/measure';
+import type { ClusterSnapshot } from '../../../../src/core/model/snapshot';
+import type { Provider } from '../../../../src/core/ports/provider';
+import { unitSeen } from '../../../samples';
+import { FakeTime } from '../watch/fakeTime';
+import { FakeWorld } from '../watch/fakeWorld';
+import { DEIS } from '../../../software';
+
+const { signal } = new AbortController();
+
+describe('Measuring availability', () => {
+  let router: Server;
+  let failures = 0;
+  let provider: Provider;
+  const requests: string[] = [];
+  before(async () => {
+    router = createServer((request, response) => {
+      const { host = '' } = request.headers;
+      requests.push(`${host}${request.url ?? ''}`);
+      failures -= 1;
+      const isKnown = !host.startsWith('gone.');
+      const hasPage = isKnown ? !host.startsWith('shop.') : request.url?.startsWith('/health-check');
+      const status = failures >= 0 ? 502 : host.startsWith('empty.') ? 503 : hasPage === true ? 200 : 404;
+      response.writeHead(status).end();
+    }).listen(0, '127.0.0.1');
+    await once(router, 'listening');
+    const { port } = router.address() as AddressInfo;
+    // 203.0.113.1 is the router; the others refuse.
+    const connect = (address: string): Promise<net.Socket> =>
+      address === '203.0.113.1'
+        ? Promise.resolve(net.connect(port, '127.0.0.1'))
+        : Promise.reject(new Error('refused'));
+    const clock = new FakeTime();
+    provider = {
+      ...new FakeWorld().provider(),
+      dialer: { connect, probe: () => Promise.resolve(true) },
+      clock: {
+        now: () => clock.now(),
+        sleep: () => Promise.resolve(),
+        deadline: (ms, until) => clock.deadline(ms, until),
+      },
+    };
+  });
+  after(() => router.close());
+  const first = { name: 'router/1', address: '203.0.113.1' };
+
+  it('Each sample asks routers for their health check, and apps by their host name through a router that answers', async () => {
+    const routers = [{ name: 'router/2', address: '203.0.113.2' }, { name: 'router/3' }, first];
+    const apps = ['shop', 'empty', 'gone'].map((name) => ({ name, host: `${name}.example.com` }));
+
+    assert.deepEqual(await measure(provider, { routers, apps }, signal), {
+      up: ['router/1', 'app/shop'],
+      down: ['router/2', 'router/3', 'app/empty', 'app/gone'],
+    });
+    assert.ok(requests.includes('203.0.113.1/health-check'));
+    assert.ok(requests.includes('shop.example.com/'));
+  });
+
+  it('Availability does not count one lost request as an outage', async () => {
+    failures = 1;
+    assert.deepEqual(await measure(provider, { routers: [first], apps: [] }, signal), { up: ['router/1'], down: [] });
+  });
+
+  it('Apps do not count as down while the platform is stopped or uninstalled, so that no router should run', async () => {
+    const apps = [{ name: 'shop', host: 'shop.example.com' }];
+    assert.deepEqual(await measure(provider, { routers: [], apps }, signal), { up: [], down: [] });
+  });
+
+  it('The history measures nothing while this computer is offline', async () => {
+    const routers = [{ name: 'router/2', address: '203.0.113.2' }];
+    assert.deepEqual(await measure(provider, { routers, apps: [] }, signal), { up: [], down: ['router/2'] });
+
+    const getAccount = (): Promise<never> =>
+      Promise.reject(new ClusterError('No answer.', { code: 'cloudUnavailable' }));
+    const offline = { ...provider, cloud: { ...provider.cloud, getAccount } };
+    assert.equal(await measure(offline, { routers, apps: [] }, signal), undefined);
+    assert.equal(await measure(offline, { routers: [], apps: [] }, signal), undefined);
+  });
+
+  it('Availability includes the routers that fleet should run, but not those that the user has stopped', () => {
+    const unit = (number: number): string => `deis-router@${number}.service`;
+    const cluster = {
+      nodes: [{ name: 'deis-1', publicAddress: '203.0.113.1' }],
+      units: [unitSeen(unit(1), 'active running'), unitSeen(unit(3), 'inactive dead'), unitSeen('etcd.service', 'x y')],
+      missingUnits: [unit(2)],
+      software: DEIS,
+      platform: { state: 'complete', missing: [], stopped: [unit(3)] },
+    } as unknown as ClusterSnapshot;
+
+    assert.deepEqual(routersOf(cluster), [first, { name: 'router/2' }]);
+  });
+});

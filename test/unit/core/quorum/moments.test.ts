@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import type { Fault } from '../../../../practice/src/protocol';
+import type { MachineAction } from '../../../../src/core/model/cloud';
+import { readMoment, type Moment } from '../../../../src/core/quorum/moments';
+import { toScene } from '../../../../src/core/quorum/scene';
+import { FakeTime } from '../watch/fakeTime';
+import { clusterOf, OFF } from './cluster';
+import type { PlatformRun } from '../../../../src/core/ports/platform';
+
+const MINUTE = 60_000;
+const clock = new FakeTime();
+const NOW = clock.now();
+
+/** Deis-2 was powered off 8 minutes ago and on again 6 minutes ago. The timeline has told both. */
+const actions: readonly MachineAction[] = [
+  { id: 2, type: 'power_on', status: 'completed', instanceId: 2, completedAt: NOW - 6 * MINUTE },
+  { id: 1, type: 'power_off', status: 'completed', instanceId: 2, completedAt: NOW - 8 * MINUTE },
+];
+
+/** When deis-2 went off now, as far as the provider knows it. */
+async function readOff(news: { actions?: readonly MachineAction[]; fault?: Fault }): Promise<Moment> {
+  const scene = toScene(clusterOf({ 2: OFF }));
+  assert.ok(scene !== undefined);
+  const faults = news.fault === undefined ? [] : [{ id: 'a', fault: news.fault, since: NOW - MINUTE }];
+  const run = {
+    provider: {
+      clock,
+      cloud: { listActions: () => Promise.resolve([...(news.actions ?? []), ...actions]) },
+      faults: { list: () => Promise.resolve(faults) },
+    },
+    signal: new AbortController().signal,
+    log: { debug: (text: string) => assert.fail(text) },
+  };
+  const change = { kind: 'node', node: 'deis-2', from: 'up', to: 'off' } as const;
+  return await readMoment(run as unknown as PlatformRun, change, { scene, comparedAt: NOW - 5 * MINUTE });
+}
+
+describe('The time of a line in the timeline', () => {
+  it('A power-off has the time at which the provider ended it', async () => {
+    const off = { id: 3, type: 'power_off', status: 'completed', instanceId: 2, completedAt: NOW - 2_000 } as const;
+
+    assert.deepEqual(await readOff({ actions: [off] }), { at: NOW - 2_000, isExact: true });
+  });
+
+  it('A node that crashes does not get the time of its earlier power-off', async () => {
+    const crash = { kind: 'node-loses-power', dropletId: 2 } as const;
+
+    assert.deepEqual(await readOff({ fault: crash }), { at: NOW - MINUTE, isExact: true });
+    assert.deepEqual(await readOff({}), { at: NOW, isExact: false }, 'sudo poweroff is no action of the provider');
+  });
+
+  it('A node that is shut down does not get the time of a failure that leaves it on', async () => {
+    const drift = { kind: 'clock-drifts', dropletId: 2, seconds: 60 } as const;
+
+    assert.deepEqual(await readOff({ fault: drift }), { at: NOW, isExact: false });
+  });
+});

@@ -1,6 +1,6 @@
 /** The two apps that the observers use. Each has a database. */
-import { deploy, folderOf } from '../2-apps/apps';
-import { deployWritten, fixturePath } from '../2-apps/written';
+import { deploy, folderOf } from '../apps/apps';
+import { deployWritten, fixturePath } from '../deploy/written';
 import { serveNpmPackages } from '../rig/npmPackages';
 import { context, type OpenCluster } from '../rig/window';
 

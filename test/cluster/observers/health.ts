@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { checkHealth } from '../../faults/cluster/health';
-import { assertFormed } from '../1-setup/formed';
+import { assertFormed } from '../setup/formed';
 import { eventually } from '../rig/eventually';
 import { nodesOf } from '../rig/nodes';
 import type { OpenCluster } from '../rig/window';

@@ -1,7 +1,7 @@
 /** A BullMQ app with a Redis. Numbered jobs are enqueued through every node's router, and counted when its workers have run them. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { deployWritten, fixturePath } from '../2-apps/written';
+import { deployWritten, fixturePath } from '../deploy/written';
 import { eventually } from '../rig/eventually';
 import { nodesOf } from '../rig/nodes';
 import { serveNpmPackages } from '../rig/npmPackages';

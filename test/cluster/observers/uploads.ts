@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Bucket } from '../../../src/core/model/backups';
 import { HTTP_PORT } from '../../../src/core/model/network';
 import { LOOPBACK, publishedPorts } from '../../../src/providers/local/addresses';
-import { deploy } from '../2-apps/apps';
+import { deploy } from '../apps/apps';
 import { eventually } from '../rig/eventually';
 import { nodesOf } from '../rig/nodes';
 import { context, type OpenCluster } from '../rig/window';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { messageOf } from '../../../src/core/model/errors';
 import type { OperationContext } from '../../../src/core/model/requests';
-import { deploy, folderOf } from '../../cluster/2-apps/apps';
+import { deploy, folderOf } from '../../cluster/apps/apps';
 import { visitRouter } from '../../cluster/rig/visitRouter';
 import { context as quiet, type OpenCluster } from '../../cluster/rig/window';
 import { onMessage } from '../../onMessage';

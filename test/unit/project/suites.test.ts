@@ -190,7 +190,7 @@ describe('The choice of suites', () => {
   });
 
   it("counts a change of a suite's own test file", () => {
-    const file = 'test/cluster/2-apps/health.test.ts';
+    const file = 'test/cluster/health/health.test.ts';
 
     assert.deepEqual(
       ROTATING.filter((suite) => isCovered(suite, file)),
@@ -292,7 +292,7 @@ describe('The plan of a run', () => {
   it('prepares only what the selected files of test/cluster need', () => {
     const needsOf = (word: string) => makePlan(['cluster', word]).steps.flatMap(({ needs }) => needs);
 
-    assert.deepEqual([needsOf('0-router'), needsOf('templates')], [['machines'], ['machines', 'go']]);
+    assert.deepEqual([needsOf('router'), needsOf('templates')], [['machines'], ['machines', 'go']]);
   });
 
   it('is refused for words that make no sense', () => {

@@ -36,7 +36,7 @@ describe('The second try of a test file', () => {
     host: 'test/host/a.test.ts',
     ui: 'test/ui/tree.test.mjs',
     base: 'test/base/a.test.ts',
-    cluster: 'test/cluster/0-router/a.test.ts',
+    cluster: 'test/cluster/router/a.test.ts',
   })) {
     it(`a file of ${suite} that passes at the second try is flaky, and does not fail the run`, async () => {
       const first = [result(file, 1), result('test/host/b.test.ts', 0)];
@@ -70,8 +70,8 @@ describe('The second try of a test file', () => {
   it('the outages, the upgrades and files without a suite get no second try', async () => {
     const first = [
       'test/cluster/outages/outages.test.ts',
-      'test/cluster/0-upgrade/fromLastRelease.test.ts',
-      'test/cluster/0-upgrade/upgrade.test.ts',
+      'test/cluster/upgrade/fromLastRelease.test.ts',
+      'test/cluster/upgrade/upgrade.test.ts',
       'test/integration/compat/storedState.test.ts',
       'test/cluster/unlisted.test.ts',
     ].map((file) => result(file, 1));
@@ -109,7 +109,7 @@ describe('The times of a run', () => {
   });
 
   it('name a suite whose minutes in the table are far off, unless it has failed', () => {
-    const [file, router] = ['test/cluster/0-router/a.test.ts', suiteOf('test/cluster/0-router/a.test.ts')];
+    const [file, router] = ['test/cluster/router/a.test.ts', suiteOf('test/cluster/router/a.test.ts')];
     const after = (factor: number, failed = 0) =>
       describeWrongMinutes([router], {
         results: [{ ...result(file, failed), times: [{ name: file, wall: router.minutes * 60 * factor }] }],

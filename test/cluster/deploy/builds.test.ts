@@ -1,0 +1,90 @@
+import assert from 'node:assert/strict';
+import path from 'node:path';
+import { it } from 'node:test';
+import { context, sharedCluster } from '../rig/window';
+import { deploy, destroyApps, folderOf, visit } from '../apps/apps';
+
+const [FIRST, SECOND] = ['first-secret-value', 'the-second\nsecret-of-two-lines'];
+
+/** The page has the length of the secret, then the environment of a later step. */
+const MONOREPO = {
+  '.dockerignore': '**/.env*\n',
+  'shared/data.sqlite3': '',
+  'apps/web/.env.production': 'VITE_API=file\nVITE_URL="${VITE_API}/a b"\nMY_HIDDEN=hidden\n',
+  'apps/web/package.json': '{ "dependencies": { "socket.io": "4" } }',
+  'apps/web/Procfile': 'web: httpd -f -p 80 -h /www\n',
+  'apps/web/Dockerfile': `# syntax=docker/dockerfile:1
+FROM busybox
+COPY shared /shared
+RUN --mount=type=secret,id=my_token,required \\
+  cat /run/secrets/*; echo; wc -c < /run/secrets/my_token > /www/index.html
+ARG DEIS_PUBLIC_VALUES
+ARG MY_LISTED MY_UNLISTED MY_HIDDEN
+RUN env | grep -E '^(VITE|MY|DEIS)_' | sort >> /www/index.html
+`,
+};
+
+/** Its first page redirects to one that fails. */
+const FAILING = String.raw`read -r _ page _; while read -r _ value && [ -n "$value" ]; do :; done
+[ "$page" = / ] && exec printf 'HTTP/1.0 302 Found\r\nLocation: /login\r\n\r\n'
+printf 'HTTP/1.0 500 Error\r\n\r\n'`;
+
+it('Builds on Docker Swarm', async (story) => {
+  const cluster = await sharedCluster();
+  const { id, operator } = cluster;
+  story.after(() => destroyApps(cluster, 'built', 'failing'));
+
+  await story.test('an app of a monorepo gets its build values, and no others', async () => {
+    const { folder } = folderOf(MONOREPO);
+    const source = { kind: 'docker', folder: path.join(folder, 'apps/web'), context: folder } as const;
+    await operator.apps.create(id, 'built', context);
+    const values = { VITE_API: 'config', MY_TOKEN: FIRST, MY_LISTED: `it's "$1"`, MY_UNLISTED: 'no', OTHER: 'no' };
+    assert.equal(await operator.apps.setConfig(id, 'built', values, context), undefined);
+    let output = '';
+    const write = (text: string): void => void (output += text);
+    const first = await deploy(cluster, 'built', source, {
+      write,
+      async offerBuildValues(uses) {
+        assert.equal(
+          uses.map(({ name, by }) => `${by} ${name}`).join(),
+          'secret MY_TOKEN,arg MY_LISTED,arg MY_UNLISTED',
+        );
+        await operator.apps.setSettings(id, 'built', { buildValues: ['MY_TOKEN', 'MY_LISTED'] }, context);
+      },
+    });
+    const page = `MY_LISTED=it's "$1"\nVITE_API=config\nVITE_URL=config/a b\n`;
+    assert.equal(await visit(first.address), `200 ${FIRST.length}\n${page}`, output);
+    assert.deepEqual([first.isAnswering, first.rotation], [true, { processes: 3, library: 'socket.io' }]);
+    assert.match(first.warnings?.join() ?? '', /SQLite.*shared\/data\.sqlite3/);
+
+    await operator.apps.scale(id, 'built', { web: 1 }, context);
+    const told = await operator.apps.setConfig(id, 'built', { MY_TOKEN: SECOND, VITE_NEW: 'new', OTHER: '2' }, context);
+    assert.match(told ?? '', /of MY_TOKEN, VITE_NEW, so a new deploy is needed/);
+    await deploy(cluster, 'built', source, { write });
+    assert.equal(await visit(first.address), `200 ${SECOND.length}\n${page.replace('VITE_URL', 'VITE_NEW=new\n$&')}`);
+    assert.match(output, /COPY shared \/shared\n#\d+ CACHED/);
+    assert.match(output, /^#\d+ [\d.]+ \*\*\*$/m);
+    assert.doesNotMatch(output, /first-secret|the-second|two-lines/);
+
+    // The ARG shows that the search finds what is in an image. The patterns do not match themselves in the journal.
+    const search = `{ docker ps --filter name=built --format '{{.Image}}' | xargs -r docker save; journalctl; } |
+      grep -aoE 'two-line[s]|first-secre[t]|MY_LISTE[D]=' | sort -u`;
+    const { nodes } = await cluster.look();
+    const found = await Promise.all(nodes.map(({ name }) => cluster.onNode(name, 'sudo', 'sh', '-c', search)));
+    assert.deepEqual([...new Set(found.filter(Boolean))], ['MY_LISTED=']);
+  });
+
+  await story.test('an app that fails behind redirects is not reported as running', async () => {
+    await operator.apps.create(id, 'failing', context);
+    await operator.apps.addDomain(id, 'failing', 'failing.test', context);
+    await operator.apps.setSettings(id, 'failing', { primaryDomain: 'failing.test' }, context);
+    const Dockerfile = 'FROM busybox\nCOPY server /\nCMD ["nc", "-ll", "-p", "80", "-e", "/bin/sh", "/server"]\n';
+    const { isAnswering, errorStatus } = await deploy(cluster, 'failing', folderOf({ Dockerfile, server: FAILING }));
+    assert.deepEqual([isAnswering, errorStatus], [false, 500]);
+  });
+
+  await story.test('a newer syntax is fetched from Docker Hub, whose stand-in lacks it', async () => {
+    const Dockerfile = '# syntax=docker/dockerfile:1\nFROM busybox\nCOPY --exclude=*.md . /www\n';
+    await assert.rejects(deploy(cluster, 'failing', folderOf({ Dockerfile })), /docker\/dockerfile:1/);
+  });
+});

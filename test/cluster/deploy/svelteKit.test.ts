@@ -1,0 +1,28 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { request } from 'node:http';
+import { it } from 'node:test';
+import { visit } from '../apps/apps';
+import { databaseCluster } from '../rig/database';
+import { deployPlan, edit, generated, release } from './firstDeploy';
+
+it(
+  'What sv create makes with Drizzle is served after one deploy, and no later one drops its data',
+  { timeout: 900_000 },
+  async (t) => {
+    const [cluster, folder] = await Promise.all([databaseCluster('first', 3), generated(t, 'svelte')]);
+    t.after(() => cluster.operator.dispose());
+    const address = await deployPlan(cluster, 'tasks', folder);
+    assert.equal(await visit(`${address}/rows`), '200 0 rows');
+
+    const { host, port } = new URL(address);
+    await once(
+      request({ host: '127.0.0.1', port, path: '/rows', method: 'PUT', headers: { host }, agent: false }).end(),
+      'response',
+    );
+    edit(`${folder}/src/lib/server/db/schema.ts`, /\ttitle: .*\n/, '');
+    await assert.rejects(release(cluster, 'tasks', { kind: 'docker', folder }), /The release command exited/);
+    // The running release still selects the column.
+    assert.equal(await visit(`${address}/rows`), '200 1 rows');
+  },
+);

@@ -30,8 +30,8 @@ describe("the texts of the extension's page in VS Code", () => {
   it('The packaged texts contain the pictures of the README and the pages that it links', () => {
     const text = read('README.md');
     assert.match(text, /^!\[[^\]]+\]\[(media\/.+\.png)\]$[^]*^\[\1\]: data:image\/png;base64,/m);
-    assert.match(text, /\[Lost nodes\]\(#page-lost-nodes\)/);
-    assert.match(text, /^# <a id="page-lost-nodes"><\/a>/m);
+    assert.match(text, /\[Lost nodes\]\(#page-nodes\)/);
+    assert.match(text, /^# <a id="page-nodes"><\/a>/m);
   });
 
   it('The README links every page of the manual, because only linked pages are packaged', () => {

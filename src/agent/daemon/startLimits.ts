@@ -1,4 +1,4 @@
-/** Keeps one app from taking the node or another app down. docs/health-and-limits.md has the rules. */
+/** Keeps one app from taking the node or another app down. docs/health.md has the rules. */
 import type { Agent } from '../apps/agent';
 import { reservedMbOfAll } from '../../core/model/redis';
 import { mustRun } from '../system/program';

@@ -39,7 +39,7 @@ CMD ["miniflux"]
 /** Processes that start at once would all try to migrate, and to create the administrator. */
 const PROCFILE = 'release: miniflux -migrate && miniflux -run-cleanup-tasks\nweb: miniflux\n';
 /** The entries of the feed are these pages of the manual. */
-const PAGES = ['tutorial', 'fault-drill', 'database', 'backups', 'alerts', 'git-push'];
+const PAGES = ['tutorial', 'drill', 'database', 'backups', 'alerts', 'deploy'];
 
 const story = storySteps();
 const { storyStep } = story;

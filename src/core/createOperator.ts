@@ -138,17 +138,13 @@ export async function createOperator(deps: OperatorDeps): Promise<Operator> {
 type Areas = Omit<Operator, 'snapshots' | 'onDidChange' | 'watch' | 'refresh' | 'dispose'>;
 
 function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownClusters): Areas {
+  const ask = createAsk(parts);
   const members = createMemberOperations(parts);
   const recovery = createRecoveryOperations(parts);
   const databases = createDatabaseOperations(parts);
-  const redis = createRedisOperations(parts);
+  const redis = createRedisOperations(parts, ask);
   const apps = createAppOperations(parts);
-  const clusters = createClusterOperations(parts, { members, recovery }, unknown, {
-    async guardDestroy(id, context, destroy) {
-      await databases.guardDestroy(id, context, () => redis.guardDestroy(id, context, destroy));
-      await apps.folders.forget(id);
-    },
-  });
+  const clusters = createClusterOperations(parts, { members, recovery }, unknown, [databases, redis, apps.folders]);
   const lessons = createLessonOperations({
     ...parts,
     create: (spec, context) => clusters.create(spec, context),
@@ -157,7 +153,7 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
   });
   const dns = createDnsOperations(parts);
   const areas: Omit<Areas, 'production'> = {
-    ask: createAsk(parts),
+    ask,
     clusters,
     nodes: createNodeOperations(parts),
     account: createAccountOperations(parts, unknown),
@@ -175,8 +171,8 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
     apps,
     databases,
     redis,
-    backups: createBackupOperations(parts),
-    clusterRestores: createClusterRestoreOperations(parts, { databases, redis, apps }),
+    backups: createBackupOperations(parts, ask),
+    clusterRestores: createClusterRestoreOperations(parts, { ask, databases, redis, apps }),
     alerts: createAlertOperations(parts),
     git: createGitOperations(parts, (id, app, context) => apps.create(id, app, context)),
     deploys: withDeployStep(createDeployOperations(parts), lessons),

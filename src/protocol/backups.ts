@@ -110,9 +110,10 @@ export const BACKUP_STREAMS = {
   includeAppsInBackups: { ...onBackupNode, ...plain, feature: 'Backing up apps' },
   /** Leaves the bucket as it is. */
   stopBackups: { ...preferBackupNode, ...plain },
-  /** Newest first. */
+  /** Those of all clusters that use the bucket, newest first. */
   listBackups: {
     ...preferBackupNode,
+    ability: 'databases',
     input: v.object({ bucket: v.optional(Bucket) }),
     result: v.object({
       backups: v.array(

@@ -38,6 +38,8 @@ export interface StreamDeclaration extends Declaration {
    * - `preferPrimary`: the same node, but its agent also serves the stream if the primary has moved meanwhile.
    */
   readonly to: 'anyNode' | 'primary' | 'preferPrimary';
+  /** `operator.ask` reports its steps, and does not cancel it once the routers apply the change. */
+  readonly changesApp?: true;
 }
 
 export type Calls = Readonly<Record<string, CallDeclaration>>;

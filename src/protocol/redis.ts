@@ -48,6 +48,7 @@ export const RedisStatus = v.object({
 export type RedisStatus = v.InferOutput<typeof RedisStatus>;
 
 const feature = 'Redis';
+const change = { to: 'anyNode', waitsForQuorum: true, feature, ability: 'redis', changesSnapshot: true } as const;
 
 export const REDIS_CALLS = {
   /** Refuses if the node can't run the app's Redis with this limit. Otherwise it installs the package. */
@@ -67,14 +68,8 @@ export const REDIS_CALLS = {
     result: v.object({ port: v.number(), password: v.pipe(v.string(), v.hexadecimal()) }),
   },
   /** Settings that are not named keep their value. */
-  setRedis: {
-    to: 'anyNode',
-    waitsForQuorum: true,
-    feature,
-    input: v.object({ app: AppName, ...settings }),
-    result: Nothing,
-  },
-  destroyRedis: { to: 'anyNode', waitsForQuorum: true, feature, input: OfApp, result: Nothing },
+  setRedis: { ...change, input: v.object({ app: AppName, ...settings }), result: Nothing },
+  destroyRedis: { ...change, input: OfApp, result: Nothing },
   /** Writes through this node's proxy, as an app does. */
   writeRedisDrill: {
     to: 'chosenNode',

@@ -80,8 +80,7 @@ describe('The commands for backups and sizes', () => {
         }),
       },
     },
-    databases: { findDataAtRisk: async () => undefined },
-    redis: { describeDataAtRisk: async () => undefined },
+    clusters: { findLosses: async () => [] },
     sizes: {
       listSizes: async () => [
         { size: { ...size, slug: 'present' }, nodes: [] },

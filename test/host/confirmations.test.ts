@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
+import { describeDataAtRisk } from '../../src/core/model/database';
 import { ClusterError } from '../../src/core/model/errors';
 import type { RecoveryForecast } from '../../src/core/nodes/recoverQuorum';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
+import type { DataLoss } from '../../src/core/operations/appNotes';
 import type { Operator } from '../../src/core/operator';
 import type { Billed, PowerOffForecast, UnknownCluster } from '../../src/core/model/requests';
 import type { Services } from '../../src/ui/calls/services';
@@ -17,7 +19,6 @@ import { Target } from '../../src/ui/target';
 import { answerBoxes } from './window';
 import { partOf } from './partOf';
 import { DEIS } from '../software';
-import type { DataAtRisk } from '../../src/core/model/database';
 
 const cluster: ClusterSnapshot = {
   id: 'deis-aaaaa',
@@ -36,7 +37,7 @@ const cluster: ClusterSnapshot = {
 /** An operator that records the calls. */
 class FakeCore {
   readonly done: string[] = [];
-  dataAtRisk: DataAtRisk | undefined;
+  losses: DataLoss[] = [];
   clusters: readonly ClusterSnapshot[] = [cluster];
   readonly secrets = new Map([['digitalocean/token', 'dop_v1_x']]);
   billed: Billed[] | Error = [];
@@ -91,11 +92,10 @@ class FakeCore {
         listBilled: () => (this.billed instanceof Error ? Promise.reject(this.billed) : Promise.resolve(this.billed)),
       }),
       clusters: partOf<Operator['clusters']>({
+        findLosses: async () => this.losses,
         destroy: (id, { deleteDatabases }) =>
           this.#note(`destroy ${id}${deleteDatabases === true ? ' with databases' : ''}`),
       }),
-      databases: partOf<Operator['databases']>({ findDataAtRisk: async () => this.dataAtRisk }),
-      redis: partOf<Operator['redis']>({ describeDataAtRisk: async () => undefined }),
       backups: partOf<Operator['backups']>({ findPassphrase: async () => undefined }),
       dns: { changedRecords: () => [], danglingRecords: () => [] } as Partial<Operator['dns']> as Operator['dns'],
       recovery: {
@@ -259,7 +259,8 @@ describe('Confirmation dialogs', () => {
   });
 
   it('Destroy Cluster names the databases and the last backup, also without a record of the cluster', async () => {
-    core.dataAtRisk = { databases: [{ app: 'shop' }], lastBackupAt: Date.now() - 3 * 3_600_000, isCurrent: true };
+    const data = { databases: [{ app: 'shop' }], lastBackupAt: Date.now() - 3 * 3_600_000, isCurrent: true };
+    core.losses = [{ sentence: describeDataAtRisk(data), hasBackups: true }];
     const ids = ['deis-aaaaa', 'deis-zzzzz'];
     for (const id of ids) {
       answer(id);

@@ -51,10 +51,9 @@ describe('Another server for a cluster', () => {
     refresh: () => Promise.resolve(),
     onDidChange: () => ({ dispose: () => undefined }),
     dns: partOf<Operator['dns']>({ changedRecords: () => [], danglingRecords: () => [] }),
-    databases: partOf<Operator['databases']>({ findDataAtRisk: async () => undefined }),
-    redis: partOf<Operator['redis']>({ describeDataAtRisk: async () => undefined }),
     backups: partOf<Operator['backups']>({ findPassphrase: async () => undefined }),
     clusters: partOf<Operator['clusters']>({
+      findLosses: async () => [],
       async destroy(_, { onNotUndone }) {
         do done.push(String(await onNotUndone?.(['web2 does not answer.'])));
         while (done.at(-1) === 'retry');

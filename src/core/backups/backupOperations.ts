@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
+import type { Ask } from '../operations/ask';
 import type { OperatorParts } from '../operations/operatorParts';
 import { findPassphrase, storePassphrase, type FoundPassphrase } from '../access/backupPassphrase';
 import type { Backup, Bucket, TestedDatabase } from '../model/backups';
@@ -53,7 +54,7 @@ async function save(
   }
 }
 
-export function createBackupOperations({ deps, runner }: OperatorParts): BackupOperations {
+export function createBackupOperations({ deps, runner }: OperatorParts, ask: Ask): BackupOperations {
   const change = <T>(
     id: string,
     context: OperationContext,
@@ -79,8 +80,8 @@ export function createBackupOperations({ deps, runner }: OperatorParts): BackupO
         await backups.setUp(run, checked(bucket));
         await storePassphrase(deps.secrets, id, bucket.passphrase);
       }),
-    list: (id, context, bucket) =>
-      runner.use(id, 'databases', context, ({ backups }, run) => backups.list(run, bucket && checked(bucket))),
+    list: async (id, context, bucket) =>
+      (await ask(id, 'databases', 'listBackups', { bucket: bucket && checked(bucket) }, context)).backups,
 
     download: (id, source, file, context) =>
       runner.use(id, 'databases', context, async ({ backups }, run) => {

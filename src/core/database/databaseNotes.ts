@@ -1,14 +1,9 @@
-import path from 'node:path';
-import * as v from 'valibot';
+import { AppNotes } from '../operations/appNotes';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { DataAtRisk, DatabaseSnapshot } from '../model/database';
 import { ignoring, messageOf } from '../model/errors';
 import { PROVIDER_NAMES, createsMachines, isBilled } from '../model/providers';
-import { ClusterFiles } from '../steps/clusterFiles';
 import type { Run } from '../ports/step';
-
-const Note = v.object({ apps: v.array(v.string()), lastBackupAt: v.optional(v.number()) });
-type Note = v.InferOutput<typeof Note>;
 
 /** Tags allow no dot, so `shop.cache` becomes `shop:cache`. */
 const tagOf = (clusterId: string, id: string): string => `deis-database:${clusterId}:${id.replace('.', ':')}`;
@@ -18,30 +13,29 @@ const tagOf = (clusterId: string, id: string): string => `deis-database:${cluste
  * damaged. A file serves this computer. Tags in the account serve computers that have never reached the nodes.
  */
 export class DatabaseNotes {
-  readonly #files: ClusterFiles<Note>;
+  readonly #notes: AppNotes;
   readonly #written = new Map<string, string>();
-  #writes = Promise.resolve();
 
   constructor(private readonly parts: Pick<OperatorParts, 'clusterStore' | 'deps' | 'runner'>) {
-    this.#files = new ClusterFiles(path.join(parts.deps.storageFolder, 'databases'), Note);
+    this.#notes = new AppNotes(parts.deps, 'databases');
   }
 
   remember(clusterId: string, { databases, backups }: DatabaseSnapshot): void {
     const note = { apps: databases.map(({ app }) => app), lastBackupAt: backups?.lastAt };
     if (this.#written.get(clusterId) === JSON.stringify(note)) return;
     this.#written.set(clusterId, JSON.stringify(note));
-    void this.#change(clusterId, () => note);
+    void this.#notes.change(clusterId, () => note);
   }
 
   /** Call it before the database is created. */
   async add({ clusterId, provider, signal }: Run, app: string): Promise<void> {
     await provider.cloud.createTag?.(tagOf(clusterId, app), signal).catch(this.#warn);
-    await this.#change(clusterId, (note) => ({ ...note, apps: [...note.apps, app] }));
+    await this.#notes.change(clusterId, (note) => ({ ...note, apps: [...note.apps, app] }));
   }
 
   async remove({ clusterId, provider, signal }: Run, app: string): Promise<void> {
     await provider.cloud.deleteTag?.(tagOf(clusterId, app), signal).catch(this.#warn);
-    await this.#change(clusterId, (note) => ({ ...note, apps: note.apps.filter((each) => each !== app) }));
+    await this.#notes.change(clusterId, (note) => ({ ...note, apps: note.apps.filter((each) => each !== app) }));
   }
 
   /** Undefined: the cluster has no databases, as far as anything tells. */
@@ -59,8 +53,7 @@ export class DatabaseNotes {
         ? undefined
         : { databases, lastBackupAt: backups?.lastAt, isCurrent: true, keepsFiles };
 
-    await this.#writes;
-    const note = await this.#files.read(clusterId);
+    const note = await this.#notes.readNote(clusterId);
     const tagged = journal === undefined || isBilled(journal.spec) ? await this.#findTags(clusterId, signal) : [];
     const apps = new Set([...[...databases, ...tagged].map(({ app }) => app), ...(note?.apps ?? [])]);
     const isUnknown = note === undefined && journal?.hasDatabaseServer === true;
@@ -71,8 +64,7 @@ export class DatabaseNotes {
 
   /** Call it after the cluster is destroyed. */
   async forget(clusterId: string, mayHaveTags: boolean, signal: AbortSignal): Promise<void> {
-    await this.#writes;
-    await this.#files.remove(clusterId);
+    await this.#notes.change(clusterId, () => undefined);
     for (const tag of mayHaveTags ? await this.#findTags(clusterId, signal) : []) await tag.remove();
   }
 
@@ -89,11 +81,6 @@ export class DatabaseNotes {
         });
     }
     return found;
-  }
-
-  #change(clusterId: string, edit: (note: Note) => Note): Promise<void> {
-    const write = async () => this.#files.write(clusterId, edit((await this.#files.read(clusterId)) ?? { apps: [] }));
-    return (this.#writes = this.#writes.then(write).catch(this.#warn));
   }
 
   readonly #warn = (error: unknown): undefined => {

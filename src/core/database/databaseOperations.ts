@@ -1,3 +1,4 @@
+import type { DataKeeper } from '../operations/appNotes';
 import type { OperatorParts } from '../operations/operatorParts';
 import { required } from '../model/abilities';
 import { refuse } from '../model/appRules';
@@ -7,7 +8,6 @@ import {
   describeDataAtRisk,
   type AddDatabaseChoices,
   type AppBeforeDatabase,
-  type DataAtRisk,
   type DatabaseSnapshot,
 } from '../model/database';
 import { ClusterError, ignoring, messageOf } from '../model/errors';
@@ -46,7 +46,7 @@ interface AddDatabaseOptions extends Partial<AddDatabaseChoices> {
 }
 
 /** The databases of apps. `Databases` says what the calls of the same names do. */
-export interface DatabaseOperations extends Disposable {
+export interface DatabaseOperations extends Disposable, DataKeeper {
   /** Asks the nodes. Undefined: they don't run PostgreSQL. */
   read(clusterId: string, signal: AbortSignal): Promise<DatabaseSnapshot | undefined>;
   /** Without this check, a cluster that does not run PostgreSQL would report that its primary is unreachable. @throws ClusterError notFound */
@@ -66,11 +66,6 @@ export interface DatabaseOperations extends Disposable {
   connect(clusterId: string, app: string, signal: AbortSignal, port?: number): Promise<{ url: string; port: number }>;
   disconnect(clusterId: string, app: string): void;
   localPortOf(clusterId: string, app: string): number | undefined;
-
-  /** What Destroy Cluster would delete. It needs neither the nodes nor the journal. */
-  findDataAtRisk(clusterId: string, signal: AbortSignal): Promise<DataAtRisk | undefined>;
-  /** Runs `destroy`, unless the cluster has databases and the caller has not agreed to delete them. */
-  guardDestroy(clusterId: string, context: OperationContext, destroy: () => Promise<void>): Promise<void>;
 }
 
 type Work<T> = (databases: Databases, run: PlatformRun) => Promise<T>;
@@ -217,18 +212,12 @@ export function createDatabaseOperations(parts: OperatorParts): DatabaseOperatio
     disconnect,
     localPortOf: (id, app) => tunnels.portOf(id, app),
 
-    findDataAtRisk: (id, signal) => notes.findDataAtRisk(id, signal),
-    async guardDestroy(id, { signal, deleteDatabases }, destroy) {
-      const data = deleteDatabases === true ? undefined : await notes.findDataAtRisk(id, signal);
-      if (data !== undefined)
-        throw new ClusterError(`Destroying this cluster needs "deleteDatabases": true. ${describeDataAtRisk(data)}`, {
-          code: 'invalidInput',
-          remedy: 'destroyCluster',
-        });
-      const spec = parts.clusterStore.get(id)?.spec;
-      await destroy();
-      await notes.forget(id, deleteDatabases === true && (spec === undefined || isBilled(spec)), signal);
+    async findLoss(id, signal) {
+      const data = await notes.findDataAtRisk(id, signal);
+      return data && { sentence: describeDataAtRisk(data), hasBackups: data.lastBackupAt !== undefined };
     },
+    forget: (id, { signal, deleteDatabases }, spec) =>
+      notes.forget(id, deleteDatabases === true && (spec === undefined || isBilled(spec)), signal),
 
     dispose() {
       subscription.dispose();

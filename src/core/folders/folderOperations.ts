@@ -1,10 +1,10 @@
 import { refuse } from '../model/appRules';
 import type { OperationContext } from '../model/requests';
 import { folderBucketProblem, folderPathProblem } from '../model/folders';
+import { AppNotes, type DataKeeper } from '../operations/appNotes';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { AddedFolder, FolderRequest, SharedFolders } from '../ports/folders';
 import type { Run } from '../ports/step';
-import { AppNotes } from '../operations/appNotes';
 import { copyIn, copyOut, type Copied, type CopyRequest } from './copyFiles';
 
 type Plain<Name extends keyof SharedFolders> = (
@@ -14,14 +14,12 @@ type Plain<Name extends keyof SharedFolders> = (
 ) => ReturnType<SharedFolders[Name]>;
 
 /** The shared folders of apps. The port describes the requests. */
-export interface FolderOperations {
+export interface FolderOperations extends DataKeeper {
   add(clusterId: string, request: FolderRequest, context: OperationContext): Promise<AddedFolder>;
   remove(clusterId: string, app: string, deleteFiles: boolean, context: OperationContext): Promise<void>;
   readStorage(clusterId: string, signal: AbortSignal): ReturnType<SharedFolders['readStorage']>;
   /** The apps with files on this computer, as last known. It needs no node. */
   recallLocalApps(clusterId: string): Promise<string[]>;
-  /** Call it after the cluster is destroyed. */
-  forget(clusterId: string): Promise<void>;
   readonly list: Plain<'list'>;
   readonly read: Plain<'read'>;
   readonly write: Plain<'write'>;

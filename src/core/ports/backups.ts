@@ -1,5 +1,4 @@
-import type { Backup, Bucket, TestedDatabase } from '../model/backups';
-import type { ClusterRestores } from './clusterRestores';
+import type { Bucket, TestedDatabase } from '../model/backups';
 import type { Restores } from './restore';
 import type { Run } from './step';
 
@@ -11,11 +10,9 @@ export interface StoredBackup {
 }
 
 /** Where a bucket is optional, the default is the cluster's own. A call with a bucket may reject with wrongPassphrase. */
-export interface Backups extends Restores, ClusterRestores {
+export interface Backups extends Restores {
   /** Takes a first backup, and only then replaces the cluster's settings. A cluster's first setup includes the apps. */
   setUp(run: Run, bucket: Bucket): Promise<void>;
-  /** The backups of all clusters that use the bucket, newest first. */
-  list(run: Run, bucket?: Bucket): Promise<readonly Backup[]>;
   /** Rejects with `locked` if the dump has given way to a migration. */
   dump(run: Run, app: string, write: (chunk: Buffer) => void): Promise<void>;
   readStored(run: Run, backup: StoredBackup, write: (chunk: Buffer) => void): Promise<void>;

@@ -1,4 +1,4 @@
-import type { AddRedisChoices, RedisSettings, RedisSnapshot } from '../model/redis';
+import type { AddRedisChoices, RedisSnapshot } from '../model/redis';
 import type { CommandOutput, CommandTerminal } from './apps';
 import type { Databases } from './database';
 import type { Run } from './step';
@@ -13,8 +13,6 @@ export interface RedisService {
   prepare(run: Run, app: string, memoryMb: number): Promise<void>;
   /** It can be repeated. */
   add(run: Run, app: string, choices: AddRedisChoices): Promise<void>;
-  set(run: Run, app: string, settings: Partial<RedisSettings>): Promise<void>;
-  destroy(run: Run, app: string): Promise<void>;
   /** A text holds one command in each line. */
   runCli(run: Run, app: string, input: CommandTerminal | string): Promise<CommandOutput>;
   /** Numbered entries for a fault drill, apart from the app's keys. */

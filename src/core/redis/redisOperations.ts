@@ -1,4 +1,4 @@
-import { AppNotes } from '../operations/appNotes';
+import { AppNotes, type DataKeeper, type DataLoss } from '../operations/appNotes';
 import { refuse } from '../model/appRules';
 import { ClusterError, ignoring } from '../model/errors';
 import { joinNames } from '../model/format';
@@ -14,6 +14,7 @@ import {
   type RedisSnapshot,
 } from '../model/redis';
 import type { OperationContext } from '../model/requests';
+import type { Ask } from '../operations/ask';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { CommandOutput, CommandTerminal } from '../ports/apps';
 import type { Disposable } from '../ports/host';
@@ -21,7 +22,7 @@ import type { Disposable } from '../ports/host';
 const MAX_COMMANDS_LENGTH = 1_000_000;
 
 /** The Redis of apps. `RedisService` says what the calls of the same names do. */
-export interface RedisOperations extends Disposable {
+export interface RedisOperations extends Disposable, DataKeeper {
   list(clusterId: string, signal: AbortSignal): Promise<RedisSnapshot[]>;
   /** @throws ClusterError notFound if there is no such app */
   plan(clusterId: string, app: string, signal: AbortSignal): Promise<AppBeforeRedis>;
@@ -34,13 +35,9 @@ export interface RedisOperations extends Disposable {
     input: CommandTerminal | string,
     context: OperationContext,
   ): Promise<CommandOutput>;
-  /** What Destroy Cluster would delete, as a sentence. It needs neither the nodes nor the journal. */
-  describeDataAtRisk(clusterId: string, signal: AbortSignal): Promise<string | undefined>;
-  /** Destroys a cluster with a Redis only if the caller has agreed to delete its data. */
-  guardDestroy(clusterId: string, context: OperationContext, destroy: () => Promise<void>): Promise<void>;
 }
 
-export function createRedisOperations({ deps, runner, clusterStore }: OperatorParts): RedisOperations {
+export function createRedisOperations({ deps, runner, clusterStore }: OperatorParts, ask: Ask): RedisOperations {
   const notes = new AppNotes(deps, 'redis');
   const appsOf = (all: readonly RedisSnapshot[]): string[] => all.map(({ app }) => app);
   const subscription = deps.observer.onDidChange(() => {
@@ -67,7 +64,7 @@ export function createRedisOperations({ deps, runner, clusterStore }: OperatorPa
       return { app, existing, hasOwnValue: existing !== 'attached' && configNames.includes(REDIS_VARIABLE) };
     });
 
-  async function describeDataAtRisk(id: string, signal: AbortSignal): Promise<string | undefined> {
+  async function findLoss(id: string, signal: AbortSignal): Promise<DataLoss | undefined> {
     const journal = await clusterStore.folder.read(id).catch(ignoring('journalDamaged', 'notFound'));
     if (journal !== undefined && (deps.platformOf(journal.spec).redis === undefined || journal.isFormed !== true))
       return undefined;
@@ -80,13 +77,14 @@ export function createRedisOperations({ deps, runner, clusterStore }: OperatorPa
       journal === undefined || createsMachines(journal.spec)
         ? 'permanently deleted'
         : 'shut down for good. Its files stay on your servers until you delete them';
-    return `The Redis of ${joinNames(apps, Infinity)} will be ${fate}.`;
+    return { sentence: `The Redis of ${joinNames(apps, Infinity)} will be ${fate}.` };
   }
 
   return {
     list,
     plan,
-    describeDataAtRisk,
+    findLoss,
+    forget: (id) => notes.write(id, []),
 
     async add(id, app, context, { inherit = false, replace = false, ...settings } = {}) {
       refuse(redisMemoryProblem(settings.memoryMb ?? REDIS_MEMORY_MB.usual));
@@ -106,17 +104,14 @@ export function createRedisOperations({ deps, runner, clusterStore }: OperatorPa
       const { memoryMb } = settings;
       refuse(memoryMb === undefined ? undefined : redisMemoryProblem(memoryMb));
       await find(id, app, context.signal);
-      await runner.use(id, 'redis', context, async (redis, run) => {
-        if (memoryMb !== undefined) await redis.prepare(run, app, memoryMb);
-        await redis.set(run, app, settings);
-      });
-      await deps.observer.refresh(id);
+      if (memoryMb !== undefined)
+        await runner.use(id, 'redis', context, (redis, run) => redis.prepare(run, app, memoryMb));
+      await ask(id, 'redis', 'setRedis', { app, ...settings }, context);
     },
 
     async destroy(id, app, context) {
       await find(id, app, context.signal);
-      await runner.use(id, 'redis', context, (redis, run) => redis.destroy(run, app));
-      await deps.observer.refresh(id);
+      await ask(id, 'redis', 'destroyRedis', { app }, context);
     },
 
     async runCli(id, app, input, context) {
@@ -126,17 +121,6 @@ export function createRedisOperations({ deps, runner, clusterStore }: OperatorPa
         refuse(run.platform.apps.rules.appNameProblem(app));
         return redis.runCli(run, app, input);
       });
-    },
-
-    async guardDestroy(id, context, destroy) {
-      const loss = context.deleteDatabases === true ? undefined : await describeDataAtRisk(id, context.signal);
-      if (loss !== undefined)
-        throw new ClusterError(`Destroying this cluster needs "deleteDatabases": true. ${loss}`, {
-          code: 'invalidInput',
-          remedy: 'destroyCluster',
-        });
-      await destroy();
-      await notes.write(id, []);
     },
 
     dispose: () => subscription.dispose(),

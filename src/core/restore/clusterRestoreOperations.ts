@@ -2,21 +2,34 @@
 import type { AppOperations } from '../apps/appOperations';
 import { refuse } from '../model/appRules';
 import type { Bucket } from '../model/backups';
-import { isChosenAtFirst, isRestorable } from '../model/restoreCluster';
-import type { ClusterBackup, FoundApp, FoundCluster, RestoredApp, RestoredCluster } from '../model/restoreCluster';
+import {
+  isChosenAtFirst,
+  isRestorable,
+  type ClusterBackup,
+  type FoundApp,
+  type FoundCluster,
+  type RestoredApp,
+  type RestoredCluster,
+} from '../model/restoreCluster';
 import { furtherNameOf } from '../model/databaseNames';
 import { ClusterError, isCancelled } from '../model/errors';
 import { joinNames } from '../model/format';
 import { isPublic } from '../model/providers';
 import { describeProgress, type OperationContext } from '../model/requests';
+import type { Ask } from '../operations/ask';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { Backups } from '../ports/backups';
-import type { ClusterSource } from '../ports/clusterRestores';
 import type { Run } from '../ports/step';
 import { routerAddresses } from '../provision/dnsRecords/routerNodes';
 import type { RedisOperations } from '../redis/redisOperations';
 import { checked } from '../model/backupInput';
 import type { DatabaseOperations } from '../database/databaseOperations';
+
+/** A backup of the apps. */
+interface ClusterSource {
+  readonly bucket: Bucket;
+  readonly id: string;
+}
 
 export interface ClusterRestoreRequest extends ClusterSource {
   /** The default is all apps of the backup. */
@@ -34,6 +47,7 @@ export interface ClusterRestoreOperations {
 }
 
 interface Services {
+  readonly ask: Ask;
   readonly databases: Pick<DatabaseOperations, 'add'>;
   readonly redis: Pick<RedisOperations, 'add'>;
   readonly apps: Pick<AppOperations, 'reread'>;
@@ -57,13 +71,15 @@ function skip(app: FoundApp): RestoredApp {
 export function createClusterRestoreOperations(parts: OperatorParts, services: Services): ClusterRestoreOperations {
   const use = <T>(id: string, context: OperationContext, work: (backups: Backups, run: Run) => Promise<T>) =>
     parts.runner.use(id, 'databases', context, ({ backups }, run) => work(backups, run));
-  const read: ClusterRestoreOperations['read'] = (id, source, context) =>
-    use(id, context, async (backups, run) => {
-      const found = await backups.readClusterBackup(run, { id: source.id, bucket: checked(source.bucket) });
-      return { ...found, apps: found.apps.map(distrustOldAgent) };
-    });
-  const endPause = (id: string, context: OperationContext, app?: string): Promise<void> =>
-    use(id, context, (backups, run) => backups.endPause(run, parts.snapshotOf(id).name, app));
+  const { ask } = services;
+  const endPause = (id: string, context: OperationContext, app?: string) =>
+    ask(id, 'databases', 'endPause', { cluster: parts.snapshotOf(id).name, app }, context);
+
+  async function read(id: string, source: ClusterSource, context: OperationContext): Promise<FoundCluster> {
+    const input = { id: source.id, bucket: checked(source.bucket) };
+    const found = await ask(id, 'databases', 'readClusterBackup', input, context);
+    return { ...found, apps: found.apps.map(distrustOldAgent) };
+  }
 
   async function refresh(id: string): Promise<void> {
     await parts.deps.observer.refresh(id);
@@ -102,12 +118,12 @@ export function createClusterRestoreOperations(parts: OperatorParts, services: S
       const hasHttps = isPublic(parts.snapshotOf(id));
       if (state === 'new' || state === 'needsData') {
         context.report('Creating the app');
-        notes.push(...(await use(id, context, (backups, run) => backups.beginApp(run, { ...request, hasHttps }))));
+        notes.push(...(await ask(id, 'databases', 'beginAppRestore', { ...request, hasHttps }, context)).notes);
         notes.push(...(await loadData(id, source.bucket, app, context)));
       }
       if (isOldClusterGone) await endPause(id, context, name);
       const starts = obstacle === undefined;
-      const finished = await use(id, context, (backups, run) => backups.finishApp(run, { ...request, starts }));
+      const finished = await ask(id, 'databases', 'finishAppRestore', { ...request, starts }, context);
       notes.push(...finished.notes);
       if (obstacle !== undefined) return { name, outcome: 'unfinished', notes: [obstacle, ...notes] };
       return { name, outcome: 'restored', status: finished.status, notes };
@@ -148,9 +164,12 @@ export function createClusterRestoreOperations(parts: OperatorParts, services: S
   }
 
   return {
-    list: (id, bucket, context) => use(id, context, (backups, run) => backups.listClusterBackups(run, checked(bucket))),
+    list: async (id, bucket, context) =>
+      (await ask(id, 'databases', 'listClusterBackups', { bucket: checked(bucket) }, context)).backups,
     read,
     restore: (id, request, context) => restore(id, request, context).finally(() => refresh(id)),
-    endPause: (id, context) => endPause(id, context).finally(() => refresh(id)),
+    async endPause(id, context) {
+      await endPause(id, context).finally(() => refresh(id));
+    },
   };
 }

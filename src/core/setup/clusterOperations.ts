@@ -1,3 +1,5 @@
+import { ClusterError } from '../model/errors';
+import type { DataKeeper, DataLoss } from '../operations/appNotes';
 import { checkPrivateKey } from '../ssh/keys/privateKey';
 import { MIN_NODES, type ClusterSpec, type PlatformName } from '../model/cluster';
 import type { Choices, OperationContext, OwnKey, PlanPreview, Preferences, Suggestion } from '../model/requests';
@@ -30,6 +32,9 @@ export interface ClusterOperations {
   preview(spec: ClusterSpec, context: OperationContext): Promise<PlanPreview>;
   create(spec: ClusterSpec, context: OperationContext, ownKey?: OwnKey): Promise<ClusterSnapshot>;
   resume(clusterId: string, context: OperationContext): Promise<ClusterSnapshot>;
+  /** What `destroy` would delete. It needs neither the nodes nor the journal. */
+  findLosses(clusterId: string, signal: AbortSignal): Promise<DataLoss[]>;
+  /** Refuses if that would lose data, unless the context has `deleteDatabases`. */
   destroy(clusterId: string, context: OperationContext): Promise<void>;
   /** The images of nodes that this computer keeps although no cluster uses them. Undefined: there are none. */
   unusedImages(provider: ProviderName): Promise<{ remove(signal?: AbortSignal): Promise<void> } | undefined>;
@@ -45,7 +50,7 @@ export function createClusterOperations(
   parts: OperatorParts,
   interrupted: Interrupted,
   unknown: Unknown,
-  data: { guardDestroy(clusterId: string, context: OperationContext, destroy: () => Promise<void>): Promise<void> },
+  keepers: readonly DataKeeper[],
 ): ClusterOperations {
   const { deps, clusterStore } = parts;
   const planningOf = (platform: PlatformName = 'deis'): Planning => deps.platformOf({ platform }).planning;
@@ -61,6 +66,9 @@ export function createClusterOperations(
     await resumeCluster({ ...parts, ...interrupted }, clusterId, context);
     return parts.snapshotOf(clusterId);
   }
+
+  const findLosses = async (clusterId: string, signal: AbortSignal): Promise<DataLoss[]> =>
+    (await Promise.all(keepers.map(async (each) => (await each.findLoss?.(clusterId, signal)) ?? []))).flat();
 
   return {
     async choices(provider, signal, platform) {
@@ -84,9 +92,20 @@ export function createClusterOperations(
       return await resume(id, context);
     },
     resume,
+    findLosses,
     async destroy(clusterId, context) {
       await unknown.ensureReach(clusterId);
-      await data.guardDestroy(clusterId, context, () => destroyCluster(parts, clusterId, context));
+      const losses = context.deleteDatabases === true ? [] : await findLosses(clusterId, context.signal);
+      if (losses.length > 0) {
+        const sentences = losses.map(({ sentence }) => sentence).join(' ');
+        throw new ClusterError(`Destroying this cluster needs "deleteDatabases": true. ${sentences}`, {
+          code: 'invalidInput',
+          remedy: 'destroyCluster',
+        });
+      }
+      const spec = clusterStore.get(clusterId)?.spec;
+      await destroyCluster(parts, clusterId, context);
+      for (const keeper of keepers) await keeper.forget(clusterId, context, spec);
       unknown.forget(clusterId);
     },
     async unusedImages(provider) {

@@ -24,7 +24,7 @@ import { swarmUpdates } from './upkeep/updates';
 import { swarmReservedIpMover } from './reservedIp/reservedIpMover';
 import { swarmDatabases } from './database/swarmDatabases';
 import { callCluster } from './client';
-import { swarmPlainRequests } from './client/plainRequests';
+import { swarmPlainRequests } from './plainRequests';
 import { swarmAlerts } from './alerts/swarmAlerts';
 
 /** Docker Swarm, HAProxy and a registry from Debian's packages, joined by an agent on every node. */

@@ -13,7 +13,7 @@ export const CLUSTER_RESTORE_FEATURE = 'Restore Cluster';
 const ClusterBackup = v.object({ id: SnapshotId, cluster: v.string(), takenAt: v.number() });
 const Notes = v.array(v.string());
 const source = { bucket: Bucket, id: SnapshotId };
-const common = { to: 'anyNode', waitsForQuorum: true, feature: CLUSTER_RESTORE_FEATURE } as const;
+const common = { to: 'anyNode', waitsForQuorum: true, ability: 'databases', feature: CLUSTER_RESTORE_FEATURE } as const;
 
 const FoundApp = v.object({
   name: AppName,
@@ -36,7 +36,7 @@ const FoundApp = v.object({
 
 /** These only read the backups, and take no lock in the bucket. Each can be repeated. `loginRejected` means a wrong passphrase. */
 export const CLUSTER_RESTORE_STREAMS = {
-  /** Newest first. */
+  /** Those of all clusters that use the bucket, newest first. */
   listClusterBackups: {
     ...common,
     input: v.object({ bucket: Bucket }),
@@ -47,15 +47,17 @@ export const CLUSTER_RESTORE_STREAMS = {
     input: v.object(source),
     result: v.object({ ...ClusterBackup.entries, apps: v.array(FoundApp), otherDatabases: v.array(v.string()) }),
   },
-  /** Creates the app, paused and without a release, with its domains and shared folder. It also adds what all apps share. */
+  /** Creates the app, paused and without a release, with its domains and shared folder. It also adds what all apps share. `notes` say what it lacks. */
   beginAppRestore: {
     ...common,
+    changesApp: true,
     input: v.object({ ...source, app: AppName, hasHttps: v.boolean() }),
     result: v.object({ notes: Notes }),
   },
-  /** Send it once the app has its databases, their rows and its Redis. It stores the configuration, and with `starts` releases the image. */
+  /** Send it once the app has its databases, their rows and its Redis. It stores the configuration, and with `starts` releases the image and requests the first page. */
   finishAppRestore: {
     ...common,
+    changesApp: true,
     input: v.object({ ...source, app: AppName, starts: v.boolean() }),
     result: v.object({ notes: Notes, status: v.optional(v.number()) }),
   },

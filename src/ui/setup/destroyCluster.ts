@@ -20,7 +20,6 @@ import { reportError } from '../reportError';
 import { describeKept } from '../servers/describeKept';
 import { clusterItem, resolveTarget, Target, type Call } from '../target';
 import { count } from '../words';
-import { describeDataAtRisk } from '../../core/model/database';
 import { confirmByTyping } from '../confirmLoss';
 
 const QUESTION = 'Which cluster do you want to destroy?';
@@ -69,18 +68,13 @@ export const destroyCluster: Command = async ({ operator, log }, call) => {
 /** A user agrees to delete databases by confirming a prompt that begins with `warning`. */
 async function checkDatabases(core: Operator, { id, name }: { id: string; name: string }, call: Call) {
   if (call.by === 'program') return { warning: '', deleteDatabases: call.args.boolean('deleteDatabases', false) };
-  const [data, found, redis] = await withProgress(`Looking for databases on ${name}`, ({ signal }) =>
-    Promise.all([
-      core.databases.findDataAtRisk(id, signal),
-      core.backups.findPassphrase(id, signal),
-      core.redis.describeDataAtRisk(id, signal),
-    ]),
+  const [losses, found] = await withProgress(`Looking for databases on ${name}`, ({ signal }) =>
+    Promise.all([core.clusters.findLosses(id, signal), core.backups.findPassphrase(id, signal)]),
   );
   // The bucket may also have backups after Stop Backups, and of databases that have been destroyed.
-  const hasBackups = found !== undefined || data?.lastBackupAt !== undefined;
+  const hasBackups = found !== undefined || losses.some((loss) => loss.hasBackups === true);
   const sentences = [
-    ...(data === undefined ? [] : [describeDataAtRisk(data)]),
-    ...(redis === undefined ? [] : [redis]),
+    ...losses.map(({ sentence }) => sentence),
     ...(hasBackups
       ? [
           'The backups stay in their bucket, but this computer forgets their passphrase, so make sure that you have saved it.',
@@ -88,7 +82,7 @@ async function checkDatabases(core: Operator, { id, name }: { id: string; name: 
       : []),
     ...(found?.hasChanged === true ? ['Another computer has changed it, so run Copy Backup Passphrase first.'] : []),
   ];
-  return { warning: sentences.map((each) => `${each} `).join(''), deleteDatabases: (data ?? redis) !== undefined };
+  return { warning: sentences.map((each) => `${each} `).join(''), deleteDatabases: losses.length > 0 };
 }
 
 type Left = { readonly notes: readonly string[] } | undefined;

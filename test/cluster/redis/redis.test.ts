@@ -175,9 +175,9 @@ it('The Redis of apps', { timeout: 1_500_000 }, async (t) => {
       await eventually(async () => assert.ok(Date.now() > failover.completeAt + 20_000));
       await queue.check(failover);
       const outage = await cut(nodes.filter(({ name }) => name !== primary));
-      const warning = await redis.describeDataAtRisk(id, context.signal);
+      const loss = await redis.findLoss?.(id, context.signal);
       await Promise.all(nodes.map((node) => containers.power(node.id, 'power_on')));
-      assert.match(warning ?? '', /The Redis of queue will be permanently deleted/);
+      assert.match(loss?.sentence ?? '', /The Redis of queue will be permanently deleted/);
       each.diagnostic(
         `No job was accepted for ${await queue.waitForJob(outage.since)} s. ${await queue.check(outage)}`,
       );

@@ -5,15 +5,19 @@ import { describe, it, type TestContext } from 'node:test';
 import { changeApp } from '../../../src/agent/apps/change';
 import { withDatabase } from '../../../src/agent/apps/databaseValues';
 import { folderMounts, mountedFolder } from '../../../src/agent/apps/folderMount';
-import { createAppRecord, readApp, readRelease, readState, storeMover } from '../../../src/agent/cluster/records';
 import {
+  createAppRecord,
+  readApp,
+  readRelease,
+  readState,
+  storeMover,
   claimDomain,
   databaseRecordName,
   updateApp,
+  createGitRecord,
   type AppRecord,
   type State,
 } from '../../../src/agent/cluster/records';
-import { createGitRecord } from '../../../src/agent/cluster/records';
 import { createRecord } from '../../../src/agent/cluster/recordStore';
 import { claimApp, restoreGitKeys } from '../../../src/agent/restore/cluster/beginApp';
 import { endPause } from '../../../src/agent/restore/cluster/endPause';
@@ -125,11 +129,14 @@ function find(state: Partial<State>, app = SHOP, backup = BACKUP, dumpedAt = bac
 async function restoreOver(app: FoundApp, apps?: string[]): Promise<string> {
   const steps: string[] = [];
   const step = (name: string, result: unknown) => async () => (steps.push(name), result);
-  const backups = {
+  const backups = { restore: step('load', []) };
+  const requests = {
     readClusterBackup: async () => ({ ...BACKUP, apps: [app] }),
-    ...{ beginApp: step('begin', []), restore: step('load', []) },
-    ...{ endPause: step('unpause', undefined), finishApp: step('start', { notes: [] }) },
+    beginAppRestore: step('begin', { notes: [] }),
+    endPause: step('unpause', undefined),
+    finishAppRestore: step('start', { notes: [] }),
   };
+  const ask = (...[, , name]: [string, string, keyof typeof requests]) => requests[name]();
   const parts = {
     runner: { use: (...given: unknown[]) => (given.at(-1) as (port: unknown) => unknown)({ backups }) },
     snapshotOf: () => ({ provider: 'local' }),
@@ -137,7 +144,7 @@ async function restoreOver(app: FoundApp, apps?: string[]): Promise<string> {
   };
   const add = async (...[, , , { inherit }]: [string, string, unknown, { inherit: boolean }]) =>
     steps.push(inherit ? 'inherit' : 'add');
-  const services = { databases: { add }, apps: { reread: () => undefined } };
+  const services = { ask, databases: { add }, apps: { reread: () => undefined } };
   const bucket = { url: 'https://s3.test/a', accessKeyId: 'a', secretAccessKey: 'b', passphrase: 'c' };
   const request = { bucket, id: BACKUP.id, apps, isOldClusterGone: true };
   const context = { signal: UNREAD_STREAM.signal, report: () => undefined };

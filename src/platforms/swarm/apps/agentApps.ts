@@ -1,12 +1,12 @@
 /** Helpers for the calls and streams that concern apps. */
-import type { App, Step } from '../../../protocol';
+import type { App, Input, Result, Step, StreamName } from '../../../protocol';
 import { ClusterError, noteReleaseCommand } from '../../../core/model/errors';
 import { excerpt } from '../../../core/parse/reply';
 import { splitLines } from '../../../core/parse/lines';
 import { isPublic } from '../../../core/model/providers';
 import { computerNameOf } from '../../../core/ssh/keys/computerName';
 import type { Run } from '../../../core/ports/step';
-import { callCluster, failedWith, type StreamOptions, type Progress } from '../client';
+import { callCluster, failedWith, routeStream, runStream, type StreamOptions, type Progress } from '../client';
 
 /** A notification has room for only a few lines. */
 const SHOWN_LINES = 5;
@@ -18,6 +18,25 @@ export async function readApp(run: Run, name: string): Promise<App> {
   if (app !== undefined) return app;
   throw new ClusterError(`The cluster has no app "${name}".`, { code: 'notFound', remedy: 'refresh' });
 }
+
+/** Reports the steps of a change, and passes its warnings on. */
+export const reportSteps =
+  (run: Run, onWarning?: (text: string) => void) =>
+  (event: Progress): void => {
+    if (event.event === 'step') run.report(event.text);
+    if (event.event === 'warning') onWarning?.(event.text);
+  };
+
+/** Like `streamCluster`, for a stream that changes an app. */
+export const streamChange = <Name extends StreamName>(
+  run: Run,
+  name: Name,
+  input: Input<Name>,
+  onWarning?: (text: string) => void,
+): Promise<Result<Name>> =>
+  routeStream(run, name, (node) =>
+    runChange(run, reportSteps(run, onWarning), (options) => runStream(node, name, input, options)),
+  );
 
 /** Runs a stream that changes an app. Once the routers start to apply the change, the stream can no longer be cancelled. */
 export async function runChange<T>(

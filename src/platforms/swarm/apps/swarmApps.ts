@@ -24,7 +24,7 @@ import {
   streamCluster,
   type Progress,
 } from '../client';
-import { readApp, readApps, runChange } from './agentApps';
+import { readApp, readApps, runChange, reportSteps } from './agentApps';
 
 /** Limits the output of a command without a terminal. The end of the output is kept. */
 const MAX_OUTPUT = 2 ** 22;
@@ -157,11 +157,10 @@ export async function changeApp<Name extends 'setSettings' | 'scale' | 'setConfi
   input: Input<Name>,
   onWarning?: (text: string) => void,
 ): Promise<void> {
-  const onEvent = (event: Progress): void => {
-    if (event.event === 'step') run.report(event.text);
-    if (event.event === 'warning') onWarning?.(event.text);
-    if (event.event === 'warning') run.log.warn(`${run.clusterId}: ${event.text}`);
-  };
+  const onEvent = reportSteps(run, (text) => {
+    onWarning?.(text);
+    run.log.warn(`${run.clusterId}: ${text}`);
+  });
   const hasTemplate = 'values' in input && Object.values(input.values).some((value) => isTemplate(value ?? ''));
   await routeStream(run, name, (node, { agent }) => {
     const need = (version: number, feature: string): void => {

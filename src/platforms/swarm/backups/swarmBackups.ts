@@ -1,22 +1,13 @@
 import type { Backups } from '../../../core/ports/backups';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { withNode } from '../../../core/ssh/nodes';
-import { callCluster, routeStream, runStream, streamCluster, type Progress } from '../client';
-import { swarmClusterRestores } from '../restore/swarmClusterRestores';
+import { callCluster, routeStream, runStream, streamCluster, decodeTo, onOutput } from '../client';
 import { swarmRestores } from '../restore/swarmRestores';
-
-const onOutput =
-  (use: (text: string) => void) =>
-  (event: Progress): void => {
-    if (event.event === 'output') use(event.text);
-  };
-const decodeTo = (write: (chunk: Buffer) => void) => onOutput((text) => write(Buffer.from(text, 'base64')));
 
 export const swarmBackups: Backups = {
   async setUp(run, bucket) {
     await streamCluster(run, 'setUpBackups', { bucket, cluster: run.clusterId, includesApps: true });
   },
-  list: async (run, bucket) => (await streamCluster(run, 'listBackups', { bucket })).backups,
   async dump(run, app, write) {
     await streamCluster(run, 'dumpDatabase', { app }, { onEvent: decodeTo(write) });
   },
@@ -35,5 +26,4 @@ export const swarmBackups: Backups = {
   },
   readPassphrase: (run) => callCluster(run, 'backupPassphrase', {}),
   ...swarmRestores,
-  ...swarmClusterRestores,
 };

@@ -125,6 +125,15 @@ export async function readStatusInQuorum(node: NodeConnection, signal?: AbortSig
 
 export type Progress = Exclude<AgentEvent, { event: 'alive' | 'done' | 'error' }>;
 
+export const onOutput =
+  (use: (text: string) => void) =>
+  (event: Progress): void => {
+    if (event.event === 'output') use(event.text);
+  };
+
+/** For a stream that sends a file as `output` events in base64. */
+export const decodeTo = (write: (chunk: Buffer) => void) => onOutput((text) => write(Buffer.from(text, 'base64')));
+
 export interface StreamOptions {
   /** Cancels the stream. */
   readonly signal: AbortSignal;

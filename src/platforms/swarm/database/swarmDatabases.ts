@@ -1,18 +1,16 @@
 import { databaseUrlOf } from '../../../protocol/database/apps';
 import { DATABASE_MEMORY, DATABASE_PROXY } from '../../../protocol/database/server';
-import { psqlCommand, type NodeStatus } from '../../../protocol';
-import { runInTerminal } from '../../../core/apps/runInTerminal';
+import { psqlCommand } from '../../../protocol';
 import { failureTolerance } from '../../../core/model/quorum';
 import type { DatabaseReading, Databases } from '../../../core/ports/database';
 import type { Run } from '../../../core/ports/step';
-import { nodesToAsk, withNode } from '../../../core/ssh/nodes';
-import { runChange } from '../apps/agentApps';
-import { callAgent, callCluster, onPrimary, readStatus, routeStream, runStream, type Progress } from '../client';
+import { streamChange } from '../apps/agentApps';
+import { askAllNodes, runClient } from '../apps/dataService';
+import { callAgent, callCluster, onPrimary } from '../client';
 import { describeDatabase } from './describeDatabase';
 import { databaseServerSteps } from './serverSteps';
 import { swarmBackups } from '../backups/swarmBackups';
 
-const READ_MS = 10_000;
 const SCRIPT_MS = 30 * 60_000;
 
 export const swarmDatabases: Databases = {
@@ -26,28 +24,15 @@ export const swarmDatabases: Databases = {
   read,
 
   async add(run, app, choices, names) {
-    const onEvent = (event: Progress): void => {
-      if (event.event === 'step') run.report(event.text);
-    };
     const name = names === undefined ? 'addDatabase' : 'addFurtherDatabases';
-    const input = { app, ...choices, ...(names && { names: [...names] }) };
-    await routeStream(run, name, (node) => runChange(run, onEvent, (options) => runStream(node, name, input, options)));
+    await streamChange(run, name, { app, ...choices, ...(names && { names: [...names] }) });
   },
   async destroy(run, app) {
     await callCluster(run, 'destroyDatabase', { app });
   },
 
   runPsql: (run, app, input) =>
-    onPrimary(run, async (node) => {
-      const { signal } = run;
-      if (typeof input !== 'string') return await runInTerminal(node, psqlCommand(app), input, signal);
-      const { exitCode, stdout, stderr } = await node.exec(psqlCommand(app), {
-        stdin: input,
-        signal,
-        timeoutMs: SCRIPT_MS,
-      });
-      return { exitCode: exitCode ?? 128, output: stdout + stderr };
-    }),
+    onPrimary(run, (node) => runClient(node, psqlCommand(app), input, { signal: run.signal, timeoutMs: SCRIPT_MS })),
   async readUrl(run, app) {
     const login = await callCluster(run, 'databaseLogin', { app });
     return databaseUrlOf(login, login.scheme);
@@ -68,24 +53,13 @@ export const swarmDatabases: Databases = {
   },
 };
 
-/** Asks all nodes at once and takes the first answer with quorum, so that a dead node causes no wait. */
 async function read(run: Run): Promise<DatabaseReading | undefined> {
-  const deadline = run.provider.clock.deadline(READ_MS, run.signal);
-  const { signal } = deadline;
-  const answers: NodeStatus[] = [];
-  const asked = nodesToAsk(run).map((name) =>
-    withNode({ ...run, signal }, name, async (node) => {
-      const status = await readStatus(node, signal);
-      answers.push(status);
-      if (!status.hasQuorum) throw new Error(`${name} has no quorum.`);
-      if (status.database === undefined) return status;
-      return { ...status, appDatabases: (await callAgent(node, 'appDatabases', {}, signal)).databases };
-    }),
+  const reading = await askAllNodes(run, async (status, node, signal) =>
+    status.database === undefined
+      ? status
+      : { ...status, appDatabases: (await callAgent(node, 'appDatabases', {}, signal)).databases },
   );
-  void Promise.allSettled(asked).then(() => deadline.dispose());
-  const current = await Promise.any(asked).catch(() => undefined);
-  run.signal.throwIfAborted();
-  if (answers.length === 0) return undefined;
-  const database = describeDatabase(current === undefined ? answers : [current], run.journal.data.nodes);
-  return { database, hasQuorum: current !== undefined };
+  return (
+    reading && { database: describeDatabase(reading.answers, run.journal.data.nodes), hasQuorum: reading.hasQuorum }
+  );
 }

@@ -1,29 +1,14 @@
 import type { SharedFolders } from '../../../core/ports/folders';
-import type { Run } from '../../../core/ports/step';
-import type { Input } from '../../../protocol';
-import { callCluster, failedWith, routeStream, runStream, streamCluster, type Progress } from '../client';
-import { runChange } from '../apps/agentApps';
-
-function changeFolder<Name extends 'addFolder' | 'removeFolder'>(
-  run: Run,
-  name: Name,
-  input: Input<Name>,
-  warnings: string[] = [],
-) {
-  const onEvent = (event: Progress): void => {
-    if (event.event === 'step') run.report(event.text);
-    if (event.event === 'warning') warnings.push(event.text);
-  };
-  return routeStream(run, name, (node) => runChange(run, onEvent, (options) => runStream(node, name, input, options)));
-}
+import { streamChange } from '../apps/agentApps';
+import { callCluster, failedWith, streamCluster, decodeTo } from '../client';
 
 export const swarmFolders: SharedFolders = {
   async add(run, request) {
     const warnings: string[] = [];
-    return { ...(await changeFolder(run, 'addFolder', request, warnings)), warnings };
+    return { ...(await streamChange(run, 'addFolder', request, (text) => warnings.push(text))), warnings };
   },
   async remove(run, request) {
-    await changeFolder(run, 'removeFolder', request);
+    await streamChange(run, 'removeFolder', request);
   },
   readStorage: (run) =>
     callCluster(run, 'folderStorage', {}).catch((error: unknown) => {
@@ -33,10 +18,7 @@ export const swarmFolders: SharedFolders = {
     }),
   list: async (run, file) => (await callCluster(run, 'listFiles', file)).entries,
   async read(run, { write, ...file }) {
-    const onEvent = (event: Progress): void => {
-      if (event.event === 'output') write(Buffer.from(event.text, 'base64'));
-    };
-    await streamCluster(run, 'readFile', file, { onEvent });
+    await streamCluster(run, 'readFile', file, { onEvent: decodeTo(write) });
   },
   async write(run, { open, ...file }) {
     await streamCluster(run, 'writeFile', file, { open });

@@ -3,6 +3,7 @@ import type { Dump, Restores, Undo } from '../../../core/ports/restore';
 import type { Run } from '../../../core/ports/step';
 import { psqlCommand, type Input, type NodeStatus } from '../../../protocol';
 import { REVIEW_VERSION } from '../../../protocol/restore/database';
+import { reportSteps } from '../apps/agentApps';
 import { onPrimary, routeStream, runStream, type StreamOptions } from '../client';
 
 const COUNT_REPLACED = `SELECT 'replaced: ' || count(*) FROM pg_database
@@ -13,9 +14,7 @@ const canReview = ({ agent }: NodeStatus): boolean => agent.version >= REVIEW_VE
 const optionsFor = (run: Run, source: Dump | Undo): StreamOptions => ({
   signal: run.signal,
   ...(source.kind === 'file' && { archive: source.open() }),
-  onEvent(event) {
-    if (event.event === 'step') run.report(event.text);
-  },
+  onEvent: reportSteps(run),
 });
 
 /** An old agent refuses `restoreAtOnce`, and the error advises Update Nodes. */

@@ -12,7 +12,7 @@ function openComputer() {
   const readPassphrase = async () => cluster.answer ?? assert.fail('No node answers.');
   const run = { journal: { data: { isFormed: true } }, platform: { databases: { backups: { readPassphrase } } } };
   const parts = { deps: { secrets, log: { debug: () => undefined } }, runner: { open: async () => run } };
-  return { secrets, cluster, backups: createBackupOperations(parts as unknown as OperatorParts) };
+  return { secrets, cluster, backups: createBackupOperations(parts as unknown as OperatorParts, assert.fail as never) };
 }
 
 describe('The passphrase of the backups', () => {

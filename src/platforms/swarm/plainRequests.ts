@@ -1,7 +1,8 @@
-import type { PlainRequestSender } from '../../../core/ports/plainRequests';
-import type { Ability } from '../../../core/model/abilities';
-import { declarationOf, isCall, type Input, type Requests, type Result } from '../../../protocol';
-import { callCluster, streamCluster } from './index';
+import type { PlainRequestSender } from '../../core/ports/plainRequests';
+import type { Ability } from '../../core/model/abilities';
+import { declarationOf, isCall, STREAMS, type Input, type Requests, type Result } from '../../protocol';
+import { streamChange } from './apps/agentApps';
+import { callCluster, streamCluster } from './client';
 
 /** The requests of the protocol that declare an `ability`. */
 type Declared = {
@@ -12,14 +13,16 @@ type Declared = {
   };
 };
 
-declare module '../../../core/ports/plainRequests' {
+declare module '../../core/ports/plainRequests' {
   // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- Only an interface can be merged into that of core.
   interface PlainRequests extends Declared {}
 }
 
 export const swarmPlainRequests: PlainRequestSender = {
   // The signature of `operator.ask` has matched the input to the name.
-  send: (run, name: keyof Declared, input) =>
-    isCall(name) ? callCluster(run, name, input as never) : streamCluster(run, name, input as never),
+  send(run, name: keyof Declared, input) {
+    if (isCall(name)) return callCluster(run, name, input as never);
+    return ('changesApp' in STREAMS[name] ? streamChange : streamCluster)(run, name, input as never);
+  },
   changesSnapshot: (name: keyof Declared) => declarationOf(name).changesSnapshot === true,
 };

@@ -154,7 +154,7 @@ export interface Released {
   readonly release?: number;
   /** No process is to serve requests. Absent: false. */
   readonly isScaledToZero?: boolean;
-  /** Processes run, but the app has no type that serves requests. Absent: false. */
+  /** Processes run, but none that serves requests. Absent: false. */
   readonly hasOnlyWorkers?: boolean;
   /** Only the other apps of the cluster reach it. Absent: false. */
   readonly isPrivate?: boolean;

@@ -157,11 +157,13 @@ async function release(run: Run, request: Request, send: SendDeploy, onImage?: (
   // The app is released, so neither a cancel nor a failure here ends the deploy.
   const scale = (await readApp(untilDestroyed(run), app).catch(() => undefined))?.scale ?? { web: 1 };
   const hasOnlyWorkers = (scale['web'] ?? 0) === 0 && Object.values(scale).some((count) => count > 0);
+  const isScaledToZero = scale['web'] === 0 || (scale['web'] === undefined && !hasOnlyWorkers);
   const rotation = rotationOf(scale['web'] ?? 0, old?.settings?.stickySessions === true, prepared?.stickyLibrary);
   return {
     release: version,
     ...(rotation !== undefined && old?.scale['web'] === undefined && { rotation }),
-    ...(hasOnlyWorkers ? { hasOnlyWorkers } : (scale['web'] ?? 0) === 0 ? { isScaledToZero: true } : {}),
+    ...(hasOnlyWorkers && { hasOnlyWorkers }),
+    ...(isScaledToZero && { isScaledToZero }),
     ...(old?.settings?.isPrivate === true && { isPrivate: true }),
     ...(warnings.size === 0 ? {} : { warnings: [...warnings] }),
   };

@@ -3,42 +3,43 @@ import { invalidInput } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import { isOnServers, isPublic, vendorWord } from '../../core/model/providers';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { Command } from '../calls/services';
+import { clusterCommand } from '../calls/frames';
 import { choose, confirm, showInfo, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
-import { resolveTarget } from '../target';
 import { describeAccessKey } from '../words';
 
 /** Removes the key of a computer or of an access file from all nodes. */
-export const revokeAccess: Command = async ({ operator, log }, call) => {
-  if (call.by === 'program') call.args.allow('cluster', 'key', 'confirmed').confirmed('Revoking a key');
-  const found = await resolveTarget(operator, call, {
+export const revokeAccess = clusterCommand(
+  {
     question: 'To which cluster do you want to revoke access?',
     cluster: isPublic,
     none: 'No cluster can be reached from other computers.',
-  });
-  if (found === undefined) return undefined;
-  const { id, name } = found.cluster;
-  const { keys } = await operator.get();
-  let wanted = call.by === 'program' ? call.args.string('key') : undefined;
-  if (call.by === 'user') {
-    const all = await withProgress('Reading the keys', ({ signal }) => keys.list(id, signal));
-    if (all.length === 0) throw invalidInput(NO_KEYS);
-    const key = all.find(({ fingerprint }) => fingerprint === call.target?.accessKey) ?? (await chooseKey(all));
-    // The last key is refused without a question.
-    if (key === undefined || (all.length > 1 && !(await isConfirmed(found.cluster, key, all)))) return undefined;
-    wanted = key.fingerprint;
-  }
-  const result = await withProgress('Revoking the key', (context) => keys.revoke(id, wanted ?? '', context));
-  log.info(`Revoked a key of ${id}`);
-  if (call.by === 'program') return result;
-  const { down, late } = result;
-  const later =
-    down.length === 0 ? '' : ` ${joinNames(down)} did not answer, and will remove it after rejoining the cluster.`;
-  if (late.length === 0) void showInfo(`Revoked the key on ${name}.${later}`);
-  else void showWarning(`The key is revoked, but may still work on ${joinNames(late)}. Run Repair Cluster.${later}`);
-  return undefined;
-};
+    allow: ['key'],
+    confirms: 'Revoking a key',
+  },
+  async ({ core, cluster }, call, { log }) => {
+    const { id, name } = cluster;
+    const { keys } = core;
+    let wanted = call.by === 'program' ? call.args.string('key') : undefined;
+    if (call.by === 'user') {
+      const all = await withProgress('Reading the keys', ({ signal }) => keys.list(id, signal));
+      if (all.length === 0) throw invalidInput(NO_KEYS);
+      const key = all.find(({ fingerprint }) => fingerprint === call.target?.accessKey) ?? (await chooseKey(all));
+      // The last key is refused without a question.
+      if (key === undefined || (all.length > 1 && !(await isConfirmed(cluster, key, all)))) return undefined;
+      wanted = key.fingerprint;
+    }
+    const result = await withProgress('Revoking the key', (context) => keys.revoke(id, wanted ?? '', context));
+    log.info(`Revoked a key of ${id}`);
+    if (call.by === 'program') return result;
+    const { down, late } = result;
+    const later =
+      down.length === 0 ? '' : ` ${joinNames(down)} did not answer, and will remove it after rejoining the cluster.`;
+    if (late.length === 0) void showInfo(`Revoked the key on ${name}.${later}`);
+    else void showWarning(`The key is revoked, but may still work on ${joinNames(late)}. Run Repair Cluster.${later}`);
+    return undefined;
+  },
+);
 
 async function chooseKey(keys: readonly ListedKey[]): Promise<ListedKey | undefined> {
   const items = keys.map((key) => ({

@@ -1,10 +1,9 @@
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { hasAccount, hasControlPanel, reachedFrom } from '../../core/model/providers';
-import type { Command } from '../calls/services';
+import { clusterCommand } from '../calls/frames';
 import { confirm, tell } from '../dialogs';
 import { platformWords } from '../platformWords';
 import { withProgress } from '../progress';
-import { resolveTarget } from '../target';
 import { list } from '../words';
 import { hasPlatform } from './withPlatform';
 
@@ -14,23 +13,23 @@ const hasPorts = (cluster: ClusterSnapshot): boolean => hasPlatform(cluster) && 
 const portsOf = ({ software }: ClusterSnapshot): string => list(software.publicPorts.map(String));
 
 /** Makes apps, controller and `git push` reachable on a cluster that was created with closed ports. */
-export const openPorts: Command = async ({ operator }, call) => {
-  if (call.by === 'program') call.args.allow('cluster', 'confirmed').confirmed('Opening ports to the Internet');
-  const question = 'On which cluster do you want to open the ports?';
-  const found = await resolveTarget(operator, call, {
-    question,
+export const openPorts = clusterCommand(
+  {
+    question: 'On which cluster do you want to open the ports?',
     cluster: hasPorts,
     needsController: true,
     none: 'There is no cluster with a platform.',
-  });
-  if (found === undefined) return;
-  const { id, name } = found.cluster;
-  if (call.by === 'user' && !(await isConfirmed(found.cluster))) return;
-  const { admin, dns } = await operator.get();
-  await withProgress(`Opening the ports of ${name}`, (context) => admin.openPorts(id, context));
-  if (dns.lastCheck(id)?.state === 'failed') void dns.check(id).catch(() => undefined); // The tree shows its result.
-  tell(call, `Ports ${portsOf(found.cluster)} of ${name} are open.`);
-};
+    confirms: 'Opening ports to the Internet',
+  },
+  async ({ core, cluster }, call) => {
+    const { id, name } = cluster;
+    if (call.by === 'user' && !(await isConfirmed(cluster))) return;
+    const { admin, dns } = core;
+    await withProgress(`Opening the ports of ${name}`, (context) => admin.openPorts(id, context));
+    if (dns.lastCheck(id)?.state === 'failed') void dns.check(id).catch(() => undefined); // The tree shows its result.
+    tell(call, `Ports ${portsOf(cluster)} of ${name} are open.`);
+  },
+);
 
 async function isConfirmed(cluster: ClusterSnapshot): Promise<boolean> {
   const where = reachedFrom(cluster);

@@ -8,7 +8,7 @@ import {
 } from '../../core/model/alerts';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Arguments } from '../arguments';
-import { clusterCommand } from '../calls/clusterCommand';
+import { clusterCommand } from '../calls/frames';
 import type { Command } from '../calls/services';
 import { choose, confirm, showInputBox, tell } from '../dialogs';
 import { withProgress } from '../progress';
@@ -74,29 +74,34 @@ async function askForSettings({ name, alerts }: ClusterSnapshot): Promise<AlertS
   return heartbeatUrl === undefined ? undefined : { url, format, ...(heartbeatUrl !== '' && { heartbeatUrl }) };
 }
 
-const setUp = clusterCommand(CLUSTERS, ['url', 'format', 'heartbeatUrl'], async (core, cluster, call) => {
-  const { id, name } = cluster;
-  const settings = call.by === 'program' ? readSettings(call.args) : await askForSettings(cluster);
-  if (settings === undefined) return;
-  await withProgress(`Sending a test alert from ${name}`, (context) => core.alerts.setUp(id, settings, context));
-  tell(call, `Alerts are on for ${name}. A test was sent.`);
-});
+const setUp = clusterCommand(
+  { ...CLUSTERS, allow: ['url', 'format', 'heartbeatUrl'] },
+  async ({ core, cluster }, call) => {
+    const { id, name } = cluster;
+    const settings = call.by === 'program' ? readSettings(call.args) : await askForSettings(cluster);
+    if (settings === undefined) return;
+    await withProgress(`Sending a test alert from ${name}`, (context) => core.alerts.setUp(id, settings, context));
+    tell(call, `Alerts are on for ${name}. A test was sent.`);
+  },
+);
 
-const sendTest = clusterCommand(CLUSTERS, [], async (core, { id, name }, call) => {
+const sendTest = clusterCommand(CLUSTERS, async ({ core, cluster: { id, name } }, call) => {
   await withProgress(`Sending a test alert from ${name}`, (context) =>
     core.ask(id, 'alerts', 'testAlerts', {}, context),
   );
   tell(call, `The webhook has accepted a test alert from ${name}.`);
 });
 
-const turnOff = clusterCommand(CLUSTERS, ['confirmed'], async (core, { id, name }, call) => {
-  const detail = 'The cluster forgets the webhook, the heartbeat address and any messages that it has not delivered.';
-  if (call.by === 'program') call.args.confirmed('Turning off the alerts');
-  else if (!(await confirm(`Turn off the alerts of ${name}?`, detail, 'Turn Off Alerts'))) return;
-  await withProgress(`Turning off the alerts of ${name}`, (context) =>
-    core.ask(id, 'alerts', 'turnOffAlerts', {}, context),
-  );
-});
+const turnOff = clusterCommand(
+  { ...CLUSTERS, confirms: 'Turning off the alerts' },
+  async ({ core, cluster: { id, name } }, call) => {
+    const detail = 'The cluster forgets the webhook, the heartbeat address and any messages that it has not delivered.';
+    if (call.by === 'user' && !(await confirm(`Turn off the alerts of ${name}?`, detail, 'Turn Off Alerts'))) return;
+    await withProgress(`Turning off the alerts of ${name}`, (context) =>
+      core.ask(id, 'alerts', 'turnOffAlerts', {}, context),
+    );
+  },
+);
 
 export const alertCommands: Readonly<Record<string, Command>> = {
   'deis.alerts.setUp': setUp,

@@ -2,39 +2,40 @@ import { cleanDomain } from '../../core/model/appRules';
 import { DEFAULT_SETTINGS, SETTING_LIMITS, type AppSettings } from '../../core/model/appSettings';
 import { invalidInput } from '../../core/model/errors';
 import type { Arguments } from '../arguments';
-import type { Command } from '../calls/services';
+import { appCommand } from '../calls/frames';
 import { describeAppSettings } from './describeAppSettings';
 import { choose, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { appTarget } from '../target';
-import { findApp, offerDeploy, type FoundApp } from '../calls/findApp';
+import { offerDeploy, type FoundApp } from '../calls/findApp';
 import { SETTING_QUESTIONS, type SettingsOfApp } from './settingQuestions';
 
 /** A user changes one setting at a time. A program changes any number, and gets all settings back. */
-export const appSettings: Command = async (services, call) => {
-  const found = await findApp(services, call, 'change the settings of', ...Object.keys(DEFAULT_SETTINGS));
-  if (found === undefined) return undefined;
-  if (call.by === 'program') {
-    const changes = readChanges(call.args);
-    if (Object.keys(changes).length > 0) await change(found, changes);
-    return (await read(found)).settings;
-  }
-  const { cluster, app } = found;
-  const current = await read(found);
-  const title = `Settings of ${app} on ${cluster.name}`;
-  const name = call.target?.app?.setting ?? (await choose(describeAppSettings(current.settings), { title }))?.name;
-  if (name === undefined) return undefined;
-  const value = await SETTING_QUESTIONS[name](current);
-  if (value === undefined || String(value) === String(current.settings[name])) return undefined;
-  await change(found, { [name]: value });
-  if (name === 'buildValues' || name === 'commands')
-    void offerDeploy(
-      `The ${name === 'commands' ? name : 'build values'} of ${app} take effect with a new deploy.`,
-      appTarget(cluster, { name: app }),
-    );
-  else tell(call, `Changed the settings of ${app}.`);
-  return undefined;
-};
+export const appSettings = appCommand(
+  { verb: 'change the settings of', allow: Object.keys(DEFAULT_SETTINGS) },
+  async (found, call) => {
+    if (call.by === 'program') {
+      const changes = readChanges(call.args);
+      if (Object.keys(changes).length > 0) await change(found, changes);
+      return (await read(found)).settings;
+    }
+    const { cluster, app } = found;
+    const current = await read(found);
+    const title = `Settings of ${app} on ${cluster.name}`;
+    const name = call.target?.app?.setting ?? (await choose(describeAppSettings(current.settings), { title }))?.name;
+    if (name === undefined) return undefined;
+    const value = await SETTING_QUESTIONS[name](current);
+    if (value === undefined || String(value) === String(current.settings[name])) return undefined;
+    await change(found, { [name]: value });
+    if (name === 'buildValues' || name === 'commands')
+      void offerDeploy(
+        `The ${name === 'commands' ? name : 'build values'} of ${app} take effect with a new deploy.`,
+        appTarget(cluster, { name: app }),
+      );
+    else tell(call, `Changed the settings of ${app}.`);
+    return undefined;
+  },
+);
 
 const change = ({ core, cluster, app }: FoundApp, changes: Partial<AppSettings>): Promise<void> =>
   withProgress(`Changing the settings of ${app} on ${cluster.name}`, (context) =>

@@ -1,15 +1,11 @@
 import { appOfDatabase } from '../../core/model/databaseNames';
-import type { Command } from '../calls/services';
+import { appCommand } from '../calls/frames';
 import { confirmByTyping } from '../confirmLoss';
 import { tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { describeFilesOfApp } from '../folders/appFolder';
-import { findApp } from '../calls/findApp';
 
-export const destroyApp: Command = async (services, call) => {
-  if (call.by === 'program') call.args.allow('cluster', 'app', 'confirmed').confirmed('Destroying an app');
-  const found = await findApp(services, call, 'destroy', 'confirmed');
-  if (found === undefined) return;
+export const destroyApp = appCommand({ verb: 'destroy', confirms: 'Destroying an app' }, async (found, call) => {
   const { core, cluster, app } = found;
   const { length } = cluster.database?.databases.filter((each) => appOfDatabase(each.app) === app) ?? [];
   const subject = length === 1 ? 'database is' : `${length} databases are`;
@@ -27,4 +23,4 @@ export const destroyApp: Command = async (services, call) => {
   if (call.by === 'user' && !(await confirmByTyping(app, `Destroy App ${app}`, prompt))) return;
   await withProgress(`Destroying ${app} on ${cluster.name}`, (context) => core.apps.destroy(cluster.id, app, context));
   tell(call, `${app} is destroyed.${kept}`);
-};
+});

@@ -7,19 +7,18 @@ import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { isPublic } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import type { Log } from '../../core/ports/host';
-import type { Command, Services } from '../calls/services';
+import { appCommand } from '../calls/frames';
+import type { Services } from '../calls/services';
 import { showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { Target } from '../target';
 import { findBrowserAddress, hasAddress } from './browserAddress';
-import { findApp, type FoundApp } from '../calls/findApp';
+import type { FoundApp } from '../calls/findApp';
 
 const CONNECT_MS = 5_000;
 
 /** Opens the app's page. Resolves with its address for a program, which can prevent the opening with `openBrowser: false`. */
-export const openApp: Command = async (services, call) => {
-  const found = await findApp(services, call, 'open', 'openBrowser');
-  if (found === undefined) return undefined;
+export const openApp = appCommand({ verb: 'open', allow: ['openBrowser'] }, async (found, call, services) => {
   const { cluster, app } = found;
   const url = await withProgress(`Looking for the address of ${app}`, ({ signal }) => findUrl(services, found, signal));
   if (url === undefined) {
@@ -34,7 +33,7 @@ export const openApp: Command = async (services, call) => {
     await vscode.env.openExternal(vscode.Uri.parse(await findBrowserAddress(url, services.context)));
   }
   return call.by === 'program' ? url : undefined;
-};
+});
 
 async function offerOpenPorts(message: string, clusterId: string): Promise<void> {
   const button = 'Open Router Ports…';

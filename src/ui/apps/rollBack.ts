@@ -1,16 +1,12 @@
 import type * as vscode from 'vscode';
 import type { AppRelease } from '../../core/model/apps';
-import type { Command } from '../calls/services';
+import { appCommand } from '../calls/frames';
 import { choose, confirm, showInfo, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { age } from '../words';
-import { findApp } from '../calls/findApp';
 
 /** Releases an earlier version of the app again, with its configuration. */
-export const rollBack: Command = async (services, call) => {
-  const found = await findApp(services, call, 'roll back', 'release');
-  if (found === undefined) return;
-  const { core, cluster, app } = found;
+export const rollBack = appCommand({ verb: 'roll back', allow: ['release'] }, async ({ core, cluster, app }, call) => {
   let version =
     call.by === 'program'
       ? call.args.integer('release', { min: 1, max: 1_000_000, fallback: 0 })
@@ -34,7 +30,7 @@ export const rollBack: Command = async (services, call) => {
     core.apps.rollBack(cluster.id, app, chosen, context),
   );
   tell(call, `Rolled back ${app} to v${chosen}.`);
-};
+});
 
 const releaseItem = ({ version, summary, createdAt, by }: AppRelease): vscode.QuickPickItem => ({
   label: `v${version}`,

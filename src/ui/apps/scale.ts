@@ -1,26 +1,23 @@
 import { MAX_PROCESSES, processCountProblem } from '../../core/model/appRules';
 import { invalidInput } from '../../core/model/errors';
 import type { Arguments } from '../arguments';
-import type { Command } from '../calls/services';
+import { appCommand } from '../calls/frames';
 import { choose, showInputBox, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { appTarget, type Target } from '../target';
 import { list } from '../words';
-import { describeProcesses, describeStructure, findApp, offerDeploy, type FoundApp } from '../calls/findApp';
+import { describeProcesses, describeStructure, offerDeploy, type FoundApp } from '../calls/findApp';
 
 /** Changes the number of processes of one type, or of several for a program. */
-export const scaleApp: Command = async (services, call) => {
-  const given = call.by === 'program' ? readProcesses(call.args) : undefined;
-  const found = await findApp(services, call, 'scale', 'processes');
-  if (found === undefined) return;
-  const processes = given ?? (await askForProcesses(found, call.by === 'user' ? call.target : undefined));
+export const scaleApp = appCommand({ verb: 'scale', allow: ['processes'] }, async (found, call) => {
+  const processes = call.by === 'program' ? readProcesses(call.args) : await askForProcesses(found, call.target);
   if (processes === undefined) return;
   await withProgress(`Scaling ${found.app} on ${found.cluster.name}`, (context) =>
     found.core.apps.scale(found.cluster.id, found.app, processes, context),
   );
   const numbers = Object.entries(processes).map(([type, number]) => `${type}=${number}`);
   tell(call, `Scaled ${found.app} to ${list(numbers)}.`);
-};
+});
 
 export function readProcesses(args: Arguments): Record<string, number> {
   const value = args.allow('cluster', 'app', 'processes').value('processes');

@@ -24,7 +24,7 @@ export const setConfig: Command = async (services, call) => {
     return undefined;
   }
   const given = call.by === 'program' ? readValues(call.args) : undefined;
-  const found = await findApp(services, call, 'configure', 'values');
+  const found = await findApp(services, call, 'configure');
   if (found === undefined) return undefined;
   const name = call.by === 'user' ? call.target?.app?.configName : undefined;
   const values = given ?? (await askForValues(found, name));

@@ -9,8 +9,9 @@ import { isInFolder } from '../../core/model/folders';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import type { StoredBackup } from '../../core/ports/backups';
+import { databaseCommand, WITH_DATABASES } from '../calls/findData';
+import { clusterCommand } from '../calls/frames';
 import { pathOf } from '../localFiles';
-import { clusterCommand } from '../calls/clusterCommand';
 import type { Command } from '../calls/services';
 import { askPassphrase } from '../askPassphrase';
 import { confirm, showWarning, tell } from '../dialogs';
@@ -18,7 +19,6 @@ import { withProgress } from '../progress';
 import { saveText } from '../saveText';
 import type { Call, TargetOptions } from '../target';
 import { askForBucket, BUCKET_ARGUMENTS, readBucket, readOptionalBucket } from './askForBucket';
-import { findDatabase, WITH_DATABASES } from '../calls/findDatabase';
 import { chooseBackup } from './chooseBackup';
 
 const CLUSTERS: TargetOptions = {
@@ -84,41 +84,47 @@ async function describeFolderKeys(core: Operator, { id, backups }: ClusterSnapsh
     : ` Shared folders in ${bucket} keep their own copy of the key with which they were added. Before you delete that key, run Add Shared Folder with another one for ${apps.join(', ')}.`;
 }
 
-const setUp = clusterCommand(CLUSTERS, [...BUCKET_ARGUMENTS, 'confirmed'], async (core, cluster, call) => {
-  const bucket = call.by === 'program' ? readBucket(call.args) : await askForSettings(core, cluster);
-  if (bucket === undefined) return;
-  await withProgress(`Taking the first backup of ${cluster.name}`, (context) =>
-    core.backups.setUp(cluster.id, bucket, context),
-  );
-  const isWhole = core.snapshots().find(({ id }) => id === cluster.id)?.backups?.includesApps === true;
-  const done = `The ${isWhole ? 'apps and ' : ''}databases of ${cluster.name} are backed up. ${BACKUP_SCHEDULE}`;
-  const folders = call.by === 'user' ? await describeFolderKeys(core, cluster) : '';
-  if (folders === '') tell(call, done);
-  else void showWarning(done + folders, 'OK');
-});
+const setUp = clusterCommand(
+  { ...CLUSTERS, allow: [...BUCKET_ARGUMENTS, 'confirmed'] },
+  async ({ core, cluster }, call) => {
+    const bucket = call.by === 'program' ? readBucket(call.args) : await askForSettings(core, cluster);
+    if (bucket === undefined) return;
+    await withProgress(`Taking the first backup of ${cluster.name}`, (context) =>
+      core.backups.setUp(cluster.id, bucket, context),
+    );
+    const isWhole = core.snapshots().find(({ id }) => id === cluster.id)?.backups?.includesApps === true;
+    const done = `The ${isWhole ? 'apps and ' : ''}databases of ${cluster.name} are backed up. ${BACKUP_SCHEDULE}`;
+    const folders = call.by === 'user' ? await describeFolderKeys(core, cluster) : '';
+    if (folders === '') tell(call, done);
+    else void showWarning(done + folders, 'OK');
+  },
+);
 
-const backUpNow = clusterCommand(CLUSTERS, [], async (core, { id, name, backups }, call) => {
+const backUpNow = clusterCommand(CLUSTERS, async ({ core, cluster: { id, name, backups } }, call) => {
   const what = `${backups?.includesApps === true ? 'apps and ' : ''}databases of ${name}`;
   await withProgress(`Backing up the ${what}`, (context) => core.ask(id, 'databases', 'backUpNow', {}, context));
   tell(call, `The ${what} are backed up.`);
 });
 
-const includeApps = clusterCommand(CLUSTERS, ['confirmed'], async (core, { id, name }, call) => {
-  const detail = `The backups then also hold ${APP_BACKUP_CONTENTS}. Restore Cluster needs them to bring the apps back.\n\nThey are encrypted like the databases, so anyone with the bucket's key and the passphrase can read them. The images take room in the bucket. Provider tokens are never included.`;
-  if (call.by === 'program') call.args.confirmed('Sending configuration and images to the bucket');
-  else if (!(await confirm(`Include the apps in the backups of ${name}?`, detail, 'Include Apps'))) return;
-  await withProgress(`Backing up the apps of ${name}`, (context) =>
-    core.ask(id, 'databases', 'includeAppsInBackups', {}, context),
-  );
-  tell(call, `The apps and databases of ${name} are backed up.`);
-});
+const includeApps = clusterCommand(
+  { ...CLUSTERS, confirms: 'Sending configuration and images to the bucket' },
+  async ({ core, cluster: { id, name } }, call) => {
+    const detail = `The backups then also hold ${APP_BACKUP_CONTENTS}. Restore Cluster needs them to bring the apps back.\n\nThey are encrypted like the databases, so anyone with the bucket's key and the passphrase can read them. The images take room in the bucket. Provider tokens are never included.`;
+    if (call.by === 'user' && !(await confirm(`Include the apps in the backups of ${name}?`, detail, 'Include Apps')))
+      return;
+    await withProgress(`Backing up the apps of ${name}`, (context) =>
+      core.ask(id, 'databases', 'includeAppsInBackups', {}, context),
+    );
+    tell(call, `The apps and databases of ${name} are backed up.`);
+  },
+);
 
-const stop = clusterCommand(CLUSTERS, ['confirmed'], async (core, cluster, call) => {
+const stop = clusterCommand({ ...CLUSTERS, confirms: 'Stopping the backups' }, async ({ core, cluster }, call) => {
   const { id, name } = cluster;
   const detail =
     'The cluster forgets where its backups are, and their key. The existing backups stay in the bucket, and no longer expire.';
-  if (call.by === 'program') call.args.confirmed('Stopping the backups');
-  else if (
+  if (
+    call.by === 'user' &&
     !(await confirm(`Stop the backups of ${name}?`, detail + (await describeFolderKeys(core, cluster)), 'Stop Backups'))
   )
     return;
@@ -127,18 +133,21 @@ const stop = clusterCommand(CLUSTERS, ['confirmed'], async (core, cluster, call)
   );
 });
 
-const testRestore = clusterCommand({ ...CLUSTERS, ...WITH_DATABASES }, [], async (core, { id, name }, call) => {
-  const tests = await withProgress(`Testing the backups of ${name}`, (context) =>
-    core.backups.testRestore(id, context),
-  );
-  const troubled = tests.filter(({ outcome }) => outcome !== 'passed');
-  const shown = troubled.length > 0 ? troubled : tests;
-  const more = shown.length > SHOWN_TESTS ? ['The tooltip of the Backups row has all results.'] : [];
-  const text = [...shown.slice(0, SHOWN_TESTS).map(describeRestoreTest), ...more].join(' ');
-  if (troubled.length === 0) tell(call, `The restore test of ${name} has passed. ${text}`);
-  else if (call.by === 'user') void showWarning(`The restore test of ${name} has not passed. ${text}`, 'OK');
-  return { isPassed: troubled.length === 0, tests };
-});
+const testRestore = clusterCommand(
+  { ...CLUSTERS, ...WITH_DATABASES },
+  async ({ core, cluster: { id, name } }, call) => {
+    const tests = await withProgress(`Testing the backups of ${name}`, (context) =>
+      core.backups.testRestore(id, context),
+    );
+    const troubled = tests.filter(({ outcome }) => outcome !== 'passed');
+    const shown = troubled.length > 0 ? troubled : tests;
+    const more = shown.length > SHOWN_TESTS ? ['The tooltip of the Backups row has all results.'] : [];
+    const text = [...shown.slice(0, SHOWN_TESTS).map(describeRestoreTest), ...more].join(' ');
+    if (troubled.length === 0) tell(call, `The restore test of ${name} has passed. ${text}`);
+    else if (call.by === 'user') void showWarning(`The restore test of ${name} has not passed. ${text}`, 'OK');
+    return { isPassed: troubled.length === 0, tests };
+  },
+);
 
 async function askForFile(app: string, time: number): Promise<string | undefined> {
   const uri = await askWhere('Download Backup', `${app}-${new Date(time).toISOString().slice(0, 10)}.dump`);
@@ -154,7 +163,7 @@ async function saveDump(core: Operator, id: string, source: string | StoredBacku
   return { bytes };
 }
 
-const list = clusterCommand(CLUSTERS, BUCKET_ARGUMENTS, async (core, { id, name }, call) => {
+const list = clusterCommand({ ...CLUSTERS, allow: BUCKET_ARGUMENTS }, async ({ core, cluster: { id, name } }, call) => {
   const bucket = call.by === 'program' ? readOptionalBucket(call.args) : undefined;
   const backups = await withProgress('Reading the backups', (context) => core.backups.list(id, context, bucket));
   if (call.by === 'program') return backups;
@@ -165,7 +174,7 @@ const list = clusterCommand(CLUSTERS, BUCKET_ARGUMENTS, async (core, { id, name 
   return backups;
 });
 
-const copyPassphrase = clusterCommand(CLUSTERS, [], async (core, { id, name }, call) => {
+const copyPassphrase = clusterCommand(CLUSTERS, async ({ core, cluster: { id, name } }, call) => {
   const found = await withProgress('Reading the passphrase', ({ signal }) => core.backups.findPassphrase(id, signal));
   if (found === undefined)
     throw invalidInput(
@@ -184,9 +193,8 @@ const copyPassphrase = clusterCommand(CLUSTERS, [], async (core, { id, name }, c
 
 /** The database need not exist any more. */
 const downloadStored = clusterCommand(
-  CLUSTERS,
-  ['app', 'file', 'backup', ...BUCKET_ARGUMENTS],
-  async (core, { id }, call) => {
+  { ...CLUSTERS, allow: ['app', 'file', 'backup', ...BUCKET_ARGUMENTS] },
+  async ({ core, cluster: { id } }, call) => {
     if (call.by !== 'program') return undefined;
     const { args } = call;
     const app = args.has('app') ? args.string('app') : undefined;
@@ -195,14 +203,13 @@ const downloadStored = clusterCommand(
   },
 );
 
-const download: Command = async (services, call) => {
-  if (call.by === 'program' && call.args.has('backup')) return await downloadStored(services, call);
-  const found = await findDatabase(services, call, 'download', 'file');
-  if (found === undefined) return undefined;
-  const { core, cluster, app } = found;
+const downloadNew = databaseCommand({ verb: 'download', allow: ['file'] }, async ({ core, cluster, app }, call) => {
   const file = call.by === 'program' ? call.args.absolutePath('file') : await askForFile(app, Date.now());
   return file === undefined ? undefined : await saveDump(core, cluster.id, app, file, call);
-};
+});
+
+const download: Command = (services, call) =>
+  (call.by === 'program' && call.args.has('backup') ? downloadStored : downloadNew)(services, call);
 
 export const backupCommands: Readonly<Record<string, Command>> = {
   'deis.database.setUpBackups': setUp,

@@ -29,17 +29,8 @@ export async function findPlatform(
   return (await resolveTarget(operator, call, options))?.cluster;
 }
 
-/**
- * Finds the app that a command applies to. Undefined: the user cancelled. `verb` is for "Which app do you want to scale?". `allowed`:
- * the further arguments of a program.
- */
-export async function findApp(
-  services: Services,
-  call: Call,
-  verb: string,
-  ...allowed: string[]
-): Promise<FoundApp | undefined> {
-  if (call.by === 'program') call.args.allow('cluster', 'app', ...allowed);
+/** Finds the app that a command applies to. Undefined: the user cancelled. */
+export async function findApp(services: Services, call: Call, verb: string): Promise<FoundApp | undefined> {
   const cluster = await findPlatform(services, call, `Which cluster's app do you want to ${verb}?`);
   if (cluster === undefined) return undefined;
   const core = await services.operator.get();

@@ -5,53 +5,55 @@ import { DATABASE_VARIABLE, type AppBeforeDatabase } from '../../core/model/data
 import { invalidInput } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import { isBilled } from '../../core/model/providers';
-import { findApp, type FoundApp } from '../calls/findApp';
+import type { FoundApp } from '../calls/findApp';
 import type { Arguments } from '../arguments';
-import type { Command, Services } from '../calls/services';
+import { appCommand } from '../calls/frames';
+import type { Services } from '../calls/services';
 import { choose, confirm, showInfo, showInputBox } from '../dialogs';
 import { withProgress } from '../progress';
 import { appTarget, Target } from '../target';
 
 const ADD = { label: 'Add Database', detail: `The app gets the connection URL as ${DATABASE_VARIABLE}` };
 
-export const addDatabase: Command = async (services, call) => {
-  const chosen = await findApp(services, call, 'add a database to', 'name', 'names', 'inherit', 'replace', 'confirmed');
-  if (chosen === undefined) return;
-  const { core, cluster } = chosen;
-  if (call.by === 'program') {
-    const { args } = call;
-    const options = {
-      inherit: args.boolean('inherit', false),
-      replace: args.boolean('replace', false),
-      names: readNames(args),
-    };
-    await withProgress(`Adding a database to ${chosen.app}`, (context) =>
-      core.databases.add(cluster.id, chosen.app, context, options),
+export const addDatabase = appCommand(
+  { verb: 'add a database to', allow: ['name', 'names', 'inherit', 'replace', 'confirmed'] },
+  async (chosen, call, services) => {
+    const { core, cluster } = chosen;
+    if (call.by === 'program') {
+      const { args } = call;
+      const options = {
+        inherit: args.boolean('inherit', false),
+        replace: args.boolean('replace', false),
+        names: readNames(args),
+      };
+      await withProgress(`Adding a database to ${chosen.app}`, (context) =>
+        core.databases.add(cluster.id, chosen.app, context, options),
+      );
+      return;
+    }
+    // The row of an unfinished further database passes its id.
+    const [app, name] = [appOfDatabase(chosen.app), furtherNameOf(chosen.app)];
+    const found = { core, cluster, app };
+    call.target = appTarget(cluster, { name: app });
+    let plan = await readPlan(found, name === '' ? undefined : [name]);
+    if (name === '' && plan.existing === 'attached') {
+      const names = await askForNames(found);
+      if (names === undefined) return;
+      plan = await readPlan(found, names);
+    }
+    const question = `Set up PostgreSQL on ${cluster.name}?`;
+    if (plan.setup !== undefined && (await ask(services, plan, question, [ADD])) === undefined) return;
+    const wanted = plan.further.length === 0 ? [plan] : plan.further;
+    if (!(await confirmAndAdd(found, plan, wanted))) return;
+    const variables = joinNames(wanted.map(variableFor), Infinity);
+    const when = wanted.every(({ existing }) => existing === 'attached') ? 'already' : 'now';
+    void showInfo(
+      wanted.length === 1
+        ? `${app} ${when} has ${wanted[0] === plan ? 'a' : 'that'} database. Its connection URL is in ${variables}.`
+        : `${app} ${when} has these databases. Their connection URLs are in ${variables}.`,
     );
-    return;
-  }
-  // The row of an unfinished further database passes its id.
-  const [app, name] = [appOfDatabase(chosen.app), furtherNameOf(chosen.app)];
-  const found = { core, cluster, app };
-  call.target = appTarget(cluster, { name: app });
-  let plan = await readPlan(found, name === '' ? undefined : [name]);
-  if (name === '' && plan.existing === 'attached') {
-    const names = await askForNames(found);
-    if (names === undefined) return;
-    plan = await readPlan(found, names);
-  }
-  const question = `Set up PostgreSQL on ${cluster.name}?`;
-  if (plan.setup !== undefined && (await ask(services, plan, question, [ADD])) === undefined) return;
-  const wanted = plan.further.length === 0 ? [plan] : plan.further;
-  if (!(await confirmAndAdd(found, plan, wanted))) return;
-  const variables = joinNames(wanted.map(variableFor), Infinity);
-  const when = wanted.every(({ existing }) => existing === 'attached') ? 'already' : 'now';
-  void showInfo(
-    wanted.length === 1
-      ? `${app} ${when} has ${wanted[0] === plan ? 'a' : 'that'} database. Its connection URL is in ${variables}.`
-      : `${app} ${when} has these databases. Their connection URLs are in ${variables}.`,
-  );
-};
+  },
+);
 
 function readNames(args: Arguments): string[] | undefined {
   if (args.has('name') && args.has('names')) throw invalidInput('Pass either "name" or "names".');

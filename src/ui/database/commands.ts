@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import { appOfDatabase, furtherNameOf, variableOf } from '../../core/model/databaseNames';
 import { describeDataAtRisk, URL_SCHEMES, type UrlScheme } from '../../core/model/database';
 import { invalidInput } from '../../core/model/errors';
+import { databaseCommand } from '../calls/findData';
 import { AppCommandTerminal } from '../terminals/commandTerminal';
 import type { FoundApp } from '../calls/findApp';
 import type { Command } from '../calls/services';
@@ -10,13 +11,9 @@ import { choose, showInfo, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { openClusterTerminal } from '../terminals/clusterTerminal';
 import { addDatabase } from './addDatabase';
-import { findDatabase } from '../calls/findDatabase';
 
 /** A program passes `sql`, and gets the exit code and the output instead of a terminal. */
-const openPsql: Command = async (services, call) => {
-  const found = await findDatabase(services, call, 'open', 'sql');
-  if (found === undefined) return undefined;
-  const { core, cluster, app } = found;
+const openPsql = databaseCommand({ verb: 'open', allow: ['sql'] }, async ({ core, cluster, app }, call) => {
   if (call.by === 'program') {
     const sql = call.args.string('sql');
     return await withProgress(`Running SQL in the database of ${app}`, (context) =>
@@ -28,12 +25,9 @@ const openPsql: Command = async (services, call) => {
   openClusterTerminal(core, { clusterId: cluster.id }, options);
   await pty.run(async (context) => (await core.databases.runPsql(cluster.id, app, pty, context)).exitCode);
   return undefined;
-};
+});
 
-const connect: Command = async (services, call) => {
-  const found = await findDatabase(services, call, 'connect to', 'port');
-  if (found === undefined) return undefined;
-  const { core, cluster, app } = found;
+const connect = databaseCommand({ verb: 'connect to', allow: ['port'] }, async ({ core, cluster, app }, call) => {
   const wanted =
     call.by === 'program' && call.args.has('port')
       ? call.args.integer('port', { min: 1, max: 65_535, fallback: 0 })
@@ -51,23 +45,19 @@ const connect: Command = async (services, call) => {
     if (chosen !== undefined) await vscode.env.clipboard.writeText(url);
   });
   return undefined;
-};
+});
 
-const disconnect: Command = async (services, call) => {
-  const found = await findDatabase(services, call, 'disconnect from');
-  found?.core.databases.disconnect(found.cluster.id, found.app);
-};
+const disconnect = databaseCommand({ verb: 'disconnect from' }, ({ core, cluster, app }) => {
+  core.databases.disconnect(cluster.id, app);
+});
 
-const enableVector: Command = async (services, call) => {
-  const found = await findDatabase(services, call, 'turn on pgvector in');
-  if (found === undefined) return;
-  const { core, cluster, app } = found;
+const enableVector = databaseCommand({ verb: 'turn on pgvector in' }, async ({ core, cluster, app }, call) => {
   await withProgress(`Turning on pgvector for ${app}`, async (context) => {
     await core.databases.ensureExists(cluster.id, app, context.signal);
     await core.ask(cluster.id, 'databases', 'enableVector', { app }, context);
   });
   tell(call, `pgvector is on in the database of ${app}.`);
-};
+});
 
 const SCHEME_HINTS: Readonly<Record<UrlScheme, string>> = {
   postgresql: 'SQLAlchemy needs this form. New databases get it.',
@@ -86,9 +76,7 @@ async function askForScheme({ cluster, app }: FoundApp): Promise<UrlScheme | und
   return (await choose(items, { title, placeHolder: "A change restarts the app's processes" }))?.scheme;
 }
 
-const setScheme: Command = async (services, call) => {
-  const found = await findDatabase(services, call, 'change the URL of', 'scheme');
-  if (found === undefined) return;
+const setScheme = databaseCommand({ verb: 'change the URL of', allow: ['scheme'] }, async (found, call) => {
   const { core, cluster, app } = found;
   if (call.by === 'program' && !call.args.has('scheme'))
     throw invalidInput(`"scheme" must be one of ${URL_SCHEMES.join(', ')}, but is missing.`);
@@ -99,35 +87,34 @@ const setScheme: Command = async (services, call) => {
     core.ask(cluster.id, 'databases', 'setUrlScheme', { app, scheme }, context),
   );
   tell(call, `${variableOf(furtherNameOf(app))} of ${appOfDatabase(app)} begins with ${scheme}://.`);
-};
+});
 
-const destroy: Command = async (services, call) => {
-  if (call.by === 'program') call.args.confirmed('Destroying a database');
-  const found = await findDatabase(services, call, 'destroy', 'confirmed');
-  if (found === undefined) return;
-  const { core, cluster, app } = found;
-  if (call.by === 'user') {
-    const server = await withProgress(`Checking ${cluster.name}`, ({ signal }) =>
-      core.databases.read(cluster.id, signal),
+const destroy = databaseCommand(
+  { verb: 'destroy', confirms: 'Destroying a database' },
+  async ({ core, cluster, app }, call) => {
+    if (call.by === 'user') {
+      const server = await withProgress(`Checking ${cluster.name}`, ({ signal }) =>
+        core.databases.read(cluster.id, signal),
+      );
+      const database = server?.databases.find((each) => each.app === app);
+      const loss = describeDataAtRisk({
+        databases: [database ?? { app }],
+        lastBackupAt: server?.backups?.lastAt,
+        isCurrent: true,
+      });
+      const restart =
+        database?.state === 'attached'
+          ? ` The app restarts without ${variableOf(furtherNameOf(app))}, and without the values that refer to this database.`
+          : '';
+      const prompt = `${loss}${restart} Type ${app} to destroy it on ${cluster.name}.`;
+      if (!(await confirmByTyping(app, `Destroy Database of ${app} on ${cluster.name}`, prompt))) return;
+    }
+    await withProgress(`Destroying the database of ${app} on ${cluster.name}`, (context) =>
+      core.databases.destroy(cluster.id, app, context),
     );
-    const database = server?.databases.find((each) => each.app === app);
-    const loss = describeDataAtRisk({
-      databases: [database ?? { app }],
-      lastBackupAt: server?.backups?.lastAt,
-      isCurrent: true,
-    });
-    const restart =
-      database?.state === 'attached'
-        ? ` The app restarts without ${variableOf(furtherNameOf(app))}, and without the values that refer to this database.`
-        : '';
-    const prompt = `${loss}${restart} Type ${app} to destroy it on ${cluster.name}.`;
-    if (!(await confirmByTyping(app, `Destroy Database of ${app} on ${cluster.name}`, prompt))) return;
-  }
-  await withProgress(`Destroying the database of ${app} on ${cluster.name}`, (context) =>
-    core.databases.destroy(cluster.id, app, context),
-  );
-  tell(call, `The database of ${app} on ${cluster.name} is destroyed.`);
-};
+    tell(call, `The database of ${app} on ${cluster.name} is destroyed.`);
+  },
+);
 
 export const databaseCommands: Readonly<Record<string, Command>> = {
   'deis.database.add': addDatabase,

@@ -3,10 +3,10 @@ import { isOnComputer } from '../../core/model/providers';
 import { folderPathProblem, type SharedFolder } from '../../core/model/folders';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { AddedFolder, FolderRequest } from '../../core/ports/folders';
+import { appCommand } from '../calls/frames';
 import { readApp } from './appFolder';
-import { findApp, type FoundApp } from '../calls/findApp';
+import type { FoundApp } from '../calls/findApp';
 import type { Arguments } from '../arguments';
-import type { Command } from '../calls/services';
 import { askForKey } from '../backups/askForBucket';
 import { choose, confirm, showInfo, showInputBox, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
@@ -21,29 +21,22 @@ const UNIQUE_NAMES =
 const describeExisting = (existing: string, app: string): string =>
   `${existing} already has files of an app named ${app}${existing.includes('://') ? ', or another cluster has added it for such an app' : ''}.`;
 
-export const addFolder: Command = async (services, call) => {
-  const found = await findApp(
-    services,
-    call,
-    'add a shared folder to',
-    'path',
-    'useBackupKey',
-    'inherit',
-    ...KEY_ARGUMENTS,
-  );
-  if (found === undefined) return undefined;
-  const { folder, structure = {} } = (await readApp(found)) ?? {};
-  if (call.by === 'user') {
-    await askAndAdd(found, folder, Object.keys(structure).length > 0);
-    return undefined;
-  }
-  const { args } = call;
-  const request = { path: args.string('path', folder?.path), inherit: args.boolean('inherit', false) };
-  const { existing, warnings } = await add(found, { ...request, storage: readStorage(args, found.cluster, folder) });
-  if (existing !== undefined)
-    throw invalidInput(`${describeExisting(existing, found.app)} To use it, pass "inherit": true.`);
-  return { warnings };
-};
+export const addFolder = appCommand(
+  { verb: 'add a shared folder to', allow: ['path', 'useBackupKey', 'inherit', ...KEY_ARGUMENTS] },
+  async (found, call) => {
+    const { folder, structure = {} } = (await readApp(found)) ?? {};
+    if (call.by === 'user') {
+      await askAndAdd(found, folder, Object.keys(structure).length > 0);
+      return undefined;
+    }
+    const { args } = call;
+    const request = { path: args.string('path', folder?.path), inherit: args.boolean('inherit', false) };
+    const { existing, warnings } = await add(found, { ...request, storage: readStorage(args, found.cluster, folder) });
+    if (existing !== undefined)
+      throw invalidInput(`${describeExisting(existing, found.app)} To use it, pass "inherit": true.`);
+    return { warnings };
+  },
+);
 
 function readStorage(args: Arguments, cluster: ClusterSnapshot, folder: SharedFolder | undefined): Storage {
   const hasKey = KEY_ARGUMENTS.some((name) => args.has(name));

@@ -4,11 +4,12 @@ import type { CopyRequest } from '../../core/folders/copyFiles';
 import { refuse } from '../../core/model/appRules';
 import { invalidInput } from '../../core/model/errors';
 import { formatSize, joinNames } from '../../core/model/format';
-import { fileNameProblem, type SharedFolder } from '../../core/model/folders';
+import { fileNameProblem } from '../../core/model/folders';
+import { commandAmong } from '../calls/frames';
 import { readApp } from './appFolder';
 import { findApp, type FoundApp } from '../calls/findApp';
 import { pathOf } from '../localFiles';
-import type { Command, Services } from '../calls/services';
+import type { Command } from '../calls/services';
 import { choose, confirm, showInfo, showWarning, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { Target, type Call } from '../target';
@@ -17,65 +18,57 @@ import { addFolder } from './addFolder';
 import { fileOf, FOLDER_SCHEME, uriOf } from './fileSystem';
 
 /** `name` is the file or folder that the user has chosen in the Explorer. */
-async function findFolder(
-  services: Services,
-  call: Call,
-  verb: string,
-  ...allowed: string[]
-): Promise<(FoundApp & { readonly folder: SharedFolder; readonly name: string }) | undefined> {
+const folderCommand = commandAmong(async (services, call, verb) => {
   const uri = call.by === 'user' && call.resource?.scheme === FOLDER_SCHEME ? call.resource : undefined;
   if (call.by === 'user' && uri !== undefined)
     call.target = new Target(uri.authority, undefined, undefined, { name: fileOf(uri).app });
-  const found = await findApp(services, call, verb, ...allowed);
+  const found = await findApp(services, call, verb);
   if (found === undefined) return undefined;
   const folder = (await readApp(found))?.folder;
   if (folder === undefined) throw invalidInput(`${found.app} has no shared folder. Run Add Shared Folder first.`);
   return { ...found, folder, name: uri === undefined ? '' : fileOf(uri).name };
-}
+});
 
-const removeFolder: Command = async (services, call) => {
-  const found = await findFolder(services, call, 'remove the shared folder of', 'confirmed', 'deleteFiles');
-  if (found === undefined) return;
-  const { core, cluster, app, folder } = found;
-  const { path, location } = folder;
-  const kept = `The files stay ${location === undefined ? 'on this computer' : `in ${location}`}.`;
-  let deleteFiles: boolean;
-  if (call.by === 'program') {
-    call.args.confirmed('Removing a shared folder');
-    deleteFiles = call.args.boolean('deleteFiles', false);
-    if (deleteFiles && location !== undefined)
-      throw invalidInput(`Files in a bucket are never deleted. Leave out "deleteFiles".`);
-  } else {
-    const [keep, remove] = location === undefined ? ['Remove and Keep Files', 'Remove and Delete Files'] : ['Remove'];
-    const files =
-      remove === undefined ? kept : 'The files are on this computer. If you delete them, they are gone for good.';
-    const detail = `Its processes are replaced, and then each has its own ${path} again. ${files}`;
-    const question = `Remove the shared folder of ${app} on ${cluster.name}?`;
-    const chosen = await showWarning(
-      question,
-      { modal: true, detail },
-      keep,
-      ...(remove === undefined ? [] : [remove]),
+const removeFolder = folderCommand(
+  { verb: 'remove the shared folder of', allow: ['confirmed', 'deleteFiles'], confirms: 'Removing a shared folder' },
+  async ({ core, cluster, app, folder }, call) => {
+    const { path, location } = folder;
+    const kept = `The files stay ${location === undefined ? 'on this computer' : `in ${location}`}.`;
+    let deleteFiles: boolean;
+    if (call.by === 'program') {
+      deleteFiles = call.args.boolean('deleteFiles', false);
+      if (deleteFiles && location !== undefined)
+        throw invalidInput(`Files in a bucket are never deleted. Leave out "deleteFiles".`);
+    } else {
+      const [keep, remove] = location === undefined ? ['Remove and Keep Files', 'Remove and Delete Files'] : ['Remove'];
+      const files =
+        remove === undefined ? kept : 'The files are on this computer. If you delete them, they are gone for good.';
+      const detail = `Its processes are replaced, and then each has its own ${path} again. ${files}`;
+      const question = `Remove the shared folder of ${app} on ${cluster.name}?`;
+      const chosen = await showWarning(
+        question,
+        { modal: true, detail },
+        keep,
+        ...(remove === undefined ? [] : [remove]),
+      );
+      if (chosen === undefined) return;
+      deleteFiles = chosen === remove;
+    }
+    await withProgress(`Removing the shared folder of ${app}`, (context) =>
+      core.apps.folders.remove(cluster.id, app, deleteFiles, context),
     );
-    if (chosen === undefined) return;
-    deleteFiles = chosen === remove;
-  }
-  await withProgress(`Removing the shared folder of ${app}`, (context) =>
-    core.apps.folders.remove(cluster.id, app, deleteFiles, context),
-  );
-  tell(call, `${app} no longer has a shared folder. ${deleteFiles ? 'Its files are deleted.' : kept}`);
-};
+    tell(call, `${app} no longer has a shared folder. ${deleteFiles ? 'Its files are deleted.' : kept}`);
+  },
+);
 
 /** A program gets the address for `vscode.workspace.fs`. */
-const browse: Command = async (services, call) => {
-  const found = await findFolder(services, call, 'browse the shared folder of');
-  if (found === undefined) return undefined;
+const browse = folderCommand({ verb: 'browse the shared folder of' }, async (found, call) => {
   const uri = uriOf(found.cluster.id, found.app);
   if (call.by === 'program') return uri.toString();
   // A second folder in this window would restart its extensions, and end the work that is under way.
   await vscode.commands.executeCommand('vscode.openFolder', uri, { forceNewWindow: true, noRecentEntry: true });
   return undefined;
-};
+});
 
 async function copy(
   { core, cluster, app }: FoundApp,
@@ -109,9 +102,7 @@ const pickOnDisk = async (options: vscode.OpenDialogOptions): Promise<string[] |
   return (await vscode.window.showOpenDialog({ ...start, ...options }))?.map(pathOf);
 };
 
-const copyIn: Command = async (services, call) => {
-  const found = await findFolder(services, call, 'copy files to', 'from', 'into', 'replace');
-  if (found === undefined) return undefined;
+const copyIn = folderCommand({ verb: 'copy files to', allow: ['from', 'into', 'replace'] }, async (found, call) => {
   if (call.by === 'program') {
     const into = call.args.has('into') ? call.args.string('into') : '';
     refuse(fileNameProblem(into));
@@ -130,11 +121,9 @@ const copyIn: Command = async (services, call) => {
   };
   const sources = kind === undefined ? undefined : await pickOnDisk(options);
   return sources && (await copy(found, call, 'in', { sources, into: found.name }));
-};
+});
 
-const copyOut: Command = async (services, call) => {
-  const found = await findFolder(services, call, 'copy files from', 'from', 'into', 'replace');
-  if (found === undefined) return undefined;
+const copyOut = folderCommand({ verb: 'copy files from', allow: ['from', 'into', 'replace'] }, async (found, call) => {
   const name = call.by === 'program' && call.args.has('from') ? call.args.string('from') : found.name;
   refuse(fileNameProblem(name));
   const options = {
@@ -145,7 +134,7 @@ const copyOut: Command = async (services, call) => {
   };
   const into = call.by === 'program' ? call.args.absolutePath('into') : (await pickOnDisk(options))?.[0];
   return into === undefined ? undefined : await copy(found, call, 'out', { sources: [name], into });
-};
+});
 
 export const folderCommands: Readonly<Record<string, Command>> = {
   'deis.folder.add': addFolder,

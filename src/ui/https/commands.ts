@@ -6,13 +6,13 @@ import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import type { Authority } from '../../core/ports/apps';
 import type { Arguments } from '../arguments';
+import { clusterCommand, appCommand } from '../calls/frames';
 import type { Command } from '../calls/services';
 import { describeCertificate } from './describeCertificate';
 import { choose, confirm, showInfo, showInputBox, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { readSetting } from '../settings';
 import { resolveTarget } from '../target';
-import { findApp } from '../calls/findApp';
 
 const CHOICE = {
   cluster: hasPlatform,
@@ -104,36 +104,36 @@ async function askForConsent(
   }
 }
 
-export const disableHttps: Command = async ({ operator }, call) => {
-  if (call.by === 'program') call.args.allow('cluster', 'confirmed').confirmed('Disable HTTPS');
-  const found = await resolveTarget(operator, call, {
+export const disableHttps = clusterCommand(
+  {
     question: 'On which cluster do you want to disable HTTPS?',
     ...CHOICE,
-  });
-  if (found === undefined) return;
-  const { id, name } = found.cluster;
-  const detail =
-    'All its apps will be served over HTTP only. Links with https:// will fail, and certificates will not be renewed.';
-  if (call.by === 'user' && !(await confirm(`Disable HTTPS on ${name}?`, detail, 'Disable HTTPS'))) return;
-  const core = await operator.get();
-  await withProgress(`Disabling HTTPS on ${name}`, ({ signal }) => core.apps.https.disable(id, signal));
-  tell(call, `HTTPS is off on ${name}.`);
-};
+    confirms: 'Disable HTTPS',
+  },
+  async ({ core, cluster }, call) => {
+    const { id, name } = cluster;
+    const detail =
+      'All its apps will be served over HTTP only. Links with https:// will fail, and certificates will not be renewed.';
+    if (call.by === 'user' && !(await confirm(`Disable HTTPS on ${name}?`, detail, 'Disable HTTPS'))) return;
+    await withProgress(`Disabling HTTPS on ${name}`, ({ signal }) => core.apps.https.disable(id, signal));
+    tell(call, `HTTPS is off on ${name}.`);
+  },
+);
 
 /** A row of the tree has no room for the authority's whole answer. */
-export const showCertificates: Command = async (services, call) => {
-  const found = await findApp(services, call, 'see the certificates of');
-  if (found === undefined) return undefined;
-  const { core, cluster, app } = found;
-  const { certificates = [] } = await withProgress(`Reading the certificates of ${app}`, ({ signal }) =>
-    core.apps.readDetails(cluster.id, app, signal),
-  );
-  if (call.by === 'program') return certificates;
-  const items = certificates.map((certificate) => {
-    const { short, long } = describeCertificate(cluster, certificate);
-    return { label: certificate.domain, description: short, detail: long };
-  });
-  if (items.length === 0) tell(call, `${cluster.name} does not order certificates.`);
-  else await choose(items, { title: `Certificates of ${app}` });
-  return undefined;
-};
+export const showCertificates = appCommand(
+  { verb: 'see the certificates of' },
+  async ({ core, cluster, app }, call) => {
+    const { certificates = [] } = await withProgress(`Reading the certificates of ${app}`, ({ signal }) =>
+      core.apps.readDetails(cluster.id, app, signal),
+    );
+    if (call.by === 'program') return certificates;
+    const items = certificates.map((certificate) => {
+      const { short, long } = describeCertificate(cluster, certificate);
+      return { label: certificate.domain, description: short, detail: long };
+    });
+    if (items.length === 0) tell(call, `${cluster.name} does not order certificates.`);
+    else await choose(items, { title: `Certificates of ${app}` });
+    return undefined;
+  },
+);

@@ -1,11 +1,11 @@
 import * as vscode from 'vscode';
 import { hasAbility, missingAbility } from '../../core/model/abilities';
 import { describeResult, type ScheduledJob } from '../../core/model/jobs';
-import type { Command } from '../calls/services';
+import { appCommand } from '../calls/frames';
 import { choose, showInfo, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { appTarget } from '../target';
-import { findApp, type FoundApp } from '../calls/findApp';
+import type { FoundApp } from '../calls/findApp';
 
 async function readJobs({ core, cluster, app }: FoundApp): Promise<readonly ScheduledJob[]> {
   if (!hasAbility(cluster, 'scheduledJobs')) throw missingAbility(cluster.software, 'scheduledJobs');
@@ -24,9 +24,7 @@ async function askForJob(found: FoundApp): Promise<string | undefined> {
 }
 
 /** Runs a scheduled job once, and resolves with its result. */
-export const runJob: Command = async (services, call) => {
-  const found = await findApp(services, call, 'run a job of', 'job');
-  if (found === undefined) return undefined;
+export const runJob = appCommand({ verb: 'run a job of', allow: ['job'] }, async (found, call) => {
   const { core, cluster, app } = found;
   const name = call.by === 'program' ? call.args.string('job') : (call.target?.app?.job ?? (await askForJob(found)));
   if (name === undefined) return undefined;
@@ -41,4 +39,4 @@ export const runJob: Command = async (services, call) => {
     });
   }
   return result;
-};
+});

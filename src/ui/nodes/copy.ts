@@ -5,6 +5,7 @@ import type { NodeAccess } from '../../core/nodes/nodeOperations';
 import { ClusterError } from '../../core/model/errors';
 import type { NodeSnapshot } from '../../core/model/snapshot';
 import { descriptorOf, hasControlPanel } from '../../core/model/providers';
+import { nodeCommand } from '../calls/frames';
 import type { Command } from '../calls/services';
 import { showInfo } from '../dialogs';
 import { serverSshCommand } from '../servers/serverSshCommand';
@@ -88,17 +89,17 @@ async function askForKeyFile(defaultFile: string, access: NodeAccess, cluster: s
 
 const NO_PAGE = 'Only the nodes of a real cloud account have a page in a control panel.';
 
-export const openInControlPanel: Command = async ({ operator }, call) => {
-  if (call.by === 'program') call.args.allow('cluster', 'node');
-  const found = await resolveTarget(operator, call, {
+export const openInControlPanel = nodeCommand(
+  {
     question: 'Which node do you want to open?',
     cluster: hasControlPanel,
     node: ({ instanceId }) => instanceId !== 0,
     anyMachine: true,
     none: NO_PAGE,
-  });
-  if (found?.node === undefined) return;
-  const { controlPanel } = descriptorOf(found.cluster);
-  if (controlPanel === undefined) throw notFound(NO_PAGE);
-  await vscode.env.openExternal(vscode.Uri.parse(controlPanel.machine(found.node.instanceId)));
-};
+  },
+  async ({ cluster, node }) => {
+    const { controlPanel } = descriptorOf(cluster);
+    if (controlPanel === undefined) throw notFound(NO_PAGE);
+    await vscode.env.openExternal(vscode.Uri.parse(controlPanel.machine(node.instanceId)));
+  },
+);

@@ -2,51 +2,49 @@ import * as vscode from 'vscode';
 import type { RecoveryForecast } from '../../core/nodes/recoverQuorum';
 import { ENOUGH_NODES } from '../../core/model/quorum';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { Command } from '../calls/services';
+import { clusterCommand } from '../calls/frames';
 import { confirm, showInfo } from '../dialogs';
 import { withProgress } from '../progress';
-import { resolveTarget, Target } from '../target';
+import { Target } from '../target';
 import { confirmByTyping } from '../confirmLoss';
 
 const BUTTON = 'Recover Quorum';
 const REPLACE = 'Replace Node';
 
 /** For clusters that have permanently lost most of their nodes. Only a user can give up nodes that may still have data. */
-export const recoverQuorum: Command = async ({ operator }, call) => {
-  if (call.by === 'program') {
-    call.args.allow('cluster', 'confirmed').confirmed('Recovering quorum');
-  }
-  const found = await resolveTarget(operator, call, {
+export const recoverQuorum = clusterCommand(
+  {
     question: 'Which cluster do you want to recover?',
     cluster: ({ state }) => state === 'noQuorum',
     none: 'No cluster has lost quorum.',
-  });
-  if (found === undefined) return undefined;
-  const { cluster } = found;
-  const { recovery } = await operator.get();
-  let forecast: RecoveryForecast | undefined;
-  if (call.by === 'user') {
-    forecast = await withProgress(`Checking ${cluster.name}`, ({ signal }) => recovery.forecast(cluster.id, signal));
-    if (!(await isConfirmed(cluster, forecast))) return undefined;
-  }
-  const force = forecast !== undefined && (forecast.canReturn || forecast.wouldSaveData);
-  const recovered = await withProgress(`Recovering quorum of ${cluster.name}`, (context) =>
-    recovery.recover(cluster.id, context, { force }),
-  );
-  if (call.by === 'program') return recovered;
-  const hasLostNodes = forecast?.survivors.length !== cluster.nodes.length;
-  const message = [
-    `${cluster.name} has quorum again.`,
-    hasLostNodes && 'Replace the lost nodes one by one.',
-    forecast?.advice,
-  ]
-    .filter(Boolean)
-    .join(' ');
-  void showInfo(message, ...(hasLostNodes ? [REPLACE] : [])).then((chosen) => {
-    if (chosen === REPLACE) void vscode.commands.executeCommand('deis.node.replace', new Target(cluster.id));
-  });
-  return undefined;
-};
+    confirms: 'Recovering quorum',
+  },
+  async ({ core, cluster }, call) => {
+    const { recovery } = core;
+    let forecast: RecoveryForecast | undefined;
+    if (call.by === 'user') {
+      forecast = await withProgress(`Checking ${cluster.name}`, ({ signal }) => recovery.forecast(cluster.id, signal));
+      if (!(await isConfirmed(cluster, forecast))) return undefined;
+    }
+    const force = forecast !== undefined && (forecast.canReturn || forecast.wouldSaveData);
+    const recovered = await withProgress(`Recovering quorum of ${cluster.name}`, (context) =>
+      recovery.recover(cluster.id, context, { force }),
+    );
+    if (call.by === 'program') return recovered;
+    const hasLostNodes = forecast?.survivors.length !== cluster.nodes.length;
+    const message = [
+      `${cluster.name} has quorum again.`,
+      hasLostNodes && 'Replace the lost nodes one by one.',
+      forecast?.advice,
+    ]
+      .filter(Boolean)
+      .join(' ');
+    void showInfo(message, ...(hasLostNodes ? [REPLACE] : [])).then((chosen) => {
+      if (chosen === REPLACE) void vscode.commands.executeCommand('deis.node.replace', new Target(cluster.id));
+    });
+    return undefined;
+  },
+);
 
 async function isConfirmed({ name, software }: ClusterSnapshot, forecast: RecoveryForecast): Promise<boolean> {
   if (!(await confirm(`Recover the quorum of ${name}?`, describe(forecast, software.consensus), BUTTON))) return false;

@@ -2,47 +2,44 @@ import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { machineWord, hasAccount } from '../../core/model/providers';
 import type { Findings } from '../../core/ports/nodes';
 import type { RepairOperations } from '../../core/nodes/repairOperations';
+import { clusterCommand } from '../calls/frames';
 import { canBeChanged } from '../calls/nodes';
-import type { Command } from '../calls/services';
 import { showInfo, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
-import { resolveTarget } from '../target';
 import { count } from '../words';
 
 const BUTTON = 'Repair Cluster';
 
 /** Lists what is missing on a cluster and restores it after confirmation. A program gets the list of restored items. */
-export const repairCluster: Command = async ({ operator }, call) => {
-  if (call.by === 'program') {
-    call.args.allow('cluster', 'confirmed', 'keepRouters').confirmed('Repairing a cluster');
-  }
-  const keepsRouters = call.by === 'program' && call.args.boolean('keepRouters', false);
-  const found = await resolveTarget(operator, call, {
+export const repairCluster = clusterCommand(
+  {
     question: 'Which cluster do you want to repair?',
     cluster: canBeChanged,
-  });
-  if (found === undefined) {
+    allow: ['confirmed', 'keepRouters'],
+    confirms: 'Repairing a cluster',
+  },
+  async ({ core, cluster }, call) => {
+    const { id, name } = cluster;
+    const keepsRouters = call.by === 'program' && call.args.boolean('keepRouters', false);
+    const { repairs } = core;
+    if (call.by === 'user' && !(await askToRepair(repairs, cluster))) {
+      return undefined;
+    }
+    if (keepsRouters) {
+      await withProgress(`Repairing ${name}`, (context) => repairs.keepRouters(id, context));
+    }
+    const restored = await withProgress(`Repairing ${name}`, (context) => repairs.restore(id, context));
+    if (call.by === 'program') {
+      return { restored: restored.missing, left: restored.left };
+    }
+    void showInfo(
+      restored.missing.length === 0
+        ? describeNothing(name, restored)
+        : [`Restored on ${name}: ${restored.missing.join('; ')}.`, ...restored.left].join(' '),
+    );
     return undefined;
-  }
-  const { id, name } = found.cluster;
-  const { repairs } = await operator.get();
-  if (call.by === 'user' && !(await askToRepair(repairs, found.cluster))) {
-    return undefined;
-  }
-  if (keepsRouters) {
-    await withProgress(`Repairing ${name}`, (context) => repairs.keepRouters(id, context));
-  }
-  const restored = await withProgress(`Repairing ${name}`, (context) => repairs.restore(id, context));
-  if (call.by === 'program') {
-    return { restored: restored.missing, left: restored.left };
-  }
-  void showInfo(
-    restored.missing.length === 0
-      ? describeNothing(name, restored)
-      : [`Restored on ${name}: ${restored.missing.join('; ')}.`, ...restored.left].join(' '),
-  );
-  return undefined;
-};
+  },
+);
 
 const describeNothing = (name: string, { left }: Findings): string =>
   left.length === 0 ? `Nothing is missing on ${name}.` : left.join(' ');

@@ -1,13 +1,12 @@
 import type { SizeOffer } from '../../core/nodes/resizeOperations';
 import { formatMoney, formatPrice, priceOf } from '../../core/model/cost';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { clusterCommand } from '../calls/frames';
 import { canBeChanged } from '../calls/nodes';
-import type { Command } from '../calls/services';
 import { databaseNote, describeCapacity } from '../setup/items';
 import { choose, confirm, tell } from '../dialogs';
 import { canResize } from '../needs';
 import { withProgress } from '../progress';
-import { resolveTarget } from '../target';
 import { count } from '../words';
 
 const DETAIL = [
@@ -39,21 +38,22 @@ async function askForSize(cluster: ClusterSnapshot, offers: readonly SizeOffer[]
   return (await confirm(question, detail.join('\n\n'), 'Resize Nodes')) ? size.slug : undefined;
 }
 
-export const resizeNodes: Command = async ({ operator }, call) => {
-  if (call.by === 'program') call.args.allow('cluster', 'size', 'confirmed').confirmed('Resizing the nodes');
-  const given = call.by === 'program' ? call.args.string('size') : undefined;
-  const found = await resolveTarget(operator, call, {
+export const resizeNodes = clusterCommand(
+  {
     question: "Which cluster's nodes do you want to resize?",
     cluster: (cluster) => canBeChanged(cluster) && canResize(cluster),
     none: 'No cluster runs Docker Swarm in a cloud account.',
-  });
-  if (found === undefined) return undefined;
-  const { id, name } = found.cluster;
-  const { sizes } = await operator.get();
-  const readOffers = () => withProgress('Reading the sizes', ({ signal }) => sizes.listSizes(id, signal));
-  const size = given ?? (await askForSize(found.cluster, await readOffers()));
-  if (size === undefined) return undefined;
-  const cluster = await withProgress(`Resizing ${name}`, (context) => sizes.resize(id, size, context));
-  tell(call, `The nodes of ${name} now have the size ${size}.`);
-  return { cluster };
-};
+    allow: ['size'],
+    confirms: 'Resizing the nodes',
+  },
+  async ({ core, cluster }, call) => {
+    const { id, name } = cluster;
+    const { sizes } = core;
+    const readOffers = () => withProgress('Reading the sizes', ({ signal }) => sizes.listSizes(id, signal));
+    const size = call.by === 'program' ? call.args.string('size') : await askForSize(cluster, await readOffers());
+    if (size === undefined) return undefined;
+    const resized = await withProgress(`Resizing ${name}`, (context) => sizes.resize(id, size, context));
+    tell(call, `The nodes of ${name} now have the size ${size}.`);
+    return { cluster: resized };
+  },
+);

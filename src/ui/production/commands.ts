@@ -1,6 +1,6 @@
 import { isForProduction, PRODUCTION_LINES, type ProductionLine } from '../../core/model/production';
 import type { Arguments } from '../arguments';
-import { clusterCommand } from '../calls/clusterCommand';
+import { clusterCommand } from '../calls/frames';
 import type { Command } from '../calls/services';
 import { withProgress } from '../progress';
 import type { TargetOptions } from '../target';
@@ -13,7 +13,7 @@ function readLine(args: Arguments): ProductionLine {
 }
 
 const changeLine = (verb: 'dismiss' | 'bringBack'): Command =>
-  clusterCommand(CLUSTERS, ['line'], async ({ production }, { id, name }, call) => {
+  clusterCommand({ ...CLUSTERS, allow: ['line'] }, async ({ core: { production }, cluster: { id, name } }, call) => {
     const line = call.by === 'program' ? readLine(call.args) : call.target?.productionLine;
     if (line === undefined) return;
     await withProgress(`Updating the list of ${name}`, (context) => production.change(id, { [verb]: line }, context));

@@ -9,7 +9,7 @@ import {
 import { isOnServers, isPublic } from '../../core/model/providers';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Arguments } from '../arguments';
-import { clusterCommand } from '../calls/clusterCommand';
+import { clusterCommand } from '../calls/frames';
 import { choose, confirm, tell } from '../dialogs';
 import { withProgress } from '../progress';
 
@@ -59,9 +59,12 @@ async function askForSchedule(cluster: ClusterSnapshot): Promise<Schedule | unde
 }
 
 export const scheduleReboots = clusterCommand(
-  { question: 'Which cluster should reboot its nodes by itself?', needs: 'updates' },
-  ['day', 'hour', 'off', 'confirmed'],
-  async (core, cluster, call) => {
+  {
+    question: 'Which cluster should reboot its nodes by itself?',
+    needs: 'updates',
+    allow: ['day', 'hour', 'off', 'confirmed'],
+  },
+  async ({ core, cluster }, call) => {
     const schedule = call.by === 'program' ? readSchedule(call.args) : await askForSchedule(cluster);
     if (schedule === undefined) return;
     const { id, name } = cluster;

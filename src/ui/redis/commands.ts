@@ -9,42 +9,16 @@ import {
   type RedisSnapshot,
 } from '../../core/model/redis';
 import { failureTolerance } from '../../core/model/quorum';
+import { redisCommand } from '../calls/findData';
+import { appCommand } from '../calls/frames';
 import { AppCommandTerminal } from '../terminals/commandTerminal';
-import { findApp, type FoundApp } from '../calls/findApp';
+import type { FoundApp } from '../calls/findApp';
 import type { Arguments } from '../arguments';
-import type { Command, Services } from '../calls/services';
+import type { Command } from '../calls/services';
 import { confirmByTyping } from '../confirmLoss';
-import { choose, confirm, showInfo, showInputBox, tell } from '../dialogs';
+import { choose, confirm, showInputBox, tell } from '../dialogs';
 import { withProgress } from '../progress';
-import { appTarget, resolveTarget, type Call } from '../target';
 import { openClusterTerminal } from '../terminals/clusterTerminal';
-
-const NONE = 'No app has a Redis yet. Run Add Redis on an app.';
-
-/** Like `findApp`, but it chooses among the apps with a Redis, including destroyed ones. */
-async function findRedis(
-  { operator }: Services,
-  call: Call,
-  verb: string,
-  ...allowed: string[]
-): Promise<FoundApp | undefined> {
-  if (call.by === 'program') call.args.allow('cluster', 'app', ...allowed);
-  const { cluster } =
-    (await resolveTarget(operator, call, {
-      question: `Which cluster's Redis do you want to ${verb}?`,
-      cluster: ({ redis = [] }) => redis.length > 0,
-      none: NONE,
-    })) ?? {};
-  if (cluster === undefined) return undefined;
-  const core = await operator.get();
-  if (call.by === 'program') return { core, cluster, app: call.args.string('app') };
-  const apps = call.target?.app === undefined ? (cluster.redis ?? []).map(({ app }) => app) : [call.target.app.name];
-  if (apps.length === 0) void showInfo(NONE);
-  const app = apps.length < 2 ? apps[0] : await choose(apps, { title: `Whose Redis do you want to ${verb}?` });
-  if (app === undefined) return undefined;
-  call.target = appTarget(cluster, { name: app });
-  return { core, cluster, app };
-}
 
 const snapshotOf = ({ cluster, app }: FoundApp): RedisSnapshot | undefined =>
   cluster.redis?.find((each) => each.app === app);
@@ -66,49 +40,50 @@ function describeOffer({ cluster }: FoundApp, { memoryMb }: Pick<RedisSettings, 
   ].join('\n\n');
 }
 
-const add: Command = async (services, call) => {
-  const found = await findApp(services, call, 'add Redis to', 'inherit', 'replace', 'memoryMb', 'isCache', 'confirmed');
-  if (found === undefined) return;
-  const { core, cluster, app } = found;
-  let choices;
-  if (call.by === 'program') {
-    const { args } = call;
-    choices = {
-      inherit: args.boolean('inherit', false),
-      replace: args.boolean('replace', false),
-      ...readSettings(args),
-    };
-  } else {
-    const { existing, hasOwnValue } = await withProgress(`Checking ${cluster.name}`, ({ signal }) =>
-      core.redis.plan(cluster.id, app, signal),
-    );
-    if (existing === 'attached') {
-      tell(call, `${app} already has a Redis. Its URL is in ${REDIS_VARIABLE}.`);
-      return;
+const add = appCommand(
+  { verb: 'add Redis to', allow: ['inherit', 'replace', 'memoryMb', 'isCache', 'confirmed'] },
+  async (found, call) => {
+    const { core, cluster, app } = found;
+    let choices;
+    if (call.by === 'program') {
+      const { args } = call;
+      choices = {
+        inherit: args.boolean('inherit', false),
+        replace: args.boolean('replace', false),
+        ...readSettings(args),
+      };
+    } else {
+      const { existing, hasOwnValue } = await withProgress(`Checking ${cluster.name}`, ({ signal }) =>
+        core.redis.plan(cluster.id, app, signal),
+      );
+      if (existing === 'attached') {
+        tell(call, `${app} already has a Redis. Its URL is in ${REDIS_VARIABLE}.`);
+        return;
+      }
+      const where = `${app} on ${cluster.name}`;
+      const offer = describeOffer(found, snapshotOf(found) ?? { memoryMb: REDIS_MEMORY_MB.usual });
+      if (!(await confirm(`Add Redis to ${where}?`, offer, 'Add Redis'))) return;
+      const kept =
+        'The cluster kept its Redis when that app was destroyed. To start with an empty one, cancel and run Destroy Redis first.';
+      const inherit = existing === 'kept';
+      if (
+        inherit &&
+        !(await confirm(`Give ${where} the data of the earlier app with that name?`, kept, 'Use Existing Data'))
+      )
+        return;
+      const replaced =
+        'The app stops using its current Redis, and no data is copied from there. A rollback does not bring your value back.';
+      if (
+        hasOwnValue &&
+        !(await confirm(`Replace the ${REDIS_VARIABLE} that you have set for ${where}?`, replaced, 'Replace'))
+      )
+        return;
+      choices = { inherit, replace: hasOwnValue };
     }
-    const where = `${app} on ${cluster.name}`;
-    const offer = describeOffer(found, snapshotOf(found) ?? { memoryMb: REDIS_MEMORY_MB.usual });
-    if (!(await confirm(`Add Redis to ${where}?`, offer, 'Add Redis'))) return;
-    const kept =
-      'The cluster kept its Redis when that app was destroyed. To start with an empty one, cancel and run Destroy Redis first.';
-    const inherit = existing === 'kept';
-    if (
-      inherit &&
-      !(await confirm(`Give ${where} the data of the earlier app with that name?`, kept, 'Use Existing Data'))
-    )
-      return;
-    const replaced =
-      'The app stops using its current Redis, and no data is copied from there. A rollback does not bring your value back.';
-    if (
-      hasOwnValue &&
-      !(await confirm(`Replace the ${REDIS_VARIABLE} that you have set for ${where}?`, replaced, 'Replace'))
-    )
-      return;
-    choices = { inherit, replace: hasOwnValue };
-  }
-  await withProgress(`Adding Redis to ${app}`, (context) => core.redis.add(cluster.id, app, context, choices));
-  tell(call, `${app} now has a Redis. Its URL is in ${REDIS_VARIABLE}.`);
-};
+    await withProgress(`Adding Redis to ${app}`, (context) => core.redis.add(cluster.id, app, context, choices));
+    tell(call, `${app} now has a Redis. Its URL is in ${REDIS_VARIABLE}.`);
+  },
+);
 
 async function askForSettings(found: FoundApp): Promise<Partial<RedisSettings> | undefined> {
   const { memoryMb = REDIS_MEMORY_MB.usual, isCache = false } = snapshotOf(found) ?? {};
@@ -135,21 +110,16 @@ async function askForSettings(found: FoundApp): Promise<Partial<RedisSettings> |
   return text === undefined ? undefined : { memoryMb: Number(text) };
 }
 
-const settings: Command = async (services, call) => {
-  const found = await findRedis(services, call, 'change', 'memoryMb', 'isCache');
-  if (found === undefined) return;
+const settings = redisCommand({ verb: 'change', allow: ['memoryMb', 'isCache'] }, async (found, call) => {
   const { core, cluster, app } = found;
   const wanted = call.by === 'program' ? readSettings(call.args) : await askForSettings(found);
   if (wanted === undefined) return;
   await withProgress(`Changing the Redis of ${app}`, (context) => core.redis.set(cluster.id, app, wanted, context));
   tell(call, `The Redis of ${app} has its new setting.`);
-};
+});
 
 /** A program passes `commands`, and gets the exit code and the output instead of a terminal. */
-const openCli: Command = async (services, call) => {
-  const found = await findRedis(services, call, 'open', 'commands');
-  if (found === undefined) return undefined;
-  const { core, cluster, app } = found;
+const openCli = redisCommand({ verb: 'open', allow: ['commands'] }, async ({ core, cluster, app }, call) => {
   if (call.by === 'program') {
     const commands = call.args.string('commands');
     return await withProgress(`Running commands in the Redis of ${app}`, (context) =>
@@ -161,12 +131,9 @@ const openCli: Command = async (services, call) => {
   openClusterTerminal(core, { clusterId: cluster.id }, options);
   await pty.run(async (context) => (await core.redis.runCli(cluster.id, app, pty, context)).exitCode);
   return undefined;
-};
+});
 
-const destroy: Command = async (services, call) => {
-  if (call.by === 'program') call.args.confirmed('Destroying a Redis');
-  const found = await findRedis(services, call, 'destroy', 'confirmed');
-  if (found === undefined) return;
+const destroy = redisCommand({ verb: 'destroy', confirms: 'Destroying a Redis' }, async (found, call) => {
   const { core, cluster, app } = found;
   const redis = snapshotOf(found);
   const use = redis === undefined ? '' : ` (${describeRedisUse(redis)})`;
@@ -175,7 +142,7 @@ const destroy: Command = async (services, call) => {
   if (call.by === 'user' && !(await confirmByTyping(app, `Destroy Redis of ${app} on ${cluster.name}`, prompt))) return;
   await withProgress(`Destroying the Redis of ${app}`, (context) => core.redis.destroy(cluster.id, app, context));
   tell(call, `The Redis of ${app} on ${cluster.name} is destroyed.`);
-};
+});
 
 export const redisCommands: Readonly<Record<string, Command>> = {
   'deis.redis.add': add,

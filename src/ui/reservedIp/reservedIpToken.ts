@@ -3,11 +3,10 @@ import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { tokenRulesOf, machineWord, vendorWord } from '../../core/model/providers';
 import { parseToken } from '../../core/parse/token';
 import { breakLinks } from '../breakLinks';
+import { clusterCommand } from '../calls/frames';
 import { canBeChanged } from '../calls/nodes';
-import type { Command } from '../calls/services';
 import { confirm, tell } from '../dialogs';
 import { withProgress } from '../progress';
-import { resolveTarget } from '../target';
 import { createTokenBox } from '../account/tokenBox';
 
 const choice = (question: string) => ({
@@ -40,38 +39,40 @@ async function askForToken(cluster: ClusterSnapshot): Promise<string | undefined
   }).finally(() => box.dispose());
 }
 
-export const giveReservedIpToken: Command = async ({ operator }, call) => {
-  if (call.by === 'program') call.args.allow('cluster', 'token', 'confirmed').confirmed('Giving every node a token');
-  const found = await resolveTarget(operator, call, choice('Which cluster should move its reserved IP by itself?'));
-  if (found === undefined) return undefined;
-  const text = call.by === 'program' ? call.args.secret('token') : await askForToken(found.cluster);
-  if (text === undefined) return undefined;
-  const parsed = parseToken(text);
-  if ('problem' in parsed) throw invalidInput(parsed.problem);
-  const { id, name } = found.cluster;
-  const { reservedIpToken } = await operator.get();
-  const cluster = await withProgress(`Giving ${name} the token`, (context) =>
-    reservedIpToken.give(id, parsed.token, context),
-  );
-  tell(call, `The reserved IP of ${name} now moves by itself.`);
-  return cluster;
-};
+export const giveReservedIpToken = clusterCommand(
+  {
+    ...choice('Which cluster should move its reserved IP by itself?'),
+    allow: ['token'],
+    confirms: 'Giving every node a token',
+  },
+  async ({ core, cluster }, call) => {
+    const text = call.by === 'program' ? call.args.secret('token') : await askForToken(cluster);
+    if (text === undefined) return undefined;
+    const parsed = parseToken(text);
+    if ('problem' in parsed) throw invalidInput(parsed.problem);
+    const { id, name } = cluster;
+    const changed = await withProgress(`Giving ${name} the token`, (context) =>
+      core.reservedIpToken.give(id, parsed.token, context),
+    );
+    tell(call, `The reserved IP of ${name} now moves by itself.`);
+    return changed;
+  },
+);
 
-export const withdrawReservedIpToken: Command = async ({ operator }, call) => {
-  if (call.by === 'program') call.args.allow('cluster');
-  const found = await resolveTarget(operator, call, choice("Which cluster's token do you want to withdraw?"));
-  if (found === undefined) return undefined;
-  const { id, name } = found.cluster;
-  const detail = 'The reserved IP then moves only while VS Code is open.';
-  if (call.by === 'user' && !(await confirm(`Withdraw the token from ${name}?`, detail, 'Withdraw Token')))
-    return undefined;
-  const { reservedIpToken } = await operator.get();
-  const cluster = await withProgress(`Withdrawing the token from ${name}`, (context) =>
-    reservedIpToken.withdraw(id, context),
-  );
-  tell(
-    call,
-    `${name} no longer uses the token. A copy may remain on its disks, so delete the token in ${vendorWord(cluster)}'s control panel.`,
-  );
-  return cluster;
-};
+export const withdrawReservedIpToken = clusterCommand(
+  choice("Which cluster's token do you want to withdraw?"),
+  async ({ core, cluster }, call) => {
+    const { id, name } = cluster;
+    const detail = 'The reserved IP then moves only while VS Code is open.';
+    if (call.by === 'user' && !(await confirm(`Withdraw the token from ${name}?`, detail, 'Withdraw Token')))
+      return undefined;
+    const changed = await withProgress(`Withdrawing the token from ${name}`, (context) =>
+      core.reservedIpToken.withdraw(id, context),
+    );
+    tell(
+      call,
+      `${name} no longer uses the token. A copy may remain on its disks, so delete the token in ${vendorWord(cluster)}'s control panel.`,
+    );
+    return changed;
+  },
+);

@@ -3,12 +3,11 @@ import { UNDO_HOURS } from '../../core/model/backups';
 import { formatAge, formatSize } from '../../core/model/format';
 import type { KeptData, Shortage } from '../../core/model/restore';
 import type { FoundApp } from '../calls/findApp';
-import type { Command } from '../calls/services';
+import { databaseCommand } from '../calls/findData';
 import { choose, chooseSeveral, confirm, showInfo } from '../dialogs';
 import { withProgress } from '../progress';
 import { count } from '../words';
 import { describeContents, oneLine } from './describeReview';
-import { findDatabase } from '../calls/findDatabase';
 
 const NAMED = 10;
 
@@ -86,12 +85,10 @@ export const askForRoom = (found: FoundApp, { lackingBytes, kept }: Shortage): P
     `The restore needs at least ${formatSize(lackingBytes)} more disk space on ${found.cluster.name}`,
   );
 
-export const showKeptData: Command = async (services, call) => {
-  const found = await findDatabase(services, call, 'show the kept data of');
-  if (found === undefined) return undefined;
+export const showKeptData = databaseCommand({ verb: 'show the kept data of' }, async (found, call) => {
   const kept = await readKept(found);
   if (call.by === 'program') return kept;
   if (kept.length === 0) tellNone(found);
   else await askToDelete(found, kept, `Data that restores of ${found.app} have kept on ${found.cluster.name}`);
   return undefined;
-};
+});

@@ -6,7 +6,7 @@ import { formatAge, joinNames } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import type { Arguments } from '../arguments';
-import { clusterCommand } from '../calls/clusterCommand';
+import { clusterCommand } from '../calls/frames';
 import { choose, chooseSeveral, confirm, showWarning, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import type { TargetOptions } from '../target';
@@ -94,9 +94,8 @@ async function askForRequest(
 }
 
 export const restoreCluster = clusterCommand(
-  CLUSTERS,
-  [...BUCKET_ARGUMENTS, 'backup', 'apps', 'oldClusterIsGone'],
-  async (core, cluster, call, { documents }) => {
+  { ...CLUSTERS, allow: [...BUCKET_ARGUMENTS, 'backup', 'apps', 'oldClusterIsGone'] },
+  async ({ core, cluster }, call, { documents }) => {
     const { id, name } = cluster;
     const request = await (call.by === 'program' ? readRequest(core, id, call.args) : askForRequest(core, cluster));
     if (request === undefined) return undefined;
@@ -115,12 +114,10 @@ export const restoreCluster = clusterCommand(
 );
 
 export const endPause = clusterCommand(
-  { ...CLUSTERS, question: "Which cluster's apps should take over?" },
-  ['confirmed'],
-  async (core, { id, name }, call) => {
+  { ...CLUSTERS, question: "Which cluster's apps should take over?", confirms: 'Ending the pause' },
+  async ({ core, cluster: { id, name } }, call) => {
     const detail = `The restored apps on ${name} start their workers and scheduled jobs, and write to their shared folders. They go on with the data that they have: nothing newer is loaded. The cluster sends alerts and renews the certificates. If the old cluster still runs these apps, both do the same work, such as sending the same mail.`;
-    if (call.by === 'program') call.args.confirmed('Ending the pause');
-    else if (!(await confirm('Is the old cluster gone?', detail, 'End Pause'))) return;
+    if (call.by === 'user' && !(await confirm('Is the old cluster gone?', detail, 'End Pause'))) return;
     await withProgress(`Ending the pause on ${name}`, (context) => core.clusterRestores.endPause(id, context));
     tell(call, `No app on ${name} is paused any more.`);
   },

@@ -4,14 +4,14 @@ import { UNDO_HOURS } from '../../core/model/backups';
 import { ClusterError, invalidInput } from '../../core/model/errors';
 import type { RestoreChoices } from '../../core/ports/restore';
 import type { FoundApp } from '../calls/findApp';
+import { databaseCommand } from '../calls/findData';
 import { pathOf } from '../localFiles';
 import type { Arguments } from '../arguments';
-import type { Command, Services } from '../calls/services';
+import type { Services } from '../calls/services';
 import { choose, confirm, showInfo } from '../dialogs';
 import { withProgress } from '../progress';
 import { askForBucket, BUCKET_ARGUMENTS, readOptionalBucket } from '../backups/askForBucket';
 import { chooseBackup, formatTime } from '../backups/chooseBackup';
-import { findDatabase } from '../calls/findDatabase';
 import { finishRestore, tellHowToFinish, UNDO_OR_FINISH } from './finishRestore';
 import { askForRoom, chooseKept, titleOf } from './keptData';
 
@@ -30,7 +30,6 @@ function readSource(args: Arguments): RestoreSource {
 }
 
 function readRequest(args: Arguments): { source: RestoreSource; choices: RestoreChoices } {
-  args.confirmed("Replacing an app's data");
   const deleteKept = args.has('deleteKept') ? args.strings('deleteKept') : [];
   return { source: readSource(args), choices: { allowMissing: args.boolean('allowMissing', false), deleteKept } };
 }
@@ -144,12 +143,13 @@ async function restoreWithUser(services: Services, found: FoundApp): Promise<Not
   });
 }
 
-export const restoreDatabase: Command = async (services, call) => {
-  const given = call.by === 'program' ? readRequest(call.args) : undefined;
-  const found = await findDatabase(services, call, 'restore', ...ARGUMENTS);
-  if (found === undefined) return undefined;
-  const notes = await (given === undefined
-    ? restoreWithUser(services, found)
-    : restoreAtOnce(found, given.source, given.choices));
-  return notes && { notes };
-};
+export const restoreDatabase = databaseCommand(
+  { verb: 'restore', allow: ARGUMENTS, confirms: "Replacing an app's data" },
+  async (found, call, services) => {
+    const given = call.by === 'program' ? readRequest(call.args) : undefined;
+    const notes = await (given === undefined
+      ? restoreWithUser(services, found)
+      : restoreAtOnce(found, given.source, given.choices));
+    return notes && { notes };
+  },
+);

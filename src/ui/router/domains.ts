@@ -1,18 +1,16 @@
 import * as vscode from 'vscode';
 import { cleanDomain, type AppRules } from '../../core/model/appRules';
 import { SHARED_QUOTA } from '../../core/model/https';
+import { appCommand } from '../calls/frames';
 import { canUse } from '../needs';
-import type { Command } from '../calls/services';
 import { choose, confirm, showInfo, showInputBox, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { Target } from '../target';
-import { findApp, type FoundApp } from '../calls/findApp';
+import type { FoundApp } from '../calls/findApp';
 
 const DETAILS_MS = 5_000;
 
-export const addDomain: Command = async (services, call) => {
-  const found = await findApp(services, call, 'add a domain to', 'domain');
-  if (found === undefined) return;
+export const addDomain = appCommand({ verb: 'add a domain to', allow: ['domain'] }, async (found, call) => {
   const { core, cluster, app } = found;
   const domain =
     call.by === 'program' ? call.args.string('domain') : await askForDomain(core.apps.rulesOf(cluster.id), app);
@@ -23,7 +21,7 @@ export const addDomain: Command = async (services, call) => {
   const message = `${app} answers requests for ${domain} as soon as its DNS record points to the routers.`;
   if (call.by === 'user' && canUse(cluster, 'https')) void offerHttps(found, cleanDomain(domain), message);
   else tell(call, message);
-};
+});
 
 async function offerHttps({ core, cluster, app }: FoundApp, domain: string, message: string): Promise<void> {
   const details = await core.apps.readDetails(cluster.id, app, AbortSignal.timeout(DETAILS_MS)).catch(() => undefined);
@@ -44,28 +42,28 @@ const askForDomain = (rules: AppRules, app: string): Thenable<string | undefined
     validateInput: (text) => rules.domainProblem(cleanDomain(text)),
   });
 
-export const removeDomain: Command = async (services, call) => {
-  const found = await findApp(services, call, 'remove a domain from', 'domain');
-  if (found === undefined) return;
-  const { core, cluster, app } = found;
-  let domain = call.by === 'program' ? call.args.string('domain') : call.target?.app?.domain;
-  if (domain === undefined) {
-    const { domains } = await withProgress(`Reading the domains of ${app}`, ({ signal }) =>
-      core.apps.readDetails(cluster.id, app, signal),
-    );
-    if (domains.length === 0) {
-      void showInfo(`${app} has no domains of its own.`);
-      return;
+export const removeDomain = appCommand(
+  { verb: 'remove a domain from', allow: ['domain'] },
+  async ({ core, cluster, app }, call) => {
+    let domain = call.by === 'program' ? call.args.string('domain') : call.target?.app?.domain;
+    if (domain === undefined) {
+      const { domains } = await withProgress(`Reading the domains of ${app}`, ({ signal }) =>
+        core.apps.readDetails(cluster.id, app, signal),
+      );
+      if (domains.length === 0) {
+        void showInfo(`${app} has no domains of its own.`);
+        return;
+      }
+      domain = await choose(domains, { title: `Which domain of ${app} do you want to remove?` });
     }
-    domain = await choose(domains, { title: `Which domain of ${app} do you want to remove?` });
-  }
-  if (domain === undefined || (call.by === 'user' && !(await isRemovalConfirmed(app, cluster.name, domain)))) return;
-  const chosen = domain;
-  await withProgress(`Removing ${chosen} from ${app} on ${cluster.name}`, (context) =>
-    core.apps.removeDomain(cluster.id, app, chosen, context),
-  );
-  tell(call, `Removed ${chosen} from ${app}.`);
-};
+    if (domain === undefined || (call.by === 'user' && !(await isRemovalConfirmed(app, cluster.name, domain)))) return;
+    const chosen = domain;
+    await withProgress(`Removing ${chosen} from ${app} on ${cluster.name}`, (context) =>
+      core.apps.removeDomain(cluster.id, app, chosen, context),
+    );
+    tell(call, `Removed ${chosen} from ${app}.`);
+  },
+);
 
 async function isRemovalConfirmed(app: string, cluster: string, domain: string): Promise<boolean> {
   const detail = `${app} will no longer answer requests for ${domain}. The DNS record is not deleted.`;

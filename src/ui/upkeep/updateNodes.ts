@@ -1,10 +1,9 @@
 import type { UpdateResult } from '../../core/upkeep/updateOperations';
 import { describeMisfits, type Misfit } from '../../core/model/misfits';
+import { clusterCommand } from '../calls/frames';
 import { canBeChanged } from '../calls/nodes';
-import type { Command } from '../calls/services';
 import { confirm, showWarning, tell } from '../dialogs';
 import { withProgress } from '../progress';
-import { resolveTarget } from '../target';
 
 const DETAIL =
   'One node at a time hands its processes to the others, installs its updates and reboots. The other nodes keep serving the apps. ' +
@@ -30,28 +29,29 @@ function describeGaps({ cluster: { name, nodes }, skipped }: UpdateResult): stri
   ];
 }
 
-export const updateNodes: Command = async ({ operator }, call) => {
-  if (call.by === 'program')
-    call.args.allow('cluster', 'node', 'confirmed', 'acceptMemoryLimits').confirmed('Rebooting the nodes');
-  const only = call.by === 'program' && call.args.has('node') ? call.args.string('node') : undefined;
-  const isAccepted = call.by === 'program' && call.args.boolean('acceptMemoryLimits', false);
-  const confirmMisfits = call.by === 'user' ? askAboutMisfits : isAccepted ? () => Promise.resolve(true) : undefined;
-  const found = await resolveTarget(operator, call, {
+export const updateNodes = clusterCommand(
+  {
     question: "Which cluster's nodes do you want to update?",
     cluster: canBeChanged,
     needs: 'updates',
     none: 'No cluster runs Docker Swarm.',
-  });
-  if (found === undefined) return undefined;
-  const { id, name } = found.cluster;
-  if (call.by === 'user' && !(await confirm(`Update and reboot the nodes of ${name}?`, DETAIL, 'Update Nodes')))
-    return undefined;
-  const { updates } = await operator.get();
-  const result = await withProgress(`Updating ${name}`, (context) =>
-    updates.update(id, { ...context, confirmMisfits }, only),
-  );
-  const gaps = describeGaps(result);
-  if (gaps.length === 0) tell(call, `The nodes of ${name} are updated.`);
-  else if (call.by === 'user') void showWarning(gaps.join(' '));
-  return result;
-};
+    allow: ['node', 'confirmed', 'acceptMemoryLimits'],
+    confirms: 'Rebooting the nodes',
+  },
+  async ({ core, cluster }, call) => {
+    const { id, name } = cluster;
+    const only = call.by === 'program' && call.args.has('node') ? call.args.string('node') : undefined;
+    const isAccepted = call.by === 'program' && call.args.boolean('acceptMemoryLimits', false);
+    const confirmMisfits = call.by === 'user' ? askAboutMisfits : isAccepted ? () => Promise.resolve(true) : undefined;
+    if (call.by === 'user' && !(await confirm(`Update and reboot the nodes of ${name}?`, DETAIL, 'Update Nodes')))
+      return undefined;
+    const { updates } = core;
+    const result = await withProgress(`Updating ${name}`, (context) =>
+      updates.update(id, { ...context, confirmMisfits }, only),
+    );
+    const gaps = describeGaps(result);
+    if (gaps.length === 0) tell(call, `The nodes of ${name} are updated.`);
+    else if (call.by === 'user') void showWarning(gaps.join(' '));
+    return result;
+  },
+);

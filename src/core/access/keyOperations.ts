@@ -17,21 +17,17 @@ export interface Revocation extends Spread {
 }
 
 /** The SSH keys that may log in to the nodes: one for each computer, and one for each access file. */
-export interface KeyOperations {
-  /** As last read. Undefined: the cluster has no such list, or it has never been read. */
-  keysOf(clusterId: string): readonly ListedKey[] | undefined;
-  list(clusterId: string, signal: AbortSignal): Promise<readonly ListedKey[]>;
-  /** `key` is a fingerprint or a name. If this computer uses that key, it gets a new one first. */
-  revoke(clusterId: string, key: string, context: OperationContext): Promise<Revocation>;
-}
+export type KeyOperations = ReturnType<typeof createKeyOperations>;
 
-export function createKeyOperations(parts: OperatorParts): KeyOperations {
+export function createKeyOperations(parts: OperatorParts) {
   const { clusterStore, operations, runner } = parts;
   return {
-    keysOf: (clusterId) => clusterStore.get(clusterId)?.accessKeys,
-    list: async (clusterId, signal) => (await readKeys(await runner.open(clusterId, signal))).keys,
+    /** As last read. Undefined: the cluster has no such list, or it has never been read. */
+    keysOf: (clusterId: string) => clusterStore.get(clusterId)?.accessKeys,
+    list: async (clusterId: string, signal: AbortSignal) => (await readKeys(await runner.open(clusterId, signal))).keys,
 
-    async revoke(clusterId, wanted, context) {
+    /** `key` is a fingerprint or a name. If this computer uses that key, it gets a new one first. */
+    async revoke(clusterId: string, wanted: string, context: OperationContext): Promise<Revocation> {
       const { signal } = context;
       await runner.catchUp(clusterId, signal);
       const run = await runner.open(clusterId, signal);

@@ -4,35 +4,18 @@ import { reopenPortsStep } from '../provision/firewallStep';
 import { parsePassword, parseUsername, type RegistrationMode } from '../model/credentials';
 import { ClusterError, type RetryCommand } from '../model/errors';
 import type { OperationContext } from '../model/requests';
-import type { Disposable } from '../ports/host';
 import type { Platform } from '../ports/platform';
 import type { Step } from '../ports/step';
 import type { Invitation, Login, UserRequest } from '../ports/admin';
-import { SecurityWatch, type SecuritySeen } from './securityWatch';
+import { SecurityWatch } from './securityWatch';
 
 /** The administrator of the platform, its users, and what protects the cluster. */
-export interface AdminOperations extends Disposable {
-  /** Polls until the returned handle is disposed. The tree calls it while it is visible. */
-  watch(): Disposable;
-  /** As last seen by `watch`. Undefined: not yet. */
-  seen(clusterId: string): SecuritySeen | undefined;
-
-  /** Checks the login and stores it. Rejects with loginRejected, also for a user who is no administrator. */
-  logIn(clusterId: string, account: Login, context: OperationContext): Promise<void>;
-  /** Rejects with loginRejected if this computer does not know the administrator. */
-  readAccount(clusterId: string): Promise<Login>;
-  /** Rejects with invalidInput if the name is taken. */
-  addUser(clusterId: string, user: UserRequest, context: OperationContext): Promise<Invitation>;
-  /** Resolves when the platform follows the new mode. */
-  changeRegistration(clusterId: string, mode: RegistrationMode, context: OperationContext): Promise<void>;
-  /** Opens the platform's public ports to the Internet. Before that, registers the administrator if there is none. */
-  openPorts(clusterId: string, context: OperationContext): Promise<void>;
-}
+export type AdminOperations = ReturnType<typeof createAdminOperations>;
 
 const CHANGE_REGISTRATION: RetryCommand = { title: 'Change Registration', remedy: 'refresh' };
 const OPEN_PORTS: RetryCommand = { title: 'Open Router Ports', remedy: 'refresh' };
 
-export function createAdminOperations(parts: OperatorParts): AdminOperations {
+export function createAdminOperations(parts: OperatorParts) {
   const { deps, runner } = parts;
   const security = new SecurityWatch(parts);
 
@@ -56,38 +39,45 @@ export function createAdminOperations(parts: OperatorParts): AdminOperations {
   };
 
   return {
+    /** Polls until the returned handle is disposed. The tree calls it while it is visible. */
     watch: () => security.watch(),
-    seen: (clusterId) => security.seen(clusterId),
+    /** As last seen by `watch`. Undefined: not yet. */
+    seen: (clusterId: string) => security.seen(clusterId),
     dispose: () => security.dispose(),
 
-    async logIn(clusterId, login, { signal }) {
+    /** Checks the login and stores it. Rejects with loginRejected, also for a user who is no administrator. */
+    async logIn(clusterId: string, login: Login, { signal }: OperationContext) {
       const account = parseLogin(login);
       const run = await runner.open(clusterId, signal);
       await required(run.platform, 'users').logIn(run, account);
       await security.refresh(clusterId);
     },
 
-    async readAccount(clusterId) {
+    /** Rejects with loginRejected if this computer does not know the administrator. */
+    async readAccount(clusterId: string): Promise<Login> {
       parts.snapshotOf(clusterId);
       const users = required(parts.platformOf(clusterId), 'users');
       return await users.readLogin({ clusterId, secrets: deps.secrets });
     },
 
-    async addUser(clusterId, user, { signal }) {
+    /** Rejects with invalidInput if the name is taken. */
+    async addUser(clusterId: string, user: UserRequest, { signal }: OperationContext): Promise<Invitation> {
       const run = await runner.open(clusterId, signal);
       const invitation = await required(run.platform, 'users').add(run, user);
       await security.refresh(clusterId);
       return invitation;
     },
 
-    changeRegistration: (clusterId, mode, context) =>
+    /** Resolves when the platform follows the new mode. */
+    changeRegistration: (clusterId: string, mode: RegistrationMode, context: OperationContext) =>
       change(clusterId, {
         steps: (platform) => [required(platform, 'users').registrationStep(mode)],
         command: CHANGE_REGISTRATION,
         context,
       }),
 
-    async openPorts(clusterId, context) {
+    /** Opens the platform's public ports to the Internet. Before that, registers the administrator if there is none. */
+    async openPorts(clusterId: string, context: OperationContext) {
       await change(clusterId, {
         steps: ({ users, ports }) => [...(users?.adminSteps ?? []), reopenPortsStep(ports.public)],
         command: OPEN_PORTS,

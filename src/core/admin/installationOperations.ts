@@ -3,30 +3,24 @@ import type { OperatorParts } from '../operations/operatorParts';
 import { required } from '../model/abilities';
 import type { OperationContext, PlatformVerb } from '../model/requests';
 import { PLATFORM_COMMANDS, SWAP_COMMAND } from '../steps/tryAgain';
-import type { InstalledParts } from '../ports/admin';
 import type { Run } from '../ports/step';
 
-export interface InstallationOperations {
-  registerSwap(clusterId: string, context: OperationContext): Promise<void>;
-  run(clusterId: string, verb: PlatformVerb, context: OperationContext): Promise<void>;
-  /** The parts of the default platform that the practice cloud can make fail. */
-  parts(release: string): InstalledParts;
-}
+export type InstallationOperations = ReturnType<typeof createInstallationOperations>;
 
-export function createInstallationOperations({ deps, runner }: OperatorParts): InstallationOperations {
+export function createInstallationOperations({ deps, runner }: OperatorParts) {
   async function change(operation: Omit<Operation, 'activity'>): Promise<void> {
     await runner.run({ ...operation, activity: 'working', needsQuorum: true });
     await deps.observer.refresh(operation.clusterId);
   }
   return {
-    registerSwap: (clusterId, context) =>
+    registerSwap: (clusterId: string, context: OperationContext) =>
       change({
         clusterId,
         context,
         command: SWAP_COMMAND,
         steps: (journal, platform) => required(platform, 'installation').swapSteps(journal.data.spec),
       }),
-    run: (clusterId, verb, context) =>
+    run: (clusterId: string, verb: PlatformVerb, context: OperationContext) =>
       change({
         clusterId,
         context,
@@ -34,7 +28,8 @@ export function createInstallationOperations({ deps, runner }: OperatorParts): I
         before: (run) => keepChoice(run, verb),
         steps: (_, platform) => required(platform, 'installation').steps(verb),
       }),
-    parts: (release) => required(deps.platformOf({}), 'installation').parts(release),
+    /** The parts of the default platform that the practice cloud can make fail. */
+    parts: (release: string) => required(deps.platformOf({}), 'installation').parts(release),
   };
 }
 

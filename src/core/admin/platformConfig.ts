@@ -42,14 +42,11 @@ export interface PlatformChanges {
 }
 
 /** The domain and the SSH key of a platform. */
-export interface PlatformConfigOperations {
-  read(clusterId: string, signal: AbortSignal): Promise<PlatformSettings>;
-  change(clusterId: string, changes: PlatformChanges, context: OperationContext): Promise<void>;
-}
+export type PlatformConfigOperations = ReturnType<typeof createPlatformConfigOperations>;
 
-export function createPlatformConfigOperations({ deps, runner }: OperatorParts): PlatformConfigOperations {
+export function createPlatformConfigOperations({ deps, runner }: OperatorParts) {
   return {
-    async read(clusterId, signal) {
+    async read(clusterId: string, signal: AbortSignal): Promise<PlatformSettings> {
       const run = await runner.open(clusterId, signal);
       const settings = required(run.platform, 'settings');
       const { domain, privateKey } = await explained(run, settings.read(run));
@@ -67,7 +64,7 @@ export function createPlatformConfigOperations({ deps, runner }: OperatorParts):
       };
     },
 
-    async change(clusterId, { domain, dnsZone, key, reservedIp }, context) {
+    async change(clusterId: string, { domain, dnsZone, key, reservedIp }: PlatformChanges, context: OperationContext) {
       const parsed = domain === undefined ? undefined : parseDomain(domain);
       if (parsed !== undefined && 'problem' in parsed) {
         throw invalidInput(parsed.problem);

@@ -4,14 +4,12 @@ import { refuse } from '../model/appRules';
 import type { OperationContext } from '../model/requests';
 
 /** The addresses of the webhook and the heartbeat are stored only in the cluster, and can't be read back. */
-export interface AlertOperations {
-  setUp(clusterId: string, settings: AlertSettings, context: OperationContext): Promise<void>;
-}
+export type AlertOperations = ReturnType<typeof createAlertOperations>;
 
-export function createAlertOperations(parts: OperatorParts): AlertOperations {
+export function createAlertOperations(parts: OperatorParts) {
   const { deps, runner } = parts;
   return {
-    async setUp(id, settings, context) {
+    async setUp(id: string, settings: AlertSettings, context: OperationContext) {
       refuse(alertSettingsProblem(settings));
       await runner
         .use(id, 'alerts', context, (alerts, run) => alerts.setUp(run, parts.snapshotOf(id).name, settings))

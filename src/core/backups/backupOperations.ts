@@ -3,29 +3,18 @@ import { appendFileSync } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
 import type { Ask } from '../operations/ask';
 import type { OperatorParts } from '../operations/operatorParts';
-import { findPassphrase, storePassphrase, type FoundPassphrase } from '../access/backupPassphrase';
-import type { Backup, Bucket, TestedDatabase } from '../model/backups';
+import { findPassphrase, storePassphrase } from '../access/backupPassphrase';
+import type { Bucket } from '../model/backups';
 import { ClusterError } from '../model/errors';
 import { formatSize } from '../model/format';
 import type { OperationContext } from '../model/requests';
 import type { Backups, StoredBackup } from '../ports/backups';
 import type { Run } from '../ports/step';
 import { cannot, checked } from '../model/backupInput';
-import { createRestoreOperations, type RestoreOperations } from '../restore/restoreOperations';
+import { createRestoreOperations } from '../restore/restoreOperations';
 
 /** `Backups` says what the calls of the same names do. */
-export interface BackupOperations extends RestoreOperations {
-  /** Asks the cluster. If that does not tell, it is this computer's copy. */
-  findPassphrase(clusterId: string, signal?: AbortSignal): Promise<FoundPassphrase | undefined>;
-  readPassphrase(clusterId: string): Promise<string | undefined>;
-  /** The cluster's present passphrase, or a new one. */
-  suggestPassphrase(clusterId: string, signal?: AbortSignal): Promise<string>;
-  setUp(clusterId: string, bucket: Bucket, context: OperationContext): Promise<void>;
-  list(clusterId: string, context: OperationContext, bucket?: Bucket): Promise<readonly Backup[]>;
-  /** Saves a new dump of the database with this id, or a stored one. Resolves with its size. Only a complete dump replaces a file. */
-  download(clusterId: string, source: string | StoredBackup, file: string, context: OperationContext): Promise<number>;
-  testRestore(clusterId: string, context: OperationContext): Promise<readonly TestedDatabase[]>;
-}
+export type BackupOperations = ReturnType<typeof createBackupOperations>;
 
 /** A dump that has given way starts again, and then waits for the migration. */
 const DUMP_TRIES = 3;
@@ -54,7 +43,7 @@ async function save(
   }
 }
 
-export function createBackupOperations({ deps, runner }: OperatorParts, ask: Ask): BackupOperations {
+export function createBackupOperations({ deps, runner }: OperatorParts, ask: Ask) {
   const change = <T>(
     id: string,
     context: OperationContext,
@@ -67,23 +56,26 @@ export function createBackupOperations({ deps, runner }: OperatorParts, ask: Ask
 
   return {
     ...createRestoreOperations({ deps, runner }),
+    /** Asks the cluster. If that does not tell, it is this computer's copy. */
     findPassphrase: find,
-    readPassphrase: async (id) => (await find(id))?.passphrase,
-    suggestPassphrase: async (id, signal) =>
+    readPassphrase: async (id: string) => (await find(id))?.passphrase,
+    /** The cluster's present passphrase, or a new one. */
+    suggestPassphrase: async (id: string, signal?: AbortSignal) =>
       (await find(id, signal))?.passphrase ??
       randomBytes(15)
         .toString('hex')
         .replaceAll(/.{5}\B/g, '$&-'),
 
-    setUp: (id, bucket, context) =>
+    setUp: (id: string, bucket: Bucket, context: OperationContext) =>
       change(id, context, async (backups, run) => {
         await backups.setUp(run, checked(bucket));
         await storePassphrase(deps.secrets, id, bucket.passphrase);
       }),
-    list: async (id, context, bucket) =>
+    list: async (id: string, context: OperationContext, bucket?: Bucket) =>
       (await ask(id, 'databases', 'listBackups', { bucket: bucket && checked(bucket) }, context)).backups,
 
-    download: (id, source, file, context) =>
+    /** Saves a new dump of the database with this id, or a stored one. Resolves with its size. Only a complete dump replaces a file. */
+    download: (id: string, source: string | StoredBackup, file: string, context: OperationContext) =>
       runner.use(id, 'databases', context, async ({ backups }, run) => {
         if (typeof source !== 'string') {
           const stored = { ...source, bucket: source.bucket && checked(source.bucket) };
@@ -98,6 +90,7 @@ export function createBackupOperations({ deps, runner }: OperatorParts, ask: Ask
           }
         }
       }),
-    testRestore: (id, context) => change(id, context, (backups, run) => backups.testRestore(run)),
+    testRestore: (id: string, context: OperationContext) =>
+      change(id, context, (backups, run) => backups.testRestore(run)),
   };
 }

@@ -3,25 +3,16 @@ import { ClusterError } from '../model/errors';
 import type { ClusterSnapshot } from '../model/snapshot';
 import type { OperatorParts } from '../operations/operatorParts';
 import { acquireLock } from '../steps/lock';
-import type { Disposable } from '../ports/host';
 import { realTime, type UserTime } from '../watch/pollInterval';
 import { HistoryFiles } from './historyFile';
 import { measure, routersOf, type Answers, type RunningApp } from './measure';
-import type { Sample } from './sample';
 import { Sampler } from './sampler';
 import { Listeners } from '../watch/listeners';
 
 /** Samples of nodes, routers and apps. */
-export interface HistoryOperations extends Disposable {
-  /** Takes samples more often until the returned handle is disposed. The tree calls it while it is visible. */
-  watch(): Disposable;
-  /** The samples of the last 30 days, oldest first. */
-  read(clusterId: string): Promise<readonly Sample[]>;
-  /** Called after this window has taken a sample. */
-  onDidSample(listener: (clusterId: string) => void): Disposable;
-}
+export type HistoryOperations = ReturnType<typeof createHistoryOperations>;
 
-export function createHistoryOperations(parts: OperatorParts): HistoryOperations {
+export function createHistoryOperations(parts: OperatorParts) {
   const { deps, clusterStore } = parts;
   const files = new HistoryFiles(path.join(deps.storageFolder, 'history'));
   const listeners = new Listeners<string>();
@@ -51,8 +42,11 @@ export function createHistoryOperations(parts: OperatorParts): HistoryOperations
     onSample: listeners.notify,
   });
   return {
+    /** Takes samples more often until the returned handle is disposed. The tree calls it while it is visible. */
     watch: () => sampler.watch(),
-    read: (clusterId) => files.read(clusterId, realTime.now()),
+    /** The samples of the last 30 days, oldest first. */
+    read: (clusterId: string) => files.read(clusterId, realTime.now()),
+    /** Called after this window has taken a sample. */
     onDidSample: listeners.add,
     dispose: () => sampler.dispose(),
   };

@@ -5,12 +5,12 @@ import type { OperatorParts } from '../operations/operatorParts';
 import { readDomain } from '../ssh/readDomain';
 import { untilDestroyed } from '../steps/untilDestroyed';
 import type { DeployContext, DeploySource, Released } from '../ports/apps';
-import type { FolderReader, GitState } from '../ports/programs';
+import type { FolderReader } from '../ports/programs';
 import { adviseOnAnswer, adviseOnError, type FailedDeploy } from './adviseDeploy';
 import type { Advice } from './failureAdvice';
 import { localAddressOf, publicAddressOf } from '../apps/appAddresses';
-import { draftDockerfiles, explainNoDraft, type NewFiles } from './templates/draftDockerfiles';
-import { findContext, fromContext, type NeededContext } from './buildContext';
+import { draftDockerfiles, explainNoDraft } from './templates/draftDockerfiles';
+import { findContext, fromContext } from './buildContext';
 import { isGoodAnswer } from './deployNotes';
 import { readPorts, type ExposedPorts } from './exposedPorts';
 import { waitForAnswer } from './waitForAnswer';
@@ -27,60 +27,51 @@ export interface Deployed extends Released, Partial<Advice> {
 }
 
 /** Deploys a folder or an image as an app. */
-export interface DeployOperations {
-  /** Whether the platform accepts git push now. Undefined: it never does. */
-  canPush(clusterId: string, signal: AbortSignal): Promise<boolean | undefined>;
-  hasDockerfile(folder: string): Promise<boolean>;
-  /** The file that is built, which may be named `dockerfile` or be the target of a link. `name`: see `DeploySource`. */
-  locateDockerfile(folder: string, name?: string): Promise<string | undefined>;
-  /** For a folder without a Dockerfile. Writes nothing. */
-  draftDockerfiles(folder: string): Promise<NewFiles[]>;
-  /** Why there is no draft. Undefined: nothing in the folder was recognized. */
-  explainNoDraft(folder: string): Promise<string | undefined>;
-  /** Undefined if the folder has no Dockerfile. */
-  readPorts(folder: string, rules: AppRules, name?: string): Promise<ExposedPorts | undefined>;
-  /** The folder above that the Dockerfile needs. `known` is one that was chosen earlier. */
-  findContext(folder: string, name?: string, known?: string): Promise<NeededContext | undefined>;
-  convertLineEnds(scripts: WindowsScripts): Promise<void>;
-  readGit(folder: string, signal: AbortSignal): Promise<GitState>;
-  /** The apps that this window is deploying and has not released yet. A new app may not exist in the cluster yet. */
-  building(clusterId: string): string[];
-  /**
-   * Creates the app if it does not exist. Runs beside other operations on the cluster.
-   * @throws ClusterError buildFailed, with the `line` of the Dockerfile if it is known
-   */
-  deploy(clusterId: string, app: string, source: DeploySource, context: DeployContext): Promise<Deployed>;
-}
+export type DeployOperations = ReturnType<typeof createDeployOperations>;
 
-export function createDeployOperations(parts: OperatorParts): DeployOperations {
+export function createDeployOperations(parts: OperatorParts) {
   const { deps, runner, operations } = parts;
   const tools = deps.deployTools;
   const running = new Map<string, { readonly clusterId: string; readonly app: string; isReleased: boolean }>();
 
   return {
-    building: (id) =>
+    /** The apps that this window is deploying and has not released yet. A new app may not exist in the cluster yet. */
+    building: (id: string) =>
       [...running.values()]
         .filter(({ clusterId, isReleased }) => clusterId === id && !isReleased)
         .map(({ app }) => app),
-    async canPush(clusterId, signal) {
+    /** Whether the platform accepts git push now. Undefined: it never does. */
+    async canPush(clusterId: string, signal: AbortSignal): Promise<boolean | undefined> {
       const run = await runner.open(clusterId, signal);
       return await run.platform.deployer.canPush?.(run);
     },
     // An unreadable Dockerfile counts as present. The error is reported when the user chooses its folder.
-    hasDockerfile: async (folder) => (await tools.folders.readText(folder, 'Dockerfile').catch(() => '')) !== undefined,
-    locateDockerfile: (folder, name) => tools.folders.withDockerfile(name).locate(folder, 'Dockerfile'),
-    explainNoDraft: (folder) => explainNoDraft(tools.folders, folder),
-    draftDockerfiles: (folder) => draftDockerfiles(tools.folders, folder),
-    async readPorts(folder, rules, name) {
+    hasDockerfile: async (folder: string) =>
+      (await tools.folders.readText(folder, 'Dockerfile').catch(() => '')) !== undefined,
+    /** The file that is built, which may be named `dockerfile` or be the target of a link. `name`: see `DeploySource`. */
+    locateDockerfile: (folder: string, name?: string) =>
+      tools.folders.withDockerfile(name).locate(folder, 'Dockerfile'),
+    /** Why there is no draft. Undefined: nothing in the folder was recognized. */
+    explainNoDraft: (folder: string) => explainNoDraft(tools.folders, folder),
+    /** For a folder without a Dockerfile. Writes nothing. */
+    draftDockerfiles: (folder: string) => draftDockerfiles(tools.folders, folder),
+    /** Undefined if the folder has no Dockerfile. */
+    async readPorts(folder: string, rules: AppRules, name?: string): Promise<ExposedPorts | undefined> {
       const dockerfile = await tools.folders.withDockerfile(name).readText(folder, 'Dockerfile');
       return dockerfile === undefined ? undefined : readPorts(dockerfile, rules.readsPortVariable);
     },
-    findContext: (folder, name, known) => findContext(tools.folders.withDockerfile(name), folder, known),
-    async convertLineEnds({ folder, names }) {
+    /** The folder above that the Dockerfile needs. `known` is one that was chosen earlier. */
+    findContext: (folder: string, name?: string, known?: string) =>
+      findContext(tools.folders.withDockerfile(name), folder, known),
+    async convertLineEnds({ folder, names }: WindowsScripts) {
       for (const name of names) await tools.folders.convertLineEnds(folder, name);
     },
-    readGit: (folder, signal) => tools.git.read(folder, signal),
-    async deploy(clusterId, app, given, context) {
+    readGit: (folder: string, signal: AbortSignal) => tools.git.read(folder, signal),
+    /**
+     * Creates the app if it does not exist. Runs beside other operations on the cluster.
+     * @throws ClusterError buildFailed, with the `line` of the Dockerfile if it is known
+     */
+    async deploy(clusterId: string, app: string, given: DeploySource, context: DeployContext): Promise<Deployed> {
       const key = `${clusterId}/${app}`;
       if (running.has(key)) {
         throw new ClusterError(`${app} is already being deployed. Wait until that deploy has ended, or cancel it.`, {

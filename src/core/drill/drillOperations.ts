@@ -1,7 +1,6 @@
 import type { OperatorParts } from '../operations/operatorParts';
 import type { DnsOperations } from '../dns/dnsOperations';
 import type { OperationContext } from '../model/requests';
-import type { Disposable } from '../ports/host';
 import type { DrillReport } from './drillReport';
 import { ensureAllowed, prepareDrill, type DrillPlan, type DrillRequest } from './prepareDrill';
 import { DrillRecords } from './recordDrill';
@@ -11,21 +10,9 @@ import { runDrill } from './runDrill';
 import { duringMaintenance } from '../alerts/maintenance';
 
 /** Fault drills. */
-export interface DrillOperations extends Disposable {
-  /** What a drill would do. Changes nothing. Rejects with breaksQuorum if the cluster could not lose the nodes. */
-  preview(clusterId: string, request: DrillRequest, context: OperationContext): Promise<DrillPlan>;
-  /**
-   * After a cancel, rejects with drillStopped, whose message says whether all nodes are on again. Once only data is being copied, a cancel
-   * ends the wait and the report is returned.
-   */
-  run(clusterId: string, request: DrillRequest, context: OperationContext): Promise<DrillReport>;
-  /** What was done about interrupted drills, for the user to know. Each notice is returned once. */
-  takeNotices(): string[];
-  /** Until the handle is disposed, powers on the nodes that a drill left off because its window was killed. */
-  watch(): Disposable;
-}
+export type DrillOperations = ReturnType<typeof createDrillOperations>;
 
-export function createDrillOperations(parts: OperatorParts, dns: Pick<DnsOperations, 'followDuring'>): DrillOperations {
+export function createDrillOperations(parts: OperatorParts, dns: Pick<DnsOperations, 'followDuring'>) {
   const { deps, runner, operations } = parts;
   const records = new DrillRecords(deps.storageFolder);
   const restorer = createNodeRestorer(parts, records);
@@ -37,11 +24,16 @@ export function createDrillOperations(parts: OperatorParts, dns: Pick<DnsOperati
   }
 
   return {
-    async preview(clusterId, request, { signal }) {
+    /** What a drill would do. Changes nothing. Rejects with breaksQuorum if the cluster could not lose the nodes. */
+    async preview(clusterId: string, request: DrillRequest, { signal }: OperationContext): Promise<DrillPlan> {
       return (await prepare(clusterId, request, signal)).prepared.plan;
     },
 
-    async run(clusterId, request, context) {
+    /**
+     * After a cancel, rejects with drillStopped, whose message says whether all nodes are on again. Once only data is being copied, a cancel
+     * ends the wait and the report is returned.
+     */
+    async run(clusterId: string, request: DrillRequest, context: OperationContext): Promise<DrillReport> {
       try {
         return await operations.run(clusterId, { activity: 'working', signal: context.signal }, async (signal) => {
           context.report('Checking the cluster', 0);
@@ -62,7 +54,9 @@ export function createDrillOperations(parts: OperatorParts, dns: Pick<DnsOperati
       }
     },
 
+    /** What was done about interrupted drills, for the user to know. Each notice is returned once. */
     takeNotices: () => restorer.takeNotices(),
+    /** Until the handle is disposed, powers on the nodes that a drill left off because its window was killed. */
     watch: () => restorer.watch(),
     dispose: () => restorer.dispose(),
   };

@@ -7,9 +7,7 @@ import { hasPlatform } from '../model/apps';
 import { ClusterError } from '../model/errors';
 import { joinNames } from '../model/format';
 import type { OperationContext } from '../model/requests';
-import type { Disposable } from '../ports/host';
 import type { GitAccess, GitKey } from '../ports/apps';
-import type { UserSsh } from '../ports/programs';
 import { ClusterPoller } from '../watch/clusterPoller';
 import { realTime } from '../watch/pollInterval';
 import { findGitAddresses, type GitAddress } from './gitAddress';
@@ -45,27 +43,11 @@ export interface AddedRemote extends AddedKey {
 }
 
 /** `git push` with the user's own git and key. */
-export interface GitOperations extends Disposable {
-  /** Polls until the returned handle is disposed. */
-  watch(): Disposable;
-  /** The last known keys. Undefined: never read. */
-  keysOf(clusterId: string): readonly GitKey[] | undefined;
-  readonly ownKeys: Omit<UserSsh, 'addKnownHosts'>;
-
-  listKeys(clusterId: string, signal: AbortSignal): Promise<readonly GitKey[]>;
-  addKey(clusterId: string, key: PublicKey, signal: AbortSignal): Promise<AddedKey>;
-  /** Resolves with the keys that are left. @throws ClusterError notFound */
-  removeKey(clusterId: string, fingerprint: string, signal: AbortSignal): Promise<readonly GitKey[]>;
-
-  /** Changes neither the repository nor the cluster's apps and keys. */
-  planRemote(clusterId: string, request: RemoteRequest, signal: AbortSignal): Promise<RemotePlan>;
-  /** Creates the app if it does not exist, adds the key, makes the host key known, and sets the remote. */
-  addRemote(clusterId: string, plan: RemotePlan, key: PublicKey, context: OperationContext): Promise<AddedRemote>;
-}
+export type GitOperations = ReturnType<typeof createGitOperations>;
 
 type CreateApp = (clusterId: string, app: string, context: OperationContext) => Promise<unknown>;
 
-export function createGitOperations(parts: OperatorParts, createApp: CreateApp): GitOperations {
+export function createGitOperations(parts: OperatorParts, createApp: CreateApp) {
   const { deps, runner } = parts;
   const tools = deps.userTools;
   const known = new Map<string, readonly GitKey[]>();
@@ -77,10 +59,10 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp):
     return keys;
   }
 
-  const listKeys: GitOperations['listKeys'] = (id, signal) =>
+  const listKeys = (id: string, signal: AbortSignal) =>
     runner.use(id, 'git', { signal }, async (server, run) => remember(id, await server.read(run)));
 
-  const addKey: GitOperations['addKey'] = (id, key, signal) =>
+  const addKey = (id: string, key: PublicKey, signal: AbortSignal) =>
     runner.use(id, 'git', { signal }, async (server, run) => {
       const addresses = await findGitAddresses(run, parts.snapshotOf(id), server);
       const access = await server.addKey(run, key);
@@ -109,15 +91,18 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp):
   const subscription = deps.observer.onDidChange(() => poller.noticeChange());
 
   return {
+    /** Polls until the returned handle is disposed. */
     watch: () => poller.watch(),
-    keysOf: (id) => known.get(id),
+    /** The last known keys. Undefined: never read. */
+    keysOf: (id: string) => known.get(id),
     get ownKeys() {
       return tools.ssh;
     },
     listKeys,
     addKey,
 
-    async removeKey(id, fingerprint, signal) {
+    /** Resolves with the keys that are left. @throws ClusterError notFound */
+    async removeKey(id: string, fingerprint: string, signal: AbortSignal): Promise<readonly GitKey[]> {
       const all = (await listKeys(id, signal)).map((key) => key.fingerprint);
       if (!all.includes(fingerprint)) {
         const message = `The cluster has no such git key. Its keys: ${joinNames(all) || 'none'}.`;
@@ -128,7 +113,8 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp):
       );
     },
 
-    planRemote: (id, { app, folder, name }, signal) =>
+    /** Changes neither the repository nor the cluster's apps and keys. */
+    planRemote: (id: string, { app, folder, name }: RemoteRequest, signal: AbortSignal) =>
       runner.use(id, 'git', { signal }, async (server, run) => {
         refuse(run.platform.apps.rules.appNameProblem(app) ?? remoteNameProblem(name));
         const present = (await tools.repositories.read(folder, run.signal)).remotes.get(name) ?? [];
@@ -139,7 +125,13 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp):
         return { app, folder, name, url: urls[0] ?? '', ...(others.length > 0 && { replaces: others.join(', ') }) };
       }),
 
-    async addRemote(id, { app, folder, name, url }, key, context) {
+    /** Creates the app if it does not exist, adds the key, makes the host key known, and sets the remote. */
+    async addRemote(
+      id: string,
+      { app, folder, name, url }: RemotePlan,
+      key: PublicKey,
+      context: OperationContext,
+    ): Promise<AddedRemote> {
       const { signal } = context;
       context.report('Adding the key', 0.2);
       const added = await addKey(id, key, signal);

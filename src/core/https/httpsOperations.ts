@@ -9,14 +9,9 @@ import type { Authority, Https } from '../ports/apps';
 import type { Run } from '../ports/step';
 
 /** `Https` says what each call does. */
-export interface HttpsOperations {
-  findProblem(clusterId: string, authority: Authority): string | undefined;
-  readTerms(clusterId: string, directory: string, signal: AbortSignal): Promise<string | undefined>;
-  enable(clusterId: string, authority: Authority, signal: AbortSignal): Promise<void>;
-  disable(clusterId: string, signal: AbortSignal): Promise<void>;
-}
+export type HttpsOperations = ReturnType<typeof createHttpsOperations>;
 
-export function createHttpsOperations(parts: OperatorParts, onChange: (clusterId: string) => void): HttpsOperations {
+export function createHttpsOperations(parts: OperatorParts, onChange: (clusterId: string) => void) {
   const httpsOf = (id: string): Https =>
     required(parts.deps.platformOf({ platform: parts.snapshotOf(id).software.name }), 'https');
 
@@ -46,15 +41,15 @@ export function createHttpsOperations(parts: OperatorParts, onChange: (clusterId
       .finally(() => onChange(id));
 
   return {
-    findProblem: (id, authority) => httpsOf(id).findProblem(authority),
-    async readTerms(id, directory, signal) {
+    findProblem: (id: string, authority: Authority) => httpsOf(id).findProblem(authority),
+    async readTerms(id: string, directory: string, signal: AbortSignal): Promise<string | undefined> {
       await ensurePossible(id, { directory }, signal);
       return await httpsOf(id).readTerms(await parts.runner.open(id, signal), directory);
     },
-    async enable(id, authority, signal) {
+    async enable(id: string, authority: Authority, signal: AbortSignal) {
       await ensurePossible(id, authority, signal);
       await change(id, signal, (https, run) => https.enable(run, authority));
     },
-    disable: (id, signal) => change(id, signal, (https, run) => https.disable(run)),
+    disable: (id: string, signal: AbortSignal) => change(id, signal, (https, run) => https.disable(run)),
   };
 }

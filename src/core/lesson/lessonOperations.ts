@@ -2,31 +2,14 @@ import type { DeployOperations } from '../deploy/deployOperations';
 import type { DrillOperations } from '../drill/drillOperations';
 import type { ClusterSpec } from '../model/cluster';
 import type { ClusterSnapshot } from '../model/snapshot';
-import type { Disposable } from '../ports/host';
 import type { OperationContext } from '../model/requests';
 import { findBroken, followClusters, NO_PROGRESS, withBroken, type LessonStep } from './reachedSteps';
 import { StartOver, type StartOverParts } from './startOver';
 
 /** The guide as a lesson: which of its steps are done, and a fresh cluster for the next lesson. */
-export interface LessonOperations extends Disposable {
-  /** The steps of the guide that were reached since this window opened, or since the last Start Over. */
-  reached(): ReadonlySet<LessonStep>;
-  /** Records a step that the state of a cluster does not show. */
-  reach(step: LessonStep): void;
-  /** The cluster that has lost quorum and was not healthy since. Undefined: none. */
-  broken(): string | undefined;
-  /** Continues with a cluster that has lost quorum in an earlier window: its repair is a step of the guide. */
-  resumeBroken(clusterId: string): void;
-  /** The cluster that an interrupted Start Over has destroyed but not created again. */
-  unfinished(): Promise<ClusterSpec | undefined>;
-  /**
-   * Ends all simulated failures, destroys the cluster and creates one with the same specification. With a specification, there
-   * is nothing to destroy. Rejects with invalidInput for a cluster that is billed.
-   */
-  startOver(from: string | ClusterSpec, context: OperationContext): Promise<ClusterSnapshot>;
-}
+export type LessonOperations = ReturnType<typeof createLessonOperations>;
 
-export function createLessonOperations(parts: StartOverParts): LessonOperations {
+export function createLessonOperations(parts: StartOverParts) {
   const { observer } = parts.deps;
   const startOver = new StartOver(parts);
   let progress = followClusters(NO_PROGRESS, observer.snapshots());
@@ -42,16 +25,25 @@ export function createLessonOperations(parts: StartOverParts): LessonOperations 
   const subscription = observer.onDidChange(update);
 
   return {
+    /** The steps of the guide that were reached since this window opened, or since the last Start Over. */
     reached: () => progress.reached,
-    reach(step) {
+    /** Records a step that the state of a cluster does not show. */
+    reach(step: LessonStep) {
       if (progress.reached.has(step)) return;
       progress = { ...progress, reached: new Set([...progress.reached, step]) };
       parts.changed();
     },
+    /** The cluster that has lost quorum and was not healthy since. Undefined: none. */
     broken: () => findBroken(progress),
-    resumeBroken: (clusterId) => void (progress = withBroken(progress, clusterId)),
+    /** Continues with a cluster that has lost quorum in an earlier window: its repair is a step of the guide. */
+    resumeBroken: (clusterId: string) => void (progress = withBroken(progress, clusterId)),
+    /** The cluster that an interrupted Start Over has destroyed but not created again. */
     unfinished: () => startOver.unfinished(),
-    async startOver(from, context) {
+    /**
+     * Ends all simulated failures, destroys the cluster and creates one with the same specification. With a specification, there
+     * is nothing to destroy. Rejects with invalidInput for a cluster that is billed.
+     */
+    async startOver(from: string | ClusterSpec, context: OperationContext): Promise<ClusterSnapshot> {
       progress = { ...progress, reached: new Set() };
       try {
         return await startOver.run(from, context);

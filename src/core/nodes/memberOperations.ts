@@ -56,30 +56,9 @@ export interface NodeChangeResult {
 }
 
 /** Changes the nodes of a running cluster. An interrupted change is continued by the same call or by `Operator.resume`. */
-export interface MemberOperations {
-  forecast(clusterId: string, verb: NodeVerb, nodeName?: string, signal?: AbortSignal): Promise<NodeChangeForecast>;
-  /** Replaces a deleted, rebuilt or unreachable node by a new machine with the same name. The rest of the old one is deleted. */
-  replace(
-    clusterId: string,
-    nodeName: string,
-    context: OperationContext,
-    server?: ServerLogin,
-  ): Promise<NodeChangeResult>;
-  /** On servers of the user, `replace` and `add` need a `server`, unless they continue an interrupted change. */
-  add(clusterId: string, context: OperationContext, server?: ServerLogin): Promise<NodeChangeResult>;
-  /** Checks such a server, and lists what would be changed on it. */
-  previewServer(
-    clusterId: string,
-    server: ServerLogin,
-    replacedNode: string | undefined,
-    context: OperationContext,
-  ): Promise<Pick<PlanPreview, 'obstacles' | 'markdown'>>;
-  remove(clusterId: string, nodeName: string, context: OperationContext): Promise<NodeChangeResult>;
-  /** Finishes an interrupted change. Resolves with false if there was none. */
-  finish(clusterId: string, context: OperationContext): Promise<boolean>;
-}
+export type MemberOperations = ReturnType<typeof createMemberOperations>;
 
-export function createMemberOperations(parts: OperatorParts): MemberOperations {
+export function createMemberOperations(parts: OperatorParts) {
   const { deps, clusterStore, runner } = parts;
 
   async function change(
@@ -134,7 +113,12 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
   }
 
   return {
-    async forecast(clusterId, verb, nodeName, signal = new AbortController().signal) {
+    async forecast(
+      clusterId: string,
+      verb: NodeVerb,
+      nodeName?: string,
+      signal: AbortSignal = new AbortController().signal,
+    ): Promise<NodeChangeForecast> {
       const work = await runner.catchUp(clusterId, signal);
       if (work !== undefined) throw new ClusterError(describeBusyCluster(work), { code: 'locked', remedy: 'refresh' });
       await deps.observer.refresh(clusterId);
@@ -164,17 +148,28 @@ export function createMemberOperations(parts: OperatorParts): MemberOperations {
       };
     },
 
-    replace: (clusterId, nodeName, context, server) =>
+    /** Replaces a deleted, rebuilt or unreachable node by a new machine with the same name. The rest of the old one is deleted. */
+    replace: (clusterId: string, nodeName: string, context: OperationContext, server?: ServerLogin) =>
       change(clusterId, requestOf('replace', nodeName), context, server),
-    add: (clusterId, context, server) => change(clusterId, requestOf('add'), context, server),
-    remove: (clusterId, nodeName, context) => change(clusterId, requestOf('remove', nodeName), context),
+    /** On servers of the user, `replace` and `add` need a `server`, unless they continue an interrupted change. */
+    add: (clusterId: string, context: OperationContext, server?: ServerLogin) =>
+      change(clusterId, requestOf('add'), context, server),
+    remove: (clusterId: string, nodeName: string, context: OperationContext) =>
+      change(clusterId, requestOf('remove', nodeName), context),
 
-    async previewServer(clusterId, server, replacedNode, { signal }) {
+    /** Checks such a server, and lists what would be changed on it. */
+    async previewServer(
+      clusterId: string,
+      server: ServerLogin,
+      replacedNode: string | undefined,
+      { signal }: OperationContext,
+    ): Promise<Pick<PlanPreview, 'obstacles' | 'markdown'>> {
       const checked = await checkNewServer(await runner.open(clusterId, signal), server, replacedNode);
       return { obstacles: checked.obstacles, markdown: renderNewServerPlan(checked) };
     },
 
-    async finish(clusterId, context) {
+    /** Finishes an interrupted change. Resolves with false if there was none. */
+    async finish(clusterId: string, context: OperationContext): Promise<boolean> {
       const { nodeChange } = (await clusterStore.open(clusterId)).data;
       if (nodeChange === undefined) return false;
       const choose = ({ nodeChange: current }: Journal): WantedChange => {

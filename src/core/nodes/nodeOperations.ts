@@ -1,5 +1,5 @@
 import { SSH_PORT } from '../model/network';
-import type { OperationContext, PowerDecision, PowerOffForecast, PowerVerb } from '../model/requests';
+import type { OperationContext, PowerDecision, PowerVerb } from '../model/requests';
 import type { ServerLogin } from '../model/serverLogin';
 import { endpointOf } from '../ssh/nodes';
 import type { NodeConnection } from '../ports/nodeConnection';
@@ -7,34 +7,29 @@ import type { OperatorParts } from '../operations/operatorParts';
 import { Power } from './power';
 
 /** Power and login of one node. */
-export interface NodeOperations {
-  /** Asks every member, which takes up to ten seconds if one does not answer. */
-  forecastPowerOff(clusterId: string, nodeName: string, signal?: AbortSignal): Promise<PowerOffForecast>;
-  /** Rejects with breaksQuorum before any change, unless `decision.breakQuorum` is true. */
-  power(
-    clusterId: string,
-    nodeName: string,
-    verb: PowerVerb,
-    context: OperationContext,
-    decision?: PowerDecision,
-  ): Promise<void>;
-  connect(clusterId: string, nodeName: string, signal?: AbortSignal): Promise<NodeConnection>;
-  /** The same for a user's shell. */
-  connectForShell(clusterId: string, nodeName: string, signal?: AbortSignal): Promise<NodeConnection>;
-  /** What another SSH client needs to log in. Write the private key only to a file that the user alone can read. */
-  readAccess(clusterId: string, nodeName: string, signal?: AbortSignal): Promise<NodeAccess>;
-}
+export type NodeOperations = ReturnType<typeof createNodeOperations>;
 
-export function createNodeOperations(parts: OperatorParts): NodeOperations {
+export function createNodeOperations(parts: OperatorParts) {
   const power = new Power(parts.runner);
   return {
-    forecastPowerOff: (clusterId, nodeName, signal) => power.forecast(clusterId, nodeName, signal),
-    async power(clusterId, nodeName, verb, context, decision) {
+    /** Asks every member, which takes up to ten seconds if one does not answer. */
+    forecastPowerOff: (clusterId: string, nodeName: string, signal?: AbortSignal) =>
+      power.forecast(clusterId, nodeName, signal),
+    /** Rejects with breaksQuorum before any change, unless `decision.breakQuorum` is true. */
+    async power(
+      clusterId: string,
+      nodeName: string,
+      verb: PowerVerb,
+      context: OperationContext,
+      decision?: PowerDecision,
+    ) {
       await power.change(clusterId, nodeName, verb, context, decision);
       await parts.deps.observer.refresh(clusterId);
     },
-    connect: (clusterId, nodeName, signal) => parts.clusterStore.connect(clusterId, nodeName, signal),
-    async connectForShell(clusterId, nodeName, signal) {
+    connect: (clusterId: string, nodeName: string, signal?: AbortSignal) =>
+      parts.clusterStore.connect(clusterId, nodeName, signal),
+    /** The same for a user's shell. */
+    async connectForShell(clusterId: string, nodeName: string, signal?: AbortSignal): Promise<NodeConnection> {
       const connection = await parts.clusterStore.connect(clusterId, nodeName, signal);
       const platform = parts.platformOf(clusterId);
       platform.prepareShell?.(connection).catch((error: unknown) => {
@@ -42,7 +37,9 @@ export function createNodeOperations(parts: OperatorParts): NodeOperations {
       });
       return connection;
     },
-    readAccess: (clusterId, nodeName, signal) => readNodeAccess(parts, clusterId, nodeName, signal),
+    /** What another SSH client needs to log in. Write the private key only to a file that the user alone can read. */
+    readAccess: (clusterId: string, nodeName: string, signal?: AbortSignal) =>
+      readNodeAccess(parts, clusterId, nodeName, signal),
   };
 }
 

@@ -64,14 +64,7 @@ function describeGap(run: Run, gap: FirewallGap): string {
 }
 
 /** Repair Cluster: restores what a finished cluster has lost. It changes no firewall rule and deletes nothing. */
-export interface RepairOperations {
-  /** Lists what is missing. Changes nothing. */
-  find(clusterId: string, context: OperationContext): Promise<Findings>;
-  /** Restores what is missing. Resolves with what was missing, and with what it can't restore. */
-  restore(clusterId: string, context: OperationContext): Promise<Findings>;
-  /** Makes the present number of routers the wanted one, so that those with higher numbers are no longer missing. */
-  keepRouters(clusterId: string, context: OperationContext): Promise<void>;
-}
+export type RepairOperations = ReturnType<typeof createRepairOperations>;
 
 const partsOf = ({ repairs, settings }: Platform, { data }: OpenJournal): Part[] => [
   tagPart,
@@ -82,7 +75,7 @@ const partsOf = ({ repairs, settings }: Platform, { data }: OpenJournal): Part[]
   ...(mayHaveReservedIp(data) ? [reservedIpPart, ...repairs.parts, reservedIpNamePart(settings)] : repairs.parts),
 ];
 
-export function createRepairOperations({ runner, deps }: Pick<OperatorParts, 'runner' | 'deps'>): RepairOperations {
+export function createRepairOperations({ runner, deps }: Pick<OperatorParts, 'runner' | 'deps'>) {
   const work = async (clusterId: string, context: OperationContext, restores: boolean): Promise<Findings> => {
     let checked: Checked = { findings: { missing: [], left: [] }, skipped: [] };
     const isSkipped = (part: Part): boolean => checked.skipped.some(({ id }) => id === part.id);
@@ -105,13 +98,16 @@ export function createRepairOperations({ runner, deps }: Pick<OperatorParts, 'ru
     return checked.findings;
   };
   return {
-    find: (clusterId, context) => work(clusterId, context, false),
-    async restore(clusterId, context) {
+    /** Lists what is missing. Changes nothing. */
+    find: (clusterId: string, context: OperationContext) => work(clusterId, context, false),
+    /** Restores what is missing. Resolves with what was missing, and with what it can't restore. */
+    async restore(clusterId: string, context: OperationContext): Promise<Findings> {
       const found = await work(clusterId, context, true);
       await deps.observer.refresh(clusterId);
       return found;
     },
-    async keepRouters(clusterId, context) {
+    /** Makes the present number of routers the wanted one, so that those with higher numbers are no longer missing. */
+    async keepRouters(clusterId: string, context: OperationContext) {
       await runner.run({
         clusterId,
         activity: 'working',

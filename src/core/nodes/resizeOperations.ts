@@ -28,14 +28,9 @@ export interface SizeOffer {
   readonly refusal: string | undefined;
 }
 
-export interface ResizeOperations {
-  /** The sizes of the cluster's region, cheapest first. */
-  listSizes(clusterId: string, signal: AbortSignal): Promise<SizeOffer[]>;
-  /** Drains and resizes one node at a time. The disks keep their size. The same call continues an interrupted one. */
-  resize(clusterId: string, sizeSlug: string, context: OperationContext): Promise<ClusterSnapshot>;
-}
+export type ResizeOperations = ReturnType<typeof createResizeOperations>;
 
-export function createResizeOperations(parts: OperatorParts): ResizeOperations {
+export function createResizeOperations(parts: OperatorParts) {
   const { runner, deps } = parts;
 
   async function listSizes(run: PlatformRun): Promise<SizeOffer[]> {
@@ -78,8 +73,10 @@ export function createResizeOperations(parts: OperatorParts): ResizeOperations {
   }
 
   return {
-    listSizes: async (clusterId, signal) => await listSizes(await runner.open(clusterId, signal)),
-    async resize(clusterId, sizeSlug, context) {
+    /** The sizes of the cluster's region, cheapest first. */
+    listSizes: async (clusterId: string, signal: AbortSignal) => await listSizes(await runner.open(clusterId, signal)),
+    /** Drains and resizes one node at a time. The disks keep their size. The same call continues an interrupted one. */
+    async resize(clusterId: string, sizeSlug: string, context: OperationContext): Promise<ClusterSnapshot> {
       await deps.observer.refresh(clusterId);
       const leader = parts.snapshotOf(clusterId).nodes.find((node) => node.vote === 'leader')?.name;
       await runner

@@ -1,25 +1,23 @@
 import * as v from 'valibot';
 import { FaultSchema, type Fault } from '../../../practice/src/protocol';
 import { invalidInput } from '../model/errors';
-import type { SimulatedFailure } from '../model/requests';
 import type { ClusterSnapshot } from '../model/snapshot';
 import type { ProviderName } from '../model/providers';
 import type { FaultWatch } from './faultWatch';
 
 /** Simulated failures. */
-export interface FaultOperations {
-  /** As last read; `onDidChange` fires when they change. */
-  active(): readonly SimulatedFailure[];
-  /** `fault` is as defined in `practice/src/protocol.ts`. Rejects with invalidInput or notFound. */
-  start(provider: ProviderName, fault: unknown): Promise<SimulatedFailure>;
-  /** Ends one failure, or all if `faultId` is omitted. */
-  end(provider: ProviderName, faultId?: string): Promise<void>;
-}
+export type FaultOperations = ReturnType<typeof createFaultOperations>;
 
-export const createFaultOperations = (watch: FaultWatch): FaultOperations => ({
+export const createFaultOperations = (watch: FaultWatch) => ({
+  /** As last read; `onDidChange` fires when they change. */
   active: () => watch.active,
-  start: async (provider, fault) => ({ ...(await watch.add(provider, parseFault(fault))), provider }),
-  end: (provider, faultId) => watch.remove(provider, faultId),
+  /** `fault` is as defined in `practice/src/protocol.ts`. Rejects with invalidInput or notFound. */
+  start: async (provider: ProviderName, fault: unknown) => ({
+    ...(await watch.add(provider, parseFault(fault))),
+    provider,
+  }),
+  /** Ends one failure, or all if `faultId` is omitted. */
+  end: (provider: ProviderName, faultId?: string) => watch.remove(provider, faultId),
 });
 
 /** API failures affect every cluster of the provider; others affect the clusters whose droplets they name. */

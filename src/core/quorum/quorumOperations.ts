@@ -1,22 +1,18 @@
 import type { OperatorParts } from '../operations/operatorParts';
 import type { Disposable } from '../ports/host';
-import { QuorumFiles, type QuorumRecord } from './quorumFiles';
+import { QuorumFiles } from './quorumFiles';
 import { Recorder } from './recorder';
 
 /** The timeline of who votes, who leads and what moves. */
-export interface QuorumOperations extends Disposable {
-  /** Writes the timeline of a cluster until the handle is disposed. It needs `watch` of the operator. */
-  record(clusterId: string): Disposable;
-  /** The timeline so far. Undefined until the first state of the cluster is known. `onDidChange` fires when it changes. */
-  read(clusterId: string): QuorumRecord | undefined;
-}
+export type QuorumOperations = ReturnType<typeof createQuorumOperations>;
 
-export function createQuorumOperations(parts: OperatorParts): QuorumOperations {
+export function createQuorumOperations(parts: OperatorParts) {
   const files = new QuorumFiles(parts.deps.storageFolder);
   const recorders = new Map<string, Recorder>();
   parts.clusterStore.onRemove((id) => files.remove(id));
   return {
-    record(clusterId) {
+    /** Writes the timeline of a cluster until the handle is disposed. It needs `watch` of the operator. */
+    record(clusterId: string): Disposable {
       recorders.get(clusterId)?.dispose();
       const recorder = new Recorder(parts, files, clusterId);
       recorders.set(clusterId, recorder);
@@ -27,7 +23,8 @@ export function createQuorumOperations(parts: OperatorParts): QuorumOperations {
         },
       };
     },
-    read: (clusterId) => recorders.get(clusterId)?.record,
+    /** The timeline so far. Undefined until the first state of the cluster is known. `onDidChange` fires when it changes. */
+    read: (clusterId: string) => recorders.get(clusterId)?.record,
     dispose: () => recorders.forEach((recorder) => recorder.dispose()),
   };
 }

@@ -1,43 +1,20 @@
-import { AppNotes, type DataKeeper, type DataLoss } from '../operations/appNotes';
+import { AppNotes, type DataLoss } from '../operations/appNotes';
 import { refuse } from '../model/appRules';
 import { ClusterError, ignoring } from '../model/errors';
 import { joinNames } from '../model/format';
 import { createsMachines } from '../model/providers';
-import {
-  addRedisProblem,
-  REDIS_MEMORY_MB,
-  REDIS_VARIABLE,
-  redisMemoryProblem,
-  type AddRedisChoices,
-  type AppBeforeRedis,
-  type RedisSettings,
-  type RedisSnapshot,
-} from '../model/redis';
+import { addRedisProblem, REDIS_MEMORY_MB, REDIS_VARIABLE, redisMemoryProblem, type AddRedisChoices, type RedisSettings, type RedisSnapshot } from '../model/redis';
 import type { OperationContext } from '../model/requests';
 import type { Ask } from '../operations/ask';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { CommandOutput, CommandTerminal } from '../ports/apps';
-import type { Disposable } from '../ports/host';
 
 const MAX_COMMANDS_LENGTH = 1_000_000;
 
 /** The Redis of apps. `RedisService` says what the calls of the same names do. */
-export interface RedisOperations extends Disposable, DataKeeper {
-  list(clusterId: string, signal: AbortSignal): Promise<RedisSnapshot[]>;
-  /** @throws ClusterError notFound if there is no such app */
-  plan(clusterId: string, app: string, signal: AbortSignal): Promise<AppBeforeRedis>;
-  add(clusterId: string, app: string, context: OperationContext, choices?: Partial<AddRedisChoices>): Promise<void>;
-  set(clusterId: string, app: string, settings: Partial<RedisSettings>, context: OperationContext): Promise<void>;
-  destroy(clusterId: string, app: string, context: OperationContext): Promise<void>;
-  runCli(
-    clusterId: string,
-    app: string,
-    input: CommandTerminal | string,
-    context: OperationContext,
-  ): Promise<CommandOutput>;
-}
+export type RedisOperations = ReturnType<typeof createRedisOperations>;
 
-export function createRedisOperations({ deps, runner, clusterStore }: OperatorParts, ask: Ask): RedisOperations {
+export function createRedisOperations({ deps, runner, clusterStore }: OperatorParts, ask: Ask) {
   const notes = new AppNotes(deps, 'redis');
   const appsOf = (all: readonly RedisSnapshot[]): string[] => all.map(({ app }) => app);
   const subscription = deps.observer.onDidChange(() => {
@@ -46,7 +23,7 @@ export function createRedisOperations({ deps, runner, clusterStore }: OperatorPa
         void notes.write(id, appsOf(redis));
   });
 
-  const list: RedisOperations['list'] = (id, signal) =>
+  const list = (id: string, signal: AbortSignal) =>
     runner.use(id, 'redis', { signal }, (redis, run) => redis.list(run));
 
   async function find(id: string, app: string, signal: AbortSignal): Promise<RedisSnapshot> {
@@ -55,7 +32,7 @@ export function createRedisOperations({ deps, runner, clusterStore }: OperatorPa
     throw new ClusterError(`The app "${app}" has no Redis.`, { code: 'notFound', remedy: 'refresh' });
   }
 
-  const plan: RedisOperations['plan'] = (id, app, signal) =>
+  const plan = (id: string, app: string, signal: AbortSignal) =>
     runner.use(id, 'redis', { signal }, async (redis, run) => {
       const { apps } = run.platform;
       refuse(apps.rules.appNameProblem(app));
@@ -82,11 +59,17 @@ export function createRedisOperations({ deps, runner, clusterStore }: OperatorPa
 
   return {
     list,
+    /** @throws ClusterError notFound if there is no such app */
     plan,
     findLoss,
-    forget: (id) => notes.write(id, []),
+    forget: (id: string) => notes.write(id, []),
 
-    async add(id, app, context, { inherit = false, replace = false, ...settings } = {}) {
+    async add(
+      id: string,
+      app: string,
+      context: OperationContext,
+      { inherit = false, replace = false, ...settings }: Partial<AddRedisChoices> = {},
+    ) {
       refuse(redisMemoryProblem(settings.memoryMb ?? REDIS_MEMORY_MB.usual));
       refuse(addRedisProblem(await plan(id, app, context.signal), { inherit, replace }));
       await runner
@@ -100,7 +83,7 @@ export function createRedisOperations({ deps, runner, clusterStore }: OperatorPa
         .finally(() => deps.observer.refresh(id));
     },
 
-    async set(id, app, settings, context) {
+    async set(id: string, app: string, settings: Partial<RedisSettings>, context: OperationContext) {
       const { memoryMb } = settings;
       refuse(memoryMb === undefined ? undefined : redisMemoryProblem(memoryMb));
       await find(id, app, context.signal);
@@ -109,12 +92,17 @@ export function createRedisOperations({ deps, runner, clusterStore }: OperatorPa
       await ask(id, 'redis', 'setRedis', { app, ...settings }, context);
     },
 
-    async destroy(id, app, context) {
+    async destroy(id: string, app: string, context: OperationContext) {
       await find(id, app, context.signal);
       await ask(id, 'redis', 'destroyRedis', { app }, context);
     },
 
-    async runCli(id, app, input, context) {
+    async runCli(
+      id: string,
+      app: string,
+      input: CommandTerminal | string,
+      context: OperationContext,
+    ): Promise<CommandOutput> {
       if (typeof input === 'string' && input.length > MAX_COMMANDS_LENGTH)
         refuse(`The commands have more than ${MAX_COMMANDS_LENGTH} characters. Send them in parts.`);
       return await runner.use(id, 'redis', context, (redis, run) => {

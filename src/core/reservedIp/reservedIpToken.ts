@@ -14,11 +14,7 @@ import type { PlatformRun } from '../ports/platform';
 import { unverified, type Run, type Step } from '../ports/step';
 import type { OperatorParts } from '../operations/operatorParts';
 
-export interface ReservedIpTokenOperations {
-  /** @throws ClusterError invalidInput unless the token can move the reserved IP, and little else */
-  give(clusterId: string, token: string, context: OperationContext): Promise<ClusterSnapshot>;
-  withdraw(clusterId: string, context: OperationContext): Promise<ClusterSnapshot>;
-}
+export type ReservedIpTokenOperations = ReturnType<typeof createReservedIpTokenOperations>;
 
 /** How long a node may take to learn that the token was given or withdrawn through another node. */
 const LAG_MS = 3_000;
@@ -78,7 +74,7 @@ const recordSteps = (state: MoverState): Step[] => [
 
 const COMMAND = { title: 'the same command', remedy: 'refresh' } as const;
 
-export function createReservedIpTokenOperations(parts: OperatorParts): ReservedIpTokenOperations {
+export function createReservedIpTokenOperations(parts: OperatorParts) {
   const { runner, deps } = parts;
   const change = async (
     clusterId: string,
@@ -108,14 +104,16 @@ export function createReservedIpTokenOperations(parts: OperatorParts): ReservedI
     return parts.snapshotOf(clusterId);
   };
   return {
-    give: (clusterId, token, context) =>
+    /** @throws ClusterError invalidInput unless the token can move the reserved IP, and little else */
+    give: (clusterId: string, token: string, context: OperationContext) =>
       change(clusterId, context, true, async (run, mover) => {
         const access = deps.withToken?.(run.journal.data.spec.provider, token);
         if (access === undefined) throw invalidInput('This provider does not use tokens.');
         await checkToken(run, token, access);
         await mover.give(run, { token, apiUrl: access.apiUrl });
       }),
-    withdraw: (clusterId, context) => change(clusterId, context, false, (run, mover) => mover.withdraw(run)),
+    withdraw: (clusterId: string, context: OperationContext) =>
+      change(clusterId, context, false, (run, mover) => mover.withdraw(run)),
   };
 }
 

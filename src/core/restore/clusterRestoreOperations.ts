@@ -2,15 +2,7 @@
 import type { AppOperations } from '../apps/appOperations';
 import { refuse } from '../model/appRules';
 import type { Bucket } from '../model/backups';
-import {
-  isChosenAtFirst,
-  isRestorable,
-  type ClusterBackup,
-  type FoundApp,
-  type FoundCluster,
-  type RestoredApp,
-  type RestoredCluster,
-} from '../model/restoreCluster';
+import { isChosenAtFirst, isRestorable, type FoundApp, type FoundCluster, type RestoredApp, type RestoredCluster } from '../model/restoreCluster';
 import { furtherNameOf } from '../model/databaseNames';
 import { ClusterError, isCancelled } from '../model/errors';
 import { joinNames } from '../model/format';
@@ -38,13 +30,7 @@ export interface ClusterRestoreRequest extends ClusterSource {
   readonly isOldClusterGone?: boolean;
 }
 
-export interface ClusterRestoreOperations {
-  list(clusterId: string, bucket: Bucket, context: OperationContext): Promise<readonly ClusterBackup[]>;
-  read(clusterId: string, source: ClusterSource, context: OperationContext): Promise<FoundCluster>;
-  /** An app that fails is a result, and does not stop the others. */
-  restore(clusterId: string, request: ClusterRestoreRequest, context: OperationContext): Promise<RestoredCluster>;
-  endPause(clusterId: string, context: OperationContext): Promise<void>;
-}
+export type ClusterRestoreOperations = ReturnType<typeof createClusterRestoreOperations>;
 
 interface Services {
   readonly ask: Ask;
@@ -68,7 +54,7 @@ function skip(app: FoundApp): RestoredApp {
   return { name, outcome: 'skipped', notes: [refusal] };
 }
 
-export function createClusterRestoreOperations(parts: OperatorParts, services: Services): ClusterRestoreOperations {
+export function createClusterRestoreOperations(parts: OperatorParts, services: Services) {
   const use = <T>(id: string, context: OperationContext, work: (backups: Backups, run: Run) => Promise<T>) =>
     parts.runner.use(id, 'databases', context, ({ backups }, run) => work(backups, run));
   const { ask } = services;
@@ -164,11 +150,13 @@ export function createClusterRestoreOperations(parts: OperatorParts, services: S
   }
 
   return {
-    list: async (id, bucket, context) =>
+    list: async (id: string, bucket: Bucket, context: OperationContext) =>
       (await ask(id, 'databases', 'listClusterBackups', { bucket: checked(bucket) }, context)).backups,
     read,
-    restore: (id, request, context) => restore(id, request, context).finally(() => refresh(id)),
-    async endPause(id, context) {
+    /** An app that fails is a result, and does not stop the others. */
+    restore: (id: string, request: ClusterRestoreRequest, context: OperationContext) =>
+      restore(id, request, context).finally(() => refresh(id)),
+    async endPause(id: string, context: OperationContext) {
       await endPause(id, context).finally(() => refresh(id));
     },
   };

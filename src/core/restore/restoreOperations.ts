@@ -4,7 +4,7 @@ import { counted } from '../apps/upload';
 import { refuse } from '../model/appRules';
 import { formatSize } from '../model/format';
 import type { OperationContext } from '../model/requests';
-import { MOST_TITLE_CHARACTERS, type Shortage } from '../model/restore';
+import { MOST_TITLE_CHARACTERS } from '../model/restore';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { Dump, RestoreChoices, BackupSource, Undo } from '../ports/restore';
 import { cannot, checked } from '../model/backupInput';
@@ -13,22 +13,7 @@ export type DumpSource = BackupSource | { readonly kind: 'file'; readonly path: 
 export type RestoreSource = DumpSource | Undo;
 
 /** `Restores` says what the calls of the same names do. The steps after `loadRestore` go through `operator.ask`. */
-export interface RestoreOperations {
-  restore(
-    clusterId: string,
-    app: string,
-    source: RestoreSource,
-    context: OperationContext,
-    choices?: RestoreChoices,
-  ): Promise<readonly string[]>;
-  canReviewRestores(clusterId: string, context: OperationContext): Promise<boolean>;
-  loadRestore(
-    clusterId: string,
-    app: string,
-    dump: { readonly source: DumpSource; readonly title: string },
-    context: OperationContext,
-  ): Promise<{ readonly id: string } | Shortage>;
-}
+export type RestoreOperations = ReturnType<typeof createRestoreOperations>;
 
 async function prepare(source: DumpSource, context: OperationContext): Promise<Dump> {
   if (source.kind === 'backup') return { ...source, bucket: source.bucket && checked(source.bucket) };
@@ -42,18 +27,29 @@ async function prepare(source: DumpSource, context: OperationContext): Promise<D
   return { kind: 'file', bytes: found.size, open: () => counted(createReadStream(source.path), onSent) };
 }
 
-export function createRestoreOperations({ deps, runner }: Pick<OperatorParts, 'deps' | 'runner'>): RestoreOperations {
+export function createRestoreOperations({ deps, runner }: Pick<OperatorParts, 'deps' | 'runner'>) {
   return {
-    restore: (id, app, source, context, choices = {}) =>
+    restore: (
+      id: string,
+      app: string,
+      source: RestoreSource,
+      context: OperationContext,
+      choices: RestoreChoices = {},
+    ) =>
       runner
         .use(id, 'databases', context, async ({ backups }, run) => {
           const prepared = source.kind === 'undo' ? source : await prepare(source, context);
           return await backups.restore(run, app, prepared, choices);
         })
         .finally(() => deps.observer.refresh(id)),
-    canReviewRestores: (id, context) =>
+    canReviewRestores: (id: string, context: OperationContext) =>
       runner.use(id, 'databases', context, ({ backups }, run) => backups.canReviewRestores(run)),
-    loadRestore: (id, app, { source, title }, context) =>
+    loadRestore: (
+      id: string,
+      app: string,
+      { source, title }: { readonly source: DumpSource; readonly title: string },
+      context: OperationContext,
+    ) =>
       runner.use(id, 'databases', context, async ({ backups }, run) => {
         const dump = await prepare(source, context);
         return await backups.loadRestore(run, app, dump, title.slice(0, MOST_TITLE_CHARACTERS));

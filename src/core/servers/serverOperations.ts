@@ -6,7 +6,7 @@ import type { ServerLogin } from '../model/serverLogin';
 import type { NamedServer } from '../model/serverNames';
 import type { Platform } from '../ports/platform';
 import type { Provider } from '../ports/provider';
-import type { ConfiguredHost, LoginAnswers, Member, ServerLogins, ServerSoftware, Servers } from '../ports/servers';
+import type { LoginAnswers, Member, ServerLogins, ServerSoftware, Servers } from '../ports/servers';
 import { serverNodes, serversOf } from './withServer';
 
 /** What servers are chosen for: a new cluster with this platform, or one that exists. */
@@ -26,34 +26,21 @@ export interface TriedServers {
 }
 
 /** Choosing servers of the user. Changes nothing, here or there. */
-export interface ServerOperations {
-  listHosts(): Promise<ConfiguredHost[]>;
-  logIn(
-    servers: readonly NamedServer[],
-    purpose: Purpose,
-    answers: LoginAnswers,
-    context: OperationContext,
-  ): Promise<TriedServers>;
-  /** Lists what stays on the servers after they leave the cluster, because the user has started to use it. */
-  findKept(clusterId: string, node: string | undefined, signal: AbortSignal): Promise<string[]>;
-  /** The server of an interrupted Add or Replace Node. */
-  arriving(clusterId: string): ServerLogin | undefined;
-}
+export type ServerOperations = ReturnType<typeof createServerOperations>;
 
 interface Deps {
   openProvider(name: 'servers'): Promise<Provider>;
   platformOf(spec: Purpose): Platform;
 }
 
-export function createServerOperations(
-  deps: Deps,
-  journals: { get(id: string): Journal | undefined },
-): ServerOperations {
+export function createServerOperations(deps: Deps, journals: { get(id: string): Journal | undefined }) {
   return {
     listHosts: async () => await loginsOf(await deps.openProvider('servers')).listHosts(),
-    arriving: (clusterId) => journals.get(clusterId)?.nodeChange?.arriving?.login,
+    /** The server of an interrupted Add or Replace Node. */
+    arriving: (clusterId: string) => journals.get(clusterId)?.nodeChange?.arriving?.login,
 
-    async findKept(clusterId, node, signal) {
+    /** Lists what stays on the servers after they leave the cluster, because the user has started to use it. */
+    async findKept(clusterId: string, node: string | undefined, signal: AbortSignal): Promise<string[]> {
       const journal = journals.get(clusterId);
       if (journal === undefined) return [];
       const provider = await deps.openProvider('servers');
@@ -62,7 +49,12 @@ export function createServerOperations(
       return await findKept({ clusterId, logins: loginsOf(provider), servers, software }, members, signal);
     },
 
-    async logIn(servers, purpose, answers, context) {
+    async logIn(
+      servers: readonly NamedServer[],
+      purpose: Purpose,
+      answers: LoginAnswers,
+      context: OperationContext,
+    ): Promise<TriedServers> {
       const provider = await deps.openProvider('servers');
       const journal = purpose.clusterId === undefined ? undefined : journals.get(purpose.clusterId);
       const members = serverNodes(journal ?? { nodes: [] }).map(({ login }) => login);

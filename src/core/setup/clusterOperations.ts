@@ -2,7 +2,7 @@ import { ClusterError } from '../model/errors';
 import type { DataKeeper, DataLoss } from '../operations/appNotes';
 import { checkPrivateKey } from '../ssh/keys/privateKey';
 import { MIN_NODES, type ClusterSpec, type PlatformName } from '../model/cluster';
-import type { Choices, OperationContext, OwnKey, PlanPreview, Preferences, Suggestion } from '../model/requests';
+import type { Choices, OperationContext, OwnKey, PlanPreview, Preferences } from '../model/requests';
 import type { ClusterSnapshot } from '../model/snapshot';
 import { previewPlan } from '../preflight/preview';
 import { createPlan } from './createPlan';
@@ -11,7 +11,6 @@ import type { OperatorParts } from '../operations/operatorParts';
 import { prepareCluster } from './prepareCluster';
 import { type Interrupted, resumeCluster } from './resumeCluster';
 import { readChoices, suggest } from './suggest';
-import type { Obstacle } from '../model/obstacles';
 import type { ProviderName } from '../model/providers';
 import type { Planning } from '../ports/platformTraits';
 import { stepsFor } from '../ports/step';
@@ -19,26 +18,7 @@ import type { Known } from '../preflight/preflight';
 import { checkSpec } from '../preflight/specRules';
 
 /** A cluster from its plan to its end. */
-export interface ClusterOperations {
-  /** Rejects with tokenMissing, tokenRejected and so on, or with what this computer's Docker lacks, before the user is asked anything. */
-  choices(provider: ProviderName, signal?: AbortSignal, platform?: PlatformName): Promise<Choices>;
-  /** Fills in missing values from what the provider offers. */
-  suggest(provider: ProviderName, choices: Choices, preferences: Preferences, platform?: PlatformName): Suggestion;
-  /** Checks the values without any request. */
-  checkSpec(spec: ClusterSpec): readonly Obstacle[];
-  /** Checks a key before it is used. `locked`: it needs a passphrase. Throws keyUnusable. */
-  checkKey(key: OwnKey): 'usable' | 'locked';
-  /** Read-only. Reports all obstacles at once. */
-  preview(spec: ClusterSpec, context: OperationContext): Promise<PlanPreview>;
-  create(spec: ClusterSpec, context: OperationContext, ownKey?: OwnKey): Promise<ClusterSnapshot>;
-  resume(clusterId: string, context: OperationContext): Promise<ClusterSnapshot>;
-  /** What `destroy` would delete. It needs neither the nodes nor the journal. */
-  findLosses(clusterId: string, signal: AbortSignal): Promise<DataLoss[]>;
-  /** Refuses if that would lose data, unless the context has `deleteDatabases`. */
-  destroy(clusterId: string, context: OperationContext): Promise<void>;
-  /** The images of nodes that this computer keeps although no cluster uses them. Undefined: there are none. */
-  unusedImages(provider: ProviderName): Promise<{ remove(signal?: AbortSignal): Promise<void> } | undefined>;
-}
+export type ClusterOperations = ReturnType<typeof createClusterOperations>;
 
 /** The clusters that the account has and this computer does not. */
 interface Unknown {
@@ -51,7 +31,7 @@ export function createClusterOperations(
   interrupted: Interrupted,
   unknown: Unknown,
   keepers: readonly DataKeeper[],
-): ClusterOperations {
+) {
   const { deps, clusterStore } = parts;
   const planningOf = (platform: PlatformName = 'deis'): Planning => deps.platformOf({ platform }).planning;
   const knownFor = (spec: ClusterSpec): Known => ({
@@ -71,29 +51,36 @@ export function createClusterOperations(
     (await Promise.all(keepers.map(async (each) => (await each.findLoss?.(clusterId, signal)) ?? []))).flat();
 
   return {
-    async choices(provider, signal, platform) {
+    /** Rejects with tokenMissing, tokenRejected and so on, or with what this computer's Docker lacks, before the user is asked anything. */
+    async choices(provider: ProviderName, signal?: AbortSignal, platform?: PlatformName): Promise<Choices> {
       const { cloud, computer } = await deps.openProvider(provider);
       await computer?.check(MIN_NODES, signal);
       return await readChoices(cloud, planningOf(platform), signal);
     },
-    suggest: (provider, choices, preferences, platform) =>
+    /** Fills in missing values from what the provider offers. */
+    suggest: (provider: ProviderName, choices: Choices, preferences: Preferences, platform?: PlatformName) =>
       suggest(provider, planningOf(platform), choices, preferences),
-    checkSpec: (spec) => checkSpec(spec, deps.platformOf(spec)),
-    checkKey: (key) => checkPrivateKey(key, deps.readOpenSshKey),
-    async preview(spec, context) {
+    /** Checks the values without any request. */
+    checkSpec: (spec: ClusterSpec) => checkSpec(spec, deps.platformOf(spec)),
+    /** Checks a key before it is used. `locked`: it needs a passphrase. Throws keyUnusable. */
+    checkKey: (key: OwnKey) => checkPrivateKey(key, deps.readOpenSshKey),
+    /** Read-only. Reports all obstacles at once. */
+    async preview(spec: ClusterSpec, context: OperationContext): Promise<PlanPreview> {
       const provider = await deps.openProvider(spec.provider);
       const steps = stepsFor(provider, createPlan(spec, deps.platformOf(spec))).map(({ title }) => title);
       return await previewPlan(provider, spec, { ...knownFor(spec), steps }, context);
     },
-    async create(spec, context, ownKey) {
+    async create(spec: ClusterSpec, context: OperationContext, ownKey?: OwnKey): Promise<ClusterSnapshot> {
       const provider = await deps.openProvider(spec.provider);
       const id = await prepareCluster({ deps, clusterStore, provider, known: knownFor(spec) }, spec, context, ownKey);
       context.onCreated?.(id);
       return await resume(id, context);
     },
     resume,
+    /** What `destroy` would delete. It needs neither the nodes nor the journal. */
     findLosses,
-    async destroy(clusterId, context) {
+    /** Refuses if that would lose data, unless the context has `deleteDatabases`. */
+    async destroy(clusterId: string, context: OperationContext) {
       await unknown.ensureReach(clusterId);
       const losses = context.deleteDatabases === true ? [] : await findLosses(clusterId, context.signal);
       if (losses.length > 0) {
@@ -108,7 +95,8 @@ export function createClusterOperations(
       for (const keeper of keepers) await keeper.forget(clusterId, context, spec);
       unknown.forget(clusterId);
     },
-    async unusedImages(provider) {
+    /** The images of nodes that this computer keeps although no cluster uses them. Undefined: there are none. */
+    async unusedImages(provider: ProviderName): Promise<{ remove(signal?: AbortSignal): Promise<void> } | undefined> {
       const image = (await deps.openProvider(provider)).computer?.image;
       if (image === undefined || (await image.listUnused()).length === 0) return undefined;
       return { remove: (signal) => image.removeUnused(signal) };

@@ -6,12 +6,9 @@ import type { UnitVerb } from '../ports/admin';
 import type { OperationContext } from '../model/requests';
 
 /** Operations on one unit. `nodeName` limits a restart to one node. */
-export interface UnitOperations {
-  run(clusterId: string, unitName: string, verb: UnitVerb, context: OperationContext, nodeName?: string): Promise<void>;
-  readFile(clusterId: string, unitName: string, signal: AbortSignal): Promise<string>;
-}
+export type UnitOperations = ReturnType<typeof createUnitOperations>;
 
-export function createUnitOperations(parts: OperatorParts): UnitOperations {
+export function createUnitOperations(parts: OperatorParts) {
   const { deps, runner } = parts;
   /** The nodes on which the unit was last seen. */
   function nodesOf(clusterId: string, unitName: string, nodeName: string | undefined): string[] {
@@ -26,7 +23,7 @@ export function createUnitOperations(parts: OperatorParts): UnitOperations {
     return nodes;
   }
   return {
-    async run(clusterId, unitName, verb, context, nodeName) {
+    async run(clusterId: string, unitName: string, verb: UnitVerb, context: OperationContext, nodeName?: string) {
       const { platform } = await runner.open(clusterId, context.signal);
       const units = required(platform, 'units');
       const nodes = verb === 'restart' ? nodesOf(clusterId, unitName, nodeName) : [];
@@ -39,7 +36,7 @@ export function createUnitOperations(parts: OperatorParts): UnitOperations {
       });
       await deps.observer.refresh(clusterId);
     },
-    async readFile(clusterId, unitName, signal) {
+    async readFile(clusterId: string, unitName: string, signal: AbortSignal): Promise<string> {
       const run = await runner.open(clusterId, signal);
       return await explained(run, required(run.platform, 'units').readFile(run, unitName));
     },

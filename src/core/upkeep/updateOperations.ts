@@ -38,10 +38,7 @@ export interface UpdateContext extends OperationContext {
   readonly confirmMisfits?: ((misfits: readonly Misfit[]) => Promise<boolean>) | undefined;
 }
 
-export interface UpdateOperations {
-  /** Drains, updates and reboots one node at a time: all, or only `nodeName`. The same call continues an interrupted one. */
-  update(clusterId: string, context: UpdateContext, nodeName?: string): Promise<UpdateResult>;
-}
+export type UpdateOperations = ReturnType<typeof createUpdateOperations>;
 
 interface Outcome {
   readonly updated: string[];
@@ -51,10 +48,11 @@ interface Outcome {
 const isDue = ({ isRebootDue, isAgentOld, areSettingsDue }: NodeUpkeep = {}): boolean =>
   isRebootDue ?? isAgentOld ?? areSettingsDue ?? false;
 
-export function createUpdateOperations(parts: OperatorParts): UpdateOperations {
+export function createUpdateOperations(parts: OperatorParts) {
   const { runner, deps } = parts;
   return {
-    async update(clusterId, context, nodeName) {
+    /** Drains, updates and reboots one node at a time: all, or only `nodeName`. The same call continues an interrupted one. */
+    async update(clusterId: string, context: UpdateContext, nodeName?: string): Promise<UpdateResult> {
       await deps.observer.refresh(clusterId);
       const { nodes } = parts.snapshotOf(clusterId);
       const leader = nodes.find((node) => node.vote === 'leader')?.name;

@@ -175,7 +175,7 @@ it('The Redis of apps', { timeout: 1_500_000 }, async (t) => {
       await eventually(async () => assert.ok(Date.now() > failover.completeAt + 20_000));
       await queue.check(failover);
       const outage = await cut(nodes.filter(({ name }) => name !== primary));
-      const loss = await redis.findLoss?.(id, context.signal);
+      const loss = await redis.findLoss(id, context.signal);
       await Promise.all(nodes.map((node) => containers.power(node.id, 'power_on')));
       assert.match(loss?.sentence ?? '', /The Redis of queue will be permanently deleted/);
       each.diagnostic(

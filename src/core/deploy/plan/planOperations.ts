@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import type { AppRules } from '../../model/appRules';
 import { DEFAULT_SETTINGS, splitCommand, type AppSettings } from '../../model/appSettings';
 import { LOCAL_DOMAIN } from '../../model/names';
 import type { OperationContext } from '../../model/requests';
@@ -9,24 +8,11 @@ import { localAddressOf } from '../../apps/appAddresses';
 import type { AppOperations } from '../../apps/appOperations';
 import type { Secret } from '../frameworks/framework';
 import { makePlan } from './makePlan';
-import { readFacts, type Facts } from './parts';
+import { readFacts } from './parts';
 import { chosenLines, valueId, type Edits, type ExistingApp, type Line, type Plan, type Situation } from './plan';
 
 /** The plan before an app's first release on Docker Swarm. */
-export interface PlanOperations {
-  /** They are known before the cluster exists. */
-  readonly rules: AppRules;
-  /** `dockerfile` is one that the user has chosen. @throws ClusterError invalidInput */
-  readFolder(folder: string, dockerfile?: string): Promise<Facts>;
-  /** The details are read only for `app` and for the apps that may be part of it. */
-  readApps(clusterId: string, app: string, signal: AbortSignal): Promise<Pick<Situation, 'existing' | 'keptData'>>;
-  make(facts: Facts, situation: Situation): Plan;
-  /**
-   * Gives the apps, which must exist, the plan's values and settings. It replaces only what `edits` names. `isEarly`: they have no
-   * stores yet, so they get only their privacy and their keys.
-   */
-  configure(clusterId: string, plan: Plan, edits: Edits, context: OperationContext, isEarly?: boolean): Promise<void>;
-}
+export type PlanOperations = ReturnType<typeof createPlanOperations>;
 
 function generate({ bytes, encoding, prefix = '', count = 1 }: Secret): string {
   const one = (): string =>
@@ -76,15 +62,18 @@ function changesOf(lines: readonly Line[], current: AppSettings): Partial<AppSet
   return Object.fromEntries(names.map((name) => [name, wanted[name]]));
 }
 
-export function createPlanOperations(parts: OperatorParts, apps: AppOperations): PlanOperations {
+export function createPlanOperations(parts: OperatorParts, apps: AppOperations) {
   return {
+    /** They are known before the cluster exists. */
     get rules() {
       return parts.deps.platformOf({ platform: 'swarm' }).apps.rules;
     },
-    readFolder: (folder, dockerfile) => readFacts(parts.deps.deployTools.folders, folder, dockerfile),
+    /** `dockerfile` is one that the user has chosen. @throws ClusterError invalidInput */
+    readFolder: (folder: string, dockerfile?: string) => readFacts(parts.deps.deployTools.folders, folder, dockerfile),
     make: makePlan,
 
-    async readApps(id, app, signal) {
+    /** The details are read only for `app` and for the apps that may be part of it. */
+    async readApps(id: string, app: string, signal: AbortSignal): Promise<Pick<Situation, 'existing' | 'keptData'>> {
       const { database, redis = [] } = parts.snapshotOf(id);
       const has = (all: readonly { app: string; state: string }[], name: string): boolean =>
         all.some((each) => each.app === name && each.state === 'attached');
@@ -106,7 +95,11 @@ export function createPlanOperations(parts: OperatorParts, apps: AppOperations):
       };
     },
 
-    async configure(id, plan, edits, context, isEarly = false) {
+    /**
+     * Gives the apps, which must exist, the plan's values and settings. It replaces only what `edits` names. `isEarly`: they have no
+     * stores yet, so they get only their privacy and their keys.
+     */
+    async configure(id: string, plan: Plan, edits: Edits, context: OperationContext, isEarly: boolean = false) {
       const run = await parts.runner.open(id, context.signal);
       const withAddresses = await readAddresses(run, plan.app, parts.snapshotOf(id).domain);
       const configs = new Map<string, Readonly<Record<string, string>>>();

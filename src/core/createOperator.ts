@@ -4,7 +4,7 @@ import { createKeyOperations } from './access/keyOperations';
 import { followRosters } from './access/rosterFollower';
 import { createRedisOperations } from './redis/redisOperations';
 import { UnknownClusters } from './account/unknownClusters';
-import { ClusterError } from './model/errors';
+import { notFound } from './model/errors';
 import { ReservedIpKeeper } from './reservedIp/reservedIpKeeper';
 import { createAsk } from './operations/ask';
 import { ClusterStore } from './operations/clusterStore';
@@ -195,5 +195,5 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
 }
 
 function refuseUnknown(clusterId: string): never {
-  throw new ClusterError(`Cluster ${clusterId} is not on this computer.`, { code: 'notFound', remedy: 'refresh' });
+  throw notFound(`Cluster ${clusterId} is not on this computer.`, 'refresh');
 }

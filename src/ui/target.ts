@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import type { Ability } from '../core/model/abilities';
 import type { AppSettings } from '../core/model/appSettings';
-import { ClusterError, invalidInput } from '../core/model/errors';
+import { ClusterError, invalidInput, notFound } from '../core/model/errors';
 import { joinNames, capitalize } from '../core/model/format';
 import type { ProductionLine } from '../core/model/production';
 import type { ClusterSnapshot, NodeSnapshot } from '../core/model/snapshot';
@@ -208,7 +208,7 @@ function findCluster(operator: LazyOperator, id: string): ClusterSnapshot {
   if (cluster === undefined) {
     const ids = operator.snapshots().map((each) => each.id);
     const hint = ids.length === 0 ? 'There are no clusters.' : `Existing clusters: ${joinNames(ids)}.`;
-    throw new ClusterError(`Cluster "${id}" not found. ${hint}`, { code: 'notFound', remedy: 'refresh' });
+    throw notFound(`Cluster "${id}" not found. ${hint}`, 'refresh');
   }
   return cluster;
 }
@@ -217,10 +217,7 @@ function findNode(cluster: ClusterSnapshot, name: string, instanceId?: number): 
   const node = findNamed(cluster, name, instanceId);
   if (node === undefined) {
     const names = cluster.nodes.map((each) => each.name).join(', ') || 'none';
-    throw new ClusterError(`Cluster ${cluster.name} has no node "${name}". Its nodes: ${names}.`, {
-      code: 'notFound',
-      remedy: 'refresh',
-    });
+    throw notFound(`Cluster ${cluster.name} has no node "${name}". Its nodes: ${names}.`, 'refresh');
   }
   return node;
 }

@@ -1,5 +1,5 @@
 import net from 'node:net';
-import { ClusterError } from '../../core/model/errors';
+import { invalidInput } from '../../core/model/errors';
 
 /**
  * The origin of a service that receives secrets: https, or http on this computer only (a practice cloud or a test).
@@ -10,10 +10,7 @@ export function serviceOrigin(text: string, what: string): string {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   const problem = url === undefined ? 'is not a web address' : findProblem(url);
   if (url === undefined || problem !== undefined) {
-    throw new ClusterError(`${what} ${problem ?? 'is not usable'}. Correct it in the settings.`, {
-      code: 'invalidInput',
-      remedy: 'openSettings',
-    });
+    throw invalidInput(`${what} ${problem ?? 'is not usable'}. Correct it in the settings.`, 'openSettings');
   }
   return url.origin;
 }

@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { Client, ShellOptions } from 'ssh2';
-import { ClusterError, invalidInput } from '../../core/model/errors';
+import { ClusterError, invalidInput, timedOut } from '../../core/model/errors';
 import type { Clock, Disposable } from '../../core/ports/host';
 import type {
   ExecOptions,
@@ -177,7 +177,7 @@ export class Connection {
       this.close();
       return closed(this.endpoint.name);
     }
-    return new ClusterError(`${what} timed out.`, { code: 'timedOut' });
+    return timedOut(`${what} timed out.`);
   }
 }
 

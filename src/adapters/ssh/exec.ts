@@ -1,7 +1,7 @@
 import { pipeline, type Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import type { ClientChannel } from 'ssh2';
-import { ClusterError } from '../../core/model/errors';
+import { commandFailed } from '../../core/model/errors';
 import type { ExecResult } from '../../core/ports/nodeConnection';
 import { abortReason } from '../net/abort';
 
@@ -42,7 +42,7 @@ export function run(
       stdout.add(data);
       if (stdout.hasLost && onStdout === undefined) {
         const message = `${what} printed more than ${MAX_OUTPUT / 1024 / 1024} MiB.`;
-        fail(new ClusterError(message, { code: 'commandFailed' }));
+        fail(commandFailed(message));
       }
     });
     // Always read, because a full window would block the command.
@@ -55,7 +55,7 @@ export function run(
         return;
       }
       if (exit === undefined) {
-        fail(new ClusterError(`${what} ended without an exit code.`, { code: 'commandFailed' }));
+        fail(commandFailed(`${what} ended without an exit code.`));
       } else {
         settled.abort();
         resolve({ ...exit, stdout: stdout.end(), stderr: stderr.end() });

@@ -1,5 +1,5 @@
 import { LAST_KEY, NO_KEYS, type ListedKey } from '../model/access';
-import { ClusterError, invalidInput } from '../model/errors';
+import { commandFailed, invalidInput, notFound } from '../model/errors';
 import { joinNames } from '../model/format';
 import type { OperationContext } from '../model/requests';
 import type { OperatorParts } from '../operations/operatorParts';
@@ -59,10 +59,7 @@ async function readKeys(run: PlatformRun): Promise<{ store: RosterStore; keys: r
   await ensureQuorum(run);
   const view = await store.read(run);
   if (view === undefined) {
-    throw new ClusterError('A key for each computer needs the new agent on every node. Run Update Nodes.', {
-      code: 'commandFailed',
-      remedy: 'updateNodes',
-    });
+    throw commandFailed('A key for each computer needs the new agent on every node. Run Update Nodes.', 'updateNodes');
   }
   return { store, keys: ((await readListedKeys(run, store, view)) ?? run.journal.data).accessKeys ?? [] };
 }
@@ -73,6 +70,6 @@ function findKey(keys: readonly ListedKey[], wanted: string): ListedKey {
   if (keys.length === 0) throw invalidInput(NO_KEYS);
   const all = joinNames(keys.map(({ name, fingerprint }) => `${name} (${fingerprint})`));
   throw key === undefined
-    ? new ClusterError(`The cluster has no such key. Its keys: ${all}.`, { code: 'notFound', remedy: 'refresh' })
+    ? notFound(`The cluster has no such key. Its keys: ${all}.`, 'refresh')
     : invalidInput(`Several keys have that name. Give the fingerprint: ${all}.`);
 }

@@ -2,7 +2,7 @@ import type { OperatorParts } from '../operations/operatorParts';
 import { required } from '../model/abilities';
 import { reopenPortsStep } from '../provision/firewallStep';
 import { parsePassword, parseUsername, type RegistrationMode } from '../model/credentials';
-import { ClusterError, type RetryCommand } from '../model/errors';
+import { invalidInput, type RetryCommand } from '../model/errors';
 import type { OperationContext } from '../model/requests';
 import type { Platform } from '../ports/platform';
 import type { Step } from '../ports/step';
@@ -90,7 +90,7 @@ export function createAdminOperations(parts: OperatorParts) {
 
 function parseLogin({ username, password }: Login): Login {
   const [name, secret] = [parseUsername(username), parsePassword(password)];
-  if ('problem' in name) throw new ClusterError(name.problem, { code: 'invalidInput', remedy: 'logIn' });
-  if ('problem' in secret) throw new ClusterError(secret.problem, { code: 'invalidInput', remedy: 'logIn' });
+  if ('problem' in name) throw invalidInput(name.problem, 'logIn');
+  if ('problem' in secret) throw invalidInput(secret.problem, 'logIn');
   return { username: name.value, password: secret.value };
 }

@@ -10,7 +10,7 @@ import {
   type AppBeforeDatabase,
   type DatabaseSnapshot,
 } from '../model/database';
-import { ClusterError, ignoring, messageOf } from '../model/errors';
+import { ClusterError, ignoring, messageOf, notFound } from '../model/errors';
 import type { OperationContext } from '../model/requests';
 import { isBilled } from '../model/providers';
 import type { CommandOutput, CommandTerminal } from '../ports/apps';
@@ -76,7 +76,7 @@ export function createDatabaseOperations(parts: OperatorParts): DatabaseOperatio
 
   async function ensureExists(id: string, app: string, signal: AbortSignal): Promise<void> {
     if ((await read(id, signal))?.databases.some((each) => each.app === app) !== true)
-      throw new ClusterError(`The app "${app}" has no database.`, { code: 'notFound', remedy: 'refresh' });
+      throw notFound(`The app "${app}" has no database.`, 'refresh');
   }
 
   async function useExisting<T>(id: string, app: string, context: OperationContext, work: Work<T>): Promise<T> {
@@ -169,11 +169,7 @@ export function createDatabaseOperations(parts: OperatorParts): DatabaseOperatio
     async add(id, app, context, { inherit = false, replace = false, names: given } = {}) {
       const names = given && [...new Set(given)];
       const planned = await plan(id, app, context.signal, names);
-      if (!planned.appExists)
-        throw new ClusterError(`There is no app named ${app}. Create it first.`, {
-          code: 'notFound',
-          remedy: 'refresh',
-        });
+      if (!planned.appExists) throw notFound(`There is no app named ${app}. Create it first.`, 'refresh');
       const wanted = names === undefined ? [planned] : planned.further;
       for (const each of wanted) refuse(addDatabaseProblem(each, { inherit, replace }));
       if (planned.setup !== undefined) await setUpNodes(id, context);

@@ -3,7 +3,7 @@ import { danglingRecordsOf } from '../provision/danglingRecords';
 import { changedRecordsOf, wasCreatedFor } from '../provision/ownRecords';
 import type { ClusterSpec } from '../model/cluster';
 import { describeMissingZone, freeDomain, isWithin } from '../model/dns';
-import { ClusterError, invalidInput } from '../model/errors';
+import { invalidInput, notFound } from '../model/errors';
 import { HTTP_PORT } from '../model/network';
 import { type ProviderName, descriptorOf, isPublic, needsDns } from '../model/providers';
 import { clusterName } from '../model/names';
@@ -129,9 +129,9 @@ export function createDnsOperations(parts: OperatorParts): DnsOperations {
       const run = await open(clusterId, signal);
       const domain = await findDomain(run);
       if (dnsChoiceOf(run.journal.data, domain).kind === 'automatic') {
-        throw new ClusterError(
+        throw invalidInput(
           `${domain} needs no DNS records: the address is part of the name. To use a domain of your own, run Configure Platform.`,
-          { code: 'invalidInput', remedy: 'configurePlatform' },
+          'configurePlatform',
         );
       }
       const { spec } = run.journal.data;
@@ -165,12 +165,9 @@ async function findDomain(run: Run): Promise<string> {
   });
   const domain = known ?? data.domain ?? data.spec.domain;
   if (domain === undefined) {
-    throw new ClusterError(
+    throw invalidInput(
       `The platform of ${clusterName(run.journal.data)} has no domain yet. Set one with Configure Platform.`,
-      {
-        code: 'invalidInput',
-        remedy: 'configurePlatform',
-      },
+      'configurePlatform',
     );
   }
   return domain;
@@ -183,11 +180,8 @@ async function findAddresses(run: Run): Promise<string[]> {
     return run.journal.data.nodes.flatMap(({ publicAddress }) => publicAddress ?? []);
   });
   if (addresses.length > 0) return addresses;
-  throw new ClusterError(
+  throw notFound(
     `The nodes of ${clusterName(run.journal.data)} have no addresses yet. Run Resume Setup to create them.`,
-    {
-      code: 'notFound',
-      remedy: 'resumeSetup',
-    },
+    'resumeSetup',
   );
 }

@@ -1,4 +1,4 @@
-import { ClusterError, invalidInput } from '../model/errors';
+import { invalidInput, notFound } from '../model/errors';
 import { chooseRedis } from './redisWriter';
 import type { ClusterSnapshot, NodeSnapshot } from '../model/snapshot';
 import { unitWords } from '../model/units';
@@ -93,16 +93,10 @@ export function checkChosenNodes(cluster: Cluster, names: readonly string[], app
     const node = cluster.nodes.find((each) => each.name === name);
     if (node === undefined) {
       const known = cluster.nodes.map((each) => each.name).join(', ');
-      throw new ClusterError(`Cluster ${cluster.name} has no node "${name}". Its nodes: ${known}.`, {
-        code: 'notFound',
-        remedy: 'refresh',
-      });
+      throw notFound(`Cluster ${cluster.name} has no node "${name}". Its nodes: ${known}.`, 'refresh');
     }
     if (node.state !== 'ready') {
-      throw new ClusterError(`${name} is not ready, so a fault drill can't power it off. Choose another node.`, {
-        code: 'invalidInput',
-        remedy: 'refresh',
-      });
+      throw invalidInput(`${name} is not ready, so a fault drill can't power it off. Choose another node.`, 'refresh');
     }
     return node;
   });

@@ -1,5 +1,5 @@
 import { WEB_TYPES } from '../model/apps';
-import { ClusterError } from '../model/errors';
+import { notFound } from '../model/errors';
 import { joinNames } from '../model/format';
 import { isRouter } from '../model/router';
 import type { ClusterSnapshot, ObservedUnit, UnitInstance } from '../model/snapshot';
@@ -85,5 +85,5 @@ export function chooseApp(apps: readonly DrillApp[], wanted: string | undefined)
   if (found !== undefined) return found;
   const known =
     apps.length === 0 ? 'No app has one' : `These apps have one: ${joinNames(apps.map(({ name }) => name))}`;
-  throw new ClusterError(`The app "${wanted}" has no running web process. ${known}.`, { code: 'notFound' });
+  throw notFound(`The app "${wanted}" has no running web process. ${known}.`);
 }

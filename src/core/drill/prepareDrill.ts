@@ -168,9 +168,9 @@ export function forecastDrill(
 /** @throws ClusterError invalidInput if the cluster is not healthy and the caller has not accepted that */
 export function ensureAllowed({ weakness }: DrillPlan, { allowDegraded = false }: DrillRequest): void {
   if (weakness !== undefined && !allowDegraded) {
-    throw new ClusterError(
+    throw invalidInput(
       `A fault drill starts only on a healthy cluster, unless "allowDegraded" is true. Its current state: ${weakness}.`,
-      { code: 'invalidInput', remedy: 'repairCluster' },
+      'repairCluster',
     );
   }
 }

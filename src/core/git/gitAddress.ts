@@ -1,4 +1,4 @@
-import { ClusterError, invalidInput } from '../model/errors';
+import { invalidInput, notFound } from '../model/errors';
 import { clusterTag } from '../model/cluster';
 import { wildcardDomain } from '../model/names';
 import type { ClusterSnapshot } from '../model/snapshot';
@@ -56,8 +56,7 @@ export async function findGitAddresses(run: Run, cluster: ClusterSnapshot, git: 
     throw invalidInput(
       `Port ${port} is in use on the servers of ${cluster.name}, so they can't accept git push. Run Deploy App instead.`,
     );
-  if (first === undefined)
-    throw new ClusterError(`No node of ${cluster.name} has an address.`, { code: 'notFound', remedy: 'refresh' });
+  if (first === undefined) throw notFound(`No node of ${cluster.name} has an address.`, 'refresh');
   const direct = addresses.map((host) => ({ host, port }));
   if (computer !== undefined)
     return [

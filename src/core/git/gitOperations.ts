@@ -4,7 +4,7 @@ import { isPortOpen } from '../provision/isPortOpen';
 import type { PublicKey } from '../model/publicKey';
 import { refuse } from '../model/appRules';
 import { hasPlatform } from '../model/apps';
-import { ClusterError } from '../model/errors';
+import { notFound } from '../model/errors';
 import { joinNames } from '../model/format';
 import type { OperationContext } from '../model/requests';
 import type { GitAccess, GitKey } from '../ports/apps';
@@ -106,7 +106,7 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp) 
       const all = (await listKeys(id, signal)).map((key) => key.fingerprint);
       if (!all.includes(fingerprint)) {
         const message = `The cluster has no such git key. Its keys: ${joinNames(all) || 'none'}.`;
-        throw new ClusterError(message, { code: 'notFound', remedy: 'refresh' });
+        throw notFound(message, 'refresh');
       }
       return await runner.use(id, 'git', { signal }, async (server, run) =>
         remember(id, await server.removeKey(run, fingerprint)),

@@ -2,7 +2,7 @@ import type { OperatorParts } from '../operations/operatorParts';
 import { required } from '../model/abilities';
 import { isPortOpen } from '../provision/isPortOpen';
 import { refuse } from '../model/appRules';
-import { ClusterError } from '../model/errors';
+import { invalidInput } from '../model/errors';
 import { HTTPS_PORT } from '../model/network';
 import { isPublic, hasHostFirewall } from '../model/providers';
 import type { Authority, Https } from '../ports/apps';
@@ -24,9 +24,9 @@ export function createHttpsOperations(parts: OperatorParts, onChange: (clusterId
     const isClosed = (): boolean => parts.snapshotOf(id).exposure?.publicPorts?.includes(HTTPS_PORT) === false;
     if (isClosed()) await parts.deps.observer.refresh(id);
     if (isClosed())
-      throw new ClusterError(
+      throw invalidInput(
         `Port ${HTTPS_PORT} of ${cluster.name} is closed, so redirected visitors would get no answer. Run Open Router Ports first.`,
-        { code: 'invalidInput', remedy: 'openRouterPorts' },
+        'openRouterPorts',
       );
     // The firewall of the servers' vendor can't be read.
     if (hasHostFirewall(cluster) && !(await isPortOpen(await parts.runner.open(id, signal), cluster, HTTPS_PORT)))

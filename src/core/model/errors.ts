@@ -144,7 +144,15 @@ export const leavesReleaseCommand = (error: unknown): boolean =>
   !isCancelledByDestroy(error) &&
   ('leavesReleaseCommand' in error || leavesReleaseCommand(error.cause));
 
-export const invalidInput = (message: string): ClusterError => new ClusterError(message, { code: 'invalidInput' });
+const errorWith =
+  (code: ErrorCode) =>
+  (message: string, remedy?: StepRemedy): ClusterError =>
+    new ClusterError(message, { code, ...(remedy !== undefined && { remedy }) });
+
+export const invalidInput = errorWith('invalidInput');
+export const notFound = errorWith('notFound');
+export const timedOut = errorWith('timedOut');
+export const commandFailed = errorWith('commandFailed');
 
 /** For `catch`: errors with these codes become undefined. */
 export const ignoring =

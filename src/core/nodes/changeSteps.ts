@@ -1,6 +1,6 @@
 import { leaveReservedIpStep } from '../reservedIp/reservedIpSteps';
 import { followNodesStep, leaveDnsStep } from '../provision/dnsRecords/dnsSteps';
-import { ClusterError } from '../model/errors';
+import { ClusterError, invalidInput } from '../model/errors';
 import { ensureSameAccount } from '../provision/account';
 import { findMachines, findNamesakes, mayStillAppear } from '../provision/machines';
 import { forgetFailedResume } from '../operations/finishedSetup';
@@ -104,7 +104,7 @@ async function endEarlierChange(run: Run, { verb, node }: WantedChange): Promise
     return;
   }
   if (nodeNamed(run, earlier.node).instanceId !== undefined) {
-    throw new ClusterError(describeUnfinished(earlier), { code: 'invalidInput', remedy: 'resumeSetup' });
+    throw invalidInput(describeUnfinished(earlier), 'resumeSetup');
   }
   await run.journal.change(undoEmptyAdd);
 }

@@ -9,7 +9,7 @@ import { MAX_NODES, MIN_NODES } from '../model/cluster';
 import { describeBusyCluster } from '../model/access';
 import { priceOf, type Price } from '../model/cost';
 import { describeUnfinished } from '../model/describeChange';
-import { ClusterError, invalidInput } from '../model/errors';
+import { ClusterError, invalidInput, notFound } from '../model/errors';
 import { capitalize } from '../model/format';
 import type { Journal, NodeChange } from '../model/journal';
 import { nodeName } from '../model/names';
@@ -201,18 +201,18 @@ function checkChange(saved: Journal, platform: Platform, verb: NodeVerb, nodeNam
   const journal = withoutEmptyAdd(saved, nodeName);
   const { nodes, nodeChange, isFormed } = journal;
   if (isFormed !== true) {
-    throw new ClusterError(
+    throw invalidInput(
       `The setup of the cluster is not finished. Run Resume Setup, which creates missing ${machineWord(journal.spec)}s.`,
-      { code: 'invalidInput', remedy: 'resumeSetup' },
+      'resumeSetup',
     );
   }
   const isAdding = verb === 'add' && nodeChange?.verb === 'add';
   const node = isAdding ? nodeChange.node : (nodeName ?? nextName(journal));
   if (nodeChange !== undefined && nodeChange.node !== node) {
-    throw new ClusterError(describeUnfinished(nodeChange), { code: 'invalidInput', remedy: 'resumeSetup' });
+    throw invalidInput(describeUnfinished(nodeChange), 'resumeSetup');
   }
   if (verb !== 'add' && !nodes.some(({ name }) => name === node)) {
-    throw new ClusterError(`The cluster has no node ${node}.`, { code: 'notFound', remedy: 'refresh' });
+    throw notFound(`The cluster has no node ${node}.`, 'refresh');
   }
   const isUnderWay = nodeChange?.verb === verb;
   if (!isUnderWay && verb === 'add' && nodes.length >= MAX_NODES) {
@@ -221,9 +221,9 @@ function checkChange(saved: Journal, platform: Platform, verb: NodeVerb, nodeNam
     );
   }
   if (!isUnderWay && verb === 'remove' && nodes.length <= MIN_NODES) {
-    throw new ClusterError(
+    throw invalidInput(
       `${platform.members.minimumRule}, and this cluster has ${nodes.length}. Replace the node, or add another one first.`,
-      { code: 'invalidInput', remedy: 'replaceNode' },
+      'replaceNode',
     );
   }
   return { verb, node };

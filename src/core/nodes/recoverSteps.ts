@@ -1,6 +1,6 @@
 import { ensureSameAccount } from '../provision/account';
 import { readMemberStatus } from '../provision/memberStatus';
-import { ClusterError } from '../model/errors';
+import { ClusterError, invalidInput, notFound } from '../model/errors';
 import type { Journal } from '../model/journal';
 import { ENOUGH_NODES } from '../model/quorum';
 import type { Platform } from '../ports/platform';
@@ -70,21 +70,18 @@ const isNewestGone = async (run: Run): Promise<boolean> =>
 export async function isNewestNeedless(run: Run): Promise<boolean> {
   if (!(await isNewestGone(run))) return false;
   if ((await readMemberStatus(run)).inQuorum.length > 0) return true;
-  throw new ClusterError(
+  throw notFound(
     `${recoveryOf(run).newest} was deleted during the recovery. Run Resume Setup to continue with the data of another node.`,
-    { code: 'notFound', remedy: 'resumeSetup' },
+    'resumeSetup',
   );
 }
 
 /** @throws ClusterError unless the quorum is lost for good and data is left to continue with */
 export function refuseRecovery({ consensus }: Platform, loss: QuorumLoss, force: boolean): void {
   if (loss.hasQuorum) {
-    throw new ClusterError(
+    throw invalidInput(
       `${consensus} has quorum, so there is nothing to recover. Run Replace Node for deleted nodes.`,
-      {
-        code: 'invalidInput',
-        remedy: 'replaceNode',
-      },
+      'replaceNode',
     );
   }
   if (loss.survivors.length === 0) {
@@ -114,12 +111,9 @@ export function refuseRecovery({ consensus }: Platform, loss: QuorumLoss, force:
 /** Abandons the recovery because the lost nodes returned before anything was forced. Resolves with the error for the user. */
 export async function endRecovery(run: Run): Promise<ClusterError> {
   await forgetRecovery(run);
-  return new ClusterError(
+  return invalidInput(
     `Enough nodes are back, so ${run.platform.consensus} has quorum again. Nothing was changed.`,
-    {
-      code: 'invalidInput',
-      remedy: 'refresh',
-    },
+    'refresh',
   );
 }
 

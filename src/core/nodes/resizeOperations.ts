@@ -2,7 +2,7 @@ import type { OperatorParts } from '../operations/operatorParts';
 import { redisNodeMb } from '../model/redis';
 import { sizesIn, type Size } from '../model/cloud';
 import { DATABASE_NODE_MB } from '../model/database';
-import { ClusterError, invalidInput } from '../model/errors';
+import { invalidInput } from '../model/errors';
 import { joinNames } from '../model/format';
 import { machineWord } from '../model/providers';
 import type { OperationContext } from '../model/requests';
@@ -132,10 +132,7 @@ const beginStep = (resize: Resize): Step => ({
     const { inQuorum } = await readMemberStatus(run);
     const down = run.journal.data.nodes.flatMap(({ name }) => (inQuorum.includes(name) ? [] : name));
     if (down.length > 0)
-      throw new ClusterError(`All nodes must be up for a resize. Power on or replace ${joinNames(down)} first.`, {
-        code: 'invalidInput',
-        remedy: 'refresh',
-      });
+      throw invalidInput(`All nodes must be up for a resize. Power on or replace ${joinNames(down)} first.`, 'refresh');
     await resize.updates.prepare(run);
   },
   verify: unverified, // It only checks and prepares.

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { ClusterError, messageOf } from '../model/errors';
+import { ClusterError, invalidInput, messageOf } from '../model/errors';
 import type { PlatformRun } from '../ports/platform';
 import type { RosterStore } from '../ports/access';
 import { record } from '../ports/step';
@@ -81,7 +81,7 @@ async function takeLease(run: PlatformRun, store: RosterStore, needs: Needs): Pr
 }
 
 const changedElsewhere = (): ClusterError =>
-  new ClusterError(
+  invalidInput(
     'The nodes were changed on another computer, so this command has done nothing. This computer is now up to date. Check the nodes, then run the command again if it is still needed.',
-    { code: 'invalidInput', remedy: 'refresh' },
+    'refresh',
   );

@@ -1,6 +1,6 @@
 import { once, setMaxListeners } from 'node:events';
 import type { DomainRecord } from '../model/dns';
-import { ClusterError } from '../model/errors';
+import { ClusterError, timedOut } from '../model/errors';
 import type { Account, Image, Region, Size } from '../model/cloud';
 import type { ClusterSpec } from '../model/cluster';
 import type { OperationContext } from '../model/requests';
@@ -45,7 +45,7 @@ export async function takeSurvey(
 ): Promise<Survey> {
   context.report('Checking the account, the images and the downloads');
   const timeUp = new AbortController();
-  const timer = setTimeout(() => timeUp.abort(new ClusterError('no answer in time', { code: 'timedOut' })), limitMs);
+  const timer = setTimeout(() => timeUp.abort(timedOut('no answer in time')), limitMs);
   const signal = AbortSignal.any([context.signal, timeUp.signal]);
   setMaxListeners(0, signal);
   try {

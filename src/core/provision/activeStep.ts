@@ -1,6 +1,6 @@
 import type { Machine } from '../model/cloud';
 import type { ClusterSpec } from '../model/cluster';
-import { ClusterError } from '../model/errors';
+import { timedOut } from '../model/errors';
 import { machineWord, billedNote } from '../model/providers';
 import { nodesInScope } from '../ssh/nodes';
 import { waitForNone, WHILE_BOOTING } from '../steps/poll';
@@ -46,9 +46,9 @@ async function findInactive(run: Run): Promise<string[]> {
   const waiting = names.filter((name) => !isReady(found.get(name)));
   const off = waiting.filter((name) => ['off', 'archive'].includes(found.get(name)?.status ?? ''));
   if (off.length > 0) {
-    throw new ClusterError(
+    throw timedOut(
       `${off.join(', ')} ${off.length === 1 ? 'is' : 'are'} powered off. Power on every node, then run Resume Setup.`,
-      { code: 'timedOut', remedy: 'powerOnNode' },
+      'powerOnNode',
     );
   }
   run.report(`${names.length - waiting.length} of ${names.length} are active`);

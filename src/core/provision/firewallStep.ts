@@ -1,5 +1,5 @@
 import type { Firewall, FirewallRule } from '../model/cloud';
-import { ClusterError } from '../model/errors';
+import { ClusterError, invalidInput, notFound } from '../model/errors';
 import type { Journal } from '../model/journal';
 import { listPorts } from '../model/network';
 import { tryAgain } from '../steps/tryAgain';
@@ -55,10 +55,10 @@ const openPorts = (ports: readonly number[], findMissing: FindMissing): Step => 
   async apply(run) {
     const firewall = await findFirewall(run);
     if (firewall === undefined) {
-      throw new ClusterError('The cloud firewall of the cluster was deleted. Run Resume Setup to create it again.', {
-        code: 'notFound',
-        remedy: 'resumeSetup',
-      });
+      throw notFound(
+        'The cloud firewall of the cluster was deleted. Run Resume Setup to create it again.',
+        'resumeSetup',
+      );
     }
     const rules = findMissing(firewall, ports);
     await effect(run, (signal) => partOf(run.provider, 'firewalls').addFirewallRules(firewall.id, rules, signal));
@@ -84,9 +84,9 @@ export const reopenPortsStep = (ports: readonly number[]): Step => ({
 
   async observe(run) {
     if ((await findFirewall(run)) === undefined && (await findFirewallGaps(run)).length === 0) {
-      throw new ClusterError(
+      throw invalidInput(
         `Your own cloud firewall protects this cluster. Open ${listPorts(ports)} there, in the control panel.`,
-        { code: 'invalidInput', remedy: 'refresh' },
+        'refresh',
       );
     }
     return await arePortsOpen(run, missingInternetRules);

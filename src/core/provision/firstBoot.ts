@@ -1,4 +1,4 @@
-import { ClusterError } from '../model/errors';
+import { commandFailed } from '../model/errors';
 import { billedNote } from '../model/providers';
 import { runCommand, succeeds } from '../ssh/command';
 import { nodesInScope, withNode } from '../ssh/nodes';
@@ -44,10 +44,10 @@ async function waitForSetup(run: Run, name: string, read: ReadStage, show: (stag
   const isReady = async (): Promise<boolean> => {
     const stage = await checkStage(run, name, read);
     if (stage.startsWith(FAILED)) {
-      throw new ClusterError(
+      throw commandFailed(
         `The setup of ${name} failed: ${stage.slice(FAILED.length)}. Run Resume Setup to try again, or ` +
           `Destroy Cluster${billedNote(run.journal.data.spec)}.`,
-        { code: 'commandFailed', remedy: 'resumeSetup' },
+        'resumeSetup',
       );
     }
     last = stage === '' ? last : stage;

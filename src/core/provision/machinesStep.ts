@@ -1,6 +1,6 @@
 import type { Machine } from '../model/cloud';
 import { clusterTag, type ClusterSpec } from '../model/cluster';
-import { ClusterError } from '../model/errors';
+import { ClusterError, notFound } from '../model/errors';
 import { isPublic, machineWord, vendorWord } from '../model/providers';
 import { nodesInScope } from '../ssh/nodes';
 import { offers, partOf } from '../ports/cloud';
@@ -59,7 +59,7 @@ const missing = (run: Run, found: ReadonlyMap<string, Machine>): string[] =>
 async function create(run: Run, names: readonly string[], userData: string): Promise<void> {
   const { spec, sshKey } = run.journal.data;
   if (sshKey?.id === undefined && offers(run.provider.cloud, 'sshKeys')) {
-    throw new ClusterError('The SSH key has no id in the account yet.', { code: 'notFound', remedy: 'tryAgain' });
+    throw notFound('The SSH key has no id in the account yet.', 'tryAgain');
   }
   const vpcUuid = await findNetwork(run);
   const request = {
@@ -117,9 +117,6 @@ function refuseInFormedCluster(run: Run, names: readonly string[]): void {
     const advice = isPublic(spec)
       ? `If another computer has removed ${them}, run Export Access there, then Import Access here. Otherwise run`
       : 'Run';
-    throw new ClusterError(`${names.join(', ')} ${verb}. ${advice} Replace Node on ${each}.`, {
-      code: 'notFound',
-      remedy: 'replaceNode',
-    });
+    throw notFound(`${names.join(', ')} ${verb}. ${advice} Replace Node on ${each}.`, 'replaceNode');
   }
 }

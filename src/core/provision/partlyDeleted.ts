@@ -1,4 +1,4 @@
-import { ClusterError, isCancelled, messageOf } from '../model/errors';
+import { invalidInput, isCancelled, messageOf } from '../model/errors';
 import type { Journal } from '../model/journal';
 import { quorumSize } from '../model/quorum';
 import { createsMachines } from '../model/providers';
@@ -81,7 +81,7 @@ export async function refusePartlyDeleted(run: Run): Promise<void> {
     (await findMachines(run)).length >= quorumSize(run.journal.data.nodes.length);
   // The user's own servers always exist, so counting them does not show how much was undone.
   if (data.isDestroying && (!createsMachines(data.spec) || !(await isSeenTwice(run, isUsable)))) {
-    throw new ClusterError(describePartlyDeleted(), { code: 'invalidInput', remedy: 'destroyCluster' });
+    throw invalidInput(describePartlyDeleted(), 'destroyCluster');
   }
   if (data.isDestroying || data.beforeDestroy !== undefined) {
     await restore(run);

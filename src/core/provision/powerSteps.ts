@@ -1,5 +1,5 @@
 import type { Machine, MachineActionType } from '../model/cloud';
-import { ClusterError } from '../model/errors';
+import { ClusterError, notFound } from '../model/errors';
 import { quorumSize } from '../model/quorum';
 import type { PowerVerb } from '../model/requests';
 import { hasOwnKernel, machineWord, vendorWord } from '../model/providers';
@@ -43,10 +43,7 @@ export function powerPlan(nodeName: string, verb: PowerVerb, guard: Guard, { aft
 function instanceIdOf(run: Run, nodeName: string): number {
   const { instanceId } = nodeNamed(run, nodeName);
   if (instanceId === undefined) {
-    throw new ClusterError(`${nodeName} has no ${machineWord(run.journal.data.spec)} yet.`, {
-      code: 'notFound',
-      remedy: 'tryAgain',
-    });
+    throw notFound(`${nodeName} has no ${machineWord(run.journal.data.spec)} yet.`, 'tryAgain');
   }
   return instanceId;
 }

@@ -1,9 +1,17 @@
 import { AppNotes, type DataLoss } from '../operations/appNotes';
 import { refuse } from '../model/appRules';
-import { ClusterError, ignoring } from '../model/errors';
+import { ignoring, notFound } from '../model/errors';
 import { joinNames } from '../model/format';
 import { createsMachines } from '../model/providers';
-import { addRedisProblem, REDIS_MEMORY_MB, REDIS_VARIABLE, redisMemoryProblem, type AddRedisChoices, type RedisSettings, type RedisSnapshot } from '../model/redis';
+import {
+  addRedisProblem,
+  REDIS_MEMORY_MB,
+  REDIS_VARIABLE,
+  redisMemoryProblem,
+  type AddRedisChoices,
+  type RedisSettings,
+  type RedisSnapshot,
+} from '../model/redis';
 import type { OperationContext } from '../model/requests';
 import type { Ask } from '../operations/ask';
 import type { OperatorParts } from '../operations/operatorParts';
@@ -29,7 +37,7 @@ export function createRedisOperations({ deps, runner, clusterStore }: OperatorPa
   async function find(id: string, app: string, signal: AbortSignal): Promise<RedisSnapshot> {
     const found = (await list(id, signal)).find((each) => each.app === app);
     if (found !== undefined) return found;
-    throw new ClusterError(`The app "${app}" has no Redis.`, { code: 'notFound', remedy: 'refresh' });
+    throw notFound(`The app "${app}" has no Redis.`, 'refresh');
   }
 
   const plan = (id: string, app: string, signal: AbortSignal) =>

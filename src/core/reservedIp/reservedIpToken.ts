@@ -31,7 +31,7 @@ async function checkToken(run: Run, token: string, access: { readonly cloud: Clo
   const ip = await readSettled(run);
   if (ip?.instanceId === undefined) {
     const message = 'The reserved IP is deleted or unassigned. Run Repair Cluster first.';
-    throw new ClusterError(message, { code: 'invalidInput', remedy: 'repairCluster' });
+    throw invalidInput(message, 'repairCluster');
   }
   const forbidden = {
     firewalls: () => cloud.listFirewalls?.(signal),
@@ -88,7 +88,7 @@ export function createReservedIpTokenOperations(parts: OperatorParts) {
         const mover = required(platform, 'reservedIpMover');
         if (data.reservedIp === undefined) {
           const message = `Cluster ${clusterName(data)} has no reserved IP. Run Configure Platform to get one.`;
-          throw new ClusterError(message, { code: 'invalidInput', remedy: 'configurePlatform' });
+          throw invalidInput(message, 'configurePlatform');
         }
         const tell: Step = {
           id: 'addressToken',

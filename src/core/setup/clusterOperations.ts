@@ -1,4 +1,4 @@
-import { ClusterError } from '../model/errors';
+import { invalidInput } from '../model/errors';
 import type { DataKeeper, DataLoss } from '../operations/appNotes';
 import { checkPrivateKey } from '../ssh/keys/privateKey';
 import { MIN_NODES, type ClusterSpec, type PlatformName } from '../model/cluster';
@@ -85,10 +85,7 @@ export function createClusterOperations(
       const losses = context.deleteDatabases === true ? [] : await findLosses(clusterId, context.signal);
       if (losses.length > 0) {
         const sentences = losses.map(({ sentence }) => sentence).join(' ');
-        throw new ClusterError(`Destroying this cluster needs "deleteDatabases": true. ${sentences}`, {
-          code: 'invalidInput',
-          remedy: 'destroyCluster',
-        });
+        throw invalidInput(`Destroying this cluster needs "deleteDatabases": true. ${sentences}`, 'destroyCluster');
       }
       const spec = clusterStore.get(clusterId)?.spec;
       await destroyCluster(parts, clusterId, context);

@@ -3,7 +3,7 @@ import type { ExecOptions, ExecResult, NodeConnection } from '../ports/nodeConne
 import { excerpt } from '../parse/reply';
 import { splitLines } from '../parse/lines';
 
-/** Runs a command that must succeed. @throws ClusterError commandFailed, with the last line of its output */
+/** Runs a command that must succeed. @throws ClusterError exitFailure, with the last line of its output */
 export async function runCommand(
   node: NodeConnection,
   command: readonly string[],
@@ -11,13 +11,13 @@ export async function runCommand(
 ): Promise<string> {
   const result = await node.exec(command, options);
   if (result.exitCode !== 0) {
-    throw commandFailed(node, command, result);
+    throw exitFailure(node, command, result);
   }
   return result.stdout;
 }
 
 /** The message names only the program: arguments may be long or secret. */
-export function commandFailed(node: NodeConnection, command: readonly string[], result: ExecResult): ClusterError {
+export function exitFailure(node: NodeConnection, command: readonly string[], result: ExecResult): ClusterError {
   const program = command.find((word) => word !== 'sudo') ?? 'a command';
   const how =
     result.exitCode === null

@@ -1,4 +1,4 @@
-import { ClusterError } from '../model/errors';
+import { ClusterError, notFound } from '../model/errors';
 import type { Journal, JournalNode } from '../model/journal';
 import { missingSecret, privateKeySecret } from '../model/secretKeys';
 import type { NodeConnection, NodeEndpoint } from '../ports/nodeConnection';
@@ -43,7 +43,7 @@ export const nodesInScope = ({ journal, scope }: Pick<Run, 'journal' | 'scope'>)
 export function nodeNamed(run: Pick<NodeContext, 'clusterId' | 'journal'>, name: string): JournalNode {
   const node = run.journal.data.nodes.find((candidate) => candidate.name === name);
   if (node === undefined) {
-    throw new ClusterError(`The cluster has no node ${name}.`, { code: 'notFound', remedy: 'refresh' });
+    throw notFound(`The cluster has no node ${name}.`, 'refresh');
   }
   return node;
 }

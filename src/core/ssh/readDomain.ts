@@ -1,4 +1,4 @@
-import { ClusterError } from '../model/errors';
+import { invalidInput } from '../model/errors';
 import { wildcardDomain } from '../model/names';
 import type { Run } from '../ports/step';
 import { onAnyNode } from './nodes';
@@ -15,9 +15,9 @@ export function domainOf(run: Run): string {
   const address = reservedIp?.address ?? first?.publicAddress;
   const chosen = domain ?? spec.domain ?? (address === undefined ? undefined : wildcardDomain(address));
   if (chosen === undefined) {
-    throw new ClusterError(
+    throw invalidInput(
       'The platform has no domain, and the first node has no address to derive one from. Set a domain with Configure Platform.',
-      { code: 'invalidInput', remedy: 'configurePlatform' },
+      'configurePlatform',
     );
   }
   return chosen;

@@ -1,7 +1,7 @@
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import * as v from 'valibot';
-import { ClusterError, hasCode } from '../model/errors';
+import { ClusterError, hasCode, notFound } from '../model/errors';
 import { onOpenFile, syncFolder, writeFileAtomically } from './atomicFile';
 import { journalSchema, type Journal } from '../model/journal';
 import { fromStoredNames, storedName, toStoredNames } from '../model/storedNames';
@@ -81,9 +81,9 @@ export class JournalFolder {
       text = await onOpenFile(() => readFile(file, 'utf8'));
     } catch (error) {
       if (hasCode(error, 'ENOENT')) {
-        throw new ClusterError(
+        throw notFound(
           `Cluster ${clusterId} is not known on this computer: its cluster file ${file} does not exist.`,
-          { code: 'notFound', remedy: 'refresh' },
+          'refresh',
         );
       }
       throw damaged(clusterId, file, "it can't be read", error);

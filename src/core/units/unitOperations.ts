@@ -1,6 +1,6 @@
 import type { OperatorParts } from '../operations/operatorParts';
 import { required } from '../model/abilities';
-import { ClusterError } from '../model/errors';
+import { notFound } from '../model/errors';
 import { explained } from '../provision/explain';
 import type { UnitVerb } from '../ports/admin';
 import type { OperationContext } from '../model/requests';
@@ -15,10 +15,7 @@ export function createUnitOperations(parts: OperatorParts) {
     const rows = parts.snapshotOf(clusterId).units.filter(({ name }) => name === unitName);
     const nodes = rows.flatMap(({ node }) => node ?? []).filter((node) => nodeName === undefined || node === nodeName);
     if (nodes.length === 0) {
-      throw new ClusterError(`${unitName} does not run on ${nodeName ?? 'any node'}.`, {
-        code: 'notFound',
-        remedy: 'refresh',
-      });
+      throw notFound(`${unitName} does not run on ${nodeName ?? 'any node'}.`, 'refresh');
     }
     return nodes;
   }

@@ -1,6 +1,6 @@
 import os from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
-import { ClusterError, messageOf } from '../../core/model/errors';
+import { messageOf, notFound } from '../../core/model/errors';
 import type { Computer, ComputerNetwork } from '../../core/ports/provider';
 import { appPortAt, blockOf } from './addresses';
 import { applyNetwork, readAppliedNetwork } from './applyNetwork';
@@ -50,8 +50,7 @@ const isOn = ({ status }: Container): boolean => status === 'active';
 
 function named(nodes: readonly Container[], name: string): Container {
   const node = nodes.find((each) => each.name === name);
-  if (node === undefined)
-    throw new ClusterError(`The container of ${name} is gone. Run Replace Node.`, { code: 'notFound' });
+  if (node === undefined) throw notFound(`The container of ${name} is gone. Run Replace Node.`);
   return node;
 }
 

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import * as v from 'valibot';
 import type { MachineActionType } from '../../core/model/cloud';
-import { ClusterError } from '../../core/model/errors';
+import { ClusterError, notFound } from '../../core/model/errors';
 import { LOCAL_VOLUME } from '../../core/model/folders';
 import { addressesOf, LOOPBACK, MAX_NODES, publishedPorts } from './addresses';
 import { asJson, ignoring, parseLine, type Docker } from './docker';
@@ -117,8 +117,7 @@ export class Containers {
   /** Resolves when it is done. A power-off kills the container without warning. */
   async power(id: number, action: MachineActionType, signal?: AbortSignal): Promise<void> {
     const node = await this.get(id, signal);
-    if (node === undefined)
-      throw new ClusterError(`The container of node ${id} is gone. Run Replace Node.`, { code: 'notFound' });
+    if (node === undefined) throw notFound(`The container of node ${id} is gone. Run Replace Node.`);
     for (const verb of POWER[action])
       await this.docker([verb, node.container], { signal }).catch(ignoring(/is not running/i));
     // The user may have stopped all containers of the cluster by hand.

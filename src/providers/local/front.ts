@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { BUFFER_SIZE, COUNTERS, MOST_CONNECTIONS, shareRules } from '../../adapters/net/haproxyLimits';
-import { ClusterError } from '../../core/model/errors';
+import { notFound } from '../../core/model/errors';
 import { HTTP_PORT } from '../../core/model/network';
 import { JOINED_PATH } from '../../core/model/router';
 import { appPortOf, blockOf, gitPortOf, LOOPBACK, MAX_NODES } from './addresses';
@@ -94,7 +94,7 @@ export async function ensureGitFront(
 export async function readPlace(docker: Docker, tag: string, block: number | undefined, signal?: AbortSignal) {
   const [image] = await docker(['ps', '--all', '--format={{.Image}}', withLabel('cluster', tag)], { signal });
   if (block === undefined || image === undefined)
-    throw new ClusterError('The containers of the cluster are gone. Create a new cluster.', { code: 'notFound' });
+    throw notFound('The containers of the cluster are gone. Create a new cluster.');
   return { tag, block, image };
 }
 

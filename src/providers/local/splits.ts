@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import * as v from 'valibot';
-import { ClusterError } from '../../core/model/errors';
+import { invalidInput, type ClusterError } from '../../core/model/errors';
 import type { FaultApi } from '../../core/ports/provider';
 import type { Container, Containers } from './containers';
 import { asJson, ignoring, parseLine, type Docker } from './docker';
@@ -14,7 +14,7 @@ const NOWHERE = '02:00:00:00:00:00';
 const Split = v.object({ since: v.number(), groups: v.array(v.array(v.number())) });
 const Row = v.object({ id: v.string(), split: v.pipe(v.string(), v.parseJson(), Split) });
 
-const invalid = (message: string): ClusterError => new ClusterError(message, { code: 'invalidInput' });
+const invalid = (message: string): ClusterError => invalidInput(message);
 
 /** Splits of the network between nodes. Each is recorded as an empty volume, so that all windows see it. */
 export function createSplits(docker: Docker, containers: Containers): FaultApi {

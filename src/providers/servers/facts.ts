@@ -1,4 +1,4 @@
-import { ClusterError } from '../../core/model/errors';
+import { commandFailed } from '../../core/model/errors';
 import type { ServerLogin } from '../../core/model/serverLogin';
 import { splitLines } from '../../core/parse/lines';
 import type { NodeConnection } from '../../core/ports/nodeConnection';
@@ -60,10 +60,7 @@ export async function readFacts(
     const facts = parseFacts(stdout, askedAt, Date.now());
     if (facts.one('complete') !== '') return facts;
   }
-  throw new ClusterError(
+  throw commandFailed(
     'This user cannot run shell scripts on the server. Use a Debian 13 server, and a user with a shell.',
-    {
-      code: 'commandFailed',
-    },
   );
 }

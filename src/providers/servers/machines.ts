@@ -2,7 +2,7 @@ import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { Machine, MachineActionType } from '../../core/model/cloud';
 import { clusterTag } from '../../core/model/cluster';
-import { ClusterError, invalidInput } from '../../core/model/errors';
+import { ClusterError, invalidInput, notFound } from '../../core/model/errors';
 import { DRILL_TIMER_MINUTES, SERVER_TOOL } from '../../core/model/servers';
 import type { Machines } from '../../core/ports/cloud';
 import type { ServerLogins } from '../../core/ports/servers';
@@ -78,7 +78,7 @@ export function createMachines(known: KnownServers, logins: Pick<ServerLogins, '
 
     async actOnMachine(id, type, signal = new AbortController().signal) {
       const server = await find(id);
-      if (server === undefined) throw new ClusterError('The server has left its cluster.', { code: 'notFound' });
+      if (server === undefined) throw notFound('The server has left its cluster.');
       if (type === 'shutdown') throw invalidInput('A server of your own is never shut down.');
       await act(server, type, signal);
       const now = Date.now();

@@ -1,4 +1,4 @@
-import { ClusterError } from '../../core/model/errors';
+import { commandFailed } from '../../core/model/errors';
 import type { ServerLogin } from '../../core/model/serverLogin';
 import { SERVER_OPEN_MARK, SERVER_TOOL } from '../../core/model/servers';
 import { splitLines } from '../../core/parse/lines';
@@ -56,7 +56,7 @@ export function renderTool(software: ServerSoftware): string {
 /** Runs the text on stdin, which need not be on the server and can read itself. */
 export const FROM_STDIN: readonly string[] = ['bash', '-c', 'exec bash -c "$(cat)" deis-server "$@"', 'bash'];
 
-/** Resolves with the lines of its output. @throws ClusterError commandFailed, with the reason that it gives */
+/** Resolves with the lines of its output. @throws ClusterError exitFailure, with the reason that it gives */
 export async function runAsRoot(
   node: NodeConnection,
   login: ServerLogin,
@@ -66,8 +66,5 @@ export async function runAsRoot(
   const { exitCode, stdout, stderr } = await node.exec([...asRoot(login), ...command], options);
   if (exitCode === 0) return splitLines(stdout);
   const reason = excerpt(splitLines(stderr).at(-1) ?? `exit code ${exitCode ?? 'unknown'}`, 400);
-  throw new ClusterError(`A command on ${login.name} failed: ${reason}.`, {
-    code: 'commandFailed',
-    remedy: 'tryAgain',
-  });
+  throw commandFailed(`A command on ${login.name} failed: ${reason}.`, 'tryAgain');
 }

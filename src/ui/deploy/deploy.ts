@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { describeBadAnswer, describeRotation } from '../../core/deploy/deployNotes';
 import type { Deployed } from '../../core/deploy/deployOperations';
 import type { DeployFailure, WindowsScripts } from '../../core/deploy/windowsScripts';
-import { ClusterError, isCancelled } from '../../core/model/errors';
+import { ClusterError, isCancelled, notFound } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { DeployContext, DeploySource } from '../../core/ports/apps';
 import type { Command, Services } from '../calls/services';
@@ -255,7 +255,7 @@ async function deployAgain(
       source = settled;
     }
     const cluster = services.operator.find(target.clusterId);
-    if (cluster === undefined) throw new ClusterError('The cluster no longer exists.', { code: 'notFound' });
+    if (cluster === undefined) throw notFound('The cluster no longer exists.');
     await deployForUser(services, { cluster, app: target.app?.name ?? '', source }, target);
   } catch (error) {
     void reportError(error, services.log, target);

@@ -2,7 +2,7 @@ import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import type { NodeAccess } from '../../core/nodes/nodeOperations';
-import { ClusterError } from '../../core/model/errors';
+import { notFound } from '../../core/model/errors';
 import type { NodeSnapshot } from '../../core/model/snapshot';
 import { descriptorOf, hasControlPanel } from '../../core/model/providers';
 import { nodeCommand } from '../calls/frames';
@@ -11,8 +11,6 @@ import { showInfo } from '../dialogs';
 import { serverSshCommand } from '../servers/serverSshCommand';
 import { isKeySaved, saveHostKeys, saveKey, sshCommand } from '../terminals/sshCommand';
 import { resolveTarget } from '../target';
-
-const notFound = (message: string): ClusterError => new ClusterError(message, { code: 'notFound', remedy: 'refresh' });
 
 /** Copies one property of a node to the clipboard. A program gets it as the result instead. */
 const copyProperty =
@@ -26,7 +24,7 @@ const copyProperty =
     });
     if (found?.node === undefined) return undefined;
     const value = read(found.node);
-    if (value === undefined) throw notFound(`${found.node.name} has no ${name} yet.`);
+    if (value === undefined) throw notFound(`${found.node.name} has no ${name} yet.`, 'refresh');
     return await copyOrReturn(value, call.by === 'program');
   };
 
@@ -99,7 +97,7 @@ export const openInControlPanel = nodeCommand(
   },
   async ({ cluster, node }) => {
     const { controlPanel } = descriptorOf(cluster);
-    if (controlPanel === undefined) throw notFound(NO_PAGE);
+    if (controlPanel === undefined) throw notFound(NO_PAGE, 'refresh');
     await vscode.env.openExternal(vscode.Uri.parse(controlPanel.machine(node.instanceId)));
   },
 );

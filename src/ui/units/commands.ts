@@ -1,5 +1,5 @@
 import { hasAbility, missingAbility } from '../../core/model/abilities';
-import { ClusterError } from '../../core/model/errors';
+import { notFound } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { withoutSuffix } from '../../core/model/units';
 import { followJournal } from '../../core/ssh/journalctl';
@@ -35,7 +35,7 @@ async function findUnit({ operator }: Services, call: Call, verb: string): Promi
   if (call.by === 'program') {
     const unit = call.args.string('unit');
     if (!cluster.units.some(({ name }) => name === unit) && !cluster.missingUnits.includes(unit)) {
-      throw new ClusterError(`Cluster ${cluster.name} has no unit "${unit}".`, { code: 'notFound', remedy: 'refresh' });
+      throw notFound(`Cluster ${cluster.name} has no unit "${unit}".`, 'refresh');
     }
     return { cluster, unit, ...(call.args.has('node') ? { node: call.args.string('node') } : {}) };
   }
@@ -52,7 +52,7 @@ async function findNode({ cluster, unit, node }: UnitTarget, question: string): 
   if (node !== undefined) return node;
   const nodes = cluster.units.filter(({ name }) => name === unit).flatMap((instance) => instance.node ?? []);
   if (nodes.length === 0) {
-    throw new ClusterError(`${unit} is not running on any node.`, { code: 'notFound', remedy: 'refresh' });
+    throw notFound(`${unit} is not running on any node.`, 'refresh');
   }
   return nodes.length === 1 ? nodes[0] : await choose(nodes.sort(), { title: question });
 }

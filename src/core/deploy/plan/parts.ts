@@ -1,6 +1,6 @@
 /** Reads a folder, and divides it into the apps that it will be. This is all the I/O of a plan. */
 import path from 'node:path';
-import { ClusterError } from '../../model/errors';
+import { ClusterError, invalidInput } from '../../model/errors';
 import type { FolderReader } from '../../ports/programs';
 import { baseImageOf, parseDockerfile } from '../dockerfile';
 import { findStage, readStages, withStage } from '../stages';
@@ -127,8 +127,7 @@ async function groupServices(folders: FolderReader, top: string, services: reado
     const build = given && (await readBuild(folders, top, given.context, given.dockerfile));
     const key = build === undefined ? service.image : `${build.place} ${build.dockerfile ?? ''}`;
     groups.set(key, { build, services: [...(groups.get(key)?.services ?? []), service] });
-    if (groups.size > MAX_APPS)
-      throw new ClusterError(`${service.source} has more than ${MAX_APPS} apps.`, { code: 'invalidInput' });
+    if (groups.size > MAX_APPS) throw invalidInput(`${service.source} has more than ${MAX_APPS} apps.`);
   }
   return [...groups.values()];
 }

@@ -99,7 +99,7 @@ export function createPlanOperations(parts: OperatorParts, apps: AppOperations) 
      * Gives the apps, which must exist, the plan's values and settings. It replaces only what `edits` names. `isEarly`: they have no
      * stores yet, so they get only their privacy and their keys.
      */
-    async configure(id: string, plan: Plan, edits: Edits, context: OperationContext, isEarly: boolean = false) {
+    async configure(id: string, plan: Plan, edits: Edits, context: OperationContext, isEarly = false) {
       const run = await parts.runner.open(id, context.signal);
       const withAddresses = await readAddresses(run, plan.app, parts.snapshotOf(id).domain);
       const configs = new Map<string, Readonly<Record<string, string>>>();

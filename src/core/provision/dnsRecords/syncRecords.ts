@@ -1,4 +1,4 @@
-import { ClusterError } from '../../model/errors';
+import { invalidInput } from '../../model/errors';
 import { effect } from '../account';
 import type { Journal, JournalRecord } from '../../model/journal';
 import type { Run } from '../../ports/step';
@@ -111,7 +111,7 @@ export async function refuseTaken(run: Run, { domain, zone }: ManagedDomain): Pr
   const others = records?.filter((record) => !wasCreatedFor(recordsOf(run), zone, record));
   const [problem] = checkDnsRecords(others, { domain, dnsZone: zone });
   if (problem !== undefined) {
-    throw new ClusterError(problem.message, { code: 'invalidInput', remedy: 'configurePlatform' });
+    throw invalidInput(problem.message, 'configurePlatform');
   }
 }
 

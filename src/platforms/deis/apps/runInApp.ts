@@ -1,5 +1,5 @@
 import { lostCommand } from '../../../core/apps/runInTerminal';
-import { ClusterError, invalidInput } from '../../../core/model/errors';
+import { commandFailed, invalidInput, type ClusterError } from '../../../core/model/errors';
 import { isNodeFailure, nodesToAsk, withNode } from '../../../core/ssh/nodes';
 import { splitLines } from '../../../core/parse/lines';
 import { excerpt } from '../../../core/parse/reply';
@@ -63,9 +63,8 @@ async function pull(run: Run, node: NodeConnection, image: string, { app, image:
   const options = { signal: run.signal, timeoutMs: PULL_MS, onStdout: () => undefined };
   const { exitCode, stdout, stderr } = await node.exec(['docker', 'pull', image], options);
   if (exitCode === 0) return;
-  throw new ClusterError(
+  throw commandFailed(
     `Can't pull ${release} of ${app} on ${node.endpoint.name}: ${lastLine(`${stdout}\n${stderr}`)}. Try again in a minute, or deploy the app again if that release has failed.`,
-    { code: 'commandFailed' },
   );
 }
 
@@ -84,9 +83,8 @@ async function containerFor(run: Run, node: NodeConnection, image: string, wante
   // Docker may print warnings too.
   const shell = splitLines(output).find((line) => /^\/\S*sh$/.test(line));
   if (shell !== undefined) return { image, words: [shell, '-c', script], terminal };
-  throw new ClusterError(
+  throw commandFailed(
     `Can't start a container of ${app} on ${node.endpoint.name} (exit code ${exitCode}): ${lastLine(output)}. Check the node's memory and disk in the dashboard.`,
-    { code: 'commandFailed' },
   );
 }
 

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { ClusterError } from '../../../core/model/errors';
+import { ClusterError, commandFailed } from '../../../core/model/errors';
 import { runCommand } from '../../../core/ssh/command';
 import { withNode } from '../../../core/ssh/nodes';
 import { splitLines } from '../../../core/parse/lines';
@@ -102,9 +102,7 @@ async function pushOnce(node: NodeConnection, tag: string, run: Run, context: De
   if (exitCode === 0) return;
   context.write(stderr);
   const reason = excerpt(splitLines(`${stdout}\n${stderr}`).at(-1) ?? '', 200);
-  throw new ClusterError(`The platform's registry did not accept the image: ${reason}. Deploy again in a minute.`, {
-    code: 'commandFailed',
-  });
+  throw commandFailed(`The platform's registry did not accept the image: ${reason}. Deploy again in a minute.`);
 }
 
 /** Removes the names of earlier builds of the app. Layers that a running process uses stay. */

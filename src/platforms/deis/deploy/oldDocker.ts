@@ -1,5 +1,5 @@
 /** What Docker on the nodes can't do by itself. It is 17.03 or older. */
-import { ClusterError } from '../../../core/model/errors';
+import { notFound } from '../../../core/model/errors';
 import type { Run } from '../../../core/ports/step';
 import { BuildFailure } from '../../../core/deploy/buildFailure';
 import { parseDockerfile, wordsOf, type DockerfileProblem, type Instruction } from '../../../core/deploy/dockerfile';
@@ -55,7 +55,7 @@ export async function checkImage(run: Run, image: string): Promise<void> {
   const reason = await whyNoPull(run, image);
   if (reason === 'oci') throw new NeedsDebian(`${image} is published in the OCI format only. ${TOO_OLD}`);
   if (reason === 'missing') {
-    throw new ClusterError(`Can't find ${image} at Docker Hub. ${NO_SUCH_IMAGE}`, { code: 'notFound' });
+    throw notFound(`Can't find ${image} at Docker Hub. ${NO_SUCH_IMAGE}`);
   }
 }
 

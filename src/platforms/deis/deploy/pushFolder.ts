@@ -1,5 +1,5 @@
 import type { OpenSshReader } from '../../../core/ssh/keys/privateKey';
-import { ClusterError } from '../../../core/model/errors';
+import { ClusterError, commandFailed } from '../../../core/model/errors';
 import { onAnyNode } from '../../../core/ssh/nodes';
 import { stripColours } from '../../../core/parse/lines';
 import type { DeployContext } from '../../../core/ports/apps';
@@ -113,10 +113,7 @@ function explainPush(text: string, step: number, dockerfile: string | undefined)
     );
   }
   const reason = local.find((line) => /^(?:fatal|error|ssh):|permission denied/i.test(line));
-  return new ClusterError(
+  return commandFailed(
     `git push failed${reason === undefined ? '' : `: ${reason.slice(0, 300)}`}. The output has the details.`,
-    {
-      code: 'commandFailed',
-    },
   );
 }

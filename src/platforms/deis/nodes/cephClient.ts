@@ -1,5 +1,5 @@
 import { ClusterError } from '../../../core/model/errors';
-import { commandFailed, succeeds } from '../../../core/ssh/command';
+import { exitFailure, succeeds } from '../../../core/ssh/command';
 import { isNodeFailure, nodesToAsk, onAnyNode, withNode } from '../../../core/ssh/nodes';
 import { Stopwatch } from '../../../core/steps/stopwatch';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
@@ -97,7 +97,7 @@ async function runInContainer(run: Run, node: NodeConnection, command: readonly 
       !NOT_STARTED.test(result.stderr) &&
       (await succeeds(node, ['docker', 'exec', MONITOR_CONTAINER, 'true'], signal))
     ) {
-      const error = commandFailed(node, command, result);
+      const error = exitFailure(node, command, result);
       throw /^Error connecting to cluster/m.test(result.stderr) ? noQuorum(error) : error;
     }
     return undefined;

@@ -1,5 +1,5 @@
 import { ensureVotes } from '../../../core/nodes/forecastVotes';
-import { ClusterError, ignoring } from '../../../core/model/errors';
+import { ClusterError, ignoring, notFound } from '../../../core/model/errors';
 import { runCommand } from '../../../core/ssh/command';
 import { readLine } from '../../../core/ssh/files';
 import { describeLog, lastJournalLines } from '../../../core/ssh/journalctl';
@@ -53,7 +53,7 @@ async function isMember(run: Run, name: string): Promise<boolean> {
 function addressOf(run: Run, name: string): string {
   const { privateAddress } = nodeNamed(run, name);
   if (privateAddress === undefined) {
-    throw new ClusterError(`${name} has no private address yet.`, { code: 'notFound', remedy: 'tryAgain' });
+    throw notFound(`${name} has no private address yet.`, 'tryAgain');
   }
   return privateAddress;
 }

@@ -1,5 +1,5 @@
 import { ClusterError } from '../../../core/model/errors';
-import { commandFailed } from '../../../core/ssh/command';
+import { exitFailure } from '../../../core/ssh/command';
 import { followJournal } from '../../../core/ssh/journalctl';
 import { withNode } from '../../../core/ssh/nodes';
 import { isRunning, systemctl } from '../../../core/ssh/systemctl';
@@ -51,7 +51,7 @@ export const startDeisctl = (
     const command = systemctl.run(unit, '--setenv=HOME=/root', DEISCTL, ...args);
     const result = await node.exec(command, { signal });
     if (result.exitCode !== 0 && !(await isRunning(node, `${unit}.service`, signal))) {
-      throw commandFailed(node, command, result);
+      throw exitFailure(node, command, result);
     }
   });
 

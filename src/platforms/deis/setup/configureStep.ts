@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { readPrivateKey } from '../../../core/ssh/keys/privateKey';
-import { ClusterError } from '../../../core/model/errors';
+import { commandFailed } from '../../../core/model/errors';
 import { runCommand } from '../../../core/ssh/command';
 import { adoptDomain, domainOf } from '../../../core/ssh/readDomain';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
@@ -45,9 +45,9 @@ export function createConfigureStep(changes: PlatformConfig): Step {
     },
 
     noEffect: () =>
-      new ClusterError(
+      commandFailed(
         'deisctl accepted the platform configuration but did not store it in etcd. Run Configure Platform to try again.',
-        { code: 'commandFailed', remedy: 'configurePlatform' },
+        'configurePlatform',
       ),
   };
 }
@@ -65,9 +65,9 @@ async function setPrivateKey(run: Run, node: NodeConnection, key: string): Promi
       signal: run.signal,
     });
     if (exitCode !== 0) {
-      throw new ClusterError(
+      throw commandFailed(
         `deisctl on ${node.endpoint.name} failed to store the platform's SSH key. Run Configure Platform to try again.`,
-        { code: 'commandFailed', remedy: 'configurePlatform' },
+        'configurePlatform',
       );
     }
   } finally {

@@ -1,5 +1,5 @@
 import { noticeLostQuorum } from '../../../core/provision/noticeLostQuorum';
-import { ClusterError } from '../../../core/model/errors';
+import { ClusterError, timedOut } from '../../../core/model/errors';
 import { joinNames } from '../../../core/model/format';
 import { describeLog, lastJournalLines } from '../../../core/ssh/journalctl';
 import { withNode } from '../../../core/ssh/nodes';
@@ -112,9 +112,9 @@ async function lastDeisctlLines(run: Run, count: number): Promise<string[]> {
 
 async function notInstalledError(run: Run, missing: readonly string[]): Promise<ClusterError> {
   const lines = await lastDeisctlLines(run, 3);
-  return new ClusterError(
+  return timedOut(
     `deisctl did not install ${joinNames(missing) || 'the platform'}.` + `${describeLog(lines)} ${tryAgain(run)}`,
-    { code: 'timedOut', remedy: 'tryAgain' },
+    'tryAgain',
   );
 }
 

@@ -7,10 +7,10 @@ import { readPlatformConfig } from '../clients/storedConfig';
 import { configureStep, createConfigureStep } from './configureStep';
 import { deisctlStep } from './deisctlStep';
 import { adminSteps } from '../admin/adminSteps';
-import { ClusterError } from '../../../core/model/errors';
+import { invalidInput } from '../../../core/model/errors';
 import type { PlatformVerb } from '../../../core/model/requests';
 import { machineWord } from '../../../core/model/providers';
-import { type Step } from '../../../core/ports/step';
+import type { Step } from '../../../core/ports/step';
 import { fleetStep } from './fleetStep';
 import { installStep } from './installStep';
 import { preseedStep } from './preseedStep';
@@ -34,9 +34,9 @@ export const installation: Installation = {
   steps: (verb) => [...STEPS[verb]],
   swapSteps(spec) {
     if (hasSwapUnit(spec)) return [fleetStep, swapStep, verifySwapStep];
-    throw new ClusterError(
+    throw invalidInput(
       `This cluster was created without swap, so its nodes have no swap unit. Create a cluster with swap or with larger ${machineWord(spec)}s.`,
-      { code: 'invalidInput', remedy: 'openSettings' },
+      'openSettings',
     );
   },
   parts: (release) => ({

@@ -1,5 +1,5 @@
 import { describeUnfinished } from '../../../core/model/describeChange';
-import { ClusterError } from '../../../core/model/errors';
+import { ClusterError, timedOut } from '../../../core/model/errors';
 import { joinNames } from '../../../core/model/format';
 import type { JournalNode } from '../../../core/model/journal';
 import { isRunning } from '../../../core/model/units';
@@ -268,16 +268,16 @@ async function absentNodes(run: Run, state: PlatformState): Promise<ClusterError
   const deleted = absent.filter((_, i) => isDeleted[i]).map(({ name }) => name);
   // Until the change of one node has ended, no other node can be replaced.
   if (nodeChange !== undefined && (deleted.length > 0 || absent.some(({ name }) => name === nodeChange.node))) {
-    return new ClusterError(`${fact} ${describeUnfinished(nodeChange)}`, { code: 'timedOut', remedy: 'resumeSetup' });
+    return timedOut(`${fact} ${describeUnfinished(nodeChange)}`, 'resumeSetup');
   }
   if (deleted.length > 0) {
     const what = `${deleted.join(', ')} ${deleted.length === 1 ? 'was' : 'were'} deleted`;
-    return new ClusterError(`${fact} ${what}. Run Replace Node.`, { code: 'timedOut', remedy: 'replaceNode' });
+    return timedOut(`${fact} ${what}. Run Replace Node.`, 'replaceNode');
   }
-  return new ClusterError(`${fact} Power on the missing ${absent.length === 1 ? 'node' : 'nodes'}. ${tryAgain(run)}`, {
-    code: 'timedOut',
-    remedy: 'powerOnNode',
-  });
+  return timedOut(
+    `${fact} Power on the missing ${absent.length === 1 ? 'node' : 'nodes'}. ${tryAgain(run)}`,
+    'powerOnNode',
+  );
 }
 
 async function hasNoMachine({ provider, signal }: Run, { instanceId }: JournalNode): Promise<boolean> {

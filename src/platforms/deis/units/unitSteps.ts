@@ -1,5 +1,5 @@
 import { noticeLostQuorum } from '../../../core/provision/noticeLostQuorum';
-import { ClusterError } from '../../../core/model/errors';
+import { ClusterError, notFound } from '../../../core/model/errors';
 import type { UnitInstance } from '../../../core/model/snapshot';
 import { hasStopped, isRunning } from '../../../core/model/units';
 import { runCommand } from '../../../core/ssh/command';
@@ -186,10 +186,7 @@ function restartStep(unit: string, nodeName: string): Step {
 }
 
 export const unknownUnit = (name: string): ClusterError =>
-  new ClusterError(`fleet has no unit ${name}. It was destroyed or never submitted.`, {
-    code: 'notFound',
-    remedy: 'refresh',
-  });
+  notFound(`fleet has no unit ${name}. It was destroyed or never submitted.`, 'refresh');
 
 /** A unit that does not run on a node although fleet has launched it. */
 export interface StoppedUnit {

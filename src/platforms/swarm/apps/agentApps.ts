@@ -1,6 +1,6 @@
 /** Helpers for the calls and streams that concern apps. */
 import type { App, Input, Result, Step, StreamName } from '../../../protocol';
-import { ClusterError, noteReleaseCommand } from '../../../core/model/errors';
+import { ClusterError, noteReleaseCommand, notFound } from '../../../core/model/errors';
 import { excerpt } from '../../../core/parse/reply';
 import { splitLines } from '../../../core/parse/lines';
 import { isPublic } from '../../../core/model/providers';
@@ -16,7 +16,7 @@ export const readApps = async (run: Run): Promise<App[]> => (await callCluster(r
 export async function readApp(run: Run, name: string): Promise<App> {
   const app = (await readApps(run)).find((one) => one.name === name);
   if (app !== undefined) return app;
-  throw new ClusterError(`The cluster has no app "${name}".`, { code: 'notFound', remedy: 'refresh' });
+  throw notFound(`The cluster has no app "${name}".`, 'refresh');
 }
 
 /** Reports the steps of a change, and passes its warnings on. */

@@ -18,7 +18,7 @@ import {
 } from '../../../protocol';
 import { CALL_MS, type CallDeclaration } from '../../../protocol/declaration';
 import { ClusterError, type ErrorFacts } from '../../../core/model/errors';
-import { commandFailed } from '../../../core/ssh/command';
+import { exitFailure } from '../../../core/ssh/command';
 import { badReply, parseReply } from '../../../core/parse/reply';
 import { addSlowToRecover } from '../../../core/steps/retry';
 import type { ExecOptions, NodeConnection } from '../../../core/ports/nodeConnection';
@@ -203,6 +203,6 @@ export async function runProgram(
   const ended = await node
     .exec(command, { ...options, signal, onStdout })
     .finally(() => broken.signal.throwIfAborted());
-  if (last === undefined) throw commandFailed(node, command, ended);
+  if (last === undefined) throw exitFailure(node, command, ended);
   return resultOf(node, last, result);
 }

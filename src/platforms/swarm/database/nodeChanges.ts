@@ -2,7 +2,7 @@
 import { findCopyShortage } from '../../../protocol/database/copies';
 import { ASIDE_FOLDER } from '../../../protocol/database/server';
 import { findGone } from '../../../core/nodes/quorumLoss';
-import { ClusterError } from '../../../core/model/errors';
+import { notFound } from '../../../core/model/errors';
 import { joinNames } from '../../../core/model/format';
 import { quorumSize } from '../../../core/model/quorum';
 import { waitFor } from '../../../core/steps/poll';
@@ -77,9 +77,9 @@ export async function recoverDatabase(run: Run): Promise<void> {
     .flatMap(([name, { position }]) => (position === undefined ? [] : { name, ...position }))
     .sort((a, b) => b.timeline - a.timeline || b.offset - a.offset);
   if (newest === undefined) {
-    throw new ClusterError(
+    throw notFound(
       `No running node has a copy of the database. Power on a node that has one, or restore a backup on a new cluster. ${tryAgain(run)}`,
-      { code: 'notFound', remedy: 'powerOnNode' },
+      'powerOnNode',
     );
   }
   const followers = others.flatMap(({ name, timeline }) =>

@@ -7,7 +7,7 @@ import { rotationOf } from '../../../core/deploy/deployNotes';
 import { neededImages, readStages, withStage } from '../../../core/deploy/stages';
 import { upload } from '../../../core/apps/upload';
 import { refuse } from '../../../core/model/appRules';
-import { ClusterError } from '../../../core/model/errors';
+import { ClusterError, invalidInput } from '../../../core/model/errors';
 import { untilDestroyed } from '../../../core/steps/untilDestroyed';
 import type { Deploy, DeployContext, DeploySource, Deployer, Released } from '../../../core/ports/apps';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
@@ -96,7 +96,7 @@ async function deployFolder(
   const text = await folders.readText(folder, 'Dockerfile');
   if (text === undefined || source.kind !== 'docker') {
     const reason = text === undefined ? `${folder} has no Dockerfile. Add one` : 'Leave "way" out';
-    throw new ClusterError(`${reason}: Docker Swarm builds from a Dockerfile only.`, { code: 'invalidInput' });
+    throw invalidInput(`${reason}: Docker Swarm builds from a Dockerfile only.`);
   }
   const dockerfile = withStage(text, source.stage);
   context.report('Reading the folder', 0.05);

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { ClusterError, invalidInput } from '../../../core/model/errors';
+import { invalidInput, notFound, timedOut } from '../../../core/model/errors';
 import { joinNames } from '../../../core/model/format';
 import { JOB_HOURS } from '../../../core/model/jobs';
 import { SILENCE_MS, waitForValue } from '../../../core/steps/poll';
@@ -24,13 +24,10 @@ export const swarmJobs: ScheduledJobs = {
       const { apps, isCurrent } = await callCluster(run, 'apps', {});
       if (!isCurrent) return undefined;
       const current = apps.find((each) => each.name === app)?.jobs?.find(({ command }) => command === job.command);
-      if (current === undefined)
-        throw new ClusterError(`${name} of ${app} was removed before it finished.`, { code: 'notFound' });
+      if (current === undefined) throw notFound(`${name} of ${app} was removed before it finished.`);
       if (current.last?.startedAt !== job.last?.startedAt) return current.last;
       if (current.runningSince !== undefined) return undefined;
-      throw new ClusterError(`No node could start ${name} of ${app}. Check the nodes' disks, or run Repair Cluster.`, {
-        code: 'timedOut',
-      });
+      throw timedOut(`No node could start ${name} of ${app}. Check the nodes' disks, or run Repair Cluster.`);
     };
     return await waitForValue(run, readResult, {
       timeoutMs: (JOB_HOURS + 1) * 3_600_000,

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { AGENT_PATH, type NodeStatus, VERSION } from '../../../protocol';
-import { ClusterError } from '../../../core/model/errors';
+import { commandFailed } from '../../../core/model/errors';
 import { joinNames } from '../../../core/model/format';
 import { runCommand } from '../../../core/ssh/command';
 import { isNodeFailure, nodeNamed, withNode } from '../../../core/ssh/nodes';
@@ -76,9 +76,9 @@ export async function chooseAgent(run: Run, name: string): Promise<string> {
     }
   }
   if (unreachable.length === 0) return await readOwnAgent();
-  throw new ClusterError(
+  throw commandFailed(
     `${name} needs the cluster's agent, which is newer than this extension's, but ${joinNames(unreachable)} can't be reached to copy it. ` +
       `Update the extension. ${tryAgain(run)}`,
-    { code: 'commandFailed', remedy: 'tryAgain' },
+    'tryAgain',
   );
 }

@@ -1,6 +1,6 @@
 import type { NodeStatus, Result } from '../../../protocol';
 import { noticeLostQuorum } from '../../../core/provision/noticeLostQuorum';
-import { ClusterError } from '../../../core/model/errors';
+import { commandFailed, type ClusterError } from '../../../core/model/errors';
 import { holdsOnAll, nodeNamed, nodesInScope, withNode } from '../../../core/ssh/nodes';
 import { tryAgain } from '../../../core/steps/tryAgain';
 import { waitFor } from '../../../core/steps/poll';
@@ -68,12 +68,9 @@ async function found(run: Run): Promise<void> {
 }
 
 const mixedUp = (): ClusterError =>
-  new ClusterError(
+  commandFailed(
     'A machine was deleted while the swarm was being formed. Destroy the cluster and create a new one.',
-    {
-      code: 'commandFailed',
-      remedy: 'destroyCluster',
-    },
+    'destroyCluster',
   );
 
 /** Every node is a manager: five of them keep the quorum when any two die. */

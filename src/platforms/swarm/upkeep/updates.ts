@@ -2,9 +2,9 @@ import * as v from 'valibot';
 import { UPLOAD_PATH } from '../../../protocol';
 import { HANDOVER_VERSION } from '../../../protocol/redis';
 import { Misfits, TURN, UPDATE_UNIT } from '../../../protocol/upkeep';
-import { ClusterError } from '../../../core/model/errors';
+import { commandFailed } from '../../../core/model/errors';
 import type { Misfit } from '../../../core/model/misfits';
-import { commandFailed } from '../../../core/ssh/command';
+import { exitFailure } from '../../../core/ssh/command';
 import { nodeNamed, nodesLacking, withNode } from '../../../core/ssh/nodes';
 import { waitFor } from '../../../core/steps/poll';
 import { tryAgain } from '../../../core/steps/tryAgain';
@@ -91,10 +91,10 @@ export const swarmUpdates: NodeUpdates = {
       const result = await node.exec(command, { signal: run.signal, timeoutMs: INSTALL_MS });
       if (result.exitCode === 0) return;
       const failure = (await readStatus(node, run.signal)).upkeep?.updateFailure;
-      if (failure === undefined) throw commandFailed(node, command, result);
-      throw new ClusterError(
+      if (failure === undefined) throw exitFailure(node, command, result);
+      throw commandFailed(
         `The update of ${name} failed. ${failure.reason}. See journalctl -u ${UPDATE_UNIT} there. ${tryAgain(run)}`,
-        { code: 'commandFailed', remedy: 'tryAgain' },
+        'tryAgain',
       );
     });
   },

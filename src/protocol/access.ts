@@ -1,4 +1,4 @@
-/** The part of the protocol that lets several computers manage one cluster. `core/ports/roster.ts` describes the fields. */
+/** The part of the protocol that lets several computers manage one cluster. `core/ports/access.ts` describes the fields. */
 import * as v from 'valibot';
 import { accessKeySchema, computerNameProblem } from '../core/model/access';
 import type { Calls } from './declaration';

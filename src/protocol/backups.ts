@@ -1,5 +1,6 @@
-/** The part of the protocol for backups. `core/model/backups.ts` describes the fields. */
+/** The part of the protocol for backups. */
 import * as v from 'valibot';
+import { Backup, Bucket as BucketFields, DatabaseBackups, RestoreTest } from '../core/model/backupShapes';
 import { bucketProblem } from '../core/model/backups';
 import type { Calls, Streams } from './declaration';
 import { DatabaseId } from './database/apps';
@@ -8,46 +9,15 @@ import { Nothing } from './schemas';
 const cluster = v.pipe(v.string(), v.regex(/^[a-z0-9-]{1,100}$/));
 export const SnapshotId = v.pipe(v.string(), v.regex(/^[0-9a-f]{8,64}$/));
 export const Bucket = v.pipe(
-  v.object({
-    url: v.string(),
-    accessKeyId: v.string(),
-    secretAccessKey: v.string(),
-    region: v.optional(v.string()),
-    passphrase: v.string(),
-  }),
+  BucketFields,
   v.check(
     (bucket) => bucketProblem(bucket) === undefined,
     ({ input }) => bucketProblem(input) ?? '',
   ),
 );
 
-const RestoreTest = v.object({
-  outcome: v.picklist(['passed', 'incomplete', 'failed', 'skipped']),
-  testedAt: v.number(),
-  backup: v.optional(v.string()),
-  tables: v.optional(v.number()),
-  rows: v.optional(v.number()),
-  detail: v.optional(v.string()),
-});
-
-const OfDatabase = v.object({
-  app: v.string(),
-  lastAt: v.optional(v.number()),
-  problem: v.optional(v.string()),
-  restoreTest: v.optional(RestoreTest),
-});
-
-export const BackupStatus = v.object({
-  url: v.string(),
-  lastAt: v.number(),
-  problem: v.optional(v.string()),
-  expiryProblem: v.optional(v.string()),
-  includesApps: v.optional(v.boolean()),
-  databases: v.optional(v.array(OfDatabase)),
-});
-
 const History = v.looseObject({
-  ...OfDatabase.entries,
+  ...DatabaseBackups.entries,
   /** That of the database's record. A new database of the same name starts a new history. */
   lifetime: v.optional(v.string()),
   triedAt: v.optional(v.number()),
@@ -115,11 +85,7 @@ export const BACKUP_STREAMS = {
     ...preferBackupNode,
     ability: 'databases',
     input: v.object({ bucket: v.optional(Bucket) }),
-    result: v.object({
-      backups: v.array(
-        v.object({ id: v.string(), app: v.string(), cluster: v.string(), takenAt: v.number(), bytes: v.number() }),
-      ),
-    }),
+    result: v.object({ backups: v.array(Backup) }),
   },
   /** Sends a dump in pg_dump's custom format, as `output` events in base64. `busy` means that it has given way to a migration. */
   dumpDatabase: { to: 'preferPrimary', input: v.object({ app: DatabaseId }), result: Nothing },

@@ -1,4 +1,4 @@
-/** The part of the protocol for shared folders. `core/model/sharedFolders.ts` describes the fields. */
+/** The part of the protocol for shared folders. `core/model/folders.ts` describes the fields. */
 import * as v from 'valibot';
 import { fileNameProblem, FOLDER_LIMITS, folderBucketProblem, folderPathProblem } from '../core/model/folders';
 import type { Calls, Streams } from './declaration';

@@ -1,7 +1,7 @@
 /** What a node reports about itself. */
 import * as v from 'valibot';
+import { BackupStatus } from '../core/model/backupShapes';
 import { AppDatabases } from './database/apps';
-import { BackupStatus } from './backups';
 import { DatabaseStatus } from './database/server';
 import { RedisStatus } from './redis';
 import { AppName, whole } from './schemas';

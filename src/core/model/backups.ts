@@ -1,4 +1,7 @@
-/** Backups of the apps' databases. The extension and the agent share these rules. Times are in milliseconds since the epoch. */
+/** Backups of the apps' databases. The extension and the agent share these rules. */
+import type { BackupStatus, Bucket, TestedDatabase } from './backupShapes';
+
+export type * from './backupShapes';
 
 /** For each database: the newest backups, and the last backup of each of so many days. */
 export const KEPT_BACKUPS = { newest: 48, days: 30 } as const;
@@ -7,65 +10,6 @@ export const BACKUP_SCHEDULE = `A backup is taken every hour. The newest ${KEPT_
 export const UNDO_HOURS = 24;
 const MOST_CHARACTERS = 500;
 const SHORTEST_PASSPHRASE = 12;
-
-export interface Bucket {
-  /** `https://HOST/BUCKET`, perhaps with a folder. */
-  readonly url: string;
-  readonly accessKeyId: string;
-  readonly secretAccessKey: string;
-  /** Only for a service that does not tell the bucket's region. */
-  readonly region?: string | undefined;
-  readonly passphrase: string;
-}
-
-/** The cluster has restored a database's newest backup into a scratch server. */
-export interface RestoreTest {
-  /** `incomplete`: all rows came back, but an index, a constraint or another object did not. `skipped`: the disk had no room. */
-  readonly outcome: 'passed' | 'incomplete' | 'failed' | 'skipped';
-  readonly testedAt: number;
-  /** The id of the backup. */
-  readonly backup?: string | undefined;
-  /** What came back. */
-  readonly tables?: number | undefined;
-  readonly rows?: number | undefined;
-  /** The cause of any other outcome than `passed`. */
-  readonly detail?: string | undefined;
-}
-
-export type TestedDatabase = RestoreTest & { readonly app: string };
-
-export interface DatabaseBackups {
-  readonly app: string;
-  /** The start of its last backup. */
-  readonly lastAt?: number | undefined;
-  /** Why its last attempt failed or was postponed. */
-  readonly problem?: string | undefined;
-  readonly restoreTest?: RestoreTest | undefined;
-}
-
-export interface BackupStatus {
-  readonly url: string;
-  /** Every database has a backup that began at this time or later. */
-  readonly lastAt: number;
-  /** Why the last attempt failed. */
-  readonly problem?: string | undefined;
-  /** Why no expired backup has been deleted for a day or more. */
-  readonly expiryProblem?: string | undefined;
-  /** The backups also hold what the apps are. The user has to agree to that if they began with release 0.3.0. */
-  readonly includesApps?: boolean | undefined;
-  /** Absent with the agents of release 0.3.0. */
-  readonly databases?: readonly DatabaseBackups[] | undefined;
-}
-
-/** One backup of one database. */
-export interface Backup {
-  readonly id: string;
-  readonly app: string;
-  /** The id of the cluster that took it. */
-  readonly cluster: string;
-  readonly takenAt: number;
-  readonly bytes: number;
-}
 
 /** The control panels of these services show the bucket as a part of the host name. */
 const BUCKET_IN_HOST =

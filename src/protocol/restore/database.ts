@@ -1,4 +1,4 @@
-/** The part of the protocol for restores. `core/model/restores.ts` describes the results. */
+/** The part of the protocol for restores. `core/model/restore.ts` describes the results. */
 import * as v from 'valibot';
 import { KEPT_ID, MOST_TITLE_CHARACTERS, TABLE_CHANGES } from '../../core/model/restore';
 import { DatabaseId } from '../database/apps';

@@ -1,3 +1,4 @@
+import { readProcfileLines } from '../../core/parse/procfile';
 import { AgentError } from '../errors';
 import { commandProblem, LIMITS, processTypeProblem } from '../../protocol/rules';
 
@@ -7,15 +8,11 @@ export type Procfile = ReadonlyMap<string, string>;
 export function parseProcfile(text: string | undefined): Procfile | undefined {
   if (text === undefined) return undefined;
   const commands = new Map<string, string>();
-  for (const [index, line] of text.split('\n').entries()) {
-    if (/^(#|$)/.test(line.trim())) continue;
-    const colon = line.indexOf(':');
-    const [type, command] = [line.slice(0, colon).trim(), line.slice(colon + 1).trim()];
-    const problem =
-      colon < 0
-        ? 'Write TYPE: COMMAND, such as web: node server.js.'
-        : (processTypeProblem(type) ?? commandProblem(command) ?? countProblem(commands, type));
-    if (problem !== undefined) throw new AgentError('invalidInput', `Procfile, line ${index + 1}: ${problem}`);
+  for (const { number, type, command } of readProcfileLines(text)) {
+    const refuse = (problem: string): Error => new AgentError('invalidInput', `Procfile, line ${number}: ${problem}`);
+    if (command === undefined) throw refuse('Write TYPE: COMMAND, such as web: node server.js.');
+    const problem = processTypeProblem(type) ?? commandProblem(command) ?? countProblem(commands, type);
+    if (problem !== undefined) throw refuse(problem);
     commands.set(type, command);
   }
   return commands;

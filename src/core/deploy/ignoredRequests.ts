@@ -1,8 +1,8 @@
 /** Finds what a folder asks of another host, or of a buildpack, and a deploy does not do. */
 import { joinNames } from '../model/format';
+import { parseProcfile } from '../parse/procfile';
 import type { FolderReader } from '../ports/programs';
 import { readOtherHosts } from './code/otherHosts';
-import { parseProcfile } from './code/project';
 import type { Instruction } from './dockerfile';
 import { neededImages, readStages } from './stages';
 import { readPin } from './templates/versions';
@@ -95,7 +95,7 @@ export async function findIgnoredRequests(
   const files = { read: (name: string) => read(place + name) };
   const hasProcfile = names.includes('Procfile');
   const procfile = hasProcfile ? (await files.read('Procfile')) || (await read('Procfile')) : '';
-  const types = parseProcfile(procfile.replace(/^\uFEFF/, ''));
+  const types = parseProcfile(procfile);
   const misnamed = names.find(
     (name) => name.startsWith(place) && /^procfile(?:\.txt|)$/i.test(name.slice(place.length)),
   );

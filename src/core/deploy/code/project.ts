@@ -18,11 +18,3 @@ export const openProject = async (folders: FolderReader, folder: string): Promis
 
 /** Only such names from the folder get into a Dockerfile or a command: they need no quotes. */
 export const isPlain = (name: string): boolean => /^\w[\w./-]*$/.test(name) && !name.includes('..');
-
-/** The commands by process type. The agent refuses the lines that this skips. */
-export const parseProcfile = (text: string): Map<string, string> =>
-  new Map(
-    [...text.matchAll(/^[ \t]*([\w-]+)[ \t]*:(.*)/gm)]
-      .slice(0, 100)
-      .map(([, type = '', line = '']) => [type, line.trim()]),
-  );

@@ -1,10 +1,11 @@
 /** Reads what the code in one folder needs. */
 import { ClusterError } from '../../model/errors';
+import { parseProcfile } from '../../parse/procfile';
 import type { FolderReader } from '../../ports/programs';
 import { listFiles, readCode, type Code } from '../code/code';
 import { openImage, type Image } from '../code/inImage';
 import { readOtherHosts } from '../code/otherHosts';
-import { openProject, parseProcfile } from '../code/project';
+import { openProject } from '../code/project';
 import { findReads } from '../code/reads';
 import type { Note } from '../frameworks/framework';
 import { recognize, type Ask } from '../frameworks/frameworks';

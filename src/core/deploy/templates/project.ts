@@ -1,5 +1,6 @@
+import { parseProcfile } from '../../parse/procfile';
 import type { Misfit } from '../code/outputs';
-import { parseProcfile, type Project } from '../code/project';
+import type { Project } from '../code/project';
 
 /** A Dockerfile for a folder that has none. */
 export interface Draft {

@@ -1,11 +1,11 @@
 import { lstat } from 'node:fs/promises';
 import path from 'node:path';
 import { type ClusterError, invalidInput } from '../../core/model/errors';
+import { MB } from '../../core/model/measures';
 
 /** A folder that is larger is not deployed: it probably has files that the app does not need. */
 const MAX_FILES = 20_000;
 const MAX_MB = 256;
-const BYTES_PER_MB = 1024 * 1024;
 
 /** A subfolder that has this share of a folder is named in its place. */
 const NEARLY_ALL = 0.9;
@@ -35,11 +35,11 @@ export async function checkLimits(folder: string, names: readonly string[], igno
     }),
   );
   const bytes = sizes.reduce((sum, [, size]) => sum + size, 0);
-  if (bytes <= MAX_MB * BYTES_PER_MB) return bytes;
+  if (bytes <= MAX_MB * MB) return bytes;
   const [name, size] = findLargest(
     sizes.map(([each, amount]) => [each.includes('/') ? path.posix.dirname(each) : each, amount]),
   );
-  throw tooLarge(`${MAX_MB} MB`, `, such as ${name} (${Math.ceil(size / BYTES_PER_MB)} MB)`);
+  throw tooLarge(`${MAX_MB} MB`, `, such as ${name} (${Math.ceil(size / MB)} MB)`);
 }
 
 /** The largest part of the folder, or the subfolder that has nearly all of that part, such as `web/node_modules`. */

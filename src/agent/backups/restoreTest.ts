@@ -7,13 +7,12 @@ import { newId } from '../cluster/records';
 import { AgentError, hasCode, messageOf } from '../errors';
 import { MB } from '../limits/budget';
 import { readDisk } from '../system/files';
-import { SECOND } from '../system/timing';
+import { SECOND, HOUR } from '../system/timing';
 import { countRows } from '../database/dumps/countRows';
 import { loadDump } from '../database/dumps/load';
 import { ROOM } from '../database/server/sizing';
 import { readOriginal, type Original } from './original';
 import { removeScratchServer, startScratchServer } from './scratchServer';
-import { HOUR } from './settings';
 
 /** Below this, the node would warn about its disk, and might blame an app for it. */
 const LEAST_FREE_BYTES = ROOM.warning + 512 * MB;

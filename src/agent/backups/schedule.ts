@@ -10,7 +10,7 @@ import { requireAgents } from '../cluster/versions';
 import { AgentError, hasCode, messageOf } from '../errors';
 import type { Stream } from '../stream';
 import type { Input } from '../../protocol';
-import { log, MINUTE, Queue, within } from '../system/timing';
+import { log, MINUTE, Queue, within, DAY, HOUR } from '../system/timing';
 import { listAppDatabases, readStoredNames } from '../database/apps/appDatabases';
 import { hasDatabase, isPrimary } from '../database/primary';
 import { authorOf, lifetimeOf, type Author } from './author';
@@ -18,7 +18,7 @@ import { CACHE, limitCache, removeCache } from './cache';
 import { GaveWay } from './giveWay';
 import { Repository } from './repository';
 import { saveApps } from './saveApps';
-import { DAY, hasPassed, HOUR, readSettings, removeSettings, storeSettings, updateSettings } from './settings';
+import { hasPassed, readSettings, removeSettings, storeSettings, updateSettings } from './settings';
 
 const RETRY_MS = { failed: 10 * MINUTE, postponed: 2 * MINUTE } as const;
 /** A backup that has to wait for longer than this counts as failed. restic keeps a stale lock for half of it. */

@@ -5,11 +5,9 @@ import { readState, type State } from '../cluster/records';
 import { createRecord, update } from '../cluster/recordStore';
 import { ignoreMissing, removeFromDocker } from '../docker/api';
 import { AgentError } from '../errors';
-import { MINUTE } from '../system/timing';
+import { DAY } from '../system/timing';
 
 const NAME = 'deis.backups';
-export const HOUR = 60 * MINUTE;
-export const DAY = 24 * HOUR;
 
 /** A time far in the future is from a wrong clock, and must not stop the backups. */
 export const hasPassed = (ms: number, since: number | undefined, time = Date.now()): boolean =>

@@ -8,13 +8,13 @@ import type { Agent } from '../apps/agent';
 import { readState } from '../cluster/records';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
-import { log, MINUTE, Queue } from '../system/timing';
+import { log, MINUTE, Queue, DAY } from '../system/timing';
 import { readCopies, readDatabaseStatus } from '../database/server/status';
 import { authorOf } from './author';
 import { Repository } from './repository';
 import { testBackup } from './restoreTest';
 import { removeScratch, SCRATCH_FOLDER } from './scratchServer';
-import { DAY, hasPassed, readSettings, updateSettings } from './settings';
+import { hasPassed, readSettings, updateSettings } from './settings';
 
 /** The node that tests renews its claim. If it dies, or can't open the bucket, the next attempt comes when the claim has ended. */
 const CLAIM = { renewMs: MINUTE, lastsMs: 5 * MINUTE } as const;

@@ -3,9 +3,8 @@ import { isStaging, LETS_ENCRYPT_HOST } from '../../core/model/https';
 import type { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
 import type { State } from '../cluster/records';
 import type { Certificate } from '../../protocol/https';
-import { MINUTE } from '../system/timing';
+import { MINUTE, DAY } from '../system/timing';
 
-const DAY = 24 * 60 * MINUTE;
 /** Minutes after the first, second, … failed order. Let's Encrypt allows five failures for each name and hour. */
 const PAUSES = [1, 5, 15, 45, 120] as const;
 const LONGEST_PAUSE = 360;

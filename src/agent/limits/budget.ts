@@ -1,10 +1,11 @@
 /** How much of a node the apps may use together. */
 import { existsSync } from 'node:fs';
+import { MB } from '../../core/model/measures';
 import { DATABASE_MEMORY } from '../../protocol/database/server';
 import { POSTGRES, readKernel, sumOf } from './groups';
 import type { Workload } from './workloads';
 
-export const MB = 2 ** 20;
+export { MB };
 /** What Docker, HAProxy, the registry, sshd and the agent use, with the files that they run from. */
 export const SERVICES_BYTES = 200 * MB;
 /** etcd, Patroni, the proxy and an idle PostgreSQL. A primary needs a quarter of its node more for its connections. */

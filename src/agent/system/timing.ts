@@ -1,8 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf } from '../errors';
 
-export const SECOND = 1_000;
-export const MINUTE = 60 * SECOND;
+export { DAY, HOUR, MINUTE, SECOND } from '../../core/model/measures';
 
 /** Milliseconds that a change of the clock does not affect. */
 export const now = (): number => performance.now();

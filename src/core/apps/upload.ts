@@ -1,9 +1,8 @@
 import { Transform, type Readable } from 'node:stream';
+import { MB } from '../model/measures';
 import type { DeployContext } from '../ports/apps';
 import type { PackedFolder } from '../ports/programs';
 import type { NodeConnection } from '../ports/nodeConnection';
-
-const BYTES_PER_MB = 1024 * 1024;
 
 /** The archive of the folder, which reports how much of it has been read. `dockerfile` replaces the folder's own. */
 export function upload(
@@ -21,16 +20,16 @@ export function upload(
 }
 
 const describeSize = (bytes: number): string =>
-  bytes < BYTES_PER_MB ? `${Math.ceil(bytes / 1024)} kB` : `${(bytes / BYTES_PER_MB).toFixed(1)} MB`;
+  bytes < MB ? `${Math.ceil(bytes / 1024)} kB` : `${(bytes / MB).toFixed(1)} MB`;
 
 /** Reports each whole megabyte. */
 export function counted(source: Readable, onSent: (bytes: number) => void): Readable {
   let sent = 0;
   const counter = new Transform({
     transform(chunk: Buffer, _encoding, done) {
-      const before = Math.floor(sent / BYTES_PER_MB);
+      const before = Math.floor(sent / MB);
       sent += chunk.length;
-      if (Math.floor(sent / BYTES_PER_MB) > before) onSent(sent);
+      if (Math.floor(sent / MB) > before) onSent(sent);
       done(null, chunk);
     },
   });

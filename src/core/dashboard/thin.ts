@@ -1,8 +1,5 @@
+import { MINUTE, HOUR, DAY } from '../model/measures';
 import { mapValues, type NodeSample, type Sample } from './sample';
-
-const MINUTE = 60_000;
-const HOUR = 60 * MINUTE;
-const DAY = 24 * HOUR;
 
 export const MAX_AGE_MS = 30 * DAY;
 /** Samples of at least this age are merged to one in each interval. */

@@ -1,8 +1,8 @@
 /** Prices and costs by the billing rules of a provider's descriptor. Powered-off machines are still billed. */
 
+import { HOUR } from './measures';
 import { type AtProvider, billingOf } from './providers';
 
-const MS_PER_HOUR = 3_600_000;
 const CENT = 0.01;
 
 export interface Price {
@@ -50,7 +50,7 @@ interface Pause {
 }
 
 /** Whether this hourly price adds up to a cent in this time. */
-export const isWorthACent = (hourly: number, ms: number): boolean => (Math.abs(hourly) * ms) / MS_PER_HOUR >= CENT;
+export const isWorthACent = (hourly: number, ms: number): boolean => (Math.abs(hourly) * ms) / HOUR >= CENT;
 
 /** Adds the prices that ended during a pause. */
 export function extendHistory(history: PriceHistory, { from, to, before, after, resizes }: Pause): PriceHistory {
@@ -70,7 +70,7 @@ function costBetween(price: Price, from: number, to: number): number {
   let total = 0;
   for (let at = from; at < to;) {
     const end = Math.min(to, startOfNextMonth(at));
-    total += Math.min(((end - at) / MS_PER_HOUR) * price.hourly, price.monthly);
+    total += Math.min(((end - at) / HOUR) * price.hourly, price.monthly);
     at = end;
   }
   return total;

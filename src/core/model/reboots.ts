@@ -1,11 +1,11 @@
 /** The weekly window in which a cluster reboots its nodes by itself. */
+import { HOUR } from './measures';
 
 export const WEEKDAYS = ['Sunday', 'Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday'] as const;
 /** No node begins its reboot later than this after the start of the window. */
 export const WINDOW_HOURS = 4;
 
-const HOUR_MS = 3_600_000;
-export const WEEK_MS = 7 * 24 * HOUR_MS;
+export const WEEK_MS = 7 * 24 * HOUR;
 
 /** When the window starts, in UTC. */
 export interface RebootWindow {
@@ -27,7 +27,7 @@ export function lastStart({ day, hour }: RebootWindow, time: number): number {
 }
 
 export const isOpen = (window: RebootWindow, time: number): boolean =>
-  time - lastStart(window, time) < WINDOW_HOURS * HOUR_MS;
+  time - lastStart(window, time) < WINDOW_HOURS * HOUR;
 
 /** `Sunday 03:00 UTC`. */
 export const describeWindow = ({ day, hour }: RebootWindow): string => `${day} ${`${hour}`.padStart(2, '0')}:00 UTC`;

@@ -1,3 +1,4 @@
+import { MB } from '../model/measures';
 import { badReply } from './reply';
 import { splitLines } from './lines';
 
@@ -9,9 +10,8 @@ export interface FileSystemUse {
   readonly freeMb: number;
 }
 
-const BYTES_PER_MB = 1024 * 1024;
 /** `1K-blocks`, `1024-blocks`, `1B-blocks`, `1-blocks`, `1M-blocks`. */
-const UNITS: Readonly<Record<string, number>> = { '': 1, B: 1, K: 1024, M: BYTES_PER_MB };
+const UNITS: Readonly<Record<string, number>> = { '': 1, B: 1, K: 1024, M: MB };
 const isCount = (word: string | undefined): boolean => word !== undefined && /^\d{1,16}$/.test(word);
 
 function bytesPerBlock(header: string): number {
@@ -31,7 +31,7 @@ export function parseDf(text: string): FileSystemUse[] {
   const all = splitLines(text);
   // A login's own scripts may print first.
   const [header, ...lines] = all.slice(all.findIndex((line) => line.includes('-blocks')));
-  const toMb = bytesPerBlock(header ?? '') / BYTES_PER_MB;
+  const toMb = bytesPerBlock(header ?? '') / MB;
   return lines.map((line) => {
     const words = line.trim().split(/\s+/);
     const at = words.findIndex((word, i) => isCount(word) && isCount(words[i + 1]) && isCount(words[i + 2]));

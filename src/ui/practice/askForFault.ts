@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import type { ApiLie, ApiMatch, Fault } from '../../../practice/src/protocol';
+import { MINUTE } from '../../core/model/measures';
 import { quorumSize } from '../../core/model/quorum';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { hasMachine } from '../calls/nodes';
@@ -152,13 +153,12 @@ const CALLS: readonly (vscode.QuickPickItem & { readonly match: ApiMatch })[] = 
   { label: 'Delete', description: 'DELETE', match: { method: 'DELETE' } },
   { label: 'Get a discovery URL', description: 'GET /new', match: { path: '/new' } },
 ];
-const MINUTE_MS = 60_000;
 const DURATIONS: readonly (vscode.QuickPickItem & { readonly forMs: number | undefined })[] = [
   { label: 'Until you end it', forMs: undefined },
   ...[2, 10, 60].map((minutes) => ({
     label: `For ${count(minutes, 'minute')}`,
     description: 'in simulated time',
-    forMs: minutes * MINUTE_MS,
+    forMs: minutes * MINUTE,
   })),
 ];
 

@@ -2,8 +2,8 @@
 import { LAST_KEY } from '../../core/model/access';
 import { parsePublicKey } from '../../core/model/publicKey';
 import type { Input, Result } from '../../protocol';
-import type { Agent } from '../apps/agent';
-import { updateShared, type Access } from './roster';
+import type { Agent, Handlers } from '../apps/agent';
+import { updateShared, endLease, readRoster, renewLease, storeRoster, takeLease, type Access } from './roster';
 import { AgentError, messageOf } from '../errors';
 
 const MAX_KEYS = 50;
@@ -49,3 +49,13 @@ export const revokeAccessKey = (agent: Agent, { fingerprint, by }: Input<'revoke
     if (keys.length === 0) throw new AgentError('invalidInput', LAST_KEY);
     return { ...access, keys, revoked: [...access.revoked, fingerprint].slice(-MAX_REVOKED) };
   });
+
+export const ACCESS_HANDLERS = {
+  readRoster,
+  storeRoster: (agent, _, input) => storeRoster(agent, input),
+  takeLease: (agent, _, input) => takeLease(agent, input),
+  renewLease: (agent, _, { id }) => renewLease(agent, id),
+  endLease: (_agent, _stream, { id }) => endLease(id),
+  addAccessKey: (agent, _, input) => addAccessKey(agent, input),
+  revokeAccessKey: (agent, _, input) => revokeAccessKey(agent, input),
+} satisfies Partial<Handlers>;

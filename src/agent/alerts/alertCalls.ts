@@ -1,6 +1,6 @@
 import type { AlertStatus } from '../../core/model/alerts';
 import { ALERTS_VERSION } from '../../protocol/alerts';
-import type { Agent } from '../apps/agent';
+import type { Agent, Handlers } from '../apps/agent';
 import { ALERTS_NAME, AlertsRecord, EMPTY_LEDGER } from '../cluster/alertsRecord';
 import { readState, type State } from '../cluster/records';
 import { upsert } from '../cluster/recordStore';
@@ -28,7 +28,7 @@ const withoutBackoff = (record: AlertsRecord): AlertsRecord =>
     ? record
     : { ...record, ledger: { ...record.ledger, failure: undefined, pause: undefined } };
 
-export async function setUpAlerts(agent: Agent, input: Input<'setUpAlerts'>): Promise<void> {
+async function setUpAlerts(agent: Agent, input: Input<'setUpAlerts'>): Promise<void> {
   if (!agent.view.hasQuorum) throw noQuorum();
   requireAgents(agent, ALERTS_VERSION, 'Set Up Alerts');
   const { heartbeatUrl } = input.settings;
@@ -39,7 +39,7 @@ export async function setUpAlerts(agent: Agent, input: Input<'setUpAlerts'>): Pr
   );
 }
 
-export async function testAlerts(agent: Agent): Promise<void> {
+async function testAlerts(agent: Agent): Promise<void> {
   const { alerts } = await readState();
   if (alerts === undefined)
     throw new AgentError('invalidInput', 'The cluster has no webhook. Run Set Up Alerts first.');
@@ -52,9 +52,9 @@ export async function testAlerts(agent: Agent): Promise<void> {
   ensureDelivered(failure);
 }
 
-export const turnOffAlerts = (): Promise<void> => removeFromDocker(`/configs/${ALERTS_NAME}`);
+const turnOffAlerts = (): Promise<void> => removeFromDocker(`/configs/${ALERTS_NAME}`);
 
-export async function announceMaintenance({ addresses, minutes }: Input<'announceMaintenance'>): Promise<void> {
+async function announceMaintenance({ addresses, minutes }: Input<'announceMaintenance'>): Promise<void> {
   const maintenance = minutes === 0 ? undefined : { addresses, at: Date.now(), ms: minutes * MINUTE };
   await changeRecord((record) => ({ ...record, maintenance }));
 }
@@ -67,3 +67,10 @@ export const describeAlerts = ({ alerts }: State): AlertStatus | undefined =>
     problem: alerts.ledger.failure?.problem,
     heartbeatProblem: alerts.heartbeatProblem,
   };
+
+export const ALERT_HANDLERS = {
+  setUpAlerts: (agent, _, input) => setUpAlerts(agent, input),
+  testAlerts,
+  turnOffAlerts,
+  announceMaintenance: (_agent, _stream, input) => announceMaintenance(input),
+} satisfies Partial<Handlers>;

@@ -1,3 +1,4 @@
+import type { Input, Requests, Result } from '../../protocol';
 import type { FolderReport } from '../../protocol/folders';
 import type { ClusterView } from '../cluster/clusterView';
 import type { RedisReport } from '../cluster/redisRecord';
@@ -8,6 +9,7 @@ import type { ImageStore } from '../deploy/imageStore';
 import type { Incidents } from '../cluster/incidents';
 import type { OwnContainers } from '../router/ownContainers';
 import type { Router } from '../router/router';
+import type { Stream } from '../stream';
 import type { Changes } from '../system/timing';
 
 /** The parts of the agent's daemon. `daemon/serve.ts` creates them and keeps them running. */
@@ -40,3 +42,11 @@ export interface Agent {
   /** Announce here when the report for other nodes has changed. */
   readonly news: Changes;
 }
+
+/** If the result has no fields, the handler need not return anything. */
+type Outcome<Name extends keyof Requests> = keyof Result<Name> extends never ? unknown : Result<Name>;
+
+/** What serves each request of the protocol. */
+export type Handlers = {
+  [Name in keyof Requests]: (agent: Agent, stream: Stream, input: Input<Name>) => Promise<Outcome<Name>>;
+};

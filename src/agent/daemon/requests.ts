@@ -1,38 +1,23 @@
 import * as v from 'valibot';
-import { addAccessKey, revokeAccessKey } from '../access/accessKeys';
-import type { Agent } from '../apps/agent';
-import { addDomain, createApp, destroyApp, removeDomain, setClusterDomain } from '../apps/appCalls';
-import { deployArchive, deployImage, restart, rollBack, scale, setConfig } from '../apps/appStreams';
-import { readEnvironments } from '../apps/environments';
-import { sendLogs } from '../apps/logs';
-import { runCommand } from '../apps/oneOff';
-import { setSettings, setTrustedProxies } from '../apps/settings';
-import { stopReleaseCommand } from '../apps/stopReleaseCommand';
-import { visitApp } from '../apps/visit';
-import {
-  changeMembers,
-  initSwarm,
-  invite,
-  joinSwarm,
-  leaveSwarm,
-  recoverQuorum,
-  removeMember,
-} from '../nodes/membership';
-import { readApp, readRelease } from '../cluster/records';
-import { endLease, readRoster, renewLease, storeRoster, takeLease } from '../access/roster';
-import { dropDatabaseMember, inspectDatabaseCopy, recoverDatabase, startDatabase } from '../database/server/calls';
-import { checkDatabaseNode, installDatabase } from '../database/server/install';
+import { ACCESS_HANDLERS } from '../access/accessKeys';
+import { ALERT_HANDLERS } from '../alerts/alertCalls';
+import type { Agent, Handlers } from '../apps/agent';
+import { APP_HANDLERS } from '../apps/handlers';
+import { BACKUP_HANDLERS } from '../backups/handlers';
+import { DATABASE_HANDLERS } from '../database/apps/handlers';
 import { findDatabaseWork } from '../database/server/status';
 import { hasDatabase as runsDatabase, requirePrimary } from '../database/primary';
+import { GIT_HANDLERS } from '../git/keys';
+import { HTTPS_HANDLERS } from '../https/httpsCalls';
+import { NODE_HANDLERS } from '../nodes/membership';
 import { REDIS_HANDLERS } from '../redis/appRedis';
 import { prepareRedis } from '../redis/install';
 import { withRedisWork } from '../redis/status';
 import type { State } from '../cluster/records';
 import { AgentError } from '../errors';
 import { FOLDER_HANDLERS } from '../folders/handlers';
-import { disableHttps, enableHttps } from '../https/httpsCalls';
-import { readTerms } from '../https/uacme';
-import { addGitKey, readGitAccess, removeGitKey } from '../git/keys';
+import { RESERVED_IP_HANDLERS } from '../reservedIp/moverCalls';
+import { CLUSTER_RESTORE_HANDLERS } from '../restore/cluster/finishApp';
 import type { Stream } from '../stream';
 import {
   declarationOf,
@@ -42,9 +27,7 @@ import {
   type CallName,
   type CALLS,
   type STREAMS,
-  type Input,
   type StreamName,
-  type Result,
 } from '../../protocol';
 import { REDIS_VERSION } from '../../protocol/redis';
 import { changeProduction } from '../production/production';
@@ -52,136 +35,37 @@ import { ComputerName, ROSTER_VERSION } from '../../protocol/access';
 import { readApps, readStatus } from './status';
 import { endTurn, takeTurn } from '../upkeep/turn';
 import { scheduleReboots } from '../reboots/window';
-import { giveAddressToken, setDroplets, withdrawAddressToken } from '../reservedIp/moverCalls';
-import {
-  addDatabase,
-  addFurtherDatabases,
-  destroyDatabase,
-  enableVector,
-  readAppDatabases,
-  readDatabaseLogin,
-  setUrlScheme,
-} from '../database/apps/appDatabases';
-import { beginDrillRows, endDrillRows, readDrillRows, writeDrillRow } from '../database/apps/drillRows';
-import { downloadBackup, dumpDatabase, listBackups } from '../backups/backupStreams';
-import { readBackupPassphrase } from '../backups/settings';
-import { findRestoreTester, testRestore } from '../backups/testSchedule';
 import { RESTORE_HANDLERS } from '../restore/database/restoreStreams';
-import { backUpNow, includeAppsInBackups, setUpBackups, stopBackups } from '../backups/schedule';
-import { beginAppRestore } from '../restore/cluster/beginApp';
-import { endPause } from '../restore/cluster/endPause';
-import { listClusterBackups, readClusterBackup } from '../restore/cluster/findApps';
-import { finishAppRestore } from '../restore/cluster/finishApp';
-import { announceMaintenance, setUpAlerts, testAlerts, turnOffAlerts } from '../alerts/alertCalls';
 import { requestRun } from '../jobs/scheduler';
 
 type Name = CallName | StreamName;
-/** If the result has no fields, the handler need not return anything. */
-type Outcome<N extends Name> = keyof Result<N> extends never ? unknown : Result<N>;
-type Handlers = { [N in Name]: (agent: Agent, stream: Stream, input: Input<N>) => Promise<Outcome<N>> };
 
+/** A feature with several requests has its own table. */
 const HANDLERS: Handlers = {
+  ...APP_HANDLERS,
+  ...HTTPS_HANDLERS,
+  ...ALERT_HANDLERS,
+  ...DATABASE_HANDLERS,
+  ...ACCESS_HANDLERS,
+  ...GIT_HANDLERS,
+  ...RESERVED_IP_HANDLERS,
+  ...NODE_HANDLERS,
+  ...BACKUP_HANDLERS,
+  ...CLUSTER_RESTORE_HANDLERS,
+  ...REDIS_HANDLERS,
+  ...RESTORE_HANDLERS,
+  ...FOLDER_HANDLERS,
   status: readStatus,
   apps: readApps,
-  createApp: (agent, _, { app }) => createApp(agent, app),
-  destroyApp: (agent, stream, { app }) => destroyApp(agent, app, stream.signal),
-  config: async (_agent, _stream, { app }) => ({
-    values: (await readRelease((await readApp(app)).releases[0])).config,
-  }),
-  environments: (_agent, _stream, { app }) => readEnvironments(app),
-  visitApp: (agent, _, { app }) => visitApp(agent, app),
-  addDomain: (agent, _, input) => addDomain(agent, input),
-  removeDomain: (agent, _, input) => removeDomain(agent, input),
-  setClusterDomain: (agent, _, { domain }) => setClusterDomain(agent, domain),
-  setTrustedProxies: (agent, _, input) => setTrustedProxies(agent, input),
   requestRun: (agent, _, input) => requestRun(agent, input),
-  readTerms: async (_, stream, { directory }) => ({ url: await readTerms(directory, stream.signal) }),
-  enableHttps: ({ peers }, stream, input) => enableHttps(peers, input, stream.signal),
-  disableHttps: ({ peers }) => disableHttps(peers),
-
-  setUpAlerts: (agent, _, input) => setUpAlerts(agent, input),
-  testAlerts,
-  turnOffAlerts,
-  announceMaintenance: (_agent, _stream, input) => announceMaintenance(input),
   changeProduction: (_agent, _stream, input) => changeProduction(input),
-
-  appDatabases: async () => ({ databases: await readAppDatabases() }),
-  databaseLogin: (agent, _, { app }) => readDatabaseLogin(agent, app),
-  addDatabase,
-  addFurtherDatabases,
-  setUrlScheme,
-  stopReleaseCommand: (agent, _, { app }) => stopReleaseCommand(agent, app),
-  destroyDatabase,
-  enableVector: (agent, _, { app }) => enableVector(agent, app),
-  beginDrillRows,
-  writeDrillRow: (agent, _, { number }) => writeDrillRow(agent, number),
-  readDrillRows,
-  endDrillRows,
-
-  readRoster,
-  storeRoster: (agent, _, input) => storeRoster(agent, input),
-  takeLease: (agent, _, input) => takeLease(agent, input),
-  renewLease: (agent, _, { id }) => renewLease(agent, id),
-  endLease: (_agent, _stream, { id }) => endLease(id),
-  addAccessKey: (agent, _, input) => addAccessKey(agent, input),
-  revokeAccessKey: (agent, _, input) => revokeAccessKey(agent, input),
-
-  gitAccess: readGitAccess,
-  addGitKey: (agent, _, input) => addGitKey(agent, input),
-  removeGitKey: (agent, _, input) => removeGitKey(agent, input),
   takeTurn(agent, _, input) {
     const node = [agent, input.address, input.purpose === 'leave'] as const;
     return takeTurn(agent, input, withRedisWork(...node, findDatabaseWork(...node)));
   },
   endTurn: (_agent, _stream, input) => endTurn(input),
   scheduleReboots: (agent, _, input) => scheduleReboots(agent, input),
-  giveAddressToken: (agent, _, input) => giveAddressToken(agent, input),
-  withdrawAddressToken,
-  setDroplets: (agent, _, input) => setDroplets(agent, input),
-
-  checkDatabaseNode,
-  installDatabase,
-  startDatabase: (agent) => startDatabase(agent),
-  dropDatabaseMember: (agent, _, input) => dropDatabaseMember(agent, input),
-  inspectDatabaseCopy,
-  recoverDatabase: (agent, _, input) => recoverDatabase(agent, input),
   prepareRedis: (agent, _, input) => prepareRedis(agent, input),
-  ...REDIS_HANDLERS,
-
-  init: (agent) => changeMembers(agent.view, () => initSwarm(agent.address)),
-  invite: ({ address }, _, { after }) => invite(address, after),
-  join: (agent, _, invitation) => changeMembers(agent.view, () => joinSwarm(agent.address, invitation)),
-  removeMember: (agent, _, { nodeId }) => changeMembers(agent.view, () => removeMember(nodeId)),
-  leave: (agent) => changeMembers(agent.view, leaveSwarm),
-  recover: (agent, _, { at }) => changeMembers(agent.view, () => recoverQuorum(agent.view, agent.address, at)),
-
-  setUpBackups,
-  backUpNow,
-  includeAppsInBackups,
-  stopBackups,
-  backupPassphrase: readBackupPassphrase,
-  findRestoreTester,
-  testRestore,
-  listBackups,
-  downloadBackup,
-  dumpDatabase,
-  ...RESTORE_HANDLERS,
-  listClusterBackups,
-  readClusterBackup,
-  beginAppRestore,
-  finishAppRestore,
-  endPause,
-  ...FOLDER_HANDLERS,
-
-  deployArchive,
-  deployImage,
-  setConfig,
-  setSettings,
-  rollBack,
-  scale,
-  restart,
-  logs: sendLogs,
-  run: (_, stream, { app, command }) => runCommand(stream, app, command),
 };
 
 const Envelope = v.object({

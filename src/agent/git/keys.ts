@@ -2,7 +2,7 @@
 import { chown, rename, rm, stat } from 'node:fs/promises';
 import { generateHostKey } from '../../core/ssh/keys/hostKey';
 import { parsePublicKey } from '../../core/model/publicKey';
-import type { Agent } from '../apps/agent';
+import type { Agent, Handlers } from '../apps/agent';
 import { readProgress } from '../cluster/peers';
 import { createGitRecord, readState, updateGit, type GitRecord } from '../cluster/records';
 import { AgentError, messageOf } from '../errors';
@@ -26,7 +26,7 @@ async function ensureRecord(): Promise<GitRecord> {
 }
 
 /** Without quorum, what this node knew last. */
-export const readGitAccess = async ({ view }: Agent): Access =>
+const readGitAccess = async ({ view }: Agent): Access =>
   accessOf((view.hasQuorum ? undefined : view.known.state.git) ?? (await ensureRecord()));
 
 /** Ends when the reachable nodes have the change. */
@@ -107,3 +107,9 @@ export function serveGitKeys({ view }: Agent): () => Promise<void> {
     await mustRun(['systemctl', 'start', GIT_UNIT]);
   };
 }
+
+export const GIT_HANDLERS = {
+  gitAccess: readGitAccess,
+  addGitKey: (agent, _, input) => addGitKey(agent, input),
+  removeGitKey: (agent, _, input) => removeGitKey(agent, input),
+} satisfies Partial<Handlers>;

@@ -1,4 +1,5 @@
 import { joinNames } from '../../core/model/format';
+import type { Handlers } from '../apps/agent';
 import type { Peers } from '../cluster/peers';
 import { readState, type State } from '../cluster/records';
 import { AgentError } from '../errors';
@@ -6,7 +7,7 @@ import type { Input } from '../../protocol';
 import { waitForRouters } from '../router/waitForRouters';
 import { findEndangered } from './schedule';
 import { storeAccount, storeOff } from './store';
-import { newAccountKey, register, thumbprintOf } from './uacme';
+import { newAccountKey, register, thumbprintOf, readTerms } from './uacme';
 
 const MOST_NAMED = 5;
 
@@ -21,7 +22,7 @@ function refuseReplacing(state: State, directory: string): void {
   );
 }
 
-export async function enableHttps(
+async function enableHttps(
   peers: Peers,
   { directory, email, replaceCertificates }: Input<'enableHttps'>,
   signal: AbortSignal,
@@ -36,7 +37,13 @@ export async function enableHttps(
   await waitForRouters(peers, '', ({ hasHttps }) => hasHttps === true);
 }
 
-export async function disableHttps(peers: Peers): Promise<void> {
+async function disableHttps(peers: Peers): Promise<void> {
   await storeOff();
   await waitForRouters(peers, '', ({ hasHttps }) => hasHttps !== true);
 }
+
+export const HTTPS_HANDLERS = {
+  readTerms: async (_, stream, { directory }) => ({ url: await readTerms(directory, stream.signal) }),
+  enableHttps: ({ peers }, stream, input) => enableHttps(peers, input, stream.signal),
+  disableHttps: ({ peers }) => disableHttps(peers),
+} satisfies Partial<Handlers>;

@@ -1,5 +1,6 @@
 import { rename, rm } from 'node:fs/promises';
 import * as v from 'valibot';
+import type { Handlers } from '../apps/agent';
 import { ignoreMissing, isConflict, patiently, readDocker, removeFromDocker, tellDocker } from '../docker/api';
 import { LABEL, listContainers, removeContainer } from '../docker/containers';
 import { AgentError } from '../errors';
@@ -52,7 +53,7 @@ function ignoreConflict(error: unknown): void {
   if (!isConflict(error)) throw error;
 }
 
-export async function initSwarm(address: string): Promise<void> {
+async function initSwarm(address: string): Promise<void> {
   if ((await readOwnSwarm()).LocalNodeState === 'inactive') {
     const json = {
       ...addresses(address),
@@ -115,7 +116,7 @@ export async function joinSwarm(address: string, invitation: Input<'join'>): Pro
   await waitUntilManager();
 }
 
-export async function removeMember(nodeId: string): Promise<void> {
+async function removeMember(nodeId: string): Promise<void> {
   if ((await readOwnSwarm()).NodeID === nodeId)
     throw new AgentError('invalidInput', "A node can't remove itself. Ask another node.");
   const read = () => readDocker(SwarmNode, `/nodes/${nodeId}`).catch(ignoreMissing);
@@ -163,7 +164,7 @@ async function withoutFailedSwarm(forceStart: () => Promise<void>): Promise<void
   await rm(`${file}.aside`);
 }
 
-export async function recoverQuorum(view: ClusterView, address: string, at: number): Promise<void> {
+async function recoverQuorum(view: ClusterView, address: string, at: number): Promise<void> {
   if (view.hasQuorum && (view.known.state.cluster?.recoveredAt ?? 0) >= at) return;
   const json = { ...addresses(address), ForceNewCluster: true };
   const forceStart = () => tellDocker('/swarm/init', { json, ...SLOW }).catch(ignoreConflict);
@@ -176,3 +177,12 @@ export async function recoverQuorum(view: ClusterView, address: string, at: numb
   // Last, so that no old manager reads it and mistakes itself for a member.
   await patiently(() => storeRecovery(at));
 }
+
+export const NODE_HANDLERS = {
+  init: (agent) => changeMembers(agent.view, () => initSwarm(agent.address)),
+  invite: ({ address }, _, { after }) => invite(address, after),
+  join: (agent, _, invitation) => changeMembers(agent.view, () => joinSwarm(agent.address, invitation)),
+  removeMember: (agent, _, { nodeId }) => changeMembers(agent.view, () => removeMember(nodeId)),
+  leave: (agent) => changeMembers(agent.view, leaveSwarm),
+  recover: (agent, _, { at }) => changeMembers(agent.view, () => recoverQuorum(agent.view, agent.address, at)),
+} satisfies Partial<Handlers>;

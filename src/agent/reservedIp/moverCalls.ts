@@ -1,4 +1,4 @@
-import type { Agent } from '../apps/agent';
+import type { Agent, Handlers } from '../apps/agent';
 import { removeMover, storeMover, updateMover } from '../cluster/records';
 import { patiently } from '../docker/api';
 import { AgentError, messageOf } from '../errors';
@@ -11,14 +11,20 @@ async function change({ view }: Agent, write: () => Promise<unknown>): Promise<v
   await view.refresh();
 }
 
-export async function giveAddressToken(agent: Agent, settings: Input<'giveAddressToken'>): Promise<void> {
+async function giveAddressToken(agent: Agent, settings: Input<'giveAddressToken'>): Promise<void> {
   await reservedIpApi.read(settings).catch((error: unknown) => {
     throw new AgentError('failed', `${messageOf(error)}. The token was not given to the cluster.`);
   });
   await change(agent, () => storeMover(settings));
 }
 
-export const withdrawAddressToken = (agent: Agent): Promise<void> => change(agent, removeMover);
+const withdrawAddressToken = (agent: Agent): Promise<void> => change(agent, removeMover);
 
-export const setDroplets = (agent: Agent, { ip, droplets }: Input<'setDroplets'>): Promise<void> =>
+const setDroplets = (agent: Agent, { ip, droplets }: Input<'setDroplets'>): Promise<void> =>
   change(agent, () => updateMover((mover) => ({ ...mover, ip, droplets })));
+
+export const RESERVED_IP_HANDLERS = {
+  giveAddressToken: (agent, _, input) => giveAddressToken(agent, input),
+  withdrawAddressToken,
+  setDroplets: (agent, _, input) => setDroplets(agent, input),
+} satisfies Partial<Handlers>;

@@ -4,7 +4,7 @@ import { describeBadAnswer, isGoodAnswer } from '../../../core/deploy/deployNote
 import { furtherNameOf } from '../../../core/model/databaseNames';
 import { formatSize } from '../../../core/model/format';
 import { stepEvent, type Input, type Result } from '../../../protocol';
-import type { Agent } from '../../apps/agent';
+import type { Agent, Handlers } from '../../apps/agent';
 import { changeApp, type Change, type Wanted } from '../../apps/change';
 import { withValues } from '../../apps/databaseValues';
 import { checkRoom, waitForCopies } from '../../apps/distribute';
@@ -20,8 +20,9 @@ import { AgentError } from '../../errors';
 import { storeImage, type BlobSource } from '../../deploy/registry';
 import { planRoutes } from '../../router/routes';
 import type { Stream } from '../../stream';
-import { appExists, savedAppOf } from './beginApp';
-import { findNameOwner, isUnfinished, readContents } from './findApps';
+import { appExists, savedAppOf, beginAppRestore } from './beginApp';
+import { endPause } from './endPause';
+import { findNameOwner, isUnfinished, readContents, listClusterBackups, readClusterBackup } from './findApps';
 
 const SUMMARY = 'Restore from a backup';
 /** An image takes about twice its compressed size when it is unpacked. */
@@ -76,7 +77,7 @@ export function blobsIn(agent: Agent, stream: Stream, repository: Repository, ba
   };
 }
 
-export async function finishAppRestore(
+async function finishAppRestore(
   agent: Agent,
   client: Stream,
   { bucket, id: backup, app: name, starts }: Input<'finishAppRestore'>,
@@ -118,3 +119,11 @@ export async function finishAppRestore(
   if (!isGoodAnswer(status)) notes.push(`${name} ${describeBadAnswer(status)}. Run Show App Logs to find the cause.`);
   return { notes, status };
 }
+
+export const CLUSTER_RESTORE_HANDLERS = {
+  listClusterBackups,
+  readClusterBackup,
+  beginAppRestore,
+  finishAppRestore,
+  endPause,
+} satisfies Partial<Handlers>;

@@ -1,0 +1,34 @@
+import { readApp, readRelease } from '../cluster/records';
+import type { Handlers } from './agent';
+import { addDomain, createApp, destroyApp, removeDomain, setClusterDomain } from './appCalls';
+import { deployArchive, deployImage, restart, rollBack, scale, setConfig } from './appStreams';
+import { readEnvironments } from './environments';
+import { sendLogs } from './logs';
+import { runCommand } from './oneOff';
+import { setSettings, setTrustedProxies } from './settings';
+import { stopReleaseCommand } from './stopReleaseCommand';
+import { visitApp } from './visit';
+
+export const APP_HANDLERS = {
+  createApp: (agent, _, { app }) => createApp(agent, app),
+  destroyApp: (agent, stream, { app }) => destroyApp(agent, app, stream.signal),
+  config: async (_agent, _stream, { app }) => ({
+    values: (await readRelease((await readApp(app)).releases[0])).config,
+  }),
+  environments: (_agent, _stream, { app }) => readEnvironments(app),
+  visitApp: (agent, _, { app }) => visitApp(agent, app),
+  addDomain: (agent, _, input) => addDomain(agent, input),
+  removeDomain: (agent, _, input) => removeDomain(agent, input),
+  setClusterDomain: (agent, _, { domain }) => setClusterDomain(agent, domain),
+  setTrustedProxies: (agent, _, input) => setTrustedProxies(agent, input),
+  stopReleaseCommand: (agent, _, { app }) => stopReleaseCommand(agent, app),
+  deployArchive,
+  deployImage,
+  setConfig,
+  setSettings,
+  rollBack,
+  scale,
+  restart,
+  logs: sendLogs,
+  run: (_, stream, { app, command }) => runCommand(stream, app, command),
+} satisfies Partial<Handlers>;

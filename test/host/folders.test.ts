@@ -108,7 +108,7 @@ describe('The commands for shared folders', () => {
     assert.equal(await addPlannedFolder(found, '/app/uploads', true), true);
     existing = 'The volume';
     await assert.rejects(addPlannedFolder(found, '/app/uploads', false), /already has files/);
-    assert.deepEqual(done, [['/app/uploads', { kind: 'local' }]]);
+    assert.deepEqual(done, [['/app/uploads', { kind: 'volume' }]]);
   });
 
   it('Remove Shared Folder says that objects stay, and deletes local files only on request', async () => {

@@ -52,7 +52,7 @@ export class Repository {
    */
   async open(): Promise<void> {
     // A node without a database gets restic when it first needs it.
-    if ((await runProgram(['sh', '-c', 'command -v restic'])) !== 0) await addPackage('restic');
+    await addPackage('restic', (await runProgram(['sh', '-c', 'command -v restic'])) === 0);
     await this.#runBriefly(['cat', 'config', '--no-lock']);
   }
 

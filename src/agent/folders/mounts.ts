@@ -38,9 +38,7 @@ const linkOf = (id: string): string => `${FOLDER_MOUNTS}/${id}`;
 const pointOf = (id: string): string => `${FOLDER_MOUNTS}/${id}.mount`;
 const keyOf = (id: string): string => `${FOLDER_MOUNTS}/${id}.key`;
 
-export const hasPackage = (): boolean => existsSync(S3FS);
-
-export const installPackage = (): Promise<void> => addPackage(FOLDER_PACKAGE);
+export const installPackage = (): Promise<void> => addPackage(FOLDER_PACKAGE, existsSync(S3FS));
 
 /** s3fs refuses to start with less. */
 export const hasRoom = async (): Promise<boolean> => (await readDisk(STATE_FOLDER)).freeBytes > (RESERVE_MB + 64) * MB;

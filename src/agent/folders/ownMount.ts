@@ -1,16 +1,14 @@
 import type { FolderProblemKind } from '../../core/model/folders';
 import { messageOf } from '../errors';
-import { log, MINUTE, now, Queue, SECOND } from '../system/timing';
+import { log, MINUTE, now, SECOND } from '../system/timing';
 import { answers, keepMarked, type BucketProblem, type Place } from './bucket';
-import { hasPackage, hasRoom, installPackage, isLinked, mount, readDevice, unmount } from './mounts';
+import { hasRoom, installPackage, isLinked, mount, readDevice, unmount } from './mounts';
 
 /** s3fs retries each of its many requests, and serves one lookup at a time. So only its end makes all writes fail in time. */
 const OUTAGE = { ms: 15 * SECOND, probes: 3 };
 /** The rare check finds what concerns only this node, such as a wrong clock. */
 const KEY_CHECK_MS = { rare: 60 * MINUTE, inDoubt: 30 * SECOND, failed: 5 * SECOND };
 const RETRY_MS = 10 * SECOND;
-
-const installs = new Queue();
 
 /** Keeps one bucket mounted on this node while the bucket answers. */
 export class OwnMount {
@@ -89,9 +87,7 @@ export class OwnMount {
       if (this.problem !== kind) log(`shared folder ${this.id}: ${messageOf(error)}`);
       return kind;
     };
-    const noPackage = await installs
-      .run(async () => (hasPackage() ? undefined : await installPackage()))
-      .catch(failing('noPackage'));
+    const noPackage = await installPackage().catch(failing('noPackage'));
     if (noPackage !== undefined) return noPackage;
     if (!(await hasRoom())) return 'noRoom';
     await this.#checkKey();

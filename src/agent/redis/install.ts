@@ -13,8 +13,7 @@ import { AgentError } from '../errors';
 import { LEAST_BYTES, MB } from '../limits/budget';
 import { findMisfits } from '../limits/misfits';
 import { megabytes, readDisk } from '../system/files';
-import { Queue } from '../system/timing';
-import { addPackage } from '../upkeep/apt';
+import { addPackage, isBeingAdded } from '../upkeep/apt';
 import { PROGRAM } from './units';
 
 const refuse = (reason: string): AgentError =>
@@ -29,15 +28,12 @@ async function checkPorts(): Promise<void> {
       throw refuse(`another program uses port ${port}. Move it to a port outside ${REDIS_PORTS.server} to ${last}.`);
 }
 
-const installs = new Queue();
+export const isInstalled = (): boolean => !isBeingAdded(REDIS_PACKAGE) && existsSync(PROGRAM);
 
-export const isInstalled = (): boolean => installs.length === 0 && existsSync(PROGRAM);
-
-export const installRedis = (): Promise<void> =>
-  installs.run(async () => {
-    await checkPorts();
-    if (!existsSync(PROGRAM)) await addPackage(REDIS_PACKAGE);
-  });
+export async function installRedis(): Promise<void> {
+  await checkPorts();
+  await addPackage(REDIS_PACKAGE, existsSync(PROGRAM));
+}
 
 export async function prepareRedis(agent: Agent, { app, memoryMb }: Input<'prepareRedis'>): Promise<void> {
   requireAgents(agent, REDIS_VERSION, 'Redis');

@@ -52,9 +52,22 @@ export const withApt = (install: () => Promise<unknown>): Promise<void> =>
     await install();
   });
 
-/** Changes no package that the node already has. */
-export const addPackage = (name: string): Promise<void> =>
-  withApt(() => aptGet('install', '--no-upgrade', '--no-remove', name));
+const additions = new Map<string, Promise<void>>();
+
+/** A package's program exists before the package is configured. */
+export const isBeingAdded = (name: string): boolean => additions.has(name);
+
+/** Installs the package unless its program exists, or waits for the install that has begun. Changes no package that the node has. */
+export async function addPackage(name: string, hasProgram: boolean): Promise<void> {
+  if (!hasProgram && !isBeingAdded(name)) {
+    const adding = withApt(() => aptGet('install', '--no-upgrade', '--no-remove', name));
+    additions.set(
+      name,
+      adding.finally(() => additions.delete(name)),
+    );
+  }
+  await additions.get(name);
+}
 
 /** The packages that the command would install, configure or remove. */
 export async function simulate(...words: string[]): Promise<string[]> {

@@ -54,7 +54,9 @@ async function readKeys(run: PlatformRun): Promise<{ store: RosterStore; keys: r
   const store = rosterStoreOf(run);
   if (store === undefined)
     throw invalidInput(
-      'Only a running Docker Swarm cluster that other computers can reach has a key for each computer.',
+      run.platform.roster === undefined
+        ? `${run.platform.title} has one key for all computers.`
+        : 'Only a running cluster that other computers can reach has a key for each computer.',
     );
   await ensureQuorum(run);
   const view = await store.read(run);

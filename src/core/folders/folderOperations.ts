@@ -53,7 +53,7 @@ export function createFolderOperations(
       const { path, storage } = request;
       refuse(folderPathProblem(path) ?? (storage.kind === 'bucket' ? folderBucketProblem(storage.bucket) : undefined));
       return await changeApp(id, context, async (members, run) => {
-        if (storage.kind === 'local') await notes.write(id, [...(await notes.read(id)), request.app]);
+        if (storage.kind === 'volume') await notes.write(id, [...(await notes.read(id)), request.app]);
         return await members.add(run, request);
       });
     },

@@ -3,9 +3,9 @@ import { joinNames } from './format';
 import { cleanText } from './typedText';
 
 export const MAX_PROCESSES = 100;
-/** On Docker Swarm, so that any two nodes may die. */
+/** What a plan offers and a first release gets, so that any two nodes may die. */
 export const FIRST_WEB_PROCESSES = 3;
-/** On Docker Swarm. App and type together name a service, which has 63 characters at most. */
+/** Of the names that a plan makes. With a process type, a name must fit the 63 characters of a DNS label. */
 export const APP_NAME_LENGTH = 40;
 
 type Rule = (text: string) => string | undefined;

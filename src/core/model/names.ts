@@ -61,7 +61,7 @@ export function freePrefix(wanted: string, machineNames: readonly string[]): str
   }
 }
 
-/** The name under which the other apps of a Docker Swarm cluster reach an app. */
+/** The name under which the other apps of a cluster reach an app. */
 export const internalHost = (app: string): string => `${app}.internal`;
 export const internalHosts = (app: string, { internalName }: { readonly internalName: string | null }): string[] =>
   internalName === null ? [internalHost(app)] : [internalHost(app), internalName];

@@ -1,4 +1,4 @@
-/** The lines of an app's log on Swarm, as the platform hands them to core. */
+/** The form in which a platform can hand an app's log to core, so that core knows the process and the release of each line. */
 
 export interface AppLogLine {
   /** `2026-01-02T03:04:05Z` */

@@ -122,7 +122,7 @@ export type DeploySource =
       readonly port?: number;
       readonly dockerfile?: string;
       readonly context?: string;
-      /** The stage of the Dockerfile that is built in place of the last. Only Docker Swarm reads it. */
+      /** The stage of the Dockerfile that is built in place of the last. Only a plan sets it. */
       readonly stage?: string;
       readonly counts?: App['structure'];
     }

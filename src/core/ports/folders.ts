@@ -5,9 +5,9 @@ import type { Run } from './step';
 export interface FolderRequest {
   readonly app: string;
   readonly path: string;
-  /** `local`: a Docker volume of this computer. `backups`: their bucket and key. `same`: where the app's folder is now. */
+  /** `volume`: a Docker volume of this computer. `backups`: their bucket and key. `same`: where the app's folder is now. */
   readonly storage:
-    { readonly kind: 'local' | 'backups' | 'same' } | { readonly kind: 'bucket'; readonly bucket: FolderBucket };
+    { readonly kind: 'volume' | 'backups' | 'same' } | { readonly kind: 'bucket'; readonly bucket: FolderBucket };
   /** The app may get files that are there already. */
   readonly inherit: boolean;
 }

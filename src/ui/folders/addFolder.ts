@@ -45,7 +45,7 @@ function readStorage(args: Arguments, cluster: ClusterSnapshot, folder: SharedFo
     return { kind: 'backups' };
   }
   if (!hasKey && folder !== undefined) return { kind: 'same' };
-  if (!hasKey && isOnComputer(cluster)) return { kind: 'local' };
+  if (!hasKey && isOnComputer(cluster)) return { kind: 'volume' };
   const read = (name: string): string => args.secret(name).trim();
   const key = { url: read('url'), accessKeyId: read('accessKeyId'), secretAccessKey: read('secretAccessKey') };
   return { kind: 'bucket', bucket: { ...key, region: args.has('region') ? read('region') : undefined } };
@@ -60,7 +60,7 @@ async function add({ core, cluster, app }: FoundApp, request: Omit<FolderRequest
 }
 
 async function askForStorage({ cluster }: FoundApp, folder: SharedFolder | undefined): Promise<Storage | undefined> {
-  if (folder === undefined ? isOnComputer(cluster) : folder.location === undefined) return { kind: 'local' };
+  if (folder === undefined ? isOnComputer(cluster) : folder.location === undefined) return { kind: 'volume' };
   const backups = cluster.backups?.url;
   const items = [
     ...(folder === undefined

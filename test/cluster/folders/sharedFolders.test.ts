@@ -99,21 +99,21 @@ it('Shared folders on five nodes', async (story) => {
     await assert.rejects(withBucket({ url: `${relay.bucket.url}-missing` }), /not an existing bucket/);
     await assert.rejects(add({ path: '/app' }), /holds the app itself/);
     await assert.rejects(
-      add({ app: NOTES, path: '/state', storage: { kind: 'local' } }),
+      add({ app: NOTES, path: '/state', storage: { kind: 'volume' } }),
       /SQLite database.*Add Database/,
     );
   });
 
   await step('a node without the volume, as an earlier version made it, is named', async () => {
     await shell('folders-2', `mkdir /kept; mount --bind ${LOCAL_VOLUME} /kept; umount ${LOCAL_VOLUME}`);
-    const adding = add({ app: NOTES, path: '/data', storage: { kind: 'local' } });
+    const adding = add({ app: NOTES, path: '/data', storage: { kind: 'volume' } });
     await assert
       .rejects(adding, /missing on folders-2\..*Replace Node/)
       .finally(() => shell('folders-2', `mount --bind /kept ${LOCAL_VOLUME}`));
   });
 
   await step('a file that one process has stored is there for the next request, as a plain object', async () => {
-    const [{ warnings }] = await Promise.all([add(), add({ app: NOTES, path: '/data', storage: { kind: 'local' } })]);
+    const [{ warnings }] = await Promise.all([add(), add({ app: NOTES, path: '/data', storage: { kind: 'volume' } })]);
     assert.match(warnings.join(), /hides .*logo\.png/);
     await worksEverywhere();
     assert.equal((await listObjects(place)).entries.filter(({ name }) => name.endsWith('.png')).length, 10);

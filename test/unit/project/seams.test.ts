@@ -60,10 +60,8 @@ describe('the seam to the providers', () => {
     const comparison = new RegExp(
       `(?:[!=]==|case|includes\\(|startsWith\\()\\s*${name}|${name}(?: [!=]==|\\]\\.includes)`,
     );
-    // A shared folder's storage has a kind of the same name as a provider.
-    const read = (file: string): string => readFileSync(file, 'utf8').replaceAll("storage.kind === 'local'", '');
     const comparing = sources('src/core').filter(
-      (file) => file !== 'src/core/model/providers.ts' && comparison.test(read(file)),
+      (file) => file !== 'src/core/model/providers.ts' && comparison.test(readFileSync(file, 'utf8')),
     );
 
     assert.deepEqual(comparing, []);
@@ -111,5 +109,12 @@ describe('the seam to the platforms', () => {
       'publicSnapshot.ts',
       'snapshot.ts',
     ]);
+  });
+
+  it('In core, only the list of platforms names Swarm', () => {
+    assert.deepEqual(
+      sources('src/core').filter((file) => /swarm/i.test(readFileSync(file, 'utf8'))),
+      ['src/core/model/cluster.ts'],
+    );
   });
 });

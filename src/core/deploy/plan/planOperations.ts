@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { DEFAULT_SETTINGS, splitCommand, type AppSettings } from '../../model/appSettings';
+import { PLATFORM_NAMES } from '../../model/cluster';
 import { LOCAL_DOMAIN } from '../../model/names';
 import type { OperationContext } from '../../model/requests';
 import type { OperatorParts } from '../../operations/operatorParts';
@@ -11,7 +12,7 @@ import { makePlan } from './makePlan';
 import { readFacts } from './parts';
 import { chosenLines, valueId, type Edits, type ExistingApp, type Line, type Plan, type Situation } from './plan';
 
-/** The plan before an app's first release on Docker Swarm. */
+/** The plan before an app's first release. Only a platform with databases has plans. */
 export type PlanOperations = ReturnType<typeof createPlanOperations>;
 
 function generate({ bytes, encoding, prefix = '', count = 1 }: Secret): string {
@@ -66,7 +67,8 @@ export function createPlanOperations(parts: OperatorParts, apps: AppOperations) 
   return {
     /** They are known before the cluster exists. */
     get rules() {
-      return parts.deps.platformOf({ platform: 'swarm' }).apps.rules;
+      const platform = PLATFORM_NAMES.find((name) => parts.deps.platformOf({ platform: name }).databases !== undefined);
+      return parts.deps.platformOf({ ...(platform && { platform }) }).apps.rules;
     },
     /** `dockerfile` is one that the user has chosen. @throws ClusterError invalidInput */
     readFolder: (folder: string, dockerfile?: string) => readFacts(parts.deps.deployTools.folders, folder, dockerfile),

@@ -3,9 +3,14 @@ import { streamChange } from '../apps/agentApps';
 import { callCluster, failedWith, streamCluster, decodeTo } from '../client';
 
 export const swarmFolders: SharedFolders = {
-  async add(run, request) {
+  async add(run, { storage: given, ...request }) {
+    const storage =
+      given.kind === 'bucket' ? given : { kind: given.kind === 'volume' ? ('local' as const) : given.kind };
     const warnings: string[] = [];
-    return { ...(await streamChange(run, 'addFolder', request, (text) => warnings.push(text))), warnings };
+    return {
+      ...(await streamChange(run, 'addFolder', { ...request, storage }, (text) => warnings.push(text))),
+      warnings,
+    };
   },
   async remove(run, request) {
     await streamChange(run, 'removeFolder', request);

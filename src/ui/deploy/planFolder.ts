@@ -3,7 +3,7 @@ import path from 'node:path';
 import type { Facts } from '../../core/deploy/plan/parts';
 import { chosenLines, nodeMbFor, type Plan, type Situation } from '../../core/deploy/plan/plan';
 import { hasAbility } from '../../core/model/abilities';
-import { suggestAppName } from '../../core/model/appRules';
+import { suggestAppName, refuse } from '../../core/model/appRules';
 import { invalidInput } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { DeploySource } from '../../core/ports/apps';
@@ -48,7 +48,7 @@ export async function readFolder(services: Services, { folder, dockerfile }: Fol
   return way && (await readFolder(services, way));
 }
 
-export async function readApps(
+async function readApps(
   services: Services,
   cluster: ClusterSnapshot | undefined,
   app: string,
@@ -59,6 +59,21 @@ export async function readApps(
     : await withProgress(`Reading the apps of ${cluster.name}`, ({ signal }) =>
         plans.readApps(cluster.id, app, signal),
       );
+}
+
+/** Makes the plan with the choices that the workspace remembers. */
+export async function readPlan(
+  services: Services,
+  facts: Facts,
+  cluster: ClusterSnapshot | undefined,
+  given: Pick<Situation, 'app' | 'lacksBucket'>,
+) {
+  const { plans } = await services.operator.get();
+  const known = { ...given, ...(await readApps(services, cluster, given.app)) };
+  const memory = cluster && recallPlan(services, { clusterId: cluster.id, app: given.app });
+  const edits = recallEdits(plans.make(facts, known), memory);
+  const plan = plans.make(facts, { ...known, edits });
+  return { known, memory, edits, plan };
 }
 
 /** Asks for a port or a build context where the plan has none. */
@@ -130,13 +145,10 @@ export async function planFolder(
     asksWhere,
   }: { cluster: ClusterSnapshot | undefined; app: string; isNamed: boolean; asksWhere: boolean },
 ): Promise<Deployment | undefined> {
-  const { plans } = await services.operator.get();
+  const { plans, deploys } = await services.operator.get();
   const { facts, origin } = folder;
   const { rules } = plans;
-  const memory = cluster && recallPlan(services, { clusterId: cluster.id, app });
-  const known = { app, ...(await readApps(services, cluster, app)) };
-  const edits = recallEdits(plans.make(facts, known), memory);
-  const plan = plans.make(facts, { ...known, edits });
+  const { known, memory, edits, plan } = await readPlan(services, facts, cluster, { app });
   const question = { ...known, edits, facts, rules, cluster: cluster?.name };
 
   if (cluster === undefined || !plan.isReleased || chosenLines(plan, 'dockerfile').length > 0) {
@@ -152,10 +164,8 @@ export async function planFolder(
     return agreed && (await carryOut(services, folder, cluster, agreed, asksWhere));
   }
 
-  if (memory?.usesCompose === true && facts.refusals[0] !== undefined) throw invalidInput(facts.refusals[0].text);
-  const hasDockerfile = await (
-    await services.operator.get()
-  ).deploys.locateDockerfile(origin.folder, origin.dockerfile);
+  if (memory?.usesCompose === true) refuse(facts.refusals[0]?.text);
+  const hasDockerfile = await deploys.locateDockerfile(origin.folder, origin.dockerfile);
   const isPlanned = memory?.isPlanned === true || hasDockerfile === undefined;
   const settled = await settleSources(
     services,

@@ -15,10 +15,10 @@ import { withProgress } from '../progress';
 import { applyPlan, sourcesOf, type AppSource } from './applyPlan';
 import { findCluster } from './deployCluster';
 import { writeFiles } from './offerDockerfile';
-import { readApps, usesCompose } from './planFolder';
-import { recallEdits, recallPlan, rememberPlan } from './planMemory';
+import { readPlan, usesCompose } from './planFolder';
+import { rememberPlan } from './planMemory';
 
-async function readPlan(services: Services, folder: string, cluster: ClusterSnapshot | undefined, app: string) {
+async function planFor(services: Services, folder: string, cluster: ClusterSnapshot | undefined, app: string) {
   const { plans } = await services.operator.get();
   if (cluster !== undefined && !hasAbility(cluster, 'databases'))
     throw invalidInput(`${cluster.name} does not run Docker Swarm, so it has no plans. Deploy without "plan".`);
@@ -26,14 +26,8 @@ async function readPlan(services: Services, folder: string, cluster: ClusterSnap
   if ((await stat(folder).catch(() => undefined))?.isDirectory() !== true)
     throw invalidInput(`${folder} is not a folder.`);
   const facts = await plans.readFolder(folder);
-  const situation = {
-    app,
-    ...(await readApps(services, cluster, app)),
-    lacksBucket: cluster !== undefined && !isOnComputer(cluster),
-  };
-  const memory = cluster && recallPlan(services, { clusterId: cluster.id, app });
-  const edits = recallEdits(plans.make(facts, situation), memory);
-  return { facts, edits, memory, plan: plans.make(facts, { ...situation, edits }) };
+  const lacksBucket = cluster !== undefined && !isOnComputer(cluster);
+  return { facts, ...(await readPlan(services, facts, cluster, { app, lacksBucket })) };
 }
 
 /** Changes nothing. */
@@ -49,7 +43,7 @@ export const showPlan: Command = async (services, call) => {
   const cluster = args.has('cluster') ? await findCluster(services, call) : isImplied ? only : undefined;
   const usual =
     findLastDeploy(services, { kind: 'docker', folder })?.app ?? suggestAppName(plans.rules, path.basename(folder));
-  return describeForProgram((await readPlan(services, folder, cluster, args.string('app', usual ?? 'app'))).plan);
+  return describeForProgram((await planFor(services, folder, cluster, args.string('app', usual ?? 'app'))).plan);
 };
 
 /** Refuses what a user would be asked about. */
@@ -86,7 +80,7 @@ export async function applyForProgram(
   cluster: ClusterSnapshot,
   app: string,
 ): Promise<AppSource[]> {
-  const { facts, edits, plan, memory } = await readPlan(services, folder, cluster, app);
+  const { facts, edits, plan, memory } = await planFor(services, folder, cluster, app);
   if (!plan.isReleased) await refuseQuestions(services, cluster, plan);
   else if (memory?.usesCompose === true) refuse(facts.refusals[0]?.text);
   const sources = sourcesOf(plan, !plan.isReleased);

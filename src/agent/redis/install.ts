@@ -13,6 +13,7 @@ import { AgentError } from '../errors';
 import { LEAST_BYTES, MB } from '../limits/budget';
 import { findMisfits } from '../limits/misfits';
 import { megabytes, readDisk } from '../system/files';
+import { Queue } from '../system/timing';
 import { addPackage, isBeingAdded } from '../upkeep/apt';
 import { PROGRAM } from './units';
 
@@ -30,8 +31,11 @@ async function checkPorts(): Promise<void> {
 
 export const isInstalled = (): boolean => !isBeingAdded(REDIS_PACKAGE) && existsSync(PROGRAM);
 
+/** A check listens on each port, so two at once would find each other. */
+const portChecks = new Queue();
+
 export async function installRedis(): Promise<void> {
-  await checkPorts();
+  await portChecks.run(checkPorts);
   await addPackage(REDIS_PACKAGE, existsSync(PROGRAM));
 }
 

@@ -97,11 +97,11 @@ async function installPackages(): Promise<void> {
   await rm(NO_MAIN_CLUSTER);
 }
 
-const installs = new Queue();
+const setups = new Queue();
 
 /** A request that is repeated after a lost connection waits for the first. */
 export const installDatabase = (): Promise<void> =>
-  installs.run(async () => {
+  setups.run(async () => {
     if ((await checkDatabaseNode()).isInstalled) return;
     await withApt(installPackages);
     await addSystemUser(DATABASE_USER);

@@ -9,7 +9,7 @@ import type { Provider, SpeedApi } from '../core/ports/provider';
 import { tokenSecret } from '../core/model/secretKeys';
 import { type ProviderName, providerTitle, vendorWord } from '../core/model/providers';
 import { assemble, KEEPALIVE_MS } from '../adapters/assembleProvider';
-import { digitalOceanClient } from './digitalocean/client';
+import { digitalOceanClient } from './digitalocean/cloudApi';
 import { resolveOnSystem } from '../adapters/dns/systemResolver';
 import { createClock } from '../adapters/net/clock';
 import { createDialer } from '../adapters/net/dialer';

@@ -1,6 +1,7 @@
 import type { ListedKey } from '../core/model/access';
 import { formatPrice, formatHourly } from '../core/model/cost';
 import { formatAge, joinNames, MAX_NAMES } from '../core/model/format';
+import { type AtProvider, isBilled, isOnServers, machineWord } from '../core/model/providers';
 import { describeTolerance } from '../core/model/quorum';
 import {
   type ClusterSnapshot,
@@ -9,7 +10,6 @@ import {
   type Vote,
   harmfulOverload,
 } from '../core/model/snapshot';
-import { type AtProvider, isBilled, isOnServers, machineWord } from '../core/model/providers';
 
 /** Texts and number formats for the whole user interface. */
 
@@ -172,3 +172,7 @@ export const describeAccessKey = ({ isOwn, kind, addedAt }: ListedKey): string =
   ]
     .filter(Boolean)
     .join(' · ');
+
+/** Makes any text a part of one line of Markdown that shows it as it is. */
+export const escapeMarkdown = (text: string): string =>
+  text.replace(/[\\`*_{}[\]()#+\-.!|<>~&]/g, '\\$&').replace(/\n/g, ' ');

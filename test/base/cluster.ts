@@ -2,7 +2,7 @@ import path from 'node:path';
 import { createProviders } from '../../src/providers/providers';
 import { baseOf } from '../../src/platforms/deis/bases/base';
 import { runCommand } from '../../src/core/ssh/command';
-import { generateHostKey } from '../../src/core/ssh/keys/hostKey';
+import { generateHostKey } from '../../src/core/ssh/keys/firstLogin';
 import { onAllNodes } from '../../src/core/ssh/nodes';
 import { describeKey, generatePrivateKey } from '../../src/core/ssh/keys/privateKey';
 import { newJournal } from '../../src/core/model/journal';

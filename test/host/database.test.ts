@@ -3,7 +3,7 @@ import type { DatabasePlan } from '../../src/core/database/databaseOperations';
 import { noteReleaseCommand } from '../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
-import { destroyApp } from '../../src/ui/apps/destroy';
+import { destroyApp } from '../../src/ui/apps/commands';
 import type { Services } from '../../src/ui/calls/services';
 import { addPlannedDatabases } from '../../src/ui/database/addDatabase';
 import { databaseCommands } from '../../src/ui/database/commands';

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import type { Operator } from '../../src/core/operator';
 import type { Services } from '../../src/ui/calls/services';
 import { giveReservedIpToken } from '../../src/ui/reservedIp/reservedIpToken';
-import { createTokenBox } from '../../src/ui/account/tokenBox';
+import { createTokenBox } from '../../src/ui/account/setToken';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { readCall, Target } from '../../src/ui/target';
 import { DEIS } from '../software';

@@ -1,7 +1,7 @@
 import { readdir, readFile, readlink, realpath, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ClusterError, invalidInput } from '../../core/model/errors';
-import { decodeText } from '../../core/parse/decodeText';
+import { decodeText } from '../../core/parse/lines';
 import type { FolderReader, PackedFolder } from '../../core/ports/programs';
 import { createArchive, type ArchiveEntry } from './archive';
 import { findDatabases } from './databases';

@@ -1,24 +1,60 @@
 /** The checks of what runs on the nodes. They apply the same rules as the tree. */
 import { findBackupTrouble, type DatabaseBackups } from '../../core/model/backups';
 import { findDatabaseTrouble } from '../../core/model/database';
+import { describeFolderProblem } from '../../core/model/folders';
 import { capitalize } from '../../core/model/format';
+import { describeResult, formatUtc } from '../../core/model/jobs';
+import { describeRedisUse, findRedisTrouble, isNearlyFull } from '../../core/model/redis';
 import type { Agent } from '../apps/agent';
-import type { AppRecord, State } from '../cluster/records';
-import { readReported, type Reported } from '../cluster/reported';
-import { describeTrouble } from '../database/server/appTroubles';
 import { describeBackups } from '../backups/settings';
+import { readReported, type Reported } from '../cluster/peers';
+import type { AppRecord, State } from '../cluster/records';
+import { describeTrouble } from '../database/server/appTroubles';
 import { readCopies, readDatabaseStatus } from '../database/server/status';
+import { describeFolder } from '../folders/status';
 import { describeHealth, incidentsOfRelease } from '../health/appHealth';
 import { activeAccount, describeCertificate, recordOf } from '../https/schedule';
+import { jobsOf } from '../jobs/definitions/describeJobs';
+import { describeRedis } from '../redis/status';
 import { allHosts } from '../router/routes';
 import { MINUTE } from '../system/timing';
 import type { Check } from './alarms';
-import { checkFolders } from './folderChecks';
 import { plainName } from './messages';
-import { checkRedis } from './redisChecks';
 import { findMaintenance } from './nodeChecks';
-import { describeResult, formatUtc } from '../../core/model/jobs';
-import { jobsOf } from '../jobs/definitions/describeJobs';
+
+function checkRedis(agent: Agent, isDisturbed: boolean): Check[] {
+  const up = agent.view.known.members.filter(({ address, isReachable }) => isReachable && agent.peers.answers(address));
+  return describeRedis(agent).flatMap((redis): Check[] => {
+    const [subject, name] = [redis.app, `The Redis of ${plainName(redis.app)}`];
+    const trouble = findRedisTrouble(redis, up.length);
+    const down = { cause: `${name} ${trouble ?? ''}.`, advice: 'See the warnings on its row in the Clusters view.' };
+    const full = {
+      cause: `${name} is nearly full: it uses ${describeRedisUse(redis)}, and refuses writes at its limit.`,
+      advice: 'Delete keys with Open valkey-cli, or raise the limit in Redis Settings.',
+    };
+    return [
+      { kind: 'redis', subject, problem: trouble === undefined ? undefined : down, isSuspended: isDisturbed },
+      {
+        kind: 'redisMemory',
+        subject,
+        problem: isNearlyFull(redis) ? full : undefined,
+        isSuspended: redis.usedBytes === undefined,
+      },
+    ];
+  });
+}
+
+export function checkFolders(agent: Agent, isDisturbed: boolean): Check[] {
+  return agent.view.known.state.apps.flatMap(({ name, folder }) => {
+    if (folder === undefined) return [];
+    const { problems } = describeFolder(agent, folder);
+    return (['folder', 'sqlite'] as const).map((kind): Check => {
+      const found = problems.find((each) => (each.kind === 'sqlite') === (kind === 'sqlite'));
+      const problem = found && describeFolderProblem(plainName(name), { ...found, nodes: found.nodes.map(plainName) });
+      return { kind, subject: name, problem, isSuspended: isDisturbed };
+    });
+  });
+}
 
 /** Nodes remember incidents for an hour. */
 const MEMORY_KILLS = 3;

@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { describeIncident } from '../../core/model/health';
 import { openDocker } from '../docker/api';
 import { describeProcess, LABEL, listContainers, logMessages, type ListedContainer } from '../docker/containers';
-import { readCheckOutput } from '../health/checkOutput';
+import { readCheckOutput } from '../health/checkSpec';
 import { readListeners } from '../health/listeners';
 import type { Incidents } from '../cluster/incidents';
 import type { Incident, LogLine } from '../../protocol';

@@ -11,8 +11,7 @@ import { SECOND, HOUR } from '../system/timing';
 import { countRows } from '../database/dumps/countRows';
 import { loadDump } from '../database/dumps/load';
 import { ROOM } from '../database/server/sizing';
-import { readOriginal, type Original } from './original';
-import { removeScratchServer, startScratchServer } from './scratchServer';
+import { readOriginal, removeScratchServer, startScratchServer, type Original } from './scratchServer';
 
 /** Below this, the node would warn about its disk, and might blame an app for it. */
 const LEAST_FREE_BYTES = ROOM.warning + 512 * MB;

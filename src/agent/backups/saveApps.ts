@@ -4,7 +4,7 @@
  */
 import { link, mkdir, readFile, rm } from 'node:fs/promises';
 import * as v from 'valibot';
-import { databaseIdOf } from '../../core/model/databaseNames';
+import { databaseIdOf } from '../../core/model/database';
 import { formatSize, joinNames } from '../../core/model/format';
 import { scaleWithoutPause } from '../apps/pause';
 import { schemeOf, urlsOf } from '../cluster/databaseLinks';
@@ -14,8 +14,15 @@ import { readPem } from '../https/store';
 import { blobsOf, listStoredTags, OWN_REGISTRY, readManifest, storedBlobFile } from '../deploy/registry';
 import { replaceFile } from '../system/files';
 import { lifetimeOf, type Author } from './author';
-import { blobFile, BLOBS_FOLDER, CONTENTS_FILE, MOST_CONTENTS_BYTES, parseContents } from './contents';
-import type { Contents, SavedApp } from './contents';
+import {
+  blobFile,
+  BLOBS_FOLDER,
+  CONTENTS_FILE,
+  MOST_CONTENTS_BYTES,
+  parseContents,
+  type Contents,
+  type SavedApp,
+} from './contents';
 import type { Repository } from './repository';
 
 const ImageConfig = v.pipe(v.string(), v.parseJson(), v.object({ architecture: v.string() }));

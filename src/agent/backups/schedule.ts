@@ -14,9 +14,8 @@ import { log, MINUTE, Queue, within, DAY, HOUR } from '../system/timing';
 import { listAppDatabases, readStoredNames } from '../database/apps/appDatabases';
 import { hasDatabase, isPrimary } from '../database/primary';
 import { authorOf, lifetimeOf, type Author } from './author';
-import { CACHE, limitCache, removeCache } from './cache';
+import { CACHE, limitCache, removeCache, Repository } from './repository';
 import { GaveWay } from './giveWay';
-import { Repository } from './repository';
 import { saveApps } from './saveApps';
 import { hasPassed, readSettings, removeSettings, storeSettings, updateSettings } from './settings';
 

@@ -1,12 +1,12 @@
 /** What agents ask each other on the private network. None of it needs a quorum. `daemon/peerServer.ts` answers. */
 import type { IncomingMessage } from 'node:http';
-import { RedisReport } from './redisRecord';
 import * as v from 'valibot';
 import { Container, Incident, PORTS } from '../../protocol';
 import { FolderReport } from '../../protocol/folders';
 import { open, readJson, type Ask } from '../system/http';
 import { Durations, now, SECOND, sleep } from '../system/timing';
 import { CopyReport } from './databaseServerRecord';
+import { RedisReport } from './redisRecord';
 
 /** A request for a report is held this long, unless the report changes. */
 export const HOLD_MS = 1.5 * SECOND;
@@ -168,4 +168,18 @@ export class Peers {
       if (isNews) this.#onChange();
     }
   }
+}
+
+export interface Reported {
+  readonly containers: readonly Container[];
+  readonly incidents: readonly Incident[];
+}
+
+/** The processes and incidents of all nodes that answer. */
+export function readReported(peers: Peers): Reported {
+  const reports = peers.living.flatMap((address) => peers.lastReport(address) ?? []);
+  return {
+    containers: reports.flatMap(({ containers }) => containers),
+    incidents: reports.flatMap(({ incidents = [] }) => incidents),
+  };
 }

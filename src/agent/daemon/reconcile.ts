@@ -11,7 +11,7 @@ import type { Agent } from '../apps/agent';
 import { watchLostTasks } from '../apps/lostTasks';
 import { withRestart } from '../apps/releases';
 import { storeSwarmSettings } from '../cluster/swarmSettings';
-import { readReported } from '../cluster/reported';
+import { readReported } from '../cluster/peers';
 import { recentEnds } from '../../protocol/recentEnds';
 import { nextRestartSeconds, RESTART_SECONDS } from '../health/crashLoop';
 import { isConflict } from '../docker/api';

@@ -1,7 +1,7 @@
 import type { Agent } from '../apps/agent';
 import { describeRedis } from '../redis/status';
 import { readState, withLastReadable, type State } from '../cluster/records';
-import { readReported } from '../cluster/reported';
+import { readReported } from '../cluster/peers';
 import { readDatabaseStatus } from '../database/server/status';
 import { describeFolder } from '../folders/status';
 import { describeHealth } from '../health/appHealth';

@@ -1,6 +1,6 @@
 import { readFile, realpath, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { decodeText } from '../../core/parse/decodeText';
+import { decodeText } from '../../core/parse/lines';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { LIMITS } from '../../protocol/rules';

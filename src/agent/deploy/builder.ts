@@ -3,7 +3,7 @@ import { NODE_NETWORK_FILE, parseNodeNetwork } from '../../core/model/nodeNetwor
 import { tellDocker } from '../docker/api';
 import { hasImage, listTags, pullImage, tagImage, untagImage, withTag } from '../docker/images';
 import { explainBuild, findBuildError } from '../../protocol/deploy/explainBuild';
-import { LOGIN_FOLDER, withLoginFile } from './loginFile';
+import { LOGIN_FOLDER, withLoginFile } from './registry';
 import { parseProcfile, type Procfile } from './procfile';
 import { AgentError, messageOf } from '../errors';
 import { outputTo, type Stream } from '../stream';

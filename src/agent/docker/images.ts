@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { jsonLines } from '../system/lines';
+import { jsonLines } from '../system/program';
 import { MINUTE } from '../system/timing';
 import { ignoreMissing, openDocker, readDocker, removeFromDocker, tellDocker } from './api';
 

@@ -2,7 +2,7 @@
 import type { FolderRecord, FolderReport } from '../../protocol/folders';
 import type { Agent } from '../apps/agent';
 import { isUnderstood } from '../cluster/records';
-import { readReported } from '../cluster/reported';
+import { readReported } from '../cluster/peers';
 import { describeProcess, inspectContainer, LABEL, listContainers, type ListedContainer } from '../docker/containers';
 import { messageOf } from '../errors';
 import { Durations, log, MINUTE, now, SECOND } from '../system/timing';

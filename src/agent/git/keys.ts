@@ -1,6 +1,6 @@
 /** The host key and the users' keys: in Swarm's records, and from there in the files of this node's sshd. */
 import { chown, rename, rm, stat } from 'node:fs/promises';
-import { generateHostKey } from '../../core/ssh/keys/hostKey';
+import { generateHostKey } from '../../core/ssh/keys/firstLogin';
 import { parsePublicKey } from '../../core/model/publicKey';
 import type { Agent, Handlers } from '../apps/agent';
 import { readProgress } from '../cluster/peers';

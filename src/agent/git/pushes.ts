@@ -1,22 +1,79 @@
 /** All that the git user may ask of the agent, and the agent's answers. */
 import * as v from 'valibot';
-import { describeBadAnswer, describeRotation, isGoodAnswer, rotationOf } from '../../core/deploy/deployNotes';
+import { findAdvice } from '../../core/deploy/failureAdvice';
+import { CAUSE_LINES } from '../../core/deploy/failureCause';
+import { describeBadAnswer, describeRotation, isGoodAnswer, rotationOf } from '../../core/deploy/waitForAnswer';
+import { internalAddress, internalHost } from '../../core/model/names';
+import type { Visit } from '../../core/ports/apps';
+import { Settings, STREAMS } from '../../protocol';
+import { AppName } from '../../protocol/schemas';
 import type { Agent } from '../apps/agent';
 import { deployArchive } from '../apps/appStreams';
+import { readLastLines } from '../apps/logs';
 import { expectedPushes } from '../apps/pushedCommits';
 import { waitForVisit } from '../apps/visit';
 import { readState, settingsOf, type AppRecord, type State } from '../cluster/records';
 import { patiently } from '../docker/api';
 import { AgentError } from '../errors';
 import { addressOf } from '../https/schedule';
-import type { Stream } from '../stream';
-import { Settings, STREAMS } from '../../protocol';
-import { AppName } from '../../protocol/schemas';
 import { defaultHost } from '../router/routes';
-import { checkPush } from './checkPush';
+import type { Stream } from '../stream';
 import { CommitId, PushHistory } from './history';
-import { adviseOnRelease, withAdvice } from './pushAdvice';
-import { internalAddress } from '../../core/model/names';
+
+// What a push says when the app's output shows why it does not work.
+
+const hostsOf = (state: State, { name, settings }: AppRecord): string[] =>
+  settings?.isPrivate === true
+    ? [internalHost(name)]
+    : [state.domains.flatMap(({ app, domain }) => (app === name ? domain : [])), defaultHost(state, name) ?? []].flat();
+
+const adviseOn = (state: State, app: AppRecord, lines: readonly string[], isAnswering = false): string | undefined =>
+  findAdvice(lines.join('\n'), {
+    app: app.name,
+    hosts: hostsOf(state, app),
+    isAnswering,
+    configNames: app.configNames,
+    hasDatabase: app.database?.url !== undefined,
+    hasRedis: app.redis?.url !== undefined,
+  })?.advice;
+
+export function withAdvice(error: unknown, state: State, app: AppRecord): unknown {
+  if (!(error instanceof AgentError) || !['unhealthy', 'releaseCommandFailed'].includes(error.code)) return error;
+  const advice = adviseOn(state, app, error.lines ?? []);
+  return advice === undefined ? error : new AgentError(error.code, `${error.message} ${advice}`, error.lines);
+}
+
+/** The lines to print after a release. There are none unless its first page is an error. */
+async function adviseOnRelease(
+  agent: Agent,
+  state: State,
+  app: AppRecord,
+  { version, status, refusal }: Visit & { readonly version: number },
+): Promise<string[]> {
+  if (isGoodAnswer(status) && refusal === undefined) return [];
+  const log = await readLastLines(agent, { app: app.name }, CAUSE_LINES);
+  const lines = log.flatMap((line) => (line.version === version ? line.text : []));
+  const advice = adviseOn(state, app, [...lines, refusal ?? ''], isGoodAnswer(status));
+  return advice === undefined ? [] : [advice];
+}
+
+/**
+ * Each push goes into an empty repository, so git itself never refuses a stale branch. Returns the warning for such a push.
+ * @throws AgentError invalidInput if the app's settings refuse it
+ */
+export function checkPush(app: AppRecord, { ancestors, isShallow, isForced }: PushHistory): string | undefined {
+  const missing = expectedPushes(app).find(({ commit }) => !ancestors.includes(commit));
+  // A shallow clone can't show what its commit is based on.
+  if (missing === undefined || isShallow) return undefined;
+  const lacks = `This push does not contain commit ${missing.commit.slice(0, 7)}, which was pushed as v${missing.version}.`;
+  const current = `v${app.releases[0]?.version ?? missing.version}`;
+  if (settingsOf(app).refuseStalePushes && !isForced)
+    throw new AgentError(
+      'invalidInput',
+      `${lacks} Pull that commit from your shared repository, then push again. To replace ${current} of ${app.name} anyway, repeat the same command with -o force (the cluster can't see --force).`,
+    );
+  return `${lacks} It replaces ${current} of ${app.name}. To undo that, run Roll Back App in VS Code and choose ${current}.`;
+}
 
 const { source, port, publicValues, appJson, uploads } = STREAMS.deployArchive.input.entries;
 

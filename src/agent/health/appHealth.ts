@@ -1,5 +1,5 @@
 import type { AppRecord } from '../cluster/records';
-import type { Reported } from '../cluster/reported';
+import type { Reported } from '../cluster/peers';
 import type { App, Incident } from '../../protocol';
 import { recentEnds } from '../../protocol/recentEnds';
 

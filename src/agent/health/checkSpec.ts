@@ -2,10 +2,10 @@
  * The health check of a web process. Docker runs it, and Swarm lets a process replace its predecessor once it has passed. Swarm would
  * also kill all processes at once when their database is down, so Docker never calls one unhealthy: `HealthWatch` decides.
  */
-import type { Build } from '../cluster/records';
-import { BUSYBOX, NANOSECONDS as SECONDS } from '../docker/containers';
-import type { Image } from '../docker/images';
 import { LIMITS } from '../../protocol/rules';
+import type { Build } from '../cluster/records';
+import { BUSYBOX, NANOSECONDS as SECONDS, inspectContainer, KILLED } from '../docker/containers';
+import type { Image } from '../docker/images';
 
 export type Check = NonNullable<Build['check']>;
 
@@ -102,4 +102,18 @@ export function webHealthcheck(port: number, check: Check | undefined, startSeco
     Timeout: check.timeout,
     Retries: NEVER,
   };
+}
+
+const MOST_LINES = 10;
+
+/** What the last health check of a container printed, if it ran and failed. */
+export const readCheckOutput = async (id: string): Promise<string[]> =>
+  describeChecks((await inspectContainer(id))?.State.Health?.Log ?? []);
+
+export function describeChecks(checks: readonly { readonly ExitCode: number; readonly Output: string }[]): string[] {
+  // A check that is under way is killed with its container, and does not say why that was stopped.
+  const last = checks.at(checks.at(-1)?.ExitCode === KILLED ? -2 : -1);
+  if (last === undefined || [0, NOT_LISTENING, REFUSES_IPV4].includes(last.ExitCode)) return [];
+  const lines = last.Output.split(/[\r\n]+/).filter((line) => line.trim() !== '');
+  return lines.length === 0 ? [`The check exited with code ${last.ExitCode}.`] : lines.slice(-MOST_LINES);
 }

@@ -1,5 +1,5 @@
 /** Replaces the web processes of this node that fail their health check. */
-import type { Reported } from '../cluster/reported';
+import type { Reported } from '../cluster/peers';
 import type { Incidents } from '../cluster/incidents';
 import type { Container, Incident } from '../../protocol';
 import { MINUTE, SECOND } from '../system/timing';

@@ -8,10 +8,9 @@ import { PORTS, UNITS, type Input, type Result } from '../../protocol';
 import { mustRun } from '../system/program';
 import { every, MINUTE, Queue, SECOND } from '../system/timing';
 import { SWARM_FOLDER } from '../../protocol/upkeep';
-import { readMembers, readOwnSwarm, SwarmNode, updateNode } from '../cluster/members';
+import { readMembers, readOwnSwarm, SwarmNode, updateNode, hasFailed } from '../cluster/members';
 import { createClusterRecord, storeRecovery } from '../cluster/records';
 import type { ClusterView } from '../cluster/clusterView';
-import { hasFailed } from '../cluster/swarmFailure';
 import { FIRST_SETTINGS, storeSwarmSettings } from '../cluster/swarmSettings';
 
 const SLOW = { idleMs: 100 * SECOND };

@@ -1,7 +1,7 @@
 /** The copy of its state that a node keeps before it joins a recovered swarm, whose state may be older. */
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
-import { formatEnvFile } from '../../core/parse/formatEnvFile';
+import { formatEnvFile } from '../../core/parse/envFile';
 import { messageOf } from '../errors';
 import { readIfPresent, replaceFile, STATE_FOLDER } from '../system/files';
 import { mustRun } from '../system/program';

@@ -5,8 +5,7 @@ import { REDIS_FOLDER, REDIS_HOST, REDIS_SETTINGS } from '../../protocol/redis';
 import type { Store } from '../cluster/redisRecord';
 import { readNodeKind } from '../limits/budget';
 import { readIfPresent, replaceFile } from '../system/files';
-import { mustRun, runProgram } from '../system/program';
-import { addSystemUser } from '../system/users';
+import { mustRun, runProgram, addSystemUser } from '../system/program';
 import { Queue } from '../system/timing';
 import { buffersMbOf, folderOf, SILENT_SECONDS } from './settings';
 

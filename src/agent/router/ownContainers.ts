@@ -11,7 +11,7 @@ import {
 import { stopProcess } from '../health/stopProcess';
 import type { Incidents } from '../cluster/incidents';
 import type { Container } from '../../protocol';
-import { jsonLines } from '../system/lines';
+import { jsonLines } from '../system/program';
 import { Changes, log, MINUTE, SECOND } from '../system/timing';
 import { readDockerStart } from './portFence';
 

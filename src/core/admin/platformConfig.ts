@@ -1,7 +1,7 @@
 import { required } from '../model/abilities';
 import { placeReservedIpStep, renameStep, reservedIpStep } from '../reservedIp/reservedIpSteps';
 import type { OperatorParts } from '../operations/operatorParts';
-import { dnsChoiceOf, isAutomaticDomain } from '../dns/dnsChoice';
+import { dnsChoiceOf, isAutomaticDomain } from '../dns/appNames';
 import { dnsRecordsStep } from '../provision/dnsRecords/dnsSteps';
 import { hasOwnersDomain, managedDomain, refuseTaken } from '../provision/dnsRecords/syncRecords';
 import { convertPrivateKey, readPrivateKey } from '../ssh/keys/privateKey';

@@ -1,7 +1,7 @@
 /** Keeps planned work from raising an alarm. Every announcement expires, in case this window is closed. */
 import type { OperatorParts } from '../operations/operatorParts';
 import { messageOf } from '../model/errors';
-import { untilDestroyed } from '../steps/untilDestroyed';
+import { untilDestroyed } from '../steps/runningOperations';
 import type { PlatformRun } from '../ports/platform';
 
 type Parts = Pick<OperatorParts, 'snapshotOf'>;

@@ -4,13 +4,12 @@ import { open, rename, rm } from 'node:fs/promises';
 import type { Ask } from '../operations/ask';
 import type { OperatorParts } from '../operations/operatorParts';
 import { findPassphrase, storePassphrase } from '../access/backupPassphrase';
-import type { Bucket } from '../model/backups';
+import { cannot, checked, type Bucket } from '../model/backups';
 import { ClusterError } from '../model/errors';
 import { formatSize } from '../model/format';
 import type { OperationContext } from '../model/requests';
 import type { Backups, StoredBackup } from '../ports/backups';
 import type { Run } from '../ports/step';
-import { cannot, checked } from '../model/backupInput';
 import { createRestoreOperations } from '../restore/restoreOperations';
 
 /** `Backups` says what the calls of the same names do. */

@@ -2,8 +2,10 @@ import type { DataKeeper } from '../operations/appNotes';
 import type { OperatorParts } from '../operations/operatorParts';
 import { required } from '../model/abilities';
 import { refuse } from '../model/appRules';
-import { databaseIdOf, furtherNamesProblem, variableOf } from '../model/databaseNames';
 import {
+  databaseIdOf,
+  furtherNamesProblem,
+  variableOf,
   addDatabaseProblem,
   describeDataAtRisk,
   type AddDatabaseChoices,

@@ -3,7 +3,7 @@ import { ClusterError } from '../model/errors';
 import { internalAddress } from '../model/names';
 import type { OperatorParts } from '../operations/operatorParts';
 import { readDomain } from '../ssh/readDomain';
-import { untilDestroyed } from '../steps/untilDestroyed';
+import { untilDestroyed } from '../steps/runningOperations';
 import type { DeployContext, DeploySource, Released } from '../ports/apps';
 import type { FolderReader } from '../ports/programs';
 import { adviseOnAnswer, adviseOnError, type FailedDeploy } from './adviseDeploy';
@@ -11,9 +11,8 @@ import type { Advice } from './failureAdvice';
 import { localAddressOf, publicAddressOf } from '../apps/appAddresses';
 import { draftDockerfiles, explainNoDraft } from './templates/draftDockerfiles';
 import { findContext, fromContext } from './buildContext';
-import { isGoodAnswer } from './deployNotes';
+import { isGoodAnswer, waitForAnswer } from './waitForAnswer';
 import { readPorts, type ExposedPorts } from './exposedPorts';
-import { waitForAnswer } from './waitForAnswer';
 import { describeWindowsScripts, findWindowsScripts, type WindowsScripts } from './windowsScripts';
 
 /** It has `advice` if the app does not work and its output shows why. */

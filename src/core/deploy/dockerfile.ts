@@ -1,3 +1,4 @@
+import { ClusterError } from '../model/errors';
 import { parseJson } from '../parse/reply';
 
 export interface HereDocument {
@@ -166,3 +167,19 @@ export function findProblem(instructions: readonly Instruction[]): DockerfilePro
   }
   return undefined;
 }
+
+/** A build that failed. `line` is the line of the Dockerfile, from 1. */
+export class BuildFailure extends ClusterError {
+  constructor(
+    message: string,
+    readonly line?: number,
+    /** What the platform can't build, found before any build. */
+    readonly problems: readonly DockerfileProblem[] = [],
+    output = '',
+  ) {
+    super(message, { code: 'buildFailed', output });
+  }
+}
+
+export const lineFailure = ({ line, message }: DockerfileProblem): BuildFailure =>
+  new BuildFailure(`Line ${line} of the Dockerfile: ${message}.`, line);

@@ -1,10 +1,24 @@
-import { onAnyNode } from '../ssh/nodes';
-import type { PlatformApps } from '../ports/apps';
-import type { Run } from '../ports/step';
-import type { DnsChoice } from './dnsChoice';
 import { isWithin, type DomainRecord } from '../model/dns';
 import { joinNames } from '../model/format';
+import type { Journal } from '../model/journal';
+import type { PlatformApps } from '../ports/apps';
 import { partOf } from '../ports/cloud';
+import type { Run } from '../ports/step';
+import { managedDomain } from '../provision/dnsRecords/syncRecords';
+import { onAnyNode } from '../ssh/nodes';
+
+/** Where the platform's names come from: sslip.io, records that the extension manages at the vendor, or the user's own DNS. */
+export type DnsChoice =
+  { readonly kind: 'automatic' } | { readonly kind: 'managed'; readonly zone: string } | { readonly kind: 'own' };
+
+/** Names that contain the address to which they point. */
+export const isAutomaticDomain = (domain: string): boolean => /\.(?:sslip|nip|xip)\.io$/.test(domain);
+
+export function dnsChoiceOf(data: Readonly<Journal>, domain: string): DnsChoice {
+  const managed = managedDomain({ journal: { data } });
+  if (managed?.domain === domain) return { kind: 'managed', zone: managed.zone };
+  return { kind: isAutomaticDomain(domain) ? 'automatic' : 'own' };
+}
 
 /** The system's resolver works on this many names at once. More would wait, and pass their time limit. */
 const AT_ONCE = 4;

@@ -8,8 +8,7 @@ import { hasOpenedPorts } from '../provision/firewall';
 import type { Journal } from '../model/journal';
 import type { PlatformRun } from '../ports/platform';
 import type { Run } from '../ports/step';
-import { describeStrayApps, listApps, resolveApps, type AppName } from './appNames';
-import type { DnsChoice } from './dnsChoice';
+import { describeStrayApps, listApps, resolveApps, type AppName, type DnsChoice } from './appNames';
 import { WHEN_A_NODE_DIES } from '../model/servers';
 import { type ProviderName, hasAccount, hasHostFirewall, descriptorOf, vendorWord } from '../model/providers';
 

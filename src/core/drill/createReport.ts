@@ -2,10 +2,9 @@ import type { ClusterSpec } from '../model/cluster';
 import type { Speed } from '../ports/provider';
 import type { DrillMeasurement } from './measurement';
 import type { DrillReport, MoveReport, PartReport } from './drillReport';
-import { partsOf } from './parts';
+import { partsOf, evaluateSamples, recoveryMs, type Availability } from './samples';
 import { lostUnits } from './moves';
 import { renderReport } from './renderReport';
-import { evaluateSamples, recoveryMs, type Availability } from './samples';
 import { outageWords, type OutageWords } from '../model/outage';
 import { isBilled } from '../model/providers';
 

@@ -3,7 +3,7 @@ import type { OutageWords } from '../model/outage';
 import { type ProviderName, descriptorOf, vendorWord } from '../model/providers';
 import type { DrillMeasurement } from './measurement';
 import { losesApp } from './moves';
-import { describeAddresses, namesOf, visitedReservedIp, type VisitedName } from './visitedName';
+import { describeAddresses, namesOf, visitedReservedIp, type VisitedName } from './visitor';
 
 /** Where the name led visitors, and what that meant while the nodes were off. */
 export function explainName({ visited, plan, nameChanges, offAt }: DrillMeasurement, words: OutageWords): string {

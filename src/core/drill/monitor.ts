@@ -1,5 +1,5 @@
 import { withNode } from '../ssh/nodes';
-import { readExactTime } from '../steps/readExactTime';
+import { readExactTime } from '../steps/poll';
 import { isTransient } from '../steps/retry';
 import type { NodeConnection } from '../ports/nodeConnection';
 import type { PlatformRun } from '../ports/platform';
@@ -7,9 +7,8 @@ import type { Run } from '../ports/step';
 import { AdaptiveTimeout } from './adaptiveTimeout';
 import { toDrillUnits, type DrillUnit } from './drillUnit';
 import { findMoved } from './moves';
-import { partsOf } from './parts';
+import { partsOf, type Sample } from './samples';
 import type { PreparedDrill } from './prepareDrill';
-import type { Sample } from './samples';
 import { Visitor, type NameChange } from './visitor';
 import { areRoutersUp, requestPage, type PageAnswer } from './webProbe';
 import { isOnline } from '../dashboard/measure';

@@ -1,8 +1,7 @@
-import { dnsChoiceOf } from '../dns/dnsChoice';
-import { withRedisForecast } from '../provision/redisForecast';
-import { chooseRedis } from './redisWriter';
+import { dnsChoiceOf } from '../dns/appNames';
+import { withRedisForecast, forecastPowerOff, refuseToBreakQuorum } from '../provision/powerForecast';
+import { chooseRedis } from './rowWriter';
 import { readMemberStatus, type MemberStatus } from '../provision/memberStatus';
-import { forecastPowerOff, refuseToBreakQuorum } from '../provision/powerForecast';
 import { ClusterError, invalidInput } from '../model/errors';
 import { failureTolerance } from '../model/quorum';
 import type { PowerOffForecast } from '../model/requests';
@@ -14,8 +13,7 @@ import type { Run } from '../ports/step';
 import { checkChosenNodes, chooseWorstNodes, MAX_DRILL_NODES } from './chooseNodes';
 import { chooseApp, findApps, toDrillUnits } from './drillUnit';
 import { findWaiting, losesApp, lostUnits, placementOf, type Placement } from './moves';
-import { describeAddresses, hostOf, type VisitedName } from './visitedName';
-import { lookUp } from './visitor';
+import { describeAddresses, hostOf, lookUp, type VisitedName } from './visitor';
 import { findRouterSites, type RouterSites, type WebTarget } from './webProbe';
 import type { DatabaseSnapshot } from '../model/database';
 

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import * as v from 'valibot';
 import { ClusterFiles } from '../steps/clusterFiles';
-import { untilDestroyed } from '../steps/untilDestroyed';
+import { untilDestroyed } from '../steps/runningOperations';
 import type { PlatformRun } from '../ports/platform';
 import type { PreparedDrill } from './prepareDrill';
 

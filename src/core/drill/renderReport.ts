@@ -2,15 +2,13 @@ import type { Speed } from '../ports/provider';
 import type { DrillMeasurement } from './measurement';
 import { ANSWER_MS, pageOf } from './webProbe';
 import type { DrillReport, PartReport } from './drillReport';
-import type { Availability } from './samples';
+import { partsOf, type Availability } from './samples';
 import { drawTimeline } from './timeline';
 import { formatDuration } from '../model/format';
 import { describeReservedIpMove } from './reservedIpMove';
-import { partsOf } from './parts';
 import { explainName, findAdvice } from './explainVerdict';
-import { CONNECT_MS } from './visitor';
+import { CONNECT_MS, hostOf } from './visitor';
 import { unitWords } from '../model/units';
-import { hostOf } from './visitedName';
 import type { OutageWords } from '../model/outage';
 import { type ProviderName, canPowerOn, hasScaledTime, machineWord } from '../model/providers';
 

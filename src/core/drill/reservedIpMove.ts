@@ -1,7 +1,7 @@
 import { moveAway } from '../reservedIp/moveReservedIp';
 import { holderOf, readReservedIp, readSettled } from '../reservedIp/readReservedIp';
 import { formatDuration } from '../model/format';
-import { readExactTime } from '../steps/readExactTime';
+import { readExactTime } from '../steps/poll';
 import type { Run } from '../ports/step';
 import type { ReservedIpReport } from './drillReport';
 

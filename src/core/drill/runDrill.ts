@@ -1,12 +1,12 @@
 import { readMemberStatus } from '../provision/memberStatus';
-import { createRedisWriter } from './redisWriter';
+import { createRedisWriter, RowWriter } from './rowWriter';
 import { powerPlan } from '../provision/powerSteps';
 import { ClusterError, isCancelled, messageOf } from '../model/errors';
 import { joinNames } from '../model/format';
 import type { OperationContext } from '../model/requests';
 import { withoutSuffix } from '../model/units';
-import { readExactTime } from '../steps/readExactTime';
-import { untilDestroyed } from '../steps/untilDestroyed';
+import { readExactTime, Stopwatch } from '../steps/poll';
+import { untilDestroyed } from '../steps/runningOperations';
 import { offers } from '../ports/cloud';
 import type { PlatformRun } from '../ports/platform';
 import { AdaptiveTimeout } from './adaptiveTimeout';
@@ -23,10 +23,8 @@ import { DRILL_TIMER_MINUTES } from '../model/servers';
 import { isKnownToRouter } from '../model/router';
 import { canPowerOn } from '../model/providers';
 import { requestPage, type WebProbe, type WebTarget } from './webProbe';
-import { noticeLostQuorum } from '../provision/noticeLostQuorum';
+import { noticeLostQuorum } from '../provision/explain';
 import type { Run } from '../ports/step';
-import { Stopwatch } from '../steps/stopwatch';
-import { RowWriter } from './rowWriter';
 
 /** Requests before the power-off, which show that everything answers. */
 const BASELINE_MS = 10_000;

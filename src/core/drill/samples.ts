@@ -1,3 +1,5 @@
+import type { DrillSupport } from '../ports/platform';
+
 /** One probe of a part of the platform. Times are the provider's milliseconds since the epoch. */
 export interface Sample {
   readonly sentAt: number;
@@ -130,3 +132,19 @@ export function recoveryMs(outages: readonly Outage[], offAt: number, until: num
   const failsAgain = outages.some(({ from }) => from >= until && from - to < STEADY_MS);
   return to > until || failsAgain ? undefined : to - offAt;
 }
+
+export interface DrillPart {
+  readonly id: string;
+  readonly title: string;
+}
+
+/**
+ * What a drill measures: what a visitor gets by name, the same page from the routers that stay on, their health check, and the parts of
+ * the platform. Without an app, the first two request the health check.
+ */
+export const partsOf = (app: string | undefined, { probes }: DrillSupport): readonly DrillPart[] => [
+  { id: 'web', title: 'As a visitor' },
+  { id: 'livingRouters', title: 'At the surviving routers' },
+  ...(app === undefined ? [] : [{ id: 'routers', title: 'Health of the routers' }]),
+  ...probes,
+];

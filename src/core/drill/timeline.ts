@@ -1,8 +1,7 @@
 import type { OutageWords } from '../model/outage';
 import type { DrillMeasurement } from './measurement';
-import { partsOf } from './parts';
+import { partsOf, type Availability } from './samples';
 import type { DrillReport } from './drillReport';
-import type { Availability } from './samples';
 import { formatDuration } from '../model/format';
 import { withoutSuffix } from '../model/units';
 

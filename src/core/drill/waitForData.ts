@@ -1,6 +1,5 @@
-import { readExactTime } from '../steps/readExactTime';
-import { Stopwatch } from '../steps/stopwatch';
-import { untilDestroyed } from '../steps/untilDestroyed';
+import { readExactTime, Stopwatch } from '../steps/poll';
+import { untilDestroyed } from '../steps/runningOperations';
 import type { PlatformRun } from '../ports/platform';
 import type { DataReport } from './drillReport';
 

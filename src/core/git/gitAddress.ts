@@ -1,10 +1,10 @@
-import { invalidInput, notFound } from '../model/errors';
 import { clusterTag } from '../model/cluster';
+import { invalidInput, notFound } from '../model/errors';
 import { wildcardDomain } from '../model/names';
 import type { ClusterSnapshot } from '../model/snapshot';
-import { onEachNode } from '../ssh/nodes';
 import type { GitServer } from '../ports/apps';
 import type { Run } from '../ports/step';
+import { onEachNode } from '../ssh/nodes';
 
 export interface GitAddress {
   readonly host: string;
@@ -73,3 +73,10 @@ export async function findGitAddresses(run: Run, cluster: ClusterSnapshot, git: 
     ? [{ host, port }, ...direct]
     : direct;
 }
+
+export const DEFAULT_REMOTE = 'deis';
+
+export const remoteNameProblem = (name: string): string | undefined =>
+  /^[a-z0-9][\w-]{0,63}$/i.test(name)
+    ? undefined
+    : 'The name of a remote can have up to 64 letters, digits, dashes and underscores, such as deis-staging.';

@@ -1,6 +1,6 @@
 import type { OperatorParts } from '../operations/operatorParts';
 import { hasAbility } from '../model/abilities';
-import { isPortOpen } from '../provision/isPortOpen';
+import { isPortOpen } from '../provision/portCheck';
 import type { PublicKey } from '../model/publicKey';
 import { refuse } from '../model/appRules';
 import { hasPlatform } from '../model/apps';
@@ -10,8 +10,7 @@ import type { OperationContext } from '../model/requests';
 import type { GitAccess, GitKey } from '../ports/apps';
 import { ClusterPoller } from '../watch/clusterPoller';
 import { realTime } from '../watch/pollInterval';
-import { findGitAddresses, type GitAddress } from './gitAddress';
-import { remoteNameProblem } from './remoteName';
+import { findGitAddresses, remoteNameProblem, type GitAddress } from './gitAddress';
 
 /** Keys rarely change on another computer. */
 const INTERVAL_MS = 60_000;

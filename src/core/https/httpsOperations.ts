@@ -1,6 +1,6 @@
 import type { OperatorParts } from '../operations/operatorParts';
 import { required } from '../model/abilities';
-import { isPortOpen } from '../provision/isPortOpen';
+import { isPortOpen } from '../provision/portCheck';
 import { refuse } from '../model/appRules';
 import { invalidInput } from '../model/errors';
 import { HTTPS_PORT } from '../model/network';

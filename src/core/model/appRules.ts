@@ -1,6 +1,5 @@
 import { invalidInput } from './errors';
-import { joinNames } from './format';
-import { cleanText } from './typedText';
+import { joinNames, cleanText } from './format';
 
 export const MAX_PROCESSES = 100;
 /** What a plan offers and a first release gets, so that any two nodes may die. */

@@ -1,5 +1,7 @@
 /** Backups of the apps' databases. The extension and the agent share these rules. */
+import { refuse } from './appRules';
 import type { BackupStatus, Bucket, TestedDatabase } from './backupShapes';
+import { invalidInput, messageOf } from './errors';
 
 export type * from './backupShapes';
 
@@ -87,3 +89,16 @@ export function describeRestoreTest({ app, outcome, tables = 0, rows = 0, detail
     skipped: `The backup of ${app} was not tested. ${detail}`,
   }[outcome];
 }
+
+// Checks what users give to backups and restores.
+
+export function checked(bucket: Bucket): Bucket {
+  refuse(bucketProblem(bucket));
+  return { ...bucket, url: parseBucketUrl(bucket.url) ?? '' };
+}
+
+export const cannot =
+  (verb: string, file: string) =>
+  (error: unknown): never => {
+    throw invalidInput(`Can't ${verb} ${file}: ${messageOf(error)}`);
+  };

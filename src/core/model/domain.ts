@@ -1,6 +1,6 @@
 import { domainToASCII } from 'node:url';
 import { checkLabels } from './nameRules';
-import { cleanText } from './typedText';
+import { cleanText } from './format';
 
 /** Apps get names below the domain, and a full name has at most 253 characters (RFC 1035). */
 const MAX_LENGTH = 200;

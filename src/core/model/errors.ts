@@ -144,15 +144,13 @@ export const leavesReleaseCommand = (error: unknown): boolean =>
   !isCancelledByDestroy(error) &&
   ('leavesReleaseCommand' in error || leavesReleaseCommand(error.cause));
 
-const errorWith =
-  (code: ErrorCode) =>
-  (message: string, remedy?: StepRemedy): ClusterError =>
-    new ClusterError(message, { code, ...(remedy !== undefined && { remedy }) });
+const errorOf = (code: ErrorCode, message: string, remedy?: StepRemedy): ClusterError =>
+  new ClusterError(message, remedy === undefined ? { code } : { code, remedy });
 
-export const invalidInput = errorWith('invalidInput');
-export const notFound = errorWith('notFound');
-export const timedOut = errorWith('timedOut');
-export const commandFailed = errorWith('commandFailed');
+export const invalidInput = (message: string, remedy?: StepRemedy) => errorOf('invalidInput', message, remedy);
+export const notFound = (message: string, remedy?: StepRemedy) => errorOf('notFound', message, remedy);
+export const timedOut = (message: string, remedy?: StepRemedy) => errorOf('timedOut', message, remedy);
+export const commandFailed = (message: string, remedy?: StepRemedy) => errorOf('commandFailed', message, remedy);
 
 /** For `catch`: errors with these codes become undefined. */
 export const ignoring =

@@ -1,7 +1,6 @@
-import { rememberOtherIps } from '../reservedIp/deleteReservedIp';
-import { findUnassigned } from '../reservedIp/leftReservedIps';
+import { rememberOtherIps, findUnassigned } from '../reservedIp/deleteReservedIp';
 import type { OperatorParts } from '../operations/operatorParts';
-import { dnsChoiceOf } from '../dns/dnsChoice';
+import { dnsChoiceOf } from '../dns/appNames';
 import { findNamesakes } from '../provision/machines';
 import { explained } from '../provision/explain';
 import { refusePartlyDeleted } from '../provision/partlyDeleted';

@@ -1,9 +1,8 @@
 import pLimit, { type LimitFunction } from 'p-limit';
-import { withRedisForecast } from '../provision/redisForecast';
+import { withRedisForecast, forecastPowerOff, refuseToBreakQuorum } from '../provision/powerForecast';
 import { moveAway } from '../reservedIp/moveReservedIp';
 import { readMemberStatus, type MemberStatus } from '../provision/memberStatus';
 import { nodeNamed } from '../ssh/nodes';
-import { forecastPowerOff, refuseToBreakQuorum } from '../provision/powerForecast';
 import { powerPlan } from '../provision/powerSteps';
 import type { OperationRunner } from '../operations/operationRunner';
 import type { MachineAction } from '../model/cloud';

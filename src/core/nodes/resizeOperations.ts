@@ -9,7 +9,7 @@ import type { OperationContext } from '../model/requests';
 import type { ClusterSnapshot } from '../model/snapshot';
 import { runPlan } from '../steps/runPlan';
 import { RESIZE_COMMAND } from '../steps/tryAgain';
-import { untilDestroyed } from '../steps/untilDestroyed';
+import { untilDestroyed } from '../steps/runningOperations';
 import type { NodeUpdates } from '../ports/nodes';
 import type { Platform, PlatformRun } from '../ports/platform';
 import { record, unverified, type Run, type Step } from '../ports/step';

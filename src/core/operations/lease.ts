@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
 import { ClusterError, messageOf } from '../model/errors';
-import { untilDestroyed } from '../steps/untilDestroyed';
+import { untilDestroyed } from '../steps/runningOperations';
 import type { PlatformRun } from '../ports/platform';
 import type { RosterStore, RosterView } from '../ports/access';
 import { record, type OpenJournal, type Run } from '../ports/step';

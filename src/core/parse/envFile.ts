@@ -1,4 +1,5 @@
 /** Reads an .env file by the rules of Docker Compose, but expands no `$`. */
+import type { AppRules } from '../model/appRules';
 
 export type EnvFile = { readonly values: ReadonlyMap<string, string> } | { readonly problem: string };
 
@@ -73,3 +74,29 @@ function unquote(quoted: string): string {
     code.startsWith('0') ? String.fromCharCode(parseInt(code, 8)) : (ESCAPES[code] ?? code),
   );
 }
+
+export type ParsedConfig = { readonly values: Readonly<Record<string, string>> } | { readonly problem: string };
+
+/** Reads the lines of an .env file, and checks that the platform can pass each value to an app. */
+export function parseConfigLines(rules: AppRules, text: string): ParsedConfig {
+  const parsed = parseEnvFile(text);
+  if ('problem' in parsed) return parsed;
+  const { values } = parsed;
+  for (const [key, value] of values) {
+    const problem = rules.configKeyProblem(key) ?? rules.configValueProblem(value, key);
+    if (problem !== undefined) return { problem };
+  }
+  return values.size === 0 ? { problem: 'Enter NAME=value.' } : { values: Object.fromEntries(values) };
+}
+
+const quote = (value: string): string =>
+  `"${value
+    .replaceAll(/["\\$]/g, '\\$&')
+    .replaceAll('\n', '\\n')
+    .replaceAll('\r', '\\r')}"`;
+
+/** `parseEnvFile` reads the same values from this text. */
+export const formatEnvFile = (values: Readonly<Record<string, string>>): string =>
+  Object.entries(values)
+    .map(([name, value]) => `${name}=${quote(value)}\n`)
+    .join('');

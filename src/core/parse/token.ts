@@ -1,4 +1,4 @@
-import { cleanText } from '../model/typedText';
+import { cleanText } from '../model/format';
 
 /** An API token, or why the text is not one. */
 export type ParsedToken = { readonly token: string } | { readonly problem: string };

@@ -5,7 +5,7 @@ import type { ProviderName } from '../model/providers';
 import type { Disposable, Log } from '../ports/host';
 import type { FaultApi, Provider } from '../ports/provider';
 import type { UserTime } from '../watch/pollInterval';
-import { ReadOrder } from '../watch/readOrder';
+import { ReadOrder } from '../watch/sharedReads';
 import { WatchedLoop } from '../watch/watchedLoop';
 
 /** A failure may end by itself, and another window or program may start one. */

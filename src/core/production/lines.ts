@@ -1,6 +1,6 @@
 /** Decides how far each line of "Ready for production" is. There is no I/O here. */
 import type { DnsReport } from '../dns/checkDns';
-import { isAutomaticDomain, type DnsChoice } from '../dns/dnsChoice';
+import { isAutomaticDomain, type DnsChoice } from '../dns/appNames';
 import { findBackupTrouble } from '../model/backups';
 import type { AccessKey } from '../model/access';
 import type { ProductionLine, ProductionStatus } from '../model/production';

@@ -6,7 +6,7 @@ import { nodesInScope } from '../ssh/nodes';
 import { waitForNone, WHILE_BOOTING } from '../steps/poll';
 import type { Run, Step } from '../ports/step';
 import { findMachines } from './machines';
-import { noticeLostQuorum } from './noticeLostQuorum';
+import { noticeLostQuorum } from './explain';
 
 const TIMEOUT_MS = 10 * 60_000;
 

@@ -1,11 +1,11 @@
 import { ClusterError, invalidInput } from '../model/errors';
-import { OUTDATED_RECORDS, quorumSize } from '../model/quorum';
-import { hasHostFirewall } from '../model/providers';
 import { clusterName } from '../model/names';
-import { endpointOf } from '../ssh/nodes';
-import { waitForValue } from '../steps/poll';
-import { findCause } from '../steps/runPlan';
+import { hasHostFirewall } from '../model/providers';
+import { OUTDATED_RECORDS, quorumSize } from '../model/quorum';
 import type { Run } from '../ports/step';
+import { endpointOf } from '../ssh/nodes';
+import { waitForValue, Stopwatch } from '../steps/poll';
+import { findCause } from '../steps/runPlan';
 import { ensureSameAccount } from './account';
 import { explainSilence } from './firewall';
 import { readMemberStatus, type MemberStatus } from './memberStatus';
@@ -97,4 +97,22 @@ async function readPower(run: Run, { instanceId }: { readonly instanceId?: numbe
   } catch {
     return 'unknown';
   }
+}
+
+/** Looking at all members at each poll would be slow while a node is down. */
+const INTERVAL_MS = 5 * 60_000;
+
+/**
+ * For long waits that ask a single node or the account, and so would not notice a lost quorum. Until the cluster has formed, there is none
+ * to lose. The returned probe rejects with quorumLost.
+ */
+export function noticeLostQuorum<T>(run: Run, probe: () => Promise<T>): () => Promise<T> {
+  const sinceCheck = new Stopwatch(run.provider.clock);
+  return async () => {
+    if (run.journal.data.isFormed === true && sinceCheck.elapsedMs >= INTERVAL_MS) {
+      await ensureQuorum(run, { mayBeJoining: true });
+      sinceCheck.reset();
+    }
+    return await probe();
+  };
 }

@@ -6,7 +6,7 @@ import { systemctl } from '../ssh/systemctl';
 import { waitFor, WHILE_BOOTING } from '../steps/poll';
 import type { NodeConnection } from '../ports/nodeConnection';
 import type { Run } from '../ports/step';
-import { noticeLostQuorum } from './noticeLostQuorum';
+import { noticeLostQuorum } from './explain';
 
 /** Packages, downloads and perhaps a second boot usually take two minutes. */
 const TIMEOUT_MS = 15 * 60_000;

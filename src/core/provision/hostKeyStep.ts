@@ -1,15 +1,14 @@
-import { OWN_HOST_KEYS_MARKER } from '../ssh/keys/hostKey';
+import { OWN_HOST_KEYS_MARKER } from '../ssh/keys/firstLogin';
 import { clusterTag } from '../model/cluster';
 import { ClusterError, type Remedy } from '../model/errors';
 import { runCommand } from '../ssh/command';
 import { nodeNamed, nodesInScope, onAllNodes, withNode } from '../ssh/nodes';
 import { splitLines } from '../parse/lines';
-import { waitUntil, WHILE_BOOTING } from '../steps/poll';
-import { Stopwatch } from '../steps/stopwatch';
+import { waitUntil, WHILE_BOOTING, Stopwatch } from '../steps/poll';
 import type { ComputerNetwork } from '../ports/provider';
 import type { NodeConnection } from '../ports/nodeConnection';
 import type { Run, Step } from '../ports/step';
-import { noticeLostQuorum } from './noticeLostQuorum';
+import { noticeLostQuorum } from './explain';
 
 /** Booting, applying the user data and starting sshd usually takes a minute, sometimes several. */
 const TIMEOUT_MS = 10 * 60_000;

@@ -5,7 +5,7 @@ import { machineWord } from '../model/providers';
 import { partOf } from '../ports/cloud';
 import type { Run } from '../ports/step';
 import { effect } from './account';
-import { withOwnAddress } from './ownAddress';
+import { withOwnAddress } from './readMachines';
 import { nodesInScope } from '../ssh/nodes';
 
 /** For this long after its creation, the API may answer 404 for a machine and leave it out of lists. */

@@ -1,10 +1,11 @@
-import { unverified, type Run, type Step } from '../ports/step';
-import { Stopwatch } from '../steps/stopwatch';
 import { SSH_PORT } from '../model/network';
-import { probePorts, waitUntilClosed } from '../ssh/portProbe';
-import { findFirewall, opensPorts } from './firewall';
-import type { PlatformSetup } from '../ports/platform';
+import type { ClusterSnapshot } from '../model/snapshot';
 import { offers } from '../ports/cloud';
+import type { PlatformSetup } from '../ports/platform';
+import { unverified, type Run, type Step } from '../ports/step';
+import { probePorts, waitUntilClosed } from '../ssh/portProbe';
+import { Stopwatch } from '../steps/poll';
+import { findFirewall, opensPorts } from './firewall';
 
 const PROPAGATION_MS = 60_000;
 /** Docker's API without TLS. No user data of ours opens it. */
@@ -91,4 +92,21 @@ async function findSilent(run: Run, setup: PlatformSetup): Promise<string[]> {
     const silent = wanted.filter((port) => !ports.includes(port));
     return silent.length === 0 ? [] : [`${name} does not answer from the Internet on port ${silent.join(', ')}.`];
   });
+}
+
+const CONNECT_MS = 5_000;
+
+/** Whether a node that is up accepts a connection from this computer. */
+export async function isPortOpen(run: Run, { nodes }: ClusterSnapshot, port: number): Promise<boolean> {
+  const { computer, clock, dialer } = run.provider;
+  if (computer !== undefined) return true;
+  const deadline = clock.deadline(CONNECT_MS, run.signal);
+  const tries = nodes
+    .flatMap(({ state, publicAddress }) => (state === 'ready' ? (publicAddress ?? []) : []))
+    .map(async (address) => (await dialer.connect(address, port, deadline.signal)).destroy());
+  try {
+    return (await Promise.allSettled(tries)).some(({ status }) => status === 'fulfilled');
+  } finally {
+    deadline.dispose();
+  }
 }

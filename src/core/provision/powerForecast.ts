@@ -1,9 +1,10 @@
-import { describeCatchingUp } from '../model/catchingUp';
+import { describeCatchingUp, type DatabaseSnapshot } from '../model/database';
 import { ClusterError } from '../model/errors';
+import { joinNames } from '../model/format';
 import { describeTolerance, quorumSize, remainingTolerance } from '../model/quorum';
+import { describeRedisCopies, spareCopies, type RedisSnapshot } from '../model/redis';
 import type { PowerOffForecast } from '../model/requests';
 import type { MemberStatus } from './memberStatus';
-import type { DatabaseSnapshot } from '../model/database';
 
 /**
  * The quorum after this node is powered off. All configured members count, dead ones too; proxies don't. Members
@@ -93,4 +94,38 @@ export function refuseToBreakQuorum(status: MemberStatus, nodeName: string, fore
       'Power on or repair another node first.',
     { code: 'breaksQuorum', remedy: 'powerOnNode' },
   );
+}
+
+/** Adds what becomes of each Redis without the nodes that are `leaving`. */
+export function withRedisForecast(
+  forecast: PowerOffForecast,
+  leaving: readonly string[],
+  all: readonly RedisSnapshot[] = [],
+): PowerOffForecast {
+  const after = all.map((redis) => ({ ...redis, copies: redis.copies.filter((name) => !leaving.includes(name)) }));
+  const [worst] = after.toSorted((a, b) => spareCopies(a) - spareCopies(b));
+  if (worst === undefined || forecast.breaksQuorum) return forecast;
+  const spare = spareCopies(worst);
+  const state = worst.primary === undefined ? 'has no primary' : `is left with ${describeRedisCopies(worst)}`;
+  const fact = `The Redis of ${worst.app} ${state}`;
+  if (spare < 0) {
+    const sentence = `${fact}. It may not accept writes until enough nodes are back.`;
+    return {
+      ...forecast,
+      remainingTolerance: spare,
+      breaksQuorum: true,
+      endangersData: true,
+      endangersRedis: true,
+      sentence,
+    };
+  }
+  const moving = all.flatMap(({ app, primary = '' }) => (leaving.includes(primary) ? app : []));
+  const sentences = [
+    forecast.sentence,
+    spare < forecast.remainingTolerance && `${fact}, and can spare ${spare === 0 ? 'none' : `only ${spare}`} of them.`,
+    moving.length > 0 &&
+      `The Redis of ${joinNames(moving)} loses its primary, so its commands fail for up to 30 seconds, and its last writes may be lost.`,
+  ];
+  const remainingTolerance = Math.min(forecast.remainingTolerance, spare);
+  return { ...forecast, remainingTolerance, sentence: sentences.filter(Boolean).join(' ') };
 }

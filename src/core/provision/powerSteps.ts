@@ -6,15 +6,14 @@ import { hasOwnKernel, machineWord, vendorWord } from '../model/providers';
 import { ensureSameEngine } from './owner';
 import { runCommand } from '../ssh/command';
 import { nodeNamed, withNode } from '../ssh/nodes';
-import { waitFor, waitForValue } from '../steps/poll';
-import { Stopwatch } from '../steps/stopwatch';
+import { waitFor, waitForValue, Stopwatch } from '../steps/poll';
 import { offers } from '../ports/cloud';
 import type { NodeConnection } from '../ports/nodeConnection';
 import type { PlatformSetup } from '../ports/platform';
 import { unverified, type Run, type Step } from '../ports/step';
 import { effect } from './account';
 import { readMemberStatus } from './memberStatus';
-import { noticeLostQuorum } from './noticeLostQuorum';
+import { noticeLostQuorum } from './explain';
 
 const ACTION_MS = 5 * 60_000;
 /** Includes booting, sshd, the vote, and a scheduler that may need another minute after that. */

@@ -1,8 +1,7 @@
 import { formatDuration } from '../model/format';
 import { quorumSize } from '../model/quorum';
-import type { Change, ConditionChange } from './changes';
+import type { Change, ConditionChange, NodeCondition, Scene } from './scene';
 import type { Moment } from './moments';
-import type { NodeCondition, Scene } from './scene';
 import { MEMBER_DOWN } from '../model/snapshot';
 
 /** A line of the timeline. */

@@ -1,9 +1,8 @@
 import type { Fault } from '../../../practice/src/protocol';
-import { readExactTime } from '../steps/readExactTime';
+import { readExactTime } from '../steps/poll';
 import { withNode } from '../ssh/nodes';
 import type { MachineActionType } from '../model/cloud';
-import type { Change } from './changes';
-import type { NodeCondition, Scene } from './scene';
+import type { Change, NodeCondition, Scene } from './scene';
 import type { PlatformRun } from '../ports/platform';
 
 /** When something happened, in the provider's milliseconds since the epoch. */

@@ -1,7 +1,6 @@
 import type { OperatorParts } from '../operations/operatorParts';
 import type { Disposable } from '../ports/host';
-import { QuorumFiles } from './quorumFiles';
-import { Recorder } from './recorder';
+import { QuorumFiles, Recorder } from './recorder';
 
 /** The timeline of who votes, who leads and what moves. */
 export type QuorumOperations = ReturnType<typeof createQuorumOperations>;

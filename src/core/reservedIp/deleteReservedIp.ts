@@ -1,24 +1,83 @@
+import { ClusterError, isCancelled, messageOf } from '../model/errors';
+import { isBilled, machineWord, type ProviderName, type AtProvider } from '../model/providers';
+import type { OperationContext } from '../model/requests';
+import { describeOtherIps, unassignedCost } from '../model/reservedIp';
+import { offers, partOf, type Cloud } from '../ports/cloud';
+import type { Clock } from '../ports/host';
+import { unverified, type Run, type Step } from '../ports/step';
 import { ensureSameAccount } from '../provision/account';
 import type { Deletions } from '../provision/deletions';
-import { withOwnAddress } from '../provision/ownAddress';
-import { instanceIds, readByTagAndIds, readMachines } from '../provision/readMachines';
-import { ClusterError, isCancelled, messageOf } from '../model/errors';
-import { type ProviderName, type AtProvider, isBilled, machineWord } from '../model/providers';
-import { withRetry } from '../steps/retry';
+import { withOwnAddress, instanceIds, readByTagAndIds, readMachines } from '../provision/readMachines';
 import { waitFor, waitUntil } from '../steps/poll';
-import type { Clock } from '../ports/host';
-import { offers, partOf, type Cloud } from '../ports/cloud';
-import { unverified, type Run, type Step } from '../ports/step';
-import {
-  findAtMachines,
-  tellGivenIp,
-  tellOtherIps,
-  tellUnread,
-  tellWithoutScopes,
-  type Teller,
-} from './leftReservedIps';
+import { withRetry } from '../steps/retry';
 import { findRequested } from './obtainReservedIp';
 import { PENDING_MS, readReservedIp, readSettled } from './readReservedIp';
+
+type Context = Pick<Run, 'clusterId' | 'log' | 'signal'>;
+
+export type Teller = AtProvider & Pick<Run, 'clusterId' | 'log'> & Pick<OperationContext, 'onLeft'>;
+
+function tell({ clusterId, log, onLeft }: Teller, note: string): void {
+  log.warn(`${clusterId}: ${note}`);
+  onLeft?.(note);
+}
+
+/** Reports reserved IPs that were kept because they may belong to the user. They are now unassigned, and therefore billed. */
+export function tellOtherIps(teller: Teller, addresses: readonly string[]): void {
+  if (addresses.length > 0) tell(teller, describeOtherIps(addresses, teller));
+}
+
+const tellGivenIp = (teller: Teller, address: string): void =>
+  tell(teller, `You assigned the reserved IP ${address} to another ${machineWord(teller)}, so it was kept.`);
+
+const tellWithoutScopes = (teller: Teller, address: string): void =>
+  tell(
+    teller,
+    `The token lacks the reserved_ip scopes, so the reserved IP ${address} was not deleted. Without a ${machineWord(teller)} it costs ${unassignedCost(teller)}: delete it in the control panel.`,
+  );
+
+const tellUnread = (teller: Teller): void =>
+  tell(
+    teller,
+    `The account's reserved IPs could not be read. If the cluster had one, it now costs ${unassignedCost(teller)}: delete it in the control panel.`,
+  );
+
+/** The reserved IPs that these machines have. Undefined if they can't be read: that must not keep billed machines from being deleted. */
+async function findAtMachines(
+  cloud: Cloud,
+  readIds: () => Promise<readonly number[]> | readonly number[],
+  { clusterId, log, signal }: Context,
+): Promise<string[] | undefined> {
+  if (!offers(cloud, 'reservedIps')) return [];
+  try {
+    const ips = await cloud.listReservedIps(signal);
+    const ids = ips.length === 0 ? [] : await readIds();
+    return ips.flatMap(({ address, instanceId }) =>
+      instanceId !== undefined && ids.includes(instanceId) ? address : [],
+    );
+  } catch (error) {
+    signal.throwIfAborted();
+    log.info(`${clusterId}: can't look for reserved IPs at its machines: ${String(error)}`);
+    return undefined;
+  }
+}
+
+/** Returns the addresses that still exist and are unassigned, or all of them if the account can't be read. */
+export async function findUnassigned(cloud: Cloud, addresses: readonly string[], signal: AbortSignal) {
+  if (addresses.length === 0) return [];
+  try {
+    const unassigned: string[] = [];
+    for (const { address, instanceId } of (await cloud.listReservedIps?.(signal)) ?? []) {
+      if (!addresses.includes(address)) continue;
+      // The list may still name a machine that was just deleted.
+      if (instanceId === undefined || (await cloud.getMachine(instanceId, signal)) === undefined)
+        unassigned.push(address);
+    }
+    return unassigned;
+  } catch {
+    return [...addresses];
+  }
+}
 
 const GONE_MS = 60_000;
 const ATTEMPTS = 3;

@@ -1,8 +1,7 @@
 import { effect } from '../provision/account';
 import type { ReservedIp } from '../model/cloud';
 import { ClusterError } from '../model/errors';
-import { readExactTime } from '../steps/readExactTime';
-import { Stopwatch } from '../steps/stopwatch';
+import { readExactTime, Stopwatch } from '../steps/poll';
 import { tryAgain } from '../steps/tryAgain';
 import { partOf } from '../ports/cloud';
 import type { Run } from '../ports/step';

@@ -1,9 +1,16 @@
 /** Restore Cluster. The apps' records say how far a restore has come, so any computer can resume it. */
 import type { AppOperations } from '../apps/appOperations';
 import { refuse } from '../model/appRules';
-import type { Bucket } from '../model/backups';
-import { isChosenAtFirst, isRestorable, type FoundApp, type FoundCluster, type RestoredApp, type RestoredCluster } from '../model/restoreCluster';
-import { furtherNameOf } from '../model/databaseNames';
+import { checked, type Bucket } from '../model/backups';
+import {
+  isChosenAtFirst,
+  isRestorable,
+  type FoundApp,
+  type FoundCluster,
+  type RestoredApp,
+  type RestoredCluster,
+} from '../model/restoreCluster';
+import { furtherNameOf } from '../model/database';
 import { ClusterError, isCancelled } from '../model/errors';
 import { joinNames } from '../model/format';
 import { isPublic } from '../model/providers';
@@ -14,7 +21,6 @@ import type { Backups } from '../ports/backups';
 import type { Run } from '../ports/step';
 import { routerAddresses } from '../provision/dnsRecords/routerNodes';
 import type { RedisOperations } from '../redis/redisOperations';
-import { checked } from '../model/backupInput';
 import type { DatabaseOperations } from '../database/databaseOperations';
 
 /** A backup of the apps. */

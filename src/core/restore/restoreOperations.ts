@@ -7,7 +7,7 @@ import type { OperationContext } from '../model/requests';
 import { MOST_TITLE_CHARACTERS } from '../model/restore';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { Dump, RestoreChoices, BackupSource, Undo } from '../ports/restore';
-import { cannot, checked } from '../model/backupInput';
+import { cannot, checked } from '../model/backups';
 
 export type DumpSource = BackupSource | { readonly kind: 'file'; readonly path: string };
 export type RestoreSource = DumpSource | Undo;

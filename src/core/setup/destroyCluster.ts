@@ -1,5 +1,4 @@
-import { deleteReservedIpStep, rememberOtherIps } from '../reservedIp/deleteReservedIp';
-import { findUnassigned, tellOtherIps } from '../reservedIp/leftReservedIps';
+import { deleteReservedIpStep, rememberOtherIps, findUnassigned, tellOtherIps } from '../reservedIp/deleteReservedIp';
 import { destroyDamaged } from './destroyDamaged';
 import { noteDangling } from '../provision/danglingRecords';
 import { cancelledByDestroy, ClusterError } from '../model/errors';

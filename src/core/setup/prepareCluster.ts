@@ -1,6 +1,6 @@
 import type { ClusterStore } from '../operations/clusterStore';
 import { ClusterError } from '../model/errors';
-import { generateHostKey } from '../ssh/keys/hostKey';
+import { generateHostKey } from '../ssh/keys/firstLogin';
 import { LOCAL_DOMAIN, newClusterId } from '../model/names';
 import { ownerOf } from '../provision/owner';
 import { runPreflight, type Known, type Preflight } from '../preflight/preflight';

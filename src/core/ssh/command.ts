@@ -1,7 +1,7 @@
 import { ClusterError } from '../model/errors';
-import type { ExecOptions, ExecResult, NodeConnection } from '../ports/nodeConnection';
-import { excerpt } from '../parse/reply';
 import { splitLines } from '../parse/lines';
+import { excerpt } from '../parse/reply';
+import type { ExecOptions, ExecResult, NodeConnection } from '../ports/nodeConnection';
 
 /** Runs a command that must succeed. @throws ClusterError exitFailure, with the last line of its output */
 export async function runCommand(
@@ -39,3 +39,16 @@ export async function succeeds(
 ): Promise<boolean> {
   return (await node.exec(command, { signal })).exitCode === 0;
 }
+
+/** Writes as root and creates the folder. */
+export async function writeFile(node: NodeConnection, file: string, text: string, signal: AbortSignal): Promise<void> {
+  await runCommand(node, ['sudo', 'mkdir', '-p', file.slice(0, file.lastIndexOf('/'))], { signal });
+  await runCommand(node, ['sudo', 'tee', file], { signal, stdin: text });
+}
+
+/** Reads a file of one line, such as `/etc/machine-id`. */
+export const readLine = async (node: NodeConnection, file: string, signal: AbortSignal): Promise<string> =>
+  (await runCommand(node, ['cat', file], { signal })).trim();
+
+export const isFolder = (node: NodeConnection, path: string, signal: AbortSignal): Promise<boolean> =>
+  succeeds(node, ['sudo', 'test', '-d', path], signal);

@@ -1,8 +1,7 @@
 import { splitLines } from '../parse/lines';
 import { badReply } from '../parse/reply';
 import type { NodeConnection } from '../ports/nodeConnection';
-import { runCommand } from './command';
-import { writeFile } from './files';
+import { runCommand, writeFile } from './command';
 
 const asRoot = (...args: string[]): string[] => ['sudo', 'systemctl', ...args];
 

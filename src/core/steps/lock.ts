@@ -4,8 +4,16 @@ import { copyFile, link, mkdir, readFile, rm, writeFile } from 'node:fs/promises
 import os from 'node:os';
 import path from 'node:path';
 import { ClusterError, hasCode } from '../model/errors';
-import { held, isAlive, isBeingWritten, keepRenewing, parseOwner, seemsAlive, type Owner } from './lockOwner';
-import { readProcessStart } from './readProcessStart';
+import {
+  held,
+  isAlive,
+  isBeingWritten,
+  keepRenewing,
+  parseOwner,
+  seemsAlive,
+  readProcessStart,
+  type Owner,
+} from './lockOwner';
 
 export type Activity = Owner['activity'];
 

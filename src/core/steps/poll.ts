@@ -2,7 +2,34 @@ import { ClusterError, type StepRemedy } from '../model/errors';
 import type { Clock } from '../ports/host';
 import type { Run } from '../ports/step';
 import { isTransient } from './retry';
-import { Stopwatch } from './stopwatch';
+
+/** Longer gaps between two readings count only this much: the computer was asleep, or its clock was set. */
+const MAX_STEP_MS = 60_000;
+
+/**
+ * Measures waiting time by the provider's clock, without the time in which the computer was asleep or changes of the
+ * clock. Read it at least once a minute, or it measures too little.
+ */
+export class Stopwatch {
+  #elapsed = 0;
+  #last: number;
+
+  constructor(readonly clock: Clock) {
+    this.#last = clock.now();
+  }
+
+  get elapsedMs(): number {
+    const now = this.clock.now();
+    this.#elapsed += Math.min(Math.max(0, now - this.#last), MAX_STEP_MS);
+    this.#last = now;
+    return this.#elapsed;
+  }
+
+  reset(): void {
+    this.#elapsed = 0;
+    this.#last = this.clock.now();
+  }
+}
 
 export interface PollOptions {
   readonly clock: Clock;
@@ -111,4 +138,10 @@ export async function waitForNone<T>(
     signal: run.signal,
     onTimeout: (error) => options.onTimeout(left, error),
   });
+}
+
+/** The provider's time, asked for again where the clock can only estimate it. */
+export async function readExactTime(clock: Clock, signal: AbortSignal): Promise<number> {
+  await clock.resync?.(signal);
+  return clock.now();
 }

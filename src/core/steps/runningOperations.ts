@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { isCancelledByDestroy } from '../model/errors';
+import type { Run } from '../ports/step';
 import { acquireLock, busy, lockedFor, type Activity } from './lock';
 
 interface Running {
@@ -98,4 +99,15 @@ export class RunningOperations {
       void this.cancel(id, new DOMException('The window was closed.', 'AbortError'));
     }
   }
+}
+
+/** For work that must not stop in the middle: only Destroy Cluster ends it. */
+export function untilDestroyed<R extends Run>(run: R): R {
+  const end = new AbortController();
+  const endIfDestroyed = (): void => {
+    if (isCancelledByDestroy(run.signal.reason)) end.abort(run.signal.reason);
+  };
+  if (run.signal.aborted) endIfDestroyed();
+  else run.signal.addEventListener('abort', endIfDestroyed, { once: true });
+  return { ...run, signal: AbortSignal.any([end.signal, ...(run.destroyed === undefined ? [] : [run.destroyed])]) };
 }

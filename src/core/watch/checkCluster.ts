@@ -8,8 +8,7 @@ import { createFirstAnswer, type FirstAnswer } from './firstAnswer';
 import { currentStatus, withNode, without, type NodeSeen, type Observation, type VoteSeen } from './observation';
 import { waitForAnswer } from './pollInterval';
 import { probeNode, readVitals } from './probeNode';
-import type { ReadOrder } from './readOrder';
-import type { SharedReads } from './sharedReads';
+import type { ReadOrder, SharedReads } from './sharedReads';
 import type { TrackedCluster } from './tracked';
 import { isThrottled } from './overload';
 

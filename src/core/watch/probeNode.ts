@@ -3,7 +3,7 @@ import type { NodeVitals } from '../model/snapshot';
 import { parseDf } from '../parse/df';
 import { splitLines } from '../parse/lines';
 import { parseLoadAverage, parseMeminfo, parseCpuCounters, type CpuCounters } from '../parse/proc';
-import { readExactTime } from '../steps/readExactTime';
+import { readExactTime } from '../steps/poll';
 import type { NodeConnection } from '../ports/nodeConnection';
 import type { VoteSeen } from './observation';
 import type { Role } from '../ports/platformTraits';

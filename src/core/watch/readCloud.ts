@@ -1,4 +1,4 @@
-import { withOwnAddress } from '../provision/ownAddress';
+import { withOwnAddress } from '../provision/readMachines';
 import { compareOwner, ensureSameEngine, wrongOwner } from '../provision/owner';
 import type { Machine } from '../model/cloud';
 import { clusterTag } from '../model/cluster';

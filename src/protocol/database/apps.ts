@@ -6,8 +6,9 @@ import {
   furtherNameOf,
   furtherNameProblem,
   MAX_FURTHER_DATABASES,
-} from '../../core/model/databaseNames';
-import { URL_SCHEMES, type UrlScheme } from '../../core/model/database';
+  URL_SCHEMES,
+  type UrlScheme,
+} from '../../core/model/database';
 import type { Calls, Streams } from '../declaration';
 import { DATABASE_PROXY } from './server';
 import { appNameProblem } from '../rules';

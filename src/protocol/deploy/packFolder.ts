@@ -1,5 +1,4 @@
-import { lineFailure } from '../../core/deploy/buildFailure';
-import { findProblem, parseDockerfile, type Instruction } from '../../core/deploy/dockerfile';
+import { lineFailure, findProblem, parseDockerfile, type Instruction } from '../../core/deploy/dockerfile';
 import { readPorts } from '../../core/deploy/exposedPorts';
 import { findPackage, readCode } from '../../core/deploy/code/code';
 import { openProject } from '../../core/deploy/code/project';

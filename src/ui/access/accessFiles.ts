@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
 import { MAX_ACCESS_FILE_BYTES } from '../../core/access/maxAccessFileBytes';
 import { ClusterError, messageOf } from '../../core/model/errors';
-import { decodeText } from '../../core/parse/decodeText';
+import { decodeText } from '../../core/parse/lines';
 
 export const FILTERS = { 'Access to a Deis cluster': ['json'] };
 

@@ -1,17 +1,33 @@
-import type * as vscode from 'vscode';
-import { ownerName } from '../../core/provision/owner';
+import * as vscode from 'vscode';
 import type { Account } from '../../core/model/cloud';
 import { ClusterError, invalidInput } from '../../core/model/errors';
+import { tokenRulesOf, machineWord, vendorWord, type AtProvider } from '../../core/model/providers';
 import { tokenSecret } from '../../core/model/secretKeys';
-import { tokenRulesOf, type AtProvider, machineWord, vendorWord } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import { parseToken } from '../../core/parse/token';
 import type { Log } from '../../core/ports/host';
+import { ownerName } from '../../core/provision/owner';
 import { breakLinks } from '../breakLinks';
 import type { Command } from '../calls/services';
 import { showInfo } from '../dialogs';
 import { chooseVendor } from './chooseVendor';
-import { createTokenBox } from './tokenBox';
+
+/** An input box for a vendor's token, with a button that opens the page where one is created. */
+export function createTokenBox(vendor: AtProvider, title: string, prompt: string): vscode.InputBox {
+  const { page, placeholder } = tokenRulesOf(vendor);
+  const box = vscode.window.createInputBox();
+  box.title = title;
+  box.prompt = breakLinks(`The button above opens ${vendorWord(vendor)}'s page. ${prompt}`);
+  box.placeholder = placeholder;
+  box.password = true;
+  box.ignoreFocusOut = true;
+  box.buttons = [
+    { iconPath: new vscode.ThemeIcon('link-external'), tooltip: `Create a Token at ${vendorWord(vendor)}` },
+  ];
+  box.onDidTriggerButton(() => vscode.env.openExternal(vscode.Uri.parse(page)));
+  box.onDidChangeValue(() => (box.validationMessage = undefined));
+  return box;
+}
 
 /** Checks the token with the vendor before storing it. The input box shows why a token is rejected. */
 export const setToken: Command = async ({ operator, secrets, log }, call) => {

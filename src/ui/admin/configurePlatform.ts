@@ -4,7 +4,7 @@ import type { Arguments } from '../arguments';
 import { canBeChanged } from '../calls/nodes';
 import type { Command } from '../calls/services';
 import { askForPlatform } from '../setup/askForPlatform';
-import { readKeyFile } from '../setup/readKeyFile';
+import { readKeyFile } from '../setup/askForKeyFile';
 import { readDns, type DnsManager } from '../setup/readSpec';
 import { tell } from '../dialogs';
 import { describeLeftRecords } from '../dns/leftRecords';

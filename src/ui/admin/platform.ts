@@ -1,4 +1,5 @@
 import type { PlatformVerb } from '../../core/model/requests';
+import { clusterCommand } from '../calls/frames';
 import { canBeChanged } from '../calls/nodes';
 import type { Command } from '../calls/services';
 import { confirm, tell } from '../dialogs';
@@ -79,3 +80,20 @@ async function isConfirmed({ confirmation }: Texts, name: string): Promise<boole
     (await confirm(`${confirmation.button} on ${name}?`, confirmation.detail, confirmation.button))
   );
 }
+
+export const registerSwap = clusterCommand(
+  {
+    question: 'Which cluster do you want to register swapon.service on?',
+    cluster: canBeChanged,
+    needs: 'installation',
+    allow: ['confirmed'],
+  },
+  async ({ core, cluster }, call) => {
+    await withProgress(
+      `Registering swapon.service on ${cluster.name}`,
+      (context) => core.installation.registerSwap(cluster.id, context),
+      'swap',
+    );
+    tell(call, `swapon.service is active on every node of ${cluster.name}.`);
+  },
+);

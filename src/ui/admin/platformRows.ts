@@ -3,12 +3,11 @@ import type { ClusterSnapshot, PlatformSnapshot } from '../../core/model/snapsho
 import { machineWord } from '../../core/model/providers';
 import { Target } from '../target';
 import { groupIcon } from '../rows/icons';
-import { knownHealths, summarizeKnownUnits, describeKnownUnits } from '../units/knownUnits';
+import { knownHealths, summarizeKnownUnits, describeKnownUnits, unitRow } from '../units/unitRows';
 import { Row } from '../rows/row';
 import { groupUnits, subsystemOf, SUBSYSTEMS, type Subsystem, type UnitGroup } from '../rows/subsystems';
 import { tooltip } from '../rows/tooltip';
 import { worstHealth, countRunning } from '../rows/unitSummary';
-import { unitRow } from '../units/unitRows';
 import { platformContext } from '../rows/rowContext';
 import { isStale } from '../words';
 

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { parseConfigLines, type ParsedConfig } from '../../core/apps/configLines';
+import { parseConfigLines, type ParsedConfig } from '../../core/parse/envFile';
 import type { AppRules } from '../../core/model/appRules';
 import { breakLinks } from '../breakLinks';
 import { showInputBox } from '../dialogs';

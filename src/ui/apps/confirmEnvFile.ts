@@ -1,11 +1,11 @@
 import { readFile, readlink, realpath, stat } from 'node:fs/promises';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { parseConfigLines } from '../../core/apps/configLines';
+import { parseConfigLines } from '../../core/parse/envFile';
 import { localhostWarning } from '../../core/apps/localhostWarning';
 import type { AppRules } from '../../core/model/appRules';
 import { ignoring, invalidInput } from '../../core/model/errors';
-import { decodeText } from '../../core/parse/decodeText';
+import { decodeText } from '../../core/parse/lines';
 import type { Services } from '../calls/services';
 import { showInfo } from '../dialogs';
 import { withProgress } from '../progress';

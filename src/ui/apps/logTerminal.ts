@@ -1,9 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type * as vscode from 'vscode';
+import * as vscode from 'vscode';
 import { ClusterError } from '../../core/model/errors';
 import type { Operator } from '../../core/operator';
 import type { Log } from '../../core/ports/host';
+import { appCommand } from '../calls/frames';
 import { BaseTerminal, isCloseKey } from '../terminals/baseTerminal';
+import { openClusterTerminal } from '../terminals/clusterTerminal';
 import { printable } from './printable';
 
 /** Between two reads, or two attempts. */
@@ -73,3 +75,18 @@ export class LogTerminal extends BaseTerminal implements vscode.Pseudoterminal {
     this.#problem = message;
   }
 }
+
+/** Follows the log in a terminal. A program gets the last lines. */
+export const showLogs = appCommand(
+  { verb: 'show the logs of', allow: ['lines'] },
+  async ({ core: operator, cluster, app }, call, services) => {
+    if (call.by === 'program') {
+      const lines = call.args.integer('lines', { min: 1, max: 10_000, fallback: LOG_LINES });
+      return await operator.apps.readLogs(cluster.id, app, lines, new AbortController().signal);
+    }
+    const pty = new LogTerminal({ operator, clusterId: cluster.id, app, log: services.log });
+    const options = { name: `${app} log`, pty, iconPath: new vscode.ThemeIcon('output') };
+    openClusterTerminal(operator, { clusterId: cluster.id }, options);
+    return undefined;
+  },
+);

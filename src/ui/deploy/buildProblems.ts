@@ -1,10 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import type { BuildFailure } from '../../core/deploy/buildFailure';
-import { linesOf, type DockerfileProblem } from '../../core/deploy/dockerfile';
+import { linesOf, type BuildFailure, type DockerfileProblem } from '../../core/deploy/dockerfile';
 import { ClusterError } from '../../core/model/errors';
-import { decodeText } from '../../core/parse/decodeText';
+import { decodeText } from '../../core/parse/lines';
 import type { DeploySource } from '../../core/ports/apps';
 import type { Services } from '../calls/services';
 

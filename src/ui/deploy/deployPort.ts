@@ -1,6 +1,5 @@
-import type { ExposedPorts } from '../../core/deploy/exposedPorts';
+import { portProblem, type ExposedPorts } from '../../core/deploy/exposedPorts';
 import type { AppRules } from '../../core/model/appRules';
-import { portProblem } from '../../core/deploy/portRules';
 import type { Services } from '../calls/services';
 import { showInputBox } from '../dialogs';
 import { list } from '../words';

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
 import type { AddedRemote, RemotePlan, RemoteRequest } from '../../core/git/gitOperations';
-import { DEFAULT_REMOTE, remoteNameProblem } from '../../core/git/remoteName';
+import { DEFAULT_REMOTE, remoteNameProblem } from '../../core/git/gitAddress';
 import { suggestAppName } from '../../core/model/appRules';
 import { invalidInput, isCancelled, messageOf } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
@@ -13,8 +13,7 @@ import type { Command } from '../calls/services';
 import { choose, showInfo, showInputBox, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { Target } from '../target';
-import { askForKey, readKeyArgument, type ChosenKey } from './askForKey';
-import { ADDING_A_KEY, findGitCluster } from './gitKeys';
+import { askForKey, readKeyArgument, ADDING_A_KEY, findGitCluster, type ChosenKey } from './gitKeys';
 
 const ARGUMENTS = ['cluster', 'app', 'folder', 'remote', 'replace', 'key', 'keyFile', 'confirmed'];
 

@@ -2,7 +2,7 @@ import { nodeCommand } from '../calls/frames';
 import { canBeChanged } from '../calls/nodes';
 import { describeLeftRecords } from '../dns/leftRecords';
 import { withProgress } from '../progress';
-import { describeKept } from '../servers/describeKept';
+import { describeKept } from '../servers/chooseServer';
 import { count } from '../words';
 import { confirmChange, describePrice, forecastChange, nameMachine, reportChange } from './changeNodes';
 import { isOnServers, machineWord } from '../../core/model/providers';

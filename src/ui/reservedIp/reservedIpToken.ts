@@ -7,7 +7,7 @@ import { clusterCommand } from '../calls/frames';
 import { canBeChanged } from '../calls/nodes';
 import { confirm, tell } from '../dialogs';
 import { withProgress } from '../progress';
-import { createTokenBox } from '../account/tokenBox';
+import { createTokenBox } from '../account/setToken';
 
 const choice = (question: string) => ({
   question,

@@ -8,7 +8,7 @@ import {
 } from '../../core/model/restoreCluster';
 import { TTL_SECONDS } from '../../core/model/dns';
 import { joinNames } from '../../core/model/format';
-import { escapeMarkdown } from '../escapeMarkdown';
+import { escapeMarkdown } from '../words';
 import { formatTime } from '../backups/chooseBackup';
 
 /** A dialog can't scroll. */

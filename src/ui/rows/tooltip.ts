@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { escapeMarkdown } from '../escapeMarkdown';
+import { escapeMarkdown } from '../words';
 
 /** A title, a table of facts and explanations. Facts without a value are omitted. */
 export function tooltip(

@@ -1,7 +1,7 @@
 import { invalidInput } from '../../core/model/errors';
+import { isOnServers } from '../../core/model/providers';
 import { describeLogin, type ServerLogin } from '../../core/model/serverLogin';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { isOnServers } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import type { Arguments } from '../arguments';
 import { choose, showWarning } from '../dialogs';
@@ -98,3 +98,9 @@ async function review(question: ServerQuestion, server: ServerLogin): Promise<'u
   const chosen = await documents.showWhile(title, plan, () => choose(items, { title: `${title}?`, placeHolder }));
   return chosen === items[0] ? 'use' : undefined;
 }
+
+/** For the dialog before servers leave their cluster: lists the user's own software that stays on them, or only on the server of `node`. */
+export const describeKept = ({ servers }: Operator, clusterId: string, node?: string): Promise<string[]> =>
+  withProgress('Looking for your own containers and packages', ({ signal }) =>
+    servers.findKept(clusterId, node, signal),
+  );

@@ -1,9 +1,15 @@
+import type { ImageRef } from '../../core/model/cloud';
 import { GUIDE_NODES, platformNameOf, type ClusterSpec } from '../../core/model/cluster';
-import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { Choices, Preferences } from '../../core/model/requests';
 import { DEFAULT_VENDOR } from '../../core/model/providers';
+import type { Choices, Preferences } from '../../core/model/requests';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { readSetting } from '../settings';
-import { toImageRef } from './imageRef';
+
+/** Converts a string of digits to a number: it is the id of a custom image, because slugs always contain letters. */
+export function toImageRef(given: ImageRef): ImageRef {
+  const text = String(given).trim();
+  return /^\d{1,15}$/.test(text) ? Number(text) : text;
+}
 
 /** The settings for routers, image and bootstrap are those of the guide's platform. */
 export const hasSettings = (place: Pick<ClusterSpec, 'platform'>): boolean => platformNameOf(place) === 'deis';

@@ -8,8 +8,7 @@ import type { Operator } from '../../core/operator';
 import { MAX_SWAP_MB } from '../../core/preflight/specRules';
 import type { Arguments } from '../arguments';
 import { LOGIN_ARGUMENTS, logInForProgram, readServers, type GivenServers } from '../servers/readServers';
-import { defaultSpec, hasSettings, preferencesFromSettings, takenNames } from './defaults';
-import { toImageRef } from './imageRef';
+import { defaultSpec, hasSettings, preferencesFromSettings, takenNames, toImageRef } from './defaults';
 import { platformsOf, type Place } from './places';
 
 const ONLY_SERVERS = ['servers', ...LOGIN_ARGUMENTS];

@@ -3,8 +3,7 @@ import type { CommandTerminal } from '../../core/ports/apps';
 import { isCancelled } from '../../core/model/errors';
 import type { ShellChannel } from '../../core/ports/nodeConnection';
 import type { OperationContext } from '../../core/model/requests';
-import { BaseTerminal, CTRL_C, isCloseKey } from './baseTerminal';
-import { TypedAhead } from './typedAhead';
+import { BaseTerminal, CTRL_C, isCloseKey, TypedAhead } from './baseTerminal';
 
 /** The terminal of one command in an app. Closing it ends the command. It never runs the command again. */
 export class AppCommandTerminal extends BaseTerminal implements vscode.Pseudoterminal, CommandTerminal {

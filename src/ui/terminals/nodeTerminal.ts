@@ -3,8 +3,7 @@ import { ClusterError, isCancelled } from '../../core/model/errors';
 import type { Operator } from '../../core/operator';
 import type { Disposable, Log } from '../../core/ports/host';
 import type { NodeConnection, ShellChannel } from '../../core/ports/nodeConnection';
-import { BaseTerminal, isCloseKey } from './baseTerminal';
-import { TypedAhead } from './typedAhead';
+import { BaseTerminal, isCloseKey, TypedAhead } from './baseTerminal';
 
 export interface NodeTerminalOptions {
   readonly operator: Pick<Operator['nodes'], 'connect'>;

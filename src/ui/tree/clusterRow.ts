@@ -19,7 +19,7 @@ import { setupRow } from '../setup/setupRows';
 import { tooltip } from '../rows/tooltip';
 import { clusterBackupRows, pauseRow } from '../backups/backupsRow';
 import { databasesRow } from '../database/databaseRows';
-import { describeSlowdown, describeSpeed } from '../practice/speedWords';
+import { describeSlowdown, describeSpeed } from '../practice/faultWords';
 import * as vscode from 'vscode';
 import { alertsRow } from '../alerts/alertsRow';
 

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import type { DnsReport } from '../../core/dns/checkDns';
-import type { DnsChoice } from '../../core/dns/dnsChoice';
+import type { DnsChoice } from '../../core/dns/appNames';
 import { hasAbility } from '../../core/model/abilities';
 import type { SecuritySeen } from '../../core/admin/securityWatch';
 import { describeServices } from '../../core/model/exposure';

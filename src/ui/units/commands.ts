@@ -8,8 +8,7 @@ import type { Command, Services } from '../calls/services';
 import { choose, confirm, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { resolveTarget, Target, type Call } from '../target';
-import { withLoginStep } from '../terminals/loginStep';
-import { openNodeTerminal } from '../terminals/openNodeTerminal';
+import { withLoginStep, openNodeTerminal } from '../terminals/openNodeTerminal';
 
 const JOURNAL_LINES = 200;
 

@@ -1,15 +1,46 @@
 import { hasAbility } from '../../core/model/abilities';
+import { isRouter } from '../../core/model/router';
 import type { ClusterSnapshot, NodeSnapshot } from '../../core/model/snapshot';
 import { healthOf, withoutSuffix, type UnitHealth } from '../../core/model/units';
-import { nodeTarget, Target } from '../target';
-import { NODE_STATES } from '../words';
 import { UNIT_ICONS } from '../rows/icons';
 import { Row } from '../rows/row';
 import { machinesOf, type UnitGroup } from '../rows/subsystems';
 import { tooltip } from '../rows/tooltip';
-import { summarizeKnownUnits, describeKnownUnits } from './knownUnits';
-import { describeUnitState, worstHealth, type Instance } from '../rows/unitSummary';
-import { isRouter } from '../../core/model/router';
+import {
+  describeUnitState,
+  worstHealth,
+  summarizeUnits,
+  countRunning,
+  summarizeBriefly,
+  type Instance,
+} from '../rows/unitSummary';
+import { nodeTarget, Target } from '../target';
+import { NODE_STATES, age } from '../words';
+
+type Seen = Pick<ClusterSnapshot, 'unitsSeenAt'>;
+
+/** The states of the units. Without quorum, fleet reports no states, so these are the last known ones. */
+export function knownHealths({ unitsSeenAt }: Seen, groups: readonly UnitGroup[]): UnitHealth[] {
+  return groups.flatMap(({ instances, healths }) =>
+    unitsSeenAt === undefined
+      ? healths
+      : [...instances.map((instance) => healthOf({ ...instance, isStale: false })), ...healths.slice(instances.length)],
+  );
+}
+
+/** ` when last seen, 3 min ago`. Empty if the states are current. */
+const whenSeen = ({ unitsSeenAt }: Seen, now = Date.now()): string =>
+  unitsSeenAt === undefined ? '' : ` when last seen, ${age(now - unitsSeenAt)} ago`;
+
+/** `41 of 41 running`, or `41 of 41 running when last seen, 3 min ago`. */
+export const summarizeKnownUnits = (cluster: Seen, groups: readonly UnitGroup[]): string =>
+  `${summarizeUnits(knownHealths(cluster, groups))}${whenSeen(cluster)}`;
+
+/** The same for a row, which has less room than its tooltip. */
+export const describeKnownUnits = (cluster: Seen, groups: readonly UnitGroup[]): string =>
+  cluster.unitsSeenAt === undefined
+    ? summarizeBriefly(knownHealths(cluster, groups))
+    : `last known ${countRunning(knownHealths(cluster, groups))}`;
 
 const GLOBAL = 'Global unit: fleet runs it on every node.';
 const SINGLE = 'Runs on one node. If the node fails, fleet starts it on another.';

@@ -10,7 +10,7 @@ import type { TLSSocket } from 'node:tls';
 import type { Bucket } from '../../../src/core/model/backups';
 import { parsePublicKey } from '../../../src/core/model/publicKey';
 import { tokenSecret } from '../../../src/core/model/secretKeys';
-import { generateHostKey } from '../../../src/core/ssh/keys/hostKey';
+import { generateHostKey } from '../../../src/core/ssh/keys/firstLogin';
 import { run } from '../../base/program';
 import { startReceiver } from '../../webhookReceiver';
 import { deploy, folderOf, siteOf } from '../apps/apps';

@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 import * as v from 'valibot';
 import { createClock } from '../../../src/adapters/net/clock';
 import { createNodeGateway } from '../../../src/adapters/ssh/gateway';
-import { generateHostKey } from '../../../src/core/ssh/keys/hostKey';
+import { generateHostKey } from '../../../src/core/ssh/keys/firstLogin';
 import { describeKey, generatePrivateKey } from '../../../src/core/ssh/keys/privateKey';
 import type { Dialer, NodeConnection } from '../../../src/core/ports/nodeConnection';
 import { renderSwarmUserData } from '../../../src/platforms/swarm/setup/userData';

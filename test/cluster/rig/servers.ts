@@ -7,7 +7,7 @@ import path from 'node:path';
 import { addressingOf } from '../../../practice/src/network/addressing';
 import { createClock } from '../../../src/adapters/net/clock';
 import { createServerLogins } from '../../../src/adapters/ssh/login/serverLogins';
-import { generateHostKey } from '../../../src/core/ssh/keys/hostKey';
+import { generateHostKey } from '../../../src/core/ssh/keys/firstLogin';
 import { cloudConfigText } from '../../../src/core/provision/cloudConfigText';
 import type { ServerLogin } from '../../../src/core/model/serverLogin';
 import { eventually } from './eventually';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { renameSync } from 'node:fs';
 import { it } from 'node:test';
-import { generateHostKey } from '../../../src/core/ssh/keys/hostKey';
+import { generateHostKey } from '../../../src/core/ssh/keys/firstLogin';
 import { parsePublicKey } from '../../../src/core/model/publicKey';
 import { run } from '../../base/program';
 import { onMessage } from '../../onMessage';

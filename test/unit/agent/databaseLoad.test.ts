@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { CopyReport } from '../../../src/agent/cluster/databaseServerRecord';
-import { planDiskLimits, type DiskLimits } from '../../../src/agent/database/server/diskLimits';
+import { planDiskLimits, ROOM, type DiskLimits } from '../../../src/agent/database/server/sizing';
 import { findRunaways, planQueryMemory } from '../../../src/agent/database/server/queryMemory';
-import { patienceMs, planRebuild } from '../../../src/agent/database/server/rebuildPlan';
-import { ROOM } from '../../../src/agent/database/server/sizing';
+import { patienceMs, planRebuild } from '../../../src/agent/database/server/rebuild';
 import { MB } from '../../../src/agent/limits/budget';
 
 const GB = 1024 * MB;

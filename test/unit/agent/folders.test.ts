@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { checkFolders } from '../../../src/agent/alerts/folderChecks';
+import { checkFolders } from '../../../src/agent/alerts/serviceChecks';
 import type { Agent } from '../../../src/agent/apps/agent';
 import { refuseSqlite, warnOfUploads } from '../../../src/agent/apps/folderMount';
 import { serviceSpec } from '../../../src/agent/apps/serviceSpec';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { isUnderstood, parseState, withLastReadable } from '../../../src/agent/cluster/records';
-import { describeChecks } from '../../../src/agent/health/checkOutput';
+import { describeChecks } from '../../../src/agent/health/checkSpec';
 import { nextRestartSeconds } from '../../../src/agent/health/crashLoop';
 import { HealthWatch } from '../../../src/agent/health/healthWatch';
 import { Incidents } from '../../../src/agent/cluster/incidents';

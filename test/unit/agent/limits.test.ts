@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { MB, planBudget, SERVICES_BYTES, type NodeKind } from '../../../src/agent/limits/budget';
 import { findFillers } from '../../../src/agent/limits/disk';
-import { Growth } from '../../../src/agent/limits/growth';
+import { Growth } from '../../../src/agent/limits/memory';
 
 describe('The memory of apps', () => {
   const plan = (kind: NodeKind, memory: number, { available = memory, members = 5 } = {}) =>

@@ -34,7 +34,7 @@ import { Changes } from '../../../src/agent/system/timing';
 import { createClusterRestoreOperations } from '../../../src/core/restore/clusterRestoreOperations';
 import type { FoundApp } from '../../../src/core/model/restoreCluster';
 import { parsePublicKey } from '../../../src/core/model/publicKey';
-import { generateHostKey } from '../../../src/core/ssh/keys/hostKey';
+import { generateHostKey } from '../../../src/core/ssh/keys/firstLogin';
 import { BUILD, FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
 
 const SHOP: SavedApp = {

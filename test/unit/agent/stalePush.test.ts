@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { withRelease } from '../../../src/agent/apps/releases';
 import type { AppRecord } from '../../../src/agent/cluster/records';
-import { checkPush } from '../../../src/agent/git/checkPush';
+import { checkPush } from '../../../src/agent/git/pushes';
 
 const [A, B] = ['a'.repeat(40), 'b'.repeat(40)];
 const NEW: AppRecord = { kind: 'app', name: 'shop', releases: [], configNames: [], scale: {}, restarts: {} };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { DnsReport } from '../../../src/core/dns/checkDns';
-import type { DnsChoice } from '../../../src/core/dns/dnsChoice';
+import type { DnsChoice } from '../../../src/core/dns/appNames';
 import type { DrillReport } from '../../../src/core/drill/drillReport';
 import type { ProductionChange, ProductionLine, ProductionStatus } from '../../../src/core/model/production';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';

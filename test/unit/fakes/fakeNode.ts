@@ -1,6 +1,6 @@
 import type { ExecOptions, ExecResult } from '../../../src/core/ports/nodeConnection';
 import { UNIT_FILES } from '../../../src/platforms/deis/model/sources';
-import { OWN_HOST_KEYS_MARKER } from '../../../src/core/ssh/keys/hostKey';
+import { OWN_HOST_KEYS_MARKER } from '../../../src/core/ssh/keys/firstLogin';
 import type { FakeCluster } from './fakeCluster';
 import type { FakeDroplet } from './fakeCloud';
 

@@ -5,8 +5,9 @@ import {
   furtherNameOf,
   MAX_FURTHER_DATABASES,
   variableOf,
-} from '../../../core/model/databaseNames';
-import { addDatabaseProblem, connectionsOfApp } from '../../../core/model/database';
+  addDatabaseProblem,
+  connectionsOfApp,
+} from '../../../core/model/database';
 import {
   databaseIdFrom,
   databaseNameOf,

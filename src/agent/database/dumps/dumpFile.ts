@@ -1,7 +1,7 @@
 /** Turns a dump, as people have them, into plain SQL. The content tells the format, not the file's name. */
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { encodingOf } from '../../../core/parse/decodeText';
+import { encodingOf } from '../../../core/parse/lines';
 import { AgentError } from '../../errors';
 import { outputOf } from '../../system/program';
 import { runInBackground, unprivileged } from '../programs';

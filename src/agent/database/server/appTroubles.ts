@@ -1,4 +1,6 @@
+import type { Agent } from '../../apps/agent';
 import type { AppTrouble } from '../../cluster/databaseServerRecord';
+import { log, MINUTE } from '../../system/timing';
 
 /** A statement that has waited longer for a lock is reported. */
 export const LOCK_SECONDS = 10;
@@ -20,4 +22,15 @@ export function describeTrouble({ app, kind, count, most }: AppTrouble, name = a
         advice:
           'Make its pools smaller, or run fewer processes. Open psql and look at pg_stat_activity to find a leak.',
       };
+}
+
+const SHOWN_MS = 15 * MINUTE;
+let timer: NodeJS.Timeout | undefined;
+
+/** PostgreSQL tells the client only of an "administrator command", so the Clusters view gives the reason for a while. */
+export function reportEnding({ database }: Pick<Agent, 'database'>, name: string, reason: string): void {
+  database.ending = `A session of the database ${name} was ended, because ${reason}`;
+  log(database.ending);
+  clearTimeout(timer);
+  timer = setTimeout(() => delete database.ending, SHOWN_MS).unref();
 }

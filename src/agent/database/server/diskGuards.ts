@@ -5,10 +5,9 @@ import type { Agent } from '../../apps/agent';
 import { MB } from '../../limits/budget';
 import { readDisk } from '../../system/files';
 import { readRows, runSql } from '../sql';
-import { LEAST_LIMIT } from './diskLimits';
-import { reportEnding } from './endings';
+import { LEAST_LIMIT, ROOM } from './sizing';
+import { reportEnding } from './appTroubles';
 import { readLog } from './folders';
-import { ROOM } from './sizing';
 
 /** What a fast writer logs before it is stopped. */
 const BRAKING_BYTES = 192 * MB;

@@ -11,7 +11,7 @@ import { Durations, MINUTE, now, repeat, SECOND, sleep, type Changes } from '../
 import { readEtcd, readPatroni, requireEtcdLogin, type PatroniStatus } from './clients';
 import { DeadSessions } from './deadSessions';
 import { DiskGuards } from './diskGuards';
-import { planDiskLimits, type DiskLimits } from './diskLimits';
+import { planDiskLimits, chooseAccess, commonRoom, isBelow, ROOM, type DiskLimits, type Access } from './sizing';
 import {
   findOldSeats,
   moveDataAside,
@@ -27,7 +27,6 @@ import { PrimaryWork } from './primaryWork';
 import { QueryMemory } from './queryMemory';
 import { Rebuild } from './rebuild';
 import { etcdSettings, isFounding, patroniSettings, proxySettings } from './settings';
-import { chooseAccess, commonRoom, isBelow, ROOM, type Access } from './sizing';
 import { lacksOnlyAbsent, readCopies } from './status';
 import { control, PARTS, prepareUnits, writeSettings } from './units';
 

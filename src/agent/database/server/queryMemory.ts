@@ -9,7 +9,7 @@ import { databaseNodeMb, MB, readNodeKind, type Machine } from '../../limits/bud
 import { POSTGRES, readKernel, sumOf } from '../../limits/groups';
 import { megabytes, readIfPresent } from '../../system/files';
 import { mustRun } from '../../system/program';
-import { reportEnding } from './endings';
+import { reportEnding } from './appTroubles';
 import { DATA } from './folders';
 
 /** What a restore may need to build an index. */

@@ -9,9 +9,8 @@ import {
   POSTGRES_PROGRAMS,
   POSTGRES_SOCKETS,
 } from '../../../protocol/database/server';
-import { diskParameters, type DiskLimits } from './diskLimits';
+import { diskParameters, MAX_CONNECTIONS, memoryParameters, readNodeMb, type DiskLimits, type Access } from './sizing';
 import { DATA, DATABASE_USER, ETCD_DATA } from './folders';
-import { MAX_CONNECTIONS, memoryParameters, readNodeMb, type Access } from './sizing';
 
 export const TLS = {
   authority: `${DATABASE_SETTINGS}/authority.crt`,

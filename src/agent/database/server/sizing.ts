@@ -2,8 +2,8 @@
 import { totalmem } from 'node:os';
 import { quorumSize } from '../../../core/model/quorum';
 import { DATABASE_MEMORY } from '../../../protocol/database/server';
-import { databaseNodeMb, MB, readNodeKind } from '../../limits/budget';
 import { SPARE_CONNECTIONS } from '../../apps/spareLogin';
+import { databaseNodeMb, MB, readNodeKind } from '../../limits/budget';
 
 /** Connections reserved for Patroni, the agent and backups, which usually have at most `OWN_CONNECTIONS` open. */
 const RESERVED_CONNECTIONS = 10;
@@ -58,3 +58,43 @@ export function chooseAccess(freeBytes: number, before: Access): Access {
 /** The free bytes that most nodes have. One full disk must not end the writes of all. */
 export const commonRoom = (freeBytes: readonly number[]): number =>
   freeBytes.toSorted((a, b) => b - a)[quorumSize(freeBytes.length) - 1] ?? Infinity;
+
+// The limits of PostgreSQL that follow this node's free disk.
+
+/** In bytes: the log that is kept for standbys, and the temporary files of one session. */
+export interface DiskLimits {
+  readonly log: number;
+  readonly temporary: number;
+}
+
+export const LEAST_LIMIT = 512 * MB;
+
+interface Disk {
+  readonly freeBytes: number;
+  readonly logBytes: number;
+  /** The log is kept only for nodes that are down, and may never return. */
+  readonly isKeptForAbsent: boolean;
+}
+
+/**
+ * The log that is there counts as room, so its own growth does not lower its limit. Each change makes Patroni reload, so a limit stays
+ * while it is roughly right. That means more exactly as the room runs out.
+ */
+export function planDiskLimits({ freeBytes, logBytes, isKeptForAbsent }: Disk, before?: DiskLimits): DiskLimits {
+  const spare = freeBytes - ROOM.reserve;
+  const settle = (bytes: number, old = -Infinity): number => {
+    const wanted = Math.max(LEAST_LIMIT, Math.floor(bytes / MB) * MB);
+    return Math.abs(wanted - old) < Math.max(128 * MB, spare / 8) ? old : wanted;
+  };
+  return {
+    log: settle((spare + logBytes) / (isKeptForAbsent ? 2 : 1), before?.log),
+    // The other half is for the index or the table that a sort makes.
+    temporary: settle(spare / 2, before?.temporary),
+  };
+}
+
+export const diskParameters = ({ log, temporary }: DiskLimits) => ({
+  max_slot_wal_keep_size: `${log / MB}MB`,
+  // PostgreSQL refuses 2 TB and more.
+  temp_file_limit: `${Math.min(temporary / MB, 2 ** 20)}MB`,
+});

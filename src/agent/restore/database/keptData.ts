@@ -5,9 +5,9 @@
 import * as v from 'valibot';
 import { UNDO_HOURS } from '../../../core/model/backups';
 import { KEPT_ID, type KeptData } from '../../../core/model/restore';
+import { catalogChanges, quoteText, readRows, runSql } from '../../database/sql';
 import { AgentError } from '../../errors';
 import { MINUTE, now } from '../../system/timing';
-import { catalogChanges, quoteText, readRows, runSql } from '../../database/sql';
 
 export const SLOW = { timeoutMs: 5 * MINUTE };
 /** A DROP DATABASE that was interrupted leaves a database that can only be dropped. */
@@ -96,4 +96,31 @@ export async function dropLeftovers(time = Date.now()): Promise<void> {
   const abandoned = broken.filter((name) => !unfinished.has(name));
   const expired = (await listKept()).filter(({ keptAt }) => time - keptAt > UNDO_HOURS * 60 * MINUTE);
   await dropKept([...abandoned, ...expired.map(({ id }) => id)]);
+}
+
+// What loading a dump has found. Until the switch, it is the comment of the loaded database.
+
+const LoadReport = v.object({
+  title: v.optional(v.string()),
+  notes: v.array(v.string()),
+  missing: v.array(v.string()),
+});
+type LoadReport = v.InferOutput<typeof LoadReport>;
+
+const NOTHING: LoadReport = { notes: [], missing: [] };
+/** Far more than `loadDump` reports, but the review still fits into one line of a stream. */
+const MOST_CHARACTERS = 2_000_000;
+
+export const storeReportScript = (database: string, report: LoadReport): string =>
+  `COMMENT ON DATABASE ${database} IS ${quoteText(JSON.stringify(report))};`;
+
+/** The comment of replaced data is the owner's own, and the owner can change any. */
+export async function readReport({ id, kind }: Kept): Promise<LoadReport> {
+  if (kind !== 'loaded') return NOTHING;
+  const [row] = await readRows(
+    v.object({ text: v.nullable(v.string()) }),
+    `SELECT left(shobj_description(${oidOf(id)}, 'pg_database'), ${MOST_CHARACTERS}) AS text`,
+  );
+  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), LoadReport), row?.text);
+  return parsed.success ? parsed.output : NOTHING;
 }

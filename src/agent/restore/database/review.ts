@@ -6,8 +6,7 @@ import {
   type RowCount,
   type TableChange,
 } from '../../../core/model/restore';
-import { findKept } from './keptData';
-import { readReport } from './loadReport';
+import { findKept, readReport } from './keptData';
 import { readTableRows, sumUp, type TableRows } from './tableRows';
 
 const MOST_TABLES = 5_000;

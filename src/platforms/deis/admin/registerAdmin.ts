@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import { noticeLostQuorum } from '../../../core/provision/noticeLostQuorum';
+import { noticeLostQuorum } from '../../../core/provision/explain';
 import { generatePassword } from '../../../core/model/credentials';
 import { ClusterError, ignoring } from '../../../core/model/errors';
 import { onAnyNode } from '../../../core/ssh/nodes';

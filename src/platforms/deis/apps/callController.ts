@@ -1,7 +1,7 @@
 import { ClusterError, isCancelled } from '../../../core/model/errors';
 import type { AppChange } from '../../../core/ports/apps';
 import type { Run } from '../../../core/ports/step';
-import { untilDestroyed } from '../../../core/steps/untilDestroyed';
+import { untilDestroyed } from '../../../core/steps/runningOperations';
 import type { Controller } from '../clients/controllerApi';
 import { waitForController } from './askController';
 import { allowLongDomains } from './routes';

@@ -1,7 +1,6 @@
-import { BuildFailure } from '../../../core/deploy/buildFailure';
+import { BuildFailure, parseDockerfile, type Instruction } from '../../../core/deploy/dockerfile';
 import { excerpt } from '../../../core/parse/reply';
 import { splitLines } from '../../../core/parse/lines';
-import { parseDockerfile, type Instruction } from '../../../core/deploy/dockerfile';
 
 /** Docker before 1.12 prints no total, `Step 3 : RUN make`, and the one inside deis-builder counts from 0. */
 const STEP = /^Step (\d+)\/?(\d*) : /;

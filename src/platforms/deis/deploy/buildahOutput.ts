@@ -1,9 +1,8 @@
 import { ClusterError } from '../../../core/model/errors';
 import { splitLines } from '../../../core/parse/lines';
 import { excerpt } from '../../../core/parse/reply';
-import { BuildFailure, lineFailure } from '../../../core/deploy/buildFailure';
+import { BuildFailure, lineFailure, type Instruction } from '../../../core/deploy/dockerfile';
 import { stepFailure } from './buildOutput';
-import type { Instruction } from '../../../core/deploy/dockerfile';
 import type { Rewritten } from './forBuildah';
 import type { NeededImage } from '../../../core/deploy/stages';
 

@@ -1,6 +1,13 @@
 import path from 'node:path';
-import { lineFailure } from '../../../core/deploy/buildFailure';
-import { flagValue, listOf, unquoted, wordsOf, type Instruction, type Words } from '../../../core/deploy/dockerfile';
+import {
+  lineFailure,
+  flagValue,
+  listOf,
+  unquoted,
+  wordsOf,
+  type Instruction,
+  type Words,
+} from '../../../core/deploy/dockerfile';
 
 /** `--link` is a hint for BuildKit's cache. `--parents` is done with `--exclude`. */
 const DROPPED = /^--(?:link|parents)(?:=|$)|^--keep-git-dir=false$/;

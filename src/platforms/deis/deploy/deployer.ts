@@ -1,6 +1,6 @@
 import { refuse } from '../../../core/model/appRules';
 import { ClusterError, invalidInput } from '../../../core/model/errors';
-import { untilDestroyed } from '../../../core/steps/untilDestroyed';
+import { untilDestroyed } from '../../../core/steps/runningOperations';
 import type { Deploy, Deployer, DeploySource, Released } from '../../../core/ports/apps';
 import type { GitState, PackedFolder } from '../../../core/ports/programs';
 import type { Run } from '../../../core/ports/step';

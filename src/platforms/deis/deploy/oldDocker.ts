@@ -1,8 +1,13 @@
 /** What Docker on the nodes can't do by itself. It is 17.03 or older. */
 import { notFound } from '../../../core/model/errors';
 import type { Run } from '../../../core/ports/step';
-import { BuildFailure } from '../../../core/deploy/buildFailure';
-import { parseDockerfile, wordsOf, type DockerfileProblem, type Instruction } from '../../../core/deploy/dockerfile';
+import {
+  BuildFailure,
+  parseDockerfile,
+  wordsOf,
+  type DockerfileProblem,
+  type Instruction,
+} from '../../../core/deploy/dockerfile';
 import { readPorts } from '../../../core/deploy/exposedPorts';
 import { readStages } from '../../../core/deploy/stages';
 

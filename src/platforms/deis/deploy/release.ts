@@ -7,7 +7,7 @@ import { withController } from '../apps/withController';
 import { ClusterError } from '../../../core/model/errors';
 import { isTransient } from '../../../core/steps/retry';
 import type { Run } from '../../../core/ports/step';
-import { untilDestroyed } from '../../../core/steps/untilDestroyed';
+import { untilDestroyed } from '../../../core/steps/runningOperations';
 import { findRegistry } from '../apps/registry';
 import { watchRelease } from './watchRelease';
 

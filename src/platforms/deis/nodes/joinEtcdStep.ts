@@ -1,7 +1,6 @@
 import { ensureVotes } from '../../../core/nodes/forecastVotes';
 import { ClusterError, ignoring, notFound } from '../../../core/model/errors';
-import { runCommand } from '../../../core/ssh/command';
-import { readLine } from '../../../core/ssh/files';
+import { runCommand, readLine } from '../../../core/ssh/command';
 import { describeLog, lastJournalLines } from '../../../core/ssh/journalctl';
 import { nodeNamed, withNode } from '../../../core/ssh/nodes';
 import { systemctl, writeDropIn } from '../../../core/ssh/systemctl';

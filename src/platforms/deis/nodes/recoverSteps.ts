@@ -1,11 +1,9 @@
 import { endRecovery, isNewestNeedless, recoveryOf, updateRecovery } from '../../../core/nodes/recoverSteps';
 import { ClusterError, ignoring } from '../../../core/model/errors';
-import { runCommand, succeeds } from '../../../core/ssh/command';
-import { isFolder, readLine } from '../../../core/ssh/files';
+import { runCommand, succeeds, isFolder, readLine } from '../../../core/ssh/command';
 import { isNodeFailure, nodeNamed, onEachNode, withNode } from '../../../core/ssh/nodes';
 import { systemctl, writeDropIn } from '../../../core/ssh/systemctl';
-import { waitFor } from '../../../core/steps/poll';
-import { Stopwatch } from '../../../core/steps/stopwatch';
+import { waitFor, Stopwatch } from '../../../core/steps/poll';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Recovery } from '../../../core/ports/nodes';
 import type { Run, Step } from '../../../core/ports/step';

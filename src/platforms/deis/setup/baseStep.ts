@@ -4,7 +4,7 @@ import { type Run, type Step, unverified } from '../../../core/ports/step';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { holdsOnAll, onEachNode, throwPermanentError } from '../../../core/ssh/nodes';
 import { systemctl } from '../../../core/ssh/systemctl';
-import { readLine } from '../../../core/ssh/files';
+import { readLine } from '../../../core/ssh/command';
 import { READY, readStage, waitForFirstBoot } from '../../../core/provision/firstBoot';
 
 /** On CoreOS only the settings are checked. */

@@ -1,10 +1,9 @@
-import { noticeLostQuorum } from '../../../core/provision/noticeLostQuorum';
-import { runCommand, succeeds } from '../../../core/ssh/command';
+import { noticeLostQuorum } from '../../../core/provision/explain';
+import { succeeds, runCommand } from '../../../core/ssh/command';
 import { lastJournalLines } from '../../../core/ssh/journalctl';
 import { nodesToAsk, onEachNode, withNode } from '../../../core/ssh/nodes';
 import { activeState, systemctl } from '../../../core/ssh/systemctl';
-import { waitFor } from '../../../core/steps/poll';
-import { Stopwatch } from '../../../core/steps/stopwatch';
+import { waitFor, Stopwatch } from '../../../core/steps/poll';
 import { tryAgain } from '../../../core/steps/tryAgain';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run, Step } from '../../../core/ports/step';

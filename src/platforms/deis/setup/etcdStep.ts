@@ -1,10 +1,8 @@
-import { outdatedRecords } from '../../../core/provision/explain';
-import { noticeLostQuorum } from '../../../core/provision/noticeLostQuorum';
+import { outdatedRecords, noticeLostQuorum } from '../../../core/provision/explain';
 import { ClusterError, type Remedy } from '../../../core/model/errors';
 import { memberOf, quorumSize } from '../../../core/model/quorum';
 import { discoveryUrlSecret } from '../../../core/model/secretKeys';
-import { runCommand } from '../../../core/ssh/command';
-import { isFolder, readLine } from '../../../core/ssh/files';
+import { runCommand, isFolder, readLine } from '../../../core/ssh/command';
 import { describeFullDisk } from '../../../core/ssh/freeDisk';
 import { lastJournalLines } from '../../../core/ssh/journalctl';
 import { nodeNamed, onAllNodes, onEachNode, throwPermanentError, withNode } from '../../../core/ssh/nodes';

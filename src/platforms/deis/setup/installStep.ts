@@ -1,10 +1,10 @@
-import { noticeLostQuorum } from '../../../core/provision/noticeLostQuorum';
+import { noticeLostQuorum } from '../../../core/provision/explain';
 import { ClusterError, timedOut } from '../../../core/model/errors';
 import { joinNames } from '../../../core/model/format';
 import { describeLog, lastJournalLines } from '../../../core/ssh/journalctl';
 import { withNode } from '../../../core/ssh/nodes';
 import { isTransient } from '../../../core/steps/retry';
-import { Stopwatch } from '../../../core/steps/stopwatch';
+import { Stopwatch } from '../../../core/steps/poll';
 import { tryAgain } from '../../../core/steps/tryAgain';
 import type { Run, Step } from '../../../core/ports/step';
 import {

@@ -1,4 +1,4 @@
-import { noticeLostQuorum } from '../../../core/provision/noticeLostQuorum';
+import { noticeLostQuorum } from '../../../core/provision/explain';
 import { ClusterError, notFound } from '../../../core/model/errors';
 import type { UnitInstance } from '../../../core/model/snapshot';
 import { hasStopped, isRunning } from '../../../core/model/units';

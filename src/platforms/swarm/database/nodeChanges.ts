@@ -1,6 +1,5 @@
 /** The database's part in Remove Node, Replace Node, Repair Cluster and Recover Quorum. */
-import { findCopyShortage } from '../../../protocol/database/copies';
-import { ASIDE_FOLDER } from '../../../protocol/database/server';
+import { findCopyShortage, ASIDE_FOLDER } from '../../../protocol/database/server';
 import { findGone } from '../../../core/nodes/quorumLoss';
 import { notFound } from '../../../core/model/errors';
 import { joinNames } from '../../../core/model/format';

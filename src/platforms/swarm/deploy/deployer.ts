@@ -2,13 +2,13 @@ import { explainBuild, findBuildError, findFailedLine } from '../../../protocol/
 import { packFolder, type PreparedFolder } from '../../../protocol/deploy/packFolder';
 import { SETTINGS_VERSION, type App, type NodeStatus, type Step } from '../../../protocol';
 import { asksForLogin, imageNameProblem, jobsIgnoredMessage } from '../../../protocol/rules';
-import { BuildFailure } from '../../../core/deploy/buildFailure';
-import { rotationOf } from '../../../core/deploy/deployNotes';
+import { BuildFailure } from '../../../core/deploy/dockerfile';
+import { rotationOf } from '../../../core/deploy/waitForAnswer';
 import { neededImages, readStages, withStage } from '../../../core/deploy/stages';
 import { upload } from '../../../core/apps/upload';
 import { refuse } from '../../../core/model/appRules';
 import { ClusterError, invalidInput } from '../../../core/model/errors';
-import { untilDestroyed } from '../../../core/steps/untilDestroyed';
+import { untilDestroyed } from '../../../core/steps/runningOperations';
 import type { Deploy, DeployContext, DeploySource, Deployer, Released } from '../../../core/ports/apps';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';
@@ -24,7 +24,7 @@ import {
 } from '../client';
 import { readApp, runChange } from '../apps/agentApps';
 import { findNamedImage, registryOf, withLogins, type Login } from './registryLogins';
-import { findUses, namesOf } from '../../../core/deploy/buildValues';
+import { findUses, namesOf } from '../../../core/deploy/publicValues';
 import { isPublicName, mayReachBuild } from '../../../core/model/buildValues';
 import { joinNames } from '../../../core/model/format';
 

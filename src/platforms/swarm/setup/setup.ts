@@ -1,15 +1,38 @@
-import { PORTS } from '../../../protocol';
-import { readFirstLogin } from '../../../core/ssh/keys/firstLogin';
-import { READY, readStage, waitForFirstBoot } from '../../../core/provision/firstBoot';
 import type { PlatformPorts } from '../../../core/model/exposure';
-import { holdsOnAll, withNode } from '../../../core/ssh/nodes';
 import type { PlatformSetup } from '../../../core/ports/platform';
-import { inScope, type Run, type Step } from '../../../core/ports/step';
-import { readStatus } from '../client';
+import { inScope, record, type Run, type Step } from '../../../core/ports/step';
+import { READY, readStage, waitForFirstBoot } from '../../../core/provision/firstBoot';
+import { readFirstLogin } from '../../../core/ssh/keys/firstLogin';
+import { holdsOnAll, withNode, onAnyNode } from '../../../core/ssh/nodes';
+import { adoptDomain, domainOf } from '../../../core/ssh/readDomain';
+import { PORTS } from '../../../protocol';
+import { readStatus, callCluster, readStatusInQuorum } from '../client';
 import { agentStep } from './agentStep';
-import { domainStep } from './domainStep';
 import { joinStep, swarmStep } from './swarmStep';
 import { renderSwarmUserData } from './userData';
+
+/** A node without quorum may know an earlier one. */
+export const readCurrentDomain = async (run: Run): Promise<string | undefined> =>
+  (await onAnyNode(run, (node) => readStatusInQuorum(node, run.signal))).domain;
+
+/** Sets the domain under which apps answer. Without `wanted`, one that the cluster has stays. */
+export const domainStep = (wanted?: string): Step => ({
+  id: 'configure',
+  title: 'Set the domain',
+
+  async observe(run) {
+    const found = await readCurrentDomain(run);
+    await adoptDomain(run, found);
+    return found !== undefined && found === (wanted ?? found);
+  },
+
+  async apply(run) {
+    const domain = wanted ?? domainOf(run);
+    await callCluster(run, 'setClusterDomain', { domain });
+    // Record the domain immediately, because a domain that is missing from the journal is assumed to be set by the owner.
+    await record(run, { domain });
+  },
+});
 
 export const SWARM_PORTS: PlatformPorts = {
   public: [PORTS.router, PORTS.https, PORTS.git],

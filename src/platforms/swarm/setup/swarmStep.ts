@@ -1,5 +1,5 @@
 import type { NodeStatus, Result } from '../../../protocol';
-import { noticeLostQuorum } from '../../../core/provision/noticeLostQuorum';
+import { noticeLostQuorum } from '../../../core/provision/explain';
 import { commandFailed, type ClusterError } from '../../../core/model/errors';
 import { holdsOnAll, nodeNamed, nodesInScope, withNode } from '../../../core/ssh/nodes';
 import { tryAgain } from '../../../core/steps/tryAgain';

@@ -3,7 +3,7 @@ import { messageOf } from '../../../core/model/errors';
 import { nodeNamed } from '../../../core/ssh/nodes';
 import { waitFor, waitForValue } from '../../../core/steps/poll';
 import { tryAgain } from '../../../core/steps/tryAgain';
-import { untilDestroyed } from '../../../core/steps/untilDestroyed';
+import { untilDestroyed } from '../../../core/steps/runningOperations';
 import type { Run } from '../../../core/ports/step';
 import { callCluster } from '../client';
 import { joinNames } from '../../../core/model/format';

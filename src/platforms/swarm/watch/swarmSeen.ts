@@ -1,11 +1,47 @@
 import * as v from 'valibot';
-import { RedisStatus } from '../../../protocol/redis';
-import { Container } from '../../../protocol';
-import { nodeUpkeep } from './nodeUpkeep';
-import { DatabaseSeen } from '../database/describeDatabase';
 import { publicProcessName, type ProcessId } from '../../../core/model/processes';
+import type { NodeUpkeep } from '../../../core/model/snapshot';
+import { Container, type NodeStatus } from '../../../protocol';
 import { AlertStatus } from '../../../protocol/alerts';
 import { ProductionStatus } from '../../../protocol/production';
+import { RedisStatus } from '../../../protocol/redis';
+import { Purpose, UpdateFailure } from '../../../protocol/upkeep';
+import { DatabaseSeen } from '../database/describeDatabase';
+import { isOutdated } from '../setup/chooseAgent';
+
+const flag = v.exactOptional(v.literal(true));
+
+export const nodeUpkeep = v.object({
+  isRebootDue: flag,
+  updateFailure: v.exactOptional(UpdateFailure),
+  startFailure: v.exactOptional(v.string()),
+  isAgentOld: flag,
+  areSettingsDue: flag,
+  isDiskFull: flag,
+  drainedFor: v.exactOptional(v.picklist([...Purpose.options, 'owner'])),
+});
+
+function findDrain({ upkeep, address, members, nodeId }: NodeStatus): NodeUpkeep['drainedFor'] {
+  if (upkeep?.turn?.address === address && upkeep.turn.drains) return upkeep.turn.purposes[0];
+  const { availability = 'active', isHeld } = members.find(({ id }) => id === nodeId) ?? {};
+  return availability === 'active' || isHeld === true ? undefined : 'owner';
+}
+
+/** Undefined if the node needs nothing. */
+export async function readUpkeep(status: NodeStatus): Promise<NodeUpkeep | undefined> {
+  const { isRebootDue, updateFailure, areSettingsDue, isDiskFull, swarmFailure } = status.upkeep ?? {};
+  const drainedFor = findDrain(status);
+  const upkeep: NodeUpkeep = {
+    ...(isRebootDue === true && { isRebootDue }),
+    ...(updateFailure !== undefined && { updateFailure }),
+    ...(swarmFailure !== undefined && { startFailure: swarmFailure.reason }),
+    ...((await isOutdated(status).catch(() => false)) && { isAgentOld: true }),
+    ...(areSettingsDue === true && { areSettingsDue }),
+    ...(isDiskFull === true && { isDiskFull }),
+    ...(drainedFor !== undefined && { drainedFor }),
+  };
+  return Object.keys(upkeep).length === 0 ? undefined : upkeep;
+}
 
 const STORED_NAME = /^([a-z0-9-]+)_(v\d+)\.(.+)\.(\d+)\.service$/;
 const storedName = v.pipe(v.string(), v.regex(STORED_NAME));

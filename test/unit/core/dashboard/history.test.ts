@@ -6,9 +6,8 @@ import { after, before, describe, it } from 'node:test';
 import { evaluatePeriods, findPeriods, formatShare } from '../../../../src/core/dashboard/availability';
 import { findClosestToLimit } from '../../../../src/core/dashboard/closestToLimit';
 import { toCsv } from '../../../../src/core/dashboard/csv';
-import { HistoryFiles, MAX_FILE_BYTES } from '../../../../src/core/dashboard/historyFile';
+import { HistoryFiles, MAX_FILE_BYTES, thin } from '../../../../src/core/dashboard/historyFile';
 import { toLine, type NodeSample, type Sample } from '../../../../src/core/dashboard/sample';
-import { thin } from '../../../../src/core/dashboard/thin';
 import { removeFolder } from '../../../integration/removeFolder';
 import { thirtyDays } from './samples';
 

@@ -1,7 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
-import { HistoryFiles } from '../../../../src/core/dashboard/historyFile';
+import { HistoryFiles, thin } from '../../../../src/core/dashboard/historyFile';
 import { toLine, type NodeSample, type Sample } from '../../../../src/core/dashboard/sample';
-import { thin } from '../../../../src/core/dashboard/thin';
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;

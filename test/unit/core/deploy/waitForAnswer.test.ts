@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { isGoodAnswer } from '../../../../src/core/deploy/deployNotes';
-import { waitForAnswer } from '../../../../src/core/deploy/waitForAnswer';
+import { isGoodAnswer, waitForAnswer } from '../../../../src/core/deploy/waitForAnswer';
 import type { HttpRequest } from '../../../../src/core/ports/nodeConnection';
 import { runOnNodes } from '../../../nodesRun';
 import { FakeClock } from '../../fakes/fakeClock';

@@ -2,7 +2,7 @@ import type { UserDataInput } from '../shared/userDataInput';
 import { INSTALL_DEISCTL_UNIT, installDeisctlText } from '../deisctl/installDeisctl';
 import { SETTINGS_FILE } from '../shared/nodeFiles';
 import { STATIC_MEMBERS_FILE } from '../shared/staticMembers';
-import { OWN_HOST_KEYS_MARKER } from '../../../../core/ssh/keys/hostKey';
+import { OWN_HOST_KEYS_MARKER } from '../../../../core/ssh/keys/firstLogin';
 import { hasSwapUnit, SWAP_AT_BOOT_UNIT, swapAtBootText } from '../shared/swapUnit';
 
 /** Units of the cloud-config, in starting order. Based on contrib/coreos/user-data.example of Deis 1.13. */

@@ -1,5 +1,4 @@
-import { runCommand, succeeds } from '../../../../core/ssh/command';
-import { writeFile } from '../../../../core/ssh/files';
+import { runCommand, succeeds, writeFile } from '../../../../core/ssh/command';
 import { onEachNode } from '../../../../core/ssh/nodes';
 import type { Run } from '../../../../core/ports/step';
 import { program } from '../shared/nodeFiles';

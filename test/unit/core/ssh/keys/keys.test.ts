@@ -3,9 +3,9 @@ import { createPublicKey, generateKeyPair, generateKeyPairSync } from 'node:cryp
 import { describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import ssh2, { type ParsedKey } from 'ssh2';
-import { generateHostKey } from '../../../../../src/core/ssh/keys/hostKey';
+import { generateHostKey } from '../../../../../src/core/ssh/keys/firstLogin';
 import { ClusterError } from '../../../../../src/core/model/errors';
-import { decodeText } from '../../../../../src/core/parse/decodeText';
+import { decodeText } from '../../../../../src/core/parse/lines';
 import {
   checkPrivateKey,
   convertPrivateKey,

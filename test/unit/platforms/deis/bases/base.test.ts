@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { baseOf } from '../../../../../src/platforms/deis/bases/base';
-import { generateHostKey } from '../../../../../src/core/ssh/keys/hostKey';
+import { generateHostKey } from '../../../../../src/core/ssh/keys/firstLogin';
 import { USER_DATA_INPUT } from './input';
 
 for (const image of ['coreos-stable', 'debian-13-x64']) {

@@ -32,9 +32,8 @@ import { applyServices, removeServices, serviceTargets } from './services';
 import { checkOf, startSecondsOf } from './serviceSpec';
 import { describeKill, isStopRequested } from './stopReleaseCommand';
 
-// What the cluster adds to the health check of a release, or takes from it.
-
 const CONNECTING_CHECK_VERSION = 3;
+const WAITING_CHECK_VERSION = 4;
 
 /** An old agent would drop the HEALTHCHECK and the scheduled jobs. While any node has an old agent, releases use the old format. */
 export function forAllAgents(agent: Agent, stream: Stream, data: ReleaseData): ReleaseData {
@@ -54,7 +53,7 @@ const webGeneration = (app: AppRecord): string | undefined =>
 
 /**
  * Brings the health check up to date if the web processes are replaced anyway. Django and Rails refuse unknown hosts, so the health path
- * is requested under the name that visitors use. An old leader would write the check without the connection, and so restart the app.
+ * is requested under the name that visitors use. An old leader would write its own check, and so restart the app.
  */
 export function withCurrentCheck(agent: Agent, old: AppRecord, app: AppRecord): AppRecord {
   if (webGeneration(app) === webGeneration(old)) return app;
@@ -65,6 +64,7 @@ export function withCurrentCheck(agent: Agent, old: AppRecord, app: AppRecord): 
     ...app,
     checkHost: isPrivate ? internalHost(app.name) : (primaryDomain ?? own[0] ?? defaultHost(state, app.name)),
     checkConnects: findOlderAgents(agent, CONNECTING_CHECK_VERSION).length === 0,
+    checkWaits: findOlderAgents(agent, WAITING_CHECK_VERSION).length === 0,
   };
 }
 

@@ -1,6 +1,6 @@
 import { settingsOf, type AppRecord, type Build, type ReleaseData } from '../cluster/records';
 import { BUSYBOX, BUSYBOX_MOUNT, LABEL, NANOSECONDS as SECONDS, SIGNAL_GROUP } from '../docker/containers';
-import { pathCheck, webHealthcheck, type Check } from '../health/checkSpec';
+import { pathCheck, webHealthcheck, type Check, type Probe } from '../health/checkSpec';
 import { RESTART_SECONDS } from '../health/crashLoop';
 import { imageName } from '../deploy/registry';
 import { LIMITS } from '../../protocol/rules';
@@ -16,7 +16,7 @@ export interface ServiceTarget {
   readonly generation: string;
   readonly choices: Pick<
     AppRecord,
-    'settings' | 'checkHost' | 'checkConnects' | 'database' | 'furtherDatabases' | 'redis'
+    'settings' | 'checkHost' | 'checkConnects' | 'checkWaits' | 'database' | 'furtherDatabases' | 'redis'
   >;
   readonly folder?: MountedFolder | undefined;
   /** Longer than usual in a crash loop. */
@@ -60,11 +60,14 @@ export function startSecondsOf(config: ReleaseData['config'], check: Check | und
   return Number(config['START_SECONDS'] ?? Math.min(Math.max(usual, allowed), most));
 }
 
-const webSettings = (port: number, check: Check | undefined, config: ReleaseData['config'], connects = false) => ({
+const probeOf = ({ checkConnects, checkWaits }: ServiceTarget['choices']): Probe =>
+  checkConnects !== true ? 'none' : checkWaits === true ? 'waits' : 'connects';
+
+const webSettings = (port: number, check: Check | undefined, config: ReleaseData['config'], probe: Probe) => ({
   // Swarm stops a process before the routers know its successor. This signal does nothing; `OwnContainers` sends the real one.
   StopSignal: 'SIGCONT',
   StopGracePeriod: 40 * SECONDS,
-  Healthcheck: webHealthcheck(port, check, startSecondsOf(config, check), connects),
+  Healthcheck: webHealthcheck(port, check, startSecondsOf(config, check), probe),
 });
 
 /** A worker is healthy once it has run for a while, so one that fails at once never replaces its predecessor. */
@@ -127,7 +130,7 @@ export function serviceSpec(target: ServiceTarget, config: ReleaseData['config']
         ),
         Init: isListed || build.hasOwnInit !== true,
         Mounts: [BUSYBOX_MOUNT, ...folderMounts(target.folder)],
-        ...(isWeb ? webSettings(port, check, config, choices.checkConnects) : WORKER_SETTINGS),
+        ...(isWeb ? webSettings(port, check, config, probeOf(choices)) : WORKER_SETTINGS),
       },
     },
   };

@@ -84,6 +84,7 @@ export function serviceTargets({
   settings,
   checkHost,
   checkConnects,
+  checkWaits,
   database,
   furtherDatabases,
   redis,
@@ -101,7 +102,7 @@ export function serviceTargets({
       version: release.version,
       ...(folder && { folder: mountedFolder({ folder, pause }) }),
       generation: `${release.id}-${restarted.get(type) ?? 0}`,
-      choices: { settings, checkHost, checkConnects, database, furtherDatabases, redis },
+      choices: { settings, checkHost, checkConnects, checkWaits, database, furtherDatabases, redis },
     }));
 }
 

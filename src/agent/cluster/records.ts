@@ -58,6 +58,8 @@ const AppRecord = v.looseObject({
   checkHost: v.optional(v.string()),
   /** The health check connects as the routers do. It changes together with `checkHost`. */
   checkConnects: v.optional(v.boolean()),
+  /** It also waits until the process has taken that connection. */
+  checkWaits: v.optional(v.boolean()),
   /** Present if the database of the app's name belongs to this app. `url` is in no release, so a rollback does not affect it. */
   database: v.optional(v.looseObject({ url: v.optional(v.string()) })),
   /** The same for the databases `APP.NAME`. */

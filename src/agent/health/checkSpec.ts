@@ -15,6 +15,7 @@ export const NOT_LISTENING = 111;
 export const REFUSES_IPV4 = 112;
 const NEVER = 1e9;
 const PATH_TIMEOUT_SECONDS = 4;
+const CLOSE_SECONDS = 15;
 
 /** Matches a line of /proc/net/tcp or tcp6 for a socket that listens on `port`, unless only on the loopback. */
 export function listeningPattern(port: number): string {
@@ -59,31 +60,45 @@ export const pathCheck = (port: number, path: string, host: string): Check => ({
 });
 
 const LISTENS = `${BUSYBOX} grep -Eqs "$0" /proc/net/tcp /proc/net/tcp6 || exit ${NOT_LISTENING}`;
+const OWN_ADDRESS = `own=$(${BUSYBOX} ip -4 -o addr show scope global); own=\${own#*inet }`;
 
 /**
  * The routers' requests arrive at the container's IPv4 address, and only a connection shows whether a socket on [::] accepts them. Only a
  * refusal counts: a connection to a busy process may time out.
  */
-const accepts = (port: number): string => `own=$(${BUSYBOX} ip -4 -o addr show scope global); own=\${own#*inet }
+const accepts = (port: number): string => `${OWN_ADDRESS}
 case $(LC_ALL=C ${BUSYBOX} nc -w 1 "\${own%%/*}" ${port} -e ${BUSYBOX} true 2>&1) in *refused*) exit ${REFUSES_IPV4} ;; esac`;
+
+/**
+ * A server such as gunicorn listens before its workers have loaded the app, and exits if they fail. Only a worker closes a connection that
+ * has ended without a request, so this waits for that, and then looks again. A process that keeps the connection open passes too.
+ */
+const serves = (port: number): string => `${OWN_ADDRESS}
+case $(LC_ALL=C ${BUSYBOX} timeout ${CLOSE_SECONDS} ${BUSYBOX} nc "\${own%%/*}" ${port} < /dev/null 2>&1 > /dev/null) in *refused*) exit ${REFUSES_IPV4} ;; esac
+${LISTENS}`;
+
+/** What a check does besides looking for a listener. Each needs a newer agent than the one before. */
+export type Probe = 'none' | 'connects' | 'waits';
 
 /** The program is looked up first, because BusyBox's shell prefers its own wget to the image's. */
 const RUN_CHECK = `program=$(${BUSYBOX} which "$1") || { echo "$1 is not a program of the image."; exit 127; }
 shift; exec "$program" "$@"`;
 
-function testCommand(port: number, check: Check | undefined, connects: boolean): string[] {
+function testCommand(port: number, check: Check | undefined, probe: Probe): string[] {
   const pattern = listeningPattern(port);
-  if (check === undefined && !connects) return [BUSYBOX, 'grep', '-Eqs', pattern, '/proc/net/tcp', '/proc/net/tcp6'];
-  const script = [LISTENS, ...(connects ? [accepts(port)] : []), ...(check === undefined ? [] : [RUN_CHECK])];
+  if (check === undefined && probe === 'none')
+    return [BUSYBOX, 'grep', '-Eqs', pattern, '/proc/net/tcp', '/proc/net/tcp6'];
+  const connect = check === undefined && probe === 'waits' ? serves : accepts;
+  const script = [LISTENS, ...(probe === 'none' ? [] : [connect(port)]), ...(check === undefined ? [] : [RUN_CHECK])];
   return [BUSYBOX, 'sh', '-c', script.join('\n'), pattern, ...(check?.command ?? [])];
 }
 
 /**
- * Without `check` no request is made: an app may answer / with 404, and its errors are no reason to stop it. Without `connects` it is the
+ * Without `check` no request is made: an app may answer / with 404, and its errors are no reason to stop it. An older `probe` gives the
  * check of older agents, to the letter: Swarm replaces the processes whose check changes.
  */
-export function webHealthcheck(port: number, check: Check | undefined, startSeconds: number, connects: boolean) {
-  const Test = ['CMD', ...testCommand(port, check, connects)];
+export function webHealthcheck(port: number, check: Check | undefined, startSeconds: number, probe: Probe) {
+  const Test = ['CMD', ...testCommand(port, check, probe)];
   if (check === undefined)
     return {
       Test,

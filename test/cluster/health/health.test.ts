@@ -54,7 +54,7 @@ HEALTHCHECK --interval=5s CMD ["wget", "-qO", "/dev/null", "http://127.0.0.1/"]\
 
 /** The tests mostly wait for timers, so they run side by side. */
 describe('The health of apps', { concurrency: true }, () => {
-  after(() => destroyApps(cluster, 'checked', 'store', 'front', 'npm', 'crash', 'odd', 'deaf'));
+  after(() => destroyApps(cluster, 'checked', 'store', 'front', 'npm', 'crash', 'odd', 'deaf', 'forking'));
 
   it("A release that the routers can't reach fails whatever its check is, and says where it listens", async () => {
     const listening = (page: string, options: string, check = '') =>
@@ -75,6 +75,30 @@ describe('The health of apps', { concurrency: true }, () => {
       await assert.rejects(deploy(cluster, 'deaf', source), message);
       assert.equal(await visit(address), '200 good');
     }
+  });
+
+  it('A release whose server listens before its app fails to load replaces no process', async () => {
+    const served = (code: string) =>
+      folderOf({
+        Dockerfile:
+          'FROM python:3.13-slim\nCOPY site_app.py .\nEXPOSE 8000\nCMD ["gunicorn", "--bind=0.0.0.0:8000", "site_app:app"]\n',
+        'site_app.py': `${code}\ndef app(_, start):\n    start("200 OK", [])\n    return [b"good"]\n`,
+      });
+    const { address } = await deploy(cluster, 'forking', served(''));
+    await apps.scale(id, 'forking', { web: 1 }, context);
+    const before = await look(async () => {
+      const running = await containersOf('forking');
+      assert.equal(running.length, 1);
+      return running;
+    });
+
+    await assert.rejects(
+      deploy(cluster, 'forking', served('import time; time.sleep(4); import missing')),
+      /exited with code 3\. v1 remains the current release/,
+    );
+
+    assert.equal(await visit(address), '200 good');
+    assert.deepEqual(await containersOf('forking'), before);
   });
 
   it('A release that fails its HEALTHCHECK gets no visitor and shows the output, unless the check is off', async () => {

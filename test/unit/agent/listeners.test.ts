@@ -43,11 +43,11 @@ describe('The check that connects as the routers do', () => {
   const NEW: AppRecord = { kind: 'app', name: 'shop', releases: [], configNames: [], scale: {}, restarts: {} };
   const running = withRelease(NEW, 'a', '', data);
 
-  function connects(app: AppRecord, versions = [3, 3]): boolean {
+  function connects(app: AppRecord, versions = [3, 3], sign = 'busybox nc'): boolean {
     const members = versions.map((agentVersion) => ({ agentVersion }));
     const agent = { view: { known: { members, state: { domains: [] } } }, peers: { lastReport: () => undefined } };
     const [target = assert.fail()] = serviceTargets(withCurrentCheck(agent as unknown as Agent, running, app));
-    return JSON.stringify(serviceSpec(target, data.config, data.build)).includes('busybox nc');
+    return JSON.stringify(serviceSpec(target, data.config, data.build)).includes(sign);
   }
 
   it('comes with a release or a restart, once all agents know it', () => {
@@ -60,7 +60,14 @@ describe('The check that connects as the routers do', () => {
 
   it('leaves running processes the check of version 0.3.0, so that Swarm does not replace them', () => {
     assert.equal(connects({ ...running, scale: { web: 5 } }), false);
-    const checks = [undefined, pathCheck(80, '/up', 'a')].map((check) => webHealthcheck(80, check, 60, false));
+    const checks = [undefined, pathCheck(80, '/up', 'a')].map((check) => webHealthcheck(80, check, 60, 'none'));
     assert.equal(createHash('sha256').update(JSON.stringify(checks)).digest('hex').slice(0, 16), 'd019d03bc8bf5183');
+  });
+
+  it('waits for the process only once all agents know that, and is otherwise that of agent 3 to the letter', () => {
+    const next = withRelease(running, 'b', '', data);
+    assert.deepEqual([connects(next, [4, 4], 'timeout'), connects(next, [4, 3], 'timeout')], [true, false]);
+    const checks = [undefined, pathCheck(80, '/up', 'a')].map((check) => webHealthcheck(80, check, 60, 'connects'));
+    assert.equal(createHash('sha256').update(JSON.stringify(checks)).digest('hex').slice(0, 16), '43d85e9ecd9fdfd9');
   });
 });

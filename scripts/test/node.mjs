@@ -25,7 +25,7 @@ const UNIT_SHARDS = 4;
 /**
  * Resolves with the results (results.mjs). `within` is a command that starts the runner, `env` what it finds in its environment,
  * `isWanted` selects files by path, `lanes` is how many files run at once; with `isBuilt` the bundles in dist/ are up to date.
- * `betweenSuites` is called when the next file belongs to another suite.
+ * With one lane, `onSuiteEnd` gets each suite's name and results, and `betweenSuites` is called before the next one.
  */
 export async function runNodeTests(kind, part = '', { isWanted = () => true, isBuilt = false, ...options } = {}) {
   if (!isBuilt && kind !== 'unit' && kind !== 'base') await buildExtension();
@@ -56,6 +56,12 @@ export async function runNodeTests(kind, part = '', { isWanted = () => true, isB
     if (last !== undefined && placeOf(last) !== placeOf(test)) await options.betweenSuites?.();
     last = test;
     results.push(await runFile(test, { ...options, isLive: lanes === 1 || tests.length === 1 }));
+    const suite = suiteOf(fileOf(test));
+    if (test === bySuite.findLast((each) => placeOf(each) === placeOf(test)))
+      options.onSuiteEnd?.(
+        suite?.name,
+        results.filter(({ files }) => suiteOf(files[0]) === suite),
+      );
   });
   return results;
 }

@@ -6,12 +6,13 @@ import { machineSeconds } from '../base/leftovers.mjs';
 import { findBrowser, NO_BROWSER } from '../serve/browser.mjs';
 import { runToEnd } from '../shared/child.mjs';
 import { measure } from '../shared/meter.mjs';
+import { noteOutcome, outcomeOf } from './passed.mjs';
 import { addUp, FAILED, skipped } from './results.mjs';
 import { suiteOf } from './suites.mjs';
 import { relativePath, ROOT } from '../shared/root.mjs';
 
 const [name, json] = process.argv.slice(2);
-const { selection = '', lanes, needs, suites, files } = JSON.parse(json);
+const { selection = '', lanes, needs, suites, files, commit } = JSON.parse(json);
 
 /** A step names its `suites`, or its `files` for a second try. With neither, it runs the whole part. */
 function isWanted(fullPath) {
@@ -32,6 +33,11 @@ async function check(program, ...args) {
 async function runNode(kind) {
   const { runNodeTests } = await import('./node.mjs');
   return await runNodeTests(kind, selection, { isWanted, lanes, isBuilt: true });
+}
+
+/** Only a step that names its suites runs them whole. */
+function onSuiteEnd(suite, results) {
+  if (suites !== undefined) noteOutcome(commit, suite, outcomeOf(results));
 }
 
 const inWindow = (run) => (findBrowser() === undefined ? skipped(NO_BROWSER) : run());
@@ -70,7 +76,8 @@ const PARTS = {
   host: () => inWindow(async () => (await import('./host.mjs')).runHostTests(selection, { isWanted, isBuilt: true })),
   ui: () => inWindow(() => runNode('ui')),
   base: async () => (await import('./base.mjs')).runBaseTests(files?.[0] ?? selection),
-  cluster: async () => (await import('./cluster.mjs')).runClusterTests(selection, { needs, isWanted, isBuilt: true }),
+  cluster: async () =>
+    (await import('./cluster.mjs')).runClusterTests(selection, { needs, isWanted, onSuiteEnd, isBuilt: true }),
   kernel: async () => (await import('./kernel.mjs')).runKernelTests(selection, { isBuilt: true }),
   'cluster-faults': async () =>
     (await import('./faults.mjs')).runFaults({ only: ['cluster'], short: true, isBuilt: true }),

@@ -122,9 +122,10 @@ function describePick({ suite: { name, minutes, needs }, why }) {
   return `  ${name.padEnd(18)}${String(minutes).padStart(4)} min  ${needs.join(', ').padEnd(28)}${why ?? ''}`.trimEnd();
 }
 
+const list = (title, suites) =>
+  suites.length === 0 ? [] : [`${title}: ${suites.map(({ name }) => name).join(', ')}.`];
+
 function describeLeftOut(leftOut) {
-  const list = (title, suites) =>
-    suites.length === 0 ? [] : `${title}: ${suites.map(({ name }) => name).join(', ')}.`;
   const isLong = ({ minutes }) => minutes > SHARED_MINUTES;
   const waiting = leftOut.filter((suite) => !isLong(suite));
   return [
@@ -133,15 +134,17 @@ function describeLeftOut(leftOut) {
   ].flat();
 }
 
-/** Throws an error for the user if the words make no sense. */
-export function makePlan(words, shard) {
+/** `all` leaves out the suites that are named in `passed`. Throws an error for the user if the words make no sense. */
+export function makePlan(words, shard, passed = []) {
   const picked = pickSuites(words);
   if (picked === undefined && shard !== undefined) throw new Error(USAGE);
   if (picked === undefined) return planParts(words);
   const wanted = SUITES.filter((suite) => picked.picks.some((pick) => pick.suite === suite));
-  const suites = shard === undefined ? wanted : takeShard(wanted, shard);
+  const share = shard === undefined ? wanted : takeShard(wanted, shard);
+  const done = share.filter(({ name }) => words[0] === 'all' && passed.includes(name));
+  const suites = share.filter((suite) => !done.includes(suite));
   const picks = picked.picks.filter(({ suite }) => suites.includes(suite));
-  const closingNotes = describeLeftOut(picked.leftOut ?? []);
+  const closingNotes = [...list('Passed earlier on this commit', done), ...describeLeftOut(picked.leftOut ?? [])];
   const heading = `Suites: ${suites.length}. One after the other, they take about ${Math.ceil(minutesOf(suites))} min.`;
   return { steps: toSteps(suites), notes: [heading, ...picks.map(describePick), ...closingNotes], closingNotes };
 }

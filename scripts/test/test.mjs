@@ -5,7 +5,7 @@
  *   npm run test:rest               the other suites that CI always runs, and those that it chooses for this commit
  *   npm test -- ci                  both
  *   npm test -- drills              the long drills
- *   npm run test:all                all suites but `clients`, whose programs Debian lacks
+ *   npm run test:all                all suites but `clients`, whose programs Debian lacks, and those that have passed on this commit
  *   npm run test:suite -- NAME…     these suites
  *   npm run test:changed -- A..B    all suites that cover the changes of these commits
  *   npm run test:unit -- parse      one part; a last word selects files (tests by name in `host`)
@@ -14,6 +14,7 @@
  *   --retry       a failed file runs once more, alone, if its suite allows that
  *   --shard=K/N   runs the Kth of N shares of the suites
  */
+import { noteOutcome, outcomeOf, readCleanCommit, readPassed } from './passed.mjs';
 import { makePlan, makeStep } from './plan.mjs';
 import { addUp, describeFailures, inLanes, retryFailed } from './results.mjs';
 import { endSteps, runStep } from './step.mjs';
@@ -27,6 +28,7 @@ const STEPS_AT_ONCE = 2;
 /** How many files of `integration` or `practice` run at once: when the step runs alone, and beside others. */
 const FILES_AT_ONCE = { alone: 3, beside: 2 };
 
+const commit = readCleanCommit();
 let results = [];
 let flaky = [];
 const [fileTimes, stepTimes, closingNotes] = [[], [], []];
@@ -50,7 +52,7 @@ function printSummary(code) {
 async function run(step, { isAlone, isLive = isAlone }) {
   if (isStopped) return [];
   const lanes = isAlone ? FILES_AT_ONCE.alone : FILES_AT_ONCE.beside;
-  const outcome = await runStep({ ...step, options: { lanes, ...step.options } }, isLive);
+  const outcome = await runStep({ ...step, options: { lanes, commit, ...step.options } }, isLive);
   stepTimes.push(outcome.time);
   fileTimes.push(...outcome.results.flatMap(({ times = [] }) => times));
   if (isAlone && step.options.suites !== undefined) closingNotes.push(...describeWrongMinutes(step.suites, outcome));
@@ -60,7 +62,21 @@ async function run(step, { isAlone, isLive = isAlone }) {
 async function runAndCount(step, how) {
   const ofStep = await run(step, how);
   results.push(...ofStep);
+  // The suites of `cluster` are one step of several hours, which notes each suite when it ends.
+  if (step.options.suites !== undefined && step.part !== 'cluster' && !isStopped)
+    noteOutcome(commit, step.name, outcomeOf(ofStep));
   return ofStep;
+}
+
+/** A suite has passed at the second try if all its files have, unless its step has also failed outside any file. */
+function noteSecondTries() {
+  for (const suite of new Set(flaky.map(({ files }) => suiteOf(files[0])))) {
+    const own = results.filter(({ part, files }) =>
+      files === undefined ? part === suite.part : suiteOf(files[0]) === suite,
+    );
+    const isWhole = plan.steps.some(({ options }) => options.suites?.includes(suite.name));
+    if (isWhole && !isStopped && outcomeOf(own) === 'passed') noteOutcome(commit, suite.name, 'flaky');
+  }
 }
 
 async function runAgain(result) {
@@ -115,6 +131,7 @@ try {
   plan = makePlan(
     words.filter((word) => !/^--(retry$|list$|shard=)/.test(word)),
     shard,
+    readPassed(commit),
   );
 } catch (error) {
   console.error(error.message);
@@ -133,5 +150,6 @@ if (!isListing) {
   await import('../shared/dependencies.mjs');
   await runSteps(plan.steps);
   if (isRetrying) ({ results, flaky } = await retryFailed(results, runAgain));
+  noteSecondTries();
   process.exitCode = isStopped || addUp(results).failed > 0 ? 1 : 0;
 }

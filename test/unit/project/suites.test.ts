@@ -46,7 +46,15 @@ const { readRange, readRecentCommits } = (await script('test/history.mjs')) as {
   readRange: (range: string, folder: string) => Commit[];
   readRecentCommits: (folder: string) => Commit[];
 };
-const { makePlan } = (await script('test/plan.mjs')) as { makePlan: (words: string[], shard?: string) => Plan };
+const { makePlan } = (await script('test/plan.mjs')) as {
+  makePlan: (words: string[], shard?: string, passed?: string[]) => Plan;
+};
+const { noteOutcome, outcomeOf, readCleanCommit, readPassed } = (await script('test/passed.mjs')) as {
+  noteOutcome: (commit: string | undefined, suite: string, outcome: string, folder: string) => void;
+  outcomeOf: (results: object[]) => string;
+  readCleanCommit: (folder: string) => string | undefined;
+  readPassed: (commit: string | undefined, folder: string) => string[];
+};
 const { globSync } = (await script('shared/files.mjs')) as {
   globSync: (folder: string, wanted: (file: string) => boolean) => string[];
 };
@@ -229,9 +237,40 @@ describe('The history for the choice of suites', () => {
   });
 });
 
+describe('The noted outcomes', () => {
+  it('count only for the commit whose files were tested, and the last one of a suite decides', (t) => {
+    const folder = mkdtempSync(path.join(os.tmpdir(), 'deis-passed-'));
+    t.after(() => rmSync(folder, { recursive: true, force: true }));
+    const git = (words: string) => execFileSync('git', words.split(' '), { cwd: folder, stdio: 'pipe' });
+    const commitAll = () => ['add .', '-c user.name=A -c user.email=a@example.com commit -m a'].map(git);
+    const passed = () => readPassed(readCleanCommit(folder), folder);
+    git('init');
+    writeFileSync(path.join(folder, '.gitignore'), 'test-results/');
+    commitAll();
+    const first = readCleanCommit(folder);
+
+    for (const line of ['a passed', 'b failed', 'b flaky', 'c passed', 'c failed', 'd skipped'])
+      noteOutcome(first, line.slice(0, 1), line.slice(2), folder);
+    assert.deepEqual(passed(), ['a', 'b']);
+
+    writeFileSync(path.join(folder, 'new.ts'), '');
+    noteOutcome(first, 'e', 'passed', folder);
+    assert.deepEqual(passed(), []);
+    commitAll();
+    noteOutcome(first, 'f', 'passed', folder);
+    assert.deepEqual([passed(), readPassed(first, folder)], [[], ['a', 'b']]);
+  });
+
+  it('are "passed" only if tests have run and none has failed', () => {
+    const of = (passed: number, failed: number, skipped: number) => outcomeOf([{ passed, failed, skipped }]);
+
+    assert.deepEqual([of(2, 0, 0), of(2, 1, 0), of(0, 0, 1), of(0, 0, 0)], ['passed', 'failed', 'skipped', 'skipped']);
+  });
+});
+
 describe('The plan of a run', () => {
-  const namesOf = (words: string[], shard?: string): string[] =>
-    makePlan(words, shard)
+  const namesOf = (words: string[], shard?: string, passed?: string[]): string[] =>
+    makePlan(words, shard, passed)
       .steps.flatMap(({ suites }) => suites.map(({ name }) => name))
       .sort();
 
@@ -266,6 +305,18 @@ describe('The plan of a run', () => {
 
     assert.deepEqual(namesOf(['all']), all);
     assert.deepEqual(['1/3', '2/3', '3/3'].flatMap((shard) => namesOf(['all'], shard)).sort(), all);
+  });
+
+  it('of test:all leaves out what has passed, without moving a suite to another shard', () => {
+    const passed = ['unit', 'outages', 'kernel'];
+
+    for (const shard of [undefined, '1/3', '2/3'])
+      assert.deepEqual(
+        namesOf(['all'], shard, passed),
+        namesOf(['all'], shard).filter((name) => !passed.includes(name)),
+      );
+    assert.deepEqual(namesOf(['ci'], undefined, passed), namesOf(['ci']));
+    assert.deepEqual(namesOf(['suite', 'unit'], undefined, passed), ['unit']);
   });
 
   it('runs only the checks beside real machines, and all clusters in one rig', () => {

@@ -21,6 +21,7 @@ const STORED = {
   '3efdabab': 'deis-qdq45',
   '2216bb0e': 'deis-nd8gh',
   '10f31178': 'deis-db3p3',
+  '8230fbec': 'deis-uh3ey',
 };
 /** The archives of the later versions also hold an administrator, an app, its history and an access file. */
 const WITHOUT_APPS = ['1580104', '3ca45e4'];

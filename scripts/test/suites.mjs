@@ -107,7 +107,7 @@ export const SUITES = [
   ...inPart('cluster', { folder: 'test/cluster', needs: 'machines' }, [
     { name: 'outages', runs: 'always', minutes: 18, files: 'outages',
       covers: 'src/agent src/protocol src/platforms/swarm src/core/database src/core/nodes test/cluster/observers test/cluster/rig' },
-    { name: 'upgrade', runs: 'always', minutes: 5, needs: 'history', files: 'upgrade/fromLastRelease',
+    { name: 'upgrade', runs: 'always', minutes: 6.5, needs: 'history', files: 'upgrade/fromLastRelease',
       covers: 'src/agent src/protocol src/platforms/swarm test/cluster/upgrade' },
     { name: 'swarm-story', runs: 'always', minutes: 3, needs: 'browser', files: 'window/story',
       covers: `src/ui ${APPS} ${DATABASE} test/cluster/window` },
@@ -125,6 +125,8 @@ export const SUITES = [
     { name: 'router', minutes: 2.5, mayRetry: true, files: 'router',
       covers: 'src/agent/router' },
     { name: 'old-upgrade', minutes: 3, needs: 'history', files: 'upgrade/upgrade',
+      covers: UPGRADE },
+    { name: 'upgrade-from-0.3', minutes: 5, needs: 'history', files: 'upgrade/fromVersion03',
       covers: UPGRADE },
     { name: 'swarm-window', minutes: 9, needs: 'browser', files: 'window/window',
       covers: 'src/ui/apps src/ui/alerts src/ui/database src/ui/deploy src/ui/drill' },

@@ -7,7 +7,7 @@ import type { OperationContext } from '../../../src/core/model/requests';
 import { tokenSecret } from '../../../src/core/model/secretKeys';
 import { JournalFolder } from '../../../src/core/steps/journalFile';
 import { createCloudApi } from '../../../src/providers/digitalocean/cloudApi';
-import { buildRelease, LAST_RELEASE, needsRelease } from '../upgrade/builds';
+import { buildRelease, VERSION_0_3, needsRelease } from '../upgrade/builds';
 import { assertFormed, namesOf } from '../setup/formed';
 import { deploy, siteOf } from '../apps/apps';
 import { startDigitalOcean } from '../rig/digitalOcean';
@@ -19,8 +19,8 @@ const PASSPHRASE = 'a long passphrase';
 const PLACE = { provider: 'digitalocean', regionSlug: 'fra1', sizeSlug: 's-1vcpu-512mb-10gb' } as const;
 const { signal } = context;
 
-it('Two computers and one cluster', needsRelease(LAST_RELEASE), async (story) => {
-  const [release, rig] = await Promise.all([buildRelease(LAST_RELEASE), startDigitalOcean()]);
+it('Two computers and one cluster', needsRelease(VERSION_0_3), async (story) => {
+  const [release, rig] = await Promise.all([buildRelease(VERSION_0_3), startDigitalOcean()]);
   story.after(() => rig.close());
   const api = createCloudApi({
     clock: createClock(),

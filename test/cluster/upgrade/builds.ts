@@ -8,8 +8,9 @@ import { stage } from '../rig/stage';
 
 /** Version 0.2.0, the first with Docker Swarm. */
 export const RELEASE = '2216bb0e';
-/** Version 0.3.0. Change this after every release. */
-export const LAST_RELEASE = '10f31178';
+export const VERSION_0_3 = '10f31178';
+/** Change this after every release. */
+export const LAST_RELEASE = '8230fbec';
 
 /** Why the release can't be built here, or false. */
 export const whyNoRelease = (commit = RELEASE): string | false =>

@@ -4,7 +4,7 @@ import type { Command } from '../calls/services';
 import { choose } from '../dialogs';
 import { readEngineSettings } from '../settings';
 import { findPracticeCloud, readProvider } from './findPracticeCloud';
-import { describeSpeed } from './faultWords';
+import { describeSpeed } from './speedWords';
 
 const SHOWN_MS = 5_000;
 

@@ -1,5 +1,4 @@
 import type { ActiveFault, ApiLie, ApiMatch, Fault, OutsideFault } from '../../../practice/src/protocol';
-import type { Speed } from '../../core/ports/provider';
 import { age, count, list } from '../words';
 import { detailOf as outsideDetail, isOutsideFault, labelOf, OUTSIDE_EXPLANATIONS } from './outsideFaults';
 
@@ -134,15 +133,3 @@ function describeApiFault(fault: ApiFault): string {
 
 const callsOf = ({ method, path }: ApiMatch): string =>
   method === undefined && path === undefined ? 'all calls' : [method, path].filter(Boolean).join(' ');
-
-/** Such as "60 times real time". */
-export function describeSpeed(speed: Speed): string {
-  if (speed === 'max') return 'as fast as possible';
-  return speed === 1 ? 'real time' : `${speed} times real time`;
-}
-
-/** Such as "slowed to 10× by a busy computer". Undefined while the practice cloud keeps its speed. */
-export function describeSlowdown(slowedTo: number | undefined): string | undefined {
-  if (slowedTo === undefined) return undefined;
-  return `${slowedTo === 0 ? 'paused' : `slowed to ${slowedTo}×`} by a busy computer`;
-}

@@ -6,7 +6,7 @@ import type { Line } from '../../core/quorum/lines';
 import type { QuorumRecord } from '../../core/quorum/recorder';
 import { runningUnits } from '../../core/quorum/scene';
 import { countVotes, findSides, hasQuorum, isSplit, isVoting, reach } from '../../core/quorum/sides';
-import { describeSlowdown } from '../practice/faultWords';
+import { describeSlowdown } from '../practice/speedWords';
 import { describeIdleNode, describeNoMember, describeState, NO_MEMBER, NODE_STATES, isStale, lastSeen } from '../words';
 import type { LineData, MemberData, QuorumData, UnitData } from './pageData';
 

@@ -1,4 +1,5 @@
 import { formatCostSoFar, formatMoney, formatPrice, formatHourly } from '../../core/model/cost';
+import { describeSlowdown, describeSpeed } from '../practice/speedWords';
 import { redisSection } from '../redis/redisRows';
 import type { StepProgress } from '../../core/model/requests';
 import { type ClusterSnapshot, harmfulOverload } from '../../core/model/snapshot';
@@ -19,7 +20,6 @@ import { setupRow } from '../setup/setupRows';
 import { tooltip } from '../rows/tooltip';
 import { clusterBackupRows, pauseRow } from '../backups/backupsRow';
 import { databasesRow } from '../database/databaseRows';
-import { describeSlowdown, describeSpeed } from '../practice/faultWords';
 import * as vscode from 'vscode';
 import { alertsRow } from '../alerts/alertsRow';
 

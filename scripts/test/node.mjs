@@ -53,10 +53,11 @@ export async function runNodeTests(kind, part = '', { isWanted = () => true, isB
   const bySuite = tests.toSorted((a, b) => placeOf(a) - placeOf(b) || turnOf(fileOf(a)) - turnOf(fileOf(b)));
   let last;
   await inLanes(lanes === 1 ? bySuite : bySize, lanes, async (test) => {
-    if (last !== undefined && placeOf(last) !== placeOf(test)) await options.betweenSuites?.();
+    const [before, suite] = [last && suiteOf(fileOf(last)), suiteOf(fileOf(test))];
+    const isTakenOver = suite?.takesOver !== undefined && suite.takesOver === before?.name;
+    if (last !== undefined && before !== suite && !isTakenOver) await options.betweenSuites?.();
     last = test;
     results.push(await runFile(test, { ...options, isLive: lanes === 1 || tests.length === 1 }));
-    const suite = suiteOf(fileOf(test));
     if (test === bySuite.findLast((each) => placeOf(each) === placeOf(test)))
       options.onSuiteEnd?.(
         suite?.name,

@@ -12,6 +12,7 @@
  *             history: earlier releases in git. qemu. clients: programs that Debian lacks.
  *   mayRetry  `--retry` gives a failed file a second try. Never set it for a suite that checks rows, backups, job runs or an upgrade:
  *             a race that loses data must fail the run.
+ *   takesOver the suite whose cluster it uses if that one has run just before it
  *   isDrill   `npm test -- drills` runs it
  */
 
@@ -126,7 +127,7 @@ export const SUITES = [
       covers: 'src/agent/router' },
     { name: 'old-upgrade', minutes: 3, needs: 'history', files: 'upgrade/upgrade',
       covers: UPGRADE },
-    { name: 'upgrade-from-0.3', minutes: 5, needs: 'history', files: 'upgrade/fromVersion03',
+    { name: 'upgrade-03', minutes: 5, needs: 'history', files: 'upgrade/fromVersion03',
       covers: UPGRADE },
     { name: 'swarm-window', minutes: 9, needs: 'browser', files: 'window/window',
       covers: 'src/ui/apps src/ui/alerts src/ui/database src/ui/deploy src/ui/drill' },
@@ -167,10 +168,10 @@ export const SUITES = [
       covers: 'src/agent/redis src/platforms/swarm/redis' },
     { name: 'redis-upgrade', minutes: 3, needs: 'history', files: 'redis/redisUpgrade',
       covers: 'src/agent/redis src/platforms/swarm/nodes' },
-    { name: 'backups', minutes: 3.5, files: 'backups/backups',
-      covers: `${BACKUPS} ${RESTORE}` },
     { name: 'restore-test', minutes: 2.5, files: 'backups/restoreTest',
       covers: 'src/agent/backups src/core/access' },
+    { name: 'backups', minutes: 3.5, takesOver: 'restore-test', files: 'backups/backups',
+      covers: `${BACKUPS} ${RESTORE}` },
     { name: 'restore-cluster', minutes: 6, files: 'restore/restoreCluster',
       covers: `${BACKUPS} ${RESTORE} src/agent/apps/pause.ts` },
     { name: 'done-before', minutes: 6, files: 'restore/doneBefore',

@@ -7,6 +7,7 @@ import { ClusterError } from '../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
 import type { Services } from '../../src/ui/calls/services';
+import { endPause, restoreCluster } from '../../src/ui/restore/restoreCluster';
 import { destroyCluster } from '../../src/ui/setup/destroyCluster';
 import { resizeNodes } from '../../src/ui/nodes/resizeNodes';
 import { backupCommands } from '../../src/ui/backups/commands';
@@ -242,8 +243,7 @@ describe('The commands for backups and sizes', () => {
     takeFirstChoices();
     const { shown } = stub(answerBoxes(...TYPED, undefined, ...TYPED, 'Restore'));
     const rehearsed = { ...FOUND[1], state: 'restored', refusal: 'shop stays paused.' };
-    for (found of [{ apps: [rehearsed] }, { cluster: cluster.id }])
-      await backupCommands['deis.cluster.restore']?.(services, readCall(target));
+    for (found of [{ apps: [rehearsed] }, { cluster: cluster.id }]) await restoreCluster(services, readCall(target));
     assert.match(shown[3]?.text ?? '', /was not restored.*shop stays paused/s);
     assert.doesNotMatch(shown[7]?.text ?? '', /pause/);
     assert.deepEqual(done, [{ id: 'bbbbbbbb', apps: ['shop'], isOldClusterGone: true }]);
@@ -252,7 +252,7 @@ describe('The commands for backups and sizes', () => {
   it('Restore Cluster says what does not come back, and ends with the DNS records', async () => {
     takeFirstChoices();
     const { shown } = stub(answerBoxes(...TYPED, undefined, ...TYPED, 'Restore with a Pause'));
-    for (let round = 0; round < 2; round++) await backupCommands['deis.cluster.restore']?.(services, readCall(target));
+    for (let round = 0; round < 2; round++) await restoreCluster(services, readCall(target));
     assert.deepEqual(done, [{ id: 'bbbbbbbb', apps: ['shop'], isOldClusterGone: false }]);
     assert.match(
       shown[3]?.text ?? '',
@@ -264,7 +264,7 @@ describe('The commands for backups and sizes', () => {
 
   it('a program must name the backup if several clusters use the bucket, and confirm the end of the pause', async () => {
     const call = async (name: string, more: object) =>
-      backupCommands[`deis.cluster.${name}`]?.(services, readCall({ cluster: cluster.id, ...more }));
+      (name === 'restore' ? restoreCluster : endPause)(services, readCall({ cluster: cluster.id, ...more }));
     await assert.rejects(call('restore', { ...PLACE, passphrase }), /bbbbbbbb of old, aaaaaaaa of other/);
     await assert.rejects(call('endPause', {}), /"confirmed": true/);
     await call('endPause', { confirmed: true });

@@ -25,6 +25,7 @@ export function descriptorOf({ provider }: AtProvider): ProviderDescriptor {
   return descriptors[provider];
 }
 
+/** The mark lets the window's bundle leave out the facts that it does not ask for. @__NO_SIDE_EFFECTS__ */
 const has =
   (fact: ProviderFact) =>
   (at: AtProvider): boolean =>

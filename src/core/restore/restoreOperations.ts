@@ -12,9 +12,6 @@ import { cannot, checked } from '../model/backups';
 export type DumpSource = BackupSource | { readonly kind: 'file'; readonly path: string };
 export type RestoreSource = DumpSource | Undo;
 
-/** `Restores` says what the calls of the same names do. The steps after `loadRestore` go through `operator.ask`. */
-export type RestoreOperations = ReturnType<typeof createRestoreOperations>;
-
 async function prepare(source: DumpSource, context: OperationContext): Promise<Dump> {
   if (source.kind === 'backup') return { ...source, bucket: source.bucket && checked(source.bucket) };
   const found = await stat(source.path).catch(cannot('read', source.path));
@@ -27,6 +24,7 @@ async function prepare(source: DumpSource, context: OperationContext): Promise<D
   return { kind: 'file', bytes: found.size, open: () => counted(createReadStream(source.path), onSent) };
 }
 
+/** `Restores` says what the calls of the same names do. The steps after `loadRestore` go through `operator.ask`. */
 export function createRestoreOperations({ deps, runner }: Pick<OperatorParts, 'deps' | 'runner'>) {
   return {
     restore: (

@@ -8,7 +8,10 @@ const cellsOf = (line: string): string[] =>
     .split('|')
     .map((cell) => cell.trim().replaceAll('`', ''))
     .slice(1, -1);
-const [heading = [], , ...rows] = (/(?:^\|.*\r?\n)+/m.exec(PAGE)?.[0] ?? '').trim().split('\n').map(cellsOf);
+const [heading = [], , ...rows] = (PAGE.split(/\n\s*\n/).find((part) => part.startsWith('|')) ?? '')
+  .trim()
+  .split('\n')
+  .map(cellsOf);
 const LAYERS = heading.slice(2, -1);
 const NAMES = rows.map(([, name = '']) => name);
 

@@ -35,7 +35,7 @@ const findTokens = (folder: string, pattern: RegExp, allowed: readonly string[])
     );
 
 /** The practice cloud simulates DigitalOcean. */
-const OF_DIGITALOCEAN = ['providers/digitalocean/', 'providers/practice/', 'ui/practice/', 'ui/faults/'];
+const OF_DIGITALOCEAN = ['providers/digitalocean/', 'providers/practice/', 'ui/practice/'];
 
 /** Where vendors are listed. docs/architecture.md refers to this list. */
 const LISTS_OF_VENDORS = [
@@ -43,7 +43,7 @@ const LISTS_OF_VENDORS = [
   'providers/descriptors.ts',
   'providers/providers.ts',
   'providers/reservedIpCalls.ts',
-  'ui/create/places.ts',
+  'ui/setup/places.ts',
   'ui/reportError.ts',
   'ui/settings.ts',
 ];
@@ -78,14 +78,11 @@ describe('the seam to the providers', () => {
       'core/model/storedNames.ts',
       'core/model/publicSnapshot.ts',
       'core/watch/cache.ts',
-      'platforms/swarm/members/reservedIpMover.ts',
+      'platforms/swarm/reservedIp/reservedIpMover.ts',
       'agent/',
       'protocol/upkeep.ts',
     ];
-    const readersOfFaults = [
-      'core/faultTolerance/practice/faultOperations.ts',
-      'core/faultTolerance/quorum/moments.ts',
-    ];
+    const readersOfFaults = ['core/practice/faultOperations.ts', 'core/quorum/moments.ts'];
     const found = findTokens('src', /droplet/i, [
       ...OF_DIGITALOCEAN,
       ...LISTS_OF_VENDORS,

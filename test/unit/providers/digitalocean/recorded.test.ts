@@ -186,7 +186,7 @@ describe('Requests to DigitalOcean', () => {
 describe('The digitalocean-js library', () => {
   it('library calls that send the wrong method are not used', () => {
     const folder = path.resolve('src/providers/digitalocean');
-    const source = ['cloudApi', 'account', 'catalogue', 'sshKeys', 'tags', 'firewalls', 'droplets', 'session']
+    const source = ['cloudApi', 'catalogue', 'sshKeys', 'tags', 'firewalls', 'droplets', 'session']
       .map((name) => readFileSync(path.join(folder, `${name}.ts`), 'utf8'))
       .join('\n')
       .replace(/\/\*\*[\s\S]*?\*\//g, '');

@@ -8,8 +8,8 @@ export type * from './backupShapes';
 /** For each database: the newest backups, and the last backup of each of so many days. */
 export const KEPT_BACKUPS = { newest: 48, days: 30 } as const;
 export const BACKUP_SCHEDULE = `A backup is taken every hour. The newest ${KEPT_BACKUPS.newest} are kept, and one a day for ${KEPT_BACKUPS.days} days.`;
-/** How long the data that a restore has replaced stays on the nodes. */
-export const UNDO_HOURS = 24;
+export const APP_BACKUP_CONTENTS =
+  "each app's configuration with its secrets, its settings, domains, scale, scheduled jobs and current image, as well as the git keys, alerts and certificates";
 const MOST_CHARACTERS = 500;
 const SHORTEST_PASSPHRASE = 12;
 

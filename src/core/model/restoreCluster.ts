@@ -1,7 +1,5 @@
 /** Backups of what the apps are, from which Restore Cluster fills another cluster. Times are in milliseconds since the epoch. */
 
-export const APP_BACKUP_CONTENTS =
-  "each app's configuration with its secrets, its settings, domains, scale, scheduled jobs and current image, as well as the git keys, alerts and certificates";
 export const PAUSE_RULES =
   'Workers, scheduled jobs and alerts are paused, shared folders in a bucket are read-only, and restored certificates are not renewed.';
 

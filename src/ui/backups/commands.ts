@@ -1,8 +1,13 @@
 import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { BACKUP_SCHEDULE, describeRestoreTest, parseBucketUrl, type Bucket } from '../../core/model/backups';
-import { APP_BACKUP_CONTENTS } from '../../core/model/restoreCluster';
+import {
+  BACKUP_SCHEDULE,
+  describeRestoreTest,
+  parseBucketUrl,
+  APP_BACKUP_CONTENTS,
+  type Bucket,
+} from '../../core/model/backups';
 import { invalidInput } from '../../core/model/errors';
 import { formatSize } from '../../core/model/format';
 import { isInFolder } from '../../core/model/folders';

@@ -1,6 +1,5 @@
 /** Shows what the switch to kept data would change, asks, and switches. */
-import { UNDO_HOURS } from '../../core/model/backups';
-import type { KeptData, RestoreReview } from '../../core/model/restore';
+import { UNDO_HOURS, type KeptData, type RestoreReview } from '../../core/model/restore';
 import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
 import { choose, showInfo, showWarning } from '../dialogs';

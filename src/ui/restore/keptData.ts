@@ -1,7 +1,6 @@
 /** The dialogs about the data that restores keep on the nodes. */
-import { UNDO_HOURS } from '../../core/model/backups';
 import { formatAge, formatSize } from '../../core/model/format';
-import type { KeptData, Shortage } from '../../core/model/restore';
+import { UNDO_HOURS, type KeptData, type Shortage } from '../../core/model/restore';
 import type { FoundApp } from '../calls/findApp';
 import { databaseCommand } from '../calls/findData';
 import { choose, chooseSeveral, confirm, showInfo } from '../dialogs';

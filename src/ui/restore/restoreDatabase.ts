@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
+import { UNDO_HOURS } from '../../core/model/restore';
 import type { DumpSource, RestoreSource } from '../../core/restore/restoreOperations';
-import { UNDO_HOURS } from '../../core/model/backups';
 import { ClusterError, invalidInput } from '../../core/model/errors';
 import type { RestoreChoices } from '../../core/ports/restore';
 import type { FoundApp } from '../calls/findApp';

@@ -1,5 +1,5 @@
 /** Reads a backup of the apps, and compares it with this cluster. */
-import { UNDO_HOURS } from '../../../core/model/backups';
+import { UNDO_HOURS } from '../../../core/model/restore';
 import { isRestorable, type ClusterBackup, type FoundApp } from '../../../core/model/restoreCluster';
 import { formatSize, joinNames } from '../../../core/model/format';
 import type { Input, Result } from '../../../protocol';
@@ -7,8 +7,13 @@ import type { Agent } from '../../apps/agent';
 import { readState, type AppRecord, type State } from '../../cluster/records';
 import { lifetimeOf } from '../../backups/author';
 import { openRepository } from '../../backups/backupStreams';
-import { CONTENTS_FILE, MOST_CONTENTS_BYTES, parseContents } from '../../backups/contents';
-import type { Contents, SavedApp } from '../../backups/contents';
+import {
+  CONTENTS_FILE,
+  MOST_CONTENTS_BYTES,
+  parseContents,
+  type Contents,
+  type SavedApp,
+} from '../../backups/contents';
 import type { Repository, TaggedBackup } from '../../backups/repository';
 import { AgentError } from '../../errors';
 import { canBeCertified, hasSharedQuota } from '../../https/schedule';

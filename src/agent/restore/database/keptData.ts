@@ -3,8 +3,7 @@
  * on with them. The app's role owns them, but can't reach them through the proxy.
  */
 import * as v from 'valibot';
-import { UNDO_HOURS } from '../../../core/model/backups';
-import { KEPT_ID, type KeptData } from '../../../core/model/restore';
+import { KEPT_ID, UNDO_HOURS, type KeptData } from '../../../core/model/restore';
 import { catalogChanges, quoteText, readRows, runSql } from '../../database/sql';
 import { AgentError } from '../../errors';
 import { MINUTE, now } from '../../system/timing';

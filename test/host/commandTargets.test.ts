@@ -11,7 +11,7 @@ import { readArguments } from '../../src/ui/arguments';
 import { copyInstanceId } from '../../src/ui/nodes/copy';
 import { powerCommand } from '../../src/ui/nodes/power';
 import { refresh } from '../../src/ui/tree/refresh';
-import { resumeSetup } from '../../src/ui/setup/resumeSetup';
+import { resumeSetup } from '../../src/ui/setup/createCluster';
 import { showJournal } from '../../src/ui/units/commands';
 import { runSetup } from '../../src/ui/setup/runSetup';
 import { createSplit } from '../../src/ui/practice/askForFault';

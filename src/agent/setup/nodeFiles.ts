@@ -1,53 +1,15 @@
 /** How a node is configured. The files of Debian's packages stay as they are, except for Docker's daemon.json. */
-import { AGENT_PATH, UNITS } from '../../protocol';
-import { LOCAL_FILES } from '../../protocol/deploy/localFiles';
-import { UPDATE_UNIT } from '../../protocol/upkeep';
-import { OWN_REGISTRY, REGISTRY_CONFIG, REGISTRY_FOLDER, REGISTRY_USER } from '../deploy/registry';
-import { GIT_FILES } from '../git/sshd';
 import { ACME_HOOK } from '../https/uacme';
+import { GIT_FILES } from '../git/sshd';
+import { OWN_REGISTRY, REGISTRY_CONFIG, REGISTRY_FOLDER, REGISTRY_USER } from '../deploy/registry';
 import { readNodeKind } from '../limits/budget';
 import { BUILD_SLICE } from '../limits/groups';
 import { limitFiles, RUNTIME_PATH } from '../limits/limitFiles';
+import { AGENT_PATH, UNITS } from '../../protocol';
 import { HAPROXY_CONFIG, MASTER_SOCKET } from '../router/haproxyConfig';
 import { STATE_FOLDER } from '../system/files';
-
-/** The agent's unit wants it, so it needs no link of its own. */
-const UPDATE_TIMER = 'deis-update.timer';
-
-const TIMER = `[Unit]
-Description=Updates of a Deis node
-StopWhenUnneeded=yes
-
-[Timer]
-OnActiveSec=1h
-OnUnitInactiveSec=6h
-RandomizedDelaySec=1h
-`;
-
-const service = (address: string): string => `[Unit]
-Description=Updates of a Deis node
-StartLimitIntervalSec=0
-
-[Service]
-Type=oneshot
-ExecStart=/usr/bin/node --max-semi-space-size=1 --optimize-for-size ${AGENT_PATH} update ${address}
-Nice=10
-TimeoutStartSec=2h
-# dpkg must not be cut off.
-KillMode=process
-`;
-
-/** Cloud images have unattended-upgrades, which knows nothing of the other nodes. */
-const APT_SETTINGS = `// ${UPDATE_UNIT} installs the updates, on one node at a time.
-APT::Periodic::Enable "0";
-APT::Periodic::Unattended-Upgrade "0";
-`;
-
-const updateFiles = (address: string): { path: string; text: string }[] => [
-  { path: `/etc/systemd/system/${UPDATE_TIMER}`, text: TIMER },
-  { path: `/etc/systemd/system/${UPDATE_UNIT}`, text: service(address) },
-  { path: '/etc/apt/apt.conf.d/99zz-deis', text: APT_SETTINGS },
-];
+import { LOCAL_FILES } from '../../protocol/deploy/localFiles';
+import { UPDATE_TIMER, updateFiles } from '../upkeep/updateFiles';
 
 export const DAEMON_JSON = '/etc/docker/daemon.json';
 export const JOURNAL_UNIT = 'systemd-journald.service';

@@ -1,5 +1,9 @@
 import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { clusterCommand } from '../calls/frames';
+import { canBeChanged } from '../calls/nodes';
 import type { Command, Services } from '../calls/services';
+import { showWarning } from '../dialogs';
+import { isResumable } from '../needs';
 import { askForSpec, type Answers, type Start } from './askForSpec';
 import { readSpec } from './readSpec';
 import { review } from './review';
@@ -41,3 +45,23 @@ async function create(
     run: (context) => clusters.create(spec, context, ownKey),
   });
 }
+
+/** Continues a setup where it stopped. Existing resources are kept. */
+export const resumeSetup = clusterCommand(
+  {
+    question: 'Which setup do you want to resume?',
+    cluster: (cluster) => canBeChanged(cluster) && isResumable(cluster),
+    none: 'No setup has stopped. To restore missing parts of a finished cluster, run Repair Cluster.',
+    confirms: 'Resuming a setup',
+  },
+  async ({ core, cluster }, call, services) => {
+    const { id, name } = cluster;
+    const onLeft = (note: string): void => void showWarning(note);
+    return await runSetup(services, {
+      title: `Resuming the setup of ${name}`,
+      isInteractive: call.by === 'user',
+      clusterId: id,
+      run: (context) => core.clusters.resume(id, { ...context, onLeft }),
+    });
+  },
+);

@@ -1,4 +1,4 @@
-/** Backups with Debian's PostgreSQL, restic and Swift. drills/backups.test.ts does the same on clusters. */
+/** Backups with Debian's PostgreSQL, restic and Swift. ../backups.test.ts does the same on clusters. */
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import { Repository } from '../../../../src/agent/backups/repository';

@@ -1,7 +1,7 @@
 import type { Agent } from './agent';
 import { readProgress } from '../cluster/peers';
 import type { AppRecord, ReleaseData } from '../cluster/records';
-import { patiently } from '../docker/api';
+import { isMissing, patiently } from '../docker/api';
 import { AgentError, hasCode } from '../errors';
 import { explainUnreachable } from '../health/listeners';
 import type { Stream } from '../stream';
@@ -147,7 +147,11 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
   let [shown, changedAt, busyAt] = [-1, now(), now()];
   while (targets.length > 0) {
     const askedAt = now();
-    const tasks = await patiently(() => tasksOf(app), signal);
+    const tasks = await patiently(() => tasksOf(app), signal).catch(async (error: unknown) => {
+      // A leader that takes the lock away also removes the new services.
+      if (isMissing(error)) await patiently(checkLock, signal);
+      throw error;
+    });
     // The wait for a leader does not count against the release.
     if (now() - askedAt > ELECTION_MS) changedAt += now() - askedAt;
     const fresh = tasks.filter((task) => targets.some((target) => belongsTo(task, target)));

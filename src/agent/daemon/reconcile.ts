@@ -30,6 +30,8 @@ import { countTwins, drainedMember, Placement, takesProcesses } from '../upkeep/
 
 /** How long a fault must last before the leader acts on it. */
 const SETTLE_MS = 10 * SECOND;
+/** An overloaded node's agent can be silent for long. It keeps its locks this long, unless Swarm loses the node too. */
+const STALLED_MS = MINUTE;
 const MOVE_MS = 3 * MINUTE;
 
 /** Whether a process should move: one of the `nodes` has two fewer than another. */
@@ -47,6 +49,7 @@ export class Reconciler {
   readonly #placement: Placement;
   readonly #findLost: (tasks: readonly Task[]) => Task[];
   readonly #abandoned = new Durations();
+  readonly #stalled = new Durations();
   readonly #uneven = new Durations();
   readonly #mixed = new Durations();
   /** The service that has an extra process because one is being moved, and when the move began. */
@@ -86,13 +89,16 @@ export class Reconciler {
   }
 
   async #unlockAbandoned(apps: readonly AppRecord[]): Promise<void> {
-    const { peers } = this.#agent;
+    const { peers, view } = this.#agent;
     const alive = peers.living.flatMap((address) => peers.lastReport(address)?.changes ?? []);
     const unclaimed = apps.flatMap(({ change }) =>
       change === undefined || alive.includes(change.id) ? [] : change.id,
     );
+    const silent = view.known.members.filter(({ state, address }) => state === 'ready' && !peers.answers(address));
+    const overdue = this.#stalled.longerThan(STALLED_MS, unclaimed);
     for (const id of this.#abandoned.longerThan(SETTLE_MS, unclaimed)) {
-      const name = apps.find(({ change }) => change?.id === id)?.name ?? '';
+      const { name = '', change } = apps.find((app) => app.change?.id === id) ?? {};
+      if (silent.some(({ address }) => address === change?.node) && !overdue.includes(id)) continue;
       log(`The node that was changing ${name} is gone. Returning to the last release.`);
       await updateApp(name, (app) => (app.change?.id === id ? { ...app, change: undefined } : app));
     }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { setConfig } from '../../../src/agent/apps/appStreams';
-import { applyServices } from '../../../src/agent/apps/services';
+import { applyServices, removeServices } from '../../../src/agent/apps/services';
 import { readApp, readRelease, updateApp } from '../../../src/agent/cluster/records';
 import { LABEL } from '../../../src/agent/docker/containers';
 import { BUILD, FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
@@ -51,6 +51,17 @@ describe('A change of an app', () => {
     });
     await assert.rejects(set('1'), { code: 'interrupted' });
     assert.deepEqual((await describeShop()).config, {});
+  });
+
+  it('names the lost lock as the cause if the leader has also removed its service', async (test) => {
+    const { cluster, set } = await withShop(test);
+    cluster.interceptOnce(/^POST \/services/, async (send) => {
+      const reply = send();
+      await updateApp('shop', (app) => ({ ...app, change: undefined }));
+      await removeServices('shop');
+      return reply;
+    });
+    await assert.rejects(set('1'), { code: 'interrupted', message: /lost contact with the cluster.*Try again/ });
   });
 
   it('makes one release although replies are lost in an election', async (test) => {

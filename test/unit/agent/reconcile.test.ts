@@ -79,6 +79,16 @@ describe("The leader's loop for apps", () => {
     assert.equal((await cluster.run(() => readApp('shop'))).change, undefined);
   });
 
+  it('waits a minute before it undoes the deploy of a silent agent whose node Swarm still reaches', async (test) => {
+    const { cluster, versions, startDeploy } = await withShop(test);
+    await startDeploy();
+    cluster.nodes[2].isStalled = true;
+    await cluster.pass(55);
+    assert.equal(versions(), '2,2,2');
+    await cluster.pass(25);
+    assert.equal(versions(), '1,1,1');
+  });
+
   for (const [moment, line] of Object.entries({
     'lists the services': /^GET \/services/,
     'prepares a write': /^GET \/configs\/deis\.release/,

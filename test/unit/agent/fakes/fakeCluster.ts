@@ -29,6 +29,8 @@ export const UNREAD_STREAM = {
 
 export class FakeNode implements Machine {
   isOn = true;
+  /** Its agent answers no other agent, but Swarm still reaches the node. */
+  isStalled = false;
   readonly files = new Map<string, string>();
   readonly commands: string[] = [];
   readonly log: string[] = [];
@@ -190,7 +192,7 @@ export class FakeCluster {
   async #askPeer(node: FakeNode, host: string, { line, query }: Call): Promise<unknown> {
     if (query.get('after') === '0') await sleep(HOLD_MS);
     const peer = this.#reachedBy(node).find(({ address }) => address === host);
-    if (peer === undefined) throw new Silence();
+    if (peer === undefined || peer.isStalled) throw new Silence();
     if (line === 'GET /progress') return peer.progress;
     if (line === `GET ${HEALTH_PATH}`) return {};
     if (line !== 'GET /report') refuse(404, 'Not found');

@@ -37,7 +37,7 @@ describe("The guide's story on the practice cloud", { timeout: 15 * 60_000 }, ()
     await ui.startCreate(page);
     await ui.acceptDefault(page, '"deis" on CoreOS');
     await ui.acceptDefault(page, 'Create 5 simulated droplets? Free');
-    await ui.notification(page, 'is up');
+    await ui.notification(page, 'is up', ui.LONG_WORK_MS);
     await rowSays('Nodes', '5 of 5 ready');
     await rowSays('Other units', 'swapon.service 5/5');
     await rowSays('Platform', '41 of 41 running');

@@ -266,11 +266,14 @@ export const questionForLostRow = (page) =>
     .filter({ hasText: /^Which (cluster|node|unit)/ });
 
 /** Waits for the notification whose message contains `text`; click its buttons through `notificationButton`. */
-export async function notification(page, text) {
+export async function notification(page, text, timeout = MAX_WAIT_MS) {
   const toast = toasts(page).filter({ hasText: text }).first();
-  await orTellWindow(page, `No notification says "${text}"`, toast.waitFor());
+  await orTellWindow(page, `No notification says "${text}"`, toast.waitFor({ timeout }));
   return toast;
 }
+
+/** For a whole setup or a first deploy. On two cores of 2 GHz, one takes 140 s, and over 180 s beside other work. */
+export const LONG_WORK_MS = 2 * MAX_WAIT_MS;
 
 /** Adds to a time-out what the window shows instead. */
 async function orTellWindow(page, failure, wait) {

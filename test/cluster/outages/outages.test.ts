@@ -35,9 +35,10 @@ async function startObservers(cluster: OpenCluster, story: TestContext) {
   const starting = mountBackupPrograms().then(startS3Server);
   // A server that is left running would keep a failed run from ending.
   story.after(async () => (await starting).stop());
-  // Five PostgreSQL servers that start beside other work starve a node of two slow cores, which then loses its lock on an app.
+  // Five PostgreSQL servers that start beside other work starve the nodes of two slow cores, and so does a second build beside npm.
   const [s3] = await Promise.all([starting, deployApps(cluster, job.command)]);
-  await Promise.all([deployGallery(cluster, s3.bucket('backups')), deployQueue(cluster)]);
+  await deployGallery(cluster, s3.bucket('backups'));
+  await deployQueue(cluster);
   const writers = await startWriters(cluster);
   const observers = await Promise.all([
     observeRows(cluster, writers),

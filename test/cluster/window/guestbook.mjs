@@ -42,7 +42,7 @@ export async function waitForDatabase(page, nodes) {
 
 /** Waits for the end of the deploy, and adds an entry on the app's page. */
 export async function signGuestbook(page) {
-  const done = await ui.notification(page, 'guestbook v1 is running');
+  const done = await ui.notification(page, 'guestbook v1 is running', ui.LONG_WORK_MS);
   const [address] = /http:\/\/guestbook\.localhost:\d+/.exec(await done.innerText());
   tab = await page.context().newPage();
   await tab.goto(address);

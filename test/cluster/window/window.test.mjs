@@ -184,7 +184,7 @@ describe('A cluster on this computer, through the window', { timeout: 25 * MINUT
     async () => {
       await rowSays('shop', /building/);
       await picture('building');
-      const done = await ui.notification(page, /shop v1 is running at http:\/\/shop\.localhost:\d+\//);
+      const done = await ui.notification(page, /shop v1 is running at http:\/\/shop\.localhost:\d+\//, ui.LONG_WORK_MS);
       await pictureInAllThemes('deployed');
       const opened = page.context().waitForEvent('page');
       await act('Open in Browser', done.getByRole('button', { name: 'Open in Browser' }).click());

@@ -1,7 +1,7 @@
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { NODE_NETWORK_FILE, parseNodeNetwork } from '../../core/model/nodeNetwork';
 import { tellDocker } from '../docker/api';
-import { hasImage, listTags, pullImage, tagImage, untagImage, withTag } from '../docker/images';
+import { flushImages, hasImage, listTags, pullImage, tagImage, untagImage, withTag } from '../docker/images';
 import { explainBuild, findBuildError } from '../../protocol/deploy/explainBuild';
 import { LOGIN_FOLDER, withLoginFile } from './registry';
 import { parseProcfile, type Procfile } from './procfile';
@@ -43,9 +43,12 @@ export class Builder {
   readonly #builds = new Queue();
   /** Ends the build that is running. */
   #running: AbortController | undefined;
+  /** A build that a loss of power has interrupted may have left layers with empty files, which later builds would use. */
+  #isCacheSuspect = false;
 
   /** Removes what a crash has left, and watches the disk from then on. */
   async start(isInUse: (id: string) => boolean): Promise<void> {
+    this.#isCacheSuspect = (await readdir(FOLDER).catch(() => [])).length > 0;
     await rm(FOLDER, { recursive: true, force: true });
     repeat('staged images', 10 * MINUTE, async () => {
       for (const id of await listTags(STAGING)) if (!isInUse(id)) await untagImage(stagedName(id));
@@ -63,8 +66,9 @@ export class Builder {
   }
 
   async makeRoom(): Promise<void> {
-    if ((await readDisk()).freeBytes < LOW_DISK_BYTES)
-      await tellDocker('/build/prune', { query: { all: true }, idleMs: 5 * MINUTE });
+    if (!this.#isCacheSuspect && (await readDisk()).freeBytes >= LOW_DISK_BYTES) return;
+    await tellDocker('/build/prune', { query: { all: true }, idleMs: 5 * MINUTE });
+    this.#isCacheSuspect = false;
   }
 
   async build(
@@ -141,6 +145,7 @@ export class Builder {
       } finally {
         this.#running = undefined;
         stream.signal.removeEventListener('abort', cancel);
+        await flushImages();
       }
     }, stream.signal);
   }

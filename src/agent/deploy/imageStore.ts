@@ -2,7 +2,7 @@ import type { ClusterView } from '../cluster/clusterView';
 import type { Peers } from '../cluster/peers';
 import { isUnderstood, readState, type State } from '../cluster/records';
 import { removeFromDocker, tellDocker } from '../docker/api';
-import { listTags, pullImage, pushImage, tagImage, untagImage } from '../docker/images';
+import { flushImages, listTags, pullImage, pushImage, tagImage, untagImage } from '../docker/images';
 import { AgentError, messageOf } from '../errors';
 import { readNodeKind } from '../limits/budget';
 import { LIMITS } from '../../protocol/rules';
@@ -95,6 +95,8 @@ export class ImageStore {
         await this.#copyMissing(kept);
         for (const tag of new Set([...current, ...replacingTags(state)]))
           if (!unpacked.includes(tag)) await this.#unpack(tag);
+        // This also covers an image that Swarm has unpacked for a new process.
+        if (wanted !== this.#synced.wanted) await flushImages();
         this.#synced = { wanted, at: now() };
       } catch (error) {
         this.problem = messageOf(error);

@@ -1,6 +1,7 @@
 import * as v from 'valibot';
-import { jsonLines } from '../system/program';
-import { MINUTE } from '../system/timing';
+import { messageOf } from '../errors';
+import { jsonLines, mustRun } from '../system/program';
+import { log, MINUTE } from '../system/timing';
 import { ignoreMissing, openDocker, readDocker, removeFromDocker, tellDocker } from './api';
 
 const Keys = v.pipe(
@@ -53,6 +54,13 @@ export const tagImage = (name: string, repo: string, tag: string): Promise<void>
 
 /** The layers stay while another name or a container uses them. */
 export const untagImage = (name: string): Promise<void> => removeFromDocker(`/images/${name}`, { force: true });
+
+/**
+ * Docker syncs its list of layers, but not their files, so a loss of power would empty those of the last half minute. A failure is only
+ * logged, because on a full disk it would hide the real cause.
+ */
+export const flushImages = (): Promise<void> =>
+  mustRun(['sync', '--file-system', '/var/lib/docker']).catch((error: unknown) => log(messageOf(error)));
 
 interface Transfer {
   readonly login?: { readonly username: string; readonly password: string } | undefined;

@@ -6,6 +6,7 @@ import { createRecord } from '../../../src/agent/cluster/recordStore';
 import { removeOldRuns } from '../../../src/agent/jobs/container';
 import { newRecord } from '../../../src/agent/jobs/decisions';
 import { LABEL } from '../../../src/agent/docker/containers';
+import { Builder } from '../../../src/agent/deploy/builder';
 import { imageName } from '../../../src/agent/deploy/registry';
 import { FakeCluster } from './fakes/fakeCluster';
 
@@ -46,6 +47,18 @@ describe('The clean-up of images', () => {
     const { node, cleanUp } = await withImages(test);
     node.docker.images = [];
     assert.deepEqual(await cleanUp(), ['current', 'next']);
+  });
+
+  it('syncs the disk once the images are unpacked, and not again while they stay the same', async (test) => {
+    const { cluster, node, cleanUp } = await withImages(test);
+    await cluster.pass(3);
+    await cleanUp();
+    await cluster.pass(301);
+    await cleanUp();
+    assert.deepEqual(
+      node.commands.filter((command) => command.startsWith('sync')),
+      ['sync --file-system /var/lib/docker'],
+    );
   });
 
   it('removes nothing while a record is unreadable', async (test) => {
@@ -150,4 +163,20 @@ describe('The clean-up of containers', () => {
       ['run 3', 'run 2', 'run 1', 'never started', 'prepared', 'own'],
     );
   });
+});
+
+describe('The build cache', () => {
+  for (const [when, files, prunes] of [
+    ['is cleared once after a crash in the middle of a build', ['/var/lib/deis/builds/a/Dockerfile'], 1],
+    ['stays after any other start of the agent', [], 0],
+  ] as const)
+    it(when, async (test) => {
+      const cluster = new FakeCluster(test);
+      for (const file of files) cluster.nodes[0].files.set(file, '');
+      let count = 0;
+      cluster.intercept(/^POST \/build\/prune/, () => ++count);
+      await cluster.run(() => new Builder().start(() => false));
+      await cluster.pass(130);
+      assert.equal(count, prunes);
+    });
 });

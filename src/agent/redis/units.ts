@@ -1,12 +1,12 @@
 /** The units of each Redis. They and their settings are in /run, so nothing starts after a boot until the agent has read the record. */
-import { existsSync } from 'node:fs';
-import { mkdir, readdir, rm, symlink } from 'node:fs/promises';
+import { constants, existsSync } from 'node:fs';
+import { mkdir, open, readdir, rm, symlink } from 'node:fs/promises';
 import { REDIS_FOLDER, REDIS_HOST, REDIS_SETTINGS } from '../../protocol/redis';
 import type { Store } from '../cluster/redisRecord';
 import { readNodeKind } from '../limits/budget';
 import { readIfPresent, replaceFile } from '../system/files';
 import { mustRun, runProgram, addSystemUser } from '../system/program';
-import { Queue } from '../system/timing';
+import { log, Queue } from '../system/timing';
 import { buffersMbOf, folderOf, SILENT_SECONDS } from './settings';
 
 export const PARTS = ['proxy', 'sentinel', 'server'] as const;
@@ -94,12 +94,41 @@ export async function deleteData(id: string): Promise<void> {
     if (existsSync(folder)) await rm(folder, { recursive: true });
 }
 
+const CHUNK_BYTES = 2 ** 16;
+
+/**
+ * After a loss of power, the log of writes can end in zeros where the disk has its new size but not the data. Valkey refuses such a log,
+ * but loads one that just stops. Every whole command ends with a line break, so none is removed. The server must not be running.
+ */
+export async function trimUnwrittenLog(folder: string): Promise<void> {
+  for (const name of existsSync(folder) ? await readdir(folder) : []) {
+    if (!name.endsWith('.incr.aof')) continue;
+    const file = await open(`${folder}/${name}`, constants.O_RDWR | constants.O_NOFOLLOW);
+    try {
+      const { size } = await file.stat();
+      let end = size;
+      for (let last = -1; last < 0 && end > 0;) {
+        const position = Math.max(0, end - CHUNK_BYTES);
+        const { buffer } = await file.read({ buffer: Buffer.alloc(end - position), position });
+        last = buffer.findLastIndex((byte) => byte !== 0);
+        end = position + last + 1;
+      }
+      if (end === size) continue;
+      log(`Removing ${size - end} unwritten bytes from the end of ${folder}/${name}.`);
+      await file.truncate(end);
+    } finally {
+      await file.close();
+    }
+  }
+}
+
 export async function prepareUnits(store: Store): Promise<void> {
   const [user, settings] = [userOf(store), `${REDIS_SETTINGS}/${store.id}`];
   await addSystemUser(user);
   await openFolder();
   await mustRun(['install', '-d', '-m', '700', '-o', user, folderOf(store)]);
   await mustRun(['chown', '-R', user, folderOf(store)]);
+  if (!existsSync(unitFile(store.id, 'server'))) await trimUnwrittenLog(`${folderOf(store)}/appendonlydir`);
   // New files get the folder's group.
   await mustRun(['install', '-d', '-m', '2750', '-g', user, settings]);
   for (const link of [`${settings}/valkey-server`, `${settings}/valkey-sentinel`])

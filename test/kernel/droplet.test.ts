@@ -5,9 +5,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { swapSizeMbFor } from '../../src/platforms/swarm/setup/userData';
 import { eventually } from '../cluster/rig/eventually';
 import { userData } from '../cluster/rig/login';
+import { mountBackupPrograms, startS3Server } from '../cluster/rig/s3Server';
 import type { SingleNode } from '../cluster/rig/singleNode';
 import { UNRULY_APP } from '../cluster/rig/unrulyApp';
 import { CARDS, PATIENCE_MS, startGuest } from './guest';
+import { addRedisAndFolder, checkRedisAndFolder, REDIS_AND_FOLDER_MB } from './redisAndFolder';
 import { typescriptApp } from './typescriptApp';
 
 const SERVICES = ['docker', 'containerd', 'haproxy', 'docker-registry', 'ssh', 'deis-agent'];
@@ -97,11 +99,21 @@ describe("A droplet of 512 MB with Debian's kernel", () => {
     assert.deepEqual(new Set(shown.match(/\S+/g)), new Set(['NRestarts=0', 'MemorySwapCurrent=0']), shown);
   });
 
-  it('has its apps and limits again after a hard reset', async () => {
-    guest.reset();
+  it('has its apps and limits again after a power cut', async () => {
+    await guest.cutPower();
     await eventually(async () => assert.notEqual(await node.visit('steady'), steady), PATIENCE_MS, 2_000);
     for (const app of ['leaky', 'hanging', 'compiled']) await eventually(() => node.visit(app), PATIENCE_MS, 2_000);
     node = await guest.logIn();
     await checkLimits();
+  });
+
+  it(`runs an app with Redis and a shared folder, which take at most ${REDIS_AND_FOLDER_MB} MB when idle`, async (t) => {
+    const s3 = await startS3Server(await mountBackupPrograms());
+    t.after(() => s3.stop());
+    await node.call('createApp', { app: 'uploader' });
+    await addRedisAndFolder(node, 'uploader', s3.bucket('backups'));
+    await node.deploy('uploader', UNRULY_APP);
+    await checkRedisAndFolder(t, node, 'uploader');
+    assert.doesNotMatch(await node.shell('dmesg'), /Out of memory/);
   });
 });

@@ -1,5 +1,6 @@
 /** A droplet with a kernel of its own: a guest of QEMU on the two networks of the rig. */
 import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { clockOf } from '../../src/adapters/net/clock';
@@ -21,6 +22,9 @@ export const CARDS = {
 };
 export const PATIENCE_MS = 15 * 60_000;
 
+/** Each attempt takes the emulated processor for seconds. */
+export const patiently = <T>(attempt: () => Promise<T>): Promise<T> => eventually(attempt, PATIENCE_MS, 10_000);
+
 /** The guest's clock counts instructions, one a nanosecond. So it is a slow core, and a busy host sets off none of its timeouts. */
 const EMULATION = '-accel tcg,tb-size=1024 -cpu qemu64,+ssse3,+sse4.1,+sse4.2,+popcnt -icount shift=0';
 /** Fixed addresses let QEMU reuse the code that it has translated. */
@@ -33,6 +37,8 @@ function startTimer(ms: number, run: () => void): { cancel(): void } {
   return { cancel: () => clearTimeout(timer) };
 }
 const clock = clockOf({ now: Date.now, startSleep: startTimer, startDeadline: startTimer });
+
+export type Guest = ReturnType<typeof startGuest>;
 
 export function startGuest(userData: string, memoryMb = 512) {
   const disk = process.env['DEIS_TEST_DISK'] ?? '';
@@ -52,12 +58,14 @@ export function startGuest(userData: string, memoryMb = 512) {
   });
   const options = [
     EMULATION,
-    `-m ${memoryMb} -display none -vga none -monitor stdio -serial file:console -device virtio-rng-pci`,
+    `-m ${memoryMb} -display none -vga none -monitor none -serial file:console -device virtio-rng-pci`,
     '-drive file=disk,if=virtio,cache=unsafe -drive file=seed.iso,if=virtio,format=raw,readonly=on',
     ...cards,
   ].flatMap((line) => line.split(' '));
   const boot = ['-kernel', `${disk}/kernel`, '-initrd', `${disk}/initrd`, '-append', KERNEL_OPTIONS];
-  const qemu = spawn('qemu-system-x86_64', [...options, ...boot], { cwd, stdio: ['pipe', 'ignore', 'inherit'] });
+  const powerOn = () =>
+    spawn('qemu-system-x86_64', [...options, ...boot], { cwd, stdio: ['ignore', 'ignore', 'inherit'] });
+  let qemu = powerOn();
 
   const openGateway = () => createNodeGateway({ dialer: createDialer(clock), clock, keepaliveMs: () => PATIENCE_MS });
   let gateway = openGateway();
@@ -67,11 +75,12 @@ export function startGuest(userData: string, memoryMb = 512) {
       const connect = () => gateway.connect({ clusterId: 'rig', name: 'guest', address, ...keys });
       return new SingleNode(await eventually(connect, PATIENCE_MS, 2_000), { host: address, port: 80 });
     },
-    /** As the reset button does: what the guest has not written to its disk is lost. */
-    reset(): void {
-      qemu.stdin.write('system_reset\n');
+    /** Kills QEMU and boots again. What the guest has not written to its disk is lost. */
+    async cutPower(): Promise<void> {
+      qemu.kill('SIGKILL');
+      await once(qemu, 'exit');
       gateway.dispose();
-      gateway = openGateway();
+      [gateway, qemu] = [openGateway(), powerOn()];
     },
     readConsole: (): string => readFileSync(path.join(cwd, 'console'), 'utf8'),
     stop(): void {

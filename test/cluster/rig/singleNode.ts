@@ -9,14 +9,18 @@ import { installCommand, UPLOAD_COMMAND, type CallName, type Input, type StreamN
 import { runCommand } from '../../../src/core/ssh/command';
 import type { NodeConnection } from '../../../src/core/ports/nodeConnection';
 import { callAgent, runStream } from '../../../src/platforms/swarm/client';
+import type { Progress } from '../../../src/platforms/swarm/client/oneNode';
 import { eventually } from './eventually';
 
 const { signal } = new AbortController();
 
+/** Gets the text of each step, and each line of output. */
+type OnText = (text: string) => void;
+
 /** A swarm of one node, on which all apps are neighbours. The extension makes no such cluster, so this talks to the agent. */
 export class SingleNode {
   constructor(
-    private readonly connection: NodeConnection,
+    readonly connection: NodeConnection,
     private readonly router: { readonly host: string; readonly port: number },
   ) {}
 
@@ -35,17 +39,22 @@ export class SingleNode {
     return callAgent(this.connection, name, input);
   }
 
-  job<Name extends StreamName>(name: Name, input: Input<Name>, archive?: Buffer) {
-    return runStream(this.connection, name, input, { signal, ...(archive && { archive: Readable.from([archive]) }) });
+  job<Name extends StreamName>(name: Name, input: Input<Name>, archive?: Buffer, onText?: OnText) {
+    const onEvent = (event: Progress) => void ('text' in event && onText?.(event.text));
+    return runStream(this.connection, name, input, {
+      signal,
+      onEvent,
+      ...(archive && { archive: Readable.from([archive]) }),
+    });
   }
 
   /** Leaves the app with one process. */
-  async deploy(app: string, files: Readonly<Record<string, string | Buffer>>): Promise<void> {
+  async deploy(app: string, files: Readonly<Record<string, string | Buffer>>, onText?: OnText): Promise<void> {
     const tar = pack();
     for (const [name, content] of Object.entries(files)) tar.entry({ name }, content);
     tar.finalize();
     if ((await this.#find(app)) === undefined) await callAgent(this.connection, 'createApp', { app });
-    await this.job('deployArchive', { app }, await buffer(tar));
+    await this.job('deployArchive', { app }, await buffer(tar), onText);
     if ((await this.#find(app))?.scale['web'] !== 1) await this.job('scale', { app, counts: { web: 1 } });
   }
 

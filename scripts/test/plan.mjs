@@ -1,7 +1,7 @@
 /**
- * Turns the words of the command line into a plan: {steps, notes, closingNotes}. A step is one process of part.mjs:
- * {name, part, suites, needs, options, isShared, isInBackground, isDuringOutages}. Shared steps run side by side at the start. A step in
- * the background gets only the processor time that all others leave. A step during the outages runs beside them. The rest run alone.
+ * Turns the words of the command line into a plan: {steps, planMore?, notes, closingNotes}. A step is one process of part.mjs:
+ * {name, part, suites, needs, options, isShared, isInBackground}. Shared steps run side by side at the start. A step in the background
+ * gets only the processor time that all others leave. The rest run alone. `planMore` gives the steps that follow, from the minutes so far.
  */
 import path from 'node:path';
 import { globSync } from '../shared/files.mjs';
@@ -11,6 +11,8 @@ import { readRange, readRecentCommits } from './history.mjs';
 import { minutesOf, suiteOf, SUITES } from './suites.mjs';
 
 const PARTS = [...new Set(SUITES.map(({ part }) => part))];
+/** CI starts no optional suite that would end later. */
+const CI_MINUTES = 40;
 const CHECKS = ['lint', 'types', 'format'];
 
 const USAGE = `Usage: npm test [-- quick|rest|ci|drills|all]
@@ -21,8 +23,9 @@ Parts: ${PARTS.join(', ')}
 Options: --list, --retry, --shard=K/N`;
 
 const runningAs = (...kinds) => SUITES.filter(({ runs }) => kinds.includes(runs));
+const isRequired = ({ runs }) => ['quick', 'always'].includes(runs);
 const withReason = (suites, why) => suites.map((suite) => ({ suite, why }));
-const allSuites = () => runningAs('quick', 'always', 'rotates');
+const allSuites = () => runningAs('quick', 'always', 'next', 'rotates');
 
 /** Each gives {picks, leftOut?}; a pick is {suite, why?}. */
 const SETS = {
@@ -35,7 +38,10 @@ const SETS = {
 function withRotation(fixed) {
   const chosen = chooseSuites(runningAs('rotates'), readRecentCommits());
   const leftOut = runningAs('rotates').filter((suite) => !chosen.some((pick) => pick.suite === suite));
-  return { picks: [...withReason(fixed, 'always runs'), ...chosen], leftOut };
+  return {
+    picks: [...withReason(fixed, 'always runs'), ...withReason(runningAs('next'), 'comes next'), ...chosen],
+    leftOut,
+  };
 }
 
 function pickByName(names) {
@@ -84,7 +90,7 @@ function toSteps(suites) {
     .map((suite) => {
       // The checks have no timing that load could spoil, and a cluster leaves a core idle while it waits out an outage.
       const isInBackground = inRig.length > 0 && CHECKS.includes(suite.part);
-      const isShared = !isInBackground && ['quick', 'always'].includes(suite.runs);
+      const isShared = !isInBackground && isRequired(suite);
       return { ...stepOf(suite.name, [suite]), isShared, isInBackground };
     });
   return [
@@ -134,6 +140,15 @@ function describeLeftOut(leftOut) {
   ].flat();
 }
 
+/** Plans those of the suites that fit into what is left of CI's time, in the order given. */
+function planOptional(suites, elapsedMinutes) {
+  const fitting = [];
+  for (const suite of suites) if (elapsedMinutes + minutesOf([...fitting, suite]) <= CI_MINUTES) fitting.push(suite);
+  const late = suites.filter((suite) => !fitting.includes(suite));
+  const steps = toSteps(SUITES.filter((suite) => fitting.includes(suite)));
+  return { steps, closingNotes: list(`Left out, because the run would have taken over ${CI_MINUTES} minutes`, late) };
+}
+
 /** `all` leaves out the suites that are named in `passed`. Throws an error for the user if the words make no sense. */
 export function makePlan(words, shard, passed = []) {
   const picked = pickSuites(words);
@@ -146,5 +161,11 @@ export function makePlan(words, shard, passed = []) {
   const picks = picked.picks.filter(({ suite }) => suites.includes(suite));
   const closingNotes = [...list('Passed earlier on this commit', done), ...describeLeftOut(picked.leftOut ?? [])];
   const heading = `Suites: ${suites.length}. One after the other, they take about ${Math.ceil(minutesOf(suites))} min.`;
-  return { steps: toSteps(suites), notes: [heading, ...picks.map(describePick), ...closingNotes], closingNotes };
+  const optional = words[0] === 'ci' ? picks.map(({ suite }) => suite).filter((suite) => !isRequired(suite)) : [];
+  return {
+    steps: toSteps(suites.filter((suite) => !optional.includes(suite))),
+    planMore: (elapsedMinutes) => planOptional(optional, elapsedMinutes),
+    notes: [heading, ...picks.map(describePick), ...closingNotes],
+    closingNotes,
+  };
 }

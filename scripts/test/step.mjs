@@ -12,8 +12,8 @@ import { minutesOf } from './suites.mjs';
 const PART = fileURLToPath(new URL('part.mjs', import.meta.url));
 const running = new Set();
 
-/** A step that takes longer hangs. */
-const maxMinutesOf = ({ suites, isInBackground }) => Math.ceil((isInBackground ? 60 : 30) + 1.5 * minutesOf(suites));
+/** A step that takes longer hangs. On a slow machine, the clusters have left lint so little time that it took 57 minutes. */
+const maxMinutesOf = ({ suites, isInBackground }) => Math.ceil((isInBackground ? 90 : 30) + 1.5 * minutesOf(suites));
 
 /** A part ends its own children when it gets the signal. */
 function end(child, signal = 'SIGTERM') {

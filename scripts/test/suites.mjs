@@ -2,7 +2,8 @@
  * All test suites, in the order in which they start. The columns:
  *   name      for `npm run test:suite -- NAME`
  *   part      how it runs (part.mjs)
- *   runs      'quick': in `npm test` and in CI. 'always': in CI. 'rotates' (the default): in CI when it is chosen (choose.mjs).
+ *   runs      'quick': in `npm test` and in CI. 'always': in CI. 'next': in CI if those leave time. 'rotates' (the default): the
+ *             same, after the others and only when it is chosen (choose.mjs).
  *             'apart': only on request, not even in `npm run test:all`.
  *   minutes   about how long it takes alone on two cores. The end of a run names the figures that are far off.
  *   files     its test files and folders. A file belongs to the suite with the longest path that matches it.
@@ -108,13 +109,13 @@ export const SUITES = [
   ...inPart('cluster', { folder: 'test/cluster', needs: 'machines' }, [
     { name: 'outages', runs: 'always', minutes: 18, files: 'outages',
       covers: 'src/agent src/protocol src/platforms/swarm src/core/database src/core/nodes test/cluster/observers test/cluster/rig' },
-    { name: 'upgrade', runs: 'always', minutes: 6.5, needs: 'history', files: 'upgrade/fromLastRelease',
+    { name: 'upgrade', runs: 'always', minutes: 8, needs: 'history', files: 'upgrade/fromLastRelease',
       covers: 'src/agent src/protocol src/platforms/swarm test/cluster/upgrade' },
-    { name: 'swarm-story', runs: 'always', minutes: 3, needs: 'browser', files: 'window/story',
+    { name: 'swarm-story', runs: 'next', minutes: 3, needs: 'browser', files: 'window/story',
       covers: `src/ui ${APPS} ${DATABASE} test/cluster/window` },
     { name: 'backup-lab', runs: 'always', minutes: 3.5, files: 'backups/lab',
       covers: 'src/agent/database src/agent/backups src/agent/restore/database' },
-    { name: 'first-deploy', runs: 'always', minutes: 3.5, needs: 'svelte', files: 'deploy/svelteKit',
+    { name: 'first-deploy', runs: 'next', minutes: 3.5, needs: 'svelte', files: 'deploy/svelteKit',
       covers: 'src/core/deploy' },
 
     { name: 'generators', minutes: 9, needs: 't3 next nest', files: 'deploy/generators',
@@ -129,6 +130,8 @@ export const SUITES = [
       covers: UPGRADE },
     { name: 'upgrade-03', minutes: 5, needs: 'history', files: 'upgrade/fromVersion03',
       covers: UPGRADE },
+    { name: 'upgrade-keys', minutes: 4, needs: 'history', files: 'upgrade/accessKeys',
+      covers: 'src/agent/access src/core/access' },
     { name: 'swarm-window', minutes: 9, needs: 'browser', files: 'window/window',
       covers: 'src/ui/apps src/ui/alerts src/ui/database src/ui/deploy src/ui/drill' },
     { name: 'droplets', minutes: 4.5, mayRetry: true, files: 'setup/digitalOcean',
@@ -243,7 +246,7 @@ export const SUITES = [
   ]),
 
   ...inPart('kernel', { needs: 'machines qemu' }, [
-    { name: 'kernel', minutes: 35, files: 'test/kernel', covers: 'src/agent/limits src/agent/database/server scripts/kernel' },
+    { name: 'kernel', minutes: 60, files: 'test/kernel', covers: 'src/agent/limits src/agent/database/server src/agent/redis src/agent/deploy scripts/kernel' },
   ]),
 
   ...inPart('clients', { needs: 'clients' }, [

@@ -3,7 +3,7 @@
  * Runs suites of suites.mjs, and ends with the line `N passed, N failed`, whatever happens.
  *   npm test                        the quick suites
  *   npm run test:rest               the other suites that CI always runs, and those that it chooses for this commit
- *   npm test -- ci                  both
+ *   npm test -- ci                  both, but the optional suites only as far as time allows
  *   npm test -- drills              the long drills
  *   npm run test:all                all suites but `clients`, whose programs Debian lacks, and those that have passed on this commit
  *   npm run test:suite -- NAME…     these suites
@@ -149,6 +149,13 @@ if (!isListing) {
   }
   await import('../shared/dependencies.mjs');
   await runSteps(plan.steps);
+  // SECONDS_BEFORE is the time that .ci/run has spent on packages.
+  const more = plan.planMore?.((process.uptime() + Number(process.env.SECONDS_BEFORE ?? 0)) / 60);
+  if (more !== undefined) {
+    plan.steps.push(...more.steps);
+    closingNotes.push(...more.closingNotes);
+    await runSteps(more.steps);
+  }
   if (isRetrying) ({ results, flaky } = await retryFailed(results, runAgain));
   noteSecondTries();
   process.exitCode = isStopped || addUp(results).failed > 0 ? 1 : 0;

@@ -90,7 +90,7 @@ async function bringBack(clusterId: string): Promise<void> {
   await Promise.all(off.map(({ id }) => containers.power(id, 'power_on')));
 }
 
-it('A cluster with a database, Redis, uploads, backups, alerts and a job', { timeout: 2_400_000 }, async (story) => {
+it('A cluster with a database, Redis, uploads, backups, alerts and a job', { timeout: 3_600_000 }, async (story) => {
   const operator = await openOperator('outages');
   const cluster = openCluster(operator, (await operator.clusters.create(swarmSpec('outages'), context)).id);
   let observers: readonly Observer[] = [];

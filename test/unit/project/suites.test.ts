@@ -30,6 +30,7 @@ interface Plan {
     isInBackground?: boolean;
   }[];
   readonly notes: readonly string[];
+  readonly planMore?: (elapsedMinutes: number) => Pick<Plan, 'steps'> & { closingNotes: string[] };
 }
 
 const script = (name: string): Promise<unknown> => import(pathToFileURL(path.resolve('scripts', name)).href);
@@ -269,10 +270,12 @@ describe('The noted outcomes', () => {
 });
 
 describe('The plan of a run', () => {
-  const namesOf = (words: string[], shard?: string, passed?: string[]): string[] =>
-    makePlan(words, shard, passed)
-      .steps.flatMap(({ suites }) => suites.map(({ name }) => name))
-      .sort();
+  const namesIn = (steps: Plan['steps'] = []): string[] =>
+    steps.flatMap(({ suites }) => suites.map(({ name }) => name));
+  function namesOf(words: string[], shard?: string, passed?: string[]): string[] {
+    const { steps, planMore } = makePlan(words, shard, passed);
+    return [...namesIn(steps), ...namesIn(planMore?.(0).steps)].sort();
+  }
 
   it('of CI is npm test and test:rest, and names every suite that it leaves out', () => {
     const planned = namesOf(['ci']);
@@ -298,6 +301,16 @@ describe('The plan of a run', () => {
     ])
       assert.ok(planned.includes(name), name);
     for (const { name } of ROTATING) assert.notEqual(planned.includes(name), leftOut.includes(name), name);
+  });
+
+  it('of CI always checks the promises about data, and adds only what ends within 40 minutes', () => {
+    const { steps, planMore } = makePlan(['ci']);
+    const story = SUITES.find(({ name }) => name === 'swarm-story')?.minutes ?? NaN;
+
+    for (const name of ['compat', 'outages', 'upgrade', 'backup-lab']) assert.ok(namesIn(steps).includes(name), name);
+    assert.deepEqual(namesIn(planMore?.(40 - story).steps), ['swarm-story']);
+    assert.deepEqual(planMore?.(40).steps, []);
+    assert.match(planMore?.(40).closingNotes.join() ?? '', /over 40 minutes: swarm-story, first-deploy, \w/);
   });
 
   it('of test:all has every suite but the clients, also when it is divided', () => {

@@ -1,7 +1,7 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { NODE_NETWORK_FILE, parseNodeNetwork } from '../../core/model/nodeNetwork';
 import { tellDocker } from '../docker/api';
-import { flushImages, hasImage, listTags, pullImage, tagImage, untagImage, withTag } from '../docker/images';
+import { hasImage, listTags, pullImage, tagImage, untagImage, withTag } from '../docker/images';
 import { explainBuild, findBuildError } from '../../protocol/deploy/explainBuild';
 import { LOGIN_FOLDER, withLoginFile } from './registry';
 import { parseProcfile, type Procfile } from './procfile';
@@ -43,7 +43,7 @@ export class Builder {
   readonly #builds = new Queue();
   /** Ends the build that is running. */
   #running: AbortController | undefined;
-  /** A build that a loss of power has interrupted may have left layers with empty files, which later builds would use. */
+  /** A build that a loss of power has interrupted may have left a base image with empty files, which later builds would use. */
   #isCacheSuspect = false;
 
   /** Removes what a crash has left, and watches the disk from then on. */
@@ -145,7 +145,6 @@ export class Builder {
       } finally {
         this.#running = undefined;
         stream.signal.removeEventListener('abort', cancel);
-        await flushImages();
       }
     }, stream.signal);
   }

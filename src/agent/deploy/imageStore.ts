@@ -95,7 +95,6 @@ export class ImageStore {
         await this.#copyMissing(kept);
         for (const tag of new Set([...current, ...replacingTags(state)]))
           if (!unpacked.includes(tag)) await this.#unpack(tag);
-        // This also covers an image that Swarm has unpacked for a new process.
         if (wanted !== this.#synced.wanted) await flushImages();
         this.#synced = { wanted, at: now() };
       } catch (error) {

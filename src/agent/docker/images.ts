@@ -56,8 +56,8 @@ export const tagImage = (name: string, repo: string, tag: string): Promise<void>
 export const untagImage = (name: string): Promise<void> => removeFromDocker(`/images/${name}`, { force: true });
 
 /**
- * Docker syncs its list of layers, but not their files, so a loss of power would empty those of the last half minute. A failure is only
- * logged, because on a full disk it would hide the real cause.
+ * Docker does not sync the layers that it pulls until it creates a container, so a loss of power would leave their files empty. A failure
+ * is only logged, because the images are usable.
  */
 export const flushImages = (): Promise<void> =>
   mustRun(['sync', '--file-system', '/var/lib/docker']).catch((error: unknown) => log(messageOf(error)));

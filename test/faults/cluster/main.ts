@@ -15,11 +15,13 @@ import { readJournals } from '../../cluster/rig/journals';
 import { docker, nodesOf } from '../../cluster/rig/nodes';
 import { context, openCluster, openOperator, swarmSpec } from '../../cluster/rig/window';
 import { startWriters, type Writers } from '../../cluster/rig/writers';
+import { onMessage } from '../../onMessage';
 import { createRandom, seedOf } from '../random.mjs';
 import { begin, giveSmallDisks, KINDS, type Fault, type Kind } from './breakage';
 import { checkHealth } from './health';
 import { APPS, Ledger } from './ledger';
 import { Load } from './load';
+import { startServices } from './services';
 
 const HEAL_MS = 5 * 60_000;
 /** For the last router to learn what the others know. */
@@ -38,6 +40,48 @@ const FIRST_ROUNDS: readonly (readonly Kind[])[] = [
   ['kill', 'full disk'],
   ['split', 'reboot'],
 ];
+
+/** Every fourth round is planned work, beginning with the third. */
+const isUpdateRound = (round: number): boolean => round % 4 === FIRST_ROUNDS.length;
+
+/** `cause` resolves when the trouble is over. Redis may lose writes only around the time that it gives. */
+interface Round {
+  readonly name: string;
+  readonly kinds: readonly string[];
+  cause(): Promise<{ since: number; completeAt: number } | undefined>;
+}
+
+function planFaults(chosen: readonly Fault[]): Round {
+  const holdMs = 10_000 + faultNumbers() * (minutes === 0 ? 15_000 : 45_000);
+  const words = chosen.map(({ kind, node }) => `${kind} of ${describe(node)}`);
+  return {
+    name: `${words.join(', ')} for ${Math.round(holdMs / 1_000)} s`,
+    kinds: chosen.map(({ kind }) => kind),
+    async cause() {
+      for (const { node } of chosen) load.broken.add(node.address);
+      const since = Date.now();
+      const end = await begin(chosen, nodes);
+      const completeAt = Date.now();
+      await sleep(holdMs);
+      await end();
+      return { since, completeAt };
+    },
+  };
+}
+
+const planUpdate = (node: Container): Round => ({
+  name: `Update Nodes on ${describe(node)}`,
+  kinds: ['update'],
+  async cause() {
+    const report = onMessage((text) => text.includes('Reboot') && load.broken.add(node.address));
+    const { updated } = await operator.updates.update(cluster.id, { ...context, report }, node.name);
+    assert.deepEqual(updated, [node.name]);
+    return undefined;
+  },
+});
+
+const describe = (node: Container): string =>
+  `${node.name}${node === leader ? ' (leader)' : ''}${node.name === primary ? ' (primary)' : ''}`;
 
 function chooseFaults(round: number, leader: Container, primary: Container | undefined): Fault[] {
   const kind = pick(KINDS);
@@ -58,31 +102,28 @@ async function changeApps(stop: AbortSignal): Promise<void> {
 }
 
 /** Gives the seconds from the end of the faults until the cluster is whole. */
-async function runRound(chosen: readonly Fault[], holdMs: number): Promise<number> {
+async function runRound(round: Round): Promise<number> {
   const stop = new AbortController();
   const changing = changeApps(stop.signal);
   changing.catch(() => undefined);
   // The faults meet a change at any of its steps.
   await sleep(faultNumbers() * 5_000);
-  for (const { node } of chosen) load.broken.add(node.address);
-  const end = await begin(chosen, nodes);
-  await sleep(holdMs);
-  await end();
+  const outage = await round.cause().finally(() => stop.abort());
   const ended = performance.now();
-  stop.abort();
   await changing;
   leader = await eventually(() => checkHealth(cluster, nodes), HEAL_MS);
   const seconds = Math.round((performance.now() - ended) / 1_000);
   await eventually(() => ledger.check(routers), ROUTE_MS);
   await writers?.check();
   primary = writers && (await waitForFullTolerance(cluster)).primary;
+  if (services) say(`       ${await services.check(outage)}`);
   load.broken.clear();
   assert.deepEqual(load.wrong, []);
   witness.check();
   return seconds;
 }
 
-/** The short form has no time for a database. With FAULTS_ASYNCHRONOUS=1, a split of the primary must lose rows. */
+/** The short form has no time for a database, Redis or uploads. With FAULTS_ASYNCHRONOUS=1, a split of the primary must lose rows. */
 async function startDatabase(): Promise<Writers | undefined> {
   if (minutes === 0) return undefined;
   await setUpDatabaseServer(cluster);
@@ -121,10 +162,17 @@ const ledger = new Ledger(cluster, witness.command);
 for (const app of APPS) await ledger.deploy(app);
 const scheduledAt = Date.now();
 
+const services = minutes === 0 ? undefined : await startServices(cluster, routers);
 const writers = await startDatabase();
 let primary = writers && (await waitForFullTolerance(cluster)).primary;
 const load = new Load(routers, { apps: APPS, hostsOf: ledger.hostsOf });
-const rounds: { name: string; kinds: Kind[]; seconds?: number; pause?: number | undefined; problem?: string }[] = [];
+const rounds: {
+  name: string;
+  kinds: readonly string[];
+  seconds?: number;
+  pause?: number | undefined;
+  problem?: string;
+}[] = [];
 const deadline = performance.now() + minutes * 60_000;
 while (rounds.length < FIRST_ROUNDS.length || performance.now() < deadline) {
   const chosen = chooseFaults(
@@ -132,20 +180,12 @@ while (rounds.length < FIRST_ROUNDS.length || performance.now() < deadline) {
     leader,
     nodes.find(({ name }) => name === primary),
   );
-  const holdMs = 10_000 + faultNumbers() * (minutes === 0 ? 15_000 : 45_000);
-  const words = chosen.map(
-    ({ kind, node }) =>
-      `${kind} of ${node.name}${node === leader ? ' (leader)' : ''}${node.name === primary ? ' (primary)' : ''}`,
-  );
-  const round = {
-    name: `${words.join(', ')} for ${Math.round(holdMs / 1_000)} s`,
-    kinds: chosen.map(({ kind }) => kind),
-  };
+  const round = isUpdateRound(rounds.length) ? planUpdate(chosen[0]?.node ?? leader) : planFaults(chosen);
   say(round.name);
   const failedBefore = load.counts.failed;
   try {
     const start = Date.now();
-    const seconds = await runRound(chosen, holdMs);
+    const seconds = await runRound(round);
     rounds.push({ ...round, seconds, pause: writers?.pauseSince(start) });
     say(`       ok: whole after ${seconds} s, ${load.counts.failed - failedBefore} failed requests`);
     say(`       ${witness.runs().length} runs of the job so far`);
@@ -160,9 +200,11 @@ while (rounds.length < FIRST_ROUNDS.length || performance.now() < deadline) {
 }
 await load.stop();
 writers?.stop();
+await services?.stop();
 const job = await checkJob();
 // A failure here must not lose the figures.
 const destroyProblem = await operator.clusters.destroy(cluster.id, deletingData).then(() => undefined, messageOf);
+await services?.stopBucket();
 process.stdout.write(
   JSON.stringify({
     rounds,

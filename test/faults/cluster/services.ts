@@ -1,0 +1,34 @@
+/** A queue in a Redis and uploads to a shared folder, both under load. */
+import assert from 'node:assert/strict';
+import { deployQueue, observeQueue, QUEUE } from '../../cluster/observers/queue';
+import { deployGallery, startUploads } from '../../cluster/observers/uploads';
+import { waitForRedis } from '../../cluster/rig/redis';
+import { mountBackupPrograms, startS3Server } from '../../cluster/rig/s3Server';
+import type { OpenCluster } from '../../cluster/rig/window';
+
+export async function startServices(cluster: OpenCluster, routers: readonly string[]) {
+  const s3 = await startS3Server(await mountBackupPrograms());
+  await deployGallery(cluster, s3.bucket('backups'));
+  await deployQueue(cluster);
+  const queue = await observeQueue(cluster);
+  const uploads = startUploads(() => routers);
+  let checkedCount = 0;
+
+  return {
+    /** Only jobs from the moments in which `faults` began may be lost, and no upload. Gives the figures in words. */
+    async check(faults?: { since: number; completeAt: number }): Promise<string> {
+      await waitForRedis(cluster, QUEUE, undefined, 300_000);
+      const jobs = await queue.check(faults);
+      await uploads.waitForMore(Date.now());
+      const files = uploads.stored.slice(checkedCount);
+      checkedCount += files.length;
+      assert.deepEqual(await uploads.findLost(routers[0] ?? '', files), [], 'Acknowledged uploads are lost.');
+      return `${jobs} All ${checkedCount} uploads exist.`;
+    },
+    async stop(): Promise<void> {
+      queue.stop();
+      await uploads.stop();
+    },
+    stopBucket: () => s3.stop(),
+  };
+}

@@ -29,6 +29,16 @@ function hierarchies() {
     .filter((folder) => fs.statfsSync(folder).type !== fs.statfsSync(ROOT).type); // a plain folder is no hierarchy
 }
 
+/** With cgroup v2, a group has only the controllers that its parent passes on. */
+function passControllersOn(group) {
+  const controllers = fs.readFileSync(path.join(group, 'cgroup.controllers'), 'utf8');
+  try {
+    fs.writeFileSync(path.join(group, 'cgroup.subtree_control'), controllers.replace(/\b(?=\w)/g, '+'));
+  } catch (cause) {
+    throw new Error(`${group} can't pass its controllers on. In a container, start the tests with .ci/run.`, { cause });
+  }
+}
+
 /** Gives one folder for each hierarchy, in which the run makes the groups of its nodes. */
 export function makeGroups({ withCpuset = false } = {}) {
   const isCpuset = (folder) => path.basename(folder) === 'cpuset';
@@ -37,6 +47,7 @@ export function makeGroups({ withCpuset = false } = {}) {
     .map((hierarchy) => {
       const group = path.join(hierarchy, runName);
       fs.mkdirSync(group);
+      if (hierarchy === ROOT) for (const each of [ROOT, group]) passControllersOn(each);
       // A machine with both versions of cgroups counts in two hierarchies. The first is the one that meter.mjs uses.
       if (secondsOf(group) !== undefined) counted.group ??= group;
       if (isCpuset(hierarchy)) {

@@ -11,6 +11,7 @@ import {
   folderOf,
   isSentinelCurrent,
   liveSettings,
+  logFolderOf,
   loginOf,
   NO_PRIMARY,
   OWN_DATABASE,
@@ -160,7 +161,7 @@ export class OwnCopy {
     log(`The Redis of ${store.app} has not answered for a minute, and is restarted.`);
     await control('kill --signal=KILL', store.id, 'server').catch(() => undefined);
     await control('stop', store.id, 'server');
-    const [files, aside] = [`${folderOf(store)}/appendonlydir`, `${folderOf(store)}/aside`];
+    const [files, aside] = [logFolderOf(store), `${folderOf(store)}/aside`];
     if (primary !== undefined && primary !== this.address && existsSync(files)) {
       await rm(aside, { recursive: true, force: true });
       await rename(files, aside);

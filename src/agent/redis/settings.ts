@@ -24,6 +24,7 @@ return redis.call('SET', KEYS[1], string.format('%.0f', math.max(old + 1, redis.
 
 export const portOf = ({ slot }: Store, part: keyof typeof REDIS_PORTS): number => REDIS_PORTS[part] + slot;
 export const folderOf = ({ id }: Pick<Store, 'id'>): string => `${REDIS_FOLDER}/${id}`;
+export const logFolderOf = (store: Store): string => `${folderOf(store)}/appendonlydir`;
 export const urlOf = (store: Store): string => `redis://:${store.password}@${REDIS_HOST}:${portOf(store, 'proxy')}`;
 
 /** Replicas, Sentinels and proxies log in with it. */

@@ -7,7 +7,7 @@ import { readNodeKind } from '../limits/budget';
 import { readIfPresent, replaceFile } from '../system/files';
 import { mustRun, runProgram, addSystemUser } from '../system/program';
 import { log, Queue } from '../system/timing';
-import { buffersMbOf, folderOf, SILENT_SECONDS } from './settings';
+import { buffersMbOf, folderOf, logFolderOf, SILENT_SECONDS } from './settings';
 
 export const PARTS = ['proxy', 'sentinel', 'server'] as const;
 type Part = (typeof PARTS)[number];
@@ -128,7 +128,7 @@ export async function prepareUnits(store: Store): Promise<void> {
   await openFolder();
   await mustRun(['install', '-d', '-m', '700', '-o', user, folderOf(store)]);
   await mustRun(['chown', '-R', user, folderOf(store)]);
-  if (!existsSync(unitFile(store.id, 'server'))) await trimUnwrittenLog(`${folderOf(store)}/appendonlydir`);
+  if (!existsSync(unitFile(store.id, 'server'))) await trimUnwrittenLog(logFolderOf(store));
   // New files get the folder's group.
   await mustRun(['install', '-d', '-m', '2750', '-g', user, settings]);
   for (const link of [`${settings}/valkey-server`, `${settings}/valkey-sentinel`])

@@ -35,7 +35,7 @@ for name in sys.argv[1:]:
     except ValueError: print(name)' {} +
 find /var/lib/docker-registry -path '*/blobs/*' -name data -size -1000k -exec sha256sum {} + | awk 'index($2, $1) == 0'`;
 
-/** The second step takes long enough for the journal to record the layer of the first, whose file is then still unwritten. */
+/** The second step prints a cue and then waits, so that the power can be cut while it runs. */
 const siteOf = (build: number) => ({
   page: `build ${build}`,
   Dockerfile:

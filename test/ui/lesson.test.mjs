@@ -215,7 +215,7 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
 
   storyStep('Start Over creates a cluster without a question', async () => {
     await command(page, 'Practice: Start Over');
-    await ui.notification(page, 'is up');
+    await ui.notification(page, 'is up', ui.LONG_WORK_MS);
     await rowSays('Nodes', '5 of 5 ready');
   });
 });

@@ -74,7 +74,7 @@ describe('Cancelling and resuming a setup', { timeout: 900_000 }, () => {
     const known = (await addresses(page)).map(([name]) => name);
     const cluster = page.getByRole('tree', { name: VIEW }).getByRole('treeitem').first();
     await ui.chooseFromContextMenu(page, cluster, 'Resume Setup');
-    await ui.notification(page, 'is up');
+    await ui.notification(page, 'is up', ui.LONG_WORK_MS);
     await rowSays(page, ui.CLUSTER, 'healthy · 2 may fail');
     await rowSays(page, 'Nodes', '5 of 5 ready');
     await rowSays(page, 'Platform', '41 of 41 running');

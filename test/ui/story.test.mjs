@@ -81,7 +81,7 @@ describe('A cluster at DigitalOcean from create to destroy', { timeout: 20 * MIN
     await rowSays('Setup', 'steps done');
     await rowSays('deis-5', /(member|leader) · \d{1,3}(\.\d{1,3}){3}/);
     await picture('setup');
-    await ui.notification(page, 'is up');
+    await ui.notification(page, 'is up', ui.LONG_WORK_MS);
   });
 
   storyStep('Open SSH Terminal opens a shell on a node', async () => {

@@ -52,6 +52,22 @@ export async function runPreflight(
   return conclude([engine, evaluateNames({ value: [] }, spec, known)], spec, known);
 }
 
+const SECOND_SURVEY_MS = 30_000;
+
+/** A setup can't start without the account's answer, so a slow connection or a busy computer gets a second, longer try. */
+export async function runPreflightForSetup(
+  provider: Provider,
+  spec: ClusterSpec,
+  known: Known,
+  context: OperationContext,
+): Promise<Preflight> {
+  const first = await runPreflight(provider, spec, known, context);
+  const account = first.survey?.account;
+  if (account === undefined || 'value' in account || account.failure.code !== 'timedOut') return first;
+  const survey = await takeSurvey(provider, known.platform.planning, spec, context, SECOND_SURVEY_MS);
+  return evaluateSurvey(survey, spec, known);
+}
+
 export function evaluateSurvey(survey: Survey, spec: ClusterSpec, known: Known): Preflight {
   const downloads = known.platform.planning.downloads?.evaluate(survey, spec) ?? [];
   return { survey, ...conclude([...evaluateCloud(survey, spec, known), ...downloads], spec, known) };

@@ -3,7 +3,7 @@ import { ClusterError } from '../model/errors';
 import { generateHostKey } from '../ssh/keys/firstLogin';
 import { LOCAL_DOMAIN, newClusterId } from '../model/names';
 import { ownerOf } from '../provision/owner';
-import { runPreflight, type Known, type Preflight } from '../preflight/preflight';
+import { runPreflightForSetup, type Known, type Preflight } from '../preflight/preflight';
 import { withCleanDomain } from '../preflight/specRules';
 import { lacksToken } from '../preflight/verdict';
 import { convertPrivateKey, generatePrivateKey, type OpenSshReader } from '../ssh/keys/privateKey';
@@ -33,7 +33,7 @@ export async function prepareCluster(
   const spec = withCleanDomain(wanted);
   // Keys are generated while the account is checked.
   const [preflight, privateKey, hostKey] = await Promise.all([
-    runPreflight(provider, spec, known, context),
+    runPreflightForSetup(provider, spec, known, context),
     ownKey === undefined ? generatePrivateKey() : convertPrivateKey(ownKey, deps.readOpenSshKey),
     generateHostKey(),
   ]);

@@ -5,8 +5,13 @@ import type { ClusterSpec } from '../../../../src/core/model/cluster';
 import { ClusterError } from '../../../../src/core/model/errors';
 import type { Obstacle } from '../../../../src/core/model/obstacles';
 import type { Finding } from '../../../../src/core/ports/provider';
-import { evaluateSurvey, runPreflight, type Known } from '../../../../src/core/preflight/preflight';
-import { takeSurvey, type Survey } from '../../../../src/core/preflight/survey';
+import {
+  evaluateSurvey,
+  runPreflight,
+  runPreflightForSetup,
+  type Known,
+} from '../../../../src/core/preflight/preflight';
+import { SURVEY_MS, takeSurvey, type Survey } from '../../../../src/core/preflight/survey';
 import { createDeisPlatform } from '../../../../src/platforms/deis/platform';
 import { neededArchives, neededImages, neededUnitFiles } from '../../../../src/platforms/deis/preflight/outsideRules';
 import { ACCOUNT, askable, context, IMAGE, REGIONS, SIZES, SPEC } from './accountSample';
@@ -369,6 +374,17 @@ describe('Requests of the preflight', () => {
     assert.deepEqual([...new Set(verdicts.map(({ state }) => state))], ['unknown']);
     assert.equal(obstacles.length, 1);
     assert.match(obstacles[0]?.message ?? '', /^Not checked \(no answer in time\): team/);
+  });
+
+  it('A setup repeats its checks if the account has not answered in time, and waits longer', async (t) => {
+    t.mock.timers.enable({ apis: ['setTimeout'] });
+    const getAccount = async (): Promise<Account> => {
+      await new Promise(setImmediate);
+      t.mock.timers.tick(SURVEY_MS + 1);
+      return ACCOUNT;
+    };
+    const { survey } = await runPreflightForSetup(askable({ getAccount }).provider, SPEC, { platform }, context());
+    assert.deepEqual(survey?.account, { value: ACCOUNT });
   });
 
   it('The discovery service is checked only when it is needed', async () => {

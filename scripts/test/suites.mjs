@@ -130,7 +130,7 @@ export const SUITES = [
       covers: UPGRADE },
     { name: 'upgrade-03', minutes: 5, needs: 'history', files: 'upgrade/fromVersion03',
       covers: UPGRADE },
-    { name: 'upgrade-keys', minutes: 4, needs: 'history', files: 'upgrade/accessKeys',
+    { name: 'upgrade-keys', minutes: 2, needs: 'history', files: 'upgrade/accessKeys',
       covers: 'src/agent/access src/core/access' },
     { name: 'swarm-window', minutes: 9, needs: 'browser', files: 'window/window',
       covers: 'src/ui/apps src/ui/alerts src/ui/database src/ui/deploy src/ui/drill' },

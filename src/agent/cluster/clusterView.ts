@@ -100,7 +100,9 @@ export class ClusterView {
       } catch (error) {
         this.#hasMissedRead = true;
         if (!hasCode(error, 'noQuorum')) this.#majorityAt = -Infinity;
-        const own = hasCode(error, 'noQuorum') ? undefined : await readOwnSwarm();
+        // A Docker that restarts is as silent as a Swarm without a leader. So only Docker's own word ends a failure to start.
+        const isRunning = hasCode(error, 'noQuorum') && this.#failure?.isExpired !== false;
+        const own = isRunning ? undefined : await readOwnSwarm();
         this.#failure = await findSwarmFailure(own);
         if (hasCode(error, 'notMember') && own?.LocalNodeState === 'inactive') await this.#keep(NOTHING);
         else throw error;

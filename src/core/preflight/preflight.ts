@@ -32,12 +32,13 @@ export interface Preflight {
   readonly obstacles: readonly Obstacle[];
 }
 
-/** Checks everything in parallel, within ten seconds. Changes nothing in the account. */
+/** Checks everything in parallel, by default within ten seconds. Changes nothing in the account. */
 export async function runPreflight(
   provider: Provider,
   spec: ClusterSpec,
   known: Known,
   context: OperationContext,
+  surveyMs?: number,
 ): Promise<Preflight> {
   if (provider.servers !== undefined) {
     context.report('Checking the servers');
@@ -46,7 +47,7 @@ export async function runPreflight(
     return { servers, ...conclude([verdict, evaluateNames({ value: [] }, spec, known)], spec, known) };
   }
   if (provider.computer === undefined) {
-    return evaluateSurvey(await takeSurvey(provider, known.platform.planning, spec, context), spec, known);
+    return evaluateSurvey(await takeSurvey(provider, known.platform.planning, spec, context, surveyMs), spec, known);
   }
   const engine = await evaluateEngine(provider.computer, spec, context.signal);
   return conclude([engine, evaluateNames({ value: [] }, spec, known)], spec, known);
@@ -64,8 +65,7 @@ export async function runPreflightForSetup(
   const first = await runPreflight(provider, spec, known, context);
   const account = first.survey?.account;
   if (account === undefined || 'value' in account || account.failure.code !== 'timedOut') return first;
-  const survey = await takeSurvey(provider, known.platform.planning, spec, context, SECOND_SURVEY_MS);
-  return evaluateSurvey(survey, spec, known);
+  return await runPreflight(provider, spec, known, context, SECOND_SURVEY_MS);
 }
 
 export function evaluateSurvey(survey: Survey, spec: ClusterSpec, known: Known): Preflight {

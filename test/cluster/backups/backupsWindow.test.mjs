@@ -209,7 +209,7 @@ ALTER TABLE ONLY public.sessions ADD CONSTRAINT is_valid CHECK (expires > now())
     await page.keyboard.press('Escape');
   });
 
-  storyStep('Restore Cluster brings back an app that was destroyed with its database', async () => {
+  storyStep('Restore Cluster brings back an app that was destroyed with its database, without a pause', async () => {
     for (const command of ['Destroy App', 'Destroy Database']) {
       await ui.runWithoutNotifications(page, `Deis: ${command}`);
       await answerPrompt('Type guestbook', 'guestbook');
@@ -226,16 +226,14 @@ ALTER TABLE ONLY public.sessions ADD CONSTRAINT is_valid CHECK (expires > now())
     await page.locator('.quick-input-widget').getByRole('button', { name: 'OK' }).click();
     await ui.dialog(page).waitFor();
     await picture('cluster-confirm');
-    await ui.answerDialog(page, 'Restore with a Pause');
+    await ui.answerDialog(page, 'Restore');
     await page.getByRole('tab', { name: /Restore into deis/ }).waitFor({ timeout: 3 * MINUTE });
     await ui.webview(page).getByText('guestbook is restored, and answers with status 200').waitFor();
-    await ui.rowSays(page, VIEW, 'Paused after a restore', 'guestbook');
+    await ui.rowSays(page, VIEW, 'guestbook', /3 running/);
+    assert.equal(await ui.treeRow(page, VIEW, 'Paused after a restore').count(), 0);
     await picture('cluster-report');
     await assertEntries('first', 'second');
 
-    await ui.runWithoutNotifications(page, 'Deis: End Pause After Restore…');
-    await ui.answerDialog(page, 'End Pause');
-    await ui.treeRow(page, VIEW, 'Paused after a restore').waitFor({ state: 'hidden' });
     await ui.runWithoutNotifications(page, 'Deis: Back Up Databases Now');
     await ui.notification(page, 'are backed up');
   });

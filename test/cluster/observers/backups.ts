@@ -40,7 +40,8 @@ export async function observeBackups(cluster: OpenCluster, s3: S3Server): Promis
           const { lastAt = 0, problem } = (await cluster.look()).database?.backups ?? {};
           assert.ok(lastAt > saved.at && problem === undefined, problem ?? 'No backup has been taken.');
         },
-        180_000,
+        // Backups have a low priority. On two cores at a load of 45, one takes over 200 s.
+        360_000,
         2_000,
       );
       // The lock of an interrupted prune lasts 30 minutes. That is over before an hourly backup, but not before the next one here.

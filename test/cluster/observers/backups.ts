@@ -69,8 +69,8 @@ export async function observeBackups(cluster: OpenCluster, s3: S3Server): Promis
       const backups = await operator.backups.list(id, context);
       assert.ok(backups.some(({ app }) => app === SITE));
       const newest = backups.find(({ app }) => app === SHOP) ?? assert.fail('The bucket has no backup of the shop.');
-      const said = await psql(cluster, SHOP, 'DROP TABLE visits, lines, orders; DROP SCHEMA archive CASCADE');
-      assert.equal(await inShop(CONTENTS), '', `The tables are not dropped. psql said: ${said}`);
+      await psql(cluster, SHOP, 'DROP TABLE visits, lines, orders; DROP SCHEMA archive CASCADE');
+      assert.equal(await inShop(CONTENTS), '');
 
       await operator.backups.restore(id, SHOP, { kind: 'backup', id: newest.id }, context);
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { waitForDatabase } from '../rig/database';
 import { eventually } from '../rig/eventually';
 import { context, type OpenCluster } from '../rig/window';
-import { psql, SHOP, SITE } from './apps';
+import { SHOP, SITE } from './apps';
 import type { Observer } from './observer';
 
 /** Each primary writes its own access rules, and a restore creates a new database. So the check is repeated after each of these. */
@@ -12,7 +12,8 @@ export function observeIsolation(cluster: OpenCluster): Observer {
     `node query.js 'SELECT current_database() AS name' \${DATABASE_URL%/*}/${database} 2>&1 | grep -m1 -e '^error' -e '^\\['`;
 
   /** A busy node may fail to run psql at all. That is no answer, so it is asked again. */
-  const answerOf = (app: string, sql: string) => eventually(() => psql(cluster, app, sql));
+  const answerOf = (app: string, sql: string) =>
+    eventually(async () => (await operator.databases.runPsql(id, app, sql, context)).output);
 
   async function check(): Promise<void> {
     await waitForDatabase(cluster);

@@ -103,8 +103,13 @@ it('Scheduled jobs on five nodes', async (story) => {
     await eventually(async () => assert.match(await readLog(), /lost contact with the cluster/));
   });
 
+  // The returning nodes cause elections, which can outlast the lease of the current run. Then the next run takes two more minutes.
   await story.test('show a run as missed while the previous one goes on', () =>
-    eventually(async () => assert.ok((await readJob())?.missed)),
+    eventually(async () => {
+      const missedAt = (await readJob())?.missed?.lastAt ?? 0;
+      const { due, lastAt } = current();
+      assert.ok(missedAt > Date.parse(due) && lastAt > missedAt + 60_000, JSON.stringify(witness.runs()));
+    }, 300_000),
   );
 
   await story.test('get SIGTERM at the time limit', async () => {

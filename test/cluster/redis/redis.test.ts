@@ -89,8 +89,11 @@ it('The Redis of apps', { timeout: 1_500_000 }, async (t) => {
     await eventually(async () => assert.ok(isNearlyFull(await waitForRedis(cluster, 'other'))), 30_000);
     await checkBurst();
     const [{ primary }, keys] = [await waitForRedis(cluster, 'other'), await inOther('DBSIZE')];
+    // A killed server restarts at once, and may be chosen again. So it hangs until it has a successor.
+    await shell(primary, 'systemctl kill --signal=STOP "deis-redis-server-other-*"');
+    await eventually(async () => assert.notEqual((await waitForRedis(cluster, 'other', 4)).primary, primary), 60_000);
     await shell(primary, 'systemctl kill --signal=KILL "deis-redis-server-other-*"');
-    await eventually(async () => assert.notEqual((await waitForRedis(cluster, 'other')).primary, primary), 60_000);
+    await waitForRedis(cluster, 'other');
     assert.equal(await inOther('DBSIZE\nGET kept\nDEL a0'), `${keys}\nyes\n1`);
   });
 

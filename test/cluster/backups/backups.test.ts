@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { it } from 'node:test';
 import { encodeRequest, STREAM_COMMAND } from '../../../src/protocol';
-import { databaseCluster, makeBackupDue, sqlOn, waitForDatabase } from '../rig/database';
+import { databaseCluster, makeBackupDue, sqlAsApp, sqlOn, waitForDatabase } from '../rig/database';
 import { eventually } from '../rig/eventually';
 import { mountBackupPrograms, startS3Server } from '../rig/s3Server';
 import { stage } from '../rig/stage';
@@ -17,7 +17,7 @@ it('Backups of a cluster', { timeout: 900_000 }, async (t) => {
   t.after(() => operator.dispose());
   const { backups, databases } = operator;
   const [app, bucket, folder] = ['my-ledger', s3.bucket('backups'), mkdtempSync(`${stage.folder}/dumps-`)];
-  const psql = async (sql: string) => (await databases.runPsql(id, app, sql, context)).output.trim();
+  const psql = (sql: string) => sqlAsApp(cluster, app, sql);
   const rows = () => psql('SELECT count(*), sum(hashtext(body)) FROM entries');
   const status = async () => (await cluster.look()).database?.backups;
   const list = async () => (await backups.list(id, context)).filter((backup) => backup.app === app);

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync } from 'node:fs';
 import { it } from 'node:test';
 import { SCRATCH_FOLDER } from '../../../src/agent/backups/scratchServer';
 import { backupPassphraseSecret } from '../../../src/core/model/secretKeys';
-import { databaseCluster, sqlOn, waitForDatabase } from '../rig/database';
+import { databaseCluster, sqlAsApp, sqlOn, waitForDatabase } from '../rig/database';
 import { eventually } from '../rig/eventually';
 import { mountBackupPrograms, startS3Server } from '../rig/s3Server';
 import { stage } from '../rig/stage';
@@ -18,7 +18,7 @@ it('A cluster proves its backups', { timeout: 900_000 }, async (t) => {
   t.after(() => operator.dispose());
   const { backups, databases } = operator;
   const [app, bucket] = ['my-archive', s3.bucket('backups')];
-  const psql = (sql: string) => databases.runPsql(id, app, sql, context);
+  const psql = (sql: string) => sqlAsApp(cluster, app, sql);
   const backUp = () => operator.ask(id, 'databases', 'backUpNow', {}, context);
   const history = async () => (await cluster.look()).database?.backups?.databases?.find((each) => each.app === app);
   await operator.apps.create(id, app, context);

@@ -1,7 +1,7 @@
 /** The data is larger than the part of the log that the primary keeps for its standbys. It needs 15 GB of disk. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { databaseCluster, deletingData, waitForDatabase } from '../rig/database';
+import { databaseCluster, deletingData, sqlAsApp, waitForDatabase } from '../rig/database';
 import { mountBackupPrograms, startS3Server } from '../rig/s3Server';
 import { context } from '../rig/window';
 import { startWriters } from '../rig/writers';
@@ -20,7 +20,7 @@ it('A database of more than 1 GB, while clients write to another', { timeout: 1_
     writers.stop();
     await operator.clusters.destroy(id, deletingData).finally(() => operator.dispose());
   });
-  const psql = async (sql: string) => (await operator.databases.runPsql(id, APP, sql, context)).output.trim();
+  const psql = (sql: string) => sqlAsApp(cluster, APP, sql);
   const checksum = () => psql('SELECT count(*), sum(hashtext(body)) FROM pages');
   const step = (name: string, work: () => Promise<unknown>) =>
     t.test(name, async (test) => {

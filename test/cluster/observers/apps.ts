@@ -1,5 +1,4 @@
 /** The two apps that the observers use. Each has a database. */
-import assert from 'node:assert/strict';
 import { deploy, folderOf } from '../apps/apps';
 import { deployWritten, fixturePath } from '../deploy/written';
 import { serveNpmPackages } from '../rig/npmPackages';
@@ -30,11 +29,4 @@ export async function deployApps(cluster: OpenCluster, jobCommand: string): Prom
     deploy(cluster, SITE, site),
     deployWritten(cluster, SHOP, { fixture: 'sql', files: { 'package-lock.json': npm.lockOf(fixturePath('sql')) } }),
   ]).finally(() => npm.close());
-}
-
-/** Runs SQL as the app's role. If that fails, the error has psql's output. */
-export async function psql({ operator, id }: OpenCluster, app: string, sql: string): Promise<string> {
-  const { exitCode, output } = await operator.databases.runPsql(id, app, sql, context);
-  assert.equal(exitCode, 0, `psql ended with code ${exitCode}: ${output}`);
-  return output.trim();
 }

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import type { BackupsRecord } from '../../../src/protocol/backups';
-import { makeBackupDue, sqlOn, waitForDatabase } from '../rig/database';
+import { makeBackupDue, sqlAsApp, sqlOn, waitForDatabase } from '../rig/database';
 import { eventually } from '../rig/eventually';
 import type { S3Server } from '../rig/s3Server';
 import { visitNode } from '../rig/visitRouter';
 import { context, type OpenCluster } from '../rig/window';
-import { hostOf, PAGES, psql, SHOP, SITE } from './apps';
+import { hostOf, PAGES, SHOP, SITE } from './apps';
 import type { Observer } from './observer';
 
 const RECORD_ONLY = '--format={{index .Spec.Labels "deis.record"}}';
@@ -21,7 +21,7 @@ FROM (SELECT schemaname || '.' || tablename AS name FROM pg_tables WHERE tableow
 /** After each outage, the new primary must take a backup unasked. At the end, the last one replaces a database that has lost all. */
 export async function observeBackups(cluster: OpenCluster, s3: S3Server): Promise<Observer> {
   const { operator, id } = cluster;
-  await psql(cluster, SHOP, FILL);
+  await sqlAsApp(cluster, SHOP, FILL);
   await operator.backups.setUp(id, s3.bucket('backups'), context);
   const inShop = async (sql: string) =>
     await sqlOn(cluster, (await waitForDatabase(cluster)).primary, sql, `app_${SHOP}`);
@@ -69,7 +69,7 @@ export async function observeBackups(cluster: OpenCluster, s3: S3Server): Promis
       const backups = await operator.backups.list(id, context);
       assert.ok(backups.some(({ app }) => app === SITE));
       const newest = backups.find(({ app }) => app === SHOP) ?? assert.fail('The bucket has no backup of the shop.');
-      await psql(cluster, SHOP, 'DROP TABLE visits, lines, orders; DROP SCHEMA archive CASCADE');
+      await sqlAsApp(cluster, SHOP, 'DROP TABLE visits, lines, orders; DROP SCHEMA archive CASCADE');
       assert.equal(await inShop(CONTENTS), '');
 
       await operator.backups.restore(id, SHOP, { kind: 'backup', id: newest.id }, context);
@@ -77,7 +77,7 @@ export async function observeBackups(cluster: OpenCluster, s3: S3Server): Promis
       assert.equal(await inShop(CONTENTS), saved.contents);
       assert.ok((await countVisits()) >= saved.visits, 'Visits are missing.');
       // The sequence is restored too. A failover makes it skip up to 32 values.
-      assert.match(await psql(cluster, SHOP, 'INSERT INTO orders DEFAULT VALUES RETURNING id > 20000'), /^t$/m);
+      assert.match(await sqlAsApp(cluster, SHOP, 'INSERT INTO orders DEFAULT VALUES RETURNING id > 20000'), /^t$/m);
       const router = (await cluster.look()).nodes[0]?.privateAddress ?? '';
       await eventually(async () => assert.equal(await visitNode(router, hostOf(SHOP)), PAGES[SHOP]));
     },

@@ -3,8 +3,7 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import type { OperationContext } from '../../../src/core/model/requests';
 import { deploy, siteOf } from '../apps/apps';
-import { psql } from '../observers/apps';
-import { deletingData } from '../rig/database';
+import { deletingData, sqlAsApp } from '../rig/database';
 import { eventually } from '../rig/eventually';
 import { mountBackupPrograms, startS3Server } from '../rig/s3Server';
 import { visitNode } from '../rig/visitRouter';
@@ -28,7 +27,7 @@ it('A command that gives an app data', { timeout: 1_800_000 }, async (story) => 
   const bucket = s3.bucket('backups');
   let id = '';
 
-  const sql = (script: string) => psql(openCluster(operator, id), APP, script);
+  const sql = (script: string) => sqlAsApp(openCluster(operator, id), APP, script);
   const rows = async () => /^rows: (.*)$/m.exec(await sql("SELECT 'rows: ' || string_agg(n::text, ' ') FROM t"))?.[1];
   const key = async () => (await redis.runCli(id, APP, 'GET key', context)).output.trim();
   const shell = async (command: string) => (await apps.run(id, APP, command, context)).output.trim();

@@ -15,9 +15,8 @@ import { run } from '../../base/program';
 import { startReceiver } from '../../webhookReceiver';
 import { deploy, folderOf, siteOf } from '../apps/apps';
 import { deployWritten, fixturePath } from '../deploy/written';
-import { psql } from '../observers/apps';
 import { countRequests } from '../rig/countingProxy';
-import { deletingData, makeBackupDue } from '../rig/database';
+import { deletingData, makeBackupDue, sqlAsApp } from '../rig/database';
 import { startDigitalOcean, type DigitalOcean } from '../rig/digitalOcean';
 import { eventually, eventuallyInCloud } from '../rig/eventually';
 import { serveNpmPackages } from '../rig/npmPackages';
@@ -72,12 +71,12 @@ async function addShop(cluster: OpenCluster): Promise<void> {
   await operator.databases.add(id, 'shop', context);
   await operator.databases.add(id, 'shop', context, { names: ['cache'] });
   await operator.redis.add(id, 'shop', context, { isCache: true });
-  await psql(
+  await sqlAsApp(
     cluster,
     'shop',
     'CREATE TABLE releases (notes int); CREATE TABLE notes AS SELECT generate_series(1, 500)',
   );
-  await psql(cluster, 'shop.cache', "CREATE TABLE entries AS SELECT 'cached'");
+  await sqlAsApp(cluster, 'shop.cache', "CREATE TABLE entries AS SELECT 'cached'");
   await operator.apps.setConfig(id, 'shop', { KEY: 'grüße\n$1', COPY: '${{database.cache.url}}' }, context);
   const npm = await serveNpmPackages();
   const files = { 'package-lock.json': npm.lockOf(fixturePath('sql')), Procfile: PROCFILE };
@@ -201,7 +200,7 @@ it('Restore Cluster', { timeout: 1_800_000 }, async (story) => {
       assert.deepEqual(await eventually(() => visitSecurely(router, pebble), 20_000), secure);
     }
     assert.equal(countOrders(), orders);
-    assert.match(await psql(cluster, 'shop', "SELECT string_agg(notes::text, ' ') FROM releases"), /^500 500$/m);
+    assert.match(await sqlAsApp(cluster, 'shop', "SELECT string_agg(notes::text, ' ') FROM releases"), /^500 500$/m);
   });
 
   await story.test('has the configuration, with the values of the new cluster', async () => {
@@ -228,10 +227,10 @@ it('Restore Cluster', { timeout: 1_800_000 }, async (story) => {
   });
 
   await story.test('never replaces an app that exists', async () => {
-    await psql(cluster, 'shop', 'DELETE FROM notes');
+    await sqlAsApp(cluster, 'shop', 'DELETE FROM notes');
     const again = await clusterRestores.restore(id, { ...source, apps: ['shop'], isOldClusterGone: true }, context);
     assert.deepEqual([again.apps[0]?.outcome, (await appOf('shop')).isPaused], ['skipped', true]);
-    assert.match(await psql(cluster, 'shop', 'SELECT count(*) FROM notes'), /^0$/m);
+    assert.match(await sqlAsApp(cluster, 'shop', 'SELECT count(*) FROM notes'), /^0$/m);
     await assert.rejects(clusterRestores.restore(id, { ...source, apps: ['blog'] }, context), /no app named blog/);
     await assert.rejects(clusterRestores.list(id, { ...bucket, passphrase: 'wrong' }, context), {
       code: 'wrongPassphrase',

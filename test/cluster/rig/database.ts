@@ -122,3 +122,10 @@ export async function withholdLog(cluster: OpenCluster, node: string, isWithheld
 
 /** For Destroy Cluster. */
 export const deletingData = { ...context, deleteDatabases: true };
+
+/** Runs SQL as the app's role. If that fails, the error has psql's output. */
+export async function sqlAsApp({ operator, id }: OpenCluster, app: string, sql: string): Promise<string> {
+  const { exitCode, output } = await operator.databases.runPsql(id, app, sql, context);
+  assert.equal(exitCode, 0, `psql ended with code ${exitCode}: ${output}`);
+  return output.trim();
+}

@@ -3,7 +3,7 @@ import { it } from 'node:test';
 import type { Bucket } from '../../../src/core/model/backups';
 import { tokenSecret } from '../../../src/core/model/secretKeys';
 import type { Operator } from '../../../src/core/operator';
-import { databaseCluster, deletingData, sqlOn, waitForDatabase } from '../rig/database';
+import { databaseCluster, deletingData, sqlAsApp, sqlOn, waitForDatabase } from '../rig/database';
 import { startDigitalOcean } from '../rig/digitalOcean';
 import { mountBackupPrograms, startS3Server } from '../rig/s3Server';
 import { context, openCluster, openOperator, secretsOf, swarmSpec } from '../rig/window';
@@ -11,10 +11,10 @@ import { context, openCluster, openOperator, secretsOf, swarmSpec } from '../rig
 const APP = 'diary';
 
 /** Gives a function that runs SQL in the new app's database. */
-async function addApp({ apps, databases }: Operator, id: string): Promise<(sql: string) => Promise<string>> {
-  await apps.create(id, APP, context);
-  await databases.add(id, APP, context);
-  return async (sql) => (await databases.runPsql(id, APP, sql, context)).output;
+async function addApp(operator: Operator, id: string): Promise<(sql: string) => Promise<string>> {
+  await operator.apps.create(id, APP, context);
+  await operator.databases.add(id, APP, context);
+  return (sql) => sqlAsApp(openCluster(operator, id), APP, sql);
 }
 
 /** Gives the id of the cluster, which no longer exists. */

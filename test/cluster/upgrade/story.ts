@@ -12,7 +12,7 @@ import { startReceiver } from '../../webhookReceiver';
 import { context, openCluster, openOperator, swarmSpec, type OpenCluster } from '../rig/window';
 import { underRequests } from '../setup/underRequests';
 import { deploy, folderOf } from '../apps/apps';
-import { deletingData, sqlOn } from '../rig/database';
+import { deletingData, sqlAsApp, sqlOn } from '../rig/database';
 import { eventually } from '../rig/eventually';
 import { startJobWitness } from '../rig/jobWitness';
 import { nodesOf } from '../rig/nodes';
@@ -40,8 +40,7 @@ const appWith = (everyMinute: string) =>
     }),
   });
 
-const psql = async ({ databases }: Operator, id: string, sql: string): Promise<string> =>
-  (await databases.runPsql(id, APP, sql, context)).output;
+const psql = (operator: Operator, id: string, sql: string) => sqlAsApp(openCluster(operator, id), APP, sql);
 
 /** More that the release sets up. `watch` begins before the update, and gives the tests that follow it. */
 export interface Services {

@@ -118,7 +118,7 @@ export const SUITES = [
     { name: 'first-deploy', runs: 'next', minutes: 3.5, needs: 'svelte', files: 'deploy/svelteKit',
       covers: 'src/core/deploy' },
 
-    { name: 'generators', minutes: 9, needs: 't3 next nest', files: 'deploy/generators',
+    { name: 'generators', minutes: 13, needs: 't3 next nest', files: 'deploy/generators',
       covers: 'src/core/deploy scripts/cluster/generators.mjs test/fixtures/generated' },
     { name: 'app-backups', minutes: 1, files: 'backups/lab/apps',
       covers: 'src/agent/backups src/agent/restore/cluster' },
@@ -171,7 +171,7 @@ export const SUITES = [
       covers: 'src/agent/redis src/platforms/swarm/redis' },
     { name: 'redis-upgrade', minutes: 3, needs: 'history', files: 'redis/redisUpgrade',
       covers: 'src/agent/redis src/platforms/swarm/nodes' },
-    { name: 'restore-test', minutes: 2.5, files: 'backups/restoreTest',
+    { name: 'restore-test', minutes: 4, files: 'backups/restoreTest',
       covers: 'src/agent/backups src/core/access' },
     { name: 'backups', minutes: 3.5, takesOver: 'restore-test', files: 'backups/backups',
       covers: `${BACKUPS} ${RESTORE}` },

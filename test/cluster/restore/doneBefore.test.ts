@@ -78,7 +78,7 @@ it('A command that gives an app data', { timeout: 1_800_000 }, async (story) => 
         async () => {
           const before = await backups.list(id, context, bucket);
           await databases.add(id, APP, context);
-          assert.equal(await rows(), undefined);
+          await assert.rejects(rows(), /relation "t" does not exist/);
           await backups.setUp(id, bucket, context);
           const after = await backups.list(id, context);
           assert.deepEqual(

@@ -82,7 +82,7 @@ describe('Apps on Docker Swarm', () => {
     shop = (await deploy(cluster, 'shop', folderOf(NODE_APP), { write: (text) => (output += text) })).address;
     assert.equal(await visit(shop), '200 node 42');
     assert.match(output, /^migrating$/m);
-    await apps.scale(id, 'shop', { web: 1, worker: 1 }, context);
+    await apps.scale(id, 'shop', { worker: 1 }, context);
     await assert.rejects(apps.scale(id, 'shop', { cron: 1 }, context), /no process type cron/);
   });
 
@@ -100,7 +100,8 @@ describe('Apps on Docker Swarm', () => {
     const texts = lines.map((line) => line.replace(/^\S+Z (\w+)\.\d+/, '$1')).filter((line) => !line.endsWith('GET /'));
     assert.deepEqual(texts, ['worker v1: working', 'web v1: GET /one', 'web v1: GET /two']);
     assert.match(await apps.readLogs(id, 'shop', 1, context.signal), /^\S+ web\.\d v1: GET \/two\n$/);
-    await apps.scale(id, 'shop', { worker: 0 }, context);
+    // A surplus web process gets SIGTERM ten seconds later, and its shell then logs a line. So this follows the checks.
+    await apps.scale(id, 'shop', { web: 1, worker: 0 }, context);
   });
 
   it('A value with Unicode and several lines reaches the app and its commands, and a rollback takes it back', async () => {

@@ -137,7 +137,9 @@ describe('The health of apps', { concurrency: true }, () => {
 
     await apps.removeDomain(id, 'store', 'store.example.com', context);
     await look(async () => assert.equal((await listed('front'))?.isFailing, true));
-    await look(async () => assert.match(await logOf('front'), /answered with status 503/));
+    // The log has only the last check before each restart. If that one timed out on a busy machine, the next restart shows the status,
+    // after the new process's start period of 120 s.
+    await eventually(async () => assert.match(await logOf('front'), /answered with status 503/), 240_000, 1_000);
     assert.match(await visit(address), /^200 /);
     await apps.addDomain(id, 'store', 'store.example.com', context);
     await look(async () => {

@@ -189,12 +189,12 @@ describe('The choice of suites', () => {
   });
 
   it('reaches every real suite that fits, and works without any commit', () => {
-    const seen = new Set(heads(500).flatMap((head) => choose(ROTATING, [['src/agent/apps/rollOut.ts']], head)));
+    const waiting = new Set(ROTATING.filter(({ minutes }) => minutes <= 10));
+    // A suite that does not fit beside the changed one gets its turn in about one of 250 commits.
+    for (let head = 0; head < 5_000 && waiting.size > 0; head += 1)
+      for (const suite of choose(ROTATING, [['src/agent/apps/rollOut.ts']], head)) waiting.delete(suite);
 
-    assert.deepEqual(
-      ROTATING.filter((suite) => suite.minutes <= 10 && !seen.has(suite)),
-      [],
-    );
+    assert.deepEqual([...waiting], []);
     assert.ok(minutesOf(choose(ROTATING, [], 0)) > 8);
   });
 

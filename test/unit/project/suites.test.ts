@@ -138,6 +138,13 @@ describe('The choice of suites', () => {
       changed.map((files, age) => ({ id: `${head}-${age}`, files })),
     ).map(({ suite }) => suite);
   const heads = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
+  /** The suites that would fit, but get no turn in so many commits. */
+  function neverChosen(suites: Suite[], changed: string[][], commits: number): Suite[] {
+    const waiting = new Set(suites.filter(({ minutes }) => minutes <= 10));
+    for (let head = 0; head < commits && waiting.size > 0; head += 1)
+      for (const suite of choose(suites, changed, head)) waiting.delete(suite);
+    return [...waiting];
+  }
 
   it('stays within ten minutes, leaves out nothing that would fit, and is the same for the same commit', () => {
     const property = fc.property(tables, changes, fc.nat(), (suites, changed, head) => {
@@ -153,11 +160,7 @@ describe('The choice of suites', () => {
 
   it('gives every suite that fits its turn, even if the same folders change in every commit', () => {
     const property = fc.property(tables, changes, (suites, changed) => {
-      const waiting = new Set(suites.filter(({ minutes }) => minutes <= 10));
-      for (let head = 0; head < 500 && waiting.size > 0; head += 1)
-        for (const suite of choose(suites, changed, head)) waiting.delete(suite);
-
-      assert.deepEqual([...waiting], []);
+      assert.deepEqual(neverChosen(suites, changed, 500), []);
     });
     fc.assert(property, SEEDED);
   });
@@ -189,12 +192,8 @@ describe('The choice of suites', () => {
   });
 
   it('reaches every real suite that fits, and works without any commit', () => {
-    const waiting = new Set(ROTATING.filter(({ minutes }) => minutes <= 10));
     // A suite that does not fit beside the changed one gets its turn in about one of 250 commits.
-    for (let head = 0; head < 5_000 && waiting.size > 0; head += 1)
-      for (const suite of choose(ROTATING, [['src/agent/apps/rollOut.ts']], head)) waiting.delete(suite);
-
-    assert.deepEqual([...waiting], []);
+    assert.deepEqual(neverChosen(ROTATING, [['src/agent/apps/rollOut.ts']], 5_000), []);
     assert.ok(minutesOf(choose(ROTATING, [], 0)) > 8);
   });
 

@@ -114,11 +114,12 @@ export default tseslint.config(
     rules: forbid(['vscode', 'digitalocean-js', 'axios'], ['**/ui/**', '**/core/**', ...BEHIND_PORTS]),
   },
   {
-    files: ['scripts/**/*.mjs', '*.mjs', 'test/**/*.mjs'],
+    files: ['scripts/**/*.mjs', '*.mjs', 'test/**/*.{mjs,cjs}'],
     extends: [js.configs.recommended],
     languageOptions: {
       globals: {
         process: 'readonly',
+        __filename: 'readonly',
         console: 'readonly',
         URL: 'readonly',
         URLSearchParams: 'readonly',

@@ -12,6 +12,7 @@ import { parseArgs } from 'node:util';
 import { isMet, verdictOf } from './verdict.mjs';
 import { globSync } from '../shared/files.mjs';
 import { ROOT } from '../shared/root.mjs';
+import '../../test/electronCrypto.cjs';
 
 const { values, positionals } = parseArgs({ allowPositionals: true, options: { json: { type: 'boolean' } } });
 const files = globSync(path.join(ROOT, 'test', 'bench'), (name) => name.endsWith('.bench.mjs')).filter(

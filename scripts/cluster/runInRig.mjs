@@ -10,7 +10,12 @@ export async function runInRig(source, ...words) {
   const bundle = path.join(ROOT, 'dist', source.replace(/\.ts$/, '.mjs'));
   await buildModule(source, bundle);
   return await withRig(async (rig) => {
-    const [program, ...args] = [...enter(rig), process.execPath, '--enable-source-maps', bundle, ...words.map(String)];
+    const node = [
+      process.execPath,
+      `--require=${path.join(ROOT, 'test', 'electronCrypto.cjs')}`,
+      '--enable-source-maps',
+    ];
+    const [program, ...args] = [...enter(rig), ...node, bundle, ...words.map(String)];
     const running = promisify(execFile)(program, args);
     running.child.stderr.pipe(process.stderr);
     return JSON.parse((await running).stdout);

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { requireBrowser } from './browser.mjs';
 import { serve, temporaryFolder } from './vscode.mjs';
+import '../../test/electronCrypto.cjs';
 
 /** VS Code may start slowly on a busy machine. */
 export const MAX_WAIT_MS = 180_000;

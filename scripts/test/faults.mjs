@@ -17,6 +17,7 @@ import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { runToEnd } from '../shared/child.mjs';
 import { ROOT } from '../shared/root.mjs';
+import '../../test/electronCrypto.cjs';
 
 /** Resolves with {passed, failed, skipped, failures}. */
 export async function runFaults({

@@ -109,6 +109,7 @@ async function runBundles(tests, { within = [], env = {}, lanes, isLive, hasOwnH
   const [program, ...args] = [
     ...within,
     process.execPath,
+    `--require=${path.join(ROOT, 'test', 'electronCrypto.cjs')}`,
     '--import',
     pathToFileURL(path.join(ROOT, 'test', 'loopbackOnly.mjs')).href,
     '--enable-source-maps',

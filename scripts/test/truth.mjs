@@ -8,6 +8,7 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import * as esbuild from 'esbuild';
 import { ROOT } from '../shared/root.mjs';
+import '../../test/electronCrypto.cjs';
 
 const { buildPractice } = await import('../build/build.mjs');
 const { globSync } = await import('../shared/files.mjs');

@@ -16,7 +16,7 @@ import { parseSsh, SSH_USAGE, type SshCall } from './sshOptions';
 const ALGORITHMS = {
   kex: ['curve25519-sha256@libssh.org', 'ecdh-sha2-nistp256', 'diffie-hellman-group14-sha1'],
   serverHostKey: ['ecdsa-sha2-nistp256', 'ssh-ed25519', 'rsa-sha2-256', 'ssh-rsa'],
-  cipher: ['chacha20-poly1305@openssh.com', 'aes128-ctr', 'aes256-ctr'],
+  cipher: ['aes128-ctr', 'aes256-ctr'],
   hmac: ['hmac-sha2-256-etm@openssh.com', 'hmac-sha1'],
 } as const satisfies ConnectConfig['algorithms'];
 

@@ -59,7 +59,7 @@ describe('a node’s sshd, by OpenSSH’s own programs', { skip, ...SUITE_LIMIT 
 
   it('sshd speaks each key exchange and cipher that old and new clients choose', async () => {
     const choices = [
-      ['-o', 'KexAlgorithms=curve25519-sha256', '-c', 'chacha20-poly1305@openssh.com'],
+      ['-o', 'KexAlgorithms=curve25519-sha256', '-c', 'aes128-gcm@openssh.com'],
       ['-o', 'KexAlgorithms=ecdh-sha2-nistp256', '-c', 'aes128-ctr', '-m', 'hmac-sha1'],
       ['-o', 'KexAlgorithms=diffie-hellman-group14-sha1', '-c', 'aes256-gcm@openssh.com'],
       [

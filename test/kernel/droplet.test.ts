@@ -11,14 +11,11 @@ import { UNRULY_APP } from '../cluster/rig/unrulyApp';
 import { CARDS, PATIENCE_MS, startGuest } from './guest';
 import { addRedisAndFolder, checkRedisAndFolder, REDIS_AND_FOLDER_MB } from './redisAndFolder';
 import { typescriptApp } from './typescriptApp';
+import { checkServing } from './serving';
 
 const SERVICES = ['docker', 'containerd', 'haproxy', 'docker-registry', 'ssh', 'deis-agent'];
 /** More than the router accepts in all. */
 const HANGING_VISITORS = 2_100;
-
-const MEMORY = `cd /sys/fs/cgroup; cut -d ' ' -f 1 /proc/uptime; free -m
-awk 'FILENAME ~ /swap/ { print "swap", int($1 / 2^20) } $1 == "anon" { printf "%.40s ", FILENAME }
-  $1 == "anon" || $1 == "file" { printf "%s %d ", $1, $2 / 2^20 }' $(for g in *.slice deisapps.slice/*.scope; do echo $g/memory.stat $g/memory.swap.current; done)`;
 
 /** Each test goes on where the one before it ended. */
 describe("A droplet of 512 MB with Debian's kernel", () => {
@@ -28,17 +25,7 @@ describe("A droplet of 512 MB with Debian's kernel", () => {
   let steady: string;
   after(() => guest.stop());
 
-  async function whileServing(t: TestContext, work: () => Promise<unknown>): Promise<void> {
-    const pages: Promise<string>[] = [];
-    const timer = setInterval(() => pages.push(node.visit('steady').catch(String)), 500);
-    try {
-      await work();
-    } finally {
-      clearInterval(timer);
-      t.diagnostic(`${pages.length} requests. Uptime and memory: ${await node.shell(MEMORY).catch(String)}`);
-    }
-    assert.deepEqual(new Set(await Promise.all(pages)), new Set([steady]));
-  }
+  const whileServing = (t: TestContext, work: () => Promise<unknown>) => checkServing(t, node, steady, work);
 
   async function checkLimits(): Promise<void> {
     assert.equal(await node.shell('swapon --show=NAME --noheadings'), '/swapfile');

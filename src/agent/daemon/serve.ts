@@ -45,6 +45,7 @@ import { startRebootRounds } from '../reboots/rounds';
 import { AlertWatch } from '../alerts/alertWatch';
 import { openOwnLedger } from '../alerts/ledgers';
 import { startScheduler } from '../jobs/scheduler';
+import { KernelLimits } from '../limits/kernelLimits';
 
 /** An unreachable node keeps its routes until Swarm also reports it as down: its agent may only be restarting. HAProxy's checks decide meanwhile. */
 async function route({ view, peers, router, news }: Agent, certificates: OwnCertificates): Promise<void> {
@@ -82,7 +83,10 @@ export async function serve(address: string, user: string): Promise<void> {
   const sha256 = createHash('sha256')
     .update(await readFile(AGENT_PATH))
     .digest('hex');
-  const [router, builder, changes] = [new Router(address), new Builder(), new Set<string>()];
+  const router = new Router(address);
+  const limits = new KernelLimits();
+  const builder = new Builder(limits);
+  const changes = new Set<string>();
   const agent: Agent = {
     address,
     sha256,
@@ -147,7 +151,7 @@ export async function serve(address: string, user: string): Promise<void> {
   repeat('configuration', 5 * SECOND, () => mirrorConfigs(view), memberHints);
   repeat('access keys', 5 * SECOND, keepAuthorizedKeys(agent, user), memberHints);
   repeat('version', 5 * SECOND, () => publishVersion(agent));
-  startLimits(agent);
+  startLimits(agent, limits);
   const folders = new FolderKeeper(agent);
   repeat('shared folders', 2 * SECOND, () => folders.run());
   repeat('commands', 30 * SECOND, removeAbandonedCommands);

@@ -1,13 +1,15 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
+import { BUILD_HEAP } from '../../core/model/buildValues';
 import { NODE_NETWORK_FILE, parseNodeNetwork } from '../../core/model/nodeNetwork';
 import { tellDocker } from '../docker/api';
 import { hasImage, listTags, pullImage, tagImage, untagImage, withTag } from '../docker/images';
-import { explainBuild, findBuildError } from '../../protocol/deploy/explainBuild';
+import { explainBuild, findBuildError, showsLackOfMemory } from '../../protocol/deploy/explainBuild';
 import { LOGIN_FOLDER, withLoginFile } from './registry';
 import { parseProcfile, type Procfile } from './procfile';
 import { AgentError, messageOf } from '../errors';
 import { outputTo, type Stream } from '../stream';
-import { readNodeKind } from '../limits/budget';
+import { readBuildHeapMb, readNodeKind } from '../limits/budget';
+import type { KernelLimits } from '../limits/kernelLimits';
 import { BUILD_GROUP } from '../limits/groups';
 import type { Input } from '../../protocol';
 import { asksForLogin, LIMITS } from '../../protocol/rules';
@@ -18,6 +20,7 @@ import { readUnpacked, unpackArchive } from './archive';
 import { planBuildInputs, withProxy, type AppValues, type BuildInputs } from './buildInputs';
 import { adviseOnSyntax, lastExposedPort, withoutSyntaxDownload } from './dockerfile';
 import { explainDownload, isImageDownload } from './explainDownload';
+import { explainMemory } from './explainMemory';
 import { readAppJson } from '../../protocol/deploy/packFolder';
 import { folderReader } from '../../adapters/folder/folderReader';
 
@@ -45,6 +48,8 @@ export class Builder {
   #running: AbortController | undefined;
   /** A build that a loss of power has interrupted may have left a base image with empty files, which later builds would use. */
   #isCacheSuspect = false;
+
+  constructor(private readonly limits: KernelLimits) {}
 
   /** Removes what a crash has left, and watches the disk from then on. */
   async start(isInUse: (id: string) => boolean): Promise<void> {
@@ -96,7 +101,7 @@ export class Builder {
       const ignored = await readUnpacked(context, 'Dockerfile.dockerignore');
       if (ignored !== undefined) await writeFile(`${folder}/Dockerfile.dockerignore`, ignored);
       await this.#guarded(stream, 'build', 'Building the image', (signal) =>
-        withLoginFile(logins, proxy, () => runBuild(stream, folder, id, inputs, signal)),
+        this.limits.duringBuild(() => withLoginFile(logins, proxy, () => runBuild(stream, folder, id, inputs, signal))),
       );
       return {
         procfile,
@@ -157,21 +162,32 @@ async function runBuild(
   inputs: BuildInputs,
   signal: AbortSignal,
 ): Promise<void> {
-  const { last, onLine } = outputTo(stream);
+  const kind = readNodeKind();
+  const heapMb = readBuildHeapMb(kind);
   const command = [
     ...['nice', '-n', '15', 'docker', `--config=${LOGIN_FOLDER}`],
     ...['buildx', 'build', '--progress=plain', `--cgroup-parent=${BUILD_GROUP}`],
+    `--build-arg=${BUILD_HEAP}=${heapMb}`,
     ...inputs.flags,
     ...[`--tag=${stagedName(id)}`, `--file=${folder}/Dockerfile`, `${folder}/context`],
   ];
-  const options = { signal, env: inputs.env, onLine: (line: string) => onLine(inputs.redact(line)) };
-  if ((await runProgram(command, options)) === 0) return;
+  const { last, onLine: send } = outputTo(stream);
+  // Node's stack trace can push the cause out of the last lines.
+  const memoryLines: string[] = [];
+  function onLine(line: string): void {
+    const text = inputs.redact(line);
+    if (memoryLines.length === 0 && showsLackOfMemory(text)) memoryLines.push(text);
+    send(text);
+  }
+  if ((await runProgram(command, { signal, env: inputs.env, onLine })) === 0) return;
   const reason = findBuildError(last);
-  const download = isImageDownload(reason) ? explainDownload(reason, readNodeKind()) : undefined;
+  const download = isImageDownload(reason) ? explainDownload(reason, kind) : undefined;
   if (download !== undefined) throw download;
   const advice = adviseOnSyntax(inputs.dockerfile);
   if (advice !== undefined) stream.send({ event: 'warning', text: advice });
-  throw new AgentError('buildFailed', explainBuild(last), last);
+  if (memoryLines.length === 0) throw new AgentError('buildFailed', explainBuild(last), last);
+  const lines = [...memoryLines.filter((text) => !last.includes(text)), ...last];
+  throw new AgentError('buildFailed', explainMemory(lines, inputs.dockerfile, { kind, heapMb }), lines);
 }
 
 function explainPull(image: string, reason: string): AgentError {

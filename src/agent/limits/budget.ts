@@ -23,6 +23,10 @@ export function readNodeKind(): NodeKind {
   return readKernel('/run/systemd/container').trim() === 'docker' ? 'local' : 'droplet';
 }
 
+/** The end of a sentence that says how apps get more memory. */
+export const adviseMoreMemory = (kind = readNodeKind()): string =>
+  kind === 'local' ? 'give Docker more memory (in Docker Desktop: Settings > Resources)' : 'use larger nodes';
+
 /** Sizes are in bytes. `available` and `availableSwap` are what would be free without this node's apps and queries. */
 export interface Machine {
   readonly kind: NodeKind;
@@ -39,6 +43,7 @@ export interface Machine {
 export interface Budget {
   /** The kernel's limits. */
   readonly memory: number;
+  readonly memoryWithBuild: number;
   readonly swap: number;
   readonly tasks: number;
   /** The guard's limits for memory and swap together. A build may use more swap, because no visitor waits for it. */
@@ -72,13 +77,41 @@ export function planBudget(machine: Machine): Budget {
   const round = (bytes: number): number => Math.floor(bytes / MB) * MB;
   const memory = round(Math.max(LEAST_BYTES, Math.min(...bounds)));
   const swap = round(machine.availableSwap * SWAP_SHARE[kind]);
+  // On this computer, a build borrows what the other nodes don't use. It leaves a part of one share, so that their apps stay within their limits.
+  const free = kind === 'local' ? machine.available - margin - memory / 4 : 0;
+  const memoryWithBuild = round(Math.max(memory, free));
   return {
     memory,
+    memoryWithBuild,
     swap,
     tasks: Math.floor(machine.tasks / 2 / nodes),
     withoutBuild: round(USABLE * (memory + Math.min(swap, 1.5 * memory))),
-    withBuild: round(USABLE * (memory + swap)),
+    withBuild: round(USABLE * (memoryWithBuild + swap)),
   };
+}
+
+/** The rest of a build's memory is for Node itself and the programs beside it. */
+const HEAP_SHARE = 0.75;
+const HEAP_STEP_MB = 128;
+
+/**
+ * The heap for Node in a build, which is never less than Node's own choice of half the memory. It depends only on the machine's size,
+ * because another number makes Docker repeat the steps that it has cached.
+ */
+export function planBuildHeapMb(kind: NodeKind, memory: number, swap: number): number {
+  const { withBuild } = planBudget({ kind, members: 1, memory, available: memory, availableSwap: swap, tasks: 0 });
+  return HEAP_STEP_MB * Math.ceil(Math.max(memory / 2, HEAP_SHARE * withBuild) / MB / HEAP_STEP_MB);
+}
+
+/** Gives a function that looks up a line of /proc/meminfo, in bytes. */
+function readMemory(): (name: string) => number {
+  const info = readKernel('/proc/meminfo');
+  return (name) => sumOf(info, name) * 1024;
+}
+
+export function readBuildHeapMb(kind: NodeKind): number {
+  const bytes = readMemory();
+  return planBuildHeapMb(kind, bytes('MemTotal'), bytes('SwapTotal'));
 }
 
 export function readBudget(
@@ -88,8 +121,7 @@ export function readBudget(
   hasDatabase: boolean,
   redisMb = 0,
 ): Budget {
-  const info = readKernel('/proc/meminfo');
-  const bytes = (name: string): number => sumOf(info, name) * 1024;
+  const bytes = readMemory();
   // Queries have a limit of their own. A large one must not shrink the apps' limit, and get an app killed in its place.
   const { resident: ofDatabase, swapped: swapOfDatabase } = POSTGRES.memory();
   const queries = { resident: Math.max(0, ofDatabase - DATABASE_BYTES), swapped: swapOfDatabase };

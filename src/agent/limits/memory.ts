@@ -1,7 +1,7 @@
 /** The kernel acts only when swap is full too, and then kills the largest process. This guard acts earlier, and kills the one that grows. */
 import { megabytes } from '../system/files';
 import { Durations, now, SECOND } from '../system/timing';
-import { MB, type Budget } from './budget';
+import { adviseMoreMemory, MB, type Budget, type NodeKind } from './budget';
 import { IS_V2, readKernel, sumOf, writeKernel } from './groups';
 import { BUILD, type Report, type Workload } from './workloads';
 
@@ -53,7 +53,6 @@ const STALLED = { percent: 50, ms: 10 * SECOND };
 const PROTECTED = 0.75;
 /** The delay before a process that is not growing is killed. On this computer, the leak may be on another node, which is about to end it. */
 const PATIENCE_MS = 5 * SECOND;
-const ADVICE = 'Look for a leak, run fewer processes, or use larger nodes.';
 
 interface Tracked {
   readonly growth: Growth;
@@ -71,8 +70,14 @@ export class MemoryGuard {
   #tracked: Map<string, Tracked> | undefined;
   #stalls = new Durations();
   readonly #shortage = new Durations();
+  readonly #advice: string;
 
-  constructor(private readonly report: Report) {}
+  constructor(
+    private readonly report: Report,
+    kind: NodeKind,
+  ) {
+    this.#advice = `Look for a leak, run fewer processes, or ${adviseMoreMemory(kind)}.`;
+  }
 
   run(workloads: readonly Workload[], budget: Budget): void {
     const all = this.#measure(workloads);
@@ -91,15 +96,15 @@ export class MemoryGuard {
     const [worst] = suspects.toSorted((a, b) => blameOf(b) - blameOf(a));
     const hasLasted = this.#shortage.longerThan(PATIENCE_MS, worst === undefined ? [] : ['node']).length > 0;
     if (worst !== undefined && (hasLasted || blameOf(worst) > worst.used / 10))
-      this.#kill(worst, `It had grown to ${megabytes(worst.used)}, and the apps on its node ${cause}. ${ADVICE}`);
+      this.#kill(worst, `It had grown to ${megabytes(worst.used)}, and the apps on its node ${cause}. ${this.#advice}`);
   }
 
   #findShortage(confined: Measured[], fairShare: number, budget: Budget) {
     const processes = confined.filter(({ id }) => id !== BUILD);
     const isStalled = this.#isStalled(total(confined) > PROTECTED * budget.memory ? processes : []);
-    const cause = `may use ${megabytes(budget.withoutBuild)} together`;
-    if (total(processes) > budget.withoutBuild) return { suspects: processes, cause };
-    if (total(confined) > budget.withBuild) return { suspects: confined, cause };
+    const mayUse = (bytes: number): string => `may use ${megabytes(bytes)} together`;
+    if (total(processes) > budget.withoutBuild) return { suspects: processes, cause: mayUse(budget.withoutBuild) };
+    if (total(confined) > budget.withBuild) return { suspects: confined, cause: mayUse(budget.withBuild) };
     if (!isStalled) return undefined;
     return {
       suspects: confined.filter(({ id, used }) => id === BUILD || used > fairShare),
@@ -130,7 +135,7 @@ export class MemoryGuard {
       each,
       hasLimit
         ? `Its limit is ${megabytes(limit)}. Look for a leak, or raise the limit in App Settings.`
-        : `The apps on its node had used up their memory. ${ADVICE}`,
+        : `The apps on its node had used up their memory. ${this.#advice}`,
     );
   }
 

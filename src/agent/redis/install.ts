@@ -10,7 +10,7 @@ import type { Agent } from '../apps/agent';
 import { requireAgents } from '../cluster/versions';
 import { isTaken } from '../database/server/install';
 import { AgentError } from '../errors';
-import { LEAST_BYTES, MB } from '../limits/budget';
+import { adviseMoreMemory, LEAST_BYTES, MB } from '../limits/budget';
 import { findMisfits } from '../limits/misfits';
 import { megabytes, readDisk } from '../system/files';
 import { Queue } from '../system/timing';
@@ -48,7 +48,7 @@ export async function prepareRedis(agent: Agent, { app, memoryMb }: Input<'prepa
     const needs = `a limit of ${memoryMb} MB reserves ${reservedMbOf({ memoryMb })} MB of its memory`;
     if (memoryBytes <= LEAST_BYTES || apps.length > 0)
       throw refuse(
-        `${needs}, which would leave too little for ${joinNames(apps.map((each) => each.app)) || 'apps'}. Choose a lower limit, or use larger nodes.`,
+        `${needs}, which would leave too little for ${joinNames(apps.map((each) => each.app)) || 'apps'}. Choose a lower limit, or ${adviseMoreMemory()}.`,
       );
     // The log of writes grows to twice the data, and is then written anew.
     const neededBytes = LIMITS.diskReserveBytes + 2 * addedMb * MB;

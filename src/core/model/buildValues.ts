@@ -14,6 +14,9 @@ export const PUBLIC_VALUE_LINES: readonly string[] = [
   `ARG ${ALL_PUBLIC}`,
 ];
 
+/** An ARG of this name gets the megabytes of heap that the node allows a build. */
+export const BUILD_HEAP = 'DEIS_BUILD_HEAP_MB';
+
 /** `listed` is the app's setting. */
 export const mayReachBuild = (name: string, listed: readonly string[]): boolean =>
   isPublicName(name) || listed.includes(name);

@@ -33,9 +33,12 @@ function findOwnError(lines: readonly string[]): string | undefined {
   return first && (/[:{[]$/.test(first) ? [first, ...rest.slice(0, 3)].join(' ') : first).slice(0, MAX_QUOTE);
 }
 
+export const showsLackOfMemory = (text: string): boolean =>
+  /exit code: 137|heap out of memory|cannot allocate memory/i.test(text);
+
 /** Released extensions insert the line after the words "The build failed", so the agent keeps these words and names no line. */
 export function explainBuild(lines: readonly string[], line?: number): string {
-  if (lines.some((text) => /exit code: 137|heap out of memory|cannot allocate memory/i.test(text)))
-    return 'The build ran out of memory. Use larger nodes, or build the image elsewhere and deploy that.';
+  // An older agent overlooks this if a long stack trace follows it.
+  if (lines.some(showsLackOfMemory)) return 'The build ran out of memory. Run Update Nodes, and deploy again.';
   return `The build failed${line === undefined ? '' : ` at line ${line} of the Dockerfile`}: ${findOwnError(lines) ?? findBuildError(lines)}`;
 }

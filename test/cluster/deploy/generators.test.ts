@@ -10,10 +10,12 @@ import { databaseCluster } from '../rig/database';
 import { stage } from '../rig/stage';
 import { context, type OpenCluster } from '../rig/window';
 import { addPage, deployPlan, edit, generated, planOf } from './firstDeploy';
+import { useLaptopDocker } from '../rig/laptopDocker';
 
 describe('A first deploy', { timeout: 1_800_000 }, () => {
   let cluster: OpenCluster;
-  before(async () => (cluster = await databaseCluster('made', 3)));
+  after(useLaptopDocker());
+  before(async () => (cluster = await databaseCluster('made')));
   after(() => cluster.operator.dispose());
 
   async function serves(app: string, folder: string): Promise<void> {

@@ -5,12 +5,14 @@ import { it } from 'node:test';
 import { visit } from '../apps/apps';
 import { databaseCluster } from '../rig/database';
 import { deployPlan, edit, generated, release } from './firstDeploy';
+import { useLaptopDocker } from '../rig/laptopDocker';
 
 it(
   'What sv create makes with Drizzle is served after one deploy, and no later one drops its data',
   { timeout: 900_000 },
   async (t) => {
-    const [cluster, folder] = await Promise.all([databaseCluster('first', 3), generated(t, 'svelte')]);
+    t.after(useLaptopDocker());
+    const [cluster, folder] = await Promise.all([databaseCluster('first'), generated(t, 'svelte')]);
     t.after(() => cluster.operator.dispose());
     const address = await deployPlan(cluster, 'tasks', folder);
     assert.equal(await visit(`${address}/rows`), '200 0 rows');

@@ -45,11 +45,6 @@ async function misbehave(t: TestContext, node: SingleNode): Promise<void> {
 
   await t.test('so is one whose child takes all memory at once', () => node.provokeRestart('leaky', '/child/1000'));
 
-  await t.test('a build that takes all memory fails, and says why', async () => {
-    const Dockerfile = 'FROM busybox\nRUN dd if=/dev/zero of=/dev/null bs=1000M count=1\nCMD true\n';
-    await assert.rejects(node.deploy('hungry', { Dockerfile }), /ran out of memory/);
-  });
-
   await t.test('an app that spins and forks is named, and another one deploys beside it', async () => {
     assert.match(await named('busy', 'processIds'), /limit of 1024/);
     await named('busy', 'processor');

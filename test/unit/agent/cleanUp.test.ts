@@ -9,6 +9,7 @@ import { LABEL } from '../../../src/agent/docker/containers';
 import { Builder } from '../../../src/agent/deploy/builder';
 import { imageName } from '../../../src/agent/deploy/registry';
 import { FakeCluster } from './fakes/fakeCluster';
+import { KernelLimits } from '../../../src/agent/limits/kernelLimits';
 
 const lockShop = (cluster: FakeCluster) =>
   cluster.run(() => updateApp('shop', (app) => ({ ...app, change: { id: 'next', node: '', job: '', tag: 'next' } })));
@@ -175,7 +176,7 @@ describe('The build cache', () => {
       for (const file of files) cluster.nodes[0].files.set(file, '');
       let count = 0;
       cluster.intercept(/^POST \/build\/prune/, () => ++count);
-      await cluster.run(() => new Builder().start(() => false));
+      await cluster.run(() => new Builder(new KernelLimits()).start(() => false));
       await cluster.pass(130);
       assert.equal(count, prunes);
     });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { explainBuild, findFailedLine } from '../../../src/protocol/deploy/explainBuild';
+import { explainMemory } from '../../../src/agent/deploy/explainMemory';
 
 it('A failed build names its line of the Dockerfile, unless it ran out of memory', () => {
   const lines = ['Dockerfile:3', '   3 | >>> RUN make', 'ERROR: exit code: 2'];
@@ -40,4 +41,19 @@ it("quotes the error of the step that failed, and not its stack or Docker's word
   );
   assert.equal(quoted('compiling', 'sh: 1: vite: not found'), 'sh: 1: vite: not found');
   assert.equal(quoted(), 'failed to solve: exit code: 1');
+});
+
+it("A build that fills Node's heap names the line to add, unless the Dockerfile has it", () => {
+  const lines = [
+    '#9 8.1 FATAL ERROR: Reached heap limit Allocation failed - JavaScript heap out of memory',
+    'Dockerfile:3',
+  ];
+  const explain = (line: string) =>
+    explainMemory(lines, `FROM node\n${line}\nRUN build`, { kind: 'droplet', heapMb: 768 });
+
+  assert.match(explain(''), /before line 3: ENV NODE_OPTIONS=--max-old-space-size=768$/);
+  for (const options of ['--openssl-legacy-provider', '--max_old_space_size=256'])
+    assert.match(explain(`ENV NODE_OPTIONS=${options}`), /ENV NODE_OPTIONS="\$NODE_OPTIONS --max-old-space-size=768"$/);
+  for (const size of ['768', '4096', '$DEIS_BUILD_HEAP_MB'])
+    assert.match(explain(`ENV NODE_OPTIONS=--max-old-space-size=${size}`), /Use larger nodes/);
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { MB, planBudget, SERVICES_BYTES, type NodeKind } from '../../../src/agent/limits/budget';
+import { MB, planBudget, planBuildHeapMb, SERVICES_BYTES, type NodeKind } from '../../../src/agent/limits/budget';
 import { findFillers } from '../../../src/agent/limits/disk';
 import { Growth } from '../../../src/agent/limits/memory';
 
@@ -25,6 +25,27 @@ describe('The memory of apps', () => {
     assert.equal(memory + swap, 2048 * MB);
     for (const members of [3, 5, 9])
       assert.ok(members * (plan('local', 4000, { members }).memory + SERVICES_BYTES) < 4000 * MB);
+  });
+
+  it('lets a build on this computer use what Docker has free, while processes keep their share', () => {
+    const { withoutBuild, withBuild } = plan('local', 3900, { available: 1900 });
+    assert.ok(withBuild > 1140 * MB && withBuild < 1900 * MB);
+    assert.ok(withoutBuild < (3900 / 5) * MB);
+  });
+
+  it("leaves another node's full share alone when a build takes all that it may", () => {
+    for (const dockerMb of [3900, 7900, 24_000]) {
+      const freeMb = dockerMb / 2;
+      const { memoryWithBuild, withoutBuild } = plan('local', dockerMb, { available: freeMb });
+      const other = plan('local', dockerMb, { available: freeMb + (withoutBuild - memoryWithBuild) / MB });
+      assert.equal(other.withoutBuild, withoutBuild);
+    }
+  });
+
+  it('gives Node most of the memory of a build as heap, and never less than it would take itself', () => {
+    assert.equal(planBuildHeapMb('droplet', 464 * MB, 1024 * MB), 768);
+    for (const kind of ['droplet', 'server', 'local'] as const)
+      for (const mb of [464, 3900, 16_000]) assert.ok(planBuildHeapMb(kind, mb * MB, 0) >= mb / 2);
   });
 
   it("yields to the user's other programs", () => {

@@ -9,7 +9,7 @@ import { joinNames } from '../../../core/model/format';
 import { newId } from '../../cluster/records';
 import { DATABASE_PORTS, DATABASE_PROXY } from '../../../protocol/database/server';
 import { AgentError } from '../../errors';
-import { databaseNodeMb, MB, readNodeKind } from '../../limits/budget';
+import { adviseMoreMemory, databaseNodeMb, MB, readNodeKind } from '../../limits/budget';
 import { findMisfits } from '../../limits/misfits';
 import { DATABASE_PACKAGES } from '../../../protocol/packages';
 import type { Result } from '../../../protocol';
@@ -66,7 +66,7 @@ export async function checkDatabaseNode(): Promise<Result<'checkDatabaseNode'>> 
   const misfits = (await findMisfits({ addsDatabase: true })).apps.map(({ app }) => app);
   if (misfits.length > 0)
     throw refuse(
-      `it would leave too little memory for ${joinNames(misfits)}. Run fewer processes, or use larger nodes.`,
+      `it would leave too little memory for ${joinNames(misfits)}. Run fewer processes, or ${adviseMoreMemory()}.`,
     );
   return { isInstalled: false };
 }

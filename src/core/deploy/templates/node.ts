@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { PUBLIC_VALUE_LINES } from '../../model/buildValues';
+import { BUILD_HEAP, PUBLIC_VALUE_LINES } from '../../model/buildValues';
 import { expandScripts, packagesOf, readManifest, type Manifest } from '../code/manifest';
 import { ENTRIES, findNodeApp } from './nodeApp';
 import { listFiles, readCode } from '../code/code';
@@ -15,6 +15,13 @@ import { chooseVersion, readPin, unmetVersionNote } from './versions';
 const VERSIONS = ['24', '22', '26', '20', '18', '16', '25', '23', '21', '19', '17', '14'];
 
 const INSTALL_SCRIPTS = ['preinstall', 'install', 'postinstall', 'prepare'];
+
+/** The default is for older agents and other builders. */
+const HEAP_LINES = [
+  "# Node's own heap limit is too low on a small server. The cluster sets this value to what a build may use.",
+  `ARG ${BUILD_HEAP}=1536`,
+  `ENV NODE_OPTIONS=--max-old-space-size=$${BUILD_HEAP}`,
+];
 
 interface Manager {
   readonly name: 'npm' | 'pnpm' | 'yarn';
@@ -53,6 +60,7 @@ export const node: Template = async (project) => {
     ...setup,
     ...manager.setup,
     'WORKDIR /app',
+    ...HEAP_LINES,
     ...placeholders,
     ...installLines(project, manifest, manager),
     ...steps.flatMap((step) => step.before ?? []),

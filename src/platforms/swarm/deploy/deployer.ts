@@ -1,4 +1,4 @@
-import { explainBuild, findBuildError, findFailedLine } from '../../../protocol/deploy/explainBuild';
+import { explainBuild, findBuildError, findFailedLine, showsLackOfMemory } from '../../../protocol/deploy/explainBuild';
 import { packFolder, type PreparedFolder } from '../../../protocol/deploy/packFolder';
 import { SETTINGS_VERSION, type App, type NodeStatus, type Step } from '../../../protocol';
 import { asksForLogin, imageNameProblem, jobsIgnoredMessage } from '../../../protocol/rules';
@@ -191,9 +191,9 @@ function explain(error: unknown, app: string, node: NodeConnection, printed: rea
   const { lines } = error;
   const line = findFailedLine(lines);
   if (line === undefined) return error;
-  return Object.assign(new BuildFailure(explainBuild([...printed, ...lines], line), line, [], findBuildError(lines)), {
-    lines,
-  });
+  // Only the agent knows how much memory its node has.
+  const message = lines.some(showsLackOfMemory) ? error.message : explainBuild([...printed, ...lines], line);
+  return Object.assign(new BuildFailure(message, line, [], findBuildError(lines)), { lines });
 }
 
 /** What the extension checks about an app's build values before it sends a folder. */

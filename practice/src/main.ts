@@ -7,18 +7,13 @@ import { saveMemory } from './saveMemory';
 import { parseCommandLine, USAGE, UsageError, type PracticeOptions } from './commandLine';
 import { startPracticeCloud, type PracticeCloud } from './practiceCloud';
 import { FolderInUse, ProcessLock } from './state/processLock';
+import { report } from './unexpected';
 
 /** The first window has this long to attach, the others this long to come back, in real time. */
 const UNUSED = { firstMs: 60_000, graceMs: 4_000 };
 
 function say(message: string): void {
   process.stderr.write(`${message}\n`);
-}
-
-function report(error: unknown): void {
-  say(
-    `The practice cloud hit an unexpected error: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
-  );
 }
 
 function makeFolder(options: PracticeOptions): { folder: string; isTemporary: boolean } {

@@ -172,6 +172,7 @@ function practice(options: EngineOptions, name: ProviderName): Opener {
         stateFolder: path.join(options.storagePath, name),
         token: tokenSecret(name),
         secrets: options.secrets,
+        log: options.log,
         settings: () => ({
           speed: options.settings().practiceSpeed,
           catalogue: name === 'practice-today' ? 'today' : options.settings().practiceCatalogue,

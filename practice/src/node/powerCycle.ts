@@ -10,6 +10,7 @@ import type { HostInside } from './inside';
 import type { Listeners } from './listeners';
 import type { SocketListeners } from './socketListeners';
 import type { StoredHost } from './storedHost';
+import { reportIfUnexpected } from '../unexpected';
 
 /** What a boot finds in the empty tmpfs folders. */
 const VOLATILE_FOLDERS = ['/run/lock', '/run/systemd/system', '/run/dbus'];
@@ -118,7 +119,8 @@ export class PowerCycle {
     inside.save();
     try {
       await simulation.ledger.delay('boot', spec.name, simulation.profile.bootMs, power.signal);
-    } catch {
+    } catch (error) {
+      reportIfUnexpected(error);
       return; // The plug was pulled while it booted.
     }
     clearVolatile(tree);

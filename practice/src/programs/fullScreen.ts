@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ProgramContext } from './program';
 import { follow } from './shell/followingSignal';
+import { reportIfUnexpected } from '../unexpected';
 
 interface Show {
   readonly count: number;
@@ -36,7 +37,7 @@ export async function fullScreen(context: ProgramContext, show: Show): Promise<v
       const screen = await show.paint(terminal.rows, terminal.columns);
       const lines = screen.split('\n').slice(0, terminal.rows - 1);
       context.stdout(`\x1b[H${lines.map((line) => `${line.slice(0, terminal.columns)}\x1b[K`).join('\n')}\x1b[J`);
-      await waitForNextScreen(context, show.delay, stop.signal).catch(() => undefined);
+      await waitForNextScreen(context, show.delay, stop.signal).catch(reportIfUnexpected);
     }
   } finally {
     stop.release();
@@ -51,7 +52,8 @@ async function endOnKey({ session }: ProgramContext, key: string): Promise<void>
     while (keys !== undefined && (key === '' || !Buffer.from(keys).includes(key))) {
       keys = await session?.readSome();
     }
-  } catch {
+  } catch (error) {
+    reportIfUnexpected(error);
     // Interrupted: that ends it too.
   }
 }

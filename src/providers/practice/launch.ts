@@ -10,6 +10,8 @@ import { findProcess } from './processFile';
 /** Interval for reading the process's file, in real milliseconds. */
 const POLL_MS = 20;
 
+export const logFileOf = (stateFolder: string): string => path.join(stateFolder, 'stderr.log');
+
 export interface LaunchOptions {
   /** `dist/practice/main.mjs`. */
   readonly main: string;
@@ -25,7 +27,7 @@ export interface LaunchOptions {
  */
 export async function launch(options: LaunchOptions, signal: AbortSignal): Promise<ProcessFacts> {
   const output = await open(path.join(options.stateFolder, 'stdout.log'), 'w', 0o600);
-  const errors = await open(path.join(options.stateFolder, 'stderr.log'), 'w', 0o600);
+  const errors = await open(logFileOf(options.stateFolder), 'w', 0o600);
   let child: ChildProcess;
   try {
     // The editor's own runtime, because users may not have Node installed.
@@ -74,7 +76,7 @@ async function waitForFile(child: ChildProcess, { stateFolder, ended, signal }: 
 }
 
 async function cannotStart(stateFolder: string): Promise<ClusterError> {
-  const text = await readFile(path.join(stateFolder, 'stderr.log'), 'utf8').catch(() => '');
+  const text = await readFile(logFileOf(stateFolder), 'utf8').catch(() => '');
   return new ClusterError(`The practice cloud did not start: ${lastError(text) ?? 'no error message'}.`, {
     code: 'practiceUnavailable',
   });

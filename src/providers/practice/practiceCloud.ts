@@ -4,9 +4,10 @@ import path from 'node:path';
 import type { ProcessFacts } from '../../../practice/src/protocol';
 import { ClusterError } from '../../core/model/errors';
 import { acquireLock } from '../../core/steps/lock';
-import type { Disposable, SecretStore } from '../../core/ports/host';
+import type { Disposable, Log, SecretStore } from '../../core/ports/host';
 import { attach, type Attached, type OpenPractice } from './attach';
-import { launch } from './launch';
+import { followLog } from './followLog';
+import { launch, logFileOf } from './launch';
 import { findProcess, isAlive } from './processFile';
 
 /** Timeout for the start of the practice process, in real milliseconds. It loads its programs and its state. */
@@ -22,6 +23,7 @@ export interface PracticeDeps {
   /** The secret that holds the process's token. */
   readonly token: string;
   readonly secrets: SecretStore;
+  readonly log: Log;
   settings(): { readonly speed: number | 'max'; readonly catalogue: string };
   /** Called when the process was found or started, with data such as its speed. */
   onOpen(practice: Attached): void;
@@ -36,6 +38,7 @@ export class PracticeCloud implements Disposable {
   readonly #stop = new AbortController();
   #attached: Attached | undefined;
   #opening: Promise<Attached> | undefined;
+  #logFollower: Disposable | undefined;
   #hasOpened = false;
 
   constructor(deps: PracticeDeps) {
@@ -53,11 +56,13 @@ export class PracticeCloud implements Disposable {
 
   dispose(): void {
     this.#stop.abort();
+    this.#logFollower?.dispose();
     this.#attached?.dispose();
   }
 
   async #attach(): Promise<Attached> {
     const { stateFolder } = this.#deps;
+    this.#logFollower ??= followLog(logFileOf(stateFolder), this.#deps.log);
     await mkdir(stateFolder, { recursive: true, mode: 0o700 });
     const token = await this.#token();
     const limit = AbortSignal.any([this.#stop.signal, AbortSignal.timeout(START_MS)]);
@@ -67,7 +72,7 @@ export class PracticeCloud implements Disposable {
       if (ClusterError.is(error) || this.#stop.signal.aborted) {
         throw error;
       }
-      const message = `The practice cloud did not start within ${START_MS / 1000} seconds. See its log: ${path.join(stateFolder, 'stderr.log')}.`;
+      const message = `The practice cloud did not start within ${START_MS / 1000} seconds. See its log: ${logFileOf(stateFolder)}.`;
       throw new ClusterError(message, { code: 'practiceUnavailable', cause: error });
     }
     this.#hasOpened = true;

@@ -2,7 +2,7 @@ import { createRequire } from 'node:module';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { EngineSettings } from '../../../src/core/ports/engine';
+import type { EngineOptions, EngineSettings } from '../../../src/core/ports/engine';
 import type { CreateEngine, Operator } from '../../../src/core/operator';
 import type { OperationContext } from '../../../src/core/model/requests';
 import type { SecretStore } from '../../../src/core/ports/host';
@@ -21,13 +21,13 @@ export class Computer {
     this.secrets = makeSecrets(this.folder);
   }
 
-  async open(settings: Partial<EngineSettings> = {}): Promise<Operator> {
+  async open(settings: Partial<EngineSettings> = {}, changes: Partial<EngineOptions> = {}): Promise<Operator> {
     const require = createRequire(import.meta.url);
     // The bundle's only export, whose type is the seam's.
     const { createEngine } = require(path.resolve('dist/engine.js')) as { createEngine: CreateEngine };
     const note = (level: string) => (message: string, error?: unknown) =>
       void this.logged.push(`${level} ${message}${error instanceof Error ? `: ${error.message}` : ''}`);
-    const options = windowOptions(this.folder, this.secrets);
+    const options = windowOptions(this.folder, this.secrets, changes);
     const operator = await createEngine({
       ...options,
       settings: () => ({ ...options.settings(), practiceSpeed: 'max', ...settings }),

@@ -13,6 +13,7 @@ import { unprocessable } from '../refusal';
 import type { ReservedIps } from '../reservedIps/reservedIps';
 import type { CloudStore } from '../store';
 import type { Vpcs } from '../vpcs/vpcs';
+import { reportIfUnexpected } from '../../unexpected';
 
 export type PowerAction = 'power_on' | 'power_off' | 'power_cycle' | 'reboot' | 'shutdown';
 
@@ -190,7 +191,7 @@ export class Lifecycle {
         else this.#effect(droplet, action.type);
         this.parts.store.changed();
       },
-      () => undefined, // the droplet is gone, and its action with it
+      reportIfUnexpected, // the droplet is gone, and its action with it
     );
   }
 

@@ -1,4 +1,5 @@
 import type { ContainerContext } from './context';
+import { reportIfUnexpected } from '../../unexpected';
 
 /** Stale addresses of a dead predecessor must have run out before a component says where it is. */
 const BOOT_SLEEP_MS = 21_000;
@@ -29,6 +30,7 @@ export async function publish(context: ContainerContext, keys: Readonly<Record<s
   };
   const tryToWrite = (): Promise<void> =>
     write().catch((error: unknown) => {
+      reportIfUnexpected(error);
       if (!context.signal.aborted) {
         context.log(`publish: ${error instanceof Error ? error.message : String(error)}`);
       }

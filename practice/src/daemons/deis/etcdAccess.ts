@@ -1,6 +1,7 @@
 import type { EtcdClient, EtcdNode } from '../etcd/api';
 import { EtcdError } from '../etcd/errors';
 import type { HostInside } from '../../node/inside';
+import { SimulatedError } from '../../unexpected';
 
 const NOT_FOUND = 100;
 const ALREADY_EXISTS = 105;
@@ -81,7 +82,7 @@ export class EtcdAccess {
   #client(): EtcdClient {
     const api = this.inside.host.daemon('etcd');
     if (api === undefined) {
-      throw new Error('Error:  cannot sync with the cluster using endpoints http://127.0.0.1:4001');
+      throw new SimulatedError('Error:  cannot sync with the cluster using endpoints http://127.0.0.1:4001');
     }
     return api.client;
   }
@@ -100,7 +101,7 @@ export class EtcdAccess {
       };
       const ended = (): void => {
         release();
-        reject(new Error('stopped'));
+        reject(new SimulatedError('stopped'));
       };
       const cancelWatch = host.daemon('etcd')?.client.watch(prefix, done);
       const cancelBeat = simulation.timeline.every(LOOK_AGAIN_MS, done);

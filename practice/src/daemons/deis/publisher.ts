@@ -6,6 +6,7 @@ import { hostAddress } from './boot';
 import type { Behaviour, ContainerContext } from './context';
 import { untilStopped } from './context';
 import { hasDocker } from './hasDocker';
+import { reportIfUnexpected } from '../../unexpected';
 
 const REFRESH_MS = 10_000;
 const TTL_SECONDS = 20;
@@ -28,6 +29,7 @@ export const publisher: Behaviour = async (context) => {
       const process = appProcess(container.record.name);
       if (process !== undefined && SERVING.includes(process.type)) {
         publish(context, { container, process, published }).catch((error: unknown) => {
+          reportIfUnexpected(error);
           if (!context.signal.aborted) context.log(error instanceof Error ? error.message : String(error));
         });
       }
@@ -68,7 +70,7 @@ async function publish(context: ContainerContext, { container, process, publishe
     published.delete(container);
     if (!signal.aborted && etcd.peek(key) === address) {
       context.log(`stopped ${key}`);
-      await etcd.remove(key).catch(() => undefined); // It runs out by itself.
+      await etcd.remove(key).catch(reportIfUnexpected); // It runs out by itself.
     }
   });
 }
@@ -91,6 +93,7 @@ async function isHealthy(context: ContainerContext, app: string, address: string
     if (status !== 200) log(`healthcheck failed for ${url} (expected 200, got ${status})`);
     return status === 200;
   } catch (error) {
+    reportIfUnexpected(error);
     log(`an error occurred while performing a health check at ${url} (${String(error)})`);
     return false;
   } finally {

@@ -5,6 +5,7 @@ import { CephStore } from './cephStore';
 import type { Behaviour, ContainerContext } from './context';
 import { untilStopped } from './context';
 import { readBody, send, sendJson } from './http';
+import { reportIfUnexpected } from '../../unexpected';
 
 /** Blobs in the gateway, an address in etcd. */
 export const registry: Behaviour = async (context) => {
@@ -15,6 +16,7 @@ export const registry: Behaviour = async (context) => {
   await work(context, 2000);
   context.listen(5000, (request, response) => {
     serve(context, request, response).catch((error: unknown) => {
+      reportIfUnexpected(error);
       log(`registry: ${error instanceof Error ? error.message : String(error)}`);
       if (!response.headersSent) sendJson(response, 500, { error: 'Internal Server Error' });
     });

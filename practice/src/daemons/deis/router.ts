@@ -6,6 +6,7 @@ import { builderStream } from '../git/builderStream';
 import { readBody, send } from './http';
 import { readRoutes, type Routes } from './routes';
 import { type Patience, Upstreams } from './upstreams';
+import { recoverWith } from '../../unexpected';
 
 /** nginx: by the host name to an app or the controller. */
 export const router: Behaviour = async (context) => {
@@ -60,7 +61,7 @@ const webHandler = (context: ContainerContext) => {
     } else if (target.addresses.length === 0) {
       fail(response, 503);
     } else {
-      forward(upstreams, target, { request, response }).catch(() => response.destroy());
+      forward(upstreams, target, { request, response }).catch(recoverWith(() => response.destroy()));
     }
   };
 };

@@ -1,5 +1,6 @@
 import type { ModelReply } from '../../ports';
 import type { ContainerContext } from './context';
+import { reportIfUnexpected } from '../../unexpected';
 
 /** How long nginx waits for a server that says nothing. */
 export interface Patience {
@@ -73,6 +74,7 @@ export class Upstreams {
         ...(body === undefined ? {} : { body }),
       });
     } catch (error) {
+      reportIfUnexpected(error);
       if (isMute) return 504;
       if (!(error instanceof Error && 'code' in error && error.code === 'ETIMEDOUT')) return 502;
       // The server's node lost its power after the request had come: nothing ends the connection but nginx.

@@ -10,6 +10,7 @@ import { referenceProblem } from './images';
 import { publishedPorts } from './ports';
 import type { ContainerRecord } from './records';
 import { removeImage } from './removeImage';
+import { reportIfUnexpected } from '../../unexpected';
 
 type Route = (call: ApiCall) => unknown;
 
@@ -56,6 +57,7 @@ async function answer(inside: HostInside, request: IncomingMessage, response: Se
 }
 
 function fail(response: ServerResponse, error: unknown): void {
+  reportIfUnexpected(error);
   if (response.headersSent) {
     response.destroy();
     return;

@@ -5,6 +5,7 @@ import { fetchImage, isPrivate, sendImage } from './privateRegistry';
 import { NO_CONFIG, publicImage } from './publicImages';
 import { askRegistry, placeOf } from './registryClient';
 import type { Image, Layer, NewImage, StoredImage } from './imageTypes';
+import { reportIfUnexpected } from '../../unexpected';
 
 export const NO_SPACE = 'no space left on device';
 
@@ -196,7 +197,8 @@ export class ImageStore {
         simulation.profile.pullMs(reference, pulledMb) * share,
         signal,
       );
-    } catch {
+    } catch (error) {
+      reportIfUnexpected(error);
       return 'net/http: request canceled'; // What was loaded so far is thrown away.
     } finally {
       release?.();

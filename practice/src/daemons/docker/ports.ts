@@ -1,3 +1,5 @@
+import { SimulatedError } from '../../unexpected';
+
 /** A port of a container that the node forwards. */
 export interface PublishedPort {
   readonly hostPort: number;
@@ -47,6 +49,6 @@ export class PortAllocator {
       this.#last = this.#last >= LAST_FREE_PORT ? FIRST_FREE_PORT : this.#last + 1;
       if (!this.isTaken(this.#last)) return this.#last;
     }
-    throw new Error('all ports are allocated');
+    throw new SimulatedError('all ports are allocated');
   }
 }

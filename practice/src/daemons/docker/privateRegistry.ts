@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import type { HostInside, Output } from '../../node/inside';
 import { splitReference } from './images';
 import type { Image, NewImage } from './imageTypes';
+import { reportIfUnexpected } from '../../unexpected';
 
 /** `10.132.0.1:5000/app`: a registry of one's own, named by address or port. */
 export const isPrivate = (repository: string): boolean =>
@@ -69,6 +70,7 @@ export async function fetchImage(
     if (image.status !== 200) return `Error pulling image (${tag}) from ${repository}, HTTP code ${image.status}`;
     return v.parse(topSchema, JSON.parse(image.body));
   } catch (error) {
+    reportIfUnexpected(error);
     return unreachable(registry, error);
   }
 }
@@ -107,6 +109,7 @@ export async function sendImage(
     }
     return undefined;
   } catch (error) {
+    reportIfUnexpected(error);
     return unreachable(registry, error);
   }
 }

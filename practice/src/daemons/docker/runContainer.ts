@@ -4,6 +4,7 @@ import type { Behaviour, ContainerContext } from '../deis/context';
 import { EtcdAccess } from '../deis/etcdAccess';
 import { publishedPorts } from './ports';
 import type { ContainerRecord, RunningContainer, RunSpec } from './records';
+import { reportIfUnexpected } from '../../unexpected';
 
 const KEPT_LOG_LINES = 400;
 const OOM_EXIT = 137;
@@ -69,15 +70,13 @@ class Container implements RunningContainer {
     const { signal } = this.#stopped;
     behaviour(this.#context())
       .catch((error: unknown) => {
+        reportIfUnexpected(error);
         if (!signal.aborted) {
           this.#log(error instanceof Error ? error.message : String(error));
         }
         return signal.aborted ? 0 : 1;
       })
-      .then(
-        (code) => this.#finish(code),
-        () => undefined,
-      );
+      .then((code) => this.#finish(code), reportIfUnexpected);
   }
 
   stop(kind: 'TERM' | 'KILL'): void {

@@ -1,5 +1,6 @@
 import type { Host, Simulation } from '../../ports';
 import * as v from 'valibot';
+import { reportIfUnexpected, SimulatedError } from '../../unexpected';
 
 /** etcd's v2 discovery protocol, from the member's side (etcd 2.3, `discovery/discovery.go`). */
 
@@ -228,7 +229,8 @@ class Asker {
       if (v.is(change, JSON.parse(answer.body))) {
         return;
       }
-    } catch {
+    } catch (error) {
+      reportIfUnexpected(error);
       signal.throwIfAborted();
     }
     await tick(this.deps, Math.max(0, POLL_MS - (simulation.timeline.now() - asked)));
@@ -264,7 +266,7 @@ async function tick(deps: DiscoveryDeps, ms: number): Promise<void> {
     });
     const stop = (): void => {
       cancel();
-      reject(new Error('stopped'));
+      reject(new SimulatedError('stopped'));
     };
     deps.signal.addEventListener('abort', stop, { once: true });
   });

@@ -9,6 +9,7 @@ import type { EtcdSettings } from './settings';
 import { handOverWhenLate } from './handOverWhenLate';
 import type { EtcdWorld } from './world';
 import type { EtcdApi } from './etcdApi';
+import { reportIfUnexpected } from '../../unexpected';
 
 /** etcd looks twice a second for keys whose time has come (etcd 2.3, `SyncTicker`). */
 const SYNC_MS = 500;
@@ -43,6 +44,7 @@ export class EtcdServer {
     host.power.addEventListener('abort', stop, { once: true });
     this.#owned.push(() => host.power.removeEventListener('abort', stop));
     this.#run().catch((error: unknown) => {
+      reportIfUnexpected(error);
       if (!this.#stopping.signal.aborted) {
         this.#fail(String(error));
       }
@@ -189,7 +191,8 @@ export class EtcdServer {
         const urls = `{Name:${name} ClientURLs:[${clientUrls.join(' ')}]}`;
         this.log(`etcdserver: published ${urls} to cluster ${member.state.clusterId}`);
         return;
-      } catch {
+      } catch (error) {
+        reportIfUnexpected(error);
         this.log('etcdserver: publish error: etcdserver: request timed out');
         await this.#quorum(member);
       }

@@ -5,6 +5,7 @@ import { Reconciler } from './reconciler';
 import type { MachineRecord, Registry, StoredUnit } from './registry';
 import { refreshMs } from './settings';
 import type { LogSource } from './version';
+import { reportIfUnexpected } from '../../unexpected';
 
 const INTERVAL_MS = 5_000;
 
@@ -142,7 +143,7 @@ export class Agent {
     const { host, log, loaded, registry, machine, ttlSeconds } = this.parts;
     log('start', `Triggered systemd unit ${name} start: job=${this.#jobNumber()}`);
     loaded[name] = { hash: loaded[name]?.hash ?? '', state: 'launched' };
-    registry.unitHeartbeat(name, machine.id, ttlSeconds).catch(() => undefined);
+    registry.unitHeartbeat(name, machine.id, ttlSeconds).catch(reportIfUnexpected);
     this.#queue(name, () => {
       void host.systemd.start(name); // fleet does not wait for the start; the publisher reports the state.
       return Promise.resolve();
@@ -172,7 +173,7 @@ export class Agent {
     if (this.parts.announcesStops) {
       log('stopped', `Stopped unit(${name})`);
     }
-    registry.clearUnitHeartbeat(name).catch(() => undefined);
+    registry.clearUnitHeartbeat(name).catch(reportIfUnexpected);
     this.#queue(name, () => {
       void host.systemd.stop(name);
       return Promise.resolve();
@@ -187,7 +188,7 @@ export class Agent {
     }
     for (const [name, unit] of Object.entries(loaded)) {
       if (unit.state === 'launched') {
-        registry.unitHeartbeat(name, machine.id, ttlSeconds).catch(() => undefined);
+        registry.unitHeartbeat(name, machine.id, ttlSeconds).catch(reportIfUnexpected);
       }
     }
   }

@@ -6,6 +6,7 @@ import type { EngineCounts } from './engineCounts';
 import { Reconciler } from './reconciler';
 import { FLEET_PREFIX, type Registry } from './registry';
 import { planSchedule, type ScheduleTask } from './scheduler';
+import { recoverWith, reportIfUnexpected } from '../../unexpected';
 
 const LEASE = `${FLEET_PREFIX}/lease/engine-leader`;
 /** Engines of another version than the cluster's keep still (engine/engine.go, `ensureEngineVersionMatch`). */
@@ -94,7 +95,7 @@ export class Engine {
   /** Gives the lease away, so that another takes over at its next look. */
   async purge(): Promise<void> {
     if (this.#isLeader) {
-      await this.parts.client.delete(LEASE, { prevValue: this.#lease }).catch(() => undefined);
+      await this.parts.client.delete(LEASE, { prevValue: this.#lease }).catch(reportIfUnexpected);
     }
     this.stop();
   }
@@ -144,7 +145,7 @@ export class Engine {
     const known = client.peek(VERSION)?.value;
     if (known === undefined || Number(known) < OWN_VERSION) {
       const condition = known === undefined ? { prevExist: false } : { prevValue: known };
-      client.set(VERSION, { value: String(OWN_VERSION), ...condition }).catch(() => undefined); // Another was quicker.
+      client.set(VERSION, { value: String(OWN_VERSION), ...condition }).catch(reportIfUnexpected); // Another was quicker.
       return true;
     }
     return Number(known) === OWN_VERSION;
@@ -157,7 +158,7 @@ export class Engine {
       ttlSeconds: (LEASE_INTERVALS * intervalMs) / 1_000,
       ...(prevIndex === undefined ? { prevExist: false } : { prevIndex }),
     };
-    client.set(LEASE, lease).catch(() => undefined); // Another was quicker, as the next look tells.
+    client.set(LEASE, lease).catch(reportIfUnexpected); // Another was quicker, as the next look tells.
   }
 
   #note(leader: string | undefined): void {
@@ -188,7 +189,7 @@ export class Engine {
         `EngineReconciler completed task: {Type: ${kind}, JobName: ${unit}, MachineID: ${machineId}, Reason: "${reason}"}`,
       );
     }
-    this.#perform(tasks).catch(() => this.#reconciler.changed(false));
+    this.#perform(tasks).catch(recoverWith(() => this.#reconciler.changed(false)));
     return tasks.length;
   }
 

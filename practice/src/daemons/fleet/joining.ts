@@ -5,6 +5,7 @@ import type { MachineEntry } from './machineEntry';
 import { Registry } from './registry';
 import type { FleetVersion, LogSource } from './version';
 import type { Waits } from './waits';
+import { reportIfUnexpected } from '../../unexpected';
 
 const FIRST_PAUSE_MS = 1_000;
 const LONGEST_PAUSE_MS = 60_000;
@@ -38,7 +39,7 @@ export class Joining {
     if (client?.hasQuorum === true) {
       const registry = new Registry(client);
       // The saved entry may run out before the first heartbeat, which also repeats a failed write.
-      this.parts.machine.save(registry).catch(() => undefined);
+      this.parts.machine.save(registry).catch(reportIfUnexpected);
       this.parts.joined(client, registry, true);
     } else if (tries < RESUME_TRIES) {
       this.parts.waits.later(RESUME_PAUSE_MS, () => this.resume(tries + 1));

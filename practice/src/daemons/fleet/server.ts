@@ -17,6 +17,7 @@ import { StatePublisher } from './statePublisher';
 import { FLEET_VERSIONS, startDelayMs, type FleetVersion, type LogSource } from './version';
 import { Waits } from './waits';
 import type { FleetApi } from './fleetApi';
+import { reportIfUnexpected } from '../../unexpected';
 
 /** Where fleet's API is; /var/run is /run. */
 export const FLEET_SOCKETS = ['/var/run/fleet.sock', '/run/fleet.sock'];
@@ -180,7 +181,7 @@ export class FleetServer implements FleetApi {
     const { agentTtlSeconds, etcdTimeoutMs } = this.#settings;
     const beat = (): number => {
       if (!registry.hasQuorum) return logBlindAgent(this);
-      this.#machine.save(registry).catch(() => undefined); // Too late even for etcd.
+      this.#machine.save(registry).catch(reportIfUnexpected); // Too late even for etcd.
       return stallMs(this.host.resources);
     };
     const failed = (): void => this.#giveUp();

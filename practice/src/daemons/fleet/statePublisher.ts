@@ -2,6 +2,7 @@ import type { Cancel, Host, Simulation } from '../../ports';
 import type { LoadedUnit } from './agentPlan';
 import type { Registry, UnitStateRecord } from './registry';
 import { refreshMs } from './settings';
+import { recoverWith, reportIfUnexpected } from '../../unexpected';
 
 /** Unit states are looked at once a second (unit/generator.go). */
 const SAMPLE_MS = 1_000;
@@ -59,7 +60,7 @@ export class StatePublisher {
   async purge(): Promise<void> {
     this.stop();
     for (const name of this.parts.published.keys()) {
-      await this.parts.registry.removeUnitState(name).catch(() => undefined);
+      await this.parts.registry.removeUnitState(name).catch(reportIfUnexpected);
     }
   }
 
@@ -96,7 +97,7 @@ export class StatePublisher {
       if (!Object.hasOwn(loaded, name)) {
         this.parts.published.delete(name);
         if (this.parts.simulation.fleetVersion === '0.11') this.#gone.add(name);
-        registry.removeUnitState(name).catch(() => undefined);
+        registry.removeUnitState(name).catch(reportIfUnexpected);
       }
     }
   }
@@ -106,7 +107,7 @@ export class StatePublisher {
       return;
     }
     for (const name of this.#gone) {
-      this.parts.registry.removeUnitState(name).catch(() => undefined);
+      this.parts.registry.removeUnitState(name).catch(reportIfUnexpected);
     }
     this.#gone.clear();
     for (const name of Object.keys(this.parts.loaded)) {
@@ -118,7 +119,9 @@ export class StatePublisher {
     const { registry, ttlSeconds, machineState } = this.parts;
     this.parts.published.set(state.name, state);
     this.#gone.delete(state.name);
-    registry.saveUnitState(state, ttlSeconds, machineState).catch(() => this.parts.published.delete(state.name));
+    registry
+      .saveUnitState(state, ttlSeconds, machineState)
+      .catch(recoverWith(() => this.parts.published.delete(state.name)));
   }
 
   #stateOf(name: string): UnitStateRecord {

@@ -3,6 +3,7 @@ import type { HttpHandler, Timeline } from '../../ports';
 import { dial } from '../../programs/ssh/client/dial';
 import type { ContainerContext } from '../deis/context';
 import { deaf } from '../deis/http';
+import { recoverWith } from '../../unexpected';
 
 /** Go's own SSH server. */
 export const BUILDER_BANNER = 'SSH-2.0-Go\r\n';
@@ -46,7 +47,7 @@ export function builderStream({ etcd, host, simulation, signal }: ContainerConte
     client.pipe(upstream).pipe(client);
   };
   return sshPort(
-    (client) => void serve(client).catch(() => client.destroy()),
+    (client) => void serve(client).catch(recoverWith(() => client.destroy())),
     () => builder() !== undefined,
   );
 }

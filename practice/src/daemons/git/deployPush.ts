@@ -10,6 +10,7 @@ import type { Pusher } from './builderKeys';
 import { callHook, hasOwnBuildpack, HookError, releaseOf } from './controllerHooks';
 import { parseProcfile, ProcfileError } from './procfile';
 import type { Repository } from './repositories';
+import { reportIfUnexpected } from '../../unexpected';
 
 export interface Push {
   readonly app: string;
@@ -67,6 +68,7 @@ export async function deployPush(
     say('\n       To learn more, use `deis help` or visit http://deis.io\n');
     return true;
   } catch (error) {
+    reportIfUnexpected(error);
     if (context.signal.aborted) return false;
     context.log(`${app}: ${wordsOf(error)}`);
     say(error instanceof BuildError ? error.message : ` !     ${wordsOf(error)}`);

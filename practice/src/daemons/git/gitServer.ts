@@ -7,6 +7,7 @@ import { DeferredStream } from '../sshd/deferredStream';
 import type { EtcdAccess } from '../deis/etcdAccess';
 import { ownerOf, type Pusher } from './builderKeys';
 import { hideSignatures } from './hideSignatures';
+import { reportIfUnexpected } from '../../unexpected';
 
 export interface Command {
   /** `git-receive-pack '/app.git'` */
@@ -79,7 +80,7 @@ function welcome(parts: Parts, connection: Connection): void {
           else execute(parts, { line: command, pusher }, { accept: acceptExec, reject });
         });
     })
-    .on('error', () => undefined); // A client that went away in mid-packet.
+    .on('error', reportIfUnexpected); // A client that went away in mid-packet.
 }
 
 /** ssh2 gives nothing to call when the client wants no answer. */
@@ -112,6 +113,7 @@ function execute(
     channel.end();
   };
   (parts.run({ ...command, channel }) ?? Promise.resolve(1)).then(finish, (error: unknown) => {
+    reportIfUnexpected(error);
     channel.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
     finish(1);
   });

@@ -1,3 +1,5 @@
+import { SimulatedError } from '../../unexpected';
+
 /** Git's protocol is made of lines that begin with their length in four hex digits; `0000` ends a list. */
 const FLUSH = '0000';
 const HEAD = 4;
@@ -31,7 +33,7 @@ export class PktLines {
     const lines: Buffer[] = [];
     while (this.#rest.length >= HEAD) {
       const length = Math.max(HEAD, Number.parseInt(this.#rest.toString('latin1', 0, HEAD), 16));
-      if (Number.isNaN(length)) throw new Error('protocol error: bad line length');
+      if (Number.isNaN(length)) throw new SimulatedError('protocol error: bad line length');
       if (this.#rest.length < length) break;
       lines.push(this.#rest.subarray(0, length));
       this.#rest = this.#rest.subarray(length);

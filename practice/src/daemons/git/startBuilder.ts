@@ -9,6 +9,7 @@ import { ended, GitMissing, startGit } from './git';
 import { type Command, createGitServer } from './gitServer';
 import { receivePack } from './receivePack';
 import { forgetNodes, Repositories, type Repository } from './repositories';
+import { reportIfUnexpected } from '../../unexpected';
 
 const PRUNE_MS = 10_000;
 
@@ -30,7 +31,7 @@ export async function startBuilder(context: ContainerContext): Promise<(stream: 
     const apps = known.size === 0 ? [] : etcd.names('/deis/services');
     for (const app of [...known].filter((name) => !apps.includes(name))) {
       known.delete(app);
-      repositories.remove(app).catch(() => undefined);
+      repositories.remove(app).catch(reportIfUnexpected);
     }
   });
   const keys = await hostKeys(etcd, simulation.timeline);

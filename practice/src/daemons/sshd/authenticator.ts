@@ -3,6 +3,7 @@ import ssh2 from 'ssh2';
 import type { Host } from '../../ports';
 import type { User } from '../../programs/shell/permissions';
 import { acceptsSignature } from './acceptsSignature';
+import { recoverWith } from '../../unexpected';
 
 const { parseKey } = ssh2.utils;
 
@@ -29,7 +30,7 @@ export class Authenticator {
       this.#reject(context, context.method !== 'none');
       return;
     }
-    this.#decideKey(context).catch(() => this.#reject(context, true));
+    this.#decideKey(context).catch(recoverWith(() => this.#reject(context, true)));
   }
 
   async #decideKey(context: PublicKeyAuthContext): Promise<void> {

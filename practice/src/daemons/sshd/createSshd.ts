@@ -15,6 +15,7 @@ import { nameReasons } from './nameReasons';
 import { RemoteForwardings } from './remoteForwarding';
 import { SessionChannels } from './sessions';
 import { registerSshd, type Sshd } from './sshd';
+import { recoverWith, reportIfUnexpected } from '../../unexpected';
 
 /** ssh2 sends its own keep-alives every 15 s of our time unless told otherwise; CoreOS' sshd sends none. */
 const NEVER_MS = 2_000_000_000;
@@ -42,7 +43,7 @@ class NodeSshd implements Sshd {
     this.#streams.add(stream);
     stream.once('close', () => this.#streams.delete(stream));
     stream.on('error', () => stream.destroy());
-    this.#serve(stream).catch(() => stream.destroy());
+    this.#serve(stream).catch(recoverWith(() => stream.destroy()));
   }
 
   hangUp(): void {
@@ -122,7 +123,7 @@ class NodeSshd implements Sshd {
           reject?.();
         }
       })
-      .on('error', () => undefined) // A client that went away in mid-packet; 'close' follows.
+      .on('error', reportIfUnexpected) // A client that went away in mid-packet; 'close' follows.
       .on('close', () => {
         remotes.closeAll();
         sessions.hangUp();

@@ -11,6 +11,7 @@ import type { ShellsInside } from '../../programs/shell/terminal/shellsInside';
 import { TerminalOutput } from '../../programs/shell/terminal/terminalOutput';
 import { channelOutput, finish } from './channelOutput';
 import type { SessionParts, SessionRequest } from './sessionRequest';
+import { recoverWith } from '../../unexpected';
 
 export interface Running {
   readonly channel: ServerChannel;
@@ -53,7 +54,7 @@ export function runExec(parts: SessionParts, request: SessionRequest, run: Runni
       await insideOf(parts.host).filesSaved();
       finish(channel, { code, signalName: isTrapped ? undefined : signalNameOf(signal), host: parts.host });
     })
-    .catch(() => channel.close());
+    .catch(recoverWith(() => channel.close()));
 }
 
 /** `ssh -t node command`: a terminal, without the shell's line editor. */

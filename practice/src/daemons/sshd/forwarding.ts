@@ -6,6 +6,7 @@ import { connect } from '../../programs/shell/connections';
 import { DeferredStream } from './deferredStream';
 import type { Reasons } from './nameReasons';
 import { sshdOf } from './sshd';
+import { reportIfUnexpected } from '../../unexpected';
 
 interface Parts {
   readonly simulation: Simulation;
@@ -31,7 +32,7 @@ export function openForwarding(parts: Parts, target: Target, opening: Opening): 
       }
     },
     // The node lost its power while it was connecting: there is no reply.
-    () => undefined,
+    reportIfUnexpected,
   );
 }
 

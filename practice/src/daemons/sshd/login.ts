@@ -4,6 +4,7 @@ import { Input } from '../../programs/shell/input';
 import { channelOutput, finish } from './channelOutput';
 import { type Running, sessionEnvironment } from './exec';
 import type { SessionParts, SessionRequest } from './sessionRequest';
+import { recoverWith } from '../../unexpected';
 
 /** `ssh node`: a login shell on a terminal; without one (`ssh -T`), a shell that reads its script from standard input. */
 export function runLogin(parts: SessionParts, request: SessionRequest, run: Running): void {
@@ -13,7 +14,7 @@ export function runLogin(parts: SessionParts, request: SessionRequest, run: Runn
     request.terminal === undefined ? runFromInput(parts, request, run) : runInteractive(parts, request, run);
   ending
     .then((code) => finish(channel, { code, signalName: undefined, host: parts.host }))
-    .catch(() => channel.close())
+    .catch(recoverWith(() => channel.close()))
     .finally(() => interrupt.abort());
 }
 

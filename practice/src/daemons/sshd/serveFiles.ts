@@ -7,6 +7,7 @@ import type { User } from '../../programs/shell/permissions';
 import { endWell } from './endWell';
 import { asStatus, OK, UNSUPPORTED } from './sftpStatus';
 import { SftpFiles } from './sftpFiles';
+import { reportIfUnexpected, SimulatedError } from '../../unexpected';
 
 /** Names of a directory go out in pieces, as OpenSSH's server sends them. */
 const NAMES_AT_ONCE = 100;
@@ -87,6 +88,7 @@ class FileServer {
 
   #reply(id: number, run: () => Promise<void>): void {
     run().catch((error: unknown) => {
+      reportIfUnexpected(error);
       const { code, message } = asStatus(error);
       this.#client.status(id, code, message);
     });
@@ -189,7 +191,7 @@ class FileServer {
   #handle(handle: Buffer): Handle {
     const entry = handle.length === 4 ? this.#handles.get(handle.readUInt32BE(0)) : undefined;
     if (entry === undefined) {
-      throw new Error('Invalid handle');
+      throw new SimulatedError('Invalid handle');
     }
     return entry;
   }
@@ -197,7 +199,7 @@ class FileServer {
   #file(handle: Buffer): Extract<Handle, { kind: 'file' }> {
     const entry = this.#handle(handle);
     if (entry.kind !== 'file') {
-      throw new Error('Invalid handle');
+      throw new SimulatedError('Invalid handle');
     }
     return entry;
   }

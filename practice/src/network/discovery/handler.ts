@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { serveKeys } from '../../daemons/etcd/http/keys';
 import type { HttpHandler } from '../../ports';
 import type { Registry } from './registry';
+import { reportIfUnexpected } from '../../unexpected';
 
 const DEFAULT_SIZE = 3;
 const TOKEN = /^[0-9a-f]{32}$/;
@@ -18,7 +19,8 @@ export function isDiscoveryPath(pathname: string): boolean {
  */
 export function createDiscoveryHandler(registry: Registry, origin: () => string): HttpHandler {
   return (request, response) => {
-    void answer(registry, { request, response, origin: origin() }).catch(() => {
+    void answer(registry, { request, response, origin: origin() }).catch((error: unknown) => {
+      reportIfUnexpected(error);
       if (!response.headersSent) sendText(response, 400, 'Unable to generate token');
     });
   };

@@ -3,6 +3,7 @@ import type { HostInside } from '../inside';
 import { ADMIN_UNITS, RUNTIME_UNITS } from '../systemd/unitStore';
 import { type CloudConfig, type CloudFile, type CloudUnit, isTrue } from './cloudConfig';
 import type { UnitCommand } from './unitCommand';
+import { SimulatedError } from '../../unexpected';
 
 type Log = (text: string) => void;
 
@@ -161,7 +162,7 @@ export function decodeContent({ content, encoding }: Pick<CloudFile, 'content' |
     case 'gzip+base64':
       return asText(gunzipSync(Buffer.from(text, 'base64')));
     default:
-      throw new Error(`Unable to decode content: Unsupported encoding ${encoding ?? ''}`);
+      throw new SimulatedError(`Unable to decode content: Unsupported encoding ${encoding ?? ''}`);
   }
 }
 

@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import { parseDocument } from 'yaml';
 import { dropForeignValues } from './dropForeignValues';
+import { SimulatedError } from '../../unexpected';
 
 const text = v.optional(v.nullable(v.string()));
 const settings = v.optional(v.nullable(v.record(v.string(), v.unknown())));
@@ -65,14 +66,14 @@ export function parseCloudConfig(source: string): CloudConfig {
   });
   const [problem] = document.errors;
   if (problem !== undefined) {
-    throw new Error(`yaml: line ${lineOf(source, problem.pos[0])}: ${problem.message}`);
+    throw new SimulatedError(`yaml: line ${lineOf(source, problem.pos[0])}: ${problem.message}`);
   }
   dropForeignValues(document);
   const value: unknown = document.toJS();
   const parsed = v.safeParse(cloudConfigSchema, normalizeKeys(value ?? {}));
   if (!parsed.success) {
     const [issue] = parsed.issues;
-    throw new Error(`yaml: unmarshal error at ${v.getDotPath(issue) ?? 'the top'}: ${issue.message}`);
+    throw new SimulatedError(`yaml: unmarshal error at ${v.getDotPath(issue) ?? 'the top'}: ${issue.message}`);
   }
   return parsed.output;
 }

@@ -5,6 +5,7 @@ import type { UnitCommand } from './unitCommand';
 import { applyCloudConfig, authorize } from './applyCloudConfig';
 import { parseCloudConfig, substitute } from './cloudConfig';
 import { writeNetworkUnits } from './networkUnits';
+import { reportIfUnexpected } from '../../unexpected';
 
 /** The unit of coreos-cloudinit on DigitalOcean's image. */
 const UNIT = 'oem-cloudinit.service';
@@ -53,6 +54,7 @@ export function applyUserData(inside: HostInside, spec: HostSpec): readonly Unit
   try {
     return applyCloudConfig(inside, parseCloudConfig(userData), log);
   } catch (error) {
+    reportIfUnexpected(error);
     log(`Failed to parse user-data: ${error instanceof Error ? error.message : String(error)}`);
     return [];
   }

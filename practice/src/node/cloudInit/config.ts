@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import { parseDocument } from 'yaml';
+import { SimulatedError } from '../../unexpected';
 
 const text = v.optional(v.nullable(v.string()));
 const flag = v.optional(v.nullable(v.boolean()));
@@ -59,13 +60,13 @@ export function parseConfig(source: string): CloudInitConfig {
   const [problem] = document.errors;
   if (problem !== undefined) {
     const line = source.slice(0, problem.pos[0]).split('\n').length;
-    throw new Error(`Failed loading yaml blob. Invalid format at line ${line}: ${problem.message}`);
+    throw new SimulatedError(`Failed loading yaml blob. Invalid format at line ${line}: ${problem.message}`);
   }
   const value: unknown = document.toJS();
   const parsed = v.safeParse(configSchema, value ?? {});
   if (!parsed.success) {
     const [issue] = parsed.issues;
-    throw new Error(`Invalid cloud-config: ${v.getDotPath(issue) ?? 'the top'}: ${issue.message}`);
+    throw new SimulatedError(`Invalid cloud-config: ${v.getDotPath(issue) ?? 'the top'}: ${issue.message}`);
   }
   return parsed.output;
 }

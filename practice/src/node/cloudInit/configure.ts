@@ -9,6 +9,7 @@ import { type CloudInitConfig, parseConfig } from './config';
 import { placeHostKeys } from './hostKeys';
 import { CloudInitLog, enterInstance, isFirst, SCRIPTS } from './instance';
 import { writeFiles } from './writeFiles';
+import { reportIfUnexpected } from '../../unexpected';
 
 /**
  * cloud-init's part of a boot before the other services: network, then users, keys and files, these once for each droplet. What runs
@@ -70,6 +71,7 @@ function attempt(module: string, log: CloudInitLog, run: () => void): void {
     run();
     log.debug(module, 'done');
   } catch (error) {
+    reportIfUnexpected(error);
     log.error(module, `Running module ${module} failed: ${error instanceof Error ? error.message : String(error)}`);
   }
 }
@@ -89,6 +91,7 @@ function readConfig(userData: string, log: CloudInitLog, { tree }: HostInside): 
   try {
     return parseConfig(userData);
   } catch (error) {
+    reportIfUnexpected(error);
     log.error('util.py', error instanceof Error ? error.message : String(error));
     return {};
   }

@@ -2,6 +2,7 @@ import { decodeContent } from '../boot/applyCloudConfig';
 import type { FileTree } from '../files/tree';
 import { hasGroup, hasUser } from './accounts';
 import type { CloudInitFile } from './config';
+import { SimulatedError } from '../../unexpected';
 
 /**
  * cc_write_files: before the users are made, so only `defer` may name one of them as owner.
@@ -15,7 +16,7 @@ export function writeFiles(tree: FileTree, files: readonly CloudInitFile[]): voi
     const text = before === '' || typeof content !== 'string' ? content : before + content;
     tree.write(file.path, text, { mode: modeOf(file.permissions) });
     if (!hasUser(tree, owner) || !hasGroup(tree, group)) {
-      throw new Error(`Unknown user or group: ${file.owner ?? ''}`);
+      throw new SimulatedError(`Unknown user or group: ${file.owner ?? ''}`);
     }
     tree.change(file.path, 'chown', { owner });
   }

@@ -1,4 +1,5 @@
 import type { FileTree } from '../files/tree';
+import { reportIfUnexpected } from '../../unexpected';
 
 interface Context {
   readonly tree: FileTree;
@@ -62,7 +63,8 @@ async function sleep(args: readonly string[], context: Context): Promise<number>
   try {
     await context.sleep(seconds * 1000, context.signal);
     return 0;
-  } catch {
+  } catch (error) {
+    reportIfUnexpected(error);
     return 143; // Ended by a signal.
   }
 }

@@ -6,6 +6,7 @@ import type { Process, SpawnRequest } from '../systemd/process';
 import { runCommand } from './command';
 import { LineSplitter } from './lines';
 import { withoutShell } from './replacing';
+import { reportIfUnexpected } from '../../unexpected';
 
 /** What stands for a running process: settled once, by its own end or by a signal. */
 class RunningProcess {
@@ -101,6 +102,7 @@ function spawnCommand(inside: HostInside, request: SpawnRequest): Process {
     stderr: (text) => err?.push(text),
   })
     .catch((error: unknown) => {
+      reportIfUnexpected(error);
       err?.push(`${error instanceof Error ? error.message : String(error)}\n`);
       return 1;
     })

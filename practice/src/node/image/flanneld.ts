@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import type { Cancel, Daemon, DaemonFactory, Host } from '../../ports';
 import { insideOf } from '../inside';
+import { SimulatedError } from '../../unexpected';
 
 const CONFIG_KEY = '/coreos.com/network/config';
 const SUBNETS = '/coreos.com/network/subnets';
@@ -75,7 +76,7 @@ async function lease(host: Host): Promise<string> {
   const client = host.daemon('etcd')?.client;
   const text = client?.peek(CONFIG_KEY)?.value;
   if (client === undefined || text === undefined) {
-    throw new Error('client: etcd cluster is unavailable or misconfigured');
+    throw new SimulatedError('client: etcd cluster is unavailable or misconfigured');
   }
   const prefix = v.parse(configSchema, JSON.parse(text)).Network.split('.').slice(0, 2).join('.');
   const attributes = JSON.stringify({ PublicIP: host.privateAddress, BackendType: 'vxlan' });
@@ -91,7 +92,7 @@ async function lease(host: Host): Promise<string> {
       return cidr(key);
     }
   }
-  throw new Error('out of subnets');
+  throw new SimulatedError('out of subnets');
 }
 
 async function take(host: Host, key: string, value: string): Promise<boolean> {

@@ -1,6 +1,7 @@
 import { generateKeyPair } from 'node:crypto';
 import { promisify } from 'node:util';
 import ssh2 from 'ssh2';
+import { reportIfUnexpected } from '../../unexpected';
 
 export interface KeyPair {
   readonly private: string;
@@ -66,7 +67,7 @@ export class RsaStock {
     }
     this.#isBusy = true;
     void this.make()
-      .catch(() => undefined) // The caller generates its own key.
+      .catch(reportIfUnexpected) // The caller generates its own key.
       .then((pair) => {
         this.#isBusy = false;
         const first = this.#waiting.shift();

@@ -3,6 +3,7 @@ import { DeisctlError, type DeisctlCall } from './call';
 import { doneLine, failedLine, progressLine } from './output';
 import { expandTargets, splitTarget } from './targets';
 import { unitTemplate } from './templates';
+import { reportIfUnexpected } from '../../unexpected';
 
 /** deisctl asks four times a second (backend/fleet/start.go). */
 const POLL_MS = 250;
@@ -90,7 +91,8 @@ export async function kick(call: DeisctlCall, targets: readonly string[]): Promi
   try {
     const expanded = await expandTargets(call, targets);
     await Promise.all(expanded.map((target) => call.registry.setTargetState(splitTarget(target).unit, 'launched')));
-  } catch {
+  } catch (error) {
+    reportIfUnexpected(error);
     // Missing units are reported when they are started.
   }
 }

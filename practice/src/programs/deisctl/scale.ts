@@ -1,6 +1,7 @@
 import { create, destroy, start, stop } from './backend';
 import { DeisctlError, type DeisctlCall } from './call';
 import { unitsOf } from './targets';
+import { reportIfUnexpected } from '../../unexpected';
 
 const SCALABLE = ['router', 'registry', 'store-gateway'];
 /** A typing error must not fill the memory that all clusters share. */
@@ -64,6 +65,7 @@ export async function rollingRestart(call: DeisctlCall): Promise<void> {
   try {
     count = (await unitsOf(call, component)).length;
   } catch (error) {
+    reportIfUnexpected(error);
     call.err(error instanceof DeisctlError ? error.message : '');
   }
   for (let number = 1; number <= count; number += 1) {

@@ -1,6 +1,7 @@
 import type { FleetctlCall } from './call';
 import { machineLegend } from './call';
 import { isGlobal } from './lists';
+import { recoverWith, reportIfUnexpected } from '../../unexpected';
 
 /** How often fleetctl asks, and what it counts as an attempt: 0.11 each time, 1.0 two seconds (fleetctl.go, `waitForState`). */
 const POLLS = { '1.0': { everyMs: 250, perAttempt: 8 }, '0.11': { everyMs: 500, perAttempt: 1 } } as const;
@@ -42,7 +43,7 @@ async function waitForState(
     if (call.version === '1.0') {
       await pause();
     }
-    const unit = await call.client.unit(name).catch(() => undefined);
+    const unit = await call.client.unit(name).catch(reportIfUnexpected);
     if (unit !== undefined && (isGlobal(unit) ? unit.desiredState : unit.currentState) === state) {
       const where = unit.machineID === '' ? '' : ` on ${await machineLegend(call, unit.machineID, false)}`;
       call.out(`Unit ${name} ${unit.currentState}${where}`);
@@ -73,7 +74,7 @@ async function isActiveSoon(call: FleetctlCall, name: string): Promise<boolean> 
   const end = timeline.now() + ACTIVE_LIMIT_MS;
   while (timeline.now() < end) {
     await timeline.sleep(POLLS['1.0'].everyMs, signal);
-    const states = await call.client.states(name).catch(() => []);
+    const states = await call.client.states(name).catch(recoverWith(() => []));
     if (states.some((state) => state.systemdActiveState === 'active' && state.systemdLoadState === 'loaded')) {
       return true;
     }

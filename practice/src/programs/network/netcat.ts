@@ -8,6 +8,7 @@ import { follow } from '../shell/followingSignal';
 import { quoteAll } from '../shell/quote';
 import { program } from '../program';
 import { addressOf } from './network';
+import { reportIfUnexpected } from '../../unexpected';
 
 const OPTIONS = {
   flags: { '-z': 'scan', '-v': 'verbose', '-n': 'numeric', '-t': 'telnet', '-4': 'v4' },
@@ -68,7 +69,8 @@ async function connect(
   const cancel = Number.isFinite(limitMs) ? context.timeline.after(limitMs, () => followed.abort()) : undefined;
   try {
     return await dial(context.host, insideOf(context.host).simulation, { ...target, signal: followed.signal });
-  } catch {
+  } catch (error) {
+    reportIfUnexpected(error);
     return 'Connection timed out';
   } finally {
     cancel?.();
@@ -81,7 +83,7 @@ async function talk({ session, signal }: ProgramContext, connection: Duplex): Pr
   if (session === undefined) return;
   connection.on('data', (bytes: Uint8Array) => session.stdoutBytes(bytes));
   const followed = follow([signal]);
-  const heard = finished(connection, { writable: false, signal: followed.signal }).catch(() => undefined);
+  const heard = finished(connection, { writable: false, signal: followed.signal }).catch(reportIfUnexpected);
   const said = (async () => {
     for (;;) {
       const bytes = await session.readSome(followed.signal);
@@ -89,7 +91,7 @@ async function talk({ session, signal }: ProgramContext, connection: Duplex): Pr
       connection.write(bytes);
     }
     connection.end();
-  })().catch(() => undefined);
+  })().catch(reportIfUnexpected);
   await heard;
   followed.abort();
   await said;

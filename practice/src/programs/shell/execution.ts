@@ -24,6 +24,7 @@ import { TimeHold } from './timeHold';
 import { Turns, withTurns } from './turns';
 import type { Mask } from './umask';
 import { DEFAULT_MASK } from './umask';
+import { reportIfUnexpected } from '../../unexpected';
 
 /** Runs a script in one user's shell. */
 export const runScript: RunScript = (script, options, output) => new Execution(options, output).run(script);
@@ -171,6 +172,7 @@ export class Execution {
       }
       return result.exitCode;
     } catch (error) {
+      reportIfUnexpected(error);
       if (isOver(signal)) {
         return INTERRUPTED;
       }

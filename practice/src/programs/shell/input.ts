@@ -1,5 +1,6 @@
 import type { Readable } from 'node:stream';
 import { ByteQueue } from './byteQueue';
+import { SimulatedError } from '../../unexpected';
 
 /** As much as lies here unread before the other side must wait, as in a channel's window. */
 const MAX_UNREAD = 1024 * 1024;
@@ -113,7 +114,7 @@ export class Input {
       };
       const abort = (): void => {
         this.#waiters.delete(finish);
-        reject(new Error('Interrupted system call'));
+        reject(new SimulatedError('Interrupted system call'));
       };
       if (signal?.aborted === true) {
         abort();

@@ -9,6 +9,7 @@ import { Input } from './input';
 import { CollectedOutput, overheard, sendBytes } from './output';
 import { quoteAll } from './quote';
 import type { TimeHold } from './timeHold';
+import { reportIfUnexpected } from '../../unexpected';
 
 interface Nesting {
   readonly options: StartOptions;
@@ -44,6 +45,7 @@ export class ProgramRunner {
       try {
         return await program.run(programContext);
       } catch (error) {
+        reportIfUnexpected(error);
         if (signal.aborted) {
           return INTERRUPTED;
         }

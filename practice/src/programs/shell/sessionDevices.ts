@@ -7,6 +7,7 @@ import type { Output } from './output';
 import { sendBytes } from './output';
 import type { Device } from './sessionFiles';
 import type { TimeHold } from './timeHold';
+import { SimulatedError } from '../../unexpected';
 
 interface Parts {
   readonly host: Host;
@@ -81,7 +82,7 @@ export class SessionDevices {
     const reason = await this.connect(path);
     if (reason !== undefined) {
       this.connectionErrors.set(path, reason);
-      throw new Error(reason);
+      throw new SimulatedError(reason);
     }
     return Buffer.alloc(0);
   }

@@ -3,6 +3,7 @@ import { resolvePath } from '../../node/files/path';
 import { ByteQueue } from '../shell/byteQueue';
 import { SftpFiles } from '../../daemons/sshd/sftpFiles';
 import { program } from '../program';
+import { reportIfUnexpected, SimulatedError } from '../../unexpected';
 
 /** The far side of `scp -O` and of clients before OpenSSH 9, which speak scp's own protocol over a command's streams. */
 async function scp(context: ProgramContext): Promise<number> {
@@ -93,7 +94,7 @@ class Copy {
       await this.#try(word, async () => {
         if (await this.#isDirectory(path)) {
           if (!isRecursive) {
-            throw new Error('not a regular file');
+            throw new SimulatedError('not a regular file');
           }
           await this.#sendFolder(path);
         } else {
@@ -140,6 +141,7 @@ class Copy {
     try {
       await run();
     } catch (error) {
+      reportIfUnexpected(error);
       this.#code = 1;
       const code = error instanceof Error && 'code' in error ? String(error.code) : '';
       const words: Readonly<Record<string, string>> = {

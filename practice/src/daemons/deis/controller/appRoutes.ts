@@ -5,6 +5,7 @@ import { destroyContainers, restart, scale, statesOf } from './processes';
 import { processesOf } from './queries';
 import { publishApp, withdrawApp } from './registrations';
 import type { App, Container } from './tables';
+import { reportIfUnexpected } from '../../../unexpected';
 
 const MAX_NAME = 64;
 
@@ -124,7 +125,8 @@ export async function readLogs(call: UserCall): Promise<Reply> {
     const reply = await simulation.fetch(host, { url, method: 'GET', headers: {}, signal });
     if (reply.status === 204 || reply.status === 404) return { status: 204 };
     return reply.status === 200 ? { ...failure, status: 200, text: reply.body } : failure;
-  } catch {
+  } catch (error) {
+    reportIfUnexpected(error);
     signal.throwIfAborted();
     return failure;
   }

@@ -13,6 +13,7 @@ import { Platform } from './platform';
 import * as releases from './releaseRoutes';
 import { runCommand } from './runCommand';
 import * as users from './userRoutes';
+import { reportIfUnexpected } from '../../../unexpected';
 
 type Route = (call: Call) => Reply | Promise<Reply>;
 type UserRoute = (call: UserCall) => Reply | Promise<Reply>;
@@ -92,6 +93,7 @@ export function controllerHandler(context: ContainerContext): HttpHandler {
     answer({ context, platform, request, path, query }).then(
       (reply) => write(context, response, reply),
       (error: unknown) => {
+        reportIfUnexpected(error);
         if (context.signal.aborted) {
           response.destroy();
           return;

@@ -5,6 +5,7 @@ import type { JobState } from './scheduler';
 import type { Job } from './unitTemplate';
 import { buildOf, configOf, jobOf, latestRelease, processesOf } from './queries';
 import type { App, Build, Container, Tables } from './tables';
+import { reportIfUnexpected } from '../../../unexpected';
 
 /** A typing error such as `web=100000000` must not fill the memory that all clusters share. */
 const MAX_PROCESSES = 1000;
@@ -163,6 +164,7 @@ async function each(
       try {
         await work(container);
       } catch (error) {
+        reportIfUnexpected(error);
         platform.context.signal.throwIfAborted();
         const reason = error instanceof SchedulerError ? error.reason : String(error);
         const level = what === 'start' ? 'WARNING' : 'ERROR';

@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import type { ContainerContext } from '../context';
 import { SchedulerError, ServerError } from './errors';
 import { commandUnit, processUnit, type Job, type UnitOption } from './unitTemplate';
+import { reportIfUnexpected } from '../../../unexpected';
 
 /** What `deis ps` shows. */
 export type JobState = 'created' | 'up' | 'down' | 'crashed' | 'destroyed' | 'error';
@@ -150,6 +151,7 @@ export class FleetScheduler {
         ...(body === undefined ? {} : { body: JSON.stringify(body) }),
       });
     } catch (error) {
+      reportIfUnexpected(error);
       throw new ServerError(`socket.error: ${error instanceof Error ? error.message : String(error)}`);
     }
   }

@@ -14,6 +14,7 @@ import { isElsewhere, redirect } from './redirect';
 import { readTarget } from './target';
 import { refuseMethod, refuseTarget, send, sendEmpty, sendPlain, sendText, type Replying } from './reply';
 import { describeLeader, describeSelf, isHealthy } from './status';
+import { reportIfUnexpected } from '../../../unexpected';
 
 export const ETCD_VERSION = '3.4.23';
 
@@ -26,7 +27,8 @@ export function serveEtcd(api: EtcdApi, simulation: Simulation): HttpHandler {
       send(to, 503, '{"message":"proxy: zero endpoints currently available"}');
       return;
     }
-    serve(member, simulation, { request, response }).catch(() => {
+    serve(member, simulation, { request, response }).catch((error: unknown) => {
+      reportIfUnexpected(error);
       if (!response.headersSent) {
         send(to, 500, '{"message":"Internal Server Error"}');
       }

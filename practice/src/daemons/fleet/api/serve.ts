@@ -12,11 +12,12 @@ import { FleetApiError } from './errors';
 import { handleFleet } from './handle';
 import type { FleetReply, FleetRequest } from './call';
 import { describeFleet, hasMetrics } from './metrics';
+import { recoverWith } from '../../../unexpected';
 
 /** fleet's API on its unix socket. */
 export function serveFleet(fleet: FleetApi, counts: EngineCounts): HttpHandler {
   return (request, response) => {
-    answer({ fleet, counts }, request, response).catch(() => response.destroy());
+    answer({ fleet, counts }, request, response).catch(recoverWith(() => response.destroy()));
   };
 }
 

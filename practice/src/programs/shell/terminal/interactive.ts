@@ -22,6 +22,7 @@ import { LineEditor } from './lineEditor';
 import { promptFor } from './prompt';
 import { ShellsInside, type ShellsInsideParts } from './shellsInside';
 import { isIncomplete, problemIn, ShellState } from './shellState';
+import { reportIfUnexpected } from '../../../unexpected';
 
 interface Parts {
   readonly host: Host;
@@ -168,7 +169,7 @@ export class Interactive {
       case 'complete':
         this.#isCompleting = true;
         this.#complete(isSecondTab)
-          .catch(() => undefined)
+          .catch(reportIfUnexpected)
           .finally(() => this.#goOnAfterCompletion());
         break;
       case 'clear screen':

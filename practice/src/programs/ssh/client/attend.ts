@@ -1,6 +1,7 @@
 import type { ClientChannel } from 'ssh2';
 import type { ProgramContext, Terminal } from '../../program';
 import { follow } from '../../shell/followingSignal';
+import { reportIfUnexpected } from '../../../unexpected';
 
 export interface Ended {
   /** Undefined when the connection went away before the command said how it ended. */
@@ -57,7 +58,8 @@ async function feed(context: ProgramContext, channel: ClientChannel, signal: Abo
       channel.write(Buffer.from(chunk));
     }
     channel.end();
-  } catch {
+  } catch (error) {
+    reportIfUnexpected(error);
     // The command has ended, or this program.
   }
 }

@@ -4,6 +4,7 @@ import ssh2 from 'ssh2';
 import type { Timeline } from '../../../ports';
 import type { Terminal } from '../../program';
 import type { Agent } from './agents';
+import { recoverWith, reportIfUnexpected } from '../../../unexpected';
 
 export interface ConnectionSettings {
   readonly user: string;
@@ -88,6 +89,7 @@ export async function openConnection(
       }
     });
   } catch (error) {
+    reportIfUnexpected(error);
     client.on('error', () => undefined);
     client.end();
     stream.destroy();
@@ -121,7 +123,7 @@ function configOf(stream: Duplex, settings: ConnectionSettings, refuse: (problem
           }
           answer(problem === undefined);
         },
-        () => answer(false),
+        recoverWith(() => answer(false)),
       );
     },
   };

@@ -181,7 +181,7 @@ async function ensureMachinesAvailable(run: Run, { instanceId }: JournalNode, na
   const size = sizes.find(({ slug }) => slug === spec.sizeSlug);
   const machineCount = { value: count - namesakes - (old === undefined ? 0 : 1) };
   const problems = [
-    ...checkAccount(account, spec),
+    ...checkAccount(account, count, spec),
     ...evaluateLimit({ account: { value: account }, machineCount }, { ...spec, instances: 1 }).obstacles,
     ...checkSize(sizes, spec, run.platform.planning),
     ...checkRegion(regions, spec, size),

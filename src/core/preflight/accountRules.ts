@@ -11,10 +11,12 @@ import { capitalize } from '../model/format';
 export const describeTeam = ({ team, email }: Account): string =>
   team === undefined ? email : `${team.name} (${email})`;
 
-export function checkAccount(account: Account, spec: AtProvider): Obstacle[] {
+/** An account that uses all its machines has the status `warning`. `evaluateLimit` decides whether that matters. */
+export function checkAccount(account: Account, machineCount: number, spec: AtProvider): Obstacle[] {
   const reason = account.statusMessage === '' ? '' : ` (${account.statusMessage})`;
   const found: Obstacle[] = [];
-  if (account.status !== 'active') {
+  const isAtLimit = machineCount >= (account.machineLimit ?? Infinity);
+  if (account.status === 'locked' || (account.status === 'warning' && !isAtLimit)) {
     const status = account.status === 'locked' ? 'locked' : 'flagged with a warning';
     found.push(obstacle(`The account ${account.email} is ${status}${reason} and can't create ${machineWord(spec)}s.`));
   }

@@ -103,11 +103,11 @@ const evaluateNames = (inAccount: Survey['machineNames'], spec: ClusterSpec, { e
 
 function evaluateCloud(survey: Survey, spec: ClusterSpec, known: Known): Verdict[] {
   const { planning, consensus } = known.platform;
-  const { account, machineNames, regions, sizes, image } = survey;
+  const { account, machineCount, machineNames, regions, sizes, image } = survey;
   const owner = evaluate(
     { subject: 'Team', name: 'value' in account ? describeTeam(account.value) : 'of the token' },
     account,
-    (found) => checkAccount(found, spec),
+    (found) => checkAccount(found, 'value' in machineCount ? machineCount.value : 0, spec),
   );
   if (lacksToken(account)) return [owner];
   const size = 'value' in sizes ? sizes.value.find(({ slug }) => slug === spec.sizeSlug) : undefined;

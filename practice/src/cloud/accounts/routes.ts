@@ -3,12 +3,14 @@ import type { Route } from '../api/router';
 import { timestamp } from '../api/render';
 import { reservedIpLimit } from '../reservedIps/reservedIps';
 
+const AT_LIMIT = { status: 'warning', status_message: 'Your team has created the maximum allowed number of Droplets.' };
+
 export const accountRoutes: readonly Route[] = [
   {
     method: 'GET',
     path: '/v2/account',
     scope: 'account:read',
-    run: ({ identity: { account, user, scopes } }) => ({
+    run: ({ cloud, identity: { account, user, scopes } }) => ({
       status: 200,
       body: {
         account: {
@@ -23,6 +25,7 @@ export const accountRoutes: readonly Route[] = [
           email_verified: account.isEmailVerified,
           status: account.status,
           status_message: account.statusMessage,
+          ...(account.status === 'active' && cloud.droplets.remaining(account) <= 0 && AT_LIMIT),
           ...((account.hasTeam ?? true) && { team: teamOf(account) }),
         },
       },

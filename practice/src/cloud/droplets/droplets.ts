@@ -49,12 +49,16 @@ export class Droplets {
     return droplet;
   }
 
+  /** How many more droplets the account's limit allows. */
+  remaining(account: AccountRecord): number {
+    return account.dropletLimit - this.list(account.uuid).filter((droplet) => droplet.goneAt === undefined).length;
+  }
+
   create(account: AccountRecord, request: DropletRequest): { droplet: DropletRecord; action: ActionRecord }[] {
     if (account.status !== 'active') throw forbidden();
     if (!account.isEmailVerified) throw unprocessable('Please verify your email address before creating a Droplet.');
     const checked = checkDropletRequest(this.parts, account.uuid, request);
-    const living = this.list(account.uuid).filter((droplet) => droplet.goneAt === undefined);
-    if (living.length + request.names.length > account.dropletLimit) {
+    if (request.names.length > this.remaining(account)) {
       throw unprocessable('creating this/these droplet(s) will exceed your droplet limit');
     }
     const vpc = this.#vpc(account.uuid, checked.regionSlug, request);

@@ -76,6 +76,12 @@ describe('Preflight', () => {
       assertOnly(find({ account }), /me@example\.com is locked \(Payment failed\)/);
     });
 
+    it('A warning is reported, unless the droplet limit explains it', () => {
+      const account = { value: { ...ACCOUNT, status: 'warning' as const } };
+      assertOnly(find({ account }), /flagged with a warning/);
+      assertOnly(find({ account, machineCount: { value: 10 } }), /Droplet limit reached/);
+    });
+
     it('An unverified email address is reported', () => {
       assertOnly(
         find({ account: { value: { ...ACCOUNT, isEmailVerified: false } } }),

@@ -7,12 +7,12 @@ import {
   openSync,
   readdirSync,
   readSync,
-  rmSync,
   writeSync,
 } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import type { BulkFile, BulkStore } from '../ports';
+import { removeUnlessHeld } from './replaceFile';
 
 const FOLDER = 'files';
 /** What is copied at a time when a file that others share is changed. */
@@ -69,7 +69,7 @@ export class BulkFolder implements BulkStore {
   remove(names: readonly string[]): void {
     for (const file of names.map((name) => this.#files.get(name)).filter((one) => one?.isOpen === false)) {
       this.#files.delete(file?.name ?? '');
-      rmSync(file?.path ?? '', { force: true });
+      removeUnlessHeld(file?.path ?? '');
     }
   }
 

@@ -15,7 +15,7 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as v from 'valibot';
 import { PROCESS_FILE, ProcessSchema, type ProcessFacts } from '../protocol';
-import { replaceFile } from './replaceFile';
+import { removeUnlessHeld, replaceFile } from './replaceFile';
 
 const LOCK = 'process.lock';
 /** A lock this old whose process has no address in the folder is of a dead process: its id has been used again. */
@@ -144,7 +144,7 @@ export class ProcessLock {
 
   /** Takes the address back. Until `release` the folder is in use: the state has still to be saved. */
   withdraw(): void {
-    rmSync(path.join(this.folder, PROCESS_FILE), { force: true });
+    removeUnlessHeld(path.join(this.folder, PROCESS_FILE));
     try {
       utimesSync(path.join(this.folder, LOCK), new Date(), new Date());
     } catch {
@@ -154,8 +154,8 @@ export class ProcessLock {
 
   release(): void {
     if (readText(path.join(this.folder, LOCK)) !== String(process.pid)) return;
-    rmSync(path.join(this.folder, PROCESS_FILE), { force: true });
-    rmSync(path.join(this.folder, LOCK), { force: true });
+    removeUnlessHeld(path.join(this.folder, PROCESS_FILE));
+    removeUnlessHeld(path.join(this.folder, LOCK));
   }
 }
 

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
-import { open, rename, rm } from 'node:fs/promises';
+import { open, rename } from 'node:fs/promises';
 import type { Ask } from '../operations/ask';
 import type { OperatorParts } from '../operations/operatorParts';
 import { findPassphrase, storePassphrase } from '../access/backupPassphrase';
@@ -11,6 +11,7 @@ import type { OperationContext } from '../model/requests';
 import type { Backups, StoredBackup } from '../ports/backups';
 import type { Run } from '../ports/step';
 import { createRestoreOperations } from '../restore/restoreOperations';
+import { onOpenFile, removeFile } from '../steps/atomicFile';
 
 /** `Backups` says what the calls of the same names do. */
 export type BackupOperations = ReturnType<typeof createBackupOperations>;
@@ -35,10 +36,10 @@ async function save(
     await read(write)
       .then(() => handle.sync())
       .finally(() => handle.close());
-    await rename(part, file).catch(cannot('write', file));
+    await onOpenFile(() => rename(part, file)).catch(cannot('write', file));
     return bytes;
   } finally {
-    await rm(part, { force: true });
+    await removeFile(part);
   }
 }
 

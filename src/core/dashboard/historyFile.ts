@@ -1,8 +1,8 @@
-import { appendFile, mkdir, open, readdir, rm } from 'node:fs/promises';
+import { appendFile, mkdir, open, readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { hasCode } from '../model/errors';
 import { MINUTE, HOUR, DAY } from '../model/measures';
-import { writeFileAtomically } from '../steps/atomicFile';
+import { removeFile, writeFileAtomically } from '../steps/atomicFile';
 import { parseLine, toLine, mapValues, type Sample, type NodeSample } from './sample';
 
 const MAX_AGE_MS = 30 * DAY;
@@ -112,7 +112,7 @@ export class HistoryFiles {
     });
     const kept = new Set(existingIds);
     const gone = names.filter((name) => name.includes(SUFFIX) && !kept.has(name.slice(0, name.indexOf(SUFFIX))));
-    await Promise.all(gone.map((name) => rm(path.join(this.folder, name), { force: true })));
+    await Promise.all(gone.map((name) => removeFile(path.join(this.folder, name))));
   }
 
   async #readEnd(clusterId: string, maxBytes: number): Promise<Sample[]> {

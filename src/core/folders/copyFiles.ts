@@ -1,7 +1,7 @@
 /** Copies files and folders between this computer and a shared folder. Each file arrives whole or not at all, so a copy can be repeated. */
 import { randomUUID } from 'node:crypto';
 import { closeSync, createReadStream, openSync, writeFileSync } from 'node:fs';
-import { lstat, mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
+import { lstat, mkdir, readdir, rename, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { Readable } from 'node:stream';
 import { refuse } from '../model/appRules';
@@ -11,6 +11,8 @@ import type { OperationContext } from '../model/requests';
 import { fileNameProblem, FOLDER_LIMITS, isSqliteName, NO_SQLITE, type FolderEntry } from '../model/folders';
 import type { SharedFolders } from '../ports/folders';
 import type { Run } from '../ports/step';
+import { onOpenFile, removeFile } from '../steps/atomicFile';
+import { isStorable, WrittenPaths } from './localNames';
 
 const MOST_FILES = 100_000;
 
@@ -145,9 +147,7 @@ export async function copyOut(
   const { members, run } = copier;
   const itemOf = (from: string, folder: string, { kind, bytes }: FolderEntry): Item => {
     const name = path.posix.basename(from);
-    // On Windows, such a name would lead to another folder, or into a hidden stream of a file.
-    const isStorable = path.sep === '/' || !/[\\:]/.test(name);
-    return { from, to: path.join(folder, name), kind: isStorable ? kind : 'other', bytes };
+    return { from, to: path.join(folder, name), kind: isStorable(name) ? kind : 'other', bytes };
   };
   const tops: Item[] = [];
   for (const name of sources)
@@ -161,8 +161,15 @@ export async function copyOut(
   for (const { kind, to } of items) if (kind === 'file' && (await lstat(to).catch(() => undefined))) replaced.push(to);
   if (replaced.length > 0 && !(await mayReplace(replaced))) return undefined;
   await mkdir(into, { recursive: true });
+  const written = new WrittenPaths();
+  const leftOut = new Set<string>();
   return await transfer(items, copier, async (item, advance) => {
     const { kind, from: name, to, bytes } = item;
+    if (leftOut.has(path.posix.dirname(name)) || !(await written.claim(to))) {
+      leftOut.add(name);
+      item.kind = 'other';
+      return;
+    }
     if (kind === 'folder') {
       await mkdir(to, { recursive: true });
       return;
@@ -184,9 +191,9 @@ export async function copyOut(
         const [found] = await members.list(run, { app, name, isListing: false }).catch(() => []);
         if (found !== undefined && found.kind !== 'file') item.kind = 'other';
       }
-      if (item.kind === 'file') await reading.then(() => rename(partial, to));
+      if (item.kind === 'file') await reading.then(() => onOpenFile(() => rename(partial, to)));
     } finally {
-      await rm(partial, { force: true });
+      await removeFile(partial);
     }
   });
 }

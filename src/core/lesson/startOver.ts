@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { readFile, rm } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import * as v from 'valibot';
 import type { OperatorParts } from '../operations/operatorParts';
@@ -9,7 +9,7 @@ import { journalSchema } from '../model/journal';
 import type { OperationContext } from '../model/requests';
 import type { ClusterSnapshot } from '../model/snapshot';
 import { type ProviderName, isDisposable, machineWord } from '../model/providers';
-import { writeFileAtomically } from '../steps/atomicFile';
+import { removeFile, writeFileAtomically } from '../steps/atomicFile';
 
 /** Destroying the old cluster takes about this fraction of the time. */
 const DESTROY_SHARE = 0.1;
@@ -71,7 +71,7 @@ export class StartOver {
     if (result.success && this.#practiceIds().every((id) => result.output.others.includes(id))) {
       return result.output.spec;
     }
-    await rm(this.#file, { force: true });
+    await removeFile(this.#file);
     return undefined;
   }
 

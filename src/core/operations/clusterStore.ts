@@ -1,5 +1,4 @@
 import { watch, type FSWatcher } from 'node:fs';
-import { rm } from 'node:fs/promises';
 import { shownState } from '../provision/partlyDeleted';
 import type { ClusterSpec } from '../model/cluster';
 import { describeWork, type Work } from '../model/access';
@@ -17,6 +16,7 @@ import type { Platform } from '../ports/platform';
 import type { Provider } from '../ports/provider';
 import type { Observer, TrackedCluster } from '../watch/tracked';
 import { hasFinished, withFinishedSetup } from './finishedSetup';
+import { removeFile } from '../steps/atomicFile';
 
 interface Deps {
   readonly storageFolder: string;
@@ -164,7 +164,7 @@ export class ClusterStore {
   /** Deletes the journal of a destroyed cluster. */
   async remove(id: string): Promise<void> {
     this.#removed.add(id);
-    await rm(this.folder.fileOf(id), { force: true });
+    await removeFile(this.folder.fileOf(id));
     this.#forget(id);
     await Promise.allSettled(this.#cleanUps.map((cleanUp) => cleanUp(id)));
   }

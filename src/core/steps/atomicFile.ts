@@ -48,6 +48,9 @@ export async function onOpenFile<T>(work: () => Promise<T>, platform = process.p
   }
 }
 
+/** Does nothing if the file is missing. */
+export const removeFile = (file: string): Promise<void> => onOpenFile(() => rm(file, { force: true }));
+
 /** Makes a rename or a removal in the folder durable. Windows can't sync folders. */
 export async function syncFolder(folder: string): Promise<void> {
   if (process.platform === 'win32') {

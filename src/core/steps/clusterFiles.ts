@@ -1,8 +1,8 @@
-import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
+import { mkdir, readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import * as v from 'valibot';
 import { fromStoredNames, toStoredNames } from '../model/storedNames';
-import { writeFileAtomically } from './atomicFile';
+import { removeFile, writeFileAtomically } from './atomicFile';
 
 interface Options {
   readonly isDurable?: boolean;
@@ -38,7 +38,7 @@ export class ClusterFiles<T extends object> {
   }
 
   async remove(clusterId: string): Promise<void> {
-    await rm(this.#fileOf(clusterId), { force: true });
+    await removeFile(this.#fileOf(clusterId));
   }
 
   /** The clusters with a file. */

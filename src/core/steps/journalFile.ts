@@ -1,8 +1,8 @@
-import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
+import { mkdir, readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import * as v from 'valibot';
 import { ClusterError, hasCode, notFound } from '../model/errors';
-import { onOpenFile, syncFolder, writeFileAtomically } from './atomicFile';
+import { onOpenFile, removeFile, syncFolder, writeFileAtomically } from './atomicFile';
 import { journalSchema, type Journal } from '../model/journal';
 import { fromStoredNames, storedName, toStoredNames } from '../model/storedNames';
 
@@ -47,7 +47,7 @@ export class JournalFile {
   async remove(): Promise<void> {
     await this.#waiting;
     await this.#writing;
-    await rm(this.file, { force: true });
+    await removeFile(this.file);
     await syncFolder(path.dirname(this.file));
   }
 }

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { constants } from 'node:fs';
-import { copyFile, link, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { copyFile, link, mkdir, readFile, writeFile } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
 import { ClusterError, hasCode } from '../model/errors';
@@ -14,6 +14,7 @@ import {
   readProcessStart,
   type Owner,
 } from './lockOwner';
+import { removeFile } from './atomicFile';
 
 export type Activity = Owner['activity'];
 
@@ -52,7 +53,7 @@ export async function acquireLock(file: string, name: string, activity: Activity
     held.delete(nonce);
     throw error;
   } finally {
-    await rm(ownFile, { force: true });
+    await removeFile(ownFile);
   }
   const stopRenewing = keepRenewing(file);
   return {
@@ -60,7 +61,7 @@ export async function acquireLock(file: string, name: string, activity: Activity
       stopRenewing();
       // The nonce stays in `held` until the file is removed, so that the lock does not look stale in between.
       if (held.has(nonce) && (await readOwner(file))?.nonce === nonce) {
-        await rm(file, { force: true });
+        await removeFile(file);
       }
       held.delete(nonce);
     },
@@ -116,10 +117,10 @@ async function removeStale(ownFile: string, dead: { file: string; text: string }
   await createLockFile(ownFile, guard, name);
   try {
     if ((await readText(dead.file)) === dead.text) {
-      await rm(dead.file, { force: true });
+      await removeFile(dead.file);
     }
   } finally {
-    await rm(guard, { force: true });
+    await removeFile(guard);
   }
 }
 

@@ -1,4 +1,4 @@
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { Machine, MachineActionType } from '../../core/model/cloud';
 import { clusterTag } from '../../core/model/cluster';
@@ -8,6 +8,7 @@ import type { Machines } from '../../core/ports/cloud';
 import type { ServerLogins } from '../../core/ports/servers';
 import type { KnownServer, KnownServers } from './knownServers';
 import { runAsRoot } from './tool';
+import { removeFile } from '../../core/steps/atomicFile';
 
 const TIMER_MS = DRILL_TIMER_MINUTES * 60_000;
 /** Docker may need that long to start. */
@@ -62,7 +63,7 @@ export function createMachines(known: KnownServers, logins: Pick<ServerLogins, '
       await (type === 'power_on'
         ? run(SERVER_TOOL, 'resume')
         : run('systemd-run', '--on-active=1', '--timer-property=AccuracySec=100ms', 'systemctl', 'reboot'));
-      await rm(fileOf(id), { force: true });
+      await removeFile(fileOf(id));
     } finally {
       node.dispose();
     }

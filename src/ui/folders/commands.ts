@@ -89,7 +89,10 @@ async function copy(
   const done = `Copied ${count(copied.files, 'file')} with ${formatSize(copied.bytes)}.`;
   if (copied.skipped.length === 0) void showInfo(done);
   else
-    void showWarning(`${done} Links and other special entries were left out: ${joinNames(copied.skipped, 3)}.`, 'OK');
+    void showWarning(
+      `${done} Links, special files and names that this disk can't store or tell apart were left out: ${joinNames(copied.skipped, 3)}.`,
+      'OK',
+    );
   if (way === 'in' && call.resource !== undefined)
     await vscode.commands.executeCommand('workbench.files.action.refreshFilesExplorer');
   return undefined;

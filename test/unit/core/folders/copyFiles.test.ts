@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
@@ -31,6 +31,31 @@ describe('A copy from a folder in a bucket', () => {
     });
     assert.deepEqual(await copied, { files: 1, bytes: 4, skipped: ['broken', 'link'] });
     assert.deepEqual(readdirSync(into), ['file']);
+  });
+
+  it('keeps or names each of two files whose names differ only by case', async (test) => {
+    const { into, copied } = copyFrom(test, {
+      'Photo.jpg': { kind: 'file', text: 'sand' },
+      'photo.jpg': { kind: 'file', text: 'snow' },
+    });
+    const { skipped } = (await copied) ?? assert.fail();
+    const texts = readdirSync(into).map((name) => readFileSync(path.join(into, name), 'utf8'));
+
+    const ignoresCase = existsSync(path.join(into, 'PHOTO.JPG'));
+    assert.deepEqual([texts.sort(), skipped], ignoresCase ? [['sand'], ['photo.jpg']] : [['sand', 'snow'], []]);
+  });
+
+  it("goes on after a name that Windows can't store", async (test) => {
+    const odd = ['why?.pdf', 'a:b', 'a\\b', 'tab\t', 'nul.txt', 'end.'];
+    const names = [...odd, 'console.txt'];
+    const { into, copied } = copyFrom(
+      test,
+      Object.fromEntries(names.map((name) => [name, { kind: 'file', text: 'text' }])),
+    );
+    const { skipped } = (await copied) ?? assert.fail();
+
+    assert.deepEqual(skipped, process.platform === 'win32' ? odd : []);
+    assert.deepEqual([...readdirSync(into), ...skipped].sort(), names.sort());
   });
 
   it("fails if a file can't be read", async (test) => {

@@ -104,7 +104,7 @@ export async function runHook(): Promise<number> {
     warn,
   });
   const deploy = { source: commit.slice(0, 7), port, publicValues, appJson, uploads };
-  const { expected = [], unreleased } = await askAgent(request);
+  const { expected = [], commands, unreleased } = await askAgent(request);
   if (unreleased !== undefined) {
     const found = { ...unreleased, isReleased: false, settings: { ...DEFAULT_SETTINGS, ...unreleased.settings } };
     // It is only advice, so it must not fail the push.
@@ -114,7 +114,7 @@ export async function runHook(): Promise<number> {
   const { lines } = await askAgent({ ...request, deploy, history, stickyLibrary }, packed.open()).catch(
     async (error: unknown) => {
       if (!(error instanceof AgentError) || !APP_FAILURES.includes(error.code)) throw error;
-      const scripts = await findWindowsScripts(folderReader, filesOf(process.cwd()), packed.names);
+      const scripts = await findWindowsScripts(folderReader, filesOf(process.cwd()), packed.names, commands);
       throw scripts.length === 0
         ? error
         : new AgentError(error.code, `${error.message} ${describeWindowsScripts(scripts)}`);

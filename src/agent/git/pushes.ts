@@ -91,6 +91,8 @@ export type PushRequest = v.InferOutput<typeof PushRequest>;
 export const PushResult = v.object({
   lines: v.array(v.string()),
   expected: v.optional(v.array(CommitId)),
+  /** Those of the app's settings. */
+  commands: v.optional(v.array(v.string())),
   /** What an app without a release has. */
   unreleased: v.optional(
     v.object({
@@ -150,7 +152,8 @@ export async function handlePush(
     const { configNames, database, redis, folder, settings = {} } = old;
     const has = { hasDatabase: database !== undefined, hasRedis: redis !== undefined, hasFolder: folder !== undefined };
     const unreleased = Object.keys(old.scale).length === 0 ? { configNames, settings, ...has } : undefined;
-    return { lines: [], expected: expectedPushes(old).map(({ commit }) => commit), unreleased };
+    const expected = expectedPushes(old).map(({ commit }) => commit);
+    return { lines: [], expected, commands: old.settings?.commands, unreleased };
   }
   let warning: string | undefined;
   const warn = (): void => {

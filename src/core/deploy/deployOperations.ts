@@ -92,7 +92,7 @@ export function createDeployOperations(parts: OperatorParts) {
           const facts = { run, readCluster, app, source: given, folders: tools.folders };
           const released = await deployer.deploy(run, deploy).catch(async (error: unknown) => {
             if ((await adviseOnError(facts, error)) !== undefined) throw error;
-            throw source.kind === 'docker' ? await withWindowsScripts(error, folders, source.folder, signal) : error;
+            throw source.kind === 'docker' ? await withWindowsScripts(error, folders, source.folder, facts) : error;
           });
           state.isReleased = true;
           // Otherwise the tree would list the new processes as missing until its next poll.
@@ -113,13 +113,14 @@ async function withWindowsScripts(
   error: unknown,
   folders: FolderReader,
   folder: string,
-  signal: AbortSignal,
+  { run, app }: FailedDeploy,
 ): Promise<unknown> {
   if (!ClusterError.is(error, 'buildFailed', 'unitFailed', 'commandFailed')) return error;
   // These have a known cause.
   if (error.remedy !== 'showLog' || 'needsDebian' in error) return error;
-  const sent = (await folders.pack(folder, signal).catch(() => undefined))?.names ?? [];
-  const names = await findWindowsScripts(folders, folder, sent);
+  const sent = (await folders.pack(folder, run.signal).catch(() => undefined))?.names ?? [];
+  const details = await run.platform.apps.readDetails(run, app).catch(() => undefined);
+  const names = await findWindowsScripts(folders, folder, sent, details?.settings?.commands);
   if (names.length === 0) return error;
   const cause = describeWindowsScripts(names);
   // A build may have failed before it came to the script.

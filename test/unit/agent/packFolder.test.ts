@@ -112,8 +112,8 @@ describe('A folder that is deployed', () => {
   it('has the scripts named that fail because of Windows line endings', async () => {
     const scripts = {
       'start.sh': '#!/bin/sh\r\nhttpd\r\n',
-      'outer.sh': '#!/bin/sh\nexec bin/entry\n',
-      'bin/entry': '#!/usr/bin/env bash\r\n',
+      'outer.sh': '#!/bin/sh\nexec tools/entry\n',
+      'tools/entry': '#!/usr/bin/env bash\r\n',
       'manage.py': '#!/usr/bin/env python\r\n',
     };
     const find = (Dockerfile: string, more = {}) => {
@@ -122,9 +122,13 @@ describe('A folder that is deployed', () => {
     };
     for (const line of ['CMD ["./start.sh"]', 'RUN sh start.sh\r\n', 'COPY start.sh /run'])
       assert.deepEqual(await find(line), ['start.sh'], line);
-    assert.deepEqual(await find('ENTRYPOINT ["/app/outer.sh"]'), ['bin/entry']);
+    assert.deepEqual(await find('ENTRYPOINT ["/app/outer.sh"]'), ['tools/entry']);
     assert.deepEqual(await find('', { Procfile: 'release: ./manage.py migrate' }), ['manage.py']);
     assert.deepEqual(await find('', { 'package.json': '{"scripts":{"start":"./start.sh"}}' }), ['start.sh']);
+    assert.deepEqual(await find('', { 'app.json': '{"cron":[{"command":"./manage.py mail"}]}' }), ['manage.py']);
+    const programs = { 'bin/jobs': '#!/usr/bin/env ruby\r\n', 'rel/overlays/bin/migrate': '#!/bin/sh\r\n' };
+    assert.deepEqual(await find('CMD ./start.sh', programs), ['start.sh', ...Object.keys(programs)]);
+    assert.deepEqual(await find('CMD ruby bin/jobs', programs), []);
     for (const line of [
       'CMD ["python", "./manage.py"]',
       '# start.sh',
@@ -135,24 +139,27 @@ describe('A folder that is deployed', () => {
   });
 
   it('fails with the Windows line endings as the cause, unless another cause is known', async () => {
-    const folder = write({ Dockerfile: 'CMD ./start.sh', 'start.sh': 'httpd\r\n' });
+    const folder = write({ Dockerfile: 'CMD ./start.sh', 'start.sh': 'httpd\r\n', 'work.py': '#!/usr/bin/python\r\n' });
     const context = { signal: new AbortController().signal, report: () => undefined, write: () => undefined };
     function deploy(failure: AgentFailure) {
       const platform = {
-        apps: { rules: { appNameProblem: () => undefined } },
+        apps: {
+          rules: { appNameProblem: () => undefined },
+          readDetails: async () => ({ settings: { commands: ['worker: ./work.py'] } }),
+        },
         deployer: { deploy: () => Promise.reject(failure) },
       };
       const parts = {
         deps: { deployTools: { folders: folderReader } },
-        runner: { open: () => Promise.resolve({ platform }) },
+        runner: { open: () => Promise.resolve({ platform, signal: context.signal }) },
         operations: { beside: (_id: string, signal: AbortSignal, work: (s: AbortSignal) => unknown) => work(signal) },
         changed: () => undefined,
       } as unknown as OperatorParts;
       return createDeployOperations(parts).deploy('one', 'shop', { kind: 'docker', folder }, context);
     }
     await assert.rejects(deploy(new AgentFailure('unhealthy', 'It ended.')), {
-      message: /^start\.sh has Windows line endings.* It ended\.$/,
-      windowsScripts: { folder, names: ['start.sh'] },
+      message: /^start\.sh and work\.py have Windows line endings.* It ended\.$/,
+      windowsScripts: { folder, names: ['start.sh', 'work.py'] },
     });
     await assert.rejects(deploy(new AgentFailure('oldAgents', 'Too old.')), { message: 'Too old.' });
   });

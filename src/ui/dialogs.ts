@@ -1,3 +1,5 @@
+import { homedir } from 'node:os';
+import path from 'node:path';
 import * as vscode from 'vscode';
 import { breakLinks, linkAddresses } from './breakLinks';
 
@@ -57,3 +59,9 @@ export const chooseSeveral = <T extends vscode.QuickPickItem>(
   options: Options,
 ): Thenable<T[] | undefined> =>
   vscode.window.showQuickPick(items, { ...options, ignoreFocusOut: true, canPickMany: true });
+
+/** Starts in the default folder of ssh-keygen, which most file dialogs hide. */
+export async function chooseKeyFile(title: string, openLabel: string): Promise<string | undefined> {
+  const defaultUri = vscode.Uri.file(path.join(homedir(), '.ssh'));
+  return (await vscode.window.showOpenDialog({ title, openLabel, defaultUri }))?.[0]?.fsPath;
+}

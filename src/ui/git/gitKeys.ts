@@ -8,7 +8,7 @@ import type { Operator } from '../../core/operator';
 import type { OwnKey } from '../../core/ports/programs';
 import type { Arguments } from '../arguments';
 import type { Command, Services } from '../calls/services';
-import { choose, confirm, showInfo, tell, showInputBox } from '../dialogs';
+import { choose, chooseKeyFile, confirm, showInfo, showInputBox, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { resolveTarget, type Call } from '../target';
 import { GIT_KEY_POWER, keyName } from '../words';
@@ -43,8 +43,8 @@ export async function askForKey({ git }: Operator, added: readonly PublicKey[]):
   const file: KeyItem = {
     label: '$(file) Choose a .pub file…',
     async get() {
-      const [uri] = (await vscode.window.showOpenDialog({ title: 'Choose a Public Key', openLabel: 'Add Key' })) ?? [];
-      return uri && (await git.ownKeys.readKeyFile(uri.fsPath));
+      const keyFile = await chooseKeyFile('Choose a Public Key', 'Add Key');
+      return keyFile === undefined ? undefined : await git.ownKeys.readKeyFile(keyFile);
     },
   };
   const hasUsual = own.some(({ isOffered }) => isOffered);

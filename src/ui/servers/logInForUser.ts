@@ -5,7 +5,7 @@ import type { NamedServer } from '../../core/model/serverNames';
 import type { Operator } from '../../core/operator';
 import type { LoginAnswers, UnknownHostKey } from '../../core/ports/servers';
 import type { Purpose } from '../../core/servers/serverOperations';
-import { confirm, showInputBox, showWarning } from '../dialogs';
+import { chooseKeyFile, confirm, showInputBox, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { count } from '../words';
 
@@ -45,8 +45,7 @@ export async function logInForUser(question: LoginQuestion, servers: readonly Na
     ...[AGAIN, CHANGE, ...(rejected.length > 0 ? [KEY] : [])],
   );
   if (chosen === AGAIN) return await logInForUser(question, servers);
-  const options = { title: 'Private SSH key for the servers', openLabel: 'Use Key' };
-  const keyFile = chosen === KEY ? (await vscode.window.showOpenDialog(options))?.[0]?.fsPath : undefined;
+  const keyFile = chosen === KEY ? await chooseKeyFile('Private SSH key for the servers', 'Use Key') : undefined;
   if (keyFile === undefined) return { servers };
   return await logInForUser(
     question,

@@ -1,12 +1,11 @@
 import { readFile, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import path from 'node:path';
-import * as vscode from 'vscode';
 import { ClusterError } from '../../core/model/errors';
 import type { OwnKey } from '../../core/model/requests';
 import type { Operator } from '../../core/operator';
 import { decodeText } from '../../core/parse/lines';
-import { showWarning } from '../dialogs';
+import { chooseKeyFile, showWarning } from '../dialogs';
 import { ask, pick, type Outcome, type StepInfo } from '../wizard';
 
 /** A private key is a few KB. A larger file was chosen by mistake. */
@@ -86,28 +85,21 @@ const CHOOSE_ANOTHER = 'Choose Another File';
 /** Asks for a key file and, if needed, its passphrase, and checks the key. `back`: the user chose no file. */
 export async function askForKeyFile(operator: Operator, info: StepInfo): Promise<Outcome<OwnKey>> {
   for (;;) {
-    const [file] = (await vscode.window.showOpenDialog(DIALOG)) ?? [];
+    const file = await chooseKeyFile('Private RSA key', 'Use This Key');
     if (file === undefined) return 'back';
     try {
-      const privateKey = await readKeyFile(file.fsPath);
+      const privateKey = await readKeyFile(file);
       const isLocked = operator.clusters.checkKey({ privateKey }) === 'locked';
       return isLocked ? await askForPassphrase(operator, privateKey, info) : { value: { privateKey } };
     } catch (error) {
       if (!ClusterError.is(error, 'keyUnusable')) throw error;
-      const message = `Can't use ${path.basename(file.fsPath)}`;
+      const message = `Can't use ${path.basename(file)}`;
       const options = { modal: true, detail: error.message };
       const chosen = await showWarning(message, options, CHOOSE_ANOTHER);
       if (chosen !== CHOOSE_ANOTHER) return 'back';
     }
   }
 }
-
-const DIALOG: vscode.OpenDialogOptions = {
-  title: 'Private RSA key',
-  openLabel: 'Use This Key',
-  // The default folder of ssh-keygen, which most file dialogs hide.
-  defaultUri: vscode.Uri.file(path.join(homedir(), '.ssh')),
-};
 
 /** The input box stays open until the passphrase is correct. */
 async function askForPassphrase(

@@ -4,8 +4,8 @@
 export class SimulatedError extends Error {}
 
 const BUILT_IN: readonly unknown[] = [Error, TypeError, RangeError, ReferenceError, SyntaxError];
-/** The code of a failed system call, such as ECONNRESET, or of a stream that has ended early. */
-const EXPECTED_CODE = /^(?:E[A-Z]+$|ABORT_ERR$|ERR_STREAM_)/;
+/** The code of a failed system call, such as ECONNRESET, of a stream that has ended early, or of an SSH client's reason to disconnect. */
+const EXPECTED_CODE = /^(?:E[A-Z]+$|ABORT_ERR$|ERR_STREAM_|\d+$)/;
 const MAX_REPORTS = 1000;
 
 /** A daemon meets the same bug at every heartbeat, so each is logged once. */

@@ -1,8 +1,16 @@
 import * as vscode from 'vscode';
 import type { Command } from '../calls/services';
+import { writeGuide } from './guideDocument';
 
-export const openGuide: Command = async ({ context }, call) => {
+export const openGuide: Command = async ({ context, documents }, call) => {
   if (call.by === 'program') call.args.allow();
+  // Cursor shows no walkthroughs.
+  if (vscode.env.appName.includes('Cursor')) {
+    await documents.show('The guide', await writeGuide(context.extension));
+    return;
+  }
+  // VS Code starts with Chat open, which leaves a laptop's screen no room for the guide's pictures.
+  await vscode.commands.executeCommand('workbench.action.closeAuxiliaryBar');
   // VS Code ignores a request for a guide while another one, such as its own for new users, is in front. Welcome replaces that one.
   const { activeTab } = vscode.window.tabGroups.activeTabGroup;
   if (activeTab !== undefined && activeTab.input === undefined)

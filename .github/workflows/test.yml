@@ -69,7 +69,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [macos-latest, windows-latest]
-        node: [20, 26]
+        node: [20, 22, 24, 26]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
@@ -78,3 +78,20 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
       - run: npm test
+
+  # @vscode/test-electron downloads the editor, in which a test creates a cluster.
+  desktop:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-24.04, macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    env:
+      VSCODE_EXECUTABLE: stable
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - run: ${{ runner.os == 'Linux' && 'xvfb-run -a' || '' }} npm test desktop

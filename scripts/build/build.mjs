@@ -243,6 +243,7 @@ export function buildPractice({ minify = true, sourcemap = true, outdir = 'dist/
 const TEST_FOLDERS = {
   unit: ['test/unit'],
   integration: ['test/integration'],
+  runtimes: ['test/runtimes'],
   base: ['test/base'],
   cluster: ['test/cluster'],
   kernel: ['test/kernel'],
@@ -278,9 +279,8 @@ export async function buildTests(kind, isSelected = () => true) {
 export async function buildShards(kind, isSelected, count) {
   const files = findTests(kind, isSelected);
   const shards = Array.from({ length: Math.min(count, files.length) }, async (_, shard) => {
-    const contents = files
-      .flatMap((file, i) => (i % count === shard ? `import ${JSON.stringify(file)};` : []))
-      .join('\n');
+    const imports = files.flatMap((file, i) => (i % count === shard ? `import ${JSON.stringify(file)};` : []));
+    const contents = ["import { startTests } from './test/unit/shard.mjs';", ...imports, 'startTests();'].join('\n');
     const outfile = path.join(ROOT, 'dist', 'test', `${kind}-${shard + 1}.mjs`);
     await bundle({ ...testModule, stdin: { contents, resolveDir: ROOT }, outfile });
     return { bundle: outfile };
@@ -294,9 +294,9 @@ export function buildModule(entry, outfile) {
 }
 
 /** Bundles the suite for the extension host, which runs every test file in its folder; returns the module that VS Code is to run. */
-export async function buildHostTests(isWanted = () => true) {
+export async function buildHostTests(isWanted = () => true, outFolder = 'host') {
   const folder = path.join(ROOT, 'test', 'host');
-  const outdir = path.join(ROOT, 'dist', 'test', 'host');
+  const outdir = path.join(ROOT, 'dist', 'test', outFolder);
   rmSync(outdir, { recursive: true, force: true });
   await bundle({
     ...common,

@@ -1,4 +1,4 @@
-/** Finds and starts a desktop VS Code for `npm start`. */
+/** Finds and starts a desktop VS Code for `npm start` and for tests. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
@@ -10,6 +10,9 @@ import path from 'node:path';
  */
 export const isRemoteTerminal = ({ VSCODE_IPC_HOOK_CLI, VSCODE_CLIENT_COMMAND }) =>
   Boolean(VSCODE_IPC_HOOK_CLI) && !VSCODE_CLIENT_COMMAND;
+
+export const hasScreen = (env, platform = process.platform) =>
+  platform !== 'linux' || Boolean(env.DISPLAY || env.WAYLAND_DISPLAY);
 
 /** In the order of preference, with their names on macOS and Windows. */
 const EDITORS = [
@@ -53,6 +56,15 @@ function programsOfBundle(bundle) {
 export const findDownloaded = (program) =>
   [program, ...programsOfBundle(path.join(program, '../../..'))].find(isFile) ?? program;
 
+/** The main program of an installed VS Code, which tests need because the command `code` returns at once. */
+export function findMainProgram(env, platform = process.platform, root = '/') {
+  const command = findInstalled(env, platform, root);
+  if (command === undefined || path.parse(command).name !== 'code' || !hasScreen(env, platform)) return undefined;
+  const folder = path.join(fs.realpathSync(command), '../..');
+  const places = { darwin: ['../../MacOS/Code', '../../MacOS/Electron'], win32: ['Code.exe'] }[platform] ?? ['code'];
+  return places.map((place) => path.join(folder, place)).find(isFile);
+}
+
 /** Resolves when the program has ended: with the reason if it has failed. */
 export async function runDesktop(program, args) {
   const [command, words, options] = toSpawn(program, args);
@@ -71,5 +83,7 @@ export function toSpawn(program, args, platform = process.platform) {
   if (platform !== 'win32' || !/\.(cmd|bat)$/i.test(program)) return [program, args, {}];
   // A backslash before the closing quote would escape it.
   const quote = (word) => `"${word.replace(/\\+$/, '$&$&')}"`;
-  return [[program, ...args].map(quote).join(' '), [], { shell: true }];
+  // If cmd.exe finds a quoted name on the PATH, the script gets a wrong %~dp0, by which npm.cmd looks for npm.
+  const command = /^[\w.-]+$/.test(program) ? program : quote(program);
+  return [[command, ...args.map(quote)].join(' '), [], { shell: true }];
 }

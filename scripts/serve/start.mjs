@@ -22,14 +22,14 @@ if (values.port !== undefined && !(/^\d{1,5}$/.test(values.port) && values.port 
 }
 const { buildExtension } = await import('../build/build.mjs');
 const { globSync } = await import('../shared/files.mjs');
-const { findDownloaded, findInstalled, isRemoteTerminal, runDesktop } = await import('./desktop.mjs');
+const { findDownloaded, findInstalled, hasScreen, isRemoteTerminal, runDesktop } = await import('./desktop.mjs');
 
 /** The desktop VS Code to use, or undefined when there is none to be had or no screen to show it on. */
 async function findDesktop() {
   if (!process.env.VSCODE_EXECUTABLE && isRemoteTerminal(process.env)) return undefined;
   const installed = findInstalled(process.env);
   if (installed !== undefined) return installed;
-  if (process.platform === 'linux' && !process.env.DISPLAY && !process.env.WAYLAND_DISPLAY) return undefined;
+  if (!hasScreen(process.env)) return undefined;
   try {
     const { downloadAndUnzipVSCode } = await import('@vscode/test-electron');
     return findDownloaded(
@@ -56,10 +56,15 @@ async function openDesktop(program) {
   if (values.folder !== undefined) args.push(path.resolve(values.folder));
   if (process.getuid?.() === 0) args.push('--no-sandbox', `--user-data-dir=${path.join(dataFolder(), 'desktop')}`);
   const failure = await runDesktop(program, args);
-  if (failure !== undefined) console.error(`${program} failed (${failure}): using the browser.`);
+  if (failure !== undefined) {
+    console.error(`${program} failed (${failure}): using the browser.`);
+    return false;
+  }
+  console.log('Only the new window has the extension. To open an app in it, first close any other window of that app.');
+  console.log('To have the extension in all windows, run npm run package and install the .vsix.');
   // The `code` command reports success before the editor has started.
-  else console.log('If no window has opened, use the browser: npm start -- --web');
-  return failure === undefined;
+  console.log('If no window has opened, use the browser: npm start -- --web');
+  return true;
 }
 
 /**

@@ -23,6 +23,9 @@ export const knownMajor = (major) =>
     .map(Number)
     .findLast((known) => known <= major);
 
+/** The options of `install` and `serve` for the newest VS Code, whichever Node runs the tests. */
+export const NEWEST = { node: knownMajor(Infinity) };
+
 /** The npm package with Node's program. The one for Apple silicon has had another name since Node 19. */
 export const nodePackage = (platform, arch) =>
   `node-${platform === 'darwin' && arch === 'arm64' ? 'bin-' : ''}${platform === 'win32' ? 'win' : platform}-${arch}`;

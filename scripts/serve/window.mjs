@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { requireBrowser } from './browser.mjs';
+import { findDownloaded } from './desktop.mjs';
 import { serve, temporaryFolder } from './vscode.mjs';
 import '../../test/electronCrypto.cjs';
 
@@ -152,28 +153,35 @@ function follow(file) {
   };
 }
 
+/** `desktop` is the editor's main program, or a version to download, such as "stable". The user's own profile stays as it is. */
+async function runInDesktop(desktop, { extension, tests, folder, env }) {
+  const electron = await import('@vscode/test-electron');
+  const program = fs.existsSync(desktop) ? desktop : findDownloaded(await electron.downloadAndUnzipVSCode(desktop));
+  const userHome = temporaryFolder();
+  // On Windows, the library passes its arguments through the shell without quotes.
+  const asArgument = (file) => (process.platform === 'win32' ? `"${path.resolve(file)}"` : path.resolve(file));
+  try {
+    return await electron.runTests({
+      vscodeExecutablePath: program,
+      extensionDevelopmentPath: asArgument(extension),
+      extensionTestsPath: asArgument(tests),
+      extensionTestsEnv: { HOME: userHome, USERPROFILE: userHome, ELECTRON_RUN_AS_NODE: undefined, ...env },
+      launchArgs: [
+        ...(folder ? [asArgument(folder)] : []),
+        `--user-data-dir=${asArgument(temporaryFolder())}`,
+        `--extensions-dir=${asArgument(temporaryFolder())}`,
+        '--use-inmemory-secretstorage',
+      ],
+    });
+  } catch (error) {
+    console.error(String(error));
+    return 1;
+  }
+}
+
 /** Runs an extension-host suite and returns its exit code: 0 passed, 1 failed, 124 ran past the limit (or the host died). */
 export async function runTests({ timeLimit = 120, desktop, env = {}, ...options }) {
-  if (desktop) {
-    const electron = await import('@vscode/test-electron');
-    const userHome = temporaryFolder();
-    return electron
-      .runTests({
-        ...(fs.existsSync(desktop) ? { vscodeExecutablePath: desktop } : { version: desktop }),
-        extensionDevelopmentPath: path.resolve(options.extension),
-        extensionTestsPath: path.resolve(options.tests),
-        extensionTestsEnv: { HOME: userHome, USERPROFILE: userHome, ...env },
-        launchArgs: [
-          ...(options.folder ? [path.resolve(options.folder)] : []),
-          '--disable-extensions',
-          '--use-inmemory-secretstorage',
-        ],
-      })
-      .catch((error) => {
-        console.error(String(error));
-        return 1;
-      });
-  }
+  if (desktop) return await runInDesktop(desktop, { ...options, env });
   const home = options.home ?? temporaryFolder();
   const output = path.join(home, 'test-output');
   const vscode = await launch({ ...options, home, env: { ...env, EXTENSION_TEST_OUTPUT: output } });

@@ -51,8 +51,10 @@ const PARTS = {
   images: async () => (await import('./cluster.mjs')).prepareClusterTests(needs),
   // It is installed beforehand, because two windows would both install it, and the rig has no network.
   vscode: async () => {
-    if (findBrowser() !== undefined && !process.env.VSCODE_EXECUTABLE)
-      await (await import('../serve/vscode.mjs')).install();
+    if (findBrowser() === undefined) return [];
+    const { install, NEWEST } = await import('../serve/vscode.mjs');
+    if (!process.env.VSCODE_EXECUTABLE) await install();
+    if (needs.includes('newest')) await install(NEWEST);
     return [];
   },
   // The pages of webviews run in a browser, so they have other globals.
@@ -74,6 +76,8 @@ const PARTS = {
   clients: () => runNode('clients'),
   faults: async () => (await import('./faults.mjs')).runFaults({ short: true, isBuilt: true }),
   host: () => inWindow(async () => (await import('./host.mjs')).runHostTests(selection, { isWanted, isBuilt: true })),
+  desktop: async () => (await import('./host.mjs')).runDesktopTests(),
+  runtimes: async () => (await import('./runtimes.mjs')).runRuntimeTests(selection, { needs, isWanted, isBuilt: true }),
   ui: () => inWindow(() => runNode('ui')),
   base: async () => (await import('./base.mjs')).runBaseTests(files?.[0] ?? selection),
   cluster: async () =>

@@ -11,6 +11,7 @@
  *   needs     browser: Chromium. machines: Linux, root, systemd-nspawn and debootstrap. servers, go, programs: further images of the rig.
  *             svelte, t3, next, nest: projects that their generators make.
  *             history: earlier releases in git. qemu. clients: programs that Debian lacks.
+ *             newest: the newest VS Code. bun: Bun from npm. wine: Wine, and micromamba, which Debian lacks.
  *   mayRetry  `--retry` gives a failed file a second try. Never set it for a suite that checks rows, backups, job runs or an upgrade:
  *             a race that loses data must fail the run.
  *   takesOver the suite whose cluster it uses if that one has run just before it
@@ -34,7 +35,7 @@ export const SUITES = [
   ...inPart('types', {}, [{ name: 'types', runs: 'always', minutes: 1, covers: `${CODE} tsconfig.json` }]),
 
   ...inPart('ui', { folder: 'test/ui', needs: 'browser', mayRetry: true }, [
-    { name: 'guide', runs: 'always', minutes: 1, files: 'guide',
+    { name: 'guide', runs: 'always', minutes: 1.5, needs: 'newest', files: 'guide cursor',
       covers: 'src/ui src/platforms/deis' },
     { name: 'ui-lesson', minutes: 6, files: 'lesson guideWatches',
       covers: 'src/ui/lesson src/ui/drill src/core/lesson media/walkthrough' },
@@ -59,6 +60,15 @@ export const SUITES = [
       covers: 'src/ui package.json' },
     { name: 'host-clusters', minutes: 2, files: 'test/host/cluster test/host/twoComputers',
       covers: 'src/ui src/core/access src/commands.ts src/services.ts' },
+  ]),
+
+  ...inPart('desktop', {}, [{ name: 'desktop', runs: 'quick', minutes: 1, covers: 'src/adapters/ssh src/providers/practice scripts/serve' }]),
+
+  ...inPart('runtimes', { folder: 'test/runtimes', mayRetry: true }, [
+    { name: 'bun', runs: 'always', minutes: 0.5, needs: 'bun', files: 'bun',
+      covers: 'src/adapters src/core/ssh src/providers/practice practice/src test/runtimes' },
+    { name: 'windows', runs: 'apart', minutes: 1, needs: 'wine', files: 'windows',
+      covers: 'src/adapters src/core/steps src/core/folders src/providers/practice practice/src/state test/runtimes' },
   ]),
 
   ...inPart('format', {}, [{ name: 'format', runs: 'always', minutes: 1, covers: `${CODE} docs README.md CHANGELOG.md CONTRIBUTING.md` }]),
@@ -153,7 +163,7 @@ export const SUITES = [
       covers: 'src/agent/health src/agent/apps' },
     { name: 'limits', minutes: 1.5, mayRetry: true, files: 'limits/fullDisk limits/limits',
       covers: 'src/agent/limits src/agent/docker' },
-    { name: 'laptop', minutes: 5, mayRetry: true, files: 'limits/laptop',
+    { name: 'laptop', minutes: 3, mayRetry: true, files: 'limits/laptop',
       covers: 'src/agent/limits src/agent/deploy' },
     { name: 'https', minutes: 3, mayRetry: true, files: 'https/https',
       covers: 'src/agent/https src/agent/router src/core/https src/platforms/swarm/https' },

@@ -5,7 +5,7 @@
  *   npm run test:rest               the other suites that CI always runs, and those that it chooses for this commit
  *   npm test -- ci                  both, but the optional suites only as far as time allows
  *   npm test -- drills              the long drills
- *   npm run test:all                all suites but `clients`, whose programs Debian lacks, and those that have passed on this commit
+ *   npm run test:all                all suites but `clients` and `windows`, whose programs Debian lacks, and those that have passed on this commit
  *   npm run test:suite -- NAME…     these suites
  *   npm run test:changed -- A..B    all suites that cover the changes of these commits
  *   npm run test:unit -- parse      one part; a last word selects files (tests by name in `host`)

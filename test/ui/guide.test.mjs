@@ -1,10 +1,11 @@
 /**
- * The story of the guide on the practice cloud, in a real VS Code window: Create Cheap Cluster, the palette's commands for
+ * The story of the guide on the practice cloud, in the newest VS Code: Create Cheap Cluster, the palette's commands for
  * swapon.service and the platform, and Power off node from a row's menu. lesson.test.mjs goes through every step of the walkthrough.
  */
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { after, before, describe } from 'node:test';
+import { NEWEST } from '../../scripts/serve/vscode.mjs';
 import { launch } from '../../scripts/serve/window.mjs';
 import { ROOT } from '../../scripts/shared/root.mjs';
 import * as ui from './recipes.mjs';
@@ -23,14 +24,22 @@ const screenSays = (text) => page.locator('.terminal-wrapper.active .xterm-rows'
 
 describe("The guide's story on the practice cloud", { timeout: 15 * 60_000 }, () => {
   before(async () => {
-    const settings = { 'deis.practice.speed': 600 };
-    window = await launch({ extension: ROOT, settings, viewport: { width: 1360, height: 900 } });
+    const settings = { 'deis.practice.speed': 600, 'chat.disableAIFeatures': false };
+    window = await launch({ ...NEWEST, extension: ROOT, settings, viewport: { width: 1440, height: 900 } });
     ({ page } = window);
     await ui.openContainer(page, 'Deis');
   });
   after(async () => {
     if (steps.hasFailed) await page.screenshot({ path: path.join(ROOT, 'test-results/screenshots/guide-failed.png') });
     await window?.close();
+  });
+
+  storyStep('Open the Guide has room for its pictures, although VS Code starts with Chat open', async () => {
+    await page.locator('.part.auxiliarybar').waitFor();
+    await run('Open the Guide');
+    await page.locator('.getting-started-step').filter({ hasText: 'See the votes' }).click();
+    await page.getByAltText('Five members of etcd').waitFor();
+    await page.locator('.part.auxiliarybar').waitFor({ state: 'hidden' });
   });
 
   storyStep('Create Cheap Cluster makes five nodes with swap and a running platform', async () => {

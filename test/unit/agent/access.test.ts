@@ -66,23 +66,27 @@ describe('authorized_keys', () => {
     assert.equal(withKeys(text, access), `${own}\n${ada.line} deis-access-key\n`);
   });
 
-  it("gets its bytes back when the server leaves, and the owner's link stays a link", async (test) => {
-    const folder = await mkdtemp(path.join(os.tmpdir(), 'deis-keys-'));
-    test.after(() => rm(folder, { recursive: true }));
-    const [link, file] = [path.join(folder, 'authorized_keys'), path.join(folder, 'managed')];
-    const own = Buffer.from('ssh-ed25519 AAAAmine J\xfcrgen\r\nssh-rsa AAAAother deis\n', 'latin1');
-    await editKeysFile(link, (text) => withKeys(text, access));
-    assert.deepEqual(await readdir(folder), []);
-    await writeFile(file, own, { mode: 0o400 });
-    await symlink(file, link);
+  it(
+    "gets its bytes back when the server leaves, and the owner's link stays a link",
+    { skip: process.platform === 'win32' && 'needs a POSIX system' },
+    async (test) => {
+      const folder = await mkdtemp(path.join(os.tmpdir(), 'deis-keys-'));
+      test.after(() => rm(folder, { recursive: true }));
+      const [link, file] = [path.join(folder, 'authorized_keys'), path.join(folder, 'managed')];
+      const own = Buffer.from('ssh-ed25519 AAAAmine J\xfcrgen\r\nssh-rsa AAAAother deis\n', 'latin1');
+      await editKeysFile(link, (text) => withKeys(text, access));
+      assert.deepEqual(await readdir(folder), []);
+      await writeFile(file, own, { mode: 0o400 });
+      await symlink(file, link);
 
-    await editKeysFile(link, (text) => withKeys(text, access));
-    assert.ok((await readFile(file, 'utf8')).includes(ada.line));
-    await editKeysFile(link, withoutAddedKeys);
+      await editKeysFile(link, (text) => withKeys(text, access));
+      assert.ok((await readFile(file, 'utf8')).includes(ada.line));
+      await editKeysFile(link, withoutAddedKeys);
 
-    assert.deepEqual(await readFile(file), own);
-    assert.deepEqual([(await lstat(link)).isSymbolicLink(), (await stat(file)).mode & 0o777], [true, 0o400]);
-  });
+      assert.deepEqual(await readFile(file), own);
+      assert.deepEqual([(await lstat(link)).isSymbolicLink(), (await stat(file)).mode & 0o777], [true, 0o400]);
+    },
+  );
 
   it('stays as it is if it has the key, also with options', () => {
     assert.equal(withKeys(`from="10.0.0.1" ${ada.line} mine\n`, access), `from="10.0.0.1" ${ada.line} mine\n`);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { before, describe, it } from 'node:test';
@@ -8,6 +8,7 @@ import { pathToFileURL } from 'node:url';
 type Environment = Readonly<Record<string, string>>;
 interface Desktop {
   readonly findInstalled: (env: Environment, platform: string, root: string) => string | undefined;
+  readonly findMainProgram: Desktop['findInstalled'];
   readonly findDownloaded: (program: string) => string;
   readonly runDesktop: (program: string, args: readonly string[]) => Promise<string | undefined>;
   readonly isRemoteTerminal: (env: Environment) => boolean;
@@ -41,6 +42,25 @@ describe('npm start with a desktop VS Code', () => {
     });
   }
 
+  for (const [platform, folder, command, main] of [
+    ['darwin', 'Applications/Visual Studio Code.app/Contents', 'Resources/app/bin/code', 'MacOS/Code'],
+    ['win32', 'Microsoft VS Code', 'bin/code.cmd', 'Code.exe'],
+    ['linux', 'usr/share/code', 'bin/code', 'code'],
+  ] as const) {
+    it(`npm test finds ${folder}/${main}`, (test) => {
+      const root = realpathSync(mkdtempSync(path.join(os.tmpdir(), 'deis-editor-')));
+      test.after(() => rmSync(root, { recursive: true }));
+      for (const file of [command, main].map((name) => path.join(root, folder, name))) {
+        mkdirSync(path.dirname(file), { recursive: true });
+        writeFileSync(file, '');
+      }
+      assert.equal(
+        desktop.findMainProgram({ ProgramFiles: root, DISPLAY: ':0' }, platform, root),
+        path.join(root, folder, main),
+      );
+    });
+  }
+
   it('npm start notices an editor that is missing or fails', async () => {
     assert.equal(await desktop.runDesktop(path.resolve('no-editor'), []), 'ENOENT');
     assert.equal(await desktop.runDesktop(process.execPath, ['-e', 'process.exit(1)']), 'exit code 1');
@@ -63,6 +83,7 @@ describe('npm start with a desktop VS Code', () => {
       [],
       { shell: true },
     ]);
+    assert.equal(desktop.toSpawn('npm.cmd', ['pack'], 'win32')[0], 'npm.cmd "pack"');
     assert.deepEqual(desktop.toSpawn('/usr/bin/code', args, 'linux'), ['/usr/bin/code', args, {}]);
   });
 

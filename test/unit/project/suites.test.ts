@@ -312,8 +312,8 @@ describe('The plan of a run', () => {
     assert.match(planMore?.(40).closingNotes.join() ?? '', /over 40 minutes: swarm-story, first-deploy, \w/);
   });
 
-  it('of test:all has every suite but the clients, also when it is divided', () => {
-    const all = SUITES.flatMap(({ name }) => (name === 'clients' ? [] : name)).sort();
+  it('of test:all has every suite whose programs Debian has, also when it is divided', () => {
+    const all = SUITES.flatMap(({ name }) => (['clients', 'windows'].includes(name) ? [] : name)).sort();
 
     assert.deepEqual(namesOf(['all']), all);
     assert.deepEqual(['1/3', '2/3', '3/3'].flatMap((shard) => namesOf(['all'], shard)).sort(), all);

@@ -338,8 +338,8 @@ describe('Reading from DigitalOcean', () => {
     await withLab(
       (_, response) => {
         response.writeHead(200, { 'content-type': 'application/json' });
-        const more = (): void => {
-          if (!response.destroyed) {
+        const more = (error?: Error | null): void => {
+          if (!error && !response.destroyed) {
             response.write(Buffer.alloc(1 << 20, 'x'), more);
           }
         };

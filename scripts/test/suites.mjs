@@ -259,7 +259,7 @@ export const SUITES = [
   ]),
 
   ...inPart('kernel', { needs: 'machines qemu' }, [
-    { name: 'kernel', minutes: 90, files: 'test/kernel', covers: 'src/agent/limits src/agent/database/server src/agent/redis src/agent/deploy scripts/kernel' },
+    { name: 'kernel', minutes: 103, files: 'test/kernel', covers: 'src/agent/limits src/agent/database/server src/agent/redis src/agent/deploy scripts/kernel' },
   ]),
 
   ...inPart('clients', { needs: 'clients' }, [

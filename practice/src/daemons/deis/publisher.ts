@@ -93,7 +93,6 @@ async function isHealthy(context: ContainerContext, app: string, address: string
     if (status !== 200) log(`healthcheck failed for ${url} (expected 200, got ${status})`);
     return status === 200;
   } catch (error) {
-    reportIfUnexpected(error);
     log(`an error occurred while performing a health check at ${url} (${String(error)})`);
     return false;
   } finally {

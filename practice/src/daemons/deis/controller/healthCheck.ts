@@ -1,7 +1,6 @@
 import type { Platform } from './platform';
 import { jobOf } from './queries';
 import type { Container } from './tables';
-import { reportIfUnexpected } from '../../../unexpected';
 
 /** An app's process does not answer at its HEALTHCHECK_URL. */
 export class HealthError extends Error {
@@ -51,7 +50,6 @@ async function ask(platform: Platform, app: string, { containers, values }: Chec
       const url = `http://${address}${values['HEALTHCHECK_URL'] ?? '/'}`;
       ({ status } = await simulation.fetch(host, { url, method: 'GET', headers: {}, signal: timeOut.signal }));
     } catch (error) {
-      reportIfUnexpected(error);
       throw new HealthError(
         `failed to connect to container (${error instanceof Error ? error.message : String(error)})`,
       );

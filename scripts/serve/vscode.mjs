@@ -102,7 +102,11 @@ function environmentOf(node) {
   const env = { ...process.env, PATH: path.dirname(node) + path.delimiter + process.env.PATH };
   // Node's headers lie beside the binary, so native modules need no download.
   const prefix = path.dirname(path.dirname(node));
-  if (fs.existsSync(path.join(prefix, 'include', 'node', 'node.h'))) env.npm_config_nodedir = prefix;
+  if (fs.existsSync(path.join(prefix, 'include', 'node', 'node.h'))) {
+    // node-gyp does not quote this path, and a home folder may have a space in its name.
+    env.npm_config_nodedir = path.join(temporaryFolder(), 'node');
+    fs.symlinkSync(prefix, env.npm_config_nodedir, 'junction');
+  }
   return env;
 }
 

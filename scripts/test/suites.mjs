@@ -163,7 +163,7 @@ export const SUITES = [
       covers: 'src/agent/health src/agent/apps' },
     { name: 'limits', minutes: 1.5, mayRetry: true, files: 'limits/fullDisk limits/limits',
       covers: 'src/agent/limits src/agent/docker' },
-    { name: 'laptop', minutes: 3, mayRetry: true, files: 'limits/laptop',
+    { name: 'laptop', minutes: 3, files: 'limits/laptop',
       covers: 'src/agent/limits src/agent/deploy' },
     { name: 'https', minutes: 3, mayRetry: true, files: 'https/https',
       covers: 'src/agent/https src/agent/router src/core/https src/platforms/swarm/https' },

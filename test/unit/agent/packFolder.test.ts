@@ -158,7 +158,7 @@ describe('A folder that is deployed', () => {
       return createDeployOperations(parts).deploy('one', 'shop', { kind: 'docker', folder }, context);
     }
     await assert.rejects(deploy(new AgentFailure('unhealthy', 'It ended.')), {
-      message: /^start\.sh and work\.py have Windows line endings.* It ended\.$/,
+      message: /^start\.sh, work\.py have Windows line endings.* It ended\.$/,
       windowsScripts: { folder, names: ['start.sh', 'work.py'] },
     });
     await assert.rejects(deploy(new AgentFailure('oldAgents', 'Too old.')), { message: 'Too old.' });

@@ -291,7 +291,8 @@ describe('An SSH connection', () => {
 
   it('a connection that is cut at any byte of the handshake rejects with sshUnreachable', async () => {
     const sshd = await startSshd({ hostKeys: [hostKey], userKey });
-    for (let bytes = 0; bytes < 1_500; bytes += 97) {
+    // With Electron's ciphers, the server sends about this much before the login has succeeded.
+    for (let bytes = 0; bytes < 1_400; bytes += 97) {
       const proxy = await startProxy(sshd.port);
       proxy.cutAfter(bytes);
       const gateway = gatewayTo(proxy.port);

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
-import type * as vscode from 'vscode';
+import * as vscode from 'vscode';
 
 interface Step {
   readonly title: string;
@@ -16,7 +16,7 @@ interface Manifest {
 }
 
 /** The walkthrough of package.json as one Markdown document. A preview has no buttons, so it names the commands. */
-export async function writeGuide({ packageJSON, extensionPath }: vscode.Extension<unknown>): Promise<string> {
+async function writeGuide({ packageJSON, extensionPath }: vscode.Extension<unknown>): Promise<string> {
   const { commands, walkthroughs } = (packageJSON as Manifest).contributes;
   const [guide] = walkthroughs;
   const nameCommand = (_: string, label: string, id: string): string =>
@@ -31,4 +31,11 @@ export async function writeGuide({ packageJSON, extensionPath }: vscode.Extensio
     paragraphs.push(page.replace(/^# .*/, '').trim());
   }
   return `${paragraphs.join('\n\n')}\n`;
+}
+
+/** The guide gets a file and a tab of its own, because the plan of its second step would replace an ordinary preview. */
+export async function showGuideDocument({ extension, globalStorageUri }: vscode.ExtensionContext): Promise<void> {
+  const file = vscode.Uri.file(path.join(globalStorageUri.fsPath, 'The guide.md'));
+  await vscode.workspace.fs.writeFile(file, Buffer.from(await writeGuide(extension)));
+  await vscode.commands.executeCommand('vscode.openWith', file, 'vscode.markdown.preview.editor', { preview: false });
 }

@@ -1,12 +1,12 @@
 import * as vscode from 'vscode';
 import type { Command } from '../calls/services';
-import { writeGuide } from './guideDocument';
+import { showGuideDocument } from './guideDocument';
 
-export const openGuide: Command = async ({ context, documents }, call) => {
+export const openGuide: Command = async ({ context }, call) => {
   if (call.by === 'program') call.args.allow();
   // Cursor shows no walkthroughs.
   if (vscode.env.appName.includes('Cursor')) {
-    await documents.show('The guide', await writeGuide(context.extension));
+    await showGuideDocument(context);
     return;
   }
   // VS Code starts with Chat open, which leaves a laptop's screen no room for the guide's pictures.

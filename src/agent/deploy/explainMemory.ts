@@ -1,11 +1,15 @@
+import { parseDockerfile } from '../../core/deploy/dockerfile';
 import { BUILD_HEAP } from '../../core/model/buildValues';
 import { capitalize } from '../../core/model/format';
 import { findFailedLine } from '../../protocol/deploy/explainBuild';
 import { adviseMoreMemory, type NodeKind } from '../limits/budget';
 
-/** Whether the Dockerfile gives Node all the heap that the node allows. */
-function hasFullHeap(dockerfile: string, heapMb: number): boolean {
-  const sizes = [...dockerfile.matchAll(/--max[-_]old[-_]space[-_]size=\$?\{?(\w+)/g)].map(([, size]) => size);
+/** Whether the stage gives Node all the heap that the node allows, by the time it reaches the line. */
+function hasFullHeap(dockerfile: string, heapMb: number, line = Infinity): boolean {
+  const earlier = parseDockerfile(dockerfile).filter((instruction) => instruction.line <= line);
+  const stage = earlier.slice(earlier.findLastIndex(({ name }) => name === 'FROM'));
+  const text = stage.map(({ rest }) => rest).join('\n');
+  const sizes = [...text.matchAll(/--max[-_]old[-_]space[-_]size=\$?\{?(\w+)/g)].map(([, size]) => size);
   return sizes.some((size) => size === BUILD_HEAP || Number(size) >= heapMb);
 }
 
@@ -15,10 +19,10 @@ export function explainMemory(
   dockerfile: string,
   { kind, heapMb }: { readonly kind: NodeKind; readonly heapMb: number },
 ): string {
-  const isHeapFull = lines.some((text) => text.includes('heap out of memory'));
-  if (!isHeapFull || hasFullHeap(dockerfile, heapMb))
-    return `The build ran out of memory. ${capitalize(adviseMoreMemory(kind))}, or build the image elsewhere and deploy that.`;
   const line = findFailedLine(lines);
+  const isHeapFull = lines.some((text) => text.includes('heap out of memory'));
+  if (!isHeapFull || hasFullHeap(dockerfile, heapMb, line))
+    return `The build ran out of memory. ${capitalize(adviseMoreMemory(kind))}, or build the image elsewhere and deploy that.`;
   const place = line === undefined ? 'the step that failed' : `line ${line}`;
   const flag = `--max-old-space-size=${heapMb}`;
   const options = dockerfile.includes('NODE_OPTIONS') ? `"$NODE_OPTIONS ${flag}"` : flag;

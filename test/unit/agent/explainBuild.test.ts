@@ -54,6 +54,7 @@ it("A build that fills Node's heap names the line to add, unless the Dockerfile 
   assert.match(explain(''), /before line 3: ENV NODE_OPTIONS=--max-old-space-size=768$/);
   for (const options of ['--openssl-legacy-provider', '--max_old_space_size=256'])
     assert.match(explain(`ENV NODE_OPTIONS=${options}`), /ENV NODE_OPTIONS="\$NODE_OPTIONS --max-old-space-size=768"$/);
+  assert.match(explain('\nRUN build\nFROM node\nENV NODE_OPTIONS=--max-old-space-size=4096'), /before line 3/);
   for (const size of ['768', '4096', '$DEIS_BUILD_HEAP_MB'])
     assert.match(explain(`ENV NODE_OPTIONS=--max-old-space-size=${size}`), /Use larger nodes/);
 });

@@ -1,9 +1,9 @@
-import path from 'node:path';
-
 /**
  * A reporter for Node's test runner: writes {"passed":n,"failed":n,"skipped":n,"failures":[…]} at the end. Suites do not count, tests
  * do. A failure is the test's title after those of its suites, and its error. `seconds` has the duration of the tests of each source file.
  */
+import path from 'node:path';
+
 export default async function* count(source) {
   const total = { passed: 0, failed: 0, skipped: 0, failures: [], seconds: {} };
   const titles = [];

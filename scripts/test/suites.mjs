@@ -121,7 +121,7 @@ export const SUITES = [
       covers: 'src/agent src/protocol src/platforms/swarm src/core/database src/core/nodes test/cluster/observers test/cluster/rig' },
     { name: 'upgrade', runs: 'always', minutes: 8, needs: 'history', files: 'upgrade/fromLastRelease',
       covers: 'src/agent src/protocol src/platforms/swarm test/cluster/upgrade' },
-    { name: 'swarm-story', runs: 'next', minutes: 3, needs: 'browser', files: 'window/story',
+    { name: 'swarm-story', runs: 'next', minutes: 3, needs: 'browser newest', files: 'window/story',
       covers: `src/ui ${APPS} ${DATABASE} test/cluster/window` },
     { name: 'backup-lab', runs: 'always', minutes: 6, files: 'backups/lab',
       covers: 'src/agent/database src/agent/backups src/agent/restore/database' },

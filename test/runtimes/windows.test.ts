@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -37,6 +37,8 @@ describe('Node for Windows under Wine', () => {
   before(() => {
     wine('wineboot', '--init');
     wine('winecfg', '-v', 'win10');
+    // On Wine's drive Z:, the engine would find the /proc of Linux.
+    symlinkSync(path.resolve('..'), path.join(env.WINEPREFIX, 'dosdevices', 'w:'));
   });
   after(() => {
     spawnSync('wineserver', ['--kill'], { env });
@@ -45,6 +47,10 @@ describe('Node for Windows under Wine', () => {
 
   it("runs the README's first story, while another program reads the practice cloud's state", async () => {
     assert.match(await run('test/runtimes/story.ts'), /passed: destroy/);
+  });
+
+  it('locks a cluster against other processes', async () => {
+    assert.match(await run('test/unit/core/steps/lock.test.ts'), /^ok \d+ - Lock of a cluster/m);
   });
 
   it('copies from a shared folder to a disk that ignores case', async () => {

@@ -1,9 +1,10 @@
 /**
- * The shortest way from a folder to an app with a database on Docker Swarm, and on to Destroy Cluster, in a real VS Code window.
+ * The shortest way from a folder to an app with a database on Docker Swarm, and on to Destroy Cluster, in the newest VS Code.
  * window.test.mjs tells the long story, with the packaged extension.
  */
 import path from 'node:path';
 import { after, before, describe } from 'node:test';
+import { NEWEST } from '../../../scripts/serve/vscode.mjs';
 import { ROOT } from '../../../scripts/shared/root.mjs';
 import * as ui from '../../ui/recipes.mjs';
 import { storySteps } from '../../ui/storySteps.mjs';
@@ -30,7 +31,7 @@ describe('From a folder to an app with a database, through the window', { timeou
   before(async () => {
     const folder = path.join(makeHome(), 'guestbook');
     copyGuestbook(folder);
-    window = await openLocalWindow(steps, 'story', { extension: ROOT, folder });
+    window = await openLocalWindow(steps, 'story', { ...NEWEST, extension: ROOT, folder });
     ({ page } = window);
   });
   after(() => steps.end());

@@ -3,7 +3,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 
 /** Below the ports that the system hands out: one of those may be taken by any connection before the test uses it. */
-const [FIRST, END] = [28_000, 32_768];
+const FIRST = 28_000;
+const END = 32_768;
 
 /** A port on 127.0.0.1 for a program that must be told its port. */
 export async function freePort(): Promise<number> {

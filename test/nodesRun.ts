@@ -69,7 +69,8 @@ function makeFolder(): string {
 /** What a step works with, on nodes that a test holds in its hands. A droplet that is not up is gone for good. */
 export function runOnNodes(nodes: () => readonly BareNode[], surroundings: Surroundings): NodesRun {
   const { clock, fleet = {}, onCommand = () => undefined } = surroundings;
-  const [commands, logged]: [string[], string[]] = [[], []];
+  const commands: string[] = [];
+  const logged: string[] = [];
   const note = (message: string): void => void logged.push(message);
   const spec = { ...SPEC, instances: nodes().length };
   const journal = newJournal('deis-abcde', spec, { accountUuid: 'a', createdAt: 1 });

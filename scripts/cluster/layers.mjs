@@ -36,16 +36,19 @@ chroot . env HOME=/root CGO_ENABLED=0 GOROOT=/usr/lib/golang go build -tags time
 
 /** Real clients of the database. Without dbconfig-no-thanks, Miniflux would ask for a database while it is installed. */
 const PROGRAMS = [
-  ...[
-    'miniflux',
-    'dbconfig-no-thanks',
-    'python3-flask-sqlalchemy',
-    'python3-psycopg2',
-    'gunicorn',
-    'celery',
-    'python3-redis',
-  ],
-  ...['rails', 'ruby-pg', 'puma', 'php-cli', 'php-pgsql', 'php-illuminate-database'],
+  'miniflux',
+  'dbconfig-no-thanks',
+  'python3-flask-sqlalchemy',
+  'python3-psycopg2',
+  'gunicorn',
+  'celery',
+  'python3-redis',
+  'rails',
+  'ruby-pg',
+  'puma',
+  'php-cli',
+  'php-pgsql',
+  'php-illuminate-database',
 ];
 /** Java's package fails without the folder for its manual. */
 const FOR_PROGRAMS = `mkdir -p usr/share/man/man1

@@ -3,7 +3,10 @@ import { createSocket } from 'node:dgram';
 import { readFileSync } from 'node:fs';
 
 const [address, file] = process.argv.slice(2);
-const [HEADER_BYTES, TYPE_A, TYPE_AAAA, NO_SUCH_NAME] = [12, 1, 28, 3];
+const HEADER_BYTES = 12;
+const TYPE_A = 1;
+const TYPE_AAAA = 28;
+const NO_SUCH_NAME = 3;
 const server = createSocket('udp4');
 
 /** An IPv6 address must have all its eight groups. */

@@ -96,8 +96,14 @@ function countedIn(groups) {
 
 /** The start of a command line that runs a program in the rig, in the current folder. */
 export const enter = ({ pid, stage }) => [
-  ...['nsenter', `--target=${pid}`, '--mount', '--net', '--pid'],
-  ...['env', `--chdir=${process.cwd()}`, ...UNSET.map((name) => `--unset=${name}`)],
+  'nsenter',
+  `--target=${pid}`,
+  '--mount',
+  '--net',
+  '--pid',
+  'env',
+  `--chdir=${process.cwd()}`,
+  ...UNSET.map((name) => `--unset=${name}`),
   `PATH=/run/rig/bin:${process.env.PATH}:/usr/sbin`,
   `DEIS_TEST_CLUSTER=${JSON.stringify(stage)}`,
 ];

@@ -44,7 +44,8 @@ export const noReadingMessages = {
     const refuse = (node) => context.report({ node, messageId: 'read' });
     return {
       'CallExpression[callee.type="MemberExpression"]'(node) {
-        const [{ object, property }, [first]] = [node.callee, node.arguments];
+        const { object, property } = node.callee;
+        const [first] = node.arguments;
         const isLengthLimit = property.name === 'slice' && first?.value === 0 && node.arguments[1]?.operator !== '-';
         if (STRING_METHODS.test(property.name) && isText(object) && !isLengthLimit) refuse(node);
         if (/^(test|exec)$/.test(property.name) && isText(first)) refuse(node);

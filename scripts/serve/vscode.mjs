@@ -258,7 +258,8 @@ export async function serve({
     fs.writeFileSync(machineFile, JSON.stringify({ [OPEN_GUIDE]: settings?.[OPEN_GUIDE] ?? false, ...own }));
   }
 
-  const [main, extensions] = [path.join(root, 'out', 'server-main.js'), path.join(home, 'extensions')];
+  const main = path.join(root, 'out', 'server-main.js');
+  const extensions = path.join(home, 'extensions');
   const where = ['--server-data-dir', home, '--extensions-dir', extensions, '--accept-server-license-terms'];
   // The window of a test must not read or change the user's files, such as those in ~/.ssh.
   const userHome = keepSettings ? undefined : temporaryFolder();

@@ -25,7 +25,8 @@ const SERVER_KEY = Buffer.alloc(32, 7);
 /** SecretStorage as the workbench keeps it: the client's key, the IV, and the secrets in AES-GCM with the XOR of both keys. */
 function sealSecrets(secrets) {
   const entries = secrets.map(({ extensionId, key, value }) => [JSON.stringify({ extensionId, key }), value]);
-  const [clientKey, iv] = [Buffer.alloc(32), randomBytes(12)];
+  const clientKey = Buffer.alloc(32);
+  const iv = randomBytes(12);
   const cipher = createCipheriv('aes-256-gcm', SERVER_KEY, iv);
   const sealed = [cipher.update(JSON.stringify(Object.fromEntries(entries))), cipher.final(), cipher.getAuthTag()];
   return Buffer.concat([clientKey, iv, ...sealed]).toString('base64');

@@ -51,7 +51,8 @@ function removeGroup(group) {
 
 /** Calls `work` with the start of a command line. Resolves with its `value`, and the `wall` and `cpu` seconds of that command. */
 export async function measure(work) {
-  const [group, started] = [attempt(makeGroup), performance.now()];
+  const group = attempt(makeGroup);
+  const started = performance.now();
   const remove = () => group !== undefined && attempt(() => removeGroup(group));
   process.once('exit', remove);
   try {

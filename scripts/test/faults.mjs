@@ -52,7 +52,8 @@ if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) {
   const { values } = parseArgs({
     options: { short: { type: 'boolean' }, only: { ...text, multiple: true }, seed: text, lanes: text, table: text },
   });
-  const [seed, lanes] = [readNumber('seed', values.seed), readNumber('lanes', values.lanes)];
+  const seed = readNumber('seed', values.seed);
+  const lanes = readNumber('lanes', values.lanes);
   const alone = values.only?.find((word) => word === 'cluster' || word === 'drills');
   if (alone !== undefined && (values.only.length > 1 || values.table !== undefined)) {
     console.error(`"--only ${alone}" runs alone, and prints its figures. Leave out --table and any other --only.`);

@@ -53,7 +53,8 @@ export async function runNodeTests(kind, part = '', { isWanted = () => true, isB
   const bySuite = tests.toSorted((a, b) => placeOf(a) - placeOf(b) || turnOf(fileOf(a)) - turnOf(fileOf(b)));
   let last;
   await inLanes(lanes === 1 ? bySuite : bySize, lanes, async (test) => {
-    const [before, suite] = [last && suiteOf(fileOf(last)), suiteOf(fileOf(test))];
+    const before = last && suiteOf(fileOf(last));
+    const suite = suiteOf(fileOf(test));
     const isTakenOver = suite?.takesOver !== undefined && suite.takesOver === before?.name;
     if (last !== undefined && before !== suite && !isTakenOver) await options.betweenSuites?.();
     last = test;
@@ -68,7 +69,8 @@ export async function runNodeTests(kind, part = '', { isWanted = () => true, isB
 }
 
 async function runFile(test, { within = [], ...options }) {
-  const [file, machinesBefore] = [relativePath(test.source ?? test.bundle), machineSeconds()];
+  const file = relativePath(test.source ?? test.bundle);
+  const machinesBefore = machineSeconds();
   const { value, wall, cpu } = await measure((counted) =>
     runBundles([test], { ...options, within: [...counted, ...within], lanes: 1 }),
   );
@@ -105,7 +107,8 @@ async function findBundles(kind, isSelected) {
 /** Without `isLive` the output comes when the runner has ended. */
 async function runBundles(tests, { within = [], env = {}, lanes, isLive, hasOwnHome }) {
   const folder = mkdtempSync(path.join(os.tmpdir(), 'deis-count-'));
-  const [result, report] = [path.join(folder, 'count.json'), path.join(folder, 'report')];
+  const result = path.join(folder, 'count.json');
+  const report = path.join(folder, 'report');
   const [program, ...args] = [
     ...within,
     process.execPath,

@@ -31,7 +31,8 @@ export function describeFailures({ part, files, failed, failures = [] }) {
  * that count, and the first results of the files that passed at the second try.
  */
 export async function retryFailed(first, run) {
-  const [results, flaky] = [[], []];
+  const results = [];
+  const flaky = [];
   for (const result of first) {
     const isRetried = result.failed > 0 && result.files?.every((file) => suiteOf(file)?.mayRetry);
     const last = isRetried ? await run(result) : [result];

@@ -271,7 +271,12 @@ export const SUITES = [
 function inPart(part, { folder, ...common }, rows) {
   const split = (words = '') => words.split(' ').filter((word) => word !== '');
   return rows.map((row) => ({
-    ...{ part, runs: 'rotates', mayRetry: false, isDrill: false, ...common, ...row },
+    part,
+    runs: 'rotates',
+    mayRetry: false,
+    isDrill: false,
+    ...common,
+    ...row,
     files: split(row.files).map((file) => (folder === undefined ? file : `${folder}/${file}`)),
     covers: split(row.covers),
     needs: [...split(common.needs), ...split(row.needs)],

@@ -31,7 +31,9 @@ const FILES_AT_ONCE = { alone: 3, beside: 2 };
 const commit = readCleanCommit();
 let results = [];
 let flaky = [];
-const [fileTimes, stepTimes, closingNotes] = [[], [], []];
+const fileTimes = [];
+const stepTimes = [];
+const closingNotes = [];
 let isStopped = false;
 
 function printSummary(code) {
@@ -122,7 +124,8 @@ async function runSteps(planned) {
 }
 
 const words = process.argv.slice(2);
-const [isRetrying, isListing] = [words.includes('--retry'), words.includes('--list')];
+const isRetrying = words.includes('--retry');
+const isListing = words.includes('--list');
 const shard = words.find((word) => word.startsWith('--shard='))?.slice('--shard='.length);
 if (!isListing) process.on('exit', printSummary);
 

@@ -37,14 +37,22 @@ export const UPLOAD_PATH = '/usr/local/lib/deis/upload.cjs';
 export const UPLOAD_COMMAND: readonly string[] = ['sudo', 'install', '-D', '-m', '644', '/dev/stdin', UPLOAD_PATH];
 /** Settings in /etc/docker/daemon.json that the agent does not set are kept. */
 export const installCommand = (privateAddress: string, user = 'core'): string[] => [
-  ...['sudo', 'node', UPLOAD_PATH],
-  ...['install', privateAddress, user],
+  'sudo',
+  'node',
+  UPLOAD_PATH,
+  'install',
+  privateAddress,
+  user,
 ];
 export const STREAM_COMMAND: readonly string[] = ['node', AGENT_PATH, 'job'];
 /** Runs `command` in a shell, in a new container of the current release. */
 export const terminalCommand = (app: string, command: string): string[] => [
-  ...['sudo', 'node', AGENT_PATH],
-  ...['terminal', app, command],
+  'sudo',
+  'node',
+  AGENT_PATH,
+  'terminal',
+  app,
+  command,
 ];
 /** Runs psql as the app's role, on the primary. Without a pty, it reads a script from stdin. */
 export const psqlCommand = (app: string): string[] => ['node', AGENT_PATH, 'psql', app];

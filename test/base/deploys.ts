@@ -14,7 +14,8 @@ import { PLATFORM_REGISTRY, publish, REGISTRIES_CONF, startRegistries } from './
 import { stage } from './stage';
 
 const REGISTRY = `${PLATFORM_REGISTRY}:5000`;
-const [BUILDER, RUNNER] = ['deis-1', 'deis-2'];
+const BUILDER = 'deis-1';
+const RUNNER = 'deis-2';
 
 const dockerfileOf = (name: string): string => readFileSync(`test/base/dockerfiles/${name}.Dockerfile`, 'utf8');
 
@@ -67,7 +68,8 @@ export function deployTests(cluster: () => Cluster): void {
 
   /** Resolves with the name of the image in the platform's registry. */
   async function build({ builder }: Recipe, { signal = cluster().run.signal, write }: Watching = {}): Promise<string> {
-    let [image, output] = ['', ''];
+    let image = '';
+    let output = '';
     const context = {
       signal,
       report: () => undefined,
@@ -91,7 +93,13 @@ export function deployTests(cluster: () => Cluster): void {
   /** On another node, as the units of the Deis controller do it. */
   const start = (image: string, option: string): Promise<string> =>
     on(RUNNER, [
-      ...['sudo', 'systemd-run', '--quiet', '--collect', '--pipe', '/bin/sh', '-c'],
+      'sudo',
+      'systemd-run',
+      '--quiet',
+      '--collect',
+      '--pipe',
+      '/bin/sh',
+      '-c',
       `docker run --name shop_v2.cmd.${++started} ${option} -P ${image}`,
     ]);
 

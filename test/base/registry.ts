@@ -53,7 +53,8 @@ export async function publish(name: string, image: BaseImage): Promise<void> {
   const base = `http://127.0.0.1:5000/v2/${repository}`;
   const send = async (kind: string, content: Buffer | object, reference?: string): Promise<object> => {
     const body = Buffer.isBuffer(content) ? content : Buffer.from(JSON.stringify(content));
-    const [mediaType, digest] = [`${OCI}.${kind}`, digestOf(body)];
+    const mediaType = `${OCI}.${kind}`;
+    const digest = digestOf(body);
     const isBlob = /^(?:layer|config)/.test(kind);
     const started = isBlob ? await fetch(`${base}/blobs/uploads/`, { method: 'POST' }) : undefined;
     const url = started

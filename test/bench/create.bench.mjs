@@ -12,7 +12,8 @@ export function longestChain(delays) {
   const sorted = [...delays].sort((a, b) => a.to - b.to);
   const best = [0]; // best[i]: heaviest chain among the first i
   for (const [index, delay] of sorted.entries()) {
-    let [low, high] = [0, index];
+    let low = 0;
+    let high = index;
     while (low < high) {
       const middle = (low + high + 1) >> 1;
       if (sorted[middle - 1].to <= delay.from) low = middle;

@@ -14,22 +14,18 @@ const PRACTICE_MAIN = path.join(ROOT, 'dist', 'practice', 'main.mjs');
 
 /** The guide's own cluster. */
 export const SPEC = {
-  ...{
-    provider: 'practice',
-    prefix: 'deis',
-    regionSlug: 'nyc3',
-    sizeSlug: '512mb',
-    image: 'coreos-stable',
-    instances: 5,
-  },
-  ...{
-    bootstrap: 'discovery',
-    routerMeshSize: 5,
-    swapSizeMb: 4096,
-    release: '1.13.4',
-    installPlatform: true,
-    openPorts: true,
-  },
+  provider: 'practice',
+  prefix: 'deis',
+  regionSlug: 'nyc3',
+  sizeSlug: '512mb',
+  image: 'coreos-stable',
+  instances: 5,
+  bootstrap: 'discovery',
+  routerMeshSize: 5,
+  swapSizeMb: 4096,
+  release: '1.13.4',
+  installPlatform: true,
+  openPorts: true,
 };
 
 export const context = { signal: new AbortController().signal, report: () => undefined };
@@ -59,9 +55,12 @@ async function openEngine(storagePath, token, speed) {
     storagePath,
     practiceMain: PRACTICE_MAIN,
     settings: () => ({
-      ...{ apiUrl: 'https://api.digitalocean.com', discoveryUrl: 'https://discovery.etcd.io' },
-      ...{ installerUrl: 'http://deis.io/deisctl/install.sh', mirrorUrl: '' },
-      ...{ practiceSpeed: speed, practiceCatalogue: '2016' },
+      apiUrl: 'https://api.digitalocean.com',
+      discoveryUrl: 'https://discovery.etcd.io',
+      installerUrl: 'http://deis.io/deisctl/install.sh',
+      mirrorUrl: '',
+      practiceSpeed: speed,
+      practiceCatalogue: '2016',
     }),
     secrets: memorySecrets([['practice/token', token]]),
     log: { debug: quiet, info: quiet, warn: quiet, error: quiet },
@@ -74,7 +73,8 @@ export async function inLaboratory({ speed, options = [] }, work) {
   const storagePath = mkdtempSync(path.join(os.tmpdir(), 'deis-bench-'));
   const token = randomBytes(16).toString('hex');
   const { child, api } = await startPractice(path.join(storagePath, 'practice'), token, [
-    ...['--speed', String(speed)],
+    '--speed',
+    String(speed),
     ...options,
   ]);
   const call = async (method, target, body) => {

@@ -53,13 +53,15 @@ async function untilActive(call) {
 
 async function measureRows({ child, call }, cluster) {
   const all = () => Promise.all([1, 2, 3].map((page) => call('GET', `/v2/droplets?per_page=200&page=${page}`)));
-  const [first, whole] = [[], []];
+  const first = [];
+  const whole = [];
   for (let round = 0; round < LISTS; round += 1) {
     first.push(await timed(() => call('GET', '/v2/droplets?per_page=200')));
     whole.push(await timed(all));
   }
   const nodesMs = await timed(() => call('GET', '/practice/nodes?port=22'));
-  const [before, started] = [usage(child), performance.now()];
+  const before = usage(child);
+  const started = performance.now();
   await sleep(HEARTBEAT_S * 1000);
   const after = usage(child);
   const share = (after.cpuS - before.cpuS) / ((performance.now() - started) / 1000);
@@ -107,7 +109,8 @@ async function measureClusters({ child, call, api, token }) {
   await createClusters(call, api);
   await untilActive(call);
   await sleep(REMEMBERED_S * 1000);
-  const [listS, most] = [[], []];
+  const listS = [];
+  const most = [];
   for (let round = 0; round < LISTS; round += 1) {
     listS.push(await timed(() => call('GET', '/v2/droplets?per_page=200')));
     most.push(usage(child).mib);

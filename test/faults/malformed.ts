@@ -136,7 +136,8 @@ export async function openSources(): Promise<{ sources: Malformed[]; close(): Pr
     callMs: 5_000,
     endpoint: () => Promise.resolve({ origin: lab.origin, token: 't' }),
   });
-  const [fleet, etcd] = [createFleetApi(), createEtcdApi()];
+  const fleet = createFleetApi();
+  const etcd = createEtcdApi();
   const recorded = recordedApi();
   const api = Object.entries(API_CALLS).map(([where, ask]): Malformed => ({
     source: 'API',

@@ -10,7 +10,13 @@ import { DEIS } from '../software';
 import { answerBoxes } from './window';
 
 const cluster = {
-  ...{ id: 'deis-aaaaa', name: 'deis', provider: 'digitalocean', state: 'healthy', units: [], steps: [], nodes: [] },
+  id: 'deis-aaaaa',
+  name: 'deis',
+  provider: 'digitalocean',
+  state: 'healthy',
+  units: [],
+  steps: [],
+  nodes: [],
   software: { ...DEIS, hasAlerts: true },
 } as unknown as ClusterSnapshot;
 

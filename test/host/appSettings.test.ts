@@ -9,7 +9,13 @@ import { DEIS } from '../software';
 import { answerBoxes } from './window';
 
 const cluster = {
-  ...{ id: 'deis-aaaaa', name: 'deis', provider: 'local', state: 'healthy', nodes: [], units: [], steps: [] },
+  id: 'deis-aaaaa',
+  name: 'deis',
+  provider: 'local',
+  state: 'healthy',
+  nodes: [],
+  units: [],
+  steps: [],
   software: { ...DEIS, hasAppSettings: true },
   platform: { state: 'complete' },
 };

@@ -118,7 +118,8 @@ class FakeApps {
 
 /** An input box into which a text is pasted, followed by Enter. */
 function pastingBox(text: string): vscode.InputBox {
-  const [changed, accepted] = [new vscode.EventEmitter<string>(), new vscode.EventEmitter<void>()];
+  const changed = new vscode.EventEmitter<string>();
+  const accepted = new vscode.EventEmitter<void>();
   const box: Partial<vscode.InputBox> = {
     onDidChangeValue: changed.event,
     onDidAccept: accepted.event,

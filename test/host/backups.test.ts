@@ -18,8 +18,16 @@ import { DEIS } from '../software';
 import { answerBoxes, choosing } from './window';
 
 const cluster = {
-  ...{ id: 'deis-aaaaa', name: 'deis', provider: 'digitalocean', state: 'healthy', units: [], steps: [], database: {} },
-  ...{ nodes: [{}, {}, {}], cost: { hourly: 0.018, monthly: 12 }, platform: { state: 'complete' } },
+  id: 'deis-aaaaa',
+  name: 'deis',
+  provider: 'digitalocean',
+  state: 'healthy',
+  units: [],
+  steps: [],
+  database: {},
+  nodes: [{}, {}, {}],
+  cost: { hourly: 0.018, monthly: 12 },
+  platform: { state: 'complete' },
   software: { ...DEIS, hasDatabases: true, hasUpdates: true },
 } as unknown as ClusterSnapshot;
 const PLACE = { url: 'https://s3.example.com/data', accessKeyId: 'id', secretAccessKey: 'secret' };
@@ -201,8 +209,10 @@ describe('The commands for backups and sizes', () => {
         says(['skipped', 0], ['failed', 1]),
       ],
       [
-        ...['just now · restore not tested yet', 'just now · restore tested 2 days ago'],
-        ...['restore test skipped · just now', 'restore test failed · just now'],
+        'just now · restore not tested yet',
+        'just now · restore tested 2 days ago',
+        'restore test skipped · just now',
+        'restore test failed · just now',
       ],
     );
   });

@@ -10,7 +10,9 @@ describe('A click on a row', () => {
     const on = (id: string): vscode.Command =>
       clicks.withoutArguments({ command: 'test.echo', title: 'Echo', arguments: [new Target(id)] });
     try {
-      const [first, second, again] = [on('a'), on('b'), on('a')];
+      const first = on('a');
+      const second = on('b');
+      const again = on('a');
 
       assert.deepEqual(again, { command: first.command, title: 'Echo' });
       assert.equal(await vscode.commands.executeCommand(first.command), 'a');

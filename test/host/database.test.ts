@@ -14,7 +14,13 @@ import { DEIS } from '../software';
 import { answerBoxes, choosing } from './window';
 
 const cluster = {
-  ...{ id: 'deis-aaaaa', name: 'deis', provider: 'digitalocean', state: 'healthy', nodes: [], units: [], steps: [] },
+  id: 'deis-aaaaa',
+  name: 'deis',
+  provider: 'digitalocean',
+  state: 'healthy',
+  nodes: [],
+  units: [],
+  steps: [],
   software: { ...DEIS, hasDatabases: true },
   platform: { state: 'complete' },
 } as unknown as ClusterSnapshot;

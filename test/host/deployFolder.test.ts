@@ -40,8 +40,14 @@ describe('From the Explorer', () => {
     [clusters, done, failure] = [{ one: [] }, [], undefined];
     const snapshots = () =>
       Object.keys(clusters).map((id) => ({
-        ...{ id, name: id, provider: 'practice', state: 'healthy', software: DEIS },
-        ...{ nodes: [], units: [], platform: { state: 'complete' } },
+        id,
+        name: id,
+        provider: 'practice',
+        state: 'healthy',
+        software: DEIS,
+        nodes: [],
+        units: [],
+        platform: { state: 'complete' },
       }));
     const parts = { deps: { deployTools: { folders: folderReader } } } as unknown as OperatorParts;
     const deploys = {
@@ -89,7 +95,8 @@ describe('From the Explorer', () => {
 
   /** Runs a command on a file. Gives the labels of each list, and the text of each box but the result. */
   async function click(command: Command, name: string, picks: string[] = [], typed: string[] = []): Promise<string[]> {
-    const [lists, boxes] = [choosing(...picks), answerBoxes(...typed)];
+    const lists = choosing(...picks);
+    const boxes = answerBoxes(...typed);
     try {
       await command(services, readCall(vscode.Uri.file(file(name))));
       const asked = boxes.shown.map(({ text }) => text).filter((text) => !/is running at|^Changed/.test(text));

@@ -21,7 +21,8 @@ function answerLists(...answers: string[]): { readonly shown: string[][]; restor
   const { createQuickPick } = vscode.window;
   const shown: string[][] = [];
   const fake = (): Partial<vscode.QuickPick<vscode.QuickPickItem>> => {
-    const [accepted, hidden] = [new vscode.EventEmitter<void>(), new vscode.EventEmitter<void>()];
+    const accepted = new vscode.EventEmitter<void>();
+    const hidden = new vscode.EventEmitter<void>();
     const box: Partial<vscode.QuickPick<vscode.QuickPickItem>> = {
       items: [],
       onDidAccept: accepted.event,

@@ -50,15 +50,13 @@ const report: DrillReport = {
   app: 'shop',
   keptAnswering: true,
   summary: 'shop kept answering.',
-  ...{
-    offSeconds: 60,
-    parts: [],
-    livingRouters: {} as DrillReport['livingRouters'], // The command does not read it.
-    moved: [],
-    notMoved: [],
-    notBack: [],
-    markdown: '# Fault drill\n\n**shop kept answering.**\n',
-  },
+  offSeconds: 60,
+  parts: [],
+  livingRouters: {} as DrillReport['livingRouters'], // The command does not read it.
+  moved: [],
+  notMoved: [],
+  notBack: [],
+  markdown: '# Fault drill\n\n**shop kept answering.**\n',
 };
 
 describe('Run Fault Drill', function () {

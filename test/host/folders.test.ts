@@ -18,7 +18,13 @@ import { answerBoxes, choosing } from './window';
 
 const clusterOn = (provider: string) =>
   ({
-    ...{ id: 'deis-aaaaa', name: 'deis', provider, state: 'healthy', nodes: [], units: [], steps: [] },
+    id: 'deis-aaaaa',
+    name: 'deis',
+    provider,
+    state: 'healthy',
+    nodes: [],
+    units: [],
+    steps: [],
     software: { ...DEIS, hasSharedFolders: true },
     platform: { state: 'complete' },
     backups: { url: 'https://s3.test/backups' },

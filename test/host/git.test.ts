@@ -17,8 +17,16 @@ import { partOf } from './partOf';
 import { answerBoxes } from './window';
 
 const cluster: ClusterSnapshot = {
-  ...{ id: 'home-aaaaa', name: 'home', provider: 'local', software: describeSoftware(swarmPlatform) },
-  ...{ state: 'healthy', summary: '', nodes: [], units: [], missingUnits: [], steps: [] },
+  id: 'home-aaaaa',
+  name: 'home',
+  provider: 'local',
+  software: describeSoftware(swarmPlatform),
+  state: 'healthy',
+  summary: '',
+  nodes: [],
+  units: [],
+  missingUnits: [],
+  steps: [],
   platform: { state: 'complete', missing: [], stopped: [] },
   cost: { hourly: 0, monthly: 0, sinceCreation: 0 },
 };

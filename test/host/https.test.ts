@@ -16,8 +16,17 @@ const TERMS = 'https://ca.test/terms.pdf';
 const LETS_ENCRYPT = 'https://acme-v02.api.letsencrypt.org/directory';
 
 const cluster: ClusterSnapshot = {
-  ...{ id: 'deis-aaaaa', name: 'deis', provider: 'digitalocean', state: 'healthy', summary: '', domain: 'x.sslip.io' },
-  ...{ nodes: [], units: [], missingUnits: [], steps: [], cost: { hourly: 0, monthly: 0, sinceCreation: 0 } },
+  id: 'deis-aaaaa',
+  name: 'deis',
+  provider: 'digitalocean',
+  state: 'healthy',
+  summary: '',
+  domain: 'x.sslip.io',
+  nodes: [],
+  units: [],
+  missingUnits: [],
+  steps: [],
+  cost: { hourly: 0, monthly: 0, sinceCreation: 0 },
   software: { ...DEIS, hasHttps: true },
   platform: { state: 'complete', missing: [], stopped: [] },
 };
@@ -100,7 +109,8 @@ describe('HTTPS in the window', () => {
       domainsRow(shown, 'shop', details)
         .children()
         .map(({ facts }) => `${facts.context ?? ''} ${facts.description ?? ''}`);
-    const [expiresAt, nextTryAt] = [Date.UTC(2099, 2, 4), Date.now() + 45 * 60_000 + 25_000];
+    const expiresAt = Date.UTC(2099, 2, 4);
+    const nextTryAt = Date.now() + 45 * 60_000 + 25_000;
     const off = detailsOf({ state: 'off' }, { state: 'off' });
     const on = detailsOf(
       { state: 'givenUp', problem: 'No' },

@@ -37,7 +37,8 @@ const textOf = ({ facts }: Row): string => `${facts.label} ${facts.description ?
 
 /** Everything that a window shows of a cluster. */
 function show(cluster: ClusterSnapshot) {
-  const [root, now] = [clusterRow(cluster, operator), Date.now()];
+  const root = clusterRow(cluster, operator);
+  const now = Date.now();
   const section = (label: string): Row =>
     root.children().find(({ facts }) => facts.label === label) ?? assert.fail(label);
   const earlier = nodesOf({ ...cluster, nodes: cluster.nodes.map((node) => ({ ...node, state: 'ready' })) }, 0);

@@ -64,8 +64,16 @@ describe("The plan before an app's first release", () => {
     mkdirSync(folder);
     [apps, deployed, stores, failing, documents] = [new Map(), [], { databases: [], redis: [] }, undefined, []];
     const cluster = () => ({
-      ...{ id: 'one', name: 'one', provider: 'local', state: 'healthy', software: SWARM, nodes: [], units: [] },
-      ...{ platform: { state: 'complete' }, database: { databases: stores.databases }, redis: stores.redis },
+      id: 'one',
+      name: 'one',
+      provider: 'local',
+      state: 'healthy',
+      software: SWARM,
+      nodes: [],
+      units: [],
+      platform: { state: 'complete' },
+      database: { databases: stores.databases },
+      redis: stores.redis,
     });
     const details = async (name: string) => ({
       configNames: Object.keys(app(name).config),
@@ -109,7 +117,10 @@ describe("The plan before an app's first release", () => {
       add: async (_id: string, name: string) => stores[kind].push({ app: name, state: 'attached' }),
     });
     const core = {
-      ...{ apps: operations, databases: store('databases'), redis: store('redis'), refresh: async () => undefined },
+      apps: operations,
+      databases: store('databases'),
+      redis: store('redis'),
+      refresh: async () => undefined,
       lessons: { reach: () => undefined },
       plans: createPlanOperations(parts, operations as unknown as AppOperations),
       deploys: {
@@ -142,7 +153,8 @@ describe("The plan before an app's first release", () => {
 
   /** Deploys the folder from the Explorer. `then` runs while the questions are still answered. */
   async function click(picks: string[] = [], typed: (string | undefined)[] = [], then?: () => Promise<void>) {
-    const [lists, boxes] = [choosing(...picks), answerBoxes(...typed)];
+    const lists = choosing(...picks);
+    const boxes = answerBoxes(...typed);
     try {
       await deployApp(services, readCall(vscode.Uri.file(folder)));
       await then?.();
@@ -174,24 +186,22 @@ describe("The plan before an app's first release", () => {
     const { SECRET_KEY = '', ...others } = app().config;
     assert.match(SECRET_KEY, /^[\da-f]{64}$/);
     assert.deepEqual(others, {
-      ...{
-        DB_URL: '${{database.url}}',
-        API_URL: 'http://shop-api.internal:3000/v1',
-        SITE_URL: 'http://shop.example.test',
-      },
-      ...{ TOKEN: 'secret-1', COLOUR: 'secret-2' },
+      DB_URL: '${{database.url}}',
+      API_URL: 'http://shop-api.internal:3000/v1',
+      SITE_URL: 'http://shop.example.test',
+      TOKEN: 'secret-1',
+      COLOUR: 'secret-2',
     });
     assert.deepEqual(app().settings.commands, ['jobs: work hard']);
     assert.deepEqual(app('shop-api'), {
-      ...{ config: { SECRET_KEY }, structure: { web: 3 } },
+      config: { SECRET_KEY },
+      structure: { web: 3 },
       settings: { ...DEFAULT_SETTINGS, isPrivate: true, internalName: 'api' },
     });
     assert.deepEqual(stores.databases, [{ app: 'shop', state: 'attached' }]);
     assert.deepEqual(await click(), { lists: [], boxes: [] });
-    const [api, own] = [
-      { kind: 'docker', folder: path.join(folder, 'api'), port: 3000 },
-      { kind: 'docker', folder },
-    ];
+    const api = { kind: 'docker', folder: path.join(folder, 'api'), port: 3000 };
+    const own = { kind: 'docker', folder };
     assert.deepEqual(deployed, [
       ['shop-api', { ...api, counts: { web: 3 } }],
       ['shop', { ...own, counts: { web: 3, jobs: 1 } }],

@@ -11,12 +11,28 @@ import { DEIS } from '../software';
 import { answerBoxes, choosing } from './window';
 
 const REDIS: RedisSnapshot = {
-  ...{ app: 'shop', state: 'attached', memoryMb: 32, isCache: false, isCurrent: true, warnings: [] },
-  ...{ members: ['a', 'b', 'c'], primary: 'a', copies: ['a', 'b'], usedBytes: 30 * 2 ** 20 },
+  app: 'shop',
+  state: 'attached',
+  memoryMb: 32,
+  isCache: false,
+  isCurrent: true,
+  warnings: [],
+  members: ['a', 'b', 'c'],
+  primary: 'a',
+  copies: ['a', 'b'],
+  usedBytes: 30 * 2 ** 20,
 };
 const cluster = {
-  ...{ id: 'deis-aaaaa', name: 'deis', provider: 'digitalocean', state: 'healthy', nodes: [], units: [], steps: [] },
-  ...{ software: { ...DEIS, hasRedis: true }, platform: { state: 'complete' }, redis: [REDIS] },
+  id: 'deis-aaaaa',
+  name: 'deis',
+  provider: 'digitalocean',
+  state: 'healthy',
+  nodes: [],
+  units: [],
+  steps: [],
+  software: { ...DEIS, hasRedis: true },
+  platform: { state: 'complete' },
+  redis: [REDIS],
 } as unknown as ClusterSnapshot;
 
 describe('The commands for Redis', () => {

@@ -14,7 +14,13 @@ import { answerBoxes, choosing } from './window';
 
 const PLACE = { url: 'https://s3.example.com/data', accessKeyId: 'id', secretAccessKey: 'secret' };
 const cluster = {
-  ...{ id: 'live-aaaaa', name: 'live', provider: 'digitalocean', state: 'healthy', units: [], steps: [], nodes: [] },
+  id: 'live-aaaaa',
+  name: 'live',
+  provider: 'digitalocean',
+  state: 'healthy',
+  units: [],
+  steps: [],
+  nodes: [],
   database: { backups: { url: PLACE.url } },
   software: { ...DEIS, hasDatabases: true },
 } as unknown as ClusterSnapshot;

@@ -31,8 +31,14 @@ const cluster: ClusterSnapshot = {
 };
 
 const loginTo = (host: string): ServerLogin => ({
-  ...{ name: host, host, port: 22, user: 'ada' },
-  ...{ keyFiles: [], identitiesOnly: false, hostKeys: [], jumps: [] },
+  name: host,
+  host,
+  port: 22,
+  user: 'ada',
+  keyFiles: [],
+  identitiesOnly: false,
+  hostKeys: [],
+  jumps: [],
 });
 
 describe('Another server for a cluster', () => {

@@ -10,8 +10,13 @@ import { PRACTICE_SPEC } from '../samples';
 import type { MarkdownString } from 'vscode';
 
 const nodes = [1, 2, 3].map((n): NodeSnapshot => ({
-  ...{ name: `home-${n}`, instanceId: n, state: 'ready', vote: n === 1 ? 'leader' : 'follower', machineId: `n${n}` },
-  ...{ publicAddress: `10.213.0.${n}`, privateAddress: `10.213.0.${n}` },
+  name: `home-${n}`,
+  instanceId: n,
+  state: 'ready',
+  vote: n === 1 ? 'leader' : 'follower',
+  machineId: `n${n}`,
+  publicAddress: `10.213.0.${n}`,
+  privateAddress: `10.213.0.${n}`,
 }));
 const idle: Report = { isOld: false, hasAgent: true, down: [], isLongDown: false, processes: [], missingImages: 0 };
 const reports: Record<string, Report> = {
@@ -24,8 +29,17 @@ const { units, processes } = describeUnits(
   { spec: PRACTICE_SPEC, nodes, isCurrent: true, isRemembered: false },
 );
 const cluster: ClusterSnapshot = {
-  ...{ id: 'home-aaaaa', name: 'home', provider: 'local', software: describeSoftware(swarmPlatform) },
-  ...{ state: 'degraded', summary: '', nodes, units, processes, missingUnits: [], steps: [] },
+  id: 'home-aaaaa',
+  name: 'home',
+  provider: 'local',
+  software: describeSoftware(swarmPlatform),
+  state: 'degraded',
+  summary: '',
+  nodes,
+  units,
+  processes,
+  missingUnits: [],
+  steps: [],
   cost: { hourly: 0, monthly: 0, sinceCreation: 0 },
 };
 

@@ -13,7 +13,8 @@ const TOKEN = `dop_v1_${'a'.repeat(64)}`;
 
 describe('The prompts for a token', () => {
   it("have a button that opens DigitalOcean's page", () => {
-    const [{ createInputBox }, { openExternal }] = [vscode.window, vscode.env];
+    const { createInputBox } = vscode.window;
+    const { openExternal } = vscode.env;
     const clicks = new vscode.EventEmitter<vscode.QuickInputButton>();
     const opened: string[] = [];
     Object.assign(vscode.window, {
@@ -34,8 +35,14 @@ describe('The prompts for a token', () => {
   it('that for the reserved IP asks for no expiry, and stays open after a wrong answer', async () => {
     const given: string[] = [];
     const cluster = {
-      ...{ id: 'deis-aaaaa', name: 'deis', provider: 'digitalocean', state: 'healthy', nodes: [], steps: [] },
-      ...{ software: { ...DEIS, hasAddressMover: true }, reservedIp: { address: '192.0.2.1' } },
+      id: 'deis-aaaaa',
+      name: 'deis',
+      provider: 'digitalocean',
+      state: 'healthy',
+      nodes: [],
+      steps: [],
+      software: { ...DEIS, hasAddressMover: true },
+      reservedIp: { address: '192.0.2.1' },
     };
     const core = {
       reservedIpToken: { give: (_id: string, token: string) => Promise.resolve(given.push(token)) },

@@ -48,11 +48,9 @@ export function answerBoxes(...answers: (string | undefined)[]): { shown: Shown[
 
 /** A fake input box that types the answers, each followed by Enter. */
 function answeredBox(shown: Shown[], answers: (string | undefined)[]): Partial<vscode.InputBox> {
-  const [changed, accepted, hidden] = [
-    new vscode.EventEmitter<string>(),
-    new vscode.EventEmitter<void>(),
-    new vscode.EventEmitter<void>(),
-  ];
+  const changed = new vscode.EventEmitter<string>();
+  const accepted = new vscode.EventEmitter<void>();
+  const hidden = new vscode.EventEmitter<void>();
   const complaints: string[] = [];
   let isOpen = true;
   const type = async (): Promise<void> => {

@@ -21,7 +21,8 @@ export const inApp = (node: SingleNode, app: string, command: string): Promise<s
   node.shell(`docker exec $(docker ps -q --filter label=deis.app=${app} | head -1) ${command}`);
 
 export async function addRedisAndFolder(node: SingleNode, app: string, bucket: Bucket): Promise<void> {
-  const [added, memoryMb] = [{ app, inherit: false, replace: false }, REDIS_MEMORY_MB.usual];
+  const added = { app, inherit: false, replace: false };
+  const memoryMb = REDIS_MEMORY_MB.usual;
   await node.call('prepareRedis', { app, memoryMb });
   await node.job('addRedis', { ...added, memoryMb, isCache: false });
   await setClock(node);

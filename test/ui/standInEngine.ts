@@ -8,8 +8,16 @@ import { Listeners } from '../../src/core/watch/listeners';
 import { swarmPlatform } from '../../src/platforms/swarm/platform';
 
 const CLUSTER: ClusterSnapshot = {
-  ...{ id: 'deis-aaaaa', name: 'deis', provider: 'digitalocean', software: describeSoftware(swarmPlatform) },
-  ...{ state: 'healthy', summary: '', units: [], missingUnits: [], steps: [], domain: 'apps.example.com' },
+  id: 'deis-aaaaa',
+  name: 'deis',
+  provider: 'digitalocean',
+  software: describeSoftware(swarmPlatform),
+  state: 'healthy',
+  summary: '',
+  units: [],
+  missingUnits: [],
+  steps: [],
+  domain: 'apps.example.com',
   nodes: [1, 2, 3].map((n) => ({
     name: `deis-${n}`,
     instanceId: n,
@@ -24,8 +32,13 @@ const CLUSTER: ClusterSnapshot = {
 };
 
 const keyOf = (name: string, kind: ListedKey['kind'], addedBy = ''): ListedKey => ({
-  ...{ name, kind, addedBy, fingerprint: `SHA256:${name}`, line: '' },
-  ...{ addedAt: Date.now() - 3_600_000, isOwn: kind === 'computer' },
+  name,
+  kind,
+  addedBy,
+  fingerprint: `SHA256:${name}`,
+  line: '',
+  addedAt: Date.now() - 3_600_000,
+  isOwn: kind === 'computer',
 });
 
 export function withCluster(real: Operator): Operator {

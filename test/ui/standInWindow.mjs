@@ -10,7 +10,8 @@ import { storageOf } from './savedCluster.mjs';
 
 /** Opens a real VS Code window in which standInEngine.ts stands in for a cluster of droplets. */
 export async function launchWithCluster() {
-  const [extension, home] = [temporaryFolder(), temporaryFolder()];
+  const extension = temporaryFolder();
+  const home = temporaryFolder();
   for (const name of ['package.json', 'media', 'dist/pages', 'dist/extension.js', 'dist/commands.js', 'dist/rows.js'])
     fs.cpSync(path.join(ROOT, name), path.join(extension, name), { recursive: true });
   const [real, standIn] = ['engine.js', 'test/ui/standInEngine.mjs'].map((name) => path.join(ROOT, 'dist', name));

@@ -12,12 +12,10 @@ interface CommandLine {
 const SETTINGS = /^[-+][abefhkmnptuvxBCEHPT]+$/;
 
 function parse(args: readonly string[]): CommandLine {
-  let [script, readsStdin, isLogin, settings]: [string | undefined, boolean, boolean, string] = [
-    undefined,
-    false,
-    false,
-    '',
-  ];
+  let script: string | undefined = undefined;
+  let readsStdin: boolean = false;
+  let isLogin: boolean = false;
+  let settings: string = '';
   let index = 0;
   for (; index < args.length; index += 1) {
     const arg = args[index] ?? '';

@@ -92,7 +92,8 @@ export async function translateGitignore(folder: string, readText: FolderReader[
     const rules = [...inherited, ...own];
     const entries: Entry[] = [];
     for (const one of found.filter(({ name }) => name !== '.git' && name !== 'node_modules')) {
-      const [name, isFolder] = [base + one.name, one.type.isDirectory()];
+      const name = base + one.name;
+      const isFolder = one.type.isDirectory();
       const rule = findRule(rules, name, isFolder);
       const isIgnored = rule?.isException === false;
       if (isIgnored) names.push(name.slice(prefix.length));
@@ -128,7 +129,8 @@ function toLines(rules: readonly Rule[], reopening: ReadonlySet<Rule>, prefix: s
 
 function correct(entries: readonly Entry[], parent: Verdict, base: string): string[] {
   return entries.flatMap(({ name, isFolder, isIgnored, below }) => {
-    const [verdict, line] = [parent.of(name), base + literal(name)];
+    const verdict = parent.of(name);
+    const line = base + literal(name);
     if (isIgnored && !verdict.isIgnored) return [line];
     // Docker skips a line for a folder that is excluded already, so this one names its content.
     if (isIgnored) return isFolder && verdict.maySendBelow() ? [`${line}/**`] : [];

@@ -65,7 +65,8 @@ function classOf(text: string): Part {
   const members = [...text.slice(isNegated ? 1 : 0).matchAll(CLASS_MEMBER)].map(([all, name, from = '', to = from]) => {
     const named = NAMED_CLASSES.get(name ?? '');
     if (named !== undefined) return (character: string) => named.test(character);
-    const [low, high] = [unescape(from), unescape(to)];
+    const low = unescape(from);
+    const high = unescape(to);
     if (name !== undefined || low > high) {
       throw new SyntaxError(`${all} is not a valid character range. Write \\[ to match a literal bracket`);
     }

@@ -116,7 +116,8 @@ export class AlertWatch {
   }
 
   #observe(isOn: boolean): void {
-    const [{ agent }, time] = [this, now()];
+    const { agent } = this;
+    const time = now();
     const checks = isOn ? [...checkNodes(agent), ...checkServices(agent), ...checkReboots(agent)] : [];
     this.#alarms.shared.observe(checks, time);
     this.#alarms.own.observe(isOn ? [checkQuorum(agent)] : [], time);

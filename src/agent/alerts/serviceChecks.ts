@@ -25,7 +25,8 @@ import { findMaintenance } from './nodeChecks';
 function checkRedis(agent: Agent, isDisturbed: boolean): Check[] {
   const up = agent.view.known.members.filter(({ address, isReachable }) => isReachable && agent.peers.answers(address));
   return describeRedis(agent).flatMap((redis): Check[] => {
-    const [subject, name] = [redis.app, `The Redis of ${plainName(redis.app)}`];
+    const subject = redis.app;
+    const name = `The Redis of ${plainName(redis.app)}`;
     const trouble = findRedisTrouble(redis, up.length);
     const down = { cause: `${name} ${trouble ?? ''}.`, advice: 'See the warnings on its row in the Clusters view.' };
     const full = {

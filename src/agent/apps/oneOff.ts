@@ -46,8 +46,12 @@ export async function createContainer(
     Env: [...environment(config, build), ...env],
     Labels: { ...labels, ...folderLabel(folder) },
     Healthcheck: { Test: ['NONE'] },
-    ...{ AttachStdout: true, AttachStderr: true },
-    ...{ Tty: hasTerminal, OpenStdin: hasTerminal, AttachStdin: hasTerminal, StdinOnce: hasTerminal },
+    AttachStdout: true,
+    AttachStderr: true,
+    Tty: hasTerminal,
+    OpenStdin: hasTerminal,
+    AttachStdin: hasTerminal,
+    StdinOnce: hasTerminal,
     HostConfig: { Init: true, Mounts: [BUSYBOX_MOUNT, ...folderMounts(folder)], ...hostConfig },
   };
   const ask = { json, query: { name }, idleMs: MINUTE };

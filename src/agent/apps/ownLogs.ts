@@ -47,7 +47,8 @@ async function sendContainer(
   const stream = await openDocker(`/containers/${container.Id}/logs`, { query, idleMs: 0, signal });
   for await (const entry of logMessages(stream)) {
     const space = entry.indexOf(' ');
-    const [time, text] = [entry.slice(0, space), entry.slice(space + 1).replace(/\r?\n$/, '')];
+    const time = entry.slice(0, space);
+    const text = entry.slice(space + 1).replace(/\r?\n$/, '');
     if (v.is(Time, time) && time > (after ?? '')) await send({ time, process, version, text });
   }
 }

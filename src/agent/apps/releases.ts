@@ -148,7 +148,8 @@ export function changeConfig(
   values: Readonly<Record<string, string | null>>,
 ): { config: ReleaseData['config']; summary: string } | undefined {
   const config = new Map(Object.entries(old));
-  const [set, removed]: [string[], string[]] = [[], []];
+  const set: string[] = [];
+  const removed: string[] = [];
   for (const [key, value] of Object.entries(values)) {
     if (value === (config.get(key) ?? null)) continue;
     (value === null ? removed : set).push(key);

@@ -38,7 +38,9 @@ const addressOf = ({ view }: Agent, { nodeId }: Task): string | undefined =>
 function watchFailures(agent: Agent, earlier: readonly Task[]): (tasks: readonly Task[]) => Promise<Task | undefined> {
   const madeAfter = new Map<string, number>();
   const excused = new Set(earlier.filter(hasEnded).map(({ id }) => id));
-  let [listedAt, replaced, unmounted] = [now(), 0, 0];
+  let listedAt = now();
+  let replaced = 0;
+  let unmounted = 0;
 
   async function isClusterFault(task: Task): Promise<boolean> {
     // The node has yet to copy the image, or its disk has just run full.
@@ -144,7 +146,9 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
   const findLost = watchLostTasks(agent);
   await apply();
   const starting = new Durations();
-  let [shown, changedAt, busyAt] = [-1, now(), now()];
+  let shown = -1;
+  let changedAt = now();
+  let busyAt = now();
   while (targets.length > 0) {
     const askedAt = now();
     const tasks = await patiently(() => tasksOf(app), signal).catch(async (error: unknown) => {

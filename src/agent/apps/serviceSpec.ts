@@ -25,8 +25,11 @@ export interface ServiceTarget {
 
 /** Takes the place of the image's entry point. */
 export const shellCommand = (command: string): string[] => [
-  ...[BUSYBOX, 'sh', '-c'],
-  ...['if [ -x /bin/sh ]; then exec /bin/sh -c "$0"; else eval "$0"; fi', command],
+  BUSYBOX,
+  'sh',
+  '-c',
+  'if [ -x /bin/sh ]; then exec /bin/sh -c "$0"; else eval "$0"; fi',
+  command,
 ];
 
 /**

@@ -51,7 +51,8 @@ export async function dumpGivingWay(
   run: (options: { env: Record<string, string>; signal: AbortSignal }) => Promise<void>,
 ): Promise<void> {
   signal.throwIfAborted();
-  const [session, ended] = [`pg_dump ${newId()}`, new AbortController()];
+  const session = `pg_dump ${newId()}`;
+  const ended = new AbortController();
   const cancel = (): void => ended.abort(signal.reason);
   signal.addEventListener('abort', cancel);
   // A pg_dump that waits for a slow reader would not notice that its session is gone.

@@ -170,10 +170,15 @@ export class Repository {
     const { url, accessKeyId, secretAccessKey, region = '', passphrase } = this.bucket;
     const env = {
       ...options.env,
-      ...{ RESTIC_REPOSITORY: `s3:${url}`, RESTIC_PASSWORD: passphrase },
-      ...{ AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey, AWS_DEFAULT_REGION: region },
+      RESTIC_REPOSITORY: `s3:${url}`,
+      RESTIC_PASSWORD: passphrase,
+      AWS_ACCESS_KEY_ID: accessKeyId,
+      AWS_SECRET_ACCESS_KEY: secretAccessKey,
+      AWS_DEFAULT_REGION: region,
       // These save memory, which is also where Debian keeps /tmp.
-      ...{ GOMAXPROCS: '1', GOGC: '20', TMPDIR: '/var/tmp' },
+      GOMAXPROCS: '1',
+      GOGC: '20',
+      TMPDIR: '/var/tmp',
     };
     const cache = this.cache === undefined ? '--no-cache' : `--cache-dir=${this.cache}`;
     const command = ['restic', '--quiet', cache, '--option=s3.connections=2', ...words];

@@ -27,7 +27,8 @@ type Outcome = Omit<RestoreTest, 'testedAt' | 'backup'>;
 const shorten = (text: string, most: number): string => (text.length > most ? `${text.slice(0, most)}…` : text);
 
 async function loadAndCount(name: string, original: Original, read: ReadDump, signal: AbortSignal): Promise<Outcome> {
-  const [login, database] = [{ name, password: newId() }, 'deis_restore_test'];
+  const login = { name, password: newId() };
+  const database = 'deis_restore_test';
   const sockets = await startScratchServer(original, login, signal).catch((error: unknown) => {
     throw new AgentError('failed', `The scratch server did not start. ${messageOf(error)}`);
   });
@@ -47,7 +48,8 @@ const noRoom = (cause: string): AgentError =>
   new AgentError('diskFull', `${cause} Free some space, or use larger disks.`);
 
 async function withinLimits<T>(bytes: number, signal: AbortSignal, work: (signal: AbortSignal) => Promise<T>) {
-  const [needed, { freeBytes }] = [bytes + SERVER_BYTES + LEAST_FREE_BYTES, await readDisk(DATABASE_FOLDER)];
+  const needed = bytes + SERVER_BYTES + LEAST_FREE_BYTES;
+  const { freeBytes } = await readDisk(DATABASE_FOLDER);
   if (freeBytes < needed)
     throw noRoom(`The test needs ${formatSize(needed)} of free disk, and the node has ${formatSize(freeBytes)}.`);
 

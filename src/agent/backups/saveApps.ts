@@ -75,7 +75,8 @@ export async function describeCluster(state: State): Promise<Contents> {
       'failed',
       `It could lack an app, because these records can't be read: ${joinNames(state.unreadable ?? [])}. Run Update Nodes.`,
     );
-  const [apps, certificates]: [SavedApp[], Contents['certificates']] = [[], []];
+  const apps: SavedApp[] = [];
+  const certificates: Contents['certificates'] = [];
   // An app whose restore has yet to load its rows would come back empty.
   for (const app of state.apps)
     if (app.restore?.stage !== 'data' || app.releases[0]?.tag !== undefined) apps.push(await describeApp(state, app));

@@ -240,7 +240,8 @@ async function backUpFirst(
   { includesApps = false, ...settings }: Input<'setUpBackups'>,
   signal: AbortSignal,
 ): Promise<void> {
-  const [state, startedAt] = [await readState(), Date.now()];
+  const state = await readState();
+  const startedAt = Date.now();
   const round = {
     settings,
     author: authorOf(state, settings.cluster),
@@ -254,7 +255,8 @@ async function backUpFirst(
   await removeCache();
   await repository.openOrCreate();
   if (round.mayDelete) await repository.unlock();
-  const [histories, earlierLocks] = [await readHistories(state), await repository.listLocks()];
+  const histories = await readHistories(state);
+  const earlierLocks = await repository.listLocks();
   const failed: History[] = [];
   for (const history of histories)
     await backUpOne(round, history).catch((error: unknown) => failed.push({ ...history, problem: messageOf(error) }));

@@ -28,9 +28,20 @@ export type Original = v.InferOutput<typeof Original>;
 
 /** The first two size the table of locks. */
 const SETTINGS = [
-  ...['max_connections', 'max_locks_per_transaction', 'max_stack_depth', 'work_mem', 'maintenance_work_mem', 'jit'],
-  ...['max_parallel_workers_per_gather', 'max_parallel_maintenance_workers'],
-  ...['TimeZone', 'DateStyle', 'lc_monetary', 'lc_numeric', 'lc_time', 'default_text_search_config'],
+  'max_connections',
+  'max_locks_per_transaction',
+  'max_stack_depth',
+  'work_mem',
+  'maintenance_work_mem',
+  'jit',
+  'max_parallel_workers_per_gather',
+  'max_parallel_maintenance_workers',
+  'TimeZone',
+  'DateStyle',
+  'lc_monetary',
+  'lc_numeric',
+  'lc_time',
+  'default_text_search_config',
 ];
 
 /** `name` is that of an app's role and of its database. */
@@ -53,8 +64,18 @@ const DATA = `${SERVER}/data`;
 
 /** It is the last to get the disk, and the first to be killed for memory. */
 const AS_SERVER = [
-  ...['ionice', '-c2', '-n7', 'choom', '-n', '1000', '--'],
-  ...['setpriv', `--reuid=${DATABASE_USER}`, `--regid=${DATABASE_USER}`, '--clear-groups', '--no-new-privs'],
+  'ionice',
+  '-c2',
+  '-n7',
+  'choom',
+  '-n',
+  '1000',
+  '--',
+  'setpriv',
+  `--reuid=${DATABASE_USER}`,
+  `--regid=${DATABASE_USER}`,
+  '--clear-groups',
+  '--no-new-privs',
 ];
 
 const OWN_SETTINGS = {

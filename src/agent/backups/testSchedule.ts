@@ -64,7 +64,8 @@ async function testNewest({ settings, signal, report }: Run, app: string, hasRet
   }
   let isUnread = false as boolean;
   const readDump = async function* (limited: AbortSignal): AsyncGenerator<Buffer> {
-    let [bytes, reported] = [0, -Infinity];
+    let bytes = 0;
+    let reported = -Infinity;
     try {
       for await (const chunk of new Repository(settings.bucket, limited, CACHE).readDump(backup)) {
         bytes += chunk.length;

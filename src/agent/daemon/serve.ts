@@ -66,7 +66,9 @@ async function route({ view, peers, router, news }: Agent, certificates: OwnCert
 
 /** The agent's service. Each loop reads all that it needs anew, so a missed event only delays it. */
 export async function serve(address: string, user: string): Promise<void> {
-  const [news, routeHints, memberHints] = [new Changes(), new Changes(), new Changes()];
+  const news = new Changes();
+  const routeHints = new Changes();
+  const memberHints = new Changes();
   const peers = new Peers(() => routeHints.announce());
   const view: ClusterView = new ClusterView(
     await readKnown(),

@@ -18,7 +18,8 @@ const SCRIPTS: Readonly<Record<string, string>> = { latin: 'Latn', cyrillic: 'Cy
 
 /** Windows has names such as German_Germany.1252, and sorts much as ICU does without options. */
 function codeOfLanguage(name: string): string | undefined {
-  const [names, letters] = [new Intl.DisplayNames('en', { type: 'language' }), 'abcdefghijklmnopqrstuvwxyz'.split('')];
+  const names = new Intl.DisplayNames('en', { type: 'language' });
+  const letters = 'abcdefghijklmnopqrstuvwxyz'.split('');
   return letters.flatMap((first) => letters.map((second) => first + second)).find((code) => names.of(code) === name);
 }
 

@@ -7,7 +7,11 @@ const KEPT_LINES = 20;
 
 /** For the programs that read a user's dump. */
 export const unprivileged = (program: string): string[] => [
-  ...['setpriv', '--reuid=nobody', '--regid=nogroup', '--clear-groups', '--no-new-privs'],
+  'setpriv',
+  '--reuid=nobody',
+  '--regid=nogroup',
+  '--clear-groups',
+  '--no-new-privs',
   `${POSTGRES_PROGRAMS}/${program}`,
 ];
 

@@ -14,7 +14,8 @@ const cutOff = (): AgentError => new AgentError('interrupted', 'The upload was i
 
 /** Passes an archive on. tar itself accepts one that ends between two files, which would deploy a part of the app. */
 async function* checked(body: Stream['body'], freeBytes: number, onChunk: () => void): AsyncGenerator<Buffer> {
-  let [bytes, tail] = [0, Buffer.alloc(0)];
+  let bytes = 0;
+  let tail = Buffer.alloc(0);
   for await (const chunk of body) {
     onChunk();
     bytes += chunk.length;

@@ -165,11 +165,20 @@ async function runBuild(
   const kind = readNodeKind();
   const heapMb = readBuildHeapMb(kind);
   const command = [
-    ...['nice', '-n', '15', 'docker', `--config=${LOGIN_FOLDER}`],
-    ...['buildx', 'build', '--progress=plain', `--cgroup-parent=${BUILD_GROUP}`],
+    'nice',
+    '-n',
+    '15',
+    'docker',
+    `--config=${LOGIN_FOLDER}`,
+    'buildx',
+    'build',
+    '--progress=plain',
+    `--cgroup-parent=${BUILD_GROUP}`,
     `--build-arg=${BUILD_HEAP}=${heapMb}`,
     ...inputs.flags,
-    ...[`--tag=${stagedName(id)}`, `--file=${folder}/Dockerfile`, `${folder}/context`],
+    `--tag=${stagedName(id)}`,
+    `--file=${folder}/Dockerfile`,
+    `${folder}/context`,
   ];
   const { last, onLine: send } = outputTo(stream);
   // Node's stack trace can push the cause out of the last lines.

@@ -143,7 +143,8 @@ export class ImageStore {
     const source = sources[Math.floor(Math.random() * sources.length)];
     if (source === undefined) throw new Error(`No reachable node has the image ${tag}.`);
     await copyImage(source, tag, async (packed) => {
-      const [bytes, { freeBytes }] = [packed * PACKED_AND_UNPACKED, await readDisk()];
+      const bytes = packed * PACKED_AND_UNPACKED;
+      const { freeBytes } = await readDisk();
       if (freeBytes >= LIMITS.fullDiskBytes + bytes) return;
       this.#waitingBytes.set(tag, bytes);
       throw new AgentError('diskFull', `The disk is full: ${megabytes(LIMITS.fullDiskBytes + bytes)} must be free.`);

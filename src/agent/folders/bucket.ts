@@ -104,7 +104,8 @@ const isAboutKey = (code: string, words: string): boolean =>
 function refusalOf(reply: Reply, action: Refusal['action']): Refusal | undefined {
   const { status, body } = reply;
   if (status >= 200 && status < 300) return undefined;
-  const [code = `HTTP ${status}`, words = ''] = [textOf(body, 'Code'), textOf(body, 'Message')];
+  const code = textOf(body, 'Code') ?? `HTTP ${status}`;
+  const words = textOf(body, 'Message') ?? '';
   const said = status === 0 ? undefined : `${code} ${words}`.replaceAll(/\s+/g, ' ').trim().slice(0, 300);
   if (isDown(reply) || status === 429) return { problem: 'unreachable', action, said };
   if (status === 404) return { problem: 'noBucket', action, said };
@@ -143,7 +144,8 @@ export async function tryKey(place: Place): Promise<Refusal | undefined> {
   };
   const refusal = (await remove()) ?? refusalOf(await askInside(place, 'PUT', TRIAL), 'write');
   if (refusal !== undefined) return refusal;
-  const [read, removed] = [refusalOf(await askInside(place, 'GET', TRIAL), 'read'), await remove()];
+  const read = refusalOf(await askInside(place, 'GET', TRIAL), 'read');
+  const removed = await remove();
   return read ?? removed;
 }
 
@@ -156,7 +158,8 @@ export async function listObjects(place: Place, { folder = '', isFlat = false, m
   const reply = await ask(place, 'GET', '', { prefix, ...(isFlat && { delimiter: '/' }), ...(marker && { marker }) });
   const { body, headers } = reply;
   const files = elementsIn(body, 'Contents').map((xml): FolderEntry => {
-    const [bytes, changedAt] = [Number(textOf(xml, 'Size')) || 0, Date.parse(textOf(xml, 'LastModified') ?? '') || 0];
+    const bytes = Number(textOf(xml, 'Size')) || 0;
+    const changedAt = Date.parse(textOf(xml, 'LastModified') ?? '') || 0;
     return { name: textOf(xml, 'Key') ?? '', kind: 'file', bytes, changedAt };
   });
   const folders = elementsIn(body, 'CommonPrefixes').map((xml): FolderEntry => {

@@ -104,7 +104,8 @@ export async function listFiles(
   const script = isListing
     ? `cd "$1"; /busybox find . -mindepth 1 -maxdepth 1 -exec /busybox stat -c '%f %s %Y %n/' {} +`
     : `/busybox stat -c '%f %s %Y .//' "$1"`;
-  const [chunks, tooMany] = [[] as Buffer[], new AbortController()];
+  const chunks: Buffer[] = [];
+  const tooMany = new AbortController();
   let lines = 0;
   await inFolder(agent, folder, [`${MUST_EXIST}\n${script}`, name], {
     signal: AbortSignal.any([signal, tooMany.signal]),

@@ -109,7 +109,8 @@ export class FolderKeeper {
 
   /** A container keeps the mount with which it has started, also when that has ended. */
   async #findStale(processes: readonly ListedContainer[]): Promise<ListedContainer[]> {
-    const [devices, stale] = [new Map<string, string[]>(), [] as ListedContainer[]];
+    const devices = new Map<string, string[]>();
+    const stale: ListedContainer[] = [];
     for (const process of processes) {
       const mount = this.#kept.get(process.Labels[LABEL.folder] ?? '')?.mount;
       if (mount?.isKnown !== true) continue;
@@ -137,7 +138,8 @@ export class FolderKeeper {
       ),
     ];
     for (const process of this.#stale) {
-      const [id, described] = [idOf(process), { id: process.Id.slice(0, 12), ...describeProcess(process) }];
+      const id = idOf(process);
+      const described = { id: process.Id.slice(0, 12), ...describeProcess(process) };
       if (!overdue.includes(id) && !(ids.includes(id) && isMounted(id) && this.#hasTurn(id, described))) continue;
       agent.incidents.add(described, 'lostFolder', 'The mount of its shared folder had ended, so it was replaced.');
       await agent.containers.replace(process.Id);

@@ -23,14 +23,25 @@ const NO_MODES = `${STATE_FOLDER}/no-modes.so`;
 const RESERVE_MB = 2560;
 
 const OPTIONS = [
-  ...['use_path_request_style', 'allow_other', 'umask=0000', `tmpdir=${TEMPORARY}`, `ensure_diskfree=${RESERVE_MB}`],
+  'use_path_request_style',
+  'allow_other',
+  'umask=0000',
+  `tmpdir=${TEMPORARY}`,
+  `ensure_diskfree=${RESERVE_MB}`,
   // The defaults hide for 15 minutes what another node has written.
-  ...['disable_noobj_cache', 'stat_cache_expire=1', 'attr_timeout=0', 'entry_timeout=0', 'max_stat_cache_size=5000'],
+  'disable_noobj_cache',
+  'stat_cache_expire=1',
+  'attr_timeout=0',
+  'entry_timeout=0',
+  'max_stat_cache_size=5000',
   // An upload then succeeds or fails as a whole, and a dead node leaves no parts in the bucket that are billed.
   'nomultipart',
   // Each read downloads the product of these two, in MB. This is the least that s3fs accepts.
-  ...['multipart_size=5', 'parallel_count=1'],
-  ...['retries=3', 'connect_timeout=5', 'readwrite_timeout=60'],
+  'multipart_size=5',
+  'parallel_count=1',
+  'retries=3',
+  'connect_timeout=5',
+  'readwrite_timeout=60',
 ];
 
 const unitOf = (id: string): string => `deis-folder-${id}.service`;
@@ -97,19 +108,31 @@ export async function mount(id: string, place: Place): Promise<void> {
   if (library !== undefined) await writing.run(() => replaceFile(NO_MODES, library));
   const properties = [
     ...(library === undefined ? [] : [`Environment=LD_PRELOAD=${NO_MODES}`]),
-    ...[`EnvironmentFile=${keyOf(id)}`, 'Environment=MALLOC_ARENA_MAX=1', 'OOMScoreAdjust=-500'],
+    `EnvironmentFile=${keyOf(id)}`,
+    'Environment=MALLOC_ARENA_MAX=1',
+    'OOMScoreAdjust=-500',
     // At a shutdown, the apps end first and the network last.
-    ...['Before=docker.service containerd.service', 'After=network.target'],
+    'Before=docker.service containerd.service',
+    'After=network.target',
     // After any other signal, s3fs would unmount while the link still leads there.
     'KillSignal=SIGKILL',
     `ExecStopPost=/usr/bin/rm -f ${linkOf(id)}`,
   ];
   const { origin, name, prefix } = partsOf(place);
   await mustRun([
-    ...['systemd-run', '--quiet', '--collect', `--unit=${unitOf(id)}`, '--description=Shared folder of an app'],
+    'systemd-run',
+    '--quiet',
+    '--collect',
+    `--unit=${unitOf(id)}`,
+    '--description=Shared folder of an app',
     ...properties.map((property) => `--property=${property}`),
-    ...[S3FS, '-f', '-o', [...OPTIONS, `url=${origin}`, `endpoint=${place.region}`].join(',')],
-    ...['-o', `bucket=${name}:/${prefix}`, pointOf(id)],
+    S3FS,
+    '-f',
+    '-o',
+    [...OPTIONS, `url=${origin}`, `endpoint=${place.region}`].join(','),
+    '-o',
+    `bucket=${name}:/${prefix}`,
+    pointOf(id),
   ]);
   // Only the end of s3fs frees a program that waits for it.
   const late = setTimeout(() => void unmount(id).catch(() => undefined), 60 * SECOND);

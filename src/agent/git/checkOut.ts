@@ -15,7 +15,8 @@ async function measure(repository: string, commit: string, freeBytes: number): P
   const git = spawn('git', words, { stdio: ['ignore', 'pipe', 'ignore'] });
   const ended = once(git, 'close');
   const submodules: string[] = [];
-  let [entries, bytes] = [0, 0];
+  let entries = 0;
+  let bytes = 0;
   for await (const line of lines(git.stdout)) {
     const [, type, size, name = ''] = /^\d+ (\w+) \w+ +(\S+)\t(.*)/.exec(line) ?? [];
     if (type === 'commit') submodules.push(name);

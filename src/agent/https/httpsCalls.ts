@@ -32,7 +32,8 @@ async function enableHttps(
   // One key serves every authority, so the routers' answer to a challenge never changes.
   const key = state.https?.key ?? newAccountKey();
   await register({ directory, key }, email, signal);
-  const [thumbprint, time] = [thumbprintOf(key), Date.now()];
+  const thumbprint = thumbprintOf(key);
+  const time = Date.now();
   await storeAccount({ kind: 'https', directory, key, thumbprint, acceptedAt: time, onSince: time });
   await waitForRouters(peers, '', ({ hasHttps }) => hasHttps === true);
 }

@@ -59,7 +59,8 @@ export class Issuer {
     const { view, certificates } = this.#parts;
     if (!view.isLeader) return;
     const { state } = view.known;
-    const [account, hosts] = [activeAccount(state), allHosts(state)];
+    const account = activeAccount(state);
+    const hosts = allHosts(state);
     for (const record of state.certificates ?? []) {
       const { domain, issued } = record;
       if (!hosts.includes(domain)) await this.#remove(record);
@@ -155,7 +156,8 @@ export class Issuer {
   }
 
   async #store(domain: string, directory: string, pem: string): Promise<void> {
-    const [expiresAt, time] = [await checkPem(domain, pem), Date.now()];
+    const expiresAt = await checkPem(domain, pem);
+    const time = Date.now();
     if (expiresAt === undefined) throw new AcmeFailure("The routers can't use the certificate that was issued.", true);
     if (expiresAt <= time) throw new AcmeFailure("The new certificate has already expired. Check the nodes' clocks.");
     const issued = { id: idOf(pem), directory, expiresAt, renewAt: renewalTime(time, expiresAt) };

@@ -27,7 +27,8 @@ const placeholderFor = (host: string): ServedCertificate => ({
 async function writePlaceholder(): Promise<void> {
   const folder = await mkdtemp(`${RUN_FOLDER}/placeholder-`);
   try {
-    const [certificate, key] = [`${folder}/cert.pem`, `${folder}/key.pem`];
+    const certificate = `${folder}/cert.pem`;
+    const key = `${folder}/key.pem`;
     await mustRun([...CREATE.split(' '), '-out', certificate, '-keyout', key]);
     await replaceFile(FILE, (await readFile(certificate, 'utf8')) + (await readFile(key, 'utf8')), 0o600);
   } finally {
@@ -96,7 +97,8 @@ export class OwnCertificates {
     const account = activeAccount(state);
     if (account === undefined) return undefined;
     const certificates = hosts.flatMap((host): ServedCertificate[] => {
-      const [held, { issued, needsPlaceholder, hasPlainProxy = false }] = [this.#held.get(host), recordOf(state, host)];
+      const held = this.#held.get(host);
+      const { issued, needsPlaceholder, hasPlainProxy = false } = recordOf(state, host);
       if (held === undefined || issued === undefined || held.expiresAt <= Date.now())
         return needsPlaceholder === true && this.#hasPlaceholder ? [placeholderFor(host)] : [];
       const redirectFrom = Math.max(issued.since, account.onSince ?? 0) + SPREAD_MS;

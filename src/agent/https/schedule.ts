@@ -73,7 +73,8 @@ export function describeCertificate(state: State, domain: string, now: number): 
   const record = recordOf(state, domain);
   const { issued, unresolved } = record;
   const known = issued !== undefined && issued.expiresAt > now ? { ...named, expiresAt: issued.expiresAt } : named;
-  const [nextTryAt, problem] = [nextOrderAt(record, account), triesAt(record, account)?.error];
+  const nextTryAt = nextOrderAt(record, account);
+  const problem = triesAt(record, account)?.error;
   if (nextTryAt === Infinity) return { ...known, state: 'givenUp', problem };
   if (nextTryAt <= now && unresolved !== undefined) return { ...known, state: 'unresolved', problem: unresolved };
   if (problem !== undefined) return { ...known, state: 'failed', problem, nextTryAt };

@@ -187,7 +187,8 @@ function findUnused(state: State): CronRecord[] {
 
 /** `hints` announces changes of the records. */
 export function startScheduler(agent: Agent, hints: Changes): void {
-  const [runner, leases] = [new Runner(agent), new Durations()];
+  const runner = new Runner(agent);
+  const leases = new Durations();
   const run = (): Promise<void> => {
     runner.run();
     return Promise.resolve();

@@ -113,7 +113,8 @@ export class MemoryGuard {
   }
 
   #measure(workloads: readonly Workload[]): Measured[] {
-    const [known, time] = [this.#tracked, now()];
+    const known = this.#tracked;
+    const time = now();
     const all = workloads.map((workload) => {
       const used = workload.group.usedBytes();
       // What ran before the agent started counts as settled. Each build has the same id, so none is remembered.

@@ -16,7 +16,8 @@ export type Command = readonly (string | number)[];
 function parse(text: string, start: number): { reply: Reply; end: number } | undefined {
   const lineEnd = text.indexOf('\r\n', start);
   if (lineEnd < 0) return undefined;
-  const [kind, line] = [text[start], text.slice(start + 1, lineEnd)];
+  const kind = text[start];
+  const line = text.slice(start + 1, lineEnd);
   let end = lineEnd + 2;
   if (kind !== '$' && kind !== '*') return { reply: kind === '-' ? new Error(line) : line, end };
   const length = Number(line);

@@ -25,7 +25,8 @@ if tonumber(buffers) > tonumber(ARGV[1]) then redis.call('APPEND', KEYS[1], '') 
 export async function trimCache(login: Login, store: Store, fields: Fields): Promise<void> {
   const limit = store.memoryMb * MB;
   if (!store.isCache || !(dataBytesOf(fields) > limit)) return;
-  const [buffers, slack] = [Number(fields.get('mem_clients_normal')), limit / 32];
+  const buffers = Number(fields.get('mem_clients_normal'));
+  const slack = limit / 32;
   // Valkey would warn of each lower limit in the journal.
   const set = (maxmemory: string | number, tenacity: number, loglevel: string) =>
     ['CONFIG', 'SET', 'maxmemory', maxmemory, 'maxmemory-eviction-tenacity', tenacity, 'loglevel', loglevel] as const;

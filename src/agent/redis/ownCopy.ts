@@ -30,7 +30,8 @@ const CANDIDATE_MS = 30 * SECOND;
 
 async function readServed(store: Store): Promise<RedisCopy['served']> {
   const [info, bind] = await ask(loginOf(store), ['INFO', 'replication', 'memory'], ['CONFIG', 'GET', 'bind']);
-  const [fields, primary] = [fieldsOf(info), Array.isArray(bind) ? bind[1] : undefined];
+  const fields = fieldsOf(info);
+  const primary = Array.isArray(bind) ? bind[1] : undefined;
   if (fields.get('role') !== 'master' || typeof primary !== 'string' || !isIPv4(primary)) return undefined;
   const replicas = [...fields.values()].flatMap((value) => {
     const [, address = '', lag] = /^ip=([\d.]+),.*state=online,.*lag=(\d+)/.exec(value) ?? [];
@@ -161,7 +162,8 @@ export class OwnCopy {
     log(`The Redis of ${store.app} has not answered for a minute, and is restarted.`);
     await control('kill --signal=KILL', store.id, 'server').catch(() => undefined);
     await control('stop', store.id, 'server');
-    const [files, aside] = [logFolderOf(store), `${folderOf(store)}/aside`];
+    const files = logFolderOf(store);
+    const aside = `${folderOf(store)}/aside`;
     if (primary !== undefined && primary !== this.address && existsSync(files)) {
       await rm(aside, { recursive: true, force: true });
       await rename(files, aside);

@@ -115,7 +115,8 @@ export function sentinelSettings(store: Store, address: string, old: string): st
   const primary = kept('monitor') ?? elected?.address ?? '';
   const epoch = kept('monitor') === undefined ? undefined : /^sentinel current-epoch (\d+)$/m.exec(old)?.[1];
   const idOf = (member: string): string => createHash('sha1').update(`${name} ${member}`).digest('hex');
-  const [server, sentinel] = [portOf(store, 'server'), portOf(store, 'sentinel')];
+  const server = portOf(store, 'server');
+  const sentinel = portOf(store, 'sentinel');
   return [
     `bind ${address}`,
     `bind-source-addr ${address}`,

@@ -25,7 +25,10 @@ export function describeRedis(agent: Agent, state: State = agent.view.known.stat
       .find(Boolean);
     const link = state.apps.find(({ name }) => name === app)?.redis;
     return {
-      ...{ app, memoryMb, isCache, members },
+      app,
+      memoryMb,
+      isCache,
+      members,
       state: link === undefined ? 'kept' : link.url === undefined ? 'unfinished' : 'attached',
       primary: served?.primary,
       copies: served === undefined ? [] : [served.primary, ...served.replicas],

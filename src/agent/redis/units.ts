@@ -123,7 +123,8 @@ export async function trimUnwrittenLog(folder: string): Promise<void> {
 }
 
 export async function prepareUnits(store: Store): Promise<void> {
-  const [user, settings] = [userOf(store), `${REDIS_SETTINGS}/${store.id}`];
+  const user = userOf(store);
+  const settings = `${REDIS_SETTINGS}/${store.id}`;
   await addSystemUser(user);
   await openFolder();
   await mustRun(['install', '-d', '-m', '700', '-o', user, folderOf(store)]);

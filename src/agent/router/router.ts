@@ -89,7 +89,8 @@ export class Router {
 
   /** Call it at least every second. */
   async serve(planned: Routing): Promise<void> {
-    const [old, routing] = [this.served, this.#handover.apply(planned)];
+    const old = this.served;
+    const routing = this.#handover.apply(planned);
     if (JSON.stringify(routing) === JSON.stringify(old)) return;
     const replaced = new Map<string, string | undefined>();
     try {
@@ -116,7 +117,8 @@ export class Router {
 
   /** False if HAProxy refuses a command. */
   async #swap(old: Routing, routing: Routing): Promise<boolean> {
-    const [before, after] = [serversOf(old), serversOf(routing)];
+    const before = serversOf(old);
+    const after = serversOf(routing);
     const says = async (text: string, expected: string) =>
       (await command(this.#haproxy.root + WORKER_SOCKET, text)) === expected;
     for (const [name, { settings, weight }] of after) {
@@ -126,7 +128,8 @@ export class Router {
       if (!isKnown && !(await says(`add server ${name} ${settings}`, 'New server registered.'))) return false;
       if (!(await says(`set weight ${name} ${weight}; enable health ${name}; enable server ${name}`, ''))) return false;
     }
-    const [had, entries] = [processMap(old), processMap(routing)];
+    const had = processMap(old);
+    const entries = processMap(routing);
     const edits = [
       ...[...entries].flatMap(([key, value]) =>
         had.get(key) === value ? [] : `${had.has(key) ? 'set' : 'add'} map ${PROCESS_MAP} ${key} ${value}`,

@@ -28,7 +28,8 @@ const Container = v.object({
   NetworkSettings: v.object({ Networks: v.nullish(v.record(v.string(), v.object({ IPAddress: v.string() })), {}) }),
 });
 
-const [STAGE_1, STAGE_2] = ['DOCKER-ISOLATION-STAGE-1', 'DOCKER-ISOLATION-STAGE-2'];
+const STAGE_1 = 'DOCKER-ISOLATION-STAGE-1';
+const STAGE_2 = 'DOCKER-ISOLATION-STAGE-2';
 const RETURNING_CHAINS = ['DOCKER-USER', STAGE_1, STAGE_2].map((chain) => `filter ${chain}`);
 const FIRST_JUMPS = [`filter FORWARD -j ${STAGE_1}`, 'filter FORWARD -j DOCKER-USER'];
 const natEntry = (chain: string): string => `nat ${chain} -m addrtype --dst-type LOCAL -j DOCKER`;

@@ -18,7 +18,8 @@ async function readForwardRules(): Promise<string[]> {
 
 /** A reload of nftables removes all rules. Those that close ports return before those that publish them. */
 function restoreLostRules(view: ClusterView): () => Promise<void> {
-  let [dropsByDefault, isUnfinished] = [false, false];
+  let dropsByDefault = false;
+  let isUnfinished = false;
   return async () => {
     const forward = await readForwardRules();
     // iptables can't list a chain that also has rules of nft.

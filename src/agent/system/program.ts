@@ -93,7 +93,8 @@ export async function* outputOf(
   run: (options: Required<Pick<RunOptions, 'signal' | 'onData'>>) => Promise<unknown>,
 ): AsyncGenerator<Buffer> {
   signal.throwIfAborted();
-  const [output, left] = [new PassThrough(), new AbortController()];
+  const output = new PassThrough();
+  const left = new AbortController();
   const leave = (): void => left.abort(signal.reason);
   signal.addEventListener('abort', leave);
   const onData = async (chunk: Buffer): Promise<void> => {

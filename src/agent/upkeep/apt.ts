@@ -7,7 +7,10 @@ import { Queue } from '../system/timing';
 /** With `nice`, because the agent's service has a higher priority than Docker. */
 const UNATTENDED = ['nice', 'env', 'DEBIAN_FRONTEND=noninteractive', 'APT_LISTCHANGES_FRONTEND=none', 'LC_ALL=C'];
 const APT_GET = [
-  ...[...UNATTENDED, 'apt-get', '-qy', '--no-install-recommends'],
+  ...UNATTENDED,
+  'apt-get',
+  '-qy',
+  '--no-install-recommends',
   // Without confold, dpkg asks about a file that was changed on the node, and fails.
   ...['DPkg::Options::=--force-confold', 'DPkg::Lock::Timeout=300', 'APT::Keep-Downloaded-Packages=false'].flatMap(
     (option) => ['-o', option],

@@ -30,7 +30,8 @@ const WAIT_MS = 30 * MINUTE;
 
 /** Resolves when the node may go down. `endsCommands`: the containers will stop. A reboot decides that by itself. */
 async function waitForTurn(turn: Input<'takeTurn'>, endsCommands = false): Promise<Result<'takeTurn'>> {
-  let [shown, askedUntil] = ['', 0];
+  let shown = '';
+  let askedUntil = 0;
   for await (const waited of every(2 * SECOND)) {
     const answer: Result<'takeTurn'> = await callOwnAgent('takeTurn', turn).catch((error: unknown) => ({
       purposes: [],

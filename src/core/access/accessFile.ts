@@ -37,7 +37,8 @@ const base64 = (buffer: Buffer): string => buffer.toString('base64');
 
 /** Encrypts `text` with the passphrase. */
 export async function encryptAccess(cluster: string, text: string, passphrase: string): Promise<string> {
-  const [salt, iv] = [randomBytes(16), randomBytes(12)];
+  const salt = randomBytes(16);
+  const iv = randomBytes(12);
   const cipher = createCipheriv(CIPHER, await deriveKey(passphrase, salt), iv);
   cipher.setAAD(Buffer.from(cluster));
   const data = Buffer.concat([cipher.update(text, 'utf8'), cipher.final()]);

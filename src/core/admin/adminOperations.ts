@@ -89,7 +89,8 @@ export function createAdminOperations(parts: OperatorParts) {
 }
 
 function parseLogin({ username, password }: Login): Login {
-  const [name, secret] = [parseUsername(username), parsePassword(password)];
+  const name = parseUsername(username);
+  const secret = parsePassword(password);
   if ('problem' in name) throw invalidInput(name.problem, 'logIn');
   if ('problem' in secret) throw invalidInput(secret.problem, 'logIn');
   return { username: name.value, password: secret.value };

@@ -100,7 +100,8 @@ export class AppWatch extends ClusterPoller {
   async #readDetails(run: PlatformRun, cluster: ClusterSnapshot, { id, structure }: App): Promise<void> {
     const { details, changes } = this.#knownOf(cluster.id);
     const mark = JSON.stringify([changes, structure, markOf(cluster, id)]);
-    const [last, now] = [details.get(id), this.deps.time.now()];
+    const last = details.get(id);
+    const now = this.deps.time.now();
     const isOrdering = last?.details.certificates?.some(({ state }) => state === 'ordering') === true;
     if (last?.mark === mark && !isOrdering && now - last.readAt < DETAILS_MS) return;
     try {

@@ -35,7 +35,8 @@ export function routersOf(cluster: ClusterSnapshot): Router[] {
   const add = (unit: string, node = ''): void => {
     const router = routerName(cluster, unit, node);
     if (router === undefined || stopped.has(unit)) return;
-    const [name, address] = [`router/${router}`, addressOf.get(node)];
+    const name = `router/${router}`;
+    const address = addressOf.get(node);
     if (routers.get(name)?.address === undefined)
       routers.set(name, { name, ...(address === undefined ? {} : { address }) });
   };

@@ -81,7 +81,8 @@ export async function findContext(
 ): Promise<NeededContext | undefined> {
   const instructions = parseDockerfile((await folders.readText(own, 'Dockerfile')) ?? '');
   const unmet = await findUnmet(folders, own, instructions);
-  let [folder, names] = [own, await folders.list(own, '.')];
+  let folder = own;
+  let names = await folders.list(own, '.');
   for (let level = 0; level < MAX_LEVELS && !names.includes('.git'); level++) {
     folder = path.dirname(folder);
     if ([homedir(), path.dirname(folder)].includes(folder)) break;

@@ -35,7 +35,8 @@ export async function findWindowsScripts(
   // The build converts them itself.
   if (/dos2unix|\b(?:sed|tr) .{0,40}\\r/.test(dockerfile)) return [];
 
-  const [mentioned, executed] = [new Set(['Procfile', 'package.json', 'app.json']), new Set<string>()];
+  const mentioned = new Set(['Procfile', 'package.json', 'app.json']);
+  const executed = new Set<string>();
   function noteCommands(text: string): void {
     const code = text.replaceAll(/^[ \t]*#.*/gm, '');
     for (const [word] of code.matchAll(WORD)) mentioned.add(path.posix.basename(word));

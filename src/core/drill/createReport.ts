@@ -22,7 +22,8 @@ export function createReport(
   const { plan, samples, offAt, onAt } = measured;
   const availability = (part: string): Availability => evaluateSamples(samples[part] ?? [], measured);
   const describe = (part: string): PartReport => describePart(part, availability(part), measured);
-  const [web, livingRouters] = [describe('web'), describe('livingRouters')];
+  const web = describe('web');
+  const livingRouters = describe('livingRouters');
   const { unmeasuredMs } = availability('web');
   const moved = describeMoves(measured);
   const words = outageWords(spec);

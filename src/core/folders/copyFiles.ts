@@ -76,7 +76,8 @@ async function transfer(
     return { files: files.length, bytes: files.reduce((sum, each) => sum + each.bytes, 0) };
   };
   const { files, bytes } = count();
-  let [done, number] = [0, 0];
+  let done = 0;
+  let number = 0;
   for (const item of items.filter(({ kind }) => kind !== 'other')) {
     run.signal.throwIfAborted();
     if (item.kind === 'file') number += 1;

@@ -35,7 +35,8 @@ export const DEFAULT_SETTINGS: AppSettings = {
 };
 
 /** In one of the `commands`, these words stand for those of the image. */
-export const [ENTRYPOINT, CMD] = ['$ENTRYPOINT', '$CMD'];
+export const ENTRYPOINT = '$ENTRYPOINT';
+export const CMD = '$CMD';
 
 export function splitCommand(line: string): [type: string, command: string] {
   const [type = '', command = ''] = line.split(/:(.*)/s);

@@ -102,7 +102,8 @@ export function addDatabaseProblem(
   { app: id, existing, hasOwnValue }: AppBeforeDatabase,
   { inherit, replace }: AddDatabaseChoices,
 ): string | undefined {
-  const [app, name] = [appOfDatabase(id), furtherNameOf(id)];
+  const app = appOfDatabase(id);
+  const name = furtherNameOf(id);
   if (existing === 'kept' && !inherit)
     return `The cluster has kept the database ${name === '' ? '' : `${id} `}of an earlier app named ${app}. Pass "inherit": true to give its data to this app, or run Destroy Database first.`;
   if (hasOwnValue && !replace)

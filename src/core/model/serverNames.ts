@@ -26,7 +26,8 @@ export function parseServerName(typed: string): ServerName {
   if (typed.length > MAX_LENGTH) throw invalidInput(`The name of a server can have at most ${MAX_LENGTH} characters.`);
   const text = typed.trim().replace(/^ssh:\/\/(.*?)\/?$/, '$1');
   const at = text.lastIndexOf('@');
-  const [user, place] = [text.slice(0, Math.max(at, 0)), text.slice(at + 1)];
+  const user = text.slice(0, Math.max(at, 0));
+  const place = text.slice(at + 1);
   // Not repeated in the message.
   if (user.includes(':')) throw invalidInput(`Passwords are not supported: the login needs a key. ${FORM}`);
   const [, host = place, portText] =

@@ -81,14 +81,12 @@ export function createResizeOperations(parts: OperatorParts) {
       const leader = parts.snapshotOf(clusterId).nodes.find((node) => node.vote === 'leader')?.name;
       await runner
         .run({
-          ...{
-            clusterId,
-            context,
-            activity: 'working',
-            command: RESIZE_COMMAND,
-            needsQuorum: true,
-            changesNodes: true,
-          },
+          clusterId,
+          context,
+          activity: 'working',
+          command: RESIZE_COMMAND,
+          needsQuorum: true,
+          changesNodes: true,
           async before(run) {
             await refusePartlyDeleted(run);
             await ensureOffered(run, sizeSlug);

@@ -182,7 +182,8 @@ export class ClusterStore {
 
   /** While another computer changes the nodes, that is shown instead of the advice to finish the change. */
   noteWork(id: string, work: Work | undefined): void {
-    const [text, journal] = [work && describeWork(work), this.#known.get(id)];
+    const text = work && describeWork(work);
+    const journal = this.#known.get(id);
     if (text === this.#work.get(id)) return;
     this.#work.set(id, text);
     if (journal !== undefined) this.#publish(journal);

@@ -97,7 +97,8 @@ export class Lease {
   /** Renews the lease, and stores what has changed. */
   #send(run: Run): Promise<void> {
     return this.#oneAtATime(async () => {
-      const [sentAt, { data }] = [run.provider.clock.now(), run.journal];
+      const sentAt = run.provider.clock.now();
+      const { data } = run.journal;
       try {
         if (this.#revision !== undefined && this.#hasNews()) {
           // Each try has a new number, so that one that arrives late can't undo a later one.

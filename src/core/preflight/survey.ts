@@ -64,7 +64,8 @@ async function askAll(
   signal: AbortSignal,
 ): Promise<Survey> {
   const { cloud, discovery, outside } = provider;
-  const [accounts, catalogue] = [partOf(provider, 'account'), partOf(provider, 'catalogue')];
+  const accounts = partOf(provider, 'account');
+  const catalogue = partOf(provider, 'catalogue');
   const { dnsZone } = spec;
   return await allOf({
     account: answer(signal, () => accounts.getAccount(signal)),

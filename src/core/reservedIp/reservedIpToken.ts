@@ -83,7 +83,12 @@ export function createReservedIpTokenOperations(parts: OperatorParts) {
     apply: (run: Run, mover: ReservedIpMover) => Promise<void>,
   ): Promise<ClusterSnapshot> => {
     await runner.run({
-      ...{ clusterId, context, activity: 'working', command: COMMAND, needsQuorum: true, changesNodes: hasToken },
+      clusterId,
+      context,
+      activity: 'working',
+      command: COMMAND,
+      needsQuorum: true,
+      changesNodes: hasToken,
       steps({ data }, platform) {
         const mover = required(platform, 'reservedIpMover');
         if (data.reservedIp === undefined) {
@@ -131,7 +136,8 @@ export async function followMover({ runner }: OperatorParts, run: PlatformRun): 
   }
   if (state === undefined) return false;
   if (!isRecorded(run, state)) {
-    const [context, steps] = [{ signal: run.signal, report: () => undefined }, recordSteps(state)];
+    const context = { signal: run.signal, report: () => undefined };
+    const steps = recordSteps(state);
     await runner
       .run({ clusterId: run.clusterId, context, activity: 'working', command: COMMAND, steps: () => steps })
       .catch((error: unknown) => run.log.debug(`${run.clusterId}: the token's state is not stored: ${String(error)}`));

@@ -105,7 +105,8 @@ export function createClusterRestoreOperations(parts: OperatorParts, services: S
     context: OperationContext,
   ): Promise<RestoredApp> {
     const { name, state, obstacle } = app;
-    const [request, notes] = [{ ...source, app: name }, [...app.notes]];
+    const request = { ...source, app: name };
+    const notes = [...app.notes];
     try {
       const hasHttps = isPublic(parts.snapshotOf(id));
       if (state === 'new' || state === 'needsData') {

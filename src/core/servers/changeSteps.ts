@@ -43,7 +43,8 @@ export const releaseStep = (name: string, { onLeft }: ServerChange): Step => ({
 /** The new server may be the old one, with another host key or login. */
 async function followReinstall(run: Run, name: string): Promise<void> {
   await run.journal.change(({ nodes, nodeChange }) => {
-    const [old, next] = [nodes.find((node) => node.name === name), nodeChange?.arriving];
+    const old = nodes.find((node) => node.name === name);
+    const next = nodeChange?.arriving;
     if (old === undefined || next === undefined) return;
     if (old.privateAddress === next.privateAddress && old.publicAddress === next.publicAddress) {
       Object.assign(old, { login: next.login, hostKeys: next.hostKeys });

@@ -99,7 +99,8 @@ function findForms(text: string, forms: readonly string[], hide: (start: number,
 
 function findShort(text: string, values: readonly NamedValue[], hide: (start: number, end: number) => void): void {
   const short = values.filter(([, value]) => value.trim().length < SHORTEST);
-  const [names, texts] = [new Set(short.map(([name]) => name)), new Set(short.map(([, value]) => value.trim()))];
+  const names = new Set(short.map(([name]) => name));
+  const texts = new Set(short.map(([, value]) => value.trim()));
   for (const { 0: start, 1: name = '', 2: value = '', index } of text.matchAll(
     /\b(\w+)["']? ?(?:=>|[=:]) ?["']?(?=([^\s"',]{1,3}))/g,
   ))

@@ -61,14 +61,12 @@ export function createUpdateOperations(parts: OperatorParts) {
       const outcome: Outcome = { updated: [], skipped: [] };
       try {
         await runner.run({
-          ...{
-            clusterId,
-            context,
-            activity: 'working',
-            command: UPDATE_COMMAND,
-            needsQuorum: true,
-            changesNodes: true,
-          },
+          clusterId,
+          context,
+          activity: 'working',
+          command: UPDATE_COMMAND,
+          needsQuorum: true,
+          changesNodes: true,
           before: refusePartlyDeleted,
           steps(journal, platform) {
             const updates = checkUpdate(journal.data, platform);

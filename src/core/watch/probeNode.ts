@@ -33,7 +33,8 @@ export function probeNode(check: Check, node: ClusterNode): Promise<Probe> {
 /** The calls have their own deadlines, so that the adapter can tell a dead node from a slow one. */
 async function probeOnce(check: Check, { name }: ClusterNode, last: VoteSeen | undefined): Promise<Probe> {
   const { cluster, time, signal } = check;
-  const [{ clock }, { votes }] = [check.provider, cluster.platform];
+  const { clock } = check.provider;
+  const { votes } = cluster.platform;
   const connection = await withDeadline(check, CONNECT_MS, (until) => cluster.connect(name, until));
   // In a fast simulation an election takes only a moment of real time, so an estimate of the provider's time is too coarse.
   const readTime = (): Promise<number> => readExactTime(clock, signal).catch(() => clock.now());

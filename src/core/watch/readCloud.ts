@@ -133,7 +133,8 @@ async function readPriceHistory(
 ): Promise<PriceHistory> {
   const { priceHourly, priceMonthly = 0 } = machine;
   if (priceHourly === undefined) return {};
-  const [from, to] = [last?.listedOn ?? Date.parse(machine.createdAt), clock.now()];
+  const from = last?.listedOn ?? Date.parse(machine.createdAt);
+  const to = clock.now();
   const isSame = last === undefined ? machine.sizeSlug === spec.sizeSlug : last.priceHourly === machine.priceHourly;
   const history = last?.pastPrices === undefined ? {} : { pastPrices: last.pastPrices };
   if (Number.isNaN(from) || (isSame && to - from < MAX_PAUSE_MS)) return history;

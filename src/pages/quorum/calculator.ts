@@ -20,7 +20,8 @@ const NOTES: Readonly<Record<number, string>> = {
 
 /** `5 members: 3 votes needed, 2 may fail.` */
 export function explain(members: number): string {
-  const [needed, spare] = [quorumSize(members), failureTolerance(members)];
+  const needed = quorumSize(members);
+  const spare = failureTolerance(members);
   const count = `${members} ${members === 1 ? 'member' : 'members'}`;
   return `${count}: ${needed} ${needed === 1 ? 'vote' : 'votes'} needed, ${spare === 0 ? 'none' : spare} may fail.`;
 }

@@ -21,10 +21,8 @@ function contrast(a: Rgb, b: Rgb): number {
 
 /** The colour of a theme, made darker or lighter until it can be seen on the background. */
 function readable(colour: Rgb, background: Rgb): Rgb {
-  const [white, black]: [Rgb, Rgb] = [
-    [255, 255, 255],
-    [0, 0, 0],
-  ];
+  const white: Rgb = [255, 255, 255];
+  const black: Rgb = [0, 0, 0];
   const end = contrast(white, background) > contrast(black, background) ? white : black;
   for (let share = 0; share < 1; share += STEP) {
     const mixed = mix(colour, end, share);

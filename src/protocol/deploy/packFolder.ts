@@ -88,7 +88,8 @@ export async function packFolder(
     warn(
       `The app uses ${store.sign}. Each process gets its own SQLite file, which is lost at the next deploy or restart, and a shared folder can't hold one. Run Add Database to get PostgreSQL.`,
     );
-  const [stickyLibrary, uploads] = [findPackage(code, STICKY)?.sign, findUploads(code, ask)?.sign];
+  const stickyLibrary = findPackage(code, STICKY)?.sign;
+  const uploads = findUploads(code, ask)?.sign;
   const appJson = await readAppJson(folders, folder, place, warn);
   // The built image does not distinguish its own EXPOSE from that of its base image.
   return {

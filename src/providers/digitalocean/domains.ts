@@ -48,7 +48,8 @@ export function domains(access: Access): DomainCalls {
       return fromZone(domain, reply.parse(DomainRecordReply).domain_record);
     },
     async deleteDomainRecord(domain, id, signal) {
-      const [checked, record] = [segment(domain), checkId(id)] as const;
+      const checked = segment(domain);
+      const record = checkId(id);
       await callUnlessMissing(access, {
         what: `deleting a record of ${domain}`,
         request: (library) => library.domainRecords.deleteDomainRecord(checked, record),

@@ -74,7 +74,8 @@ export function reservedIps(access: Access): ReservedIps {
       return reply.parse(OneReply).reserved_ip;
     },
     async assignReservedIp(address, instanceId, signal) {
-      const [path, body] = [`${pathOf(address)}/actions`, { type: 'assign', droplet_id: checkId(instanceId) }];
+      const path = `${pathOf(address)}/actions`;
+      const body = { type: 'assign', droplet_id: checkId(instanceId) };
       const what = `moving the reserved IP ${address}`;
       const reply = await call(access, { what, isPost: true, request: ({ http }) => http.post(path, body), signal });
       return reply.parse(ActionReply).action;

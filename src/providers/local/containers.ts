@@ -150,12 +150,19 @@ export class Containers {
 
   #runArguments(tag: string, facts: v.InferOutput<typeof Facts>): string[] {
     return [
-      ...['run', '--detach', '--pull=never', `--name=${nameOf(tag)}-${facts.name}`, `--hostname=${facts.name}`],
-      ...[label('cluster', tag), label('node', JSON.stringify(facts))],
+      'run',
+      '--detach',
+      '--pull=never',
+      `--name=${nameOf(tag)}-${facts.name}`,
+      `--hostname=${facts.name}`,
+      label('cluster', tag),
+      label('node', JSON.stringify(facts)),
       // A node runs Docker itself, and must see only its own control groups.
-      ...['--privileged', '--cgroupns=private'],
+      '--privileged',
+      '--cgroupns=private',
       // systemd must be the first process, also where the user's Docker adds one by default.
-      ...['--init=false', '--tmpfs=/run:exec,mode=755'],
+      '--init=false',
+      '--tmpfs=/run:exec,mode=755',
       // systemd writes its boot messages only to a terminal.
       '--tty',
       // Docker's overlay file systems can't be mounted on another overlay.
@@ -163,11 +170,16 @@ export class Containers {
       // All nodes have the same volume for the shared folders. It has a name, so it outlives each of them.
       `--mount=type=volume,source=${nameOf(tag)}-shared,destination=${LOCAL_VOLUME},volume-label=${LABELS.cluster}=${tag}`,
       // The address is fixed, because Raft remembers it.
-      ...[`--network=${nameOf(tag)}`, `--ip=${facts.address}`, `--network-alias=${NODES_NAME}`],
+      `--network=${nameOf(tag)}`,
+      `--ip=${facts.address}`,
+      `--network-alias=${NODES_NAME}`,
       ...[...publishedPorts(facts.address)].map(([port, published]) => `--publish=${LOOPBACK}:${published}:${port}`),
       // It comes back with Docker and after a reboot, but not after a kill.
-      ...['--restart=unless-stopped', '--stop-timeout=60'],
-      ...['--env=HOST_KEY', '--env=AUTHORIZED_KEYS', this.image.name],
+      '--restart=unless-stopped',
+      '--stop-timeout=60',
+      '--env=HOST_KEY',
+      '--env=AUTHORIZED_KEYS',
+      this.image.name,
     ];
   }
 }

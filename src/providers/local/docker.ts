@@ -42,10 +42,8 @@ export const createDocker =
     };
     const child = spawn('docker', args, { env, windowsHide: true, ...(signal && { signal }) });
     child.stdin.on('error', () => undefined).end(input); // docker may end before it has read all.
-    const [output, errors] = [
-      collect(child.stdout, MAX_OUTPUT_LINES, onLine),
-      collect(child.stderr, ERROR_LINES, onLine),
-    ];
+    const output = collect(child.stdout, MAX_OUTPUT_LINES, onLine);
+    const errors = collect(child.stderr, ERROR_LINES, onLine);
     const timer = setTimeout(() => child.kill('SIGKILL'), timeoutMs);
     try {
       await once(child, 'close');

@@ -103,11 +103,27 @@ async function ensure(docker: Docker, front: Front, signal?: AbortSignal): Promi
   if (await start(docker, tag, kind, signal)) return;
   const name = `${nameOf(tag)}-${kind === APPS ? 'front' : kind}`;
   const run = [
-    ...['run', '--detach', '--pull=never', `--name=${name}`, label('cluster', tag), label('front', kind)],
-    ...[`--network=${nameOf(tag)}`, `--publish=${LOOPBACK}:${published}:${PORT}`, '--restart=unless-stopped'],
-    ...['--user=haproxy', '--cap-drop=ALL', '--read-only', '--tmpfs=/tmp', '--stop-signal=SIGTERM', '--env=CONFIG'],
-    ...['--log-opt=max-size=1m', '--log-driver=local'],
-    ...[image, 'sh', '-c', 'printenv CONFIG > /tmp/front.cfg && exec haproxy -db -f /tmp/front.cfg'],
+    'run',
+    '--detach',
+    '--pull=never',
+    `--name=${name}`,
+    label('cluster', tag),
+    label('front', kind),
+    `--network=${nameOf(tag)}`,
+    `--publish=${LOOPBACK}:${published}:${PORT}`,
+    '--restart=unless-stopped',
+    '--user=haproxy',
+    '--cap-drop=ALL',
+    '--read-only',
+    '--tmpfs=/tmp',
+    '--stop-signal=SIGTERM',
+    '--env=CONFIG',
+    '--log-opt=max-size=1m',
+    '--log-driver=local',
+    image,
+    'sh',
+    '-c',
+    'printenv CONFIG > /tmp/front.cfg && exec haproxy -db -f /tmp/front.cfg',
   ];
   await docker(run, { signal, environment: { CONFIG: config } });
 }

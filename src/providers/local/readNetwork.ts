@@ -94,8 +94,14 @@ export async function readNetwork(
 }
 
 const runOnce = ({ tag, image }: Place, network: string): string[] => [
-  ...['run', '--rm', '--pull=never', '--cap-drop=ALL', '--log-driver=none'],
-  ...[`--network=${network}`, label('cluster', tag), image],
+  'run',
+  '--rm',
+  '--pull=never',
+  '--cap-drop=ALL',
+  '--log-driver=none',
+  `--network=${network}`,
+  label('cluster', tag),
+  image,
 ];
 
 /** Docker takes a proxy without a scheme as an HTTP proxy. */

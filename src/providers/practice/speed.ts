@@ -105,7 +105,8 @@ export class Slowdown {
   }
 
   hear(time: PracticeTime): void {
-    const [start, at] = [this.#start, this.monotonicMs()];
+    const start = this.#start;
+    const at = this.monotonicMs();
     clearTimeout(this.#silence);
     this.#silence = setTimeout(() => {
       this.#reached = 0;

@@ -32,7 +32,11 @@ export function createMachines(known: KnownServers, logins: Pick<ServerLogins, '
   }: KnownServer): Promise<Machine> {
     const stoppedAt = Number(await readFile(fileOf(id), 'utf8').catch(() => '0'));
     return {
-      ...{ id, name, publicAddress, privateAddress, tags: [clusterTag(clusterId)] },
+      id,
+      name,
+      publicAddress,
+      privateAddress,
+      tags: [clusterTag(clusterId)],
       status: Date.now() - stoppedAt < TIMER_MS ? 'off' : 'active',
       createdAt: new Date(createdAt).toISOString(),
       isLocked: false,

@@ -89,7 +89,9 @@ const checkClock = ({ login: { name }, facts: { aheadSeconds } }: Probed): Obsta
   );
 
 function checkRoom({ login: { name }, facts }: Probed): Obstacle[] {
-  const [memory, available, disk] = [facts.one('memory'), facts.one('available'), facts.one('disk')];
+  const memory = facts.one('memory');
+  const available = facts.one('available');
+  const disk = facts.one('disk');
   return [
     ...(Number(memory) < MIN_MEMORY_MB
       ? [obstacle(`${name} has ${memory} MB of memory. Use a server with at least 512 MB.`)]

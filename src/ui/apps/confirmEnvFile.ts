@@ -16,7 +16,8 @@ import { isInside } from '../localFiles';
 
 const MAX_BYTES = 1024 * 1024;
 const MAX_NAMED = 60;
-const [SET, OTHER] = ['Set and Release', 'Another App…'];
+const SET = 'Set and Release';
+const OTHER = 'Another App…';
 
 interface Confirmed {
   readonly found: FoundApp;

@@ -39,7 +39,8 @@ const askWhere = (title: string, name: string): Thenable<vscode.Uri | undefined>
 
 /** False: the user cancelled. */
 async function savePassphrase({ id }: ClusterSnapshot, { url, passphrase }: Bucket): Promise<boolean> {
-  const [copy, save] = ['Copy for a Password Manager', 'Save to a File…'];
+  const copy = 'Copy for a Password Manager';
+  const save = 'Save to a File…';
   const detail = `The backups are encrypted with this passphrase:\n\n${passphrase}\n\nIf you lose the cluster, they can't be restored without it. Keep a copy outside this computer.`;
   const chosen = await showWarning('Save the passphrase of the backups', { modal: true, detail }, copy, save);
   if (chosen === undefined) return false;

@@ -38,7 +38,8 @@ export const addDatabase = appCommand(
       return;
     }
     // The row of an unfinished further database passes its id.
-    const [app, name] = [appOfDatabase(chosen.app), furtherNameOf(chosen.app)];
+    const app = appOfDatabase(chosen.app);
+    const name = furtherNameOf(chosen.app);
     const found = { core, cluster, app };
     call.target = appTarget(cluster, { name: app });
     let plan = await readPlan(found, name === '' ? undefined : [name]);

@@ -34,7 +34,8 @@ function describePlan(plan: Plan, cluster: string | undefined): string {
   const section = (title: string, notes: readonly Note[]): string[] =>
     notes.length === 0 ? [] : [`## ${title}`, notes.map(withSource).join('\n')];
   const row = (line: Line): string => {
-    const [text, state] = [asText(line.text), stateOf(line)];
+    const text = asText(line.text);
+    const state = stateOf(line);
     return `| ${line.kind === 'app' ? `**${text}**` : text}${state === '' ? '' : ` (${state})`} | ${asText(line.source)} |`;
   };
   const nodeMb = nodeMbFor(plan);
@@ -86,7 +87,8 @@ function deployItems(plan: Plan, edits: Edits, make: (edits: Edits) => Plan): It
       label: withIcon('cloud-upload', `${made.refusals.length === 0 ? 'Deploy' : 'Deploy Anyway'}${label}`),
       description: missing === 0 ? '' : `asks for ${count(missing, 'value')}`,
       ...(detail !== '' && { detail }),
-      ...{ deploysWith, missing },
+      deploysWith,
+      missing,
     };
   };
   const copied = chosenLines(plan, 'app').flatMap(({ copiedFiles }) => copiedFiles);

@@ -180,7 +180,8 @@ async function reportResult(
     }
     return;
   }
-  const [logs, change] = ['Show Logs', 'Change Port…'];
+  const logs = 'Show Logs';
+  const change = 'Change Port…';
   // A router answers with these when it reaches no process.
   const mayBePort = errorStatus === undefined || [502, 503].includes(errorStatus);
   const isAsked = mayBePort && source.kind === 'docker' && (await hasOpenPort(services, target, source));
@@ -222,7 +223,8 @@ async function reportFailure(
     }
   }
   const { windowsScripts } = error;
-  const [show, create] = ['Show Output', 'Create Cheap Cluster…'];
+  const show = 'Show Output';
+  const create = 'Create Cheap Cluster…';
   const again = windowsScripts === undefined ? 'Deploy Again' : 'Convert and Deploy Again';
   const chosen = await showError(error.message, 'needsDebian' in error ? create : show, again);
   if (chosen === show) deployOutput(services).show();

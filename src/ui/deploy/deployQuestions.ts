@@ -36,7 +36,8 @@ async function settleContext(
   }
   const { folder, line } = needed;
   if (answer?.folder !== folder) {
-    const [above, name] = [path.basename(folder), path.basename(own)];
+    const above = path.basename(folder);
+    const name = path.basename(own);
     const detail = `COPY paths are relative to this folder. Its .dockerignore replaces the one in ${name}`;
     const chosen = await choose(
       [

@@ -14,7 +14,9 @@ export interface FailedDeploy {
   readonly deployAgain: (counts?: Readonly<Record<string, number>>) => Promise<void>;
 }
 
-const [SHOW, LOGS, AGAIN] = ['Show Output', 'Show Logs', 'Deploy Again'];
+const SHOW = 'Show Output';
+const LOGS = 'Show Logs';
+const AGAIN = 'Deploy Again';
 
 function titleOf(fix: Fix | undefined): string {
   switch (fix?.kind) {

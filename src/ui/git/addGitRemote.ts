@@ -44,7 +44,9 @@ const planRemote = ({ git }: Operator, { id }: ClusterSnapshot, request: RemoteR
   withProgress('Reading the repository', ({ signal }) => git.planRemote(id, request, signal));
 
 async function readPlan(core: Operator, cluster: ClusterSnapshot, args: Arguments): Promise<RemotePlan> {
-  const [app, folder, name] = [args.string('app'), args.absolutePath('folder'), args.string('remote', DEFAULT_REMOTE)];
+  const app = args.string('app');
+  const folder = args.absolutePath('folder');
+  const name = args.string('remote', DEFAULT_REMOTE);
   const mayReplace = args.boolean('replace', false);
   const plan = await planRemote(core, cluster, { app, folder, name });
   if (plan.replaces === undefined || mayReplace) return plan;
@@ -59,7 +61,8 @@ async function askForPlan(core: Operator, cluster: ClusterSnapshot, given?: stri
   for (let name: string | undefined = DEFAULT_REMOTE; name !== undefined;) {
     const plan: RemotePlan = await planRemote(core, cluster, { app, folder, name });
     if (plan.replaces === undefined) return plan;
-    const [other, replace] = ['Use Another Name', 'Replace'];
+    const other = 'Use Another Name';
+    const replace = 'Replace';
     const options = {
       modal: true,
       detail: `It points to ${plan.replaces}.\nThe new remote would point to ${plan.url}.`,

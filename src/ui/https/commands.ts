@@ -92,7 +92,8 @@ async function askForConsent(
     `${cluster.name} will order and renew a certificate for every domain of its apps, and redirect HTTP to HTTPS. The names appear in public certificate logs.`,
     ...(/\.(sslip|nip)\.io$/.test(cluster.domain ?? '') ? [SHARED_QUOTA] : []),
   ].join('\n\n');
-  const [accept, read] = ['Accept and Enable', 'Read Terms'];
+  const accept = 'Accept and Enable';
+  const read = 'Read Terms';
   // A modal dialog shows no links.
   const link = /^https?:\/\//.test(termsUrl ?? '') ? termsUrl : undefined;
   const buttons = link === undefined ? [accept] : [accept, read];

@@ -18,7 +18,9 @@ export const addNode = clusterCommand(
     let server = call.by === 'program' ? await readServer(core, cluster, call.args) : undefined;
     if (call.by === 'user') {
       const forecast = await forecastChange(members, cluster, 'add');
-      const [title, button, named] = [`Add a node to ${cluster.name}`, 'Add Node', `The new node is ${forecast.node}.`];
+      const title = `Add a node to ${cluster.name}`;
+      const button = 'Add Node';
+      const named = `The new node is ${forecast.node}.`;
       if (isOnServers(cluster)) {
         ensurePossible(cluster, forecast);
         const sentences = [named, forecast.sentence];

@@ -215,7 +215,8 @@ function unitsOf(cluster: ClusterSnapshot, node: NodeSnapshot, units: readonly I
 }
 
 function processRows(cluster: ClusterSnapshot, node: NodeSnapshot): Row[] {
-  const [parentId, processes] = [rowId(cluster, node), processesOn(cluster, node)];
+  const parentId = rowId(cluster, node);
+  const processes = processesOn(cluster, node);
   const rowOf = (process: ShownProcess): Row =>
     new Row({
       id: `${parentId}/process/${processName(process)}`,

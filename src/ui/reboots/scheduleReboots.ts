@@ -13,7 +13,8 @@ import { clusterCommand } from '../calls/frames';
 import { choose, confirm, tell } from '../dialogs';
 import { withProgress } from '../progress';
 
-const [OFF, USUAL_HOUR] = ['Turn Off Weekly Reboots', 3];
+const OFF = 'Turn Off Weekly Reboots';
+const USUAL_HOUR = 3;
 
 interface Schedule {
   readonly window?: RebootWindow;

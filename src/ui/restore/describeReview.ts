@@ -8,7 +8,9 @@ import {
 } from '../../core/model/restore';
 import { count } from '../words';
 
-const [SHOWN_TABLES, SHOWN_OBJECTS, MOST_CHARACTERS] = [6, 3, 160];
+const SHOWN_TABLES = 6;
+const SHOWN_OBJECTS = 3;
+const MOST_CHARACTERS = 160;
 
 const CHANGES: Record<TableChange['change'], string> = {
   gone: 'gone',

@@ -87,7 +87,8 @@ export async function finishRestore(
     const review = await withProgress(`Comparing the data of ${app}`, (context) =>
       core.ask(cluster.id, 'databases', 'reviewRestore', { app, id }, context),
     );
-    const [question, askedAt] = [{ services, found, candidate, review }, Date.now()];
+    const question = { services, found, candidate, review };
+    const askedAt = Date.now();
     const answer = await ask(question, preface);
     if (answer !== 'restore') {
       if (answer === 'later') tellHowToFinish(found);

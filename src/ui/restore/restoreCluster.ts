@@ -70,8 +70,11 @@ async function askForRequest(
   const origin = `${found.cluster} from ${formatTime(found.takenAt)}`;
   if (found.apps.length === 0) throw invalidInput(`The backup of ${origin} has no apps. Choose an earlier one.`);
   const items = found.apps.map((app) => ({
-    ...{ label: app.name, description: STATES[app.state], detail: describeFound(app) },
-    ...{ picked: isChosenAtFirst(app), app },
+    label: app.name,
+    description: STATES[app.state],
+    detail: describeFound(app),
+    picked: isChosenAtFirst(app),
+    app,
   }));
   const title = `Which apps of ${origin} do you want to restore?`;
   const picked = found.apps.some(isRestorable) ? await chooseSeveral(items, { title }) : items;

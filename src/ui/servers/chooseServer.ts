@@ -80,7 +80,8 @@ async function review(question: ServerQuestion, server: ServerLogin): Promise<'u
   );
   const problems = obstacles.filter(({ isWarning }) => !isWarning);
   if (problems.length > 0) {
-    const [again, other] = ['Check Again', 'Choose Another Server'];
+    const again = 'Check Again';
+    const other = 'Choose Another Server';
     const chosen = await showWarning(
       `Can't use ${server.name}: ${count(problems.length, 'problem')}`,
       { modal: true, detail: problems.map(({ message }) => `•  ${message}`).join('\n\n') },

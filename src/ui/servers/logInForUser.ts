@@ -42,7 +42,9 @@ export async function logInForUser(question: LoginQuestion, servers: readonly Na
   const chosen = await showWarning(
     `Can't use ${servers.length === 1 ? 'the server' : 'the servers'}: ${count(problems.length, 'problem')}`,
     { modal: true, detail: problems.map(({ message }) => `•  ${message}`).join('\n\n') },
-    ...[AGAIN, CHANGE, ...(rejected.length > 0 ? [KEY] : [])],
+    AGAIN,
+    CHANGE,
+    ...(rejected.length > 0 ? [KEY] : []),
   );
   if (chosen === AGAIN) return await logInForUser(question, servers);
   const keyFile = chosen === KEY ? await chooseKeyFile('Private SSH key for the servers', 'Use Key') : undefined;

@@ -19,7 +19,9 @@ export interface GivenServers {
 
 /** Reads servers from a program's arguments. Connects to nothing. */
 export function readServers(args: Arguments, values: readonly unknown[]): GivenServers {
-  const [given = [], passphrase] = [args.value('fingerprints'), args.value('passphrase')];
+  const listed = args.value('fingerprints');
+  const given = listed === undefined ? [] : listed;
+  const passphrase = args.value('passphrase');
   if (!Array.isArray(given) || given.length > MAX_FINGERPRINTS) {
     throw invalidInput(`"fingerprints" must be a list of at most ${MAX_FINGERPRINTS} strings.`);
   }

@@ -12,7 +12,8 @@ const HEADER = '# Written by Copy SSH Command of Deis: Cheap Cluster.';
  * configuration. That and the trusted host keys are written to files that begin with `base`. They have no secret.
  */
 export async function serverSshCommand(login: ServerLogin, node: string, base: string): Promise<string> {
-  const [config, knownHosts] = [`${base}.${node}.config`, `${base}.${node}.known_hosts`];
+  const config = `${base}.${node}.config`;
+  const knownHosts = `${base}.${node}.known_hosts`;
   const hops = [
     ...login.jumps.map((hop, index) => ({ hop, name: `${node}-jump${index + 1}` })),
     { hop: login, name: node },

@@ -162,7 +162,8 @@ export class NodeTerminal extends BaseTerminal implements vscode.Pseudoterminal 
     clearTimeout(this.#silenceTimer);
     this.#silenceTimer = undefined;
     this.#closeListener?.dispose();
-    const [connection, shell] = [this.#connection, this.#shell];
+    const connection = this.#connection;
+    const shell = this.#shell;
     this.#closeListener = undefined;
     this.#connection = undefined;
     this.#shell = undefined;

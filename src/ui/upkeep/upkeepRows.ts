@@ -72,7 +72,11 @@ export function upkeepRows(cluster: ClusterSnapshot, node: NodeSnapshot, parentI
   return noticesOf(node).map(
     ({ word, sentence, needsUpdate }) =>
       new Row({
-        ...{ id: `${parentId}/${word}`, label: sentence, tooltip: sentence, icon: PROBLEM_ICON, context: 'problem' },
+        id: `${parentId}/${word}`,
+        label: sentence,
+        tooltip: sentence,
+        icon: PROBLEM_ICON,
+        context: 'problem',
         command: needsUpdate && update,
       }),
   );

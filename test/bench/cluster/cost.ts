@@ -28,6 +28,7 @@ const readProcessorSeconds = (): number =>
 
 /** Call the result when the work is done. */
 export function startMeasuring(): () => Cost {
-  const [used, start] = [readProcessorSeconds(), performance.now()];
+  const used = readProcessorSeconds();
+  const start = performance.now();
   return () => ({ seconds: (performance.now() - start) / 1000, processorSeconds: readProcessorSeconds() - used });
 }

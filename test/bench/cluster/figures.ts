@@ -102,7 +102,8 @@ async function measureLoss({ nodes }: Contender) {
 async function measureRefresh(cluster: Contender, from: number, apps: number) {
   const names = Array.from({ length: apps - from }, (_, index) => `idle-${from + index}`);
   await pLimit(4).map(names, (name) => cluster.addIdleApp(name));
-  const [times, counts]: [number[], number[]] = [[], []];
+  const times: number[] = [];
+  const counts: number[] = [];
   for (let round = 0; round < REFRESHES; round++) {
     // Long enough for nothing to be taken from the last answer.
     await sleep(1_500);

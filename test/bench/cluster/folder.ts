@@ -82,7 +82,9 @@ export async function takeFolderFigures() {
     const [status = ''] = await shell('grep RssAnon /proc/$(pgrep -xn s3fs)/status');
     return [
       {
-        ...{ name: 'signed requests of an idle shared folder', unit: 'a day', limit: 2000 },
+        name: 'signed requests of an idle shared folder',
+        unit: 'a day',
+        limit: 2000,
         // The next request may have been due just after the end.
         value: ((idle.signedRequests + 1) * 24 * 60) / IDLE_MINUTES,
         note: `rounded up from ${idle.signedRequests} in ${IDLE_MINUTES} minutes, without each node's hourly one`,

@@ -46,7 +46,8 @@ interface Pair<T> {
 /** One figure of both contenders, from each run that has it. */
 const pairsOf = <T>(pick: (figures: Figures) => T | undefined): Pair<T>[] =>
   runs.flatMap((run) => {
-    const [ours, plain] = [pick(run.ours), pick(run.plain)];
+    const ours = pick(run.ours);
+    const plain = pick(run.plain);
     return ours === undefined || plain === undefined ? [] : { ours, plain };
   });
 
@@ -67,7 +68,8 @@ function failures(during: string, pick: (figures: Figures) => Figures['config'])
   const pairs = pairsOf(pick);
   const sum = (side: 'ours' | 'plain', what: 'sent' | 'failed'): number =>
     pairs.reduce((total, pair) => total + pair[side][what], 0);
-  const [value, outOf] = [sum('ours', 'failed'), sum('ours', 'sent')];
+  const value = sum('ours', 'failed');
+  const outOf = sum('ours', 'sent');
   const note = `of ${outOf}; plain: ${sum('plain', 'failed')} of ${sum('plain', 'sent')}`;
   return pairs.length === 0 ? [] : [{ name: `failed GETs during ${during}`, value, unit: '', limit: 0, outOf, note }];
 }
@@ -98,20 +100,32 @@ const rows = [
   ...failures('a config change', ({ config }) => config),
   ...failures('the loss of two nodes', ({ loss }) => loss?.visits),
   ...pairsOf(({ loss }) => loss?.seconds).map(({ ours, plain }) => ({
-    ...{ name: 'full number of processes after it', value: ours, unit: 's', limit: 45 },
+    name: 'full number of processes after it',
+    value: ours,
+    unit: 's',
+    limit: 45,
     note: `plain: ${s(plain)}; the wait ends after ${RECOVERY_SECONDS} s`,
   })),
   ...pairsOf(({ memory }) => memory).map(({ ours, plain }) => ({
-    ...{ name: 'anonymous memory of an idle node', value: ours, unit: 'MB', limit: 150 },
+    name: 'anonymous memory of an idle node',
+    value: ours,
+    unit: 'MB',
+    limit: 150,
     note: `plain: ${plain.toFixed(0)} MB`,
   })),
   ...pairsOf(({ refresh }) => refresh).flatMap(({ ours: { few, many }, plain }) => [
     {
-      ...{ name: 'refresh, 100 apps / 10 apps: time', value: many.seconds / few.seconds, unit: '×', limit: 3 },
+      name: 'refresh, 100 apps / 10 apps: time',
+      value: many.seconds / few.seconds,
+      unit: '×',
+      limit: 3,
       note: `${s(many.seconds)} / ${s(few.seconds)}; plain: ${s(plain.many.seconds)} / ${s(plain.few.seconds)}`,
     },
     {
-      ...{ name: 'refresh, 100 apps: calls', value: many.calls, unit: '', limit: few.calls },
+      name: 'refresh, 100 apps: calls',
+      value: many.calls,
+      unit: '',
+      limit: few.calls,
       note: 'the limit is the number with 10 apps',
     },
   ]),

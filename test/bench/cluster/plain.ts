@@ -35,14 +35,15 @@ systemctl enable docker haproxy docker-registry`;
 async function start(node: BenchNode): Promise<void> {
   await run(
     ...(['docker', 'run', '--detach', `--name=${node.container}`, `--hostname=${node.container}`] as const),
-    ...['--privileged', '--cgroupns=private', '--tmpfs=/run:exec,mode=755', '--volume=/var/lib/docker'],
-    ...[
-      `--network=${NETWORK}`,
-      `--ip=${node.address}`,
-      `--env=HOST_KEY=${hostKeyFile}`,
-      '--env=AUTHORIZED_KEYS=',
-      image.name,
-    ],
+    '--privileged',
+    '--cgroupns=private',
+    '--tmpfs=/run:exec,mode=755',
+    '--volume=/var/lib/docker',
+    `--network=${NETWORK}`,
+    `--ip=${node.address}`,
+    `--env=HOST_KEY=${hostKeyFile}`,
+    '--env=AUTHORIZED_KEYS=',
+    image.name,
   );
   const settings = JSON.stringify({ 'insecure-registries': [REGISTRY] });
   // The command fails until systemd has started.
@@ -81,8 +82,15 @@ export async function createWithPlainCommands(): Promise<Contender> {
         report('Start the processes');
         if (releases > 1) return await docker('service', 'update', '--quiet', `--image=${name}`, APP);
         await docker(
-          ...['service', 'create', '--quiet', `--name=${APP}`, '--replicas=3', '--update-order=start-first'],
-          ...['--endpoint-mode=dnsrr', '--publish=mode=host,target=8000,published=8080', name],
+          'service',
+          'create',
+          '--quiet',
+          `--name=${APP}`,
+          '--replicas=3',
+          '--update-order=start-first',
+          '--endpoint-mode=dnsrr',
+          '--publish=mode=host,target=8000,published=8080',
+          name,
         );
       }),
     setValue: (name, value) => docker('service', 'update', '--quiet', `--env-add=${name}=${value}`, APP),

@@ -10,7 +10,8 @@ import { context, openCluster, openOperator, swarmSpec } from '../../cluster/rig
 import { notesOf } from './figures';
 
 const noted = notesOf('redis');
-const [APP, PLAIN_PORT] = ['bench', 7379];
+const APP = 'bench';
+const PLAIN_PORT = 7379;
 
 /** The client is on the node of a replica, as most processes of an app are. */
 export async function takeRedisRates(runs: number): Promise<{ ours: number; plain: number }[]> {
@@ -22,7 +23,8 @@ export async function takeRedisRates(runs: number): Promise<{ ours: number; plai
     await operator.apps.create(id, APP, context);
     await operator.redis.add(id, APP, context);
     const { primary, replicas } = await waitForRedis(cluster, APP);
-    const [client = '', nodes] = [replicas[0], await nodesOf(id)];
+    const client = replicas[0] ?? '';
+    const nodes = await nodesOf(id);
     const host = nodes.find(({ name }) => name === primary)?.address ?? '';
     for (const { name } of nodes)
       await shell(

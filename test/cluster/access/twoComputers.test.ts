@@ -38,8 +38,10 @@ it('Two computers and one cluster', needsRelease(VERSION_0_3), async (story) => 
   const releasedFile = await creator.access.export(id, PASSPHRASE);
   creator.dispose();
 
-  const [a, b] = [await open('ada'), await open('bob')];
-  const [atA, atB] = [openCluster(a, id), openCluster(b, id)];
+  const a = await open('ada');
+  const b = await open('bob');
+  const atA = openCluster(a, id);
+  const atB = openCluster(b, id);
   const journalOf = (user: string) => new JournalFolder(storageOf(user)).read(id);
   const idsAt = async (user: string) => (await journalOf(user)).nodes.map(({ instanceId }) => instanceId).sort();
   const droplets = () => [...rig.machines.keys()].sort();
@@ -97,7 +99,8 @@ it('Two computers and one cluster', needsRelease(VERSION_0_3), async (story) => 
   });
 
   await story.test('B is refused while A replaces a node, and finishes the change that A cancels', async () => {
-    const [begun, stop] = [new AbortController(), new AbortController()];
+    const begun = new AbortController();
+    const stop = new AbortController();
     const report: OperationContext['report'] = (_step, _done, { stepId } = {}) => {
       if (stepId === 'two-4.leaveSwarm') begun.abort();
       // The new droplet exists, and has no agent yet.

@@ -88,8 +88,11 @@ it('The agent on real nodes', { timeout: 900_000 }, async (t) => {
   await call(node, 'createApp', { app });
 
   // Stand-ins under addresses that are not a member's. They are on the leader, and go when it is powered off.
-  const [linkLocal, neighbour] = ['169.254.77.1', leader.address.replace(/\d+$/, '200')];
-  const [metadata, database, joining] = [`${linkLocal}:8080`, `${neighbour}:8080`, `${neighbour}:${PORTS.peers}`];
+  const linkLocal = '169.254.77.1';
+  const neighbour = leader.address.replace(/\d+$/, '200');
+  const metadata = `${linkLocal}:8080`;
+  const database = `${neighbour}:8080`;
+  const joining = `${neighbour}:${PORTS.peers}`;
   for (const address of [linkLocal, neighbour])
     await onNode(leader, 'sudo', 'busybox', 'ip', 'address', 'add', `${address}/32`, 'dev', 'eth0');
   for (const target of [metadata, database, joining])

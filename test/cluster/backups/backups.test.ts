@@ -16,7 +16,9 @@ it('Backups of a cluster', { timeout: 900_000 }, async (t) => {
   const { id, operator } = cluster;
   t.after(() => operator.dispose());
   const { backups, databases } = operator;
-  const [app, bucket, folder] = ['my-ledger', s3.bucket('backups'), mkdtempSync(`${stage.folder}/dumps-`)];
+  const app = 'my-ledger';
+  const bucket = s3.bucket('backups');
+  const folder = mkdtempSync(`${stage.folder}/dumps-`);
   const psql = (sql: string) => sqlAsApp(cluster, app, sql);
   const rows = () => psql('SELECT count(*), sum(hashtext(body)) FROM entries');
   const status = async () => (await cluster.look()).database?.backups;
@@ -24,7 +26,8 @@ it('Backups of a cluster', { timeout: 900_000 }, async (t) => {
   await operator.apps.create(id, app, context);
   await databases.add(id, app, context);
   await psql('CREATE TABLE entries AS SELECT md5(n::text) AS body FROM generate_series(1, 300000) n');
-  const [original, { primary }] = [await rows(), await waitForDatabase(cluster)];
+  const original = await rows();
+  const { primary } = await waitForDatabase(cluster);
   assert.match(original, /300000/);
 
   await t.test('a download needs no bucket and can be restored, and a cancelled one keeps the old file', async () => {

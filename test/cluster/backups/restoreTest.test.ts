@@ -17,7 +17,8 @@ it('A cluster proves its backups', { timeout: 900_000 }, async (t) => {
   const { id, operator } = cluster;
   t.after(() => operator.dispose());
   const { backups, databases } = operator;
-  const [app, bucket] = ['my-archive', s3.bucket('backups')];
+  const app = 'my-archive';
+  const bucket = s3.bucket('backups');
   const psql = (sql: string) => sqlAsApp(cluster, app, sql);
   const backUp = () => operator.ask(id, 'databases', 'backUpNow', {}, context);
   const history = async () => (await cluster.look()).database?.backups?.databases?.find((each) => each.app === app);

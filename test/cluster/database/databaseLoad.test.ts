@@ -106,7 +106,8 @@ describe('A database under load', () => {
 
   step('keeps every copy through a bulk write on a slow link, and says "catching up"', async (note) => {
     const copyFiles = () => Promise.all(standbys.map((node) => shell(node, `stat -c %w ${DATABASE_FOLDER}/*/17/base`)));
-    const [files, start] = [await copyFiles(), Date.now()];
+    const files = await copyFiles();
+    const start = Date.now();
     await shell(primary, 'tc qdisc add dev eth0 root tbf rate 100mbit burst 1mb latency 50ms');
     // The log alone, without a table that five nodes would store again.
     const write = asApp(
@@ -140,7 +141,8 @@ describe('A database under load', () => {
     await shell(node.name, script, LARGE_RESULT);
     const writing = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'ClientWrite'";
     await eventually(async () => assert.equal(await sqlOn(cluster, primary, writing), '1'));
-    const [end, start] = [await begin([{ kind: 'split', node }], nodes), Date.now()];
+    const end = await begin([{ kind: 'split', node }], nodes);
+    const start = Date.now();
     try {
       assert.equal(await asApp("SET lock_timeout = '75s'", "SELECT 'free' FROM pg_advisory_lock(46)"), 'free');
       note(`It took ${Math.round((Date.now() - start) / 1000)} s.`);
@@ -155,7 +157,8 @@ describe('A database under load', () => {
     await waitForDatabase(cluster, 1);
     await loseLog(cluster, primary);
     await Promise.all(standbys.map((node) => withholdLog(cluster, node, false)));
-    const [said, start] = [new Set<string>(), Date.now()];
+    const said = new Set<string>();
+    const start = Date.now();
     let fewest = standbys.length;
     const hasCopy = `cd ${DATABASE_FOLDER}/postgres/17 && [ -e global/pg_control -a ! -e backup_label ] && echo yes; true`;
     await eventually(

@@ -48,7 +48,8 @@ describe('The nodes of a cluster with a database', () => {
   ): void {
     it(name, async (t) => {
       const { primary, standbys } = await waitForDatabase(cluster);
-      const [start, [a = '', b = '', c = '', d = '']] = [Date.now(), standbys];
+      const start = Date.now();
+      const [a = '', b = '', c = '', d = ''] = standbys;
       try {
         await work(primary, a, b, c, d);
         await writers.check();

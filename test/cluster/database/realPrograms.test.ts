@@ -34,8 +34,13 @@ const ADMIN = { name: 'admin', password: 'a long password' };
 async function ask(url: string, json?: object): Promise<string> {
   const { host, port, pathname } = new URL(url);
   const sent = request({
-    ...{ host: '127.0.0.1', port, path: pathname, method: json === undefined ? 'GET' : 'POST' },
-    ...{ auth: `${ADMIN.name}:${ADMIN.password}`, agent: false, signal: AbortSignal.timeout(30_000) },
+    host: '127.0.0.1',
+    port,
+    path: pathname,
+    method: json === undefined ? 'GET' : 'POST',
+    auth: `${ADMIN.name}:${ADMIN.password}`,
+    agent: false,
+    signal: AbortSignal.timeout(30_000),
     headers: { host, 'content-type': 'application/json' },
   });
   const [reply] = (await once(sent.end(JSON.stringify(json)), 'response')) as [IncomingMessage];
@@ -73,16 +78,23 @@ it('Real programs', { timeout: 1_200_000 }, async (t) => {
 
   await t.test('Miniflux migrates its database, and stores a category', async () => {
     await create('miniflux', {
-      ...{ RUN_MIGRATIONS: '1', LISTEN_ADDR: '0.0.0.0:8080', DATABASE_MAX_CONNS: '5' },
-      ...{ CREATE_ADMIN: '1', ADMIN_USERNAME: ADMIN.name, ADMIN_PASSWORD: ADMIN.password },
+      RUN_MIGRATIONS: '1',
+      LISTEN_ADDR: '0.0.0.0:8080',
+      DATABASE_MAX_CONNS: '5',
+      CREATE_ADMIN: '1',
+      ADMIN_USERNAME: ADMIN.name,
+      ADMIN_PASSWORD: ADMIN.password,
     });
     assert.match(await ask(`${addresses.miniflux}/v1/categories`, { title: 'Before' }), /^201/);
   });
 
   await t.test("Flask with SQLAlchemy serves a dump from Heroku, in its order and with citext's rules", async () => {
     await create('flask', {
-      ...{ DB_CONNECTION: 'pgsql', DB_HOST: '${{database.host}}', DB_PORT: '${{database.port}}' },
-      ...{ DB_DATABASE: '${{database.name}}', DB_USERNAME: '${{database.user}}' },
+      DB_CONNECTION: 'pgsql',
+      DB_HOST: '${{database.host}}',
+      DB_PORT: '${{database.port}}',
+      DB_DATABASE: '${{database.name}}',
+      DB_USERNAME: '${{database.user}}',
       DB_PASSWORD: '${{database.password}}',
       SPRING_DATASOURCE_URL: 'jdbc:postgresql://${{database.host}}:${{database.port}}/${{database.name}}',
       SPRING_DATASOURCE_USERNAME: '${{database.user}}',

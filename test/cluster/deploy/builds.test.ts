@@ -4,7 +4,8 @@ import { it } from 'node:test';
 import { context, sharedCluster } from '../rig/window';
 import { deploy, destroyApps, folderOf, visit } from '../apps/apps';
 
-const [FIRST, SECOND] = ['first-secret-value', 'the-second\nsecret-of-two-lines'];
+const FIRST = 'first-secret-value';
+const SECOND = 'the-second\nsecret-of-two-lines';
 
 /** The page has the length of the secret, then the environment of a later step. */
 const MONOREPO = {

@@ -41,8 +41,13 @@ const TYPES = { 'a.woff2': 'font/woff2', 'a.mp4': 'video/mp4', 'a.mjs': 'text/ja
 
 const PAGES = {
   // Its own list lets everything in.
-  ...{ '.dockerignore': '', 'a/prod.env': 'secret', '.well-known/a.txt': 'known' },
-  ...{ 'index.html': 'static 42', 'about.html': 'about', 'guide/index.html': 'guide', '404.html': 'lost' },
+  '.dockerignore': '',
+  'a/prod.env': 'secret',
+  '.well-known/a.txt': 'known',
+  'index.html': 'static 42',
+  'about.html': 'about',
+  'guide/index.html': 'guide',
+  '404.html': 'lost',
   ...TYPES,
 };
 

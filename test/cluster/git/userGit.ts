@@ -11,8 +11,12 @@ Object.assign(process.env, { HOME: home, SSH_AUTH_SOCK: path.join(home, 'no-agen
 
 /** ssh takes its home from the system, not from HOME. */
 const SSH_OPTIONS = [
-  ...[`IdentityFile=${home}/.ssh/id_ed25519`, 'IdentitiesOnly=yes', 'BatchMode=yes'],
-  ...[`UserKnownHostsFile=${home}/.ssh/known_hosts`, 'GlobalKnownHostsFile=/dev/null', 'StrictHostKeyChecking=yes'],
+  `IdentityFile=${home}/.ssh/id_ed25519`,
+  'IdentitiesOnly=yes',
+  'BatchMode=yes',
+  `UserKnownHostsFile=${home}/.ssh/known_hosts`,
+  'GlobalKnownHostsFile=/dev/null',
+  'StrictHostKeyChecking=yes',
 ].flatMap((option) => ['-o', option]);
 export const SSH = ['ssh', '-F', '/dev/null', ...SSH_OPTIONS];
 

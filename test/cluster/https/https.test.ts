@@ -18,9 +18,13 @@ import { eventually } from '../rig/eventually';
 import { addName, startPebble, type Pebble } from '../rig/pebble';
 import { context, openCluster, openOperator, secretsOf, swarmSpec, type OpenCluster } from '../rig/window';
 
-const [app, domain] = ['secure', 'apps.test'];
+const app = 'secure';
+const domain = 'apps.test';
 /** The app's address, and its own domains. */
-const [NAME, ELSEWHERE, REFUSED, SHARED] = [`${app}.${domain}`, 'old.secure.test', 'no.secure.test', 'a.sslip.io'];
+const NAME = `${app}.${domain}`;
+const ELSEWHERE = 'old.secure.test';
+const REFUSED = 'no.secure.test';
+const SHARED = 'a.sslip.io';
 /** The cluster renews after half of it. */
 const LIFE_SECONDS = 60;
 const { signal } = context;
@@ -56,7 +60,11 @@ describe("HTTPS with Debian's pebble, on five droplets", () => {
   const send = ({ address }: Router, options: https.RequestOptions, body?: string): http.ClientRequest =>
     (options.protocol === 'https:' ? https : http)
       .request({
-        ...{ host: address, servername: NAME, ca: pebble.root, agent: false, signal: AbortSignal.timeout(120_000) },
+        host: address,
+        servername: NAME,
+        ca: pebble.root,
+        agent: false,
+        signal: AbortSignal.timeout(120_000),
         ...options,
         headers: { host: NAME, ...(options.headers as http.OutgoingHttpHeaders) },
       })

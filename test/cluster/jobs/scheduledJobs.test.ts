@@ -77,7 +77,9 @@ it('Scheduled jobs on five nodes', async (story) => {
   });
 
   await story.test('end on a node that is cut off and has no agent, then run with two nodes lost', async () => {
-    const [cutOff, run, start] = [runner(), current(), Date.now()];
+    const cutOff = runner();
+    const run = current();
+    const start = Date.now();
     const others = (await cluster.look()).nodes.filter(({ name }) => name !== cutOff.name);
     const victim = others.find(({ vote }) => vote === 'leader') ?? others[0];
     const killed = nodes.find(({ name }) => name === victim?.name) ?? assert.fail();

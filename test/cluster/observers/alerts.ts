@@ -23,7 +23,8 @@ function topicsOf({ kind, lost, others, hasQuorum }: Outage): { nodes: string[];
 /** The engine does not watch the cluster in these tests, so all messages come from the nodes. */
 export async function observeAlerts(cluster: OpenCluster, story: TestContext): Promise<Observer> {
   const { operator, id } = cluster;
-  const [webhook, heartbeat] = [await startReceiver(story, INTERNET), await startReceiver(story, INTERNET)];
+  const webhook = await startReceiver(story, INTERNET);
+  const heartbeat = await startReceiver(story, INTERNET);
   const urls = { url: `${webhook.origin}/${SECRET}`, heartbeatUrl: `${heartbeat.origin}/${SECRET}` };
   await operator.alerts.setUp(id, { ...urls, format: 'json' }, context);
 

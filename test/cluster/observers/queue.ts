@@ -39,7 +39,8 @@ export async function observeQueue(cluster: OpenCluster) {
   void (async () => {
     for (let round = 0; round < MOST_ROUNDS && !isStopped; round++) {
       for (const [index, address] of addresses.entries()) {
-        const [number, sentAt] = [`${round}${index}`, Date.now()];
+        const number = `${round}${index}`;
+        const sentAt = Date.now();
         const note = () => jobs.push({ number, sentAt, at: Date.now(), address });
         request(address, `/add/${number}`).then(note, () => undefined);
       }
@@ -51,7 +52,8 @@ export async function observeQueue(cluster: OpenCluster) {
 
   /** Waits for a new job. Gives the longest pause between two jobs since then, in seconds. */
   async function waitForJob(since: number, through = addresses): Promise<number> {
-    const [start, own] = [Date.now(), () => jobs.filter(({ address }) => through.includes(address))];
+    const start = Date.now();
+    const own = () => jobs.filter(({ address }) => through.includes(address));
     await eventually(async () => assert.ok(own().some(({ sentAt }) => sentAt > start)), 90_000);
     const times = [since, ...own().flatMap(({ at }) => (at > since ? at : []))];
     return Math.round(Math.max(...times.map((at, index) => at - (times[index - 1] ?? at))) / 100) / 10;

@@ -31,7 +31,9 @@ export async function askGallery(address: string, target: string, body?: Buffer)
   try {
     const sent = request({
       ...(published === undefined ? { host: address } : { host: LOOPBACK, port: published }),
-      ...{ path: target, method: body === undefined ? 'GET' : 'POST', agent: false },
+      path: target,
+      method: body === undefined ? 'GET' : 'POST',
+      agent: false,
       headers: { host: `${GALLERY}.localhost`, ...form },
       signal: AbortSignal.timeout(45_000),
     }).end(body);
@@ -57,7 +59,9 @@ export function startUploads(addresses: () => readonly string[]) {
   const end = new AbortController();
   const done = (async () => {
     for (let number = 0; number < MOST_UPLOADS && !end.signal.aborted; number++) {
-      const [name, sentAt, all] = [`${Date.now()}.png`, Date.now(), addresses()];
+      const name = `${Date.now()}.png`;
+      const sentAt = Date.now();
+      const all = addresses();
       if ((await upload(all[number % all.length] ?? '', name)) === 200) stored.push({ name, sentAt, at: Date.now() });
       await sleep(PAUSE_MS);
     }

@@ -88,7 +88,8 @@ it('The Redis of apps', { timeout: 1_500_000 }, async (t) => {
     assert.match(await fill('a'), /OOM/);
     await eventually(async () => assert.ok(isNearlyFull(await waitForRedis(cluster, 'other'))), 30_000);
     await checkBurst();
-    const [{ primary }, keys] = [await waitForRedis(cluster, 'other'), await inOther('DBSIZE')];
+    const { primary } = await waitForRedis(cluster, 'other');
+    const keys = await inOther('DBSIZE');
     // A killed server restarts at once, and may be chosen again. So it hangs until it has a successor.
     await shell(primary, 'systemctl kill --signal=STOP "deis-redis-server-other-*"');
     await eventually(async () => assert.notEqual((await waitForRedis(cluster, 'other', 4)).primary, primary), 60_000);
@@ -143,7 +144,8 @@ it('The Redis of apps', { timeout: 1_500_000 }, async (t) => {
   await step('stops taking writes on the smaller side of a split', async (each) => {
     const { primary, replicas } = await waitForRedis(cluster, QUEUE);
     const lost = nodes.filter(({ name }) => name === primary || name === replicas[0]);
-    const [since, others] = [Date.now(), nodes.filter((node) => !lost.includes(node))];
+    const since = Date.now();
+    const others = nodes.filter((node) => !lost.includes(node));
     const end = await begin(
       lost.map((node) => ({ kind: 'split', node })),
       nodes,
@@ -154,7 +156,8 @@ it('The Redis of apps', { timeout: 1_500_000 }, async (t) => {
   });
 
   await step('keeps its data when the primary restarts at once without its files', async (each) => {
-    const [{ primary }, since] = [await waitForRedis(cluster, QUEUE), Date.now()];
+    const { primary } = await waitForRedis(cluster, QUEUE);
+    const since = Date.now();
     await shell(
       primary,
       `unit=$(basename /run/systemd/system/deis-redis-server-${QUEUE}-*); systemctl kill --signal=KILL $unit

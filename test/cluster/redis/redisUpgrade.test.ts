@@ -9,7 +9,8 @@ import { context, openCluster, openOperator, swarmSpec } from '../rig/window';
 
 /** Its agents can take back a primary that they have handed over. */
 const FIRST_WITH_REDIS = '8230fbec';
-const [USER, APP] = ['redis-upgrade', 'store'];
+const USER = 'redis-upgrade';
+const APP = 'store';
 
 it('Update Nodes right after Add Redis', { timeout: 900_000, ...needsRelease(FIRST_WITH_REDIS) }, async (t) => {
   const old = await openOperator(USER, undefined, await buildRelease(FIRST_WITH_REDIS));

@@ -9,7 +9,8 @@ import { mountBackupPrograms, startS3Server } from '../rig/s3Server';
 import { visitNode } from '../rig/visitRouter';
 import { context, openCluster, openOperator, swarmSpec } from '../rig/window';
 
-const [APP, DOMAIN] = ['shop', 'www.shop.test'];
+const APP = 'shop';
+const DOMAIN = 'www.shop.test';
 
 type Question = 'cancelled halfway' | 'done before' | 'on a second cluster';
 type Answer = readonly [answer: string, check: () => Promise<void>];
@@ -37,10 +38,8 @@ it('A command that gives an app data', { timeout: 1_800_000 }, async (story) => 
       .existing;
 
   /** The ids of the first cluster's backups with the rows 1, and with 1 and 2. */
-  const [older, newer] = [
-    { apps: '', dump: '' },
-    { apps: '', dump: '' },
-  ];
+  const older = { apps: '', dump: '' };
+  const newer = { apps: '', dump: '' };
   async function backUp(ids: typeof older): Promise<void> {
     await operator.ask(id, 'databases', 'backUpNow', {}, context);
     ids.apps = (await clusterRestores.list(id, bucket, context))[0]?.id ?? '';

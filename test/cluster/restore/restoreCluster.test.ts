@@ -97,7 +97,9 @@ async function readUploads(root: string, bucket: Bucket) {
 
 it('Restore Cluster', { timeout: 1_800_000 }, async (story) => {
   const root = await mountBackupPrograms();
-  const [rig, s3, pebble] = [await startDigitalOcean(), await startS3Server(root), await startPebble(86_400)];
+  const rig = await startDigitalOcean();
+  const s3 = await startS3Server(root);
+  const pebble = await startPebble(86_400);
   const { bucket, requests, stop } = await countRequests(s3.bucket('backups'));
   story.after(() => Promise.all([rig.close(), pebble.close()]).finally(() => (stop(), s3.stop())));
   const receiver = await startReceiver(story, INTERNET);
@@ -214,7 +216,8 @@ it('Restore Cluster', { timeout: 1_800_000 }, async (story) => {
   });
 
   await story.test('is paused, and has written nothing to the backups or the shared folder', async () => {
-    const [shop, site] = [await appOf('shop'), await appOf('site')];
+    const shop = await appOf('shop');
+    const site = await appOf('site');
     assert.deepEqual([shop.isPaused, shop.structure, site.structure], [true, { web: 1, worker: 0 }, { web: 2 }]);
     assert.match(await shell('site', 'cat /data/file; rm /data/file'), /uploaded.*Read-only/s);
     assert.deepEqual(

@@ -10,7 +10,8 @@ export async function relayBucket({ url, accessKeyId, secretAccessKey }: FolderB
   const { hostname, port, pathname } = new URL(url);
   const sockets = new Set<Socket>();
   const traffic = { signedRequests: 0, downloadedBytes: 0 };
-  let [isSilent, delayMs] = [false, 0];
+  let isSilent = false;
+  let delayMs = 0;
   const keep = (socket: Socket): Socket => {
     sockets.add(socket);
     return socket.on('error', () => undefined).on('close', () => sockets.delete(socket));

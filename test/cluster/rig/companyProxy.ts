@@ -18,11 +18,23 @@ const PASSWORD = 'se$cret@"%1';
 /** A proxy that wants a login and inspects HTTPS. Whatever host it is asked for, it connects only to the rig's Docker Hub. */
 export async function startCompanyProxy() {
   const folder = mkdtempSync(path.join(stage.folder, 'proxy-'));
-  const [keyFile, caFile] = [path.join(folder, 'key.pem'), path.join(folder, 'ca.pem')];
+  const keyFile = path.join(folder, 'key.pem');
+  const caFile = path.join(folder, 'ca.pem');
   await run(
     'openssl',
-    ...['req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-subj', '/CN=company', '-keyout', keyFile, '-out', caFile],
-    ...['-addext', `subjectAltName=DNS:${MIRROR},DNS:${HUB.servername}`],
+    'req',
+    '-x509',
+    '-newkey',
+    'rsa:2048',
+    '-nodes',
+    '-subj',
+    '/CN=company',
+    '-keyout',
+    keyFile,
+    '-out',
+    caFile,
+    '-addext',
+    `subjectAltName=DNS:${MIRROR},DNS:${HUB.servername}`,
   );
   const seen = { hosts: new Set<string | undefined>(), isLimited: false };
   const ca = readFileSync(`${COMPUTER}/etc/ssl/certs/rig.pem`);

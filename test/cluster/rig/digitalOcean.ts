@@ -34,7 +34,8 @@ export async function startDigitalOcean({
 }: Pick<MachineSpec, 'dockerDiskMb'> = {}): Promise<DigitalOcean> {
   const token = `dop_v1_${'0'.repeat(64)}`;
   const machines = new Map<number, Machine>();
-  const [state, timeline] = [new MemoryState(), new VirtualTimeline(1, Date.now())];
+  const state = new MemoryState();
+  const timeline = new VirtualTimeline(1, Date.now());
   const nothing = (): void => undefined;
   const cloud: Cloud = createCloud({
     state,

@@ -8,9 +8,12 @@ import { eventually } from './eventually';
 
 export const ROOT = '/run/rig/root';
 /** The name and the certificate of the rig's second registry, which nodes trust. */
-export const [HOST, ADDRESS, CERTIFICATE] = ['registry.example.com', '203.0.113.2', '/etc/ssl/certs/rig.pem'];
+export const HOST = 'registry.example.com';
+export const ADDRESS = '203.0.113.2';
+export const CERTIFICATE = '/etc/ssl/certs/rig.pem';
 export const KEY = '/etc/docker/registry/key.pem';
-const [PORT, MANAGEMENT_PORT] = [14_000, 15_000];
+const PORT = 14_000;
+const MANAGEMENT_PORT = 15_000;
 
 export interface Pebble {
   readonly directory: string;
@@ -28,9 +31,14 @@ export const addName = (name: string, ...addresses: string[]): void =>
 /** It refuses orders for the names in `refused`. */
 export async function startPebble(lifeSeconds: number, refused: readonly string[] = []): Promise<Pebble> {
   const pebble = {
-    ...{ listenAddress: `${ADDRESS}:${PORT}`, managementListenAddress: `${ADDRESS}:${MANAGEMENT_PORT}` },
-    ...{ certificate: CERTIFICATE, privateKey: KEY, httpPort: 80, tlsPort: 443 },
-    ...{ certificateValidityPeriod: lifeSeconds, domainBlocklist: refused },
+    listenAddress: `${ADDRESS}:${PORT}`,
+    managementListenAddress: `${ADDRESS}:${MANAGEMENT_PORT}`,
+    certificate: CERTIFICATE,
+    privateKey: KEY,
+    httpPort: 80,
+    tlsPort: 443,
+    certificateValidityPeriod: lifeSeconds,
+    domainBlocklist: refused,
   };
   writeFileSync(`${ROOT}/tmp/pebble.json`, JSON.stringify({ pebble }));
   // No chance: it neither sleeps nor rejects good nonces, and validates each order anew.
@@ -44,8 +52,12 @@ export async function startPebble(lifeSeconds: number, refused: readonly string[
     await ended;
   };
   const options: RequestOptions = {
-    ...{ host: ADDRESS, port: MANAGEMENT_PORT, path: '/roots/0', agent: false },
-    ...{ servername: HOST, ca: readFileSync(ROOT + CERTIFICATE) },
+    host: ADDRESS,
+    port: MANAGEMENT_PORT,
+    path: '/roots/0',
+    agent: false,
+    servername: HOST,
+    ca: readFileSync(ROOT + CERTIFICATE),
   };
   const readRoot = (): Promise<string> =>
     new Promise((resolve, reject) => get(options, (reply) => resolve(text(reply))).on('error', reject));

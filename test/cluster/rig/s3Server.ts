@@ -49,7 +49,8 @@ export async function startS3Server(root: string): Promise<S3Server> {
 
 /** Stores an object as any S3 client does, without the owner and mode that s3fs adds. */
 export async function putObject(bucket: FolderBucket, key: string, body: Buffer): Promise<void> {
-  const [url, date] = [new URL(`${bucket.url}/${key}`), new Date().toUTCString()];
+  const url = new URL(`${bucket.url}/${key}`);
+  const date = new Date().toUTCString();
   const signature = createHmac('sha1', bucket.secretAccessKey).update(`PUT\n\n\n${date}\n${url.pathname}`);
   const authorization = `AWS ${bucket.accessKeyId}:${signature.digest('base64')}`;
   const reply = await fetch(url, { method: 'PUT', headers: { date, authorization }, body: new Uint8Array(body) });

@@ -39,7 +39,9 @@ export const testLogins = createServerLogins({ clock: createClock(), secrets: se
 /** `number`: 1 to 50. Resolves when it has booted. Remove its machine afterwards. */
 export async function startServer(number: number, options: ServerOptions = {}): Promise<TestServer> {
   const { isBare = false, hasFirewalls = false, port = 22 } = options;
-  const [name, publicAddress, privateAddress] = [`web${number}`, `203.0.113.${200 + number}`, `10.132.9.${number}`];
+  const name = `web${number}`;
+  const publicAddress = `203.0.113.${200 + number}`;
+  const privateAddress = `10.132.9.${number}`;
   const [hostKey, userKey] = await Promise.all([generateHostKey(), generateHostKey()]);
   const keyFile = path.join(mkdtempSync(path.join(stage.folder, 'key-')), 'id_ed25519');
   writeFileSync(keyFile, userKey.privateFile, { mode: 0o600 });
@@ -61,8 +63,13 @@ export async function startServer(number: number, options: ServerOptions = {}): 
   await machine.powerOn();
   const jump = await options.behind;
   const login: ServerLogin = {
-    ...{ name, host: jump === undefined ? publicAddress : privateAddress, port, user: isBare ? 'root' : 'ada' },
-    ...{ keyFiles: [keyFile], identitiesOnly: true, hostKeys: [hostKey.publicLine] },
+    name,
+    host: jump === undefined ? publicAddress : privateAddress,
+    port,
+    user: isBare ? 'root' : 'ada',
+    keyFiles: [keyFile],
+    identitiesOnly: true,
+    hostKeys: [hostKey.publicLine],
     jumps: jump === undefined ? [] : [jump.login],
   };
   async function sh(script: string): Promise<string> {
@@ -89,7 +96,8 @@ export const describeServer = (server: TestServer): Promise<string> =>
     find /etc /opt /root /usr/local /var/lib /var/backups -xdev | grep -E 'deis|docker|containerd|haproxy|policy-rc' | sort; true`);
 
 export async function assertAsBefore(server: TestServer, before: string): Promise<void> {
-  const [old, now] = [before.split('\n'), (await describeServer(server)).split('\n')];
+  const old = before.split('\n');
+  const now = (await describeServer(server)).split('\n');
   const changes = { added: now.filter((line) => !old.includes(line)), lost: old.filter((line) => !now.includes(line)) };
   assert.equal(JSON.stringify(changes), '{"added":[],"lost":[]}');
 }

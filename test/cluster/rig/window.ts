@@ -15,9 +15,19 @@ export const context: OperationContext = { signal: new AbortController().signal,
 
 /** Five nodes on this computer, named `<prefix>-1` to `<prefix>-5`. */
 export const swarmSpec = (prefix: string, changes: Partial<ClusterSpec> = {}): ClusterSpec => ({
-  ...{ provider: 'local', platform: 'swarm', prefix, regionSlug: 'local', sizeSlug: 'local', image: 'debian-13-x64' },
-  ...{ instances: 5, routerMeshSize: changes.instances ?? 5, bootstrap: 'static', swapSizeMb: 0, release: '1.13.4' },
-  ...{ installPlatform: true, openPorts: true },
+  provider: 'local',
+  platform: 'swarm',
+  prefix,
+  regionSlug: 'local',
+  sizeSlug: 'local',
+  image: 'debian-13-x64',
+  instances: 5,
+  routerMeshSize: changes.instances ?? 5,
+  bootstrap: 'static',
+  swapSizeMb: 0,
+  release: '1.13.4',
+  installPlatform: true,
+  openPorts: true,
   ...changes,
 });
 

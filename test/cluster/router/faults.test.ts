@@ -29,7 +29,8 @@ async function keepBusy(router: TestRouter): Promise<void> {
 
 describe("A router's connections to processes", () => {
   it('are reused for the GETs of a busy app, and never for a POST', async (t) => {
-    const [router, shop] = [await startRouter(t), await startProcesses(t, 3)];
+    const router = await startRouter(t);
+    const shop = await startProcesses(t, 3);
     await router.serve([routeOf('shop', [])]);
     assert.equal((await router.visit('shop.test')).text, 'The app has no running process.\n');
     await router.serve([routeOf('shop', shop)]);
@@ -63,7 +64,8 @@ describe("A router's connections to processes", () => {
 
   for (const fault of ['lose power', 'crash'])
     it(`lose no GET and no POST when two of three ${fault}`, async (t) => {
-      const [router, shop] = [await startRouter(t), await startProcesses(t, 3)];
+      const router = await startRouter(t);
+      const shop = await startProcesses(t, 3);
       await router.serve([routeOf('shop', shop)]);
       await keepBusy(router);
       const ports = shop.slice(1).map(({ server }) => server.port);
@@ -124,11 +126,9 @@ describe("A router's connections to processes", () => {
 
 describe('A router with hanging apps', () => {
   async function setUp(t: TestContext) {
-    const [router, shop, hanging] = [
-      await startRouter(t),
-      await startProcesses(t, 1),
-      await startProcesses(t, 3, ignore),
-    ];
+    const router = await startRouter(t);
+    const shop = await startProcesses(t, 1);
+    const hanging = await startProcesses(t, 3, ignore);
     const routes = [routeOf('shop', shop), ...['a', 'b', 'c', 'd'].map((app) => routeOf(app, hanging))];
     await router.serve(routes, { tls: tlsFor('www.a.test') });
     /** Opens requests until `count` hang or have been refused. Gives the number that hang. */
@@ -242,7 +242,8 @@ describe('A router with hanging apps', () => {
 });
 
 it('A router keeps no configuration that HAProxy refuses', async (t) => {
-  const [router, shop] = [await startRouter(t), await startProcesses(t, 1)];
+  const router = await startRouter(t);
+  const shop = await startProcesses(t, 1);
   const routes = [routeOf('shop', shop)];
   await router.serve(routes);
   const refused = { domain: 'test', routes, trustedProxies: ['192.0.2.0/99'], tls: tlsFor('[') };

@@ -31,8 +31,11 @@ export const repeatedly = <T>(count: number, work: (index: number) => Promise<T>
   Promise.all(Array.from({ length: count }, (_, index) => work(index)));
 
 export const routeOf = (app: string, processes: readonly Process[], settings: Partial<AppSettings> = {}): Route => ({
-  ...{ app, hosts: [`${app}.test`, `www.${app}.test`], settings: { ...DEFAULT_SETTINGS, ...settings } },
-  ...{ servers: processes.map(({ server }) => server), spares: [] },
+  app,
+  hosts: [`${app}.test`, `www.${app}.test`],
+  settings: { ...DEFAULT_SETTINGS, ...settings },
+  servers: processes.map(({ server }) => server),
+  spares: [],
 });
 
 export const tlsFor = (...hosts: string[]): Tls => ({
@@ -62,7 +65,9 @@ export const startProcesses = (
     const sockets: Socket[] = [];
     const { port } = listener.address() as AddressInfo;
     const process: Process = {
-      ...{ listener, requests: [], server: { id: randomBytes(6).toString('hex'), address: INTERNET, port, version } },
+      listener,
+      requests: [],
+      server: { id: randomBytes(6).toString('hex'), address: INTERNET, port, version },
       crash() {
         listener.close();
         for (const socket of sockets) socket.destroy();
@@ -80,7 +85,8 @@ export const startProcesses = (
 let routers = 0;
 
 export async function startRouter(t: TestContext) {
-  const [name, address] = [`router${++routers}`, `203.0.113.${240 + (routers % 10)}`];
+  const name = `router${++routers}`;
+  const address = `203.0.113.${240 + (routers % 10)}`;
   const root = `/run/${name}`;
   mkdirSync(root + RUN_FOLDER, { recursive: true });
   copyFileSync(`${DEBIAN}/etc/ssl/certs/rig.pem`, root + CERTIFICATE);
@@ -123,7 +129,12 @@ export async function startRouter(t: TestContext) {
     return http.request({ agent: false, maxHeaderSize, ...target, ...options });
   };
   return {
-    ...{ address, root, router, send, start, log: () => log },
+    address,
+    root,
+    router,
+    send,
+    start,
+    log: () => log,
     /** The process id of the newest worker. A reload changes it. */
     worker: () => workers().at(-1),
     run: (...command: string[]) => run('ip', ...inside, ...command),

@@ -56,8 +56,10 @@ describe('A page that is loaded during a deploy', () => {
     });
 
   it('gets them from a router that learns of the release later', async (t) => {
-    const [early, late] = [await startRouter(t), await startRouter(t)];
-    const [v1, v2] = [await startRelease(t, 1), await startRelease(t, 2)];
+    const early = await startRouter(t);
+    const late = await startRouter(t);
+    const v1 = await startRelease(t, 1);
+    const v2 = await startRelease(t, 2);
     await late.serve(shop(v1));
     await early.serve(shop(v1));
     const since = performance.now();
@@ -74,7 +76,9 @@ describe('A page that is loaded during a deploy', () => {
   });
 
   it('gets them with sticky sessions, and the next page is new', async (t) => {
-    const [router, v1, v2] = [await startRouter(t), await startRelease(t, 1), await startRelease(t, 2)];
+    const router = await startRouter(t);
+    const v1 = await startRelease(t, 1);
+    const v2 = await startRelease(t, 2);
     await router.serve(shop(v2, v1, { stickySessions: true }));
     const headers = { cookie: `deis-process=${v1[0]?.server.id}` };
     const script = await router.visit('shop.test/assets/main-1.js', { headers });

@@ -16,7 +16,9 @@ const cookieOf = (page: { headers: IncomingHttpHeaders }) => ({
 
 describe('A running router', { timeout: 300_000 }, () => {
   it('keeps a visitor at one process, like every other router', async (t) => {
-    const [one, other, chat] = [await startRouter(t), await startRouter(t), await startProcesses(t, 3)];
+    const one = await startRouter(t);
+    const other = await startRouter(t);
+    const chat = await startProcesses(t, 3);
     await one.serve([routeOf('chat', chat)]);
     assert.equal((await one.visit('chat.test')).headers['set-cookie'], undefined);
     for (const router of [one, other]) await router.serve([routeOf('chat', chat, { stickySessions: true })]);
@@ -43,7 +45,8 @@ describe('A running router', { timeout: 300_000 }, () => {
   });
 
   it('compresses text if asked to, and holds no stream back', async (t) => {
-    const [router, text] = [await startRouter(t), 'data: hello\n\n'.repeat(100)];
+    const router = await startRouter(t);
+    const text = 'data: hello\n\n'.repeat(100);
     const shop = await startProcesses(t, 1, ({ url, headers }, reply) => {
       reply.writeHead(200, { 'content-type': `${headers['x-type']}; charset=utf-8` }).write(text);
       if (url !== '/stream') reply.end();
@@ -65,7 +68,8 @@ describe('A running router', { timeout: 300_000 }, () => {
   });
 
   it("redirects an app's other domains to its primary one", async (t) => {
-    const [router, shop] = [await startRouter(t), await startProcesses(t, 1)];
+    const router = await startRouter(t);
+    const shop = await startProcesses(t, 1);
     const target = async (url: string) => (await router.visit(url)).headers.location;
     const follow = () =>
       readStatus(async (port) => connect(port, router.address), { host: 'www.shop.test', path: '/' }, t.signal);
@@ -85,7 +89,9 @@ describe('A running router', { timeout: 300_000 }, () => {
   });
 
   it('lets no visitor reach a private app, whatever names it', async (t) => {
-    const [router, api, shop] = [await startRouter(t), await startProcesses(t, 1), await startProcesses(t, 1)];
+    const router = await startRouter(t);
+    const api = await startProcesses(t, 1);
+    const shop = await startProcesses(t, 1);
     const routes = [
       { ...routeOf('api', api, { isPrivate: true }), hosts: [] },
       routeOf('shop', shop, { stickySessions: true }),
@@ -155,7 +161,11 @@ describe('A running router', { timeout: 300_000 }, () => {
     );
     const seen = (...values: string[]) =>
       router.run(
-        ...['busybox', 'wget', '-qO-', '--header', 'Host: api.internal:3000'],
+        'busybox',
+        'wget',
+        '-qO-',
+        '--header',
+        'Host: api.internal:3000',
         ...values.flatMap((value, index) => ['--header', `${names[index]}: ${value}`]),
         `http://${INTERNAL_ROUTER.forNode}/`,
       );
@@ -175,7 +185,8 @@ describe('A running router', { timeout: 300_000 }, () => {
   });
 
   it('passes 32 KB of headers in both directions', async (t) => {
-    const [router, large] = [await startRouter(t), 'Xy7_'.repeat(8_192)];
+    const router = await startRouter(t);
+    const large = 'Xy7_'.repeat(8_192);
     const shop = await startProcesses(t, 1, ({ headers }, reply) =>
       reply.writeHead(200, { large: headers.cookie }).end(),
     );

@@ -9,7 +9,8 @@ import { COMPUTER, MIRROR, startCompanyProxy } from '../rig/companyProxy';
 import { stage } from '../rig/stage';
 import { context, openCluster, openOperator, storageOf, swarmSpec } from '../rig/window';
 
-const [ENGINE_FILE, CLIENT_FILE] = [`${COMPUTER}/etc/docker/daemon.json`, `${COMPUTER}/root/.docker/config.json`];
+const ENGINE_FILE = `${COMPUTER}/etc/docker/daemon.json`;
+const CLIENT_FILE = `${COMPUTER}/root/.docker/config.json`;
 
 function folderFrom(image: string) {
   const folder = mkdtempSync(path.join(stage.folder, 'app-'));

@@ -7,7 +7,10 @@ import { eventually, eventuallyInCloud, whenFree } from '../rig/eventually';
 import { context, storageOf, type OpenCluster } from '../rig/window';
 
 const tokenOf = (digit: number): string => `dop_v1_${`${digit}`.repeat(64)}`;
-const [NARROW, WIDE, READER, UNKNOWN] = [tokenOf(1), tokenOf(2), tokenOf(3), tokenOf(4)];
+const NARROW = tokenOf(1);
+const WIDE = tokenOf(2);
+const READER = tokenOf(3);
+const UNKNOWN = tokenOf(4);
 
 export function setTokens(rig: DigitalOcean, { isRevoked = false } = {}): void {
   const tokens = [
@@ -66,7 +69,9 @@ export async function leavesFullNode(rig: DigitalOcean, cluster: OpenCluster): P
 
 /** No editor may run. Gives the seconds until the address was at another droplet. */
 export async function movesAfterDeath(rig: DigitalOcean): Promise<number> {
-  const [dead, moves, start] = [holderId(rig), watchMoves(rig), performance.now()];
+  const dead = holderId(rig);
+  const moves = watchMoves(rig);
+  const start = performance.now();
   rig.cloud.lifecycle.crash(dead);
   await eventually(() => Promise.resolve(assert.notEqual(holderId(rig), dead)), 45_000);
   assert.equal(moves.length, 1);
@@ -83,7 +88,8 @@ export async function movesOnceInSplit(
   const rank = (node: (typeof nodes)[number]): number =>
     node.instanceId === holderId(rig) ? 0 : node.vote === 'leader' ? 1 : 2;
   const sorted = nodes.toSorted((a, b) => rank(a) - rank(b));
-  const [two, three] = [sorted.slice(0, 2), sorted.slice(2)];
+  const two = sorted.slice(0, 2);
+  const three = sorted.slice(2);
   const others = three.map(({ privateAddress }) => privateAddress).join();
   const wall = (open: OpenCluster, verb: string) =>
     Promise.all(

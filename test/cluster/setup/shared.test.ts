@@ -38,7 +38,8 @@ describe('A Swarm cluster on this computer', () => {
   });
 
   it('gets a new agent one node at a time, while Docker and the routers go on', async () => {
-    const [first, second] = ['shared-2', 'shared-4'];
+    const first = 'shared-2';
+    const second = 'shared-4';
     const pids = await readPids(UNITS.docker, UNITS.router);
     for (const name of [first, second])
       await cluster.onNode(

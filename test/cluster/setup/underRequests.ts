@@ -19,7 +19,8 @@ export async function underRequests(
   const local = await cluster.operator.apps.addresses.findLocal(cluster.id, 'site', context.signal);
   const failures: string[] = [];
   const ended = new AbortController();
-  let [progress, sent] = ['', 0];
+  let progress = '';
+  let sent = 0;
 
   async function keepAsking(name: string, answers: () => Promise<boolean>): Promise<void> {
     const mayBeDown = (): boolean => new RegExp(`^Update ${name}: (Reboot|Wait for)`).test(progress);

@@ -24,7 +24,9 @@ it('The access keys of the last release', needsRelease(LAST_RELEASE), async (sto
     return operator;
   }
 
-  const [creator, kept, revoked] = [await open('a', release), await open('b', release), await open('c', release)];
+  const creator = await open('a', release);
+  const kept = await open('b', release);
+  const revoked = await open('c', release);
   const { id } = await creator.clusters.create(swarmSpec('keys', PLACE), context);
   await eventuallyInCloud(() => creator.refresh(id).then(() => creator.keys.list(id, signal)), 60_000);
   const file = await creator.access.export(id, PASSPHRASE);

@@ -64,7 +64,8 @@ export async function upgradeFrom(release: string, story: TestContext, services?
       .map(({ status, kind, subject }) => (kind === 'test' ? status : `${status}: ${kind} ${subject}`));
   const waitForAlert = (alert: string) =>
     eventually(() => Promise.resolve(assert.ok(alerts().includes(alert), `"${alert}" is not in ${alerts().join()}`)));
-  const [problem, resolved] = [`problem: job ${FAILING_JOB} of ${APP}`, `resolved: job ${FAILING_JOB} of ${APP}`];
+  const problem = `problem: job ${FAILING_JOB} of ${APP}`;
+  const resolved = `resolved: job ${FAILING_JOB} of ${APP}`;
 
   /** The jobs and alerts come before the database, so that their timers run while it is set up. */
   async function createWith(old: Operator) {

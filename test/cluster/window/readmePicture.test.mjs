@@ -22,11 +22,18 @@ const { context, storageOf } = await importTypeScript('test/cluster/rig/window.t
 
 const VIEW = 'Clusters';
 const MINUTE = 60_000;
-const [EDITOR, BROWSER, HEIGHT, BAR] = [1120, 400, 740, 35];
-const [USER, PASSWORD] = ['admin', 'a long password'];
+const EDITOR = 1120;
+const BROWSER = 400;
+const HEIGHT = 740;
+const BAR = 35;
+const USER = 'admin';
+const PASSWORD = 'a long password';
 const VALUES = {
-  ...{ LISTEN_ADDR: '0.0.0.0:8080', DATABASE_MAX_CONNS: '5' },
-  ...{ CREATE_ADMIN: '1', ADMIN_USERNAME: USER, ADMIN_PASSWORD: PASSWORD },
+  LISTEN_ADDR: '0.0.0.0:8080',
+  DATABASE_MAX_CONNS: '5',
+  CREATE_ADMIN: '1',
+  ADMIN_USERNAME: USER,
+  ADMIN_PASSWORD: PASSWORD,
 };
 /** Every node gets a copy of the image, so it leaves out the other programs. */
 const DOCKERFILE = String.raw`FROM debian/programs:13 AS programs
@@ -156,7 +163,8 @@ describe('A real app and its database during a fault drill', { timeout: 25 * MIN
     await ui.rowSays(page, VIEW, 'Databases', '3 of 5 copies');
     await page.mouse.move(0, 0);
     // The drill powers the nodes on as soon as all processes have moved, so the last picture before that is kept.
-    let [pictures, complete] = [0, 0];
+    let pictures = 0;
+    let complete = 0;
     for (const end = performance.now() + 3 * MINUTE; performance.now() < end && complete < 2;) {
       if (!(await showsEntries())) continue;
       const shots = await Promise.all([page, tab].map((each) => each.screenshot({ animations: 'disabled' })));

@@ -47,7 +47,8 @@ export class Ledger {
   hostsOf = (app: string): string[] => [`${app}.localhost`, ...this.#of(app).domains];
 
   async deploy(app: string, context = quiet): Promise<void> {
-    const [known, build] = [this.#of(app), ++this.#number];
+    const known = this.#of(app);
+    const build = ++this.#number;
     const { release = 0 } = await deploy(this.#cluster, app, sourceOf(app, build, this.#jobCommand), context);
     assert.ok(release > known.release, `${app} got v${release} after v${known.release}.`);
     Object.assign(known, { build, release });

@@ -38,7 +38,8 @@ export class Load {
   }
 
   async #ask(router: string, host: string, app: string): Promise<void> {
-    const [wasBroken, sentAt] = [this.broken.has(router), Date.now()];
+    const wasBroken = this.broken.has(router);
+    const sentAt = Date.now();
     const page = await visitNode(router, host);
     if (page !== undefined && !page.startsWith(`${app} `)) this.wrong.push(`${host} at ${router} gave "${page}"`);
     if (wasBroken || this.broken.has(router)) return;

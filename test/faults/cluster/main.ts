@@ -31,7 +31,8 @@ const [minutes = 0, seed = 1] = process.argv.slice(2).map(Number);
 const say = (text: string): void => void process.stderr.write(`${text}\n`);
 
 /** The faults have their own numbers, so that they don't depend on how many changes fit into a round. */
-const [faultNumbers, changeNumbers] = [createRandom(seedOf(`${seed} faults`)), createRandom(seedOf(`${seed} changes`))];
+const faultNumbers = createRandom(seedOf(`${seed} faults`));
+const changeNumbers = createRandom(seedOf(`${seed} changes`));
 const pick = <T>(all: readonly T[], random: () => number = faultNumbers): T =>
   all[Math.floor(random() * all.length)] ?? assert.fail();
 

@@ -209,7 +209,8 @@ describe('Logins to the servers of a user', { skip: whyNot() ?? false }, () => {
       ['rsa', 'open sesame', ['-m', 'PEM']],
     ] as const;
     for (const [index, [type, passphrase, options]] of kinds.entries()) {
-      const [name, key] = [`key${index}`, user.makeKey(`key${index}`, type, passphrase, ...options)];
+      const name = `key${index}`;
+      const key = user.makeKey(`key${index}`, type, passphrase, ...options);
       authorize(server, key);
       rmSync(user.file(`${name}.pub`));
       user.write(name, readFileSync(user.file(name), 'utf8').replaceAll('\n', '\r\n'));

@@ -172,7 +172,8 @@ describe('~/.ssh/config', () => {
 
 describe('known_hosts', { skip: whyNot() ?? false }, () => {
   it('a host has the keys that `ssh-keygen -F` finds, hashed or not', async () => {
-    const [one, two] = [user.makeKey('one'), user.makeKey('two', 'ecdsa')];
+    const one = user.makeKey('one');
+    const two = user.makeKey('two', 'ecdsa');
     const plain = `a.example.com,203.0.113.7 ${one} a comment\n[a.example.com]:2200 ${two}\n2001:db8::1 ${one}\n`;
     user.run('ssh-keygen', '-H', '-f', user.write('hashed', plain));
     const hashed = readFileSync(user.file('hashed'), 'utf8');

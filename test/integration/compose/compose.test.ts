@@ -38,8 +38,14 @@ function ours({ image, build, command, entrypoint, variables, ports, volumes, de
         .map(({ name, own, value }) => [name, own?.value ?? value]),
     );
   return {
-    ...{ image, build, replicas, args: values(true), environment: values(false) },
-    ...{ command: wordsOf(command), entrypoint: wordsOf(entrypoint), dependsOn: dependsOn.toSorted() },
+    image,
+    build,
+    replicas,
+    args: values(true),
+    environment: values(false),
+    command: wordsOf(command),
+    entrypoint: wordsOf(entrypoint),
+    dependsOn: dependsOn.toSorted(),
     ports: ports.map(({ target, published }) => `${published}:${target}`).sort(),
     volumes: volumes.map(({ from, target }) => `${from.replace(/^\.\//, '')}:${target}`).sort(),
   };
@@ -50,8 +56,11 @@ function theirs(folder: string, { image = '', build, ports = [], volumes = [], .
   return {
     image,
     build: build && { context: inside(build.context), dockerfile: build.dockerfile, target: build.target ?? '' },
-    ...{ replicas: service.deploy?.replicas, args: build?.args ?? {}, environment: service.environment ?? {} },
-    ...{ command: service.command ?? undefined, entrypoint: service.entrypoint ?? undefined },
+    replicas: service.deploy?.replicas,
+    args: build?.args ?? {},
+    environment: service.environment ?? {},
+    command: service.command ?? undefined,
+    entrypoint: service.entrypoint ?? undefined,
     dependsOn: Object.keys(service.depends_on ?? {}).sort(),
     ports: ports
       .flatMap(({ target, published, protocol }) => (protocol === 'tcp' ? `${published ?? target}:${target}` : []))

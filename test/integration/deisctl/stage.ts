@@ -94,9 +94,16 @@ export class Stage {
     this.#etcd = spawn(
       'etcd',
       [
-        ...['--enable-v2', '--data-dir', path.join(this.folder, 'etcd'), '--unsafe-no-fsync'],
-        ...['--listen-client-urls', this.#etcdUrl, '--advertise-client-urls', this.#etcdUrl],
-        ...['--listen-peer-urls', 'http://127.0.0.1:0'],
+        '--enable-v2',
+        '--data-dir',
+        path.join(this.folder, 'etcd'),
+        '--unsafe-no-fsync',
+        '--listen-client-urls',
+        this.#etcdUrl,
+        '--advertise-client-urls',
+        this.#etcdUrl,
+        '--listen-peer-urls',
+        'http://127.0.0.1:0',
       ],
       { stdio: 'ignore' },
     );

@@ -84,7 +84,8 @@ export class RealNode implements BareNode {
       args.map((arg) => (arg.startsWith('/') ? this.#real(arg) : arg)),
       { env: { PATH: process.env['PATH'], ETCD_PID: String(this.#etcd?.pid), START } },
     );
-    let [stdout, stderr] = ['', ''];
+    let stdout = '';
+    let stderr = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));
     child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text));
     child.stdin.on('error', () => undefined); // Most do not read.
@@ -134,8 +135,14 @@ export class RealNode implements BareNode {
     this.#etcd = spawn(
       'etcd',
       [
-        ...['--listen-client-urls', url(2379), '--advertise-client-urls', url(2379)],
-        ...['--listen-peer-urls', url(2380), '--initial-advertise-peer-urls', url(2380)],
+        '--listen-client-urls',
+        url(2379),
+        '--advertise-client-urls',
+        url(2379),
+        '--listen-peer-urls',
+        url(2380),
+        '--initial-advertise-peer-urls',
+        url(2380),
       ],
       {
         stdio: 'ignore',

@@ -39,7 +39,8 @@ describe('a destroy in the middle of a create', SUITE_LIMIT, () => {
   }
 
   it('a destroy from another window is refused during a create, and works when that window is closed', async () => {
-    const [first, second] = [await world.open(), await world.open()];
+    const first = await world.open();
+    const second = await world.open();
     const { done, there } = creating(first, 'Wait for etcd');
     const stopped = assert.rejects(done, isCancelled);
     const id = await there;

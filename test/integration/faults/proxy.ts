@@ -31,7 +31,8 @@ export async function startProxy(target: string, meddling: Meddling): Promise<Pr
     void forward(request, response).catch(() => response.destroy());
   });
   async function forward(request: http.IncomingMessage, response: http.ServerResponse): Promise<void> {
-    const [method, path] = [request.method ?? 'GET', request.url ?? '/'];
+    const method = request.method ?? 'GET';
+    const path = request.url ?? '/';
     const text = await read(request);
     const isApi = path.startsWith('/v2/');
     const sent = isApi ? await changed(text, (body) => meddling.request?.(method, path, body)) : text;

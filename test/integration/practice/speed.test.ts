@@ -32,7 +32,8 @@ describe('the speed of the practice cloud in several windows', SUITE_LIMIT, () =
   after(() => ready.computer.dispose());
 
   it('A window knows the speed once the practice cloud is open, and hears of changes by other windows', async () => {
-    const [first, second] = [ready.operator, await ready.computer.open()];
+    const first = ready.operator;
+    const second = await ready.computer.open();
     assert.equal(first.speeds.current('practice'), 'max');
     assert.equal(second.speeds.current('practice'), undefined);
     await second.clusters.choices('practice');

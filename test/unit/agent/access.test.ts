@@ -54,10 +54,15 @@ describe('The roster', () => {
 
 describe('authorized_keys', () => {
   const keyOf = (blob: string) => ({
-    ...{ line: `ssh-rsa ${blob}`, fingerprint: sha256Fingerprint(Buffer.from(blob, 'base64')) },
-    ...{ name: 'Ada', kind: 'computer' as const, addedAt: 0, addedBy: '' },
+    line: `ssh-rsa ${blob}`,
+    fingerprint: sha256Fingerprint(Buffer.from(blob, 'base64')),
+    name: 'Ada',
+    kind: 'computer' as const,
+    addedAt: 0,
+    addedBy: '',
   });
-  const [ada, bob] = [keyOf('AAAAada1'), keyOf('AAAAbob1')];
+  const ada = keyOf('AAAAada1');
+  const bob = keyOf('AAAAbob1');
   const access = { keys: [ada], revoked: [bob.fingerprint] };
 
   it("loses every line with a revoked key, and keeps the owner's lines", () => {
@@ -72,7 +77,8 @@ describe('authorized_keys', () => {
     async (test) => {
       const folder = await mkdtemp(path.join(os.tmpdir(), 'deis-keys-'));
       test.after(() => rm(folder, { recursive: true }));
-      const [link, file] = [path.join(folder, 'authorized_keys'), path.join(folder, 'managed')];
+      const link = path.join(folder, 'authorized_keys');
+      const file = path.join(folder, 'managed');
       const own = Buffer.from('ssh-ed25519 AAAAmine J\xfcrgen\r\nssh-rsa AAAAother deis\n', 'latin1');
       await editKeysFile(link, (text) => withKeys(text, access));
       assert.deepEqual(await readdir(folder), []);

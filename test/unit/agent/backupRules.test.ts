@@ -4,7 +4,8 @@ import { isBackupDue } from '../../../src/agent/backups/schedule';
 import { isTestDue } from '../../../src/agent/backups/testSchedule';
 import { adviseOnService, parseBucketUrl, type RestoreTest } from '../../../src/core/model/backups';
 
-const [MINUTE, DAY] = [60_000, 86_400_000];
+const MINUTE = 60_000;
+const DAY = 86_400_000;
 
 describe('The backup of one database', () => {
   it('is repeated after two minutes if it has given way, and after ten once that has lasted an hour', () => {

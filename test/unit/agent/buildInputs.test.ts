@@ -10,7 +10,8 @@ describe('The values of a build', () => {
   it('are the public and the listed ones that the Dockerfile takes, and reach no command line', () => {
     const config = { VITE_A: 'config', NEXT_PUBLIC_B: '', LISTED: 'listed', UNLISTED: 'no', UNUSED: 'no' };
     const { env, flags, dockerfile, notes } = plan('arg DEIS_PUBLIC_VALUES\r\nARG LISTED=1 \\\n UNLISTED FILE', {
-      ...{ config, listed: ['LISTED', 'UNUSED', 'FILE'] },
+      config,
+      listed: ['LISTED', 'UNUSED', 'FILE'],
       fromFiles: { VITE_A: 'file', REACT_APP_C: 'file', FILE: 'no' },
     });
     assert.deepEqual(env, { VITE_A: 'config', NEXT_PUBLIC_B: '', REACT_APP_C: 'file', LISTED: 'listed' });

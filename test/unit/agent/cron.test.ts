@@ -86,7 +86,8 @@ describe('A scheduled job', () => {
       const random = createRandom(seed);
       const versions: CronRecord[] = [];
       const started: number[] = [];
-      let [record, minute] = [FRESH, 0];
+      let record = FRESH;
+      let minute = 0;
       let active: string | undefined;
       for (let step = 0; step < 200; step++) {
         versions.unshift(record);

@@ -20,7 +20,9 @@ describe("The database's limits on the disk", () => {
 
   it('keep the log of a bulk write until the room is used up, change seldom, and stop before apps would', () => {
     for (const disk of [4 * GB, 20 * GB, 500 * GB]) {
-      let [limits, logBytes, changes] = [plan(disk), 0, 0];
+      let limits = plan(disk);
+      let logBytes = 0;
+      let changes = 0;
       // The table grows as fast as the log.
       for (; logBytes <= limits.log; logBytes += 16 * MB) {
         const next = plan(disk - 2 * logBytes, logBytes, limits);
@@ -41,7 +43,11 @@ describe("The database's limits on the disk", () => {
 
 describe('The rebuild of standbys', () => {
   const primaryWith = (standbys: string[]) => ({
-    ...{ timeline: 1, standbys, awaited: 1, connections: 50, isReadOnly: false },
+    timeline: 1,
+    standbys,
+    awaited: 1,
+    connections: 50,
+    isReadOnly: false,
     sizes: { app_shop: 5 * GB },
   });
   const stalled = (name: string, position: number, freeBytes = 20 * GB) => ({
@@ -56,7 +62,8 @@ describe('The rebuild of standbys', () => {
     const reports = new Map<string, CopyReport>(
       all.map(({ name, position }) => [name, { name, rebuild: { stage: 'waiting', position } }]),
     );
-    const [current, done]: [string[], string[]] = [[], []];
+    const current: string[] = [];
+    const done: string[] = [];
     for (let round = 0; round < 20; round++) {
       const plans = all
         .filter(({ name }) => !current.includes(name))

@@ -15,14 +15,12 @@ import { findRivals } from '../../faults/cluster/commits';
 const lettersOf = (nodes: string): string[] => nodes.split('');
 
 const serverOf = (nodes: string): DatabaseServerRecord => ({
-  ...{
-    kind: 'databaseServer',
-    generation: 2,
-    firstSeat: 'a',
-    heirs: [],
-    nodes: nodes.length,
-    isSetUp: true,
-  },
+  kind: 'databaseServer',
+  generation: 2,
+  firstSeat: 'a',
+  heirs: [],
+  nodes: nodes.length,
+  isSetUp: true,
   members: lettersOf(nodes).map((name) => ({ name, address: name, seat: name })),
   passwords: { etcd: 'x', patroni: 'x', replication: 'x', rewind: 'x' },
   authority: '',
@@ -31,7 +29,11 @@ const serverOf = (nodes: string): DatabaseServerRecord => ({
 /** The primary is `a`. */
 const copiesOf = (answering: string, standbys = answering.slice(1), awaited = 2): Copy[] =>
   lettersOf(answering).map((name) => ({
-    ...{ name, address: name, hostname: name, generation: 2, votes: true },
+    name,
+    address: name,
+    hostname: name,
+    generation: 2,
+    votes: true,
     ...(name === 'a' && {
       primary: { timeline: 1, standbys: lettersOf(standbys), awaited, connections: 50, sizes: {}, isReadOnly: false },
     }),

@@ -28,10 +28,8 @@ import { AppName } from '../../../src/protocol/schemas';
 import { BUILD, FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
 
 const password = newId() + newId();
-const [url, cacheUrl] = [
-  databaseUrlOf({ app: 'shop', password }, 'postgres'),
-  databaseUrlOf({ app: 'shop.cache', password }, 'postgresql'),
-];
+const url = databaseUrlOf({ app: 'shop', password }, 'postgres');
+const cacheUrl = databaseUrlOf({ app: 'shop.cache', password }, 'postgresql');
 const LINKS = { database: { url }, furtherDatabases: [{ name: 'cache', url: cacheUrl }] };
 const build = { ...BUILD, commands: { worker: 'work' } };
 

@@ -14,14 +14,16 @@ import { VERSION } from '../../../src/protocol';
 import { FakeBucket, s3Error, type Action } from './fakes/fakeBucket';
 import { FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
 
-const [app, PREFIX] = ['shop', 'shared-folders/shop/'];
+const app = 'shop';
+const PREFIX = 'shared-folders/shop/';
 const PAUSE = { scale: {}, hosts: [] };
 
 const numbered = (count: number, start = PREFIX): string[] =>
   Array.from({ length: count }, (_, number) => `${start}${number}.png`);
 
 async function withShop(test: TestContext) {
-  const [bucket, cluster] = [new FakeBucket(test), new FakeCluster(test)];
+  const bucket = new FakeBucket(test);
+  const cluster = new FakeCluster(test);
   await cluster.run(() => createRecord('deis.cluster', { kind: 'cluster', secret: 'one' }));
   await cluster.run(() => createAppRecord(app));
   const place = { ...bucket.key, url: `${bucket.key.url}/shared-folders/${app}`, region: 'us-east-1' };
@@ -165,7 +167,8 @@ describe('The files of a folder in a bucket', () => {
     const { cluster, bucket, edit, list, commands } = await withFiles(test);
     bucket.put([`${PREFIX}a`]);
     await edit({ pause: PAUSE });
-    const [name, paused] = ['a', /belong to the old cluster.*End Pause/];
+    const name = 'a';
+    const paused = /belong to the old cluster.*End Pause/;
     await assert.rejects(
       cluster.run((agent) => writeFile(agent, UNREAD_STREAM, { app, name, bytes: 0 })),
       paused,

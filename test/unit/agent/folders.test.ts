@@ -18,7 +18,11 @@ const bucket = {
 };
 const folder = { id: 'a'.repeat(24), app: 'shop', path: '/app/media', bucket };
 const SHOP: AppRecord = {
-  ...{ kind: 'app', name: 'shop', configNames: [], scale: { web: 1 }, restarts: {} },
+  kind: 'app',
+  name: 'shop',
+  configNames: [],
+  scale: { web: 1 },
+  restarts: {},
   releases: [{ id: 'r', version: 1, summary: '', createdAt: 0 }],
 };
 

@@ -21,7 +21,11 @@ function watch() {
   return async (counts: typeof failures, secondsSinceRestart = 0) => {
     failures = counts;
     own.list = Object.entries(counts).map(([id, count]) => ({
-      ...{ id, app: 'shop', type: 'web', number: 1, version: 1 },
+      id,
+      app: 'shop',
+      type: 'web',
+      number: 1,
+      version: 1,
       state: id.endsWith('*') ? 'starting' : 'up',
       health: count === 0 ? undefined : count === 1 ? 'missed' : 'failing',
     }));

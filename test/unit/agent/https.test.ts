@@ -13,7 +13,9 @@ import {
 import { explainFailure } from '../../../src/agent/https/uacme';
 import { directoryProblem, emailProblem } from '../../../src/protocol/https';
 
-const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
+const MINUTE = 60_000;
+const HOUR = 3_600_000;
+const DAY = 86_400_000;
 const directory = 'https://ca.test/dir';
 const account: HttpsRecord = { kind: 'https', directory, key: '', thumbprint: 't', acceptedAt: 0, onSince: 0 };
 const issued = { id: 'a', directory, since: 0, renewAt: 60 * DAY, expiresAt: 90 * DAY };
@@ -113,10 +115,8 @@ describe('Whether a domain leads to the cluster', () => {
   it('a proxy that redirects and asks over HTTP is remembered until the name answers without a redirect', () => {
     const finds = (more: Partial<CertificateRecord>, ...reach: Reach) =>
       findsPlainProxy({ ...failed('a.test'), ...more }, reach, DAY);
-    const [proxy, known] = [
-      { ...here, redirectsToHttps: true },
-      { issued, hasPlainProxy: true },
-    ];
+    const proxy = { ...here, redirectsToHttps: true };
+    const known = { issued, hasPlainProxy: true };
     assert.deepEqual([finds({}, proxy), finds(known, proxy), finds(known, silent)], [true, true, true]);
     assert.deepEqual(
       [finds(known, here), finds({ issued }, proxy), finds({ needsPlaceholder: true }, proxy)],

@@ -20,7 +20,9 @@ async function withShop(test: TestContext) {
   await cluster.pass(1);
   const { swarm } = cluster;
   return {
-    ...{ cluster, swarm, edit },
+    cluster,
+    swarm,
+    edit,
     places: () => swarm.tasks.map(({ NodeID }) => NodeID).sort(),
     versions: () => swarm.tasks.map(({ Spec }) => Spec.ContainerSpec.Labels[LABEL.version]).join(),
     /** Does what a deploy on the last node does before it writes the record. */

@@ -12,8 +12,16 @@ import { withRedisForecast } from '../../../src/core/provision/powerForecast';
 const at = (number: number): string => `10.0.0.${number}`;
 const members = [1, 2, 3, 4, 5].map(at);
 const STORE: Store = {
-  ...{ id: 'shop-1', app: 'shop', slot: 0, password: 'a', secret: 'b', memoryMb: 32, isCache: false },
-  ...{ members, generation: 'second', elected: { address: at(1), runId: 'old' } },
+  id: 'shop-1',
+  app: 'shop',
+  slot: 0,
+  password: 'a',
+  secret: 'b',
+  memoryMb: 32,
+  isCache: false,
+  members,
+  generation: 'second',
+  elected: { address: at(1), runId: 'old' },
 };
 
 /** One stamp for each node. Undefined: the node does not answer. */
@@ -87,8 +95,15 @@ describe('The members of a Redis', () => {
 
 describe('Redis in the rest of the cluster', () => {
   const redis: RedisSnapshot = {
-    ...{ app: 'shop', state: 'attached', memoryMb: 32, isCache: false, isCurrent: true, warnings: [] },
-    ...{ members, primary: at(1), copies: members.slice(0, 3) },
+    app: 'shop',
+    state: 'attached',
+    memoryMb: 32,
+    isCache: false,
+    isCurrent: true,
+    warnings: [],
+    members,
+    primary: at(1),
+    copies: members.slice(0, 3),
   };
 
   it('keeps a node whose copy is needed for writes', () => {

@@ -11,10 +11,18 @@ import { repeat, SECOND } from '../../../src/agent/system/timing';
 import { REDIS_HOST, REDIS_SETTINGS } from '../../../src/protocol/redis';
 import { FakeSystem, type Machine } from './fakes/fakeSystem';
 
-const [OWN, OTHER] = ['10.0.0.1', '10.0.0.2'];
+const OWN = '10.0.0.1';
+const OTHER = '10.0.0.2';
 const STORE: Store = {
-  ...{ id: 'shop-1', app: 'shop', slot: 0, password: 'a', secret: 'b', memoryMb: 32, isCache: false },
-  ...{ members: [OWN, OTHER, '10.0.0.3'], generation: 'first' },
+  id: 'shop-1',
+  app: 'shop',
+  slot: 0,
+  password: 'a',
+  secret: 'b',
+  memoryMb: 32,
+  isCache: false,
+  members: [OWN, OTHER, '10.0.0.3'],
+  generation: 'first',
 };
 const LEAVING: Departure = { isSpare: true, canOthersElect: true };
 

@@ -72,7 +72,8 @@ describe('A request to the agent', () => {
   });
 
   it('gives up its place in a queue when it is cancelled', async () => {
-    const [queue, cancel] = [new Queue(), new AbortController()];
+    const queue = new Queue();
+    const cancel = new AbortController();
     let finish = (): void => undefined;
     const first = queue.run(() => new Promise<void>((resolve) => (finish = resolve)));
     const second = queue.run(() => assert.fail('ran'), cancel.signal);

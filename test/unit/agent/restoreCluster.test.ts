@@ -158,7 +158,8 @@ describe('"Restored" means the chosen backup', () => {
   const over = (app: AppRecord, backup = BACKUP, dumpedAt?: number) => find({ apps: [app] }, SHOP, backup, dumpedAt);
   const kept = (lifetime: string) => find({ databases: [{ kind: 'database', app: 'shop', password: '', lifetime }] });
   const ofOldAgent = (app: FoundApp): FoundApp => ({ ...app, inherits: undefined, refusal: undefined });
-  const [LOADED, RESUMED] = [/^begin add load unpause start restored/, /^unpause start restored/];
+  const LOADED = /^begin add load unpause start restored/;
+  const RESUMED = /^unpause start restored/;
   const REFUSED = /^skipped.*nothing was loaded, and it stays paused.*Destroy App/;
   const CASES: [string, FoundApp, RegExp, named?: string[]][] = [
     ['in an empty cluster', find({}), LOADED],

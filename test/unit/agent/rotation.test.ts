@@ -6,7 +6,11 @@ import { Handover } from '../../../src/agent/router/router';
 import { planRoutes, type Routing } from '../../../src/agent/router/routes';
 
 const SHOP: AppRecord = {
-  ...{ kind: 'app', name: 'shop', configNames: [], scale: { web: 3 }, restarts: {} },
+  kind: 'app',
+  name: 'shop',
+  configNames: [],
+  scale: { web: 3 },
+  restarts: {},
   releases: [{ id: 'r', version: 2, summary: 'Deploy', createdAt: 1, tag: 't' }],
 };
 
@@ -35,7 +39,8 @@ describe("An app's rotation", () => {
   it('gives up the files of an old release that never stops', (t) => {
     let time = 0;
     t.mock.method(performance, 'now', () => time);
-    const [handover, routing] = [new Handover(), plan({ version: 1 }, {})];
+    const handover = new Handover();
+    const routing = plan({ version: 1 }, {});
     assert.deepEqual(idsOf(handover.apply(routing)), ['1', '0']);
     time += 20_000;
     assert.deepEqual(idsOf(handover.apply(routing)), ['1', '']);

@@ -25,7 +25,13 @@ const state = (apps: AppRecord[], domains: Record<string, string> = {}): State =
 });
 
 const web = (id: string, more: Partial<Container> = {}): Container => ({
-  ...{ id, app: 'shop', type: 'web', number: 1, version: 2, state: 'up', port: 32_768 },
+  id,
+  app: 'shop',
+  type: 'web',
+  number: 1,
+  version: 2,
+  state: 'up',
+  port: 32_768,
   ...more,
 });
 
@@ -95,8 +101,13 @@ describe("The agent's view of a fault", () => {
   it('has no quorum while a leader answers that reaches two of five', () => {
     const members = (reachable: number) =>
       [0, 1, 2, 3, 4].map((index) => ({
-        ...{ id: `${index}`, hostname: '', address: '', isManager: true, state: 'ready' },
-        ...{ isLeader: index === 0, isReachable: index < reachable },
+        id: `${index}`,
+        hostname: '',
+        address: '',
+        isManager: true,
+        state: 'ready',
+        isLeader: index === 0,
+        isReachable: index < reachable,
       }));
     assert.deepEqual([hasMajority(members(3)), hasMajority(members(2)), hasMajority([])], [true, false, false]);
   });

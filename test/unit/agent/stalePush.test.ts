@@ -4,7 +4,8 @@ import { withRelease } from '../../../src/agent/apps/releases';
 import type { AppRecord } from '../../../src/agent/cluster/records';
 import { checkPush } from '../../../src/agent/git/pushes';
 
-const [A, B] = ['a'.repeat(40), 'b'.repeat(40)];
+const A = 'a'.repeat(40);
+const B = 'b'.repeat(40);
 const NEW: AppRecord = { kind: 'app', name: 'shop', releases: [], configNames: [], scale: {}, restarts: {} };
 
 const release = (app: AppRecord, summary: string, tag: string, commit?: string): AppRecord =>

@@ -11,13 +11,21 @@ import { countTwins, planAvailability } from '../../../src/agent/upkeep/placemen
 import { findWork, judgeUpdate, withTurn } from '../../../src/agent/upkeep/turn';
 
 const member = (id: string, changes: Partial<SwarmMember> = {}): SwarmMember => ({
-  ...{ id, hostname: id, address: id, isManager: true, isLeader: false, isReachable: true, state: 'ready' },
-  ...{ availability: 'active', ...changes },
+  id,
+  hostname: id,
+  address: id,
+  isManager: true,
+  isLeader: false,
+  isReachable: true,
+  state: 'ready',
+  availability: 'active',
+  ...changes,
 });
 const task = (nodeId: string, state = 'running', type = 'web') => ({ serviceId: 's', nodeId, state, type }) as Task;
 
 describe('A node that votes but is listed as down', () => {
-  const [stuck, dead] = [{ state: 'down' }, { state: 'down', isReachable: false }];
+  const stuck = { state: 'down' };
+  const dead = { state: 'down', isReachable: false };
   const restarts = (...others: Partial<SwarmMember>[]) =>
     findStuck(['a', 'b', 'c', 'd', 'e'].map((id, index) => member(id, others[index])))?.id;
 

@@ -6,7 +6,8 @@ import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import type { PlatformRun } from '../../../src/core/ports/platform';
 
 it('Planned work renews its announcement despite failures, and ends it after a cancel', async () => {
-  const [events, cancel] = [new EventEmitter(), new AbortController()];
+  const events = new EventEmitter();
+  const cancel = new AbortController();
   const announced: unknown[] = [];
   const announceMaintenance = ({ signal }: PlatformRun, nodes: string[], minutes: number) => {
     if (!signal.aborted) announced.push([nodes, minutes]);

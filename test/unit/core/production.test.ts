@@ -11,19 +11,30 @@ import { describeSoftware } from '../../../src/core/watch/describe';
 import { swarmPlatform } from '../../../src/platforms/swarm/platform';
 import { FakeTime } from './watch/fakeTime';
 
-const [DOMAIN, IP, MINUTE] = ['apps.example.com', '192.0.2.1', 60_000];
+const DOMAIN = 'apps.example.com';
+const IP = '192.0.2.1';
+const MINUTE = 60_000;
 const RESERVED = { address: IP, state: 'assigned', movesByItself: true } as const;
 const FACTS = { dnsChoice: { kind: 'own' }, dnsReport: undefined, accessKeys: undefined, now: 1e9 } as const;
 const context = { signal: new AbortController().signal, report: () => undefined };
 
 const clusterWith = (changes: object = {}): ClusterSnapshot =>
   ({
-    ...{ id: 'shop', provider: 'digitalocean', software: describeSoftware(swarmPlatform), state: 'healthy' },
-    ...{ domain: DOMAIN, nodes: [{ instanceId: 1 }, { instanceId: 2 }], production: { dismissed: [] }, ...changes },
+    id: 'shop',
+    provider: 'digitalocean',
+    software: describeSoftware(swarmPlatform),
+    state: 'healthy',
+    domain: DOMAIN,
+    nodes: [{ instanceId: 1 }, { instanceId: 2 }],
+    production: { dismissed: [] },
+    ...changes,
   }) as unknown as ClusterSnapshot;
 
 const reportOf = (state: DnsReport['state'], address = IP): DnsReport => ({
-  ...{ state, message: '', domain: DOMAIN, names: [] },
+  state,
+  message: '',
+  domain: DOMAIN,
+  names: [],
   servers: [{ address, answers: true }],
 });
 

@@ -65,7 +65,8 @@ export class FakeCloud {
   /** Switches to a token of another team, which shows none of these droplets. Returns a function that switches back. */
   switchTeam(name: string, accountUuid = this.accountUuid): () => void {
     const before = { team: this.team, uuid: this.accountUuid, droplets: this.droplets, firewalls: this.firewalls };
-    const [keys, tags] = [this.keys.splice(0), [...this.tags]];
+    const keys = this.keys.splice(0);
+    const tags = [...this.tags];
     this.tags.clear();
     this.team = { uuid: `uuid-of-${name}`, name };
     this.accountUuid = accountUuid;

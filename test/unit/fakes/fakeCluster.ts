@@ -142,7 +142,8 @@ export class FakeCluster {
   deisctlConfig(node: FakeNode, args: readonly string[]): ExecResult {
     const [, , , pair = ''] = args;
     const at = pair.indexOf('=');
-    const [key, value] = [pair.slice(0, at), pair.slice(at + 1)];
+    const key = pair.slice(0, at);
+    const value = pair.slice(at + 1);
     const isFile = key === 'sshPrivateKey';
     const stored = isFile ? Buffer.from(node.files.get(value) ?? '').toString('base64') : value;
     this.etcdKeys.set(`/deis/platform/${key}`, stored);

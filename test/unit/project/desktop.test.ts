@@ -32,7 +32,8 @@ describe('npm start with a desktop VS Code', () => {
     it(`npm start finds ${place}`, (test) => {
       const root = mkdtempSync(path.join(os.tmpdir(), 'deis-editor-'));
       test.after(() => rmSync(root, { recursive: true }));
-      const [home, program] = [path.join(root, 'ann'), path.join(root, place)];
+      const home = path.join(root, 'ann');
+      const program = path.join(root, place);
       const env = { HOME: home, LOCALAPPDATA: home, PATH: home, ProgramFiles: root };
       mkdirSync(path.dirname(program), { recursive: true });
       assert.equal(desktop.findInstalled(env, platform, root), undefined);

@@ -23,7 +23,8 @@ const FLOORS: Readonly<Record<string, string>> = {
 
 const numbers = (version: string): number[] => version.split('.').map((part) => Number.parseInt(part, 10));
 function isAtLeast(version: string, floor: string): boolean {
-  const [have, need] = [numbers(version), numbers(floor)];
+  const have = numbers(version);
+  const need = numbers(floor);
   const different = have.findIndex((part, index) => part !== need[index]);
   return different === -1 || (have[different] ?? 0) > (need[different] ?? 0);
 }

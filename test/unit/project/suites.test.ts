@@ -224,7 +224,8 @@ describe('The history for the choice of suites', () => {
     git('clone --no-local --depth=2 . shallow');
     const filesOf = (commits: Commit[]) => commits.map(({ files }) => files.join());
 
-    const [recent, shallow] = [readRecentCommits(folder), readRecentCommits(path.join(folder, 'shallow'))];
+    const recent = readRecentCommits(folder);
+    const shallow = readRecentCommits(path.join(folder, 'shallow'));
     assert.deepEqual(
       filesOf(recent),
       Array.from({ length: 30 }, (_, age) => `ä ${40 - age}.ts`),

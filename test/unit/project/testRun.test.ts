@@ -109,7 +109,8 @@ describe('The times of a run', () => {
   });
 
   it('name a suite whose minutes in the table are far off, unless it has failed', () => {
-    const [file, router] = ['test/cluster/router/a.test.ts', suiteOf('test/cluster/router/a.test.ts')];
+    const file = 'test/cluster/router/a.test.ts';
+    const router = suiteOf('test/cluster/router/a.test.ts');
     const after = (factor: number, failed = 0) =>
       describeWrongMinutes([router], {
         results: [{ ...result(file, failed), times: [{ name: file, wall: router.minutes * 60 * factor }] }],

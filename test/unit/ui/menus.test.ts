@@ -23,14 +23,17 @@ const platform = (state: (typeof PLATFORM_STATES)[number]): Changes => ({
 });
 const node = (state: NodeState): NodeSnapshot => ({ name: 'deis-1', instanceId: 1, state, vote: 'leader' });
 const cluster = (changes: Changes = {}): ClusterSnapshot => ({
-  ...{ id: 'deis-aaaaa', name: 'deis', provider: 'practice', software: DEIS, state: 'healthy', summary: '' },
-  ...{
-    nodes: [node('ready')],
-    units: [],
-    missingUnits: [],
-    steps: [],
-    cost: { hourly: 0, monthly: 0, sinceCreation: 0 },
-  },
+  id: 'deis-aaaaa',
+  name: 'deis',
+  provider: 'practice',
+  software: DEIS,
+  state: 'healthy',
+  summary: '',
+  nodes: [node('ready')],
+  units: [],
+  missingUnits: [],
+  steps: [],
+  cost: { hourly: 0, monthly: 0, sinceCreation: 0 },
   ...platform('complete'),
   ...changes,
 });
@@ -80,8 +83,14 @@ describe('Context menus', () => {
 
   it('a healthy cluster leads with Deploy, and offers nothing for a platform that does not run', () => {
     assert.deepEqual(clusterMenu(), [
-      ...['Deploy App…', 'Show Dashboard', 'Show Quorum', 'Open SSH Terminal', 'Run Fault Drill…'],
-      ...['Simulate a Failure…', 'Manage', 'Destroy Cluster'],
+      'Deploy App…',
+      'Show Dashboard',
+      'Show Quorum',
+      'Open SSH Terminal',
+      'Run Fault Drill…',
+      'Simulate a Failure…',
+      'Manage',
+      'Destroy Cluster',
     ]);
     assert.ok(clusterMenu({}, MANAGE).includes('Repair Cluster'));
     assert.doesNotMatch(clusterMenu({}, MANAGE).join(), /Install Platform|Start Platform/);
@@ -162,7 +171,10 @@ describe('The palette', () => {
     });
   const FOR_TROUBLE = ['Resume Setup', 'Recover Quorum', 'Power on node', 'Replace Node'];
   const OF_THE_GUIDE = [
-    ...['Create Cheap Cluster', 'Register swapon.service', 'Power off node', 'Open SSH Terminal'],
+    'Create Cheap Cluster',
+    'Register swapon.service',
+    'Power off node',
+    'Open SSH Terminal',
     ...['Configure', 'Install', 'Start', 'Stop', 'Uninstall'].map((verb) => `${verb} Platform`),
   ];
 
@@ -185,17 +197,36 @@ describe('The palette', () => {
     const hidden = commands.filter(({ command }) => paletteRuleOf(command) === 'false');
     const rows = [
       nodeContext(cluster({ provider: 'digitalocean' }), node('ready')),
-      ...['unit.up', 'unit.down', 'database.connected', 'alerts.on', 'appDomains.httpsFailed'],
-      ...['productionLine.open', 'productionLine.dismissed'],
+      'unit.up',
+      'unit.down',
+      'database.connected',
+      'alerts.on',
+      'appDomains.httpsFailed',
+      'productionLine.open',
+      'productionLine.dismissed',
     ];
     const onRows = rows.flatMap((row) => menuOf(row));
 
     assert.deepEqual(hidden.map(({ command }) => command.replace('deis.', '')).sort(), [
-      ...['alerts.sendTest', 'dashboard.export', 'database.disconnect', 'database.listKeptData'],
-      ...['database.setUrlScheme', 'https.showCertificates'],
-      ...['node.copyAddress', 'node.copyId', 'node.copySshCommand', 'node.openInControlPanel', 'planDeploy'],
-      ...['production.bringBack', 'production.dismiss'],
-      ...['unit.openTerminal', 'unit.restart', 'unit.showFile', 'unit.showJournal', 'unit.start', 'unit.stop'],
+      'alerts.sendTest',
+      'dashboard.export',
+      'database.disconnect',
+      'database.listKeptData',
+      'database.setUrlScheme',
+      'https.showCertificates',
+      'node.copyAddress',
+      'node.copyId',
+      'node.copySshCommand',
+      'node.openInControlPanel',
+      'planDeploy',
+      'production.bringBack',
+      'production.dismiss',
+      'unit.openTerminal',
+      'unit.restart',
+      'unit.showFile',
+      'unit.showJournal',
+      'unit.start',
+      'unit.stop',
     ]);
     // The export is a button of the dashboard, which test/ui/dashboard.test.mjs clicks. The plan is for programs.
     assert.deepEqual(hidden.flatMap(({ title, command }) => (onRows.includes(title) ? [] : command)).sort(), [

@@ -43,14 +43,25 @@ const snapshots = fc
     ): [number, NodeSeen] => [
       i + 1,
       {
-        ...{ isAnswering: isAnswering && !isSilent, seenAt, seenOn: NOW, machineId: machineId(i + 1) },
+        isAnswering: isAnswering && !isSilent,
+        seenAt,
+        seenOn: NOW,
+        machineId: machineId(i + 1),
         vote: { isUp, unhealthyLooks, sinceAt, askedAt: seenAt, memberId: String(i), leaderId: '0' },
       },
     ];
     const seen = {
       machines: nodes.slice(0, droplets).map(({ status }, i) => ({
-        ...{ id: i + 1, name: `deis-${i + 1}`, status, hasTag: true, privateAddress: `10.0.0.${i + 1}` },
-        ...{ createdOn: 0, listedOn: NOW, activeOn: 0, priceHourly: 0, priceMonthly: 0 },
+        id: i + 1,
+        name: `deis-${i + 1}`,
+        status,
+        hasTag: true,
+        privateAddress: `10.0.0.${i + 1}`,
+        createdOn: 0,
+        listedOn: NOW,
+        activeOn: 0,
+        priceHourly: 0,
+        priceMonthly: 0,
       })),
       nodes: Object.fromEntries(nodes.slice(0, 5).map(seenOf)),
       members: world.members.slice(0, members).map(toMember),
@@ -95,7 +106,8 @@ describe('The verdict on a cluster with random observations', () => {
       const found = (pattern: RegExp): string[] => [
         ...new Set(verdicts.flatMap((text) => pattern.exec(text)?.[1] ?? [])),
       ];
-      const [counts, tolerances] = [found(/(\d of \d) (?:up|etcd|reachable)/), found(/(\w+(?: more)?) may fail/)];
+      const counts = found(/(\d of \d) (?:up|etcd|reachable)/);
+      const tolerances = found(/(\w+(?: more)?) may fail/);
       assert.ok(counts.length <= 1 && tolerances.length <= 1, verdicts.join('\n'));
       const ready = nodes.filter(({ state }) => state === 'ready').length;
       assert.ok(Number.parseInt(counts[0] ?? '0', 10) <= ready, verdicts.join('\n'));

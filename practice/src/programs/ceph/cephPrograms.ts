@@ -60,7 +60,9 @@ const MON_TABLE: OptionTable = {
 function cephMon(context: ProgramContext): number {
   const { values } = parseOptions(context.args, MON_TABLE);
   const value = (name: string): string | undefined => values.get(name)?.at(-1);
-  const [id = '', extract, inject] = [value('id'), value('extract'), value('inject')];
+  const id = value('id') ?? '';
+  const extract = value('extract');
+  const inject = value('inject');
   const node = nodeOf(context);
   const map = ownCephMap(node);
   const folder = `/var/lib/ceph/mon/ceph-${id}`;

@@ -89,10 +89,12 @@ function pasteArguments(given: readonly string[]): string[] {
 
 /** The library forgets `-v ORS=…` and its like; the program's own BEGIN is obeyed. */
 function withSeparators(args: readonly string[]): string[] {
-  const [kept, settings]: [string[], string[]] = [[], []];
+  const kept: string[] = [];
+  const settings: string[] = [];
   let index = 0;
   for (; index < args.length && args[index]?.startsWith('-') === true; index += 1) {
-    const [option = '', value = ''] = [args[index], args[index + 1]];
+    const option = args[index] ?? '';
+    const value = args[index + 1] ?? '';
     const separator = option === '-v' ? /^(ORS|OFS|RS|SUBSEP|OFMT|CONVFMT)=(.*)$/s.exec(value) : null;
     if (separator !== null) {
       settings.push(`${separator[1] ?? ''}="${(separator[2] ?? '').replaceAll('"', '\\"')}"`);

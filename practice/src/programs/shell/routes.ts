@@ -10,7 +10,8 @@ export interface Routes {
 
 /** What the redirections of a program come to when they only join, swap or drop its streams; undefined for files. */
 export function routesOf(redirections: readonly Redirection[]): Routes | undefined {
-  let [out, err]: [Route, Route] = ['o', 'e'];
+  let out: Route = 'o';
+  let err: Route = 'e';
   const input: Redirection[] = [];
   for (const one of redirections) {
     const target = one.target.type === 'Word' ? literalOf(one.target) : undefined;

@@ -129,7 +129,8 @@ export function execute(client: Client, command: string, options: ExecOptions = 
 export function follow(channel: ClientChannel): Command {
   let stdout = '';
   let stderr = '';
-  let [code, signal]: [number | null, string | null] = [null, null];
+  let code: number | null = null;
+  let signal: string | null = null;
   let look: () => void = () => undefined;
   channel.on('data', (chunk: Buffer) => {
     stdout += String(chunk);

@@ -1,6 +1,9 @@
 /** `*` and `?`, as in ssh_config(5). A regular expression could take exponential time. */
 export function matchesPattern(text: string, pattern: string): boolean {
-  let [at, next, star, retry] = [0, 0, -1, 0];
+  let at = 0;
+  let next = 0;
+  let star = -1;
+  let retry = 0;
   while (at < text.length) {
     if (pattern[next] === '*') [star, retry, next] = [next, at, next + 1];
     else if (pattern[next] === '?' || pattern[next] === text[at]) [at, next] = [at + 1, next + 1];

@@ -24,7 +24,8 @@ export interface ConfigLine {
 /** Reads `~/.ssh/config` with all that it includes. Runs nothing. @throws ClusterError invalidInput */
 export async function readConfig(user: SshUser): Promise<ConfigLine[]> {
   const folder = path.join(user.home, '.ssh');
-  let [files, lines] = [0, 0];
+  let files = 0;
+  let lines = 0;
 
   async function read(file: string, parents: readonly string[], from: string): Promise<ConfigLine[]> {
     const real = await realpath(file).catch(() => file);
@@ -78,7 +79,8 @@ function splitWords(text: string): string[] | undefined {
   let word: string | undefined;
   let quote: string | undefined;
   for (let at = 0; at < text.length; at += 1) {
-    const [letter, next] = [text.charAt(at), text.charAt(at + 1)];
+    const letter = text.charAt(at);
+    const next = text.charAt(at + 1);
     if (word === undefined && letter === '#') break;
     if (quote === undefined && /\s/.test(letter)) {
       if (word !== undefined) words.push(word);

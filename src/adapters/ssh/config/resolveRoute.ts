@@ -43,8 +43,14 @@ export function resolveRoute(config: readonly ConfigLine[], server: NamedServer,
   }
   const alias = settings.word('hostkeyalias')?.toLowerCase();
   const tokens = {
-    ...{ h: place.host, p: String(place.port), r: place.user, n: name.host, k: alias ?? name.host },
-    ...{ l: os.hostname(), L: os.hostname().replace(/\..*/, ''), i: String(process.getuid?.() ?? 0) },
+    h: place.host,
+    p: String(place.port),
+    r: place.user,
+    n: name.host,
+    k: alias ?? name.host,
+    l: os.hostname(),
+    L: os.hostname().replace(/\..*/, ''),
+    i: String(process.getuid?.() ?? 0),
   };
   const pathsOf = ({ words, where }: ConfigLine): string[] =>
     words
@@ -90,7 +96,8 @@ function readHost(settings: HostSettings): string {
       `${where === undefined ? '' : `${where}: `}${JSON.stringify(host)} is not a host name or address.`,
     );
   }
-  const [domains, revoked] = [settings.line('canonicaldomains'), settings.line('revokedhostkeys')];
+  const domains = settings.line('canonicaldomains');
+  const revoked = settings.line('revokedhostkeys');
   if (domains !== undefined && settings.isOn('canonicalizehostname') && !/[.:]/.test(host)) {
     throw invalidInput(`${domains.where}: CanonicalDomains is not supported. Use the full name of ${host}.`);
   }
@@ -164,7 +171,9 @@ export function jumpOfCommand(command: readonly string[]): NamedServer | undefin
   const isForwarding = options.has('W')
     ? /^(?:%h|\[%h\]):%p$/.test(options.get('W') ?? '') && remote.length === 0
     : /^(?:nc|netcat|ncat) %h %p$/.test(remote.join(' '));
-  const [user, keyFile, jump] = [options.get('l'), options.get('i'), options.get('J')];
+  const user = options.get('l');
+  const keyFile = options.get('i');
+  const jump = options.get('J');
   const port = readPort(options.get('p') ?? '');
   if (host === undefined || !isForwarding || (options.has('p') && port === undefined)) return undefined;
   return {

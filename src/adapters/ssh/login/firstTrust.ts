@@ -75,7 +75,9 @@ export class FirstTrust {
     if (this.#trusted !== undefined)
       throw refused(`${subject} has changed during the login. It may be another machine.`);
     if (answers.confirmHostKey !== undefined) {
-      const [place, type, { hasAuthority }] = [describeHop(hop), typeOf(toLine(key)), known];
+      const place = describeHop(hop);
+      const type = typeOf(toLine(key));
+      const { hasAuthority } = known;
       await answers.confirmHostKey({ place, isJumpHost, type, fingerprint: fingerprint(key), hasAuthority });
       this.#trusted = key;
       return;

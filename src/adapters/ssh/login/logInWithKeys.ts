@@ -51,7 +51,8 @@ export async function logInWithKeys(login: KeyLogin): Promise<{ transport: Trans
       await unlockOrSkip(next);
       continue;
     }
-    const [before, offer] = [[...keys], new Offer(hop.user, keys)];
+    const before = [...keys];
+    const offer = new Offer(hop.user, keys);
     try {
       const transport = await login.open(offer);
       return { transport, key: offer.last && lineOf(offer.last) };

@@ -114,7 +114,10 @@ class Logins implements SshLogins {
     const trust = new FirstTrust(hop, await findKnownHost(known), answers, isJumpHost);
     const endpoint = endpointFor(isJumpHost ? 'The jump host' : 'The server', hop);
     const { transport, key } = await logInWithKeys({
-      ...{ hop, answers, user: this.#user, passphrases: this.#passphrases },
+      hop,
+      answers,
+      user: this.#user,
+      passphrases: this.#passphrases,
       open: (offer) => trust.verify((pinned) => this.#open({ endpoint, hop, jumps, offer, pinned }, signal)),
     }).catch((error: unknown) => {
       throw withHost(withAdvice(error, hop), hop);

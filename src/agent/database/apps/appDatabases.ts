@@ -173,7 +173,8 @@ export async function destroyDatabase(
   { signal }: Stream,
   { app: id }: Input<'destroyDatabase'>,
 ): Promise<void> {
-  const [app, name] = [appOfDatabase(id), furtherNameOf(id)];
+  const app = appOfDatabase(id);
+  const name = furtherNameOf(id);
   const drop = async (): Promise<void> => {
     const script = dropRoleScript(databaseNameOf(id)) + dropRoleScript(spareRoleOf(databaseNameOf(id)));
     // The role's kept data may be expiring right now.

@@ -24,7 +24,8 @@ const HAS_CURRENT_SPARE = `EXISTS (SELECT FROM pg_roles spare JOIN pg_db_role_se
     AND pg_has_role(spare.oid, app.oid, 'member') AND setconfig = ${SETTINGS})`;
 
 export function createSpareScript(role: string, secret: string): string {
-  const [spare, text] = [quoteName(spareRoleOf(role)), quoteText(spareRoleOf(role))];
+  const spare = quoteName(spareRoleOf(role));
+  const text = quoteText(spareRoleOf(role));
   return `BEGIN;
 SELECT format('CREATE ROLE %I', ${text}) WHERE ${text} NOT IN (SELECT rolname FROM pg_roles) \\gexec
 GRANT ${quoteName(role)}, pg_use_reserved_connections TO ${spare};
@@ -86,7 +87,8 @@ export async function shareConnections(
     const app = appOfDatabase(databaseIdFrom(role.name) ?? '');
     if (app !== '') apps.set(app, [...(apps.get(app) ?? []), role]);
   }
-  const [share, all] = [connectionsOfApp(connections), [...apps.values()].flat()];
+  const share = connectionsOfApp(connections);
+  const all = [...apps.values()].flat();
   const script = [
     ...[...apps.values()].flatMap((roles) => shareScript(roles, share)),
     ...all.flatMap(({ name, hasSpare }) => (hasSpare ? [] : createSpareScript(name, secret))),
@@ -96,7 +98,8 @@ export async function shareConnections(
 
   const troubles: AppTrouble[] = [];
   for (const [app, roles] of apps) {
-    const [used, waiting] = [sum(roles, 'used'), sum(roles, 'waiting')];
+    const used = sum(roles, 'used');
+    const waiting = sum(roles, 'waiting');
     if (used >= share * NEARLY_ALL)
       troubles.push({ app, kind: 'connections', count: Math.min(used, share), most: share });
     if (waiting > 0 && releasing.includes(app)) troubles.push({ app, kind: 'locks', count: waiting });

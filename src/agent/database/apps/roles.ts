@@ -14,7 +14,8 @@ export const QUIT_IF_LOCKED = `SELECT NOT pg_try_advisory_lock(${LOCK}) AS is_lo
 
 /** The limit is on the role, because the owner of a database can change the limit of that database. */
 export function createRoleScript(name: string, password: string, connections: number): string {
-  const [role, text] = [quoteName(name), quoteText(name)];
+  const role = quoteName(name);
+  const text = quoteText(name);
   return `${AWAIT_LOCK}
 SELECT format('CREATE ROLE %I IN ROLE ${APPS_ROLE}', ${text}) WHERE ${text} NOT IN (SELECT rolname FROM pg_roles) \\gexec
 SELECT format('CREATE DATABASE %1$I OWNER %1$I ', ${text}) || ${quoteText(databaseOptions())} WHERE ${text} NOT IN (SELECT datname FROM pg_database) \\gexec

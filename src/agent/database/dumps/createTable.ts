@@ -23,7 +23,9 @@ export interface Table {
 export function splitList(text: string, from: number): { items: { item: string; shape: string }[]; end: number } {
   const blanked = blankOut(text, 'x');
   const items: { item: string; shape: string }[] = [];
-  let [depth, start, shape] = [0, from, ''];
+  let depth = 0;
+  let start = from;
+  let shape = '';
   for (let at = from; at < text.length; at += 1) {
     const character = blanked.charAt(at);
     if (depth === 0 && ',)'.includes(character)) {
@@ -52,11 +54,13 @@ export function takeApart(text: string): Table | undefined {
     else if (CHECK.test(item)) parts.push(`ALTER TABLE ${table} ADD ${item};`);
     if (required !== undefined || CHECK.test(item)) return [];
 
-    let [column, rest] = [item, shape];
+    let column = item;
+    let rest = shape;
     const replace = (pattern: RegExp, by: string): string | undefined => {
       const found = pattern.exec(rest);
       if (found === null) return undefined;
-      const [start, stop] = [found.index, found.index + found[0].length];
+      const start = found.index;
+      const stop = found.index + found[0].length;
       const replaced = column.slice(start, stop);
       [column, rest] = [column.slice(0, start) + by + column.slice(stop), rest.slice(0, start) + by + rest.slice(stop)];
       return replaced;

@@ -98,7 +98,8 @@ export async function* readSql(
   // In a file with Unix line ends, a carriage return is a part of the data.
   const isFromWindows = /^[^\n]*\r\n/.test(head);
   [saved.isUnicode, saved.isFromWindows] = [encoding !== 'utf-8' || mark > 0, isFromWindows];
-  let [start, held] = [mark, ''];
+  let start = mark;
+  let held = '';
   for await (const chunk of whole) {
     const text = held + chunk.toString('latin1', start);
     [start, held] = [0, isFromWindows && text.endsWith('\r') ? '\r' : ''];

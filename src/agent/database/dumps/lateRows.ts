@@ -42,7 +42,8 @@ export class LateRows {
     if (head === undefined) return undefined;
     const { items, end } = splitList(text, head.length);
     const columns = items.map(({ item }) => item).join();
-    const [rows, form] = [`pg_temp.deis_rows_${++this.copies}`, `pg_temp.deis_form_${this.copies}`];
+    const rows = `pg_temp.deis_rows_${++this.copies}`;
+    const form = `pg_temp.deis_form_${this.copies}`;
     const texts = items.map((_, index) => `c${index} text`).join();
     const create = `CREATE TABLE ${form} AS SELECT ${columns} FROM ${table} WITH NO DATA; CREATE TABLE ${rows} (${texts});`;
     // The cast of a whole row reads each value as COPY would.

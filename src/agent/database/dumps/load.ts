@@ -45,7 +45,8 @@ class UnknownObject extends AgentError {}
 
 function explainPsql(lines: string[]): AgentError {
   const first = lines.find((line) => /\b(?:error|fatal):/i.test(line)) ?? lines[0] ?? '';
-  const [line, reason] = [/^psql:<stdin>:(\d+):/.exec(first)?.[1], first.replace(/^.*?(?:error|fatal):\s*/i, '')];
+  const line = /^psql:<stdin>:(\d+):/.exec(first)?.[1];
+  const reason = first.replace(/^.*?(?:error|fatal):\s*/i, '');
   if (reason.includes('too many connections'))
     return new AgentError('busy', 'The app uses all of its connections. Scale it down, then restore again.');
   const place = line === undefined ? '' : ` at line ${line} of the dump's SQL`;
@@ -59,9 +60,14 @@ async function runPsql(
   signal: AbortSignal,
 ): Promise<void> {
   const command = [
-    ...[...unprivileged('psql'), '-Xqw', '--output=/dev/null', '--set=ON_ERROR_STOP=1', '--set=VERBOSITY=terse'],
+    ...unprivileged('psql'),
+    '-Xqw',
+    '--output=/dev/null',
+    '--set=ON_ERROR_STOP=1',
+    '--set=VERBOSITY=terse',
     // From here on psql refuses its own commands, such as \! and \copy.
-    ...[`--command=\\restrict ${newId()}`, '--file=-'],
+    `--command=\\restrict ${newId()}`,
+    '--file=-',
     // This fails if the file has left a transaction open, which would be rolled back unnoticed.
     '--command=DISCARD ALL',
     // The last commit waits until all earlier ones are on the disks.
@@ -93,7 +99,8 @@ async function peekAtHeader(
   script: AsyncGenerator<Piece[]>,
 ): Promise<{ creation: string; whole: AsyncIterable<Piece[]> }> {
   const batches: Piece[][] = [];
-  let [first, bytes]: [Piece | undefined, number] = [undefined, 0];
+  let first: Piece | undefined = undefined;
+  let bytes: number = 0;
   while (first === undefined && bytes < MOST_HEADER_BYTES) {
     const next = await script.next();
     if (next.done === true) break;

@@ -6,7 +6,9 @@ import { open, readAll, readJson } from '../../system/http';
 import { MINUTE, SECOND } from '../../system/timing';
 
 /** The codes of gRPC for a missing login, for one that has expired, and for something that exists already. */
-const [INVALID_ARGUMENT, UNAUTHENTICATED, FAILED_PRECONDITION] = [3, 16, 9];
+const INVALID_ARGUMENT = 3;
+const UNAUTHENTICATED = 16;
+const FAILED_PRECONDITION = 9;
 const UNKNOWN = 2;
 const Refusal = v.object({ code: v.number(), message: v.string() });
 let token: string | undefined;

@@ -203,7 +203,8 @@ export function keepDatabase(agent: Agent, hints: Changes, applyFirewall: () => 
     withServer((server) => copy.leadPostgres(server)),
   );
   // Each guard has a loop of its own, so that none waits for a slow answer to another.
-  const [dead, memory] = [new DeadSessions(agent), new QueryMemory(agent)];
+  const dead = new DeadSessions(agent);
+  const memory = new QueryMemory(agent);
   // Only the primary has backups, which must lose the limit before they come to a large row.
   const limitEach = () => memory.limitEach().then(() => sleep(database.primary === undefined ? SECOND : 0));
   const guards: [string, number, (server: DatabaseServerRecord) => Promise<void>][] = [

@@ -130,7 +130,8 @@ export async function beginAppRestore(
   requireAgents(agent, CLUSTER_RESTORE_VERSION, CLUSTER_RESTORE_FEATURE);
   const repository = await openRepository(bucket, stream.signal);
   const backup = await findBackup(repository, id);
-  const [contents, state] = [await readContents(repository, backup.id), await readState()];
+  const contents = await readContents(repository, backup.id);
+  const state = await readState();
   const app = savedAppOf(contents, name);
   await claimApp(state, contents, app, backup);
 

@@ -119,7 +119,8 @@ export function findObstacle({ name, image }: SavedApp, lacking: readonly string
 function listNotes(state: State, app: SavedApp, kept: readonly string[], own: readonly string[]): string[] {
   const { name, redis, folder, copiedLogins, scale, settings } = app;
   const replaced = kept.filter((id) => id !== REDIS && !own.includes(id));
-  const [stopped, owner] = [Object.keys(scale).filter((type) => scale[type] === 0), findNameOwner(state, app)];
+  const stopped = Object.keys(scale).filter((type) => scale[type] === 0);
+  const owner = findNameOwner(state, app);
   return [
     own.length > 0 &&
       `${name} gets back the database ${joinNames(own)} that was kept when it was destroyed, with its latest rows, so no backup of it is loaded. For the rows of a backup, run Restore Database afterwards.`,
@@ -171,8 +172,13 @@ export function describeApp(
   );
   const isForeign = (id: string): boolean => (id === REDIS ? !isOwnBackup(state, backup) : !own.includes(id));
   return {
-    ...{ name: app.name, state: found, isPrivate: app.settings.isPrivate === true, databases, redis: app.redis },
-    ...{ domains: domainsOf(state, contents, app), obstacle: findObstacle(app, lacking) },
+    name: app.name,
+    state: found,
+    isPrivate: app.settings.isPrivate === true,
+    databases,
+    redis: app.redis,
+    domains: domainsOf(state, contents, app),
+    obstacle: findObstacle(app, lacking),
     inherits: kept.length === 0 ? 'nothing' : kept.some(isForeign) ? 'foreign' : 'own',
     refusal: isRestorable({ state: found }) ? undefined : describeRefusal(state, app.name),
     notes: listNotes(state, app, kept, own),
@@ -202,7 +208,8 @@ export async function readClusterBackup(
 ): Promise<Result<'readClusterBackup'>> {
   const repository = await openRepository(bucket, signal);
   const { isNewest, ...backup } = await findBackup(repository, id);
-  const [contents, state] = [await readContents(repository, backup.id), await readState()];
+  const contents = await readContents(repository, backup.id);
+  const state = await readState();
   const dumps = await repository.listOfCluster(backup.cluster);
   const apps = contents.apps.map((app) => describeApp(state, contents, app, { backup, dumps, isNewest }));
   const used = new Set(apps.flatMap(({ databases }) => databases.map((each) => each.id)));

@@ -63,7 +63,8 @@ export function withConfiguration(state: State, { id, old, data: own }: Change, 
 
 /** The layers go from restic to the registry as streams, and the registry checks their digests. */
 export function blobsIn(agent: Agent, stream: Stream, repository: Repository, backup: string): BlobSource {
-  let [total, done] = [0, 0];
+  let total = 0;
+  let done = 0;
   return {
     checkRoom(bytes) {
       total = bytes;
@@ -96,7 +97,8 @@ async function finishAppRestore(
     requireUnfinished(change.old, backup);
     return withConfiguration(await readState(), change, saved);
   });
-  const [{ build }, { image }] = [saved.release, saved];
+  const { build } = saved.release;
+  const { image } = saved;
   if (!starts || build === undefined || image === undefined) return { notes };
 
   await changeApp(agent, stream, request, async ({ id, old, data: configured, edit }) => {

@@ -25,7 +25,8 @@ const WATCH = String.raw`SELECT max(flush_lsn), pg_current_wal_lsn() - max(flush
 
 /** Passes `dump` on, and pauses while the standbys that commits wait for are behind. */
 export async function* atPaceOfStandbys<T>(dump: AsyncIterable<T>, signal: AbortSignal): AsyncGenerator<T> {
-  const [readings, ended] = [new Changes(), new AbortController()];
+  const readings = new Changes();
+  const ended = new AbortController();
   let last = { position: '', movedAt: now(), lag: 0 };
   const onLine = (line: string): void => {
     const [, position, lag] = /^([\dA-F/]*)\|(-?\d*)$/.exec(line) ?? [];

@@ -37,7 +37,8 @@ async function* receive({ body }: Stream, bytes: number): AsyncGenerator<Buffer>
 }
 
 async function* withProgress({ send }: Stream, chunks: AsyncIterable<Buffer>, bytes: number): AsyncGenerator<Buffer> {
-  let [read, sentAt] = [0, now()];
+  let read = 0;
+  let sentAt = now();
   for await (const chunk of chunks) {
     read += chunk.length;
     if (now() - sentAt > SECOND || read === bytes) {

@@ -28,7 +28,8 @@ const differenceOf = ({ before, after }: TableChange): number => Math.abs((befor
 function compare(old: TableRows, restored: TableRows): Pick<RestoreReview, 'tables' | 'changes'> {
   const tables = [...new Set([...old.keys(), ...restored.keys()])]
     .map((name): TableChange => {
-      const [before, after] = [old.get(name), restored.get(name)];
+      const before = old.get(name);
+      const after = restored.get(name);
       return { name, change: changeOf(before, after), before, after };
     })
     .sort(

@@ -30,7 +30,8 @@ async function readPath(database: string, role: string): Promise<string[] | unde
  * was used with, and gets it back first at an undo. What a dump needs comes after a path that the user has chosen.
  */
 export async function searchPathScript(name: string, incoming: Kept, replaced: string): Promise<string> {
-  const [quoted, role] = [quoteName(name), `(SELECT oid FROM pg_roles WHERE rolname = ${quoteText(name)})`];
+  const quoted = quoteName(name);
+  const role = `(SELECT oid FROM pg_roles WHERE rolname = ${quoteText(name)})`;
   // The first that is set overrules the others.
   const levels = [
     { subject: `ROLE ${quoted} IN DATABASE ${quoted}`, path: await readPath(oidOf(name), role) },

@@ -51,7 +51,9 @@ function inSettingsClass(source: string, text: string): Read[] {
   const prefix = /env_prefix ?= ?["'](\w+)/.exec(body)?.[1] ?? '';
   return [...body.matchAll(/^ {4}([a-z]\w*): ([^=\n]{1,100}?)(?: = ["']?([^"'\n]*).*|)$/gim)].map(
     ([, field = '', type = '', fallback]) => ({
-      ...{ name: (prefix + field).toUpperCase(), source, fallback },
+      name: (prefix + field).toUpperCase(),
+      source,
+      fallback,
       isRequired: (fallback === undefined && !/None|Optional|[[(]/.test(type)) || undefined,
     }),
   );
@@ -62,7 +64,10 @@ function inPython(source: string, text: string): Read[] {
   const always = new Set(findPythonReads(text.replaceAll(/^[ \t].*|^.{0,200} if .*/gm, '')).map(({ name }) => name));
   const withScheme = new Set(text.match(/\b\w+(?==\()/g));
   const reads = findPythonReads(text).map(({ name, isRequired, fallback, rest }) => ({
-    ...{ name, source, fallback, isSpaced: /\.split\((?:["'] ["']|)\)/.test(rest) || undefined },
+    name,
+    source,
+    fallback,
+    isSpaced: /\.split\((?:["'] ["']|)\)/.test(rest) || undefined,
     offWord: /!= ?["'](\w+)["']/.exec(rest)?.[1],
     isRequired: (isRequired && always.has(name) && !withScheme.has(name)) || undefined,
   }));

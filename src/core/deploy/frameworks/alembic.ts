@@ -8,7 +8,10 @@ export const alembic: Framework = {
       return { command: 'flask db upgrade', files: ['migrations/alembic.ini'], tool: { python: 'flask-migrate' } };
     const setsAddress = /set_main_option|environ|getenv|settings|create_(?:async_|)engine\(|sqlalchemy\.url["']\] ?=/;
     return {
-      ...{ command: 'alembic upgrade head', root: code.root, files: ['alembic.ini'], tool: { python: 'alembic' } },
+      command: 'alembic upgrade head',
+      root: code.root,
+      files: ['alembic.ini'],
+      tool: { python: 'alembic' },
       doubt:
         (findPackage(code, 'alembic') === undefined && 'the project does not list Alembic for production') ||
         (findText(code, /\/env\.py$/, setsAddress).length === 0 &&

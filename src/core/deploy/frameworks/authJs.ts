@@ -4,8 +4,12 @@ import { KEY, type Framework } from './framework';
 export const authJs: Framework = {
   sign: 'next-auth @auth/sveltekit @auth/express better-auth',
   values: {
-    ...{ NEXTAUTH_SECRET: KEY, BETTER_AUTH_SECRET: KEY, AUTH_TRUST_HOST: { switchTo: 'true' } },
-    ...{ NEXTAUTH_URL: 'address', AUTH_URL: 'address', BETTER_AUTH_URL: 'address' },
+    NEXTAUTH_SECRET: KEY,
+    BETTER_AUTH_SECRET: KEY,
+    AUTH_TRUST_HOST: { switchTo: 'true' },
+    NEXTAUTH_URL: 'address',
+    AUTH_URL: 'address',
+    BETTER_AUTH_URL: 'address',
   },
   reads({ packages }) {
     if (packages.some(({ name }) => name === 'better-auth')) return ['BETTER_AUTH_SECRET', 'BETTER_AUTH_URL'];

@@ -49,8 +49,11 @@ export const django: Framework = {
   values(code) {
     const production = findProduction(code)?.replaceAll('/', '.');
     return {
-      ...{ DJANGO_SECRET_KEY: KEY, DJANGO_DEBUG: { switchTo: 'False' } },
-      ...{ DJANGO_ALLOWED_HOSTS: 'hosts', CSRF_TRUSTED_ORIGINS: 'address', DJANGO_CSRF_TRUSTED_ORIGINS: 'address' },
+      DJANGO_SECRET_KEY: KEY,
+      DJANGO_DEBUG: { switchTo: 'False' },
+      DJANGO_ALLOWED_HOSTS: 'hosts',
+      CSRF_TRUSTED_ORIGINS: 'address',
+      DJANGO_CSRF_TRUSTED_ORIGINS: 'address',
       ...(production !== undefined && { DJANGO_SETTINGS_MODULE: { switchTo: production } }),
     };
   },
@@ -74,7 +77,8 @@ export const django: Framework = {
         },
   uploads: (code) =>
     findText(code, SETTINGS, /^MEDIA_ROOT ?=/m).map(({ source }) => ({
-      ...{ sign: "Django's MEDIA_ROOT", source },
+      sign: "Django's MEDIA_ROOT",
+      source,
       path: findPath(source, code.texts.get(source) ?? '', 'MEDIA_ROOT') ?? `${code.root}media`,
     }))[0],
   edits: (code) => [

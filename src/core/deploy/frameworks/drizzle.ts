@@ -13,7 +13,8 @@ export const drizzle: Framework = {
   sign: /^(?:[\w-]+\/|)(?:[\w-]+\/|)drizzle\.config\.[cm]?[jt]s$/,
   migration(code) {
     const { source, root, files, texts } = code;
-    const [config, text] = [source.slice(root.length), texts.get(source) ?? ''];
+    const config = source.slice(root.length);
+    const text = texts.get(source) ?? '';
     const inRoot = (option: string, usual: string): string =>
       (optionOf(text, option) ?? usual).replaceAll(/^\.\/|\/?\*.*|\/$/g, '');
     const out = inRoot('out', 'drizzle');
@@ -22,7 +23,8 @@ export const drizzle: Framework = {
       command: hasMigrations ? 'npx drizzle-kit migrate' : push(config, /\bstrict: *true/.test(text)),
       note: !hasMigrations && 'It makes the tables follow the schema, and fails instead of dropping data',
       files: [config, hasMigrations ? out : inRoot('schema', config)],
-      ...{ root, tool: { npm: 'drizzle-kit' } },
+      root,
+      tool: { npm: 'drizzle-kit' },
       doubt:
         /^\D*0\.(?:1?\d|20)\./.test(findPackage(code, 'drizzle-kit', true)?.range ?? '') &&
         'drizzle-kit has this command only from version 0.21',

@@ -20,8 +20,22 @@ import { typeOrm } from './typeOrm';
 
 /** Where two have a migration, a worker or uploads, the first counts. */
 const FRAMEWORKS: readonly Framework[] = [
-  ...[django, alembic, celery, rails, laravel, phoenix, spring],
-  ...[payload, strapi, next, svelteKit, authJs, prisma, drizzle, typeOrm, knex],
+  django,
+  alembic,
+  celery,
+  rails,
+  laravel,
+  phoenix,
+  spring,
+  payload,
+  strapi,
+  next,
+  svelteKit,
+  authJs,
+  prisma,
+  drizzle,
+  typeOrm,
+  knex,
 ];
 
 /** Gives what the project's frameworks say about one subject, each with the file by which it was recognized. */

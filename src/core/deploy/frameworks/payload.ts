@@ -5,11 +5,14 @@ export const payload: Framework = {
   sign: 'payload',
   values: { PAYLOAD_SECRET: KEY, CRON_SECRET: KEY, PREVIEW_SECRET: KEY, NEXT_PUBLIC_SERVER_URL: 'address' },
   migration: ({ files }) => ({
-    ...{ command: 'npx payload migrate', files: ['src/payload.config.ts'], tool: { npm: 'payload' } },
+    command: 'npx payload migrate',
+    files: ['src/payload.config.ts'],
+    tool: { npm: 'payload' },
     doubt: !files.includes('src/migrations') && 'the project has no migrations. Run "payload migrate:create" first',
   }),
   uploads: (code) => ({
-    ...{ sign: "Payload's uploads", source: code.source },
+    sign: "Payload's uploads",
+    source: code.source,
     path: findText(code, /\/Media\.ts$/, /staticDir:.{0,80}(public\/media)/)[0]?.sign ?? 'media',
   }),
 };

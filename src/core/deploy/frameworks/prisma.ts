@@ -29,7 +29,8 @@ export const prisma: Framework = {
         : sign === 'sqlite'
           ? ('sqlite' as const)
           : ('other' as const),
-      ...{ sign: `Prisma with ${sign}`, source },
+      sign: `Prisma with ${sign}`,
+      source,
     }))[0],
   // Without --accept-data-loss, `db push` fails instead of dropping data.
   migration(code) {

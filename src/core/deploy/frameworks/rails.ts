@@ -36,10 +36,8 @@ export const rails: Framework = {
     return code.files.includes('bin/jobs') ? { command: 'bin/jobs', files: ['bin/jobs'] } : undefined;
   },
   uploads(code) {
-    const [library, disk] = [
-      findPackage(code, 'carrierwave shrine'),
-      findText(code, PRODUCTION, /active_storage\.service = :local\b/)[0],
-    ];
+    const library = findPackage(code, 'carrierwave shrine');
+    const disk = findText(code, PRODUCTION, /active_storage\.service = :local\b/)[0];
     return disk
       ? { ...disk, sign: "Active Storage's disk", path: 'storage' }
       : library && { ...library, path: 'public/uploads' };

@@ -4,7 +4,9 @@ export const strapi: Framework = {
   sign: '@strapi/strapi',
   values: {
     APP_KEYS: { bytes: 16, encoding: 'base64', count: 4 },
-    ...{ ADMIN_JWT_SECRET: KEY, API_TOKEN_SALT: KEY, TRANSFER_TOKEN_SALT: KEY },
+    ADMIN_JWT_SECRET: KEY,
+    API_TOKEN_SALT: KEY,
+    TRANSFER_TOKEN_SALT: KEY,
   },
   databaseValues: { DATABASE_CLIENT: 'postgres' },
   uploads: ({ source, root }) => ({ sign: "Strapi's media library", source, path: `${root}public/uploads` }),

@@ -65,7 +65,8 @@ function check(needs: Needs, given: Command): Offer {
     needs.image.isKnown(folder) && !folder.startsWith(`${workDir}/`) ? folder : path.posix.relative(workDir, folder);
   return {
     command: folder === workDir || !isPlain(way.replace(/^\//, '')) ? given.command : `cd ${way} && ${given.command}`,
-    ...{ source: root + files[0], note: given.note },
+    source: root + files[0],
+    note: given.note,
     doubt: [
       given.doubt,
       lacking && `the Dockerfile does not copy ${lacking} into the image`,

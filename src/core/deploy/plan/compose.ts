@@ -85,7 +85,10 @@ async function openReader(read: Loader['read'], names: readonly string[], notes:
       );
       const whole = (text: string): string | undefined => (text.includes('\0') ? undefined : text);
       return {
-        ...{ name, source, value: whole(plain), shape: fill(template) },
+        name,
+        source,
+        value: whole(plain),
+        shape: fill(template),
         own: withOwn === plain || withOwn.includes('\0') ? undefined : { value: withOwn, source: '.env' },
         example: whole(plain) === undefined ? (whole(withExample) ?? '') : undefined,
         isRequired: [...plain.matchAll(UNSET)].some(([, mark]) => mark === '?') || undefined,
@@ -163,7 +166,8 @@ function readCommand(value: unknown, unset: Set<string>): string | undefined {
 
 async function readService(reader: Reader, name: string, fields: Fields): Promise<Service> {
   const source = textOf(fields.get('file'));
-  const [list, mapping] = [(key: string) => itemsOf(fields.get(key)), (key: string) => fieldsOf(fields.get(key))];
+  const list = (key: string) => itemsOf(fields.get(key));
+  const mapping = (key: string) => fieldsOf(fields.get(key));
   const variablesOf = (given: Fields): Variable[] =>
     [...given].map(([key, value]) => {
       const variable = reader.variable(textOf(key), value === null ? `\${${textOf(key)}}` : textOf(value), source);
@@ -191,7 +195,10 @@ async function readService(reader: Reader, name: string, fields: Fields): Promis
   const isSet = ([key, value]: [unknown, unknown]): boolean =>
     key === 'network_mode' ? reader.fill(value) === 'host' : value !== false && value !== null;
   return {
-    ...{ name, source, command, entrypoint },
+    name,
+    source,
+    command,
+    entrypoint,
     hosts: [name, ...list('container_name'), ...list('hostname'), ...aliases].map((host) =>
       reader.fill(host).toLowerCase(),
     ),

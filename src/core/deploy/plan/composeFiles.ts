@@ -97,7 +97,8 @@ function normalize(loader: Loader, file: string, service: Fields): Fields {
 function merge(base: Fields, over: Fields): Fields {
   const merged = new Map(base);
   for (const [key, value] of over) {
-    const [name, old] = [textOf(key), merged.get(key)];
+    const name = textOf(key);
+    const old = merged.get(key);
     if (name.startsWith('!')) {
       if (value === null) merged.delete(name.slice(1));
       else merged.set(name.slice(1), value);

@@ -113,7 +113,8 @@ function addApp(app: App, apps: readonly App[], { existing }: Situation): boolea
 /** A router passes every request for an app to its web port. */
 function refuseOtherPorts(app: App, apps: readonly App[]): void {
   for (const variable of app.all) {
-    const [host = '', port] = [hostOf(variable), /^\w+:\/\/[^/]{1,300}:(\d+)(?:$|\/)/.exec(sampleOf(variable))?.[1]];
+    const host = hostOf(variable) ?? '';
+    const port = /^\w+:\/\/[^/]{1,300}:(\d+)(?:$|\/)/.exec(sampleOf(variable))?.[1];
     const { web } = apps.find(({ services }) => services.some(({ hosts }) => hosts.includes(host))) ?? { web: null };
     const isOther = port !== undefined && web?.ports.length !== 0 && web?.ports[0]?.target !== Number(port);
     if (web !== null && (web?.hosts.includes(host) !== true || isOther))
@@ -154,7 +155,12 @@ function draftPlan(facts: Facts, situation: Situation, refused: Set<string>): Pl
     const inFolder = (file: string): string => (part.build?.place ?? '') + file;
     const edit = (id: string) => edits?.get(`${key}/${id}`) ?? {};
     return {
-      ...{ ...part, ...processes, name, found: existing.get(name), edit, inFolder },
+      ...part,
+      ...processes,
+      name,
+      found: existing.get(name),
+      edit,
+      inFolder,
       all: merge([
         ...processes.variables,
         ...part.needs.variables.map((each) => ({ ...each, source: inFolder(each.source) })),
@@ -173,7 +179,8 @@ function draftPlan(facts: Facts, situation: Situation, refused: Set<string>): Pl
     };
   });
   const apps = all.filter((app) => addApp(app, all, situation));
-  const [withDatabase, withRedis] = [addStores('database', apps, facts), addStores('redis', apps, facts)];
+  const withDatabase = addStores('database', apps, facts);
+  const withRedis = addStores('redis', apps, facts);
   const hosts = new Map<string, Destination>();
   for (const { role, hosts: names } of facts.others)
     for (const host of names) hosts.set(host, role === 'postgres' ? 'database' : role === 'redis' ? role : 'gone');
@@ -193,7 +200,8 @@ function draftPlan(facts: Facts, situation: Situation, refused: Set<string>): Pl
   );
   for (const app of apps) {
     const { ask, leftOut } = app.needs;
-    const [hasDatabase, hasRedis] = [withDatabase.has(app), withRedis.has(app)];
+    const hasDatabase = withDatabase.has(app);
+    const hasRedis = withRedis.has(app);
     notes.leftOut.push(...app.leftOut);
     for (const note of [...leftOut, ...ask('advice').flatMap(({ value }) => value)])
       app.leaveOut(note.text, app.inFolder(note.source));
@@ -206,7 +214,10 @@ function draftPlan(facts: Facts, situation: Situation, refused: Set<string>): Pl
       : app.found?.configNames.includes(variableOf('')) === true ||
         findOwnServer(app, (name, text) => isAbout('database', name, text)) !== undefined;
     const around = {
-      ...{ app: app.name, hosts, localPorts, sendsOwn: app.edit('own').isChosen === true },
+      app: app.name,
+      hosts,
+      localPorts,
+      sendsOwn: app.edit('own').isChosen === true,
       stores: [...(hasDatabase ? (['database'] as const) : []), ...(hasRedis ? (['redis'] as const) : [])],
       provided: [...databases, ...(hasRedis ? [REDIS_VARIABLE] : [])],
       internalHosts: apps.length > 1 ? [internalHost(app.name), ...(app.web?.hosts.slice(0, 1) ?? [])] : [],

@@ -27,8 +27,13 @@ export interface Needs {
 
 const NO_CODE: Code = { files: [], texts: new Map(), packages: [], scripts: {} };
 export const NEEDS_OF_IMAGE: Needs = {
-  ...{ code: NO_CODE, ask: recognize(NO_CODE), image: openImage(''), procfile: new Map() },
-  ...{ variables: [], copiedFiles: [], leftOut: [] },
+  code: NO_CODE,
+  ask: recognize(NO_CODE),
+  image: openImage(''),
+  procfile: new Map(),
+  variables: [],
+  copiedFiles: [],
+  leftOut: [],
 };
 
 /** `name` and `text` are those of the Dockerfile. It has no name if it is still to be written. */
@@ -58,7 +63,9 @@ export async function readNeeds(
   // As in a deploy, the files beside the Dockerfile come first.
   const beside = (file: string): string | undefined =>
     files.includes(place + file) ? place + file : files.includes('Dockerfile') ? undefined : file;
-  const [ask, image, appJson] = [recognize(code, text), openImage(text), await use(beside('app.json'), readAppJson)];
+  const ask = recognize(code, text);
+  const image = openImage(text);
+  const appJson = await use(beside('app.json'), readAppJson);
   const example = files.find((each) => EXAMPLE_FILE.test(each.startsWith(place) ? each.slice(place.length) : each));
   const variables = [
     ...(appJson?.variables ?? []),
@@ -76,7 +83,13 @@ export async function readNeeds(
     .selectSent(folder, own)
     .catch(() => own);
   return {
-    ...{ code, ask, image, appJson, variables, leftOut, otherHosts: await readOtherHosts(project) },
+    code,
+    ask,
+    image,
+    appJson,
+    variables,
+    leftOut,
+    otherHosts: await readOtherHosts(project),
     procfile: (await use(beside('Procfile'), (_, content) => parseProcfile(content))) ?? new Map(),
     copiedFiles: sent.filter((file) => image.copies(file)),
   };

@@ -176,7 +176,9 @@ function withMainFirst(groups: Group[], own: Build, others: Facts['others'], isF
 export async function readFacts(folders: FolderReader, folder: string, dockerfile?: string): Promise<Facts> {
   const own = await readBuild(folders, folder, '.', dockerfile ?? 'Dockerfile', dockerfile !== undefined);
   const names = await folders.list(folder, '.');
-  let [groups, others, leftOut]: [Group[], Facts['others'], Note[]] = [[], [], []];
+  let groups: Group[] = [];
+  let others: Facts['others'] = [];
+  let leftOut: Note[] = [];
   const refusals: Note[] = [];
   try {
     const compose = await readCompose((file) => folders.readText(folder, file), names);

@@ -38,7 +38,8 @@ function findFixedHost({ all, needs }: App, store: Store, hosts: readonly string
   if (read.some((each) => isAbout(store, each.name, sampleOf(each), hosts.includes(hostOf(each) ?? ''))))
     return undefined;
   const { role } = STORES[store];
-  const [names, local] = [hosts.filter((host) => /^[\w-]+$/.test(host)), String.raw`localhost|127\.0\.0\.1`];
+  const names = hosts.filter((host) => /^[\w-]+$/.test(host));
+  const local = String.raw`localhost|127\.0\.0\.1`;
   const inUrl = String.raw`["']${role}[\w+]*://(?:[^\s/"']{1,200}@|)(?:${[...names, local].join('|')})["':/]`;
   const asHost = String.raw`\bhost["']? ?[:=] ?["'](?:${[...names, `(?:${local})(?<=${role}[^]{0,300})`].join('|')})["']`;
   const found = findText(needs.code, CONFIGURATION, new RegExp(`${inUrl}|${asHost}`, 'i'));

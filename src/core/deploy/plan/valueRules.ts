@@ -36,18 +36,26 @@ export const isPlaceholder = (text: string): boolean =>
 
 /** The names that many frameworks share. The others are in the file of their framework. */
 export const COMMON_VALUES: Readonly<Record<string, Meaning>> = {
-  ...{ SECRET_KEY_BASE: { bytes: 64, encoding: 'hex' }, FERNET_KEY: { bytes: 32, encoding: 'fernet' } },
+  SECRET_KEY_BASE: { bytes: 64, encoding: 'hex' },
+  FERNET_KEY: { bytes: 32, encoding: 'fernet' },
   // Many apps take the 32 characters as the key of AES-256.
   ENCRYPTION_KEY: { bytes: 16, encoding: 'hex' },
-  ...{
-    NODE_ENV: { switchTo: 'production' },
-    RAILS_ENV: { switchTo: 'production' },
-    RACK_ENV: { switchTo: 'production' },
-  },
-  ...{ FLASK_ENV: { switchTo: 'production' }, FLASK_DEBUG: { switchTo: '0' }, GIN_MODE: { switchTo: 'release' } },
-  ...{ ASPNETCORE_ENVIRONMENT: { switchTo: 'Production' }, DEBUG: { switchTo: 'False' } },
-  ...{ ALLOWED_HOSTS: 'hosts', DOMAIN: 'host', APP_DOMAIN: 'host' },
-  ...{ APP_URL: 'address', BASE_URL: 'address', SITE_URL: 'address', ROOT_URL: 'address', ORIGIN: 'address' },
+  NODE_ENV: { switchTo: 'production' },
+  RAILS_ENV: { switchTo: 'production' },
+  RACK_ENV: { switchTo: 'production' },
+  FLASK_ENV: { switchTo: 'production' },
+  FLASK_DEBUG: { switchTo: '0' },
+  GIN_MODE: { switchTo: 'release' },
+  ASPNETCORE_ENVIRONMENT: { switchTo: 'Production' },
+  DEBUG: { switchTo: 'False' },
+  ALLOWED_HOSTS: 'hosts',
+  DOMAIN: 'host',
+  APP_DOMAIN: 'host',
+  APP_URL: 'address',
+  BASE_URL: 'address',
+  SITE_URL: 'address',
+  ROOT_URL: 'address',
+  ORIGIN: 'address',
 };
 
 /** The words before SECRET show that only the app has to know it, and no service such as Stripe. */
@@ -89,7 +97,8 @@ const OF_ANOTHER = /MONGO|MYSQL|MARIA|MSSQL|ORACLE|INFLUX|CLICKHOUSE|TLS|SENTINE
 
 /** `namesService`: its host is the service that the store replaces. */
 export function isAbout(store: Store, given: string, sample: string, namesService = false): boolean {
-  const [name, { scheme, url, field }] = [given.toUpperCase(), SIGNS[store]];
+  const name = given.toUpperCase();
+  const { scheme, url, field } = SIGNS[store];
   return (
     !OF_ANOTHER.test(name) &&
     (scheme.test(sample) || ((namesService || url.test(name) || field.test(name)) && !/:\/\/./.test(sample)))

@@ -34,7 +34,8 @@ export function readValues(file: string, text: string, outer?: Variables): Map<s
   const parsed = parseEnvFile(text, outer === undefined ? /\$(?!\{\w+(?:\}|:?-[^{}]*\}))/g : /\0/g);
   if ('problem' in parsed) throw invalidInput(`${file} can't be read. ${parsed.problem}`);
   if (parsed.values.size > MAX_VALUES) throw invalidInput(`${file} has more than ${MAX_VALUES} values.`);
-  const [values, known] = [new Map<string, string>(), new Map(outer)];
+  const values = new Map<string, string>();
+  const known = new Map(outer);
   for (const [name, template] of parsed.values) {
     values.set(name, interpolate(template, known).replaceAll(UNSET, outer === undefined ? '$${$2}' : ''));
     known.set(name, values.get(name) ?? '');
@@ -48,7 +49,8 @@ export const ownVariables = (source: string, values: Variables): Variable[] =>
 /** The comment above a line often says whether the value is required, and how to generate it. */
 export function exampleVariables(source: string, text: string): Variable[] {
   const comments = new Map<string, string>();
-  let [comment, isUsed] = ['', false];
+  let comment = '';
+  let isUsed = false;
   for (const line of text.split(/\r\n?|\n/).map((each) => each.trim())) {
     const name = /^(?:export |)(\w+) ?=/.exec(line)?.[1];
     if (name !== undefined) comments.set(name, `${comment} ${line}`);
@@ -60,7 +62,9 @@ export function exampleVariables(source: string, text: string): Variable[] {
     const [, encoding, bytes] = /openssl rand -(hex|base64) ([1-9]\d{0,2})\b/.exec(said) ?? [];
     const isOptional = /optional|not required|at least one|\b(?:if|only|when|unless|leave)\b/i.test(said);
     return {
-      ...{ name, source, example },
+      name,
+      source,
+      example,
       isRequired: isOptional ? false : /\b(?:required|mandatory)\b/i.test(said) || undefined,
       ...(/SECRET|KEY|SALT/.test(name) &&
         bytes !== undefined && { secret: { bytes: Number(bytes), encoding: encoding === 'hex' ? 'hex' : 'base64' } }),

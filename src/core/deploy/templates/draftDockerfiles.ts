@@ -73,7 +73,8 @@ export async function draftDockerfiles(folders: FolderReader, folder: string): P
   const letIn = hasList ? await folders.selectSent(folder, [...unwanted]) : [];
   const serverNotes = noteServerFiles(await listPaths(project));
   return drafts.map((draft) => ({
-    ...{ kind: draft.kind, dockerfile: draft.dockerfile },
+    kind: draft.kind,
+    dockerfile: draft.dockerfile,
     notes: [...draft.notes, ...(draft.isStatic === true ? serverNotes : [])],
     letIn: letIn.filter((name) => !isNeeded(name, draft)),
     ...(hasList ? {} : { dockerignore: ignoreList(draft, git) }),

@@ -65,9 +65,28 @@ export function buildWithBuildah(source: BuildahSource): Builder {
  * at the top, beside Docker's containers and the system's services, because shares count among siblings only.
  */
 const gently = (scope: string, command: readonly string[]): string[] => [
-  ...['sudo', 'systemd-run', '--quiet', '--collect', '--scope', `--unit=${scope}`, '--slice=-.slice'],
-  ...['-p', 'CPUWeight=10', '-p', 'TimeoutStopSec=5'],
-  ...['nice', '-n', '19', 'ionice', '-c', '3', 'choom', '-n', '1000', '--', ...command],
+  'sudo',
+  'systemd-run',
+  '--quiet',
+  '--collect',
+  '--scope',
+  `--unit=${scope}`,
+  '--slice=-.slice',
+  '-p',
+  'CPUWeight=10',
+  '-p',
+  'TimeoutStopSec=5',
+  'nice',
+  '-n',
+  '19',
+  'ionice',
+  '-c',
+  '3',
+  'choom',
+  '-n',
+  '1000',
+  '--',
+  ...command,
 ];
 
 interface Streams {

@@ -8,7 +8,8 @@ import { activeState, systemctl } from '../../../core/ssh/systemctl';
 import { listMachines } from '../clients/anyNode';
 import { clientsOf } from '../clients/clients';
 
-const [SOCKET, SERVICE] = ['fleet.socket', 'fleet.service'];
+const SOCKET = 'fleet.socket';
+const SERVICE = 'fleet.service';
 const TIMEOUT_MS = 3 * 60_000;
 
 /** Restarts fleet on the nodes that have left it although their etcd member works. */

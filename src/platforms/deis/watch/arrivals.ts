@@ -32,7 +32,8 @@ export function findArrivals(
   return Object.fromEntries(
     instances.flatMap((row): [string, number][] => {
       const key = keyOf(row);
-      const [was, since] = [earlier.get(key), before?.arrivals?.[key]];
+      const was = earlier.get(key);
+      const since = before?.arrivals?.[key];
       const wasIdle = was?.active === 'inactive';
       const isNew = before !== undefined && (was === undefined || !wereLaunched.has(row.name));
       const begins = row.active === 'inactive' && (isNew || (notStarted.has(row.name) && !wasIdle));

@@ -112,7 +112,8 @@ function describeLosses(
 }
 
 function findSwapLosses({ spec, nodes }: UnitView, wanted: readonly ObservedUnit[]): string[] {
-  const [without, idle]: [string[], string[]] = [[], []];
+  const without: string[] = [];
+  const idle: string[] = [];
   for (const row of wanted.filter(({ name }) => name === SWAP_UNIT)) {
     const condition = conditionOf(row);
     const node = nodes.find(({ name }) => name === row.node);

@@ -180,7 +180,8 @@ export async function runProgram(
 ): Promise<unknown> {
   const broken = new AbortController();
   let last: AgentEvent | undefined;
-  let [rest, hasBegun] = ['', false];
+  let rest = '';
+  let hasBegun = false;
   const onStdout = (text: string): void => {
     try {
       const lines = (rest + text).split('\n');

@@ -43,7 +43,8 @@ export const swarmReservedIpMover: ReservedIpMover = {
 
 async function knowsMachines(run: Run): Promise<boolean> {
   if (run.journal.data.reservedIp === undefined) return true;
-  const [{ mover }, { ip, droplets }] = [await readClusterStatus(run), machinesOf(run)];
+  const { mover } = await readClusterStatus(run);
+  const { ip, droplets } = machinesOf(run);
   return (
     mover === undefined ||
     (mover.ip === ip && Object.entries(droplets).every(([address, id]) => mover.droplets[address] === id))

@@ -59,7 +59,8 @@ const emptyRegistry = (): void => fs.rmSync(`${root}${REGISTRY_FOLDER}/docker`, 
 /** The registry loses all earlier images. */
 async function deployShop(architecture = 'amd64'): Promise<void> {
   emptyRegistry();
-  const [id, tag] = [newId(), randomBytes(16).toString('hex')];
+  const id = newId();
+  const tag = randomBytes(16).toString('hex');
   const blobs = [Buffer.from(JSON.stringify({ architecture })), randomBytes(2 ** 23)];
   const [config, layer] = blobs.map((bytes) => ({
     digest: `sha256:${createHash('sha256').update(bytes).digest('hex')}`,

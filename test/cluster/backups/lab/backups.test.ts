@@ -15,10 +15,8 @@ await restoreFrom(shop, custom);
 describe('a bucket', () => {
   const bucket = s3.bucket('backups/of/shop');
   const repository = new Repository(bucket, DEADLINE);
-  const [ours, namesake] = [
-    { cluster: 'deis', tag: 'one' },
-    { cluster: 'deis', tag: 'two' },
-  ];
+  const ours = { cluster: 'deis', tag: 'one' };
+  const namesake = { cluster: 'deis', tag: 'two' };
 
   it('names a wrong key, address or passphrase', async () => {
     await repository.openOrCreate();

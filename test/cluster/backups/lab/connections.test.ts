@@ -19,7 +19,9 @@ after(stopPostgres);
 /** An app's share of these is 6. */
 const CONNECTIONS = 8;
 const LONGEST = `${'a'.repeat(40)}.${'b'.repeat(15)}`;
-const [shop, cache, other] = [databaseNameOf('shop'), databaseNameOf('shop.cache'), databaseNameOf(LONGEST)];
+const shop = databaseNameOf('shop');
+const cache = databaseNameOf('shop.cache');
+const other = databaseNameOf(LONGEST);
 await runSql(`CREATE ROLE ${APPS_ROLE}`);
 for (const role of [shop, cache, other]) await runSql(createRoleScript(role, 'secret', 6));
 

@@ -88,7 +88,8 @@ describe("the app's data stays as it is", () => {
     });
 
   it('during a restore, and after a cancel', async () => {
-    const [file, cancel] = [new PassThrough(), new AbortController()];
+    const file = new PassThrough();
+    const cancel = new AbortController();
     file.write(plain.slice(0, plain.indexOf('東京')));
     const restoring = restore(shop, file, cancel.signal);
     await sessionAppears("query ~ '^COPY'");

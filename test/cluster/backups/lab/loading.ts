@@ -32,7 +32,8 @@ export async function create(options: string): Promise<Database> {
 }
 
 export async function load(file: string | Buffer, login = shop): Promise<Loaded & Database> {
-  const [database, ended] = [`loaded_${++count}`, new AbortController()];
+  const database = `loaded_${++count}`;
+  const ended = new AbortController();
   const bytes = Readable.from(Buffer.from(file));
   const loaded = await loadDump({ database, login }, bytes, ended.signal).finally(() => ended.abort());
   if (loaded.searchPath !== undefined)

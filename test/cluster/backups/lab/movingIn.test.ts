@@ -40,7 +40,8 @@ describe('a dump from another host', () => {
     });
 
   it("from Supabase's joined files keeps its rows, and fires no trigger meanwhile", async () => {
-    const [schema, data] = [fixture('supabaseSchema'), fixture('supabaseData')];
+    const schema = fixture('supabaseSchema');
+    const data = fixture('supabaseData');
     const first = await load(schema + data);
     assert.match(first.notes.join(), /pg_graphql.*auth\.uid.*anon and authenticated.*auth\.users/);
     for (const loaded of [await load(await backUp(first)), first]) {
@@ -94,11 +95,9 @@ describe('a dump from another host', () => {
 
 describe('text is sorted', () => {
   const WORDS = "unnest('{Zebra,apple,fig,Éclair,Banana,Öl,de Vries,Dean,_x}'::text[]) word";
-  const [ENGLISH, SWEDISH, CODE_POINTS] = [
-    'apple Banana Dean de Vries Éclair fig Öl _x Zebra',
-    'apple Banana Dean de Vries Éclair fig _x Zebra Öl',
-    'Banana Dean Zebra _x apple de Vries fig Éclair Öl',
-  ];
+  const ENGLISH = 'apple Banana Dean de Vries Éclair fig Öl _x Zebra';
+  const SWEDISH = 'apple Banana Dean de Vries Éclair fig _x Zebra Öl';
+  const CODE_POINTS = 'Banana Dean Zebra _x apple de Vries fig Éclair Öl';
   const order = (of: Database, clause = '') =>
     of.ask(`SELECT string_agg(word, ' ' ORDER BY word ${clause}) FROM ${WORDS}`);
   const TABLE = 'CREATE TABLE public.t (a text);';

@@ -23,7 +23,8 @@ after(() => (stop(), s3.stop()));
 await runSql(`ALTER ROLE "${copy.name}" RENAME TO copy; ALTER DATABASE "${copy.name}" RENAME TO copy`);
 const spare = { ...copy, name: 'copy' };
 
-const [blog, shop] = [await addAppDatabase('blog'), await addAppDatabase('shop', 'first')];
+const blog = await addAppDatabase('blog');
+const shop = await addAppDatabase('shop', 'first');
 await query(blog, "CREATE TABLE posts AS SELECT 'of the old blog' AS body");
 await query(shop, 'CREATE TABLE a AS SELECT md5(n::text) FROM generate_series(1, 50000) n; CREATE TABLE b ()');
 await setUpBackups(agent, stream, { bucket, cluster: 'deis' });
@@ -99,8 +100,10 @@ describe('the hourly backup', () => {
 
   it('succeeds despite the lock of a dead node, and reports only after a day that nothing expires', async () => {
     const env = {
-      ...{ RESTIC_REPOSITORY: `s3:${bucket.url}`, RESTIC_PASSWORD: bucket.passphrase },
-      ...{ AWS_ACCESS_KEY_ID: bucket.accessKeyId, AWS_SECRET_ACCESS_KEY: bucket.secretAccessKey },
+      RESTIC_REPOSITORY: `s3:${bucket.url}`,
+      RESTIC_PASSWORD: bucket.passphrase,
+      AWS_ACCESS_KEY_ID: bucket.accessKeyId,
+      AWS_SECRET_ACCESS_KEY: bucket.secretAccessKey,
     };
     const DIE = `echo dead > /proc/sys/kernel/hostname; exec restic --no-cache backup --stdin-from-command -- sh -c 'kill -9 $PPID'`;
     await runProgram(['unshare', '--uts', 'sh', '-ec', DIE], { env });

@@ -14,16 +14,15 @@ export const root = await mountBackupPrograms();
 await startPostgres(root);
 after(stopPostgres);
 
-export const [former, shop] = [await addDatabase('former'), await addDatabase('app_my-shop')];
+export const former = await addDatabase('former');
+export const shop = await addDatabase('app_my-shop');
 await runSql(readFileSync('test/cluster/backups/lab/source.sql', 'utf8'), { database: former.name });
 export const CONTENT = `SELECT to_json(notes) FROM notes; SELECT to_json(quoted()), counted(), lo_get(4711), obj_description('notes'::regclass);
 SELECT count(*) FROM grouped, owners; SELECT last_value FROM notes_id_seq;
 SELECT relforcerowsecurity FROM pg_class WHERE relname = 'notes'`;
-export const [content, plain, custom] = [
-  await query(former, CONTENT),
-  String(await dump(former)),
-  await dump(former, '-Fc'),
-];
+export const content = await query(former, CONTENT);
+export const plain = String(await dump(former));
+export const custom = await dump(former, '-Fc');
 
 export const sideDatabases = (kind: string) =>
   runSql(`SELECT datname FROM pg_database WHERE datname ~ '^deis_${kind}'`);

@@ -74,7 +74,8 @@ describe("The user's own tools", () => {
 
   it('A remote is set in the top of a repository, and takes the place of a push address', async () => {
     const repositories = createRepositories(() => Promise.resolve('git'));
-    const [app, below] = [path.join(home, 'app'), path.join(home, 'app', 'web')];
+    const app = path.join(home, 'app');
+    const below = path.join(home, 'app', 'web');
     await assert.rejects(repositories.read(app, signal), /is not a folder/);
     mkdirSync(below, { recursive: true });
     await assert.rejects(repositories.read(app, signal), /Run git init/);

@@ -48,7 +48,8 @@ describe('Connecting to a real address', () => {
 
 describe('Connecting to a droplet of the practice cloud', () => {
   it('the local port of a droplet is looked up, and again after it has changed', async () => {
-    const [first, second] = [await listen(), await listen()];
+    const first = await listen();
+    const second = await listen();
     let port = first.port;
     const lab = await startLab((request, response) => {
       const nodes = [

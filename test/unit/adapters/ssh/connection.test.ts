@@ -16,10 +16,12 @@ import {
   type Proxy,
 } from './labSshd';
 
-const [hostKey, userKey] = [makeKey(), makeKey()];
+const hostKey = makeKey();
+const userKey = makeKey();
 const endpoint = endpointOf([hostKey], userKey);
 /** The default timeouts of a command and of a node's first bytes. */
-const [EXEC_MS, GREETING_MS] = [30_000, 10_000];
+const EXEC_MS = 30_000;
+const GREETING_MS = 10_000;
 
 interface Setup {
   readonly sshd: LabSshd;
@@ -339,7 +341,8 @@ describe('The connections of a gateway', () => {
     const sshd = await startSshd({ hostKeys: [hostKey], userKey, onExec });
     const gateway = gatewayTo(sshd.port);
     const impatient = new AbortController();
-    const [first, second] = [gateway.connect(endpoint, impatient.signal), gateway.connect(endpoint)];
+    const first = gateway.connect(endpoint, impatient.signal);
+    const second = gateway.connect(endpoint);
     impatient.abort();
     await assert.rejects(first, { name: 'AbortError' });
     assert.equal((await second).isOpen, true);

@@ -5,7 +5,10 @@ import { pinnedKeys, strict } from '../../../../src/adapters/ssh/hostKeys';
 import { ClusterError } from '../../../../src/core/model/errors';
 import { endpointOf, gatewayTo, makeKey, startSshd, type Behaviour, type KeyPair } from './labSshd';
 
-const [hostKey, otherHostKey, userKey, otherUserKey] = [makeKey(), makeKey(), makeKey(), makeKey()];
+const hostKey = makeKey();
+const otherHostKey = makeKey();
+const userKey = makeKey();
+const otherUserKey = makeKey();
 const rsaHostKey = makeKey('rsa');
 
 async function connectTo(

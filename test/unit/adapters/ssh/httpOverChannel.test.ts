@@ -5,7 +5,8 @@ import type { Clock } from '../../../../src/core/ports/host';
 import type { HttpRequest, NodeConnection } from '../../../../src/core/ports/nodeConnection';
 import { endpointOf, gatewayTo, heldDeadline, makeKey, startSshd, type Behaviour } from './labSshd';
 
-const [hostKey, userKey] = [makeKey(), makeKey()];
+const hostKey = makeKey();
+const userKey = makeKey();
 /** The default timeout of a request. */
 const REQUEST_MS = 15_000;
 const get: HttpRequest = { target: { socketPath: '/var/run/fleet.sock' }, method: 'GET', path: '/fleet/v1/machines' };

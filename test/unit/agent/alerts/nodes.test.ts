@@ -71,7 +71,8 @@ describe('Alerts about nodes', () => {
     const property = fc.property(fc.array(fc.tuple(minutes, minutes), { minLength: 6 }), (flaps) => {
       const alarms = new Alarms();
       const sent: { event: string; at: number }[] = [];
-      let [ledger, at] = [EMPTY_LEDGER, 0];
+      let ledger = EMPTY_LEDGER;
+      let at = 0;
       const send = ({ event }: { event: string }) => ({ id: `${sent.push({ event, at })}` }) as Message;
       const stay = (duration: number, problem?: { cause: string; advice: string }): void => {
         for (const end = at + duration * 60_000; at < end; at += 15_000) {

@@ -9,7 +9,11 @@ import { addressOf, NODES, Simulation } from './simulation';
 const SECRET = 's3cret';
 const cron = [{ name: 'cron.1', command: SECRET, schedules: [] }];
 const APP: AppRecord = {
-  ...{ kind: 'app', name: 'blog', configNames: [], scale: { web: 1 }, restarts: {} },
+  kind: 'app',
+  name: 'blog',
+  configNames: [],
+  scale: { web: 1 },
+  restarts: {},
   releases: [{ id: 'a', version: 1, summary: '', createdAt: 0, cron }],
 };
 const PROCESS = { id: 'a', app: 'blog', type: 'web', number: 1, version: 1, state: 'up' } as const;

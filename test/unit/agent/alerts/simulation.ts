@@ -36,7 +36,9 @@ export class Simulation {
   reports: Record<number, Partial<Report>> = {};
   state: Omit<State, 'alerts'> = { apps: [], domains: [] };
   record: AlertsRecord = {
-    ...{ kind: 'alerts', cluster: 'shop', ledger: EMPTY_LEDGER },
+    kind: 'alerts',
+    cluster: 'shop',
+    ledger: EMPTY_LEDGER,
     settings: { url: 'https://example.com/hook', format: 'json', heartbeatUrl: 'https://example.com/beat' },
   };
   answer: (node: number) => Failure | undefined = () => undefined;
@@ -88,8 +90,12 @@ export class Simulation {
   #readSwarm() {
     const voters = this.#voters();
     const members = this.members.map((node) => ({
-      ...{ id: `${node}`, hostname: `shop-${node}`, address: addressOf(node), isManager: true },
-      ...{ isLeader: node === voters[0], isReachable: voters.includes(node) },
+      id: `${node}`,
+      hostname: `shop-${node}`,
+      address: addressOf(node),
+      isManager: true,
+      isLeader: node === voters[0],
+      isReachable: voters.includes(node),
       state: voters.includes(node) ? 'ready' : 'down',
     }));
     return { members, state: { ...this.state, alerts: this.record } };
@@ -113,7 +119,10 @@ export class Simulation {
     const peers = {
       answers: (address: string) => this.#reachedBy(node).includes(nodeAt(address)),
       lastReport: (address: string) => ({
-        ...{ containers: [], changes: [], freeBytes: 9e9, totalBytes: 1e10 },
+        containers: [],
+        changes: [],
+        freeBytes: 9e9,
+        totalBytes: 1e10,
         alerts: this.#running.get(nodeAt(address))?.agent.alerts,
         ...this.reports[nodeAt(address)],
       }),

@@ -71,7 +71,8 @@ export class FakeBucket {
   }
 
   #list(query: URLSearchParams): Answer {
-    const [prefix, marker] = [query.get('prefix') ?? '', query.get('marker') ?? ''];
+    const prefix = query.get('prefix') ?? '';
+    const marker = query.get('marker') ?? '';
     const groupOf = (key: string): string | undefined =>
       query.has('delimiter') ? /^[^/]*\//.exec(key.slice(prefix.length))?.[0] : undefined;
     const names = [...this.objects.keys()]

@@ -133,7 +133,8 @@ export class FakeCluster {
 
   /** Stores a release, and the app if it is new. It starts no process. */
   release(name: string, build: Partial<Build> = {}): Promise<AppRecord> {
-    const [id, data] = [newId(), { config: {}, build: { ...BUILD, ...build } }];
+    const id = newId();
+    const data = { config: {}, build: { ...BUILD, ...build } };
     return this.run(async () => {
       await createAppRecord(name);
       await storeRelease(name, id, data);

@@ -142,7 +142,8 @@ describe('Access to a cluster', () => {
 
   it('an import keeps a newer administrator login, and restores a lost private key', async () => {
     const { values } = first.world.secrets;
-    const [login, privateKey] = [adminSecret(id), privateKeySecret(id)];
+    const login = adminSecret(id);
+    const privateKey = privateKeySecret(id);
     const lost = values.get(privateKey);
     values.set(login, 'old');
     file = await here.access.export(id, PASSPHRASE);

@@ -58,7 +58,8 @@ const MISSING: Record<string, readonly [string, ...string[]]> = {
   ],
   pydantic: [
     'pydantic_core._pydantic_core.ValidationError: 2 validation errors for Settings\nbot_token\n  Field required [type=missing, input_value={}, input_type=dict]\n    For further information visit https://errors.pydantic.dev/2.3/v/missing\nAPI_KEY\n  Field required [type=missing, input_value={}, input_type=dict]',
-    ...['BOT_TOKEN', 'API_KEY'],
+    'BOT_TOKEN',
+    'API_KEY',
   ],
   't3-env': [
     "❌ Invalid environment variables: {\n  AUTH_SECRET: [ 'Required' ],\n  GITHUB_ID: [ 'Required' ]\n}",

@@ -99,14 +99,10 @@ describe('A plan', () => {
       'SECRET_KEY_BASE=\nJWT_SECRET=dev\n# openssl rand -base64 24\nSIGNING_KEY=\n\nSTRIPE_SECRET_KEY=sk_test_1\n# Optional\nSENTRY_DSN=\n\nPORT=3000\nNODE_ENV=development';
     const { values, missing } = await planOf(t, { '.env.example': example });
     assert.deepEqual(values, {
-      ...{
-        SECRET_KEY_BASE: { bytes: 64, encoding: 'hex' },
-      },
-      ...{
-        JWT_SECRET: { bytes: 32, encoding: 'hex' },
-        SIGNING_KEY: { bytes: 24, encoding: 'base64' },
-        NODE_ENV: 'production',
-      },
+      SECRET_KEY_BASE: { bytes: 64, encoding: 'hex' },
+      JWT_SECRET: { bytes: 32, encoding: 'hex' },
+      SIGNING_KEY: { bytes: 24, encoding: 'base64' },
+      NODE_ENV: 'production',
     });
     assert.deepEqual(missing, ['STRIPE_SECRET_KEY']);
   });
@@ -132,13 +128,11 @@ describe('A plan', () => {
       DATABASE_URL: 'postgresql+asyncpg://a:b@postgres/c',
       JDBC: 'jdbc:postgresql://postgres:5432/c',
       ConnectionStrings__Main: 'Host=postgres;Database=c;Username=a;Password=b',
-      ...{
-        SQL_HOST: 'postgres',
-        SQL_USER: 'postgres',
-        DB_TYPE: 'postgres',
-        QUEUE_DRIVER: 'redis',
-        REDIS_HOST: 'redis',
-      },
+      SQL_HOST: 'postgres',
+      SQL_USER: 'postgres',
+      DB_TYPE: 'postgres',
+      QUEUE_DRIVER: 'redis',
+      REDIS_HOST: 'redis',
     };
     const files = compose(
       `web: ${JSON.stringify({ build: '.', environment })}`,
@@ -150,7 +144,10 @@ describe('A plan', () => {
       DATABASE_URL: 'postgresql+asyncpg://<d.user>:<d.password>@<d.host>:<d.port>/<d.name>',
       JDBC: 'jdbc:postgresql://<d.host>:<d.port>/<d.name>',
       ConnectionStrings__Main: 'Host=<d.host>;Database=<d.name>;Username=<d.user>;Password=<d.password>;port=<d.port>',
-      ...{ SQL_HOST: '<d.host>', SQL_USER: '<d.user>', DB_TYPE: 'postgres', QUEUE_DRIVER: 'redis' },
+      SQL_HOST: '<d.host>',
+      SQL_USER: '<d.user>',
+      DB_TYPE: 'postgres',
+      QUEUE_DRIVER: 'redis',
       REDIS_HOST: '<r.host>',
     });
   });
@@ -160,7 +157,8 @@ describe('A plan', () => {
       ...compose(
         'web: { build: ., ports: [80], env_file: more.env, command: "serve $A --password=hunter2", environment: { B: "${A:-usual}", C: "${PATH:-none}" } }',
       ),
-      ...{ '.env': 'A=private-1\nLOCAL=http://localhost:9/private-2', 'more.env': 'D=private-3' },
+      '.env': 'A=private-1\nLOCAL=http://localhost:9/private-2',
+      'more.env': 'D=private-3',
     };
     const { plan, values, leftOut } = await planOf(t, files);
     assert.deepEqual(values, { B: 'usual', C: 'none' });
@@ -177,7 +175,8 @@ describe('A plan', () => {
         'web: { build: ., ports: ["2222:22", 3000], environment: [X_DBHOST=db, DEBUG=1] }',
         'db: { image: postgres }',
       ),
-      ...{ Dockerfile: 'FROM a\nCMD ["a"]', 'settings.py': 'DEBUG = bool(os.environ.get("DEBUG", default=0))' },
+      Dockerfile: 'FROM a\nCMD ["a"]',
+      'settings.py': 'DEBUG = bool(os.environ.get("DEBUG", default=0))',
     });
     assert.deepEqual(Object.keys(values), ['X_DBHOST']);
     assert.match(chosen, /also needs .*database.user.*database.password.*database.name/);
@@ -198,7 +197,8 @@ describe('A plan', () => {
         'site: { build: site, ports: [80], depends_on: [api], environment: { VITE_API: "http://localhost:81/v1" } }',
         'api: { build: api, ports: ["81:80"] }',
       ),
-      ...{ 'site/Dockerfile': Dockerfile, 'api/Dockerfile': Dockerfile },
+      'site/Dockerfile': Dockerfile,
+      'api/Dockerfile': Dockerfile,
     };
     const folder = await folderOf(t, files);
     const { chosen, values } = await planIn(folder);

@@ -15,18 +15,18 @@ const envFile = (values: Files): string =>
 describe('What the user wrote wins', () => {
   it('keeps every value that does not point to their computer', async (t) => {
     const own = {
-      ...{
-        NUXT_PUBLIC_FIREBASE_DATABASE_URL: 'https://shop-1.firebase.invalid',
-        MONGO_DB_URL: 'mongodb://a.invalid/b',
-      },
-      ...{
-        SUPABASE_JWT_SECRET: 'theirs',
-        ENCRYPTION_KEY: 'mine',
-        SECRET_KEY: 'pa$word$$',
-        PAYMENTS_ENV: 'development',
-      },
-      ...{ DB_SCHEME_PREFIX: 'postgresql+asyncpg://', SETTINGS_ENV: 'local', NODE_ENV: 'staging' },
-      ...{ REPORTS_DB_HOST: 'reports.invalid', APP_URL: 'https://shop.invalid', DB_POOL_NAME: 'main' },
+      NUXT_PUBLIC_FIREBASE_DATABASE_URL: 'https://shop-1.firebase.invalid',
+      MONGO_DB_URL: 'mongodb://a.invalid/b',
+      SUPABASE_JWT_SECRET: 'theirs',
+      ENCRYPTION_KEY: 'mine',
+      SECRET_KEY: 'pa$word$$',
+      PAYMENTS_ENV: 'development',
+      DB_SCHEME_PREFIX: 'postgresql+asyncpg://',
+      SETTINGS_ENV: 'local',
+      NODE_ENV: 'staging',
+      REPORTS_DB_HOST: 'reports.invalid',
+      APP_URL: 'https://shop.invalid',
+      DB_POOL_NAME: 'main',
     };
     const { values } = await planOf(
       t,
@@ -105,7 +105,8 @@ describe('A guess never exposes or destroys', () => {
       'traces: { image: team/viewer, ports: [4318] }',
       'admin: { build: admin, ports: ["127.0.0.1:4000:80"] }',
     ),
-    ...{ 'admin/Dockerfile': Dockerfile, '.env': 'TRACES_ENDPOINT=http://localhost:4318' },
+    'admin/Dockerfile': Dockerfile,
+    '.env': 'TRACES_ENDPOINT=http://localhost:4318',
   };
 
   it("makes only the folder's own app public, and only offers an image", async (t) => {

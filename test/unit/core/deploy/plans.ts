@@ -17,8 +17,12 @@ export type Files = Record<string, string>;
 
 export const Dockerfile = 'FROM base\nWORKDIR /app\nCOPY . .\nEXPOSE 8000\nCMD ["serve"]\n';
 export const BARE: ExistingApp = {
-  ...{ isReleased: false, hasDatabase: false, hasRedis: false, hasFolder: false },
-  ...{ configNames: [], settings: DEFAULT_SETTINGS },
+  isReleased: false,
+  hasDatabase: false,
+  hasRedis: false,
+  hasFolder: false,
+  configNames: [],
+  settings: DEFAULT_SETTINGS,
 };
 export const dependencies = (...names: string[]): Files => ({
   'package.json': JSON.stringify({ dependencies: Object.fromEntries(names.map((name) => [name, '1'])) }),

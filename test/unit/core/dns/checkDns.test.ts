@@ -4,7 +4,9 @@ import { evaluateDns, type DnsFacts } from '../../../../src/core/dns/checkDns';
 import { renderHosts, renderRecords } from '../../../../src/core/dns/dnsOperations';
 import { checkDnsRecords } from '../../../../src/core/provision/dnsRecords/checkDnsRecords';
 
-const [ONE, TWO, ELSEWHERE] = ['203.0.113.1', '203.0.113.2', '192.0.2.9'];
+const ONE = '203.0.113.1';
+const TWO = '203.0.113.2';
+const ELSEWHERE = '192.0.2.9';
 const WORKING: DnsFacts = {
   provider: 'digitalocean',
   domain: 'example.com',

@@ -109,11 +109,9 @@ describe('Following the units of nodes that are off', () => {
   it('A fault drill reports a global unit as missing if one node lacks it, and a single unit only if it runs nowhere', () => {
     const now = [
       ...['a', 'b'].map((id) => row('deis-store-monitor.service', id)),
-      ...[
-        row('deis-database.service', 'c'),
-        row('deis-router@1.service', 'a'),
-        row('deis-router@2.service', 'b', 'failed failed'),
-      ],
+      row('deis-database.service', 'c'),
+      row('deis-router@1.service', 'a'),
+      row('deis-router@2.service', 'b', 'failed failed'),
     ];
     assert.deepEqual(findMissing(placement, now), ['deis-store-monitor.service', 'deis-router@2.service']);
   });

@@ -10,7 +10,8 @@ import { parseStartTime } from '../../../../src/core/ssh/systemctl';
 import { unit } from './units';
 import { DEIS } from '../../../software';
 
-const [ON, OFF] = ['192.0.2.3', '192.0.2.2'];
+const ON = '192.0.2.3';
+const OFF = '192.0.2.2';
 const OFF_AT = 100_000;
 const probe = (isAnswered: (second: number) => boolean, detours = 0): Sample[] =>
   Array.from({ length: 300 }, (_, i) => ({

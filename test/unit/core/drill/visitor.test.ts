@@ -10,7 +10,10 @@ import { FakeClock } from '../../fakes/fakeClock';
 import { FakeWorld } from '../watch/fakeWorld';
 import { answer } from './webServer';
 
-const [UP, OFF, REFUSING, BOOTING] = ['203.0.113.1', '203.0.113.2', '203.0.113.3', '203.0.113.4'];
+const UP = '203.0.113.1';
+const OFF = '203.0.113.2';
+const REFUSING = '203.0.113.3';
+const BOOTING = '203.0.113.4';
 const OUTSIDE = '192.0.2.9';
 const NAME = 'shop.example.com';
 

@@ -7,7 +7,8 @@ import { createDeisPlatform } from '../../../../src/platforms/deis/platform';
 import { swarmPlatform } from '../../../../src/platforms/swarm/platform';
 
 const directory = 'https://acme-v02.api.letsencrypt.org/directory';
-const [OPEN, FILTERED] = ['192.0.2.1', '192.0.2.2'];
+const OPEN = '192.0.2.1';
+const FILTERED = '192.0.2.2';
 
 /** Rejects with "reached" if the cluster would be asked. */
 function enable(changes: Partial<ClusterSnapshot>, platform = swarmPlatform): Promise<void> {

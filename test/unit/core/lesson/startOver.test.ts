@@ -92,7 +92,8 @@ describe('Start Over with two open windows', () => {
       },
       create: () => Promise.resolve({}),
     } as unknown as StartOverParts; // Only what it uses.
-    const [teacher, other] = [createLessonOperations(parts), createLessonOperations(parts)];
+    const teacher = createLessonOperations(parts);
+    const other = createLessonOperations(parts);
     try {
       other.reach('terminal');
 

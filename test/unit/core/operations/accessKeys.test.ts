@@ -23,7 +23,8 @@ it("The user's servers never get the cluster's first key, and work without it", 
 
 it('Each computer has its own key', async (story) => {
   const all = new Computers(story);
-  const [a, b] = [await all.start(), await all.open()];
+  const a = await all.start();
+  const b = await all.open();
   const keys = () => a.operator.keys.list(ID, signal);
   const kinds = async () => (await keys()).map(({ kind }) => kind);
   const ownKey = (computer: typeof a) => computer.operator.keys.keysOf(ID)?.find(({ isOwn }) => isOwn);

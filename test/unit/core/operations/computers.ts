@@ -70,15 +70,22 @@ export class Computers {
   /** `link` lets the computer lose its network or sleep. Nothing renews a lease in the background. */
   async open() {
     const storageFolder = await mkdtemp(path.join(os.tmpdir(), 'deis-computer-'));
-    const [secrets, folder, link] = [new FakeSecrets(), new JournalFolder(storageFolder), { isUp: true, sleptMs: 0 }];
+    const secrets = new FakeSecrets();
+    const folder = new JournalFolder(storageFolder);
+    const link = { isUp: true, sleptMs: 0 };
     const provider = this.#provider(link);
     const roster = this.#roster(link);
     const operator = await createOperator({
       openProvider: () => Promise.resolve(provider),
       platformOf: () => ({ ...this.world.platform, ...(this.knowsRoster && { roster }) }),
       accountOf: () => assert.fail('This provider has no accounts.'),
-      ...{ deployTools: unused('deployTools'), userTools: unused('userTools'), settings: () => SETTINGS },
-      ...{ storageFolder, secrets, log: new FakeLog(), observer: new FakeObserver() },
+      deployTools: unused('deployTools'),
+      userTools: unused('userTools'),
+      settings: () => SETTINGS,
+      storageFolder,
+      secrets,
+      log: new FakeLog(),
+      observer: new FakeObserver(),
     });
     this.test.after(async () => {
       operator.dispose();
@@ -86,7 +93,10 @@ export class Computers {
     });
     const read = () => folder.read(ID);
     return {
-      ...{ operator, secrets, link, read },
+      operator,
+      secrets,
+      link,
+      read,
       write: (journal: Journal) => new JournalFile(folder.fileOf(ID), journal).change(() => undefined),
       machineIds: async () => (await read()).nodes.map(({ instanceId = 0 }) => instanceId).sort((a, b) => a - b),
     };
@@ -143,11 +153,16 @@ export class Computers {
     };
     let lastKeyId = 0;
     return {
-      ...{ clock, dialer, discovery, outside, names },
+      clock,
+      dialer,
+      discovery,
+      outside,
+      names,
       nodes: {
         ...nodes,
         connect: async (endpoint) => {
-          const [connection, keys] = [await nodes.connect(endpoint), await this.#keysOn(endpoint.name)];
+          const connection = await nodes.connect(endpoint);
+          const keys = await this.#keysOn(endpoint.name);
           if (keys.length === 0 || keys.includes(publicKeyOf(endpoint.privateKey).fingerprint)) return connection;
           throw new ClusterError('The key was rejected.', { code: 'sshAuthFailed' });
         },

@@ -38,7 +38,8 @@ describe('Merging the records of a cluster', () => {
   });
 
   it('a file that names a node which was removed here is refused, unless etcd has a member that only the file names', async () => {
-    const [here, file] = [records(1, 2, 3), records(1, 2, 3, 4)];
+    const here = records(1, 2, 3);
+    const file = records(1, 2, 3, 4);
 
     await assert.rejects(merge(here, file, 1, 2, 3), /file is older .*: deis-4 \(droplet 4\) no longer exists/);
 

@@ -8,7 +8,8 @@ import { Computers, context, ID } from './computers';
 /** Both computers begin with the same journal. */
 async function twoComputers(test: TestContext, { knowsRoster = true } = {}) {
   const all = Object.assign(new Computers(test), { knowsRoster });
-  const [a, b] = [await all.start(), await all.open()];
+  const a = await all.start();
+  const b = await all.open();
   await b.secrets.store(privateKeySecret(ID), OWN_KEY.privateKey);
   await b.write(await a.read());
   await b.operator.refresh(ID);

@@ -19,8 +19,15 @@ const context = { signal: new AbortController().signal, report: () => undefined 
 const ignore = (): void => undefined;
 
 const HEALTHY: DatabaseSnapshot = {
-  ...{ isCurrent: true, isSetUp: true, isReadOnly: false, connections: 50, warnings: [] },
-  ...{ primary: 'tiny-3', copies: [1, 2, 3, 4, 5].map((n) => `tiny-${n}`), wantedCopies: 5, mayFail: 2 },
+  isCurrent: true,
+  isSetUp: true,
+  isReadOnly: false,
+  connections: 50,
+  warnings: [],
+  primary: 'tiny-3',
+  copies: [1, 2, 3, 4, 5].map((n) => `tiny-${n}`),
+  wantedCopies: 5,
+  mayFail: 2,
   databases: [
     { app: 'blog', state: 'kept' },
     { app: 'shop', state: 'attached', sizeBytes: 2 ** 23 },
@@ -73,7 +80,11 @@ async function createCluster(t: TestContext, changes: Partial<DatabaseSnapshot> 
   const log = { debug: ignore, info: ignore, warn: ignore, error: ignore };
   const openProvider = () => Promise.resolve(world.provider);
   const operator = await createOperator({
-    ...{ openProvider, log, platformOf: () => platform, settings: () => SETTINGS, storageFolder: folder },
+    openProvider,
+    log,
+    platformOf: () => platform,
+    settings: () => SETTINGS,
+    storageFolder: folder,
     accountOf: () => assert.fail('This provider has no accounts.'),
     deployTools: unused('deployTools'),
     userTools: { listen: listenOnLoopback, ssh: unused('ssh'), repositories: unused('repositories') },

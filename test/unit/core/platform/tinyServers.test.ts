@@ -21,8 +21,14 @@ const context = { signal: new AbortController().signal, report: () => undefined 
 const addressOf = (number: number): string => `192.0.2.${number}`;
 
 const loginOf = (number: number, hostKey = 'first'): ServerLogin => ({
-  ...{ name: `web${number}`, host: addressOf(number), port: 22, user: 'ada' },
-  ...{ keyFiles: [], identitiesOnly: false, hostKeys: [hostKey], jumps: [] },
+  name: `web${number}`,
+  host: addressOf(number),
+  port: 22,
+  user: 'ada',
+  keyFiles: [],
+  identitiesOnly: false,
+  hostKeys: [hostKey],
+  jumps: [],
 });
 
 /** Servers that remember what is done to them. */
@@ -63,7 +69,8 @@ class TinyServers implements Servers {
 }
 
 it("Core changes the nodes of a cluster on the user's servers", async (story) => {
-  const [world, servers] = [new TinyWorld(), new TinyServers()];
+  const world = new TinyWorld();
+  const servers = new TinyServers();
   const folder = await mkdtemp(path.join(os.tmpdir(), 'deis-tiny-'));
   const names = Array.from({ length: 9 }, () => '');
   await partOf(world.provider, 'creation').createMachines({ ...SPEC, names, tags: [], sshKeyIds: [], userData: '' });

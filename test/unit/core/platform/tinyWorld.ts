@@ -191,7 +191,12 @@ export class TinyWorld {
         isStale: false,
       })),
       processes: this.#processes(),
-      ...{ missingUnits: [], missingRows: [], lostUnits: [], losses: [], isCurrent: true, isInstalled: true },
+      missingUnits: [],
+      missingRows: [],
+      lostUnits: [],
+      losses: [],
+      isCurrent: true,
+      isInstalled: true,
     }),
   };
 
@@ -206,7 +211,12 @@ export class TinyWorld {
       readRunning: () => Promise.resolve({ routers: this.#up, apps: ['shop'] }),
     },
     planning: {
-      ...{ images: ['tiny'], sizeSlug: 'tiny', minDiskGb: 1, checkValues: none, checkSize: none, checkImage: none },
+      images: ['tiny'],
+      sizeSlug: 'tiny',
+      minDiskGb: 1,
+      checkValues: none,
+      checkSize: none,
+      checkImage: none,
       suggest: () => ({ baseTitle: 'Tiny', bootstrap: 'static' }),
       describe: () => unused('the plan document'),
     },

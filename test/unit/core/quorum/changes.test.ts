@@ -93,7 +93,8 @@ describe('The timeline of Show Quorum', () => {
   });
 
   it('The timeline does not tell that members are cut off when quorum is back and they have not answered since', () => {
-    const [earlier, later] = [{ seenAt: 1_000 }, { seenAt: 2_000 }];
+    const earlier = { seenAt: 1_000 };
+    const later = { seenAt: 2_000 };
     const alone = { ...ALONE, ...earlier };
     const lost = clusterOf({ 1: OFF, 2: OFF, 3: OFF, 4: alone, 5: alone });
     const quorum = { members: 5, up: 1, needed: 3, mayFail: 0, isHeld: true };

@@ -33,8 +33,15 @@ export function clusterOf(changes: Changes = {}, rest: Partial<ClusterSnapshot> 
 }
 
 export const unit = (name: string, node: string): ClusterSnapshot['units'][number] => ({
-  ...{ name, node, machineId: node, load: 'loaded', active: 'active', sub: 'running', hash: 'f' },
-  ...{ isGlobal: false, isStale: false },
+  name,
+  node,
+  machineId: node,
+  load: 'loaded',
+  active: 'active',
+  sub: 'running',
+  hash: 'f',
+  isGlobal: false,
+  isStale: false,
 });
 
 export const OFF = { state: 'off', vote: 'down' } as const;

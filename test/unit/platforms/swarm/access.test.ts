@@ -16,7 +16,8 @@ const view = (revision: number, isCurrent: boolean) => ({
 
 /** One node for each reply. Undefined is a machine that no longer exists, so connecting hangs. */
 function clusterOf(replies: readonly (object | undefined)[], agreedRevision = 0) {
-  const [clock, calls] = [new FakeClock(), [] as string[]];
+  const clock = new FakeClock();
+  const calls: string[] = [];
   const nodes = replies.map((_, index) => ({ name: `${index}`, publicAddress: '192.0.2.1', hostKeys: ['key'] }));
   async function connect(endpoint: NodeEndpoint, signal: AbortSignal) {
     const reply = replies[Number(endpoint.name)];

@@ -18,8 +18,12 @@ it('An old agent gets only a restore that deletes no kept data and ignores no ar
   const undo = { kind: 'undo' } as const;
   assert.deepEqual(await Promise.all([isSent(0), isSent(1, { source: undo })]), [true, true]);
   const refused = [
-    ...[isSent(1), isSent(undefined), isSent(0, { allowMissing: true }), isSent(0, { deleteKept: ['deis_loaded_1'] })],
-    ...[isSent(2, { source: undo }), isSent(1, { source: { ...undo, id: 'deis_replaced_1' } })],
+    isSent(1),
+    isSent(undefined),
+    isSent(0, { allowMissing: true }),
+    isSent(0, { deleteKept: ['deis_loaded_1'] }),
+    isSent(2, { source: undo }),
+    isSent(1, { source: { ...undo, id: 'deis_replaced_1' } }),
   ];
   assert.deepEqual(await Promise.all(refused), Array(6).fill(false));
 });

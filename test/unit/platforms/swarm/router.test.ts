@@ -14,12 +14,25 @@ const PRIMARY = '10.0.0.2';
 const context = { signal: new AbortController().signal, report: () => undefined };
 
 const statusOf = (address: string) => ({
-  ...{ agent: { version: 2, oldestClient: 1, sha256: '' }, address, nodeId: address, hasQuorum: true, members: [] },
-  ...{ parts: { docker: true, router: true, registry: true, agent: true }, containers: [], missingImages: 0 },
+  agent: { version: 2, oldestClient: 1, sha256: '' },
+  address,
+  nodeId: address,
+  hasQuorum: true,
+  members: [],
+  parts: { docker: true, router: true, registry: true, agent: true },
+  containers: [],
+  missingImages: 0,
   disk: { freeBytes: 2 ** 33, totalBytes: 2 ** 34 },
   database: {
-    ...{ isSetUp: true, primary: PRIMARY, members: NODES, copies: NODES, mayFail: 1, connections: 50 },
-    ...{ sizes: {}, isReadOnly: false, warnings: [] },
+    isSetUp: true,
+    primary: PRIMARY,
+    members: NODES,
+    copies: NODES,
+    mayFail: 1,
+    connections: 50,
+    sizes: {},
+    isReadOnly: false,
+    warnings: [],
   },
 });
 
@@ -41,7 +54,10 @@ function openCluster(refuse: (address: string, attempt: number) => ErrorCode | u
   const clock = { now: () => 0, deadline: (_: number, signal: AbortSignal) => ({ signal, dispose: () => undefined }) };
   const nodes = NODES.map((name) => ({ name, publicAddress: name, privateAddress: name, login: {} }));
   const run = {
-    ...{ ...context, clusterId: randomUUID(), platform: swarmPlatform, provider: { clock, nodes: { connect } } },
+    ...context,
+    clusterId: randomUUID(),
+    platform: swarmPlatform,
+    provider: { clock, nodes: { connect } },
     secrets: new FakeSecrets(),
     journal: { data: { id: 'deis-aaaaa', spec: { prefix: 'deis', instances: 3 }, nodes } },
   } as unknown as PlatformRun;

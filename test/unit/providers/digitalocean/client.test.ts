@@ -71,12 +71,15 @@ describe('Two DigitalOcean accounts in one process', () => {
       // Later requests are answered first.
       setTimeout(() => json(response, 200, { account: { ...account, uuid: request.headers.authorization } }), 20);
     };
-    const [one, two] = [await startLab(answer), await startLab(answer)];
-    const [a, b] = [cloudAt(one.origin, 'token-a'), cloudAt(two.origin, 'token-b')];
+    const one = await startLab(answer);
+    const two = await startLab(answer);
+    const a = cloudAt(one.origin, 'token-a');
+    const b = cloudAt(two.origin, 'token-b');
 
     const uuids = (await Promise.all([a, b, a, b, b, a].map((cloud) => cloud.getAccount()))).map(({ uuid }) => uuid);
 
-    const [ta, tb] = ['Bearer token-a', 'Bearer token-b'];
+    const ta = 'Bearer token-a';
+    const tb = 'Bearer token-b';
     assert.deepEqual(uuids, [ta, tb, ta, tb, tb, ta]);
     assert.deepEqual(new Set(one.seen.map(({ headers }) => headers.authorization)), new Set([ta]));
     await one.close();

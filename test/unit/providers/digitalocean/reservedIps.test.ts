@@ -24,8 +24,14 @@ describe("DigitalOcean's reserved IPs", () => {
   it('its droplet has both public addresses', async (t) => {
     const addresses = ['192.0.2.1', '203.0.113.7'];
     const droplet = {
-      ...{ id: 1, name: 'a-1', status: 'active', locked: false, created_at: '', region: { slug: 'fra1' } },
-      ...{ size_slug: 's', size: { price_hourly: 0, price_monthly: 0 } },
+      id: 1,
+      name: 'a-1',
+      status: 'active',
+      locked: false,
+      created_at: '',
+      region: { slug: 'fra1' },
+      size_slug: 's',
+      size: { price_hourly: 0, price_monthly: 0 },
       networks: { v4: addresses.map((ip_address) => ({ ip_address, type: 'public' })) },
     };
     assert.deepEqual((await (await answering(t, { droplet })).getMachine(1))?.publicAddresses, addresses);

@@ -11,7 +11,9 @@ import { FakeClock } from '../../fakes/fakeClock';
 
 /** Waits for the login to a node that never answers. */
 async function logIn(status: string, log: string, listeners: string[] = []) {
-  const [clock, commands, address] = [new FakeClock(), [] as string[], '10.213.0.10'];
+  const clock = new FakeClock();
+  const commands: string[] = [];
+  const address = '10.213.0.10';
   const facts = JSON.stringify({ id: 1, name: 'deis-1', address, createdAt: '' });
   const answers: Record<string, string[]> = {
     ps: [JSON.stringify({ container: 'c', state: status, tag: 'tag', facts })],

@@ -35,7 +35,9 @@ describe('The clock of a practice cloud', () => {
   it('the practice clock shortens waits, and the deadlines of calls to four real seconds at least', async () => {
     clock.sync({ speed: 60, now: 0 });
     note('wait', clock.sleep(MINUTE));
-    const [short, long, endless] = [clock.deadline(30_000), clock.deadline(10 * MINUTE), clock.deadline(Infinity)];
+    const short = clock.deadline(30_000);
+    const long = clock.deadline(10 * MINUTE);
+    const endless = clock.deadline(Infinity);
     await pass(1_000);
     assert.equal(ends.get('wait'), 1_000);
     await pass(2_999);

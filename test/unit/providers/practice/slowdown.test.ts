@@ -5,7 +5,8 @@ import type { Speed } from '../../../../src/core/ports/provider';
 
 describe('The speed that a practice cloud reaches', () => {
   let slowdown: Slowdown;
-  let [now, silences] = [0, 0];
+  let now = 0;
+  let silences = 0;
   beforeEach(() => {
     mock.timers.enable({ apis: ['setTimeout', 'Date'] });
     [now, silences] = [0, 0];

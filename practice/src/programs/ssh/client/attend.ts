@@ -16,7 +16,8 @@ export async function attend(
   terminal: Terminal | undefined,
   lost = new Promise<void>(() => undefined),
 ): Promise<Ended> {
-  let [code, signal]: [number | undefined, string | undefined] = [undefined, undefined];
+  let code: number | undefined = undefined;
+  let signal: string | undefined = undefined;
   channel.on('data', (chunk: Buffer) => {
     if (context.session === undefined) {
       context.stdout(chunk.toString('utf8'));

@@ -57,7 +57,8 @@ describe('Calls to the Deis controller', () => {
   });
 
   it('A time that the controller shows with Z is read as it was set', async () => {
-    const [shown, set] = ['2024-06-20T12:30:00Z', '2024-06-20T12:30:00+00:00'];
+    const shown = '2024-06-20T12:30:00Z';
+    const set = '2024-06-20T12:30:00+00:00';
     const body = JSON.stringify({ values: { BAD: shown, GOOD: shown } });
 
     assert.deepEqual(await open([A, set, shown], () => reply(200, body)).getConfig('shop'), { BAD: set, GOOD: shown });

@@ -12,13 +12,23 @@ import { swarmPlatform as platform } from '../../../../../src/platforms/swarm/pl
 import { askable, context, IMAGE, REGIONS, SPEC } from '../../../core/preflight/accountSample';
 
 const SMALL: Size = {
-  ...{ slug: 's-1vcpu-512mb-10gb', memoryMb: 512, vcpus: 1, diskGb: 10, priceMonthly: 4, priceHourly: 0.00595 },
-  ...{ isAvailable: true, regionSlugs: REGIONS.map(({ slug }) => slug) },
+  slug: 's-1vcpu-512mb-10gb',
+  memoryMb: 512,
+  vcpus: 1,
+  diskGb: 10,
+  priceMonthly: 4,
+  priceHourly: 0.00595,
+  isAvailable: true,
+  regionSlugs: REGIONS.map(({ slug }) => slug),
 };
 const DEBIAN: Image = { ...IMAGE, slug: 'debian-13-x64', minDiskGb: 7 };
 const SWARM: ClusterSpec = {
   ...SPEC,
-  ...{ platform: 'swarm', image: 'debian-13-x64', sizeSlug: SMALL.slug, bootstrap: 'static', swapSizeMb: 1024 },
+  platform: 'swarm',
+  image: 'debian-13-x64',
+  sizeSlug: SMALL.slug,
+  bootstrap: 'static',
+  swapSizeMb: 1024,
 };
 const LOCAL: ClusterSpec = { ...SWARM, provider: 'local' };
 

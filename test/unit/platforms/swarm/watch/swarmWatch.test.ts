@@ -59,8 +59,14 @@ class Agents {
       nodeId: `n${i}`,
       hasQuorum,
       members: NUMBERS.map((each) => ({
-        ...{ id: `n${each}`, hostname: '', address: `10.0.0.${each}`, isManager: true, state: 'ready' },
-        ...{ isLeader: hasQuorum && each === side[0], isReachable: hasQuorum, answers: side.includes(each) },
+        id: `n${each}`,
+        hostname: '',
+        address: `10.0.0.${each}`,
+        isManager: true,
+        state: 'ready',
+        isLeader: hasQuorum && each === side[0],
+        isReachable: hasQuorum,
+        answers: side.includes(each),
       })),
       parts: { docker: true, router: i !== this.withoutRouter, registry: true, agent: true },
       containers: this.#containers(i),
@@ -226,10 +232,8 @@ describe('Watching a Swarm cluster', () => {
 
   it('programs and the cache file get the names of apiVersion 1', async () => {
     const published = toPublicSnapshot(bench.cluster);
-    const [name, place] = [
-      'shop_v2.web.1.service',
-      { node: 'deis-2', machineId: 'n2', isGlobal: false, isStale: false },
-    ];
+    const name = 'shop_v2.web.1.service';
+    const place = { node: 'deis-2', machineId: 'n2', isGlobal: false, isStale: false };
     assert.deepEqual(published.units.at(-1), {
       name,
       load: 'loaded',

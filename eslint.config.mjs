@@ -41,8 +41,22 @@ const TEXTS_WITH_LINKS = [
   },
 ];
 
+const PACKED_CODE = [
+  {
+    selector:
+      'VariableDeclarator[id.type="ArrayPattern"] > ArrayExpression.init:not(:has(> SpreadElement)),' +
+      'VariableDeclarator[id.type="ArrayPattern"] > TSAsExpression.init > ArrayExpression:not(:has(> SpreadElement))',
+    message: 'Give each variable a declaration of its own.',
+  },
+  {
+    selector: 'SpreadElement > :matches(ArrayExpression, ObjectExpression)',
+    message: 'Write the elements of the literal without a spread.',
+  },
+];
+
 export default tseslint.config(
   { ignores: ['dist/**', 'node_modules/**', 'test/fixtures/**', '.vscode-test/**', '.cache/**'] },
+  { rules: { 'no-restricted-syntax': ['error', ...PACKED_CODE] } },
   {
     files: ['src/**/*.ts', 'practice/src/**/*.ts', 'test/**/*.ts', 'practice/test/**/*.ts'],
     extends: [js.configs.recommended, tseslint.configs.strict, tseslint.configs.stylistic],
@@ -53,7 +67,6 @@ export default tseslint.config(
       'security/detect-unsafe-regex': 'error',
       'security/detect-eval-with-expression': 'error',
       'no-console': 'error',
-      'max-lines': ['error', { max: 400, skipBlankLines: true, skipComments: true }],
     },
   },
   {
@@ -101,7 +114,7 @@ export default tseslint.config(
   {
     files: ['src/ui/**/*.ts', 'src/*.ts'],
     ignores: ['src/ui/dialogs.ts', 'src/ui/progress.ts'],
-    rules: { 'no-restricted-syntax': ['error', ...TEXTS_WITH_LINKS] },
+    rules: { 'no-restricted-syntax': ['error', ...PACKED_CODE, ...TEXTS_WITH_LINKS] },
   },
   {
     files: ['src/**/*.ts'],

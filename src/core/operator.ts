@@ -2,7 +2,7 @@ import type { AccessOperations } from './access/access';
 import type { KeyOperations } from './access/keyOperations';
 import type { RedisOperations } from './redis/redisOperations';
 import type { AdminOperations } from './admin/adminOperations';
-import type { Ask } from './operations/ask';
+import type { SendRequest } from './operations/ask';
 import type { AppOperations } from './apps/appOperations';
 import type { DeployOperations } from './deploy/deployOperations';
 import type { PlanOperations } from './deploy/plan/planOperations';
@@ -47,7 +47,7 @@ export interface Operator extends Disposable {
   /** Polls until the returned handle is disposed. */
   watch(): Disposable;
   refresh(clusterId?: string): Promise<void>;
-  readonly ask: Ask;
+  readonly ask: SendRequest;
 
   /** Create, resume, destroy. */
   readonly clusters: ClusterOperations;

@@ -2,15 +2,15 @@
 import * as v from 'valibot';
 import { accessKeySchema, computerNameProblem } from '../core/model/access';
 import type { Calls } from './declaration';
-import { Nothing, ruled, text, whole } from './schemas';
+import { Nothing, validatedText, text, integer } from './schemas';
 
 /** The first agent and the first extension that know the roster. */
 export const ROSTER_VERSION = 3;
 
 /** The agent does not read the text. Nine servers with two jump hosts each need about 20,000 characters. */
-export const Roster = v.object({ revision: whole(1, Number.MAX_SAFE_INTEGER), text: text(200_000) });
+export const Roster = v.object({ revision: integer(1, Number.MAX_SAFE_INTEGER), text: text(200_000) });
 
-export const ComputerName = ruled(computerNameProblem);
+export const ComputerName = validatedText(computerNameProblem);
 export const Work = v.object({ computer: ComputerName, command: text(200) });
 const LeaseId = text(64);
 

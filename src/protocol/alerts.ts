@@ -2,7 +2,7 @@
 import * as v from 'valibot';
 import { ALERT_FORMATS, alertSettingsProblem } from '../core/model/alerts';
 import type { Calls } from './declaration';
-import { Address, Nothing, text, whole } from './schemas';
+import { Address, Nothing, text, integer } from './schemas';
 
 /** The first agent that knows alerts. */
 export const ALERTS_VERSION = 2;
@@ -57,7 +57,7 @@ export const ALERT_CALLS = {
     to: 'anyNode',
     input: v.object({
       addresses: v.pipe(v.array(Address), v.maxLength(99)),
-      minutes: whole(0, 15),
+      minutes: integer(0, 15),
     }),
     result: Nothing,
   },

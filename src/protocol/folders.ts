@@ -2,7 +2,7 @@
 import * as v from 'valibot';
 import { fileNameProblem, FOLDER_LIMITS, folderBucketProblem, folderPathProblem } from '../core/model/folders';
 import type { Calls, Streams } from './declaration';
-import { AppName, Nothing, ruled, whole } from './schemas';
+import { AppName, Nothing, validatedText, integer } from './schemas';
 
 /** The first agent that mounts shared folders. */
 export const FOLDERS_VERSION = 3;
@@ -47,7 +47,7 @@ export const FolderStatus = v.object({
   problems: v.array(v.object({ kind: v.string(), nodes: v.array(v.string()) })),
 });
 
-const FileName = ruled(fileNameProblem);
+const FileName = validatedText(fileNameProblem);
 const InnerName = v.pipe(
   FileName,
   v.check((name) => name !== '', 'This needs the path of a file or folder inside the shared folder.'),
@@ -89,7 +89,7 @@ export const FOLDER_STREAMS = {
     waitsForQuorum: true,
     input: v.object({
       app: AppName,
-      path: ruled(folderPathProblem),
+      path: validatedText(folderPathProblem),
       storage: v.variant('kind', [
         v.object({ kind: v.picklist(['local', 'backups', 'same']) }),
         v.object({ kind: v.literal('bucket'), bucket: FolderBucket }),
@@ -110,7 +110,7 @@ export const FOLDER_STREAMS = {
   /** The file follows the request. It replaces an old one only when all `bytes` have arrived. */
   writeFile: {
     ...common,
-    input: v.object({ app: AppName, name: InnerName, bytes: whole(0, FOLDER_LIMITS.fileBytes) }),
+    input: v.object({ app: AppName, name: InnerName, bytes: integer(0, FOLDER_LIMITS.fileBytes) }),
     result: Nothing,
   },
   changeFile: {

@@ -1,7 +1,7 @@
 /** The part of the protocol for the keys that may push. */
 import * as v from 'valibot';
 import type { Calls } from './declaration';
-import { Nothing, text, whole } from './schemas';
+import { Nothing, text, integer } from './schemas';
 
 /** `hostKey` is the public line that all nodes show at `PORTS.git`. */
 const GitAccess = v.object({
@@ -15,7 +15,7 @@ export const GIT_CALLS = {
   addGitKey: {
     to: 'anyNode',
     waitsForQuorum: true,
-    input: v.object({ key: v.string(), comment: text(100), appPort: v.optional(whole(1, 65_535)) }),
+    input: v.object({ key: v.string(), comment: text(100), appPort: v.optional(integer(1, 65_535)) }),
     result: GitAccess,
   },
   removeGitKey: { to: 'anyNode', waitsForQuorum: true, input: v.object({ fingerprint: text(100) }), result: GitAccess },

@@ -5,13 +5,13 @@ import type { Calls } from './declaration';
 /** The label of the Swarm configs that hold certificates. */
 export const PEM_LABEL = 'deis.pem';
 
-const MOST_URL = 500;
-const MOST_EMAIL = 254;
+const MAX_URL = 500;
+const MAX_EMAIL = 254;
 
 export function directoryProblem(url: string): string | undefined {
   const parsed = /^https:\/\/[!-~]+$/.test(url) && URL.canParse(url) ? new URL(url) : undefined;
-  if (parsed === undefined || url.length > MOST_URL)
-    return `The directory URL of a certificate authority must begin with https:// and have at most ${MOST_URL} characters.`;
+  if (parsed === undefined || url.length > MAX_URL)
+    return `The directory URL of a certificate authority must begin with https:// and have at most ${MAX_URL} characters.`;
   return parsed.username === '' && parsed.password === ''
     ? undefined
     : 'The directory URL of a certificate authority must not contain a user name or password.';
@@ -19,9 +19,9 @@ export function directoryProblem(url: string): string | undefined {
 
 /** The rule is strict because uacme puts the address into JSON without escaping it. */
 export const emailProblem = (email: string): string | undefined =>
-  email.length <= MOST_EMAIL && /^\w[\w.+'-]*@[a-z0-9-]+\.[a-z0-9.-]*[a-z0-9]$/i.test(email)
+  email.length <= MAX_EMAIL && /^\w[\w.+'-]*@[a-z0-9-]+\.[a-z0-9.-]*[a-z0-9]$/i.test(email)
     ? undefined
-    : `Enter one email address of at most ${MOST_EMAIL} characters, such as ann@example.com.`;
+    : `Enter one email address of at most ${MAX_EMAIL} characters, such as ann@example.com.`;
 
 /** True for the staging service too. Unlike Let's Encrypt, another authority may be able to reach a private network. */
 export const isLetsEncrypt = (directory: string): boolean => new URL(directory).hostname.endsWith('.letsencrypt.org');

@@ -2,7 +2,7 @@
 import * as v from 'valibot';
 import { appNameProblem } from './rules';
 
-export const ruled = (findProblem: (text: string) => string | undefined) =>
+export const validatedText = (findProblem: (text: string) => string | undefined) =>
   v.pipe(
     v.string(),
     v.check(
@@ -10,11 +10,10 @@ export const ruled = (findProblem: (text: string) => string | undefined) =>
       ({ input }) => findProblem(input) ?? '',
     ),
   );
-export const whole = (least: number, most: number) =>
-  v.pipe(v.number(), v.integer(), v.minValue(least), v.maxValue(most));
-export const text = (most: number) => v.pipe(v.string(), v.maxLength(most));
+export const integer = (min: number, max: number) => v.pipe(v.number(), v.integer(), v.minValue(min), v.maxValue(max));
+export const text = (max: number) => v.pipe(v.string(), v.maxLength(max));
 
-export const AppName = ruled(appNameProblem);
+export const AppName = validatedText(appNameProblem);
 export const Address = v.pipe(v.string(), v.ipv4());
 export const Nothing = v.object({});
 export const OfApp = v.object({ app: AppName });

@@ -2,7 +2,7 @@
 import * as v from 'valibot';
 import { WEEKDAYS } from '../core/model/reboots';
 import type { Calls } from './declaration';
-import { Address, Nothing, whole } from './schemas';
+import { Address, Nothing, integer } from './schemas';
 
 /** Installs the updates of a node's packages, in the node's turn. Starting it waits for the end. */
 export const UPDATE_UNIT = 'deis-update.service';
@@ -28,7 +28,7 @@ const OfTurn = { address: Address, purpose: Purpose };
 /** The first agent that knows weekly reboots. */
 export const REBOOTS_VERSION = 3;
 
-export const RebootWindow = v.object({ day: v.picklist(WEEKDAYS), hour: whole(0, 23) });
+export const RebootWindow = v.object({ day: v.picklist(WEEKDAYS), hour: integer(0, 23) });
 
 export const UpdateFailure = v.object({ since: v.number(), reason: v.string() });
 

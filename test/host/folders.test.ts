@@ -9,7 +9,7 @@ import '../../src/providers/descriptors';
 import type { Services } from '../../src/ui/calls/services';
 import { addPlannedFolder } from '../../src/ui/folders/addFolder';
 import { folderCommands } from '../../src/ui/folders/commands';
-import { checkFilesOfCluster } from '../../src/ui/setup/destroyCluster';
+import { checkFilesOfCluster } from '../../src/ui/setup/checkFiles';
 import { FolderFileSystem } from '../../src/ui/folders/fileSystem';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { appTarget, readCall } from '../../src/ui/target';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import type { Services } from '../../src/ui/calls/services';
 import { askForSplit } from '../../src/ui/practice/askForFault';
-import { showNodeMenu } from '../../src/ui/quorum/panel';
+import { showNodeMenu } from '../../src/ui/quorum/nodeMenu';
 import { clusterOf, OFF } from '../unit/core/quorum/cluster';
 import { answerBoxes } from './window';
 

@@ -2,7 +2,7 @@ import { messageOf } from '../../core/model/errors';
 import type { Finding } from '../../core/ports/provider';
 
 /** Sends a request to an Internet address: directly, through a mirror or through a practice cloud. */
-export type Ask = (url: string, init: RequestInit) => Promise<Response>;
+export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 
 /** The address of `https://host/path` at a mirror: `MIRROR/host/path`. */
 export function mirrored(mirror: string, url: string): string {
@@ -11,12 +11,12 @@ export function mirrored(mirror: string, url: string): string {
 }
 
 export const askInternet =
-  (mirror: () => string): Ask =>
+  (mirror: () => string): Fetch =>
   async (url, init) =>
     await fetch(mirrored(mirror(), url), init);
 
 /** Returns the status and cancels the body, which would keep the connection busy. */
-export async function askStatus(ask: Ask, url: string, init: RequestInit): Promise<number> {
+export async function askStatus(ask: Fetch, url: string, init: RequestInit): Promise<number> {
   const reply = await ask(url, init);
   await reply.body?.cancel();
   return reply.status;

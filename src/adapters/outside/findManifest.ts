@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import type { Finding } from '../../core/ports/provider';
-import { describeStatus, findingOf, type Ask } from './ask';
+import { describeStatus, findingOf, type Fetch } from './ask';
 import { readText } from '../net/readText';
 
 /** A registry of container images. Reading needs a token, which is available without an account. */
@@ -55,7 +55,7 @@ const NAME = /^(?:(?<host>[^/]*[.:][^/]*|localhost)\/|)(?<path>[\w./-]+)(?::(?<t
 const PUBLIC_HOST = /^[a-z\d.-]+\.[a-z]+$/i;
 
 /** Looks for the image at the registry in its name. Without one, at Docker Hub and then at quay.io. */
-export async function findManifest(ask: Ask, image: string, signal: AbortSignal): Promise<Finding> {
+export async function findManifest(ask: Fetch, image: string, signal: AbortSignal): Promise<Finding> {
   const { host = 'docker.io', path, tag = 'latest', digest } = NAME.exec(image)?.groups ?? {};
   if (path === undefined || !PUBLIC_HOST.test(host)) return { state: 'unknown', reason: 'not at a public registry' };
   const repository = host !== 'docker.io' || path.includes('/') ? path : `library/${path}`;
@@ -75,7 +75,7 @@ interface Question {
 }
 
 /** Its first refusal says where tokens come from. */
-async function findElsewhere(ask: Ask, origin: string, question: Question): Promise<Finding> {
+async function findElsewhere(ask: Fetch, origin: string, question: Question): Promise<Finding> {
   const reply = await askManifest(ask, origin, question);
   const challenge = reply.headers.get('www-authenticate') ?? '';
   const realm = /realm="(https:\/\/[^"?#]+)"/.exec(challenge)?.[1];
@@ -84,7 +84,11 @@ async function findElsewhere(ask: Ask, origin: string, question: Question): Prom
   return await findAt(ask, { origin, tokenUrl: `${realm}?service=${service}` }, question);
 }
 
-async function findAt(ask: Ask, { origin, tokenUrl }: Omit<Registry, 'prefix'>, question: Question): Promise<Finding> {
+async function findAt(
+  ask: Fetch,
+  { origin, tokenUrl }: Omit<Registry, 'prefix'>,
+  question: Question,
+): Promise<Finding> {
   const reply = await ask(`${tokenUrl}&scope=repository:${question.repository}:pull`, { signal: question.signal });
   const text = await readText(reply, MAX_TOKEN_BYTES);
   if (!reply.ok) return { state: 'unknown', reason: describeStatus(reply.status) };
@@ -95,7 +99,7 @@ async function findAt(ask: Ask, { origin, tokenUrl }: Omit<Registry, 'prefix'>, 
 
 /** HEAD does not count against Docker Hub's pull limit. */
 async function askManifest(
-  ask: Ask,
+  ask: Fetch,
   origin: string,
   { repository, reference, signal }: Question,
   login: Readonly<Record<string, string>> = {},

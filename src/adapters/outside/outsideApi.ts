@@ -1,13 +1,13 @@
 import { ClusterError } from '../../core/model/errors';
 import type { Finding, OutsideApi } from '../../core/ports/provider';
 import { createClock } from '../net/clock';
-import { askStatus, describeFailure, describeStatus, findingOf, type Ask } from './ask';
+import { askStatus, describeFailure, describeStatus, findingOf, type Fetch } from './ask';
 import { findManifest } from './findManifest';
 import { createHash } from 'node:crypto';
 import { bytesOf } from '../net/readText';
 
 export interface OutsideDeps {
-  readonly ask: Ask;
+  readonly ask: Fetch;
   readonly urlForNodes: (url: string) => string;
   /** Timeout of one check, in real milliseconds; default 20 s. */
   readonly checkMs?: number;
@@ -50,7 +50,7 @@ export function createOutsideApi({ ask, urlForNodes, checkMs = CHECK_MS, downloa
 }
 
 /** Some servers reject HEAD, because their addresses are signed for GET only. Then one byte is read. */
-async function findFile(ask: Ask, url: string, signal: AbortSignal): Promise<Finding> {
+async function findFile(ask: Fetch, url: string, signal: AbortSignal): Promise<Finding> {
   const status = await askStatus(ask, url, { method: 'HEAD', signal });
   const isRefused = status === 403 || status === 405;
   return findingOf(isRefused ? await askStatus(ask, url, { headers: { range: 'bytes=0-0' }, signal }) : status);
@@ -68,7 +68,7 @@ export interface DownloadLimits {
 
 /** Downloads the file without storing it. Resolves with its SHA-256 in hex. */
 export async function checksumOf(
-  ask: Ask,
+  ask: Fetch,
   url: string,
   signal: AbortSignal | undefined,
   { idleMs = IDLE_MS, maxBytes = MAX_BYTES }: DownloadLimits = {},

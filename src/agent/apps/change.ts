@@ -2,10 +2,7 @@
  * The one path of every change to what an app runs: lock, prepare, start the processes, and only then write the record.
  * So the record always names a release that has run, and after any failure it is enough to return to it.
  */
-import { joinNames } from '../../core/model/format';
-import { internalHost } from '../../core/model/names';
-import { SETTINGS_VERSION } from '../../protocol';
-import { LIMITS, jobsIgnoredMessage, oldAgentsMessage } from '../../protocol/rules';
+import { LIMITS } from '../../protocol/rules';
 import {
   newId,
   readApp,
@@ -13,14 +10,12 @@ import {
   removeUnusedReleases,
   storeRelease,
   updateApp,
-  settingsOf,
   type AppRecord,
   type ReleaseData,
 } from '../cluster/records';
-import { findOlderAgents } from '../cluster/versions';
 import { patiently } from '../docker/api';
 import { AgentError, hasCode, messageOf } from '../errors';
-import { routedSettings, settingsForRouters, defaultHost } from '../router/routes';
+import { routedSettings, settingsForRouters } from '../router/routes';
 import { waitForRouters } from '../router/waitForRouters';
 import type { Stream } from '../stream';
 import { log, now, SECOND, sleep } from '../system/timing';
@@ -31,42 +26,7 @@ import { rollOutInTurn, tasksOf } from './rollOut';
 import { applyServices, removeServices, serviceTargets } from './services';
 import { checkOf, startSecondsOf } from './serviceSpec';
 import { describeKill, isStopRequested } from './stopReleaseCommand';
-
-const CONNECTING_CHECK_VERSION = 3;
-const WAITING_CHECK_VERSION = 4;
-
-/** An old agent would drop the HEALTHCHECK and the scheduled jobs. While any node has an old agent, releases use the old format. */
-export function forAllAgents(agent: Agent, stream: Stream, data: ReleaseData): ReleaseData {
-  const older = findOlderAgents(agent, SETTINGS_VERSION);
-  if (older.length === 0 || data.build === undefined) return data;
-  if (data.build.check !== undefined)
-    stream.send({
-      event: 'warning',
-      text: oldAgentsMessage('The HEALTHCHECK is ignored, because it', joinNames(older)),
-    });
-  if (data.build.cron !== undefined) stream.send({ event: 'warning', text: jobsIgnoredMessage(joinNames(older)) });
-  return { ...data, build: { ...data.build, cron: undefined, check: undefined, waitsForChildren: undefined } };
-}
-
-const webGeneration = (app: AppRecord): string | undefined =>
-  serviceTargets(app).find(({ type }) => type === 'web')?.generation;
-
-/**
- * Brings the health check up to date if the web processes are replaced anyway. Django and Rails refuse unknown hosts, so the health path
- * is requested under the name that visitors use. An old leader would write its own check, and so restart the app.
- */
-export function withCurrentCheck(agent: Agent, old: AppRecord, app: AppRecord): AppRecord {
-  if (webGeneration(app) === webGeneration(old)) return app;
-  const { state } = agent.view.known;
-  const own = state.domains.flatMap((each) => (each.app === app.name ? each.domain : [])).sort();
-  const { isPrivate, primaryDomain } = settingsOf(app);
-  return {
-    ...app,
-    checkHost: isPrivate ? internalHost(app.name) : (primaryDomain ?? own[0] ?? defaultHost(state, app.name)),
-    checkConnects: findOlderAgents(agent, CONNECTING_CHECK_VERSION).length === 0,
-    checkWaits: findOlderAgents(agent, WAITING_CHECK_VERSION).length === 0,
-  };
-}
+import { withCurrentCheck } from './healthOfRelease';
 
 /** Long enough for a cancelled change to give up its lock. */
 const LOCK_WAIT_MS = 3 * SECOND;

@@ -2,7 +2,7 @@
  * The values that an app gets from its databases. A release stores references as text, and they are resolved whenever a container is
  * made. So no release has a password, and a rollback gets the databases that the app has now.
  */
-import { databaseIdOf, variableOf } from '../../core/model/database';
+import { databaseIdOf, variableOf } from '../../core/model/databaseNames';
 import { checkRedisValue, redisValuesOf } from './redisValue';
 import { joinNames } from '../../core/model/format';
 import {

@@ -5,7 +5,7 @@ import { askPeer } from '../cluster/peers';
 import { noSuchApp } from '../cluster/records';
 import type { Stream } from '../stream';
 import { LogLine, type Input } from '../../protocol';
-import { jsonLines } from '../system/program';
+import { jsonLines } from '../system/lines';
 import { SECOND, sleep } from '../system/timing';
 import { logTime, type LogQuery } from './ownLogs';
 

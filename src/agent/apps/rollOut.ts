@@ -17,7 +17,7 @@ import { applyServices, listTasks, serviceTargets, type Task } from './services'
 /** Ruby and Java print the cause before a long stack trace. */
 const LAST_LINES = 100;
 /** If more processes than this start without a port, the fault is not temporary. */
-const MOST_REPLACED = 10;
+const MAX_REPLACED = 10;
 /** If listing the tasks takes longer than this, Swarm was waiting for a leader. */
 const ELECTION_MS = 5 * SECOND;
 
@@ -46,14 +46,14 @@ function watchFailures(agent: Agent, earlier: readonly Task[]): (tasks: readonly
     // The node has yet to copy the image, or its disk has just run full.
     if (/No such image|no space left on device/i.test(task.error)) return true;
     // Swarm tries other nodes, unless the folder is missing on all of them.
-    if (isMissingFolder(task.error)) return ++unmounted <= MOST_REPLACED;
+    if (isMissingFolder(task.error)) return ++unmounted <= MAX_REPLACED;
     const address = addressOf(agent, task);
     if (address === undefined) return false;
     // A node that returns from a loss of power reports its tasks as failed with exit code 255.
     if (agent.peers.wasAwaySince(address, madeAfter.get(task.id) ?? listedAt)) return true;
     // A process that was made during an election may lack its port, and its node then ends it.
     return (
-      ++replaced <= MOST_REPLACED && (await readProgress(address, ''))?.replaced?.includes(task.containerId) === true
+      ++replaced <= MAX_REPLACED && (await readProgress(address, ''))?.replaced?.includes(task.containerId) === true
     );
   }
 

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import type { AppRecord, ReleaseData } from '../cluster/records';
-import { Labels, readDocker, removeFromDocker, tellDocker, Version } from '../docker/api';
+import { Labels, readDocker, removeFromDocker, callDocker, Version } from '../docker/api';
 import { LABEL, NANOSECONDS } from '../docker/containers';
 import { withDatabase } from './databaseValues';
 import { mountedFolder } from './folderMount';
@@ -115,8 +115,8 @@ export async function applyService(
   const { config, build } = withDatabase(target.choices, data);
   if (build === undefined) return;
   const json = serviceSpec(target, config, build);
-  if (service === undefined) await tellDocker('/services/create', { json });
-  else await tellDocker(`/services/${service.id}/update`, { query: { version: service.index }, json });
+  if (service === undefined) await callDocker('/services/create', { json });
+  else await callDocker(`/services/${service.id}/update`, { query: { version: service.index }, json });
 }
 
 /** Creates and updates the services that `app` asks for. */

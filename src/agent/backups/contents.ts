@@ -7,7 +7,7 @@ import { Domain, Networks, Settings } from '../../protocol';
 import { AlertSettings } from '../../protocol/alerts';
 import { DatabaseId } from '../../protocol/database/apps';
 import { LIMITS, processTypeProblem } from '../../protocol/rules';
-import { AppName, ruled, text, whole } from '../../protocol/schemas';
+import { AppName, validatedText, text, integer } from '../../protocol/schemas';
 import { FolderBucket } from '../../protocol/folders';
 import { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
 import { ReleaseData } from '../cluster/records';
@@ -18,7 +18,7 @@ import { REGISTRY_FOLDER } from '../deploy/registry';
 export const CONTENTS_FILE = '/run/deis/backup/cluster.json';
 export const BLOBS_FOLDER = `${REGISTRY_FOLDER}/deis-backup`;
 export const blobFile = (digest: string): string => `${BLOBS_FOLDER}/${digest.replace('sha256:', '')}`;
-export const MOST_CONTENTS_BYTES = 16 * 2 ** 20;
+export const MAX_CONTENTS_BYTES = 16 * 2 ** 20;
 
 const SavedApp = v.object({
   name: AppName,
@@ -29,7 +29,7 @@ const SavedApp = v.object({
   ),
   /** `manifest` is the registry's, byte for byte. `architecture` is in Docker's words, such as `amd64`. */
   image: v.optional(v.object({ manifest: v.string(), architecture: text(30) })),
-  scale: v.record(ruled(processTypeProblem), whole(0, LIMITS.processes)),
+  scale: v.record(validatedText(processTypeProblem), integer(0, LIMITS.processes)),
   settings: Settings,
   domains: v.pipe(v.array(Domain), v.maxLength(LIMITS.domainsOfApp)),
   databases: v.array(v.object({ id: DatabaseId, lifetime: v.optional(v.string()), scheme: v.picklist(URL_SCHEMES) })),
@@ -44,7 +44,10 @@ const SavedApp = v.object({
   ),
   /** The bucket of the backups is not written out, because its address and key may be others at the restore. */
   folder: v.optional(
-    v.object({ path: ruled(folderPathProblem), storage: v.union([v.picklist(['local', 'backups']), FolderBucket]) }),
+    v.object({
+      path: validatedText(folderPathProblem),
+      storage: v.union([v.picklist(['local', 'backups']), FolderBucket]),
+    }),
   ),
   /** The names of the values into which the user has copied the password of a database or a Redis. */
   copiedLogins: v.array(v.string()),

@@ -10,9 +10,8 @@ import {
 import type { ClusterBackup } from '../../core/model/restoreCluster';
 import { PG_DUMP, runInBackground } from '../database/programs';
 import { AgentError, hasCode } from '../errors';
-import { STATE_FOLDER } from '../system/files';
 import { readAll, readJson } from '../system/http';
-import { outputOf, runProgram, mustRun, type RunOptions } from '../system/program';
+import { outputOf, runProgram, type RunOptions } from '../system/program';
 import { MINUTE, within } from '../system/timing';
 import { addPackage } from '../upkeep/apt';
 import type { Author } from './author';
@@ -211,18 +210,4 @@ export class Repository {
       `The cluster can't use ${this.bucket.url}: ${reason.slice(0, 400).replace(/\.$/, '')}. Check the address, the key and its permissions.${adviseOnService(this.bucket.url)}`,
     );
   }
-}
-
-// Without a cache, restic downloads the bucket's whole index for each database. It holds no rows, and is encrypted like the bucket.
-
-export const CACHE = `${STATE_FOLDER}/backup-cache`;
-const LARGEST_MB = 200;
-
-export const removeCache = (): Promise<void> => mustRun(['rm', '-rf', CACHE]);
-
-/** restic itself removes what the bucket no longer has, but not the files of a former bucket. */
-export async function limitCache(): Promise<void> {
-  let megabytes = 0;
-  await runProgram(['du', '-sm', CACHE], { onLine: (line) => void (megabytes = parseInt(line) || megabytes) });
-  if (megabytes > LARGEST_MB) await removeCache();
 }

@@ -11,10 +11,11 @@ import { SECOND, HOUR } from '../system/timing';
 import { countRows } from '../database/dumps/countRows';
 import { loadDump } from '../database/dumps/load';
 import { ROOM } from '../database/server/sizing';
-import { readOriginal, removeScratchServer, startScratchServer, type Original } from './scratchServer';
+import { removeScratchServer, startScratchServer } from './scratchServer';
+import { readOriginal, type Original } from './original';
 
 /** Below this, the node would warn about its disk, and might blame an app for it. */
-const LEAST_FREE_BYTES = ROOM.warning + 512 * MB;
+const MIN_FREE_BYTES = ROOM.warning + 512 * MB;
 /** An empty server and its log. */
 const SERVER_BYTES = 256 * MB;
 const LONGEST_HOURS = 12;
@@ -48,7 +49,7 @@ const noRoom = (cause: string): AgentError =>
   new AgentError('diskFull', `${cause} Free some space, or use larger disks.`);
 
 async function withinLimits<T>(bytes: number, signal: AbortSignal, work: (signal: AbortSignal) => Promise<T>) {
-  const needed = bytes + SERVER_BYTES + LEAST_FREE_BYTES;
+  const needed = bytes + SERVER_BYTES + MIN_FREE_BYTES;
   const { freeBytes } = await readDisk(DATABASE_FOLDER);
   if (freeBytes < needed)
     throw noRoom(`The test needs ${formatSize(needed)} of free disk, and the node has ${formatSize(freeBytes)}.`);
@@ -56,8 +57,8 @@ async function withinLimits<T>(bytes: number, signal: AbortSignal, work: (signal
   const ended = new AbortController();
   const cancel = (): void => ended.abort(signal.reason);
   const checkDisk = async (): Promise<void> => {
-    if ((await readDisk(DATABASE_FOLDER)).freeBytes < LEAST_FREE_BYTES)
-      throw noRoom(`The test was stopped with ${formatSize(LEAST_FREE_BYTES)} of the node's disk left.`);
+    if ((await readDisk(DATABASE_FOLDER)).freeBytes < MIN_FREE_BYTES)
+      throw noRoom(`The test was stopped with ${formatSize(MIN_FREE_BYTES)} of the node's disk left.`);
   };
   signal.throwIfAborted();
   signal.addEventListener('abort', cancel);

@@ -4,7 +4,7 @@
  */
 import { link, mkdir, readFile, rm } from 'node:fs/promises';
 import * as v from 'valibot';
-import { databaseIdOf } from '../../core/model/database';
+import { databaseIdOf } from '../../core/model/databaseNames';
 import { formatSize, joinNames } from '../../core/model/format';
 import { scaleWithoutPause } from '../apps/pause';
 import { schemeOf, urlsOf } from '../cluster/databaseLinks';
@@ -18,7 +18,7 @@ import {
   blobFile,
   BLOBS_FOLDER,
   CONTENTS_FILE,
-  MOST_CONTENTS_BYTES,
+  MAX_CONTENTS_BYTES,
   parseContents,
   type Contents,
   type SavedApp,
@@ -103,10 +103,10 @@ async function removeStaged(): Promise<void> {
 export async function saveApps(repository: Repository, author: Author): Promise<void> {
   const contents = await describeCluster(await readState());
   const json = JSON.stringify(contents);
-  if (Buffer.byteLength(json) > MOST_CONTENTS_BYTES)
+  if (Buffer.byteLength(json) > MAX_CONTENTS_BYTES)
     throw new AgentError(
       'failed',
-      `The configuration of all apps together exceeds the limit of ${formatSize(MOST_CONTENTS_BYTES)}. Remove large values.`,
+      `The configuration of all apps together exceeds the limit of ${formatSize(MAX_CONTENTS_BYTES)}. Remove large values.`,
     );
   // What a restore would refuse must not count as a backup.
   parseContents(json);

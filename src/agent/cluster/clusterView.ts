@@ -5,7 +5,8 @@ import { Member } from '../../protocol';
 import { readIfPresent, replaceFile, STATE_FOLDER } from '../system/files';
 import { Changes, now, Queue, SECOND } from '../system/timing';
 import type { SwarmFailure } from '../../protocol/upkeep';
-import { hasMajority, readMembers, readOwnSwarm, findSwarmFailure, type SwarmMember } from './members';
+import { hasMajority, readMembers, readOwnSwarm, type SwarmMember } from './members';
+import { findSwarmFailure } from './swarmFailure';
 import { readState, State, withLastReadable } from './records';
 
 const FILE = `${STATE_FOLDER}/known.json`;

@@ -4,8 +4,8 @@ import { log, MINUTE } from '../system/timing';
 
 const KEEP_MS = 60 * MINUTE;
 /** The limit applies to each app and kind, so that a crash loop does not push out the incidents of other apps. */
-const MOST_KEPT = 10;
-const MOST_DETAIL = 500;
+const MAX_KEPT = 10;
+const MAX_DETAIL = 500;
 
 /** What has gone wrong with the processes on this node in the last hour. Other nodes, the tree and the app's log read it. */
 export class Incidents {
@@ -23,8 +23,8 @@ export class Incidents {
     const alike = list.filter((each) => each.app === app && each.kind === kind);
     const repeated = alike.find((each) => each.id === id);
     if (repeated === undefined) log(`${app} ${type}.${number}: ${kind}`);
-    const dropped = repeated ?? alike.at(-MOST_KEPT);
-    const added = { id, app, type, number, version, kind, at: Date.now(), detail: detail.slice(0, MOST_DETAIL) };
+    const dropped = repeated ?? alike.at(-MAX_KEPT);
+    const added = { id, app, type, number, version, kind, at: Date.now(), detail: detail.slice(0, MAX_DETAIL) };
     this.#list = [...list.filter((each) => each !== dropped), added];
   }
 }

@@ -1,9 +1,6 @@
-import { X509Certificate } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import * as v from 'valibot';
 import type { Member } from '../../protocol';
-import { SWARM_FOLDER, type SwarmFailure } from '../../protocol/upkeep';
-import { Labels, readDocker, tellDocker, Version } from '../docker/api';
+import { Labels, readDocker, callDocker, Version } from '../docker/api';
 
 /** Marks a node that the leader has paused or drained. */
 export const HELD_LABEL = 'deis.held';
@@ -27,7 +24,7 @@ type NodeSpec = v.InferOutput<typeof SwarmNode>['Spec'];
 export async function updateNode(id: string, edit: (spec: NodeSpec) => Partial<NodeSpec>): Promise<void> {
   const node = await readDocker(SwarmNode, `/nodes/${id}`);
   const json = { ...node.Spec, ...edit(node.Spec) };
-  await tellDocker(`/nodes/${id}/update`, { query: { version: node.Version.Index }, json });
+  await callDocker(`/nodes/${id}/update`, { query: { version: node.Version.Index }, json });
 }
 
 export type SwarmMember = Omit<Member, 'answers'>;
@@ -72,19 +69,3 @@ export type OwnSwarm = v.InferOutput<typeof Info>['Swarm'];
 
 /** This node's own part in a swarm. Without quorum, Docker answers only after it has waited up to 20 s for a leader. */
 export const readOwnSwarm = async (): Promise<OwnSwarm> => (await readDocker(Info, '/info', { idleMs: 30_000 })).Swarm;
-
-// If Swarm fails to start, Docker runs on without it and never tries again.
-
-/** A Swarm that has restarted and waits for a leader also has the state `error`, but it knows its node. */
-export const hasFailed = ({ LocalNodeState, NodeID }: OwnSwarm): boolean => LocalNodeState === 'error' && NodeID === '';
-
-const isCertificateExpired = (): Promise<boolean> =>
-  readFile(`${SWARM_FOLDER}/certificates/swarm-node.crt`)
-    .then((pem) => Date.parse(new X509Certificate(pem).validTo) < Date.now())
-    .catch(() => false);
-
-/** `own` is absent if Swarm runs. It can run with an expired certificate after the machine was suspended. */
-export async function findSwarmFailure(own: OwnSwarm | undefined): Promise<SwarmFailure | undefined> {
-  if (await isCertificateExpired()) return { reason: 'its certificate has expired', isExpired: true };
-  return own !== undefined && hasFailed(own) ? { reason: own.Error.slice(0, 300), isExpired: false } : undefined;
-}

@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import * as v from 'valibot';
 import { Container, Incident, PORTS } from '../../protocol';
 import { FolderReport } from '../../protocol/folders';
-import { open, readJson, type Ask } from '../system/http';
+import { open, readJson, type RequestOptions } from '../system/http';
 import { Durations, now, SECOND, sleep } from '../system/timing';
 import { CopyReport } from './databaseServerRecord';
 import { RedisReport } from './redisRecord';
@@ -64,10 +64,10 @@ export async function askPeer(
   host: string,
   path: string,
   query: Record<string, string>,
-  ask: Ask = {},
+  options: RequestOptions = {},
 ): Promise<IncomingMessage> {
   const search = new URLSearchParams(query).toString();
-  const reply = await open({ host, port: PORTS.peers }, `${path}?${search}`, { idleMs: SILENT_MS, ...ask });
+  const reply = await open({ host, port: PORTS.peers }, `${path}?${search}`, { idleMs: SILENT_MS, ...options });
   if (reply.statusCode !== 200) throw new Error(`${host} answered ${reply.resume().statusCode ?? 0}.`);
   return reply;
 }

@@ -3,7 +3,7 @@
  * every write here atomic. Swarm's secrets can't be used, because the API never returns their contents.
  */
 import * as v from 'valibot';
-import { ignoreMissing, isConflict, Labels, readDocker, tellDocker, Version } from '../docker/api';
+import { ignoreMissing, isConflict, Labels, readDocker, callDocker, Version } from '../docker/api';
 import { AgentError } from '../errors';
 
 /** The label of small records, which every node reads every few seconds. Its value is the record. */
@@ -43,7 +43,7 @@ export const readConfig = (name: string) => readDocker(Config, `/configs/${name}
 export async function create(Name: string, labels: Record<string, string>, data: unknown = {}): Promise<boolean> {
   const Data = Buffer.from(JSON.stringify(data)).toString('base64');
   try {
-    await tellDocker('/configs/create', { json: { Name, Labels: labels, Data } });
+    await callDocker('/configs/create', { json: { Name, Labels: labels, Data } });
     return true;
   } catch (error) {
     if (isConflict(error)) return false;
@@ -63,7 +63,7 @@ export async function update<T>(name: string, schema: v.GenericSchema<unknown, T
     if (record === old) return old;
     try {
       const json = { ...config.Spec, Labels: { ...config.Spec.Labels, [RECORD]: JSON.stringify(record) } };
-      await tellDocker(`/configs/${config.ID}/update`, { query: { version: config.Version.Index }, json });
+      await callDocker(`/configs/${config.ID}/update`, { query: { version: config.Version.Index }, json });
       return record;
     } catch (error) {
       if (!isConflict(error) || tries === 10) throw error;

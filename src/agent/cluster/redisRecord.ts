@@ -1,7 +1,7 @@
 /** The record of every app's Redis, and what each node tells the others about its copies. */
 import * as v from 'valibot';
 import { MAX_REDIS } from '../../protocol/redis';
-import { Address, AppName, whole } from '../../protocol/schemas';
+import { Address, AppName, integer } from '../../protocol/schemas';
 import { upsert } from './recordStore';
 
 /** Safe in configuration files, paths and the names of units. */
@@ -12,11 +12,11 @@ const Store = v.looseObject({
   id: Word,
   app: AppName,
   /** Chooses its ports and its user. */
-  slot: whole(0, MAX_REDIS - 1),
+  slot: integer(0, MAX_REDIS - 1),
   password: Word,
   /** The password of the agents. */
   secret: Word,
-  memoryMb: whole(1, 2 ** 20),
+  memoryMb: integer(1, 2 ** 20),
   isCache: v.boolean(),
   members: v.array(Address),
   /** New with each election by the agents. The servers and Sentinels of different generations can't log in to each other. */

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as v from 'valibot';
-import { readDocker, tellDocker, Version } from '../docker/api';
+import { readDocker, callDocker, Version } from '../docker/api';
 
 export const FIRST_SETTINGS = {
   // An old task, its failed successor with its log, and the next try.
@@ -41,5 +41,5 @@ export async function storeSwarmSettings(others: Partial<typeof FIRST_SETTINGS> 
   const { Raft, CAConfig } = swarm.Spec;
   const json = { ...swarm.Spec, ...others, Raft: withShortLog(Raft), CAConfig: withLongCertificates(CAConfig) };
   if (!isDeepStrictEqual(json, swarm.Spec))
-    await tellDocker('/swarm/update', { query: { version: swarm.Version.Index }, json });
+    await callDocker('/swarm/update', { query: { version: swarm.Version.Index }, json });
 }

@@ -11,7 +11,7 @@ import { install } from '../setup/install';
 import { Command, STREAM_PATH, SOCKET_PATH, VERSION, type AgentEvent } from '../../protocol';
 import { DatabaseId } from '../../protocol/database/apps';
 import { Address, AppName } from '../../protocol/schemas';
-import { runValkeyCli } from '../redis/client';
+import { runValkeyCli } from '../redis/valkeyCli';
 import { closeFence } from '../router/portFence';
 import { parseInput } from './requests';
 import { serve } from './serve';

@@ -1,22 +1,15 @@
-import { once } from 'node:events';
-import { chmod, rm } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import * as v from 'valibot';
-import { CALLS, STREAM_PATH, STREAMS, GIT_USER, type AgentEvent } from '../../protocol';
+import { CALLS, STREAM_PATH, STREAMS, type AgentEvent } from '../../protocol';
 import { LIMITS } from '../../protocol/rules';
 import type { Agent } from '../apps/agent';
 import { AgentError, errorEvent } from '../errors';
-import { serveGitKeys } from '../git/keys';
-import { handlePush, PushRequest } from '../git/pushes';
-import { GIT_SOCKET } from '../git/sshd';
 import type { Stream } from '../stream';
 import { drained, signalOf } from '../system/http';
-import { mustRun } from '../system/program';
-import { SECOND, repeat, type Changes } from '../system/timing';
-import { handleRequest, parseRequest, parseInput } from './requests';
+import { SECOND } from '../system/timing';
+import { handleRequest, parseRequest } from './requests';
 
 /** A client that has left this much unread counts as gone. */
-const MOST_UNREAD_BYTES = 2 ** 24;
+const MAX_UNREAD_BYTES = 2 ** 24;
 
 /** Splits a request into its first line and the rest. */
 export async function splitRequest(request: AsyncIterable<Buffer>): Promise<{ line: string; body: Stream['body'] }> {
@@ -43,7 +36,7 @@ async function answer(handle: Handle, request: IncomingMessage, reply: ServerRes
   const isStream = request.url === STREAM_PATH;
   const signal = signalOf(reply);
   const send = (event: AgentEvent): void => {
-    if (reply.writableLength > MOST_UNREAD_BYTES) reply.destroy();
+    if (reply.writableLength > MAX_UNREAD_BYTES) reply.destroy();
     else if (!reply.writableEnded) reply.write(`${JSON.stringify(event)}\n`);
   };
   reply.setHeader('content-type', 'application/json');
@@ -69,27 +62,3 @@ export const createSocketServer = (agent: Agent): Server =>
   createLineServer((stream, line, isStream) =>
     handleRequest(agent, stream, parseRequest(line, isStream ? STREAMS : CALLS, agent.view.known.state)),
   );
-
-async function openSocket(agent: Agent): Promise<void> {
-  // sshd runs its command by the user's shell. The user has no password and no key for the node's own sshd.
-  await mustRun(['systemd-sysusers', '--inline', `u ${GIT_USER} - "git push" / /bin/sh`]);
-  const server = createLineServer((stream, line) =>
-    handlePush(agent, stream, parseInput(v.pipe(v.string(), v.parseJson(), PushRequest), line)),
-  );
-  await rm(GIT_SOCKET, { force: true });
-  await once(server.listen(GIT_SOCKET), 'listening');
-  await chmod(GIT_SOCKET, 0o600);
-  await mustRun(['chown', `${GIT_USER}:`, GIT_SOCKET]);
-}
-
-/** The git user's own socket, and its sshd. A failure here leaves the rest of the agent running. */
-export function serveGit(agent: Agent, hints: Changes): void {
-  const serveKeys = serveGitKeys(agent);
-  let isOpen = false;
-  const work = async (): Promise<void> => {
-    if (!isOpen) await openSocket(agent);
-    isOpen = true;
-    await serveKeys();
-  };
-  repeat('git', 2 * SECOND, work, hints);
-}

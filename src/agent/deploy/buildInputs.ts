@@ -1,7 +1,8 @@
 /** Hands an app's values to `docker buildx build`. They travel in its environment, so they reach no command line and no file. */
 import { createHmac, randomBytes } from 'node:crypto';
 import { unescape } from 'node:querystring';
-import { findUses, namesOf, secretsOf, resolvePublicValues } from '../../core/deploy/publicValues';
+import { resolvePublicValues } from '../../core/deploy/publicValues';
+import { findUses, namesOf, secretsOf } from '../../core/deploy/buildValues';
 import { ALL_PUBLIC, isPublicName, mayReachBuild, type ValueUse } from '../../core/model/buildValues';
 import { parseDockerfile, type Instruction } from '../../core/deploy/dockerfile';
 import { joinNames } from '../../core/model/format';

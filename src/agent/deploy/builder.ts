@@ -1,10 +1,10 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { BUILD_HEAP } from '../../core/model/buildValues';
 import { NODE_NETWORK_FILE, parseNodeNetwork } from '../../core/model/nodeNetwork';
-import { tellDocker } from '../docker/api';
+import { callDocker } from '../docker/api';
 import { hasImage, listTags, pullImage, tagImage, untagImage, withTag } from '../docker/images';
 import { explainBuild, findBuildError, showsLackOfMemory } from '../../protocol/deploy/explainBuild';
-import { LOGIN_FOLDER, withLoginFile } from './registry';
+import { LOGIN_FOLDER, withLoginFile } from './loginFile';
 import { parseProcfile, type Procfile } from './procfile';
 import { AgentError, messageOf } from '../errors';
 import { outputTo, type Stream } from '../stream';
@@ -72,7 +72,7 @@ export class Builder {
 
   async makeRoom(): Promise<void> {
     if (!this.#isCacheSuspect && (await readDisk()).freeBytes >= LOW_DISK_BYTES) return;
-    await tellDocker('/build/prune', { query: { all: true }, idleMs: 5 * MINUTE });
+    await callDocker('/build/prune', { query: { all: true }, idleMs: 5 * MINUTE });
     this.#isCacheSuspect = false;
   }
 

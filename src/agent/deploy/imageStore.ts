@@ -1,7 +1,7 @@
 import type { ClusterView } from '../cluster/clusterView';
 import type { Peers } from '../cluster/peers';
 import { isUnderstood, readState, type State } from '../cluster/records';
-import { removeFromDocker, tellDocker } from '../docker/api';
+import { removeFromDocker, callDocker } from '../docker/api';
 import { flushImages, listTags, pullImage, pushImage, tagImage, untagImage } from '../docker/images';
 import { AgentError, messageOf } from '../errors';
 import { readNodeKind } from '../limits/budget';
@@ -120,7 +120,7 @@ export class ImageStore {
     } else {
       for (const name of names) await untagImage(name);
       // An image that was still in use when it lost its tag is removed here.
-      await tellDocker('/images/prune', { idleMs: 5 * MINUTE });
+      await callDocker('/images/prune', { idleMs: 5 * MINUTE });
     }
     const unwanted = [...this.stored].filter((tag) => !kept.includes(tag));
     this.stored = new Set([...this.stored].filter((tag) => kept.includes(tag)));

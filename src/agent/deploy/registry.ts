@@ -1,10 +1,8 @@
-import { mkdir, rm, writeFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import type { Readable } from 'node:stream';
 import * as v from 'valibot';
-import { PORTS, type Input } from '../../protocol';
-import { RUN_FOLDER } from '../system/files';
-import { answersOk, open, readAll, readJson, type Ask, type Target } from '../system/http';
+import { PORTS } from '../../protocol';
+import { answersOk, open, readAll, readJson, type RequestOptions, type Target } from '../system/http';
 import { mustRun } from '../system/program';
 import { MINUTE } from '../system/timing';
 
@@ -41,7 +39,7 @@ export const tagOf = (imageId: string): string => imageId.replace('sha256:', '')
 
 const peerRegistry = (host: string): Target => ({ host, port: PORTS.images });
 
-async function ask(registry: Target, path: string, options: Ask = {}): Promise<IncomingMessage> {
+async function ask(registry: Target, path: string, options: RequestOptions = {}): Promise<IncomingMessage> {
   const reply = await open(registry, path, { idleMs: MINUTE, headers: ACCEPT, ...options });
   if ((reply.statusCode ?? 500) < 300) return reply;
   throw new Error(`A registry answered ${reply.statusCode ?? 0}: ${(await readAll(reply)).toString().slice(0, 300)}`);
@@ -101,31 +99,4 @@ export async function removeStoredImages(tags: readonly string[]): Promise<void>
     (await ask(OWN_REGISTRY, `${BASE}/manifests/${digest}`, { method: 'DELETE' })).resume();
   }
   await mustRun(['runuser', '-u', REGISTRY_USER, '--', 'docker-registry', 'garbage-collect', REGISTRY_CONFIG]);
-}
-
-/** In memory, so that no login reaches the disk. */
-export const LOGIN_FOLDER = `${RUN_FOLDER}/docker`;
-const FILE = `${LOGIN_FOLDER}/config.json`;
-
-/** Gives the `docker` command logins for private base images, and the node's proxy, while `build` runs. A node runs one build at a time. */
-export async function withLoginFile(
-  logins: NonNullable<Input<'deployArchive'>['logins']>,
-  proxy: Readonly<Record<string, string>>,
-  build: () => Promise<void>,
-): Promise<void> {
-  const auths = logins.map(({ registry, username, password }): [string, unknown] => [
-    registry === 'docker.io' ? 'https://index.docker.io/v1/' : registry,
-    { auth: Buffer.from(`${username}:${password}`).toString('base64') },
-  ]);
-  // Docker passes these to the steps of a build, and keeps them out of the image.
-  const proxies = {
-    default: { httpProxy: proxy['HTTP_PROXY'], httpsProxy: proxy['HTTPS_PROXY'], noProxy: proxy['NO_PROXY'] },
-  };
-  await mkdir(LOGIN_FOLDER, { recursive: true, mode: 0o700 });
-  await writeFile(FILE, JSON.stringify({ auths: Object.fromEntries(auths), proxies }), { mode: 0o600 });
-  try {
-    await build();
-  } finally {
-    await rm(FILE, { force: true });
-  }
 }

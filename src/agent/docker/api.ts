@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import * as v from 'valibot';
 import { AgentError, hasCode, messageOf } from '../errors';
-import { open, readAll, readJson, Silence, type Ask } from '../system/http';
+import { open, readAll, readJson, IdleTimeoutError, type RequestOptions } from '../system/http';
 import { MINUTE, now, SECOND, sleep } from '../system/timing';
 
 const ENGINE = { socketPath: '/run/docker.sock' };
@@ -9,7 +9,7 @@ const SWARM_PATH = /^\/(nodes|services|tasks|configs|swarm$)/;
 const NO_LEADER =
   /not have a leader|leadership|raft: (failed to process|no elected)|proposal dropped|deadline ?exceeded|code = (Unavailable|Canceled)|being prepared/i;
 
-export interface DockerAsk extends Omit<Ask, 'body'> {
+export interface DockerOptions extends Omit<RequestOptions, 'body'> {
   readonly query?: Readonly<Record<string, string | number | boolean>>;
   readonly filters?: Readonly<Record<string, readonly string[]>>;
   readonly json?: unknown;
@@ -40,8 +40,8 @@ export const noQuorum = (): AgentError =>
     "This node can't reach a leader. Power on a majority of the nodes, or wait for the election.",
   );
 
-export async function openDocker(path: string, ask: DockerAsk = {}): Promise<IncomingMessage> {
-  const { query = {}, filters, json, headers, ...rest } = ask;
+export async function openDocker(path: string, options: DockerOptions = {}): Promise<IncomingMessage> {
+  const { query = {}, filters, json, headers, ...rest } = options;
   const search = new URLSearchParams(Object.entries(query).map(([key, value]): [string, string] => [key, `${value}`]));
   if (filters !== undefined) search.set('filters', JSON.stringify(filters));
   const reply = await open(ENGINE, `/v1.45${path}?${search.toString()}`, {
@@ -49,9 +49,9 @@ export async function openDocker(path: string, ask: DockerAsk = {}): Promise<Inc
     headers: { 'content-type': 'application/json', ...headers },
     ...rest,
   }).catch((error: unknown) => {
-    ask.signal?.throwIfAborted();
+    options.signal?.throwIfAborted();
     // While there is no leader, Swarm's calls hang.
-    if (error instanceof Silence && SWARM_PATH.test(path)) throw noQuorum();
+    if (error instanceof IdleTimeoutError && SWARM_PATH.test(path)) throw noQuorum();
     throw new Error(`Docker does not answer on this node: ${messageOf(error)}`);
   });
   const status = reply.statusCode ?? 500;
@@ -63,18 +63,22 @@ export async function openDocker(path: string, ask: DockerAsk = {}): Promise<Inc
   throw new DockerError(status, refusal);
 }
 
-export async function readDocker<T>(schema: v.GenericSchema<unknown, T>, path: string, ask?: DockerAsk): Promise<T> {
-  return v.parse(schema, await readJson(await openDocker(path, ask)));
+export async function readDocker<T>(
+  schema: v.GenericSchema<unknown, T>,
+  path: string,
+  options?: DockerOptions,
+): Promise<T> {
+  return v.parse(schema, await readJson(await openDocker(path, options)));
 }
 
-/** A POST, unless `ask` names another method. */
-export async function tellDocker(path: string, ask?: DockerAsk): Promise<void> {
-  await readAll(await openDocker(path, { method: 'POST', ...ask }));
+/** A POST, unless `options` names another method. */
+export async function callDocker(path: string, options?: DockerOptions): Promise<void> {
+  await readAll(await openDocker(path, { method: 'POST', ...options }));
 }
 
 /** Removes what may be gone already. */
-export const removeFromDocker = (path: string, query: DockerAsk['query'] = {}): Promise<void> =>
-  tellDocker(path, { method: 'DELETE', query, ...(!SWARM_PATH.test(path) && { idleMs: MINUTE }) }).catch(ignoreMissing);
+export const removeFromDocker = (path: string, query: DockerOptions['query'] = {}): Promise<void> =>
+  callDocker(path, { method: 'DELETE', query, ...(!SWARM_PATH.test(path) && { idleMs: MINUTE }) }).catch(ignoreMissing);
 
 /** Repeats `work` through an election, and when another node wrote first. The work must be safe to repeat. */
 export async function patiently<T>(work: () => Promise<T>, signal?: AbortSignal): Promise<T> {

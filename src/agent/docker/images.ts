@@ -1,8 +1,9 @@
 import * as v from 'valibot';
 import { messageOf } from '../errors';
-import { jsonLines, mustRun } from '../system/program';
+import { mustRun } from '../system/program';
+import { jsonLines } from '../system/lines';
 import { log, MINUTE } from '../system/timing';
-import { ignoreMissing, openDocker, readDocker, removeFromDocker, tellDocker } from './api';
+import { ignoreMissing, openDocker, readDocker, removeFromDocker, callDocker } from './api';
 
 const Keys = v.pipe(
   v.nullish(v.record(v.string(), v.unknown()), {}),
@@ -50,7 +51,7 @@ export async function listTags(repository: string): Promise<string[]> {
 }
 
 export const tagImage = (name: string, repo: string, tag: string): Promise<void> =>
-  tellDocker(`/images/${name}/tag`, { query: { repo, tag } });
+  callDocker(`/images/${name}/tag`, { query: { repo, tag } });
 
 /** The layers stay while another name or a container uses them. */
 export const untagImage = (name: string): Promise<void> => removeFromDocker(`/images/${name}`, { force: true });

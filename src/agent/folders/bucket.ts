@@ -5,14 +5,14 @@ import type { FolderBucket, FolderEntry, FolderProblemKind } from '../../core/mo
 import { SECOND } from '../system/timing';
 
 /** A thousand of the longest names fit, also if they are escaped. */
-const MOST_REPLY = 2 ** 23;
+const MAX_REPLY = 2 ** 23;
 const DEFAULT_REGION = 'us-east-1';
 /** The object with which a key is tried. */
 const TRIAL = '.deis-key-check';
 /** Tells which cluster has marked a folder last. */
 const OWNER = 'x-amz-meta-deis-owner';
 
-export type Place = FolderBucket & { readonly region: string };
+export type LocatedBucket = FolderBucket & { readonly region: string };
 
 type Fields = Readonly<Record<string, string>>;
 
@@ -49,7 +49,7 @@ async function send(method: string, url: URL, headers: Fields, ms: number): Prom
         .end();
     });
     let body = '';
-    for await (const chunk of reply.setEncoding('utf8')) if ((body += String(chunk)).length > MOST_REPLY) break;
+    for await (const chunk of reply.setEncoding('utf8')) if ((body += String(chunk)).length > MAX_REPLY) break;
     return { status: reply.statusCode ?? 0, body, headers: reply.headers };
   } catch {
     return { status: 0, body: '', headers: {} };
@@ -62,7 +62,13 @@ const escaped = (text: string): string =>
   encodeURIComponent(text).replaceAll(/[!'()*]/g, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`);
 
 /** Signs with AWS Signature Version 4. Some servers refuse a request that has `headers` which are not signed. */
-function ask(place: Place, method: string, key: string, query: Fields = {}, headers: Fields = {}): Promise<Reply> {
+function ask(
+  place: LocatedBucket,
+  method: string,
+  key: string,
+  query: Fields = {},
+  headers: Fields = {},
+): Promise<Reply> {
   const { origin, name } = partsOf(place);
   const search = sorted(query)
     .map(([field, value]) => `${field}=${escaped(value)}`)
@@ -113,31 +119,31 @@ function refusalOf(reply: Reply, action: Refusal['action']): Refusal | undefined
 }
 
 /** The request has no key, so that its refusal is the answer, and the provider has nothing to bill. */
-export async function answers(place: Place): Promise<boolean> {
+export async function answers(place: LocatedBucket): Promise<boolean> {
   const { origin, name } = partsOf(place);
   return !isDown(await send('HEAD', new URL(`${origin}/${name}/`), {}, 5 * SECOND));
 }
 
-const askInside = (place: Place, method: string, name: string, headers?: Fields): Promise<Reply> =>
+const askInside = (place: LocatedBucket, method: string, name: string, headers?: Fields): Promise<Reply> =>
   ask(place, method, `${partsOf(place).prefix}/${name}`, {}, headers);
 
 /** s3fs mounts a prefix only if an empty object marks it as a folder. */
-export async function markFolder(place: Place, owner?: string): Promise<Refusal | undefined> {
+export async function markFolder(place: LocatedBucket, owner?: string): Promise<Refusal | undefined> {
   const headers = { 'content-type': 'application/x-directory', ...(owner !== undefined && { [OWNER]: owner }) };
   return refusalOf(await askInside(place, 'PUT', '', headers), 'write');
 }
 
 /** Reads the marker, and writes it again if someone has deleted it. */
-export async function keepMarked(place: Place): Promise<Refusal | undefined> {
+export async function keepMarked(place: LocatedBucket): Promise<Refusal | undefined> {
   const found = await askInside(place, 'GET', '');
   return found.status === 404 ? await markFolder(place) : refusalOf(found, 'read');
 }
 
-export const isMarkedBy = async (place: Place, owner: string): Promise<boolean> =>
+export const isMarkedBy = async (place: LocatedBucket, owner: string): Promise<boolean> =>
   (await askInside(place, 'GET', '')).headers[OWNER] === owner;
 
 /** It deletes first, so that a key that may not delete leaves nothing behind. */
-export async function tryKey(place: Place): Promise<Refusal | undefined> {
+export async function tryKey(place: LocatedBucket): Promise<Refusal | undefined> {
   const remove = async (): Promise<Refusal | undefined> => {
     const reply = await askInside(place, 'DELETE', TRIAL);
     return reply.status === 404 ? undefined : refusalOf(reply, 'delete');
@@ -153,7 +159,7 @@ export async function tryKey(place: Place): Promise<Refusal | undefined> {
  * Up to a thousand entries below `folder`, or those directly in it. Their names are relative to it, so its marker has the empty name.
  * If there are more, `next` is the `marker` that gives them. A listing does not tell links from files.
  */
-export async function listObjects(place: Place, { folder = '', isFlat = false, marker = '' } = {}) {
+export async function listObjects(place: LocatedBucket, { folder = '', isFlat = false, marker = '' } = {}) {
   const prefix = `${partsOf(place).prefix}/${folder === '' ? '' : `${folder}/`}`;
   const reply = await ask(place, 'GET', '', { prefix, ...(isFlat && { delimiter: '/' }), ...(marker && { marker }) });
   const { body, headers } = reply;
@@ -179,7 +185,7 @@ export async function listObjects(place: Place, { folder = '', isFlat = false, m
 }
 
 /** A service that is asked with the wrong region names the right one. */
-export async function locate(bucket: FolderBucket): Promise<Place> {
+export async function locate(bucket: FolderBucket): Promise<LocatedBucket> {
   const first = { ...bucket, region: bucket.region ?? DEFAULT_REGION };
   const { refusal, region = '' } = await listObjects(first);
   const place = refusal !== undefined && /^[\w-]{1,50}$/.test(region) ? { ...first, region } : first;

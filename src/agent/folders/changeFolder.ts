@@ -23,8 +23,8 @@ import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { mustRun } from '../system/program';
 import { Durations, every, MINUTE, SECOND } from '../system/timing';
-import { isMarkedBy, listObjects, locate, markFolder, tryKey, type Place, type Refusal } from './bucket';
-import { hasVolume, inspectImageAt, listLocalApps, listLocalFiles, MOST_NAMES } from './contents';
+import { isMarkedBy, listObjects, locate, markFolder, tryKey, type LocatedBucket, type Refusal } from './bucket';
+import { hasVolume, inspectImageAt, listLocalApps, listLocalFiles, MAX_NAMES } from './contents';
 import { findMountProblems, reportsOn } from './status';
 
 /** restic, which takes the backups, never uses this name. */
@@ -38,7 +38,7 @@ function failure(app: string, problem: FolderProblem): AgentError {
   return new AgentError('failed', `${cause} Nothing was changed. ${advice}`);
 }
 
-function refuseBucket(place: Place, refusal: Refusal | undefined): void {
+function refuseBucket(place: LocatedBucket, refusal: Refusal | undefined): void {
   if (refusal === undefined) return;
   const { problem, action, said } = refusal;
   const url = place.url.replace(/\/[^/]+\/[^/]+$/, '');
@@ -54,7 +54,11 @@ function refuseBucket(place: Place, refusal: Refusal | undefined): void {
   throw refuse(`${url} ${reason}${adviseOnService(url)}${said === undefined ? '' : ` Its answer was "${said}".`}`);
 }
 
-async function choosePlace(state: State, old: AppRecord, { storage }: Input<'addFolder'>): Promise<Place | undefined> {
+async function choosePlace(
+  state: State,
+  old: AppRecord,
+  { storage }: Input<'addFolder'>,
+): Promise<LocatedBucket | undefined> {
   if (storage.kind === 'same' && old.folder === undefined)
     throw refuse(`${old.name} has no shared folder yet. Give a bucket.`);
   if (storage.kind === 'same') return old.folder?.bucket;
@@ -111,7 +115,7 @@ async function checkPath(stream: Stream, data: ReleaseData, path: string): Promi
     throw refuse(`${path} holds the app itself, which the folder would hide. Choose a folder that holds only uploads.`);
   stream.send({
     event: 'warning',
-    text: `The shared folder hides the files that the image has in ${path}: ${files.length < MOST_NAMES ? joinNames(hidden, 3) : `at least ${MOST_NAMES}`}. If the app needs them, run Copy to Shared Folder.`,
+    text: `The shared folder hides the files that the image has in ${path}: ${files.length < MAX_NAMES ? joinNames(hidden, 3) : `at least ${MAX_NAMES}`}. If the app needs them, run Copy to Shared Folder.`,
   });
 }
 

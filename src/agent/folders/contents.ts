@@ -11,7 +11,7 @@ import { SECOND } from '../system/timing';
 import { listObjects } from './bucket';
 import { readMounts } from './mounts';
 
-export const MOST_NAMES = 1000;
+export const MAX_NAMES = 1000;
 const ROOT = '0:0';
 
 export const hasVolume = async (): Promise<boolean> => (await readMounts()).some(({ point }) => point === LOCAL_VOLUME);
@@ -27,7 +27,7 @@ export async function listLocalApps(): Promise<string[]> {
 /** The first files, and those of the top level in any case. */
 export async function listLocalFiles(folder: string): Promise<string[]> {
   const names: string[] = [];
-  const script = `for depth in 1 20; do find "$0" -maxdepth $depth ! -type d 2> /dev/null | head -n ${MOST_NAMES}; done`;
+  const script = `for depth in 1 20; do find "$0" -maxdepth $depth ! -type d 2> /dev/null | head -n ${MAX_NAMES}; done`;
   await runProgram(['sh', '-c', script, folder], { onLine: (name) => void names.push(name) });
   return names;
 }
@@ -70,7 +70,7 @@ export async function holdsDatabase({ app, path }: FolderRecord): Promise<boolea
 }
 
 const INSPECT = `echo "dir $PWD"; echo "user $(${BUSYBOX} id -u):$(${BUSYBOX} id -g)"; ${BUSYBOX} env | ${BUSYBOX} sed 's/^/env /'
-${BUSYBOX} find "$0/" -type f 2> /dev/null | ${BUSYBOX} head -n ${MOST_NAMES} | ${BUSYBOX} sed 's/^/file /'`;
+${BUSYBOX} find "$0/" -type f 2> /dev/null | ${BUSYBOX} head -n ${MAX_NAMES} | ${BUSYBOX} sed 's/^/file /'`;
 
 /** Looks into a container of the release that has no shared folder. */
 export async function inspectImageAt(data: ReleaseData, path: string, signal: AbortSignal) {

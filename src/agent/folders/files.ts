@@ -13,7 +13,7 @@ import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { runProgram, type RunOptions } from '../system/program';
 import { MINUTE } from '../system/timing';
-import { listObjects, type Place } from './bucket';
+import { listObjects, type LocatedBucket } from './bucket';
 import { findUser } from './contents';
 import { findMountProblems } from './status';
 
@@ -71,7 +71,7 @@ const refuseToList = (name: string): AgentError =>
   );
 
 /** The mount would send three requests for each entry. Undefined: the bucket has nothing there, and only the mount can tell why. */
-async function listBucket(app: string, bucket: Place, folder: string): Promise<FolderEntry[] | undefined> {
+async function listBucket(app: string, bucket: LocatedBucket, folder: string): Promise<FolderEntry[] | undefined> {
   const found = new Map<string, FolderEntry>();
   for (let marker: string | undefined = '', read = 0; marker !== undefined;) {
     const { refusal, entries, next } = await listObjects(bucket, { folder, isFlat: true, marker });

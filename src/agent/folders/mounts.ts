@@ -11,7 +11,7 @@ import { readDisk, replaceFile, STATE_FOLDER } from '../system/files';
 import { mustRun, runProgram } from '../system/program';
 import { Queue, SECOND } from '../system/timing';
 import { addPackage } from '../upkeep/apt';
-import { partsOf, type Place } from './bucket';
+import { partsOf, type LocatedBucket } from './bucket';
 import { buildNoModes } from './noModes';
 
 const S3FS = '/usr/bin/s3fs';
@@ -96,7 +96,7 @@ stat "$0" && systemctl -q is-active "$1"`;
 
 const writing = new Queue();
 
-export async function mount(id: string, place: Place): Promise<void> {
+export async function mount(id: string, place: LocatedBucket): Promise<void> {
   await unmount(id);
   await mkdir(FOLDER_MOUNTS, { recursive: true, mode: 0o700 });
   await mkdir(TEMPORARY, { recursive: true, mode: 0o700 });

@@ -1,7 +1,7 @@
 import type { FolderProblemKind } from '../../core/model/folders';
 import { messageOf } from '../errors';
 import { log, MINUTE, now, SECOND } from '../system/timing';
-import { answers, keepMarked, type BucketProblem, type Place } from './bucket';
+import { answers, keepMarked, type BucketProblem, type LocatedBucket } from './bucket';
 import { hasRoom, installPackage, isLinked, mount, readDevice, unmount } from './mounts';
 
 /** s3fs retries each of its many requests, and serves one lookup at a time. So only its end makes all writes fail in time. */
@@ -28,7 +28,7 @@ export class OwnMount {
 
   constructor(
     private readonly id: string,
-    private readonly place: Place,
+    private readonly place: LocatedBucket,
   ) {}
 
   /** `isInDoubt`: no leader has just used the key with success. */

@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { AgentError } from '../errors';
 import { STREAM_PATH, AgentEvent } from '../../protocol';
 import { open } from '../system/http';
-import { jsonLines } from '../system/program';
+import { jsonLines } from '../system/lines';
 import { PushResult, type PushRequest } from './pushes';
 import { GIT_SOCKET } from './sshd';
 

@@ -5,7 +5,8 @@ import { LFS_POINTER } from '../../core/deploy/unfetchedFiles';
 import { AgentError } from '../errors';
 import { LIMITS } from '../../protocol/rules';
 import { megabytes } from '../system/files';
-import { lines, mustRun } from '../system/program';
+import { mustRun } from '../system/program';
+import { lines } from '../system/lines';
 
 const LFS_POINTER_BYTES = { least: 120, most: 1_024 };
 

@@ -6,7 +6,7 @@ import { AgentError } from '../errors';
 import { runProgram } from '../system/program';
 
 const BRANCHES = ['refs/heads/main', 'refs/heads/master'];
-const MOST_OFFERED = 10;
+const MAX_OFFERED = 10;
 const TARGET_OPTION = 'to=';
 
 interface Update {
@@ -38,7 +38,7 @@ async function commitOf({ id }: Update, { repository }: Push): Promise<string | 
 async function offer(updates: readonly Update[], push: Push): Promise<string[]> {
   const flags = `-o ${TARGET_OPTION}${push.target}${push.isShallow ? ' --no-follow-tags' : ''}`;
   const lines: string[] = [];
-  for (const update of updates.slice(0, MOST_OFFERED)) {
+  for (const update of updates.slice(0, MAX_OFFERED)) {
     const commit = await commitOf(update, push);
     if (commit === undefined) lines.push(`${update.ref} is not a commit, so it can't be deployed.`);
     else
@@ -47,7 +47,7 @@ async function offer(updates: readonly Update[], push: Push): Promise<string[]> 
         `  git push deis ${commit}:refs/heads/main ${flags}`,
       );
   }
-  if (updates.length > MOST_OFFERED) lines.push('To get the command for another branch or tag, push that one alone.');
+  if (updates.length > MAX_OFFERED) lines.push('To get the command for another branch or tag, push that one alone.');
   return lines;
 }
 

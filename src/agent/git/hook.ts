@@ -4,9 +4,6 @@ import { readFile } from 'node:fs/promises';
 import { text } from 'node:stream/consumers';
 import { folderReader } from '../../adapters/folder/folderReader';
 import { readPorts } from '../../core/deploy/exposedPorts';
-import { makePlan } from '../../core/deploy/plan/makePlan';
-import { readFacts } from '../../core/deploy/plan/parts';
-import type { ExistingApp, Note } from '../../core/deploy/plan/plan';
 import { describeWindowsScripts, findWindowsScripts } from '../../core/deploy/windowsScripts';
 import { DEFAULT_SETTINGS } from '../../core/model/appSettings';
 import { joinNames } from '../../core/model/format';
@@ -19,30 +16,7 @@ import { chooseCommit } from './chooseCommit';
 import { isShallowPush, readHistory, readPushOptions } from './history';
 import { APP_VARIABLE } from './session';
 import { HOST_KEY_FILE, KEY_VARIABLE } from './sshd';
-
-const indented = ({ text, source }: Note): string =>
-  `  - ${text}${source === '' ? '' : ` (${source})`}`.replaceAll(/\p{Cc}/gu, ' ');
-
-/** What the editor would offer before the app's first release, beyond what the push does itself. */
-export async function describeOffer(folder: string, app: string, found: ExistingApp): Promise<string[]> {
-  const { lines, refusals } = makePlan(await readFacts(folderReader, folder, 'Dockerfile'), {
-    app,
-    existing: new Map([[app, found]]),
-  });
-  const offered = lines.filter((line) => {
-    const isInProcfile =
-      'command' in line && line.command === undefined && (line.kind === 'release' || line.type === 'web');
-    return line.isChosen && !line.isDone && !isInProcfile;
-  });
-  return [
-    ...(offered.length === 0
-      ? []
-      : ['A push applies no plan. Before a first release, Deploy This Folder in VS Code would offer:']),
-    ...offered.map(indented),
-    ...(refusals.length === 0 ? [] : ["What won't work:"]),
-    ...refusals.map(indented),
-  ];
-}
+import { describeOffer } from './printPlan';
 
 const APP_FAILURES = ['buildFailed', 'releaseCommandFailed', 'unhealthy'];
 

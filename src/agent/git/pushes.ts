@@ -1,15 +1,11 @@
 /** All that the git user may ask of the agent, and the agent's answers. */
 import * as v from 'valibot';
-import { findAdvice } from '../../core/deploy/failureAdvice';
-import { CAUSE_LINES } from '../../core/deploy/failureCause';
-import { describeBadAnswer, describeRotation, isGoodAnswer, rotationOf } from '../../core/deploy/waitForAnswer';
-import { internalAddress, internalHost } from '../../core/model/names';
-import type { Visit } from '../../core/ports/apps';
+import { describeBadAnswer, describeRotation, isGoodAnswer, rotationOf } from '../../core/deploy/deployNotes';
+import { internalAddress } from '../../core/model/names';
 import { Settings, STREAMS } from '../../protocol';
 import { AppName } from '../../protocol/schemas';
 import type { Agent } from '../apps/agent';
 import { deployArchive } from '../apps/appStreams';
-import { readLastLines } from '../apps/logs';
 import { expectedPushes } from '../apps/pushedCommits';
 import { waitForVisit } from '../apps/visit';
 import { readState, settingsOf, type AppRecord, type State } from '../cluster/records';
@@ -19,43 +15,7 @@ import { addressOf } from '../https/schedule';
 import { defaultHost } from '../router/routes';
 import type { Stream } from '../stream';
 import { CommitId, PushHistory } from './history';
-
-// What a push says when the app's output shows why it does not work.
-
-const hostsOf = (state: State, { name, settings }: AppRecord): string[] =>
-  settings?.isPrivate === true
-    ? [internalHost(name)]
-    : [state.domains.flatMap(({ app, domain }) => (app === name ? domain : [])), defaultHost(state, name) ?? []].flat();
-
-const adviseOn = (state: State, app: AppRecord, lines: readonly string[], isAnswering = false): string | undefined =>
-  findAdvice(lines.join('\n'), {
-    app: app.name,
-    hosts: hostsOf(state, app),
-    isAnswering,
-    configNames: app.configNames,
-    hasDatabase: app.database?.url !== undefined,
-    hasRedis: app.redis?.url !== undefined,
-  })?.advice;
-
-export function withAdvice(error: unknown, state: State, app: AppRecord): unknown {
-  if (!(error instanceof AgentError) || !['unhealthy', 'releaseCommandFailed'].includes(error.code)) return error;
-  const advice = adviseOn(state, app, error.lines ?? []);
-  return advice === undefined ? error : new AgentError(error.code, `${error.message} ${advice}`, error.lines);
-}
-
-/** The lines to print after a release. There are none unless its first page is an error. */
-async function adviseOnRelease(
-  agent: Agent,
-  state: State,
-  app: AppRecord,
-  { version, status, refusal }: Visit & { readonly version: number },
-): Promise<string[]> {
-  if (isGoodAnswer(status) && refusal === undefined) return [];
-  const log = await readLastLines(agent, { app: app.name }, CAUSE_LINES);
-  const lines = log.flatMap((line) => (line.version === version ? line.text : []));
-  const advice = adviseOn(state, app, [...lines, refusal ?? ''], isGoodAnswer(status));
-  return advice === undefined ? [] : [advice];
-}
+import { withAdvice, adviseOnRelease } from './pushAdvice';
 
 /**
  * Each push goes into an empty repository, so git itself never refuses a stale branch. Returns the warning for such a push.

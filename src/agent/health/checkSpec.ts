@@ -119,7 +119,7 @@ export function webHealthcheck(port: number, check: Check | undefined, startSeco
   };
 }
 
-const MOST_LINES = 10;
+const MAX_LINES = 10;
 
 /** What the last health check of a container printed, if it ran and failed. */
 export const readCheckOutput = async (id: string): Promise<string[]> =>
@@ -130,5 +130,5 @@ export function describeChecks(checks: readonly { readonly ExitCode: number; rea
   const last = checks.at(checks.at(-1)?.ExitCode === KILLED ? -2 : -1);
   if (last === undefined || [0, NOT_LISTENING, REFUSES_IPV4].includes(last.ExitCode)) return [];
   const lines = last.Output.split(/[\r\n]+/).filter((line) => line.trim() !== '');
-  return lines.length === 0 ? [`The check exited with code ${last.ExitCode}.`] : lines.slice(-MOST_LINES);
+  return lines.length === 0 ? [`The check exited with code ${last.ExitCode}.`] : lines.slice(-MAX_LINES);
 }

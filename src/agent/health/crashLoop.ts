@@ -4,7 +4,7 @@ import { MINUTE } from '../system/timing';
 export const RESTART_SECONDS = 2;
 const LONGER_SECONDS = [10, 30, 60];
 /** This must be less than the number of incidents that a node remembers. */
-const MOST_AWAITED = 9;
+const MAX_AWAITED = 9;
 
 interface Restarts {
   readonly restartSeconds: number;
@@ -20,7 +20,7 @@ export function nextRestartSeconds(
   ends: readonly number[],
   time: number,
 ): number {
-  const isLooping = running === 0 && ends.filter((at) => at > writtenAt).length >= Math.min(3 * count, MOST_AWAITED);
+  const isLooping = running === 0 && ends.filter((at) => at > writtenAt).length >= Math.min(3 * count, MAX_AWAITED);
   if (isLooping) return LONGER_SECONDS.find((seconds) => seconds > restartSeconds) ?? restartSeconds;
   const hasRecovered = running >= count && ends.every((at) => time - at > 2 * MINUTE);
   return hasRecovered ? RESTART_SECONDS : restartSeconds;

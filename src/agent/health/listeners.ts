@@ -8,8 +8,8 @@ import { REFUSES_IPV4 } from './checkSpec';
 const REFUSED = 'refused';
 /** The loopback, and each single IPv6 address. */
 const OUT_OF_REACH = /^(?:127\.|\[(?!::\]))/;
-const MOST_LISTENERS = 20;
-const MOST_NAMED = 3;
+const MAX_LISTENERS = 20;
+const MAX_NAMED = 3;
 
 /** The kernel prints an address as 32-bit words in the processor's byte order. */
 function decodeAddress(hex: string): string {
@@ -23,7 +23,7 @@ function decodeAddress(hex: string): string {
 export function parseListeners(tables: string): string[] {
   const sockets = [...tables.matchAll(/^ *\d+: ([\dA-F]{8}|[\dA-F]{32}):([\dA-F]{4}) \S+ 0A /gm)];
   const listeners = sockets.map(([, hex = '', port = '']) => `${decodeAddress(hex)}:${Number.parseInt(port, 16)}`);
-  return [...new Set(listeners)].slice(0, MOST_LISTENERS);
+  return [...new Set(listeners)].slice(0, MAX_LISTENERS);
 }
 
 /** Runs on the container's node. Gives its listeners, and then `REFUSED` if that applies. */
@@ -43,13 +43,13 @@ export function explainUnreachable(report: readonly string[], port: number, star
   if (isRefused && onPort.includes(`[::]:${port}`))
     return `A new web process listens on [::]:${port} for IPv6 only, but the routers connect over IPv4. Make it listen on ${wanted}.`;
   if (onPort.length > 0 && onPort.every((listener) => OUT_OF_REACH.test(listener)))
-    return `A new web process listens only on ${joinNames(onPort, MOST_NAMED)}, which the routers can't reach. Make it listen on ${wanted}.`;
+    return `A new web process listens only on ${joinNames(onPort, MAX_NAMED)}, which the routers can't reach. Make it listen on ${wanted}.`;
   if (isRefused)
     return `A new web process refuses connections to port ${port} at its container's address. Make it listen on ${wanted}, on all interfaces.`;
   const late = `A new web process did not listen on port ${port} within ${startSeconds} s.`;
   const slow = 'If it needs longer, set START_SECONDS.';
   if (onPort.length > 0) return `${late} ${slow}`;
-  const found = listeners.length === 0 ? '' : ` It listens on ${joinNames(listeners, MOST_NAMED)}.`;
+  const found = listeners.length === 0 ? '' : ` It listens on ${joinNames(listeners, MAX_NAMED)}.`;
   // Another PORT does not help a process that listens on the loopback only.
   const mayBePort = listeners.length === 0 || listeners.some((listener) => !OUT_OF_REACH.test(listener));
   const otherwise = mayBePort ? ", or set PORT to its port in the Dockerfile or the app's configuration" : '';

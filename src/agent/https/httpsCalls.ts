@@ -9,16 +9,16 @@ import { findEndangered } from './schedule';
 import { storeAccount, storeOff } from './store';
 import { newAccountKey, register, thumbprintOf, readTerms } from './uacme';
 
-const MOST_NAMED = 5;
+const MAX_NAMED = 5;
 
 function refuseReplacing(state: State, directory: string): void {
   const domains = findEndangered(state, directory, Date.now());
   if (domains.length === 0) return;
-  const more = domains.length > MOST_NAMED ? [`${domains.length - MOST_NAMED} more`] : [];
+  const more = domains.length > MAX_NAMED ? [`${domains.length - MAX_NAMED} more`] : [];
   const which = domains.length === 1 ? 'the valid certificate' : `the ${domains.length} valid certificates`;
   throw new AgentError(
     'taken',
-    `Changing the certificate authority to ${new URL(directory).host} would replace ${which} of ${joinNames([...domains.slice(0, MOST_NAMED), ...more])}.`,
+    `Changing the certificate authority to ${new URL(directory).host} would replace ${which} of ${joinNames([...domains.slice(0, MAX_NAMED), ...more])}.`,
   );
 }
 

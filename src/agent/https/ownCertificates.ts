@@ -1,40 +1,14 @@
 import { X509Certificate } from 'node:crypto';
-import { mkdtemp, readdir, rm, readFile } from 'node:fs/promises';
+import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import type { ClusterView } from '../cluster/clusterView';
 import { certificateCheck } from '../router/haproxyConfig';
 import type { ServedCertificate, Tls } from '../router/routes';
 import { readIfPresent, replaceFile, RUN_FOLDER, STATE_FOLDER } from '../system/files';
-import { runProgram, mustRun } from '../system/program';
+import { runProgram } from '../system/program';
 import { Changes, log, SECOND } from '../system/timing';
 import { activeAccount, recordOf } from './schedule';
 import { idOf, readPem } from './store';
-
-// A self-signed certificate, with which a proxy can pass the authority's challenge on over HTTPS. No visitor is redirected to it.
-
-const FILE = `${RUN_FOLDER}/placeholder.pem`;
-/** The package ca-certificates depends on openssl. */
-const CREATE =
-  'openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 3650 -subj /CN=placeholder.invalid';
-
-const placeholderFor = (host: string): ServedCertificate => ({
-  host,
-  id: 'placeholder',
-  file: FILE,
-  redirectFrom: 0,
-  expiresAt: 0,
-});
-
-async function writePlaceholder(): Promise<void> {
-  const folder = await mkdtemp(`${RUN_FOLDER}/placeholder-`);
-  try {
-    const certificate = `${folder}/cert.pem`;
-    const key = `${folder}/key.pem`;
-    await mustRun([...CREATE.split(' '), '-out', certificate, '-keyout', key]);
-    await replaceFile(FILE, (await readFile(certificate, 'utf8')) + (await readFile(key, 'utf8')), 0o600);
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
-}
+import { placeholderFor, writePlaceholder } from './placeholder';
 
 /** These copies let the node start without quorum. */
 const SAVED = `${STATE_FOLDER}/certificates`;

@@ -13,9 +13,9 @@ import { CHALLENGE_PATH } from '../router/haproxyConfig';
 import { SECOND } from '../system/timing';
 
 const ASK_MS = 6 * SECOND;
-const MOST_ADDRESSES = 20;
+const MAX_ADDRESSES = 20;
 /** As many as Let's Encrypt follows. */
-const MOST_REDIRECTS = 10;
+const MAX_REDIRECTS = 10;
 
 /** Each address of the domain, and who answers there. */
 export const Reach = v.array(
@@ -74,7 +74,7 @@ async function ask(address: string, domain: string, account: HttpsRecord): Promi
     for await (const chunk of reply) if ((body += String(chunk)).length > expected.length) break;
     const next = redirectOf(reply, url);
     if (body === expected) found.answer = 'cluster';
-    else if (next !== undefined && redirects < MOST_REDIRECTS) await follow(next, redirects + 1);
+    else if (next !== undefined && redirects < MAX_REDIRECTS) await follow(next, redirects + 1);
   }
 
   // After a failure, `found` says how far the request came.
@@ -84,7 +84,7 @@ async function ask(address: string, domain: string, account: HttpsRecord): Promi
 
 export async function findReach(domain: string, account: HttpsRecord): Promise<Reach> {
   const found = await lookup(domain, { all: true }).catch(() => []);
-  const addresses = [...new Set(found.map(({ address }) => address))].sort().slice(0, MOST_ADDRESSES);
+  const addresses = [...new Set(found.map(({ address }) => address))].sort().slice(0, MAX_ADDRESSES);
   return await Promise.all(addresses.map((address) => ask(address, domain, account)));
 }
 

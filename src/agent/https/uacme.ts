@@ -15,7 +15,7 @@ export const ACME_HOOK = {
 };
 
 const KEPT_LINES = 300;
-const MOST_MESSAGE = 500;
+const MAX_MESSAGE = 500;
 const RATE_LIMIT_MS = 60 * MINUTE;
 /** Let's Encrypt's longest limits last a week. */
 const LONGEST_WAIT_MS = 8 * 24 * 60 * MINUTE;
@@ -34,7 +34,7 @@ export class AcmeFailure extends AgentError {
     readonly notBefore?: number,
   ) {
     // eslint-disable-next-line local/no-reading-messages -- it only removes control characters from the authority's words
-    super('failed', message.replace(/\p{Cc}/gu, ' ').slice(0, MOST_MESSAGE));
+    super('failed', message.replace(/\p{Cc}/gu, ' ').slice(0, MAX_MESSAGE));
   }
 }
 

@@ -8,7 +8,7 @@ import { createContainer } from '../apps/oneOff';
 import { procfileCommand } from '../apps/serviceSpec';
 import type { ClusterView } from '../cluster/clusterView';
 import { isUnderstood, readRelease, settingsOf, type AppRecord } from '../cluster/records';
-import { ignoreMissing, readDocker, tellDocker } from '../docker/api';
+import { ignoreMissing, readDocker, callDocker } from '../docker/api';
 import { BUSYBOX, LABEL, listContainers, removeContainer, SIGNAL_GROUP } from '../docker/containers';
 import { readIfPresent, RUN_FOLDER } from '../system/files';
 import { MINUTE, SECOND } from '../system/timing';
@@ -86,7 +86,7 @@ export async function createRun(runId: string, app: AppRecord, job: AppJob, dueA
 }
 
 export const startRun = (runId: string): Promise<void> =>
-  tellDocker(`/containers/${nameOf(runId)}/start`, { idleMs: MINUTE });
+  callDocker(`/containers/${nameOf(runId)}/start`, { idleMs: MINUTE });
 
 export const removeRun = (runId: string): Promise<void> => removeContainer(nameOf(runId));
 
@@ -100,7 +100,7 @@ export async function checkRun({ id, stopAtUptime }: Run): Promise<{ outcome: st
   if (state === undefined) return { outcome: 'failed' };
   if (state.Running) {
     if ((await readUptime()) < stopAtUptime) return undefined;
-    await tellDocker(`${path}/stop`, { query: { signal: 'SIGTERM', t: STOP_SECONDS }, idleMs: MINUTE });
+    await callDocker(`${path}/stop`, { query: { signal: 'SIGTERM', t: STOP_SECONDS }, idleMs: MINUTE });
     return { outcome: 'timedOut' };
   }
   const exitCode = state.ExitCode;

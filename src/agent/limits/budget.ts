@@ -11,8 +11,8 @@ export const SERVICES_BYTES = 200 * MB;
 /** etcd, Patroni, the proxy and an idle PostgreSQL. A primary needs a quarter of its node more for its connections. */
 const DATABASE_BYTES = 100 * MB;
 const KERNEL_BYTES = 40 * MB;
-const MOST_LOCAL_BYTES = 2048 * MB;
-export const LEAST_BYTES = 64 * MB;
+const MAX_LOCAL_BYTES = 2048 * MB;
+export const MIN_BYTES = 64 * MB;
 /** The guard acts at this share of the kernel's limit. The rest holds the files that the apps run from. */
 const USABLE = 0.9;
 
@@ -72,10 +72,10 @@ export function planBudget(machine: Machine): Budget {
     (machine.memory - margin) / nodes - SERVICES_BYTES - database - (machine.redisMb ?? 0) * MB,
     // The user's other programs come first, and so do other clusters on this computer.
     kind === 'droplet' ? Infinity : machine.available - margin,
-    kind === 'local' ? MOST_LOCAL_BYTES : Infinity,
+    kind === 'local' ? MAX_LOCAL_BYTES : Infinity,
   ];
   const round = (bytes: number): number => Math.floor(bytes / MB) * MB;
-  const memory = round(Math.max(LEAST_BYTES, Math.min(...bounds)));
+  const memory = round(Math.max(MIN_BYTES, Math.min(...bounds)));
   const swap = round(machine.availableSwap * SWAP_SHARE[kind]);
   // On this computer, a build borrows what the other nodes don't use. It leaves a part of one share, so that their apps stay within their limits.
   const free = kind === 'local' ? machine.available - margin - memory / 4 : 0;

@@ -6,7 +6,7 @@ import { APPS_SLICE, BUILD_GROUP, BUILD_SLICE } from './groups';
 import { LOW_WEIGHT } from './processor';
 
 export const RUNTIME_PATH = '/usr/local/lib/deis/runc';
-const MOST_TASKS = 1024;
+const MAX_TASKS = 1024;
 const OF_APP = `"destination":"${BUSYBOX_MOUNT.Target}"`;
 
 /**
@@ -35,7 +35,7 @@ elif grep -qF '${OF_APP}' "$spec"; then
   folder=$(grep -oP '"source":"\K${FOLDER_MOUNTS}/[0-9a-f]+' "$spec")
   [ -z "$folder" ] || grep -qF " $folder.mount " /proc/self/mountinfo || { echo "$folder is not mounted." >&2; exit 1; }
   tasks=$(($(cat /proc/sys/kernel/threads-max) / 8))
-  [ $tasks -le ${MOST_TASKS} ] || tasks=${MOST_TASKS}
+  [ $tasks -le ${MAX_TASKS} ] || tasks=${MAX_TASKS}
   sed -Ei 's#("cgroupsPath":")[^":]*:#\1${APPS_SLICE}:#; s#("cgroupsPath":")[^":]*/#\1/${APPS_SLICE}/#
     s#("oomScoreAdj":)0#\11000#; s#,"pids":\{"limit":-?[0-9]+\}##
     s#("resources":\{)"#\1"pids":{"limit":'$tasks'},"#' "$spec" || exit

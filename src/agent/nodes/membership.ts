@@ -1,14 +1,15 @@
 import { rename, rm } from 'node:fs/promises';
 import * as v from 'valibot';
 import type { Handlers } from '../apps/agent';
-import { ignoreMissing, isConflict, patiently, readDocker, removeFromDocker, tellDocker } from '../docker/api';
+import { ignoreMissing, isConflict, patiently, readDocker, removeFromDocker, callDocker } from '../docker/api';
 import { LABEL, listContainers, removeContainer } from '../docker/containers';
 import { AgentError } from '../errors';
 import { PORTS, UNITS, type Input, type Result } from '../../protocol';
 import { mustRun } from '../system/program';
 import { every, MINUTE, Queue, SECOND } from '../system/timing';
 import { SWARM_FOLDER } from '../../protocol/upkeep';
-import { readMembers, readOwnSwarm, SwarmNode, updateNode, hasFailed } from '../cluster/members';
+import { readMembers, readOwnSwarm, SwarmNode, updateNode } from '../cluster/members';
+import { hasFailed } from '../cluster/swarmFailure';
 import { createClusterRecord, storeRecovery } from '../cluster/records';
 import type { ClusterView } from '../cluster/clusterView';
 import { FIRST_SETTINGS, storeSwarmSettings } from '../cluster/swarmSettings';
@@ -62,7 +63,7 @@ async function initSwarm(address: string): Promise<void> {
       SubnetSize: 24,
       Spec: FIRST_SETTINGS,
     };
-    await tellDocker('/swarm/init', { json, ...SLOW }).catch(ignoreConflict);
+    await callDocker('/swarm/init', { json, ...SLOW }).catch(ignoreConflict);
   }
   await waitUntilManager();
   await patiently(() => storeSwarmSettings(FIRST_SETTINGS));
@@ -105,7 +106,7 @@ export async function joinSwarm(address: string, invitation: Input<'join'>): Pro
       RemoteAddrs: [`${invitation.address}:${PORTS.swarm}`],
       JoinToken: invitation.token,
     };
-    await tellDocker('/swarm/join', { json, ...SLOW });
+    await callDocker('/swarm/join', { json, ...SLOW });
   } else if (own.Cluster?.ID !== invitation.swarmId) {
     throw new AgentError(
       'taken',
@@ -132,13 +133,13 @@ async function removeMember(nodeId: string): Promise<void> {
 
 export async function leaveSwarm(): Promise<void> {
   const own = await readOwnSwarm();
-  if (own.LocalNodeState !== 'inactive') await tellDocker('/swarm/leave', { query: { force: true }, ...SLOW });
+  if (own.LocalNodeState !== 'inactive') await callDocker('/swarm/leave', { query: { force: true }, ...SLOW });
   // Swarm does not know the containers of scheduled jobs.
   for (const { Id } of await listContainers([LABEL.job], { all: true }).catch(() => []))
     await removeContainer(Id).catch(() => undefined);
   // Docker removes the stopped containers of the apps only if Swarm was running.
   if (hasFailed(own))
-    await tellDocker('/containers/prune', {
+    await callDocker('/containers/prune', {
       filters: { label: [LABEL.app, 'com.docker.swarm.task.id'] },
       ...SLOW,
     }).catch(() => undefined);
@@ -166,7 +167,7 @@ async function withoutFailedSwarm(forceStart: () => Promise<void>): Promise<void
 async function recoverQuorum(view: ClusterView, address: string, at: number): Promise<void> {
   if (view.hasQuorum && (view.known.state.cluster?.recoveredAt ?? 0) >= at) return;
   const json = { ...addresses(address), ForceNewCluster: true };
-  const forceStart = () => tellDocker('/swarm/init', { json, ...SLOW }).catch(ignoreConflict);
+  const forceStart = () => callDocker('/swarm/init', { json, ...SLOW }).catch(ignoreConflict);
   await (hasFailed(await readOwnSwarm()) ? view.whileFrozen(() => withoutFailedSwarm(forceStart)) : forceStart());
   await waitUntilManager();
   const { NodeID } = await readOwnSwarm();

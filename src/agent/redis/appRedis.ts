@@ -14,7 +14,7 @@ import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { megabytes } from '../system/files';
 import { every, MINUTE, SECOND } from '../system/timing';
-import { tell, type Command } from './client';
+import { mustSend, type Command } from './client';
 import { loginOf, OWN_DATABASE, portOf, urlOf } from './settings';
 import { describeRedis, readNodes } from './status';
 
@@ -116,7 +116,7 @@ async function destroyRedis(agent: Agent, { signal }: Stream, { app }: Input<'de
 
 async function askOwnDatabase({ view }: Agent, app: string, ...commands: Command[]) {
   const login = loginOf(storeOf(view.known.state.redis, app));
-  return (await tell(login, ['SELECT', OWN_DATABASE], ...commands)).at(-1);
+  return (await mustSend(login, ['SELECT', OWN_DATABASE], ...commands)).at(-1);
 }
 
 export const REDIS_HANDLERS = {

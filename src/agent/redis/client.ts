@@ -1,13 +1,9 @@
 /** As much of Redis' protocol as the agent needs. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { connect } from 'node:net';
-import { REDIS_HOST } from '../../protocol/redis';
-import { callOwnAgent } from '../system/callOwnAgent';
 import { SECOND } from '../system/timing';
 
 const ANSWER_MS = 2 * SECOND;
-const MOST_BYTES = 2 ** 22;
+const MAX_BYTES = 2 ** 22;
 
 export type Reply = string | null | Error | Reply[];
 export type Command = readonly (string | number)[];
@@ -45,7 +41,7 @@ export interface Login {
 }
 
 /** Resolves with one reply for each command, also if that is an error. Rejects if the server does not answer or refuses the login. */
-export async function ask({ host, port, user, password }: Login, ...commands: Command[]): Promise<Reply[]> {
+export async function send({ host, port, user, password }: Login, ...commands: Command[]): Promise<Reply[]> {
   const socket = connect({ host, port }).setEncoding('latin1');
   socket.setTimeout(ANSWER_MS, () => socket.destroy(new Error('Redis does not answer.')));
   socket.write([['AUTH', user, password], ...commands].map(encode).join(''));
@@ -59,14 +55,14 @@ export async function ask({ host, port, user, password }: Login, ...commands: Co
     }
     if (replies[0] instanceof Error) throw replies[0];
     if (replies.length > commands.length) return replies.slice(1);
-    if (text.length > MOST_BYTES) break;
+    if (text.length > MAX_BYTES) break;
   }
   throw new Error('Redis has closed the connection.');
 }
 
-/** Like `ask`, but it rejects if a command fails, also inside a transaction. */
-export async function tell(login: Login, ...commands: Command[]): Promise<Reply[]> {
-  const replies = await ask(login, ...commands);
+/** Like `send`, but it rejects if a command fails, also inside a transaction. */
+export async function mustSend(login: Login, ...commands: Command[]): Promise<Reply[]> {
+  const replies = await send(login, ...commands);
   const failure = replies.flatMap((reply) => reply).find((reply) => reply instanceof Error);
   if (failure !== undefined) throw failure;
   return replies;
@@ -80,14 +76,3 @@ export const fieldsOf = (info: Reply | undefined): ReadonlyMap<string, string> =
       value,
     ]),
   );
-
-/** Runs in the process that has the terminal, with the rights of the app. Resolves with the exit code. */
-export async function runValkeyCli(app: string): Promise<number> {
-  const { port, password } = await callOwnAgent('redisLogin', { app });
-  const env = { ...process.env, REDISCLI_AUTH: password, REDISCLI_HISTFILE: '/dev/null' };
-  const child = spawn('/usr/bin/valkey-cli', ['-h', REDIS_HOST, '-p', `${port}`], { stdio: 'inherit', env });
-  // Ctrl+C reaches both processes, and must only end a command that blocks.
-  process.on('SIGINT', () => undefined);
-  await once(child, 'exit');
-  return child.exitCode ?? 128;
-}

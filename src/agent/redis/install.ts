@@ -10,7 +10,7 @@ import type { Agent } from '../apps/agent';
 import { requireAgents } from '../cluster/versions';
 import { isTaken } from '../database/server/install';
 import { AgentError } from '../errors';
-import { adviseMoreMemory, LEAST_BYTES, MB } from '../limits/budget';
+import { adviseMoreMemory, MIN_BYTES, MB } from '../limits/budget';
 import { findMisfits } from '../limits/misfits';
 import { megabytes, readDisk } from '../system/files';
 import { Queue } from '../system/timing';
@@ -46,7 +46,7 @@ export async function prepareRedis(agent: Agent, { app, memoryMb }: Input<'prepa
   if (addedMb > 0) {
     const { memoryBytes, apps } = await findMisfits({ addedMb });
     const needs = `a limit of ${memoryMb} MB reserves ${reservedMbOf({ memoryMb })} MB of its memory`;
-    if (memoryBytes <= LEAST_BYTES || apps.length > 0)
+    if (memoryBytes <= MIN_BYTES || apps.length > 0)
       throw refuse(
         `${needs}, which would leave too little for ${joinNames(apps.map((each) => each.app)) || 'apps'}. Choose a lower limit, or ${adviseMoreMemory()}.`,
       );

@@ -4,7 +4,7 @@
  */
 import type { Store } from '../cluster/redisRecord';
 import { MB } from '../limits/budget';
-import { tell, type Login } from './client';
+import { mustSend, type Login } from './client';
 import { liveSettings, OWN_DATABASE, STAMP } from './settings';
 
 type Fields = ReadonlyMap<string, string>;
@@ -30,7 +30,7 @@ export async function trimCache(login: Login, store: Store, fields: Fields): Pro
   // Valkey would warn of each lower limit in the journal.
   const set = (maxmemory: string | number, tenacity: number, loglevel: string) =>
     ['CONFIG', 'SET', 'maxmemory', maxmemory, 'maxmemory-eviction-tenacity', tenacity, 'loglevel', loglevel] as const;
-  await tell(
+  await mustSend(
     login,
     ['SELECT', OWN_DATABASE],
     ['WATCH', STAMP],

@@ -5,7 +5,7 @@ import { isIPv4 } from 'node:net';
 import type { RedisCopy, Store } from '../cluster/redisRecord';
 import { readIfPresent } from '../system/files';
 import { Durations, log, MINUTE, now, SECOND } from '../system/timing';
-import { ask, fieldsOf, tell, type Command, type Login } from './client';
+import { send, fieldsOf, mustSend, type Command, type Login } from './client';
 import { dataBytesOf, trimCache } from './memory';
 import {
   folderOf,
@@ -29,7 +29,7 @@ import { control, fileOf, PARTS, prepareUnits, unitOf, writeSettings } from './u
 const CANDIDATE_MS = 30 * SECOND;
 
 async function readServed(store: Store): Promise<RedisCopy['served']> {
-  const [info, bind] = await ask(loginOf(store), ['INFO', 'replication', 'memory'], ['CONFIG', 'GET', 'bind']);
+  const [info, bind] = await send(loginOf(store), ['INFO', 'replication', 'memory'], ['CONFIG', 'GET', 'bind']);
   const fields = fieldsOf(info);
   const primary = Array.isArray(bind) ? bind[1] : undefined;
   if (fields.get('role') !== 'master' || typeof primary !== 'string' || !isIPv4(primary)) return undefined;
@@ -105,7 +105,7 @@ export class OwnCopy {
 
   async #keepServer(store: Store, primary: string | undefined, isLeaving: boolean): Promise<RedisCopy> {
     const login = loginOf(store, this.address);
-    const [info, auth, , stored] = await ask(
+    const [info, auth, , stored] = await send(
       login,
       ['INFO', 'server', 'replication', 'persistence', 'memory'],
       ['CONFIG', 'GET', 'primaryauth'],
@@ -120,17 +120,17 @@ export class OwnCopy {
     if (fields.get('loading') !== '0') return {};
 
     const settings = Object.entries(liveSettings(store)).flat();
-    if (this.#applied !== [runId, ...settings].join()) await tell(login, ['CONFIG', 'SET', ...settings]);
+    if (this.#applied !== [runId, ...settings].join()) await mustSend(login, ['CONFIG', 'SET', ...settings]);
     this.#applied = [runId, ...settings].join();
     if (auth[1] !== peerPasswordOf(store)) {
-      await tell(login, ...enterGeneration(store, runId));
+      await mustSend(login, ...enterGeneration(store, runId));
       return {};
     }
 
     const isPrimary = fields.get('role') === 'master';
     const stamp = (typeof stored === 'string' && /^\d+$/.test(stored) && Number(stored)) || 0;
     if (fields.get('master_port') === `${NO_PRIMARY[1]}` && primary !== undefined && primary !== this.address)
-      await tell(login, ['REPLICAOF', primary, portOf(store, 'server')]);
+      await mustSend(login, ['REPLICAOF', primary, portOf(store, 'server')]);
     // Without replicas, a primary refuses the writes of a trim.
     if (isPrimary) await trimCache(login, store, fields).catch(() => undefined);
     else await this.#keepCandidacy(login, fields, primary, isLeaving);
@@ -153,7 +153,7 @@ export class OwnCopy {
     const isStale = this.#behind.longerThan(CANDIDATE_MS, isCurrent ? [] : ['replica']).length > 0;
     const isCandidate = fields.get('slave_priority') !== '0';
     const mayLead = !isLeaving && (isCandidate ? !isStale : isCurrent);
-    if (mayLead !== isCandidate) await tell(login, ['CONFIG', 'SET', 'replica-priority', mayLead ? 100 : 0]);
+    if (mayLead !== isCandidate) await mustSend(login, ['CONFIG', 'SET', 'replica-priority', mayLead ? 100 : 0]);
   }
 
   /** It may be stuck in a script, or its files may be damaged. Those are given up only while another node has the data. */

@@ -5,7 +5,7 @@
  * one. So each app has two backends: `get.APP` makes one try, if possible on a reused connection, and `app.APP` always connects anew and
  * repeats only the connect. A request moves from one backend to another through a local socket.
  */
-import { MOST_CONNECTIONS } from '../../adapters/net/haproxyLimits';
+import { MAX_CONNECTIONS } from '../../adapters/net/haproxyLimits';
 import { internalHosts } from '../../core/model/names';
 import { RUN_FOLDER } from '../system/files';
 import { allProcesses, type Route, type Routing, type Server } from './routes';
@@ -19,9 +19,9 @@ const ID_LENGTH = 12;
 /** A request goes to the first of this many processes that is up. */
 const CHOICES = 3;
 /** Deploys in quick succession leave more than two releases running. */
-const MOST_RELEASES = 4;
+const MAX_RELEASES = 4;
 /** The limit applies to each app. HAProxy needs a whole buffer for the copy of a GET that it may have to repeat. */
-const MOST_REPEATABLE = 500;
+const MAX_REPEATABLE = 500;
 /** GETs a second. Below this, reuse gains nothing, and an idle connection would block a server that handles one at a time. */
 const BUSY_RATE = 10;
 /** Between the router's own backends, this status asks for another try. */
@@ -76,7 +76,7 @@ function describeProcesses({ servers, spares, settings }: Route): string {
       .repeat(CHOICES + 1)
       .slice(0, (servers.length + CHOICES) * ID_LENGTH),
     // One process of each release. The newest is asked last, so its answer stands if no release has the file.
-    releases: releases.length > 1 ? idsOf(releases.sort((a, b) => a.version - b.version).slice(-MOST_RELEASES)) : '',
+    releases: releases.length > 1 ? idsOf(releases.sort((a, b) => a.version - b.version).slice(-MAX_RELEASES)) : '',
     // The processes that a cookie may name. Another router may already use an upcoming one.
     sticky: settings.stickySessions ? idsOf([...servers, ...upcoming]) : '',
   };
@@ -118,7 +118,7 @@ ${ifAnySticky(routes, STICKY_COOKIE)}
   acl streams req.hdr(transfer-encoding) -m found
   acl streams req.hdr_val(content-length) gt 0
   http-request track-sc2 str(get.),concat(,txn.app) table counters if METH_GET !streams
-  acl repeatable sc2_conn_cur 1:${MOST_REPEATABLE}
+  acl repeatable sc2_conn_cur 1:${MAX_REPEATABLE}
   use_backend releases if { ${field('releases')} -m len gt 0 } repeatable !{ path / }
   use_backend get.%[var(txn.app)] if repeatable
   use_backend app.%[var(txn.app)]
@@ -132,7 +132,7 @@ const innerFrontend = (name: string, variables: readonly string[], ...options: s
   [
     `frontend ${name}`,
     `  bind ${RUN_FOLDER}/${name}.sock accept-proxy user haproxy mode 600`,
-    `  maxconn ${MOST_CONNECTIONS}`,
+    `  maxconn ${MAX_CONNECTIONS}`,
     ...options,
     ...['app', ...variables].map(
       (variable, index) => `  http-request set-var(txn.${variable}) fc_pp_tlv(0xE0),field(${index + 1},/)`,
@@ -151,7 +151,7 @@ ${innerFrontend('repeat', ['choices'], '  tcp-request inspect-delay 100ms', '  t
 # While several releases run, a GET for something that its process lacks is repeated at one process of each release.
 backend releases
   option http-buffer-request    # only a complete request can be repeated, and HTTP/2 may send its end later
-  retries ${MOST_RELEASES}
+  retries ${MAX_RELEASES}
   retry-on conn-failure ${AGAIN}
   # This counts the tries: unlike a rule, it is evaluated for each, if there are two servers to choose from.
   balance hash var(txn.try,-1),add(1),set-var(txn.try)

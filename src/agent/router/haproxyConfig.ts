@@ -1,4 +1,4 @@
-import { BUFFER_SIZE, COUNTERS, MOST_CONNECTIONS, shareRules } from '../../adapters/net/haproxyLimits';
+import { BUFFER_SIZE, COUNTERS, MAX_CONNECTIONS, shareRules } from '../../adapters/net/haproxyLimits';
 import { JOINED_PATH } from '../../core/model/router';
 import { OWN_REGISTRY } from '../deploy/registry';
 import { HEALTH_PATH, PORTS } from '../../protocol';
@@ -25,7 +25,7 @@ export const MASTER_SOCKET = '/run/haproxy-master.sock';
 export const WORKER_SOCKET = `${RUN_FOLDER}/haproxy.sock`;
 
 /** A request passes three frontends at most. The rest is for copies of images, which visitors can't take away. */
-const ALL_CONNECTIONS = 3 * MOST_CONNECTIONS + 200;
+const ALL_CONNECTIONS = 3 * MAX_CONNECTIONS + 200;
 
 /** A proxy announces itself with one of these. */
 const PROXY_HEADERS = ['via', 'cdn-loop', 'cf-visitor'];
@@ -88,7 +88,7 @@ ${COUNTERS}
 ${INNER_PROXIES}
 
 frontend apps
-  maxconn ${MOST_CONNECTIONS}
+  maxconn ${MAX_CONNECTIONS}
   bind :${PORTS.router}
   bind :${PORTS.https} ssl strict-sni crt-list ${CERTIFICATE_LIST}
   http-request set-var(txn.host) req.hdr(host),host_only,rtrim(.)

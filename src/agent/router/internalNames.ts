@@ -8,14 +8,14 @@ import { inspectContainer, INTERNAL_HOSTS } from '../docker/containers';
 import { readIfPresent, replaceFile } from '../system/files';
 
 /** An app can write to its own file, so only its beginning is read. */
-const MOST_BYTES = 2 ** 20;
+const MAX_BYTES = 2 ** 20;
 
 const lineOf = (host: string): string => `${INTERNAL_ROUTER.forApps} ${host}\n`;
 
 /** It only appends, so a reader never finds the file empty. The router answers the name of a destroyed app with 404. */
 export async function addNames(file: string, hosts: readonly string[]): Promise<void> {
   const handle = await open(file);
-  const { buffer, bytesRead } = await handle.read(Buffer.alloc(MOST_BYTES)).finally(() => handle.close());
+  const { buffer, bytesRead } = await handle.read(Buffer.alloc(MAX_BYTES)).finally(() => handle.close());
   const text = buffer.toString('latin1', 0, bytesRead);
   const present = new Set(text.split(/^/m));
   const missing = hosts.map(lineOf).filter((line) => !present.has(line));

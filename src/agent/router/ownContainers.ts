@@ -11,7 +11,7 @@ import {
 import { stopProcess } from '../health/stopProcess';
 import type { Incidents } from '../cluster/incidents';
 import type { Container } from '../../protocol';
-import { jsonLines } from '../system/program';
+import { jsonLines } from '../system/lines';
 import { Changes, log, MINUTE, SECOND } from '../system/timing';
 import { readDockerStart } from './portFence';
 
@@ -24,7 +24,7 @@ const UNHEALTHY_STOP_MS = 2 * SECOND;
 const SIGCONT = '18';
 /** This is longer than a request to list the containers can take. */
 const LISTED_MS = 10 * SECOND;
-const MOST_REPLACED = 100;
+const MAX_REPLACED = 100;
 
 const Event = v.object({
   Type: v.string(),
@@ -115,7 +115,7 @@ export class OwnContainers {
     for (const { id, app, type, state, port } of list) {
       if (type !== 'web' || state !== 'up' || port !== undefined) continue;
       log(`A process of ${app} has no published port. Replacing it.`);
-      this.replaced = [...this.replaced, id].slice(-MOST_REPLACED);
+      this.replaced = [...this.replaced, id].slice(-MAX_REPLACED);
       await signalContainer(id, 'SIGKILL');
     }
     await this.#removeEnded(listed);

@@ -12,7 +12,7 @@ const DNS_PORT = 53;
 const DOCKER_RESOLVER = { host: '127.0.0.11', port: DNS_PORT };
 const ANSWER_MS = 5 * SECOND;
 /** The limit on pending DNS queries. A client retries a query that is dropped. */
-const MOST_OPEN = 256;
+const MAX_OPEN = 256;
 
 interface Endpoint {
   readonly host: string;
@@ -33,7 +33,7 @@ export async function relayNames(
 ): Promise<void> {
   let open = 0;
   const datagrams = createSocket({ type: 'udp4', signal }, (question, client) => {
-    if (open >= MOST_OPEN) return;
+    if (open >= MAX_OPEN) return;
     open += 1;
     // Each query gets its own socket, because clients choose the same ids.
     const asker = createSocket('udp4');
@@ -50,7 +50,7 @@ export async function relayNames(
     asker.on('error', () => client.destroy());
     client.pipe(asker).pipe(client);
   });
-  streams.maxConnections = MOST_OPEN;
+  streams.maxConnections = MAX_OPEN;
   await Promise.all([
     once(datagrams.bind(port, host), 'listening'),
     once(streams.listen({ host, port, signal }), 'listening'),

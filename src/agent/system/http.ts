@@ -4,7 +4,7 @@ import { SECOND } from './timing';
 
 export type Target = { readonly socketPath: string } | { readonly host: string; readonly port: number };
 
-export interface Ask {
+export interface RequestOptions {
   readonly method?: 'GET' | 'HEAD' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   readonly headers?: OutgoingHttpHeaders;
   readonly body?: string | Buffer | Readable;
@@ -15,7 +15,7 @@ export interface Ask {
   readonly reusesConnection?: boolean;
 }
 
-export class Silence extends Error {}
+export class IdleTimeoutError extends Error {}
 
 /** The pool closes an idle connection before an agent (5 s) or a router (8 s) does. */
 const pool = new Agent({ keepAlive: true, timeout: 4 * SECOND, maxFreeSockets: 4 });
@@ -24,21 +24,21 @@ const pool = new Agent({ keepAlive: true, timeout: 4 * SECOND, maxFreeSockets: 4
 export const transport = { send };
 
 /** Resolves when the head of the reply has come. The caller reads or resumes the reply. */
-export const open = (target: Target, path: string, ask: Ask = {}): Promise<IncomingMessage> =>
-  transport.send(target, path, ask);
+export const open = (target: Target, path: string, options: RequestOptions = {}): Promise<IncomingMessage> =>
+  transport.send(target, path, options);
 
-function send(target: Target, path: string, ask: Ask): Promise<IncomingMessage> {
-  const { body, idleMs = 10 * SECOND, reusesConnection = false, ...options } = ask;
+function send(target: Target, path: string, options: RequestOptions): Promise<IncomingMessage> {
+  const { body, idleMs = 10 * SECOND, reusesConnection = false, ...rest } = options;
   return new Promise((resolve, reject) => {
-    const sent = request({ ...target, ...options, path, timeout: idleMs, agent: reusesConnection && pool }, resolve);
+    const sent = request({ ...target, ...rest, path, timeout: idleMs, agent: reusesConnection && pool }, resolve);
     let isAnswered = false;
     sent.on('response', () => (isAnswered = true));
     sent.on('error', (error: NodeJS.ErrnoException) => {
       const wasStale = sent.reusedSocket && !isAnswered && ['ECONNRESET', 'EPIPE'].includes(error.code ?? '');
-      if (wasStale) resolve(send(target, path, { ...ask, reusesConnection: false }));
+      if (wasStale) resolve(send(target, path, { ...options, reusesConnection: false }));
       else reject(error);
     });
-    sent.on('timeout', () => sent.destroy(new Silence(`No answer within ${idleMs / SECOND} s.`)));
+    sent.on('timeout', () => sent.destroy(new IdleTimeoutError(`No answer within ${idleMs / SECOND} s.`)));
     if (typeof body === 'object' && 'pipe' in body) body.on('error', (error) => sent.destroy(error)).pipe(sent);
     else sent.end(body);
   });
@@ -53,8 +53,8 @@ export async function readAll(stream: AsyncIterable<Buffer>): Promise<Buffer> {
 export const readJson = async (stream: AsyncIterable<Buffer>): Promise<unknown> =>
   JSON.parse((await readAll(stream)).toString() || 'null') as unknown;
 
-export const answersOk = (target: Target, path: string, ask: Ask = {}): Promise<boolean> =>
-  open(target, path, { idleMs: 2 * SECOND, reusesConnection: true, ...ask }).then(
+export const answersOk = (target: Target, path: string, options: RequestOptions = {}): Promise<boolean> =>
+  open(target, path, { idleMs: 2 * SECOND, reusesConnection: true, ...options }).then(
     (reply) => reply.resume().statusCode === 200,
     () => false,
   );

@@ -1,10 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
 import { open, rename } from 'node:fs/promises';
-import type { Ask } from '../operations/ask';
+import type { SendRequest } from '../operations/ask';
 import type { OperatorParts } from '../operations/operatorParts';
 import { findPassphrase, storePassphrase } from '../access/backupPassphrase';
-import { cannot, checked, type Bucket } from '../model/backups';
+import type { Bucket } from '../model/backups';
+import { cannot, checked } from '../model/backupInput';
 import { ClusterError } from '../model/errors';
 import { formatSize } from '../model/format';
 import type { OperationContext } from '../model/requests';
@@ -43,7 +44,7 @@ async function save(
   }
 }
 
-export function createBackupOperations({ deps, runner }: OperatorParts, ask: Ask) {
+export function createBackupOperations({ deps, runner }: OperatorParts, ask: SendRequest) {
   const change = <T>(
     id: string,
     context: OperationContext,

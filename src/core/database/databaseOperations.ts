@@ -3,15 +3,13 @@ import type { OperatorParts } from '../operations/operatorParts';
 import { required } from '../model/abilities';
 import { refuse } from '../model/appRules';
 import {
-  databaseIdOf,
-  furtherNamesProblem,
-  variableOf,
   addDatabaseProblem,
   describeDataAtRisk,
   type AddDatabaseChoices,
   type AppBeforeDatabase,
   type DatabaseSnapshot,
 } from '../model/database';
+import { databaseIdOf, furtherNamesProblem, variableOf } from '../model/databaseNames';
 import { ClusterError, ignoring, messageOf, notFound } from '../model/errors';
 import type { OperationContext } from '../model/requests';
 import { isBilled } from '../model/providers';

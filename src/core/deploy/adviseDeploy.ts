@@ -8,7 +8,7 @@ import { parseProcfile } from '../parse/procfile';
 import type { DeploySource, Visit } from '../ports/apps';
 import type { PlatformRun } from '../ports/platform';
 import type { FolderReader } from '../ports/programs';
-import { isGoodAnswer } from './waitForAnswer';
+import { isGoodAnswer } from './deployNotes';
 import { findAdvice, type Advice } from './failureAdvice';
 import { CAUSE_LINES, findCauses } from './failureCause';
 

@@ -11,7 +11,8 @@ import type { Advice } from './failureAdvice';
 import { localAddressOf, publicAddressOf } from '../apps/appAddresses';
 import { draftDockerfiles, explainNoDraft } from './templates/draftDockerfiles';
 import { findContext, fromContext } from './buildContext';
-import { isGoodAnswer, waitForAnswer } from './waitForAnswer';
+import { waitForAnswer } from './waitForAnswer';
+import { isGoodAnswer } from './deployNotes';
 import { readPorts, type ExposedPorts } from './exposedPorts';
 import { describeWindowsScripts, findWindowsScripts, type WindowsScripts } from './windowsScripts';
 

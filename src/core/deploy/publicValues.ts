@@ -1,10 +1,8 @@
 /** The public values in a folder's .env files, which frameworks read for a production build. */
-import path from 'node:path';
-import { isPublicName, ALL_PUBLIC, type ValueUse } from '../model/buildValues';
+import { isPublicName } from '../model/buildValues';
 import { ClusterError } from '../model/errors';
 import { parseEnvFile } from '../parse/envFile';
 import type { FolderReader } from '../ports/programs';
-import { mountOf, unquoted, wordsOf, type Instruction } from './dockerfile';
 
 type Values = Readonly<Record<string, string>>;
 
@@ -59,37 +57,3 @@ export function resolvePublicValues(fromFiles: Values, config: Values, maxLength
   Object.keys(fromFiles).forEach(resolve);
   return Object.fromEntries([...known].filter((entry): entry is [string, string] => entry[1] !== undefined));
 }
-
-// Which values a Dockerfile asks for.
-
-/** Where the Dockerfile takes any of `names`. */
-export const findUses = (instructions: readonly Instruction[], names: readonly string[]): ValueUse[] =>
-  instructions.flatMap((one) => (one.name === 'ARG' ? findArgUses(one, names) : findSecretUses(one, names)));
-
-function findArgUses({ rest, line }: Instruction, names: readonly string[]): ValueUse[] {
-  return wordsOf(rest).flatMap((word): ValueUse[] => {
-    const [id = '', fallback = ''] = unquoted(word).split('=');
-    if (id === ALL_PUBLIC) return names.filter(isPublicName).map((name) => ({ name, line, by: 'public', id }));
-    const hasDefault = !['', `$${id}`, `\${${id}}`].includes(fallback);
-    return names.includes(id) ? [{ name: id, line, by: 'arg', id, hasDefault }] : [];
-  });
-}
-
-/** The secrets that a step mounts. `env` is the variable in which the step gets one. */
-export const secretsOf = ({ flags }: Instruction): { readonly id: string; readonly env: string }[] =>
-  flags.map(mountOf).flatMap((mount) => {
-    const option = (...keys: string[]): string => keys.map((key) => mount?.get(key)).find(Boolean) ?? '';
-    const id = option('source', 'src', 'id') || path.posix.basename(option('target', 'dst', 'destination'));
-    return option('type').toLowerCase() === 'secret' ? { id, env: option('env') } : [];
-  });
-
-/** Ids are often in lowercase, so `id=npm-token` takes NPM_TOKEN. */
-function findSecretUses(step: Instruction, names: readonly string[]): ValueUse[] {
-  return secretsOf(step).flatMap(({ id, env }): ValueUse[] => {
-    const spellings = [id, id.replace(/^\./, '').replaceAll(/[.-]/g, '_').toUpperCase(), env];
-    const name = spellings.find((spelling) => names.includes(spelling));
-    return name !== undefined && /^[\w.-]+$/.test(id) ? [{ name, line: step.line, by: 'secret', id }] : [];
-  });
-}
-
-export const namesOf = (uses: readonly ValueUse[]): string[] => [...new Set(uses.map(({ name }) => name))];

@@ -4,11 +4,11 @@ import type { FolderReader } from '../ports/programs';
 
 export const LFS_POINTER = 'version https://git-lfs.github.com/spec/';
 /** A clone without Git LFS has only pointers, so a few files tell. */
-const MOST_READ = 20;
-const MOST_LISTED = 100;
+const MAX_READ = 20;
+const MAX_LISTED = 100;
 
 const listedIn = (text: string, line: RegExp): string[] =>
-  [...text.matchAll(line)].slice(0, MOST_LISTED).map(([, value = '']) => value.trim());
+  [...text.matchAll(line)].slice(0, MAX_LISTED).map(([, value = '']) => value.trim());
 
 /** Whether a file has the beginning and the end of a pattern such as `*.png` or `media/**`. */
 function mayMatch(pattern: string, name: string): boolean {
@@ -29,7 +29,7 @@ export async function findUnfetchedFiles(
     if (names.includes(path) && (await folders.list(folder, path).catch(() => [])).length === 0) empty.push(path);
   const patterns = listedIn(await read('.gitattributes'), /^([^\s#]\S*)[ \t].*\bfilter=lfs\b/gm);
   const pointers = [];
-  for (const name of names.filter((one) => patterns.some((pattern) => mayMatch(pattern, one))).slice(0, MOST_READ))
+  for (const name of names.filter((one) => patterns.some((pattern) => mayMatch(pattern, one))).slice(0, MAX_READ))
     if ((await read(name)).startsWith(LFS_POINTER)) pointers.push(name);
   const about = (found: readonly string[], start: string, command: string): string[] =>
     found.length === 0 ? [] : [`${start}: ${joinNames(found, 3)}. Run "${command}", then deploy again.`];

@@ -2,30 +2,12 @@ import { ClusterError, isCancelledByDestroy } from '../model/errors';
 import { LOCAL_DOMAIN } from '../model/names';
 import { HTTP_PORT } from '../model/network';
 import { isKnownToRouter, TO_HTTPS } from '../model/router';
-import type { Visit, Rotation } from '../ports/apps';
+import type { Visit } from '../ports/apps';
 import type { Run } from '../ports/step';
 import { onAnyNode } from '../ssh/nodes';
-import { waitFor, Stopwatch } from '../steps/poll';
-
-// What the window and git push say at the end of a deploy.
-
-/** How long an app may answer with 5xx before the deploy reports it. Some apps listen before they are ready. */
-export const STEADY_ERROR_MS = 8_000;
-
-/** Undefined stands for no answer. */
-export const isGoodAnswer = (status: number | undefined): boolean => status !== undefined && status < 500;
-
-/** Follows the app's name in a sentence. */
-export const describeBadAnswer = (status: number | undefined): string =>
-  status === undefined ? 'does not answer yet' : `answers with error ${status}`;
-
-/** Undefined if each visitor stays with one process. */
-export const rotationOf = (processes: number, isSticky: boolean, library: string | undefined): Rotation | undefined =>
-  processes < 2 || isSticky ? undefined : { processes, ...(library !== undefined && { library }) };
-
-export const describeRotation = ({ processes, library }: Rotation): string =>
-  `Requests rotate between ${processes} processes, which share no memory, and files only through a shared folder.` +
-  (library === undefined ? '' : ` The app uses ${library}, which needs sticky sessions. Turn them on in App Settings.`);
+import { waitFor } from '../steps/poll';
+import { Stopwatch } from '../steps/stopwatch';
+import { STEADY_ERROR_MS, isGoodAnswer } from './deployNotes';
 
 /** The routers may learn of new processes only some seconds after their start. */
 const ANSWER_MS = 2 * 60_000;

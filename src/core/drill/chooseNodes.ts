@@ -1,5 +1,5 @@
 import { invalidInput, notFound } from '../model/errors';
-import { chooseRedis } from './rowWriter';
+import { chooseRedis } from './redisWriter';
 import type { ClusterSnapshot, NodeSnapshot } from '../model/snapshot';
 import { unitWords } from '../model/units';
 import type { DrillSupport } from '../ports/platform';

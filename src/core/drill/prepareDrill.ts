@@ -1,6 +1,6 @@
 import { dnsChoiceOf } from '../dns/appNames';
-import { withRedisForecast, forecastPowerOff, refuseToBreakQuorum } from '../provision/powerForecast';
-import { chooseRedis } from './rowWriter';
+import { withRedisForecast, forecastPowerOff, refuseToBreakQuorum } from '../nodes/powerForecast';
+import { chooseRedis } from './redisWriter';
 import { readMemberStatus, type MemberStatus } from '../provision/memberStatus';
 import { ClusterError, invalidInput } from '../model/errors';
 import { failureTolerance } from '../model/quorum';

@@ -4,7 +4,7 @@ import { actionStep } from '../provision/powerSteps';
 import { ClusterError, messageOf } from '../model/errors';
 import { nodeNamed } from '../ssh/nodes';
 import { runPlan } from '../steps/runPlan';
-import { Stopwatch } from '../steps/poll';
+import { Stopwatch } from '../steps/stopwatch';
 import type { Run, Step } from '../ports/step';
 
 /** A power-off that was requested takes effect seconds later. Until then the machine looks as if it stays on. */

@@ -1,11 +1,13 @@
 import { readMemberStatus } from '../provision/memberStatus';
-import { createRedisWriter, RowWriter } from './rowWriter';
+import { RowWriter } from './rowWriter';
+import { createRedisWriter } from './redisWriter';
 import { powerPlan } from '../provision/powerSteps';
 import { ClusterError, isCancelled, messageOf } from '../model/errors';
 import { joinNames } from '../model/format';
 import type { OperationContext } from '../model/requests';
 import { withoutSuffix } from '../model/units';
-import { readExactTime, Stopwatch } from '../steps/poll';
+import { readExactTime } from '../steps/poll';
+import { Stopwatch } from '../steps/stopwatch';
 import { untilDestroyed } from '../steps/runningOperations';
 import { offers } from '../ports/cloud';
 import type { PlatformRun } from '../ports/platform';

@@ -1,4 +1,5 @@
-import { readExactTime, Stopwatch } from '../steps/poll';
+import { readExactTime } from '../steps/poll';
+import { Stopwatch } from '../steps/stopwatch';
 import { untilDestroyed } from '../steps/runningOperations';
 import type { PlatformRun } from '../ports/platform';
 import type { DataReport } from './drillReport';

@@ -14,7 +14,7 @@ import type { Run } from '../ports/step';
 import { onOpenFile, removeFile } from '../steps/atomicFile';
 import { isStorable, WrittenPaths } from './localNames';
 
-const MOST_FILES = 100_000;
+const MAX_FILES = 100_000;
 
 export interface CopyRequest {
   readonly app: string;
@@ -60,8 +60,8 @@ async function expand(
     if (item.kind !== 'folder') continue;
     report(`Reading ${item.from}`);
     for (const child of await childrenOf(item)) items.push(child);
-    if (items.length > MOST_FILES)
-      throw invalidInput(`A copy can have at most ${MOST_FILES} files. Copy fewer at a time.`);
+    if (items.length > MAX_FILES)
+      throw invalidInput(`A copy can have at most ${MAX_FILES} files. Copy fewer at a time.`);
   }
   return items;
 }

@@ -1,7 +1,5 @@
 /** Backups of the apps' databases. The extension and the agent share these rules. */
-import { refuse } from './appRules';
 import type { BackupStatus, Bucket, TestedDatabase } from './backupShapes';
-import { invalidInput, messageOf } from './errors';
 
 export type * from './backupShapes';
 
@@ -10,7 +8,7 @@ export const KEPT_BACKUPS = { newest: 48, days: 30 } as const;
 export const BACKUP_SCHEDULE = `A backup is taken every hour. The newest ${KEPT_BACKUPS.newest} are kept, and one a day for ${KEPT_BACKUPS.days} days.`;
 export const APP_BACKUP_CONTENTS =
   "each app's configuration with its secrets, its settings, domains, scale, scheduled jobs and current image, as well as the git keys, alerts and certificates";
-const MOST_CHARACTERS = 500;
+const MAX_CHARACTERS = 500;
 const SHORTEST_PASSPHRASE = 12;
 
 /** The control panels of these services show the bucket as a part of the host name. */
@@ -33,11 +31,7 @@ export function parseBucketUrl(text: string): string | undefined {
   const given = text.trim();
   const bare = given.replace(/^s3:\/\//i, S3_WITH_HOST.test(given) ? '' : `${AMAZON}/`).replace(/^s3:/i, '');
   const whole = bare.includes('://') ? bare : `https://${bare}`;
-  if (
-    whole.length > MOST_CHARACTERS ||
-    !/^https?:\/\/[\w.:[\]-]+(?:$|\/[\w./-]*$)/i.test(whole) ||
-    !URL.canParse(whole)
-  )
+  if (whole.length > MAX_CHARACTERS || !/^https?:\/\/[\w.:[\]-]+(?:$|\/[\w./-]*$)/i.test(whole) || !URL.canParse(whole))
     return undefined;
   const { protocol, host: shown, pathname } = new URL(whole);
   // The CDN of Spaces only serves public files.
@@ -49,13 +43,13 @@ export function parseBucketUrl(text: string): string | undefined {
 
 export const bucketUrlProblem = (text: string): string | undefined =>
   parseBucketUrl(text) === undefined
-    ? `This is not a valid bucket address. Enter it as https://HOST/BUCKET, without keys, in at most ${MOST_CHARACTERS} characters.`
+    ? `This is not a valid bucket address. Enter it as https://HOST/BUCKET, without keys, in at most ${MAX_CHARACTERS} characters.`
     : undefined;
 
 /** For keys, regions and passphrases. The message never shows the value. */
 export const bucketValueProblem = (what: string, text: string): string | undefined =>
-  text === '' || text.length > MOST_CHARACTERS || /\p{Cc}/u.test(text)
-    ? `The ${what} must be one line of 1 to ${MOST_CHARACTERS} characters.`
+  text === '' || text.length > MAX_CHARACTERS || /\p{Cc}/u.test(text)
+    ? `The ${what} must be one line of 1 to ${MAX_CHARACTERS} characters.`
     : undefined;
 
 export const newPassphraseProblem = (text: string): string | undefined =>
@@ -89,16 +83,3 @@ export function describeRestoreTest({ app, outcome, tables = 0, rows = 0, detail
     skipped: `The backup of ${app} was not tested. ${detail}`,
   }[outcome];
 }
-
-// Checks what users give to backups and restores.
-
-export function checked(bucket: Bucket): Bucket {
-  refuse(bucketProblem(bucket));
-  return { ...bucket, url: parseBucketUrl(bucket.url) ?? '' };
-}
-
-export const cannot =
-  (verb: string, file: string) =>
-  (error: unknown): never => {
-    throw invalidInput(`Can't ${verb} ${file}: ${messageOf(error)}`);
-  };

@@ -28,7 +28,7 @@ export interface KeptData {
 /** How long the data that a restore has replaced stays on the nodes. */
 export const UNDO_HOURS = 24;
 export const KEPT_ID = /^deis_(replaced|loaded)_(\d{1,15})$/;
-export const MOST_TITLE_CHARACTERS = 500;
+export const MAX_TITLE_CHARACTERS = 500;
 
 /** In the order in which they are shown. `uncertain`: one side has no number. */
 export const TABLE_CHANGES = ['gone', 'fewer', 'uncertain', 'new', 'more', 'same'] as const;

@@ -37,16 +37,16 @@ export const serverLoginSchema = v.object({
 export type SshHop = v.InferOutput<typeof hop>;
 export type ServerLogin = v.InferOutput<typeof serverLoginSchema>;
 
-type Place = Pick<SshHop, 'user' | 'host' | 'port'>;
+type SshDestination = Pick<SshHop, 'user' | 'host' | 'port'>;
 
 /** `ada@example.com`, `ada@[2001:db8::1]:2200`. */
-export function describeHop({ user, host, port }: Place): string {
+export function describeHop({ user, host, port }: SshDestination): string {
   if (port === SSH_PORT) return `${user}@${host}`;
   return `${user}@${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
 /** `ada@10.0.0.2 through ada@example.com`. */
-export function describeLogin(login: Place & { readonly jumps: readonly Place[] }): string {
+export function describeLogin(login: SshDestination & { readonly jumps: readonly SshDestination[] }): string {
   const { jumps } = login;
   return `${describeHop(login)}${jumps.length === 0 ? '' : ` through ${jumps.map(describeHop).join(', ')}`}`;
 }

@@ -1,5 +1,5 @@
 import pLimit, { type LimitFunction } from 'p-limit';
-import { withRedisForecast, forecastPowerOff, refuseToBreakQuorum } from '../provision/powerForecast';
+import { withRedisForecast, forecastPowerOff, refuseToBreakQuorum } from './powerForecast';
 import { moveAway } from '../reservedIp/moveReservedIp';
 import { readMemberStatus, type MemberStatus } from '../provision/memberStatus';
 import { nodeNamed } from '../ssh/nodes';

@@ -18,7 +18,7 @@ import { machineOf, powerPlan } from '../provision/powerSteps';
 import { refusePartlyDeleted } from '../provision/partlyDeleted';
 import { moveAway } from '../reservedIp/moveReservedIp';
 import { resizeMachine, shutDown, waitUntilUnlocked } from './resizeMachine';
-import { checkUpdate, ensureSpare, orderNodes } from '../upkeep/updateOperations';
+import { checkUpdate, ensureSpare, orderNodes } from './rollingChange';
 
 export interface SizeOffer {
   readonly size: Size;

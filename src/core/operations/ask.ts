@@ -4,7 +4,7 @@ import type { PlainRequests } from '../ports/plainRequests';
 import type { OperatorParts } from './operatorParts';
 
 /** Sends a request about which core decides nothing. @throws ClusterError invalidInput if the platform lacks the ability */
-export type Ask = <Name extends keyof PlainRequests>(
+export type SendRequest = <Name extends keyof PlainRequests>(
   clusterId: string,
   ability: PlainRequests[Name]['ability'],
   name: Name,
@@ -13,7 +13,7 @@ export type Ask = <Name extends keyof PlainRequests>(
 ) => Promise<PlainRequests[Name]['result']>;
 
 export const createAsk =
-  (parts: Pick<OperatorParts, 'deps' | 'runner' | 'platformOf'>): Ask =>
+  (parts: Pick<OperatorParts, 'deps' | 'runner' | 'platformOf'>): SendRequest =>
   async (id, ability, name, input, context) => {
     try {
       return (await parts.runner.use(id, ability, context, (_, run) => {

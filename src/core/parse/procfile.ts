@@ -1,6 +1,6 @@
 import { splitCommand } from '../model/appSettings';
 
-const MOST_TYPES = 100;
+const MAX_TYPES = 100;
 
 /** The lines that are neither empty nor comments. One without a colon has no `command`. */
 export const readProcfileLines = (text: string): { number: number; type: string; command?: string }[] =>
@@ -17,5 +17,5 @@ export const parseProcfile = (text: string): Map<string, string> =>
       .flatMap(({ type, command }) =>
         command !== undefined && /^[\w-]+$/.test(type) ? [[type, command] as const] : [],
       )
-      .slice(0, MOST_TYPES),
+      .slice(0, MAX_TYPES),
   );

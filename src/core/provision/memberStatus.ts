@@ -1,7 +1,7 @@
 import { ClusterError } from '../model/errors';
 import { isJoining, memberOf, quorumSize, type Member } from '../model/quorum';
 import { clusterName } from '../model/names';
-import { Stopwatch } from '../steps/poll';
+import { Stopwatch } from '../steps/stopwatch';
 import type { Run } from '../ports/step';
 import type { NodeConnection } from '../ports/nodeConnection';
 import { withNode } from '../ssh/nodes';

@@ -4,7 +4,7 @@ import { offers } from '../ports/cloud';
 import type { PlatformSetup } from '../ports/platform';
 import { unverified, type Run, type Step } from '../ports/step';
 import { probePorts, waitUntilClosed } from '../ssh/portProbe';
-import { Stopwatch } from '../steps/poll';
+import { Stopwatch } from '../steps/stopwatch';
 import { findFirewall, opensPorts } from './firewall';
 
 const PROPAGATION_MS = 60_000;

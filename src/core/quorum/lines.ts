@@ -1,6 +1,7 @@
 import { formatDuration } from '../model/format';
 import { quorumSize } from '../model/quorum';
-import type { Change, ConditionChange, NodeCondition, Scene } from './scene';
+import type { NodeCondition, Scene } from './scene';
+import type { Change, ConditionChange } from './changes';
 import type { Moment } from './moments';
 import { MEMBER_DOWN } from '../model/snapshot';
 

@@ -2,7 +2,8 @@ import type { Fault } from '../../../practice/src/protocol';
 import { readExactTime } from '../steps/poll';
 import { withNode } from '../ssh/nodes';
 import type { MachineActionType } from '../model/cloud';
-import type { Change, NodeCondition, Scene } from './scene';
+import type { NodeCondition, Scene } from './scene';
+import type { Change } from './changes';
 import type { PlatformRun } from '../ports/platform';
 
 /** When something happened, in the provider's milliseconds since the epoch. */

@@ -1,6 +1,7 @@
 import type { OperatorParts } from '../operations/operatorParts';
 import type { Disposable } from '../ports/host';
-import { QuorumFiles, Recorder } from './recorder';
+import { Recorder } from './recorder';
+import { QuorumFiles } from './quorumFiles';
 
 /** The timeline of who votes, who leads and what moves. */
 export type QuorumOperations = ReturnType<typeof createQuorumOperations>;

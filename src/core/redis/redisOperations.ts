@@ -13,7 +13,7 @@ import {
   type RedisSnapshot,
 } from '../model/redis';
 import type { OperationContext } from '../model/requests';
-import type { Ask } from '../operations/ask';
+import type { SendRequest } from '../operations/ask';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { CommandOutput, CommandTerminal } from '../ports/apps';
 
@@ -22,7 +22,7 @@ const MAX_COMMANDS_LENGTH = 1_000_000;
 /** The Redis of apps. `RedisService` says what the calls of the same names do. */
 export type RedisOperations = ReturnType<typeof createRedisOperations>;
 
-export function createRedisOperations({ deps, runner, clusterStore }: OperatorParts, ask: Ask) {
+export function createRedisOperations({ deps, runner, clusterStore }: OperatorParts, ask: SendRequest) {
   const notes = new AppNotes(deps, 'redis');
   const appsOf = (all: readonly RedisSnapshot[]): string[] => all.map(({ app }) => app);
   const subscription = deps.observer.onDidChange(() => {

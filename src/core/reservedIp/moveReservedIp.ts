@@ -1,7 +1,8 @@
 import { effect } from '../provision/account';
 import type { ReservedIp } from '../model/cloud';
 import { ClusterError } from '../model/errors';
-import { readExactTime, Stopwatch } from '../steps/poll';
+import { readExactTime } from '../steps/poll';
+import { Stopwatch } from '../steps/stopwatch';
 import { tryAgain } from '../steps/tryAgain';
 import { partOf } from '../ports/cloud';
 import type { Run } from '../ports/step';

@@ -1,7 +1,8 @@
 /** Restore Cluster. The apps' records say how far a restore has come, so any computer can resume it. */
 import type { AppOperations } from '../apps/appOperations';
 import { refuse } from '../model/appRules';
-import { checked, type Bucket } from '../model/backups';
+import type { Bucket } from '../model/backups';
+import { checked } from '../model/backupInput';
 import {
   isChosenAtFirst,
   isRestorable,
@@ -10,12 +11,12 @@ import {
   type RestoredApp,
   type RestoredCluster,
 } from '../model/restoreCluster';
-import { furtherNameOf } from '../model/database';
+import { furtherNameOf } from '../model/databaseNames';
 import { ClusterError, isCancelled } from '../model/errors';
 import { joinNames } from '../model/format';
 import { isPublic } from '../model/providers';
 import { describeProgress, type OperationContext } from '../model/requests';
-import type { Ask } from '../operations/ask';
+import type { SendRequest } from '../operations/ask';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { Backups } from '../ports/backups';
 import type { Run } from '../ports/step';
@@ -39,7 +40,7 @@ export interface ClusterRestoreRequest extends ClusterSource {
 export type ClusterRestoreOperations = ReturnType<typeof createClusterRestoreOperations>;
 
 interface Services {
-  readonly ask: Ask;
+  readonly ask: SendRequest;
   readonly databases: Pick<DatabaseOperations, 'add'>;
   readonly redis: Pick<RedisOperations, 'add'>;
   readonly apps: Pick<AppOperations, 'reread'>;

@@ -4,10 +4,10 @@ import { counted } from '../apps/upload';
 import { refuse } from '../model/appRules';
 import { formatSize } from '../model/format';
 import type { OperationContext } from '../model/requests';
-import { MOST_TITLE_CHARACTERS } from '../model/restore';
+import { MAX_TITLE_CHARACTERS } from '../model/restore';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { Dump, RestoreChoices, BackupSource, Undo } from '../ports/restore';
-import { cannot, checked } from '../model/backups';
+import { cannot, checked } from '../model/backupInput';
 
 export type DumpSource = BackupSource | { readonly kind: 'file'; readonly path: string };
 export type RestoreSource = DumpSource | Undo;
@@ -50,7 +50,7 @@ export function createRestoreOperations({ deps, runner }: Pick<OperatorParts, 'd
     ) =>
       runner.use(id, 'databases', context, async ({ backups }, run) => {
         const dump = await prepare(source, context);
-        return await backups.loadRestore(run, app, dump, title.slice(0, MOST_TITLE_CHARACTERS));
+        return await backups.loadRestore(run, app, dump, title.slice(0, MAX_TITLE_CHARACTERS));
       }),
   };
 }

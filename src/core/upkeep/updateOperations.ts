@@ -1,11 +1,8 @@
 import type { OperatorParts } from '../operations/operatorParts';
-import { required } from '../model/abilities';
-import { readMemberStatus, type MemberStatus } from '../provision/memberStatus';
+import { readMemberStatus } from '../provision/memberStatus';
 import { refusePartlyDeleted } from '../provision/partlyDeleted';
-import { forecastPowerOff, refuseToBreakQuorum } from '../provision/powerForecast';
 import { powerPlan } from '../provision/powerSteps';
-import { describeUnfinished } from '../model/describeChange';
-import { ClusterError, ignoring, invalidInput } from '../model/errors';
+import { ignoring, invalidInput } from '../model/errors';
 import type { Journal } from '../model/journal';
 import { describeMisfits, type Misfit } from '../model/misfits';
 import { describeProgress, type OperationContext } from '../model/requests';
@@ -20,6 +17,7 @@ import type { Platform } from '../ports/platform';
 import { record, unverified, type Run, type Step } from '../ports/step';
 import { hostFirewallStep } from '../servers/hostFirewall';
 import { moveAway } from '../reservedIp/moveReservedIp';
+import { checkUpdate, orderNodes, ensureSpare } from '../nodes/rollingChange';
 
 /** An update that was interrupted longer ago begins anew. */
 const RESUME_MS = 24 * 3_600_000;
@@ -89,27 +87,7 @@ export function createUpdateOperations(parts: OperatorParts) {
   };
 }
 
-export function checkUpdate({ isFormed, nodeChange }: Readonly<Journal>, platform: Platform): NodeUpdates {
-  const updates = required(platform, 'updates');
-  const unfinished = { code: 'invalidInput', remedy: 'resumeSetup' } as const;
-  if (isFormed !== true)
-    throw new ClusterError(`The setup of the cluster is not finished. Run Resume Setup.`, unfinished);
-  if (nodeChange !== undefined) throw new ClusterError(describeUnfinished(nodeChange), unfinished);
-  return updates;
-}
-
-/** The node of an interrupted run may still be down, so it is first. With the leader last, there is only one election. */
-export function orderNodes({ nodes, nodeUpdate }: Readonly<Journal>, leader: string | undefined): string[] {
-  const rank = (name: string): number => (name === nodeUpdate?.current ? 0 : name === leader ? 2 : 1);
-  return nodes.map(({ name }) => name).sort((a, b) => rank(a) - rank(b));
-}
-
 const isUp = async (run: Run, name: string): Promise<boolean> => (await readMemberStatus(run)).inQuorum.includes(name);
-
-export function ensureSpare(status: MemberStatus, name: string): void {
-  const forecast = forecastPowerOff(status, name);
-  if (forecast.breaksQuorum) throw refuseToBreakQuorum(status, name, forecast);
-}
 
 async function ensureConsent(misfits: readonly Misfit[], { confirmMisfits }: UpdateContext): Promise<void> {
   if (misfits.length === 0) return;

@@ -5,12 +5,12 @@ import { App, Command, Domain, Networks, Settings } from './schemas';
 import type { Calls, Streams } from '../declaration';
 import { ProductionStatus } from '../production';
 import { configKeyProblem, configValueProblem, imageNameProblem, LIMITS, processTypeProblem } from '../rules';
-import { AppName, Nothing, OfApp, ruled, text, whole } from '../schemas';
+import { AppName, Nothing, OfApp, validatedText, text, integer } from '../schemas';
 
-const ProcessType = ruled(processTypeProblem);
+const ProcessType = validatedText(processTypeProblem);
 
 const ConfigChanges = v.pipe(
-  v.record(ruled(configKeyProblem), v.nullable(v.string())),
+  v.record(validatedText(configKeyProblem), v.nullable(v.string())),
   v.rawCheck(({ dataset, addIssue }) => {
     for (const [key, value] of dataset.typed ? Object.entries(dataset.value) : []) {
       const message = configValueProblem(value ?? '1', key);
@@ -93,14 +93,14 @@ export const APP_CALLS = {
   },
 } as const satisfies Calls;
 
-const change = { app: AppName, startSeconds: v.optional(whole(1, LIMITS.startSeconds.most)) };
+const change = { app: AppName, startSeconds: v.optional(integer(1, LIMITS.startSeconds.most)) };
 /** `source` names what is deployed in the release's summary, such as a commit. `port` takes the place of the image's own. */
 const deploy = {
   ...change,
   source: v.optional(text(100)),
-  port: v.optional(whole(1, 65_535)),
+  port: v.optional(integer(1, 65_535)),
   /** The numbers of processes for types that the app has never had. */
-  counts: v.optional(v.record(ruled(processTypeProblem), whole(0, LIMITS.processes))),
+  counts: v.optional(v.record(validatedText(processTypeProblem), integer(0, LIMITS.processes))),
 };
 /** Used for one deploy, and not stored. */
 const login = { username: text(1_000), password: text(16_384) };
@@ -130,7 +130,7 @@ export const APP_STREAMS = {
     waitsForQuorum: true,
     input: v.object({
       ...deploy,
-      image: ruled(imageNameProblem),
+      image: validatedText(imageNameProblem),
       login: v.optional(v.object(login)),
       procfile: v.optional(text(LIMITS.textFileBytes)),
     }),
@@ -155,14 +155,14 @@ export const APP_STREAMS = {
   rollBack: {
     to: 'anyNode',
     waitsForQuorum: true,
-    input: v.object({ ...change, version: whole(1, 1e9) }),
+    input: v.object({ ...change, version: integer(1, 1e9) }),
     result: Released,
   },
   /** Types that are not named keep their number. */
   scale: {
     to: 'anyNode',
     waitsForQuorum: true,
-    input: v.object({ ...change, counts: v.record(ProcessType, whole(0, LIMITS.processes)) }),
+    input: v.object({ ...change, counts: v.record(ProcessType, integer(0, LIMITS.processes)) }),
     result: Nothing,
   },
   /** Replaces the processes one by one, without a new release. */
@@ -175,7 +175,7 @@ export const APP_STREAMS = {
   /** Sends `log` events: the last lines of all processes by time, then new ones if `follow` is set. Needs no quorum. */
   logs: {
     to: 'anyNode',
-    input: v.object({ app: AppName, lines: whole(0, LIMITS.logLines), follow: v.boolean() }),
+    input: v.object({ app: AppName, lines: integer(0, LIMITS.logLines), follow: v.boolean() }),
     result: Nothing,
   },
   /** Runs a command without a terminal, and sends `output` events. */

@@ -4,11 +4,11 @@ import { healthCheckProblem, internalNameProblem, memoryProblem, SETTING_LIMITS 
 import { Certificate } from '../https';
 import { JobStatus } from '../jobs';
 import { commandLineProblem, commandProblem, configKeyProblem, domainProblem, networkProblem } from '../rules';
-import { ruled } from '../schemas';
+import { validatedText } from '../schemas';
 import { FolderStatus } from '../folders';
 
-export const Domain = ruled(domainProblem);
-export const Command = ruled(commandProblem);
+export const Domain = validatedText(domainProblem);
+export const Command = validatedText(commandProblem);
 
 /** Only the settings that the owner has chosen. `AppSettings` in core describes them. */
 export const Settings = v.object({
@@ -23,18 +23,20 @@ export const Settings = v.object({
       ),
     ),
   ),
-  healthCheck: v.exactOptional(ruled(healthCheckProblem)),
-  buildValues: v.exactOptional(v.pipe(v.array(ruled(configKeyProblem)), v.maxLength(SETTING_LIMITS.buildValues))),
+  healthCheck: v.exactOptional(validatedText(healthCheckProblem)),
+  buildValues: v.exactOptional(
+    v.pipe(v.array(validatedText(configKeyProblem)), v.maxLength(SETTING_LIMITS.buildValues)),
+  ),
   stickySessions: v.exactOptional(v.boolean()),
   compression: v.exactOptional(v.boolean()),
   primaryDomain: v.exactOptional(v.nullable(Domain)),
   refuseStalePushes: v.exactOptional(v.boolean()),
   isPrivate: v.exactOptional(v.boolean()),
-  commands: v.exactOptional(v.pipe(v.array(ruled(commandLineProblem)), v.maxLength(SETTING_LIMITS.commands))),
-  internalName: v.exactOptional(v.nullable(ruled(internalNameProblem))),
+  commands: v.exactOptional(v.pipe(v.array(validatedText(commandLineProblem)), v.maxLength(SETTING_LIMITS.commands))),
+  internalName: v.exactOptional(v.nullable(validatedText(internalNameProblem))),
 });
 
-export const Networks = v.pipe(v.array(ruled(networkProblem)), v.maxLength(SETTING_LIMITS.trustedProxies));
+export const Networks = v.pipe(v.array(validatedText(networkProblem)), v.maxLength(SETTING_LIMITS.trustedProxies));
 
 /** Something that went wrong with one process. */
 export const Incident = v.object({

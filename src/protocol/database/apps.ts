@@ -1,18 +1,17 @@
 /** The part of the protocol for the databases of apps. */
 import * as v from 'valibot';
+import { URL_SCHEMES, type UrlScheme } from '../../core/model/database';
 import {
   appOfDatabase,
   databaseIdOf,
   furtherNameOf,
   furtherNameProblem,
   MAX_FURTHER_DATABASES,
-  URL_SCHEMES,
-  type UrlScheme,
-} from '../../core/model/database';
+} from '../../core/model/databaseNames';
 import type { Calls, Streams } from '../declaration';
 import { DATABASE_PROXY } from './server';
 import { appNameProblem } from '../rules';
-import { AppName, Nothing, OfApp, ruled } from '../schemas';
+import { AppName, Nothing, OfApp, validatedText } from '../schemas';
 
 export { appOfDatabase };
 
@@ -52,9 +51,9 @@ export function databaseUrlOf(
 }
 
 /** Names a database in requests and in the bucket: `APP`, or `APP.NAME` for a further one. */
-export const DatabaseId = ruled(databaseIdProblem);
+export const DatabaseId = validatedText(databaseIdProblem);
 const OfDatabase = v.object({ app: DatabaseId });
-const FurtherName = ruled(furtherNameProblem);
+const FurtherName = validatedText(furtherNameProblem);
 const Scheme = v.picklist(URL_SCHEMES);
 const Password = v.pipe(v.string(), v.hexadecimal());
 

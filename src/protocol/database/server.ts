@@ -1,9 +1,8 @@
 /** The part of the protocol for the PostgreSQL server that all nodes run together. Nodes are named by their private address. */
 import * as v from 'valibot';
-import { DATABASE_NODE_MB, describeCatchingUp } from '../../core/model/database';
-import { quorumSize } from '../../core/model/quorum';
+import { DATABASE_NODE_MB } from '../../core/model/database';
 import { MEMBERSHIP_MS, type Calls } from '../declaration';
-import { Address, Nothing, whole } from '../schemas';
+import { Address, Nothing, integer } from '../schemas';
 
 /** The first agent that knows databases. */
 export const DATABASE_VERSION = 2;
@@ -72,7 +71,7 @@ export const DATABASE_SERVER_CALLS = {
   /** For a node that has left the swarm. `nodes` is the size of the cluster after the whole change. */
   dropDatabaseMember: {
     to: 'anyNode',
-    input: v.object({ address: Address, nodes: whole(1, 99) }),
+    input: v.object({ address: Address, nodes: integer(1, 99) }),
     result: Nothing,
   },
   /** Needs no quorum. Without `position`, this node has no usable copy. */
@@ -90,21 +89,3 @@ export const DATABASE_SERVER_CALLS = {
     result: Nothing,
   },
 } as const satisfies Calls;
-
-// The rule for planned operations, which the extension and the agent both apply.
-
-/** Why the database can't do without the node at `address`, as a clause. `isLeaving`: the node will not return. */
-export function findCopyShortage(
-  database: DatabaseStatus | undefined,
-  address: string,
-  isLeaving: boolean,
-): string | undefined {
-  if (database?.isSetUp !== true) return undefined;
-  const { primary, members, copies, catchingUp = [] } = database;
-  if (primary === undefined) return 'the database has no primary, so any node may have its newest data';
-  if (!copies.includes(address)) return undefined;
-  const needed = Math.max(2, quorumSize(members.length - (isLeaving ? 1 : 0)));
-  const left = copies.length - 1;
-  if (left >= needed) return undefined;
-  return `the database needs ${needed} current copies on other nodes, and has ${left}${describeCatchingUp(catchingUp)}`;
-}

@@ -4,7 +4,7 @@ import { DatabaseId } from '../database/apps';
 import { Bucket, SnapshotId } from '../backups';
 import type { Streams } from '../declaration';
 import { domainProblem } from '../rules';
-import { AppName, Nothing, ruled, text } from '../schemas';
+import { AppName, Nothing, validatedText, text } from '../schemas';
 
 /** The first agent that backs up and restores apps. */
 export const CLUSTER_RESTORE_VERSION = 3;
@@ -19,7 +19,7 @@ const FoundApp = v.object({
   name: AppName,
   state: v.picklist(['new', 'needsData', 'needsStart', 'restored', 'exists']),
   isPrivate: v.boolean(),
-  domains: v.array(ruled(domainProblem)),
+  domains: v.array(validatedText(domainProblem)),
   databases: v.array(
     v.object({
       id: DatabaseId,

@@ -1,19 +1,19 @@
 /** The part of the protocol for restores. `core/model/restore.ts` describes the results. */
 import * as v from 'valibot';
-import { KEPT_ID, MOST_TITLE_CHARACTERS, TABLE_CHANGES } from '../../core/model/restore';
+import { KEPT_ID, MAX_TITLE_CHARACTERS, TABLE_CHANGES } from '../../core/model/restore';
 import { DatabaseId } from '../database/apps';
 import { Bucket } from '../backups';
 import type { Streams } from '../declaration';
-import { Nothing, ruled, text } from '../schemas';
+import { Nothing, validatedText, text } from '../schemas';
 
 /** The first agent that keeps every replaced database, and that can wait before the switch. */
 export const REVIEW_VERSION = 3;
 
-const KeptId = ruled((id) =>
+const KeptId = validatedText((id) =>
   KEPT_ID.test(id) ? undefined : 'This is not the id of kept data, such as deis_replaced_1700000000000.',
 );
-const MOST_DELETED = 1_000;
-const KeptIds = v.pipe(v.array(KeptId), v.maxLength(MOST_DELETED), v.readonly());
+const MAX_DELETED = 1_000;
+const KeptIds = v.pipe(v.array(KeptId), v.maxLength(MAX_DELETED), v.readonly());
 
 const DUMPS = [
   /** The file follows the request. */
@@ -66,7 +66,7 @@ export const RESTORE_STREAMS = {
   /** Loads a dump as kept data. Nothing is locked afterwards, and the next steps work on any later primary. */
   loadRestore: {
     ...NEW,
-    input: v.object({ app: DatabaseId, source: v.variant('kind', DUMPS), title: text(MOST_TITLE_CHARACTERS) }),
+    input: v.object({ app: DatabaseId, source: v.variant('kind', DUMPS), title: text(MAX_TITLE_CHARACTERS) }),
     result: v.union([v.object({ id: KeptId }), v.object({ lackingBytes: v.number(), kept: Kept })]),
   },
   reviewRestore: {

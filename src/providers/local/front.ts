@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { BUFFER_SIZE, COUNTERS, MOST_CONNECTIONS, shareRules } from '../../adapters/net/haproxyLimits';
+import { BUFFER_SIZE, COUNTERS, MAX_CONNECTIONS, shareRules } from '../../adapters/net/haproxyLimits';
 import { notFound } from '../../core/model/errors';
 import { HTTP_PORT } from '../../core/model/network';
 import { JOINED_PATH } from '../../core/model/router';
@@ -15,7 +15,7 @@ const PORT = 8080;
 
 /** The routers decide when long requests and WebSockets time out. */
 const COMMON = `global
-  maxconn ${MOST_CONNECTIONS}
+  maxconn ${MAX_CONNECTIONS}
   ${BUFFER_SIZE}
   nbthread 1
 resolvers docker

@@ -32,7 +32,7 @@ const FIELDS = {
   registries: '.RegistryConfig',
 };
 
-interface Place {
+interface ClusterNetwork {
   readonly tag: string;
   readonly block: number;
   readonly image: string;
@@ -41,7 +41,7 @@ interface Place {
 /** The network settings of the user's Docker, as a node must have them. `notes` say what was left out, and show no password. */
 export async function readNetwork(
   docker: Docker,
-  place: Place,
+  place: ClusterNetwork,
   signal?: AbortSignal,
   environment = process.env,
 ): Promise<Omit<NodeNetwork, 'authorities'> & { notes: string[] }> {
@@ -93,7 +93,7 @@ export async function readNetwork(
   return { proxy, docker: settings, notes: [...notes] };
 }
 
-const runOnce = ({ tag, image }: Place, network: string): string[] => [
+const runOnce = ({ tag, image }: ClusterNetwork, network: string): string[] => [
   'run',
   '--rm',
   '--pull=never',
@@ -128,7 +128,12 @@ const withLogin = (url: URL, environment: NodeJS.ProcessEnv): URL | undefined =>
     : url;
 
 /** A node has a loopback of its own, so it needs another address for a service on that of the computer. */
-async function reachFromNode(docker: Docker, place: Place, url: URL, signal?: AbortSignal): Promise<URL | undefined> {
+async function reachFromNode(
+  docker: Docker,
+  place: ClusterNetwork,
+  url: URL,
+  signal?: AbortSignal,
+): Promise<URL | undefined> {
   if (!isLoopback(url.hostname)) return url;
   const script = 'for host; do timeout 3 bash -c ": < /dev/tcp/$host/$0" && exec echo "$host"; done';
   const probe = ['sh', '-c', script, portOf(url), gatewayOf(place.block), 'host.docker.internal'];

@@ -1,13 +1,11 @@
-import * as vscode from 'vscode';
 import { parsePassword, parseUsername } from '../../core/model/credentials';
 import type { Login } from '../../core/ports/admin';
-import { clusterCommand } from '../calls/frames';
 import type { Command } from '../calls/services';
-import { tell, showInfo } from '../dialogs';
+import { tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { resolveTarget } from '../target';
 import { askFor, runSteps } from '../wizard';
-import { withRunningPlatform, withPlatform } from './withPlatform';
+import { withRunningPlatform } from './withPlatform';
 
 /** Stores the login of an existing administrator, after the controller has accepted it. */
 export const logIn: Command = async ({ operator }, call) => {
@@ -49,16 +47,3 @@ async function askForLogin(cluster: string, username: string): Promise<Login | u
     })),
   ]);
 }
-
-/** Never shows the password. A program gets the login instead, and the clipboard stays as it is. */
-export const copyPassword = clusterCommand(
-  withPlatform("Which platform's administrator password do you want to copy?"),
-  async ({ core, cluster }, call) => {
-    const { id, name } = cluster;
-    const login = await core.admin.readAccount(id);
-    if (call.by === 'program') return login;
-    await vscode.env.clipboard.writeText(login.password);
-    void showInfo(`Copied the password of "${login.username}", the administrator of ${name}.`);
-    return undefined;
-  },
-);

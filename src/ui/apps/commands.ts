@@ -1,12 +1,11 @@
 import * as vscode from 'vscode';
 import { suggestAppName, type AppRules } from '../../core/model/appRules';
-import type { AppRelease } from '../../core/model/apps';
-import { appOfDatabase } from '../../core/model/database';
+import { appOfDatabase } from '../../core/model/databaseNames';
 import { findPlatform, offerDeploy } from '../calls/findApp';
 import { appCommand } from '../calls/frames';
 import type { Command } from '../calls/services';
 import { confirmByTyping } from '../confirmLoss';
-import { tell, choose, confirm, showInfo, showInputBox } from '../dialogs';
+import { tell, confirm } from '../dialogs';
 import { describeFilesOfApp } from '../folders/appFolder';
 import { disableHttps, enableHttps, showCertificates } from '../https/commands';
 import { runJob } from '../jobs/commands';
@@ -14,15 +13,14 @@ import { withProgress } from '../progress';
 import { addDomain, removeDomain } from '../router/domains';
 import { trustProxy } from '../router/trustProxy';
 import { appTarget } from '../target';
-import { openClusterTerminal } from '../terminals/clusterTerminal';
-import { AppCommandTerminal } from '../terminals/commandTerminal';
-import { age } from '../words';
 import { appSettings } from './appSettings';
 import { askForAppName } from './askForAppName';
 import { showLogs } from './logTerminal';
 import { openApp } from './open';
 import { scaleApp } from './scale';
 import { setConfig } from './setConfig';
+import { rollBack } from './rollBack';
+import { runInApp } from './runInApp';
 
 const stopReleaseCommand = appCommand(
   { verb: 'stop the release command of', confirms: 'Stopping a release command' },
@@ -41,71 +39,6 @@ const stopReleaseCommand = appCommand(
     return call.by === 'program' ? { wasRunning } : undefined;
   },
 );
-
-/** Runs a command in a new container of the app: in a terminal for a user. Resolves with exit code and output for a program. */
-const runInApp = appCommand({ verb: 'run a command in', allow: ['command'] }, async ({ core, cluster, app }, call) => {
-  const command =
-    call.by === 'program' ? call.args.string('command') : await askForCommand(core.apps.rulesOf(cluster.id), app);
-  if (command === undefined) return undefined;
-  if (call.by === 'program') {
-    return await withProgress(`Running a command in ${app} on ${cluster.name}`, (context) =>
-      core.apps.run(cluster.id, app, command, context),
-    );
-  }
-  const pty = new AppCommandTerminal();
-  // The terminal's name leaves out the command, which may contain a secret.
-  const options = { name: `Command in ${app}`, pty, iconPath: new vscode.ThemeIcon('play'), isTransient: true };
-  openClusterTerminal(core, { clusterId: cluster.id }, options);
-  await pty.run(async (context) => (await core.apps.run(cluster.id, app, command, context, pty)).exitCode);
-  return undefined;
-});
-
-const askForCommand = (rules: AppRules, app: string): Thenable<string | undefined> =>
-  showInputBox({
-    title: `Run Command in ${app}`,
-    prompt: 'It runs in a new container with the image and the configuration of the app.',
-    placeHolder: 'env',
-    ignoreFocusOut: true,
-    validateInput: rules.commandProblem,
-  });
-
-/** Releases an earlier version of the app again, with its configuration. */
-const rollBack = appCommand({ verb: 'roll back', allow: ['release'] }, async ({ core, cluster, app }, call) => {
-  let version =
-    call.by === 'program'
-      ? call.args.integer('release', { min: 1, max: 1_000_000, fallback: 0 })
-      : call.target?.app?.release;
-  if (version === undefined) {
-    const { releases, withImage } = await withProgress(`Reading the releases of ${app}`, ({ signal }) =>
-      core.apps.readDetails(cluster.id, app, signal),
-    );
-    const earlier = releases.slice(1).filter((release) => withImage.includes(release.version));
-    if (earlier.length === 0) {
-      void showInfo(`${app} has no earlier release with an image.`);
-      return;
-    }
-    const items = earlier.map((release) => ({ ...releaseItem(release), version: release.version }));
-    version = (await choose(items, { title: `Which release of ${app} on ${cluster.name} do you want to run again?` }))
-      ?.version;
-  }
-  if (version === undefined || (call.by === 'user' && !(await isConfirmed(app, cluster.name, version)))) return;
-  const chosen = version;
-  await withProgress(`Rolling back ${app} on ${cluster.name} to v${chosen}`, (context) =>
-    core.apps.rollBack(cluster.id, app, chosen, context),
-  );
-  tell(call, `Rolled back ${app} to v${chosen}.`);
-});
-
-const releaseItem = ({ version, summary, createdAt, by }: AppRelease): vscode.QuickPickItem => ({
-  label: `v${version}`,
-  description: createdAt === undefined ? '' : `${age(Date.now() - createdAt)} ago`,
-  detail: by === undefined ? summary : `${summary} · by ${by}`,
-});
-
-async function isConfirmed(app: string, cluster: string, version: number): Promise<boolean> {
-  const detail = `This creates a new release with the image and the configuration of v${version}, and restarts all processes.`;
-  return await confirm(`Roll back ${app} to v${version} on ${cluster}?`, detail, 'Roll Back');
-}
 
 export const destroyApp = appCommand({ verb: 'destroy', confirms: 'Destroying an app' }, async (found, call) => {
   const { core, cluster, app } = found;

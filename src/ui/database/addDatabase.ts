@@ -1,13 +1,7 @@
 import * as vscode from 'vscode';
 import type { DatabasePlan } from '../../core/database/databaseOperations';
-import {
-  appOfDatabase,
-  furtherNameOf,
-  furtherNamesProblem,
-  variableOf,
-  DATABASE_VARIABLE,
-  type AppBeforeDatabase,
-} from '../../core/model/database';
+import { DATABASE_VARIABLE, type AppBeforeDatabase } from '../../core/model/database';
+import { appOfDatabase, furtherNameOf, furtherNamesProblem, variableOf } from '../../core/model/databaseNames';
 import { invalidInput } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import { isBilled } from '../../core/model/providers';

@@ -1,12 +1,6 @@
 import * as vscode from 'vscode';
-import {
-  appOfDatabase,
-  furtherNameOf,
-  variableOf,
-  describeDataAtRisk,
-  URL_SCHEMES,
-  type UrlScheme,
-} from '../../core/model/database';
+import { describeDataAtRisk, URL_SCHEMES, type UrlScheme } from '../../core/model/database';
+import { appOfDatabase, furtherNameOf, variableOf } from '../../core/model/databaseNames';
 import { invalidInput } from '../../core/model/errors';
 import { databaseCommand } from '../calls/findData';
 import { AppCommandTerminal } from '../terminals/commandTerminal';

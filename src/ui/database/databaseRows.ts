@@ -1,13 +1,6 @@
 import { hasAbility } from '../../core/model/abilities';
-import {
-  appOfDatabase,
-  furtherNameOf,
-  variableOf,
-  connectionsOfApp,
-  describeCopies,
-  type AppDatabase,
-  type DatabaseSnapshot,
-} from '../../core/model/database';
+import { connectionsOfApp, describeCopies, type AppDatabase, type DatabaseSnapshot } from '../../core/model/database';
+import { appOfDatabase, furtherNameOf, variableOf } from '../../core/model/databaseNames';
 import { formatSize } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';

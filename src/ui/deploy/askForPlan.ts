@@ -1,54 +1,14 @@
 /** Shows the plan, and lets the user change it until they confirm it. */
 import * as vscode from 'vscode';
 import type { Facts } from '../../core/deploy/plan/parts';
-import {
-  chosenLines,
-  nodeMbFor,
-  type Edit,
-  type Edits,
-  type Line,
-  type Plan,
-  type Situation,
-  type Note,
-} from '../../core/deploy/plan/plan';
+import { chosenLines, type Edit, type Edits, type Line, type Plan, type Situation } from '../../core/deploy/plan/plan';
 import type { AppRules } from '../../core/model/appRules';
 import { joinNames } from '../../core/model/format';
 import type { Services } from '../calls/services';
 import { choose } from '../dialogs';
 import { count } from '../words';
 import { askForValue, changeLine, changeValue } from './changeLine';
-import { describeDockerfile } from './offerDockerfile';
-
-/** The texts come from the folder's files, and must not become links, pictures or HTML. */
-const asText = (text: string): string => text.replaceAll(/\s+/g, ' ').replaceAll(/[!-/:-@[-`{-~]/g, '\\$&');
-
-const withSource = ({ text, source }: Note): string =>
-  `- ${asText(text)}${source === '' ? '' : ` — _${asText(source)}_`}`;
-
-const stateOf = ({ isChosen, isDone, kind }: Line): string =>
-  isChosen ? (isDone && kind !== 'app' ? 'already set' : '') : 'not chosen';
-
-/** `cluster` is absent if it is still to be created. */
-function describePlan(plan: Plan, cluster: string | undefined): string {
-  const { app, lines, leftOut, refusals } = plan;
-  const section = (title: string, notes: readonly Note[]): string[] =>
-    notes.length === 0 ? [] : [`## ${title}`, notes.map(withSource).join('\n')];
-  const row = (line: Line): string => {
-    const text = asText(line.text);
-    const state = stateOf(line);
-    return `| ${line.kind === 'app' ? `**${text}**` : text}${state === '' ? '' : ` (${state})`} | ${asText(line.source)} |`;
-  };
-  const nodeMb = nodeMbFor(plan);
-  const size = nodeMb === undefined ? '' : `, with nodes of ${nodeMb / 1024} GB for the database`;
-  return [
-    `# Plan for ${app}`,
-    `It goes to ${cluster === undefined ? `a new cluster${size}` : asText(cluster)}. Nothing is created until you confirm, and your code is not changed.`,
-    ['| What the app gets | Because of |', '| --- | --- |', ...lines.map(row)].join('\n'),
-    ...section("What won't work", refusals),
-    ...section('Left out', leftOut),
-    ...lines.flatMap((line) => (line.kind === 'dockerfile' ? describeDockerfile(line.drafts[0]) : [])),
-  ].join('\n\n');
-}
+import { stateOf, describePlan } from './describePlan';
 
 export interface Agreed {
   readonly plan: Plan;

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { describeBadAnswer, describeRotation } from '../../core/deploy/waitForAnswer';
+import { describeBadAnswer, describeRotation } from '../../core/deploy/deployNotes';
 import type { Deployed } from '../../core/deploy/deployOperations';
 import type { DeployFailure, WindowsScripts } from '../../core/deploy/windowsScripts';
 import { ClusterError, isCancelled, notFound } from '../../core/model/errors';

@@ -4,15 +4,15 @@ import { isPlatformInstalled } from '../../core/model/units';
 import { DEFAULT_VENDOR } from '../../core/model/providers';
 import type { Services } from '../calls/services';
 import { createForUser } from '../setup/createCluster';
-import type { Place } from '../setup/places';
+import type { Hosting } from '../setup/places';
 import { choose } from '../dialogs';
 import { withProgress } from '../progress';
 import { clusterItem, resolveTarget, Target, type Call } from '../target';
 import type { LastDeploy } from '../apps/lastDeploys';
 
 const QUESTION = 'Where do you want to deploy the app?';
-const HERE = { provider: 'local', platform: 'swarm' } as const satisfies Place;
-const IN_CLOUD = { provider: DEFAULT_VENDOR, platform: 'swarm' } as const satisfies Place;
+const HERE = { provider: 'local', platform: 'swarm' } as const satisfies Hosting;
+const IN_CLOUD = { provider: DEFAULT_VENDOR, platform: 'swarm' } as const satisfies Hosting;
 
 /** The cluster of the row or the arguments, or one that the user chooses. Undefined: cancelled. */
 export async function findCluster({ operator }: Services, call: Call): Promise<ClusterSnapshot | undefined> {

@@ -10,7 +10,7 @@ import type { LazyOperator } from '../lazyOperator';
 
 export const FOLDER_SCHEME = 'deis-folder';
 /** VS Code keeps a whole file in memory. */
-const MOST_BYTES = 100 * 2 ** 20;
+const MAX_BYTES = 100 * 2 ** 20;
 /** Visitors may have uploaded these files, so VS Code must not take settings or tasks from them. */
 const HIDDEN = /^\.vscode(?:\/|$)/i;
 
@@ -53,8 +53,8 @@ export class FolderFileSystem implements vscode.FileSystemProvider {
     let bytes = 0;
     const write = (chunk: Buffer): void => {
       chunks.push(chunk);
-      if ((bytes += chunk.length) > MOST_BYTES)
-        throw new Error(`The file is larger than ${formatSize(MOST_BYTES)}. Run Copy from Shared Folder instead.`);
+      if ((bytes += chunk.length) > MAX_BYTES)
+        throw new Error(`The file is larger than ${formatSize(MAX_BYTES)}. Run Copy from Shared Folder instead.`);
     };
     await this.#use(uri, (folders, file, signal) => folders.read(uri.authority, { ...file, write }, signal));
     return Buffer.concat(chunks);

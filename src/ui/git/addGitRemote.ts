@@ -13,7 +13,8 @@ import type { Command } from '../calls/services';
 import { choose, showInfo, showInputBox, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { Target } from '../target';
-import { askForKey, readKeyArgument, ADDING_A_KEY, findGitCluster, type ChosenKey } from './gitKeys';
+import { ADDING_A_KEY, findGitCluster } from './gitKeys';
+import { askForKey, readKeyArgument, type ChosenKey } from './askForKey';
 
 const ARGUMENTS = ['cluster', 'app', 'folder', 'remote', 'replace', 'key', 'keyFile', 'confirmed'];
 

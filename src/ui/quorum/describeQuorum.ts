@@ -3,7 +3,7 @@ import { type ClusterSnapshot, type NodeSnapshot, harmfulOverload } from '../../
 import { canSplitNetwork, isSimulated, providerTitle } from '../../core/model/providers';
 import type { Speed } from '../../core/ports/provider';
 import type { Line } from '../../core/quorum/lines';
-import type { QuorumRecord } from '../../core/quorum/recorder';
+import type { QuorumRecord } from '../../core/quorum/quorumFiles';
 import { runningUnits } from '../../core/quorum/scene';
 import { countVotes, findSides, hasQuorum, isSplit, isVoting, reach } from '../../core/quorum/sides';
 import { describeSlowdown } from '../practice/speedWords';

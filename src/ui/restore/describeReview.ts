@@ -10,7 +10,7 @@ import { count } from '../words';
 
 const SHOWN_TABLES = 6;
 const SHOWN_OBJECTS = 3;
-const MOST_CHARACTERS = 160;
+const MAX_CHARACTERS = 160;
 
 const CHANGES: Record<TableChange['change'], string> = {
   gone: 'gone',
@@ -24,7 +24,7 @@ const CHANGES: Record<TableChange['change'], string> = {
 /** A name may have line breaks, and a cause may quote a long value. */
 export function oneLine(text: string): string {
   const line = text.replaceAll(/[\s\p{Cc}]+/gu, ' ');
-  return line.length > MOST_CHARACTERS ? `${line.slice(0, MOST_CHARACTERS)}…` : line;
+  return line.length > MAX_CHARACTERS ? `${line.slice(0, MAX_CHARACTERS)}…` : line;
 }
 
 export const describeContents = (contents: Contents): string =>

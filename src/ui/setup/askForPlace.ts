@@ -7,14 +7,14 @@ import type { Operator } from '../../core/operator';
 import { showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { readSetting } from '../settings';
-import { PLATFORM_ITEMS, platformsOf, providerItems, toPlace, type Place } from './places';
+import { PLATFORM_ITEMS, platformsOf, providerItems, toPlace, type Hosting } from './places';
 import { pick, type Outcome } from '../wizard';
 
 export const TITLE = 'Create Cheap Cluster';
 
 /** A place, and what it offers. */
 export interface Site {
-  readonly place: Place;
+  readonly place: Hosting;
   readonly choices: Choices;
 }
 
@@ -24,8 +24,8 @@ export interface Site {
  */
 export async function askForPlace(
   operator: Operator,
-  before: Place,
-  preferred: Place,
+  before: Hosting,
+  preferred: Hosting,
   isGiven = false,
 ): Promise<Site | undefined> {
   let dockerProblem: string | undefined;
@@ -46,7 +46,7 @@ export async function askForPlace(
   return undefined;
 }
 
-async function askWhere(before: Place, preferred: Place, dockerProblem?: string): Promise<Place | undefined> {
+async function askWhere(before: Hosting, preferred: Hosting, dockerProblem?: string): Promise<Hosting | undefined> {
   for (let { provider } = before; ;) {
     const where: Outcome<ProviderName> = await pick({
       title: TITLE,
@@ -71,7 +71,7 @@ async function askWhere(before: Place, preferred: Place, dockerProblem?: string)
 }
 
 /** Loads the available regions and sizes. Asks for the token if it is missing; undefined if the user enters none. */
-async function findChoices(operator: Operator, place: Place): Promise<Choices | undefined> {
+async function findChoices(operator: Operator, place: Hosting): Promise<Choices | undefined> {
   const title = isOnComputer(place) ? 'Checking Docker' : 'Loading regions and sizes';
   const read = (): Promise<Choices> =>
     withProgress(title, ({ signal }) => operator.clusters.choices(place.provider, signal, place.platform));

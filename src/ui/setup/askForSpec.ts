@@ -7,7 +7,7 @@ import type { Operator } from '../../core/operator';
 import { askForPlace, TITLE, type Site } from './askForPlace';
 import { defaultSpec, preferencesFromSettings, takenNames } from './defaults';
 import { ENTRIES, type Changes, type Draft, type Entry } from './entries';
-import type { Place } from './places';
+import type { Hosting } from './places';
 import { pick, type Outcome } from '../wizard';
 
 export interface Answers {
@@ -17,9 +17,9 @@ export interface Answers {
 
 export interface Start {
   /** Absent: the user is asked. */
-  readonly place?: Place;
+  readonly place?: Hosting;
   /** Preselected in the questions. Its platform is preselected for every provider that offers it. */
-  readonly preferred?: Place;
+  readonly preferred?: Hosting;
   /** Takes the defaults of `place` without showing them as a list. The plan shows them. */
   readonly skipsList?: boolean;
   /** On Docker Swarm, the suggested size has at least this much memory. */

@@ -1,8 +1,4 @@
-import { hasAbility } from '../../core/model/abilities';
-import { hasPlatform } from '../../core/model/apps';
 import { formatPrice } from '../../core/model/cost';
-import { invalidInput, isCancelled } from '../../core/model/errors';
-import { joinNames } from '../../core/model/format';
 import {
   isBilled,
   isSimulated,
@@ -24,33 +20,7 @@ import { reportError } from '../reportError';
 import { describeKept } from '../servers/chooseServer';
 import { clusterItem, resolveTarget, Target, type Call } from '../target';
 import { count } from '../words';
-
-// What becomes of the files of shared folders when a cluster is destroyed.
-
-/** An empty text, or sentences that end with a space. @throws ClusterError invalidInput if a program has not agreed to delete files */
-export async function checkFilesOfCluster(core: Operator, cluster: ClusterSnapshot, call: Call): Promise<string> {
-  const isLocal = isOnComputer(cluster);
-  // Files in a bucket stay, so they are not worth the wait for nodes that don't answer.
-  if (!hasAbility(cluster, 'sharedFolders') || !(isLocal || hasPlatform(cluster))) return '';
-  if (call.by === 'program' && (call.args.boolean('deleteFiles', false) || !isLocal)) return '';
-  const storage = await withProgress(`Looking for shared folders on ${cluster.name}`, ({ signal }) =>
-    core.apps.folders.readStorage(cluster.id, signal),
-  ).catch((error: unknown) => {
-    if (isCancelled(error)) throw error;
-  });
-  if (storage === undefined && !isLocal) return 'If the apps have shared folders, their files stay in the bucket. ';
-  const { localApps, locations } = storage ?? {
-    localApps: await core.apps.folders.recallLocalApps(cluster.id),
-    locations: [],
-  };
-  const deleted = `The files in the shared folders of ${joinNames(localApps)} will be lost. `;
-  if (call.by === 'program' && localApps.length > 0)
-    throw invalidInput(`Destroying this cluster needs "deleteFiles": true. ${deleted.trim()}`);
-  return [
-    localApps.length === 0 ? '' : deleted,
-    locations.length === 0 ? '' : `The files of the shared folders stay in ${joinNames(locations, 3)}. `,
-  ].join('');
-}
+import { checkFilesOfCluster } from './checkFiles';
 
 const QUESTION = 'Which cluster do you want to destroy?';
 

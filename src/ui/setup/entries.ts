@@ -13,7 +13,7 @@ import { askForDomain } from './askForDomain';
 import { askForKey } from './askForKeyFile';
 import { takenNames } from './defaults';
 import { databaseNote, describeSize, instanceItems, regionItems, sizeItems } from './items';
-import type { Place } from './places';
+import type { Hosting } from './places';
 import { ask, pick, type Outcome, type StepInfo } from '../wizard';
 
 /** What the user has changed. Undefined: back to the default. */
@@ -33,7 +33,7 @@ export interface Draft {
 export interface Entry {
   readonly label: string;
   readonly icon: string;
-  isFor(place: Place): boolean;
+  isFor(place: Hosting): boolean;
   /** The wizard's defaults, where they differ from the defaults for programs. */
   readonly defaults?: Changes;
   /** True while an answer without a default is missing. It is then asked for before the list is shown. */

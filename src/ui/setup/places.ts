@@ -4,7 +4,7 @@ import type { EngineSettings } from '../../core/ports/engine';
 import type { Choice } from '../wizard';
 
 /** Where a cluster runs, and on which platform. */
-export type Place = Pick<ClusterSpec, 'provider' | 'platform'>;
+export type Hosting = Pick<ClusterSpec, 'provider' | 'platform'>;
 
 interface Offer {
   readonly provider: ProviderName;
@@ -78,7 +78,7 @@ export const platformsOf = (provider: ProviderName): Offer['platforms'] =>
   OFFERS.find((offer) => offer.provider === provider)?.platforms ?? ['deis'];
 
 /** Deis V1 is stored without a platform, as by earlier versions. */
-export const toPlace = (provider: ProviderName, platform: PlatformName): Place =>
+export const toPlace = (provider: ProviderName, platform: PlatformName): Hosting =>
   platform === 'deis' ? { provider } : { provider, platform };
 
 export const PLATFORM_ITEMS: Readonly<Record<PlatformName, Choice<PlatformName>>> = {

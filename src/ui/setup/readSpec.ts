@@ -9,7 +9,7 @@ import { MAX_SWAP_MB } from '../../core/preflight/specRules';
 import type { Arguments } from '../arguments';
 import { LOGIN_ARGUMENTS, logInForProgram, readServers, type GivenServers } from '../servers/readServers';
 import { defaultSpec, hasSettings, preferencesFromSettings, takenNames, toImageRef } from './defaults';
-import { platformsOf, type Place } from './places';
+import { platformsOf, type Hosting } from './places';
 
 const ONLY_SERVERS = ['servers', ...LOGIN_ARGUMENTS];
 const ARGUMENTS = [
@@ -91,7 +91,7 @@ function readServerList(args: Arguments): GivenServers {
 }
 
 /** Refuses arguments that would have no effect there. */
-function readPlace(args: Arguments): Place {
+function readPlace(args: Arguments): Hosting {
   const provider = args.oneOf('provider', [...new Set(['practice', ...PROVIDER_NAMES] as const)], 'practice');
   const platform = args.oneOf('platform', PLATFORM_NAMES, platformsOf(provider)[0]);
   const refuse = (names: readonly string[], where: string): void => {

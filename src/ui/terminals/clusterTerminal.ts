@@ -3,7 +3,7 @@ import type { Operator } from '../../core/operator';
 
 export type ClusterList = Pick<Operator, 'snapshots' | 'onDidChange'>;
 
-interface Place {
+interface TerminalOwner {
   readonly clusterId: string;
   /** Absent: the terminal belongs to the whole cluster. */
   readonly nodeName?: string;
@@ -12,7 +12,7 @@ interface Place {
 /** Opens a terminal that closes when its cluster is destroyed or its node is removed, also by another window. */
 export function openClusterTerminal(
   clusters: ClusterList,
-  { clusterId, nodeName }: Place,
+  { clusterId, nodeName }: TerminalOwner,
   options: vscode.ExtensionTerminalOptions,
 ): void {
   const nodes = (): readonly { name: string; instanceId: number }[] | undefined =>

@@ -12,7 +12,7 @@ import type { Observer } from './observer';
 
 export const QUEUE = 'queue';
 const PAUSE_MS = 1_000;
-const MOST_ROUNDS = 5_000;
+const MAX_ROUNDS = 5_000;
 /**
  * How long before and after the nodes were lost a job may have been accepted and still be lost. A primary that is cut off stops after
  * at most 7 seconds, but a busy machine delays its timer.
@@ -37,7 +37,7 @@ export async function observeQueue(cluster: OpenCluster) {
   let jobs: { number: string; sentAt: number; at: number; address: string }[] = [];
   let isStopped = false as boolean;
   void (async () => {
-    for (let round = 0; round < MOST_ROUNDS && !isStopped; round++) {
+    for (let round = 0; round < MAX_ROUNDS && !isStopped; round++) {
       for (const [index, address] of addresses.entries()) {
         const number = `${round}${index}`;
         const sentAt = Date.now();

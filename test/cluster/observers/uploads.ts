@@ -20,7 +20,7 @@ export const GALLERY = 'gallery';
 export const GALLERY_SOURCE = { kind: 'docker', folder: path.resolve('test/fixtures/gallery') } as const;
 export const MEDIA = '/app/media';
 const PAUSE_MS = 3_000;
-const MOST_UPLOADS = 2_000;
+const MAX_UPLOADS = 2_000;
 
 const imageOf = (name: string): Buffer => Buffer.alloc(20_000, createHash('sha256').update(name).digest());
 
@@ -58,7 +58,7 @@ export function startUploads(addresses: () => readonly string[]) {
   const stored: { name: string; sentAt: number; at: number }[] = [];
   const end = new AbortController();
   const done = (async () => {
-    for (let number = 0; number < MOST_UPLOADS && !end.signal.aborted; number++) {
+    for (let number = 0; number < MAX_UPLOADS && !end.signal.aborted; number++) {
       const name = `${Date.now()}.png`;
       const sentAt = Date.now();
       const all = addresses();

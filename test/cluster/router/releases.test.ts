@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { INTRODUCTION_MS } from '../../../src/agent/router/router';
+import { INTRODUCTION_MS } from '../../../src/agent/router/handover';
 import type { Route } from '../../../src/agent/router/routes';
 import { repeatedly, routeOf, soon, startProcesses, startRouter, type Process, type TestRouter } from './lab';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { Silence } from '../../../src/agent/system/http';
+import { IdleTimeoutError } from '../../../src/agent/system/http';
 import { FakeCluster } from './fakes/fakeCluster';
 import { refuse } from './fakes/fakeDocker';
 
@@ -12,7 +12,7 @@ it("reports a Swarm that can't start also while its Docker restarts, and no long
   let state: 'failed' | 'restarting' | 'started' = 'failed';
   cluster.intercept(/^GET \/(?:info|nodes|configs)/, (send, node) => {
     if (node !== broken || state === 'started') return send();
-    if (state === 'restarting') throw new Silence();
+    if (state === 'restarting') throw new IdleTimeoutError();
     const reply = send() as object;
     return 'Swarm' in reply ? { Swarm: FAILED } : refuse(503, 'This node is not a swarm manager.');
   });

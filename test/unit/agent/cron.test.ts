@@ -6,7 +6,7 @@ import { stateOfJob } from '../../../src/core/model/jobs';
 import { findViolations } from '../../faults/cluster/jobRuns';
 import { createRandom } from '../../faults/random.mjs';
 import type { Agent } from '../../../src/agent/apps/agent';
-import { forAllAgents } from '../../../src/agent/apps/change';
+import { forAllAgents } from '../../../src/agent/apps/healthOfRelease';
 import { withRelease } from '../../../src/agent/apps/releases';
 import type { AppRecord } from '../../../src/agent/cluster/records';
 import type { Stream } from '../../../src/agent/stream';

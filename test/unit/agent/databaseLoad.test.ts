@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { CopyReport } from '../../../src/agent/cluster/databaseServerRecord';
-import { planDiskLimits, ROOM, type DiskLimits } from '../../../src/agent/database/server/sizing';
+import { ROOM } from '../../../src/agent/database/server/sizing';
+import { planDiskLimits, type DiskLimits } from '../../../src/agent/database/server/diskLimits';
 import { findRunaways, planQueryMemory } from '../../../src/agent/database/server/queryMemory';
-import { patienceMs, planRebuild } from '../../../src/agent/database/server/rebuild';
+import { patienceMs, planRebuild } from '../../../src/agent/database/server/rebuildPlan';
 import { MB } from '../../../src/agent/limits/budget';
 
 const GB = 1024 * MB;

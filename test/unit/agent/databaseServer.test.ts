@@ -6,7 +6,7 @@ import { planMembers } from '../../../src/agent/database/server/members';
 import { peerUrl } from '../../../src/agent/database/server/settings';
 import { chooseAccess, commonRoom } from '../../../src/agent/database/server/sizing';
 import { describeServer, lacksOnlyAbsent, type Copy } from '../../../src/agent/database/server/status';
-import { findCopyShortage } from '../../../src/protocol/database/server';
+import { findCopyShortage } from '../../../src/protocol/database/copies';
 import { MB, planBudget } from '../../../src/agent/limits/budget';
 import { CALLS, encodeRequest } from '../../../src/protocol';
 import { findRivals } from '../../faults/cluster/commits';

@@ -6,7 +6,7 @@ import { applyServices } from '../../../src/agent/apps/services';
 import { sparePasswordOf } from '../../../src/agent/apps/spareLogin';
 import { readApp, readState, updateApp } from '../../../src/agent/cluster/records';
 import { AgentError } from '../../../src/agent/errors';
-import { withAdvice } from '../../../src/agent/git/pushes';
+import { withAdvice } from '../../../src/agent/git/pushAdvice';
 import { BUILD, FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
 
 describe("The agent's knowledge of an app", () => {

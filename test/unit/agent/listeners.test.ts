@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { describe, it } from 'node:test';
 import type { Agent } from '../../../src/agent/apps/agent';
-import { withCurrentCheck } from '../../../src/agent/apps/change';
+import { withCurrentCheck } from '../../../src/agent/apps/healthOfRelease';
 import { withRelease, withRestart } from '../../../src/agent/apps/releases';
 import { serviceSpec } from '../../../src/agent/apps/serviceSpec';
 import { serviceTargets } from '../../../src/agent/apps/services';

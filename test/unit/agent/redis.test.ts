@@ -7,7 +7,7 @@ import { MB, planBudget } from '../../../src/agent/limits/budget';
 import { planStore, type NodeSeen } from '../../../src/agent/redis/plan';
 import { isSentinelCurrent, sentinelSettings } from '../../../src/agent/redis/settings';
 import { findRedisShortage, reservedMbOf, type RedisSnapshot } from '../../../src/core/model/redis';
-import { withRedisForecast } from '../../../src/core/provision/powerForecast';
+import { withRedisForecast } from '../../../src/core/nodes/powerForecast';
 
 const at = (number: number): string => `10.0.0.${number}`;
 const members = [1, 2, 3, 4, 5].map(at);

@@ -10,7 +10,7 @@ import { CALLS, encodeRequest, STREAMS, VERSION } from '../../../src/protocol';
 import { parseRequest } from '../../../src/agent/daemon/requests';
 import { splitRequest } from '../../../src/agent/daemon/socketServer';
 import { readAll } from '../../../src/agent/system/http';
-import { lines } from '../../../src/agent/system/program';
+import { lines } from '../../../src/agent/system/lines';
 import { Queue } from '../../../src/agent/system/timing';
 
 const byteByByte = (data: string | Buffer): Readable =>

@@ -1,13 +1,12 @@
 /** Adds and destroys the databases of apps. */
+import { addDatabaseProblem, connectionsOfApp } from '../../../core/model/database';
 import {
   appOfDatabase,
   databaseIdOf,
   furtherNameOf,
   MAX_FURTHER_DATABASES,
   variableOf,
-  addDatabaseProblem,
-  connectionsOfApp,
-} from '../../../core/model/database';
+} from '../../../core/model/databaseNames';
 import {
   databaseIdFrom,
   databaseNameOf,

@@ -4,7 +4,7 @@
  */
 import { takeApart } from './createTable';
 import { badDump } from './dumpFile';
-import { DumpedRows } from './countRows';
+import { DumpedRows } from './dumpedRows';
 import { Extensions } from './extensions';
 import { AFTER_ROWS, GeneratedColumns } from './generatedColumns';
 import { call } from './helper';

@@ -3,10 +3,9 @@ import * as v from 'valibot';
 import { AgentError } from '../../errors';
 import { MINUTE } from '../../system/timing';
 import { readRows, runSql } from '../sql';
-import { tableName, FULL_NAME, partsOf, starting } from './names';
-import type { Piece } from './splitSql';
+import { tableName } from './names';
 
-interface Place {
+interface DatabaseTarget {
   readonly database: string;
   /** The folder with the socket of a scratch server. The default is the node's own server. */
   readonly sockets?: string | undefined;
@@ -25,7 +24,7 @@ const Table = v.object({ schema: v.string(), table: v.string(), source: v.string
 const NO_SUCH_TABLE = '42P01';
 
 /** The tables that store rows themselves: partitions, but not their parents, nor views, nor the tables of extensions. */
-export async function listTables(place: Place): Promise<{ name: string; source: string }[]> {
+export async function listTables(place: DatabaseTarget): Promise<{ name: string; source: string }[]> {
   const tables = await readRows(Table, TABLES, { ...place, timeoutMs: 5 * MINUTE });
   return tables.map(({ schema, table, source }) => ({ name: tableName(schema, table), source }));
 }
@@ -34,7 +33,7 @@ export async function listTables(place: Place): Promise<{ name: string; source: 
  * The exact rows of each table, also of the empty ones. Only the superuser sees past row level security, and a SELECT would run the
  * owner's functions with its rights, because the planner evaluates the expressions of indexes. COPY has no plan.
  */
-export async function countRows(place: Place): Promise<Map<string, number>> {
+export async function countRows(place: DatabaseTarget): Promise<Map<string, number>> {
   const tables = await listTables(place);
   const script = [
     '\\set ON_ERROR_STOP off\n\\set VERBOSITY sqlstate\nSET lock_timeout = 0; SET transaction_timeout = 0;',
@@ -51,38 +50,4 @@ export async function countRows(place: Place): Promise<Map<string, number>> {
       throw new AgentError('failed', `PostgreSQL could not count the rows of ${name} (SQLSTATE ${state}).`);
   }
   return rows;
-}
-
-// Counts the rows that a dump holds, as they pass.
-
-const FILLING = starting(`(COPY|INSERT INTO) (${FULL_NAME})`);
-/** In other formats, a line is not a row. */
-const AS_TEXT = /\sFROM\s+stdin\s*;$/i;
-/** A COPY's data starts with the end of the statement's line, and ends with the line "\.". */
-const LINES_WITHOUT_ROWS = 2;
-
-export class DumpedRows {
-  /** NaN stands for a number that can't be known. */
-  private readonly rows = new Map<string, number>();
-  private table: string | undefined;
-
-  see({ kind, text }: Piece, lineBreaks: number): void {
-    if (kind === 'rows') this.add(lineBreaks);
-    else if (kind === 'statement') {
-      const [, verb = '', name = ''] = FILLING.exec(text) ?? [];
-      const [schema = '', table] = partsOf(name);
-      this.table = table === undefined ? undefined : tableName(schema, table);
-      this.add(verb.toUpperCase() === 'COPY' && AS_TEXT.test(text) ? -LINES_WITHOUT_ROWS : NaN);
-    }
-  }
-
-  /** The known numbers for these tables. Rows that were loaded through a partitioned table belong to none of them. */
-  of(tables: readonly string[]): Map<string, number> {
-    const all = tables.map((table) => [table, this.rows.get(table) ?? NaN] as const);
-    return new Map(all.filter(([, rows]) => !Number.isNaN(rows)));
-  }
-
-  private add(rows: number): void {
-    if (this.table !== undefined) this.rows.set(this.table, (this.rows.get(this.table) ?? 0) + rows);
-  }
 }

@@ -92,7 +92,7 @@ async function runPsql(
 }
 
 /** pg_dump's CREATE DATABASE follows only some settings and comments. */
-const MOST_HEADER_BYTES = 2 ** 20;
+const MAX_HEADER_BYTES = 2 ** 20;
 
 /** The dump's CREATE DATABASE, which is needed before anything can be loaded, and the whole script. */
 async function peekAtHeader(
@@ -101,7 +101,7 @@ async function peekAtHeader(
   const batches: Piece[][] = [];
   let first: Piece | undefined = undefined;
   let bytes: number = 0;
-  while (first === undefined && bytes < MOST_HEADER_BYTES) {
+  while (first === undefined && bytes < MAX_HEADER_BYTES) {
     const next = await script.next();
     if (next.done === true) break;
     batches.push(next.value);

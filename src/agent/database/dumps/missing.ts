@@ -6,8 +6,8 @@ import { starting } from './names';
 
 /** The statement is from a newer PostgreSQL, so running it again would not help. */
 const SYNTAX_ERROR = '42601';
-const MOST_OBJECTS = 200;
-const MOST_CHARACTERS = { name: 200, cause: 300, statement: 1_000 };
+const MAX_OBJECTS = 200;
+const MAX_CHARACTERS = { name: 200, cause: 300, statement: 1_000 };
 
 const Failure = v.object({
   line: v.nullable(v.number()),
@@ -27,8 +27,8 @@ const FAILED = `outcome <> ALL ('{done,pinned}') AND state IS NOT NULL AND state
 const readFailures = (condition: string, most: number, place: SqlOptions): Promise<Failure[]> =>
   readRows(
     Failure,
-    `SELECT line, left(statement, ${MOST_CHARACTERS.statement + 1}) AS statement, left(state, 5) AS state,
-        left(coalesce(cause, ''), ${MOST_CHARACTERS.cause}) AS cause, left(outcome, 20) AS outcome, count(*) OVER () AS total
+    `SELECT line, left(statement, ${MAX_CHARACTERS.statement + 1}) AS statement, left(state, 5) AS state,
+        left(coalesce(cause, ''), ${MAX_CHARACTERS.cause}) AS cause, left(outcome, 20) AS outcome, count(*) OVER () AS total
       FROM ${HELPER_SCHEMA}.postponed WHERE state IS NOT NULL AND ${condition} ORDER BY abs(id) LIMIT ${most}`,
     place,
   );
@@ -58,7 +58,7 @@ function nameOf(statement: string): { name: string; isRepeatable: boolean } {
   for (const [pattern, form] of REPEATABLE) {
     const start = pattern.exec(statement)?.[0];
     if (start !== undefined)
-      return { name: start.replace(pattern, form).slice(0, MOST_CHARACTERS.name), isRepeatable: true };
+      return { name: start.replace(pattern, form).slice(0, MAX_CHARACTERS.name), isRepeatable: true };
   }
   const [, kind = 'extension', object = EXTENSION.exec(statement)?.[1]] = OTHER.exec(statement) ?? [];
   const words = statement
@@ -68,7 +68,7 @@ function nameOf(statement: string): { name: string; isRepeatable: boolean } {
     .slice(0, 8)
     .join(' ');
   const name = object === undefined ? `The object of "${words}"` : `The ${kind.toLowerCase()} ${object}`;
-  return { name: name.slice(0, MOST_CHARACTERS.name), isRepeatable: false };
+  return { name: name.slice(0, MAX_CHARACTERS.name), isRepeatable: false };
 }
 
 function describe({ line, statement, state, cause, outcome }: Failure): string {
@@ -81,7 +81,7 @@ function describe({ line, statement, state, cause, outcome }: Failure): string {
   const memory = /^memory required is (\d+) MB/.exec(cause)?.[1];
   const setting = memory === undefined ? '' : `SET maintenance_work_mem = '${Number(memory) + 1}MB'; `;
   const advice =
-    isRepeatable && state !== SYNTAX_ERROR && statement.length <= MOST_CHARACTERS.statement
+    isRepeatable && state !== SYNTAX_ERROR && statement.length <= MAX_CHARACTERS.statement
       ? ` To create it${memory === undefined ? ' later' : ' on nodes with that much free memory'}, run: ${setting}${oneLine(statement)}`
       : line === null
         ? ''
@@ -99,7 +99,7 @@ export async function readMissing(place: SqlOptions, notes: Set<string>): Promis
     );
   for (const name of await examples(CANNOT_CHECK))
     notes.add(`${name} is marked NOT VALID, because PostgreSQL can't check existing arrays. It checks new values.`);
-  const failures = await readFailures(FAILED, MOST_OBJECTS, place);
+  const failures = await readFailures(FAILED, MAX_OBJECTS, place);
   const more = (failures[0]?.total ?? 0) - failures.length;
   return [...failures.map(describe), ...(more > 0 ? [`${more} more objects could not be created.`] : [])];
 }

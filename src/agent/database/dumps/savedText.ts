@@ -6,7 +6,7 @@ import { starting } from './names';
 import type { Piece } from './splitSql';
 
 const NAMING_ENCODING = starting(String.raw`SET (?:client_encoding\s*(?:=|TO)|NAMES)\s*'?([\w-]+)`);
-const MOST_WORDS = 300;
+const MAX_WORDS = 300;
 const WORD = /[A-Za-z]{0,20}[\x80-\xff][A-Za-z\x80-\xff]*/g;
 /** Sound text has these too, but in few of its words. */
 const GARBLED = new RegExp(
@@ -36,11 +36,11 @@ export class SavedText {
     if (named !== undefined && this.isUnicode) return true;
     this.named = named ?? this.named;
     const encoding = /^UTF-?8$/i.test(this.named) ? 'utf8' : /^(?:WIN1252|LATIN1)$/i.test(this.named) && 'latin1';
-    if (encoding === false || this.words.length >= MOST_WORDS || !/[\x80-\xff]/.test(text)) return false;
+    if (encoding === false || this.words.length >= MAX_WORDS || !/[\x80-\xff]/.test(text)) return false;
     for (const { 0: word, index } of text.matchAll(WORD)) {
       // Rows arrive in pieces that may end within a letter.
       const isWhole = /^[^\x80-\xbf]/.test(word) && index + word.length < text.length;
-      if (isWhole && this.words.push(Buffer.from(word, 'latin1').toString(encoding)) >= MOST_WORDS) break;
+      if (isWhole && this.words.push(Buffer.from(word, 'latin1').toString(encoding)) >= MAX_WORDS) break;
     }
     return false;
   }

@@ -4,7 +4,7 @@ import { bytesOfParts, decode, literal, NAME, starting } from './names';
 
 const DEFAULT_PATH = ['$user', 'public'];
 /** A lookup tries each schema of the path, and some databases have thousands. */
-const MOST_SCHEMAS = 50;
+const MAX_SCHEMAS = 50;
 
 export const EMPTYING = starting(String.raw`SELECT pg_catalog\.set_config\('search_path', '', false\)`);
 const SETTING = starting(
@@ -28,7 +28,7 @@ export class SearchPath {
   /** Whether the statement is one that this class replaces. */
   takes(text: string): boolean {
     if (SETTING.test(text)) this.current = EMPTYING.test(text) ? '' : undefined;
-    const values = OF_DATABASE.exec(text)?.[1]?.match(VALUES)?.slice(0, MOST_SCHEMAS);
+    const values = OF_DATABASE.exec(text)?.[1]?.match(VALUES)?.slice(0, MAX_SCHEMAS);
     const names = values?.flatMap((each) =>
       each.startsWith("'") ? each.slice(1, -1).replaceAll("''", "'") : bytesOfParts(each),
     );
@@ -38,7 +38,7 @@ export class SearchPath {
 
   addSchema(name: string, hasExtension = false): void {
     const schemas = hasExtension ? this.ofExtensions : this.others;
-    if (schemas.size < MOST_SCHEMAS && name !== 'pg_catalog') schemas.add(name);
+    if (schemas.size < MAX_SCHEMAS && name !== 'pg_catalog') schemas.add(name);
   }
 
   /** The setting for the restored database, if it needs one. */

@@ -4,7 +4,7 @@ import { badDump, PART_OF_FOLDER } from './dumpFile';
 import { starting } from './names';
 
 /** A statement is held in memory. The rows of COPY are not, so they have no limit. */
-const MOST_STATEMENT_BYTES = 2 ** 24;
+const MAX_STATEMENT_BYTES = 2 ** 24;
 
 /** `gap` is white space or a comment between statements. `command` is one of psql's own, with a backslash. */
 export interface Piece {
@@ -108,12 +108,12 @@ export async function* splitSql(script: AsyncIterable<string>): AsyncGenerator<P
   for await (const chunk of script) {
     state.rest += chunk;
     // A long statement is scanned again only when it has doubled.
-    if (state.rest.length < Math.min(2 * scanned, MOST_STATEMENT_BYTES)) continue;
+    if (state.rest.length < Math.min(2 * scanned, MAX_STATEMENT_BYTES)) continue;
     yield [...takeComplete()];
     scanned = state.rest.length;
-    if (scanned > MOST_STATEMENT_BYTES)
+    if (scanned > MAX_STATEMENT_BYTES)
       throw badDump(
-        `A statement is longer than ${megabytes(MOST_STATEMENT_BYTES)}. Dump again without --inserts, or with Supabase's --use-copy.`,
+        `A statement is longer than ${megabytes(MAX_STATEMENT_BYTES)}. Dump again without --inserts, or with Supabase's --use-copy.`,
       );
   }
   yield [...takeComplete()];

@@ -5,7 +5,7 @@ import { DATABASE_PORTS } from '../../../protocol/database/server';
 import { open, readAll, readJson } from '../../system/http';
 import { MINUTE, SECOND } from '../../system/timing';
 
-/** The codes of gRPC for a missing login, for one that has expired, and for something that exists already. */
+// The codes of gRPC for a missing login, for one that has expired, and for something that exists already.
 const INVALID_ARGUMENT = 3;
 const UNAUTHENTICATED = 16;
 const FAILED_PRECONDITION = 9;
@@ -15,8 +15,8 @@ let token: string | undefined;
 
 async function post(path: string, json: object, authorization?: string): Promise<unknown> {
   const headers = authorization === undefined ? {} : { authorization };
-  const ask = { method: 'POST', headers, body: JSON.stringify(json), idleMs: 4 * SECOND } as const;
-  return await readJson(await open({ host: '127.0.0.1', port: DATABASE_PORTS.etcd }, `/v3/${path}`, ask));
+  const options = { method: 'POST', headers, body: JSON.stringify(json), idleMs: 4 * SECOND } as const;
+  return await readJson(await open({ host: '127.0.0.1', port: DATABASE_PORTS.etcd }, `/v3/${path}`, options));
 }
 
 function unlessRefused(answer: unknown, harmless?: number): unknown {
@@ -72,7 +72,7 @@ export const readPatroni = (host: string): Promise<PatroniStatus | undefined> =>
     .then(async (reply) => ({ ...v.parse(PatroniStatus, await readJson(reply)), isPrimary: reply.statusCode === 200 }))
     .catch(() => undefined);
 
-export async function tellPatroni(
+export async function callPatroni(
   server: DatabaseServerRecord,
   host: string,
   path: '/config' | '/switchover' | '/reinitialize',

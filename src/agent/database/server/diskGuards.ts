@@ -5,7 +5,8 @@ import type { Agent } from '../../apps/agent';
 import { MB } from '../../limits/budget';
 import { readDisk } from '../../system/files';
 import { readRows, runSql } from '../sql';
-import { LEAST_LIMIT, ROOM } from './sizing';
+import { ROOM } from './sizing';
+import { MIN_LIMIT } from './diskLimits';
 import { reportEnding } from './appTroubles';
 import { readLog } from './folders';
 
@@ -44,7 +45,7 @@ export class DiskGuards {
 
   async run(awaited: number, logLimit: number): Promise<void> {
     const isShort = (await readDisk(DATABASE_FOLDER)).freeBytes < ROOM.reserve;
-    const sorter = isShort ? await endLargestSort(LEAST_LIMIT) : undefined;
+    const sorter = isShort ? await endLargestSort(MIN_LIMIT) : undefined;
     if (sorter !== undefined)
       reportEnding(this.agent, sorter, 'its temporary files were filling the disk. Sort less, or use larger disks.');
 

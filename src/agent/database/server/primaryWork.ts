@@ -5,29 +5,13 @@ import { APPS_ROLE } from '../../../protocol/database/server';
 import type { Agent } from '../../apps/agent';
 import { PrimaryReport, type DatabaseServerRecord } from '../../cluster/databaseServerRecord';
 import { log, now, SECOND } from '../../system/timing';
-import { readRows, runSql, quoteText } from '../sql';
+import { readRows, runSql } from '../sql';
 import { updateServer } from './calls';
-import { tellPatroni } from './clients';
+import { callPatroni } from './clients';
 import { sharedSettings } from './settings';
 import { appConnections, chooseAccess, readNodeMb, type Access } from './sizing';
 import { findDatabaseWork, readCopies } from './status';
-
-/**
- * A slot that has once passed its limit never keeps any log again, although its standby streams from it after a rebuild. Patroni leaves
- * it on the primary, but creates a slot that is missing. So this drops one of the lost slots of the standbys with these names.
- */
-export const renewLostSlot = (names: readonly string[]): Promise<unknown> =>
-  runSql(`DO $$ DECLARE lost record; BEGIN
-  SELECT slot_name, active_pid INTO lost FROM pg_replication_slots
-    WHERE invalidation_reason IS NOT NULL AND slot_name = ANY (ARRAY[${names.map(quoteText).join()}]::name[]) LIMIT 1;
-  IF NOT FOUND THEN RETURN; END IF;
-  -- The standby connects again sooner than pg_terminate_backend would notice the end of its sender.
-  PERFORM pg_terminate_backend(lost.active_pid);
-  FOR attempt IN 1..500 LOOP
-    BEGIN PERFORM pg_drop_replication_slot(lost.slot_name); RETURN;
-    EXCEPTION WHEN object_in_use THEN PERFORM pg_sleep(0.002); END;
-  END LOOP;
-END $$`);
+import { renewLostSlot } from './slots';
 
 const REPLICATION = String.raw`SELECT
   ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int AS timeline,
@@ -86,7 +70,7 @@ export class PrimaryWork {
     }
     if (!agent.view.hasQuorum) return;
     const settings = JSON.stringify([timeline, sharedSettings(server)]);
-    if (settings !== this.#settings) await tellPatroni(server, agent.address, '/config', sharedSettings(server));
+    if (settings !== this.#settings) await callPatroni(server, agent.address, '/config', sharedSettings(server));
     this.#settings = settings;
     if (server.isSetUp) {
       await this.#handOver(server, standbys, access);
@@ -126,7 +110,7 @@ export class PrimaryWork {
     log("Handing the database's primary over to another node.");
     try {
       // The request must name no successor. Patroni would promote it even if it lacked acknowledged commits that other standbys have.
-      await tellPatroni(server, address, '/switchover', { leader: database.name });
+      await callPatroni(server, address, '/switchover', { leader: database.name });
     } catch (error) {
       // The request fails after 20 seconds without a new primary. By then PostgreSQL may already refuse connections.
       await runSql(CANCEL_CHECKPOINT).catch(() => undefined);

@@ -9,7 +9,8 @@ import {
   POSTGRES_PROGRAMS,
   POSTGRES_SOCKETS,
 } from '../../../protocol/database/server';
-import { diskParameters, MAX_CONNECTIONS, memoryParameters, readNodeMb, type DiskLimits, type Access } from './sizing';
+import { MAX_CONNECTIONS, memoryParameters, readNodeMb, type Access } from './sizing';
+import { diskParameters, type DiskLimits } from './diskLimits';
 import { DATA, DATABASE_USER, ETCD_DATA } from './folders';
 
 export const TLS = {

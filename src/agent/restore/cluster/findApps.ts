@@ -7,13 +7,7 @@ import type { Agent } from '../../apps/agent';
 import { readState, type AppRecord, type State } from '../../cluster/records';
 import { lifetimeOf } from '../../backups/author';
 import { openRepository } from '../../backups/backupStreams';
-import {
-  CONTENTS_FILE,
-  MOST_CONTENTS_BYTES,
-  parseContents,
-  type Contents,
-  type SavedApp,
-} from '../../backups/contents';
+import { CONTENTS_FILE, MAX_CONTENTS_BYTES, parseContents, type Contents, type SavedApp } from '../../backups/contents';
 import type { Repository, TaggedBackup } from '../../backups/repository';
 import { AgentError } from '../../errors';
 import { canBeCertified, hasSharedQuota } from '../../https/schedule';
@@ -28,10 +22,10 @@ export async function readContents(repository: Repository, id: string): Promise<
   let bytes = 0;
   for await (const chunk of repository.readFile(id, CONTENTS_FILE)) {
     chunks.push(chunk);
-    if ((bytes += chunk.length) > MOST_CONTENTS_BYTES)
+    if ((bytes += chunk.length) > MAX_CONTENTS_BYTES)
       throw new AgentError(
         'failed',
-        `The description of the apps exceeds the limit of ${formatSize(MOST_CONTENTS_BYTES)}. Choose another backup.`,
+        `The description of the apps exceeds the limit of ${formatSize(MAX_CONTENTS_BYTES)}. Choose another backup.`,
       );
   }
   return parseContents(Buffer.concat(chunks).toString());

@@ -1,7 +1,7 @@
 /** The last part of an app's restore, once its rows are back: its configuration, and then its image. */
 import { Readable } from 'node:stream';
-import { describeBadAnswer, isGoodAnswer } from '../../../core/deploy/waitForAnswer';
-import { furtherNameOf } from '../../../core/model/database';
+import { describeBadAnswer, isGoodAnswer } from '../../../core/deploy/deployNotes';
+import { furtherNameOf } from '../../../core/model/databaseNames';
 import { formatSize } from '../../../core/model/format';
 import { stepEvent, type Input, type Result } from '../../../protocol';
 import type { Agent, Handlers } from '../../apps/agent';

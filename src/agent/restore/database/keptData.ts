@@ -96,30 +96,3 @@ export async function dropLeftovers(time = Date.now()): Promise<void> {
   const expired = (await listKept()).filter(({ keptAt }) => time - keptAt > UNDO_HOURS * 60 * MINUTE);
   await dropKept([...abandoned, ...expired.map(({ id }) => id)]);
 }
-
-// What loading a dump has found. Until the switch, it is the comment of the loaded database.
-
-const LoadReport = v.object({
-  title: v.optional(v.string()),
-  notes: v.array(v.string()),
-  missing: v.array(v.string()),
-});
-type LoadReport = v.InferOutput<typeof LoadReport>;
-
-const NOTHING: LoadReport = { notes: [], missing: [] };
-/** Far more than `loadDump` reports, but the review still fits into one line of a stream. */
-const MOST_CHARACTERS = 2_000_000;
-
-export const storeReportScript = (database: string, report: LoadReport): string =>
-  `COMMENT ON DATABASE ${database} IS ${quoteText(JSON.stringify(report))};`;
-
-/** The comment of replaced data is the owner's own, and the owner can change any. */
-export async function readReport({ id, kind }: Kept): Promise<LoadReport> {
-  if (kind !== 'loaded') return NOTHING;
-  const [row] = await readRows(
-    v.object({ text: v.nullable(v.string()) }),
-    `SELECT left(shobj_description(${oidOf(id)}, 'pg_database'), ${MOST_CHARACTERS}) AS text`,
-  );
-  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), LoadReport), row?.text);
-  return parsed.success ? parsed.output : NOTHING;
-}

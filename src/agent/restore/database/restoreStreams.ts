@@ -13,7 +13,8 @@ import { readDatabaseLogin } from '../../database/apps/appDatabases';
 import { openRepository } from '../../backups/backupStreams';
 import { isPrimary } from '../../database/primary';
 import { runSql } from '../../database/sql';
-import { dropKept, dropLeftovers, listKept, oidOf, readReport } from './keptData';
+import { dropKept, dropLeftovers, listKept, oidOf } from './keptData';
+import { readReport } from './loadReport';
 import { load, restoreKept, type Choices } from './restore';
 import { readContents, review } from './review';
 import { KeptDataInTheWay, whileDisksHaveRoom } from './room';
@@ -21,7 +22,7 @@ import { switchTo } from './switchTo';
 
 /** For all kept data of an app together. */
 const COUNT_MS = 5 * SECOND;
-const MOST_READ = 30;
+const MAX_READ = 30;
 
 const loads = new Queue();
 
@@ -168,8 +169,8 @@ async function listKeptData(
   const kept: KeptData[] = [];
   for (const each of all) {
     const { id, kind, keptAt, bytes } = each;
-    const countMs = COUNT_MS / Math.min(all.length, MOST_READ);
-    const contents = kept.length < MOST_READ ? await readContents(id, signal, countMs) : undefined;
+    const countMs = COUNT_MS / Math.min(all.length, MAX_READ);
+    const contents = kept.length < MAX_READ ? await readContents(id, signal, countMs) : undefined;
     kept.push({ id, app, kind, keptAt, bytes, title: (await readReport(each)).title, contents });
   }
   return { kept };

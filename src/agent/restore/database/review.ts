@@ -6,10 +6,11 @@ import {
   type RowCount,
   type TableChange,
 } from '../../../core/model/restore';
-import { findKept, readReport } from './keptData';
+import { findKept } from './keptData';
+import { readReport } from './loadReport';
 import { readTableRows, sumUp, type TableRows } from './tableRows';
 
-const MOST_TABLES = 5_000;
+const MAX_TABLES = 5_000;
 /** Two estimates of the same table differ by about this much. */
 const ESTIMATE_ERROR = 0.02;
 
@@ -37,7 +38,7 @@ function compare(old: TableRows, restored: TableRows): Pick<RestoreReview, 'tabl
     );
   const changes: Partial<Record<TableChange['change'], number>> = {};
   for (const { change } of tables) changes[change] = (changes[change] ?? 0) + 1;
-  return { tables: tables.slice(0, MOST_TABLES), changes };
+  return { tables: tables.slice(0, MAX_TABLES), changes };
 }
 
 /** Data that can't be read may be the very reason for the restore. */

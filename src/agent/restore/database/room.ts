@@ -10,7 +10,7 @@ import { readCopies } from '../../database/server/status';
 import { listKept, sinceLastDrop } from './keptData';
 
 /** The reports of the nodes are some seconds old. */
-const LEAST_FREE_BYTES = ROOM.readOnly + 2 ** 28;
+const MIN_FREE_BYTES = ROOM.readOnly + 2 ** 28;
 /** How long the standbys may take to drop a database too, and to report their room. */
 const DROP_MS = 20 * SECOND;
 const NO_ROOM =
@@ -29,9 +29,7 @@ export class KeptDataInTheWay extends AgentError {
 
 /** PostgreSQL may store a dump's data in less space, so only a clear lack of room counts. */
 const lackingBytes = (agent: Agent, dumpBytes = 0): number =>
-  Math.ceil(
-    LEAST_FREE_BYTES + dumpBytes / 3 - commonRoom(readCopies(agent).flatMap(({ freeBytes }) => freeBytes ?? [])),
-  );
+  Math.ceil(MIN_FREE_BYTES + dumpBytes / 3 - commonRoom(readCopies(agent).flatMap(({ freeBytes }) => freeBytes ?? [])));
 
 async function explain({ view }: Agent, lacking: number): Promise<AgentError> {
   const apps = new Map(view.known.state.databases?.map(({ app }) => [databaseNameOf(app), app]));

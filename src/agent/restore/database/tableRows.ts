@@ -7,7 +7,7 @@ import { quoteText, runSql } from '../../database/sql';
 
 export type TableRows = ReadonlyMap<string, RowCount>;
 
-const MOST_COUNTED_BYTES = 2 ** 26;
+const MAX_COUNTED_BYTES = 2 ** 26;
 const LARGE_OBJECTS = { name: '(large objects)', source: 'pg_catalog.pg_largeobject_metadata (oid)' };
 
 const Counts = v.array(
@@ -35,7 +35,7 @@ BEGIN
     counts[listed.place] := jsonb_build_object('rows', listed.estimate, 'accuracy', CASE WHEN listed.estimate > 0 THEN 'estimate' ELSE 'unknown' END);
     CONTINUE WHEN clock_timestamp() > deadline;
     BEGIN
-      IF pg_table_size(listed.oid) <= ${MOST_COUNTED_BYTES} THEN
+      IF pg_table_size(listed.oid) <= ${MAX_COUNTED_BYTES} THEN
         EXECUTE format('COPY %s TO ''/dev/null''', listed.source);
         GET DIAGNOSTICS counted = ROW_COUNT;
         counts[listed.place] := jsonb_build_object('rows', counted, 'accuracy', 'exact');

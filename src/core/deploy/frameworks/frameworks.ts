@@ -58,4 +58,4 @@ export function recognize(code: Code, dockerfile = '') {
     });
 }
 
-export type Ask = ReturnType<typeof recognize>;
+export type FrameworkLookup = ReturnType<typeof recognize>;

@@ -1,7 +1,7 @@
 /** Libraries of which only one thing matters. The lists have spaces between their names. */
 import { findPackage, type Code, type Sign } from '../code/code';
 import type { Knowledge } from './framework';
-import type { Ask } from './frameworks';
+import type { FrameworkLookup } from './frameworks';
 
 const POSTGRES = `pg pg-promise pg-boss postgres slonik @prisma/adapter-pg @mikro-orm/postgresql @payloadcms/db-postgres psycopg psycopg2 psycopg2-binary asyncpg pg8000 aiopg jackc/pgx lib/pq driver/postgres go-pg/pg tokio-postgres org.postgresql npgsql npgsql.entityframeworkcore.postgresql postgrex ext-pgsql ext-pdo_pgsql`;
 const SQLITE = 'better-sqlite3 sqlite3 sqlite aiosqlite sqlite-utils mattn/go-sqlite3 rusqlite';
@@ -16,7 +16,7 @@ const UPLOADS = 'multer express-fileupload formidable @fastify/multipart koa-bod
 const BUCKETS = `multer-s3 @aws-sdk/client-s3 @strapi/provider-upload-aws-s3 @payloadcms/storage-s3 cloudinary django-storages league/flysystem-aws-s3-v3`;
 
 /** An app that has a client for PostgreSQL may use the others only in development. A bundler takes its client from the packages for development. */
-export function findStore(code: Code, ask: Ask): Knowledge['store'] | undefined {
+export function findStore(code: Code, ask: FrameworkLookup): Knowledge['store'] | undefined {
   const declared = ask('store')[0]?.value;
   const as = (kind: Knowledge['store']['kind'], found: Sign | undefined) => found && { ...found, kind };
   return (
@@ -28,7 +28,7 @@ export function findStore(code: Code, ask: Ask): Knowledge['store'] | undefined 
 }
 
 /** Where the app keeps uploads on its own disk. */
-export function findUploads(code: Code, ask: Ask): Knowledge['uploads'] | undefined {
+export function findUploads(code: Code, ask: FrameworkLookup): Knowledge['uploads'] | undefined {
   const library = findPackage(code, UPLOADS);
   if (findPackage(code, BUCKETS) !== undefined) return undefined;
   return ask('uploads')[0]?.value ?? (library && { ...library, path: 'uploads' });

@@ -1,4 +1,4 @@
-import { furtherNamesProblem } from '../../model/database';
+import { furtherNamesProblem } from '../../model/databaseNames';
 import { findPackage, findText } from '../code/code';
 import type { Found, Framework } from './framework';
 

@@ -1,7 +1,7 @@
 /** Makes the plan from what the folder says, what the cluster has and what the user has changed. It does no I/O. */
 import { APP_NAME_LENGTH } from '../../model/appRules';
 import { internalNameProblem } from '../../model/appSettings';
-import { variableOf } from '../../model/database';
+import { variableOf } from '../../model/databaseNames';
 import { joinNames } from '../../model/format';
 import { internalHost } from '../../model/names';
 import { REDIS_VARIABLE } from '../../model/redis';

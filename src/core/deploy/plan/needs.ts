@@ -8,12 +8,12 @@ import { readOtherHosts } from '../code/otherHosts';
 import { openProject } from '../code/project';
 import { findReads } from '../code/reads';
 import type { Note } from '../frameworks/framework';
-import { recognize, type Ask } from '../frameworks/frameworks';
+import { recognize, type FrameworkLookup } from '../frameworks/frameworks';
 import { EXAMPLE_FILE, exampleVariables, ownVariables, readAppJson, readValues, type Variable } from './variables';
 
 export interface Needs {
   readonly code: Code;
-  readonly ask: Ask;
+  readonly ask: FrameworkLookup;
   readonly image: Image;
   readonly otherHosts?: Awaited<ReturnType<typeof readOtherHosts>>;
   readonly appJson?: ReturnType<typeof readAppJson> | undefined;

@@ -8,7 +8,8 @@ import { checkPlaceholders, orWithoutDatabase, placeholderLines } from './placeh
 import { misfit, type BuiltSite } from '../code/outputs';
 import { isPlain, type Project } from '../code/project';
 import { command, findPort, HEADER_BYTES, listenNote, portLines, shellCommand, textOf, type Template } from './project';
-import { BUILT_ROOTS, routesNote, serverLines } from './site';
+import { BUILT_ROOTS } from './site';
+import { routesNote, serverLines } from './staticServer';
 import { chooseVersion, readPin, unmetVersionNote } from './versions';
 
 /** The release with long-term support comes first. */

@@ -2,7 +2,7 @@
 import { isPublicName, isSecretName } from '../../model/buildValues';
 import { findPackage, type Code } from '../code/code';
 import { findReads } from '../code/reads';
-import type { Ask } from '../frameworks/frameworks';
+import type { FrameworkLookup } from '../frameworks/frameworks';
 import { findStore, QUEUES, REDIS } from '../frameworks/libraries';
 
 const MARK = 'build-placeholder';
@@ -21,7 +21,7 @@ function placeholder(name: string): string {
   return /(?:UR[LI]|ORIGIN|ENDPOINT)$/.test(name) ? `https://${HOST}` : `${MARK}-that-is-no-secret`;
 }
 
-export function placeholderLines(code: Code, ask: Ask): string[] {
+export function placeholderLines(code: Code, ask: FrameworkLookup): string[] {
   const reads = findReads(code).filter(({ name, fallback }) => !isPublicName(name) && fallback === undefined);
   const ofTools = new Set(reads.flatMap(({ name, source }) => (OF_A_TOOL.test(source) ? name : [])));
   const isNeeded = (name: string): boolean => isSecretName(name) || OF_DATABASE.test(name) || OF_REDIS.test(name);

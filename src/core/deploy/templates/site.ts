@@ -1,73 +1,7 @@
-import { misfit, type Misfit, type Site } from '../code/outputs';
+import { misfit, type Misfit } from '../code/outputs';
 import type { Project } from '../code/project';
-import { readWebCommand, textOf, portLines, shellCommand, type Draft } from './project';
-
-/** Types that nginx does not know. Browsers refuse a module or subtitles with another type. */
-const TYPES = [
-  'text/javascript mjs cjs; application/json map; application/manifest+json webmanifest;',
-  'font/ttf ttf; font/otf otf; text/vtt vtt; text/csv csv; text/markdown md; text/calendar ics;',
-  'audio/wav wav; audio/flac flac; audio/aac aac; audio/ogg opus oga;',
-  'model/gltf-binary glb; model/gltf+json gltf; image/apng apng;',
-];
-
-/** A missing script must get 404: during a deploy, the router then asks the other release. */
-const SINGLE_PAGE = [
-  '    location @missing {',
-  '      # A name with an extension is a missing file, unless a browser asks for a page.',
-  '      set $asked "$http_accept $uri";',
-  '      if ($asked ~* "^(?!.*text/html).*[.][a-z][a-z0-9]*$") { return 404; }',
-  '      try_files /200.html /__spa-fallback.html /index.csr.html /index.html =404;',
-  '    }',
-];
-
-const configuration = ({ isSinglePage, base }: Site): string[] => [
-  'daemon off; user nginx; error_log stderr; events { worker_connections 2048; }',
-  'http {',
-  '  include /etc/nginx/mime.types; default_type application/octet-stream;',
-  '  types {',
-  ...TYPES.map((line) => `    ${line}`),
-  '  }',
-  '  access_log /dev/stdout; sendfile on; absolute_redirect off; large_client_header_buffers 4 64k;',
-  '  # A cached page would ask for the files of an earlier release.',
-  '  map $sent_http_content_type $expires { default off; ~text/html epoch; }',
-  '  server {',
-  '    listen PORT; root /www; expires $expires; error_page 404 @not_found;',
-  ...(base === undefined ? [] : [`    rewrite ^(/|${base})$ ${base}/ redirect; rewrite ^${base}(/.*) $1;`]),
-  '    location ~ /[.](?!well-known/) { return 404; }',
-  '    location / {',
-  '      if (-f $request_filename/index.html) { break; }',
-  `      try_files $uri $uri.html ${isSinglePage ? '@missing' : '=404'};`,
-  '    }',
-  ...(isSinglePage ? SINGLE_PAGE : []),
-  '    location @not_found { try_files /404.html =404; }',
-  '  }',
-  '}',
-];
-
-/** The stage that serves what `copy` puts in /www. */
-export const serverLines = (copy: string, site: Site): string[] => [
-  'FROM nginx:stable-alpine-slim',
-  "RUN printf '%s\\n' \\",
-  ...configuration(site).map((line) => `  '${line}' \\`),
-  '  > /etc/nginx/site.conf',
-  copy,
-  '# Every file is public, so these are removed whatever .dockerignore says.',
-  "RUN find /www \\( -name '.*' ! -name .well-known -o -name '*.env' -o -name node_modules \\",
-  "    -o -iname '*.php' -o -iname Dockerfile -o -name 'Dockerfile.*' \\) -prune -exec rm -rf {} + \\",
-  '  && chmod -R a+rX /www',
-  // The base image exposes this port, and Deis V1 allows only one.
-  ...portLines(80),
-  '# With this signal, nginx finishes its responses before it stops.',
-  'STOPSIGNAL SIGQUIT',
-  shellCommand(
-    'sed "s/listen PORT/listen $PORT/" /etc/nginx/site.conf > /tmp/site.conf && exec nginx -c /tmp/site.conf',
-  ),
-];
-
-export const routesNote = ({ isSinglePage }: Site): string =>
-  isSinglePage
-    ? 'It is served as a single-page app: a route such as `/users/7` gets the page, and a missing file gets 404.'
-    : 'A path without a file gets 404, with `404.html` if the site has one.';
+import { readWebCommand, textOf, type Draft } from './project';
+import { serverLines, routesNote } from './staticServer';
 
 /** Where builds put a site. */
 export const BUILT_ROOTS = ['dist', 'build', 'out', '_site'];

@@ -5,7 +5,7 @@ import { withNode } from '../../../core/ssh/nodes';
 import { splitLines } from '../../../core/parse/lines';
 import { excerpt } from '../../../core/parse/reply';
 import type { Run } from '../../../core/ports/step';
-import { Stopwatch } from '../../../core/steps/poll';
+import { Stopwatch } from '../../../core/steps/stopwatch';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import { CLEANING_MS, quietly, type Builder } from './builder';
 import type { DeployContext } from '../../../core/ports/apps';

@@ -1,5 +1,6 @@
 import { ClusterError, ignoring } from '../../../core/model/errors';
-import { SILENCE_MS, waitFor, waitForValue, Stopwatch } from '../../../core/steps/poll';
+import { SILENCE_MS, waitFor, waitForValue } from '../../../core/steps/poll';
+import { Stopwatch } from '../../../core/steps/stopwatch';
 import type { Run } from '../../../core/ports/step';
 import { deleteKey, getKey } from '../clients/anyNode';
 import type { CephHealth, CephOsd } from '../clients/ceph';

@@ -1,7 +1,7 @@
 import { ClusterError } from '../../../core/model/errors';
 import { exitFailure, succeeds } from '../../../core/ssh/command';
 import { isNodeFailure, nodesToAsk, onAnyNode, withNode } from '../../../core/ssh/nodes';
-import { Stopwatch } from '../../../core/steps/poll';
+import { Stopwatch } from '../../../core/steps/stopwatch';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';
 import { getUnit } from '../clients/anyNode';

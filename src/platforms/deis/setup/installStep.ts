@@ -4,7 +4,7 @@ import { joinNames } from '../../../core/model/format';
 import { describeLog, lastJournalLines } from '../../../core/ssh/journalctl';
 import { withNode } from '../../../core/ssh/nodes';
 import { isTransient } from '../../../core/steps/retry';
-import { Stopwatch } from '../../../core/steps/poll';
+import { Stopwatch } from '../../../core/steps/stopwatch';
 import { tryAgain } from '../../../core/steps/tryAgain';
 import type { Run, Step } from '../../../core/ports/step';
 import {

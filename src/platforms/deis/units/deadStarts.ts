@@ -4,7 +4,7 @@ import { runCommand } from '../../../core/ssh/command';
 import { describeLog, lastJournalLines } from '../../../core/ssh/journalctl';
 import { isNodeFailure, withNode } from '../../../core/ssh/nodes';
 import { parseProperties, systemctl } from '../../../core/ssh/systemctl';
-import { Stopwatch } from '../../../core/steps/poll';
+import { Stopwatch } from '../../../core/steps/stopwatch';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';
 import { nodeOfMachine, type PlatformState } from './platformState';

@@ -3,7 +3,7 @@ import type { UnitInstance } from '../../../core/model/snapshot';
 import { hasFailed, isDeisUnit, isRestarting, isRunning } from '../../../core/model/units';
 import { describeLog, lastJournalLines } from '../../../core/ssh/journalctl';
 import { withNode } from '../../../core/ssh/nodes';
-import { Stopwatch } from '../../../core/steps/poll';
+import { Stopwatch } from '../../../core/steps/stopwatch';
 import { tryAgain } from '../../../core/steps/tryAgain';
 import type { Clock } from '../../../core/ports/host';
 import type { Run } from '../../../core/ports/step';

@@ -8,8 +8,8 @@ import type { UnitInstance } from '../../../core/model/snapshot';
  */
 export type Crashes = Readonly<Record<string, CrashSeen>>;
 
-type Place = Pick<UnitInstance, 'name' | 'machineId'>;
-export const keyOf = ({ name, machineId }: Place): string => `${name} ${machineId}`;
+type UnitOnMachine = Pick<UnitInstance, 'name' | 'machineId'>;
+export const keyOf = ({ name, machineId }: UnitOnMachine): string => `${name} ${machineId}`;
 
 /** Longer than one restart of a Deis unit takes: a later crash is a new one. */
 const MAX_RESTART_MS = 6_000;
@@ -53,13 +53,13 @@ export function rememberCrashes(
 }
 
 /** Since when the unit keeps crashing. Undefined if it crashed once or never. */
-export function restartingSince(crashes: Crashes, row: Place): number | undefined {
+export function restartingSince(crashes: Crashes, row: UnitOnMachine): number | undefined {
   const seen = crashes[keyOf(row)];
   return seen !== undefined && seen.lastOn - seen.firstOn > MAX_RESTART_MS ? seen.sinceAt : undefined;
 }
 
 /** Whether the unit has restarted and may crash again. */
-export function isRecovering(crashes: Crashes, row: Place): boolean {
+export function isRecovering(crashes: Crashes, row: UnitOnMachine): boolean {
   const seen = crashes[keyOf(row)];
   return seen?.trialMs !== undefined && restartingSince(crashes, row) === undefined;
 }

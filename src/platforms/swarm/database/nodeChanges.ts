@@ -1,5 +1,6 @@
 /** The database's part in Remove Node, Replace Node, Repair Cluster and Recover Quorum. */
-import { findCopyShortage, ASIDE_FOLDER } from '../../../protocol/database/server';
+import { ASIDE_FOLDER } from '../../../protocol/database/server';
+import { findCopyShortage } from '../../../protocol/database/copies';
 import { findGone } from '../../../core/nodes/quorumLoss';
 import { notFound } from '../../../core/model/errors';
 import { joinNames } from '../../../core/model/format';

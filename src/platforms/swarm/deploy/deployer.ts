@@ -3,7 +3,7 @@ import { packFolder, type PreparedFolder } from '../../../protocol/deploy/packFo
 import { SETTINGS_VERSION, type App, type NodeStatus, type Step } from '../../../protocol';
 import { asksForLogin, imageNameProblem, jobsIgnoredMessage } from '../../../protocol/rules';
 import { BuildFailure } from '../../../core/deploy/dockerfile';
-import { rotationOf } from '../../../core/deploy/waitForAnswer';
+import { rotationOf } from '../../../core/deploy/deployNotes';
 import { neededImages, readStages, withStage } from '../../../core/deploy/stages';
 import { upload } from '../../../core/apps/upload';
 import { refuse } from '../../../core/model/appRules';
@@ -24,7 +24,7 @@ import {
 } from '../client';
 import { readApp, runChange } from '../apps/agentApps';
 import { findNamedImage, registryOf, withLogins, type Login } from './registryLogins';
-import { findUses, namesOf } from '../../../core/deploy/publicValues';
+import { findUses, namesOf } from '../../../core/deploy/buildValues';
 import { isPublicName, mayReachBuild } from '../../../core/model/buildValues';
 import { joinNames } from '../../../core/model/format';
 

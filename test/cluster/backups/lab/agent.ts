@@ -6,7 +6,7 @@ import { createRecord } from '../../../../src/agent/cluster/recordStore';
 import { describeBackups, readSettings, storeSettings } from '../../../../src/agent/backups/settings';
 import type { Login } from '../../../../src/agent/database/dumps/load';
 import { OWN_REGISTRY } from '../../../../src/agent/deploy/registry';
-import { transport, type Ask, type Target } from '../../../../src/agent/system/http';
+import { transport, type RequestOptions, type Target } from '../../../../src/agent/system/http';
 import { databaseNameOf } from '../../../../src/protocol/database/apps';
 import type { BackupsRecord } from '../../../../src/protocol/backups';
 import { FakeSwarm, Refusal } from '../../../unit/agent/fakes/fakeDocker';
@@ -15,7 +15,7 @@ import { addDatabase, DEADLINE } from './lab';
 const swarm = new FakeSwarm();
 const { send } = transport;
 Object.assign(transport, {
-  async send(target: Target, path: string, ask: Ask) {
+  async send(target: Target, path: string, ask: RequestOptions) {
     if (target === OWN_REGISTRY) return await send(target, path, ask);
     const { method = 'GET', body } = ask;
     const reply = (statusCode: number, value: unknown) =>

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import { endBulkWrite, endLargestSort } from '../../../../src/agent/database/server/diskGuards';
-import { diskParameters, planDiskLimits } from '../../../../src/agent/database/server/sizing';
+import { diskParameters, planDiskLimits } from '../../../../src/agent/database/server/diskLimits';
 import { limitProcess, planQueryMemory, readSession } from '../../../../src/agent/database/server/queryMemory';
-import { renewLostSlot } from '../../../../src/agent/database/server/primaryWork';
+import { renewLostSlot } from '../../../../src/agent/database/server/slots';
 import { runSql, SOCKET_ENV } from '../../../../src/agent/database/sql';
 import { MB } from '../../../../src/agent/limits/budget';
 import { runProgram } from '../../../../src/agent/system/program';

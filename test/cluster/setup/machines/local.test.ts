@@ -7,7 +7,7 @@ import { after, before, describe, it } from 'node:test';
 import { clusterTag } from '../../../../src/core/model/cluster';
 import { isRefused } from '../../../../src/core/model/errors';
 import { appPortAt, appPortOf } from '../../../../src/providers/local/addresses';
-import { checkBoot, explainNoLogin } from '../../../../src/providers/local/computer';
+import { checkBoot, explainNoLogin } from '../../../../src/providers/local/checkBoot';
 import type { Container } from '../../../../src/providers/local/containers';
 import { createDocker } from '../../../../src/providers/local/docker';
 import { checkEngine } from '../../../../src/providers/local/engine';

@@ -6,12 +6,18 @@ import type { Agent } from '../../../../src/agent/apps/agent';
 import { withRelease } from '../../../../src/agent/apps/releases';
 import { addressesOf, ClusterView } from '../../../../src/agent/cluster/clusterView';
 import { HOLD_MS, Peers, type Progress, type Report } from '../../../../src/agent/cluster/peers';
-import { createAppRecord, newId, storeRelease, updateApp } from '../../../../src/agent/cluster/records';
-import type { AppRecord, Build } from '../../../../src/agent/cluster/records';
+import {
+  createAppRecord,
+  newId,
+  storeRelease,
+  updateApp,
+  type AppRecord,
+  type Build,
+} from '../../../../src/agent/cluster/records';
 import { RECORD } from '../../../../src/agent/cluster/recordStore';
 import { ImageStore } from '../../../../src/agent/deploy/imageStore';
 import { OWN_REGISTRY } from '../../../../src/agent/deploy/registry';
-import { Silence, transport, type Ask, type Target } from '../../../../src/agent/system/http';
+import { IdleTimeoutError, transport, type RequestOptions, type Target } from '../../../../src/agent/system/http';
 import { Changes, repeat, SECOND, sleep } from '../../../../src/agent/system/timing';
 import { HEALTH_PATH } from '../../../../src/protocol';
 import { FakeEngine, FakeSwarm, Refusal, refuse, type Call } from './fakeDocker';
@@ -73,8 +79,8 @@ export class FakeCluster {
 
   constructor(test: TestContext) {
     this.#system = new FakeSystem(test);
-    this.#system.replace(transport, 'send', (node, target: Target, path: string, ask: Ask) =>
-      this.#send(node, target, path, ask),
+    this.#system.replace(transport, 'send', (node, target: Target, path: string, options: RequestOptions) =>
+      this.#send(node, target, path, options),
     );
     for (const { address } of this.nodes)
       this.swarm.nodes.add({ Name: address, Role: 'manager', Availability: 'active', Labels: {} }, address);
@@ -127,7 +133,7 @@ export class FakeCluster {
   loseReply(line: RegExp): void {
     this.interceptOnce(line, (send) => {
       send();
-      throw new Silence();
+      throw new IdleTimeoutError();
     });
   }
 
@@ -147,7 +153,12 @@ export class FakeCluster {
     this.swarm.configs.find(name).Spec.Labels[RECORD] = '{"kind":"newer"}';
   }
 
-  async #send(node: FakeNode, target: Target, path: string, { method = 'GET', body }: Ask): Promise<Readable> {
+  async #send(
+    node: FakeNode,
+    target: Target,
+    path: string,
+    { method = 'GET', body }: RequestOptions,
+  ): Promise<Readable> {
     // A node that is off is in the middle of whatever it was doing, and stays there.
     if (!node.isOn) await sleep(0);
     const { pathname, searchParams: query } = new URL(path, 'http://node');
@@ -185,7 +196,7 @@ export class FakeCluster {
     const reachable = this.#reachedBy(node).map(({ address }) => address);
     if (reachable.length <= this.nodes.length / 2) {
       if (node !== this.formerLeader) refuse(500, 'rpc error: code = Unknown desc = The swarm does not have a leader.');
-      if (!isRead) throw new Silence();
+      if (!isRead) throw new IdleTimeoutError();
     }
     return this.swarm.answer(call, reachable);
   }
@@ -193,7 +204,7 @@ export class FakeCluster {
   async #askPeer(node: FakeNode, host: string, { line, query }: Call): Promise<unknown> {
     if (query.get('after') === '0') await sleep(HOLD_MS);
     const peer = this.#reachedBy(node).find(({ address }) => address === host);
-    if (peer === undefined || peer.isStalled) throw new Silence();
+    if (peer === undefined || peer.isStalled) throw new IdleTimeoutError();
     if (line === 'GET /progress') return peer.progress;
     if (line === `GET ${HEALTH_PATH}`) return {};
     if (line !== 'GET /report') refuse(404, 'Not found');

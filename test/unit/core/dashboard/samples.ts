@@ -1,5 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
-import { HistoryFiles, thin } from '../../../../src/core/dashboard/historyFile';
+import { HistoryFiles } from '../../../../src/core/dashboard/historyFile';
+import { thin } from '../../../../src/core/dashboard/thin';
 import { toLine, type NodeSample, type Sample } from '../../../../src/core/dashboard/sample';
 
 const MINUTE = 60_000;

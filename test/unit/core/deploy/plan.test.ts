@@ -3,7 +3,7 @@ import { symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { describeOffer } from '../../../../src/agent/git/hook';
+import { describeOffer } from '../../../../src/agent/git/printPlan';
 import { interpolate } from '../../../../src/core/deploy/plan/interpolate';
 import { chosenLines, describeForProgram, hostMark } from '../../../../src/core/deploy/plan/plan';
 import { DEFAULT_SETTINGS } from '../../../../src/core/model/appSettings';

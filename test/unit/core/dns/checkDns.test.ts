@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { evaluateDns, type DnsFacts } from '../../../../src/core/dns/checkDns';
-import { renderHosts, renderRecords } from '../../../../src/core/dns/dnsOperations';
+import { renderHosts, renderRecords } from '../../../../src/core/dns/renderRecords';
 import { checkDnsRecords } from '../../../../src/core/provision/dnsRecords/checkDnsRecords';
 
 const ONE = '203.0.113.1';

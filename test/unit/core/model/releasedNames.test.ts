@@ -4,7 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import * as v from 'valibot';
-import { QuorumFiles } from '../../../../src/core/quorum/recorder';
+import { QuorumFiles } from '../../../../src/core/quorum/quorumFiles';
 import { newJournal } from '../../../../src/core/model/journal';
 import { toPublicResult, toPublicSnapshot } from '../../../../src/core/model/publicSnapshot';
 import { JournalFile, JournalFolder } from '../../../../src/core/steps/journalFile';

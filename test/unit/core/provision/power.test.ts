@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import type { Operator } from '../../../../src/core/operator';
 import type { MemberStatus } from '../../../../src/core/provision/memberStatus';
-import { forecastPowerOff } from '../../../../src/core/provision/powerForecast';
+import { forecastPowerOff } from '../../../../src/core/nodes/powerForecast';
 import { privateKeySecret } from '../../../../src/core/model/secretKeys';
 import { onMessage } from '../../../onMessage';
 import { code, context, Harness } from '../../fakes/harness';

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ClusterSnapshot, NodeSnapshot } from '../../../../src/core/model/snapshot';
-import { compareScenes, toScene, type Scene } from '../../../../src/core/quorum/scene';
+import { toScene, type Scene } from '../../../../src/core/quorum/scene';
+import { compareScenes } from '../../../../src/core/quorum/changes';
 import { addLines, describeChange, findQuorumLoss, MAX_LINES } from '../../../../src/core/quorum/lines';
 import { ALONE, clusterOf, OFF, SILENT, unit } from './cluster';
 import { inFleet } from '../../../software';

@@ -5,7 +5,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { describe, it } from 'node:test';
 import { rootCertificates } from 'node:tls';
-import { readAuthorities } from '../../../../src/providers/local/computer';
+import { readAuthorities } from '../../../../src/providers/local/authorities';
 import type { Docker } from '../../../../src/providers/local/docker';
 import { ensureNetwork, routedBlocks } from '../../../../src/providers/local/network';
 import { readNetwork } from '../../../../src/providers/local/readNetwork';

@@ -4,7 +4,7 @@ import { joinNames } from '../model/format';
 import { describeTolerance, quorumSize, remainingTolerance } from '../model/quorum';
 import { describeRedisCopies, spareCopies, type RedisSnapshot } from '../model/redis';
 import type { PowerOffForecast } from '../model/requests';
-import type { MemberStatus } from './memberStatus';
+import type { MemberStatus } from '../provision/memberStatus';
 
 /**
  * The quorum after this node is powered off. All configured members count, dead ones too; proxies don't. Members

@@ -1,0 +1,36 @@
+import { once } from 'node:events';
+import { chmod, rm } from 'node:fs/promises';
+import * as v from 'valibot';
+import { GIT_USER } from '../../protocol';
+import type { Agent } from '../apps/agent';
+import { serveGitKeys } from '../git/keys';
+import { handlePush, PushRequest } from '../git/pushes';
+import { GIT_SOCKET } from '../git/sshd';
+import { mustRun } from '../system/program';
+import { SECOND, repeat, type Changes } from '../system/timing';
+import { parseInput } from './requests';
+import { createLineServer } from './socketServer';
+
+async function openSocket(agent: Agent): Promise<void> {
+  // sshd runs its command by the user's shell. The user has no password and no key for the node's own sshd.
+  await mustRun(['systemd-sysusers', '--inline', `u ${GIT_USER} - "git push" / /bin/sh`]);
+  const server = createLineServer((stream, line) =>
+    handlePush(agent, stream, parseInput(v.pipe(v.string(), v.parseJson(), PushRequest), line)),
+  );
+  await rm(GIT_SOCKET, { force: true });
+  await once(server.listen(GIT_SOCKET), 'listening');
+  await chmod(GIT_SOCKET, 0o600);
+  await mustRun(['chown', `${GIT_USER}:`, GIT_SOCKET]);
+}
+
+/** The git user's own socket, and its sshd. A failure here leaves the rest of the agent running. */
+export function serveGit(agent: Agent, hints: Changes): void {
+  const serveKeys = serveGitKeys(agent);
+  let isOpen = false;
+  const work = async (): Promise<void> => {
+    if (!isOpen) await openSocket(agent);
+    isOpen = true;
+    await serveKeys();
+  };
+  repeat('git', 2 * SECOND, work, hints);
+}

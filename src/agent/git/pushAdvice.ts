@@ -1,0 +1,46 @@
+/** What a push says when the app's output shows why it does not work. */
+import { findAdvice } from '../../core/deploy/failureAdvice';
+import { CAUSE_LINES } from '../../core/deploy/failureCause';
+import { isGoodAnswer } from '../../core/deploy/deployNotes';
+import { internalHost } from '../../core/model/names';
+import type { Visit } from '../../core/ports/apps';
+import type { Agent } from '../apps/agent';
+import { readLastLines } from '../apps/logs';
+import type { AppRecord, State } from '../cluster/records';
+import { AgentError } from '../errors';
+import { defaultHost } from '../router/routes';
+
+const hostsOf = (state: State, { name, settings }: AppRecord): string[] =>
+  settings?.isPrivate === true
+    ? [internalHost(name)]
+    : [state.domains.flatMap(({ app, domain }) => (app === name ? domain : [])), defaultHost(state, name) ?? []].flat();
+
+const adviseOn = (state: State, app: AppRecord, lines: readonly string[], isAnswering = false): string | undefined =>
+  findAdvice(lines.join('\n'), {
+    app: app.name,
+    hosts: hostsOf(state, app),
+    isAnswering,
+    configNames: app.configNames,
+    hasDatabase: app.database?.url !== undefined,
+    hasRedis: app.redis?.url !== undefined,
+  })?.advice;
+
+export function withAdvice(error: unknown, state: State, app: AppRecord): unknown {
+  if (!(error instanceof AgentError) || !['unhealthy', 'releaseCommandFailed'].includes(error.code)) return error;
+  const advice = adviseOn(state, app, error.lines ?? []);
+  return advice === undefined ? error : new AgentError(error.code, `${error.message} ${advice}`, error.lines);
+}
+
+/** The lines to print after a release. There are none unless its first page is an error. */
+export async function adviseOnRelease(
+  agent: Agent,
+  state: State,
+  app: AppRecord,
+  { version, status, refusal }: Visit & { readonly version: number },
+): Promise<string[]> {
+  if (isGoodAnswer(status) && refusal === undefined) return [];
+  const log = await readLastLines(agent, { app: app.name }, CAUSE_LINES);
+  const lines = log.flatMap((line) => (line.version === version ? line.text : []));
+  const advice = adviseOn(state, app, [...lines, refusal ?? ''], isGoodAnswer(status));
+  return advice === undefined ? [] : [advice];
+}

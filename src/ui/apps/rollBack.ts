@@ -1,0 +1,44 @@
+import * as vscode from 'vscode';
+import type { AppRelease } from '../../core/model/apps';
+import { appCommand } from '../calls/frames';
+import { tell, choose, confirm, showInfo } from '../dialogs';
+import { withProgress } from '../progress';
+import { age } from '../words';
+
+/** Releases an earlier version of the app again, with its configuration. */
+export const rollBack = appCommand({ verb: 'roll back', allow: ['release'] }, async ({ core, cluster, app }, call) => {
+  let version =
+    call.by === 'program'
+      ? call.args.integer('release', { min: 1, max: 1_000_000, fallback: 0 })
+      : call.target?.app?.release;
+  if (version === undefined) {
+    const { releases, withImage } = await withProgress(`Reading the releases of ${app}`, ({ signal }) =>
+      core.apps.readDetails(cluster.id, app, signal),
+    );
+    const earlier = releases.slice(1).filter((release) => withImage.includes(release.version));
+    if (earlier.length === 0) {
+      void showInfo(`${app} has no earlier release with an image.`);
+      return;
+    }
+    const items = earlier.map((release) => ({ ...releaseItem(release), version: release.version }));
+    version = (await choose(items, { title: `Which release of ${app} on ${cluster.name} do you want to run again?` }))
+      ?.version;
+  }
+  if (version === undefined || (call.by === 'user' && !(await isConfirmed(app, cluster.name, version)))) return;
+  const chosen = version;
+  await withProgress(`Rolling back ${app} on ${cluster.name} to v${chosen}`, (context) =>
+    core.apps.rollBack(cluster.id, app, chosen, context),
+  );
+  tell(call, `Rolled back ${app} to v${chosen}.`);
+});
+
+const releaseItem = ({ version, summary, createdAt, by }: AppRelease): vscode.QuickPickItem => ({
+  label: `v${version}`,
+  description: createdAt === undefined ? '' : `${age(Date.now() - createdAt)} ago`,
+  detail: by === undefined ? summary : `${summary} · by ${by}`,
+});
+
+async function isConfirmed(app: string, cluster: string, version: number): Promise<boolean> {
+  const detail = `This creates a new release with the image and the configuration of v${version}, and restarts all processes.`;
+  return await confirm(`Roll back ${app} to v${version} on ${cluster}?`, detail, 'Roll Back');
+}

@@ -146,9 +146,13 @@ async function expire(round: Round, settings: BackupsRecord): Promise<void> {
   await updateSettings(settings, () => ({ expiry: undefined, ...(prunes && { prunedAt: startedAt }) }));
 }
 
-/** Resolves with the databases that have failed. It rejects only if none can be saved. */
-async function backUpEach(round: Round, settings: BackupsRecord, state: State): Promise<History[]> {
-  const startedAt = Date.now();
+/** Gives the databases that are due, and notes in the record that they are being tried. */
+async function claimDueDatabases(
+  round: Round,
+  settings: BackupsRecord,
+  state: State,
+  startedAt: number,
+): Promise<History[]> {
   await updateSettings(settings, () => ({ triedAt: startedAt }));
   const histories = await readHistories(state, settings.databases);
   // A database that has failed may take hours to fail again, so it comes last.
@@ -162,6 +166,16 @@ async function backUpEach(round: Round, settings: BackupsRecord, state: State): 
       ...(due.includes(each) && { triedAt: startedAt }),
     })),
   }));
+  return due;
+}
+
+/** Resolves with those that have failed. */
+async function backUpDatabases(
+  round: Round,
+  settings: BackupsRecord,
+  due: readonly History[],
+  startedAt: number,
+): Promise<History[]> {
   const change = (edit: (history: History) => History | []) =>
     updateSettings(settings, (record) => summarize(record, (record.databases ?? []).flatMap(edit)));
   const repository = repositoryOf(round, round.signal);
@@ -180,13 +194,25 @@ async function backUpEach(round: Round, settings: BackupsRecord, state: State): 
     // If the bucket is the cause, restic would spend 15 minutes on each further database.
     if (hasFailed) await prepare();
   }
+  return failed;
+}
+
+/** Resolves with what has failed. It rejects only if nothing can be saved. */
+async function backUpEach(round: Round, settings: BackupsRecord, state: State): Promise<History[]> {
+  const startedAt = Date.now();
+  const due = await claimDueDatabases(round, settings, state, startedAt);
+  const failedDatabases = await backUpDatabases(round, settings, due, startedAt);
+  const hasSavedDatabase = failedDatabases.length < due.length;
+
   // The apps follow each new dump, so that a restore finds the release that goes with it.
   const areAppsDue =
-    settings.apps !== undefined &&
-    (round.isForUser || failed.length < due.length || isBackupDue(settings.apps, startedAt));
-  if (areAppsDue) failed.push(...(await backUpAppsInRound(round, settings, startedAt)));
-  if (round.mayDelete && failed.length < due.length + Number(areAppsDue)) await expire(round, settings);
-  return failed;
+    settings.apps !== undefined && (round.isForUser || hasSavedDatabase || isBackupDue(settings.apps, startedAt));
+  const failedApps = areAppsDue ? await backUpAppsInRound(round, settings, startedAt) : [];
+  const hasSavedApps = areAppsDue && failedApps.length === 0;
+
+  // Old backups are deleted only after a new one has been saved.
+  if (round.mayDelete && (hasSavedDatabase || hasSavedApps)) await expire(round, settings);
+  return [...failedDatabases, ...failedApps];
 }
 
 async function backUpAndExpire(signal: AbortSignal, isForUser: boolean): Promise<void> {

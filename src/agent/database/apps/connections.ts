@@ -34,20 +34,25 @@ const ROLES = `SELECT rolname AS name, rolconnlimit AS "limit", ${HAS_CURRENT_SP
 const sum = (roles: readonly Role[], field: 'used' | 'waiting'): number =>
   roles.reduce((total, role) => total + role[field], 0);
 
+/** Idle connections go first, and among equals the newest. The user's own psql, on the socket, stays. */
+const endConnectionsScript = (roles: readonly Role[], count: number): string =>
+  `SELECT pg_terminate_backend(pid) FROM (SELECT pid FROM pg_stat_activity
+    WHERE usename IN (${roles.map(({ name }) => quoteText(name)).join()}) AND client_addr IS NOT NULL
+    ORDER BY state = 'idle' DESC, backend_start DESC LIMIT ${count}) newest;`;
+
 /**
  * PostgreSQL limits each role by itself. Fixed parts would be too small for the busiest database of an app, so each role may have what
- * the others leave. If they all grow at once, the newest connections above the share are closed, and idle ones first.
+ * the others leave. If they all grow at once, the connections above the share are closed.
  */
 function shareScript(roles: readonly Role[], share: number): string[] {
-  const excess = sum(roles, 'used') - share;
+  const usedByAll = sum(roles, 'used');
   const statements = roles.flatMap(({ name, limit, used }) => {
-    const wanted = Math.max(0, used - excess);
+    const usedByOthers = usedByAll - used;
+    const wanted = Math.max(0, share - usedByOthers);
     return wanted === limit ? [] : `ALTER ROLE ${quoteName(name)} CONNECTION LIMIT ${wanted};`;
   });
-  if (roles.length > 1 && excess > 0)
-    statements.push(`SELECT pg_terminate_backend(pid) FROM (SELECT pid FROM pg_stat_activity
-      WHERE usename IN (${roles.map(({ name }) => quoteText(name)).join()}) AND client_addr IS NOT NULL
-      ORDER BY state = 'idle' DESC, backend_start DESC LIMIT ${excess}) newest;`);
+  const haveOutgrownShare = roles.length > 1 && usedByAll > share;
+  if (haveOutgrownShare) statements.push(endConnectionsScript(roles, usedByAll - share));
   return statements;
 }
 

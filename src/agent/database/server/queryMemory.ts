@@ -40,11 +40,17 @@ interface Session {
 export function findRunaways(sessions: readonly Session[], limit: number): Session[] {
   const blameOf = ({ bytes, isOwn }: Session): number => bytes - (isOwn ? INDEX_BYTES : 0);
   const limited = sessions.filter(({ copiesRows }) => !copiesRows);
-  let excess = limited.reduce((sum, { bytes }) => sum + bytes, -limit);
-  return limited
-    .filter(({ bytes }) => bytes > HARMLESS_BYTES)
-    .sort((a, b) => blameOf(b) - blameOf(a))
-    .filter(({ bytes }) => (excess -= bytes) + bytes > 0);
+  const large = limited.filter(({ bytes }) => bytes > HARMLESS_BYTES);
+  const worstFirst = large.toSorted((a, b) => blameOf(b) - blameOf(a));
+
+  let usedBytes = limited.reduce((sum, { bytes }) => sum + bytes, 0);
+  const runaways: Session[] = [];
+  for (const session of worstFirst) {
+    if (usedBytes <= limit) break;
+    runaways.push(session);
+    usedBytes -= session.bytes;
+  }
+  return runaways;
 }
 
 const TITLE = /^postgres: (?:deis: )?(?!walsender )(\S+) (\S+) (\[local\]|[\d.]+\(\d+\)) ?(\w*)/;

@@ -22,8 +22,23 @@ export interface Sign {
 
 const SOURCE = /\.(?:py|[cm]?[jt]sx?|go|exs)$/;
 /** The files that an app loads when it starts, and in which it usually reads its configuration. */
-export const CONFIGURATION =
-  /(?:^|\/)(?:(?:settings|config)\/(?:base|common|prod|production|\w+\.config)|settings|config|configuration|env|app|app\.module|main|server|index|db|database|data-source|runtime|worker|celery|knexfile|__init__|(?:auth|jwt|token)[\w.-]{0,20})\.(?:py|[cm]?[jt]s|go|exs)$|\.prisma$|^config\/(?:database\.yml|cable\.yml|routes\.rb|(?:initializers\/\w+|environments\/production)\.rb)$|^bootstrap\/app\.php$|(?:^|\/)(?:drizzle|prisma\d?)\.config\.\w+$|\/Media\.ts$|\.sh$|entrypoint$/;
+const CONFIGURATION_FILES = [
+  /(?:^|\/)(?:settings|config)\/(?:base|common|prod|production|\w+\.config)\.(?:py|[cm]?[jt]s|go|exs)$/,
+  /(?:^|\/)(?:settings|config|configuration|env|runtime)\.(?:py|[cm]?[jt]s|go|exs)$/,
+  /(?:^|\/)(?:app|app\.module|main|server|index|__init__|worker|celery)\.(?:py|[cm]?[jt]s|go|exs)$/,
+  /(?:^|\/)(?:db|database|data-source|knexfile)\.(?:py|[cm]?[jt]s|go|exs)$/,
+  /(?:^|\/)(?:auth|jwt|token)[\w.-]{0,20}\.(?:py|[cm]?[jt]s|go|exs)$/,
+  /(?:^|\/)(?:drizzle|prisma\d?)\.config\.\w+$/,
+  /\.prisma$/,
+  /^config\/(?:database\.yml|cable\.yml|routes\.rb)$/,
+  /^config\/(?:initializers\/\w+|environments\/production)\.rb$/,
+  /^bootstrap\/app\.php$/,
+  /\/Media\.ts$/,
+  /\.sh$/,
+  /entrypoint$/,
+];
+export const CONFIGURATION = new RegExp(CONFIGURATION_FILES.map(({ source }) => source).join('|'));
+
 const NOT_THE_APP =
   /\.|^(?:node_modules|site-packages|vendor|venv|tests?|__tests__|spec|e2e|docs?|examples?|dist|build|target|tmp|public|static|assets|locales?|templates|components|fixtures|generated)$/;
 const NOT_FOR_PRODUCTION =

@@ -119,11 +119,11 @@ const oneVscode = {
 /** git on Windows may have checked files out with CRLF. A node can't run such a script. */
 const withoutCr = (text) => text.replaceAll('\r\n', '\n');
 
-/** Shell scripts are bundled as their text. Texts in TypeScript need no care: the language reads CRLF as LF. */
-const shellScripts = {
-  name: 'shell-scripts',
+/** Programs in other languages are bundled as their text. Texts in TypeScript need no care: the language reads CRLF as LF. */
+const programTexts = {
+  name: 'program-texts',
   setup(build) {
-    build.onLoad({ filter: /\.sh$/ }, async ({ path: file }) => ({
+    build.onLoad({ filter: /\.(sh|sql|pl|c)$/ }, async ({ path: file }) => ({
       contents: withoutCr(await readFile(file, 'utf8')),
       loader: 'text',
     }));
@@ -158,7 +158,7 @@ const common = {
   target: 'node20',
   absWorkingDir: ROOT,
   logLevel: 'warning',
-  plugins: [noNative, shellScripts],
+  plugins: [noNative, programTexts],
   metafile: true,
   // The package's default entry loads its parts in a way that esbuild can't follow.
   alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },

@@ -122,8 +122,13 @@ const readNodePackages = async () => (await load('src/platforms/swarm/setup/node
 
 /** What a node installs for the database, shared folders and Redis. */
 export async function readStorePackages() {
-  const { DATABASE_PACKAGES, FOLDER_PACKAGE } = await load('src/protocol/packages.ts');
-  return [...DATABASE_PACKAGES, FOLDER_PACKAGE, (await load('src/protocol/redis.ts')).REDIS_PACKAGE];
+  const { DATABASE_PACKAGES, FOLDER_PACKAGE, COMPILER_PACKAGES } = await load('src/protocol/packages.ts');
+  return [
+    ...DATABASE_PACKAGES,
+    FOLDER_PACKAGE,
+    ...COMPILER_PACKAGES,
+    (await load('src/protocol/redis.ts')).REDIS_PACKAGE,
+  ];
 }
 
 async function load(file) {

@@ -21,6 +21,8 @@ export const NODE_PACKAGES: readonly string[] = [
 
 /** Installed with the first shared folder that is in a bucket. */
 export const FOLDER_PACKAGE = 's3fs';
+/** These build the library that s3fs is started with. */
+export const COMPILER_PACKAGES: readonly string[] = ['tcc', 'patchelf'];
 
 /** Has the older names of time zones, such as Asia/Calcutta. PostgreSQL refuses a client that sends an unknown one at login. */
 export const OLD_TIME_ZONES = 'tzdata-legacy';

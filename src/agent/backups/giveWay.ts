@@ -2,7 +2,8 @@
 import { newId } from '../cluster/records';
 import { AgentError } from '../errors';
 import { MINUTE, SECOND, sleep } from '../system/timing';
-import { quoteText, runSql, SUPERUSER_ENV } from '../database/sql';
+import { runSql, SUPERUSER_ENV, withArguments } from '../database/sql';
+import watchScript from './giveWay.sql';
 
 /** Like every `busy`, it is no failure: the same dump can succeed a little later. */
 export class GaveWay extends AgentError {
@@ -14,29 +15,11 @@ export class GaveWay extends AgentError {
   }
 }
 
-/**
- * Ends the dump once it has kept others waiting for two seconds in all, because a migration with a lock_timeout waits in short tries.
- * A dump that is itself waiting ends at once: after one second, PostgreSQL would resolve that deadlock by failing the migration.
- */
-const watchScript = (session: string): string => `SET client_connection_check_interval = '1s';
-DO $$ DECLARE dump int; seen int := 0; BEGIN
-  LOOP
-    COMMIT;
-    PERFORM pg_sleep(0.2);
-    SELECT pid INTO dump FROM pg_stat_activity WHERE usename = 'postgres' AND application_name = ${quoteText(session)}
-      AND pid IN (SELECT unnest(pg_blocking_pids(pid)) FROM pg_locks WHERE NOT granted);
-    CONTINUE WHEN dump IS NULL;
-    seen := seen + 1;
-    EXIT WHEN seen >= 10 OR cardinality(pg_blocking_pids(dump)) > 0;
-  END LOOP;
-  PERFORM pg_terminate_backend(dump);
-END $$`;
-
 /** Resolves when it has ended the dump's session, or when `signal` has aborted. */
 async function watch(session: string, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     try {
-      await runSql(watchScript(session), { signal, timeoutMs: 60 * MINUTE });
+      await runSql(withArguments(watchScript, { dump_name: session }), { signal, timeoutMs: 60 * MINUTE });
       return;
     } catch {
       await sleep(SECOND, signal).catch(() => undefined);

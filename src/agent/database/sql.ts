@@ -30,6 +30,12 @@ export const SUPERUSER_ENV = {
 export const quoteName = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 export const quoteText = (text: string): string => `E'${text.replaceAll(/['\\]/g, '$&$&')}'`;
 
+/** A DO block takes no arguments, so it reads each of these with `current_setting('deis.NAME')`. */
+export function withArguments(script: string, values: Readonly<Record<string, string>>): string {
+  const settings = Object.entries(values).map(([name, value]) => `SET deis.${name} = ${quoteText(value)};`);
+  return [...settings, script].join('\n');
+}
+
 export interface SqlOptions {
   readonly database?: string;
   /** The folder with the socket of a scratch server. The default is the node's own server. */

@@ -4,21 +4,19 @@
  */
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm, rmdir, symlink } from 'node:fs/promises';
-import { FOLDER_PACKAGE } from '../../protocol/packages';
+import { COMPILER_PACKAGES, FOLDER_PACKAGE } from '../../protocol/packages';
 import { FOLDER_MOUNTS } from '../docker/containers';
 import { MB } from '../limits/budget';
 import { readDisk, replaceFile, STATE_FOLDER } from '../system/files';
 import { mustRun, runProgram } from '../system/program';
-import { Queue, SECOND } from '../system/timing';
+import { SECOND } from '../system/timing';
 import { addPackage } from '../upkeep/apt';
 import { partsOf, type LocatedBucket } from './bucket';
-import { buildNoModes } from './noModes';
+import { buildNoModes, NO_MODES } from './noModes';
 
 const S3FS = '/usr/bin/s3fs';
 /** s3fs keeps each open file here. Debian has /tmp in memory. */
 const TEMPORARY = `${STATE_FOLDER}/open-files`;
-/** No library can be loaded from /run. */
-const NO_MODES = `${STATE_FOLDER}/no-modes.so`;
 /** Temporary files leave this much free, so the database stays writable and deploys have room. */
 const RESERVE_MB = 2560;
 
@@ -49,7 +47,10 @@ const linkOf = (id: string): string => `${FOLDER_MOUNTS}/${id}`;
 const pointOf = (id: string): string => `${FOLDER_MOUNTS}/${id}.mount`;
 const keyOf = (id: string): string => `${FOLDER_MOUNTS}/${id}.key`;
 
-export const installPackage = (): Promise<void> => addPackage(FOLDER_PACKAGE, existsSync(S3FS));
+export async function installPackage(): Promise<void> {
+  await addPackage(FOLDER_PACKAGE, existsSync(S3FS) && existsSync(NO_MODES), COMPILER_PACKAGES);
+  await buildNoModes();
+}
 
 /** s3fs refuses to start with less. */
 export const hasRoom = async (): Promise<boolean> => (await readDisk(STATE_FOLDER)).freeBytes > (RESERVE_MB + 64) * MB;
@@ -94,8 +95,6 @@ export async function unmount(id: string): Promise<void> {
 const AWAIT_MOUNT = `until grep -qF " $0 " /proc/self/mountinfo; do systemctl -q is-active "$1" || exit; sleep 0.1; done
 stat "$0" && systemctl -q is-active "$1"`;
 
-const writing = new Queue();
-
 export async function mount(id: string, place: LocatedBucket): Promise<void> {
   await unmount(id);
   await mkdir(FOLDER_MOUNTS, { recursive: true, mode: 0o700 });
@@ -104,10 +103,8 @@ export async function mount(id: string, place: LocatedBucket): Promise<void> {
   const quoted = (text: string): string => `"${text.replaceAll(/["\\$`]/g, String.raw`\$&`)}"`;
   const key = `AWS_ACCESS_KEY_ID=${quoted(place.accessKeyId)}\nAWS_SECRET_ACCESS_KEY=${quoted(place.secretAccessKey)}\n`;
   await replaceFile(keyOf(id), key, 0o600);
-  const library = buildNoModes();
-  if (library !== undefined) await writing.run(() => replaceFile(NO_MODES, library));
   const properties = [
-    ...(library === undefined ? [] : [`Environment=LD_PRELOAD=${NO_MODES}`]),
+    `Environment=LD_PRELOAD=${NO_MODES}`,
     `EnvironmentFile=${keyOf(id)}`,
     'Environment=MALLOC_ARENA_MAX=1',
     'OOMScoreAdjust=-500',

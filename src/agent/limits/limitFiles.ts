@@ -4,44 +4,18 @@ import { UNITS } from '../../protocol';
 import { SERVICES_BYTES, type NodeKind } from './budget';
 import { APPS_SLICE, BUILD_GROUP, BUILD_SLICE } from './groups';
 import { LOW_WEIGHT } from './processor';
+import runc from './runc.sh';
 
 export const RUNTIME_PATH = '/usr/local/lib/deis/runc';
-const MAX_TASKS = 1024;
-const OF_APP = `"destination":"${BUSYBOX_MOUNT.Target}"`;
 
-/**
- * Swarm can't give a task a parent group, and Docker's own setting would also move the user's containers. So Docker calls runc through
- * this script. Quotes inside JSON strings are escaped, so no value of an app matches these patterns.
- */
-const RUNTIME = String.raw`#!/bin/sh
-# Runs runc. Apps and their builds are put under the limits of ${APPS_SLICE} first, and apps get each other's names. Other containers
-# stay as they are.
-previous= spec= log= starting=
-for word; do
-  [ "$previous" != --log ] || log=$word
-  [ "$previous" != start ] || starting=$(dirname "$log")/config.json
-  [ "$previous" != --bundle ] || spec=$word/config.json
-  previous=$word
-done
-# Docker writes a container's /etc/hosts between the calls that create and start it.
-if [ -n "$starting" ] && grep -qsF '${OF_APP}' "$starting"; then
-  hosts=$(grep -oP '"destination":"/etc/hosts","type":"bind","source":"\K[^"]+' "$starting")
-  [ ! -f "$hosts" ] || cat ${INTERNAL_HOSTS} 2> /dev/null >> "$hosts"
-fi
-[ -n "$spec" ] || exec runc "$@"
-if grep -qF '"cgroupsPath":"/${BUILD_GROUP}/' "$spec"; then
-  echo 1000 > /proc/self/oom_score_adj
-elif grep -qF '${OF_APP}' "$spec"; then
-  folder=$(grep -oP '"source":"\K${FOLDER_MOUNTS}/[0-9a-f]+' "$spec")
-  [ -z "$folder" ] || grep -qF " $folder.mount " /proc/self/mountinfo || { echo "$folder is not mounted." >&2; exit 1; }
-  tasks=$(($(cat /proc/sys/kernel/threads-max) / 8))
-  [ $tasks -le ${MAX_TASKS} ] || tasks=${MAX_TASKS}
-  sed -Ei 's#("cgroupsPath":")[^":]*:#\1${APPS_SLICE}:#; s#("cgroupsPath":")[^":]*/#\1/${APPS_SLICE}/#
-    s#("oomScoreAdj":)0#\11000#; s#,"pids":\{"limit":-?[0-9]+\}##
-    s#("resources":\{)"#\1"pids":{"limit":'$tasks'},"#' "$spec" || exit
-fi
-exec runc "$@"
-`;
+const RUNTIME = `#!/bin/sh
+APPS_SLICE=${APPS_SLICE}
+BUILD_GROUP=${BUILD_GROUP}
+BUSYBOX=${BUSYBOX_MOUNT.Target}
+FOLDER_MOUNTS=${FOLDER_MOUNTS}
+INTERNAL_HOSTS=${INTERNAL_HOSTS}
+
+${runc}`;
 
 const APPS_UNIT = `[Unit]
 Description=Apps and their builds

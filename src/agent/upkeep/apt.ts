@@ -61,9 +61,9 @@ const additions = new Map<string, Promise<void>>();
 export const isBeingAdded = (name: string): boolean => additions.has(name);
 
 /** Installs the package unless its program exists, or waits for the install that has begun. Changes no package that the node has. */
-export async function addPackage(name: string, hasProgram: boolean): Promise<void> {
+export async function addPackage(name: string, hasProgram: boolean, helpers: readonly string[] = []): Promise<void> {
   if (!hasProgram && !isBeingAdded(name)) {
-    const adding = withApt(() => aptGet('install', '--no-upgrade', '--no-remove', name));
+    const adding = withApt(() => aptGet('install', '--no-upgrade', '--no-remove', name, ...helpers));
     additions.set(
       name,
       adding.finally(() => additions.delete(name)),

@@ -68,8 +68,8 @@ const FOLDER_PROBLEMS = {
   },
   noPackage: {
     brief: 's3fs missing',
-    cause: "needs Debian's package s3fs, which can't be installed",
-    advice: 'Open an SSH terminal, and run "sudo apt-get install s3fs" to see the cause.',
+    cause: "needs Debian's packages s3fs, tcc and patchelf, which can't be installed",
+    advice: 'Open an SSH terminal, and run "sudo apt-get install s3fs tcc patchelf" to see the cause.',
   },
   noRoom: {
     brief: 'disk nearly full',

@@ -200,7 +200,7 @@ describe('A mounted folder', () => {
     await shop.edit({ folder });
     await cluster.start((agent, node) => {
       const link = `/run/deis-folders/${folder.id}`;
-      node.files.set(link, '').set('/usr/bin/s3fs', '');
+      node.files.set(link, '').set('/usr/bin/s3fs', '').set('/var/lib/deis/no-modes.so', '');
       node.files.set('/proc/self/mountinfo', `1 1 0:50 / ${link}.mount rw - fuse.s3fs s3fs rw`);
       node.report = {
         get folders() {

@@ -13,6 +13,7 @@ import { CREATE_HELPER, HELPER_SCHEMA } from './helper';
 import { readEarlierFailure, readMissing } from './missing';
 import { chooseCollation, CREATING_DATABASE } from './sorting';
 import { splitSql, type Piece } from './splitSql';
+import { unlessAborted } from '../../../adapters/net/abort';
 
 /** `name` is that of the app's role and of its database. */
 export interface Login {
@@ -115,15 +116,6 @@ async function peekAtHeader(
   return { creation: first !== undefined && CREATING_DATABASE.test(first.text) ? first.text : '', whole: whole() };
 }
 
-/** An upload may stall without noticing `signal`. */
-const unlessAborted = <T>(work: Promise<T>, signal: AbortSignal): Promise<T> =>
-  new Promise((resolve, reject) => {
-    const giveUp = (): void => reject(signal.reason as Error);
-    if (signal.aborted) giveUp();
-    signal.addEventListener('abort', giveUp);
-    void work.then(resolve, reject).finally(() => signal.removeEventListener('abort', giveUp));
-  });
-
 /** If it fails, the caller drops the database. Abort `signal` afterwards: that stops the programs that still read a refused dump. */
 export async function loadDump(
   target: Target,
@@ -135,6 +127,7 @@ export async function loadDump(
   const adapter = new Adapter();
   // The pause must come after the unpacking, because the compressed bytes in a pipe can stand for hundreds of megabytes.
   const sql = pace(readSql(dump, signal, adapter.saved));
+  // An upload may stall without noticing `signal`.
   const { creation, whole } = await unlessAborted(peekAtHeader(splitSql(sql)), signal);
   const collation = await chooseCollation(creation, login.name, adapter.notes, { sockets, signal });
   await runSql(
@@ -145,7 +138,7 @@ ALTER DATABASE ${database} SET temp_file_limit = -1;`,
     { sockets, timeoutMs: 5 * MINUTE },
   );
   const place = { database, sockets, signal, timeoutMs: 5 * MINUTE };
-  await runSql(ADD_LOCALE_NAMES + CREATE_HELPER, place);
+  await runSql(`${ADD_LOCALE_NAMES}\n${CREATE_HELPER}`, place);
   try {
     await runPsql(target, adapter.adapt(whole), signal);
   } catch (error) {

@@ -73,7 +73,7 @@ async function endSessions(revoked: readonly string[]): Promise<void> {
   });
   for (const [pid, fingerprint] of logins) {
     if (!revoked.includes(fingerprint)) continue;
-    const command = await readIfPresent(`/proc/${pid}/cmdline`).catch(() => undefined);
+    const command = await readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => undefined);
     if (command === undefined || !/^sshd(?:-session)?: \S+ \[priv\]/.test(command)) continue;
     log(`Ending an SSH connection of the revoked key ${fingerprint}.`);
     await runProgram(['sh', '-c', 'kill "$1"', 'sh', pid]);

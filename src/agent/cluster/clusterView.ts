@@ -7,7 +7,7 @@ import { Changes, now, Queue, SECOND } from '../system/timing';
 import type { SwarmFailure } from '../../protocol/upkeep';
 import { hasMajority, readMembers, readOwnSwarm, type SwarmMember } from './members';
 import { findSwarmFailure } from './swarmFailure';
-import { readState, State, withLastReadable } from './records';
+import { createStateReader, State, withLastReadable } from './records';
 
 const FILE = `${STATE_FOLDER}/known.json`;
 const READ_MS = 3 * SECOND;
@@ -46,6 +46,7 @@ export class ClusterView {
   /** Announce here to have Swarm read soon. */
   readonly hints = new Changes();
   readonly #reads = new Queue();
+  readonly #readState = createStateReader(READ_MS);
   readonly #answers: (address: string) => boolean;
   readonly #onChange: () => void;
   #known: Known;
@@ -91,7 +92,7 @@ export class ClusterView {
   refresh(): Promise<void> {
     return this.#reads.run(async () => {
       try {
-        const [members, state] = await Promise.all([readMembers(READ_MS), readState(READ_MS)]);
+        const [members, state] = await Promise.all([readMembers(READ_MS), this.#readState()]);
         const isListed = members.some(({ id }) => id === this.#known.nodeId);
         const nodeId = isListed ? this.#known.nodeId : (await readOwnSwarm()).NodeID;
         this.#majorityAt = hasMajority(members) ? now() : -Infinity;

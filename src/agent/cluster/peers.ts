@@ -7,13 +7,16 @@ import { open, readJson, type RequestOptions } from '../system/http';
 import { Durations, now, SECOND, sleep } from '../system/timing';
 import { CopyReport } from './databaseServerRecord';
 import { RedisReport } from './redisRecord';
+import { jsonLines } from '../system/lines';
 
-/** A request for a report is held this long, unless the report changes. */
+/** The pause between two reports, unless the report changes. */
 export const HOLD_MS = 1.5 * SECOND;
 const SILENT_MS = 5 * SECOND;
 
 const Report = v.object({
   count: v.number(),
+  /** What the node's clock shows. Before version 5, only the reply's Date header has it. */
+  time: v.optional(v.number()),
   containers: v.array(Container),
   /** The start of Docker that `containers` belong to, and the starts that the node's router has its ports from. See `portFence.ts`. */
   dockerStart: v.optional(v.string()),
@@ -80,7 +83,7 @@ export const readProgress = (address: string, app: string): Promise<Progress | u
 
 interface Peer {
   report?: Report;
-  /** What its clock showed at `heardAt`, to the second. */
+  /** What its clock showed at `heardAt`. */
   clock?: number;
   heardAt: number;
   missedAt: number;
@@ -152,20 +155,30 @@ export class Peers {
   async #listen(address: string): Promise<void> {
     const peer: Peer = { heardAt: -Infinity, missedAt: -Infinity, hasTried: false };
     this.#peers.set(address, peer);
-    while (this.#peers.get(address) === peer) {
-      const seen = peer.report?.count;
+    const isFollowed = (): boolean => this.#peers.get(address) === peer;
+    const noteAttempt = (hasChanged: boolean): void => {
+      const isNews = hasChanged || !peer.hasTried;
+      peer.hasTried = true;
+      if (isNews) this.#onChange();
+    };
+    while (isFollowed()) {
       try {
-        const reply = await askPeer(address, '/report', { after: `${seen ?? ''}` }, { reusesConnection: true });
-        peer.report = v.parse(Report, await readJson(reply));
-        peer.heardAt = now();
-        peer.clock = Date.parse(reply.headers.date ?? '');
+        const query = { after: `${peer.report?.count ?? ''}`, follow: 'true' };
+        const reply = await askPeer(address, '/report', query, { reusesConnection: true });
+        // An agent before version 5 ends its reply after one report.
+        for await (const value of jsonLines(reply)) {
+          if (!isFollowed()) return;
+          const seen = peer.report?.count;
+          peer.report = v.parse(Report, value);
+          peer.heardAt = now();
+          peer.clock = peer.report.time ?? Date.parse(reply.headers.date ?? '');
+          noteAttempt(peer.report.count !== seen);
+        }
       } catch {
         peer.missedAt = now();
         await sleep(500);
+        noteAttempt(false);
       }
-      const isNews = !peer.hasTried || peer.report?.count !== seen;
-      peer.hasTried = true;
-      if (isNews) this.#onChange();
     }
   }
 }

@@ -229,8 +229,24 @@ const releaseName = (id: string): string => `deis.release.${id}`;
 const domainName = (domain: string): string =>
   `deis.domain.${createHash('sha256').update(domain).digest('hex').slice(0, 40)}`;
 
-export const readState = async (idleMs = 10_000): Promise<State> =>
-  parseState(await readDocker(v.array(Config), '/configs', { filters: { label: [RECORD] }, idleMs }));
+const listRecords = (idleMs: number) =>
+  readDocker(v.array(Config), '/configs', { filters: { label: [RECORD] }, idleMs });
+
+export const readState = async (idleMs = 10_000): Promise<State> => parseState(await listRecords(idleMs));
+
+/** Gives a `readState` for a loop. It parses the records again only if one has changed. */
+export function createStateReader(idleMs: number): () => Promise<State> {
+  let last: { readonly texts: string; readonly state: State } | undefined;
+  return async () => {
+    const configs = await listRecords(idleMs);
+    const texts = configs
+      .map(({ Spec }) => `${Spec.Name} ${Spec.Labels[RECORD]}`)
+      .sort()
+      .join();
+    if (texts !== last?.texts) last = { texts, state: parseState(configs) };
+    return last.state;
+  };
+}
 
 export function parseState(configs: v.InferOutput<typeof Config>[]): State {
   const records = configs.sort((a, b) => (a.Spec.Name < b.Spec.Name ? -1 : 1)).map(recordOf);

@@ -11,14 +11,15 @@ import { inviteOldManager } from '../nodes/rejoin';
 import { findReach } from '../https/reach';
 import { Domain, VERSION } from '../../protocol';
 import { routedSettings } from '../router/routes';
+import { alignPause } from '../system/timing';
 
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
 
-async function readReport(agent: Agent, after: number): Promise<Report> {
-  await agent.news.after(after, HOLD_MS);
+async function readReport(agent: Agent): Promise<Report> {
   const { freeBytes, totalBytes } = await readDisk();
   return {
     count: agent.news.count,
+    time: Date.now(),
     containers: agent.containers.list,
     dockerStart: agent.containers.dockerStart,
     routedStarts: agent.router.dockerStarts,
@@ -36,6 +37,20 @@ async function readReport(agent: Agent, after: number): Promise<Report> {
     redis: agent.redis,
     alerts: agent.alerts,
   };
+}
+
+/** With `follow`, each further report is another line of the same reply, which costs both agents much less than a request. */
+async function sendReports(agent: Agent, query: URLSearchParams, reply: ServerResponse): Promise<void> {
+  const closed = signalOf(reply);
+  let seen = Number(query.get('after'));
+  do {
+    // All readers get theirs at the same moment.
+    await agent.news.after(seen, alignPause(HOLD_MS, HOLD_MS));
+    const report = await readReport(agent);
+    seen = report.count;
+    reply.write(`${JSON.stringify(report)}\n`);
+    await drained(reply);
+  } while (query.has('follow') && !closed.aborted);
 }
 
 async function readProgress({ containers, images, router }: Agent, app: string): Promise<Progress> {
@@ -64,7 +79,7 @@ async function answer(agent: Agent, request: IncomingMessage, reply: ServerRespo
   const { https } = agent.view.known.state;
   const isTrusted =
     secret !== undefined && timingSafeEqual(digest(secret), digest(request.headers.authorization ?? ''));
-  if (pathname === '/report') reply.write(JSON.stringify(await readReport(agent, Number(searchParams.get('after')))));
+  if (pathname === '/report') await sendReports(agent, searchParams, reply);
   else if (pathname === '/progress')
     reply.write(JSON.stringify(await readProgress(agent, searchParams.get('app') ?? '')));
   else if (pathname === '/logs' && isTrusted)

@@ -44,7 +44,7 @@ export interface SqlOptions {
   readonly timeoutMs?: number;
 }
 
-const PSQL = [`${POSTGRES_PROGRAMS}/psql`, '-XqAtw', '--set=ON_ERROR_STOP=1', '--set=VERBOSITY=terse'];
+export const PSQL = [`${POSTGRES_PROGRAMS}/psql`, '-XqAtw', '--set=ON_ERROR_STOP=1', '--set=VERBOSITY=terse'];
 
 /** Runs a psql script up to its first error, and returns the lines of its output. After a timeout, the script may have taken effect. */
 export async function runSql(script: string, options: SqlOptions = {}): Promise<string[]> {
@@ -60,12 +60,15 @@ export async function runSql(script: string, options: SqlOptions = {}): Promise<
   throw new AgentError('failed', `PostgreSQL failed: ${reason.replace(/^.*?(?:error|fatal):\s*/i, '')}`);
 }
 
+/** Makes a SELECT print its rows as one line of JSON. */
+export const asJson = (select: string): string => `SELECT coalesce(jsonb_agg(found), '[]') FROM (${select}) found;\n`;
+
 /** The rows of one SELECT without a semicolon. */
 export async function readRows<T>(
   row: v.GenericSchema<unknown, T>,
   select: string,
   options?: SqlOptions,
 ): Promise<T[]> {
-  const lines = await runSql(`SELECT coalesce(jsonb_agg(found), '[]') FROM (${select}) found`, options);
+  const lines = await runSql(asJson(select), options);
   return v.parse(v.array(row), JSON.parse(lines.join('')));
 }

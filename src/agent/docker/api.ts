@@ -68,7 +68,8 @@ export async function readDocker<T>(
   path: string,
   options?: DockerOptions,
 ): Promise<T> {
-  return v.parse(schema, await readJson(await openDocker(path, options)));
+  const reusesConnection = options?.json === undefined && options?.method === undefined;
+  return v.parse(schema, await readJson(await openDocker(path, { reusesConnection, ...options })));
 }
 
 /** A POST, unless `options` names another method. */

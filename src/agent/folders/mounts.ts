@@ -3,11 +3,11 @@
  * Nothing here touches a path inside a mount: a bucket that hangs would block a thread of the agent.
  */
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rm, rmdir, symlink } from 'node:fs/promises';
+import { mkdir, readFile, rm, rmdir, symlink } from 'node:fs/promises';
 import { COMPILER_PACKAGES, FOLDER_PACKAGE } from '../../protocol/packages';
 import { FOLDER_MOUNTS } from '../docker/containers';
 import { MB } from '../limits/budget';
-import { readDisk, replaceFile, STATE_FOLDER } from '../system/files';
+import { readDisk, replaceFile, STATE_FOLDER, listFolder } from '../system/files';
 import { mustRun, runProgram } from '../system/program';
 import { SECOND } from '../system/timing';
 import { addPackage } from '../upkeep/apt';
@@ -72,7 +72,7 @@ export async function readMounts(
 export const readDevice = async (id: string): Promise<string | undefined> =>
   (await readMounts()).findLast(({ point }) => point === pointOf(id))?.device;
 
-const listNames = (): Promise<string[]> => readdir(FOLDER_MOUNTS).catch(() => []);
+const listNames = (): Promise<string[]> => listFolder(FOLDER_MOUNTS);
 
 /** Whether containers get the mount. Its unit removes the link when s3fs ends. */
 export const isLinked = async (id: string): Promise<boolean> => (await listNames()).includes(id);

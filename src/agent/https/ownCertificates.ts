@@ -1,9 +1,9 @@
 import { X509Certificate } from 'node:crypto';
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import type { ClusterView } from '../cluster/clusterView';
 import { certificateCheck } from '../router/haproxyConfig';
 import type { ServedCertificate, Tls } from '../router/routes';
-import { readIfPresent, replaceFile, RUN_FOLDER, STATE_FOLDER } from '../system/files';
+import { readIfPresent, replaceFile, RUN_FOLDER, STATE_FOLDER, listFolder } from '../system/files';
 import { runProgram } from '../system/program';
 import { Changes, log, SECOND } from '../system/timing';
 import { activeAccount, recordOf } from './schedule';
@@ -46,7 +46,7 @@ async function ensureFile(file: string, pem: string): Promise<void> {
 
 async function removeOthers(folder: string, domains: readonly string[]): Promise<void> {
   const kept = new Set(domains.map((domain) => fileIn(folder, domain)));
-  for (const name of await readdir(folder).catch(() => []))
+  for (const name of await listFolder(folder))
     if (!kept.has(`${folder}/${name}`)) await rm(`${folder}/${name}`, { force: true });
 }
 

@@ -20,7 +20,8 @@ function attempt<T>(work: () => T): T | undefined {
   }
 }
 
-export const readKernel = (file: string): string => attempt(() => readFileSync(file, 'latin1')) ?? '';
+/** With any other encoding, Node allocates buffers for each read. */
+export const readKernel = (file: string): string => attempt(() => readFileSync(file, 'utf8')) ?? '';
 export const writeKernel = (file: string, value: number): void =>
   attempt(() => writeFileSync(file, `${Math.floor(value)}`, { flag: 'r+' }));
 

@@ -4,7 +4,7 @@ import { mkdir, open, readdir, rm, symlink } from 'node:fs/promises';
 import { REDIS_FOLDER, REDIS_HOST, REDIS_SETTINGS } from '../../protocol/redis';
 import type { Store } from '../cluster/redisRecord';
 import { readNodeKind } from '../limits/budget';
-import { readIfPresent, replaceFile } from '../system/files';
+import { readIfPresent, replaceFile, listFolder } from '../system/files';
 import { mustRun, runProgram, addSystemUser } from '../system/program';
 import { log, Queue } from '../system/timing';
 import { buffersMbOf, folderOf, logFolderOf, SILENT_SECONDS } from './settings';
@@ -139,8 +139,7 @@ export async function prepareUnits(store: Store): Promise<void> {
 }
 
 /** The ids of the stores that have units on this node. */
-export const listPrepared = async (): Promise<string[]> =>
-  existsSync(REDIS_SETTINGS) ? await readdir(REDIS_SETTINGS) : [];
+export const listPrepared = async (): Promise<string[]> => await listFolder(REDIS_SETTINGS);
 
 /** The data stays. */
 export async function removeUnits(id: string): Promise<void> {

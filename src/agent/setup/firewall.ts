@@ -99,6 +99,8 @@ const jump = (verb: string, { table, name, entry }: Chain): string[] => [
 ];
 const isEntered = async (chain: Chain): Promise<boolean> => (await runProgram(jump('--check', chain))) === 0;
 
+/** As iptables-save prints it. */
+export const APP_RULES_ENTRY = `-A ${APPS.entry.join(' ')} -j ${APPS.name}`;
 export const hasAppRules = (): Promise<boolean> => isEntered(APPS);
 
 /** Replaces the rules in one step. */

@@ -8,22 +8,32 @@ import { fenceRules, openFence, readDockerStart } from '../router/portFence';
 import { mustRun, runProgram } from '../system/program';
 import { log, repeat, SECOND, type Changes } from '../system/timing';
 import { hasDockerFilter, hasDockerNat, restoreDockerRules } from './dockerRules';
-import { applyFirewall, hasAppRules } from './firewall';
+import { APP_RULES_ENTRY, applyFirewall, hasAppRules } from './firewall';
 
-async function readForwardRules(): Promise<string[]> {
+async function readRules(...command: string[]): Promise<string[]> {
   const rules: string[] = [];
-  await runProgram(['iptables', '--wait', '--list-rules', 'FORWARD'], { onLine: (line) => void rules.push(line) });
+  await runProgram(command, { onLine: (line) => void rules.push(line) });
   return rules;
 }
+
+const DOCKER_FILTER = '-A FORWARD -o docker0 -j DOCKER';
+/** One rule of each table. */
+const EXPECTED_RULES = [DOCKER_FILTER, '-A PREROUTING -m addrtype --dst-type LOCAL -j DOCKER', APP_RULES_ENTRY];
 
 /** A reload of nftables removes all rules. Those that close ports return before those that publish them. */
 function restoreLostRules(view: ClusterView): () => Promise<void> {
   let dropsByDefault = false;
   let isUnfinished = false;
   return async () => {
-    const forward = await readForwardRules();
+    // This settles the usual case with one program. It leaves out a table that also has rules of nft.
+    const saved = await readRules('iptables-save');
+    if (!isUnfinished && EXPECTED_RULES.every((rule) => saved.includes(rule))) {
+      dropsByDefault = saved.some((line) => line.startsWith(':FORWARD DROP'));
+      return;
+    }
+    const forward = await readRules('iptables', '--wait', '--list-rules', 'FORWARD');
     // iptables can't list a chain that also has rules of nft.
-    const hasFilter = forward.includes('-A FORWARD -o docker0 -j DOCKER') || (await hasDockerFilter());
+    const hasFilter = forward.includes(DOCKER_FILTER) || (await hasDockerFilter());
     if (hasFilter && !isUnfinished) {
       dropsByDefault = forward.includes('-P FORWARD DROP');
       if ((await hasDockerNat()) && (await hasAppRules())) return;

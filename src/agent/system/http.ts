@@ -11,7 +11,7 @@ export interface RequestOptions {
   /** The idle timeout; 0 for no limit. */
   readonly idleMs?: number;
   readonly signal?: AbortSignal;
-  /** For frequent requests that have no body and change nothing. The kernel tracks each closed connection for a while. */
+  /** For frequent requests that change nothing. The kernel tracks each closed connection for a while. */
   readonly reusesConnection?: boolean;
 }
 

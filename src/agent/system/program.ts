@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { PassThrough, type Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { lines } from './lines';
+import { Changes } from './timing';
 
 export interface RunOptions {
   readonly stdin?: Iterable<string> | AsyncIterable<Buffer>;
@@ -14,6 +15,9 @@ export interface RunOptions {
   /** Gets stdout as it is. `onLine` then gets only stderr. */
   readonly onData?: (chunk: Buffer) => Promise<void>;
 }
+
+/** The programs that `runProgram` has started and that have not ended. */
+export const runningPrograms = { count: 0, starts: new Changes() };
 
 /** Resolves with the exit code. Rejects if `stdin` fails or `signal` aborts. */
 export async function runProgram(
@@ -45,6 +49,8 @@ export async function runProgram(
   // A program that ends before its input tells why by its exit code.
   pipeline(input(), child.stdin).catch(() => undefined);
   signal?.addEventListener('abort', stop);
+  runningPrograms.count += 1;
+  runningPrograms.starts.announce();
   try {
     const exit = new Promise<number | null>((resolve, reject) => child.on('close', resolve).on('error', reject));
     const [code] = await Promise.all([exit, read(child.stdout), read(child.stderr)]);
@@ -52,6 +58,7 @@ export async function runProgram(
     if (failure !== undefined) throw failure;
     return code ?? 128;
   } finally {
+    runningPrograms.count -= 1;
     signal?.removeEventListener('abort', stop);
   }
 }

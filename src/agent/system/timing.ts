@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf } from '../errors';
+import { SECOND } from '../../core/model/measures';
 
 export { DAY, HOUR, MINUTE, SECOND } from '../../core/model/measures';
 
@@ -48,8 +49,22 @@ export class Changes {
   }
 }
 
+/** Changes come in bursts, so a loop rests at least this long. */
+const MIN_PAUSE_MS = 50;
+
+/** Shortens a pause so that it ends together with those of other loops. Waking the process costs more than most of their work. */
+export function alignPause(pauseMs: number, gridMs = Math.min(pauseMs, SECOND)): number {
+  const longest = pauseMs + MIN_PAUSE_MS;
+  return Math.ceil(longest - ((now() + longest) % gridMs));
+}
+
 /** Repeats `work` after each pause or change for the life of the process. A failure is logged once until it changes. */
-export function repeat(name: string, pauseMs: number, work: () => Promise<unknown>, changes = new Changes()): void {
+export function repeat(
+  name: string,
+  pauseMs: number | (() => number),
+  work: () => Promise<unknown>,
+  changes = new Changes(),
+): void {
   void (async () => {
     for (let complaint = ''; ;) {
       const seen = changes.count;
@@ -59,9 +74,9 @@ export function repeat(name: string, pauseMs: number, work: () => Promise<unknow
       } catch (error) {
         if (complaint !== messageOf(error)) log(`${name}: ${(complaint = messageOf(error))}`);
       }
-      // Changes come in bursts.
-      await sleep(50);
-      await changes.after(seen, pauseMs);
+      const earliest = now() + MIN_PAUSE_MS;
+      await changes.after(seen, alignPause(typeof pauseMs === 'number' ? pauseMs : pauseMs()));
+      if (now() < earliest) await sleep(earliest - now());
     }
   })();
 }

@@ -7,9 +7,10 @@ import type { Agent } from '../../apps/agent';
 import type { AppTrouble } from '../../cluster/databaseServerRecord';
 import { log } from '../../system/timing';
 import { LOCK_SECONDS } from '../server/appTroubles';
-import { quoteName, quoteText, readRows, runSql } from '../sql';
+import { quoteName, quoteText, runSql } from '../sql';
 import { QUIT_IF_LOCKED } from './roles';
 import { HAS_CURRENT_SPARE, createSpareScript } from './spareRole';
+import { pollRows } from '../pollRows';
 
 const NEARLY_ALL = 0.9;
 
@@ -63,7 +64,7 @@ export async function shareConnections(
   releasing: readonly string[],
 ): Promise<AppTrouble[]> {
   const apps = new Map<string, Role[]>();
-  for (const role of await readRows(Role, ROLES)) {
+  for (const role of await pollRows(Role, ROLES)) {
     const app = appOfDatabase(databaseIdFrom(role.name) ?? '');
     if (app !== '') apps.set(app, [...(apps.get(app) ?? []), role]);
   }

@@ -11,11 +11,19 @@ const UNAUTHENTICATED = 16;
 const FAILED_PRECONDITION = 9;
 const UNKNOWN = 2;
 const Refusal = v.object({ code: v.number(), message: v.string() });
+const POLLED_PATHS = ['maintenance/status', 'cluster/member/list'];
 let token: string | undefined;
 
 async function post(path: string, json: object, authorization?: string): Promise<unknown> {
   const headers = authorization === undefined ? {} : { authorization };
-  const options = { method: 'POST', headers, body: JSON.stringify(json), idleMs: 4 * SECOND } as const;
+  const reusesConnection = POLLED_PATHS.includes(path);
+  const options = {
+    method: 'POST',
+    headers,
+    reusesConnection,
+    body: JSON.stringify(json),
+    idleMs: 4 * SECOND,
+  } as const;
   return await readJson(await open({ host: '127.0.0.1', port: DATABASE_PORTS.etcd }, `/v3/${path}`, options));
 }
 

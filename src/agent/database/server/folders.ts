@@ -1,10 +1,10 @@
 /** This node's copy on its disk. Only `deleteStalledCopies` deletes PostgreSQL's data. */
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, rename, rm } from 'node:fs/promises';
+import { mkdir, rename, rm } from 'node:fs/promises';
 import * as v from 'valibot';
 import { ASIDE_FOLDER, DATABASE_FOLDER, POSTGRES_PROGRAMS, type LogPosition } from '../../../protocol/database/server';
 import { readNodeKind } from '../../limits/budget';
-import { readIfPresent, replaceFile } from '../../system/files';
+import { readIfPresent, replaceFile, listFolder } from '../../system/files';
 import { mustRun, runProgram } from '../../system/program';
 import { log } from '../../system/timing';
 
@@ -49,12 +49,6 @@ export async function moveDataAside(generation?: number): Promise<void> {
   log(`This node's copy of the database was moved to ${target}.`);
 }
 
-const listFolder = (folder: string): Promise<string[]> =>
-  readdir(folder).catch((error: unknown) => {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw error;
-  });
-
 /** After a recovery, even a copy that had only fallen behind may have commits that the database lacks. */
 export async function readAside(generation: number): Promise<{ hasOldCopy: boolean; hasStalledCopy: boolean }> {
   const areStalled = (await listFolder(ASIDE_FOLDER)).map((name) => name.endsWith(stalledIn(generation)));
@@ -95,7 +89,7 @@ export async function readLog(): Promise<{ bytes: number; oldest: number | undef
 
 /** etcd holds only Patroni's locks and settings. */
 export const findOldSeats = async (seat: string): Promise<string[]> =>
-  (await readdir(ETCD_DATA)).flatMap((name) => (name === seat ? [] : `${ETCD_DATA}/${name}`));
+  (await listFolder(ETCD_DATA)).flatMap((name) => (name === seat ? [] : `${ETCD_DATA}/${name}`));
 
 /** For a server that leaves its cluster. */
 export async function retireCopy(): Promise<void> {

@@ -28,8 +28,9 @@ import { PrimaryWork } from './primaryWork';
 import { QueryMemory } from './queryMemory';
 import { Rebuild } from './rebuild';
 import { etcdSettings, isFounding, patroniSettings, proxySettings } from './settings';
-import { lacksOnlyAbsent, readCopies } from './status';
+import { lacksOnlyAbsent, readCopies, findPrimary } from './status';
 import { control, PARTS, prepareUnits, writeSettings } from './units';
+import { runningPrograms } from '../../system/program';
 
 class OwnCopy {
   readonly #primary: PrimaryWork;
@@ -206,13 +207,26 @@ export function keepDatabase(agent: Agent, hints: Changes, applyFirewall: () => 
   // Each guard has a loop of its own, so that none waits for a slow answer to another.
   const dead = new DeadSessions(agent);
   const memory = new QueryMemory(agent);
-  // Only the primary has backups, which must lose the limit before they come to a large row.
-  const limitEach = () => memory.limitEach().then(() => sleep(database.primary === undefined ? SECOND : 0));
-  const guards: [string, number, (server: DatabaseServerRecord) => Promise<void>][] = [
-    ['disk', SECOND, (server) => copy.guardDisk(server)],
-    ['sessions', 3 * SECOND, (server) => dead.run(server)],
-    ['memory of one', SECOND / 20, limitEach],
-    ['memory of all', SECOND / 8, () => Promise.resolve().then(() => memory.limitAll())],
-  ];
-  for (const [name, pauseMs, work] of guards) repeat(`database ${name}`, pauseMs, withServer(work));
+  const guardDisk = (server: DatabaseServerRecord) => copy.guardDisk(server);
+  const endDeadSessions = (server: DatabaseServerRecord) => dead.run(server);
+  const limitEach = async (): Promise<void> => {
+    await memory.limitEach();
+    // The program may be a backup, whose session must lose the limit before it comes to a large row.
+    while (database.primary !== undefined && runningPrograms.count > 0) {
+      await sleep(SECOND / 10);
+      await memory.limitEach();
+    }
+  };
+  // Apps have sessions only on the primary. While there is none, this node may be about to take over.
+  const pauseOfAll = (): number => {
+    const server = view.known.state.databaseServer;
+    if (server === undefined) return SECOND;
+    const isStandby = database.primary === undefined && findPrimary(server, readCopies(agent)) !== undefined;
+    return isStandby ? SECOND : SECOND / 8;
+  };
+  const limitAll = () => Promise.resolve().then(() => memory.limitAll());
+  repeat('database disk', SECOND, withServer(guardDisk));
+  repeat('database sessions', 3 * SECOND, withServer(endDeadSessions));
+  repeat('database memory of one', SECOND, withServer(limitEach), runningPrograms.starts);
+  repeat('database memory of all', pauseOfAll, withServer(limitAll));
 }

@@ -5,13 +5,14 @@ import { APPS_ROLE } from '../../../protocol/database/server';
 import type { Agent } from '../../apps/agent';
 import { PrimaryReport, type DatabaseServerRecord } from '../../cluster/databaseServerRecord';
 import { log, now, SECOND } from '../../system/timing';
-import { readRows, runSql } from '../sql';
+import { runSql } from '../sql';
 import { updateServer } from './calls';
 import { callPatroni } from './clients';
 import { sharedSettings } from './settings';
 import { appConnections, chooseAccess, readNodeMb, type Access } from './sizing';
 import { findDatabaseWork, readCopies } from './status';
 import { renewLostSlot } from './slots';
+import { pollRows } from '../pollRows';
 
 const REPLICATION = String.raw`SELECT
   ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int AS timeline,
@@ -23,6 +24,8 @@ const REPLICATION = String.raw`SELECT
   FROM current_setting('synchronous_standby_names') names`;
 
 const SIZES = `SELECT datname AS name, coalesce(pg_database_size(oid), 0) AS bytes FROM pg_database WHERE NOT datistemplate AND datname <> 'postgres'`;
+
+const LOST_SLOTS = 'SELECT slot_name FROM pg_replication_slots WHERE invalidation_reason IS NOT NULL';
 
 const FIRST_SQL = String.raw`SELECT 'CREATE ROLE ${APPS_ROLE}' WHERE to_regrole('${APPS_ROLE}') IS NULL \gexec
 REVOKE ALL ON DATABASE postgres, template1 FROM PUBLIC;
@@ -50,13 +53,12 @@ export class PrimaryWork {
   constructor(private readonly agent: Agent) {}
 
   async read(access: Access): Promise<PrimaryReport | undefined> {
-    const options = { timeoutMs: 10 * SECOND };
     if (now() - this.#measuredAt > 10 * SECOND) {
       this.#measuredAt = now();
-      const rows = await readRows(v.object({ name: v.string(), bytes: v.number() }), SIZES, options);
+      const rows = await pollRows(v.object({ name: v.string(), bytes: v.number() }), SIZES);
       this.#sizes = Object.fromEntries(rows.map(({ name, bytes }) => [name, bytes]));
     }
-    const [row] = await readRows(v.omit(PrimaryReport, ['connections', 'sizes', 'isReadOnly']), REPLICATION, options);
+    const [row] = await pollRows(v.omit(PrimaryReport, ['connections', 'sizes', 'isReadOnly']), REPLICATION);
     return (
       row && { ...row, connections: appConnections(readNodeMb()), sizes: this.#sizes, isReadOnly: access !== 'open' }
     );
@@ -87,6 +89,7 @@ export class PrimaryWork {
   async #renewSlots(standbys: readonly string[]): Promise<void> {
     if (now() - this.#renewedAt < 10 * SECOND) return;
     this.#renewedAt = now();
+    if ((await pollRows(v.unknown(), LOST_SLOTS)).length === 0) return;
     const copying = readCopies(this.agent).flatMap(({ name = '', rebuild }) =>
       rebuild?.stage === 'copying' ? name : [],
     );

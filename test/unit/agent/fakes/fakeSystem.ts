@@ -101,11 +101,12 @@ export class FakeSystem<M extends Machine> {
     this.replace(promises, 'writeFile', async ({ files }, file: string, text: string) => files.set(file, text));
     this.replace(promises, 'rm', async ({ files }, file: string) => files.delete(file));
     this.replace(promises, 'mkdir', async () => undefined);
-    this.replace(promises, 'statfs', async () => ({ bavail: 9e6, blocks: 1e7, bsize: 1024 }));
+    this.replace(fs, 'statfsSync', () => ({ bavail: 9e6, blocks: 1e7, bsize: 1024 }));
+    this.replace(promises, 'readdir', async (_, folder: string) => fs.readdirSync(folder));
     this.replace(promises, 'rename', async (machine, from: string, to: string) =>
       machine.files.set(to, read(machine, from)).delete(from),
     );
-    this.replace(promises, 'readdir', async ({ files }, folder: string) =>
+    this.replace(fs, 'readdirSync', ({ files }, folder: string) =>
       [...files.keys()].flatMap((file) => (file.startsWith(`${folder}/`) ? file.slice(folder.length + 1) : [])),
     );
   }

@@ -29,7 +29,7 @@ jobs:
         run: |
           suites=all
           if [ -n "$BEFORE" ] && [ "$(git show "$BEFORE:package.json" | jq .version)" = "$(jq .version package.json)" ]; then
-            suites=chosen
+            suites=ci
           fi
           echo "suites=$suites" >> "$GITHUB_OUTPUT"
 
@@ -49,7 +49,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          # The upgrade tests build earlier releases, and the choice of suites reads the recent commits.
+          # The upgrade tests build earlier releases.
           fetch-depth: 0
       # In the container, the checkout belongs to another user. Tests that set HOME need this too.
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
@@ -94,4 +94,4 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 24
-      - run: ${{ runner.os == 'Linux' && 'xvfb-run -a' || '' }} npm test desktop
+      - run: ${{ runner.os == 'Linux' && 'xvfb-run -a' || '' }} npm run test:suite desktop

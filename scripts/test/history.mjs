@@ -1,44 +1,28 @@
-/** What git knows about the changes of a checkout. */
+/** What git knows about the files of a checkout. */
 import { execFileSync } from 'node:child_process';
 import { ROOT } from '../shared/root.mjs';
 
-/** An older change no longer gives a suite priority. */
-const RECENT_COMMITS = 30;
-
-/** The commits, newest first, each as {id, files}. A merge has the files that it brought to its branch. */
-function readLog(folder, ...words) {
-  const options = ['--first-parent', '-m', '--no-renames', '--name-only', '--no-show-signature', '--format=%x00%H %P'];
-  const log = execFileSync('git', ['-c', 'core.quotePath=false', 'log', ...options, ...words, '--'], {
-    cwd: folder,
-    encoding: 'utf8',
-    stdio: 'pipe',
-    maxBuffer: 2 ** 28,
-  });
-  return log
+const gitPaths = (folder, command, ...words) =>
+  execFileSync('git', [command, '-z', ...words], { cwd: folder, encoding: 'utf8', stdio: 'pipe', maxBuffer: 2 ** 28 })
     .split('\0')
-    .slice(1)
-    .map((entry) => {
-      const [heading, ...files] = entry.split('\n').filter((line) => line !== '');
-      const [id, parent] = heading.trim().split(' ');
-      // The oldest commit of a shallow clone has no parent, so it seems to add every file.
-      return { id, files: parent === undefined ? [] : files };
-    });
-}
+    .filter((file) => file !== '');
 
-/** Empty without git or outside a repository. */
-export function readRecentCommits(folder = ROOT) {
+/** Includes new files. Empty without git or outside a repository. */
+export function listFiles(folder = ROOT) {
   try {
-    return readLog(folder, `--max-count=${RECENT_COMMITS}`);
+    const deleted = gitPaths(folder, 'ls-files', '--deleted');
+    const files = gitPaths(folder, 'ls-files', '--cached', '--others', '--exclude-standard');
+    return files.filter((file) => !deleted.includes(file)).sort();
   } catch {
     return [];
   }
 }
 
-/** The commits of a range such as `main..HEAD`. */
-export function readRange(range, folder = ROOT) {
+/** The files that the commits of a range such as `main..HEAD` have changed. */
+export function listChanged(range, folder = ROOT) {
   if (!/^(?!-).*\.\./.test(range)) throw new Error(`"${range}" is not a range of commits, such as main..HEAD.`);
   try {
-    return readLog(folder, range);
+    return gitPaths(folder, 'diff', '--name-only', '--no-renames', range.replace(/\.{2,3}/, '...'), '--');
   } catch (error) {
     throw new Error(`git can't list the commits of ${range}: ${error.stderr?.trim() || error.message}`);
   }

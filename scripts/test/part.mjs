@@ -10,9 +10,10 @@ import { noteOutcome, outcomeOf } from './passed.mjs';
 import { addUp, FAILED, skipped } from './results.mjs';
 import { suiteOf } from './suites.mjs';
 import { relativePath, ROOT } from '../shared/root.mjs';
+import { checkShellScripts } from './shellCheck.mjs';
 
 const [name, json] = process.argv.slice(2);
-const { selection = '', lanes, needs, suites, files, commit } = JSON.parse(json);
+const { selection = '', lanes, needs, suites, files, hashes } = JSON.parse(json);
 
 /** A step names its `suites`, or its `files` for a second try. With neither, it runs the whole part. */
 function isWanted(fullPath) {
@@ -37,7 +38,7 @@ async function runNode(kind) {
 
 /** Only a step that names its suites runs them whole. */
 function onSuiteEnd(suite, results) {
-  if (suites !== undefined) noteOutcome(commit, suite, outcomeOf(results));
+  if (suites !== undefined) noteOutcome(hashes, suite, outcomeOf(results));
 }
 
 const inWindow = (run) => (findBrowser() === undefined ? skipped(NO_BROWSER) : run());
@@ -65,6 +66,7 @@ const PARTS = {
     return [all, page];
   },
   lint: async () => [
+    checkShellScripts(),
     await check('dependency-cruiser/bin/dependency-cruise.mjs', 'src', 'scripts', 'practice/src'),
     await check('knip/bin/knip.js', '--no-progress'),
     await check('eslint/bin/eslint.js', '.', '--max-warnings', '0'),
@@ -76,7 +78,7 @@ const PARTS = {
   clients: () => runNode('clients'),
   faults: async () => (await import('./faults.mjs')).runFaults({ short: true, isBuilt: true }),
   host: () => inWindow(async () => (await import('./host.mjs')).runHostTests(selection, { isWanted, isBuilt: true })),
-  desktop: async () => (await import('./host.mjs')).runDesktopTests(),
+  'desktop-host': async () => (await import('./host.mjs')).runDesktopTests(),
   runtimes: async () => (await import('./runtimes.mjs')).runRuntimeTests(selection, { needs, isWanted, isBuilt: true }),
   ui: () => inWindow(() => runNode('ui')),
   base: async () => (await import('./base.mjs')).runBaseTests(files?.[0] ?? selection),

@@ -1,20 +1,55 @@
-/** Notes each suite's outcome for the commit, so that `test:all` can continue where an earlier run has ended. */
-import { execFileSync } from 'node:child_process';
+/** Notes each suite's outcome with a hash of what it has tested, so that a release repeats only what has changed since. */
+import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { ROOT } from '../shared/root.mjs';
+import { listFiles } from './history.mjs';
 import { addUp } from './results.mjs';
+import { isCovered, isIn, SUITES } from './suites.mjs';
 
-const fileOf = (commit, folder) => path.join(folder, 'test-results', `${commit}.txt`);
+const FILE = 'test-results/outcomes.txt';
+const SHIPPED = ['src', 'practice/src', 'media/sample', 'scripts/build', 'package.json', 'package-lock.json'];
 
-/** Undefined outside a repository, and if the files differ from the commit. */
-export function readCleanCommit(folder = ROOT) {
-  const git = (...words) => execFileSync('git', words, { cwd: folder, encoding: 'utf8', stdio: 'pipe' }).trim();
-  try {
-    return git('status', '--porcelain') === '' ? git('rev-parse', 'HEAD') : undefined;
-  } catch {
-    return undefined;
+/** The shipped code, what the suite covers, its tests, and the helpers and fixtures that those name. */
+function findInputs(suite, files, read) {
+  const inputs = new Set(
+    [...files].filter((file) => SHIPPED.some((place) => isIn(file, place)) || isCovered(suite, file)),
+  );
+  const fixtures = [...files].filter((file) => isIn(file, 'test/fixtures'));
+  // The loop also visits the files that it adds.
+  for (const file of inputs) {
+    if (!/^(practice\/)?test\/(?!fixtures\/)/.test(file)) continue;
+    const { text } = read(file);
+    const paths = [...text.matchAll(/'(\.\.?\/|test\/)[^']+'/g)].map(([quoted, start]) =>
+      path.posix.join(start === 'test/' ? '' : path.posix.dirname(file), quoted.slice(1, -1)),
+    );
+    const helpers = paths.flatMap((name) => [name, `${name}.ts`]).filter((name) => files.has(name));
+    for (const name of [...helpers, ...(text.includes('fixtures') ? fixtures : [])]) inputs.add(name);
   }
+  return [...inputs].sort();
+}
+
+const sha256 = (data) => createHash('sha256').update(data).digest('hex');
+
+/** The hash of each of these suites, by name. There are none outside a repository. */
+export function hashSuites(names, folder = ROOT) {
+  const files = new Set(listFiles(folder));
+  const contents = new Map();
+  function read(file) {
+    if (!contents.has(file)) {
+      const text = fs.readFileSync(path.join(folder, file), 'latin1');
+      contents.set(file, { text, hash: sha256(`${file} ${text}`) });
+    }
+    return contents.get(file);
+  }
+  const hashOf = (suite) =>
+    sha256(
+      findInputs(suite, files, read)
+        .map((file) => read(file).hash)
+        .join(),
+    );
+  const suites = SUITES.filter(({ name }) => files.size > 0 && names.includes(name));
+  return Object.fromEntries(suites.map((suite) => [suite.name, hashOf(suite)]));
 }
 
 /** A skip that CI would not accept leaves the suite open. */
@@ -24,17 +59,19 @@ export function outcomeOf(results) {
   return passed === 0 || (skipped > 0 && process.env.CI !== 'true') ? 'skipped' : 'passed';
 }
 
-/** `commit` is that of the run's start. Nothing is noted if the files have changed since. */
-export function noteOutcome(commit, suite, outcome, folder = ROOT) {
-  if (commit === undefined || readCleanCommit(folder) !== commit) return;
-  fs.mkdirSync(path.dirname(fileOf(commit, folder)), { recursive: true });
-  fs.appendFileSync(fileOf(commit, folder), `${suite} ${outcome}\n`);
+/** `hashes` are those of the run's start. Nothing is noted if the suite's files have changed since. */
+export function noteOutcome(hashes, suite, outcome, folder = ROOT) {
+  if (hashes[suite] === undefined || hashSuites([suite], folder)[suite] !== hashes[suite]) return;
+  const file = path.join(folder, FILE);
+  fs.mkdirSync(path.dirname(file), { recursive: true });
+  fs.appendFileSync(file, `${suite} ${hashes[suite]} ${outcome}\n`);
 }
 
-/** The names of the suites whose last outcome is `passed`, or `flaky` for a pass at the second try. */
-export function readPassed(commit, folder = ROOT) {
-  if (commit === undefined || !fs.existsSync(fileOf(commit, folder))) return [];
-  const lines = fs.readFileSync(fileOf(commit, folder), 'utf8').split('\n');
-  const last = new Map(lines.map((line) => line.split(' ')));
-  return [...last].flatMap(([suite, outcome]) => (['passed', 'flaky'].includes(outcome) ? suite : []));
+/** Those of the suites whose last outcome for today's files is `passed`, or `flaky` for a pass at the second try. */
+export function findPassed(names, folder = ROOT) {
+  const file = path.join(folder, FILE);
+  const lines = fs.existsSync(file) ? fs.readFileSync(file, 'utf8').split('\n') : [];
+  const hashes = hashSuites(names, folder);
+  const lastLineOf = (name) => lines.findLast((line) => line.startsWith(`${name} ${hashes[name]} `)) ?? '';
+  return names.filter((name) => / (passed|flaky)$/.test(lastLineOf(name)));
 }

@@ -1,34 +1,21 @@
 /** Runs a step of the plan (plan.mjs) as a process of part.mjs, so that no step can end the others. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
-import os from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { measure } from '../shared/meter.mjs';
 import { addUp, FAILED } from './results.mjs';
-import { minutesOf } from './suites.mjs';
 
 const PART = fileURLToPath(new URL('part.mjs', import.meta.url));
 const running = new Set();
 
-/** A step that takes longer hangs. On a slow machine, the clusters have left lint so little time that it took 57 minutes. */
-const maxMinutesOf = ({ suites, isInBackground }) => Math.ceil((isInBackground ? 90 : 30) + 1.5 * minutesOf(suites));
+/** A step that takes longer hangs. The virtual machines of `kernel` are emulated. */
+const maxMinutesOf = ({ part, suites }) => (part === 'kernel' ? 240 : 30 + 30 * suites.length);
 
 /** A part ends its own children when it gets the signal. */
 function end(child, signal = 'SIGTERM') {
   child.kill(signal);
   setTimeout(() => child.kill('SIGKILL'), 10_000).unref();
-}
-
-/** The process must lead a session of its own, because Linux may share the processor among sessions before it looks at priorities. */
-function giveLowestPriority(pid) {
-  os.setPriority(pid, os.constants.priority.PRIORITY_LOW);
-  try {
-    writeFileSync(`/proc/${pid}/autogroup`, `${os.constants.priority.PRIORITY_LOW}`, { flag: 'r+' });
-  } catch {
-    // This system does not group processes by session.
-  }
 }
 
 export const endSteps = (signal) => running.forEach((child) => end(child, signal));
@@ -46,14 +33,12 @@ export async function runStep(step, isLive) {
 }
 
 async function runProcess(within, step, isLive) {
-  const { name, part, needs, options, isInBackground = false } = step;
+  const { name, part, needs, options } = step;
   if (isLive) console.log(`\n== ${name}`);
   const [program, ...args] = [...within, process.execPath, PART, part, JSON.stringify({ ...options, needs })];
   const child = spawn(program, args, {
     stdio: ['ignore', ...(isLive ? ['inherit', 'inherit'] : ['pipe', 'pipe']), 'ipc'],
-    detached: isInBackground,
   });
-  if (isInBackground) giveLowestPriority(child.pid);
   running.add(child);
   const output = [];
   for (const stream of [child.stdout, child.stderr]) stream?.on('data', (chunk) => output.push(chunk));

@@ -2,10 +2,11 @@
 /**
  * Runs suites of suites.mjs, and ends with the line `N passed, N failed`, whatever happens.
  *   npm test                        the quick suites
- *   npm run test:rest               the other suites that CI always runs, and those that it chooses for this commit
- *   npm test -- ci                  both, but the optional suites only as far as time allows
+ *   npm run test:rest               the other suites of every run
+ *   npm test -- ci                  both
+ *   npm test -- release             those and the release list, without what has passed with the same code and tests
  *   npm test -- drills              the long drills
- *   npm run test:all                all suites but `clients` and `windows`, whose programs Debian lacks, and those that have passed on this commit
+ *   npm run test:all                all suites but `clients` and `windows`, whose programs Debian lacks, and those that have passed
  *   npm run test:suite -- NAME…     these suites
  *   npm run test:changed -- A..B    all suites that cover the changes of these commits
  *   npm run test:unit -- parse      one part; a last word selects files (tests by name in `host`)
@@ -14,12 +15,12 @@
  *   --retry       a failed file runs once more, alone, if its suite allows that
  *   --shard=K/N   runs the Kth of N shares of the suites
  */
-import { noteOutcome, outcomeOf, readCleanCommit, readPassed } from './passed.mjs';
+import { findPassed, hashSuites, noteOutcome, outcomeOf } from './passed.mjs';
 import { makePlan, makeStep } from './plan.mjs';
 import { addUp, describeFailures, inLanes, retryFailed } from './results.mjs';
 import { endSteps, runStep } from './step.mjs';
 import { suiteOf } from './suites.mjs';
-import { describeWrongMinutes, reportTimes } from './times.mjs';
+import { reportTimes } from './times.mjs';
 
 /** These parts don't run the bundles in dist/. */
 const WITHOUT_BUILD = ['types', 'lint', 'format', 'unit', 'base'];
@@ -28,17 +29,15 @@ const STEPS_AT_ONCE = 2;
 /** How many files of `integration` or `practice` run at once: when the step runs alone, and beside others. */
 const FILES_AT_ONCE = { alone: 3, beside: 2 };
 
-const commit = readCleanCommit();
+let hashes = {};
 let results = [];
 let flaky = [];
 const fileTimes = [];
 const stepTimes = [];
-const closingNotes = [];
 let isStopped = false;
 
 function printSummary(code) {
   reportTimes(fileTimes, stepTimes);
-  if (closingNotes.length > 0) console.log(`\n${closingNotes.join('\n')}`);
   const total = addUp(results);
   if (code !== 0 && total.failed === 0) total.failed = 1;
   const indent = (lines) => lines.map((line) => `\n  ${line}`).join('');
@@ -50,14 +49,13 @@ function printSummary(code) {
   );
 }
 
-/** Resolves with the step's results. Only a step that runs alone shows its output at once, and has a duration that means something. */
+/** Resolves with the step's results. Only a step that runs alone shows its output at once. */
 async function run(step, { isAlone, isLive = isAlone }) {
   if (isStopped) return [];
   const lanes = isAlone ? FILES_AT_ONCE.alone : FILES_AT_ONCE.beside;
-  const outcome = await runStep({ ...step, options: { lanes, commit, ...step.options } }, isLive);
+  const outcome = await runStep({ ...step, options: { lanes, hashes, ...step.options } }, isLive);
   stepTimes.push(outcome.time);
   fileTimes.push(...outcome.results.flatMap(({ times = [] }) => times));
-  if (isAlone && step.options.suites !== undefined) closingNotes.push(...describeWrongMinutes(step.suites, outcome));
   return outcome.results;
 }
 
@@ -66,7 +64,7 @@ async function runAndCount(step, how) {
   results.push(...ofStep);
   // The suites of `cluster` are one step of several hours, which notes each suite when it ends.
   if (step.options.suites !== undefined && step.part !== 'cluster' && !isStopped)
-    noteOutcome(commit, step.name, outcomeOf(ofStep));
+    noteOutcome(hashes, step.name, outcomeOf(ofStep));
   return ofStep;
 }
 
@@ -77,7 +75,7 @@ function noteSecondTries() {
       files === undefined ? part === suite.part : suiteOf(files[0]) === suite,
     );
     const isWhole = plan.steps.some(({ options }) => options.suites?.includes(suite.name));
-    if (isWhole && !isStopped && outcomeOf(own) === 'passed') noteOutcome(commit, suite.name, 'flaky');
+    if (isWhole && !isStopped && outcomeOf(own) === 'passed') noteOutcome(hashes, suite.name, 'flaky');
   }
 }
 
@@ -106,8 +104,6 @@ async function runSteps(planned) {
   if (!isBuilt) console.log(`Without the build these can't run: ${needBuild.map(({ name }) => name).join(', ')}.`);
   const steps = planned.filter((step) => isBuilt || !needBuild.includes(step));
 
-  const inBackground = steps.filter(({ isInBackground }) => isInBackground);
-  const background = inLanes(inBackground, 1, (step) => runAndCount(step, { isAlone: false }));
   const shared = steps.filter(({ isShared }) => isShared);
   if (shared.length > 1) {
     const names = shared.map(({ name }) => name).join(', ');
@@ -118,9 +114,7 @@ async function runSteps(planned) {
     await runAndCount(step, { isAlone: shared.length === 1 && inRig.length === 0, isLive: step === shared[0] });
   });
   await Promise.all([images, vscode]);
-  for (const step of steps.filter((each) => ![...shared, ...inBackground].includes(each)))
-    await runAndCount(step, { isAlone: true });
-  await background;
+  for (const step of steps.filter(({ isShared }) => !isShared)) await runAndCount(step, { isAlone: true });
 }
 
 const words = process.argv.slice(2);
@@ -134,7 +128,7 @@ try {
   plan = makePlan(
     words.filter((word) => !/^--(retry$|list$|shard=)/.test(word)),
     shard,
-    readPassed(commit),
+    findPassed,
   );
 } catch (error) {
   console.error(error.message);
@@ -143,7 +137,7 @@ try {
 console.log(plan.notes.join('\n'));
 
 if (!isListing) {
-  closingNotes.push(...plan.closingNotes);
+  hashes = hashSuites(plan.steps.flatMap(({ options }) => options.suites ?? []));
   for (const signal of ['SIGINT', 'SIGTERM']) {
     process.on(signal, () => {
       isStopped = true;
@@ -152,13 +146,6 @@ if (!isListing) {
   }
   await import('../shared/dependencies.mjs');
   await runSteps(plan.steps);
-  // SECONDS_BEFORE is the time that .ci/run has spent on packages.
-  const more = plan.planMore?.((process.uptime() + Number(process.env.SECONDS_BEFORE ?? 0)) / 60);
-  if (more !== undefined) {
-    plan.steps.push(...more.steps);
-    closingNotes.push(...more.closingNotes);
-    await runSteps(more.steps);
-  }
   if (isRetrying) ({ results, flaky } = await retryFailed(results, runAgain));
   noteSecondTries();
   process.exitCode = isStopped || addUp(results).failed > 0 ? 1 : 0;

@@ -2,8 +2,6 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { ROOT } from '../shared/root.mjs';
-import { addUp } from './results.mjs';
-import { suiteOf } from './suites.mjs';
 
 const FILE = 'test-results/times.json';
 
@@ -23,20 +21,6 @@ export function describeTimes(title, times) {
     `      Wall Processor  ${title}`,
     ...rows.map(({ name, wall, cpu }) => `${seconds(wall)}${seconds(cpu)}  ${name}`),
   ];
-}
-
-/** One line for each suite of a step that passed, but took much more or less time than suites.mjs says. */
-export function describeWrongMinutes(suites, { results, time }) {
-  return suites.flatMap((suite) => {
-    const isInRig = suite.part === 'cluster';
-    const own = isInRig ? results.filter(({ files = [''] }) => suiteOf(files[0]) === suite) : results;
-    const { passed, failed, skipped } = addUp(own);
-    if (passed === 0 || failed > 0 || (isInRig && skipped > 0)) return [];
-    const times = isInRig ? own.flatMap((result) => result.times) : [time];
-    const minutes = times.reduce((total, { wall }) => total + wall, 0) / 60;
-    if (Math.abs(minutes - suite.minutes) <= Math.max(0.5, suite.minutes / 4)) return [];
-    return `${suite.name} took ${minutes.toFixed(1)} minutes, but scripts/test/suites.mjs says ${suite.minutes}.`;
-  });
 }
 
 /** Prints the times of the files and of the steps that ran them, and saves all of them. */

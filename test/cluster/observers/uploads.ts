@@ -108,6 +108,11 @@ export async function observeUploads(cluster: OpenCluster) {
   const uploads = startUploads(() => routers);
   await uploads.waitForMore(Date.now());
   let checkedCount = 0;
+  for (const { name } of await nodesOf(cluster.id)) {
+    const memory = await cluster.onNode(name, 'sudo', 'sh', '-c', 'cat /proc/$(pgrep -xn s3fs)/maps');
+    assert.match(memory, /no-modes/);
+    assert.match(memory, / rw-p .*\[stack\]/, 'The stack of s3fs is executable.');
+  }
 
   /** Reads the files that are new since the last check. */
   async function check(t: TestContext): Promise<void> {

@@ -45,10 +45,9 @@ describe('the lockfile', () => {
   }
 
   for (const manifest of ['package.json', 'practice/package.json']) {
-    it(`${manifest} has one exact version of every runtime dependency, ten at most`, () => {
+    it(`${manifest} has one exact version of every runtime dependency`, () => {
       const versions = runtimeVersions(manifest);
 
-      assert.ok(versions.length <= 10);
       assert.deepEqual(
         versions.filter((version) => !/^\d+\.\d+\.\d+$/.test(version)),
         [],

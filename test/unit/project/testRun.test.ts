@@ -18,10 +18,8 @@ type Retry = (
 
 const script = (name: string): Promise<unknown> => import(pathToFileURL(path.resolve('scripts', name)).href);
 const { retryFailed } = (await script('test/results.mjs')) as { retryFailed: Retry };
-const { suiteOf } = (await script('test/suites.mjs')) as { suiteOf: (file: string) => { minutes: number } };
-const { describeTimes, describeWrongMinutes } = (await script('test/times.mjs')) as {
+const { describeTimes } = (await script('test/times.mjs')) as {
   describeTimes: (title: string, times: object[]) => string[];
-  describeWrongMinutes: (suites: object[], outcome: object) => string[];
 };
 const { measure } = (await script('shared/meter.mjs')) as {
   measure: (work: (within: string[]) => unknown) => Promise<{ cpu?: number }>;
@@ -106,18 +104,6 @@ describe('The times of a run', () => {
       '     2.0 s       n/a  b',
       '     1.4 s     0.3 s  2 under a second',
     ]);
-  });
-
-  it('name a suite whose minutes in the table are far off, unless it has failed', () => {
-    const file = 'test/cluster/router/a.test.ts';
-    const router = suiteOf('test/cluster/router/a.test.ts');
-    const after = (factor: number, failed = 0) =>
-      describeWrongMinutes([router], {
-        results: [{ ...result(file, failed), times: [{ name: file, wall: router.minutes * 60 * factor }] }],
-      });
-
-    assert.match(after(2).join(), /^router took [\d.]+ minutes, but scripts\/test\/suites.mjs says/);
-    assert.deepEqual([after(0.1).length, after(1.1), after(2, 1)], [1, [], []]);
   });
 
   it('count the processor time of a child that its parent never waits for', async (t) => {

@@ -6,7 +6,7 @@ import { ROOT } from '../shared/root.mjs';
 import { enter, withRig } from './rig.mjs';
 
 /** Bundles a TypeScript program, runs it in a rig of its own, and gives the JSON that it prints. Its stderr is shown. */
-export async function runInRig(source, ...words) {
+export async function runInRig(source, words, needs = []) {
   const bundle = path.join(ROOT, 'dist', source.replace(/\.ts$/, '.mjs'));
   await buildModule(source, bundle);
   return await withRig(async (rig) => {
@@ -19,5 +19,5 @@ export async function runInRig(source, ...words) {
     const running = promisify(execFile)(program, args);
     running.child.stderr.pipe(process.stderr);
     return JSON.parse((await running).stdout);
-  }, []);
+  }, needs);
 }

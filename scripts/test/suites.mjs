@@ -129,6 +129,8 @@ export const SUITES = [
     { name: 'first-deploy', list: 'release', needs: 'svelte', files: 'deploy/svelteKit',
       covers: 'src/core/deploy' },
 
+    { name: 'month', list: 'release', needs: 'browser svelte', files: 'window/month',
+      covers: 'src/core/deploy src/ui/deploy src/agent/apps' },
     { name: 'generators', needs: 't3 next nest', files: 'deploy/generators',
       covers: 'src/core/deploy scripts/cluster/generators.mjs test/fixtures/generated' },
     { name: 'app-backups', list: 'release', files: 'backups/lab/apps',
@@ -160,6 +162,8 @@ export const SUITES = [
     // No suite can take this cluster over, because the test flushes the rules by which its nodes resolve names.
     { name: 'private-apps', takesOver: 'agent', files: 'router/private',
       covers: 'src/agent/router src/agent/setup/firewall.ts src/agent/limits/limitFiles.ts src/agent/apps/settings.ts' },
+    { name: 'later-deploys', mayRetry: true, files: 'deploy/laterDeploys',
+      covers: 'src/agent/apps src/agent/git src/core/deploy/plan src/providers/local/front.ts' },
     { name: 'app-health', mayRetry: true, files: 'health/health',
       covers: 'src/agent/health src/agent/apps' },
     { name: 'limits', mayRetry: true, files: 'limits/fullDisk limits/limits',

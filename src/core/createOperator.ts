@@ -176,7 +176,7 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
     alerts: createAlertOperations(parts),
     git: createGitOperations(parts, (id, app, context) => apps.create(id, app, context)),
     deploys: withDeployStep(createDeployOperations(parts), lessons),
-    plans: createPlanOperations(parts, apps),
+    plans: createPlanOperations(parts, apps, ask),
     dns,
 
     installation: createInstallationOperations(parts),

@@ -29,6 +29,7 @@ import { Nothing } from './schemas';
 import { FOLDER_CALLS, FOLDER_STREAMS } from './folders';
 import { NodeStatus } from './status';
 import { UPKEEP_CALLS } from './upkeep';
+import { PLAN_CALLS } from './deploy/keptPlan';
 
 export * from './apps/schemas';
 export * from './events';
@@ -49,6 +50,7 @@ export const CALLS = {
   /** From the agent's memory, about 5 s behind a fault. It never waits for Swarm, and the short timeout lets the client ask another node soon. */
   status: { to: 'anyNode', timeoutMs: 10_000, input: Nothing, result: NodeStatus },
   ...APP_CALLS,
+  ...PLAN_CALLS,
   ...HTTPS_CALLS,
   ...ALERT_CALLS,
   ...PRODUCTION_CALLS,

@@ -15,5 +15,5 @@ export async function measureCluster(skipped) {
   if (!skipped.includes('rate') && !skipped.includes('apps') && spawnSync('wrk', ['--version']).error !== undefined)
     throw new Error("The router's rate is measured with wrk. Install it, or set BENCH_SKIP=rate.");
   await buildExtension();
-  return await runInRig('test/bench/cluster/main.ts', process.env.BENCH_RUNS ?? 3, ...skipped);
+  return await runInRig('test/bench/cluster/main.ts', [process.env.BENCH_RUNS ?? 3, ...skipped]);
 }

@@ -1,3 +1,5 @@
+import { describe, after, it } from 'node:test';
+import * as v from 'valibot';
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
@@ -18,6 +20,7 @@ import { deployApp } from '../../src/ui/deploy/deploy';
 import { showPlan } from '../../src/ui/deploy/planForProgram';
 import { readCall } from '../../src/ui/target';
 import { answerBoxes, choosing } from './window';
+import { KeptPlanSchema } from '../../src/protocol/deploy/keptPlan';
 
 const SWARM = describeSoftware(swarmPlatform);
 const DOCKERFILE = 'FROM busybox\nEXPOSE 80\nCMD ["serve"]\n';
@@ -46,6 +49,9 @@ describe("The plan before an app's first release", () => {
   let failing: string | undefined;
   let documents: string[];
   let services: Services;
+  /** What the workspace and the cluster remember. */
+  const stored = new Map<string, unknown>();
+  const keptPlans = new Map<string, unknown>();
 
   function write(files: Record<string, string>): void {
     const all = {
@@ -116,13 +122,19 @@ describe("The plan before an app's first release", () => {
       }),
       add: async (_id: string, name: string) => stores[kind].push({ app: name, state: 'attached' }),
     });
+    keptPlans.clear();
+    stored.clear();
+    const ask = async (_id: string, _ability: string, name: string, input: { app: string }) =>
+      name === 'keepPlan'
+        ? keptPlans.set(input.app, v.parse(KeptPlanSchema, input))
+        : { plan: keptPlans.get(input.app) };
     const core = {
       apps: operations,
       databases: store('databases'),
       redis: store('redis'),
       refresh: async () => undefined,
       lessons: { reach: () => undefined },
-      plans: createPlanOperations(parts, operations as unknown as AppOperations),
+      plans: createPlanOperations(parts, operations as unknown as AppOperations, ask as never),
       deploys: {
         ...createDeployOperations(parts),
         canPush: async () => undefined,
@@ -134,7 +146,6 @@ describe("The plan before an app's first release", () => {
         },
       },
     };
-    const stored = new Map<string, unknown>();
     services = {
       operator: { get: async () => core, find: cluster, snapshots: () => [cluster()] },
       documents: { showWhile: (_title: string, text: string, ask: () => unknown) => (documents.push(text), ask()) },
@@ -259,6 +270,65 @@ describe("The plan before an app's first release", () => {
     const { boxes } = await click(['Deploy'], [undefined, 'Show Plan…'], thirdDeploy);
     assert.deepEqual(boxes, ['shop seems to need something new. Redis, for bullmq.']);
     assert.deepEqual(stores, { databases: [], redis: [{ app: 'shop', state: 'attached' }] });
+    assert.deepEqual(await click(), { lists: [], boxes: [] });
+  });
+
+  const STAGES = 'FROM busybox AS live\nEXPOSE 80\nCMD ["serve"]\nFROM live AS debugging\nEXPOSE 80\n';
+  const STAGED = COMPOSE.replace('build: .\n', 'build: { context: ., target: "${STAGE:-}" }\n').replace(
+    ", TOKEN: '${TOKEN:?}'",
+    '',
+  );
+  const lastStages = () =>
+    deployed.slice(-2).map(([name, source]) => `${name} ${'stage' in source ? source.stage : 'last'}`);
+
+  it("another clone builds the same stage and apps, although it lacks the first one's .env", async () => {
+    write({ Dockerfile: STAGES, 'api/Dockerfile': DOCKERFILE, 'compose.yaml': STAGED, '.env': 'STAGE=live' });
+    await click(['Deploy Without']);
+    stored.clear();
+    rmSync(path.join(folder, '.env'));
+
+    const { warnings } = (await program()) as { warnings: string[] };
+
+    assert.deepEqual(lastStages(), ['shop-api last', 'shop live']);
+    assert.match(warnings.join(), /changed the build of shop/);
+    assert.equal(((await program()) as { warnings?: string[] }).warnings, undefined);
+  });
+
+  it('asks once how an app is deployed whose plan only another workspace of version 0.4.0 has', async () => {
+    write({ Dockerfile: STAGES, 'api/Dockerfile': DOCKERFILE, 'compose.yaml': STAGED, '.env': 'STAGE=live' });
+    await click(['Deploy Without']);
+    keptPlans.clear();
+    stored.delete('deploy.plan:one/shop');
+
+    assert.match((await click([], ['Follow the Compose File'])).boxes.join(), /no plan for shop yet/);
+
+    assert.deepEqual(await click(), { lists: [], boxes: [] });
+    assert.deepEqual([deployed.length, lastStages()], [6, ['shop-api last', 'shop live']]);
+  });
+
+  it('edits of the files take effect after one question or are named once, and a value of the user stays', async () => {
+    const compose = (values: string, workers: string) => ({
+      'compose.yaml': `services:\n  web: { build: ., ports: [80], environment: { ${values} } }\n${workers}`,
+    });
+    write({
+      Dockerfile: DOCKERFILE,
+      ...compose(
+        'SIGNUPS: open, COLOUR: red, OLD: a',
+        '  jobs: { build: ., command: a }\n  cron: { build: ., command: b }',
+      ),
+    });
+    await click(['Deploy']);
+    app().config['COLOUR'] = 'mine';
+    write(compose('SIGNUPS: closed, COLOUR: blue, CURRENCY: EUR', '  jobs: { build: ., command: c, user: me }'));
+    await click([], [undefined]);
+    assert.deepEqual([deployed.length, app().config['SIGNUPS']], [1, 'open']);
+
+    const { boxes } = await click([], ['Apply and Deploy']);
+
+    assert.equal(boxes.length, 2);
+    assert.match(boxes[1] ?? '', /differ in COLOUR.*no longer set OLD.*not used: "user"/);
+    assert.deepEqual(app().config, { SIGNUPS: 'closed', COLOUR: 'mine', OLD: 'a', CURRENCY: 'EUR' });
+    assert.deepEqual(app().settings.commands, ['jobs: c']);
     assert.deepEqual(await click(), { lists: [], boxes: [] });
   });
 

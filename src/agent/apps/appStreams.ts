@@ -1,22 +1,25 @@
 import { mayReachBuild } from '../../core/model/buildValues';
-import { warnOfReplacedRedis } from './redisValue';
 import { joinNames } from '../../core/model/format';
 import type { Agent } from './agent';
-import { readRelease, settingsOf, type AppRecord } from '../cluster/records';
+import { settingsOf, type AppRecord, readState } from '../cluster/records';
 import { inspectImage, untagImage } from '../docker/images';
 import { AgentError } from '../errors';
 import { stagedName, type Source } from '../deploy/builder';
 import { checkRoom, waitForCopies } from './distribute';
 import type { Stream } from '../stream';
-import { rollBackSummary, type Input, type Result } from '../../protocol';
+import type { Input, Result } from '../../protocol';
 import { changeApp, type Change } from './change';
 import { forAllAgents } from './healthOfRelease';
 import { refuseSqlite, warnOfUploads } from './folderMount';
 import { describeBuild, warnOfTypes, withCommands, withRelease, withRestart } from './releases';
 import { REFERENCES_VERSION } from '../../protocol/database/apps';
 import { requireAgents } from '../cluster/versions';
-import { checkValues, configForBuild, withoutReplacedValues, withValues } from './databaseValues';
+import { checkValues, configForBuild, withValues } from './databaseValues';
 import { announceJob, jobsOf, warnOfLostJobs, type AppJob } from '../jobs/definitions/describeJobs';
+import { plannedApp } from '../../core/model/keptPlan';
+import { patiently } from '../docker/api';
+import { findPlan } from './keptPlans';
+import { isChosenCommand } from './releaseCommand';
 
 type Released = Promise<Result<'deployArchive'>>;
 
@@ -53,7 +56,13 @@ async function deploy(
       await agent.images.add(stagedName(id), tag, claim, stream.signal);
       await waitForCopies(agent, stream, old.name, tag);
 
-      const data = forAllAgents(agent, stream, { ...change.data, build });
+      const planned = plannedApp(findPlan(await patiently(readState), old.name), old.name);
+      const isReleaseChosen =
+        source.procfile?.has('release') !== true && isChosenCommand(build.releaseCommand ?? '', planned);
+      const data = forAllAgents(agent, stream, {
+        ...change.data,
+        build: { ...build, isReleaseChosen, schemaHash: input.schemaHash, stopSeconds: planned?.stopSeconds },
+      });
       const app = withRelease(
         { ...old, formerScale: { ...input.counts, ...old.formerScale } },
         id,
@@ -81,7 +90,8 @@ export const deployArchive = (
   input: Input<'deployArchive'>,
   push?: PushedCommit,
 ): Released =>
-  deploy(agent, stream, { ...input, push }, ({ id, old, data }) => {
+  deploy(agent, stream, { ...input, push }, async ({ id, old, data, edit }) => {
+    if (old.builtOn !== agent.address) await edit((app) => ({ ...app, builtOn: agent.address }));
     const listed = settingsOf(old).buildValues;
     const { config, leftOut } = configForBuild(data);
     const missed = leftOut.filter((name) => mayReachBuild(name, listed));
@@ -90,7 +100,7 @@ export const deployArchive = (
         event: 'warning',
         text: `The build does not get ${joinNames(missed)}, because references to a database are resolved only when the app runs.`,
       });
-    return agent.builder.build(stream, id, input, { config, listed, fromFiles: input.publicValues ?? {} });
+    return await agent.builder.build(stream, id, input, { config, listed, fromFiles: input.publicValues ?? {} });
   });
 
 export const deployImage = (agent: Agent, stream: Stream, input: Input<'deployImage'>): Released =>
@@ -116,24 +126,7 @@ export const setConfig = (agent: Agent, stream: Stream, input: Input<'setConfig'
         event: 'warning',
         text: `The image was built before this change of ${joinNames(stale)}, so a new deploy is needed.`,
       });
-    return { app: withRelease(old, id, summary, data), data };
-  });
-
-export const rollBack = (agent: Agent, stream: Stream, input: Input<'rollBack'>): Released =>
-  changeApp(agent, stream, { ...input, what: 'rollback' }, async ({ id, old }) => {
-    const release = old.releases.find(({ version }) => version === input.version);
-    if (release?.tag === undefined) {
-      const usable = old.releases.flatMap(({ version, tag }) => (tag === undefined ? [] : `v${version}`));
-      const advice = usable.length === 0 ? 'Deploy it first.' : `Choose one of ${joinNames(usable)}.`;
-      throw new AgentError('notFound', `${old.name} has no image for v${input.version}. ${advice}`);
-    }
-    const stored = await readRelease(release);
-    for (const text of warnOfReplacedRedis(old, stored)) stream.send({ event: 'warning', text });
-    const data = withoutReplacedValues(old, stored);
-    const app = withRelease(old, id, rollBackSummary(input.version), data);
-    for (const text of [...warnOfTypes(old.scale, app.scale), ...warnOfLostJobs(old, app)])
-      stream.send({ event: 'warning', text });
-    return { app, data };
+    return { app: withRelease(old, id, summary, data), data, skipsReleaseCommand: input.skipReleaseCommand };
   });
 
 function checkTypes({ name, scale }: AppRecord, types: readonly string[]): void {

@@ -27,6 +27,7 @@ import { applyServices, removeServices, serviceTargets } from './services';
 import { checkOf, startSecondsOf } from './serviceSpec';
 import { describeKill, isStopRequested } from './stopReleaseCommand';
 import { withCurrentCheck } from './healthOfRelease';
+import { isReleaseCommandDue } from './releaseCommand';
 
 /** Long enough for a cancelled change to give up its lock. */
 const LOCK_WAIT_MS = 3 * SECOND;
@@ -43,7 +44,7 @@ export interface Change {
 export interface Wanted {
   readonly app: AppRecord;
   readonly data: ReleaseData;
-  readonly skipsReleaseCommand?: boolean;
+  readonly skipsReleaseCommand?: boolean | undefined;
 }
 
 const lockLost = (app: string): AgentError =>
@@ -114,7 +115,8 @@ export async function changeApp(
         return edit(record);
       });
     const edit: Change['edit'] = (how) => patiently(() => editOnce(how));
-    const wanted = await prepare({ id, old, data: await patiently(() => readRelease(old.releases[0])), edit });
+    const before = await patiently(() => readRelease(old.releases[0]));
+    const wanted = await prepare({ id, old, data: before, edit });
     if (wanted === undefined) return old;
 
     const releases = wanted.app.releases.map((release) =>
@@ -126,7 +128,7 @@ export async function changeApp(
     const checkLock = () => editOnce((record) => record);
     if (app.releases[0]?.id === id) {
       for (const text of warnOfLostDatabases(app, data)) stream.send({ event: 'warning', text });
-      if (wanted.skipsReleaseCommand !== true)
+      if (wanted.skipsReleaseCommand !== true && (await isReleaseCommandDue(stream, what, wanted, before.build)))
         await runReleaseCommand(stream, app, data, {
           noteContainer: (container) =>
             edit((record) => ({ ...record, change: record.change && { ...record.change, container } })),
@@ -138,7 +140,7 @@ export async function changeApp(
       const running = await rollOutInTurn(agent, stream, { old, app, data, startSeconds, checkLock });
       stream.signal.throwIfAborted();
       // The lock stays in the record, so this write can be repeated if its reply is lost.
-      await edit(({ change }) => ({ ...running, change }));
+      await edit(({ change, plan = running.plan, builtOn }) => ({ ...running, change, plan, builtOn }));
     } catch (error) {
       await undo(stream, name, id).catch((cause: unknown) =>
         log(`The leader will restore ${name}: ${messageOf(cause)}`),

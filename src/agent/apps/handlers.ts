@@ -1,13 +1,15 @@
 import { readApp, readRelease } from '../cluster/records';
 import type { Handlers } from './agent';
 import { addDomain, createApp, destroyApp, removeDomain, setClusterDomain } from './appCalls';
-import { deployArchive, deployImage, restart, rollBack, scale, setConfig } from './appStreams';
+import { deployArchive, deployImage, restart, scale, setConfig } from './appStreams';
 import { readEnvironments } from './environments';
 import { sendLogs } from './logs';
 import { runCommand } from './oneOff';
 import { setSettings, setTrustedProxies } from './settings';
 import { stopReleaseCommand } from './stopReleaseCommand';
 import { visitApp } from './visit';
+import { readPlan, keepPlan } from './keptPlans';
+import { previewRollBack, rollBack } from './rollBack';
 
 export const APP_HANDLERS = {
   createApp: (agent, _, { app }) => createApp(agent, app),
@@ -22,6 +24,9 @@ export const APP_HANDLERS = {
   setClusterDomain: (agent, _, { domain }) => setClusterDomain(agent, domain),
   setTrustedProxies: (agent, _, input) => setTrustedProxies(agent, input),
   stopReleaseCommand: (agent, _, { app }) => stopReleaseCommand(agent, app),
+  readPlan: (_agent, _stream, { app }) => readPlan(app),
+  keepPlan: (agent, _, plan) => keepPlan(agent, plan),
+  previewRollBack: (_agent, _stream, input) => previewRollBack(input),
   deployArchive,
   deployImage,
   setConfig,

@@ -77,7 +77,7 @@ async function withContainer<T>(
   }
 }
 
-const withLogins = async (app: AppRecord) =>
+export const withLogins = async (app: AppRecord) =>
   urlsOf(app).size === 0 ? app : await withSpareLogins(app, (await patiently(readState)).cluster?.secret);
 
 async function currentRelease(name: string): Promise<RunData> {

@@ -5,6 +5,7 @@ import { RESTART_SECONDS } from '../health/crashLoop';
 import { imageName } from '../deploy/registry';
 import { LIMITS } from '../../protocol/rules';
 import { folderLabel, folderMounts, type MountedFolder } from './folderMount';
+import { STOP_SECONDS } from '../../core/model/keptPlan';
 
 /** One process type of an app, as it should run. */
 export interface ServiceTarget {
@@ -74,15 +75,15 @@ const webSettings = (port: number, check: Check | undefined, config: ReleaseData
 });
 
 /** A worker is healthy once it has run for a while, so one that fails at once never replaces its predecessor. */
-const WORKER_SETTINGS = {
-  StopGracePeriod: 30 * SECONDS,
+const workerSettings = (stopSeconds: number = STOP_SECONDS.usual) => ({
+  StopGracePeriod: stopSeconds * SECONDS,
   Healthcheck: {
     Test: ['CMD', BUSYBOX, 'true'],
     StartPeriod: LIMITS.startSeconds.most * SECONDS,
     StartInterval: 3 * SECONDS,
     Interval: 3_600 * SECONDS,
   },
-};
+});
 
 /** The same input must give the same task template: then a return to the old release leaves its processes alone. */
 export function serviceSpec(target: ServiceTarget, config: ReleaseData['config'], build: Build) {
@@ -133,7 +134,9 @@ export function serviceSpec(target: ServiceTarget, config: ReleaseData['config']
         ),
         Init: isListed || build.hasOwnInit !== true,
         Mounts: [BUSYBOX_MOUNT, ...folderMounts(target.folder)],
-        ...(isWeb ? webSettings(port, check, config, probeOf(choices)) : WORKER_SETTINGS),
+        ...(isWeb
+          ? webSettings(port, check, config, probeOf(choices))
+          : workerSettings(new Map(Object.entries(build.stopSeconds ?? {})).get(type))),
       },
     },
   };

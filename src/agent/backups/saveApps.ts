@@ -55,6 +55,7 @@ async function describeApp(state: State, app: AppRecord): Promise<SavedApp> {
     image: release.build && (await describeImage(name, release.build.tag)),
     scale: scaleWithoutPause(app),
     settings: app.settings ?? {},
+    plan: app.plan,
     domains: state.domains.flatMap((each) => (each.app === name ? each.domain : [])),
     databases: [...urlsOf(app)].map(([further, url]) => {
       const id = databaseIdOf(name, further);

@@ -19,6 +19,7 @@ import { AlertSettings } from '../../protocol/alerts';
 import { AlertsRecord } from './alertsRecord';
 import { RebootsRecord } from './rebootsRecord';
 import { CronRecord, JobDefinition } from '../../protocol/jobs';
+import { KeptPlanSchema } from '../../protocol/deploy/keptPlan';
 
 /** The label of releases, whose data is large and never changes. */
 const RELEASE = 'deis.release';
@@ -67,6 +68,9 @@ const AppRecord = v.looseObject({
   folder: v.optional(FolderRecord),
   /** Present if the Redis of the app's name belongs to this app. Without `url`, Add Redis has not finished. */
   redis: v.optional(v.looseObject({ url: v.optional(v.string()) })),
+  /** These two may change while another node has the lock. `builtOn` is the address of the node that has the build cache. */
+  plan: v.optional(KeptPlanSchema),
+  builtOn: v.optional(v.string()),
   /** The last git push that was released. */
   lastPush: v.optional(Push),
   /** The backup from which the app comes. `stage` is `data` until its rows are back, then `start`, and then `done`. */
@@ -191,6 +195,11 @@ const Build = v.object({
   /** By process type. Null stands for the image's own command. */
   commands: v.record(v.string(), v.nullable(v.string())),
   releaseCommand: v.optional(v.string()),
+  /** A plan has chosen that command, and no file of the project declares it. Releases before version 5 lack it. */
+  isReleaseChosen: v.optional(v.boolean()),
+  schemaHash: v.optional(v.string()),
+  /** By process type. */
+  stopSeconds: v.optional(v.record(v.string(), v.number())),
   cron: v.optional(v.array(JobDefinition)),
   /** The image's own command must be process 1, as that of s6-overlay. */
   hasOwnInit: v.optional(v.boolean()),

@@ -79,7 +79,7 @@ export class Builder {
   async build(
     stream: Stream,
     id: string,
-    { logins = [], appJson }: Input<'deployArchive'>,
+    { app, logins = [], appJson }: Input<'deployArchive'>,
     values: AppValues,
   ): Promise<Source> {
     const folder = `${FOLDER}/${id}`;
@@ -101,7 +101,9 @@ export class Builder {
       const ignored = await readUnpacked(context, 'Dockerfile.dockerignore');
       if (ignored !== undefined) await writeFile(`${folder}/Dockerfile.dockerignore`, ignored);
       await this.#guarded(stream, 'build', 'Building the image', (signal) =>
-        this.limits.duringBuild(() => withLoginFile(logins, proxy, () => runBuild(stream, folder, id, inputs, signal))),
+        this.limits.duringBuild(() =>
+          withLoginFile(logins, proxy, () => runBuild(stream, { app, folder, id }, inputs, signal)),
+        ),
       );
       return {
         procfile,
@@ -157,8 +159,7 @@ export class Builder {
 
 async function runBuild(
   stream: Stream,
-  folder: string,
-  id: string,
+  { app, folder, id }: { readonly app: string; readonly folder: string; readonly id: string },
   inputs: BuildInputs,
   signal: AbortSignal,
 ): Promise<void> {
@@ -175,6 +176,8 @@ async function runBuild(
     '--progress=plain',
     `--cgroup-parent=${BUILD_GROUP}`,
     `--build-arg=${BUILD_HEAP}=${heapMb}`,
+    // Otherwise all apps that mount a cache at the same path would share it.
+    `--build-arg=BUILDKIT_CACHE_MOUNT_NS=${app}`,
     ...inputs.flags,
     `--tag=${stagedName(id)}`,
     `--file=${folder}/Dockerfile`,

@@ -16,6 +16,8 @@ import { defaultHost } from '../router/routes';
 import type { Stream } from '../stream';
 import { CommitId, PushHistory } from './history';
 import { withAdvice, adviseOnRelease } from './pushAdvice';
+import { KeptPlanSchema } from '../../protocol/deploy/keptPlan';
+import { findPlan } from '../apps/keptPlans';
 
 /**
  * Each push goes into an empty repository, so git itself never refuses a stale branch. Returns the warning for such a push.
@@ -35,13 +37,13 @@ export function checkPush(app: AppRecord, { ancestors, isShallow, isForced }: Pu
   return `${lacks} It replaces ${current} of ${app.name}. To undo that, run Roll Back App in VS Code and choose ${current}.`;
 }
 
-const { source, port, publicValues, appJson, uploads } = STREAMS.deployArchive.input.entries;
+const { source, port, publicValues, appJson, uploads, schemaHash } = STREAMS.deployArchive.input.entries;
 
 /** One line. Without `deploy` it only asks whether the push may begin; with it, the archive follows. */
 export const PushRequest = v.object({
   app: AppName,
   fingerprint: v.pipe(v.string(), v.maxLength(100)),
-  deploy: v.optional(v.object({ source, port, publicValues, appJson, uploads })),
+  deploy: v.optional(v.object({ source, port, publicValues, appJson, uploads, schemaHash })),
   history: v.optional(PushHistory),
   stickyLibrary: v.optional(v.pipe(v.string(), v.maxLength(100))),
 });
@@ -53,6 +55,7 @@ export const PushResult = v.object({
   expected: v.optional(v.array(CommitId)),
   /** Those of the app's settings. */
   commands: v.optional(v.array(v.string())),
+  plan: v.optional(KeptPlanSchema),
   /** What an app without a release has. */
   unreleased: v.optional(
     v.object({
@@ -113,7 +116,7 @@ export async function handlePush(
     const has = { hasDatabase: database !== undefined, hasRedis: redis !== undefined, hasFolder: folder !== undefined };
     const unreleased = Object.keys(old.scale).length === 0 ? { configNames, settings, ...has } : undefined;
     const expected = expectedPushes(old).map(({ commit }) => commit);
-    return { lines: [], expected, commands: old.settings?.commands, unreleased };
+    return { lines: [], expected, commands: old.settings?.commands, plan: findPlan(state, app), unreleased };
   }
   let warning: string | undefined;
   const warn = (): void => {

@@ -63,6 +63,7 @@ defaults
   srvtcpka-idle 3s
   srvtcpka-intvl 1s
   srvtcpka-cnt 3
+  option http-no-delay          # the kernel would hold each streamed event back for up to 200 ms
   option idle-close-on-response # a reload does not cut idle connections
 
 # Other nodes may read this node's registry. Only the node itself writes to it.

@@ -15,6 +15,7 @@ import { AppWatch } from './appWatch';
 import { createFolderOperations, type FolderOperations } from '../folders/folderOperations';
 import { createHttpsOperations, type HttpsOperations } from '../https/httpsOperations';
 import type { JobResult } from '../model/jobs';
+import type { ReleaseOptions } from '../model/releaseCommands';
 
 /** These errors are answers from the platform, so there is no need to look for an underlying cause. */
 const ANSWERS: readonly ErrorCode[] = ['notFound', 'loginRejected', 'invalidInput', 'locked'];
@@ -52,11 +53,23 @@ export interface AppOperations extends Disposable {
   create(clusterId: string, name: string | undefined, context: OperationContext): Promise<App>;
   destroy(clusterId: string, app: string, context: OperationContext): Promise<void>;
   scale(clusterId: string, app: string, processes: App['structure'], context: OperationContext): Promise<void>;
-  setConfig(id: string, app: string, values: ConfigChanges, context: OperationContext): Promise<string | undefined>;
+  setConfig(
+    id: string,
+    app: string,
+    values: ConfigChanges,
+    context: OperationContext,
+    options?: ReleaseOptions,
+  ): Promise<string | undefined>;
   setSettings(id: string, app: string, changes: Partial<AppSettings>, context: OperationContext): Promise<void>;
   addDomain(clusterId: string, app: string, domain: string, context: OperationContext): Promise<void>;
   removeDomain(clusterId: string, app: string, domain: string, context: OperationContext): Promise<void>;
-  rollBack(clusterId: string, app: string, version: number, context: OperationContext): Promise<void>;
+  rollBack(
+    clusterId: string,
+    app: string,
+    version: number,
+    context: OperationContext,
+    options?: ReleaseOptions,
+  ): Promise<void>;
   run(
     clusterId: string,
     app: string,
@@ -195,9 +208,9 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
       await change(id, app, title, context, appsOn(id).scale(app, processes));
     },
 
-    async setConfig(id, app, values, context) {
+    async setConfig(id, app, values, context, options) {
       if (Object.keys(values).length === 0) refuse('There are no values to set.');
-      return await change(id, app, `Configure ${app}`, context, appsOn(id).setConfig(app, values));
+      return await change(id, app, `Configure ${app}`, context, appsOn(id).setConfig(app, values, options));
     },
 
     async setSettings(id, app, changes, context) {
@@ -221,8 +234,8 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
     removeDomain: (id, app, domain, context) =>
       change(id, app, `Remove ${domain} from ${app}`, context, appsOn(id).removeDomain(app, domain)),
 
-    rollBack: (id, app, version, context) =>
-      change(id, app, `Roll back ${app} to v${version}`, context, appsOn(id).rollBack(app, version)),
+    rollBack: (id, app, version, context, options) =>
+      change(id, app, `Roll back ${app} to v${version}`, context, appsOn(id).rollBack(app, version, options)),
 
     async run(id, app, command, context, terminal) {
       refuse(appsOn(id).rules.commandProblem(command));

@@ -7,7 +7,7 @@ import type { FolderReader } from '../ports/programs';
 type Values = Readonly<Record<string, string>>;
 
 /** A later file wins. */
-const FILES = ['.env', '.env.local', '.env.production', '.env.production.local'];
+export const ENV_FILES = ['.env', '.env.local', '.env.production', '.env.production.local'];
 /** `\$`, `$NAME`, `${NAME}` or `${NAME:-default}`. */
 const REFERENCE = /\\\$|\$([A-Za-z_]\w*)|\$\{(\w+)(?::?-([^}]*)|)\}/g;
 
@@ -19,10 +19,13 @@ export async function readPublicValues(
   warn: (text: string) => void,
 ): Promise<Values> {
   const values: Record<string, string> = {};
-  for (const file of places.flatMap((place) => FILES.map((name) => place + name))) {
+  for (const file of places.flatMap((place) => ENV_FILES.map((name) => place + name))) {
     const parsed = await folders.readText(folder, file).then(
       // The parser would remove the backslash that makes a dollar sign plain text.
-      (text = '') => (text.split(/\W+/).some(isPublicName) ? parseEnvFile(text.replaceAll('\\$', '\0')) : undefined),
+      (text = '') =>
+        text.split(/\W+/).some(isPublicName)
+          ? parseEnvFile(text.replaceAll('\\$', '\0'), { skipsBareNames: true })
+          : undefined,
       (error: unknown) => ({ problem: ClusterError.is(error) ? error.message : "It can't be read." }),
     );
     if (parsed === undefined) continue;

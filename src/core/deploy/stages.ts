@@ -1,4 +1,5 @@
-import { baseImageOf, flagValue, mountOf, unquoted, wordsOf, type Instruction } from './dockerfile';
+import { baseImageOf, flagValue, mountOf, unquoted, wordsOf, type Instruction, parseDockerfile } from './dockerfile';
+import { invalidInput } from '../model/errors';
 
 type Variables = ReadonlyMap<string, string>;
 
@@ -129,3 +130,15 @@ export function neededImages(stages: readonly Stage[]): NeededImage[] {
 /** The Dockerfile whose image is that of `stage`, as with Docker's `--target`. Each instruction stays on its line. */
 export const withStage = (dockerfile: string, stage: string | undefined): string =>
   stage === undefined ? dockerfile : `${dockerfile}\n\nFROM ${stage}\n`;
+
+export const hasStage = (dockerfile: string, stage: string): boolean =>
+  findStage(readStages(parseDockerfile(dockerfile)), stage) !== undefined;
+
+/** The stage of an app's plan. If it is gone, the last one may be for development. @throws ClusterError invalidInput */
+export function plannedStage(dockerfile: string, stage: string | undefined): string | undefined {
+  if (stage === undefined || hasStage(dockerfile, stage)) return stage;
+  if (readStages(parseDockerfile(dockerfile)).length <= 1) return undefined;
+  throw invalidInput(
+    `The app's plan builds the stage ${stage}, which the Dockerfile lacks. Add that stage, or run Deploy This Folder in VS Code to renew the plan.`,
+  );
+}

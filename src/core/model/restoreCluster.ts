@@ -56,6 +56,7 @@ export interface RestoredApp {
   readonly name: string;
   /** `skipped`: nothing was changed, and the notes say why. `unfinished`: the notes have the cause, and the same command goes on with it. */
   readonly outcome: 'restored' | 'skipped' | 'unfinished';
+  readonly hasReleaseCommandFailed?: true;
   /** The HTTP status of its first page, if this restore has started web processes and they have answered. */
   readonly status?: number | undefined;
   readonly notes: readonly string[];

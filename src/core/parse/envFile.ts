@@ -8,6 +8,8 @@ const MAX_LENGTH = 1_000_000;
 /** Before the value: `export NAME = `, or `NAME: `. */
 const NAME = /([^=:\n]*)[=:]([^\S\n]*)/y;
 const BLANK_OR_COMMENT = /\s+|#[^\n]*/y;
+/** Compose takes the value of such a line from the shell. */
+const BARE_NAME = /(?<=^[^\S\n]{0,80})(?:export |)[\w.]+[^\S\n]*$/my;
 const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/sy;
 const REST_OF_LINE = /[^\n]*/y;
 
@@ -17,7 +19,10 @@ const ESCAPES: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f',
  * A problem names the line, but never shows it: it may be a part of a secret. The last value of a name counts. With `plain`, the values
  * are templates: a dollar sign is doubled if it is in single quotes, has a backslash, or matches `plain`.
  */
-export function parseEnvFile(given: string, plain?: RegExp): EnvFile {
+export function parseEnvFile(
+  given: string,
+  { plain, skipsBareNames = false }: { plain?: RegExp; skipsBareNames?: boolean } = {},
+): EnvFile {
   if (given.length > MAX_LENGTH) {
     return { problem: `The text has ${given.length} characters, but the limit is ${MAX_LENGTH}.` };
   }
@@ -34,7 +39,7 @@ export function parseEnvFile(given: string, plain?: RegExp): EnvFile {
 
   let closedAt = -1;
   while (at < text.length) {
-    if (take(BLANK_OR_COMMENT) !== null) continue;
+    if (take(BLANK_OR_COMMENT) !== null || (skipsBareNames && take(BARE_NAME) !== null)) continue;
     const [start, head = '', blank = ''] = take(NAME) ?? [];
     if (start === undefined) {
       return closedAt < 0 || text.slice(closedAt, at).includes('\n')

@@ -11,6 +11,7 @@ import type { DeployTools } from './programs';
 import type { PublicKey } from '../model/publicKey';
 import type { Process } from '../model/processes';
 import type { JobResult } from '../model/jobs';
+import type { ReleaseOptions } from '../model/releaseCommands';
 
 /** The apps of a cluster. Calls reject with `notFound` for an unknown app, and with `loginRejected` if a login is missing. */
 export interface PlatformApps {
@@ -37,11 +38,11 @@ export interface PlatformApps {
   /** Other process types keep their number. */
   scale(app: string, processes: App['structure']): AppChange;
   /** Makes a new release, or keeps the earlier configuration. Resolves with what is still wrong with the new one. */
-  setConfig(app: string, values: ConfigChanges): AppChange<string | undefined>;
+  setConfig(app: string, values: ConfigChanges, options?: ReleaseOptions): AppChange<string | undefined>;
   addDomain(app: string, domain: string): AppChange;
   removeDomain(app: string, domain: string): AppChange;
   /** Makes a new release with the image and the configuration of an earlier one. */
-  rollBack(app: string, version: number): AppChange;
+  rollBack(app: string, version: number, options?: ReleaseOptions): AppChange;
 
   /** Runs a command in a new container of the app. */
   run(run: Run, command: AppCommand): Promise<CommandOutput>;

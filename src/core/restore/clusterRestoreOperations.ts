@@ -23,6 +23,7 @@ import type { Run } from '../ports/step';
 import { routerAddresses } from '../provision/dnsRecords/routerNodes';
 import type { RedisOperations } from '../redis/redisOperations';
 import type { DatabaseOperations } from '../database/databaseOperations';
+import { type ReleaseOptions, failedInReleaseCommand } from '../model/releaseCommands';
 
 /** A backup of the apps. */
 interface ClusterSource {
@@ -30,7 +31,7 @@ interface ClusterSource {
   readonly id: string;
 }
 
-export interface ClusterRestoreRequest extends ClusterSource {
+export interface ClusterRestoreRequest extends ClusterSource, ReleaseOptions {
   /** The default is all apps of the backup. */
   readonly apps?: readonly string[] | undefined;
   /** Otherwise the apps are paused. */
@@ -101,7 +102,7 @@ export function createClusterRestoreOperations(parts: OperatorParts, services: S
 
   async function restoreApp(
     id: string,
-    { isOldClusterGone = false, ...source }: Omit<ClusterRestoreRequest, 'apps'>,
+    { isOldClusterGone = false, skipReleaseCommand, ...source }: Omit<ClusterRestoreRequest, 'apps'>,
     app: FoundApp,
     context: OperationContext,
   ): Promise<RestoredApp> {
@@ -117,13 +118,24 @@ export function createClusterRestoreOperations(parts: OperatorParts, services: S
       }
       if (isOldClusterGone) await endPause(id, context, name);
       const starts = obstacle === undefined;
-      const finished = await ask(id, 'databases', 'finishAppRestore', { ...request, starts }, context);
+      const finished = await ask(
+        id,
+        'databases',
+        'finishAppRestore',
+        { ...request, starts, skipReleaseCommand },
+        context,
+      );
       notes.push(...finished.notes);
       if (obstacle !== undefined) return { name, outcome: 'unfinished', notes: [obstacle, ...notes] };
       return { name, outcome: 'restored', status: finished.status, notes };
     } catch (error) {
       if (!ClusterError.is(error) || isCancelled(error) || context.signal.aborted) throw error;
-      return { name, outcome: 'unfinished', notes: [error.message, ...notes] };
+      return {
+        name,
+        outcome: 'unfinished',
+        notes: [error.message, ...notes],
+        ...(failedInReleaseCommand(error) && { hasReleaseCommandFailed: true }),
+      };
     }
   }
 

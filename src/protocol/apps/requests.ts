@@ -56,6 +56,15 @@ export const APP_CALLS = {
       versions: v.array(v.number()),
     }),
   },
+  /** What a rollback to that release would change, in sentences that name values but show none. */
+  previewRollBack: {
+    to: 'anyNode',
+    waitsForQuorum: true,
+    feature: 'The preview of a rollback',
+    ability: 'appSettings',
+    input: v.object({ app: AppName, version: integer(1, 1e9) }),
+    result: v.object({ changes: v.array(v.string()) }),
+  },
   /** Requests the app's first page through a router. `Visit` in core describes the result. */
   visitApp: {
     to: 'anyNode',
@@ -94,6 +103,7 @@ export const APP_CALLS = {
 } as const satisfies Calls;
 
 const change = { app: AppName, startSeconds: v.optional(integer(1, LIMITS.startSeconds.most)) };
+const skippable = { ...change, skipReleaseCommand: v.optional(v.boolean()) };
 /** `source` names what is deployed in the release's summary, such as a commit. `port` takes the place of the image's own. */
 const deploy = {
   ...change,
@@ -122,6 +132,8 @@ export const APP_STREAMS = {
       appJson: v.optional(text(LIMITS.textFileBytes)),
       /** What shows that the app stores uploads, such as `multer`. */
       uploads: v.optional(text(100)),
+      /** Changes with the schema of Drizzle or Prisma. */
+      schemaHash: v.optional(text(100)),
     }),
     result: Released,
   },
@@ -140,7 +152,7 @@ export const APP_STREAMS = {
   setConfig: {
     to: 'anyNode',
     waitsForQuorum: true,
-    input: v.object({ ...change, values: ConfigChanges }),
+    input: v.object({ ...skippable, values: ConfigChanges }),
     result: Released,
   },
   /** Settings that are not named keep their value. No release is made. */
@@ -155,7 +167,7 @@ export const APP_STREAMS = {
   rollBack: {
     to: 'anyNode',
     waitsForQuorum: true,
-    input: v.object({ ...change, version: integer(1, 1e9) }),
+    input: v.object({ ...skippable, version: integer(1, 1e9) }),
     result: Released,
   },
   /** Types that are not named keep their number. */

@@ -1,7 +1,8 @@
+import { createHash } from 'node:crypto';
 import { lineFailure, findProblem, parseDockerfile, type Instruction } from '../../core/deploy/dockerfile';
 import { readPorts } from '../../core/deploy/exposedPorts';
 import { findPackage, readCode } from '../../core/deploy/code/code';
-import { openProject } from '../../core/deploy/code/project';
+import { openProject, type Project } from '../../core/deploy/code/project';
 import { recognize } from '../../core/deploy/frameworks/frameworks';
 import { findStore, findUploads, STICKY } from '../../core/deploy/frameworks/libraries';
 import { findIgnoredRequests } from '../../core/deploy/ignoredRequests';
@@ -20,6 +21,7 @@ export interface PreparedFolder {
   readonly appJson: string;
   readonly stickyLibrary: string | undefined;
   readonly uploads?: string | undefined;
+  readonly schemaHash?: string | undefined;
 }
 
 interface Folder {
@@ -47,6 +49,13 @@ export async function readAppJson(
     warn(`app.json can't be read, so no jobs are scheduled. ${messageOf(error)}`);
   }
   return '';
+}
+
+async function hashFiles(project: Project, files: readonly string[]): Promise<string | undefined> {
+  const hash = createHash('sha256');
+  // A clone on Windows has other line endings.
+  for (const file of files.toSorted()) hash.update((await project.read(file)).replaceAll('\r', ''));
+  return files.length === 0 ? undefined : hash.digest('hex');
 }
 
 /** Makes a folder ready for `deployArchive`: in the editor, and on a node after a git push. */
@@ -81,7 +90,8 @@ export async function packFolder(
     publicValues = {};
   }
   const ownNames = packed.names.filter((name) => name.startsWith(place) || !name.includes('/'));
-  const code = await readCode(await openProject(folders, folder), ownNames, false);
+  const project = await openProject(folders, folder);
+  const code = await readCode(project, ownNames, false);
   const ask = recognize(code, dockerfile);
   const store = findStore(code, ask);
   if (databases.length === 0 && store?.kind === 'sqlite')
@@ -99,6 +109,10 @@ export async function packFolder(
     appJson,
     stickyLibrary,
     uploads,
+    schemaHash: await hashFiles(
+      project,
+      ask('schemaFiles').flatMap(({ value }) => value),
+    ),
     port: readPorts(dockerfile, true).port,
   };
 }

@@ -58,7 +58,7 @@ export const CLUSTER_RESTORE_STREAMS = {
   finishAppRestore: {
     ...common,
     changesApp: true,
-    input: v.object({ ...source, app: AppName, starts: v.boolean() }),
+    input: v.object({ ...source, app: AppName, starts: v.boolean(), skipReleaseCommand: v.optional(v.boolean()) }),
     result: v.object({ notes: Notes, status: v.optional(v.number()) }),
   },
   /** Without `app`, it ends the pause of all apps. `cluster` is the name for alerts. */

@@ -42,6 +42,7 @@ export const APPS_CONFIG = `${COMMON}  mode http
   option httpchk GET ${JOINED_PATH}
   http-check expect ! status 503
   option abortonclose
+  option http-no-delay
 ${shareRules('req.hdr(host),host_only')}
   retry-on conn-failure empty-response
   http-request disable-l7-retry unless METH_GET
@@ -49,14 +50,18 @@ ${shareRules('req.hdr(host),host_only')}
 ${COUNTERS}
 `;
 
-/** No checks: each would start a process of sshd. A connection that fails goes to the next node. */
+/** No checks: each would start a process of sshd. Pushes go to the first node that answers, so they find their build cache. */
 const gitConfig = (port: number): string => `${COMMON}  mode tcp
+  balance first
   ${nodesAt(port)}
 `;
 
 /** The values of the label `front`. */
 const APPS = '1';
 const GIT = 'git';
+
+/** Another program may have taken the port for git push. Add Git Remote says so. */
+const ignoreTakenPort = ignoring(/port|address/i);
 
 interface Front {
   readonly tag: string;
@@ -137,20 +142,30 @@ async function find(
   return (await docker(['ps', '--all', '--quiet', withLabel('cluster', tag), withLabel('front', kind)], { signal }))[0];
 }
 
-/** A container keeps the configuration with which it was made. */
-export async function isFrontCurrent(docker: Docker, tag: string, signal?: AbortSignal): Promise<boolean> {
-  const known = await find(docker, tag, APPS, signal);
-  if (known === undefined) return false;
+/** A container keeps the configuration with which it was made. Empty if the cluster has no such front. */
+async function readConfig(docker: Docker, tag: string, kind: Front['kind'], signal?: AbortSignal): Promise<string> {
+  const known = await find(docker, tag, kind, signal);
+  if (known === undefined) return '';
   const [environment = ''] = await docker(['inspect', '--format={{json .Config.Env}}', known], { signal });
-  return v.parse(v.array(v.string()), JSON.parse(environment)).includes(`CONFIG=${APPS_CONFIG}`);
+  const entry = v.parse(v.array(v.string()), JSON.parse(environment)).find((each) => each.startsWith('CONFIG='));
+  return entry?.slice('CONFIG='.length) ?? '';
 }
 
+export const isFrontCurrent = async (docker: Docker, tag: string, signal?: AbortSignal): Promise<boolean> =>
+  (await readConfig(docker, tag, APPS, signal)) === APPS_CONFIG;
+
+/** Also renews the front for git push, if the cluster has one. */
 export async function renewFront(docker: Docker, tag: string, signal?: AbortSignal): Promise<void> {
-  const place = await readPlace(docker, tag, await ensureNetwork(docker, tag, signal), signal);
-  const known = await find(docker, tag, APPS, signal);
+  const { block, image } = await readPlace(docker, tag, await ensureNetwork(docker, tag, signal), signal);
+  const gitPort = /:(\d+) resolvers /.exec(await readConfig(docker, tag, GIT, signal))?.[1];
   // From here on, a cancel would leave the cluster without a front.
-  if (known !== undefined) await docker(['rm', '--force', '--volumes', known]);
-  await ensureFront(docker, place);
+  const replace = async (kind: Front['kind'], published: number, config: string): Promise<void> => {
+    const known = await find(docker, tag, kind);
+    if (known !== undefined) await docker(['rm', '--force', '--volumes', known]);
+    await ensure(docker, { tag, kind, image, published, config });
+  };
+  await replace(APPS, appPortOf(block), APPS_CONFIG);
+  if (gitPort !== undefined) await replace(GIT, gitPortOf(block), gitConfig(Number(gitPort))).catch(ignoreTakenPort);
 }
 
 /** False if the cluster has none. */
@@ -163,6 +178,5 @@ async function start(docker: Docker, tag: string, kind: Front['kind'], signal?: 
 /** Starts those that the cluster has. */
 export async function startFront(docker: Docker, tag: string, signal?: AbortSignal): Promise<void> {
   await start(docker, tag, APPS, signal);
-  // Another program may have taken its port. Add Git Remote says so.
-  await start(docker, tag, GIT, signal).catch(ignoring(/port|address/i));
+  await start(docker, tag, GIT, signal).catch(ignoreTakenPort);
 }

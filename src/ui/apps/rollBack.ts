@@ -4,33 +4,42 @@ import { appCommand } from '../calls/frames';
 import { tell, choose, confirm, showInfo } from '../dialogs';
 import { withProgress } from '../progress';
 import { age } from '../words';
+import { hasAbility } from '../../core/model/abilities';
+import { ignoreOldAgents } from '../../core/model/errors';
+import type { FoundApp } from '../calls/findApp';
+import { SKIP_ARGUMENT, offeringToSkip } from './skipReleaseCommand';
 
 /** Releases an earlier version of the app again, with its configuration. */
-export const rollBack = appCommand({ verb: 'roll back', allow: ['release'] }, async ({ core, cluster, app }, call) => {
-  let version =
-    call.by === 'program'
-      ? call.args.integer('release', { min: 1, max: 1_000_000, fallback: 0 })
-      : call.target?.app?.release;
-  if (version === undefined) {
-    const { releases, withImage } = await withProgress(`Reading the releases of ${app}`, ({ signal }) =>
-      core.apps.readDetails(cluster.id, app, signal),
-    );
-    const earlier = releases.slice(1).filter((release) => withImage.includes(release.version));
-    if (earlier.length === 0) {
-      void showInfo(`${app} has no earlier release with an image.`);
-      return;
+export const rollBack = appCommand(
+  { verb: 'roll back', allow: ['release', SKIP_ARGUMENT] },
+  async ({ core, cluster, app }, call) => {
+    let version =
+      call.by === 'program'
+        ? call.args.integer('release', { min: 1, max: 1_000_000, fallback: 0 })
+        : call.target?.app?.release;
+    if (version === undefined) {
+      const { releases, withImage } = await withProgress(`Reading the releases of ${app}`, ({ signal }) =>
+        core.apps.readDetails(cluster.id, app, signal),
+      );
+      const earlier = releases.slice(1).filter((release) => withImage.includes(release.version));
+      if (earlier.length === 0) {
+        void showInfo(`${app} has no earlier release with an image.`);
+        return;
+      }
+      const items = earlier.map((release) => ({ ...releaseItem(release), version: release.version }));
+      version = (await choose(items, { title: `Which release of ${app} on ${cluster.name} do you want to run again?` }))
+        ?.version;
     }
-    const items = earlier.map((release) => ({ ...releaseItem(release), version: release.version }));
-    version = (await choose(items, { title: `Which release of ${app} on ${cluster.name} do you want to run again?` }))
-      ?.version;
-  }
-  if (version === undefined || (call.by === 'user' && !(await isConfirmed(app, cluster.name, version)))) return;
-  const chosen = version;
-  await withProgress(`Rolling back ${app} on ${cluster.name} to v${chosen}`, (context) =>
-    core.apps.rollBack(cluster.id, app, chosen, context),
-  );
-  tell(call, `Rolled back ${app} to v${chosen}.`);
-});
+    if (version === undefined || (call.by === 'user' && !(await isConfirmed({ core, cluster, app }, version)))) return;
+    const chosen = version;
+    await offeringToSkip(call, app, (options) =>
+      withProgress(`Rolling back ${app} on ${cluster.name} to v${chosen}`, (context) =>
+        core.apps.rollBack(cluster.id, app, chosen, context, options),
+      ),
+    );
+    tell(call, `Rolled back ${app} to v${chosen}.`);
+  },
+);
 
 const releaseItem = ({ version, summary, createdAt, by }: AppRelease): vscode.QuickPickItem => ({
   label: `v${version}`,
@@ -38,7 +47,14 @@ const releaseItem = ({ version, summary, createdAt, by }: AppRelease): vscode.Qu
   detail: by === undefined ? summary : `${summary} · by ${by}`,
 });
 
-async function isConfirmed(app: string, cluster: string, version: number): Promise<boolean> {
-  const detail = `This creates a new release with the image and the configuration of v${version}, and restarts all processes.`;
-  return await confirm(`Roll back ${app} to v${version} on ${cluster}?`, detail, 'Roll Back');
+async function isConfirmed({ core, cluster, app }: FoundApp, version: number): Promise<boolean> {
+  const preview = hasAbility(cluster, 'appSettings')
+    ? await withProgress(`Comparing the releases of ${app}`, (context) =>
+        core.ask(cluster.id, 'appSettings', 'previewRollBack', { app, version }, context).catch(ignoreOldAgents),
+      )
+    : undefined;
+  const detail =
+    preview?.changes.join('\n') ??
+    `This creates a new release with the image and the configuration of v${version}, and restarts all processes. It undoes no change of a database.`;
+  return await confirm(`Roll back ${app} to v${version} on ${cluster.name}?`, detail, 'Roll Back');
 }

@@ -11,6 +11,7 @@ import { askForConfigLines, askForValue } from './configInput';
 import { confirmEnvFile } from './confirmEnvFile';
 import { findApp, type FoundApp } from '../calls/findApp';
 import { pathOf } from '../localFiles';
+import { offeringToSkip, SKIP_ARGUMENT } from './skipReleaseCommand';
 
 type Values = Readonly<Record<string, string | null>>;
 
@@ -20,7 +21,7 @@ const MAX_NAMED = 5;
 export const setConfig: Command = async (services, call) => {
   if (call.by === 'user' && call.resource !== undefined) {
     const confirmed = await confirmEnvFile(services, call, pathOf(call.resource));
-    if (confirmed !== undefined) await change(call, confirmed.found, confirmed.values);
+    if (confirmed !== undefined) await changeValues(call, confirmed.found, confirmed.values);
     return undefined;
   }
   const given = call.by === 'program' ? readValues(call.args) : undefined;
@@ -28,15 +29,21 @@ export const setConfig: Command = async (services, call) => {
   if (found === undefined) return undefined;
   const name = call.by === 'user' ? call.target?.app?.configName : undefined;
   const values = given ?? (await askForValues(found, name));
-  return values && (await change(call, found, values));
+  return values && (await changeValues(call, found, values));
 };
 
-async function change(call: Call, found: FoundApp, values: Values): Promise<{ warning: string } | undefined> {
+export async function changeValues(
+  call: Call,
+  found: FoundApp,
+  values: Values,
+): Promise<{ warning: string } | undefined> {
   // The names only: the values may be secrets.
   const keys = Object.keys(values);
   const names = keys.length > MAX_NAMED ? count(keys.length, 'value') : list(keys);
-  const problem = await withProgress(`Setting ${names} in ${found.app} on ${found.cluster.name}`, (context) =>
-    found.core.apps.setConfig(found.cluster.id, found.app, values, context),
+  const problem = await offeringToSkip(call, found.app, (options) =>
+    withProgress(`Setting ${names} in ${found.app} on ${found.cluster.name}`, (context) =>
+      found.core.apps.setConfig(found.cluster.id, found.app, values, context, options),
+    ),
   );
   const warning = [problem, localhostWarning(values)].filter((text) => text !== undefined).join(' ');
   if (call.by === 'program') return warning === '' ? undefined : { warning };
@@ -48,7 +55,7 @@ async function change(call: Call, found: FoundApp, values: Values): Promise<{ wa
 }
 
 export function readValues(args: Arguments): Values {
-  const value = args.allow('cluster', 'app', 'values').value('values');
+  const value = args.allow('cluster', 'app', 'values', SKIP_ARGUMENT).value('values');
   const entries = typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.entries(value) : [];
   const texts = entries.filter((entry): entry is [string, string | null] => typeof (entry[1] ?? '') === 'string');
   if (texts.length === 0 || texts.length < entries.length) {

@@ -158,7 +158,7 @@ async function confirmAndAdd(
 const confirmInherit = ({ cluster, app }: FoundApp, kept: readonly string[]): Promise<boolean> =>
   confirm(
     `Give ${app} on ${cluster.name} the data of the earlier app with that name?`,
-    `The cluster kept the data of ${joinNames(kept, Infinity)} when that app was destroyed. To start with an empty database, cancel and run Destroy Database first.`,
+    `The cluster kept the data of ${joinNames(kept, Infinity)} when that app was destroyed. If it encrypted any of it, the new app needs the same keys instead of generated ones. To start with an empty database, cancel and run Destroy Database first.`,
     'Use Existing Data',
   );
 

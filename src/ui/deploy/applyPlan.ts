@@ -9,6 +9,8 @@ import { addPlannedFolder } from '../folders/addFolder';
 import { withProgress } from '../progress';
 import type { Agreed } from './askForPlan';
 import type { FoundApp } from '../calls/findApp';
+import type { KeptPlan } from '../../core/model/keptPlan';
+import { noteInWorkspace, rememberPlan } from './planMemory';
 
 export interface AppSource {
   readonly app: string;
@@ -42,13 +44,15 @@ async function addRedis({ core, cluster, app }: FoundApp): Promise<boolean> {
 export async function applyPlan(
   services: Services,
   cluster: ClusterSnapshot,
-  { plan, edits }: Agreed,
+  { plan, edits, kept }: Agreed & { readonly kept: KeptPlan },
   canAsk: boolean,
 ): Promise<boolean> {
   const core = await services.operator.get();
   const { id } = cluster;
+  await noteInWorkspace(services, id, kept);
   for (const { app, exists } of chosenLines(plan, 'app'))
     if (!exists) await withProgress(`Creating ${app}`, (context) => core.apps.create(id, app, context));
+  await rememberPlan(services, id, kept);
   // If the rest is cancelled, no private app is public, and no database is without the keys of its app.
   await withProgress(`Configuring ${plan.app}`, (context) => core.plans.configure(id, plan, edits, context, true));
   for (const line of chosenLines(plan, 'database', 'redis', 'folder')) {

@@ -31,6 +31,12 @@ const separator = (label: string): Item => ({ label, kind: vscode.QuickPickItemK
 /** A command may have `$(`, which would begin an icon. */
 const withIcon = (icon: string, text: string): string => `$(${icon}) ${text.replaceAll('$(', '\\$(')}`;
 
+function iconOf(line: Line): string {
+  if (!line.isChosen) return 'circle-slash';
+  if (line.kind === 'app' && line.hasTakenName) return 'warning';
+  return line.kind === 'missing' ? 'question' : 'check';
+}
+
 /** The values of `.env` get a choice of their own, so that sending them is one click, and never happens unasked. */
 function deployItems(plan: Plan, edits: Edits, make: (edits: Edits) => Plan): Item[] {
   const item = (label: string, deploysWith: Edits, details: string[] = []): Item & { missing: number } => {
@@ -101,8 +107,12 @@ export async function askForPlan(
       ...plan.refusals.map(({ text, source }) => ({ label: withIcon('warning', text), description: source })),
       separator('Choose a line to change it'),
       ...plan.lines.map((line) => ({
-        label: withIcon(line.isChosen ? (line.kind === 'missing' ? 'question' : 'check') : 'circle-slash', line.text),
+        label: withIcon(iconOf(line), line.text),
         description: [line.source, stateOf(line)].filter(Boolean).join(' · '),
+        ...(line.kind === 'app' &&
+          line.hasTakenName && {
+            detail: 'Code that calls this service by its name reaches another app, and its data',
+          }),
         line,
       })),
     ];

@@ -34,10 +34,13 @@ const deployCommand =
       const cluster = await findCluster(services, call);
       if (cluster === undefined) return undefined;
       if (given.planned === undefined) return await deploy(services, cluster, given.app, await given.source());
+      const { sources, notices } = await applyForProgram(services, given.planned, cluster, given.app);
       let deployed;
-      for (const { app, source } of await applyForProgram(services, given.planned, cluster, given.app))
+      for (const { app, source } of sources) {
         deployed = await deploy(services, cluster, app, source);
-      return deployed;
+        notices.push(...(deployed.warnings ?? []).map((text) => (app === given.app ? text : `${app}: ${text}`)));
+      }
+      return { ...deployed, ...(notices.length > 0 && { warnings: notices }) };
     }
     const plan = await planDeploy(services, call, options);
     if (plan === undefined) return undefined;
@@ -49,7 +52,10 @@ const deployCommand =
 /** Deploys the apps of a folder, and then mentions what they have begun to need, even if the deploy has failed for the lack of it. */
 async function deployAll(services: Services, plan: DeployPlan, target: Target): Promise<void> {
   try {
-    for (const { app, source } of plan.others ?? []) await deploy(services, plan.cluster, app, source, { askForLogin });
+    for (const { app, source } of plan.others ?? []) {
+      const { warnings } = await deploy(services, plan.cluster, app, source, { askForLogin });
+      if (warnings !== undefined) void showWarning(`${app}: ${warnings.join(' ')}`, 'OK');
+    }
     await deployForUser(services, plan, target);
   } finally {
     plan

@@ -2,7 +2,7 @@ import { nodeMbFor, type Line, type Plan, type Note } from '../../core/deploy/pl
 import { describeDockerfile } from './offerDockerfile';
 
 /** The texts come from the folder's files, and must not become links, pictures or HTML. */
-const asText = (text: string): string => text.replaceAll(/\s+/g, ' ').replaceAll(/[!-/:-@[-`{-~]/g, '\\$&');
+export const asText = (text: string): string => text.replaceAll(/\s+/g, ' ').replaceAll(/[!-/:-@[-`{-~]/g, '\\$&');
 
 const withSource = ({ text, source }: Note): string =>
   `- ${asText(text)}${source === '' ? '' : ` — _${asText(source)}_`}`;

@@ -9,7 +9,7 @@ import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { DeploySource } from '../../core/ports/apps';
 import { askForAppName } from '../apps/askForAppName';
 import type { Services } from '../calls/services';
-import { showInfo } from '../dialogs';
+import { showInfo, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { applyPlan, sourcesOf, type AppSource } from './applyPlan';
 import { askForPlan, type Agreed } from './askForPlan';
@@ -18,6 +18,7 @@ import { askForApp, askForSource } from './deployQuestions';
 import { offerDockerfile, writeAndShow } from './offerDockerfile';
 import { recallEdits, recallPlan, rememberPlan } from './planMemory';
 import type { FolderWay } from './ways';
+import { followFiles, showNotices } from './followFiles';
 
 export interface Deployment extends AppSource {
   readonly cluster: ClusterSnapshot;
@@ -33,8 +34,6 @@ interface Folder {
   readonly facts: Facts;
   readonly origin: Extract<DeploySource, { kind: 'docker' }>;
 }
-
-export const usesCompose = ({ parts }: Facts): boolean => parts[0].services.length > 0;
 
 /** Undefined: cancelled. @throws ClusterError invalidInput if nothing in it can be deployed */
 export async function readFolder(services: Services, { folder, dockerfile }: FolderWay): Promise<Folder | undefined> {
@@ -61,7 +60,7 @@ async function readApps(
       );
 }
 
-/** Makes the plan with the choices that the workspace remembers. */
+/** Makes the plan with the choices that are remembered. `isPart`: the app belongs to the plan of another folder. */
 export async function readPlan(
   services: Services,
   facts: Facts,
@@ -70,10 +69,11 @@ export async function readPlan(
 ) {
   const { plans } = await services.operator.get();
   const known = { ...given, ...(await readApps(services, cluster, given.app)) };
-  const memory = cluster && recallPlan(services, { clusterId: cluster.id, app: given.app });
+  const found = cluster && (await recallPlan(services, cluster.id, given.app));
+  const memory = found?.app === given.app ? found : undefined;
   const edits = recallEdits(plans.make(facts, known), memory);
   const plan = plans.make(facts, { ...known, edits });
-  return { known, memory, edits, plan };
+  return { known, memory, edits, plan, isPart: found !== memory };
 }
 
 /** Asks for a port or a build context where the plan has none. */
@@ -123,8 +123,38 @@ async function carryOut(
   }
   const settled = await settleSources(services, cluster, sourcesOf(plan, true), asksWhere);
   if (settled === undefined) return undefined;
-  await rememberPlan(services, cluster.id, plan, { isPlanned: true, usesCompose: usesCompose(facts) });
-  return (await applyPlan(services, cluster, agreed, true)) ? { ...settled, origin } : undefined;
+  const { plans } = await services.operator.get();
+  const kept = plans.toKept(facts, plan, await recallPlan(services, cluster.id, plan.app), {
+    isPlanned: true,
+    isApplied: true,
+  });
+  return (await applyPlan(services, cluster, { ...agreed, kept }, true)) ? { ...settled, origin } : undefined;
+}
+
+/** For a released app of which neither the cluster nor this workspace has a plan. Undefined: cancelled. */
+async function askWhetherPlanned(plan: Plan, { origin, facts }: Folder): Promise<boolean | undefined> {
+  const isAlone = ({ app, source }: AppSource): boolean =>
+    app === plan.app &&
+    source.kind === 'docker' &&
+    source.stage === undefined &&
+    source.folder === origin.folder &&
+    source.dockerfile === origin.dockerfile;
+  if (sourcesOf(plan, false).every(isAlone)) return facts.refusals.length === 0;
+  const apps = chosenLines(plan, 'app').flatMap(({ text, isDone }) => (isDone ? text : []));
+  const detail = [
+    'The Compose file deploys:',
+    ...apps,
+    '',
+    'The Dockerfile alone builds its last stage, and no other app.',
+  ].join('\n');
+  const follow = 'Follow the Compose File';
+  const answer = await showWarning(
+    `The cluster has no plan for ${plan.app} yet. How is it deployed?`,
+    { modal: true, detail },
+    follow,
+    'Use the Dockerfile Alone',
+  );
+  return answer === undefined ? undefined : answer === follow;
 }
 
 /** Values that merely differ are no need. */
@@ -148,7 +178,7 @@ export async function planFolder(
   const { plans, deploys } = await services.operator.get();
   const { facts, origin } = folder;
   const { rules } = plans;
-  const { known, memory, edits, plan } = await readPlan(services, facts, cluster, { app });
+  const { known, memory, edits, plan, isPart } = await readPlan(services, facts, cluster, { app });
   const question = { ...known, edits, facts, rules, cluster: cluster?.name };
 
   if (cluster === undefined || !plan.isReleased || chosenLines(plan, 'dockerfile').length > 0) {
@@ -166,15 +196,19 @@ export async function planFolder(
 
   if (memory?.usesCompose === true) refuse(facts.refusals[0]?.text);
   const hasDockerfile = await deploys.locateDockerfile(origin.folder, origin.dockerfile);
-  const isPlanned = memory?.isPlanned === true || hasDockerfile === undefined;
-  const settled = await settleSources(
-    services,
-    cluster,
-    isPlanned ? sourcesOf(plan, false) : [{ app, source: origin }],
-    asksWhere,
-  );
+  const alone = [{ app, source: origin }];
+  if (isPart && hasDockerfile !== undefined) return await settleSources(services, cluster, alone, asksWhere);
+  const isPlanned = hasDockerfile === undefined || (memory?.isPlanned ?? (await askWhetherPlanned(plan, folder)));
+  if (isPlanned === undefined) return undefined;
+  if (!isPlanned)
+    await rememberPlan(services, cluster.id, plans.toKept(facts, plan, memory, { isPlanned, isApplied: false }));
+  const followed = isPlanned
+    ? await followFiles(services, cluster.id, { folder: origin.folder, facts, plan, memory }, true)
+    : { sources: alone, notices: [] };
+  if (followed === undefined) return undefined;
+  if (followed.notices.length > 0) void showNotices(services, app, followed.notices);
+  const settled = await settleSources(services, cluster, followed.sources, asksWhere);
   if (settled === undefined) return undefined;
-  await rememberPlan(services, cluster.id, plan, { isPlanned, usesCompose: isPlanned && usesCompose(facts) });
   const needs = memory === undefined ? [] : needsOf(plan);
   async function mentionNewNeeds(): Promise<Deployment | undefined> {
     const message = `${app} seems to need something new. ${needs.map(({ text }) => text).join('. ')}.`;

@@ -15,8 +15,8 @@ import { withProgress } from '../progress';
 import { applyPlan, sourcesOf, type AppSource } from './applyPlan';
 import { findCluster } from './deployCluster';
 import { writeFiles } from './offerDockerfile';
-import { readPlan, usesCompose } from './planFolder';
-import { rememberPlan } from './planMemory';
+import { readPlan } from './planFolder';
+import { followFiles } from './followFiles';
 
 async function planFor(services: Services, folder: string, cluster: ClusterSnapshot | undefined, app: string) {
   const { plans } = await services.operator.get();
@@ -79,18 +79,25 @@ export async function applyForProgram(
   folder: string,
   cluster: ClusterSnapshot,
   app: string,
-): Promise<AppSource[]> {
-  const { facts, edits, plan, memory } = await planFor(services, folder, cluster, app);
+): Promise<{ sources: AppSource[]; notices: string[] }> {
+  const { facts, edits, plan, memory, isPart } = await planFor(services, folder, cluster, app);
   if (!plan.isReleased) await refuseQuestions(services, cluster, plan);
   else if (memory?.usesCompose === true) refuse(facts.refusals[0]?.text);
   const sources = sourcesOf(plan, !plan.isReleased);
   if (sources.at(-1)?.app !== app) refuse(plan.refusals.map(({ text }) => text).join(' '));
   for (const line of chosenLines(plan, 'dockerfile'))
     if (sources.some((each) => each.app === line.app)) await writeFiles(line.folder, line.drafts[0]);
-  if (plan.isReleased) return sources;
+  if (plan.isReleased) {
+    const followed =
+      isPart || memory?.isPlanned === false
+        ? undefined
+        : await followFiles(services, cluster.id, { folder, facts, plan, memory }, false);
+    return followed ?? { sources, notices: [] };
+  }
   // A folder that only lacks its bucket is not remembered as declined.
   const lines = plan.lines.filter(({ kind, isChosen }) => isChosen || kind !== 'folder');
-  await rememberPlan(services, cluster.id, { ...plan, lines }, { isPlanned: true, usesCompose: usesCompose(facts) });
-  await applyPlan(services, cluster, { plan, edits }, false);
-  return sources;
+  const { plans } = await services.operator.get();
+  const kept = plans.toKept(facts, { ...plan, lines }, memory, { isPlanned: true, isApplied: true });
+  await applyPlan(services, cluster, { plan, edits, kept }, false);
+  return { sources, notices: [] };
 }

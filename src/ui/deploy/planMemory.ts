@@ -1,43 +1,36 @@
 import type { Edits, Line, Plan } from '../../core/deploy/plan/plan';
 import type { Services } from '../calls/services';
+import type { KeptPlan } from '../../core/model/keptPlan';
+import { withProgress } from '../progress';
 
-/** What the workspace keeps of an app's plan. It has no values. */
-export interface PlanMemory {
-  /** False: the app was released without a plan, so it is deployed from the folder's Dockerfile alone. */
-  readonly isPlanned: boolean;
-  readonly usesCompose: boolean;
-  /** Whether each line was chosen, by its id. */
-  readonly choices: Readonly<Record<string, boolean>>;
+/** The workspace has a copy of each plan, for an app that does not exist yet and for a cluster with old agents. */
+const keyOf = (clusterId: string, app: string): string => `deploy.plan:${clusterId}/${app}`;
+
+/** Version 0.4.0 stored only these fields. */
+type Stored = Pick<KeptPlan, 'isPlanned' | 'usesCompose' | 'choices'>;
+
+export const recallInWorkspace = ({ context }: Services, clusterId: string, app: string): Stored | undefined =>
+  context.workspaceState.get(keyOf(clusterId, app));
+
+export async function recallPlan(services: Services, clusterId: string, app: string): Promise<KeptPlan | undefined> {
+  const { plans } = await services.operator.get();
+  const kept = await withProgress(`Reading the plan of ${app}`, (progress) => plans.recall(clusterId, app, progress));
+  const stored = recallInWorkspace(services, clusterId, app);
+  return kept ?? (stored && { app, parts: {}, apps: {}, shown: [], ...stored });
 }
 
-interface Where {
-  readonly clusterId: string;
-  readonly app: string;
-}
+export const noteInWorkspace = ({ context }: Services, clusterId: string, kept: KeptPlan): Thenable<void> =>
+  context.workspaceState.update(keyOf(clusterId, kept.app), kept);
 
-type State = Pick<Services, 'context'>;
-
-const keyOf = ({ clusterId, app }: Where): string => `deploy.plan:${clusterId}/${app}`;
-
-export const recallPlan = ({ context }: State, where: Where): PlanMemory | undefined =>
-  context.workspaceState.get<PlanMemory>(keyOf(where));
-
-export async function rememberPlan(
-  services: State,
-  clusterId: string,
-  plan: Plan,
-  facts: Omit<PlanMemory, 'choices'>,
-): Promise<void> {
-  const where = { clusterId, app: plan.app };
-  const choices = {
-    ...recallPlan(services, where)?.choices,
-    ...Object.fromEntries(plan.lines.map(({ id, isChosen }) => [id, isChosen])),
-  };
-  await services.context.workspaceState.update(keyOf(where), { ...facts, choices });
+/** The app must exist. */
+export async function rememberPlan(services: Services, clusterId: string, kept: KeptPlan): Promise<void> {
+  const { plans } = await services.operator.get();
+  await noteInWorkspace(services, clusterId, kept);
+  await withProgress(`Storing the plan of ${kept.app}`, (context) => plans.keep(clusterId, kept, context));
 }
 
 /** What the user has left out stays out, and so does what a released app has lost since. */
-export function recallEdits({ lines, isReleased }: Plan, memory: PlanMemory | undefined): Edits {
+export function recallEdits({ lines, isReleased }: Plan, memory: KeptPlan | undefined): Edits {
   const unfinished = lines.flatMap((line) => (line.kind === 'app' && line.exists && !line.isDone ? line.app : []));
   const isOut = ({ id, isDone, kind, app }: Line): boolean =>
     !isDone &&

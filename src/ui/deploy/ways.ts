@@ -7,7 +7,7 @@ import type { Services } from '../calls/services';
 import { choose } from '../dialogs';
 import { samplePath } from './deployArguments';
 import { lastDeploys, type LastDeploy } from '../apps/lastDeploys';
-import { recallPlan } from './planMemory';
+import { recallInWorkspace } from './planMemory';
 import { pathOf } from '../localFiles';
 
 /** `bare`: the folder has no Dockerfile yet. */
@@ -53,7 +53,7 @@ export async function wayOf(services: Services, resource: vscode.Uri): Promise<F
 
 const isPossible = async (services: Services, { kind, folder, dockerfile, ...where }: LastDeploy): Promise<boolean> =>
   kind === 'git' ||
-  (dockerfile === undefined && recallPlan(services, where)?.isPlanned === true) ||
+  (dockerfile === undefined && recallInWorkspace(services, where.clusterId, where.app)?.isPlanned === true) ||
   (await (await services.operator.get()).deploys.locateDockerfile(folder, dockerfile).catch(() => undefined)) !==
     undefined;
 

@@ -13,6 +13,7 @@ import { choose, confirm, showInfo, showInputBox, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { readSetting } from '../settings';
 import { resolveTarget } from '../target';
+import { offerNewAddresses } from '../apps/newAddresses';
 
 const CHOICE = {
   cluster: hasPlatform,
@@ -24,7 +25,8 @@ const STAGING =
   'This certificate authority is for testing: browsers reject its certificates, so visitors will see a security error.';
 const CHECK_SETTING = 'If you did not mean to use it, correct the setting deis.https.directoryUrl.';
 
-export const enableHttps: Command = async ({ operator }, call) => {
+export const enableHttps: Command = async (services, call) => {
+  const { operator } = services;
   const given = call.by === 'program' ? readAuthority(call.args) : undefined;
   const found = await resolveTarget(operator, call, { question: 'Which cluster should get HTTPS?', ...CHOICE });
   if (found === undefined) return undefined;
@@ -55,6 +57,7 @@ export const enableHttps: Command = async ({ operator }, call) => {
     call,
     `HTTPS is on. Each domain gets a certificate once it points to ${name}. Its row under Domains shows the state.`,
   );
+  offerNewAddresses(services, call, found.cluster);
   return call.by === 'program' ? { termsUrl } : undefined;
 };
 

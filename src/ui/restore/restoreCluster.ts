@@ -1,6 +1,12 @@
 import type { ClusterRestoreRequest } from '../../core/restore/clusterRestoreOperations';
 import type { Bucket } from '../../core/model/backups';
-import { isChosenAtFirst, isRestorable, type ClusterBackup, type FoundApp } from '../../core/model/restoreCluster';
+import {
+  isChosenAtFirst,
+  isRestorable,
+  type ClusterBackup,
+  type FoundApp,
+  type RestoredCluster,
+} from '../../core/model/restoreCluster';
 import { invalidInput } from '../../core/model/errors';
 import { formatAge, joinNames } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
@@ -13,6 +19,7 @@ import type { TargetOptions } from '../target';
 import { askForBucket, BUCKET_ARGUMENTS, readBucket } from '../backups/askForBucket';
 import { describeFound, describePlan, describeResult, STATES } from './describeClusterRestore';
 import { formatTime } from '../backups/chooseBackup';
+import { SKIP_ARGUMENT, confirmSkip } from '../apps/skipReleaseCommand';
 
 /** A dialog can't scroll. */
 const SHOWN_REFUSALS = 3;
@@ -38,6 +45,7 @@ async function readRequest(core: Operator, id: string, args: Arguments): Promise
     bucket: readBucket(args),
     apps: args.has('apps') ? args.strings('apps') : undefined,
     isOldClusterGone: args.boolean('oldClusterIsGone', false),
+    ...(args.boolean(SKIP_ARGUMENT, false) && { skipReleaseCommand: true }),
   };
   if (args.has('backup')) return { ...request, id: args.string('backup') };
   const backups = await listBackups(core, id, request.bucket);
@@ -96,16 +104,34 @@ async function askForRequest(
   return answer === undefined ? undefined : { ...source, apps, isOldClusterGone: answer !== paused };
 }
 
+async function restoreOfferingToSkip(
+  restore: (changes?: Partial<ClusterRestoreRequest>) => Promise<RestoredCluster>,
+): Promise<RestoredCluster> {
+  const first = await restore();
+  const failed = first.apps.filter(({ hasReleaseCommandFailed }) => hasReleaseCommandFailed);
+  const apps = failed.map(({ name }) => name);
+  if (failed.length === 0 || !(await confirmSkip(joinNames(apps), failed[0]?.notes[0] ?? ''))) return first;
+  const second = await restore({ apps, skipReleaseCommand: true });
+  const merged = first.apps.map((app) => {
+    const again = second.apps.find(({ name }) => name === app.name);
+    // The notes after the failure are about the rows, which only the first try has loaded.
+    return again === undefined ? app : { ...again, notes: [...new Set([...again.notes, ...app.notes.slice(1)])] };
+  });
+  return { ...first, apps: merged };
+}
+
 export const restoreCluster = clusterCommand(
-  { ...CLUSTERS, allow: [...BUCKET_ARGUMENTS, 'backup', 'apps', 'oldClusterIsGone'] },
+  { ...CLUSTERS, allow: [...BUCKET_ARGUMENTS, 'backup', 'apps', 'oldClusterIsGone', SKIP_ARGUMENT] },
   async ({ core, cluster }, call, { documents }) => {
     const { id, name } = cluster;
     const request = await (call.by === 'program' ? readRequest(core, id, call.args) : askForRequest(core, cluster));
     if (request === undefined) return undefined;
-    const result = await withProgress(`Restoring into ${name}`, (context) =>
-      core.clusterRestores.restore(id, request, context),
-    );
-    if (call.by === 'program') return result;
+    const restore = (changes: Partial<ClusterRestoreRequest> = {}) =>
+      withProgress(`Restoring into ${name}`, (context) =>
+        core.clusterRestores.restore(id, { ...request, ...changes }, context),
+      );
+    if (call.by === 'program') return await restore();
+    const result = await restoreOfferingToSkip(restore);
     const isPaused = request.isOldClusterGone !== true && result.apps.some(({ outcome }) => outcome !== 'skipped');
     const title = `Restore into ${name}`;
     await documents.show(title, describeResult(title, result, isPaused));

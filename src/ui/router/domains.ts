@@ -7,10 +7,11 @@ import { choose, confirm, showInfo, showInputBox, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { Target } from '../target';
 import type { FoundApp } from '../calls/findApp';
+import { offerNewAddresses } from '../apps/newAddresses';
 
 const DETAILS_MS = 5_000;
 
-export const addDomain = appCommand({ verb: 'add a domain to', allow: ['domain'] }, async (found, call) => {
+export const addDomain = appCommand({ verb: 'add a domain to', allow: ['domain'] }, async (found, call, services) => {
   const { core, cluster, app } = found;
   const domain =
     call.by === 'program' ? call.args.string('domain') : await askForDomain(core.apps.rulesOf(cluster.id), app);
@@ -21,6 +22,7 @@ export const addDomain = appCommand({ verb: 'add a domain to', allow: ['domain']
   const message = `${app} answers requests for ${domain} as soon as its DNS record points to the routers.`;
   if (call.by === 'user' && canUse(cluster, 'https')) void offerHttps(found, cleanDomain(domain), message);
   else tell(call, message);
+  offerNewAddresses(services, call, cluster, { app, domain: cleanDomain(domain) });
 });
 
 async function offerHttps({ core, cluster, app }: FoundApp, domain: string, message: string): Promise<void> {

@@ -7,13 +7,18 @@ import type { CommandOutput } from '../../core/ports/apps';
 import type { FoundApp } from '../calls/findApp';
 import { readProcesses } from '../apps/scale';
 import { readValues } from '../apps/setConfig';
-import { findApp, hidingValues, readIfExists, type Tool } from './toolCall';
+import { findApp, hidingValues, readIfExists, type Tool, type ToolCall } from './toolCall';
+import { SKIP_ARGUMENT } from '../apps/skipReleaseCommand';
 
 type Values = Readonly<Record<string, string>>;
 
 const whereOf = ({ cluster, app }: FoundApp) => ({ cluster: cluster.id, app });
 
-const RELEASE_COMMAND = 'If the app has a release command, such as a migration, it runs against the database first.';
+const skipOf = ({ args }: ToolCall) => (args.boolean(SKIP_ARGUMENT, false) ? { [SKIP_ARGUMENT]: true } : undefined);
+const describeReleaseCommand = (call: ToolCall): string =>
+  skipOf(call) === undefined
+    ? 'If the project declares a release command, such as a migration, it runs against the database first.'
+    : 'Its release command is skipped.';
 
 const DATA_NAME = /DATABASE|POSTGRES|MYSQL|MONGO|REDIS|^PG[A-Z]+$|(?:^|_)DB(?:_|$)|^ConnectionStrings_/i;
 const DATA_VALUE = /^(?:jdbc:|postgres|mysql|mariadb|mongodb|rediss?:|libsql:|sqlserver:)|\b(?:dbname|database)=/i;
@@ -36,7 +41,7 @@ const sentence = (start: string, names: readonly string[]): string =>
       )}.`;
 
 export const setValues: Tool = async (call) => {
-  const found = findApp(call, 'values');
+  const found = findApp(call, 'values', SKIP_ARGUMENT);
   const { core, cluster, app } = found;
   const rules = core.apps.rulesOf(cluster.id);
   const entries = Object.entries(readValues(call.args)).map(([name, value]) => {
@@ -54,7 +59,7 @@ export const setValues: Tool = async (call) => {
   const set = async () => {
     // A first deploy may need its values beforehand.
     if (known === undefined) await call.command('deis.app.create', whereOf(found));
-    const args = { ...whereOf(found), values: Object.fromEntries(entries) };
+    const args = { ...whereOf(found), ...skipOf(call), values: Object.fromEntries(entries) };
     const result = (await call.command('deis.app.setConfig', args)) as { warning: string } | undefined;
     const names = joinNames(entries.map(([name]) => name));
     return {
@@ -69,7 +74,7 @@ export const setValues: Tool = async (call) => {
       effect:
         known === undefined
           ? 'The app does not exist yet, so it is created.'
-          : `All its processes restart.${sentence('This overwrites the current value of', replaced)} ${RELEASE_COMMAND}`,
+          : `All its processes restart.${sentence('This overwrites the current value of', replaced)} ${describeReleaseCommand(call)}`,
       lines: entries.map(([name, value]) => `${name}=${value}`),
     },
     run: () => hidingValues(found, call.signal, set, { given: entries }),
@@ -93,7 +98,7 @@ export const scale: Tool = (call) => {
 };
 
 export const rollBack: Tool = async (call) => {
-  const found = findApp(call, 'release');
+  const found = findApp(call, 'release', SKIP_ARGUMENT);
   const { cluster, app } = found;
   const release = call.args.integer('release', { min: 1, max: 1_000_000, fallback: 0 });
   const [current, ...earlier] = (await readIfExists(found, call.signal))?.releases ?? [];
@@ -102,18 +107,18 @@ export const rollBack: Tool = async (call) => {
     throw invalidInput(
       `${app} can't be rolled back to v${release}. Call deis_status with "app" for the releases that can run again.`,
     );
-  const { changed } = compareConfig(current.values, then);
+  const { changed, added } = compareConfig(current.values, then);
   const removed = Object.keys(current.values).filter((name) => !Object.hasOwn(then, name));
   keepDatabases(app, current.values, [...changed, ...removed], 'Roll Back');
   const change = async () => {
-    await call.command('deis.app.rollBack', { ...whereOf(found), release });
+    await call.command('deis.app.rollBack', { ...whereOf(found), ...skipOf(call), release });
     return { said: `Rolled back ${app} on ${cluster.name} to v${release}. Call deis_logs to check it.` };
   };
   return {
     confirmation: {
       app: found,
       verb: 'Roll back',
-      effect: `The image and the configuration of v${release} take the place of v${current.version}, and all processes restart.${sentence('This changes', changed)}${sentence('This removes', removed)} ${RELEASE_COMMAND}`,
+      effect: `The image and the configuration of v${release} take the place of v${current.version}, and all processes restart.${sentence('This changes', changed)}${sentence('This removes', removed)}${sentence('This brings back', added)} No migration is undone. ${describeReleaseCommand(call)}`,
     },
     run: () => hidingValues(found, call.signal, change),
   };

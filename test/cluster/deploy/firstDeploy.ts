@@ -1,5 +1,5 @@
+import { appendFileSync, cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import assert from 'node:assert/strict';
-import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { chosenLines, type Plan } from '../../../src/core/deploy/plan/plan';
@@ -8,19 +8,29 @@ import { deploy } from '../apps/apps';
 import { serveNpmPackages } from '../rig/npmPackages';
 import { stage } from '../rig/stage';
 import { context, type OpenCluster } from '../rig/window';
+import { withSteps } from '../../bench/cluster/steps';
+import { REGISTRY_FOLDER } from '../../../src/agent/deploy/registry';
+import { nodesOf } from '../rig/nodes';
 
 export function addPage(folder: string, name: string): void {
   cpSync(path.resolve('test/fixtures/generated', name), folder, { recursive: true });
 }
 
 /** A copy of what the generator has made, with a page that reads a table. */
-export async function generated(t: TestContext, name: string): Promise<string> {
+export async function generated(t: Pick<TestContext, 'after'>, name: string): Promise<string> {
   const made = stage.generated[name] ?? assert.fail(`The rig has no project ${name}.`);
   const npm = await serveNpmPackages(`${made}/cache`);
   t.after(() => npm.close());
   const folder = mkdtempSync(path.join(stage.folder, 'app-'));
   cpSync(`${made}/app`, folder, { recursive: true });
   addPage(folder, name);
+  // The build would download this font.
+  if (name === 't3')
+    edit(
+      `${folder}/src/app/layout.tsx`,
+      /import \{ Geist \}.*/,
+      'const Geist = (_: object) => ({ className: "", variable: "" });',
+    );
   writeFileSync(`${folder}/package-lock.json`, npm.lockOf(folder));
   return folder;
 }
@@ -56,8 +66,59 @@ export async function deployPlan(cluster: OpenCluster, app: string, folder: stri
     writeFileSync(`${folder}/.dockerignore`, drafts[0].dockerignore ?? '');
   }
   await operator.apps.create(id, app, context);
+  const facts = await operator.plans.readFolder(folder);
+  await operator.plans.keep(
+    id,
+    operator.plans.toKept(facts, plan, undefined, { isPlanned: true, isApplied: true }),
+    context,
+  );
   await operator.plans.configure(id, plan, new Map(), context, true);
   if (chosenLines(plan, 'database').length > 0) await operator.databases.add(id, app, context);
   await operator.plans.configure(id, plan, new Map(), context);
   return await release(cluster, app, chosenLines(plan, 'app')[0]?.deploys ?? assert.fail());
+}
+
+/** Deploys the folder again. Gives the growth of a registry, the whole time, and that of the framework's own build in it. */
+export async function measureChange(cluster: OpenCluster, app: string, folder: string) {
+  const [{ name } = assert.fail()] = await nodesOf(cluster.id);
+  const listBlobs = async () =>
+    (
+      await cluster.onNode(name, 'sudo', 'find', REGISTRY_FOLDER, '-path', '*/blobs/*/data', '-printf', '%s %p\\n')
+    ).split('\n');
+  const before = await listBlobs();
+  const start = performance.now();
+  let output = '';
+  await withSteps(`the second deploy of ${app}`, (report) =>
+    deploy(cluster, app, { kind: 'docker', folder }, { report, write: (text) => void (output += text) }),
+  );
+  const seconds = (performance.now() - start) / 1000;
+  const added = (await listBlobs()).filter((blob) => !before.includes(blob));
+  const step = /^#(\d+) \[.*npm run build/m.exec(output)?.[1];
+  return {
+    megabytes: added.reduce((sum, blob) => sum + parseInt(blob), 0) / 2 ** 20,
+    seconds,
+    buildSeconds: Number(new RegExp(`^#${step} DONE ([\\d.]+)s`, 'm').exec(output)?.[1]),
+    output,
+  };
+}
+
+/** The second deploy stores only the code and its build, and the server runs without npm. */
+export async function assertSmallChange(cluster: OpenCluster, app: string, folder: string): Promise<string> {
+  appendFileSync(`${folder}/README.md`, 'One more line.\n');
+  const { output, ...figures } = await measureChange(cluster, app, folder);
+  process.stderr.write(`${app}: ${JSON.stringify(figures)}\n`);
+  if (process.env['ZZ'])
+    process.stderr.write(
+      output
+        .split('\n')
+        .filter((l) => /^#\d+ (\[|DONE)/.test(l))
+        .map((l) => l.slice(0, 70))
+        .join('\n'),
+    );
+  assert.ok(figures.megabytes > 0 && figures.megabytes <= 20, `${figures.megabytes} MB\n${output}`);
+  const running = await Promise.all(
+    (await nodesOf(cluster.id)).map(({ name }) => cluster.onNode(name, 'ps', '-eo', 'comm')),
+  );
+  assert.doesNotMatch(running.join('\n'), /^npm/m);
+  return output;
 }

@@ -1,6 +1,6 @@
 /** Prisma is missing, because its engine is in no package: its program downloads it. */
+import { writeFileSync, mkdtempSync } from 'node:fs';
 import assert from 'node:assert/strict';
-import { mkdtempSync } from 'node:fs';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { chosenLines } from '../../../src/core/deploy/plan/plan';
@@ -9,7 +9,7 @@ import { deploy, folderOf, visit } from '../apps/apps';
 import { databaseCluster } from '../rig/database';
 import { stage } from '../rig/stage';
 import { context, type OpenCluster } from '../rig/window';
-import { addPage, deployPlan, edit, generated, planOf } from './firstDeploy';
+import { addPage, deployPlan, edit, generated, planOf, assertSmallChange } from './firstDeploy';
 import { useLaptopDocker } from '../rig/laptopDocker';
 
 describe('A first deploy', { timeout: 1_800_000 }, () => {
@@ -20,6 +20,7 @@ describe('A first deploy', { timeout: 1_800_000 }, () => {
 
   async function serves(app: string, folder: string): Promise<void> {
     assert.match(await visit(`${await deployPlan(cluster, app, folder)}/rows`), /^200 [^]*\b0 rows/);
+    await assertSmallChange(cluster, app, folder);
     await cluster.operator.apps.destroy(cluster.id, app, context);
   }
 
@@ -51,19 +52,30 @@ describe('A first deploy', { timeout: 1_800_000 }, () => {
     await serves('nest', folder);
   });
 
-  it('serves what create-next-app makes, although its page would ask the database in the build', async (t) =>
-    await serves('next', await generated(t, 'next')));
+  it('serves what create-next-app makes, although its page would ask the database in the build, and rolls back past a migration', async (t) => {
+    const { operator, id } = cluster;
+    const folder = await generated(t, 'next');
+    const address = `${await deployPlan(cluster, 'next', folder)}/rows`;
+    assert.match(await visit(address), /^200 [^]*\b0 rows/);
+    const [{ version } = assert.fail()] = (await operator.apps.readDetails(id, 'next', context.signal)).releases;
 
-  it('serves what create-t3-app makes', async (t) => {
-    const folder = await generated(t, 't3');
-    // The build would download this font.
-    edit(
-      `${folder}/src/app/layout.tsx`,
-      /import \{ Geist \}.*/,
-      'const Geist = (_: object) => ({ className: "", variable: "" });',
+    writeFileSync(
+      `${folder}/migrations/2_row.js`,
+      "exports.up = (knex) => knex.raw('INSERT INTO notes DEFAULT VALUES');\nexports.down = async () => {};\n",
     );
-    await serves('t3', folder);
+    // The build now passes, and must not publish the page without its rows.
+    edit(`${folder}/app/rows/page.js`, "notes')", '$&.catch((error) => (console.error(error), { rowCount: 0 }))');
+    await assertSmallChange(cluster, 'next', folder);
+    assert.match(await visit(address), /^200 [^]*\b1 rows/);
+
+    await operator.apps.rollBack(id, 'next', version, context);
+    await operator.apps.setConfig(id, 'next', { COLOUR: 'red' }, context);
+    assert.match(await visit(address), /^200 [^]*\b1 rows/);
+    assert.equal((await operator.apps.run(id, 'next', 'touch /app/a .next/cache/a', context)).exitCode, 0);
+    await operator.apps.destroy(id, 'next', context);
   });
+
+  it('serves what create-t3-app makes', async (t) => await serves('t3', await generated(t, 't3')));
 
   it("quotes the app's own error of a build", async () => {
     const script = 'throw new Error("DATABASE_URL is not set")';

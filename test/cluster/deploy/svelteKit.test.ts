@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { it } from 'node:test';
 import { visit } from '../apps/apps';
-import { databaseCluster } from '../rig/database';
-import { deployPlan, edit, generated, release } from './firstDeploy';
+import { databaseCluster, sqlAsApp } from '../rig/database';
+import { deployPlan, edit, generated, assertSmallChange } from './firstDeploy';
 import { useLaptopDocker } from '../rig/laptopDocker';
 
 it(
@@ -23,8 +23,9 @@ it(
       'response',
     );
     edit(`${folder}/src/lib/server/db/schema.ts`, /\ttitle: .*\n/, '');
-    await assert.rejects(release(cluster, 'tasks', { kind: 'docker', folder }), /The release command exited/);
-    // The running release still selects the column.
+    edit(`${folder}/src/routes/rows/+server.js`, "{ title: 'one' }", '{}');
+    assert.match(await assertSmallChange(cluster, 'tasks', folder), /The schema has changed.*Run Command in App/);
+    assert.match(await sqlAsApp(cluster, 'tasks', 'SELECT title FROM task'), /one/);
     assert.equal(await visit(`${address}/rows`), '200 1 rows');
   },
 );

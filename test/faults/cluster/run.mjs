@@ -13,11 +13,10 @@ export async function runClusterFaults({ short, seed }) {
     console.log(`Skipped: ${reason}.`);
     return { passed: 0, failed: 0, skipped: 1 };
   }
-  const { rounds, job, destroyProblem, requests, changes, rows } = await runInRig(
-    'test/faults/cluster/main.ts',
+  const { rounds, job, destroyProblem, requests, changes, rows } = await runInRig('test/faults/cluster/main.ts', [
     short ? 0 : MINUTES,
     seed,
-  );
+  ]);
   const checks = [
     ...rounds,
     { name: 'the scheduled job', problem: job.problem },

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import * as v from 'valibot';
-import { rollBack, setConfig } from '../../../src/agent/apps/appStreams';
+import { setConfig } from '../../../src/agent/apps/appStreams';
 import { configForBuild, withDatabase, withValues } from '../../../src/agent/apps/databaseValues';
 import { withRelease } from '../../../src/agent/apps/releases';
 import {
@@ -26,6 +26,7 @@ import {
 } from '../../../src/protocol/database/apps';
 import { AppName } from '../../../src/protocol/schemas';
 import { BUILD, FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
+import { rollBack } from '../../../src/agent/apps/rollBack';
 
 const password = newId() + newId();
 const url = databaseUrlOf({ app: 'shop', password }, 'postgres');

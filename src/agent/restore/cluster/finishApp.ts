@@ -46,7 +46,11 @@ export function withConfiguration(state: State, { id, old, data: own }: Change, 
   const hosts = planRoutes(state, []).routes.find((route) => route.app === old.name)?.hosts ?? [];
   const primaryDomain = hosts.find((host) => host === saved.settings.primaryDomain) ?? null;
   const taken = findNameOwner(state, saved) === undefined ? {} : { internalName: null };
-  let app: AppRecord = { ...old, settings: { ...saved.settings, primaryDomain, ...taken, ...old.settings } };
+  let app: AppRecord = {
+    ...old,
+    plan: saved.plan,
+    settings: { ...saved.settings, primaryDomain, ...taken, ...old.settings },
+  };
   for (const { id: database, scheme } of saved.databases) {
     const name = furtherNameOf(database);
     const url = linkOf(old, name)?.url;
@@ -81,7 +85,7 @@ export function blobsIn(agent: Agent, stream: Stream, repository: Repository, ba
 async function finishAppRestore(
   agent: Agent,
   client: Stream,
-  { bucket, id: backup, app: name, starts }: Input<'finishAppRestore'>,
+  { bucket, id: backup, app: name, starts, skipReleaseCommand = false }: Input<'finishAppRestore'>,
 ): Promise<Result<'finishAppRestore'>> {
   const notes: string[] = [];
   const stream: Stream = {
@@ -114,7 +118,7 @@ async function finishAppRestore(
     const data = { ...configured, build };
     const app = withStage(withRelease({ ...old, scale: scaleOf(old, saved) }, id, SUMMARY, data), 'done');
     // Without a restored database, a migration could only change one that the old cluster still uses.
-    return { app, data, skipsReleaseCommand: saved.databases.length === 0 };
+    return { app, data, skipsReleaseCommand: skipReleaseCommand || saved.databases.length === 0 };
   });
   if ((saved.scale['web'] ?? 0) === 0) return { notes };
   const { status } = await waitForVisit(agent, name);

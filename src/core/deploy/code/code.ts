@@ -120,3 +120,9 @@ export const findText = ({ texts }: Code, files: RegExp, pattern: RegExp): (Sign
     if (found === null) return [];
     return { sign: found[1] ?? '', source, place: `${source}:${text.slice(0, found.index).split('\n').length}` };
   });
+
+/** Says so if the project asks for a newer major version of the package than `newest`. */
+export function doubtVersion(code: Code, name: string, newest: number): string | undefined {
+  const major = Number(/^[\s^~=>v]*(\d+)/.exec(findPackage(code, name, true)?.range ?? '')?.[1]);
+  return major > newest ? `${name} ${major} is newer than the versions that the extension knows` : undefined;
+}

@@ -69,6 +69,8 @@ export function openImage(dockerfile: string) {
     placesOf,
     /** The image that its last stage starts from. */
     base: lineage[0]?.images[0]?.name ?? '',
+    /** Whether the image has a value for this variable. */
+    sets: (name: string): boolean => lineage.some(({ environment }) => environment.has(name)),
     /** Whether any stage gets the file. */
     copies: (file: string): boolean =>
       stages.some((_, index) => follow(stages.slice(0, index + 1), file).places.length > 0),

@@ -2,18 +2,48 @@
 import type { Sign } from './code';
 import { parseDocument, textsAt, valuesAt } from './documents';
 import type { Project } from './project';
+import { noteUnusedKeys, findUnusedKeys } from './unusedKeys';
 
-const RAILWAY = { release: 'deploy.preDeployCommand', health: 'deploy.healthcheckPath' };
+/** The command that runs before a release, the one that runs once, the health path and the processes. */
+const KINDS = ['release', 'once', 'health', 'processes'] as const;
+type Kind = (typeof KINDS)[number];
 
-/** Where each file has the command that runs before a release, the one that runs once, the health path and the processes. */
-const PLACES: Readonly<Record<string, Partial<Record<'release' | 'once' | 'health' | 'processes', string>>>> = {
-  'heroku.yml': { release: 'release.command', processes: 'run.*' },
-  'app.json': { release: 'scripts.dokku.predeploy', once: 'scripts.postdeploy', health: 'healthchecks' },
-  'fly.toml': { release: 'deploy.release_command', health: 'http_service.checks.*.path', processes: 'processes.*' },
+/** Where a file has each kind. */
+interface Format extends Partial<Record<Kind, string>> {
+  readonly volumes?: readonly string[];
+  /** The keys that are read elsewhere, or that only choose that host's own machines and names. Spaces separate them. */
+  readonly harmless: string;
+}
+
+const RAILWAY: Format = {
+  release: 'deploy.preDeployCommand',
+  health: 'deploy.healthcheckPath',
+  volumes: ['deploy.requiredMountPath'],
+  harmless: `build.builder build.watchPatterns deploy.region deploy.runtime deploy.sleepApplication deploy.restartPolicyType deploy.restartPolicyMaxRetries`,
+};
+
+const FORMATS: Readonly<Record<string, Format>> = {
+  'heroku.yml': { release: 'release.command', processes: 'run.*', harmless: 'release.image' },
+  'app.json': {
+    release: 'scripts.dokku.predeploy',
+    once: 'scripts.postdeploy',
+    health: 'healthchecks',
+    harmless:
+      'addons cron env formation name description keywords logo repository website success_url stack environments',
+  },
+  'fly.toml': {
+    release: 'deploy.release_command',
+    health: 'http_service.checks.*.path',
+    processes: 'processes.*',
+    volumes: ['mounts.destination', 'mounts.*.destination'],
+    harmless: `app primary_region console_command vm mounts deploy.strategy http_service.checks http_service.processes http_service.auto_stop_machines http_service.auto_start_machines http_service.min_machines_running`,
+  },
   'render.yaml': {
     release: 'services.*.preDeployCommand',
     health: 'services.*.healthCheckPath',
     processes: 'services.*.dockerCommand',
+    volumes: ['services.*.disk.mountPath'],
+    harmless: `previews services.type services.name services.runtime services.env services.plan services.region services.repo services.branch services.autoDeploy services.disk`,
   },
   'railway.json': RAILWAY,
   'railway.toml': RAILWAY,
@@ -21,21 +51,28 @@ const PLACES: Readonly<Record<string, Partial<Record<'release' | 'once' | 'healt
 
 /** For each kind of request, the files that make it. `sign` is empty unless the file has exactly one text for it. */
 export async function readOtherHosts(project: Pick<Project, 'read'>) {
-  const found: Record<'release' | 'once' | 'health' | 'processes', Sign[]> = {
-    release: [],
-    once: [],
-    health: [],
-    processes: [],
-  };
-  for (const [source, places] of Object.entries(PLACES)) {
-    const document = parseDocument(source, (await project.read(source)).replace(/^\uFEFF/, ''));
-    for (const kind of ['release', 'once', 'health', 'processes'] as const) {
-      const place = places[kind] ?? '';
+  const found: Record<Kind | 'volumes', Sign[]> = { release: [], once: [], health: [], processes: [], volumes: [] };
+  const leftOut: { text: string; source: string }[] = [];
+  for (const [source, format] of Object.entries(FORMATS)) {
+    const content = (await project.read(source)).replace(/^\uFEFF/, '');
+    const document = parseDocument(source, content);
+    const { volumes = [], harmless } = format;
+    const used = [...volumes];
+    for (const kind of KINDS) {
+      const place = format[kind] ?? '';
       const [text = '', ...more] = textsAt(document, place);
+      const sign = more.length === 0 ? text.trim() : '';
       const hasWorker = kind === 'processes' && textsAt(document, 'services.*.type').includes('worker');
-      if (valuesAt(document, place).length > 0 || hasWorker)
-        found[kind].push({ sign: more.length === 0 ? text.trim() : '', source });
+      if (valuesAt(document, place).length > 0 || hasWorker) found[kind].push({ sign, source });
+      // The plan takes a command or a path only if it is one line. The other two kinds have notes of their own.
+      if (/^.+$/.test(sign) || kind === 'once' || kind === 'processes') used.push(place);
     }
+    found.volumes.push(...volumes.flatMap((place) => textsAt(document, place)).map((sign) => ({ sign, source })));
+    const known = [...used.map((place) => place.replaceAll('.*', '')), ...harmless.split(' ')];
+    leftOut.push(...noteUnusedKeys(findUnusedKeys(document, known), source));
+    // `readAppJson` gives the cause for that file.
+    if (document === undefined && content.trim() !== '' && source !== 'app.json')
+      leftOut.push({ text: 'This file, which is not valid or is too large', source });
   }
-  return found;
+  return { ...found, leftOut };
 }

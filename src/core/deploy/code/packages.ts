@@ -7,7 +7,7 @@ export interface Package {
   /** The file that lists it. */
   readonly source: string;
   readonly isForDevelopment: boolean;
-  /** Only for npm. */
+  /** The versions that it asks for, as the file words them. */
   readonly range?: string;
 }
 
@@ -33,6 +33,11 @@ export function namesInRequirement(line: string): string[] {
 export function listPackages(source: string, text: string): Package[] {
   const listed = (names: readonly string[], isForDevelopment = false): Package[] =>
     names.map((name) => ({ name: name.toLowerCase(), source, isForDevelopment }));
+  const required = (lines: readonly string[], isForDevelopment = false): Package[] =>
+    lines.flatMap((line) => {
+      const range = /[=~>]=.*/.exec(line.slice(0, 200).replace(/;.*/s, ''))?.[0] ?? '';
+      return listed(namesInRequirement(line), isForDevelopment).map((each) => ({ ...each, range }));
+    });
   const matches = (pattern: RegExp): string[] => [...text.matchAll(pattern)].map(([, name = '']) => name);
   const file = path.posix.basename(source);
   const tables = TABLES[file];
@@ -49,15 +54,16 @@ export function listPackages(source: string, text: string): Package[] {
       'project.dependencies',
       'project.optional-dependencies.*',
       'dependency-groups.*',
-    ].map((place) => textsAt(document, place).flatMap(namesInRequirement));
-    return [...named, ...listed(own ?? []), ...listed([...(optional ?? []), ...(groups ?? [])], true)];
+    ].map((place) => textsAt(document, place));
+    return [...named, ...required(own ?? []), ...required([...(optional ?? []), ...(groups ?? [])], true)];
   }
-  if (/\.(?:txt|in)$/.test(file))
-    return listed(text.split('\n').flatMap(namesInRequirement), /dev|test|local/.test(file));
+  if (/\.(?:txt|in)$/.test(file)) return required(text.split('\n'), /dev|test|local/.test(file));
   // An indented gem is in a group.
   if (file === 'Gemfile')
     return [
-      ...listed(matches(/^gem[ (]+["']([\w-]+)(?!.{0,200}groups?: )/gm)),
+      ...[...text.matchAll(/^gem[ (]+["']([\w-]+)(?!.{0,200}groups?: )(?:["'], ["']([^"'\n]{1,40})|)/gm)].flatMap(
+        ([, name = '', range = '']) => listed([name]).map((each) => ({ ...each, range })),
+      ),
       ...listed(matches(/\bgem[ (]+["']([\w-]+)/g), true),
     ];
   if (file === 'go.mod') return listed(matches(/\s[\w-]{1,60}\.\w{1,9}\/(\S{1,200}?)(?:\/v\d+|) v\d/g));

@@ -7,6 +7,8 @@ export interface Read {
   /** What the code takes if the value is not set. */
   readonly fallback?: string | undefined;
   readonly isRequired?: boolean | undefined;
+  /** The code has no default of any kind. */
+  readonly lacksDefault?: boolean | undefined;
   /** The code takes any other text for true, as in `!= "False"`. */
   readonly offWord?: string | undefined;
   /** The code splits it at spaces. */
@@ -18,10 +20,16 @@ const MAX_READS = 1000;
 
 /** `os.environ["A"]`, `os.getenv("A")`, `env.int("A", 1)`, `config("A", cast=bool)`: the reader, the name and the rest of the line. */
 const IN_PYTHON =
-  /\b(environ\[|environ\.get\(|getenv\(|(?:\w{0,9}env\w{0,12}|env\.\w+|config)\()\s*["']([A-Z][A-Z\d_]*)["'](?=(.{0,500}))/g;
-/** The name and its default. Vite fills in `import.meta.env` when it builds. */
-const IN_OTHERS = new RegExp(
-  String.raw`(?:(?<!meta\.)\benv\.|\b(?:env|ENV|Getenv|LookupEnv|get_env|ENV\.fetch|get(?:OrThrow|)(?:<\w+>|))[[(]["'])${NAME}(?:["'][\])]|)(?: (?:\|\||\?\?) ["']([^"'\n]{0,200})["']|)`,
+  /\b(environ\[|environ\.get\(|getenv\(|(?:\w{0,9}env\w{0,12}|env\.\w+|config)\()\s*["']([A-Z][A-Z\d_]*)["'](?=((?:,\s{1,40}|).{0,500}))/g;
+/** The name, what introduces its default, and the default if that is a text. Vite fills in `import.meta.env` when it builds. */
+const READER = String.raw`\b(?:env|ENV|[Gg]et[Ee]nv\w{0,12}|LookupEnv|get_env|ENV\.fetch|get(?:OrThrow|)(?:<\w+>|))[[(]["']`;
+const DEFAULT = String.raw`(["'], ?|["']\) ?\{ ?|(?:["'][\])]|)\s{0,20}(?:\|\||\?\?)\s{0,20})(?:["'\x60]([^"'\x60\n]{0,200})["'\x60]|)`;
+const IN_OTHERS = new RegExp(String.raw`(?:(?<!meta\.)\benv\.|${READER})${NAME}(?:${DEFAULT}|)`, 'g');
+/** The same for the fields in `const { A, B = 'b' } = process.env`, and for a default of zod or Joi. */
+const UNPACKED = /\{[^{}]{1,2000}\} ?= ?process\.env\b(?![.[])/g;
+const IN_UNPACKED = new RegExp(String.raw`[{,]\s{0,40}${NAME}(?:( ?= ?)(?:["']([^"'\n]{0,200})["']|)|)`, 'g');
+const IN_SCHEMA = new RegExp(
+  String.raw`\b${NAME}: (?:z|Joi)\.[^\n]{0,200}?(\.default\()(?:["']([^"'\n]{0,200})["']|)`,
   'g',
 );
 const SAME_FIELD = String.raw`(?:(?!\n\s{0,40}\w{1,80}:)[^]){0,500}?`;
@@ -34,11 +42,16 @@ const REQUIRED = [
 
 /** `fallback` is the first word of a default. */
 export const findPythonReads = (code: string) =>
-  [...code.matchAll(IN_PYTHON)].map(([, reader = '', name = '', rest = '']) => {
-    const hasDefault = /^\s*,(?!\s*cast=)|default=/.test(rest);
+  [...code.matchAll(IN_PYTHON)].map(([, reader = '', name = '', following = '']) => {
+    // A formatter puts a long default on the next line.
+    const rest = following.replace(/^,\s+/, ', ').replace(/^, \)/, ')');
+    const hasDefault = /^\s*,(?!\s*cast=)|default=|^\) or /.test(rest);
     const isRequired =
       !hasDefault && (/^(?:environ\[|env[.(]|config)/.test(reader) || rest.startsWith(').')) && !/^\] ?= /.test(rest);
-    const fallback = hasDefault ? /(?:^, ?(?! |cast=|default=)|default=)["']?([^"',)]*)/.exec(rest)?.[1] : undefined;
+    const afterOr = /^[^()]{0,20}\) or ["']([^"']*)/.exec(rest)?.[1];
+    const fallback = hasDefault
+      ? (afterOr ?? /(?:^, ?(?! |cast=|default=)|default=)["']?([^"',)]*)/.exec(rest)?.[1])
+      : undefined;
     return { name, hasDefault, isRequired, fallback, rest };
   });
 
@@ -63,8 +76,9 @@ function inPython(source: string, text: string): Read[] {
   // An indented line may be under a condition, and django-environ takes defaults as in `DEBUG=(bool, False)`.
   const always = new Set(findPythonReads(text.replaceAll(/^[ \t].*|^.{0,200} if .*/gm, '')).map(({ name }) => name));
   const withScheme = new Set(text.match(/\b\w+(?==\()/g));
-  const reads = findPythonReads(text).map(({ name, isRequired, fallback, rest }) => ({
+  const reads = findPythonReads(text).map(({ name, isRequired, hasDefault, fallback, rest }) => ({
     name,
+    lacksDefault: !hasDefault && !withScheme.has(name),
     source,
     fallback,
     isSpaced: /\.split\((?:["'] ["']|)\)/.test(rest) || undefined,
@@ -76,12 +90,23 @@ function inPython(source: string, text: string): Read[] {
 }
 
 function inFile(source: string, text: string): Read[] {
-  const all = (pattern: RegExp): Read[] =>
-    [...text.matchAll(pattern)].map(([, name = '', fallback]) => ({ name, source, fallback }));
+  const all = (pattern: RegExp): Read[] => [...text.matchAll(pattern)].map(([, name = '']) => ({ name, source }));
+  const withDefaults = (pattern: RegExp, code = text): Read[] =>
+    [...code.matchAll(pattern)].map(([, name = '', operator, fallback]) => ({
+      name,
+      source,
+      fallback,
+      lacksDefault: operator === undefined,
+    }));
   if (/\.sh$|entrypoint$/.test(source))
     return source.includes('entrypoint') ? all(new RegExp(String.raw`\$\{?${NAME}`, 'g')) : [];
   if (source.endsWith('.py')) return inPython(source, text);
-  return [...REQUIRED.flatMap(all).map((each) => ({ ...each, isRequired: true })), ...all(IN_OTHERS)];
+  return [
+    ...REQUIRED.flatMap(all).map((each) => ({ ...each, isRequired: true })),
+    ...withDefaults(IN_SCHEMA),
+    ...withDefaults(IN_OTHERS),
+    ...withDefaults(IN_UNPACKED, text.match(UNPACKED)?.join() ?? ''),
+  ];
 }
 
 /** Another file than the configuration may never be loaded, so it requires nothing. */

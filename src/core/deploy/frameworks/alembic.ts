@@ -3,6 +3,7 @@ import type { Framework } from './framework';
 
 export const alembic: Framework = {
   sign: /^(?:[\w-]+\/|)(?:[\w-]+\/|)alembic\.ini$/,
+  newest: ['alembic', 1],
   migration(code) {
     if (findPackage(code, 'flask-migrate') !== undefined && code.root === 'migrations/')
       return { command: 'flask db upgrade', files: ['migrations/alembic.ini'], tool: { python: 'flask-migrate' } };

@@ -46,6 +46,7 @@ const findPostgres = (code: Found) => findText(code, SETTINGS, /backends\.postgr
 
 export const django: Framework = {
   sign: /^(?:[\w-]+\/|)(?:[\w-]+\/|)manage\.py$/,
+  newest: ['django', 6],
   values(code) {
     const production = findProduction(code)?.replaceAll('/', '.');
     return {

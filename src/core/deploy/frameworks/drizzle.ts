@@ -1,27 +1,34 @@
 import { findPackage } from '../code/code';
 import { optionOf } from '../code/manifest';
 import type { Framework } from './framework';
+import { DRIZZLE_PUSH, PUSH_NOTE } from '../../model/releaseCommands';
 
-/**
- * `push` asks before it drops data, and with `strict` before any change. Without a terminal it then does nothing, but exits with 0, as it
- * does after an error. The container of a release command is thrown away, so its copy of the configuration can be changed.
- */
+/** With `strict`, `push` asks before any change. The container of a release command is thrown away, so its configuration can be changed. */
 const push = (config: string, isStrict: boolean): string =>
-  `${isStrict ? `sed -i 's/strict: *true/strict: false/' ${config} && ` : ''}npx drizzle-kit push 2>&1 | tee /tmp/push && grep -qE 'Changes applied|No changes detected' /tmp/push`;
+  `${isStrict ? `sed -i 's/strict: *true/strict: false/' ${config} && ` : ''}${DRIZZLE_PUSH}`;
+
+const pathOf = (config: string, option: string): string | undefined =>
+  optionOf(config, option)?.replaceAll(/^\.\/|\/?\*.*|\/$/g, '');
 
 export const drizzle: Framework = {
   sign: /^(?:[\w-]+\/|)(?:[\w-]+\/|)drizzle\.config\.[cm]?[jt]s$/,
+  newest: ['drizzle-kit', 1],
+  schemaFiles({ source, root, files, texts }) {
+    const named = pathOf(texts.get(source) ?? '', 'schema')?.replace(/\/index\.\w+$/, '');
+    const isSchema = (file: string): boolean =>
+      /schema/i.test(file) || (named !== undefined && file.startsWith(root + named));
+    return files.filter((file) => /\.[cm]?[jt]s$/.test(file) && isSchema(file));
+  },
   migration(code) {
     const { source, root, files, texts } = code;
     const config = source.slice(root.length);
     const text = texts.get(source) ?? '';
-    const inRoot = (option: string, usual: string): string =>
-      (optionOf(text, option) ?? usual).replaceAll(/^\.\/|\/?\*.*|\/$/g, '');
+    const inRoot = (option: string, usual: string): string => pathOf(text, option) ?? usual;
     const out = inRoot('out', 'drizzle');
     const hasMigrations = files.some((file) => file.startsWith(`${root}${out}/`) && file.endsWith('.sql'));
     return {
       command: hasMigrations ? 'npx drizzle-kit migrate' : push(config, /\bstrict: *true/.test(text)),
-      note: !hasMigrations && 'It makes the tables follow the schema, and fails instead of dropping data',
+      note: !hasMigrations && PUSH_NOTE,
       files: [config, hasMigrations ? out : inRoot('schema', config)],
       root,
       tool: { npm: 'drizzle-kit' },

@@ -22,6 +22,8 @@ export interface Note {
   readonly text: string;
   /** The file that says so. Empty if none does. */
   readonly source: string;
+  /** The things that it lists. A later deploy shows it again only if there is a new one. */
+  readonly subjects?: readonly string[] | undefined;
 }
 
 export interface Command {
@@ -64,6 +66,8 @@ export interface Knowledge {
   readonly databaseValues: Readonly<Record<string, string>>;
   readonly furtherDatabases: readonly string[];
   readonly migration: Command;
+  /** The files that describe the tables. */
+  readonly schemaFiles: readonly string[];
   readonly worker: Command;
   /** `path` is absolute, or starts at the top of the folder. */
   readonly uploads: Sign & { readonly path: string };
@@ -80,6 +84,8 @@ export interface Knowledge {
     readonly before?: readonly string[];
     /** What builds the app if its build script asks the database. */
     readonly withoutDatabase?: string;
+    /** The folder in which the build keeps its cache, and what in it must not reach the next build. */
+    readonly cache?: { readonly folder: string; readonly stale?: string };
     /** Lines of the last stage. */
     readonly running?: readonly string[];
     /** For a project that lists no packages. */
@@ -90,6 +96,8 @@ export interface Knowledge {
 export type Framework = { readonly [Key in keyof Knowledge]?: Field<Knowledge[Key]> } & {
   /** It is recognized by one of these packages, with spaces between them, or by such a file. */
   readonly sign: string | RegExp;
+  /** Its package, and the last major version whose commands are known. Those of a newer one are only offered. */
+  readonly newest?: readonly [name: string, major: number];
   /** What its build script makes. */
   readonly output?: (project: Project, build: string, manifest: Manifest) => Promise<NodeApp>;
 };

@@ -1,4 +1,4 @@
-import { findPackage, type Code } from '../code/code';
+import { findPackage, type Code, doubtVersion } from '../code/code';
 import { isPlain } from '../code/project';
 import { alembic } from './alembic';
 import { authJs } from './authJs';
@@ -17,6 +17,7 @@ import { spring } from './spring';
 import { strapi } from './strapi';
 import { svelteKit } from './svelteKit';
 import { typeOrm } from './typeOrm';
+import { nuxt } from './nuxt';
 
 /** Where two have a migration, a worker or uploads, the first counts. */
 const FRAMEWORKS: readonly Framework[] = [
@@ -30,6 +31,7 @@ const FRAMEWORKS: readonly Framework[] = [
   payload,
   strapi,
   next,
+  nuxt,
   svelteKit,
   authJs,
   prisma,
@@ -49,12 +51,16 @@ export function recognize(code: Code, dockerfile = '') {
     if (source === undefined) return [];
     return { framework, code: { ...code, dockerfile, source, root: source.slice(0, source.lastIndexOf('/') + 1) } };
   });
-  return <Key extends keyof Knowledge>(key: Key): { value: Knowledge[Key]; source: string }[] =>
+  return <Key extends keyof Knowledge>(
+    key: Key,
+  ): { value: Knowledge[Key]; source: string; doubt: string | undefined }[] =>
     found.flatMap(({ framework, code: own }) => {
       const field: unknown = framework[key];
       const value = (typeof field === 'function' ? (field as (code: unknown) => unknown)(own) : field) as
         Knowledge[Key] | undefined;
-      return value === undefined ? [] : { value, source: own.source };
+      return value === undefined
+        ? []
+        : { value, source: own.source, doubt: framework.newest && doubtVersion(code, ...framework.newest) };
     });
 }
 

@@ -3,6 +3,7 @@ import type { Framework } from './framework';
 
 export const laravel: Framework = {
   sign: /^artisan$/,
+  newest: ['laravel/framework', 13],
   values: {
     APP_KEY: { bytes: 32, encoding: 'base64', prefix: 'base64:' },
     APP_ENV: { switchTo: 'production' },

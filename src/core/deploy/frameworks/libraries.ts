@@ -3,7 +3,7 @@ import { findPackage, type Code, type Sign } from '../code/code';
 import type { Knowledge } from './framework';
 import type { FrameworkLookup } from './frameworks';
 
-const POSTGRES = `pg pg-promise pg-boss postgres slonik @prisma/adapter-pg @mikro-orm/postgresql @payloadcms/db-postgres psycopg psycopg2 psycopg2-binary asyncpg pg8000 aiopg jackc/pgx lib/pq driver/postgres go-pg/pg tokio-postgres org.postgresql npgsql npgsql.entityframeworkcore.postgresql postgrex ext-pgsql ext-pdo_pgsql`;
+const POSTGRES = `pg pg-promise pg-boss postgres slonik @prisma/adapter-pg @prisma/orm-postgres @mikro-orm/postgresql @payloadcms/db-postgres psycopg psycopg2 psycopg2-binary asyncpg pg8000 aiopg jackc/pgx lib/pq driver/postgres go-pg/pg tokio-postgres org.postgresql npgsql npgsql.entityframeworkcore.postgresql postgrex ext-pgsql ext-pdo_pgsql`;
 const SQLITE = 'better-sqlite3 sqlite3 sqlite aiosqlite sqlite-utils mattn/go-sqlite3 rusqlite';
 const OTHER_STORES = `mysql mysql2 mariadb mongoose mongodb mssql mysqlclient pymysql mysql-connector-python pymongo mongoengine motor trilogy mongoid go-sql-driver/mysql mongo-driver mysql-connector-j mysql-connector-java myxql spring-boot-starter-data-mongodb`;
 /** These can't work without Redis. */
@@ -32,4 +32,21 @@ export function findUploads(code: Code, ask: FrameworkLookup): Knowledge['upload
   const library = findPackage(code, UPLOADS);
   if (findPackage(code, BUCKETS) !== undefined) return undefined;
   return ask('uploads')[0]?.value ?? (library && { ...library, path: 'uploads' });
+}
+
+const HOSTED_DRIVERS = '@neondatabase/serverless @vercel/postgres @netlify/neon @prisma/adapter-neon';
+const IMPORTS_HOSTED = new RegExp(
+  `["'](?:${HOSTED_DRIVERS.replaceAll(' ', '|')}|drizzle-orm/(?:neon|vercel)-\\w+)["']`,
+);
+const IMPORTS_PLAIN = /["'](?:pg|postgres|@prisma\/adapter-pg|drizzle-orm\/(?:node-postgres|postgres-js))["']/;
+
+/** A driver that reaches only its vendor's PostgreSQL. Projects that have switched often still list it, or choose between two in one file. */
+export function findHostedDriver(code: Code): Sign | undefined {
+  const listed = findPackage(code, HOSTED_DRIVERS, true);
+  if (listed === undefined) return undefined;
+  const sources = [...code.texts].filter(([file]) => /\.[cm]?[jt]sx?$/.test(file));
+  const [source] = sources.find(([, text]) => IMPORTS_HOSTED.test(text) && !IMPORTS_PLAIN.test(text)) ?? [];
+  if (source !== undefined) return { sign: listed.sign, source };
+  const hasOther = findPackage(code, `${POSTGRES} @prisma/client`, true) !== undefined;
+  return hasOther ? undefined : listed;
 }

@@ -9,6 +9,8 @@ export const next = {
   build: (code) => ({
     // The schema of t3-env would refuse placeholders. The app checks the real values when it starts.
     before: findPackage(code, '@t3-oss/env-nextjs', true) === undefined ? [] : ['ENV SKIP_ENV_VALIDATION=1'],
+    // With the answers that the last build has fetched, a page would be rendered from old data.
+    cache: { folder: '.next/cache', stale: 'fetch-cache' },
     // This renders no page in advance. Versions that know the second mode put in the public values only then.
     withoutDatabase:
       'npx next build --experimental-build-mode compile && { ! npx next build --help | grep -q generate-env || npx next build --experimental-build-mode generate-env; }',

@@ -3,6 +3,7 @@ import { KEY, type Framework } from './framework';
 
 export const payload: Framework = {
   sign: 'payload',
+  newest: ['payload', 3],
   values: { PAYLOAD_SECRET: KEY, CRON_SECRET: KEY, PREVIEW_SECRET: KEY, NEXT_PUBLIC_SERVER_URL: 'address' },
   migration: ({ files }) => ({
     command: 'npx payload migrate',

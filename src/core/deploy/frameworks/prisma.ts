@@ -1,5 +1,6 @@
-import { findText } from '../code/code';
+import { findText, type Code, doubtVersion, findPackage } from '../code/code';
 import type { Found, Framework } from './framework';
+import { PUSH_NOTE } from '../../model/releaseCommands';
 
 const SCHEMA = /\.prisma$/;
 const PROVIDER = /provider\s*=\s*"(postgres(?:ql|)|sqlite|mysql|mongodb|sqlserver)"/;
@@ -20,6 +21,11 @@ function locate({ source, root: folder, files }: Found) {
   return { root, option, migrations, needed: [source.slice(root.length), ...config, ...migrations] as const };
 }
 
+/** Version 8 has renamed all commands. */
+const doubtOf = (code: Code): string | undefined =>
+  doubtVersion(code, 'prisma', 7) ??
+  (findPackage(code, '@prisma/orm-postgres', true) && 'prisma 8 is newer than the versions that the extension knows');
+
 export const prisma: Framework = {
   sign: SCHEMA,
   store: (code) =>
@@ -32,17 +38,27 @@ export const prisma: Framework = {
       sign: `Prisma with ${sign}`,
       source,
     }))[0],
-  // Without --accept-data-loss, `db push` fails instead of dropping data.
+  schemaFiles: ({ files }) => files.filter((file) => SCHEMA.test(file)),
   migration(code) {
     const { root, option, migrations, needed } = locate(code);
-    const command = `npx prisma ${migrations.length > 0 ? 'migrate deploy' : 'db push'}${option}`;
-    return { command, root, files: needed, tool: { npm: 'prisma' } };
+    const common = { root, files: needed, tool: { npm: 'prisma' } };
+    const doubt = doubtOf(code);
+    if (doubt !== undefined) return { ...common, command: 'npx prisma db migrate', doubt };
+    return migrations.length > 0
+      ? { ...common, command: `npx prisma migrate deploy${option}` }
+      : { ...common, command: `npx prisma db push${option}`, note: PUSH_NOTE };
   },
   build: (code) =>
     code.packages.some(({ name, source }) => name === 'prisma' && source === 'package.json') && locate(code).root === ''
       ? {
           setup: ['RUN command -v openssl || (apt-get update && apt-get install -y --no-install-recommends openssl)'],
-          before: [`RUN npx prisma generate${locate(code).option}`],
+          before:
+            doubtOf(code) === undefined
+              ? [`RUN npx prisma generate${locate(code).option}`]
+              : [
+                  "# If Prisma's generated files are not in the folder, turn the next line on.",
+                  '# RUN npx prisma contract emit',
+                ],
         }
       : undefined,
 };

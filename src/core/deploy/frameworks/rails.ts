@@ -23,6 +23,7 @@ function findFurtherNames({ texts }: Found): string[] {
 
 export const rails: Framework = {
   sign: /^bin\/rails$/,
+  newest: ['rails', 8],
   reads: ['SECRET_KEY_BASE'],
   requires: (code) =>
     code.files.includes('config/credentials.yml.enc') &&
@@ -46,9 +47,14 @@ export const rails: Framework = {
     findText(code, /^config\/routes\.rb$/, /get ["']\/?([\w/-]+)["'](?: =>|, to:) ["']rails\/health/).map(
       ({ sign }) => `/${sign}`,
     )[0],
-  advice: (code) =>
-    findText(code, /^config\/cable\.yml$/, /^(?![^]*reconnect_attempts)[^]*adapter: redis/).map(({ source }) => ({
+  advice: (code) => [
+    ...findText(code, PRODUCTION, /^\s{0,20}config\.force_ssl = true/m).map(({ source }) => ({
+      text: 'HTTPS, without which force_ssl keeps visitors out. Run Enable HTTPS, or turn force_ssl off',
+      source,
+    })),
+    ...findText(code, /^config\/cable\.yml$/, /^(?![^]*reconnect_attempts)[^]*adapter: redis/).map(({ source }) => ({
       text: 'Reconnecting Action Cable after a failover of Redis. Give reconnect_attempts a list of pauses that add up to over a minute',
       source,
     })),
+  ],
 };

@@ -76,13 +76,15 @@ function check(needs: Needs, given: Command): Offer {
 }
 
 export const findWorker = (needs: Needs): Offer | undefined =>
-  needs.ask('worker').map(({ value }) => check(needs, value))[0];
+  needs.ask('worker').map(({ value, doubt }) => check(needs, { ...value, ...(doubt !== undefined && { doubt }) }))[0];
 
 /** `start` is the command of the web process, if it is not the image's. */
 export function findMigration(needs: Needs, start: string | undefined): Offer | undefined {
   const { code, image, ask } = needs;
   const script = ['db:migrate', 'migrate'].find((name) => name in code.scripts);
-  const [known] = ask('migration').map(({ value }) => check(needs, value));
+  const [known] = ask('migration').map(({ value, doubt }) =>
+    check(needs, { ...value, ...(doubt !== undefined && { doubt }) }),
+  );
   const offer =
     known ??
     (script === undefined

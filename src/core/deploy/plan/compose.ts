@@ -2,10 +2,20 @@
 import path from 'node:path';
 import { invalidInput } from '../../model/errors';
 import { quote } from '../../parse/shellWord';
-import { fieldsOf, itemsOf, loadServices, pathFrom, textOf, type Fields, type Loader } from './composeFiles';
+import {
+  fieldsOf,
+  itemsOf,
+  loadServices,
+  pathFrom,
+  textOf,
+  type Fields,
+  type Loader,
+  findUnusedTopKeys,
+} from './composeFiles';
 import { interpolate, UNSET, type Variables } from './interpolate';
 import type { Note } from './plan';
 import { EXAMPLE_FILE, exampleVariables, ownVariables, readValues, type Variable } from './variables';
+import { findUnusedKeys, noteUnusedKeys } from '../code/unusedKeys';
 
 export interface Volume {
   /** A path, or the name of a volume. Empty for an anonymous one. */
@@ -39,6 +49,9 @@ export interface Service {
   readonly isRouted: boolean;
   /** The fields that it sets. */
   readonly fields: readonly string[];
+  readonly unusedKeys: readonly string[];
+  /** Zero if it names none. */
+  readonly stopSeconds: number;
 }
 
 const USUAL = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
@@ -47,6 +60,20 @@ const ANY = /^(?:docker-|)compose\b.*\.ya?ml$/;
 /** SSH, mail, TLS and debuggers. */
 const NOT_HTTP = [22, 25, 443, 2222, 5005, 8443, 9229];
 const LIMITS = { files: 50, characters: 20_000_000 } as const;
+
+/** `file` is the loader's own. */
+const USED_KEYS = `image command entrypoint environment env_file ports expose volumes depends_on links profiles extends scale networks container_name hostname stop_grace_period healthcheck.test deploy.replicas build.context build.dockerfile build.target build.args build.file file`;
+/** The cluster does these itself, or they matter only on a developer's computer. */
+const HARMLESS_KEYS = `restart init tty stdin_open develop pull_policy deploy.restart_policy deploy.update_config build.cache_from build.cache_to build.tags healthcheck.interval healthcheck.timeout healthcheck.retries`;
+const KNOWN_KEYS = `${USED_KEYS} ${HARMLESS_KEYS}`.split(' ');
+
+const UNIT_SECONDS: Readonly<Record<string, number>> = { h: 3600, m: 60, s: 1, ms: 0.001 };
+
+/** Reads a duration such as `1m30s`. */
+function toSeconds(duration: string): number {
+  const parts = [...duration.slice(0, 100).matchAll(/([\d.]+)(ms|[hms])/g)];
+  return Math.ceil(parts.reduce((sum, [, amount, unit = '']) => sum + Number(amount) * (UNIT_SECONDS[unit] ?? 0), 0));
+}
 
 interface Reader extends Loader {
   /** What a value is without `.env`, with it, and with its example. */
@@ -227,7 +254,23 @@ async function readService(reader: Reader, name: string, fields: Fields): Promis
     replicas: /^\d+$/.test(replicas) ? Number(replicas) : undefined,
     isRouted: [...mapping('labels').keys()].some((label) => /^traefik\.http\.routers\.|^caddy$/.test(textOf(label))),
     fields: [...fields].filter(isSet).map(([key]) => textOf(key)),
+    unusedKeys: findUnusedKeys(new Map([...fields].filter(([, value]) => value !== false)), KNOWN_KEYS),
+    stopSeconds: toSeconds(reader.fill(fields.get('stop_grace_period'))),
   };
+}
+
+/** A service that stands alone would repeat one key of each group that it has in the usual file. */
+const ESSENTIALS = [['ports', 'expose', 'labels'], ['environment', 'env_file'], ['depends_on']];
+
+/** Whether a file for production only changes the usual one. */
+function isOverride(production: ReadonlyMap<string, Fields>, usual: ReadonlyMap<string, Fields>): boolean {
+  const lacksEssentials = ([name, fields]: [string, Fields]): boolean =>
+    ESSENTIALS.some((keys) => keys.some((key) => usual.get(name)?.has(key)) && !keys.some((key) => fields.has(key)));
+  // A file with a proxy of its own needs no ports for its app, but it still says what depends on what.
+  const hasOwnLayout =
+    [...production.keys()].some((name) => !usual.has(name)) &&
+    [...production].some(([name, fields]) => usual.has(name) && fields.has('depends_on'));
+  return !hasOwnLayout && [...production].some(lacksEssentials);
 }
 
 /**
@@ -249,10 +292,20 @@ export async function readCompose(
     const isComplete = (fields: Fields): boolean =>
       (fields.has('image') || fields.has('build')) &&
       [...fieldsOf(fields.get('depends_on')).keys()].every((other) => loaded.has(textOf(other)));
-    if (usual !== undefined && ![...loaded.values()].every(isComplete)) {
+    // A file for development may name what lies outside the folder.
+    const ofUsual =
+      usual !== undefined && production !== undefined
+        ? await loadServices(reader, [usual]).catch(() => undefined)
+        : undefined;
+    if (
+      usual !== undefined &&
+      (![...loaded.values()].every(isComplete) || (ofUsual !== undefined && isOverride(loaded, ofUsual)))
+    ) {
       files = [...new Set([usual, ...files])];
       loaded = await loadServices(reader, files);
     }
+    for (const file of files)
+      leftOut.push(...noteUnusedKeys(findUnusedTopKeys(file, (await reader.read(file)) ?? ''), file));
     if (loaded.size === 0) throw invalidInput(`${files.join()} has no "services".`);
     for (const [name, fields] of loaded) services.push(await readService(reader, name, fields));
   }

@@ -2,6 +2,7 @@
 import path from 'node:path';
 import { isAlias, isCollection, isNode, isPair, isScalar, parseDocument, Scalar, type Node } from 'yaml';
 import { invalidInput } from '../../model/errors';
+import { findUnusedKeys } from '../code/unusedKeys';
 
 export type Fields = ReadonlyMap<unknown, unknown>;
 
@@ -64,6 +65,10 @@ function parse(file: string, text: string): Fields {
     throw invalidInput(`${file} has an alias without an anchor, or merges something that is not a mapping.`);
   }
 }
+
+/** Volumes, networks, secrets and configs count where a service names them. */
+const TOP_KEYS = ['version', 'name', 'include', 'services', 'volumes', 'networks', 'secrets', 'configs'];
+export const findUnusedTopKeys = (file: string, text: string): string[] => findUnusedKeys(parse(file, text), TOP_KEYS);
 
 /** The path from the top of the folder. @throws ClusterError invalidInput */
 export function pathFrom(file: string, given: string): string {

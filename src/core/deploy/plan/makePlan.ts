@@ -8,7 +8,7 @@ import { REDIS_VARIABLE } from '../../model/redis';
 import type { DeploySource } from '../../ports/apps';
 import { readPorts } from '../exposedPorts';
 import type { App } from './app';
-import { uses, type Facts } from './parts';
+import { uses, type Facts, isForeignWithVolume } from './parts';
 import type { Line, Note, Plan, Situation } from './plan';
 import { findProcesses, toName } from './processes';
 import { addProcesses } from './processLines';
@@ -47,11 +47,6 @@ function addApp(app: App, apps: readonly App[], { existing }: Situation): boolea
   const isFree = wanted !== undefined && owner === undefined && internalNameProblem(wanted) === undefined;
   // Its internal name also shows that an app is part of this folder.
   const internalName = isFree ? wanted : isMain ? undefined : name;
-  if (owner !== undefined)
-    app.leaveOut(
-      `The name ${wanted ?? ''}, which leads to the app ${owner} on this cluster. Values follow, but code has to use ${internalHost(name)}`,
-      source,
-    );
   if (!isMain && found?.isReleased === true && ![wanted, name].includes(found.settings.internalName ?? '')) {
     app.refuse(
       `The service ${service?.name ?? ''} would replace the app ${name}. Choose another name for this app.`,
@@ -75,9 +70,11 @@ function addApp(app: App, apps: readonly App[], { existing }: Situation): boolea
       ? `the image ${service?.image ?? ''}`
       : build.place + (build.dockerfile ?? 'Dockerfile') + stage;
   const { copiedFiles } = app.needs;
-  const isChosen = isMain || isDone || (build !== undefined && app.isDoubtful !== true);
+  const isChosen = isMain || isDone || (build !== undefined && app.isDoubtful !== true && !isForeignWithVolume(app));
   const text = [
     `${isPrivate ? 'Private app' : 'App'} ${name}, from ${from}${isPrivate && web !== undefined && isFree ? `, at http://${wanted}` : ''}`,
+    owner !== undefined &&
+      `Warning: code that calls http://${wanted ?? ''} reaches the app ${owner} and its data. Values follow, but code has to use ${internalHost(name)}`,
     isPrivate &&
       (web?.isRouted === true || web?.ports.some(({ published }) => published !== '') === true) &&
       'Browsers reach it only if you make it public',
@@ -88,9 +85,12 @@ function addApp(app: App, apps: readonly App[], { existing }: Situation): boolea
   const step = {
     kind: 'app',
     deploys: sourceOf(app),
+    port: app.port,
+    place: build?.place ?? '',
     isPrivate,
     internalName,
     exists: found !== undefined,
+    hasTakenName: owner !== undefined,
     copiedFiles,
   } as const;
   if (!app.add('app', step, text.filter(Boolean).join('. '), source, { isDone, isChosen })) return false;
@@ -171,7 +171,7 @@ function draftPlan(facts: Facts, situation: Situation, refused: Set<string>): Pl
         lines.push({ ...step, id: `${key}/${id}`, app: name, text, source, isChosen, isDone });
         return isChosen;
       },
-      leaveOut: (text, source) => void notes.leftOut.push({ text, source }),
+      leaveOut: (text, source, subjects) => void notes.leftOut.push({ text, source, ...(subjects && { subjects }) }),
       refuse(text, source) {
         notes.refusals.push({ text, source });
         refused.add(`${key}/app`);
@@ -204,7 +204,7 @@ function draftPlan(facts: Facts, situation: Situation, refused: Set<string>): Pl
     const hasRedis = withRedis.has(app);
     notes.leftOut.push(...app.leftOut);
     for (const note of [...leftOut, ...ask('advice').flatMap(({ value }) => value)])
-      app.leaveOut(note.text, app.inFolder(note.source));
+      app.leaveOut(note.text, app.inFolder(note.source), note.subjects);
     addStorage(app, hasDatabase, situation);
     addProcesses(app, hasDatabase);
     refuseOtherPorts(app, apps);

@@ -10,6 +10,7 @@ import { findReads } from '../code/reads';
 import type { Note } from '../frameworks/framework';
 import { recognize, type FrameworkLookup } from '../frameworks/frameworks';
 import { EXAMPLE_FILE, exampleVariables, ownVariables, readAppJson, readValues, type Variable } from './variables';
+import { ENV_FILES } from '../publicValues';
 
 export interface Needs {
   readonly code: Code;
@@ -67,13 +68,22 @@ export async function readNeeds(
   const image = openImage(text);
   const appJson = await use(beside('app.json'), readAppJson);
   const example = files.find((each) => EXAMPLE_FILE.test(each.startsWith(place) ? each.slice(place.length) : each));
+  const otherHosts = await readOtherHosts(project);
+  leftOut.push(...otherHosts.leftOut);
+  const ofUser: Variable[] = [];
+  for (const file of ENV_FILES.toReversed())
+    ofUser.push(...((await use(file, (source, content) => ownVariables(source, readValues(source, content)))) ?? []));
   const variables = [
     ...(appJson?.variables ?? []),
-    ...((await use('.env', (source, content) => ownVariables(source, readValues(source, content)))) ?? []),
+    ...ofUser,
     ...((await use(example, exampleVariables)) ?? []),
     ...ask('requires').flatMap(({ value, source }) => value.map((each) => ({ name: each, source, isRequired: true }))),
     ...ask('reads').flatMap(({ value, source }) => value.map((each) => ({ name: each, source, isRead: true }))),
-    ...findReads(code).map((read) => ({ ...read, isRead: true })),
+    ...findReads(code).map((read) => ({
+      ...read,
+      isRead: true,
+      lacksDefault: read.lacksDefault && !image.sets(read.name),
+    })),
   ];
   // A .dockerignore that is written with the Dockerfile excludes them.
   const isWritten = name === undefined && !project.names.has('.dockerignore');
@@ -89,7 +99,7 @@ export async function readNeeds(
     appJson,
     variables,
     leftOut,
-    otherHosts: await readOtherHosts(project),
+    otherHosts,
     procfile: (await use(beside('Procfile'), (_, content) => parseProcfile(content))) ?? new Map(),
     copiedFiles: sent.filter((file) => image.copies(file)),
   };

@@ -117,6 +117,13 @@ async function findRole(folders: FolderReader, top: string, service: Service): P
 
 type Group = Omit<Part, 'needs'>;
 
+/** It may be a data store that the plan does not know. A Dockerfile without a command of its own only configures another's program. */
+export const isForeignWithVolume = ({ build, services }: Group): boolean =>
+  !/^[ \t]*(?:CMD|ENTRYPOINT|WORKDIR)\b/im.test(build?.text ?? '') &&
+  services.some(({ volumes }) =>
+    volumes.some(({ from, target }) => !/^[./]/.test(from) || /data|\/var\/lib\//.test(from + target)),
+  );
+
 async function groupServices(folders: FolderReader, top: string, services: readonly Service[]): Promise<Group[]> {
   const groups = new Map<string, Group>();
   for (const service of services) {
@@ -138,17 +145,19 @@ function withMainFirst(groups: Group[], own: Build, others: Facts['others'], isF
     { ...main, build },
     ...groups.filter((group) => group !== main),
   ];
+  const hasBuilds = groups.some(({ build }) => build !== undefined);
   const isUsed = (group: Group): boolean =>
     groups.some((other) => other !== group && group.services.some((service) => uses(other.services, service)));
   const hasPort = ({ services }: Group): boolean =>
     services.some(({ ports, isRouted }) => ports.length > 0 || isRouted);
-  const rank = (group: Group): number => 2 * Number(hasPort(group)) + Number(!isUsed(group));
+  const mayBeStore = (group: Group): boolean => isForeignWithVolume(group) && (isUsed(group) || hasBuilds);
+  const rank = (group: Group): number =>
+    4 * Number(!mayBeStore(group)) + 2 * Number(hasPort(group)) + Number(!isUsed(group));
   const ranked = groups.toSorted((a, b) => rank(b) - rank(a));
   const atTop = ranked.filter(({ build }) => build?.place === '');
   const same = atTop.find(({ build }) => build?.dockerfile === own.dockerfile);
   if (same !== undefined) return first(same);
   if (atTop[0] !== undefined && !isFixed) return first(atTop[0]);
-  const hasBuilds = groups.some(({ build }) => build !== undefined);
   if (own.problem === undefined && (own.dockerfile !== undefined || !hasBuilds)) {
     // A project's Compose file often runs the published image of the project itself.
     const isItself = ({ build, services }: Group): boolean =>

@@ -15,8 +15,14 @@ export type Step =
       readonly kind: 'app';
       /** Absent: the folder has no Dockerfile, and none can be written. */
       readonly deploys: DeploySource | undefined;
+      /** Where its folder is in the open one: empty, or with a slash at its end. */
+      readonly place: string;
+      /** The port that its Compose service names, in place of the Dockerfile's. */
+      readonly port: number | undefined;
       readonly isPrivate: boolean;
       readonly internalName: string | undefined;
+      /** The name of its service leads to an app of another folder. */
+      readonly hasTakenName: boolean;
       /** It may exist without being done, if its plan was not finished. */
       readonly exists: boolean;
       /** The .env files that reach its build as files. */
@@ -26,9 +32,21 @@ export type Step =
   | { readonly kind: 'database'; readonly names: readonly string[]; readonly hasVector: boolean }
   | { readonly kind: 'redis' | 'sticky' }
   | { readonly kind: 'folder' | 'health'; readonly path: string }
-  | { readonly kind: 'process'; readonly type: string; readonly count: number; readonly command: string | undefined }
-  | { readonly kind: 'release'; readonly command: string | undefined }
-  | { readonly kind: 'values' | 'envFile'; readonly values: Values; readonly forBuild: readonly string[] }
+  | {
+      readonly kind: 'process';
+      readonly type: string;
+      readonly count: number;
+      readonly command: string | undefined;
+      readonly stopSeconds?: number | undefined;
+    }
+  | { readonly kind: 'release'; readonly command: string | undefined; readonly isDeclared: boolean }
+  | {
+      readonly kind: 'values' | 'envFile';
+      readonly values: Values;
+      readonly forBuild: readonly string[];
+      /** The names that have their value in a file that is shared, such as a Compose file. */
+      readonly declared: readonly string[];
+    }
   | { readonly kind: 'missing'; readonly name: string; readonly canGenerate: boolean };
 
 export type Line = Step &
@@ -107,7 +125,7 @@ export function describeForProgram({ app, isReleased, lines, leftOut, refusals }
     lines: lines.map(({ kind, text, source, isChosen, isDone, app: owner }) => {
       return { kind, text, source, isChosen: isChosen && (isDone || !isReleased || kind === 'dockerfile'), app: owner };
     }),
-    leftOut,
+    leftOut: leftOut.map(({ text, source }) => ({ text, source })),
     refusals,
     nodeMb: nodeMbFor({ lines }),
     missing: isReleased ? [] : [...new Set(chosenLines({ lines }, 'missing').map(({ name }) => name))],

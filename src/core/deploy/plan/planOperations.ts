@@ -9,11 +9,26 @@ import { localAddressOf } from '../../apps/appAddresses';
 import type { AppOperations } from '../../apps/appOperations';
 import type { Secret } from '../frameworks/framework';
 import { makePlan } from './makePlan';
-import { readFacts } from './parts';
+import { readFacts, type Facts } from './parts';
 import { chosenLines, valueId, type Edits, type ExistingApp, type Line, type Plan, type Situation } from './plan';
+import { ignoreOldAgents } from '../../model/errors';
+import { type KeptPlan, type PlannedApp, plannedApp } from '../../model/keptPlan';
+import { type ReleaseOptions, failedInReleaseCommand } from '../../model/releaseCommands';
+import type { SendRequest } from '../../operations/ask';
+import { hasStage } from '../stages';
+import { toKeptPlan } from './keptPlan';
+import { reviewEdits, type FileEdit, withEdits } from './laterEdits';
+import { withNewAddress } from './newAddresses';
 
-/** The plan before an app's first release. Only a platform with databases has plans. */
+/** The plan before an app's first release, and its upkeep afterwards. Only a platform with databases has plans. */
 export type PlanOperations = ReturnType<typeof createPlanOperations>;
+
+export interface PlannedFolder {
+  readonly folder: string;
+  readonly facts: Facts;
+  readonly plan: Plan;
+  readonly memory: KeptPlan | undefined;
+}
 
 function generate({ bytes, encoding, prefix = '', count = 1 }: Secret): string {
   const one = (): string =>
@@ -57,13 +72,31 @@ function changesOf(lines: readonly Line[], current: AppSettings): Partial<AppSet
     }
   }
   wanted.commands = [...commands].map(([type, command]) => `${type}: ${command}`);
+  return changedSettings(wanted, current);
+}
+
+function changedSettings(wanted: AppSettings, current: AppSettings): Partial<AppSettings> {
   const names = (Object.keys(wanted) as (keyof AppSettings)[]).filter(
     (name) => String(wanted[name]) !== String(current[name]),
   );
   return Object.fromEntries(names.map((name) => [name, wanted[name]]));
 }
 
-export function createPlanOperations(parts: OperatorParts, apps: AppOperations) {
+export function createPlanOperations(parts: OperatorParts, apps: AppOperations, ask: SendRequest) {
+  const recall = async (id: string, app: string, context: OperationContext): Promise<KeptPlan | undefined> =>
+    (await ask(id, 'appSettings', 'readPlan', { app }, context).catch(ignoreOldAgents))?.plan;
+
+  async function canBuild(top: string, build: PlannedApp['build']): Promise<boolean> {
+    if (build === undefined) return false;
+    const { folders } = parts.deps.deployTools;
+    // The paths come from the cluster. The reader refuses those that lead out of the folder.
+    const text = await folders
+      .list(top, build.place || '.')
+      .then(() => folders.readText(top, build.place + build.dockerfile))
+      .catch(() => undefined);
+    return text !== undefined && (build.stage === undefined || hasStage(text, build.stage));
+  }
+
   return {
     /** They are known before the cluster exists. */
     get rules() {
@@ -73,6 +106,73 @@ export function createPlanOperations(parts: OperatorParts, apps: AppOperations) 
     /** `dockerfile` is one that the user has chosen. @throws ClusterError invalidInput */
     readFolder: (folder: string, dockerfile?: string) => readFacts(parts.deps.deployTools.folders, folder, dockerfile),
     make: makePlan,
+
+    toKept: toKeptPlan,
+
+    /** Undefined if the app has no plan, or the agents are too old to keep one. */
+    recall,
+
+    async keep(id: string, kept: KeptPlan, context: OperationContext): Promise<void> {
+      await ask(id, 'appSettings', 'keepPlan', kept, context).catch(ignoreOldAgents);
+    },
+
+    /** Finds what has changed in the files of a released app. */
+    async review(id: string, { folder, facts, plan, memory }: PlannedFolder, { signal }: OperationContext) {
+      const run = await parts.runner.open(id, signal);
+      return await reviewEdits(facts, plan, memory, async (app) => ({
+        config: await run.platform.apps.readConfig(run, app),
+        settings: (await apps.readDetails(id, app, signal)).settings ?? DEFAULT_SETTINGS,
+        canKeepBuild: await canBuild(folder, plannedApp(memory, app)?.build),
+      }));
+    },
+
+    async applyEdits(id: string, edits: readonly FileEdit[], context: OperationContext): Promise<void> {
+      const run = await parts.runner.open(id, context.signal);
+      for (const app of new Set(edits.map((edit) => edit.app))) {
+        const own = edits.filter((edit) => edit.app === app);
+        const { settings = DEFAULT_SETTINGS } = await apps.readDetails(id, app, context.signal);
+        const changes = changedSettings(withEdits(settings, own), settings);
+        if (Object.keys(changes).length > 0) await apps.setSettings(id, app, changes, context);
+
+        const withAddresses = await readAddresses(run, app, parts.snapshotOf(id).domain);
+        const values = own
+          .filter(({ kind }) => kind === 'value')
+          .map(({ name, text = '' }) => [name, withAddresses(text)] as const);
+        if (values.length === 0) continue;
+        const set = (options?: ReleaseOptions) => apps.setConfig(id, app, Object.fromEntries(values), context, options);
+        // The old code's release command must not block the deploy that follows, which runs its own.
+        await set().catch(async (error: unknown) => {
+          if (!failedInReleaseCommand(error)) throw error;
+          await set({ skipReleaseCommand: true });
+        });
+      }
+    },
+
+    /** The values that should follow the domains and certificates of `app`, by the app of its folder that has them. */
+    async findNewAddresses(id: string, app: string, newDomain: string | undefined, context: OperationContext) {
+      const run = await parts.runner.open(id, context.signal);
+      const kept = await recall(id, app, context);
+      const { certificates = [] } = await apps.readDetails(id, app, context.signal);
+      const change = {
+        defaultHosts: [parts.snapshotOf(id).domain ?? LOCAL_DOMAIN, LOCAL_DOMAIN].map((domain) => `${app}.${domain}`),
+        newDomain,
+        secureHosts: certificates.flatMap(({ domain, state }) =>
+          ['issued', 'ordering', 'unresolved'].includes(state) ? domain : [],
+        ),
+      };
+      const found = new Map<string, Record<string, string>>();
+      for (const { id: owner } of await apps.list(id, context.signal)) {
+        // Without a kept plan, each value that has the app's address counts.
+        const names = plannedApp(kept, owner)?.addresses;
+        if (names === undefined && owner !== app) continue;
+        const changed = Object.entries(await run.platform.apps.readConfig(run, owner)).flatMap(([name, value]) => {
+          const next = names?.includes(name) === false ? value : withNewAddress(name, value, change);
+          return next === value ? [] : [[name, next] as const];
+        });
+        if (changed.length > 0) found.set(owner, Object.fromEntries(changed));
+      }
+      return found;
+    },
 
     /** The details are read only for `app` and for the apps that may be part of it. */
     async readApps(id: string, app: string, signal: AbortSignal): Promise<Pick<Situation, 'existing' | 'keptData'>> {

@@ -8,7 +8,7 @@ import type { App } from './app';
 import { findMigration, MIGRATES, type Offer } from './commands';
 
 /** Hides what a command may have of passwords. */
-const shown = (command: string): string =>
+export const showCommand = (command: string): string =>
   command
     .replaceAll(/export \w+=\S*; |\$ENTRYPOINT /g, '')
     .replaceAll(/(:\/\/)[^\s/]{1,200}@|((?:pass|secret|token|key|auth)[\w-]{0,30}[= ])[^\s-]\S*/gi, '$1$2***')
@@ -23,8 +23,8 @@ function addRelease(app: App, hasDatabase: boolean, stored: string | undefined):
   if (listed !== undefined) {
     app.add(
       'release',
-      { kind: 'release', command: undefined },
-      `Release command: ${shown(listed)}`,
+      { kind: 'release', command: undefined, isDeclared: true },
+      `Release command: ${showCommand(listed)}`,
       app.inFolder('Procfile'),
       { isDone: app.found?.isReleased === true },
     );
@@ -49,8 +49,8 @@ function addRelease(app: App, hasDatabase: boolean, stored: string | undefined):
   if (command !== undefined)
     app.add(
       'release',
-      { kind: 'release', command },
-      `Release command: ${shown(command)}${given === undefined && release?.note ? `. ${release.note}` : ''}${because(doubt, 'no migration runs before a release')}`,
+      { kind: 'release', command, isDeclared: declared !== undefined || release === app.release },
+      `Release command: ${showCommand(command)}${given === undefined && release?.note ? `. ${release.note}` : ''}${because(doubt, 'no migration runs before a release')}`,
       release?.source ?? '',
       {
         isDone: stored !== undefined,
@@ -67,17 +67,17 @@ function addRelease(app: App, hasDatabase: boolean, stored: string | undefined):
 export function addProcesses(app: App, hasDatabase: boolean): void {
   const { needs, found, build } = app;
   const stored = new Map(found?.settings.commands.map(splitCommand));
-  for (const { type, source, doubt, ...given } of app.types) {
+  for (const { type, source, doubt, stopSeconds, ...given } of app.types) {
     const edit = app.edit(`process/${type}`);
     const command = needs.procfile.has(type) ? undefined : (edit.text ?? stored.get(type) ?? given.command);
     const usual = type === 'web' ? Math.max(given.count ?? 0, FIRST_WEB_PROCESSES) : (given.count ?? 1);
     const count = edit.number ?? Math.max(0, Math.min(usual, MAX_PROCESSES));
-    const text = `${count} ${type} process${count === 1 ? '' : 'es'}${command === undefined ? '' : `: ${shown(command)}`}`;
+    const text = `${count} ${type} process${count === 1 ? '' : 'es'}${stopSeconds === undefined ? '' : ` with ${stopSeconds} s to stop`}${command === undefined ? '' : `: ${showCommand(command)}`}`;
     const isDone = found?.isReleased === true && (command === undefined || stored.has(type));
     const isChosen = doubt === undefined || stored.has(type);
     app.add(
       `process/${type}`,
-      { kind: 'process', type, count, command },
+      { kind: 'process', type, count, command, stopSeconds },
       isChosen ? text : text + because(doubt, 'no background job runs'),
       source,
       { isDone, isChosen },

@@ -9,6 +9,7 @@ import type { Part } from './parts';
 import type { Note } from './plan';
 import { isForDevelopment } from './roles';
 import type { Variable } from './variables';
+import { STOP_SECONDS } from '../../model/keptPlan';
 
 export interface ProcessType {
   readonly type: string;
@@ -17,6 +18,8 @@ export interface ProcessType {
   readonly count: number | undefined;
   readonly source: string;
   readonly doubt?: string | undefined;
+  /** Absent: the usual time. */
+  readonly stopSeconds?: number | undefined;
 }
 
 export interface Processes {
@@ -49,6 +52,8 @@ export const toName = (text: string, length: number): string =>
     .replaceAll(/[^a-z\d]+/g, '-')
     .slice(0, length)
     .replaceAll(/^-|-$/g, '');
+
+const typeOf = ({ name }: Service): string => toName(name, TYPE_LENGTH).replace(/^(?:web|release|)$/, 'worker');
 
 /** `isCalled`: another app needs one of its services. `all` are the services of all apps. */
 export function findProcesses({ services, build, needs }: Part, all: readonly Service[], isCalled: boolean): Processes {
@@ -137,8 +142,17 @@ export function findProcesses({ services, build, needs }: Part, all: readonly Se
     ].find((each) => each !== false);
     const command = reason === undefined ? commandOf(service) : undefined;
     if (reason !== undefined) leftOut.push({ text: `The service ${name}, because ${reason}`, source: file });
-    if (command !== undefined)
-      add(toName(name, TYPE_LENGTH).replace(/^(?:web|release|)$/, 'worker'), command, file, replicas);
+    if (command !== undefined) add(typeOf(service), command, file, replicas);
+  }
+  for (const service of lasting.filter(({ stopSeconds }) => stopSeconds > STOP_SECONDS.usual)) {
+    const own = service === web ? undefined : types.get(typeOf(service));
+    const stopSeconds = own === undefined ? STOP_SECONDS.usual : Math.min(service.stopSeconds, STOP_SECONDS.max);
+    if (own !== undefined) types.set(own.type, { ...own, stopSeconds });
+    if (stopSeconds < service.stopSeconds)
+      leftOut.push({
+        text: `The "stop_grace_period" of ${service.name} beyond ${stopSeconds} seconds, after which it is killed`,
+        source: service.source,
+      });
   }
   const worker = [...types.keys()].join() === 'web' ? findWorker(needs) : undefined;
   if (worker !== undefined) types.set('worker', { ...worker, type: 'worker', count: undefined });

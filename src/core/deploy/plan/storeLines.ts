@@ -4,7 +4,7 @@ import { DATABASE_VARIABLE } from '../../model/database';
 import { REDIS_VARIABLE } from '../../model/redis';
 import { folderPathProblem } from '../../model/folders';
 import { CONFIGURATION, findPackage, findText, type Sign } from '../code/code';
-import { findStore, findUploads, QUEUES, REDIS } from '../frameworks/libraries';
+import { findStore, findUploads, QUEUES, REDIS, findHostedDriver } from '../frameworks/libraries';
 import type { App } from './app';
 import type { Service } from './compose';
 import { uses, type Facts } from './parts';
@@ -13,6 +13,7 @@ import { shortName } from './roles';
 import { findHost, hostOf, isAbout, sampleOf, type Store } from './valueRules';
 import { isRemote, writtenOf } from './values';
 import { findVolumes } from './volumes';
+import { noteUnusedKeys } from '../code/unusedKeys';
 
 const STORES = {
   database: { role: 'postgres', title: 'PostgreSQL database', variable: DATABASE_VARIABLE, addon: /postgres/ },
@@ -96,7 +97,9 @@ export function addStores(store: Store, apps: readonly App[], { others, parts }:
         : findOwnServer(app, (key, text) => key === variable || isAbout(store, key, text));
     // Many apps only use a Redis if they have one.
     const isLikely =
-      store === 'database' || (service ?? neededOf(app) ?? value ?? needs.ask('worker')[0]) !== undefined;
+      store === 'database'
+        ? findHostedDriver(needs.code) === undefined
+        : (service ?? neededOf(app) ?? value ?? needs.ask('worker')[0]) !== undefined;
     const names = needs.ask('furtherDatabases')[0]?.value ?? [];
     const reason =
       service === undefined ? library && `, for ${library.sign}` : `, in place of the service ${service.name}`;
@@ -157,7 +160,8 @@ export function addStorage(app: App, hasDatabase: boolean, { lacksBucket = false
   const { needs, found } = app;
   const volumes = findVolumes(app, hasDatabase);
   const isElsewhere = (name: string, text = ''): boolean =>
-    /^(?:DATABASE_URL|MONGO\w*UR[LI]|(?:DB|MYSQL)_HOST)$/.test(name) || /^(?:mongo|mysql|postgres)/.test(text);
+    /^(?:(?:DATABASE|POSTGRES)_URL|MONGO\w*UR[LI]|(?:DB|MYSQL)_HOST)$/.test(name) ||
+    /^(?:mongo|mysql|postgres)/.test(text);
   const hasOwnStore =
     hasDatabase ||
     found?.configNames.some((name) => isElsewhere(name)) === true ||
@@ -168,7 +172,13 @@ export function addStorage(app: App, hasDatabase: boolean, { lacksBucket = false
     if (![STORES.database.addon, STORES.redis.addon, OTHER_ADDON].some((pattern) => pattern.test(name)))
       app.leaveOut(`The add-on ${name}, which only Heroku has`, 'app.json');
   const named = needs.ask('edits').flatMap(({ value }) => value.map(({ source }) => source));
-  if (!hasOwnStore && other !== undefined)
+  const driver = findHostedDriver(needs.code);
+  if (driver !== undefined && (hasDatabase || !hasOwnStore))
+    app.refuse(
+      `The app uses ${driver.sign}, which speaks HTTPS or WebSocket and can't reach the cluster's PostgreSQL. Switch to pg, or give the app your own ${DATABASE_VARIABLE}.`,
+      app.inFolder(driver.source),
+    );
+  else if (!hasOwnStore && other !== undefined)
     app.refuse(
       `The app uses ${other.sign}, but PostgreSQL is the only database that the cluster keeps when nodes fail. Switch to it, or use a database outside the cluster.`,
       app.inFolder(other.source),
@@ -215,6 +225,10 @@ export function noteOthers(
   for (const service of others) {
     const { name, role, source, image, volumes } = service;
     const note = (notes: Note[], text: string): number => notes.push({ text, source });
+    if (role === 'postgres' || role === 'redis') {
+      const ofServer = service.fields.filter((key) => key === 'command' || key === 'build');
+      leftOut.push(...noteUnusedKeys(ofServer, source, name));
+    }
     if (role === 'tool') note(leftOut, `The service ${name}, which is a tool for development or upkeep`);
     else if (role === 'proxy' && apps.filter(({ web }) => web !== undefined).length > 1 && !image.includes('traefik'))
       note(

@@ -45,6 +45,7 @@ function describeGaps(group: string, decisions: readonly Decision[]): string {
 
 /** `hasData`: the app's database may have rows that an earlier key has encrypted. */
 export function addValues(app: App, around: Surroundings, hasData: boolean): void {
+  const declared = new Set(app.all.flatMap(({ name, value }) => (value ? name : [])));
   const isSet = new Set(app.found?.configNames);
   const editOf = ({ name }: Decision): Edit => app.edit(`value/${name}`);
   const isOpen = (each: Decision): boolean => !isSet.has(each.name) && editOf(each).text === undefined;
@@ -80,6 +81,7 @@ export function addValues(app: App, around: Surroundings, hasData: boolean): voi
       kind: group === 'own' ? 'envFile' : 'values',
       values: new Map(decisions.map((each) => [each.name, editOf(each).text ?? each.set?.value ?? ''])),
       forBuild: decisions.flatMap(({ name, isForBuild }) => (isForBuild === true && !isPublicName(name) ? name : [])),
+      declared: decisions.flatMap(({ name }) => (declared.has(name) ? name : [])),
     } as const;
     const names = namesOf(decisions);
     // A later deploy notices a new secret by the id.
@@ -109,8 +111,13 @@ export function addValues(app: App, around: Surroundings, hasData: boolean): voi
   }
   for (const [reason, text] of Object.entries(LEFT_OUT)) {
     const decisions = open.filter(({ lack }) => lack === reason);
-    if (decisions.length > 0) app.leaveOut(`${text}: ${namesOf(decisions)}`, sourcesOf(decisions));
+    if (decisions.length > 0)
+      app.leaveOut(
+        `${text}: ${namesOf(decisions)}`,
+        sourcesOf(decisions),
+        decisions.map(({ name }) => name),
+      );
   }
   const kept = all.filter((each) => isSet.has(each.name) && editOf(each).text === undefined);
-  if (kept.length > 0) app.leaveOut(`Values that ${app.name} already has, and keeps: ${namesOf(kept)}`, '');
+  if (kept.length > 0) app.leaveOut(`Values that ${app.name} already has, and keeps: ${namesOf(kept)}`, '', []);
 }

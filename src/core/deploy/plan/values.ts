@@ -35,6 +35,9 @@ export interface Decision extends Pick<Variable, 'name' | 'source' | 'isForBuild
 
 const NAME_LENGTH = 200;
 const FOR_DEVELOPMENT = /(?:^|\.)(?:dev|development|local|debug|test|1|true|on|yes)$/i;
+/** Code reads these to learn where it runs. */
+const OF_RUNTIME =
+  /^(?:HOME|HOSTNAME|PATH|PWD|NEXT_RUNTIME|(?:VERCEL|REPL|REPLIT|RAILWAY|RENDER|FLY|HEROKU)(?:_\w+|))$/;
 const OTHER_ENGINE = /^(django\.db\.backends\.)?(?:(?:better-|)sqlite3?|mysql2?|mariadb)$/i;
 /** The words by which apps choose a store. */
 const NAMES_STORE = {
@@ -141,7 +144,9 @@ function decideForStores(
   const engine = OTHER_ENGINE.exec(
     written === undefined ? (filled(variable.fallback) ?? sample) : /DB|DATABASE|SQL/.test(name) ? written : '',
   );
-  if (engine === null || !around.stores.includes('database') || NAMES_STORE.database.test(sample)) return undefined;
+  // A value in .env does not count unless it is sent.
+  const namesPostgres = NAMES_STORE.database.test(written ?? variable.example ?? '');
+  if (engine === null || !around.stores.includes('database') || namesPostgres) return undefined;
   return engine[1] === undefined ? { lack: 'engine' } : set('database', `${engine[1]}postgresql`);
 }
 
@@ -168,7 +173,9 @@ function decide(variable: Variable, around: Surroundings): Outcome {
   if (!isOwn && known && 'bytes' in known) return set('secret', known);
   const hasLogin = /:\/\/[^/:]*:[^/@]+@/.test(sample) && isRemote(name, written, around.hosts);
   const isSecret = !isOwn && (hasLogin || (isSecretName(name) && !/^(?:true|false)$/i.test(sample)));
-  const hasDefault = isRequired !== false && [example, fallback].some((text) => !rules.isPlaceholder(text ?? ''));
+  // Unlike an example, the code's own default goes live, even if it is `changeme`.
+  const hasDefault =
+    !/^(?:None|)$/.test(fallback ?? '') || (isRequired !== false && !rules.isPlaceholder(example ?? ''));
   // A secret in the repository is not secret. Compose would have taken the one in .env.
   if (isSecret && (written !== undefined || hasDefault || (variable.shape && ownValueOf(variable))))
     return { lack: 'missing' };
@@ -177,8 +184,9 @@ function decide(variable: Variable, around: Surroundings): Outcome {
   if (value === undefined) return lack('unreachable');
   if (written !== undefined) return set(isOwn ? 'own' : 'file', value);
   if (variable.value === '') return {};
+  const isListed = example !== undefined || (variable.lacksDefault === true && !OF_RUNTIME.test(name));
   if (!example || rules.isPlaceholder(value) || isSecret)
-    return lack(example === undefined || ownValueOf(variable) ? undefined : 'empty');
+    return lack(isListed && !ownValueOf(variable) ? 'empty' : undefined);
   // An example is written for a developer's computer, or for its author's servers.
   const isSafe =
     value !== example || (isRequired === true && rules.findHost(name, value) === undefined && !value.includes('@'));

@@ -31,7 +31,8 @@ const MAX_VALUES = 1000;
  * leaves a lone dollar sign alone. @throws ClusterError invalidInput
  */
 export function readValues(file: string, text: string, outer?: Variables): Map<string, string> {
-  const parsed = parseEnvFile(text, outer === undefined ? /\$(?!\{\w+(?:\}|:?-[^{}]*\}))/g : /\0/g);
+  const plain = outer === undefined ? /\$(?!\{\w+(?:\}|:?-[^{}]*\}))/g : /\0/g;
+  const parsed = parseEnvFile(text, { plain, skipsBareNames: true });
   if ('problem' in parsed) throw invalidInput(`${file} can't be read. ${parsed.problem}`);
   if (parsed.values.size > MAX_VALUES) throw invalidInput(`${file} has more than ${MAX_VALUES} values.`);
   const values = new Map<string, string>();

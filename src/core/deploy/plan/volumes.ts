@@ -1,6 +1,8 @@
 /** Turns a volume of an app's services into its shared folder, and lists the others. */
+import path from 'node:path';
 import { folderPathProblem } from '../../model/folders';
 import type { App } from './app';
+import { noteUnusedKeys } from '../code/unusedKeys';
 
 const UPLOADS = /media|upload|storage|attachment|public\/system|\/(?:files|images|photos|documents)$/i;
 /** Rails and Laravel keep their SQLite files here, beside the uploads. */
@@ -8,21 +10,27 @@ const MAY_HOLD_SQLITE = '/storage';
 const DISPOSABLE =
   /node_modules|vendor|cache|static|bundle|venv|\/(?:logs?|tmp|dist|build|\.next|deps|_build|localtime|timezone)(?:$|\/)/;
 const NEEDS_THE_NODE = ['privileged', 'cap_add', 'devices', 'network_mode', 'pid', 'gpus'];
-const NOT_IMPORTED = ['secrets', 'configs', 'user', 'working_dir', 'extra_hosts'];
 
 /** `hasDatabase`: a volume without a telling name then holds files, not an embedded database. */
-export function findVolumes({ services, build, all, leaveOut, refuse }: App, hasDatabase: boolean) {
+export function findVolumes(app: App, hasDatabase: boolean) {
+  const { services, build, all, leaveOut, refuse } = app;
+  const ofOtherHosts = (app.needs.otherHosts?.volumes ?? []).map(({ sign, source }) => ({
+    name: app.name,
+    source: app.inFolder(source),
+    volumes: [{ from: 'volume', target: path.posix.resolve('/', sign) }],
+  }));
+  for (const { name, source, fields, unusedKeys } of services) {
+    const refused = fields.filter((field) => NEEDS_THE_NODE.includes(field));
+    for (const field of refused) refuse(`${name} sets "${field}", but apps get no access to their node.`, source);
+    const others = unusedKeys.filter((key) => !refused.includes(key));
+    for (const { text, subjects } of noteUnusedKeys(others, source, name)) leaveOut(text, source, subjects);
+  }
   const kept = new Map<string, string>();
-  for (const { name, source, volumes, fields } of services) {
-    for (const field of fields) {
-      if (NEEDS_THE_NODE.includes(field))
-        refuse(`${name} sets "${field}", but apps get no access to their node.`, source);
-      if (NOT_IMPORTED.includes(field)) leaveOut(`The field "${field}" of ${name}, which apps don't have`, source);
-    }
+  for (const { name, source, volumes } of [...services, ...ofOtherHosts]) {
     for (const { from, target } of volumes) {
       const isFile = /[^/]\.\w{1,8}$/.test(target) && !/\.(?:db|sqlite3?)$/.test(target);
-      const isData =
-        !isFile && from !== '' && (!/[/\\]|^\./.test(from) || /\b(?:data|db|sqlite3?)\b/i.test(`${from} ${target}`));
+      const isNamed = from !== '' && !/[/\\]|^\./.test(from);
+      const isData = isNamed || (!isFile && /\b(?:data|db|sqlite3?)\b|\/var\/lib\//i.test(`${from} ${target}`));
       const isUploads = !isFile && from !== '' && UPLOADS.test(target);
       // A shared folder can't hold SQLite, and an app that gets a database does not need the file.
       const isReplaced =

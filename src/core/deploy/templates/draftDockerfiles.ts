@@ -1,3 +1,4 @@
+import path from 'node:path';
 import type { FolderReader } from '../../ports/programs';
 import { misfit, type Misfit } from '../code/outputs';
 import { isPlain, openProject, type Project } from '../code/project';
@@ -7,6 +8,8 @@ import type { Draft } from './project';
 import { python } from './python';
 import { BUILT_ROOTS, site, SITE_ROOTS } from './site';
 import { isNeeded, ignoreList } from './ignoreList';
+import { joinNames } from '../../model/format';
+import { type Manifest, readManifest, packagesOf } from '../code/manifest';
 
 /** The files that a folder lacks for a deploy. */
 export interface NewFiles extends Pick<Draft, 'kind' | 'dockerfile' | 'notes'> {
@@ -52,7 +55,42 @@ function noteServerFiles(paths: readonly string[]): string[] {
 
 /** For a folder that gets no draft: what it is, and what to do. Undefined: nothing in it was recognized. */
 export async function explainNoDraft(folders: FolderReader, folder: string): Promise<string | undefined> {
-  return (await recognize(await openProject(folders, folder))).find((one) => 'reason' in one)?.reason;
+  const project = await openProject(folders, folder);
+  const reason = (await recognize(project)).find((one) => 'reason' in one)?.reason;
+  const apps = await findAppsBelow(folders, folder, project);
+  if (apps.length === 0) return reason;
+  return `${reason ?? 'Its apps are in subfolders.'} These folders can be deployed by themselves: ${joinNames(apps, MAX_FOLDERS)}. Right-click one, and choose Deploy App.`;
+}
+
+const APP_FILES = [
+  'Dockerfile',
+  'package.json',
+  'requirements.txt',
+  'pyproject.toml',
+  'Pipfile',
+  'go.mod',
+  'manage.py',
+];
+
+/** The subfolders, up to two levels down, that have a Dockerfile or would get one. */
+async function findAppsBelow(folders: FolderReader, top: string, project: Project): Promise<string[]> {
+  const paths = (await listPaths(project)).filter((name) => isPlain(name) && !/\.|node_modules|vendor/.test(name));
+  const members = new Map<string, { names: readonly string[]; manifest: Manifest | undefined }>();
+  for (const name of paths.slice(0, 3 * MAX_FOLDERS)) {
+    const names = members.has(path.posix.dirname(name)) ? [] : await project.list(name);
+    if (APP_FILES.some((file) => names.includes(file)))
+      members.set(name, { names, manifest: await readManifest(project, name) });
+  }
+  // In a workspace of npm or Yarn, a neighbour looks like a published package.
+  const neighbours = new Set([...members.values()].map(({ manifest }) => manifest?.['name']));
+  const apps: string[] = [];
+  for (const [name, { names, manifest }] of [...members].slice(0, MAX_FOLDERS)) {
+    const needsNeighbour =
+      manifest !== undefined && Object.keys(packagesOf(manifest)).some((each) => neighbours.has(each));
+    const drafts = needsNeighbour ? [] : await recognize(await openProject(folders, path.join(top, name)));
+    if (names.includes('Dockerfile') || drafts.some((one) => 'dockerfile' in one)) apps.push(name);
+  }
+  return apps;
 }
 
 async function recognize(project: Project): Promise<(Draft | Misfit)[]> {

@@ -28,7 +28,8 @@ export const go: Template = async (project) => {
     ...(downloads ? ['COPY go.mod go.sum ./', 'RUN go mod download'] : []),
     'COPY . .',
     // A Procfile calls the programs by their own names.
-    `RUN CGO_ENABLED=0 go build -tags timetzdata -o ${web !== undefined ? 'bin/ ./...' : `bin/server ${main.folder}`}`,
+    'RUN --mount=type=cache,target=/root/.cache/go-build \\',
+    `  CGO_ENABLED=0 go build -tags timetzdata -o ${web !== undefined ? 'bin/ ./...' : `bin/server ${main.folder}`}`,
     '',
     'FROM alpine:3',
     '# The source files are copied too, because the app may read templates or pages.',

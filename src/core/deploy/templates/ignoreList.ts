@@ -6,7 +6,7 @@ import { textOf, type Draft } from './project';
 const IGNORED = ['.env*', '**/.env*', '**/*.env', '.git', '**/.git', 'node_modules', '**/node_modules'];
 /** The Dockerfile relies on these files, also where git ignores them. */
 const NEEDED =
-  /^(?:Procfile|Pipfile|package\.json|package-lock\.json|npm-shrinkwrap\.json|pnpm-lock\.yaml|(?:yarn|uv|poetry|Pipfile)\.lock|requirements\.txt|pyproject\.toml|go\.(?:mod|sum))$/;
+  /^(?:Procfile|Pipfile|package\.json|package-lock\.json|npm-shrinkwrap\.json|pnpm-lock\.yaml|bun\.lockb|(?:bun|yarn|uv|poetry|Pipfile)\.lock|requirements\.txt|pyproject\.toml|go\.(?:mod|sum))$/;
 /** A line for files at every depth, by a name with an extension. */
 const FOR_FILES = /^\*\*\/[^/]+\.[^/]+$/;
 const BUILT_FILES =

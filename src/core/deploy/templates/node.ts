@@ -1,21 +1,22 @@
 import path from 'node:path';
 import { BUILD_HEAP, PUBLIC_VALUE_LINES } from '../../model/buildValues';
-import { expandScripts, packagesOf, readManifest, type Manifest } from '../code/manifest';
+import { expandScripts, packagesOf, readManifest } from '../code/manifest';
 import { ENTRIES, findNodeApp } from './nodeApp';
 import { listFiles, readCode } from '../code/code';
 import { recognize } from '../frameworks/frameworks';
 import { checkPlaceholders, orWithoutDatabase, placeholderLines } from './placeholders';
 import { misfit, type BuiltSite } from '../code/outputs';
-import { isPlain, type Project } from '../code/project';
-import { command, findPort, HEADER_BYTES, listenNote, portLines, shellCommand, textOf, type Template } from './project';
+import { isPlain } from '../code/project';
+import { findPort, HEADER_BYTES, listenNote, portLines, textOf, type Template } from './project';
 import { BUILT_ROOTS } from './site';
 import { routesNote, serverLines } from './staticServer';
 import { chooseVersion, readPin, unmetVersionNote } from './versions';
+import { withCache, leavesPackagesAlone, separateLayers, copyFrom } from './nodeLayers';
+import { findManager, planInstallation, installBun, isWorkspace } from './nodePackages';
+import { planStart } from './nodeStart';
 
 /** The release with long-term support comes first. */
 const VERSIONS = ['24', '22', '26', '20', '18', '16', '25', '23', '21', '19', '17', '14'];
-
-const INSTALL_SCRIPTS = ['preinstall', 'install', 'postinstall', 'prepare'];
 
 /** The default is for older agents and other builders. */
 const HEAP_LINES = [
@@ -24,12 +25,7 @@ const HEAP_LINES = [
   `ENV NODE_OPTIONS=--max-old-space-size=$${BUILD_HEAP}`,
 ];
 
-interface Manager {
-  readonly name: 'npm' | 'pnpm' | 'yarn';
-  /** The Dockerfile lines that install the package manager. */
-  readonly setup: readonly string[];
-  readonly install: string;
-}
+const CALLS_BUN = /\bbunx?[ "]/;
 
 export const node: Template = async (project) => {
   if (!project.names.has('package.json')) return undefined;
@@ -56,16 +52,30 @@ export const node: Template = async (project) => {
   const steps = ask('build').map(({ value }) => value);
   const setup = steps.flatMap((step) => step.setup ?? []);
   const fallback = placeholders.length === 0 ? undefined : steps.find((step) => step.withoutDatabase)?.withoutDatabase;
+  const { early, late, hooks } = await planInstallation(project, manifest, manager);
+  const before = steps.flatMap((step) => step.before ?? []);
+  const scripts = [...hooks, ...(hasBuild ? ['pre', '', 'post'].map((prefix) => prefix + buildScript) : [])];
+  const buildLine = scripts
+    .flatMap((name) => manifest.scripts[name] ?? [])
+    .map((each) => expandScripts(each, manifest))
+    .join(' && ');
+  const setupFor = (commands: string): readonly string[] =>
+    manager.name !== 'bun' && CALLS_BUN.test(commands) ? [installBun()] : [];
+  const run = withCache(steps.find((step) => step.cache)?.cache, buildLine, manifest);
   const build = [
-    `FROM node:${version}-slim AS build`,
+    `FROM node:${version}-slim AS ${early.length === 0 ? 'build' : 'packages'}`,
     ...setup,
     ...manager.setup,
+    ...setupFor(`${buildLine} ${scripts.map((name) => manifest.scripts[name]).join(' ')}`),
     'WORKDIR /app',
     ...HEAP_LINES,
+    ...(early.length === 0 ? [] : [...early, '', 'FROM packages AS build']),
     ...placeholders,
-    ...installLines(project, manifest, manager),
-    ...steps.flatMap((step) => step.before ?? []),
-    ...(hasBuild ? [...PUBLIC_VALUE_LINES, ...orWithoutDatabase(`${manager.name} run ${buildScript}`, fallback)] : []),
+    ...late,
+    ...before,
+    ...(hasBuild
+      ? [...PUBLIC_VALUE_LINES, ...orWithoutDatabase(run, `${manager.name} run ${buildScript}`, fallback)]
+      : []),
     ...(placeholders.length === 0 ? [] : checkPlaceholders),
   ];
   const ignored = ['.next', '.nuxt', '.output', '.svelte-kit'];
@@ -81,21 +91,28 @@ export const node: Template = async (project) => {
     return { kind: 'static files built with Node', dockerfile, ignored, notes, isStatic: true };
   }
 
-  // The image has no .env file, and Node would end without it.
-  const file = /^node ([\w./-]+)$/.exec(start.line.replaceAll(/ --env-file[= ]\S+/g, ''))?.[1];
-  const sources = [file, manifest.main, ...ENTRIES]
+  const { cmd, file } = planStart(start, manifest, code);
+  const sources = [file ?? /^(?:node|bun) ([\w./-]+)$/.exec(start.line)?.[1], manifest.main, ...ENTRIES]
     .filter((name) => name !== undefined)
     .map((name) => path.posix.normalize(name));
   const port = findPort(
     [start.line, ...(await Promise.all(sources.filter(isPlain).map((name) => project.read(name))))],
     3000,
   );
-  // Without npm between them, the app gets the signal to stop, and needs less memory.
-  const isDirect = file !== undefined && manifest.scripts[`pre${start.script ?? ''}`] === undefined;
   const line = expandScripts(start.line, manifest);
   const hasMigration =
     ask('migration').length > 0 || Object.keys(manifest.scripts).some((name) => name.includes('migrat'));
   const envFile = /--env-file[= ]([\w.][\w./-]*)/.exec(line)?.[1];
+  // Any other command may be a tool for development, such as tsx. So may the tool of the migration.
+  const prunes =
+    file !== undefined && !hasMigration && manager.name === 'npm' && Object.keys(manifest.devDependencies).length > 0;
+  const keepsPackages =
+    early.length > 0 && !before.some((each) => each.includes('RUN')) && leavesPackagesAlone(buildLine);
+  const hasPackages = Object.keys(packagesOf(manifest)).length > 0 || (await isWorkspace(project, manifest));
+  const layers = hasPackages
+    ? separateLayers(keepsPackages ? 'packages' : 'build', prunes)
+    : { stages: [], copies: [copyFrom('build', '/app')] };
+  const commands = `${cmd} ${line} ${await project.read('Procfile')}`;
   const dockerfile = textOf(
     ...build,
     envFile !== undefined && `RUN touch ${envFile}`,
@@ -103,19 +120,13 @@ export const node: Template = async (project) => {
     hasBuild &&
       line.includes('.next/standalone') &&
       'RUN mkdir -p public && cp -r public .next/standalone/ && cp -r .next/static .next/standalone/.next/',
-    // Any other command may be a tool for development, such as tsx. So may the tool of the migration.
-    isDirect &&
-      !hasMigration &&
-      manager.name === 'npm' &&
-      Object.keys(manifest.devDependencies).length > 0 &&
-      'RUN npm prune --omit=dev',
+    ...layers.stages,
     '',
     `FROM node:${version}-slim`,
     ...setup,
-    ...(new RegExp(`\\b${manager.name}\\b`).test(`${start.line} ${line} ${await project.read('Procfile')}`)
-      ? manager.setup
-      : []),
-    'COPY --from=build --chown=node:node /app /app',
+    ...(new RegExp(`\\b${manager.name}x?\\b`).test(commands) ? manager.setup : []),
+    ...setupFor(commands),
+    ...layers.copies,
     'WORKDIR /app',
     'USER node',
     'ENV NODE_ENV=production HOST=0.0.0.0 PATH=/app/node_modules/.bin:$PATH',
@@ -123,11 +134,10 @@ export const node: Template = async (project) => {
     line.includes('.next/standalone') && 'ENV HOSTNAME=0.0.0.0',
     ...steps.flatMap((step) => step.running ?? []),
     ...portLines(port),
-    isDirect
-      ? command('node', file)
-      : start.script === undefined
-        ? shellCommand(start.line)
-        : command('npm', 'run', start.script),
+    start.script !== undefined &&
+      !cmd.includes('"npm"') &&
+      '# This is the start script without npm, which would stay in memory. Change both together.',
+    cmd,
   );
   const notes = [
     ...versionNotes,
@@ -151,49 +161,4 @@ function siteLines(site: BuiltSite): string[] {
     '',
     ...serverLines('COPY --from=build /site /www', site),
   ];
-}
-
-async function findManager(project: Project, { packageManager }: Manifest): Promise<Manager> {
-  const { names } = project;
-  const [, named, version] = /^(\w+)@(\d[\d.]*)/.exec(packageManager) ?? [];
-  const uses = (name: string, lock: string): boolean =>
-    named === undefined ? names.has(lock) && !names.has('package-lock.json') : named === name;
-  if (uses('pnpm', 'pnpm-lock.yaml')) {
-    const format = /^lockfileVersion: '?(\d)/.exec(await project.read('pnpm-lock.yaml'))?.[1];
-    const setup = [`RUN npm install --global pnpm@${version ?? (format === '5' ? 7 : format === '6' ? 8 : 10)}`];
-    return { name: 'pnpm', setup, install: `pnpm install${names.has('pnpm-lock.yaml') ? ' --frozen-lockfile' : ''}` };
-  }
-  if (uses('yarn', 'yarn.lock')) {
-    const isFirst = version?.startsWith('1.') ?? !names.has('.yarnrc.yml');
-    // Images up to Node 25 have Yarn 1 already, later ones have neither.
-    const setup = isFirst
-      ? ['RUN npm install --global --force yarn@1']
-      : ['ENV YARN_NODE_LINKER=node-modules', 'RUN npm install --global --force corepack'];
-    const frozen = isFirst ? ' --frozen-lockfile' : ' --immutable';
-    return { name: 'yarn', setup, install: `yarn install${names.has('yarn.lock') ? frozen : ''}` };
-  }
-  const hasLock = names.has('package-lock.json') || names.has('npm-shrinkwrap.json');
-  return { name: 'npm', setup: [], install: hasLock ? 'npm ci' : 'npm install' };
-}
-
-/** Packages are installed before the rest is copied, so that the next build keeps them, unless their installation needs the rest. */
-function installLines({ names }: Project, manifest: Manifest, { install }: Manager): string[] {
-  const needsRest =
-    manifest.workspaces !== undefined ||
-    INSTALL_SCRIPTS.some((name) => name in manifest.scripts) ||
-    ['pnpm-workspace.yaml', '.yarnrc.yml', 'patches', 'prisma'].some((name) => names.has(name)) ||
-    Object.values(packagesOf(manifest)).some((from) => /^(?:file:|link:|\.)/.test(from));
-  if (needsRest) return ['COPY . .', `RUN ${install}`];
-  const files = [
-    'package.json',
-    'package-lock.json',
-    'npm-shrinkwrap.json',
-    'pnpm-lock.yaml',
-    'yarn.lock',
-    '.npmrc',
-    '.yarnrc',
-  ];
-  // With a wildcard, the step also passes if .dockerignore keeps the file out for its tokens.
-  const copied = files.filter((name) => names.has(name)).map((name) => (name.startsWith('.') ? `${name}*` : name));
-  return [`COPY ${copied.join(' ')} ./`, `RUN ${install}`, 'COPY . .'];
 }

@@ -5,6 +5,7 @@ import { findFramework, lacksStart } from './nodeFrameworks';
 import { misfit, type Misfit, type NodeApp, type Server } from '../code/outputs';
 import { isPlain, type Project } from '../code/project';
 import { PYTHON_COMMAND, readWebCommand } from './project';
+import { isWorkspace } from './nodePackages';
 
 export const ENTRIES = ['', 'src/', 'server/', 'backend/'].flatMap((folder) =>
   ['server', 'index', 'app', 'main'].flatMap((name) =>
@@ -17,20 +18,18 @@ const DEV_SERVER =
 /** For a project that builds static files, these commands add nothing. `next start` even refuses an export. */
 const FILE_SERVER = /(?:^|\s)(?:next start|react-router-serve|remix-serve|serve|http-server|sirv)(?![^\s@])/;
 /** A command that runs the project's own code. */
-const OWN_CODE = /\b(?:node|nodemon|tsx|ts-node) /;
+const OWN_CODE = /\b(?:node|nodemon|tsx|ts-node|bun) /;
 const LISTENS = /\.listen\(|\bcreateServer\(|\bserve\(/;
 /** Code for the browser listens too, as in `history.listen()`, but it imports none of these. */
 const IMPORTS_SERVER = /["'](?:node:\w+|https?|express|fastify|koa|hono)["']/;
 const SERVER_PACKAGES = ['express', 'fastify', 'koa', 'hono', '@hapi/hapi', '@nestjs/core'];
 const LIBRARY_FIELDS = ['exports', 'types', 'files', 'bin', 'peerDependencies'];
-const MAX_MEMBERS = 30;
 
 /** By the command that starts or builds them. */
 const NOT_FOR_NODE: Readonly<Record<string, RegExp>> = {
   'an Electron app': /(?:^|\s)electron\b/,
   'a React Native app': /\b(?:expo|react-native) start/,
   'a Cloudflare Worker': /\bwrangler (?:dev|deploy|pages)/,
-  'a Bun app': /(?:^|\s)bunx? /,
 };
 
 /** Undefined: package.json only lists tools or libraries for other files. */
@@ -42,13 +41,15 @@ export async function findNodeApp(project: Project, manifest: Manifest): Promise
   const build = manifest.scripts['build'];
   const [other] = Object.entries(NOT_FOR_NODE).find(([, sign]) => sign.test(`${line} ${build ?? ''}`)) ?? [];
   if (other !== undefined) return misfit(other);
-  const isWorkspace =
-    manifest.workspaces !== undefined || /^packages:/m.test(await project.read('pnpm-workspace.yaml'));
+  const isRoot = await isWorkspace(project, manifest);
   if (
-    !isWorkspace &&
-    Object.values(packagesOf(manifest)).some((from) => /^(?:workspace:|(?:file:|link:|)\.\.\/)/.test(from))
+    !isRoot &&
+    Object.values(packagesOf(manifest)).some((from) => /^(?:workspace:|catalog:|(?:file:|link:|)\.\.\/)/.test(from))
   )
-    return misfit('a package that depends on packages outside its folder', 'Add a Dockerfile that copies them too.');
+    return misfit(
+      'a package that depends on packages outside its folder',
+      "Deploy the workspace's root with a start script that runs this package, or add a Dockerfile that copies them too.",
+    );
 
   const framework = await findFramework(project, manifest);
   const isSite = framework !== undefined && 'outputs' in framework;
@@ -61,12 +62,15 @@ export async function findNodeApp(project: Project, manifest: Manifest): Promise
       'Remove the web line, then deploy again.',
     );
   if (start !== undefined && (web !== undefined || !(isReplaced || isNextRefused))) return start;
-  if (framework !== undefined && !isSite && !isWorkspace) return framework;
+  if (framework !== undefined && !isSite && !isRoot) return framework;
   const entry = await findEntry(project, manifest, isSite);
   if (entry !== undefined) return entry;
-  if (isWorkspace) {
+  if (isRoot) {
     const buildsItself = /^(?:tsc[ \w-]*&& |)(?:vite|next|nuxt|astro|ng|react-scripts) build[^&]*$/.test(build ?? '');
-    return (buildsItself ? framework : undefined) ?? (await describeWorkspace(project));
+    return (
+      (buildsItself ? framework : undefined) ??
+      misfit('the root of a workspace', "In the root's package.json, add a start script that runs one server.")
+    );
   }
   return framework ?? (await findPlainBuild(project, manifest));
 }
@@ -88,11 +92,9 @@ async function findEntry(project: Project, manifest: Manifest, isSite: boolean):
     const folder = path.posix.dirname(file);
     if (isSite && folder === 'src' && !IMPORTS_SERVER.test(text)) continue;
     if (folder !== '.' && manifest.workspaces === undefined && (await readManifest(project, folder)) !== undefined)
-      return misfit(
-        `a project with a separate server in ${folder}`,
-        'Deploy that folder, or add a Dockerfile for both.',
-      );
+      return misfit(`a project with a separate server in ${folder}`, 'To deploy both as one app, add a Dockerfile.');
 
+    if (/\bBun\.|["'](?:bun|elysia)["':]/.test(text)) return { line: `bun ${file}` };
     return file.endsWith('.ts') ? lacksStart('a TypeScript app') : { line: `node ${file}` };
   }
   return undefined;
@@ -111,17 +113,4 @@ async function findPlainBuild(project: Project, manifest: Manifest): Promise<Nod
   if (pages.size === 0 && !uses('html-webpack-plugin', '@rsbuild/core')) return lacksStart('a Node project');
   // A build of styles or scripts alone leaves the page where it is.
   return { isSinglePage: pages.size <= 1, outputs: !isBundled && project.names.has('index.html') ? ['.'] : [] };
-}
-
-async function describeWorkspace(project: Project): Promise<Misfit> {
-  const groups = ['apps', 'services', 'packages'].map(async (group) =>
-    (await project.list(group)).map((name) => `${group}/${name}`),
-  );
-  const servers: string[] = [];
-  for (const folder of [...(await Promise.all(groups)).flat(), ...project.names].filter(isPlain).slice(0, MAX_MEMBERS))
-    if ((await readManifest(project, folder))?.scripts['start'] !== undefined) servers.push(folder);
-  return misfit(
-    `the root of a workspace${servers.length === 0 ? '' : ` with an app in ${servers.join(', ')}`}`,
-    "In the root's package.json, add a start script that runs one server, or deploy the folder of one app.",
-  );
 }

@@ -15,7 +15,7 @@ const OF_DATABASE = /(?:DATABASE|POSTGRES|DB|DIRECT)\w*_UR[LI]/;
 const OF_REDIS = /(?:REDIS|VALKEY)_URL$/;
 
 function placeholder(name: string): string {
-  if (OF_DATABASE.test(name)) return `postgres://${HOST}/none`;
+  if (OF_DATABASE.test(name)) return `postgres://none:none@${HOST}/none`;
   if (OF_REDIS.test(name)) return `redis://${HOST}`;
   // Libraries demand 32 characters of a secret.
   return /(?:UR[LI]|ORIGIN|ENDPOINT)$/.test(name) ? `https://${HOST}` : `${MARK}-that-is-no-secret`;
@@ -34,7 +34,10 @@ export function placeholderLines(code: Code, ask: FrameworkLookup): string[] {
     ),
   ];
   const lines = [...new Set(names)].filter((name) => !ofTools.has(name)).slice(0, MAX_NAMES);
-  return lines.length === 0 || !['build', 'heroku-postbuild', 'postinstall'].some((name) => name in code.scripts)
+  const runsCode =
+    ['build', 'heroku-postbuild', 'postinstall'].some((name) => name in code.scripts) ||
+    ask('build').some(({ value }) => value.before?.some((line) => line.startsWith('RUN')));
+  return lines.length === 0 || !runsCode
     ? []
     : [
         '# A build has no configuration. The running app gets the real values.',
@@ -42,14 +45,16 @@ export function placeholderLines(code: Code, ask: FrameworkLookup): string[] {
       ];
 }
 
-/** `fallback` runs only if the build has failed because it asked the database. */
-export const orWithoutDatabase = (build: string, fallback: string | undefined): string[] =>
+/** `fallback` runs if the build has asked the database. A page that catches the error would otherwise be published empty. */
+export const orWithoutDatabase = (run: string, build: string, fallback: string | undefined): string[] =>
   fallback === undefined
-    ? [`RUN ${build}`]
+    ? [`${run} ${build}`]
     : [
         '# A build has no database. If a page asks for it, pages are rendered when they are requested.',
-        `RUN { ${build} || touch /tmp/failed; } 2>&1 | tee /tmp/log; [ ! -e /tmp/failed ] || \\`,
-        `  { grep -q ${HOST} /tmp/log && ${fallback}; }`,
+        `${run} { ${build} || touch /tmp/failed; } 2>&1 | tee /tmp/log; \\`,
+        `  if grep -q ${HOST} /tmp/log; then \\`,
+        `    ${fallback.replaceAll(' && ', ' && \\\n    ')}; \\`,
+        '  else [ ! -e /tmp/failed ]; fi',
       ];
 
 export const checkPlaceholders: readonly string[] = [

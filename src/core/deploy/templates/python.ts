@@ -1,3 +1,4 @@
+import path from 'node:path';
 import { listFiles, readCode } from '../code/code';
 import { recognize } from '../frameworks/frameworks';
 import { findDjango, type Django } from './django';
@@ -99,28 +100,53 @@ export const python: Template = async (project) => {
   };
 };
 
+/** requirements.txt and the lists that it includes. Undefined: they name a package in the folder. */
+async function listRequirementFiles(project: Project): Promise<string[] | undefined> {
+  const files = new Set(['requirements.txt']);
+  for (const file of files) {
+    const text = await project.read(file);
+    if (!isPlain(file) || files.size > MAX_FOLDERS || /^[ \t]*(?:-e|--editable|\.)|file:|\.whl\b/m.test(text))
+      return undefined;
+    for (const [, name = ''] of text.matchAll(/^[ \t]*(?:-[rc]|--requirement|--constraint)[ =]*(\S+)/gm))
+      files.add(path.posix.join(path.posix.dirname(file), name));
+  }
+  return [...files];
+}
+
 async function installLines(project: Project, pyproject: string, version: string, server?: string): Promise<string[]> {
   const { names } = project;
   const withServer = (pip = 'pip'): string[] => (server === undefined ? [] : [`RUN ${pip} install ${server}`]);
-  const inVenv = (tool: string, install: string): string[] => [
+  // The packages are installed before the code is copied, so that the next build keeps them, unless some of them are in the folder.
+  const hasLocalPackages = /[{,] ?(?:path|file|workspace) ?=|tool\.uv\.workspace|@ ?file:/.test(
+    pyproject + (await project.read('Pipfile')),
+  );
+  const inVenv = (tool: string, lists: readonly string[], install: string): string[] => [
     `RUN pip install ${tool}`,
-    'COPY . .',
+    hasLocalPackages ? 'COPY . .' : `COPY ${lists.filter((name) => names.has(name)).join(' ')} ./`,
     `RUN ${install}`,
     ...withServer('pip --python .venv/bin/python'),
     'ENV PATH=/app/.venv/bin:$PATH',
+    ...(hasLocalPackages ? [] : ['COPY . .']),
   ];
-  if (names.has('uv.lock')) return inVenv('uv', 'uv sync --frozen --no-dev --no-cache');
+  if (names.has('uv.lock')) {
+    const sync = 'uv sync --frozen --no-dev --no-cache';
+    const lists = ['pyproject.toml', 'uv.lock', 'uv.toml'];
+    return [...inVenv('uv', lists, `${sync} --no-install-project`), `RUN ${sync} --inexact --python .venv/bin/python`];
+  }
   if (names.has('requirements.txt')) {
     const install = ['RUN pip install -r requirements.txt', ...withServer()];
-    // Before the rest is copied, so that the next build keeps the packages, unless the list names other files.
-    const needsRest = /^\s*(?:-[rce]|--(?:requirement|constraint|editable)|\.)|file:|\.whl\b/m.test(
-      await project.read('requirements.txt'),
-    );
-    return needsRest ? ['COPY . .', ...install] : ['COPY requirements.txt ./', ...install, 'COPY . .'];
+    const lists = await listRequirementFiles(project);
+    if (lists === undefined) return ['COPY . .', ...install];
+    return [...lists.map((name) => `COPY ${name} ${path.posix.dirname(name)}/`), ...install, 'COPY . .'];
   }
   if (names.has('poetry.lock') || pyproject.includes('[tool.poetry'))
-    return inVenv('poetry', 'POETRY_VIRTUALENVS_IN_PROJECT=true poetry install --only main --no-root');
-  if (names.has('Pipfile')) return inVenv('pipenv', 'PIPENV_VENV_IN_PROJECT=1 pipenv install');
+    return inVenv(
+      'poetry',
+      ['pyproject.toml', 'poetry.lock', 'poetry.toml'],
+      'POETRY_VIRTUALENVS_IN_PROJECT=true poetry install --only main --no-root',
+    );
+  if (names.has('Pipfile'))
+    return inVenv('pipenv', ['Pipfile', 'Pipfile.lock'], 'PIPENV_VENV_IN_PROJECT=1 pipenv install');
   if (!/^\[project\]/m.test(pyproject)) return [...withServer(), 'COPY . .'];
   // Most apps are no package that pip could install. tomllib came with Python 3.11.
   if (Number(version.slice(2)) < 11) return ['COPY . .', 'RUN pip install .', ...withServer()];

@@ -7,6 +7,9 @@ import { isPublic } from '../../../core/model/providers';
 import { computerNameOf } from '../../../core/ssh/keys/computerName';
 import type { Run } from '../../../core/ports/step';
 import { callCluster, failedWith, routeStream, runStream, type StreamOptions, type Progress } from '../client';
+import { splitCommand } from '../../../core/model/appSettings';
+import { interactivePushOf } from '../../../core/model/releaseCommands';
+import { AgentFailure } from '../client/oneNode';
 
 /** A notification has room for only a few lines. */
 const SHOWN_LINES = 5;
@@ -17,6 +20,16 @@ export async function readApp(run: Run, name: string): Promise<App> {
   const app = (await readApps(run)).find((one) => one.name === name);
   if (app !== undefined) return app;
   throw notFound(`The cluster has no app "${name}".`, 'refresh');
+}
+
+/** An agent before version 5 runs the `push` of Drizzle or Prisma at every release, also on a database with rows. */
+export function refusePushByOldAgent({ name, scale, settings }: App): void {
+  const command = new Map(settings?.commands?.map(splitCommand)).get('release') ?? '';
+  if (Object.keys(scale).length === 0 || interactivePushOf(command) === undefined) return;
+  throw new AgentFailure(
+    'oldAgents',
+    `The cluster's agents are old, and would push the schema of ${name} over its data, which can change or drop it. Run Update Nodes, then try again.`,
+  );
 }
 
 /** Reports the steps of a change, and passes its warnings on. */
@@ -64,15 +77,17 @@ export async function runChange<T>(
     });
   } catch (error) {
     if (failedWith(error, 'unhealthy')) error.lines.forEach((text) => onEvent({ event: 'output', text }));
-    throw withLastLines(error);
+    if (failedWith(error, 'releaseCommandFailed'))
+      throw Object.assign(withLastLines(error), { isReleaseCommand: true });
+    throw failedWith(error, 'unhealthy', 'failed') ? withLastLines(error) : error;
   } finally {
     run.signal.removeEventListener('abort', cancel);
   }
 }
 
 /** Adds the last lines of output to the error, because the processes of a failed release are removed together with their log. */
-function withLastLines(error: unknown): unknown {
-  if (!failedWith(error, 'unhealthy', 'releaseCommandFailed', 'failed') || error.lines.length === 0) return error;
+function withLastLines(error: AgentFailure): ClusterError {
+  if (error.lines.length === 0) return error;
   const lines = splitLines(error.lines.join('\n')).slice(-SHOWN_LINES);
   const message = `${error.message} Last lines: ${lines.map((line) => excerpt(line, 200)).join(', ')}`;
   return new ClusterError(message, { code: error.code, cause: error });

@@ -24,7 +24,8 @@ import {
   streamCluster,
   type Progress,
 } from '../client';
-import { readApp, readApps, runChange, reportSteps } from './agentApps';
+import { readApp, readApps, runChange, reportSteps, refusePushByOldAgent } from './agentApps';
+import { PLAN_VERSION } from '../../../protocol/deploy/keptPlan';
 
 /** Limits the output of a command without a terminal. The end of the output is kept. */
 const MAX_OUTPUT = 2 ** 22;
@@ -69,13 +70,13 @@ export const swarmApps: PlatformApps = {
 
   scale: (app, counts) => (run) => changeApp(run, 'scale', { app, counts }),
 
-  setConfig(app, values) {
+  setConfig(app, values, options) {
     for (const [key, value] of Object.entries(values)) {
       refuse(rules.configKeyProblem(key) ?? (value === null ? undefined : rules.configValueProblem(value, key)));
     }
     return async (run) => {
       const warnings = new Set<string>();
-      await changeApp(run, 'setConfig', { app, values }, (text) => warnings.add(text));
+      await changeApp(run, 'setConfig', { app, values, ...options }, (text) => warnings.add(text));
       return [...warnings].join(' ') || undefined;
     };
   },
@@ -93,7 +94,7 @@ export const swarmApps: PlatformApps = {
     };
   },
 
-  rollBack(app, version) {
+  rollBack(app, version, options) {
     let before: number | undefined;
     return async (run) => {
       const [newest] = (await readApp(run, app)).releases;
@@ -101,7 +102,7 @@ export const swarmApps: PlatformApps = {
       // An earlier attempt has done it, and its answer was lost.
       if (newest?.version !== before && newest?.summary === rollBackSummary(version)) return;
       if (version === before) refuse(`v${version} is the current release of ${app}. Choose an earlier one.`);
-      await changeApp(run, 'rollBack', { app, version });
+      await changeApp(run, 'rollBack', { app, version, ...options });
     };
   },
 
@@ -162,7 +163,7 @@ export async function changeApp<Name extends 'setSettings' | 'scale' | 'setConfi
     run.log.warn(`${run.clusterId}: ${text}`);
   });
   const hasTemplate = 'values' in input && Object.values(input.values).some((value) => isTemplate(value ?? ''));
-  await routeStream(run, name, (node, { agent }) => {
+  await routeStream(run, name, async (node, { agent }) => {
     const need = (version: number, feature: string): void => {
       if (agent.version < version) throw new AgentFailure('oldAgents', rules.oldAgentsMessage(feature, 'every node'));
     };
@@ -170,7 +171,11 @@ export async function changeApp<Name extends 'setSettings' | 'scale' | 'setConfi
     if (hasTemplate) need(REFERENCES_VERSION, 'A reference to a database');
     const feature = 'settings' in input ? findNewSetting(input.settings) : undefined;
     if (feature !== undefined) need(PRIVATE_VERSION, feature);
-    return runChange(run, onEvent, (options) => runStream(node, name, input, options));
+    if ('skipReleaseCommand' in input && input.skipReleaseCommand === true)
+      need(PLAN_VERSION, 'Skipping the release command');
+    const makesRelease = name === 'setConfig' || name === 'rollBack';
+    if (makesRelease && agent.version < PLAN_VERSION) refusePushByOldAgent(await readApp(run, input.app));
+    return await runChange(run, onEvent, (options) => runStream(node, name, input, options));
   });
 }
 

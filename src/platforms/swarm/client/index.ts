@@ -54,16 +54,17 @@ export const streamCluster = <Name extends StreamName>(
 export const routeCall = <T>(run: Run, name: ClusterCall, send: (node: NodeConnection) => Promise<T>): Promise<T> =>
   asDeclared(run, name, () => onAnyNode(run, send));
 
-/** Like `streamCluster`, for a caller that has more to do on the node than to start the stream. */
+/** Like `streamCluster`, for a caller that has more to do on the node than to start the stream. `preferred` is an address. */
 export function routeStream<T>(
   run: Run,
   name: StreamName,
   send: (node: NodeConnection, status: NodeStatus) => Promise<T>,
+  preferred = '',
 ): Promise<T> {
   const { to, waitsForQuorum = false, worksWithoutDatabase = false } = declarationOf(name);
   return asDeclared(run, name, () =>
     to === 'anyNode'
-      ? onOneAgent(run, send, { needsQuorum: waitsForQuorum })
+      ? onOneAgent(run, send, { needsQuorum: waitsForQuorum, preferred })
       : onPrimary(run, send, { worksWithoutDatabase }),
   );
 }
@@ -93,11 +94,20 @@ async function asDeclared<T>(run: Run, name: keyof Requests, send: () => Promise
 const isFit = ({ disk, upkeep, address }: NodeStatus): boolean =>
   disk.freeBytes >= LIMITS.diskReserveBytes && upkeep?.isDiskFull !== true && upkeep?.turn?.address !== address;
 
+/** Another node says first whether it answers, because a connection to a node that is off takes long to fail. */
+async function tryPreferred(run: Run, other: NodeStatus, preferred: string) {
+  const name = run.journal.data.nodes.find(({ privateAddress }) => privateAddress === preferred)?.name;
+  const answers = other.members.some((member) => member.address === preferred && member.answers);
+  if (name === undefined || !answers || other.address === preferred) return undefined;
+  const status = await withNode(run, name, (node) => readStatusInQuorum(node, run.signal)).catch(() => undefined);
+  return status !== undefined && isFit(status) ? { name, status } : undefined;
+}
+
 /** Runs work once, on a node whose agent has just answered. This is for streams, which must not run twice. */
 export async function onOneAgent<T>(
   run: Run,
   work: (node: NodeConnection, status: NodeStatus) => Promise<T>,
-  { needsQuorum = true } = {},
+  { needsQuorum = true, preferred = '' } = {},
 ): Promise<T> {
   const read = needsQuorum ? readStatusInQuorum : readStatus;
   const find = (mustBeFit: boolean) =>
@@ -108,10 +118,11 @@ export async function onOneAgent<T>(
       throw new AgentFailure('agentDown', `${name} has too little disk space, or is about to go down.`);
     });
   let hasUnfit = false as boolean;
-  const { name, status } = await find(true).catch((error: unknown) => {
+  const found = await find(true).catch((error: unknown) => {
     if (!hasUnfit) throw error;
     return find(false);
   });
+  const { name, status } = (await tryPreferred(run, found.status, preferred)) ?? found;
   return await withNode(run, name, (node) => work(node, status));
 }
 

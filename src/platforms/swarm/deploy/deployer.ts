@@ -4,10 +4,10 @@ import { SETTINGS_VERSION, type App, type NodeStatus, type Step } from '../../..
 import { asksForLogin, imageNameProblem, jobsIgnoredMessage } from '../../../protocol/rules';
 import { BuildFailure } from '../../../core/deploy/dockerfile';
 import { rotationOf } from '../../../core/deploy/deployNotes';
-import { neededImages, readStages, withStage } from '../../../core/deploy/stages';
+import { neededImages, readStages, withStage, plannedStage } from '../../../core/deploy/stages';
 import { upload } from '../../../core/apps/upload';
 import { refuse } from '../../../core/model/appRules';
-import { ClusterError, invalidInput } from '../../../core/model/errors';
+import { ClusterError, invalidInput, ignoreOldAgents } from '../../../core/model/errors';
 import { untilDestroyed } from '../../../core/steps/runningOperations';
 import type { Deploy, DeployContext, DeploySource, Deployer, Released } from '../../../core/ports/apps';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
@@ -21,12 +21,15 @@ import {
   runStream,
   type StreamOptions,
   type Progress,
+  callCluster,
 } from '../client';
-import { readApp, runChange } from '../apps/agentApps';
+import { readApp, runChange, refusePushByOldAgent } from '../apps/agentApps';
 import { findNamedImage, registryOf, withLogins, type Login } from './registryLogins';
 import { findUses, namesOf } from '../../../core/deploy/buildValues';
 import { isPublicName, mayReachBuild } from '../../../core/model/buildValues';
 import { joinNames } from '../../../core/model/format';
+import { plannedApp } from '../../../core/model/keptPlan';
+import { PLAN_VERSION } from '../../../protocol/deploy/keptPlan';
 
 /** Where each step begins on the progress bar. */
 const FRACTIONS: Readonly<Record<Step, number>> = {
@@ -49,6 +52,8 @@ interface Request extends Deploy {
   readonly warnings: Set<string>;
   /** Absent for an image. */
   readonly prepared?: PreparedFolder;
+  /** The address of the node that has the app's build cache. */
+  readonly builtOn?: string | undefined;
 }
 
 function warn({ warnings, context }: Request, text: string): void {
@@ -98,14 +103,19 @@ async function deployFolder(
     const reason = text === undefined ? `${folder} has no Dockerfile. Add one` : 'Leave "way" out';
     throw invalidInput(`${reason}: Docker Swarm builds from a Dockerfile only.`);
   }
-  const dockerfile = withStage(text, source.stage);
+  const { plan, builtOn } = (await callCluster(run, 'readPlan', { app }).catch(ignoreOldAgents)) ?? {};
+  const planned = plannedApp(plan, app)?.build;
+  const isAsPlanned = planned?.dockerfile === (source.dockerfile ?? 'Dockerfile');
+  const stage = source.stage ?? plannedStage(text, isAsPlanned ? planned.stage : undefined);
+  const dockerfile = withStage(text, stage);
   context.report('Reading the folder', 0.05);
   const place = source.dockerfile?.slice(0, source.dockerfile.lastIndexOf('/') + 1);
   const prepared = await packFolder(folders, { folder, dockerfile, place }, run.signal, (warning) =>
     warn(request, warning),
   );
-  const { packed, instructions, publicValues, appJson, uploads } = prepared;
-  const input = { app, publicValues, appJson, uploads, port: source.port ?? prepared.port, counts: source.counts };
+  const { packed, instructions, publicValues, appJson, uploads, schemaHash } = prepared;
+  const port = source.port ?? prepared.port ?? (isAsPlanned ? planned.port : undefined);
+  const input = { app, publicValues, appJson, uploads, schemaHash, port, counts: source.counts };
   const needed = neededImages(readStages(instructions));
   const images = needed.map(({ name }) => name);
   const findRefused = (error: unknown, sent: readonly Login[]): string | undefined => {
@@ -124,10 +134,10 @@ async function deployFolder(
         node,
         'deployArchive',
         { ...input, logins },
-        { ...options, archive: upload(node, packed, context, source.stage && dockerfile) },
+        { ...options, archive: upload(node, packed, context, stage && dockerfile) },
       );
   return await withLogins(run, { images, findRefused }, context, (logins, onPulled) =>
-    release(run, { ...request, prepared }, build(logins), onPulled),
+    release(run, { ...request, prepared, builtOn }, build(logins), onPulled),
   );
 }
 
@@ -144,16 +154,18 @@ async function release(run: Run, request: Request, send: SendDeploy, onImage?: (
     context.report(event.title ?? event.text, FRACTIONS[event.step], { detail: event.detail });
   };
   const name = request.source.kind === 'image' ? 'deployImage' : 'deployArchive';
-  const { version, old } = await routeStream(run, name, async (node, status) => {
+  const sendTo = async (node: NodeConnection, status: NodeStatus) => {
     try {
       const old = await ensureApp(node, app, run.signal);
+      if (old !== undefined && status.agent.version < PLAN_VERSION) refusePushByOldAgent(old);
       if (prepared !== undefined) checkBuilder(status, old, prepared, (text) => warn(request, text));
       if (prepared !== undefined && old !== undefined) await offerUnlisted(old, prepared, context);
       return { old, ...(await runChange(run, onEvent, (options) => send(node, options))) };
     } catch (error) {
       throw explain(error, app, node, printed);
     }
-  });
+  };
+  const { version, old } = await routeStream(run, name, sendTo, request.builtOn);
   // The app is released, so neither a cancel nor a failure here ends the deploy.
   const scale = (await readApp(untilDestroyed(run), app).catch(() => undefined))?.scale ?? { web: 1 };
   const hasOnlyWorkers = (scale['web'] ?? 0) === 0 && Object.values(scale).some((count) => count > 0);
@@ -195,8 +207,6 @@ function explain(error: unknown, app: string, node: NodeConnection, printed: rea
   const message = lines.some(showsLackOfMemory) ? error.message : explainBuild([...printed, ...lines], line);
   return Object.assign(new BuildFailure(message, line, [], findBuildError(lines)), { lines });
 }
-
-/** What the extension checks about an app's build values before it sends a folder. */
 
 /** Offers the configured values that the Dockerfile takes, but that the app's setting does not list. */
 export async function offerUnlisted(app: App, { instructions }: PreparedFolder, context: DeployContext): Promise<void> {

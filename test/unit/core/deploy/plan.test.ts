@@ -209,8 +209,8 @@ describe('A plan', () => {
     assert.doesNotMatch(taken.chosen, /shop-api/);
     const owner = { ...BARE, settings: { ...DEFAULT_SETTINGS, internalName: 'api' } };
     assert.match(
-      (await planIn(folder, { existing: new Map([['old', owner]]) })).leftOut,
-      /api, which leads to the app old/,
+      (await planIn(folder, { existing: new Map([['old', owner]]) })).chosen,
+      /Warning: code that calls http:..api reaches the app old/,
     );
   });
 

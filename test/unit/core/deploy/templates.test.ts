@@ -55,7 +55,8 @@ describe('A Dockerfile for a folder without one', () => {
     'npm with a lock file': [
       { ...START, 'package-lock.json': {}, 'server.js': 'const db = { port: 5432 };\napp.listen(4000);' },
       'node:24-slim',
-      'COPY package.json package-lock.json ./\nRUN npm ci\nCOPY . .',
+      'COPY package.json package-lock.json ./\nRUN npm ci\n',
+      'COPY . .',
       'EXPOSE 4000',
       'CMD ["node", "server.js"]',
     ],
@@ -65,10 +66,11 @@ describe('A Dockerfile for a folder without one', () => {
         { engines: { node: '>=18 <21' } },
       ),
       'node:20-slim',
-      'COPY . .\nRUN npm install',
+      'scripts.postinstall\nRUN npm install',
+      'COPY . .\nRUN npm run postinstall',
       'RUN npm run build',
       'EXPOSE 8081',
-      '["npm", "run", "start"]',
+      '["next", "start", "-p", "8081"]',
     ],
     'pnpm by its lock file': [
       { ...START, 'pnpm-lock.yaml': "lockfileVersion: '6.0'\n", '.nvmrc': 'v22.3.0\n' },
@@ -84,6 +86,51 @@ describe('A Dockerfile for a folder without one', () => {
     'Node by .tool-versions': [{ ...START, '.tool-versions': 'ruby 3.3.0\nnodejs 22.1.0\n' }, 'node:22-slim'],
     'Python by .tool-versions': [{ 'app.py': FLASK, '.tool-versions': 'python 3.11.4\n' }, 'python:3.11-slim'],
     'Node that reads .env': [scripts({ start: 'node --env-file=.env a.js' }), 'CMD ["node", "a.js"]'],
+    'Bun by its lock file': [
+      { ...START, 'bun.lock': '' },
+      'bun@1',
+      'COPY package.json bun.lock ./',
+      'bun install --frozen-lockfile',
+      '["node"',
+    ],
+    'npm beside a lock file of Bun': [{ ...START, 'bun.lockb': '', 'package-lock.json': {} }, 'npm ci'],
+    'a server that runs on Bun': [
+      scripts({ start: 'bun run index.ts' }),
+      'slim\nRUN npm install --global bun@1',
+      '["bun", "run", "index.ts"]',
+    ],
+    'pnpm by engines': [
+      { ...scripts({ start: 'node a.js' }, { engines: { pnpm: '11.x' } }), 'pnpm-lock.yaml': '' },
+      'pnpm@11\n',
+    ],
+    'what pnpm init makes': [
+      scripts({ start: 'node a.js' }, { devEngines: { packageManager: { name: 'pnpm', version: '^12.31.0' } } }),
+      'pnpm@12\n',
+      'COPY . .',
+      'npm pkg delete devEngines',
+    ],
+    'a start script with a hook and a variable': [
+      scripts({ prestart: 'cd a && b', start: 'npm run serve', serve: 'A=1 tsx a.ts' }),
+      '"-c", "(cd a && b) && A=1 tsx a.ts"]',
+    ],
+    'a server that needs the variables of npm': [
+      { ...scripts({ start: 'tsx a.ts' }), 'a.ts': 'process.env.npm_package_version' },
+      '["npm", "run", "start"]',
+    ],
+    'Prisma without a build script, whose client is in node_modules': [
+      {
+        ...scripts({ start: 'tsx a.ts' }, { dependencies: { prisma: '7' } }),
+        'prisma/schema.prisma': 'provider = "postgresql"',
+      },
+      'ENV DATABASE_URL=postgres://none:none@',
+      '\nRUN npx prisma generate',
+      'FROM build AS runtime-packages',
+    ],
+    'requirements that include others': [
+      { 'app.py': FLASK, 'requirements.txt': '-r lists/prod.txt', 'lists/prod.txt': '-r base.txt' },
+      'COPY lists/base.txt lists/\nRUN pip install -r',
+      'COPY . .',
+    ],
     'Yarn 1': [{ ...START, 'yarn.lock': '' }, 'yarn@1', 'yarn install --frozen-lockfile'],
     'Yarn 4': [
       { ...scripts({ start: 'node a.js' }, { packageManager: 'yarn@4.5.0' }), 'yarn.lock': '', '.yarnrc.yml': '' },
@@ -116,7 +163,7 @@ describe('A Dockerfile for a folder without one', () => {
     'Next.js with the export in a comment': [
       { ...built('next', 'next dev'), 'next.config.js': "// output: 'export'\n/* output: 'export' */" },
       'node_modules/.bin',
-      '"next start"]',
+      '["next", "start"]',
     ],
     'Create React App': [built('react-scripts', 'cross-env PORT=3006 react-scripts start'), 'in build ', '@missing'],
     Angular: [built('@angular/core', 'ng serve'), 'dist/*/browser', '@missing'],
@@ -142,7 +189,7 @@ describe('A Dockerfile for a folder without one', () => {
     'a workspace whose root starts the server': [
       scripts({ start: 'npm start -w apps/web' }, { workspaces: ['apps/*'] }),
       'COPY . .\nRUN npm install',
-      '"start"]',
+      '["npm", "start", "-w", "apps/web"]',
     ],
     'a page whose styles are built': [{ ...built('tailwindcss'), 'index.html': '' }, 'public .; do'],
     'a page beside a Python tool': [{ 'index.html': '', 'main.py': 'import os' }, 'COPY . /www'],
@@ -178,12 +225,14 @@ describe('A Dockerfile for a folder without one', () => {
       'python:3.12-slim',
       'uv sync --frozen',
       'install uvicorn',
+      'COPY . .',
       ' app.main:api"]',
     ],
     'FastAPI with Poetry, in src': [
       { 'pyproject.toml': '[tool.poetry.dependencies]\npython = "^3.10"', 'src/shop/main.py': 'app = FastAPI()' },
       'python:3.13-slim',
       'poetry install',
+      'COPY . .',
       '--app-dir src shop.main:app"]',
     ],
     'a Procfile': [
@@ -219,8 +268,27 @@ describe('A Dockerfile for a folder without one', () => {
 
   const MEMBER = { 'apps/web/package.json': { scripts: { start: 'next start' } } };
   const MISFITS: readonly (readonly [string, Files])[] = [
-    ['workspace with an app in apps/web', { ...scripts({ build: 'turbo build' }, { workspaces: [] }), ...MEMBER }],
+    [
+      'root of a workspace.*by themselves: apps/web',
+      { ...scripts({ build: 'turbo build' }, { workspaces: [] }), ...MEMBER },
+    ],
     ['root of a workspace', { ...built('turbo', 'turbo run dev'), 'pnpm-workspace.yaml': 'packages:', ...MEMBER }],
+    [
+      'by themselves: backend and frontend',
+      {
+        'frontend/package.json': { scripts: { build: 'vite build' } },
+        'backend/requirements.txt': '',
+        'backend/main.py': 'app = FastAPI()',
+      },
+    ],
+    ...['workspace:*', 'catalog:', '*'].map((ui): [string, Files] => [
+      'runs one server\\.$',
+      {
+        ...scripts({}, { workspaces: [] }),
+        'lib/ui/package.json': { name: 'ui' },
+        'apps/web/package.json': { scripts: { start: 'node a.js' }, dependencies: { ui } },
+      },
+    ]),
     ['packages outside its folder', scripts({ start: 'node a.js' }, { dependencies: { ui: 'workspace:*' } })],
     ['Node library', { ...scripts({ build: 'tsc' }, { exports: './a.js' }), 'docs/index.html': '' }],
     ['library that Vite builds', { ...built('vite'), 'vite.config.js': 'lib: {}', 'index.html': '' }],

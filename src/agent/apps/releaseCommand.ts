@@ -1,0 +1,95 @@
+/** Decides whether a release runs its release command. A command that a plan has chosen must never change existing data unasked. */
+import { splitCommand } from '../../core/model/appSettings';
+import type { PlannedApp } from '../../core/model/keptPlan';
+import { SECOND } from '../../core/model/measures';
+import { interactivePushOf, isKnownMigration } from '../../core/model/releaseCommands';
+import { POSTGRES_PROGRAMS, DATABASE_PROXY } from '../../protocol/database/server';
+import { urlsOf } from '../cluster/databaseLinks';
+import { type AppRecord, type Build, settingsOf, ReleaseData } from '../cluster/records';
+import { AgentError } from '../errors';
+import type { Stream } from '../stream';
+import { runProgram } from '../system/program';
+import { withDatabase } from './databaseValues';
+import { withLogins } from './oneOff';
+
+const CHECK_MS = 20 * SECOND;
+const COUNT_RELATIONS = `SELECT count(*) FROM pg_catalog.pg_class JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace
+  WHERE nspname <> 'information_schema' AND nspname !~ '^pg_'`;
+
+/** For a command that is in the app's settings, and not in its Procfile. */
+export function isChosenCommand(command: string, planned: PlannedApp | undefined): boolean {
+  if (planned?.release?.command === command) return !planned.release.isDeclared;
+  return interactivePushOf(command) !== undefined || isKnownMigration(command);
+}
+
+/** For an older release, a `push` counts as chosen even if the settings have lost it since. */
+function isChosen(app: AppRecord, { releaseCommand = '', isReleaseChosen }: Build): boolean {
+  if (isReleaseChosen !== undefined) return isReleaseChosen;
+  const isInSettings = settingsOf(app).commands.some((line) => splitCommand(line)[1] === releaseCommand);
+  return interactivePushOf(releaseCommand) !== undefined || (isInSettings && isKnownMigration(releaseCommand));
+}
+
+export const runsInRollBack = (app: AppRecord, build: Build): boolean => !isChosen(app, build);
+
+async function isEmpty(text: string): Promise<boolean> {
+  const { hostname, port, pathname, username, password } = new URL(text);
+  const lines: string[] = [];
+  const code = await runProgram([`${POSTGRES_PROGRAMS}/psql`, '-XqAtw', '-c', COUNT_RELATIONS], {
+    env: { PGHOST: hostname, PGPORT: port, PGDATABASE: pathname.slice(1), PGUSER: username, PGPASSWORD: password },
+    signal: AbortSignal.timeout(CHECK_MS),
+    onLine: (line) => void lines.push(line),
+  }).catch(() => undefined);
+  if (code === 0) return lines.at(-1) === '0';
+  throw new AgentError(
+    'failed',
+    "The app's database does not answer, so nothing was released. Check the nodes, then try again.",
+  );
+}
+
+/** The command may use such a value in place of DATABASE_URL. */
+function namesOtherDatabase([name, value]: [string, string]): boolean {
+  const isAddress =
+    /^(?:postgres|prisma)[\w+]{0,20}:\/\//.test(value) || /(?:DB|PG|POSTGRES|DATABASE)_?HOST$/.test(name);
+  return isAddress && !value.includes(DATABASE_PROXY.host);
+}
+
+async function hasOnlyEmptyDatabases(app: AppRecord, data: ReleaseData): Promise<boolean> {
+  if (urlsOf(app).size === 0 || Object.entries(withDatabase(app, data).config).some(namesOtherDatabase)) return false;
+  const urls = urlsOf(await withLogins(app));
+  return (await Promise.all([...urls.values()].map(isEmpty))).every(Boolean);
+}
+
+/** A hash can miss a file that the schema imports, so the advice is printed at every deploy. */
+function adviseOnSchema(stream: Stream, command: string, build: Build, before: Build | undefined): void {
+  const how = `use Run Command in App with "${command}", and read what it asks`;
+  if (build.schemaHash !== undefined && build.schemaHash === before?.schemaHash) {
+    stream.send({ event: 'output', text: `The tables stay as they are. To make them follow the schema, ${how}.` });
+    return;
+  }
+  const cause = before?.schemaHash === undefined ? 'may have changed' : 'has changed';
+  const text = `The schema ${cause}, but the tables were left alone, because a push can change or drop data. To apply it, ${how}.`;
+  stream.send({ event: 'warning', text });
+}
+
+/** `what` is the kind of change, and `before` the build that runs now. */
+export async function isReleaseCommandDue(
+  stream: Stream,
+  what: string,
+  { app, data }: { readonly app: AppRecord; readonly data: ReleaseData },
+  before: Build | undefined,
+): Promise<boolean> {
+  const { build } = data;
+  if (build?.releaseCommand === undefined) return false;
+  if (!isChosen(app, build)) return true;
+  if (what === 'rollback') return false;
+
+  // Other changes leave nothing to migrate, and after a rollback the old tool would fail at a migration that it does not know.
+  const bringsCodeOrData = ['deploy', 'restore', 'database'].includes(what);
+  const push = interactivePushOf(build.releaseCommand);
+  // A new value may point to another database outside the cluster.
+  if (push === undefined) return bringsCodeOrData || (what === 'config' && urlsOf(app).size === 0);
+  if (!bringsCodeOrData) return false;
+  if (await hasOnlyEmptyDatabases(app, data)) return true;
+  if (what === 'deploy') adviseOnSchema(stream, push, build, before);
+  return false;
+}

@@ -1,0 +1,81 @@
+import { joinNames } from '../../core/model/format';
+import { type Input, type Result, rollBackSummary } from '../../protocol';
+import { type AppRecord, ReleaseData, readRelease, type Build, readApp } from '../cluster/records';
+import { AgentError } from '../errors';
+import { warnOfLostJobs } from '../jobs/definitions/describeJobs';
+import type { Stream } from '../stream';
+import type { Agent } from './agent';
+import { changeApp } from './change';
+import { withoutReplacedValues } from './databaseValues';
+import { warnOfReplacedRedis } from './redisValue';
+import { runsInRollBack } from './releaseCommand';
+import { withRelease, warnOfTypes } from './releases';
+
+async function readEarlier(app: AppRecord, wanted: number): Promise<ReleaseData> {
+  const release = app.releases.find(({ version }) => version === wanted);
+  if (release?.tag !== undefined) return await readRelease(release);
+  const usable = app.releases.flatMap(({ version, tag }) => (tag === undefined ? [] : `v${version}`));
+  const advice = usable.length === 0 ? 'Deploy it first.' : `Choose one of ${joinNames(usable)}.`;
+  throw new AgentError('notFound', `${app.name} has no image for v${wanted}. ${advice}`);
+}
+
+export const rollBack = (agent: Agent, stream: Stream, input: Input<'rollBack'>): Promise<Result<'rollBack'>> =>
+  changeApp(agent, stream, { ...input, what: 'rollback' }, async ({ id, old }) => {
+    const stored = await readEarlier(old, input.version);
+    for (const text of warnOfReplacedRedis(old, stored)) stream.send({ event: 'warning', text });
+    const data = withoutReplacedValues(old, stored);
+    const app = withRelease(old, id, rollBackSummary(input.version), data);
+    for (const text of [...warnOfTypes(old.scale, app.scale), ...warnOfLostJobs(old, app)])
+      stream.send({ event: 'warning', text });
+    return { app, data, skipsReleaseCommand: input.skipReleaseCommand };
+  });
+
+function describeDifferences(things: string, current: object = {}, earlier: object = {}): string[] {
+  const now = new Map<string, unknown>(Object.entries(current));
+  const then = new Map<string, unknown>(Object.entries(earlier));
+  const sentence = (effect: string, names: readonly string[]): string[] =>
+    names.length === 0 ? [] : [`${things} that ${effect}: ${joinNames(names.toSorted(), Infinity)}.`];
+  return [
+    ...sentence(
+      'change back',
+      [...now.keys()].filter((name) => then.has(name) && then.get(name) !== now.get(name)),
+    ),
+    ...sentence(
+      'are removed',
+      [...now.keys()].filter((name) => !then.has(name)),
+    ),
+    ...sentence(
+      'return',
+      [...then.keys()].filter((name) => !now.has(name)),
+    ),
+  ];
+}
+
+const jobsIn = ({ build }: ReleaseData): object =>
+  Object.fromEntries(build?.cron?.map((job) => [job.name, JSON.stringify(job)]) ?? []);
+
+function describeReleaseCommand(app: AppRecord, build: Build | undefined): string[] {
+  if (build?.releaseCommand === undefined) return [];
+  return runsInRollBack(app, build)
+    ? ["Only that release's own release command, which runs first, can change the database."]
+    : ['The release command does not run.'];
+}
+
+export async function previewRollBack({
+  app: name,
+  version,
+}: Input<'previewRollBack'>): Promise<Result<'previewRollBack'>> {
+  const app = await readApp(name);
+  const now = await readRelease(app.releases[0]);
+  const then = withoutReplacedValues(app, await readEarlier(app, version));
+  const values = describeDifferences('Values', now.config, then.config);
+  const changes = [
+    `${now.build?.tag === then.build?.tag ? 'The image stays the same' : `The image of v${version} runs again`}, and all processes restart.`,
+    ...(values.length === 0 ? ['No value changes.'] : values),
+    ...describeDifferences('Process types', now.build?.commands, then.build?.commands),
+    ...describeDifferences('Scheduled jobs', jobsIn(now), jobsIn(then)),
+    'The database stays as it is, and no migration is undone.',
+    ...describeReleaseCommand(app, then.build),
+  ];
+  return { changes };
+}

@@ -1,0 +1,45 @@
+/** The release commands that a plan chooses by itself. Version 0.4.0 did not note which those were, so they are known by their text. */
+import { ClusterError } from './errors';
+
+const MIGRATIONS = [
+  'python manage.py migrate --noinput',
+  'alembic upgrade head',
+  'flask db upgrade',
+  'bin/rails db:prepare',
+  'php artisan migrate --force',
+  '/app/bin/migrate',
+  'npx payload migrate',
+  'npx prisma migrate deploy',
+  'npx drizzle-kit migrate',
+  'npx knex migrate:latest',
+];
+const IN_FOLDER = /^cd \S+ && /;
+
+const bare = (command: string): string => command.replace(IN_FOLDER, '').replace(/ --schema \S+$/, '');
+
+/** For TypeORM, the plan takes a script of the project. */
+export const isKnownMigration = (command: string): boolean =>
+  MIGRATIONS.includes(bare(command)) || /^npm run [\w:-]{0,40}migrat[\w:-]{0,40}$/.test(bare(command));
+
+/** Without a terminal, Drizzle's `push` exits with 0 although it has failed or could not ask. */
+export const DRIZZLE_PUSH =
+  "npx drizzle-kit push 2>&1 | tee /tmp/push && grep -qE 'Changes applied|No changes detected' /tmp/push";
+
+/** If the command is the `push` of Drizzle or Prisma, gives its form for a terminal, which asks before it changes data. */
+export function interactivePushOf(command: string): string | undefined {
+  if (bare(command) === 'npx prisma db push') return command;
+  if (!command.endsWith(DRIZZLE_PUSH)) return undefined;
+  return `${IN_FOLDER.exec(command)?.[0] ?? ''}npx drizzle-kit push --strict --verbose`;
+}
+
+export const PUSH_NOTE =
+  'It runs only while the database is empty. When the schema changes later, the deploy says how to apply it';
+
+/** For a change that releases an image which has run before. */
+export interface ReleaseOptions {
+  readonly skipReleaseCommand?: boolean | undefined;
+}
+
+/** Whether a change has failed in its release command. */
+export const failedInReleaseCommand = (error: unknown): error is ClusterError =>
+  ClusterError.is(error) && 'isReleaseCommand' in error;

@@ -1,0 +1,63 @@
+/** The part of the protocol for a folder's plan. `core/model/keptPlan.ts` describes the fields. */
+import * as v from 'valibot';
+import { AppName, integer, Nothing, OfApp, text } from '../schemas';
+import { STOP_SECONDS } from '../../core/model/keptPlan';
+import type { Calls } from '../declaration';
+
+/** The first agent that keeps plans, and that runs a release command only when it is due. */
+export const PLAN_VERSION = 5;
+/** Swarm refuses a record of 1.5 MB. */
+const MAX_PLAN_BYTES = 500_000;
+
+const Path = v.pipe(
+  text(1_000),
+  v.check((name) => !name.startsWith('/'), 'A path of the plan must be relative.'),
+);
+
+export const KeptPlanSchema = v.object({
+  app: AppName,
+  isPlanned: v.boolean(),
+  usesCompose: v.boolean(),
+  choices: v.record(v.string(), v.boolean()),
+  parts: v.record(v.string(), v.boolean()),
+  apps: v.record(
+    AppName,
+    v.object({
+      build: v.optional(
+        v.object({
+          place: Path,
+          dockerfile: Path,
+          stage: v.optional(v.pipe(v.string(), v.regex(/^[\w.-]+$/))),
+          port: v.optional(integer(1, 65_535)),
+        }),
+      ),
+      release: v.optional(v.object({ command: v.string(), isDeclared: v.boolean() })),
+      stopSeconds: v.record(v.string(), integer(1, STOP_SECONDS.max)),
+      addresses: v.array(v.string()),
+      hashes: v.record(v.string(), v.string()),
+    }),
+  ),
+  shown: v.array(v.string()),
+});
+
+const common = { to: 'anyNode', waitsForQuorum: true, feature: 'Keeping a plan', ability: 'appSettings' } as const;
+
+export const PLAN_CALLS = {
+  /** The plan that the app is a part of. `builtOn` is the address of the node that has its build cache. */
+  readPlan: {
+    ...common,
+    input: OfApp,
+    result: v.object({ plan: v.optional(KeptPlanSchema), builtOn: v.optional(v.string()) }),
+  },
+  keepPlan: {
+    ...common,
+    input: v.pipe(
+      KeptPlanSchema,
+      v.check(
+        (plan) => JSON.stringify(plan).length <= MAX_PLAN_BYTES,
+        'The plan has more than 500 kB. Deploy fewer apps or values from this folder.',
+      ),
+    ),
+    result: Nothing,
+  },
+} as const satisfies Calls;

@@ -1,0 +1,54 @@
+/** After Add Domain and Enable HTTPS, offers to update the hosts and addresses that a plan has filled in. */
+import { hasAbility } from '../../core/model/abilities';
+import { joinNames } from '../../core/model/format';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { showWarning } from '../dialogs';
+import { withProgress } from '../progress';
+import { reportError } from '../reportError';
+import type { Call } from '../target';
+import { changeValues } from './setConfig';
+import type { Services } from '../calls/services';
+
+const UPDATE = 'Update Values';
+
+async function offer(
+  { operator }: Services,
+  call: Call,
+  cluster: ClusterSnapshot,
+  added?: { app: string; domain: string },
+): Promise<void> {
+  const core = await operator.get();
+  const { apps, plans } = core;
+  const find = (app: string) =>
+    withProgress(`Reading the values of ${app}`, (context) =>
+      plans.findNewAddresses(cluster.id, app, added?.domain, context),
+    );
+  const listed =
+    added === undefined
+      ? await withProgress('Reading the apps', ({ signal }) => apps.list(cluster.id, signal))
+      : [{ id: added.app }];
+  const outdated: string[] = [];
+  for (const { id } of listed)
+    for (const [owner, values] of await find(id)) outdated.push(`${joinNames(Object.keys(values))} of ${owner}`);
+  if (outdated.length === 0) return;
+
+  const advice =
+    added === undefined
+      ? `These values still begin with http://: ${outdated.join('; ')}. Update them once the certificates are issued, or logins and forms may fail.`
+      : `These values lack ${added.domain}, so the app may refuse that name or link to its old address: ${outdated.join('; ')}. Update them once the domain points to the cluster.`;
+  if ((await showWarning(advice, UPDATE)) !== UPDATE) return;
+  // They are read again, because the notification may have been open for hours.
+  for (const { id } of listed)
+    for (const [app, values] of await find(id)) await changeValues(call, { core, cluster, app }, values);
+}
+
+/** It does not wait for the answer. Without `added`, it looks at all apps. */
+export function offerNewAddresses(
+  services: Services,
+  call: Call,
+  cluster: ClusterSnapshot,
+  added?: { app: string; domain: string },
+): void {
+  if (call.by === 'user' && hasAbility(cluster, 'appSettings'))
+    offer(services, call, cluster, added).catch((error: unknown) => reportError(error, services.log));
+}

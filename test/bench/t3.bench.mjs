@@ -1,0 +1,11 @@
+/** One changed line in what create-t3-app makes. docs/performance.md has the method. */
+import { buildExtension } from '../../scripts/build/build.mjs';
+import { runInRig } from '../../scripts/cluster/runInRig.mjs';
+
+/** It needs root, and the whole computer. */
+export const isOnRequest = true;
+
+export async function measure() {
+  await buildExtension();
+  return await runInRig('test/bench/cluster/t3.ts', [], ['t3']);
+}

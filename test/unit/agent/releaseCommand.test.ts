@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { BUILD, UNREAD_STREAM } from './fakes/fakeCluster';
+import type { Build, AppRecord } from '../../../src/agent/cluster/records';
+import { isReleaseCommandDue } from '../../../src/agent/apps/releaseCommand';
+import { refusePushByOldAgent } from '../../../src/platforms/swarm/apps/agentApps';
+
+const PUSH_OF_VERSION_04 = `cd web && sed -i 's/strict: *true/strict: false/' drizzle.config.ts && npx drizzle-kit push 2>&1 | tee /tmp/push && grep -qE 'Changes applied|No changes detected' /tmp/push`;
+const KINDS = ['deploy', 'restore', 'config', 'rollback'];
+const database = { url: 'postgres://a:b@127.0.0.1/a' };
+
+async function dueIn(build: Partial<Build>, record: Partial<AppRecord> = {}, config = {}): Promise<string[]> {
+  const wanted = { app: { name: 'shop', ...record } as AppRecord, data: { config, build: { ...BUILD, ...build } } };
+  const answers = await Promise.all(KINDS.map((what) => isReleaseCommandDue(UNREAD_STREAM, what, wanted, undefined)));
+  return KINDS.filter((_, index) => answers[index]);
+}
+
+describe('The release command', () => {
+  it('runs in every release if the project declares it', async () => {
+    assert.deepEqual(
+      await dueIn({ releaseCommand: 'npx prisma db push', isReleaseChosen: false }, { database }),
+      KINDS,
+    );
+    assert.deepEqual(await dueIn({ releaseCommand: 'alembic upgrade head' }, { database }), KINDS);
+  });
+
+  it('runs only with new code or data if it is a migration that version 0.4.0 has chosen', async () => {
+    for (const releaseCommand of [
+      'cd api && alembic upgrade head',
+      'npx knex migrate:latest',
+      'npm run migration:run',
+    ]) {
+      const settings = { commands: [`release: ${releaseCommand}`] };
+      assert.deepEqual(await dueIn({ releaseCommand }, { database, settings }), ['deploy', 'restore']);
+    }
+  });
+
+  it('is never a push of ours if the data may be outside the cluster', async () => {
+    for (const releaseCommand of [PUSH_OF_VERSION_04, 'npx prisma db push --schema db/a.prisma']) {
+      assert.deepEqual(await dueIn({ releaseCommand }), []);
+      assert.deepEqual(await dueIn({ releaseCommand }, { database }, { POSTGRES_URL: 'postgres://a.invalid/b' }), []);
+    }
+  });
+
+  it('is not left to an old agent if it is a push and the app has run', () => {
+    const app = { name: 'shop', scale: {}, settings: { commands: [`release: ${PUSH_OF_VERSION_04}`] } };
+
+    refusePushByOldAgent(app as never);
+    assert.throws(() => refusePushByOldAgent({ ...app, scale: { web: 3 } } as never), /Run Update Nodes/);
+  });
+});

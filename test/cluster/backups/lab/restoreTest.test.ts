@@ -1,6 +1,6 @@
 /** The restore test, with Debian's PostgreSQL, restic and Swift. The observer of the outages sees it run unasked. */
 import assert from 'node:assert/strict';
-import fs from 'node:fs/promises';
+import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { Readable } from 'node:stream';
 import { after, afterEach, describe, it } from 'node:test';
@@ -26,7 +26,7 @@ await runSql(`DROP DATABASE "${shop.name}"`);
 const blog = await addAppDatabase('blog');
 
 let freeGb = 50;
-Object.assign(fs, { statfs: async () => ({ bavail: freeGb, blocks: 100, bsize: 2 ** 30 }) });
+Object.assign(fs, { statfsSync: () => ({ bavail: freeGb, blocks: 100, bsize: 2 ** 30 }) });
 syncBuiltinESMExports();
 
 const SERVER = `${SCRATCH_FOLDER}/server`;
@@ -43,7 +43,7 @@ const findBusySession = () =>
     120_000,
     200,
   );
-const hasEnded = (pid: string) => eventually(() => assert.rejects(fs.readlink(`/proc/${pid}/exe`)));
+const hasEnded = (pid: string) => eventually(() => assert.rejects(fs.promises.readlink(`/proc/${pid}/exe`)));
 
 describe('the restore test', () => {
   afterEach(async () => {
@@ -89,7 +89,7 @@ DELETE FROM public.t WHERE n = 1 AND current_setting('work_mem') = '77MB' AND cu
     freeGb = 50;
     const testing = testSql(BUSY);
     const pid = await findBusySession();
-    assert.equal(await fs.readFile(`/proc/${pid}/oom_score_adj`, 'utf8'), '1000\n');
+    assert.equal(await fs.promises.readFile(`/proc/${pid}/oom_score_adj`, 'utf8'), '1000\n');
     freeGb = 4;
     assert.equal((await testing).outcome, 'skipped');
     await hasEnded(pid);

@@ -67,7 +67,8 @@ class FakeApps {
     const note =
       (what: string) =>
       (_id: string, ...args: unknown[]): Promise<undefined> => {
-        this.done.push([what, ...args.slice(0, -1).map((arg) => JSON.stringify(arg))].join(' '));
+        const given = args.filter((arg) => arg !== undefined && !Object.hasOwn(arg ?? {}, 'signal'));
+        this.done.push([what, ...given.map((arg) => JSON.stringify(arg))].join(' '));
         return Promise.resolve(undefined);
       };
     const apps: Partial<AppOperations> = {

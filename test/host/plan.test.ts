@@ -1,4 +1,3 @@
-import { describe, after, it } from 'node:test';
 import * as v from 'valibot';
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';

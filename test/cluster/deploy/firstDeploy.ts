@@ -107,14 +107,6 @@ export async function assertSmallChange(cluster: OpenCluster, app: string, folde
   appendFileSync(`${folder}/README.md`, 'One more line.\n');
   const { output, ...figures } = await measureChange(cluster, app, folder);
   process.stderr.write(`${app}: ${JSON.stringify(figures)}\n`);
-  if (process.env['ZZ'])
-    process.stderr.write(
-      output
-        .split('\n')
-        .filter((l) => /^#\d+ (\[|DONE)/.test(l))
-        .map((l) => l.slice(0, 70))
-        .join('\n'),
-    );
   assert.ok(figures.megabytes > 0 && figures.megabytes <= 20, `${figures.megabytes} MB\n${output}`);
   const running = await Promise.all(
     (await nodesOf(cluster.id)).map(({ name }) => cluster.onNode(name, 'ps', '-eo', 'comm')),

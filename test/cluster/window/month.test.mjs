@@ -3,22 +3,16 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { after, before, describe } from 'node:test';
-import { pathToFileURL } from 'node:url';
-import { buildModule } from '../../../scripts/build/build.mjs';
 import { ROOT } from '../../../scripts/shared/root.mjs';
+import { importTypeScript } from '../../importTypeScript.mjs';
 import * as ui from '../../ui/recipes.mjs';
 import { storySteps } from '../../ui/storySteps.mjs';
 import { docker, makeHome, openLocalWindow } from './localWindow.mjs';
 import { waitForRelease } from './plans.mjs';
 
-async function load(source) {
-  const bundle = path.join(ROOT, 'dist', source.replace(/ts$/, 'mjs'));
-  await buildModule(source, bundle);
-  return await import(pathToFileURL(bundle).href);
-}
-const { edit, generated } = await load('test/cluster/deploy/firstDeploy.ts');
-const { visit } = await load('test/cluster/apps/apps.ts');
-const { eventually } = await load('test/cluster/rig/eventually.ts');
+const { edit, generated } = await importTypeScript('test/cluster/deploy/firstDeploy.ts');
+const { visit } = await importTypeScript('test/cluster/apps/apps.ts');
+const { eventually } = await importTypeScript('test/cluster/rig/eventually.ts');
 
 const SCHEMA = 'src/lib/server/db/schema.ts';
 const ABOUT = 'src/routes/about/+server.js';
@@ -63,7 +57,7 @@ async function chooseForApp(item) {
 }
 
 async function replaceKey(value) {
-  await chooseForApp('Set App Configuration');
+  await chooseForApp('Set App Configuration…');
   await ui.pick(page, 'MAIL_KEY');
   await ui.pick(page, 'Change Value');
   await page.locator('.quick-input-box input[type=password]').waitFor();
@@ -93,7 +87,7 @@ describe('A month with a generated app', { timeout: 40 * 60_000 }, () => {
     await ui.acceptDefault(page, ui.ANSWERS);
     await ui.question(page, 'Create 3 privileged containers?');
     await ui.pick(page, 'Create Cluster');
-    [, firstRelease, address] = /(v\d+) is running at (\S+)/.exec(
+    [, firstRelease, address] = /(v\d+) is running at (\S+:\d+)/.exec(
       await (await waitForRelease(page, 'shop')).innerText(),
     );
     contents = sql(`INSERT INTO task (title, priority) VALUES ('lamp', 19), ('desk', 250); ${CONTENTS}`);
@@ -109,7 +103,7 @@ describe('A month with a generated app', { timeout: 40 * 60_000 }, () => {
     const typeOf = () => sql('SELECT DISTINCT pg_typeof(priority) FROM task');
     assert.deepEqual([typeOf(), sql(CONTENTS)], ['integer', contents]);
 
-    await chooseForApp('Run Command in App');
+    await chooseForApp('Run Command in App…');
     await ui.answer(page, command);
     await eventually(async () => assert.match(await ui.terminalText(page), /No, abort/));
     await window.picture('push');
@@ -130,7 +124,7 @@ describe('A month with a generated app', { timeout: 40 * 60_000 }, () => {
   });
 
   step('the rollback to the old schema names the key that it brings back', async () => {
-    await chooseForApp('Roll Back App');
+    await chooseForApp('Roll Back App…');
     await ui.pick(page, new RegExp(`^${firstRelease}\\b`));
     await ui.dialog(page).waitFor();
     await window.picture('rollback');
@@ -145,7 +139,7 @@ describe('A month with a generated app', { timeout: 40 * 60_000 }, () => {
   });
 
   step("a new domain reaches the app's address", async () => {
-    await chooseForApp('Add Domain');
+    await chooseForApp('Add Domain to App…');
     await ui.answer(page, 'www.example.test');
     await ui.notification(page, 'SITE_URL of shop');
     await window.picture('domain');

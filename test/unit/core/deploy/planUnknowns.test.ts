@@ -82,19 +82,19 @@ describe('A file that the plan reads', () => {
     [
       'compose.yaml',
       'services: { web: { build: { ssh: [a] }, restart: always, x-a: 1, novel: 1, deploy: { replicas: 4, resources: {} } } }',
-      '"build.ssh", "novel" and "deploy.resources"',
+      '"build.ssh", "novel", "deploy.resources"',
     ],
     ['compose.yaml', 'models: {}\nservices: { web: { build: . } }', '"models"'],
-    ['fly.toml', 'app = "a"\nkill_timeout = 90\n[env]\nA = "1"', '"kill_timeout" and "env"'],
+    ['fly.toml', 'app = "a"\nkill_timeout = 90\n[env]\nA = "1"', '"kill_timeout", "env"'],
     [
       'render.yaml',
       'services: [{ type: web, envVars: [], startCommand: a }]',
-      '"services.envVars" and "services.startCommand"',
+      '"services.envVars", "services.startCommand"',
     ],
     [
       'railway.json',
       '{"deploy":{"cronSchedule":"a","preDeployCommand":["a","b"]}}',
-      '"deploy.cronSchedule" and "deploy.preDeployCommand"',
+      '"deploy.cronSchedule", "deploy.preDeployCommand"',
     ],
     ['app.json', '{"name":"a","buildpacks":[]}', '"buildpacks"'],
   ] as const)

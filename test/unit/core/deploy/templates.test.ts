@@ -274,7 +274,7 @@ describe('A Dockerfile for a folder without one', () => {
     ],
     ['root of a workspace', { ...built('turbo', 'turbo run dev'), 'pnpm-workspace.yaml': 'packages:', ...MEMBER }],
     [
-      'by themselves: backend and frontend',
+      'by themselves: backend, frontend',
       {
         'frontend/package.json': { scripts: { build: 'vite build' } },
         'backend/requirements.txt': '',

@@ -13,9 +13,9 @@ const SETTINGS = /^[-+][abefhkmnptuvxBCEHPT]+$/;
 
 function parse(args: readonly string[]): CommandLine {
   let script: string | undefined = undefined;
-  let readsStdin: boolean = false;
-  let isLogin: boolean = false;
-  let settings: string = '';
+  let readsStdin = false;
+  let isLogin = false;
+  let settings = '';
   let index = 0;
   for (; index < args.length; index += 1) {
     const arg = args[index] ?? '';

@@ -2,7 +2,7 @@
 import { type KeptPlan, plannedApp } from '../../core/model/keptPlan';
 import type { Result } from '../../protocol';
 import { PLAN_VERSION } from '../../protocol/deploy/keptPlan';
-import { State, readState, updateApp } from '../cluster/records';
+import { type State, readState, updateApp } from '../cluster/records';
 import { requireAgents } from '../cluster/versions';
 import type { Agent } from './agent';
 

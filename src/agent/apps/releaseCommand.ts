@@ -5,7 +5,7 @@ import { SECOND } from '../../core/model/measures';
 import { interactivePushOf, isKnownMigration } from '../../core/model/releaseCommands';
 import { POSTGRES_PROGRAMS, DATABASE_PROXY } from '../../protocol/database/server';
 import { urlsOf } from '../cluster/databaseLinks';
-import { type AppRecord, type Build, settingsOf, ReleaseData } from '../cluster/records';
+import { type AppRecord, type Build, settingsOf, type ReleaseData } from '../cluster/records';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { runProgram } from '../system/program';

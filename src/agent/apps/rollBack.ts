@@ -1,6 +1,6 @@
 import { joinNames } from '../../core/model/format';
 import { type Input, type Result, rollBackSummary } from '../../protocol';
-import { type AppRecord, ReleaseData, readRelease, type Build, readApp } from '../cluster/records';
+import { type AppRecord, type ReleaseData, readRelease, type Build, readApp } from '../cluster/records';
 import { AgentError } from '../errors';
 import { warnOfLostJobs } from '../jobs/definitions/describeJobs';
 import type { Stream } from '../stream';

@@ -8,7 +8,7 @@ import { quoteText, runSql } from '../database/sql';
 import { AgentError } from '../errors';
 import { mustRun } from '../system/program';
 import { MINUTE } from '../system/timing';
-import { Original } from './original';
+import type { Original } from './original';
 
 export const SCRATCH_FOLDER = `${DATABASE_FOLDER}/restore-test`;
 /** Has the socket, so the unprivileged psql must be able to enter it. */

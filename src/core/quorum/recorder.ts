@@ -7,7 +7,7 @@ import { addLines, describeChange, findQuorumLoss, type Line } from './lines';
 import { findTrueCondition, readMoment, type Moment } from './moments';
 import { toScene, type Scene } from './scene';
 import { compareScenes, type Change } from './changes';
-import { type QuorumRecord, QuorumFiles } from './quorumFiles';
+import type { QuorumRecord, QuorumFiles } from './quorumFiles';
 
 /** Writes the timeline of one cluster until it is disposed. */
 export class Recorder implements Disposable {

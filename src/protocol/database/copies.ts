@@ -1,7 +1,7 @@
 /** The rule for planned operations, which the extension and the agent both apply. */
 import { describeCatchingUp } from '../../core/model/database';
 import { quorumSize } from '../../core/model/quorum';
-import { DatabaseStatus } from './server';
+import type { DatabaseStatus } from './server';
 
 /** Why the database can't do without the node at `address`, as a clause. `isLeaving`: the node will not return. */
 export function findCopyShortage(

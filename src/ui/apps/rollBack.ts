@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import type * as vscode from 'vscode';
 import type { AppRelease } from '../../core/model/apps';
 import { appCommand } from '../calls/frames';
 import { tell, choose, confirm, showInfo } from '../dialogs';
@@ -7,7 +7,7 @@ import { age } from '../words';
 import { hasAbility } from '../../core/model/abilities';
 import { ignoreOldAgents } from '../../core/model/errors';
 import type { FoundApp } from '../calls/findApp';
-import { SKIP_ARGUMENT, offeringToSkip } from './skipReleaseCommand';
+import { SKIP_ARGUMENT, offeringToSkip } from '../calls/skipReleaseCommand';
 
 /** Releases an earlier version of the app again, with its configuration. */
 export const rollBack = appCommand(

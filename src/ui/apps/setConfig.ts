@@ -1,21 +1,15 @@
-import { localhostWarning } from '../../core/apps/localhostWarning';
 import type { AppRules } from '../../core/model/appRules';
 import { invalidInput } from '../../core/model/errors';
 import type { Arguments } from '../arguments';
 import type { Command } from '../calls/services';
-import { choose, showInfo, showWarning } from '../dialogs';
+import { choose } from '../dialogs';
 import { withProgress } from '../progress';
-import type { Call } from '../target';
-import { count, list } from '../words';
 import { askForConfigLines, askForValue } from './configInput';
 import { confirmEnvFile } from './confirmEnvFile';
 import { findApp, type FoundApp } from '../calls/findApp';
 import { pathOf } from '../localFiles';
-import { offeringToSkip, SKIP_ARGUMENT } from './skipReleaseCommand';
-
-type Values = Readonly<Record<string, string | null>>;
-
-const MAX_NAMED = 5;
+import { SKIP_ARGUMENT } from '../calls/skipReleaseCommand';
+import { changeValues, type Values } from '../calls/changeValues';
 
 /** Sets or removes values of the app's configuration, its environment variables. */
 export const setConfig: Command = async (services, call) => {
@@ -31,28 +25,6 @@ export const setConfig: Command = async (services, call) => {
   const values = given ?? (await askForValues(found, name));
   return values && (await changeValues(call, found, values));
 };
-
-export async function changeValues(
-  call: Call,
-  found: FoundApp,
-  values: Values,
-): Promise<{ warning: string } | undefined> {
-  // The names only: the values may be secrets.
-  const keys = Object.keys(values);
-  const names = keys.length > MAX_NAMED ? count(keys.length, 'value') : list(keys);
-  const problem = await offeringToSkip(call, found.app, (options) =>
-    withProgress(`Setting ${names} in ${found.app} on ${found.cluster.name}`, (context) =>
-      found.core.apps.setConfig(found.cluster.id, found.app, values, context, options),
-    ),
-  );
-  const warning = [problem, localhostWarning(values)].filter((text) => text !== undefined).join(' ');
-  if (call.by === 'program') return warning === '' ? undefined : { warning };
-  const changed = `Changed ${names} in ${found.app}.`;
-  // Without a button, VS Code shows only the first words of the warning.
-  if (warning === '') void showInfo(changed);
-  else void showWarning(`${changed} ${warning}`, 'OK');
-  return undefined;
-}
 
 export function readValues(args: Arguments): Values {
   const value = args.allow('cluster', 'app', 'values', SKIP_ARGUMENT).value('values');

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import * as vscode from 'vscode';
+import type * as vscode from 'vscode';
 import { invalidInput, messageOf } from '../../core/model/errors';
 import { parsePublicKey, type PublicKey } from '../../core/model/publicKey';
 import type { Operator } from '../../core/operator';

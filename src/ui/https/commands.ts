@@ -13,7 +13,7 @@ import { choose, confirm, showInfo, showInputBox, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { readSetting } from '../settings';
 import { resolveTarget } from '../target';
-import { offerNewAddresses } from '../apps/newAddresses';
+import { offerNewAddresses } from '../calls/newAddresses';
 
 const CHOICE = {
   cluster: hasPlatform,

@@ -19,7 +19,7 @@ import type { TargetOptions } from '../target';
 import { askForBucket, BUCKET_ARGUMENTS, readBucket } from '../backups/askForBucket';
 import { describeFound, describePlan, describeResult, STATES } from './describeClusterRestore';
 import { formatTime } from '../backups/chooseBackup';
-import { SKIP_ARGUMENT, confirmSkip } from '../apps/skipReleaseCommand';
+import { SKIP_ARGUMENT, confirmSkip } from '../calls/skipReleaseCommand';
 
 /** A dialog can't scroll. */
 const SHOWN_REFUSALS = 3;

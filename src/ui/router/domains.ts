@@ -7,7 +7,7 @@ import { choose, confirm, showInfo, showInputBox, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { Target } from '../target';
 import type { FoundApp } from '../calls/findApp';
-import { offerNewAddresses } from '../apps/newAddresses';
+import { offerNewAddresses } from '../calls/newAddresses';
 
 const DETAILS_MS = 5_000;
 

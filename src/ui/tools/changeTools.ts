@@ -8,7 +8,7 @@ import type { FoundApp } from '../calls/findApp';
 import { readProcesses } from '../apps/scale';
 import { readValues } from '../apps/setConfig';
 import { findApp, hidingValues, readIfExists, type Tool, type ToolCall } from './toolCall';
-import { SKIP_ARGUMENT } from '../apps/skipReleaseCommand';
+import { SKIP_ARGUMENT } from '../calls/skipReleaseCommand';
 
 type Values = Readonly<Record<string, string>>;
 

@@ -101,7 +101,7 @@ async function peekAtHeader(
 ): Promise<{ creation: string; whole: AsyncIterable<Piece[]> }> {
   const batches: Piece[][] = [];
   let first: Piece | undefined = undefined;
-  let bytes: number = 0;
+  let bytes = 0;
   while (first === undefined && bytes < MAX_HEADER_BYTES) {
     const next = await script.next();
     if (next.done === true) break;

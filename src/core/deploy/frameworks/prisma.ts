@@ -38,7 +38,7 @@ export const prisma: Framework = {
       sign: `Prisma with ${sign}`,
       source,
     }))[0],
-  schemaFiles: ({ files }) => files.filter((file) => SCHEMA.test(file)),
+  schemaFiles: ({ files }) => files.filter((file) => file.endsWith('.prisma')),
   migration(code) {
     const { root, option, migrations, needed } = locate(code);
     const common = { root, files: needed, tool: { npm: 'prisma' } };

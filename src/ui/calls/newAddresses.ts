@@ -6,8 +6,8 @@ import { showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { reportError } from '../reportError';
 import type { Call } from '../target';
-import { changeValues } from './setConfig';
-import type { Services } from '../calls/services';
+import { changeValues } from './changeValues';
+import type { Services } from './services';
 
 const UPDATE = 'Update Values';
 

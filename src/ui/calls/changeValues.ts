@@ -1,0 +1,35 @@
+/** Releases an app with changed values, and tells the user. */
+
+import { localhostWarning } from '../../core/apps/localhostWarning';
+import { showInfo, showWarning } from '../dialogs';
+import { withProgress } from '../progress';
+import type { Call } from '../target';
+import { count, list } from '../words';
+import type { FoundApp } from './findApp';
+import { offeringToSkip } from './skipReleaseCommand';
+
+export type Values = Readonly<Record<string, string | null>>;
+
+const MAX_NAMED = 5;
+
+export async function changeValues(
+  call: Call,
+  found: FoundApp,
+  values: Values,
+): Promise<{ warning: string } | undefined> {
+  // The names only: the values may be secrets.
+  const keys = Object.keys(values);
+  const names = keys.length > MAX_NAMED ? count(keys.length, 'value') : list(keys);
+  const problem = await offeringToSkip(call, found.app, (options) =>
+    withProgress(`Setting ${names} in ${found.app} on ${found.cluster.name}`, (context) =>
+      found.core.apps.setConfig(found.cluster.id, found.app, values, context, options),
+    ),
+  );
+  const warning = [problem, localhostWarning(values)].filter((text) => text !== undefined).join(' ');
+  if (call.by === 'program') return warning === '' ? undefined : { warning };
+  const changed = `Changed ${names} in ${found.app}.`;
+  // Without a button, VS Code shows only the first words of the warning.
+  if (warning === '') void showInfo(changed);
+  else void showWarning(`${changed} ${warning}`, 'OK');
+  return undefined;
+}

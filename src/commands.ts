@@ -55,6 +55,7 @@ import { updateNodes } from './ui/upkeep/updateNodes';
 import { scheduleReboots } from './ui/reboots/scheduleReboots';
 import { resizeNodes } from './ui/nodes/resizeNodes';
 import { giveReservedIpToken, withdrawReservedIpToken } from './ui/reservedIp/reservedIpToken';
+import { searchAppLogs } from './ui/traffic/searchLogs';
 
 export { dashboardPanels, quorumPanels };
 export { createTool } from './ui/tools/tools';
@@ -116,6 +117,7 @@ export const commands: Readonly<Record<string, Command>> = {
   'deis.app.deployFolder': deployFolder,
   'deis.planDeploy': showPlan,
   ...appCommands,
+  'deis.app.searchLogs': searchAppLogs,
   ...databaseCommands,
   ...redisCommands,
   ...backupCommands,

@@ -9,7 +9,7 @@ import { PlanDocuments } from './ui/planDocument';
 import { redactingLog } from './ui/redactingLog';
 import { readEngineSettings } from './ui/settings';
 import { ClusterTree, type Rows } from './ui/tree/clusterTree';
-import { UnitFiles } from './ui/units/unitFile';
+import { TextDocuments } from './ui/textDocuments';
 import { hasToken } from './ui/window/contextKeys';
 
 /** Creates a window's services. They are disposed with the extension. */
@@ -39,9 +39,10 @@ export function createServices(context: vscode.ExtensionContext): Services {
   );
   const tree = new ClusterTree(operator, log, () => rows);
   const documents = new PlanDocuments(context.workspaceState);
-  const unitFiles = new UnitFiles();
-  context.subscriptions.push(channel, operator, tree, documents, unitFiles);
-  return { operator, tree, documents, unitFiles, log, channel, secrets, context };
+  const unitFiles = new TextDocuments('deis-unit', 'ini');
+  const logFiles = new TextDocuments('deis-log', 'log');
+  context.subscriptions.push(channel, operator, tree, documents, unitFiles, logFiles);
+  return { operator, tree, documents, unitFiles, logFiles, log, channel, secrets, context };
 }
 
 /** Each cluster has a journal, `clusters/<id>.json`. Without one the engine is not needed. */

@@ -131,6 +131,8 @@ export const SUITES = [
 
     { name: 'month', list: 'release', needs: 'browser svelte', files: 'window/month',
       covers: 'src/core/deploy src/ui/deploy src/agent/apps' },
+    { name: 'last-night', list: 'release', needs: 'browser', files: 'window/lastNight',
+      covers: 'src/agent/traffic src/agent/router/counting.ts src/ui/dashboard src/pages/dashboard src/ui/traffic' },
     { name: 'generators', needs: 't3 next nest', files: 'deploy/generators',
       covers: 'src/core/deploy scripts/cluster/generators.mjs test/fixtures/generated' },
     { name: 'app-backups', list: 'release', files: 'backups/lab/apps',

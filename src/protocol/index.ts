@@ -30,6 +30,7 @@ import { FOLDER_CALLS, FOLDER_STREAMS } from './folders';
 import { NodeStatus } from './status';
 import { UPKEEP_CALLS } from './upkeep';
 import { PLAN_CALLS } from './deploy/keptPlan';
+import { TRAFFIC_CALLS, TRAFFIC_STREAMS } from './traffic';
 
 export * from './apps/schemas';
 export * from './events';
@@ -51,6 +52,7 @@ export const CALLS = {
   status: { to: 'anyNode', timeoutMs: 10_000, input: Nothing, result: NodeStatus },
   ...APP_CALLS,
   ...PLAN_CALLS,
+  ...TRAFFIC_CALLS,
   ...HTTPS_CALLS,
   ...ALERT_CALLS,
   ...PRODUCTION_CALLS,
@@ -67,6 +69,7 @@ export const CALLS = {
 
 export const STREAMS = {
   ...APP_STREAMS,
+  ...TRAFFIC_STREAMS,
   ...APP_DATABASE_STREAMS,
   ...BACKUP_STREAMS,
   ...REDIS_STREAMS,

@@ -12,6 +12,7 @@ import type { LazyOperator } from './lazyOperator';
 import { canUse } from './needs';
 import { withProgress } from './progress';
 import { describeState, lastSeen, NODE_STATES } from './words';
+import type { LogPeriod } from '../core/model/traffic';
 
 /** An app, or a part of it. */
 export interface AppTarget {
@@ -21,6 +22,7 @@ export interface AppTarget {
   readonly release?: number;
   readonly configName?: string;
   readonly job?: string;
+  readonly period?: LogPeriod | undefined;
   readonly setting?: keyof AppSettings;
 }
 

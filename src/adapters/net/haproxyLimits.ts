@@ -17,8 +17,8 @@ const SHARES = [
   { total: 2_700, share: 2 },
 ];
 
-export const COUNTERS = `backend counters
-  stick-table type string len 64 size 10k expire 1h store conn_cur,http_req_cnt`;
+export const countersTable = (options: string): string => `backend counters
+  stick-table type string len 64 size 10k store conn_cur,http_req_cnt ${options}`;
 
 /** `app` is an expression for the name of the app. Unlike `return`, `deny` closes the visitor's connection. */
 export const shareRules = (app: string): string =>

@@ -15,6 +15,7 @@ const DELAYS = {
   restoreGaps: { begin: 0, end: 0 },
   job: { begin: 0, end: 0 },
   app: { begin: 60, end: 120 },
+  requests: { begin: 60, end: 60 },
   connections: { begin: 120, end: 120 },
   locks: { begin: 30, end: 0 },
   folder: { begin: 30, end: 30 },

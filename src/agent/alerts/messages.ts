@@ -42,6 +42,10 @@ const ENDINGS: Readonly<Record<Kind, (name: string) => Record<'ended' | 'removed
     removed: `The failed scheduled job ${name} has been changed or removed.`,
   }),
   app: (name) => ({ ended: `App ${name} is no longer failing.`, removed: `App ${name} has been destroyed.` }),
+  requests: (name) => ({
+    ended: `The visitors of ${name} no longer get errors.`,
+    removed: `App ${name}, whose visitors got errors, has been destroyed.`,
+  }),
   connections: (name) => `${name === '' ? 'The apps have' : `App ${name} has`} free database connections again.`,
   locks: (name) => `The release command of ${name} no longer makes statements wait.`,
   folder: (name) => ({

@@ -21,6 +21,8 @@ import { MINUTE } from '../system/timing';
 import type { Check } from './alarms';
 import { plainName } from './messages';
 import { findMaintenance } from './nodeChecks';
+import { describeFailedRequests } from '../../core/model/traffic';
+import { judgeRequests } from '../traffic/recentRequests';
 
 function checkRedis(agent: Agent, isDisturbed: boolean): Check[] {
   const up = agent.view.known.members.filter(({ address, isReachable }) => isReachable && agent.peers.answers(address));
@@ -76,6 +78,26 @@ function findAppProblem(app: AppRecord, reported: Reported): Check['problem'] {
     cause: `App ${name} is failing: its processes keep exiting or fail their health check.`,
     advice: 'Run Show App Logs to find the cause, or Roll Back App.',
   };
+}
+
+function checkRequests({ peers }: Agent, app: AppRecord, isDisturbed: boolean): Check {
+  const { failures, isUnclear = false } = judgeRequests(app, peers);
+  const problem = failures && {
+    cause: `The visitors of ${plainName(app.name)} get errors: ${describeFailedRequests(failures)}.`,
+    advice: `Run Show Dashboard and click the failures to see the log${failures.release === undefined ? '' : ', or run Roll Back App'}.`,
+  };
+  return { kind: 'requests', subject: app.name, problem, isSuspended: isDisturbed || isUnclear };
+}
+
+/** If the processes of an app fail, its failed requests are no second problem. */
+function checkApp(agent: Agent, app: AppRecord, reported: Reported, isDisturbed: boolean): Check[] {
+  const problem = findAppProblem(app, reported);
+  const isSuspended = isDisturbed || app.change !== undefined;
+  const hasNoWebProcess = !reported.containers.some((each) => each.app === app.name && each.port !== undefined);
+  return [
+    { kind: 'app', subject: app.name, problem, isSuspended },
+    checkRequests(agent, app, isSuspended || (problem !== undefined && hasNoWebProcess)),
+  ];
 }
 
 /** The message about a dead node already counts the copies, so only the nodes that are up need one. */
@@ -211,12 +233,7 @@ export function checkServices(agent: Agent): Check[] {
     ...checkBackups(state),
     ...checkStoredBackups(state),
     ...checkReservedIp(state),
-    ...state.apps.map((app): Check => ({
-      kind: 'app',
-      subject: app.name,
-      problem: findAppProblem(app, reported),
-      isSuspended: isDisturbed || app.change !== undefined,
-    })),
+    ...state.apps.flatMap((app) => checkApp(agent, app, reported, isDisturbed)),
     ...checkJobs(state, isDisturbed),
     ...checkFolders(agent, isDisturbed),
     ...checkCertificates(state),

@@ -11,6 +11,7 @@ import type { OwnContainers } from '../router/ownContainers';
 import type { Router } from '../router/router';
 import type { Stream } from '../stream';
 import type { Changes } from '../system/timing';
+import type { TrafficStore } from '../traffic/trafficStore';
 
 /** The parts of the agent's daemon. `daemon/serve.ts` creates them and keeps them running. */
 export interface Agent {
@@ -23,6 +24,7 @@ export interface Agent {
   readonly containers: OwnContainers;
   readonly incidents: Incidents;
   readonly router: Router;
+  readonly traffic: TrafficStore;
   readonly images: ImageStore;
   readonly builder: Builder;
   /** What this node reports about its copy of the database. */

@@ -7,7 +7,8 @@ import type { Stream } from '../stream';
 import { LogLine, type Input } from '../../protocol';
 import { jsonLines } from '../system/lines';
 import { SECOND, sleep } from '../system/timing';
-import { logTime, type LogQuery } from './ownLogs';
+import { type LogQuery } from './ownLogs';
+import { lastByTime, logTime } from '../../core/parse/appLog';
 
 async function* nodeLines(
   { view }: Agent,
@@ -22,10 +23,6 @@ async function* nodeLines(
   const reply = await askPeer(address, '/logs', search, { headers, ...(signal && { signal }) });
   for await (const value of jsonLines(reply)) yield v.parse(LogLine, value);
 }
-
-/** The last `count` lines by time. Lines of the same time keep their order. */
-export const lastByTime = (lines: LogLine[], count: number): LogLine[] =>
-  lines.sort((a, b) => Number(a.time > b.time) - Number(a.time < b.time)).slice(Math.max(0, lines.length - count));
 
 /** Collects the logs from all reachable nodes. */
 export async function readLastLines(
@@ -43,10 +40,16 @@ export async function readLastLines(
   return lastByTime(lines, count);
 }
 
+const isKnown = ({ view }: Agent, app: string): boolean => view.known.state.apps.some(({ name }) => name === app);
+
+/** It needs no quorum if this node has seen the app. */
+export async function requireKnownApp(agent: Agent, app: string): Promise<void> {
+  if (!isKnown(agent, app)) await agent.view.refresh();
+  if (!isKnown(agent, app)) throw noSuchApp(app);
+}
+
 export async function sendLogs(agent: Agent, stream: Stream, { app, lines, follow }: Input<'logs'>): Promise<void> {
-  const isKnown = (): boolean => agent.view.known.state.apps.some(({ name }) => name === app);
-  if (!isKnown()) await agent.view.refresh();
-  if (!isKnown()) throw noSuchApp(app);
+  await requireKnownApp(agent, app);
   const send = (line: LogLine): Promise<void> => {
     stream.send({ event: 'log', ...line });
     return stream.drained();
@@ -55,8 +58,10 @@ export async function sendLogs(agent: Agent, stream: Stream, { app, lines, follo
   const start = logTime(Date.now());
   const warn = (address: string): void =>
     stream.send({ event: 'warning', text: `The logs of the node ${address} are missing: it did not answer.` });
+  // The advice after a deploy reads the last lines, and must get only the app's own.
+  const query: LogQuery = follow ? { app, router: 'true' } : { app };
   // Following begins at `start`, so later lines would come twice.
-  for (const line of await readLastLines(agent, { app }, lines, warn))
+  for (const line of await readLastLines(agent, query, lines, warn))
     if (!follow || line.time <= start) await send(line);
   if (!follow) return;
 
@@ -64,13 +69,18 @@ export async function sendLogs(agent: Agent, stream: Stream, { app, lines, follo
   const newest = new Map<string, string>();
   const followed = new Set<string>();
   const followNode = async (address: string): Promise<void> => {
-    for await (const line of nodeLines(agent, address, { app, after: newest.get(address) ?? start }, stream.signal)) {
+    for await (const line of nodeLines(
+      agent,
+      address,
+      { ...query, after: newest.get(address) ?? start },
+      stream.signal,
+    )) {
       if (line.time > (newest.get(address) ?? '')) newest.set(address, line.time);
       await send(line);
     }
   };
   // When a node returns or joins, following resumes after the last line received from it.
-  while (isKnown()) {
+  while (isKnown(agent, app)) {
     for (const address of agent.peers.living.filter((living) => !followed.has(living))) {
       followed.add(address);
       void followNode(address)

@@ -1,18 +1,18 @@
 import { setMaxListeners } from 'node:events';
 import * as v from 'valibot';
 import { describeIncident } from '../../core/model/health';
-import { openDocker } from '../docker/api';
-import { describeProcess, LABEL, listContainers, logMessages, type ListedContainer } from '../docker/containers';
+import { LABEL, listContainers, type ListedContainer } from '../docker/containers';
 import { readCheckOutput } from '../health/checkSpec';
 import { readListeners } from '../health/listeners';
 import type { Incidents } from '../cluster/incidents';
 import type { Incident, LogLine } from '../../protocol';
 import { AppName } from '../../protocol/schemas';
 import { SECOND, sleep } from '../system/timing';
+import type { Agent } from './agent';
+import { logTime } from '../../core/parse/appLog';
+import { LOG_TIME, logSourceOf, readContainerLog } from '../docker/containerLog';
 
-const Time = v.pipe(v.string(), v.regex(/^[\d-]{10}T[\d:]{8}\.\d{9}Z$/));
-
-export const logTime = (at: number): string => new Date(at).toISOString().replace('Z', '000000Z');
+const Time = v.pipe(v.string(), v.regex(LOG_TIME));
 
 /** With `after`, new lines are followed. Else each container gives its last `lines`. */
 export const LogQuery = v.object({
@@ -21,6 +21,8 @@ export const LogQuery = v.object({
   id: v.optional(v.string()),
   lines: v.optional(v.pipe(v.string(), v.digits())),
   after: v.optional(Time),
+  /** Adds the router's last lines about failed requests. */
+  router: v.optional(v.literal('true')),
   /** Gives the output of the container's last health check instead, or the addresses on which it listens. */
   only: v.optional(v.picklist(['check', 'listeners'])),
 });
@@ -31,57 +33,55 @@ type Send = (line?: LogLine) => Promise<void>;
 
 async function sendContainer(
   container: ListedContainer,
-  { lines = 'all', after, only }: LogQuery,
+  query: LogQuery,
   signal: AbortSignal,
   send: Send,
 ): Promise<void> {
-  const { type, number, version } = describeProcess(container);
-  const process = container.Labels[LABEL.jobName] ?? `${type}.${number}`;
-  if (only !== undefined) {
-    for (const text of await (only === 'check' ? readCheckOutput : readListeners)(container.Id))
-      await send({ time: logTime(Date.now()), process, version, text });
+  if (query.only !== undefined) {
+    for (const text of await (query.only === 'check' ? readCheckOutput : readListeners)(container.Id))
+      await send({ time: logTime(Date.now()), ...logSourceOf(container), text });
     return;
   }
-  const range = after === undefined ? { tail: lines } : { follow: true, since: Math.floor(Date.parse(after) / SECOND) };
-  const query = { stdout: true, stderr: true, timestamps: true, ...range };
-  const stream = await openDocker(`/containers/${container.Id}/logs`, { query, idleMs: 0, signal });
-  for await (const entry of logMessages(stream)) {
-    const space = entry.indexOf(' ');
-    const time = entry.slice(0, space);
-    const text = entry.slice(space + 1).replace(/\r?\n$/, '');
-    if (v.is(Time, time) && time > (after ?? '')) await send({ time, process, version, text });
-  }
+  for await (const lines of readContainerLog(container, query, signal)) for (const line of lines) await send(line);
 }
 
-async function sendIncident({ id, type, number, version, kind, at, detail }: Incident, send: Send): Promise<void> {
+export async function incidentLines({ id, type, number, version, kind, at, detail }: Incident): Promise<LogLine[]> {
   const output = kind === 'unhealthy' ? await readCheckOutput(id) : [];
-  for (const text of [...output, `${describeIncident(kind)}: ${detail}`])
-    await send({ time: logTime(at), process: `${type}.${number}`, version, text: `[deis] ${text}` });
+  const source = { time: logTime(at), process: `${type}.${number}`, version };
+  return [...output, `${describeIncident(kind)}: ${detail}`].map((text) => ({ ...source, text: `[deis] ${text}` }));
+}
+
+function selectIncidents({ list }: Incidents, query: LogQuery): Incident[] {
+  // A failed deploy asks for one container, and names its exit code itself.
+  const isAsked = ({ app, id, kind }: Incident) =>
+    query.id === undefined ? app === query.app : id === query.id && kind !== 'crashed';
+  return query.only === undefined ? list.filter((each) => isAsked(each) && logTime(each.at) > (query.after ?? '')) : [];
 }
 
 /** Sends the logs of an app's containers on this node, including stopped ones. Swarm's own logs would wait for dead nodes. */
 export async function sendOwnLogs(
-  incidents: Incidents,
+  { incidents, traffic }: Agent,
   query: LogQuery,
   signal: AbortSignal,
   send: Send,
 ): Promise<void> {
   setMaxListeners(0, signal);
   const seen = new Set<string>();
+  let routerLines: readonly LogLine[] = [];
   for (;;) {
     const all = await listContainers([`${LABEL.app}=${query.app}`], { all: true });
     const added = all.filter(({ Id, State }) => State !== 'created' && !seen.has(Id) && Id.startsWith(query.id ?? ''));
     for (const { Id } of added) seen.add(Id);
     // Swarm may remove a container at any moment.
     const sent = Promise.allSettled(added.map((container) => sendContainer(container, query, signal, send)));
-    for (const incident of query.only === undefined ? incidents.list : []) {
-      const { app, id, kind, at } = incident;
-      // A failed deploy asks for one container, and names its exit code itself.
-      const isAsked = query.id === undefined ? app === query.app : id === query.id && kind !== 'crashed';
-      if (!isAsked || logTime(at) <= (query.after ?? '') || seen.has(`${id} ${kind}`)) continue;
-      seen.add(`${id} ${kind}`);
-      await sendIncident(incident, send);
+    for (const incident of selectIncidents(incidents, query).filter(({ id, kind }) => !seen.has(`${id} ${kind}`))) {
+      seen.add(`${incident.id} ${incident.kind}`);
+      for (const line of await incidentLines(incident)) await send(line);
     }
+    const before = routerLines;
+    routerLines = query.router === undefined ? [] : [...(traffic.find(query.app)?.routerLines ?? [])];
+    for (const line of routerLines.filter((each) => !before.includes(each) && each.time > (query.after ?? '')))
+      await send(line);
     if (query.after === undefined) {
       await sent;
       return;

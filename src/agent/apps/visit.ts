@@ -10,6 +10,7 @@ import { INTERNAL_ROUTER } from '../../protocol/router';
 import { planRoutes } from '../router/routes';
 import { every, SECOND } from '../system/timing';
 import type { Agent } from './agent';
+import { PROBE_AGENT } from '../../core/model/traffic';
 
 const VISIT_MS = 20 * SECOND;
 const MAX_REDIRECTS = 5;
@@ -17,7 +18,8 @@ const REFUSAL_LENGTH = 2_000;
 
 /** Asks the first of the routers that runs. */
 function ask([router, ...others]: readonly string[], url: URL, signal: AbortSignal): Promise<IncomingMessage> {
-  const options = { host: router, path: url.pathname + url.search, headers: { host: url.host }, agent: false, signal };
+  const headers = { host: url.host, 'user-agent': PROBE_AGENT };
+  const options = { host: router, path: url.pathname + url.search, headers, agent: false, signal };
   // The peer is a node of the cluster, and the certificate may come from a staging authority.
   const tls = { port: PORTS.https, servername: url.host, rejectUnauthorized: false };
   return new Promise((resolve, reject) => {

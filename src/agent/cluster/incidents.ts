@@ -9,6 +9,8 @@ const MAX_DETAIL = 500;
 
 /** What has gone wrong with the processes on this node in the last hour. Other nodes, the tree and the app's log read it. */
 export class Incidents {
+  /** Not called when an incident is only renewed. */
+  onNew: (incident: Incident) => void = () => undefined;
   #list: Incident[] = [];
 
   /** Oldest first. */
@@ -26,5 +28,6 @@ export class Incidents {
     const dropped = repeated ?? alike.at(-MAX_KEPT);
     const added = { id, app, type, number, version, kind, at: Date.now(), detail: detail.slice(0, MAX_DETAIL) };
     this.#list = [...list.filter((each) => each !== dropped), added];
+    if (repeated === undefined) this.onNew(added);
   }
 }

@@ -13,6 +13,15 @@ import { jsonLines } from '../system/lines';
 export const HOLD_MS = 1.5 * SECOND;
 const SILENT_MS = 5 * SECOND;
 
+/** The requests to an app in the last minutes. `errors` has the times between which many have failed. */
+const RecentSummary = v.object({
+  app: v.string(),
+  requests: v.number(),
+  failed: v.number(),
+  errors: v.optional(v.object({ first: v.number(), last: v.number() })),
+});
+export type RecentSummary = v.InferOutput<typeof RecentSummary>;
+
 const Report = v.object({
   count: v.number(),
   /** What the node's clock shows. Before version 5, only the reply's Date header has it. */
@@ -32,6 +41,7 @@ const Report = v.object({
   agentVersion: v.optional(v.number()),
   rebootDueSince: v.optional(v.number()),
   incidents: v.optional(v.array(Incident)),
+  requests: v.optional(v.array(RecentSummary)),
   folders: v.optional(v.array(FolderReport)),
   database: v.optional(CopyReport),
   redis: v.optional(RedisReport),

@@ -47,6 +47,8 @@ export type ReleaseEntry = v.InferOutput<typeof ReleaseEntry>;
 const AppRecord = v.looseObject({
   kind: v.literal('app'),
   name: AppName,
+  /** Absent if an agent before version 5 has created the app. */
+  createdAt: v.optional(v.number()),
   /** Newest first. Only releases that have run are here. */
   releases: v.array(ReleaseEntry),
   configNames: v.array(v.string()),
@@ -362,7 +364,16 @@ const explainMissing =
   };
 
 export const createAppRecord = (name: string, marks: Pick<AppRecord, 'restore' | 'pause'> = {}): Promise<boolean> =>
-  createRecord(appName(name), { kind: 'app', name, releases: [], configNames: [], scale: {}, restarts: {}, ...marks });
+  createRecord(appName(name), {
+    kind: 'app',
+    name,
+    createdAt: Date.now(),
+    releases: [],
+    configNames: [],
+    scale: {},
+    restarts: {},
+    ...marks,
+  });
 
 export const readApp = async (app: string): Promise<AppRecord> =>
   parseRecord(AppRecord, await readConfig(appName(app)).catch(explainMissing(app)));

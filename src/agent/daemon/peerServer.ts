@@ -12,6 +12,9 @@ import { findReach } from '../https/reach';
 import { Domain, VERSION } from '../../protocol';
 import { routedSettings } from '../router/routes';
 import { alignPause } from '../system/timing';
+import { LogSearch, TrafficQuery } from '../../protocol/traffic';
+import { searchLogFiles } from '../traffic/logFiles';
+import { readOwnTraffic } from '../apps/trafficQueries';
 
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
 
@@ -32,6 +35,7 @@ async function readReport(agent: Agent): Promise<Report> {
     agentVersion: VERSION,
     rebootDueSince: agent.rebootDueSince,
     incidents: agent.incidents.list,
+    requests: agent.traffic.summarize(),
     folders: agent.folders,
     database: agent.database,
     redis: agent.redis,
@@ -73,27 +77,44 @@ async function readProgress({ containers, images, router }: Agent, app: string):
   };
 }
 
-async function answer(agent: Agent, request: IncomingMessage, reply: ServerResponse): Promise<void> {
-  const { pathname, searchParams } = new URL(request.url ?? '', 'http://peer');
-  const secret = agent.view.known.state.cluster?.secret;
+/** For requests that have the cluster's secret. */
+async function answerTrusted(agent: Agent, { pathname, searchParams }: URL, reply: ServerResponse): Promise<void> {
   const { https } = agent.view.known.state;
-  const isTrusted =
-    secret !== undefined && timingSafeEqual(digest(secret), digest(request.headers.authorization ?? ''));
-  if (pathname === '/report') await sendReports(agent, searchParams, reply);
-  else if (pathname === '/progress')
-    reply.write(JSON.stringify(await readProgress(agent, searchParams.get('app') ?? '')));
-  else if (pathname === '/logs' && isTrusted)
-    await sendOwnLogs(agent.incidents, v.parse(LogQuery, Object.fromEntries(searchParams)), signalOf(reply), (line) => {
-      reply.write(`${line === undefined ? '' : JSON.stringify(line)}\n`);
-      return drained(reply);
-    });
-  else if (pathname === '/reach' && isTrusted && https !== undefined)
+  const signal = signalOf(reply);
+  const query: unknown = JSON.parse(searchParams.get('query') ?? 'null');
+  const send = (data: string | Buffer): Promise<void> => {
+    reply.write(data);
+    return drained(reply);
+  };
+  if (pathname === '/logs')
+    await sendOwnLogs(agent, v.parse(LogQuery, Object.fromEntries(searchParams)), signal, (line) =>
+      send(`${line === undefined ? '' : JSON.stringify(line)}\n`),
+    );
+  else if (pathname === '/traffic')
+    reply.write(JSON.stringify(await readOwnTraffic(agent, v.parse(TrafficQuery, query))));
+  else if (pathname === '/search') {
+    const search = v.parse(LogSearch, query);
+    const folder = agent.traffic.find(search.app)?.folder;
+    if (folder !== undefined) await searchLogFiles(folder, search, { signal, onData: send });
+  } else if (pathname === '/reach' && https !== undefined)
     reply.write(JSON.stringify(await findReach(v.parse(Domain, searchParams.get('domain')), https)));
-  else if (pathname === '/invitation' && isTrusted && agent.view.hasQuorum) {
+  else if (pathname === '/invitation' && agent.view.hasQuorum) {
     const invitation = await inviteOldManager(agent.address, searchParams.get('address') ?? '');
     if (invitation === undefined) reply.statusCode = 409;
     else reply.write(JSON.stringify(invitation));
   } else reply.statusCode = 403;
+}
+
+async function answer(agent: Agent, request: IncomingMessage, reply: ServerResponse): Promise<void> {
+  const url = new URL(request.url ?? '', 'http://peer');
+  const secret = agent.view.known.state.cluster?.secret;
+  const isTrusted =
+    secret !== undefined && timingSafeEqual(digest(secret), digest(request.headers.authorization ?? ''));
+  if (url.pathname === '/report') await sendReports(agent, url.searchParams, reply);
+  else if (url.pathname === '/progress')
+    reply.write(JSON.stringify(await readProgress(agent, url.searchParams.get('app') ?? '')));
+  else if (isTrusted) await answerTrusted(agent, url, reply);
+  else reply.statusCode = 403;
   reply.end();
 }
 

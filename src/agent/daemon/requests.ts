@@ -37,6 +37,7 @@ import { endTurn, takeTurn } from '../upkeep/turn';
 import { scheduleReboots } from '../reboots/window';
 import { RESTORE_HANDLERS } from '../restore/database/restoreStreams';
 import { requestRun } from '../jobs/scheduler';
+import { readTraffic, searchAllLogs } from '../apps/trafficQueries';
 
 type Name = CallName | StreamName;
 
@@ -57,6 +58,8 @@ const HANDLERS: Handlers = {
   ...FOLDER_HANDLERS,
   status: readStatus,
   apps: readApps,
+  traffic: readTraffic,
+  searchLogs: searchAllLogs,
   requestRun: (agent, _, input) => requestRun(agent, input),
   changeProduction: (_agent, _stream, input) => changeProduction(input),
   takeTurn(agent, _, input) {

@@ -48,6 +48,8 @@ import { AlertWatch } from '../alerts/alertWatch';
 import { openOwnLedger } from '../alerts/ledgers';
 import { startScheduler } from '../jobs/scheduler';
 import { KernelLimits } from '../limits/kernelLimits';
+import { recordTraffic } from './recordTraffic';
+import { TrafficStore } from '../traffic/trafficStore';
 
 /** An unreachable node keeps its routes until Swarm also reports it as down: its agent may only be restarting. HAProxy's checks decide meanwhile. */
 async function route({ view, peers, router, news }: Agent, certificates: OwnCertificates): Promise<void> {
@@ -99,6 +101,7 @@ export async function serve(address: string, user: string): Promise<void> {
     containers,
     incidents,
     router,
+    traffic: new TrafficStore(view),
     images,
     builder,
     changes,
@@ -122,6 +125,7 @@ export async function serve(address: string, user: string): Promise<void> {
   const issuer = new Issuer({ address, view, peers, certificates });
 
   const reconciler = new Reconciler(agent);
+  recordTraffic(agent);
   repeat('cluster', 2 * SECOND, () => view.refresh(), view.hints);
   repeat('containers', 2 * SECOND, () => containers.refresh(), containers.hints);
   repeat('events', SECOND, () => containers.followEvents(() => view.hints.announce()));

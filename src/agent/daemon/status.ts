@@ -31,6 +31,7 @@ import { describeBackups } from '../backups/settings';
 import { describeJobs } from '../jobs/definitions/describeJobs';
 import { describeReboots } from '../reboots/window';
 import { describeProduction } from '../production/production';
+import { judgeRequests } from '../traffic/recentRequests';
 
 export async function readStatus(agent: Agent): Promise<NodeStatus> {
   const { address, sha256, view, peers, containers, images } = agent;
@@ -126,8 +127,13 @@ export async function readApps({ view, peers }: Agent): Promise<Result<'apps'>> 
   const apps = describeApps(known, nodes, readReported(peers).incidents);
   return {
     apps: apps.map((app) => {
-      const folder = known.apps.find(({ name }) => name === app.name)?.folder;
-      return folder === undefined ? app : { ...app, folder: describeFolder({ view, peers }, folder) };
+      const record = known.apps.find(({ name }) => name === app.name);
+      const requestFailures = record && judgeRequests(record, peers).failures;
+      return {
+        ...app,
+        ...(record?.folder && { folder: describeFolder({ view, peers }, record.folder) }),
+        ...(requestFailures && { requestFailures }),
+      };
     }),
     isCurrent: state !== undefined,
     alerts: describeAlerts(known),

@@ -89,16 +89,3 @@ export function describeProcess({ Labels: labels }: Pick<ListedContainer, 'Label
     version: Number(labels[LABEL.version] ?? 0),
   };
 }
-
-/** The messages of a log stream. Each has an eight-byte header that ends with its length. */
-export async function* logMessages(stream: AsyncIterable<Buffer>): AsyncGenerator<string> {
-  let rest = Buffer.alloc(0);
-  for await (const chunk of stream) {
-    rest = Buffer.concat([rest, chunk]);
-    while (rest.length >= 8 && rest.length >= 8 + rest.readUInt32BE(4)) {
-      const end = 8 + rest.readUInt32BE(4);
-      yield rest.toString('utf8', 8, end);
-      rest = rest.subarray(end);
-    }
-  }
-}

@@ -11,6 +11,7 @@ import type { CertificateRecord, HttpsRecord } from '../cluster/httpsRecords';
 import { isLetsEncrypt } from '../../protocol/https';
 import { CHALLENGE_PATH } from '../router/haproxyConfig';
 import { SECOND } from '../system/timing';
+import { PROBE_AGENT } from '../../core/model/traffic';
 
 const ASK_MS = 6 * SECOND;
 const MAX_ADDRESSES = 20;
@@ -38,7 +39,7 @@ const isOutOfReach = (address: string, { directory }: HttpsRecord): boolean =>
 
 function get(address: string, url: URL, signal: AbortSignal): Promise<IncomingMessage> {
   // Cloudflare may block a request without a User-Agent.
-  const headers = { host: url.host, 'user-agent': 'deis-certificate-check', accept: '*/*' };
+  const headers = { host: url.host, 'user-agent': PROBE_AGENT, accept: '*/*' };
   const options = { host: address, path: url.pathname + url.search, headers, agent: false, signal };
   // The authority accepts any certificate here too. The request holds no secret.
   const tls = { servername: url.hostname, rejectUnauthorized: false };

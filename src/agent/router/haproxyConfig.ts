@@ -1,4 +1,4 @@
-import { BUFFER_SIZE, COUNTERS, MAX_CONNECTIONS, shareRules } from '../../adapters/net/haproxyLimits';
+import { BUFFER_SIZE, MAX_CONNECTIONS, shareRules } from '../../adapters/net/haproxyLimits';
 import { JOINED_PATH } from '../../core/model/router';
 import { OWN_REGISTRY } from '../deploy/registry';
 import { HEALTH_PATH, PORTS } from '../../protocol';
@@ -17,6 +17,7 @@ import {
   reply,
 } from './appBackends';
 import type { Route, Routing, ServedCertificate, Tls } from './routes';
+import { COUNTING_TABLE, COUNTING_RULES } from './counting';
 
 export const HAPROXY_CONFIG = `${RUN_FOLDER}/haproxy.cfg`;
 const CERTIFICATE_LIST = `${RUN_FOLDER}/certificates.list`;
@@ -84,7 +85,7 @@ backend unknown
   ${reply(200, 'OK')} if { path_beg ${HEALTH_PATH} }
   ${reply(404, 'No app has this address.')}
 
-${COUNTERS}
+${COUNTING_TABLE}
 
 ${INNER_PROXIES}
 
@@ -185,6 +186,7 @@ function haproxyConfig(address: string, { domain, routes, tls, trustedProxies = 
     ...forwardedRules(trustedProxies),
     ...routes.flatMap((route) => primaryDomainRules(route, tls)),
     ...(tls === undefined ? [] : tlsRules(tls)),
+    COUNTING_RULES,
     shareRules('var(txn.app)'),
     chooseProcess(routes),
     '',

@@ -1,19 +1,21 @@
 import { rm } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { UNITS } from '../../protocol';
-import { readIfPresent, replaceFile } from '../system/files';
+import { readIfPresent, replaceFile, RUN_FOLDER } from '../system/files';
 import { readAll } from '../system/http';
 import { mustRun } from '../system/program';
-import { SECOND } from '../system/timing';
+import { SECOND, Queue } from '../system/timing';
 import { backendName, backendServers, PROCESS_MAP, processMap } from './appBackends';
 import { haproxyFiles, MASTER_SOCKET, WORKER_SOCKET } from './haproxyConfig';
 import type { Routing } from './routes';
 import { Handover } from './handover';
+import { type RequestCounts, READ_COUNTERS, countsBetween, STOP_COUNTERS } from './counting';
 
-async function command(socketPath: string, text: string): Promise<string> {
-  const socket = connect(socketPath).setTimeout(20 * SECOND, () =>
-    socket.destroy(new Error('HAProxy did not respond.')),
-  );
+/** HAProxy goes on counting while the agent restarts. */
+const LAST_COUNTERS = `${RUN_FOLDER}/haproxy.counters`;
+
+async function command(socketPath: string, text: string, idleMs = 20 * SECOND): Promise<string> {
+  const socket = connect(socketPath).setTimeout(idleMs, () => socket.destroy(new Error('HAProxy did not respond.')));
   socket.end(`${text}\n`);
   return (await readAll(socket)).toString().trim();
 }
@@ -46,6 +48,9 @@ export class Router {
   served: Routing | undefined;
   /** The starts of the nodes' Dockers that the running HAProxy has its ports from. */
   dockerStarts: string[] = [];
+  /** Gets the new requests to an app whenever the counters are read. */
+  onCounts: (app: string, counts: RequestCounts) => void = () => undefined;
+  readonly #counting = new Queue();
   readonly #address: string;
   readonly #haproxy: Installation;
   readonly #handover = new Handover();
@@ -85,6 +90,16 @@ export class Router {
     }
   }
 
+  async readCounters(): Promise<void> {
+    const { root } = this.#haproxy;
+    await this.#counting.run(async () => {
+      const answer = await command(root + WORKER_SOCKET, READ_COUNTERS);
+      const added = countsBetween((await readIfPresent(root + LAST_COUNTERS)) ?? '', answer);
+      if (added.size > 0) await replaceFile(root + LAST_COUNTERS, answer, 0o600);
+      for (const [app, counts] of added) this.onCounts(app, counts);
+    });
+  }
+
   /** False if HAProxy refuses a command. */
   async #swap(old: Routing, routing: Routing): Promise<boolean> {
     const before = serversOf(old);
@@ -118,6 +133,10 @@ export class Router {
   }
 
   async #reload(): Promise<void> {
+    // A router that is down has no counters to save.
+    await command(this.#haproxy.root + WORKER_SOCKET, STOP_COUNTERS, 2 * SECOND)
+      .then(() => this.readCounters())
+      .catch(() => undefined);
     // Unlike `systemctl reload`, this answers when the new process serves.
     const answer = await command(this.#haproxy.root + MASTER_SOCKET, 'reload').catch(() => undefined);
     if (answer === undefined) await this.#haproxy.restart();

@@ -68,6 +68,8 @@ Description=Deis agent
 # Not after Docker, which starts slowly without quorum. The router is needed sooner.
 Wants=network-online.target ${BUILD_SLICE} ${UPDATE_TIMER}
 After=network-online.target
+# At a shutdown the agent then stops first, and saves the router's counters.
+After=${UNITS.router}
 StartLimitIntervalSec=0
 
 [Service]

@@ -16,6 +16,7 @@ import { createFolderOperations, type FolderOperations } from '../folders/folder
 import { createHttpsOperations, type HttpsOperations } from '../https/httpsOperations';
 import type { JobResult } from '../model/jobs';
 import type { ReleaseOptions } from '../model/releaseCommands';
+import type { LogFilter, FoundLines } from '../model/traffic';
 
 /** These errors are answers from the platform, so there is no need to look for an underlying cause. */
 const ANSWERS: readonly ErrorCode[] = ['notFound', 'loginRejected', 'invalidInput', 'locked'];
@@ -43,6 +44,7 @@ export interface AppOperations extends Disposable {
     signal: AbortSignal,
   ): Promise<ConfigComparison>;
   readLogs(clusterId: string, app: string, lines: number, signal: AbortSignal): Promise<string>;
+  searchLogs(clusterId: string, app: string, filter: LogFilter, context: OperationContext): Promise<FoundLines>;
   /** Returns a function that streams the log. Call that function again each time it resolves. */
   followLogs(
     id: string,
@@ -183,6 +185,9 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
         values,
       ),
     readLogs: async (id, app, lines, signal) => await appsOn(id).readLogs(await runner.open(id, signal), app, lines),
+
+    searchLogs: (id, app, filter, context) =>
+      runner.use(id, 'traffic', context, (traffic, run) => traffic.searchLogs(run, app, filter)),
 
     followLogs(id, app, lines) {
       const follow = appsOn(id).followLogs(app, lines);

@@ -8,6 +8,7 @@ import { onAnyNode } from '../ssh/nodes';
 import { waitFor } from '../steps/poll';
 import { Stopwatch } from '../steps/stopwatch';
 import { STEADY_ERROR_MS, isGoodAnswer } from './deployNotes';
+import { PROBE_AGENT } from '../model/traffic';
 
 /** The routers may learn of new processes only some seconds after their start. */
 const ANSWER_MS = 2 * 60_000;
@@ -58,7 +59,7 @@ const ask = (run: Run, host: string, path: string): Promise<number | undefined> 
           target,
           method: 'GET',
           path,
-          headers: { host },
+          headers: { host, 'user-agent': PROBE_AGENT },
           timeoutMs: REQUEST_MS,
           signal: run.signal,
         });

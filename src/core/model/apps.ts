@@ -4,6 +4,7 @@ import type { Certificate } from './https';
 import type { ClusterSnapshot } from './snapshot';
 import type { SharedFolder } from './folders';
 import type { ScheduledJob } from './jobs';
+import type { RequestFailures } from './traffic';
 
 export interface App {
   /** The name, which is also the first part of its address. */
@@ -15,6 +16,8 @@ export interface App {
   readonly incidents?: readonly AppIncident[];
   /** All processes of a type fail their health check or keep ending. */
   readonly isFailing?: true;
+  /** Present while many visitors get errors. */
+  readonly requestFailures?: RequestFailures;
   readonly jobs?: readonly ScheduledJob[];
   readonly folder?: SharedFolder;
   /** Only the other apps of the cluster reach it. */

@@ -1,20 +1,20 @@
 /** The form in which a platform can hand an app's log to core, so that core knows the process and the release of each line. */
-
-export interface AppLogLine {
-  /** `2026-01-02T03:04:05Z` */
-  readonly time: string;
-  readonly process: string;
-  /** The release that has printed it. */
-  readonly version: number;
-  readonly text: string;
-}
+import type { AppLogLine } from '../model/traffic';
 
 export const formatLogLine = ({ time, process, version, text }: AppLogLine): string =>
   `${time.slice(0, 19)}Z ${process} v${version}: ${text}`;
 
-/** Lines in any other form are left out. */
-export const parseLog = (log: string): AppLogLine[] =>
-  log.split('\n').flatMap((line) => {
-    const [, time, process = '', version, text = ''] = /^([\d:T-]{19}Z) (\S+) v(\d+): (.*)$/s.exec(line) ?? [];
-    return time === undefined ? [] : { time, process, version: Number(version), text };
-  });
+/** Undefined for a line in any other form. The time may have decimals. */
+export function parseLogLine(line: string): AppLogLine | undefined {
+  const [, time, process = '', version, text = ''] = /^([\d:T-]{19}[.\d]*Z) (\S+) v(\d+): (.*)$/s.exec(line) ?? [];
+  return time === undefined ? undefined : { time, process, version: Number(version), text };
+}
+
+export const parseLog = (log: string): AppLogLine[] => log.split('\n').flatMap((line) => parseLogLine(line) ?? []);
+
+/** The last `count` lines by time. Lines of the same time keep their order. */
+export const lastByTime = (lines: AppLogLine[], count: number): AppLogLine[] =>
+  lines.sort((a, b) => Number(a.time > b.time) - Number(a.time < b.time)).slice(Math.max(0, lines.length - count));
+
+/** With nine decimals, as Docker writes it. */
+export const logTime = (at: number): string => new Date(at).toISOString().replace('Z', '000000Z');

@@ -15,6 +15,7 @@ import type { SharedFolders } from './folders';
 import type { Alerts } from './alerts';
 import type { Production } from './production';
 import type { PlainRequestSender } from './plainRequests';
+import type { LogFilter, FoundLines } from '../model/traffic';
 
 /** Makes machines a cluster that runs apps. What a platform lacks is absent, and so are its commands. */
 export interface Platform extends PlatformTraits {
@@ -47,6 +48,8 @@ export interface Platform extends PlatformTraits {
   readonly apps: PlatformApps;
   /** Memory limits, health checks and the routers' options. */
   readonly appSettings?: AppSettingsSupport;
+  /** The nodes count requests, and keep logs that can be searched. */
+  readonly traffic?: { searchLogs(run: Run, app: string, filter: LogFilter): Promise<FoundLines> };
   readonly scheduledJobs?: ScheduledJobs;
   readonly sharedFolders?: SharedFolders;
   /** Builds and releases. */

@@ -4,6 +4,7 @@ import { HTTP_PORT, HTTPS_PORT } from '../model/network';
 import { TO_HTTPS } from '../model/router';
 import type { Clock } from '../ports/host';
 import type { Dialer } from '../ports/nodeConnection';
+import { PROBE_AGENT } from '../model/traffic';
 
 /** A status line is short, and so is a router's redirect. */
 const MAX_LINE = 1_000;
@@ -64,7 +65,7 @@ async function ask(stream: Duplex, { host, path }: PageRequest, signal: AbortSig
       });
       stream.on('error', reject);
       stream.on('close', () => reject(new Error('closed without an answer')));
-      const headers = [`Host: ${host}`, 'User-Agent: deis-cheap-cluster', 'Accept: */*', 'Connection: close'];
+      const headers = [`Host: ${host}`, `User-Agent: ${PROBE_AGENT}`, 'Accept: */*', 'Connection: close'];
       stream.write(`GET ${path} HTTP/1.1\r\n${headers.join('\r\n')}\r\n\r\n`);
     });
   } finally {

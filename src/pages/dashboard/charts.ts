@@ -5,10 +5,7 @@ import { count } from '../../ui/words';
 import { element } from '../shared/dom';
 import { formatTime } from './format';
 import { dashOf, type Theme } from '../shared/theme';
-
-const HEIGHT = 170;
-const HOUR = 3600;
-const DAY = 24 * HOUR;
+import { axesOf, HEIGHT, widthOf } from './axes';
 
 export const MEASURES = [
   { key: 'memory', title: 'Memory', unit: ' %', max: 100 },
@@ -62,12 +59,6 @@ export class Charts {
   }
 
   #create({ key, max, unit }: Measure, parent: HTMLElement, theme: Theme): uPlot {
-    const axis = {
-      stroke: theme.text,
-      font: theme.font,
-      grid: { stroke: theme.grid, width: 1 },
-      ticks: { show: false },
-    };
     const shown = this.#shown;
     const options: uPlot.Options = {
       width: widthOf(parent),
@@ -78,15 +69,7 @@ export class Charts {
         x: { range: () => [this.#shown?.from ?? 0, this.#shown?.to ?? 1] },
         y: { range: (_plot, _min, highest) => [0, max ?? Math.max(1, Math.ceil(highest * 1.1))] },
       },
-      axes: [
-        {
-          ...axis,
-          size: 28,
-          incrs: (_plot, _axis, from, to) => (to - from > 2 * DAY ? DAYS : [...MINUTES, ...HOURS]),
-          values: timeLabels,
-        },
-        { ...axis, size: 48, values: (_plot, values) => values.map((value) => `${value}${unit}`) },
-      ],
+      axes: axesOf(theme, unit),
       series: [
         {},
         ...(shown?.nodes ?? []).map(({ name }, i) => ({
@@ -126,8 +109,6 @@ export class Charts {
   }
 }
 
-const widthOf = (parent: HTMLElement): number => Math.max(120, Math.floor(parent.clientWidth));
-
 const columns = ({ times, nodes }: Reduced, key: Measure['key']): uPlot.AlignedData => [
   [...times],
   ...nodes.map((node) => [...node[key]]),
@@ -138,13 +119,6 @@ const isolatedPoints = (values: uPlot.AlignedData[number]): number[] =>
   [...values.keys()].filter((i) => !isMissing(values[i]) && isMissing(values[i - 1]) && isMissing(values[i + 1]));
 
 const isMissing = (value: number | null | undefined): boolean => value === null || value === undefined;
-
-const MINUTES = [2, 5, 10, 15, 30].map((minutes) => minutes * 60);
-const HOURS = [1, 2, 3, 4, 6, 12].map((hours) => hours * HOUR);
-const DAYS = [1, 2, 3, 5, 7, 10].map((days) => days * DAY);
-
-const timeLabels = (_plot: uPlot, times: number[], _axis: number, _space: number, step: number): string[] =>
-  times.map((time) => formatTime(time * 1000, step >= DAY ? 'day' : 'time'));
 
 /** The chart in words: the last and the highest value of each node. */
 function describe(measure: Measure, { nodes, times }: Reduced): string {

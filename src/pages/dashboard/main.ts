@@ -1,7 +1,7 @@
 import 'uplot/dist/uPlot.min.css';
 import '../shared/base.css';
 import './style.css';
-import type { Action, DashboardData } from '../../ui/dashboard/data';
+import type { Action, DashboardData, ShownTraffic } from '../../ui/dashboard/data';
 import {
   fittingRange,
   momentAt,
@@ -18,12 +18,15 @@ import { KeptState, receiveData, send } from '../shared/host';
 import { formatTime } from './format';
 import { NodeTable } from './nodes';
 import { onThemeChange, readTheme } from '../shared/theme';
+import { AppsSection } from './apps';
 
 /** Kept by VS Code while the tab is hidden and when the window is reloaded. */
 interface State {
   readonly clusterId?: string;
   /** Absent until the user chooses one. */
   readonly range?: RangeName;
+  /** The app whose charts are shown, and when it was chosen. */
+  readonly opened?: ShownTraffic['opened'];
   readonly hidden: readonly string[];
   readonly scroll: number;
 }
@@ -59,13 +62,23 @@ const nodes = new NodeTable((node, isShown) => {
   showCharts(false);
 });
 
+const apps = new AppsSection((app) => {
+  state.change({ opened: { app, at: data?.now ?? 0 } });
+  show(false);
+});
+
 const BUTTONS: Record<Action, string> = {
   registerSwap: 'Register swapon.service',
   openTerminal: 'Open SSH Terminal',
   resizeNodes: 'Resize Nodes…',
   openControlPanel: 'Open Control Panel',
+  updateNodes: 'Update Nodes',
   exportHistory: 'Export as CSV…',
 };
+
+function requestTraffic(): void {
+  if (data?.traffic !== undefined) send({ type: 'range', range });
+}
 
 function build(): void {
   const ranges = RANGE_NAMES.map((name) => {
@@ -75,6 +88,7 @@ function build(): void {
       range = name;
       state.change({ range });
       chosen = undefined;
+      requestTraffic();
       show(false);
     });
     return element('label', {}, radio, name);
@@ -90,6 +104,7 @@ function build(): void {
       element('fieldset', {}, element('legend', {}, 'Time shown'), ...ranges),
       button(BUTTONS.exportHistory, () => run('exportHistory')),
     ),
+    ...(data?.traffic === undefined ? [] : [apps.root]),
     section(
       'Nodes',
       nodes.root,
@@ -117,6 +132,7 @@ function show(isNewTheme: boolean): void {
   const period = { from: data.now - RANGES[range].seconds * 1000, to: data.now, lastAt: data.lastAt };
   availability.replaceChildren(...describeAvailability(data.targets, period));
   setText(news, describeNews(data));
+  if (data.traffic !== undefined) apps.show(data.traffic, state.value.opened?.app, theme);
   shown = reduceTo(range, data);
   showCharts(isNewTheme);
 }
@@ -180,9 +196,13 @@ function receive(received: DashboardData): void {
   if (names(before) !== names(data)) nodes.build(data, theme, new Set(state.value.hidden));
   if (before === undefined) {
     state.change({ clusterId: data.clusterId });
-    range = state.value.range ?? fittingRange(data);
+    // The nodes know last night even if this computer does not.
+    range = state.value.range ?? (data.traffic === undefined ? fittingRange(data) : '24 hours');
     build();
+    requestTraffic();
   }
+  const opened = data.traffic?.opened;
+  if (opened !== undefined && opened.at > (state.value.opened?.at ?? 0)) state.change({ opened });
   show(false);
   if (before === undefined) {
     window.scrollTo(0, state.value.scroll);

@@ -47,6 +47,8 @@ export interface Theme {
   readonly text: string;
   readonly grid: string;
   readonly font: string;
+  /** The colour of failures. */
+  readonly bad: string;
   /** The colour of the nth node. */
   line(index: number): string;
 }
@@ -73,7 +75,7 @@ export function readTheme(): Theme {
   document.body.style.setProperty('--up', good);
   document.body.style.setProperty('--down', bad);
   const { fontFamily } = getComputedStyle(document.body);
-  return { text, grid, font: `12px ${fontFamily}`, line: (index) => lines[index % lines.length] ?? text };
+  return { text, grid, bad, font: `12px ${fontFamily}`, line: (index) => lines[index % lines.length] ?? text };
 }
 
 /** Calls the listener when the user changes the theme. VS Code then sets the variables and the class of the body. */

@@ -25,6 +25,7 @@ import { swarmDatabases } from './database/swarmDatabases';
 import { callCluster } from './client';
 import { swarmPlainRequests } from './plainRequests';
 import { swarmAlerts } from './alerts/swarmAlerts';
+import { searchLogs } from './traffic/searchLogs';
 
 /** Docker Swarm, HAProxy and a registry from Debian's packages, joined by an agent on every node. */
 export const swarmPlatform: Platform = {
@@ -59,6 +60,7 @@ export const swarmPlatform: Platform = {
   // Apps
   apps: swarmApps,
   appSettings: swarmSettings,
+  traffic: { searchLogs },
   scheduledJobs: swarmJobs,
   sharedFolders: swarmFolders,
   deployer: swarmDeployer,

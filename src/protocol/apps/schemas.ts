@@ -99,6 +99,7 @@ export const App = v.object({
   incidents: v.optional(v.array(Incident)),
   /** All processes of a type fail their health check or keep ending. */
   isFailing: v.optional(v.boolean()),
+  requestFailures: v.optional(v.object({ percent: v.number(), since: v.number(), release: v.optional(v.number()) })),
   jobs: v.optional(v.array(JobStatus)),
   folder: v.optional(FolderStatus),
   /** It was restored, and the user has yet to say that the old cluster is gone. */

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { BUFFER_SIZE, COUNTERS, MAX_CONNECTIONS, shareRules } from '../../adapters/net/haproxyLimits';
+import { BUFFER_SIZE, countersTable, MAX_CONNECTIONS, shareRules } from '../../adapters/net/haproxyLimits';
 import { notFound } from '../../core/model/errors';
 import { HTTP_PORT } from '../../core/model/network';
 import { JOINED_PATH } from '../../core/model/router';
@@ -47,7 +47,7 @@ ${shareRules('req.hdr(host),host_only')}
   retry-on conn-failure empty-response
   http-request disable-l7-retry unless METH_GET
   ${nodesAt(HTTP_PORT)} check inter 1s fall 2 rise 1
-${COUNTERS}
+${countersTable('expire 1h')}
 `;
 
 /** No checks: each would start a process of sshd. Pushes go to the first node that answers, so they find their build cache. */

@@ -10,7 +10,7 @@ import { platformWords } from '../platformWords';
 import { appTarget, Target } from '../target';
 import { age, count, lastSeen, READING } from '../words';
 import { appsToShow, healthsOf, processesOf, type ShownProcess } from './appProcesses';
-import { describeIncidents, healthsOfIncidents, incidentRows } from '../health/incidentRows';
+import { describeIncidents, healthsOfIncidents, incidentRows, failedRequestRows } from '../health/incidentRows';
 import { appSettingsRows } from './appSettingsRows';
 import { domainsRow } from '../router/domainsRow';
 import { describeFolderTrouble, folderRows, healthsOfFolder } from '../folders/folderRows';
@@ -137,6 +137,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
     children: () => {
       const details = operator.apps.detailsOf(cluster.id, app.id);
       return [
+        ...failedRequestRows(cluster, app),
         ...incidentRows(cluster, app),
         ...typeRows(cluster, app, processesOf(cluster, app.id, details?.processes)),
         ...jobRows(cluster, app),

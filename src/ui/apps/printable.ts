@@ -4,3 +4,6 @@ const COLOUR_OR_CONTROL = new RegExp(`${COLOUR}|${CONTROL}`, 'g');
 
 /** Colours are kept. Other control characters could move the cursor, change the title or write to the clipboard. */
 export const printable = (line: string): string => line.replace(COLOUR_OR_CONTROL, '$1');
+
+/** For a document, which shows no colours. */
+export const withoutControls = (line: string): string => line.replace(COLOUR_OR_CONTROL, '');

@@ -35,6 +35,9 @@ export abstract class ClusterPanel {
     return this.services.operator.find(this.clusterId);
   }
 
+  /** For a command on the row of an app. */
+  showApp?(app: string): void;
+
   protected abstract receive(message: { readonly type: unknown }): void;
   protected abstract send(): Promise<void>;
 
@@ -64,8 +67,11 @@ export class ClusterPanels {
 
   readonly open: Command = async (services, call) => {
     if (call.by === 'program') call.args.allow('cluster');
+    const app = call.by === 'user' ? call.target?.app?.name : undefined;
     const found = await resolveTarget(services.operator, call, { question: 'Which cluster do you want to see?' });
-    if (found !== undefined) this.#show(services, found.cluster.id);
+    if (found === undefined) return;
+    this.#show(services, found.cluster.id);
+    if (app !== undefined) this.#open.get(found.cluster.id)?.showApp?.(app);
   };
 
   #show(services: Services, clusterId: string): void {

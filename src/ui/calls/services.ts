@@ -5,6 +5,7 @@ import type { Log, SecretStore } from '../../core/ports/host';
 import type { LazyOperator } from '../lazyOperator';
 import type { PlanDocuments } from '../planDocument';
 import type { Call } from '../target';
+import type { TextDocuments } from '../textDocuments';
 
 /** What commands need of the Clusters view. The view imports the rows of every feature, so no feature may import it. */
 export interface Tree {
@@ -19,7 +20,8 @@ export interface Services {
   readonly operator: LazyOperator;
   readonly tree: Tree;
   readonly documents: PlanDocuments;
-  readonly unitFiles: { show(clusterId: string, unitName: string, text: string): Promise<void> };
+  readonly unitFiles: Pick<TextDocuments, 'show'>;
+  readonly logFiles: Pick<TextDocuments, 'show'>;
   readonly log: Log;
   readonly channel: vscode.LogOutputChannel;
   readonly secrets: SecretStore;

@@ -1,6 +1,6 @@
 import { findClosestToLimit, REMOVE_APP_IMAGES, type ClosestNode } from '../../core/dashboard/closestToLimit';
 import { findPeriods, type Period } from '../../core/dashboard/availability';
-import type { Sample } from '../../core/dashboard/sample';
+import type { Sample, NodeSample } from '../../core/dashboard/sample';
 import { formatCostSoFar, formatPrice } from '../../core/model/cost';
 import { capitalize } from '../../core/model/format';
 import { type ClusterSnapshot, harmfulOverload } from '../../core/model/snapshot';
@@ -15,6 +15,7 @@ import {
   isOnServers,
   machineWord,
 } from '../../core/model/providers';
+import { type Traffic, type Steps, VITALS, startOfStep } from '../../core/model/traffic';
 
 /** Percent or load by time; null where nothing was measured. */
 type Values = readonly (number | null)[];
@@ -40,9 +41,19 @@ export const ACTIONS = {
   openTerminal: 'deis.node.openTerminal',
   resizeNodes: 'deis.cluster.resizeNodes',
   openControlPanel: 'deis.node.openInControlPanel',
+  updateNodes: 'deis.cluster.updateNodes',
   exportHistory: 'deis.dashboard.export',
 } as const;
 export type Action = keyof typeof ACTIONS;
+
+/** What the nodes have kept for one range, or why it is missing. */
+export interface ShownTraffic {
+  readonly counted?: Traffic & Steps;
+  readonly problem?: string;
+  readonly action?: Action;
+  /** The app on whose row the dashboard was last opened, and when. */
+  readonly opened?: { readonly app: string; readonly at: number } | undefined;
+}
 
 /** Everything that the page shows, as plain JSON. */
 export interface DashboardData {
@@ -67,6 +78,8 @@ export interface DashboardData {
   readonly times: readonly number[];
   readonly nodes: readonly NodeHistory[];
   readonly targets: readonly TargetHistory[];
+  /** Absent if the platform counts no requests. */
+  readonly traffic?: ShownTraffic;
 }
 
 /** `current` are the values of the nodes now. They are shown after the last sample. */
@@ -75,10 +88,12 @@ export function describeHistory(
   samples: readonly Sample[],
   current: Sample['nodes'],
   now: number,
+  traffic?: ShownTraffic,
 ): DashboardData {
   const last = samples.at(-1);
   const isAnswering = Object.keys(current).length > 0;
-  const points: Point[] = isAnswering ? [...samples, { at: now, nodes: current }] : [...samples];
+  const points = [...samples, ...keptByNodes(cluster, traffic?.counted)].sort((a, b) => a.at - b.at);
+  if (isAnswering) points.push({ at: now, nodes: current });
   const names = new Set(cluster.nodes.map(({ name }) => name));
   for (const { nodes } of samples) for (const name of Object.keys(nodes)) names.add(name); // Also removed nodes.
   const latest = isAnswering ? current : (samples.findLast(hasNodes)?.nodes ?? {});
@@ -97,6 +112,7 @@ export function describeHistory(
     cost: costSoFar(cluster),
     ...(closest === undefined ? {} : { closest }),
     now,
+    ...(traffic && { traffic }),
     lastAt: last?.at ?? 0,
     times: points.map(({ at }) => at / 1000),
     nodes: [...names].map((name) => describeNode(cluster, name, points)),
@@ -121,9 +137,26 @@ function costSoFar({ provider, cost }: ClusterSnapshot): string {
   return `${soFar} since the cluster was created. Now ${price ?? 'nothing is billed'}.`;
 }
 
-const hasNodes = ({ nodes }: Sample): boolean => Object.keys(nodes).length > 0;
+const hasNodes = ({ nodes }: Point): boolean => Object.keys(nodes).length > 0;
 
 type Point = Pick<Sample, 'at' | 'nodes'>;
+
+/** These fill the time in which VS Code was closed. */
+function keptByNodes(cluster: ClusterSnapshot, counted: ShownTraffic['counted']): Point[] {
+  if (counted === undefined) return [];
+  const nodesAt = (step: number) =>
+    counted.nodes.flatMap(({ address, vitals }) => {
+      const name = cluster.nodes.find(({ privateAddress }) => privateAddress === address)?.name;
+      const sample = Object.fromEntries(
+        VITALS.map((key, column) => [key, vitals[column]?.[step] ?? 0]),
+      ) as Required<NodeSample>;
+      return name === undefined || sample.memoryTotalMb === 0 ? [] : [[name, sample] as const];
+    });
+  return Array.from({ length: counted.count }, (_, step) => ({
+    at: startOfStep(counted, step),
+    nodes: Object.fromEntries(nodesAt(step)),
+  })).filter(hasNodes);
+}
 
 function describeNode({ nodes }: ClusterSnapshot, name: string, points: readonly Point[]): NodeHistory {
   const state = nodes.find((node) => node.name === name)?.state;

@@ -4,14 +4,25 @@ import type { Sample } from '../../core/dashboard/sample';
 import type { Disposable } from '../../core/ports/host';
 import type { Services } from '../calls/services';
 import { ClusterPanel, ClusterPanels } from '../calls/clusterPanels';
-import { Target } from '../target';
+import { Target, appTarget } from '../target';
 import { pageOf } from '../webPage';
-import { ACTIONS, describeHistory, type Action, type DashboardData } from './data';
+import { ACTIONS, describeHistory, type Action, type DashboardData, type ShownTraffic } from './data';
+import * as v from 'valibot';
+import { hasAbility } from '../../core/model/abilities';
+import { ClusterError, messageOf } from '../../core/model/errors';
+import { RANGE_NAMES, type RangeName, stepsOf } from './reduce';
 
 /** Another window may take the samples. */
 const READ_INTERVAL_MS = 60_000;
 /** The first page does not need its data again. */
 const MAX_AGE_MS = 3_000;
+
+const RangeMessage = v.object({ type: v.literal('range'), range: v.picklist(RANGE_NAMES) });
+const LogMessage = v.object({
+  type: v.literal('log'),
+  app: v.string(),
+  period: v.optional(v.object({ since: v.number(), until: v.number() })),
+});
 
 class Dashboard extends ClusterPanel {
   protected readonly debounceMs = 1_000;
@@ -20,6 +31,11 @@ class Dashboard extends ClusterPanel {
   #htmlAt = 0;
   #watching: Disposable | undefined;
   #readTimer: NodeJS.Timeout | undefined;
+  /** The range that the page shows. */
+  #range: RangeName | undefined;
+  #traffic: ShownTraffic = {};
+  #opened: ShownTraffic['opened'];
+  #trafficRead = new AbortController();
 
   constructor(services: Services, panel: vscode.WebviewPanel, clusterId: string) {
     super(services, panel, clusterId);
@@ -57,6 +73,7 @@ class Dashboard extends ClusterPanel {
       this.#watching = this.services.operator.watch();
       this.#readTimer = setInterval(() => this.#readAgain(), READ_INTERVAL_MS);
     } else {
+      this.#trafficRead.abort();
       this.#samples = undefined;
     }
   }
@@ -64,6 +81,33 @@ class Dashboard extends ClusterPanel {
   #readAgain(): void {
     this.#samples = undefined;
     this.changed();
+    if (this.#watching !== undefined) void this.#readTraffic();
+  }
+
+  override showApp(app: string): void {
+    this.#opened = { app, at: Date.now() };
+    this.changed();
+  }
+
+  async #readTraffic(): Promise<void> {
+    if (this.#range === undefined) return;
+    this.#trafficRead.abort();
+    this.#trafficRead = new AbortController();
+    const { signal } = this.#trafficRead;
+    const steps = stepsOf(this.#range, Date.now());
+    const core = await this.services.operator.get();
+    const traffic = await core
+      .ask(this.clusterId, 'traffic', 'traffic', steps, { signal, report: () => undefined })
+      .then(
+        (counted): ShownTraffic => ({ counted: { ...counted, ...steps } }),
+        (error: unknown): ShownTraffic =>
+          ClusterError.is(error) && error.remedy === 'updateNodes'
+            ? { problem: error.message, action: error.remedy }
+            : { problem: `The requests can't be read. ${messageOf(error)}` },
+      );
+    if (signal.aborted) return;
+    this.#traffic = traffic;
+    await this.send();
   }
 
   protected async send(): Promise<void> {
@@ -78,7 +122,8 @@ class Dashboard extends ClusterPanel {
     const { cluster } = this;
     if (cluster === undefined) return undefined;
     const now = Date.now();
-    return describeHistory(cluster, samples, nodesOf(cluster, now), now);
+    const traffic = hasAbility(cluster, 'traffic') ? { ...this.#traffic, opened: this.#opened } : undefined;
+    return describeHistory(cluster, samples, nodesOf(cluster, now), now, traffic);
   }
 
   /** Without its history, a cluster is shown as it is now. */
@@ -93,6 +138,14 @@ class Dashboard extends ClusterPanel {
 
   protected receive(message: { readonly type: unknown }): void {
     if (message.type === 'ready' && Math.abs(Date.now() - this.#htmlAt) > MAX_AGE_MS) void this.send();
+    if (v.is(RangeMessage, message)) {
+      this.#range = message.range;
+      void this.#readTraffic();
+    }
+    if (v.is(LogMessage, message) && this.cluster !== undefined) {
+      const target = appTarget(this.cluster, { name: message.app, period: message.period });
+      void vscode.commands.executeCommand('deis.app.searchLogs', target);
+    }
     const action = 'action' in message ? message.action : undefined;
     if (message.type !== 'run' || !isAction(action)) return;
     const node = 'node' in message && typeof message.node === 'string' ? message.node : undefined;

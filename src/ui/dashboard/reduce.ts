@@ -1,4 +1,5 @@
 import type { DashboardData, NodeHistory } from './data';
+import type { Steps } from '../../core/model/traffic';
 
 const MINUTE = 60;
 const HOUR = 60 * MINUTE;
@@ -23,6 +24,13 @@ export function fittingRange({ times, nodes, now }: Pick<DashboardData, 'times' 
   return RANGE_NAMES.find((name) => now / 1000 - first <= RANGES[name].seconds - RANGES[name].step) ?? '30 days';
 }
 
+/** The steps of a range that ends at `now`, in milliseconds since the epoch. */
+export function stepsOf(range: RangeName, now: number): Steps {
+  const { seconds, step } = RANGES[range];
+  const count = seconds / step;
+  return { from: (Math.floor(now / 1000 / step) - count + 1) * step * 1000, stepMinutes: step / MINUTE, count };
+}
+
 /** Samples are up to five minutes apart while VS Code is open. Only a longer pause is a gap in the lines. */
 const MAX_PAUSE = 6 * MINUTE;
 
@@ -39,8 +47,8 @@ export function reduceTo(
 ): Reduced {
   const { seconds, step } = RANGES[range];
   const end = now / 1000;
-  const first = Math.floor((end - seconds) / step) + 1;
-  const count = Math.floor(end / step) - first + 1;
+  const { from, count } = stepsOf(range, now);
+  const first = from / 1000 / step;
   const starts = Array.from({ length: count }, (_, i) => (first + i) * step);
   const begin = starts.at(-1) ?? 0;
   const last = times.length - 1;

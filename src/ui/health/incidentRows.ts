@@ -7,19 +7,23 @@ import { age } from '../words';
 import { PROBLEM_ICON } from '../rows/icons';
 import { Row } from '../rows/row';
 import { tooltip } from '../rows/tooltip';
+import { describeFailedRequests } from '../../core/model/traffic';
 
 /** For this long an incident also marks the row of its app. */
 const RECENT_MS = 10 * 60_000;
 
 /** The first words in the row of an app: `failing`, `out of memory`. */
-export const describeIncidents = ({ isFailing, incidents = [] }: App): string[] => [
+export const describeIncidents = ({ isFailing, requestFailures, incidents = [] }: App): string[] => [
   ...(isFailing === true ? ['failing'] : []),
+  ...(requestFailures === undefined ? [] : [describeFailedRequests(requestFailures)]),
   ...incidents.filter(({ at }) => Date.now() - at < RECENT_MS).map(({ kind }) => describeIncident(kind)),
 ];
 
 /** Gives a failing app the colour of an error, and an app with a recent incident that of a warning. */
 export const healthsOfIncidents = (app: App): UnitHealth[] =>
-  describeIncidents(app).map(() => (app.isFailing === true ? 'failed' : 'starting'));
+  describeIncidents(app).map(() =>
+    app.isFailing === true || app.requestFailures !== undefined ? 'failed' : 'starting',
+  );
 
 export function incidentRows(cluster: ClusterSnapshot, { id, incidents = [] }: App): Row[] {
   const target = appTarget(cluster, { name: id });
@@ -45,4 +49,21 @@ export function incidentRows(cluster: ClusterSnapshot, { id, incidents = [] }: A
       command: { command: 'deis.app.showLogs', title: 'Show App Logs', arguments: [target] },
     });
   });
+}
+
+export function failedRequestRows(cluster: ClusterSnapshot, { id, requestFailures }: App): Row[] {
+  if (requestFailures === undefined) return [];
+  const target = appTarget(cluster, { name: id });
+  const label = describeFailedRequests(requestFailures);
+  const began = `${age(Math.max(0, Date.now() - requestFailures.since))} ago`;
+  const row = new Row({
+    id: `${cluster.id}/app/${id}/requests`,
+    label,
+    icon: PROBLEM_ICON,
+    context: 'appIncident',
+    target,
+    tooltip: tooltip(label, [['Began', began]], 'Click to show the charts, which lead to the log.'),
+    command: { command: 'deis.dashboard.open', title: 'Show Dashboard', arguments: [target] },
+  });
+  return [row];
 }

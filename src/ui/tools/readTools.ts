@@ -2,29 +2,26 @@
 import { isCancelled, messageOf } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { formatLogLine, parseLog } from '../../core/parse/appLog';
 import { describeStructure, type FoundApp } from '../calls/findApp';
-import {
-  asData,
-  clustersOf,
-  findApp,
-  findCluster,
-  hidingValues,
-  NO_CLUSTER,
-  type Tool,
-  type ToolCall,
-} from './toolCall';
+import { asData, clustersOf, findApp, findCluster, NO_CLUSTER, type Tool, type ToolCall } from './toolCall';
+import type { App } from '../../core/model/apps';
+import { describeFailedRequests } from '../../core/model/traffic';
 
 const MAX_LISTED = 50;
 const MAX_RELEASES = 5;
-const LOG_LINES = { min: 1, max: 200, fallback: 50 };
+
+function summarizeApp({ id, structure, isFailing, requestFailures }: App): string {
+  const facts = [
+    describeStructure(structure),
+    isFailing && 'failing',
+    requestFailures && describeFailedRequests(requestFailures),
+  ];
+  return `${id} (${facts.filter(Boolean).join(', ')})`;
+}
 
 async function describeCluster({ core, signal }: ToolCall, cluster: ClusterSnapshot): Promise<string> {
   const apps = await core.apps.list(cluster.id, signal).then(
-    (all) =>
-      all.map(
-        ({ id, structure, isFailing }) => `${id} (${describeStructure(structure)}${isFailing ? ', failing' : ''})`,
-      ),
+    (all) => all.map(summarizeApp),
     (error: unknown) => {
       if (isCancelled(error)) throw error;
       return [`unknown. ${messageOf(error)}`];
@@ -66,26 +63,3 @@ export const status: Tool = (call) =>
       return `Pass "app" for the processes and releases of one app.${asData(texts.join('\n'))}`;
     },
   });
-
-export const logs: Tool = (call) => {
-  const found = findApp(call, 'lines');
-  const { core, cluster, app } = found;
-  const count = call.args.integer('lines', LOG_LINES);
-  const read = async () => {
-    const log = parseLog(await core.apps.readLogs(cluster.id, app, count, call.signal));
-    return {
-      said:
-        log.length === 0
-          ? `${app} on ${cluster.name} has printed nothing. Call deis_status to see whether it runs.`
-          : `This is the end of the log of ${app} on ${cluster.name}.`,
-      output: (versions: readonly number[]) =>
-        log
-          .map((line) =>
-            versions.includes(line.version) ? line : { ...line, text: '(withheld: its release is gone)' },
-          )
-          .map(formatLogLine)
-          .join('\n'),
-    };
-  };
-  return Promise.resolve({ run: () => hidingValues(found, call.signal, read) });
-};

@@ -93,7 +93,7 @@ export interface Outcome {
   readonly said: string;
   readonly advice?: string | undefined;
   /** What may hold values. `versions` are the releases whose values are known. */
-  readonly output?: (versions: readonly number[]) => string;
+  readonly output?: (versions: readonly number[], hide: (text: string) => string) => string;
 }
 
 function describeFailure(error: unknown): Outcome {
@@ -141,7 +141,9 @@ export async function hidingValues(
           [name, breakLinks(value)],
         ]);
       const next = advice === undefined ? '' : ` ${hideValues(advice, values)} Ask the user for what no tool can do.`;
-      return said + next + asData(hideValues(output?.(known.flatMap(({ versions }) => versions)) ?? '', values));
+      const hide = (data: string): string => hideValues(data, values);
+      const versions = known.flatMap((each) => each.versions);
+      return said + next + asData(hide(output?.(versions, hide) ?? ''));
     },
     () =>
       `${isFailed ? 'It failed.' : said} All output is withheld, because the values to hide in it could not be read. Call deis_status.`,

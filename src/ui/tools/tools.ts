@@ -7,7 +7,8 @@ import type { Services } from '../calls/services';
 import { cancelledBy } from '../progress';
 import { rollBack, run, scale, setValues } from './changeTools';
 import { deploy, plan } from './deployTools';
-import { logs, status } from './readTools';
+import { logs } from './logTool';
+import { status } from './readTools';
 import type { Action, Confirmation, Tool } from './toolCall';
 
 /** The implementation of every tool in package.json. */

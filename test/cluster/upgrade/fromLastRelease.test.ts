@@ -9,6 +9,7 @@ import { visitNode } from '../rig/visitRouter';
 import { context } from '../rig/window';
 import { LAST_RELEASE, needsRelease } from './builds';
 import { upgradeFrom, type Services } from './story';
+import { eventually } from '../rig/eventually';
 
 /** A private app, which has the Redis. */
 const INNER = 'inner';
@@ -32,7 +33,25 @@ const services: Services = {
     story.after(() => uploads.stop());
     await uploads.waitForMore(Date.now());
 
+    const since = Date.now();
+    const search = () =>
+      cluster.operator.apps.searchLogs(cluster.id, GALLERY, { since, until: Date.now(), text: '', lines: 10 }, context);
+    const count = () =>
+      cluster.operator.ask(
+        cluster.id,
+        'traffic',
+        'traffic',
+        { app: GALLERY, from: since, stepMinutes: 60, count: 1 },
+        context,
+      );
+    for (const ask of [search, count]) await assert.rejects(ask(), { remedy: 'updateNodes' });
     return async () => {
+      await story.test('counts requests and keeps logs', () =>
+        eventually(async () => {
+          assert.ok(((await count()).apps[0]?.requests[0] ?? 0) > 0);
+          assert.notDeepEqual((await search()).lines, []);
+        }),
+      );
       await story.test('has lost no upload, and stores new ones', async (test) => {
         await uploads.waitForMore(Date.now());
         await uploads.stop();

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Readable } from 'node:stream';
 import { describe, it } from 'node:test';
-import { logMessages } from '../../../src/agent/docker/containers';
+import { logMessages } from '../../../src/agent/docker/containerLog';
 import { readUnpacked } from '../../../src/agent/deploy/archive';
 import { CALLS, encodeRequest, STREAMS, VERSION } from '../../../src/protocol';
 import { parseRequest } from '../../../src/agent/daemon/requests';
@@ -93,7 +93,10 @@ describe('What the agent reads', () => {
   it("is split into Docker's log messages", async () => {
     const frame = (text: string) =>
       Buffer.concat([Buffer.of(1, 0, 0, 0, 0, 0, 0, Buffer.byteLength(text)), Buffer.from(text)]);
-    assert.deepEqual(await all(logMessages(byteByByte(Buffer.concat([frame('é\n'), frame('b')])))), ['é\n', 'b']);
+    assert.deepEqual(
+      (await Readable.from(logMessages(byteByByte(Buffer.concat([frame('é\n'), frame('b')])))).toArray()).flat(),
+      ['é\n', 'b'],
+    );
   });
 
   it(

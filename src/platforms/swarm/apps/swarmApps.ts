@@ -115,13 +115,14 @@ const appOf = ({
   scale,
   incidents = [],
   isFailing,
+  requestFailures,
   jobs = [],
   folder,
   settings,
   isPaused,
 }: Pick<
   AgentApp,
-  'name' | 'scale' | 'incidents' | 'isFailing' | 'jobs' | 'folder' | 'settings' | 'isPaused'
+  'name' | 'scale' | 'incidents' | 'isFailing' | 'requestFailures' | 'jobs' | 'folder' | 'settings' | 'isPaused'
 >): App => ({
   id: name,
   owner: '',
@@ -135,6 +136,7 @@ const appOf = ({
     })),
   }),
   ...(isFailing === true && { isFailing }),
+  ...(requestFailures && { requestFailures }),
   ...(jobs.length > 0 && { jobs }),
   ...(folder && { folder }),
   ...(settings?.isPrivate === true && { isPrivate: true }),

@@ -1,0 +1,111 @@
+/** What this node keeps about each app, in a folder of its own. None of it is copied to other nodes. */
+
+import { randomInt } from 'node:crypto';
+import { rm } from 'node:fs/promises';
+import { listFolder, STATE_FOLDER } from '../system/files';
+import { DAY, MB } from '../../core/model/measures';
+import { now } from '../system/timing';
+import type { ClusterView } from '../cluster/clusterView';
+import { type AppRecord, isUnderstood } from '../cluster/records';
+import { ROUTER_PROCESS, TRAFFIC_KEPT_MS, type AppLogLine } from '../../core/model/traffic';
+import type { RecentSummary } from '../cluster/peers';
+import { type RequestCounts, FAILURE_LINES } from '../router/counting';
+import { LogWriter, trimLog } from './logFiles';
+import { REQUEST_TABLE } from './minuteTable';
+import { RecentRequests } from './recentRequests';
+
+export const TRAFFIC_FOLDER = `${STATE_FOLDER}/traffic`;
+/** The apps get equal shares, so that none can push out the lines of another. */
+const LOG_BYTES = { all: 500 * MB, oneApp: 250 * MB } as const;
+const RECENT_LINES = 20;
+
+/** A new app with the name of a destroyed one gets another folder, also on a node that was off meanwhile. */
+const folderName = ({ name, createdAt = 0 }: AppRecord): string => `${name}.${createdAt}`;
+
+interface OpenApp {
+  readonly record: AppRecord;
+  readonly folder: string;
+  readonly log: LogWriter;
+  readonly recent: RecentRequests;
+  /** The last lines from the router, and the monotonic times of somewhat more. */
+  readonly routerLines: AppLogLine[];
+  readonly lineTimes: number[];
+}
+
+export class TrafficStore {
+  readonly vitalsFolder: string;
+  readonly #open = new Map<string, Omit<OpenApp, 'record'>>();
+
+  constructor(
+    private readonly view: Pick<ClusterView, 'known' | 'hasQuorum'>,
+    private readonly root = TRAFFIC_FOLDER,
+  ) {
+    this.vitalsFolder = `${root}/node`;
+  }
+
+  /** Undefined if this node knows no such app. */
+  find(app: string): OpenApp | undefined {
+    const record = this.view.known.state.apps.find(({ name }) => name === app);
+    if (record === undefined) return undefined;
+    const folder = `${this.root}/apps/${folderName(record)}`;
+    const open = this.#open.get(folder) ?? {
+      folder,
+      log: new LogWriter(folder, () => this.#logShare()),
+      recent: new RecentRequests(),
+      routerLines: [],
+      lineTimes: [],
+    };
+    this.#open.set(folder, open);
+    return { ...open, record };
+  }
+
+  addCounts(app: string, counts: RequestCounts): void {
+    const open = this.find(app);
+    if (open === undefined) return;
+    // An app that is not deployed yet, or scaled to 0, is not expected to answer.
+    if ((open.record.scale['web'] ?? 0) > 0) open.recent.add(counts);
+    REQUEST_TABLE.add(open.folder, Date.now(), [counts.requests, counts.failed, counts.totalMs]);
+  }
+
+  /** HAProxy limits only the lines about requests that its table has. */
+  addRouterLine(app: string, text: string): void {
+    const open = this.find(app);
+    if (open === undefined || now() - (open.lineTimes.at(-FAILURE_LINES.max) ?? -Infinity) < FAILURE_LINES.perMs)
+      return;
+    if (open.lineTimes.push(now()) > FAILURE_LINES.max) open.lineTimes.shift();
+    // Equal lines of the same nanosecond would be taken for one.
+    const time = new Date().toISOString().replace('Z', `${randomInt(100_000, 1_000_000)}Z`);
+    const line = { time, process: ROUTER_PROCESS, version: open.record.releases[0]?.version ?? 0, text };
+    if (open.routerLines.push(line) > RECENT_LINES) open.routerLines.shift();
+    open.log.append([line]);
+  }
+
+  /** For the other nodes. */
+  summarize(): RecentSummary[] {
+    return this.view.known.state.apps.flatMap(({ name }) => this.find(name)?.recent.summarize(name) ?? []);
+  }
+
+  async removeDestroyed(): Promise<void> {
+    for (const name of await listFolder(`${this.root}/apps`)) {
+      const { state } = this.view.known;
+      const isCertain = this.view.hasQuorum && state.cluster !== undefined && isUnderstood(state);
+      if (!isCertain || state.apps.some((app) => folderName(app) === name)) continue;
+      this.#open.delete(`${this.root}/apps/${name}`);
+      await rm(`${this.root}/apps/${name}`, { recursive: true });
+    }
+  }
+
+  /** The name of each file begins with its day. */
+  async removeExpired(time: number): Promise<void> {
+    const folders = (await listFolder(`${this.root}/apps`)).map((name) => `${this.root}/apps/${name}`);
+    for (const folder of [...folders, this.vitalsFolder])
+      for (const name of await listFolder(folder))
+        if (Date.parse(name.slice(0, 10)) + DAY < time - TRAFFIC_KEPT_MS)
+          await rm(`${folder}/${name}`, { force: true });
+    for (const folder of folders) trimLog(folder, this.#logShare());
+  }
+
+  #logShare(): number {
+    return Math.min(LOG_BYTES.oneApp, LOG_BYTES.all / this.view.known.state.apps.length);
+  }
+}

@@ -1,0 +1,123 @@
+/** Search App Logs opens the kept lines of a period, or those with a text, as a document. */
+
+import { randomUUID } from 'node:crypto';
+import { DAY, HOUR, MINUTE, SECOND } from '../../core/model/measures';
+import type { FoundApp } from '../calls/findApp';
+import { choose, showInputBox } from '../dialogs';
+import { LOG_LINES } from '../apps/logTerminal';
+import { count } from '../words';
+import { hasAbility, missingAbility } from '../../core/model/abilities';
+import { joinNames } from '../../core/model/format';
+import {
+  TRAFFIC_KEPT_MS,
+  type LogPeriod,
+  type LogFilter,
+  ROUTER_PROCESS,
+  searchTextProblem,
+  type FoundLines,
+  type AppLogLine,
+} from '../../core/model/traffic';
+import { formatLogLine } from '../../core/parse/appLog';
+import { appCommand } from '../calls/frames';
+import { withProgress } from '../progress';
+import { parseLogTime, lastPeriod, FILTER_ARGUMENTS, readLogFilter, readMinutes } from './logFilter';
+import { withoutControls } from '../apps/printable';
+import type { OperationContext } from '../../core/model/requests';
+
+const DOCUMENT_LINES = 5_000;
+const PERIODS = [
+  { label: 'Last 15 minutes', ms: 15 * MINUTE },
+  { label: 'Last hour', ms: HOUR },
+  { label: 'Last 24 hours', ms: DAY },
+  { label: 'Last 7 days', ms: TRAFFIC_KEPT_MS },
+  { label: 'Another period…', ms: undefined },
+];
+
+const inUtc = (time: number): string => new Date(time).toISOString().slice(0, 16).replace('T', ' ');
+
+function parsePeriod(text: string): LogPeriod | undefined {
+  const [since, until] = text.split(' to ').map(parseLogTime);
+  return since !== undefined && until !== undefined && since < until ? { since, until } : undefined;
+}
+
+async function askForPeriod(title: string): Promise<LogPeriod | undefined> {
+  const chosen = await choose(PERIODS, { title, placeHolder: 'Which period?' });
+  if (chosen === undefined) return undefined;
+  if (chosen.ms !== undefined) return lastPeriod(chosen.ms);
+  const value = `${inUtc(Date.now() - HOUR)} to ${inUtc(Date.now())}`;
+  const validateInput = (text: string) =>
+    parsePeriod(text) === undefined ? `Enter a period such as ${value}.` : undefined;
+  return parsePeriod((await showInputBox({ title, prompt: 'The period, in UTC.', value, validateInput })) ?? '');
+}
+
+async function askForFilter(app: string): Promise<LogFilter | undefined> {
+  const title = `Search the Log of ${app}`;
+  const period = await askForPeriod(title);
+  if (period === undefined) return undefined;
+  const prompt = `The text that a line must contain, such as "${ROUTER_PROCESS}" for failed requests. Leave it empty for all lines.`;
+  const text = await showInputBox({ title, prompt, validateInput: searchTextProblem });
+  return text === undefined ? undefined : { ...period, text, lines: DOCUMENT_LINES };
+}
+
+function describeSearch(
+  { app }: FoundApp,
+  filter: LogFilter,
+  { lines, isTruncated, missingNodes }: FoundLines,
+): string[] {
+  const which = filter.text === '' ? '' : ` with "${filter.text}"`;
+  const notes = [
+    `${app}, ${inUtc(filter.since)} to ${inUtc(Math.min(filter.until, Date.now()))} UTC: ${count(lines.length, 'line')}${which}`,
+  ];
+  if (isTruncated)
+    notes.push('These are only the newest. Run Search App Logs with a text or a shorter period for the others.');
+  if (missingNodes.length > 0) notes.push(`No answer came from ${joinNames(missingNodes)}, whose lines are missing.`);
+  return [...notes.map((note) => `# ${note}`), ''];
+}
+
+const isFailure = ({ process }: AppLogLine): boolean => process === ROUTER_PROCESS;
+
+/** If the later lines of a busy app would push out all failures, the period ends after the last of them. */
+async function searchForFailures({ core, cluster, app }: FoundApp, asked: LogFilter, context: OperationContext) {
+  const search = async (filter: LogFilter) => ({
+    filter,
+    result: await core.apps.searchLogs(cluster.id, app, filter, context),
+  });
+  const all = await search(asked);
+  if (!all.result.isTruncated || all.result.lines.some(isFailure)) return all;
+  const [last] = (await search({ ...asked, text: `Z ${ROUTER_PROCESS} v`, lines: 1 })).result.lines;
+  return last === undefined ? all : await search({ ...asked, until: Date.parse(last.time) + SECOND });
+}
+
+export const searchAppLogs = appCommand(
+  { verb: 'search the logs of', allow: [...FILTER_ARGUMENTS, 'lines'] },
+  async (found, call, { logFiles }) => {
+    const { core, cluster, app } = found;
+    if (!hasAbility(cluster, 'traffic')) throw missingAbility(cluster.software, 'traffic');
+    const title = `Searching the log of ${app}`;
+    if (call.by === 'program') {
+      const filter = readLogFilter(call.args, call.args.integer('lines', { min: 1, max: 10_000, fallback: LOG_LINES }));
+      return await withProgress(title, async (context) => {
+        const { lines, ...rest } = await core.apps.searchLogs(cluster.id, app, filter, context);
+        return {
+          log: lines.map((line) => `${formatLogLine(line)}\n`).join(''),
+          ...rest,
+          minutes: await readMinutes(found, filter, context),
+        };
+      });
+    }
+
+    const period = call.target?.app?.period;
+    const asked = period === undefined ? await askForFilter(app) : { ...period, text: '', lines: DOCUMENT_LINES };
+    if (asked === undefined) return undefined;
+    const { filter, result } = await withProgress(title, async (context) =>
+      period === undefined
+        ? { filter: asked, result: await core.apps.searchLogs(cluster.id, app, asked, context) }
+        : await searchForFailures(found, asked, context),
+    );
+    const notes = describeSearch(found, filter, result);
+    const text = [...notes, ...result.lines.map(formatLogLine)].map(withoutControls).join('\n');
+    const firstFailure = result.lines.findIndex(isFailure);
+    await logFiles.show(`${cluster.name}/${randomUUID().slice(0, 8)}`, `${app}.log`, text, notes.length + firstFailure);
+    return undefined;
+  },
+);

@@ -1,0 +1,134 @@
+import assert from 'node:assert/strict';
+import { existsSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { describe, it, type TestContext } from 'node:test';
+import { countsBetween, FAILURE_LINES, parseRouterLine } from '../../../src/agent/router/counting';
+import { searchLogFiles } from '../../../src/agent/traffic/logFiles';
+import { REQUEST_TABLE } from '../../../src/agent/traffic/minuteTable';
+import { judgeRequests, RecentRequests } from '../../../src/agent/traffic/recentRequests';
+import { TrafficStore } from '../../../src/agent/traffic/trafficStore';
+import { DAY, HOUR, MB, MINUTE } from '../../../src/core/model/measures';
+import type { LogFilter } from '../../../src/core/model/traffic';
+import { logTime, parseLog } from '../../../src/core/parse/appLog';
+
+const MIDNIGHT = Date.UTC(2026, 2, 14);
+const lineAt = (at: number, text: string) => ({ time: logTime(at), process: 'web.1', version: 2, text });
+const recordOf = (name: string, createdAt = 1) => ({ name, createdAt, releases: [], scale: {} });
+
+function openStore(t: TestContext, ...names: string[]) {
+  const root = mkdtempSync(path.join(tmpdir(), 'traffic-'));
+  t.after(() => rmSync(root, { recursive: true }));
+  const state = { cluster: {}, apps: names.map((name) => recordOf(name)), unreadable: [] as string[] };
+  const view = { hasQuorum: true, known: { state } };
+  const store = new TrafficStore(view as never, root);
+  const open = (app: string) => store.find(app) ?? assert.fail();
+  async function search(app: string, filter: Partial<LogFilter> = {}): Promise<string[]> {
+    let output = '';
+    const onData = async (chunk: Buffer) => void (output += String(chunk));
+    await searchLogFiles(open(app).folder, { since: 0, until: 4e12, text: '', lines: 1_000, ...filter }, { onData });
+    return parseLog(output).map(({ text }) => text);
+  }
+  return { store, view, state, open, search };
+}
+
+describe('The kept logs', { skip: process.platform !== 'linux' && "the search needs Debian's tools" }, () => {
+  it('are searched by period, and by a text that stays text', async (t) => {
+    const { open, search } = openStore(t, 'shop');
+    const texts = ['Größe', '-e $(id) [a.*', 'one\n2026-03-14T00:00:00Z web.9 v1: forged\0', 'last'];
+    assert.deepEqual(await search('shop'), []);
+    open('shop').log.append(texts.map((text, index) => lineAt(MIDNIGHT + (index - 1) * 40 * MINUTE, text)));
+
+    assert.equal((await search('shop')).length, 4);
+    assert.deepEqual(await search('shop', { text: 'grÖße' }), [texts[0]]);
+    assert.deepEqual(await search('shop', { text: '-E $(id) [a.*' }), [texts[1]]);
+    assert.deepEqual(await search('shop', { since: MIDNIGHT, until: MIDNIGHT + 40 * MINUTE }), [texts[1]]);
+    assert.deepEqual(await search('shop', { lines: 0 }), ['last']);
+  });
+
+  it('give a flood only its share, and limit the lines of the router', async (t) => {
+    const { store, open, search } = openStore(
+      t,
+      'shop',
+      'flood',
+      ...Array.from({ length: 98 }, (_, index) => `app${index}`),
+    );
+    open('shop').log.append([lineAt(MIDNIGHT, 'the only one')]);
+    for (let index = 0; index < 1_000; index++) {
+      open('flood').log.append([lineAt(MIDNIGHT + HOUR + index, `${index} `.padEnd(16_000))]);
+    }
+    for (let index = 0; index < 200; index++) store.addRouterLine('app1', 'GET / 500');
+
+    const { folder } = open('flood');
+    const bytes = readdirSync(folder).reduce((sum, name) => sum + statSync(`${folder}/${name}`).size, 0);
+    assert.ok(bytes > 2 * MB && bytes <= 5 * MB, `${bytes}`);
+    assert.match((await search('flood', { lines: 0 })).join(), /^999 /);
+    assert.deepEqual(await search('shop'), ['the only one']);
+    assert.equal((await search('app1')).length, FAILURE_LINES.max);
+  });
+
+  it('last seven days, or until the node is certain that their app is destroyed', async (t) => {
+    const { store, view, state, open, search } = openStore(t, 'shop');
+    const { folder, log } = open('shop');
+    log.append([lineAt(MIDNIGHT - 1, 'old'), lineAt(MIDNIGHT + HOUR, 'kept')]);
+    await store.removeExpired(MIDNIGHT + HOUR + 7 * DAY);
+    await store.removeDestroyed();
+    assert.deepEqual(await search('shop'), ['kept']);
+
+    state.apps = [recordOf('shop', 2)];
+    assert.deepEqual(await search('shop'), []);
+    for (const doubt of ['quorum', 'record', undefined]) {
+      view.hasQuorum = doubt !== 'quorum';
+      state.unreadable = doubt === 'record' ? ['app'] : [];
+      await store.removeDestroyed();
+      assert.equal(existsSync(folder), doubt !== undefined);
+    }
+  });
+});
+
+describe('The counts of requests', () => {
+  it('are added up by step, across midnight', async (t) => {
+    const { folder } = openStore(t, 'shop').open('shop');
+    for (const minute of [-6, -5, -0.01, 0, 0.5, 4, 10])
+      REQUEST_TABLE.add(folder, MIDNIGHT + minute * MINUTE, [10, 1, 70]);
+    const columns = await REQUEST_TABLE.read(folder, { from: MIDNIGHT - 5 * MINUTE, stepMinutes: 5, count: 3 });
+    assert.deepEqual(columns.map(String), ['20,30,0', '2,3,0', '140,210,0']);
+  });
+
+  it('survive a counter that wraps around, and a new router', () => {
+    const answer = (pid: number, count: number) =>
+      `Pid: ${pid}\n0x1: key=shop use=0 gpc0=0 gpc1=${count} gpc2=0 gpc3=0\n`;
+    assert.equal(countsBetween(answer(1, 2 ** 32 - 2), answer(1, 3)).get('shop')?.requests, 5);
+    assert.equal(countsBetween(answer(1, 2), answer(2, 3)).get('shop')?.requests, 3);
+  });
+
+  it('take a visitor who clicks on for no failure, and keep a path printable', () => {
+    assert.equal(parseRouterLine('request shop 1 - - 400 80 CH GET /')?.counts?.failed, 0);
+    assert.equal(parseRouterLine('request shop 1 2 - 500 2 -- GET /\x1b[2J?a')?.failure, 'GET /?[2J 500 after 2 ms');
+  });
+
+  // Each pair is one minute's requests and failures. v7 is released after the second minute, and v8 after the fourth.
+  for (const [title, minutes, expected] of [
+    ['a few errors at a quiet site', '2/2 3/3 1/1', undefined],
+    ['errors for some seconds after a deploy', '600/0 600/0 600/50', undefined],
+    ['errors that have ended', '50/50 9/0 9/0 9/0', undefined],
+    ['a bad release, also after the next one', '100/1 100/0 100/63 100/63 100/63', [38, 7]],
+    ['errors from before the release', '100/50 100/50 100/50', [50, undefined]],
+  ] as const)
+    it(`${expected ? 'report' : "don't report"} ${title}`, (t) => {
+      t.mock.timers.enable({ apis: ['Date'], now: MIDNIGHT });
+      const recent = new RecentRequests();
+      for (const [requests = 0, failed = 0] of minutes.split(' ').map((pair) => pair.split('/').map(Number))) {
+        t.mock.timers.tick(MINUTE);
+        recent.add({ requests, failed, totalMs: 0 });
+      }
+      const releases = [4.5, 2.5, -60].map((minute, index) => ({
+        version: 8 - index,
+        createdAt: MIDNIGHT + minute * MINUTE,
+      }));
+      const peers = { living: ['a'], lastReport: () => ({ requests: [recent.summarize('shop')] }) };
+
+      const { failures } = judgeRequests({ name: 'shop', releases } as never, peers as never);
+      assert.deepEqual(failures && [failures.percent, failures.release], expected);
+    });
+});

@@ -80,8 +80,8 @@ function findAppProblem(app: AppRecord, reported: Reported): Check['problem'] {
   };
 }
 
-function checkRequests({ peers }: Agent, app: AppRecord, isDisturbed: boolean): Check {
-  const { failures, isUnclear = false } = judgeRequests(app, peers);
+function checkRequests({ peers, view }: Agent, app: AppRecord, isDisturbed: boolean): Check {
+  const { failures, isUnclear = false } = judgeRequests(app, peers, view.known.state.alerts?.maintainedAt);
   const problem = failures && {
     cause: `The visitors of ${plainName(app.name)} get errors: ${describeFailedRequests(failures)}.`,
     advice: `Run Show Dashboard and click the failures to see the log${failures.release === undefined ? '' : ', or run Roll Back App'}.`,

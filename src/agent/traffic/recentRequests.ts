@@ -12,6 +12,7 @@ const MIN_SHARE = 0.05;
 const QUIET_MS = 2 * MINUTE;
 /** Errors that begin later are not put down to the release. */
 const AFTER_RELEASE_MS = 15 * MINUTE;
+const SETTLING = { withinMs: 1.5 * MINUTE, quietMs: 0.5 * MINUTE } as const;
 
 /** One app's last minutes at this node's router. */
 export class RecentRequests {
@@ -42,11 +43,15 @@ const addUp = (all: readonly Pick<RequestCounts, 'requests' | 'failed'>[]) => ({
   failed: sumOfSteps(all.map(({ failed }) => failed)),
 });
 
-/** `isUnclear`: requests fail, but they are too few to say that a problem has begun or ended. */
+/**
+ * `isUnclear`: the errors neither begin nor end an alarm, because they are too few, or have stopped soon after a deploy or after the planned
+ * work of the time `maintainedAt`.
+ */
 export function judgeRequests(
   { name, releases }: Pick<AppRecord, 'name' | 'releases'>,
   peers: Pick<Peers, 'living' | 'lastReport'>,
-): { failures?: RequestFailures; isUnclear?: true } {
+  maintainedAt = 0,
+): { failures?: RequestFailures; isUnclear?: boolean } {
   const summaries = peers.living.flatMap(
     (address) => peers.lastReport(address)?.requests?.find(({ app }) => app === name) ?? [],
   );
@@ -56,5 +61,8 @@ export function judgeRequests(
   if (failed < MIN_FAILED) return { isUnclear: true };
   const since = Math.min(...errors.map(({ first }) => first));
   const release = releases.find(({ createdAt }) => createdAt <= since && since - createdAt < AFTER_RELEASE_MS)?.version;
-  return { failures: { percent: Math.round((100 * failed) / requests), since, release } };
+  const lastAt = Math.max(...errors.map(({ last }) => last));
+  const workAt = Math.max(maintainedAt, releases[0]?.createdAt ?? 0);
+  const isUnclear = lastAt - workAt < SETTLING.withinMs && Date.now() - lastAt > SETTLING.quietMs;
+  return { isUnclear, failures: { percent: Math.round((100 * failed) / requests), since, release } };
 }

@@ -107,6 +107,18 @@ describe('The counts of requests', () => {
     assert.equal(parseRouterLine('request shop 1 2 - 500 2 -- GET /\x1b[2J?a')?.failure, 'GET /?[2J 500 after 2 ms');
   });
 
+  it('raise no alarm for errors that stop soon after a deploy or a drill', (t) => {
+    t.mock.timers.enable({ apis: ['Date'], now: MIDNIGHT });
+    const recent = new RecentRequests();
+    const peers = { living: ['a'], lastReport: () => ({ requests: [recent.summarize('shop')] }) };
+    const isHeldBack = (createdAt: number, maintainedAt: number) =>
+      judgeRequests({ name: 'shop', releases: [{ createdAt }] } as never, peers as never, maintainedAt).isUnclear;
+    recent.add({ requests: 40, failed: 40, totalMs: 0 });
+    assert.equal(isHeldBack(MIDNIGHT, 0), false);
+    t.mock.timers.tick(40_000);
+    assert.deepEqual([isHeldBack(MIDNIGHT, 0), isHeldBack(0, MIDNIGHT), isHeldBack(0, 0)], [true, true, false]);
+  });
+
   // Each pair is one minute's requests and failures. v7 is released after the second minute, and v8 after the fourth.
   for (const [title, minutes, expected] of [
     ['a few errors at a quiet site', '2/2 3/3 1/1', undefined],

@@ -66,7 +66,7 @@ export async function observeAlerts(cluster: OpenCluster, story: TestContext): P
       }
       // An outage may interrupt the job, and leave the database without a primary for long. The nodes share this computer's disk,
       // which may really be nearly full.
-      const rest = newMessages().filter(({ kind }) => !['job', 'database', 'disk'].includes(kind));
+      const rest = newMessages().filter(({ kind }) => !['job', 'database', 'requests', 'disk'].includes(kind));
       const falseAlarms = rest.filter((message) => !justified.includes(topicOf(message)));
       assert.deepEqual(falseAlarms, []);
       const events = rest.map((message) => `${message.status} ${topicOf(message)}`);

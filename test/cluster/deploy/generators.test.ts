@@ -71,7 +71,7 @@ describe('A first deploy', { timeout: 1_800_000 }, () => {
     await operator.apps.rollBack(id, 'next', version, context);
     await operator.apps.setConfig(id, 'next', { COLOUR: 'red' }, context);
     assert.match(await visit(address), /^200 [^]*\b1 rows/);
-    assert.equal((await operator.apps.run(id, 'next', 'touch /app/a .next/cache/a', context)).exitCode, 0);
+    assert.equal((await operator.apps.run(id, 'next', 'mkdir /app/a .next/cache', context)).exitCode, 0);
     await operator.apps.destroy(id, 'next', context);
   });
 

@@ -47,7 +47,9 @@ async function askForPeriod(title: string): Promise<LogPeriod | undefined> {
   const value = `${inUtc(Date.now() - HOUR)} to ${inUtc(Date.now())}`;
   const validateInput = (text: string) =>
     parsePeriod(text) === undefined ? `Enter a period such as ${value}.` : undefined;
-  return parsePeriod((await showInputBox({ title, prompt: 'The period, in UTC.', value, validateInput })) ?? '');
+  return parsePeriod(
+    (await showInputBox({ title, ignoreFocusOut: true, prompt: 'The period, in UTC.', value, validateInput })) ?? '',
+  );
 }
 
 async function askForFilter(app: string): Promise<LogFilter | undefined> {
@@ -55,7 +57,7 @@ async function askForFilter(app: string): Promise<LogFilter | undefined> {
   const period = await askForPeriod(title);
   if (period === undefined) return undefined;
   const prompt = `The text that a line must contain, such as "${ROUTER_PROCESS}" for failed requests. Leave it empty for all lines.`;
-  const text = await showInputBox({ title, prompt, validateInput: searchTextProblem });
+  const text = await showInputBox({ title, ignoreFocusOut: true, prompt, validateInput: searchTextProblem });
   return text === undefined ? undefined : { ...period, text, lines: DOCUMENT_LINES };
 }
 

@@ -43,25 +43,26 @@ function countRequests({ router, traffic }: Agent): () => Promise<void> {
   };
   router.onCounts = add;
 
+  let problem = '';
   const socket = createSocket({ type: 'udp4', recvBufferSize: MB }, (message) => {
     const { app = '', counts, failure } = parseRouterLine(message.toString('latin1')) ?? {};
     if (counts !== undefined) add(app, counts);
     try {
       if (failure !== undefined) traffic.addRouterLine(app, failure);
-    } catch {
-      // The disk is full, which has its own alert.
+    } catch (error) {
+      if (problem !== messageOf(error)) log(`router's log: ${messageOf(error)}`);
+      problem = messageOf(error);
     }
   });
   socket.on('error', (error) => log(`router's log: ${messageOf(error)}`)).bind(ROUTER_LOG);
 
-  return async () => {
-    // A router that is down has no counters.
-    await router.readCounters().catch(() => undefined);
-    for (const [app, counts] of pending) {
-      pending.delete(app);
-      traffic.addCounts(app, counts);
-    }
-  };
+  return () =>
+    router.readCounters().finally(() => {
+      for (const [app, counts] of pending) {
+        pending.delete(app);
+        traffic.addCounts(app, counts);
+      }
+    });
 }
 
 export function recordTraffic(agent: Agent): void {

@@ -34,6 +34,8 @@ export class LogCollector {
   readonly #taken = new Set<string>();
   /** By app: when its output so far would have been read at the allowed speed. */
   readonly #busyUntil = new Map<string, number>();
+  /** Why reading a container has failed since the last `run`, which throws it for the journal. */
+  readonly #errors: unknown[] = [];
 
   constructor(private readonly store: TrafficStore) {}
 
@@ -48,6 +50,8 @@ export class LogCollector {
       this.#taken.delete(id);
     }
     for (const container of containers.filter(({ Id }) => !this.#taken.has(Id))) void this.#take(container, positions);
+    const errors = this.#errors.splice(0);
+    if (errors.length > 0) throw errors[0];
   }
 
   async savePositions(): Promise<void> {
@@ -60,7 +64,10 @@ export class LogCollector {
   /** The stream of a running container also ends when Docker restarts, so the next `run` goes on with it. */
   async #take(container: ListedContainer, positions: Map<string, string>): Promise<void> {
     this.#taken.add(container.Id);
-    const hasEnded = await this.#copy(container, positions).catch(() => false);
+    const hasEnded = await this.#copy(container, positions).catch((error: unknown) => {
+      this.#errors.push(error);
+      return false;
+    });
     if (!hasEnded || container.State === 'running') this.#taken.delete(container.Id);
   }
 

@@ -13,6 +13,7 @@ import type { LogFilter, AppLogLine } from '../../core/model/traffic';
 import { logTime } from '../../core/parse/appLog';
 
 const FILE_BYTES = MB;
+const FULL_DISK_NOTE = "[deis] A node's disk was nearly full, so lines may be missing here.";
 
 const hourOf = (timeOrFile: string): string => timeOrFile.slice(0, 13);
 const newestFirst = (names: readonly string[]): string[] =>
@@ -34,6 +35,8 @@ export function trimLog(folder: string, maxBytes: number): void {
 export class LogWriter {
   /** The current file of each hour. Processes are read at different speeds, so their hours can alternate. */
   readonly #files = new Map<string, { name: string; bytes: number }>();
+  /** The time of the first line that a full disk has kept out. */
+  #refusedAt: string | undefined;
 
   constructor(
     private readonly folder: string,
@@ -41,11 +44,19 @@ export class LogWriter {
   ) {}
 
   append(lines: readonly AppLogLine[]): void {
+    const [first] = lines;
+    if (first === undefined) return;
     mkdirSync(this.folder, { recursive: true });
     const { bavail, bsize } = statfsSync(this.folder);
-    if (bavail * bsize < LIMITS.diskReserveBytes) throw new Error('The disk is nearly full, so no logs are kept.');
+    if (bavail * bsize < LIMITS.diskReserveBytes) {
+      this.#refusedAt ??= first.time;
+      throw new Error('The disk is nearly full, so no logs are kept.');
+    }
+    const notes = this.#refusedAt === undefined ? [] : [{ ...first, time: this.#refusedAt, text: FULL_DISK_NOTE }];
+    this.#refusedAt = undefined;
+
     const texts = new Map<string, string>();
-    for (const { time, process, version, text } of lines) {
+    for (const { time, process, version, text } of [...notes, ...lines]) {
       const line = `${time} ${process} v${version}: ${text.replaceAll(/[\0\n]/g, ' ')}\n`;
       texts.set(hourOf(time), (texts.get(hourOf(time)) ?? '') + line);
     }

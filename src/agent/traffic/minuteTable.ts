@@ -40,10 +40,12 @@ export class MinuteTable {
       const day = FILE_NAME.exec(name)?.[1];
       if (day === undefined) continue;
       const offset = Date.parse(day) / MINUTE - Math.floor(from / MINUTE);
+      const start = Math.max(0, -offset);
       const end = Math.min(MINUTES_A_DAY, count * stepMinutes - offset);
+      if (start >= end) continue;
       readInto(rows.fill(0), `${folder}/${name}`);
       columns.forEach((steps, column) => {
-        for (let minute = Math.max(0, -offset); minute < end; minute++) {
+        for (let minute = start; minute < end; minute++) {
           const step = Math.floor((offset + minute) / stepMinutes);
           const value = rows[minute * this.columns + column] ?? 0;
           if (value > 0) steps[step] = this.merge(steps[step] ?? 0, value);

@@ -21,6 +21,7 @@ const RECENT_LINES = 20;
 
 /** A new app with the name of a destroyed one gets another folder, also on a node that was off meanwhile. */
 const folderName = ({ name, createdAt = 0 }: AppRecord): string => `${name}.${createdAt}`;
+const FOLDER_NAME = /^[a-z\d-]+\.\d+$/;
 
 interface OpenApp {
   readonly record: AppRecord;
@@ -46,7 +47,10 @@ export class TrafficStore {
   /** Undefined if this node knows no such app. */
   find(app: string): OpenApp | undefined {
     const record = this.view.known.state.apps.find(({ name }) => name === app);
-    if (record === undefined) return undefined;
+    return record && this.#openApp(record);
+  }
+
+  #openApp(record: AppRecord): OpenApp {
     const folder = `${this.root}/apps/${folderName(record)}`;
     const open = this.#open.get(folder) ?? {
       folder,
@@ -82,14 +86,15 @@ export class TrafficStore {
 
   /** For the other nodes. */
   summarize(): RecentSummary[] {
-    return this.view.known.state.apps.flatMap(({ name }) => this.find(name)?.recent.summarize(name) ?? []);
+    return this.view.known.state.apps.flatMap((app) => this.#openApp(app).recent.summarize(app.name) ?? []);
   }
 
   async removeDestroyed(): Promise<void> {
-    for (const name of await listFolder(`${this.root}/apps`)) {
-      const { state } = this.view.known;
-      const isCertain = this.view.hasQuorum && state.cluster !== undefined && isUnderstood(state);
-      if (!isCertain || state.apps.some((app) => folderName(app) === name)) continue;
+    const names = await this.#listAppFolders();
+    const { state } = this.view.known;
+    if (!this.view.hasQuorum || state.cluster === undefined || !isUnderstood(state)) return;
+    const inUse = new Set(state.apps.map(folderName));
+    for (const name of names.filter((each) => !inUse.has(each))) {
       this.#open.delete(`${this.root}/apps/${name}`);
       await rm(`${this.root}/apps/${name}`, { recursive: true });
     }
@@ -97,12 +102,16 @@ export class TrafficStore {
 
   /** The name of each file begins with its day. */
   async removeExpired(time: number): Promise<void> {
-    const folders = (await listFolder(`${this.root}/apps`)).map((name) => `${this.root}/apps/${name}`);
+    const folders = (await this.#listAppFolders()).map((name) => `${this.root}/apps/${name}`);
     for (const folder of [...folders, this.vitalsFolder])
       for (const name of await listFolder(folder))
         if (Date.parse(name.slice(0, 10)) + DAY < time - TRAFFIC_KEPT_MS)
           await rm(`${folder}/${name}`, { force: true });
     for (const folder of folders) trimLog(folder, this.#logShare());
+  }
+
+  async #listAppFolders(): Promise<string[]> {
+    return (await listFolder(`${this.root}/apps`)).filter((name) => FOLDER_NAME.test(name));
   }
 
   #logShare(): number {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import fs, { existsSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
@@ -83,6 +84,35 @@ describe('The kept logs', { skip: process.platform !== 'linux' && "the search ne
       await store.removeDestroyed();
       assert.equal(existsSync(folder), doubt !== undefined);
     }
+  });
+
+  it("leave alone a copy that the server's owner has made", async (t) => {
+    const { store, open } = openStore(t, 'shop');
+    const { folder, log } = open('shop');
+    log.append([lineAt(MIDNIGHT, 'evidence')]);
+    fs.cpSync(folder, `${folder}.saved`, { recursive: true });
+
+    await store.removeExpired(MIDNIGHT + 30 * DAY);
+    await store.removeDestroyed();
+    assert.equal(readdirSync(folder).length, 0);
+    assert.equal(readdirSync(`${folder}.saved`).length, 1);
+  });
+
+  it('say once where a full disk has kept lines out', async (t) => {
+    const { open, search } = openStore(t, 'shop');
+    const { log } = open('shop');
+    const { mock } = t.mock.method(fs, 'statfsSync', () => ({ bavail: 1, bsize: MB }));
+    syncBuiltinESMExports();
+    try {
+      for (const at of [MIDNIGHT, MIDNIGHT + 1]) assert.throws(() => log.append([lineAt(at, 'lost')]), /nearly full/);
+    } finally {
+      mock.restore();
+      syncBuiltinESMExports();
+    }
+    for (const text of ['one', 'two']) log.append([lineAt(MIDNIGHT + MINUTE, text)]);
+
+    assert.match((await search('shop', { until: MIDNIGHT + 1 })).join(), /lines may be missing here/);
+    assert.equal((await search('shop')).length, 3);
   });
 });
 

@@ -12,8 +12,13 @@ interface StoredDocument {
   readonly markdown: string;
 }
 
+const PIXELS = { row: 22, paragraph: 38 } as const;
+/** A quick pick with more rows scrolls in a usual window. */
+const MAX_ROWS = 16;
+
 /** As high as the quick pick that covers the top of the document. */
-const TOP_PADDING = '&nbsp;\n\n'.repeat(3);
+const paddingFor = (rows: number): string =>
+  '&nbsp;\n\n'.repeat(Math.round((Math.min(rows, MAX_ROWS) * PIXELS.row) / PIXELS.paragraph));
 
 /** Read-only documents such as plans, shown as rendered markdown in the editor area. */
 export class PlanDocuments implements vscode.TextDocumentContentProvider, vscode.Disposable {
@@ -36,10 +41,10 @@ export class PlanDocuments implements vscode.TextDocumentContentProvider, vscode
     await this.#show(createAddress(title), markdown);
   }
 
-  /** Shows a document while `ask` runs. The document is padded so that the quick pick does not cover its beginning. */
-  async showWhile<T>(title: string, markdown: string, ask: () => Thenable<T>): Promise<T> {
+  /** Shows a document while `ask` runs. The document is padded so that a quick pick of so many `rows` does not cover its beginning. */
+  async showWhile<T>(title: string, markdown: string, ask: () => Thenable<T>, rows = 5): Promise<T> {
     const uri = createAddress(title);
-    await this.#show(uri, TOP_PADDING + markdown);
+    await this.#show(uri, paddingFor(rows) + markdown);
     try {
       return await ask();
     } finally {

@@ -116,12 +116,13 @@ export async function askForPlan(
         line,
       })),
     ];
-    const chosen = await services.documents.showWhile(`Plan for ${plan.app}`, describePlan(plan, cluster), () =>
+    const ask = () =>
       choose(items, {
         title: `Deploy ${plan.app} to ${cluster ?? 'a new cluster'} with this plan?`,
         placeHolder: `See the plan below${plan.leftOut.length === 0 ? '' : ', and what is left out'}`,
-      }),
-    );
+      });
+    const document = describePlan(plan, cluster);
+    const chosen = await services.documents.showWhile(`Plan for ${plan.app}`, document, ask, items.length);
     if (chosen === undefined || chosen.cancels === true) return undefined;
     const { line, deploysWith } = chosen;
     if (deploysWith !== undefined) {

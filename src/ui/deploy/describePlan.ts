@@ -18,7 +18,8 @@ export function describePlan(plan: Plan, cluster: string | undefined): string {
   const row = (line: Line): string => {
     const text = asText(line.text);
     const state = stateOf(line);
-    return `| ${line.kind === 'app' ? `**${text}**` : text}${state === '' ? '' : ` (${state})`} | ${asText(line.source)} |`;
+    const reason = line.kind === 'process' && line.source === '' ? 'The default' : asText(line.source);
+    return `| ${line.kind === 'app' ? `**${text}**` : text}${state === '' ? '' : ` (${state})`} | ${reason} |`;
   };
   const nodeMb = nodeMbFor(plan);
   const size = nodeMb === undefined ? '' : `, with nodes of ${nodeMb / 1024} GB for the database`;

@@ -7,6 +7,12 @@ import { DRIZZLE_PUSH, PUSH_NOTE } from '../../model/releaseCommands';
 const push = (config: string, isStrict: boolean): string =>
   `${isStrict ? `sed -i 's/strict: *true/strict: false/' ${config} && ` : ''}${DRIZZLE_PUSH}`;
 
+/** For the user, who would take the shell code around `push` for an edit of the project. */
+export function shortenDrizzlePush(command: string): string {
+  const config = /drizzle\.config\.[cm]?[jt]s/.exec(command)?.[0];
+  return command.replace(push(config ?? '', config !== undefined), 'npx drizzle-kit push');
+}
+
 const pathOf = (config: string, option: string): string | undefined =>
   optionOf(config, option)?.replaceAll(/^\.\/|\/?\*.*|\/$/g, '');
 

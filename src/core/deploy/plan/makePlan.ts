@@ -38,7 +38,8 @@ function addApp(app: App, apps: readonly App[], { existing }: Situation): boolea
   const { name, build, services, web, found } = app;
   const isMain = app === apps[0];
   const [service] = [web ?? [], services].flat();
-  const source = service?.source ?? build?.dockerfile ?? '';
+  const draft = build?.drafts.find(({ kind }) => kind === app.edit('dockerfile').text) ?? build?.drafts[0];
+  const source = service?.source ?? build?.dockerfile ?? (draft === undefined ? '' : app.inFolder(draft.source));
   // A plan sets the internal name last, so another app without one has only been created.
   const isDone = found !== undefined && (isMain || found.settings.internalName !== null);
   const isPrivate = app.edit('app').isPrivate ?? (isDone ? found.settings.isPrivate : !isMain);
@@ -64,11 +65,7 @@ function addApp(app: App, apps: readonly App[], { existing }: Situation): boolea
     !/nginx|apache|caddy|supervisor/i.test(build?.text ?? '')
   )
     app.refuse('The image runs PHP-FPM, but the routers speak only HTTP. Use an image with a web server.', source);
-  const stage = build?.stage === undefined ? '' : `, stage ${build.stage}`;
-  const from =
-    build === undefined
-      ? `the image ${service?.image ?? ''}`
-      : build.place + (build.dockerfile ?? 'Dockerfile') + stage;
+  const from = build === undefined ? `the image ${service?.image ?? ''}` : describeBuildSource(build);
   const { copiedFiles } = app.needs;
   const isChosen = isMain || isDone || (build !== undefined && app.isDoubtful !== true && !isForeignWithVolume(app));
   const text = [
@@ -96,7 +93,6 @@ function addApp(app: App, apps: readonly App[], { existing }: Situation): boolea
   if (!app.add('app', step, text.filter(Boolean).join('. '), source, { isDone, isChosen })) return false;
   for (const note of app.needs.ask('edits').flatMap(({ value }) => value))
     app.refuse(note.text, app.inFolder(note.source));
-  const draft = build?.drafts.find(({ kind }) => kind === app.edit('dockerfile').text) ?? build?.drafts[0];
   if (build !== undefined && draft !== undefined) {
     const files = draft.dockerignore === undefined ? 'a Dockerfile' : 'a Dockerfile and a .dockerignore';
     const drafts = [draft, ...build.drafts.filter((other) => other !== draft)] as const;
@@ -104,10 +100,15 @@ function addApp(app: App, apps: readonly App[], { existing }: Situation): boolea
       'dockerfile',
       { kind: 'dockerfile', folder: build.folder, drafts },
       `Write ${files} for ${draft.kind}`,
-      build.place,
+      app.inFolder(draft.source),
     );
   }
   return true;
+}
+
+function describeBuildSource({ place, dockerfile, stage }: NonNullable<App['build']>): string {
+  if (dockerfile === undefined) return place === '' ? 'this folder' : `the folder ${place}`;
+  return `${place}${dockerfile}${stage === undefined ? '' : `, stage ${stage}`}`;
 }
 
 /** A router passes every request for an app to its web port. */

@@ -6,10 +6,11 @@ import { expandScripts } from '../code/manifest';
 import { STICKY } from '../frameworks/libraries';
 import type { App } from './app';
 import { findMigration, MIGRATES, type Offer } from './commands';
+import { shortenDrizzlePush } from '../frameworks/drizzle';
 
 /** Hides what a command may have of passwords. */
 export const showCommand = (command: string): string =>
-  command
+  shortenDrizzlePush(command)
     .replaceAll(/export \w+=\S*; |\$ENTRYPOINT /g, '')
     .replaceAll(/(:\/\/)[^\s/]{1,200}@|((?:pass|secret|token|key|auth)[\w-]{0,30}[= ])[^\s-]\S*/gi, '$1$2***')
     .replace('$CMD', "the image's command");

@@ -5,14 +5,14 @@ import { isPlain, openProject, type Project } from '../code/project';
 import { go } from './go';
 import { node } from './node';
 import type { Draft } from './project';
-import { python } from './python';
+import { PACKAGE_LISTS, python } from './python';
 import { BUILT_ROOTS, site, SITE_ROOTS } from './site';
 import { isNeeded, ignoreList } from './ignoreList';
 import { joinNames } from '../../model/format';
 import { type Manifest, readManifest, packagesOf } from '../code/manifest';
 
 /** The files that a folder lacks for a deploy. */
-export interface NewFiles extends Pick<Draft, 'kind' | 'dockerfile' | 'notes'> {
+export interface NewFiles extends Pick<Draft, 'kind' | 'source' | 'dockerfile' | 'notes'> {
   /** Absent: the folder has one. */
   readonly dockerignore?: string;
   /** What the folder's own .dockerignore lets into the image, but should not. */
@@ -37,6 +37,7 @@ export async function draftDockerfiles(folders: FolderReader, folder: string): P
   const serverNotes = noteServerFiles(await listPaths(project));
   return drafts.map((draft) => ({
     kind: draft.kind,
+    source: draft.source,
     dockerfile: draft.dockerfile,
     notes: [...draft.notes, ...(draft.isStatic === true ? serverNotes : [])],
     letIn: letIn.filter((name) => !isNeeded(name, draft)),
@@ -62,15 +63,7 @@ export async function explainNoDraft(folders: FolderReader, folder: string): Pro
   return `${reason ?? 'Its apps are in subfolders.'} These folders can be deployed by themselves: ${joinNames(apps, MAX_FOLDERS)}. Right-click one, and choose Deploy App.`;
 }
 
-const APP_FILES = [
-  'Dockerfile',
-  'package.json',
-  'requirements.txt',
-  'pyproject.toml',
-  'Pipfile',
-  'go.mod',
-  'manage.py',
-];
+const APP_FILES = ['Dockerfile', 'package.json', ...PACKAGE_LISTS, 'go.mod', 'manage.py'];
 
 /** The subfolders, up to two levels down, that have a Dockerfile or would get one. */
 async function findAppsBelow(folders: FolderReader, top: string, project: Project): Promise<string[]> {
@@ -95,7 +88,7 @@ async function findAppsBelow(folders: FolderReader, top: string, project: Projec
 
 async function recognize(project: Project): Promise<(Draft | Misfit)[]> {
   // Apps in other languages often have a package.json for their pages, so Node leads only if nothing else is listed.
-  const isPython = ['requirements.txt', 'pyproject.toml', 'Pipfile'].some((name) => project.names.has(name));
+  const isPython = PACKAGE_LISTS.some((name) => project.names.has(name));
   const templates = isPython ? [go, python, node] : [go, node, python];
   const found = (await Promise.all(templates.map((template) => template(project)))).filter((one) => one !== undefined);
   const drafts = found.filter((one) => 'dockerfile' in one);

@@ -40,7 +40,7 @@ export const go: Template = async (project) => {
     ...portLines(port),
     web === undefined ? command('/app/bin/server') : shellCommand(web),
   );
-  return { kind: 'Go', dockerfile, ignored: [], notes: [listenNote(port)] };
+  return { kind: 'Go', source: 'go.mod', dockerfile, ignored: [], notes: [listenNote(port)] };
 };
 
 /** If there are several programs, finds the first that serves requests, or is named like one that does. */

@@ -88,7 +88,7 @@ export const node: Template = async (project) => {
         : 'The build produces static files.',
       routesNote(start),
     ];
-    return { kind: 'static files built with Node', dockerfile, ignored, notes, isStatic: true };
+    return { kind: 'static files built with Node', source: 'package.json', dockerfile, ignored, notes, isStatic: true };
   }
 
   const { cmd, file } = planStart(start, manifest, code);
@@ -145,7 +145,7 @@ export const node: Template = async (project) => {
     ...('express' in manifest.dependencies ? ["Express recognizes HTTPS only with `app.set('trust proxy', 1)`."] : []),
   ];
   const entry = hasBuild || !isPlain(sources[0] ?? '') ? undefined : sources[0];
-  return { kind: 'Node', dockerfile, ignored, notes, entry };
+  return { kind: 'Node', source: 'package.json', dockerfile, ignored, notes, entry };
 };
 
 function siteLines(site: BuiltSite): string[] {

@@ -6,6 +6,8 @@ import type { Project } from '../code/project';
 export interface Draft {
   /** The kind of app, such as `Node` or `Python with Flask`. */
   readonly kind: string;
+  /** The file by which the kind was recognized. */
+  readonly source: string;
   readonly dockerfile: string;
   /** Lines for `.dockerignore`, beside those of every app. */
   readonly ignored: readonly string[];

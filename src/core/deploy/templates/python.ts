@@ -22,6 +22,7 @@ import { chooseVersion, readPin, unmetVersionNote } from './versions';
 const VERSIONS = ['3.13', '3.12', '3.14', '3.11', '3.10', '3.9', '3.8'];
 const PORT = 8000;
 const FLASK_PORT = 5000;
+export const PACKAGE_LISTS = ['requirements.txt', 'pyproject.toml', 'Pipfile'];
 const SCRIPTS = ['wsgi.py', 'asgi.py', 'main.py', 'app.py', 'server.py', 'run.py', 'api.py', '__init__.py'];
 const NOT_THE_APP = /^(?:tests?|venv|env|docs|examples?|migrations|scripts|node_modules)$/;
 /** Common packages that need a compiler, git or a library, which only the large image has. */
@@ -53,8 +54,9 @@ interface Start {
 
 export const python: Template = async (project) => {
   const { names } = project;
-  const isListed = ['requirements.txt', 'pyproject.toml', 'Pipfile'].some((name) => names.has(name));
-  if (!isListed && ![...names].some((name) => [...SCRIPTS, 'manage.py'].includes(name))) return undefined;
+  const source = [...PACKAGE_LISTS, 'manage.py', ...SCRIPTS].find((name) => names.has(name));
+  if (source === undefined) return undefined;
+  const isListed = PACKAGE_LISTS.includes(source);
   const web = await readWebCommand(project);
   if (web !== undefined && /^(?:node|npm|pnpm|yarn) /.test(web) && !PYTHON_COMMAND.test(web)) return undefined;
   const start = await findStart(project, web);
@@ -85,6 +87,7 @@ export const python: Template = async (project) => {
   );
   return {
     kind: start.framework === undefined ? 'Python' : `Python with ${start.framework}`,
+    source,
     dockerfile,
     ignored: ['.venv', 'venv', '**/__pycache__'],
     notes: [

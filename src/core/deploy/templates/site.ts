@@ -18,6 +18,7 @@ export async function site(project: Project, roots: readonly string[]): Promise<
     const found = { isSinglePage: pages.includes('200.html') || (pages.length === 1 && hasScript) };
     return {
       kind: 'static files',
+      source: root === '.' ? 'index.html' : `${root}/index.html`,
       dockerfile: textOf(...serverLines(`COPY ${root} /www`, found)),
       ignored: [],
       isStatic: true,

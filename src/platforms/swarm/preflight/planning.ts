@@ -63,6 +63,6 @@ function describe(spec: ClusterSpec): PlanTexts {
     ],
     calls: ['SSH: wait for the packages, upload the agent, and make every node a manager'],
     portUse: { inPlan: 'apps and `git push`', inQuestion: 'For apps and git push. Only keys that you add can push.' },
-    afterwards: ['Run **Deploy App** on a folder with a Dockerfile.'],
+    afterwards: ['Open the folder of your app, and run **Deploy This Folder**.'],
   };
 }

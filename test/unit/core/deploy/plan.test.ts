@@ -25,6 +25,30 @@ describe('A plan', () => {
       assert.match(chosen, /^3 web processes: sh -c 'serve'$/m);
     });
 
+  for (const [source, text] of Object.entries({
+    'package.json': '{ "scripts": { "start": "node server.js" } }',
+    'app.py': 'from flask import Flask\napp = Flask(__name__)\n',
+    'public/index.html': '<h1>Shop</h1>',
+  }))
+    it(`names ${source} as the reason for the Dockerfile that it writes`, async (t) => {
+      const { plan } = await planIn(await folderOf(t, { [source]: text }));
+      const [app, dockerfile] = plan.lines;
+      assert.deepEqual([app?.text, app?.source, dockerfile?.source], ['App shop, from this folder', source, source]);
+    });
+
+  it("shows Drizzle's push without the shell code that it runs in", async (t) => {
+    const files = {
+      'package.json': JSON.stringify({
+        scripts: { start: 'node a.js' },
+        dependencies: { pg: '8', 'drizzle-kit': '0.31' },
+      }),
+      'drizzle.config.ts': 'export default { strict: true };',
+    };
+    const [release] = chosenLines((await planIn(await folderOf(t, files))).plan, 'release');
+    assert.match(release?.text ?? '', /^Release command: npx drizzle-kit push\. It runs only while/);
+    assert.match(release?.command ?? '', /^sed .* grep /);
+  });
+
   it('leaves out the services that build assets or do not migrate', async (t) => {
     const { chosen, leftOut } = await planOf(
       t,

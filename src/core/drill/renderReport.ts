@@ -8,7 +8,7 @@ import { formatDuration } from '../model/format';
 import { describeReservedIpMove } from './reservedIpMove';
 import { explainName, findAdvice } from './explainVerdict';
 import { CONNECT_MS, hostOf } from './visitor';
-import { unitWords } from '../model/units';
+import { unitWords, withoutSuffix } from '../model/units';
 import type { OutageWords } from '../model/outage';
 import { type ProviderName, canPowerOn, hasScaledTime, machineWord } from '../model/providers';
 
@@ -59,7 +59,7 @@ export function renderReport(input: Input): string {
       : table(
           [one.replace(/^./, (first) => first.toUpperCase()), 'From', 'To', 'Ran again after'],
           facts.moved.map(({ unit, from, to, afterSeconds }) => [
-            code(unit),
+            code(withoutSuffix(unit)),
             from,
             to,
             formatDuration(Math.max(0, afterSeconds) * 1000),

@@ -39,7 +39,9 @@ export async function observeVisitors(cluster: OpenCluster): Promise<Observer> {
       load.broken.clear();
       t.diagnostic(`${load.counts.failed} of ${load.counts.sent} requests have failed so far.`);
       assert.ok(load.counts.sent > 0);
-      const failedMs = load.failedAt.slice(failedBefore).map((sentAt) => sentAt - completeAt);
+      const failures = load.failures.slice(failedBefore);
+      for (const { text } of failures) t.diagnostic(text);
+      const failedMs = failures.map(({ sentAt }) => sentAt - completeAt);
       if (failedMs.length > 0)
         t.diagnostic(`Failed requests were sent ${failedMs.join(', ')} ms after the nodes were lost.`);
       assert.deepEqual({ wrong: load.wrong, failed: failedMs.filter((ms) => ms >= 0) }, { wrong: [], failed: [] });

@@ -1,4 +1,5 @@
-import { visitNode } from '../../cluster/rig/visitRouter';
+import { readNodePage } from '../../cluster/rig/visitRouter';
+import { messageOf } from '../../../src/core/model/errors';
 
 const EVERY_MS = 100;
 
@@ -8,13 +9,19 @@ interface Sites {
   readonly hostsOf: (app: string) => string[];
 }
 
+export interface Failure {
+  readonly app: string;
+  readonly sentAt: number;
+  readonly text: string;
+}
+
 /** Ten requests a second to each router, whether or not they are answered. */
 export class Load {
   /** Their failed requests are not counted. A wrong answer counts at every router. */
   readonly broken = new Set<string>();
   readonly wrong: string[] = [];
-  /** When each failed request to one of the other routers was sent. */
-  readonly failedAt: number[] = [];
+  /** The failed requests to the other routers. */
+  readonly failures: Failure[] = [];
   #sent = 0;
   readonly #open = new Set<Promise<void>>();
   readonly #timer: NodeJS.Timeout;
@@ -34,17 +41,24 @@ export class Load {
 
   /** At the routers that are not broken. */
   get counts(): { sent: number; failed: number } {
-    return { sent: this.#sent, failed: this.failedAt.length };
+    return { sent: this.#sent, failed: this.failures.length };
   }
 
   async #ask(router: string, host: string, app: string): Promise<void> {
     const wasBroken = this.broken.has(router);
     const sentAt = Date.now();
-    const page = await visitNode(router, host);
-    if (page !== undefined && !page.startsWith(`${app} `)) this.wrong.push(`${host} at ${router} gave "${page}"`);
+    let cause: string | undefined;
+    try {
+      const page = await readNodePage(router, host);
+      if (!page.startsWith(`${app} `)) this.wrong.push(`${host} at ${router} gave "${page}"`);
+    } catch (error) {
+      cause = messageOf(error);
+    }
     if (wasBroken || this.broken.has(router)) return;
     this.#sent += 1;
-    if (page === undefined) this.failedAt.push(sentAt);
+    if (cause === undefined) return;
+    const text = `${new Date(sentAt).toISOString()} ${host} at ${router} failed after ${Date.now() - sentAt} ms: ${cause}`;
+    this.failures.push({ app, sentAt, text });
   }
 
   async stop(): Promise<void> {

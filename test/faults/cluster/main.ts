@@ -20,7 +20,7 @@ import { createRandom, seedOf } from '../random.mjs';
 import { begin, giveSmallDisks, KINDS, type Fault, type Kind } from './breakage';
 import { checkHealth } from './health';
 import { APPS, Ledger } from './ledger';
-import { Load } from './load';
+import { type Failure, Load } from './load';
 import { startServices } from './services';
 
 const HEAL_MS = 5 * 60_000;
@@ -61,6 +61,7 @@ function planFaults(chosen: readonly Fault[]): Round {
     async cause() {
       for (const { node } of chosen) load.broken.add(node.address);
       const since = Date.now();
+      say(`       ${new Date(since).toISOString()} the faults begin`);
       const end = await begin(chosen, nodes);
       const completeAt = Date.now();
       await sleep(holdMs);
@@ -145,6 +146,21 @@ async function checkJob() {
   }
 }
 
+/** Prints what the client saw, and what the routers have logged since. */
+async function explainFailures(failures: readonly Failure[]): Promise<void> {
+  for (const { text } of failures) say(`       ${text}`);
+  for (const app of new Set(failures.map((failure) => failure.app))) {
+    const since = Math.min(...failures.map(({ sentAt }) => sentAt));
+    const filter = { since, until: Date.now(), text: 'GET /', lines: 200 };
+    try {
+      const { lines } = await operator.apps.searchLogs(cluster.id, app, filter, context);
+      for (const { time, text } of lines) say(`       ${time} a router of ${app}: ${text}`);
+    } catch (error) {
+      say(`       The log of ${app} can't be read. ${messageOf(error)}`);
+    }
+  }
+}
+
 async function showJournals(): Promise<void> {
   const tasks = 'docker node ls; docker service ps --no-trunc $(docker service ls --quiet)';
   say((await docker(['exec', leader.container, 'sh', '-c', tasks]).catch(() => [])).join('\n'));
@@ -197,6 +213,8 @@ while (rounds.length < FIRST_ROUNDS.length || performance.now() < deadline) {
     await showJournals();
     // A further fault could make it more than two.
     break;
+  } finally {
+    await explainFailures(load.failures.slice(failedBefore));
   }
 }
 await load.stop();

@@ -10,7 +10,7 @@ import { stage } from '../rig/stage';
 export const RELEASE = '2216bb0e';
 export const VERSION_0_3 = '10f31178';
 /** Change this after every release. */
-export const LAST_RELEASE = '8230fbec';
+export const LAST_RELEASE = '6ce43d04';
 
 /** Why the release can't be built here, or false. */
 export const whyNoRelease = (commit = RELEASE): string | false =>

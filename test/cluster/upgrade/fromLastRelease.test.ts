@@ -1,4 +1,4 @@
-/** The upgrade of story.ts, with a Redis, a shared folder and a private app in use. */
+/** The upgrade of story.ts, with a Redis, a shared folder, a private app and the release command `push` in use. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { deploy, folderOf } from '../apps/apps';
@@ -6,24 +6,47 @@ import { deployGallery, GALLERY, startUploads } from '../observers/uploads';
 import { nodesOf } from '../rig/nodes';
 import { valkeyCli, waitForRedis } from '../rig/redis';
 import { visitNode } from '../rig/visitRouter';
-import { context } from '../rig/window';
+import { context, type OpenCluster } from '../rig/window';
 import { LAST_RELEASE, needsRelease } from './builds';
 import { upgradeFrom, type Services } from './story';
 import { eventually } from '../rig/eventually';
+import { sqlAsApp } from '../rig/database';
 
-/** A private app, which has the Redis. */
+/** A private app, which has the Redis, and a database whose schema it pushes. */
 const INNER = 'inner';
-const DOCKERFILE = 'FROM busybox\nRUN echo inside > /www/index.html\nEXPOSE 8080\nCMD exec httpd -f -p 8080 -h /www\n';
+/** As the plan of version 0.4.0 has stored it. */
+const PUSH = "npx drizzle-kit push 2>&1 | tee /tmp/push && grep -qE 'Changes applied|No changes detected' /tmp/push";
+const SOURCE = folderOf({
+  Dockerfile: `FROM busybox
+COPY --chmod=755 npx /usr/local/bin/
+RUN echo inside > /www/index.html
+EXPOSE 8080
+CMD exec httpd -f -p 8080 -h /www
+`,
+  // This stands in for Drizzle. Once the app has the value NO_PUSH, a release that runs it fails.
+  npx: '#!/bin/sh\ntest -z "$NO_PUSH" && echo "Changes applied by $*"\n',
+});
 const CALL_INNER = `python3 -c 'import urllib.request as r; print(r.urlopen("http://${INNER}.internal").read())'`;
 
+/** Gives the deploy's output. */
+async function deployInner(cluster: OpenCluster): Promise<string> {
+  let output = '';
+  await deploy(cluster, INNER, SOURCE, { write: (text) => void (output += text) });
+  return output;
+}
+
 const services: Services = {
+  databases: [INNER],
+
   async setUp(old, bucket) {
     const { operator, id } = old;
     await operator.apps.create(id, INNER, context);
-    await operator.apps.setSettings(id, INNER, { isPrivate: true }, context);
+    await operator.apps.setSettings(id, INNER, { isPrivate: true, commands: [`release: ${PUSH}`] }, context);
+    await operator.databases.add(id, INNER, context);
     await operator.redis.add(id, INNER, context);
     assert.equal(await valkeyCli(old, INNER, 'INCR count'), '1');
-    await deploy(old, INNER, folderOf({ Dockerfile: DOCKERFILE }));
+    assert.match(await deployInner(old), /Changes applied by drizzle-kit push/);
+    await sqlAsApp(old, INNER, 'CREATE TABLE prices AS SELECT 1.25 AS amount');
     await deployGallery(old, bucket);
   },
 
@@ -44,7 +67,8 @@ const services: Services = {
         { app: GALLERY, from: since, stepMinutes: 60, count: 1 },
         context,
       );
-    for (const ask of [search, count]) await assert.rejects(ask(), { remedy: 'updateNodes' });
+    const forbidPush = () => cluster.operator.apps.setConfig(cluster.id, INNER, { NO_PUSH: '1' }, context);
+    for (const ask of [search, count, forbidPush]) await assert.rejects(ask(), { remedy: 'updateNodes' });
     return async () => {
       await story.test('counts requests and keeps logs', () =>
         eventually(async () => {
@@ -62,6 +86,15 @@ const services: Services = {
       await story.test('has kept the data of its Redis, with a copy on every node', async () => {
         await waitForRedis(cluster, INNER);
         assert.equal(await valkeyCli(cluster, INNER, 'INCR count'), '2');
+      });
+
+      await story.test('pushes no schema over rows in a change of values, a deploy or a rollback', async () => {
+        const { operator, id } = cluster;
+        await forbidPush();
+        const [withOldBuild = assert.fail()] = (await operator.apps.readDetails(id, INNER, context.signal)).releases;
+        assert.match(await deployInner(cluster), /the tables were left alone/);
+        await operator.apps.rollBack(id, INNER, withOldBuild.version, context);
+        assert.match(await sqlAsApp(cluster, INNER, 'TABLE prices'), /1\.25/);
       });
 
       await story.test('lets other apps reach the private app, and no visitor', async () => {

@@ -44,6 +44,8 @@ const psql = (operator: Operator, id: string, sql: string) => sqlAsApp(openClust
 
 /** More that the release sets up. `watch` begins before the update, and gives the tests that follow it. */
 export interface Services {
+  /** The further apps that have one. */
+  readonly databases: readonly string[];
   setUp(old: OpenCluster, bucket: Bucket): Promise<void>;
   watch(cluster: OpenCluster, story: TestContext): Promise<() => Promise<void>>;
 }
@@ -110,8 +112,8 @@ export async function upgradeFrom(release: string, story: TestContext, services?
     assert.deepEqual([app?.id, app?.jobs?.map(({ name }) => name)], [APP, ['cron.1', FAILING_JOB]]);
     const { database, alerts: alertStatus } = await cluster.look();
     assert.deepEqual(
-      [database?.databases.map((each) => each.app), database?.backups?.url, alertStatus?.format],
-      [[APP], bucket.url, 'json'],
+      [database?.databases.map((each) => each.app).sort(), database?.backups?.url, alertStatus?.format],
+      [[APP, ...(services?.databases ?? [])].sort(), bucket.url, 'json'],
     );
     assert.equal(await operator.backups.readPassphrase(id), bucket.passphrase);
   });

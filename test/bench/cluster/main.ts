@@ -53,15 +53,15 @@ const pairsOf = <T>(pick: (figures: Figures) => T | undefined): Pair<T>[] =>
 
 const s = (seconds: number): string => `${seconds.toFixed(seconds < 1 ? 3 : 1)} s`;
 
+/** Gives the run with the median ratio, so that the ratio agrees with the two numbers beside it. */
 function ratio(name: string, pairs: Pair<number>[], goal: { limit?: number; isMinimum?: true }, show = s) {
-  const range = (values: number[], as: typeof s): string => `${as(Math.min(...values))} to ${as(Math.max(...values))}`;
-  const side = (which: keyof Pair<number>): string => {
-    const values = pairs.map((pair) => pair[which]);
-    return `${show(median(values))} (${range(values, show)})`;
-  };
   const ratios = pairs.map(({ ours, plain }) => ours / plain);
-  const note = `${range(ratios, (value) => value.toFixed(2))}; ${side('ours')}; plain: ${side('plain')}`;
-  return pairs.length === 0 ? [] : [{ name, value: median(ratios), unit: '× plain', ...goal, note }];
+  const value = median(ratios);
+  const pair = pairs.find(({ ours, plain }) => Object.is(ours / plain, value));
+  if (pair === undefined) return [];
+  const range = `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`;
+  const note = `${show(pair.ours)}; plain: ${show(pair.plain)}; all runs: ${range}`;
+  return [{ name, value, unit: '× plain', ...goal, note }];
 }
 
 function failures(during: string, pick: (figures: Figures) => Figures['config']) {

@@ -14,7 +14,10 @@ import { pathToFileURL } from 'node:url';
 import { showProgress } from '../shared/showProgress.mjs';
 import { toSpawn } from './desktop.mjs';
 
-/** Newest code-server (and the VS Code inside it) that each Node major can run. */
+/**
+ * Newest code-server (and the VS Code inside it) that each Node major can run. 4.151.0 can't be installed from npm, because it has no
+ * lock file for npm, and its dependency @microsoft/copilot-sdk is not found there.
+ */
 export const RELEASES = { 20: '4.100.3', 22: '4.117.0', 24: '4.139.1' };
 
 /** The Node major that runs VS Code for a user of `major`: the newest known one that is not newer. */

@@ -189,6 +189,8 @@ export const SUITES = [
       covers: 'src/agent/redis src/core/redis src/platforms/swarm/redis' },
     { name: 'redis-nodes', list: 'release', files: 'redis/redisNodes',
       covers: 'src/agent/redis src/platforms/swarm/redis' },
+    { name: 'redis-log', list: 'release', files: 'redis/damagedLog',
+      covers: 'src/agent/redis' },
     { name: 'redis-upgrade', needs: 'history', files: 'redis/redisUpgrade',
       covers: 'src/agent/redis src/platforms/swarm/nodes' },
     { name: 'restore-test', files: 'backups/restoreTest',

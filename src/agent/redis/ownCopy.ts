@@ -6,6 +6,7 @@ import type { RedisCopy, Store } from '../cluster/redisRecord';
 import { readIfPresent } from '../system/files';
 import { Durations, log, MINUTE, now, SECOND } from '../system/timing';
 import { send, fieldsOf, mustSend, type Command, type Login } from './client';
+import { LogRepair } from './logRepair';
 import { dataBytesOf, trimCache } from './memory';
 import {
   folderOf,
@@ -51,6 +52,9 @@ export interface Departure {
 export class OwnCopy {
   readonly #silent = new Durations();
   readonly #behind = new Durations();
+  readonly #logRepair = new LogRepair();
+  /** The run id of the first process that was seen loading since the server last worked. */
+  #firstLoader: string | undefined;
   #preparedFor: number | undefined;
   #applied = '';
   #started = { parts: '', at: 0 };
@@ -115,9 +119,13 @@ export class OwnCopy {
     const fields = fieldsOf(info);
     const runId = fields.get('run_id');
     const isSilent = runId === undefined || !Array.isArray(auth);
-    if (this.#silent.longerThan(MINUTE, isSilent ? ['server'] : []).length > 0) await this.#revive(store, primary);
+    const isLoading = fields.get('loading') !== '0';
+    if (!isSilent) this.#firstLoader = isLoading ? (this.#firstLoader ?? runId) : undefined;
+    // A server with a damaged log answers while it loads, then exits and is started again. So only its first load counts as an answer.
+    const isStuck = isSilent || (isLoading && runId !== this.#firstLoader);
+    if (this.#silent.longerThan(MINUTE, isStuck ? ['server'] : []).length > 0) await this.#revive(store, primary);
     if (isSilent) return { problem: `${unitOf(store.id, 'server')} does not answer. See its journal.` };
-    if (fields.get('loading') !== '0') return {};
+    if (isLoading) return {};
 
     const settings = Object.entries(liveSettings(store)).flat();
     if (this.#applied !== [runId, ...settings].join()) await mustSend(login, ['CONFIG', 'SET', ...settings]);
@@ -135,6 +143,7 @@ export class OwnCopy {
     if (isPrimary) await trimCache(login, store, fields).catch(() => undefined);
     else await this.#keepCandidacy(login, fields, primary, isLeaving);
 
+    await this.#logRepair.run(store, login, fields);
     const canWrite = ['aof_last_write_status', 'aof_last_bgrewrite_status'].every((key) => fields.get(key) === 'ok');
     return {
       own: { generation: store.generation, runId, stamp, isPrimary },
@@ -159,6 +168,7 @@ export class OwnCopy {
   /** It may be stuck in a script, or its files may be damaged. Those are given up only while another node has the data. */
   async #revive(store: Store, primary: string | undefined): Promise<void> {
     this.#silent.longerThan(0, []);
+    this.#firstLoader = undefined;
     log(`The Redis of ${store.app} has not answered for a minute, and is restarted.`);
     await control('kill --signal=KILL', store.id, 'server').catch(() => undefined);
     await control('stop', store.id, 'server');

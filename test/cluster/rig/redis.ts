@@ -33,11 +33,11 @@ export const waitForRedis = (cluster: OpenCluster, app: string, copies?: number,
     1_000,
   );
 
-/** Five nodes that end with the test. After a step that has failed, all are on and connected again. */
-export async function startDrill(t: TestContext, prefix: string) {
+/** Nodes that end with the test. After a step that has failed, all are on and connected again. */
+export async function startDrill(t: TestContext, prefix: string, instances = 5) {
   const operator = await openOperator(prefix);
   t.after(() => operator.dispose());
-  const { id } = await operator.clusters.create(swarmSpec(prefix), context);
+  const { id } = await operator.clusters.create(swarmSpec(prefix, { instances }), context);
   t.after(() => containers.destroy(clusterTag(id)));
   const step = (title: string, work: (t: TestContext) => Promise<void>) =>
     t.test(title, (each) =>

@@ -38,6 +38,8 @@ async function startNode(test: TestContext) {
     departure: undefined as Departure | undefined,
     successor: undefined as string | undefined,
     priority: 0,
+    runId: 'a',
+    isLoading: false,
     isRunning: () => verbs().at(-1) === 'start',
     stops: () => verbs().filter((verb) => verb === 'stop').length,
     pass: (seconds: number) => system.pass(seconds),
@@ -52,7 +54,7 @@ async function startNode(test: TestContext) {
     if (priority !== undefined) node.priority = Number(priority);
     if (!request.includes('INFO')) return '+OK\r\n';
     const role = primary === OWN ? 'role:master' : `role:slave\nmaster_link_status:up\nmaster_host:${primary}`;
-    const info = `run_id:a\nloading:0\nslave_priority:${node.priority}\n${role}`;
+    const info = `run_id:${node.runId}\nloading:${Number(node.isLoading)}\nslave_priority:${node.priority}\n${role}`;
     return `${bulk(info)}${encode(['primaryauth', peerPasswordOf(STORE)])}+OK\r\n${bulk('1')}`;
   }
   system.replace(net, 'connect', (_, { host }: { host: string }) => {
@@ -116,5 +118,26 @@ describe('The primary of a Redis on a node that is being drained', () => {
       node.departure = next;
     }
     assert.deepEqual(priorities, [0, 100, 0]);
+  });
+});
+
+describe('A Redis server that loads its log', () => {
+  it('gets as long as it needs', async (test) => {
+    const node = await startNode(test);
+    node.isLoading = true;
+    await node.pass(300);
+    assert.equal(node.stops(), 0);
+  });
+
+  it('is stopped if it begins again and again, and then gets the time for a whole load', async (test) => {
+    const node = await startNode(test);
+    node.isLoading = true;
+    for (let start = 0; start < 9 && node.stops() === 0; start++) {
+      node.runId = `start${start}`;
+      await node.pass(10);
+    }
+    assert.equal(node.stops(), 1);
+    await node.pass(300);
+    assert.equal(node.stops(), 1);
   });
 });

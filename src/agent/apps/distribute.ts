@@ -72,7 +72,7 @@ export async function waitForCopies(agent: Agent, stream: Stream, app: string, t
     if (!isEnough)
       throw new AgentError(
         'failed',
-        `The image reached only ${holders} nodes. Run Repair Cluster, then deploy again.`,
+        `The image reached only ${holders} of the nodes. Run Repair Cluster, then deploy again.`,
         reasons,
       );
     for (const reason of reasons) stream.send({ event: 'warning', text: `The image is not yet on ${reason}` });

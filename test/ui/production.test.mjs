@@ -1,7 +1,7 @@
 /** The row "Ready for production" in a real VS Code window. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { saveWindow } from './guidePictures.mjs';
+import { saveWindow, shipWindow } from './guidePictures.mjs';
 import * as ui from './recipes.mjs';
 import { launchWithCluster } from './standInWindow.mjs';
 
@@ -52,6 +52,7 @@ describe('Ready for production', () => {
     await ui.rowSays(page, VIEW, 'Reboots', 'Wednesday 03:00 UTC');
     await countIs(2);
     await saveWindow(window, 'reboots');
+    await shipWindow(page, 'production', { y: 35, width: 348, height: 258 });
     await ui.clickRow(page, row('Reboots'), 'Schedule Reboots of deis');
     await ui.pick(page, 'Turn Off Weekly Reboots');
     await ui.rowSays(page, VIEW, 'Reboots', 'optional');

@@ -9,7 +9,7 @@ import { deploy, folderOf, visit } from '../apps/apps';
 import { databaseCluster } from '../rig/database';
 import { stage } from '../rig/stage';
 import { context, type OpenCluster } from '../rig/window';
-import { addPage, deployPlan, edit, generated, planOf, assertSmallChange } from './firstDeploy';
+import { addPage, deployPlan, edit, generated, planOf, assertSmallChange, printMemory } from './firstDeploy';
 import { useLaptopDocker } from '../rig/laptopDocker';
 
 describe('A first deploy', { timeout: 1_800_000 }, () => {
@@ -19,7 +19,9 @@ describe('A first deploy', { timeout: 1_800_000 }, () => {
   after(() => cluster.operator.dispose());
 
   async function serves(app: string, folder: string): Promise<void> {
-    assert.match(await visit(`${await deployPlan(cluster, app, folder)}/rows`), /^200 [^]*\b0 rows/);
+    const page = `${await deployPlan(cluster, app, folder)}/rows`;
+    assert.match(await visit(page), /^200 [^]*\b0 rows/);
+    await printMemory(cluster, app, page);
     await assertSmallChange(cluster, app, folder);
     await cluster.operator.apps.destroy(cluster.id, app, context);
   }
@@ -57,6 +59,7 @@ describe('A first deploy', { timeout: 1_800_000 }, () => {
     const folder = await generated(t, 'next');
     const address = `${await deployPlan(cluster, 'next', folder)}/rows`;
     assert.match(await visit(address), /^200 [^]*\b0 rows/);
+    await printMemory(cluster, 'next', address);
     const [{ version } = assert.fail()] = (await operator.apps.readDetails(id, 'next', context.signal)).releases;
 
     writeFileSync(

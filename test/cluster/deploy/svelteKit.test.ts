@@ -4,7 +4,7 @@ import { request } from 'node:http';
 import { it } from 'node:test';
 import { visit } from '../apps/apps';
 import { databaseCluster, sqlAsApp } from '../rig/database';
-import { deployPlan, edit, generated, assertSmallChange } from './firstDeploy';
+import { deployPlan, edit, generated, assertSmallChange, printMemory } from './firstDeploy';
 import { useLaptopDocker } from '../rig/laptopDocker';
 
 it(
@@ -16,6 +16,7 @@ it(
     t.after(() => cluster.operator.dispose());
     const address = await deployPlan(cluster, 'tasks', folder);
     assert.equal(await visit(`${address}/rows`), '200 0 rows');
+    await printMemory(cluster, 'tasks', `${address}/rows`);
 
     const { host, port } = new URL(address);
     await once(

@@ -9,6 +9,7 @@ import * as ui from '../../ui/recipes.mjs';
 import { storySteps } from '../../ui/storySteps.mjs';
 import { docker, makeHome, openLocalWindow } from './localWindow.mjs';
 import { waitForRelease } from './plans.mjs';
+import { shipWindow } from '../../ui/guidePictures.mjs';
 
 const { CALL_PATH, encodeRequest, isCall, SOCKET_PATH, STREAM_COMMAND } =
   await importTypeScript('src/protocol/index.ts');
@@ -163,6 +164,7 @@ describe('Last night', { timeout: 25 * MINUTE }, () => {
       assert.deepEqual(await ui.accessibilityViolations(page), []);
       await window.picture(theme);
     }
+    await shipWindow(page, 'dashboard', { y: 35, height: 640 });
   });
 
   storyStep('a flood does not block the app, and the log tells of it and of a crash', async () => {

@@ -9,6 +9,7 @@ import * as ui from '../../ui/recipes.mjs';
 import { storySteps } from '../../ui/storySteps.mjs';
 import { docker, makeHome, openLocalWindow } from './localWindow.mjs';
 import { waitForRelease } from './plans.mjs';
+import { shipWindow } from '../../ui/guidePictures.mjs';
 
 const { edit, generated } = await importTypeScript('test/cluster/deploy/firstDeploy.ts');
 const { visit } = await importTypeScript('test/cluster/apps/apps.ts');
@@ -79,6 +80,11 @@ describe('A month with a generated app', { timeout: 40 * 60_000 }, () => {
 
   step('the first deploy creates the tables', async () => {
     await page.getByRole('button', { name: 'Deploy This Folder' }).click();
+    await ui.question(page, 'with this plan?');
+    const question = await page.locator('.quick-input-widget').boundingBox();
+    const heading = await ui.webview(page).getByRole('heading', { name: 'Plan for shop' }).boundingBox();
+    await shipWindow(page, 'plan', { x: 349, height: 780 });
+    assert.ok(heading.y >= question.y + question.height, 'The question covers the plan.');
     await ui.pick(page, 'Deploy with .env');
     await ui.pick(page, 'Choose where');
     await ui.pick(page, /This computer, free/);

@@ -1,6 +1,6 @@
 /**
  * The README's first picture: Debian's Miniflux and its database during a fault drill, in a real VS Code window with a browser beside
- * it. With DEIS_KEEP_SCREENSHOTS=1 it renews media/screenshots/drill-dark.png, which needs `pngquant`.
+ * it. With DEIS_KEEP_SCREENSHOTS=1 it renews that picture and the one of the drill's report, which needs `pngquant`.
  */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -10,7 +10,7 @@ import path from 'node:path';
 import { after, before, describe } from 'node:test';
 import { ROOT } from '../../../scripts/shared/root.mjs';
 import { importTypeScript } from '../../importTypeScript.mjs';
-import { shipPicture } from '../../ui/guidePictures.mjs';
+import { shipPicture, shipWindow } from '../../ui/guidePictures.mjs';
 import * as ui from '../../ui/recipes.mjs';
 import { EXTENSION_ID, storageOf as storageOfWindow } from '../../ui/savedCluster.mjs';
 import { storySteps } from '../../ui/storySteps.mjs';
@@ -177,5 +177,15 @@ describe('A real app and its database during a fault drill', { timeout: 25 * MIN
       if (tree.includes('miniflux 3 of 3 running')) complete += 1;
     }
     assert.ok(pictures > 0, await readTree());
+  });
+
+  storyStep('the report says that no row was lost', async () => {
+    await ui.notification(page, 'The fault drill on deis has finished', 10 * MINUTE);
+    await ui.runWithoutNotifications(page, 'View: Toggle Primary Side Bar Visibility');
+    await ui
+      .webview(page)
+      .getByText(/lost 0 of [\d,]+ rows/)
+      .waitFor();
+    await shipWindow(page, 'report', { x: 48, y: 35, height: HEIGHT - 57 });
   });
 });

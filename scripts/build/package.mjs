@@ -27,7 +27,8 @@ async function packIn(folder, packagePath) {
   const { createVSIX } = await import('@vscode/vsce');
   const { writeTexts } = await import('./texts.mjs');
   await buildExtension({ sourcemap: false, outdir: path.join(folder, 'dist') });
-  writeTexts(ROOT, path.join(folder, 'dist', 'texts'));
+  const picturesUrl = process.env.DEIS_PICTURES_URL || undefined;
+  writeTexts(ROOT, path.join(folder, 'dist', 'texts'), picturesUrl);
   for (const name of ['package.json', '.vscodeignore', 'LICENSE', 'media'])
     cpSync(path.join(ROOT, name), path.join(folder, name), { recursive: true });
   await createVSIX({
@@ -36,7 +37,8 @@ async function packIn(folder, packagePath) {
     dependencies: false,
     readmePath: 'dist/texts/README.md',
     changelogPath: 'dist/texts/CHANGELOG.md',
-    rewriteRelativeLinks: false, // They would lead to a website that does not exist.
+    // This also applies the Marketplace's rules, which forbid an embedded picture.
+    rewriteRelativeLinks: picturesUrl !== undefined,
   });
 }
 

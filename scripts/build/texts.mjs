@@ -23,7 +23,7 @@ const anchor = (file, fragment) =>
   `page-${path.posix.basename(file, '.md').toLowerCase()}${fragment ? `-${fragment}` : ''}`;
 
 /** Joins Markdown files. Links between them lead to anchors; other relative links become plain text. */
-function join(root, files) {
+function join(root, files, picturesUrl) {
   const pictures = new Map();
   const anchors = new Set();
   const wanted = new Map();
@@ -40,6 +40,7 @@ function join(root, files) {
 
   const changePicture = (file, words, target) => {
     const name = resolve(file, target);
+    if (picturesUrl !== undefined) return `![${words}](${picturesUrl.replace(/\/$/, '')}/${name})`;
     // A picture takes about 140 KiB of the package: only those of the first file are embedded.
     if (file === files[0]) {
       const data = readFileSync(path.join(root, name)).toString('base64');
@@ -78,12 +79,12 @@ function join(root, files) {
   return [texts.join('\n\n---\n\n'), ...definitions].join('\n\n');
 }
 
-/** Writes both texts into `folder`. */
-export function writeTexts(root, folder) {
+/** Writes both texts into `folder`. With `picturesUrl`, the public address of `root`, pictures are linked instead of embedded. */
+export function writeTexts(root, folder, picturesUrl) {
   const readme = readFileSync(path.join(root, 'README.md'), 'utf8');
   const linked = [...readme.matchAll(LINK)].map(([, , , target]) => target.split('#')[0]);
   const manual = linked.filter((target) => /^docs\/.*\.md$/.test(target) && target !== ABOUT_THE_CODE);
   mkdirSync(folder, { recursive: true });
-  writeFileSync(path.join(folder, 'README.md'), join(root, ['README.md', ...new Set(manual)]));
+  writeFileSync(path.join(folder, 'README.md'), join(root, ['README.md', ...new Set(manual)], picturesUrl));
   writeFileSync(path.join(folder, 'CHANGELOG.md'), join(root, ['CHANGELOG.md']));
 }

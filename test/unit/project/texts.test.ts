@@ -6,7 +6,7 @@ import { after, before, describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
 
 interface Texts {
-  readonly writeTexts: (root: string, folder: string) => void;
+  readonly writeTexts: (root: string, folder: string, picturesUrl?: string) => void;
 }
 
 describe("the texts of the extension's page in VS Code", () => {
@@ -16,6 +16,7 @@ describe("the texts of the extension's page in VS Code", () => {
     folder = mkdtempSync(path.join(os.tmpdir(), 'deis-texts-'));
     const { writeTexts } = (await import(pathToFileURL(path.resolve('scripts/build/texts.mjs')).href)) as Texts;
     writeTexts(path.resolve('.'), folder);
+    writeTexts(path.resolve('.'), path.join(folder, 'marketplace'), 'https://example.com/v1/');
   });
   after(() => rmSync(folder, { recursive: true }));
 
@@ -32,6 +33,18 @@ describe("the texts of the extension's page in VS Code", () => {
     assert.match(text, /^!\[[^\]]+\]\[(media\/.+\.png)\]$[^]*^\[\1\]: data:image\/png;base64,/m);
     assert.match(text, /\[Lost nodes\]\(#page-nodes\)/);
     assert.match(text, /^# <a id="page-nodes"><\/a>/m);
+  });
+
+  it('For the Marketplace, every picture has an HTTPS address and a file in the repository', () => {
+    const text = read('marketplace/README.md');
+    const files = [...text.matchAll(/!\[[^\]]+\]\(https:\/\/example\.com\/v1\/([^)]+)\)/g)].map(
+      ([, file = '']) => file,
+    );
+    assert.equal(files.length, text.match(/!\[/g)?.length);
+    assert.deepEqual(
+      files.filter((file) => !existsSync(file)),
+      [],
+    );
   });
 
   it('The README links every page of the manual, because only linked pages are packaged', () => {

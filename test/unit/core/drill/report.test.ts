@@ -204,7 +204,7 @@ describe('The report of a fault drill', () => {
     assert.deepEqual(moved, [{ unit: 'deis-controller.service', from: 'deis-4', to: 'deis-3', afterSeconds: 41 }]);
     assert.deepEqual(notMoved, ['deis-router@2.service']);
     assert.match(markdown, /No app is deployed/);
-    assert.match(markdown, /\| `deis-controller\.service` \| deis-4 \| deis-3 \| 41 s \|/);
+    assert.match(markdown, /\| `deis-controller` \| deis-4 \| deis-3 \| 41 s \|/);
   });
 
   it('The drill report says when the routers had recovered, beside an app that kept answering', () => {

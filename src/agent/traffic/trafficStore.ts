@@ -21,7 +21,8 @@ const RECENT_LINES = 20;
 
 /** A new app with the name of a destroyed one gets another folder, also on a node that was off meanwhile. */
 const folderName = ({ name, createdAt = 0 }: AppRecord): string => `${name}.${createdAt}`;
-const FOLDER_NAME = /^[a-z\d-]+\.\d+$/;
+/** The time is in milliseconds, so an owner's copy with a date or a counter in its name does not match. */
+const FOLDER_NAME = /^[a-z\d-]+\.(0|\d{13})$/;
 
 interface OpenApp {
   readonly record: AppRecord;

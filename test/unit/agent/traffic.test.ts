@@ -15,7 +15,7 @@ import { logTime, parseLog } from '../../../src/core/parse/appLog';
 
 const MIDNIGHT = Date.UTC(2026, 2, 14);
 const lineAt = (at: number, text: string) => ({ time: logTime(at), process: 'web.1', version: 2, text });
-const recordOf = (name: string, createdAt = 1) => ({ name, createdAt, releases: [], scale: {} });
+const recordOf = (name: string, createdAt = MIDNIGHT) => ({ name, createdAt, releases: [], scale: {} });
 
 function openStore(t: TestContext, ...names: string[]) {
   const root = mkdtempSync(path.join(tmpdir(), 'traffic-'));
@@ -76,7 +76,7 @@ describe('The kept logs', { skip: process.platform !== 'linux' && "the search ne
     await store.removeDestroyed();
     assert.deepEqual(await search('shop'), ['kept']);
 
-    state.apps = [recordOf('shop', 2)];
+    state.apps = [recordOf('shop', MIDNIGHT + DAY)];
     assert.deepEqual(await search('shop'), []);
     for (const doubt of ['quorum', 'record', undefined]) {
       view.hasQuorum = doubt !== 'quorum';
@@ -90,12 +90,13 @@ describe('The kept logs', { skip: process.platform !== 'linux' && "the search ne
     const { store, open } = openStore(t, 'shop');
     const { folder, log } = open('shop');
     log.append([lineAt(MIDNIGHT, 'evidence')]);
-    fs.cpSync(folder, `${folder}.saved`, { recursive: true });
+    const copies = [`${folder}.saved`, folder.replace(/\d+$/, '20260314')];
+    for (const copy of copies) fs.cpSync(folder, copy, { recursive: true });
 
     await store.removeExpired(MIDNIGHT + 30 * DAY);
     await store.removeDestroyed();
     assert.equal(readdirSync(folder).length, 0);
-    assert.equal(readdirSync(`${folder}.saved`).length, 1);
+    for (const copy of copies) assert.equal(readdirSync(copy).length, 1);
   });
 
   it('say once where a full disk has kept lines out', async (t) => {

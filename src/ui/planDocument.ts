@@ -18,7 +18,7 @@ const MAX_ROWS = 16;
 
 /** As high as the quick pick that covers the top of the document. */
 const paddingFor = (rows: number): string =>
-  '&nbsp;\n\n'.repeat(Math.round((Math.min(rows, MAX_ROWS) * PIXELS.row) / PIXELS.paragraph));
+  '&nbsp;\n\n'.repeat(Math.ceil((Math.min(rows, MAX_ROWS) * PIXELS.row) / PIXELS.paragraph));
 
 /** Read-only documents such as plans, shown as rendered markdown in the editor area. */
 export class PlanDocuments implements vscode.TextDocumentContentProvider, vscode.Disposable {

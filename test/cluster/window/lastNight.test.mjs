@@ -50,7 +50,7 @@ async function ask(name, input) {
 
 const release = async (values) => (await ask('setConfig', { app: 'shop', values })).version;
 const search = async (text) =>
-  (await ask('searchLogs', { app: 'shop', since: 0, until: Date.now(), text, lines: 1_000 })).texts;
+  (await ask('searchLogs', { app: 'shop', since: 0, until: Date.now(), text, lines: 5_000 })).texts;
 const alerts = () => webhook.requests.map(({ body }) => JSON.parse(body)).filter(({ kind }) => kind === 'requests');
 const appRow = () => ui.treeRow(page, 'Clusters', /^shop.*running/);
 const editorShows = (text) => page.locator('.editor-instance .view-line').getByText(text).first().waitFor();
@@ -106,6 +106,8 @@ describe('Last night', { timeout: 25 * MINUTE }, () => {
     for (const values of [{ BROKEN: null }, { STEP: '2' }, { STEP: '3' }]) await release(values);
     // These are more lines than a document has.
     await visitPaths(...Array(9).fill('/chatter'));
+    // Swarm removes a rebooted node's containers, with any lines that the agent has not copied yet.
+    await eventually(async () => assert.equal((await search('chatter')).length, 9 * 600));
     // The node has not read these from its router yet.
     await visitPaths(...Array(30).fill('/cart'));
     await run('docker', 'restart', '--time=120', nodes[1]);

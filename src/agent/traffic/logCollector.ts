@@ -32,6 +32,8 @@ export class LogCollector {
   #saved = '';
   /** The containers that are being read, or were read to their end. */
   readonly #taken = new Set<string>();
+  /** By container: the folder of its app. A destroyed app's processes take a while to stop, and a new app may have its name by then. */
+  readonly #folders = new Map<string, string>();
   /** By app: when its output so far would have been read at the allowed speed. */
   readonly #busyUntil = new Map<string, number>();
   /** Why reading a container has failed since the last `run`, which throws it for the journal. */
@@ -43,11 +45,12 @@ export class LogCollector {
     this.#positions ??= new Map(Object.entries(v.parse(Positions, await readIfPresent(POSITIONS_FILE))));
     const positions = this.#positions;
     const containers = (await listContainers([LABEL.app], { all: true })).filter(({ State }) => State !== 'created');
-    for (const id of [...positions.keys(), ...this.#taken].filter(
+    for (const id of [...positions.keys(), ...this.#taken, ...this.#folders.keys()].filter(
       (each) => !containers.some(({ Id }) => Id === each),
     )) {
       positions.delete(id);
       this.#taken.delete(id);
+      this.#folders.delete(id);
     }
     for (const container of containers.filter(({ Id }) => !this.#taken.has(Id))) void this.#take(container, positions);
     const errors = this.#errors.splice(0);
@@ -74,8 +77,11 @@ export class LogCollector {
   /** False if this node does not know the app yet, or no longer. */
   async #copy(container: ListedContainer, positions: Map<string, string>): Promise<boolean> {
     const { app } = describeProcess(container);
-    const log = this.store.find(app)?.log;
-    if (log === undefined) return false;
+    const open = this.store.find(app);
+    if (open === undefined) return false;
+    const { folder, log } = open;
+    if ((this.#folders.get(container.Id) ?? folder) !== folder) return false;
+    this.#folders.set(container.Id, folder);
     const after = positions.get(container.Id) ?? logTime(Date.now() - TRAFFIC_KEPT_MS);
     // These two are on the clock of the lines, so that old lines after a restart are no flood.
     let readBy = 0;

@@ -65,11 +65,13 @@ const REGISTRY_SETTINGS = {
 
 const agentUnit = (address: string, user: string): string => `[Unit]
 Description=Deis agent
-# Not after Docker, which starts slowly without quorum. The router is needed sooner.
 Wants=network-online.target ${BUILD_SLICE} ${UPDATE_TIMER}
 After=network-online.target
 # At a shutdown the agent then stops first, and saves the router's counters.
 After=${UNITS.router}
+# Docker starts slowly without quorum, and the router is needed sooner. At a shutdown the agent
+# copies the output of apps until Docker has stopped, because Swarm removes their containers at the next boot.
+Before=${UNITS.docker}
 StartLimitIntervalSec=0
 
 [Service]

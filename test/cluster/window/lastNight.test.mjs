@@ -104,10 +104,9 @@ describe('Last night', { timeout: 25 * MINUTE }, () => {
 
   storyStep('three more releases follow, a node reboots, and the webhook hears of the end', async () => {
     for (const values of [{ BROKEN: null }, { STEP: '2' }, { STEP: '3' }]) await release(values);
+    const [newest] = docker('exec', nodes[1], 'docker', 'ps', '--quiet', '--latest');
     // These are more lines than a document has.
     await visitPaths(...Array(9).fill('/chatter'));
-    // Swarm removes a rebooted node's containers, with any lines that the agent has not copied yet.
-    await eventually(async () => assert.equal((await search('chatter')).length, 9 * 600));
     // The node has not read these from its router yet.
     await visitPaths(...Array(30).fill('/cart'));
     await run('docker', 'restart', '--time=120', nodes[1]);
@@ -120,6 +119,8 @@ describe('Last night', { timeout: 25 * MINUTE }, () => {
       5 * MINUTE,
     );
     await eventually(async () => assert.equal((await search('at TOTALofcart')).length, sent.failed));
+    await eventually(async () => assert.equal((await search('chatter')).length, 9 * 600));
+    await eventually(async () => assert.equal((await search(`last words of ${newest}`)).length, 1));
   });
 
   storyStep("two clicks lead from the app's row to the stack trace, and the counts are the client's", async () => {

@@ -151,7 +151,7 @@ describe('A cluster on this computer, through the window', { timeout: 25 * MINUT
     await preview.getByRole('heading', { name: '.dockerignore' }).waitFor();
     assert.match(
       await preview.locator('body').innerText(),
-      /FROM node:20-slim AS build[^]*COPY --from=build[^]*\.env\*/,
+      /FROM node:20-slim AS packages[^]*COPY --from=build[^]*\.env\*/,
     );
     assert.deepEqual(fs.readdirSync(folder).sort(), Object.keys(APP).sort());
     await assertAccessible('.quick-input-widget');

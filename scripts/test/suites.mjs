@@ -30,7 +30,7 @@ const CODE = 'src practice scripts test';
 // prettier-ignore
 export const SUITES = [
   ...inPart('lint', {}, [{ name: 'lint', list: 'ci', covers: `${CODE} eslint.config.mjs knip.json .dependency-cruiser.mjs` }]),
-  ...inPart('unit', {}, [{ name: 'unit', list: 'quick', files: 'test/unit', covers: `src scripts package.json ${TEXTS}` }]),
+  ...inPart('unit', {}, [{ name: 'unit', list: 'quick', files: 'test/unit', covers: `src scripts package.json test/fixtures ${TEXTS}` }]),
   ...inPart('types', {}, [{ name: 'types', list: 'ci', covers: `${CODE} tsconfig.json` }]),
 
   ...inPart('ui', { folder: 'test/ui', needs: 'browser', mayRetry: true }, [

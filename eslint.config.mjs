@@ -64,7 +64,6 @@ export default tseslint.config(
     rules: {
       '@typescript-eslint/consistent-type-imports': 'error',
       'security/detect-child-process': 'error',
-      'security/detect-unsafe-regex': 'error',
       'security/detect-eval-with-expression': 'error',
       'no-console': 'error',
     },

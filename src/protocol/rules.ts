@@ -73,7 +73,7 @@ export function domainProblem(domain: string): string | undefined {
 
 /** An address, or a network in CIDR notation. */
 export function networkProblem(network: string): string | undefined {
-  const [, address = '', bits = '1'] = /^([\da-f.:]{2,45})(?:\/(0|[1-9]\d{0,2})|)$/i.exec(network) ?? [];
+  const [, address = '', bits = '1'] = /^([\da-f.:]{2,45})(?:\/(0|[1-9]\d{0,2}))?$/i.exec(network) ?? [];
   const family = isIP(address);
   if (family === 0 || Number(bits) > (family === 4 ? 32 : 128))
     return `${quoted(network)} is not an address or a network. Enter one such as 203.0.113.0/24.`;

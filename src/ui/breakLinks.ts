@@ -13,7 +13,7 @@ export function breakLinks(text: string | undefined): string | undefined {
 /** Punctuation at the end belongs to the sentence. */
 const LINK_OR_ADDRESS = /\[(https?:\/\/[^\s()[\]]+)\]\(\1\)|\b(https?:\/\/[^\s()[\]<>"'`]*[^\s()[\]<>"'`.,;:!?])/g;
 /** A user name before the host, or characters outside ASCII, could disguise where an address leads. */
-const PLAIN_ADDRESS = /^https?:\/\/[\w.-]+(?::\d+|)(?:[/?#][!-~]*|)$/;
+const PLAIN_ADDRESS = /^https?:\/\/[\w.-]+(?::\d+)?(?:[/?#][!-~]*)?$/;
 
 /** Turns web addresses into links. `breakLinks` runs last, so the result has no other kind of link. */
 export const linkAddresses = (text: string): string =>

@@ -20,7 +20,6 @@ const just = (wanted: string): Part => ({ accepts: (character) => character === 
 const IN_NAME: Part = { accepts: (character) => character !== '/' };
 const ANYTHING: Part = { accepts: () => true, repeats: true };
 
-// eslint-disable-next-line security/detect-unsafe-regex -- the members of a class can be read in one way only
 const TOKEN = /\*\*\/?|\[\^?\]?(?:\[:[a-z]+:\]|\\.|(?!\[:[a-z]+:\])[^\]\\])*\]|\\.|./gsu;
 const CLASS_MEMBER = /\[:([a-z]+):\]|(\\.|.)(?:-(\\.|.))?/gsu;
 const NAMED_CLASSES: ReadonlyMap<string, RegExp> = new Map([

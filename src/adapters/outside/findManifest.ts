@@ -50,7 +50,7 @@ const Token = v.union([
 ]);
 
 /** `[host/]repository[:tag][@digest]` */
-const NAME = /^(?:(?<host>[^/]*[.:][^/]*|localhost)\/|)(?<path>[\w./-]+)(?::(?<tag>[\w.-]+)|)(?:@(?<digest>[\w:]+)|)$/;
+const NAME = /^(?:(?<host>[^/]*[.:][^/]*|localhost)\/)?(?<path>[\w./-]+)(?::(?<tag>[\w.-]+))?(?:@(?<digest>[\w:]+))?$/;
 /** An address or a port is in the nodes' network rather than in that of this computer. */
 const PUBLIC_HOST = /^[a-z\d.-]+\.[a-z]+$/i;
 

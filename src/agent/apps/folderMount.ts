@@ -51,7 +51,7 @@ export function explainMissingFolder(error: unknown): never {
 export function refuseSqlite(folder: string, values: Readonly<Record<string, string | null>>, workDir?: string): void {
   for (const [key, value] of Object.entries(values)) {
     const [, scheme = '', file = ''] =
-      /^(jdbc:sqlite:|sqlite[\w+]*:|file:|data source=|)([^?;]*)/i.exec(value ?? '') ?? [];
+      /^(jdbc:sqlite:|sqlite[\w+]*:|file:|data source=)?([^?;]*)/i.exec(value ?? '') ?? [];
     // In sqlite:///data/app.db, some libraries see an absolute path and others a relative one.
     const places = [file, ...(workDir === undefined || /^\/(?!\/)/.test(file) ? [] : [`${workDir}/${file}`])];
     const isDatabase = /sqlite/i.test(scheme + key) || isSqliteName(file);

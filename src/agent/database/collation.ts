@@ -28,7 +28,7 @@ export function collationLike(locale: string, ctype = locale): Collation | undef
   if (/^(?:C|POSIX|pg_unicode_fast)(?:\.|$)/i.test(locale))
     return { provider: 'builtin', locale: /^(?:C|POSIX)$/.test(ctype) ? 'C' : 'C.UTF-8' };
   const [, language, region, variant = ''] =
-    /^([a-z]{2,3})(?:[_-]([A-Z]{2})|)(?:[.-][\w-]+|)(?:@(\w+)|)$/.exec(locale) ?? [];
+    /^([a-z]{2,3})(?:[_-]([A-Z]{2}))?(?:[.-][\w-]+)?(?:@(\w+))?$/.exec(locale) ?? [];
   if (language === undefined) {
     const code = codeOfLanguage(locale.replace(/[_ ].*/s, ''));
     return code === undefined ? undefined : { provider: 'icu', locale: code };

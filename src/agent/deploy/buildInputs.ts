@@ -36,7 +36,7 @@ const RESERVED =
 /** Without the key, a stamp does not help to guess a secret. */
 const STAMP_KEY = randomBytes(32);
 /** Long lines of output are split, so a value is looked for in pieces. Shorter ones would match all over the output. */
-const PIECE = /.{4,64}(?:.{1,3}$|)/g;
+const PIECE = /.{4,64}(?:.{1,3}$)?/g;
 
 /** @throws AgentError invalidInput */
 export function planBuildInputs(dockerfile: string, app: AppValues): BuildInputs {

@@ -1,7 +1,7 @@
 import { flagValue, mountOf, parseDockerfile, type Instruction } from '../../core/deploy/dockerfile';
 
 /** Docker 26 has version 1.7 of the Dockerfile syntax built in. */
-const BUILT_IN = /^#\s*syntax\s*=\s*(docker\.io\/|)docker\/dockerfile(|:latest|:1|:1\.[0-7]|:1\.[0-7]\.\d+)\s*$/i;
+const BUILT_IN = /^#\s*syntax\s*=\s*(?:docker\.io\/)?docker\/dockerfile(?::latest|:1|:1\.[0-7]|:1\.[0-7]\.\d+)?\s*$/i;
 const DIRECTIVE = /^#\s*[a-z]+\s*=/i;
 
 /** All flags and all options of `--mount` that the built-in syntax has, so that any later one counts as newer. */

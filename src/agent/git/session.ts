@@ -23,7 +23,7 @@ export function appOfCommand(command: string): string {
   const [, verb, repository = ''] = /^git[- ]([a-z-]+) '([^']*)'$/.exec(command) ?? [];
   if (verb !== 'receive-pack')
     throw new AgentError('invalidInput', 'This key can only push, because the cluster keeps no repository.');
-  const app = repository.replace(/^\//, '').replace(/(\.git|)\/?$/, '');
+  const app = repository.replace(/^\//, '').replace(/(?:\.git)?\/?$/, '');
   const problem = appNameProblem(app);
   if (problem !== undefined) throw new AgentError('invalidInput', `The remote must end with /APP.git. ${problem}`);
   return app;

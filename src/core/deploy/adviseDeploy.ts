@@ -27,7 +27,7 @@ const HOSTS_VARIABLE =
 async function findHostsVariable({ run, source, folders }: FailedDeploy): Promise<string | undefined> {
   if (source.kind === 'image') return undefined;
   const { names } = await folders.pack(source.folder, run.signal);
-  const files = names.filter((name) => /(?:^|\/)settings(?:\/\w+|)\.py$/.test(name) && !name.includes('site-packages'));
+  const files = names.filter((name) => /(?:^|\/)settings(?:\/\w+)?\.py$/.test(name) && !name.includes('site-packages'));
   const texts = await Promise.all(
     files.slice(0, MAX_SETTINGS_FILES).map((name) => folders.readText(source.folder, name)),
   );

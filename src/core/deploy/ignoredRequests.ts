@@ -97,7 +97,7 @@ export async function findIgnoredRequests(
   const procfile = hasProcfile ? (await files.read('Procfile')) || (await read('Procfile')) : '';
   const types = parseProcfile(procfile);
   const misnamed = names.find(
-    (name) => name.startsWith(place) && /^procfile(?:\.txt|)$/i.test(name.slice(place.length)),
+    (name) => name.startsWith(place) && /^procfile(?:\.txt)?$/i.test(name.slice(place.length)),
   );
   // Where file names ignore case, `procfile` gets the warning about a Procfile that is not sent.
   const isUnnoticed = misnamed !== undefined && !hasProcfile && (await files.read('Procfile')) === '';

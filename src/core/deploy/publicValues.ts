@@ -9,7 +9,7 @@ type Values = Readonly<Record<string, string>>;
 /** A later file wins. */
 export const ENV_FILES = ['.env', '.env.local', '.env.production', '.env.production.local'];
 /** `\$`, `$NAME`, `${NAME}` or `${NAME:-default}`. */
-const REFERENCE = /\\\$|\$([A-Za-z_]\w*)|\$\{(\w+)(?::?-([^}]*)|)\}/g;
+const REFERENCE = /\\\$|\$([A-Za-z_]\w*)|\$\{(\w+)(?::?-([^}]*))?\}/g;
 
 /** Also reads files that .dockerignore excludes. References stay as they are. `places` are paths in the folder that end with a slash. */
 export async function readPublicValues(

@@ -45,7 +45,7 @@ function expand(word: string, variables: Variables): string {
     return (value === '' ? (fallback ?? value) : value) ?? fallback ?? whole;
   };
   return unquoted(word.slice(0, MAX_VALUE))
-    .replaceAll(/\$(\w+)|\$\{(\w+)(?::-([^}$]*)|)\}/g, valueOf)
+    .replaceAll(/\$(\w+)|\$\{(\w+)(?::-([^}$]*))?\}/g, valueOf)
     .slice(0, MAX_VALUE);
 }
 

@@ -71,10 +71,10 @@ export async function findWindowsScripts(
 }
 
 const npmScripts = (packageJson: string): string =>
-  (packageJson.match(/"(?:pre|post|)(?:start|build|install)[\w:]*"\s*:.*/g) ?? []).join('\n');
+  (packageJson.match(/"(?:pre|post)?(?:start|build|install)[\w:]*"\s*:.*/g) ?? []).join('\n');
 
 const isShellScript = (name: string, text: string): boolean =>
-  !BINARY.test(text) && (name.endsWith('.sh') || /^#!.{0,80}\b(?:ba|da|a|z|)sh\b/.test(text));
+  !BINARY.test(text) && (name.endsWith('.sh') || /^#!.{0,80}\b(?:ba|da|a|z)?sh\b/.test(text));
 
 export const describeWindowsScripts = (names: readonly string[]): string =>
   `${joinNames(names, 3)} ${names.length === 1 ? 'has' : 'have'} Windows line endings (CRLF), which keep a script from running on Linux. Convert the line endings to LF.`;

@@ -103,7 +103,7 @@ export function describeFolderProblem(app: string, { kind, nodes }: FolderProble
   return { brief, cause: `The shared folder of ${app} ${cause}${where}.`, advice };
 }
 
-const SYSTEM_PATH = /^\/(?:(?:proc|sys|dev|\.deis)(?:\/.*|)|bin|sbin|lib|lib64|usr|etc|var|run|tmp)$/;
+const SYSTEM_PATH = /^\/(?:(?:proc|sys|dev|\.deis)(?:\/.*)?|bin|sbin|lib|lib64|usr|etc|var|run|tmp)$/;
 
 export function folderPathProblem(path: string): string | undefined {
   if (path.length > FOLDER_LIMITS.path || !/^\/[\w./@+-]+$/.test(path) || fileNameProblem(path.slice(1)) !== undefined)

@@ -9,7 +9,7 @@ const MAX_LENGTH = 1_000_000;
 const NAME = /([^=:\n]*)[=:]([^\S\n]*)/y;
 const BLANK_OR_COMMENT = /\s+|#[^\n]*/y;
 /** Compose takes the value of such a line from the shell. */
-const BARE_NAME = /(?<=^[^\S\n]{0,80})(?:export |)[\w.]+[^\S\n]*$/my;
+const BARE_NAME = /(?<=^[^\S\n]{0,80})(?:export )?[\w.]+[^\S\n]*$/my;
 const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/sy;
 const REST_OF_LINE = /[^\n]*/y;
 

@@ -13,7 +13,7 @@ export interface Reference {
 }
 
 /** It also matches misspelt references, so that they are refused instead of reaching the app as text. */
-const MARK = /(?<!\$)(\$+)(\{\{\s*(?:database|redis)(?![\w-])[^{}$]*(?:\}\}|))/gi;
+const MARK = /(?<!\$)(\$+)(\{\{\s*(?:database|redis)(?![\w-])[^{}$]*(?:\}\})?)/gi;
 
 /** Whether the value has a reference, or the escaped text of one. */
 export const isTemplate = (value: string): boolean => value.search(MARK) >= 0;
@@ -21,7 +21,7 @@ export const isTemplate = (value: string): boolean => value.search(MARK) >= 0;
 function parse(braces: string): Reference | undefined {
   const ofRedis = FIELDS.find((each) => each !== 'name' && each === /^\{\{\s*redis\.(\w+)\s*\}\}$/.exec(braces)?.[1]);
   if (ofRedis !== undefined) return { name: OF_REDIS, field: ofRedis };
-  const [, name = '', word] = /^\{\{\s*database\.(?:(\w+)\.|)(\w+)\s*\}\}$/.exec(braces) ?? [];
+  const [, name = '', word] = /^\{\{\s*database\.(?:(\w+)\.)?(\w+)\s*\}\}$/.exec(braces) ?? [];
   const field = FIELDS.find((each) => each === word);
   return field === undefined || (name !== '' && furtherNameProblem(name) !== undefined) ? undefined : { name, field };
 }

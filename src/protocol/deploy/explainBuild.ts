@@ -25,7 +25,7 @@ function findOwnError(lines: readonly string[]): string | undefined {
     )
     .filter((text) => !NOISE.test(text));
   const named = printed.findIndex((text) =>
-    /(?:^|[\s[.])\w{0,40}(?:Error|Exception|Improperly\w{1,20})(?: \[\w+\]|):|\berror(?: \w+|):|^(?:ERROR|FATAL|E:|npm error)|❌/.test(
+    /(?:^|[\s[.])\w{0,40}(?:Error|Exception|Improperly\w{1,20})(?: \[\w+\])?:|\berror(?: \w+)?:|^(?:ERROR|FATAL|E:|npm error)|❌/.test(
       text,
     ),
   );

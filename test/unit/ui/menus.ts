@@ -18,7 +18,6 @@ export const { commands, submenus, menus } = v.parse(
 
 type Keys = Readonly<Record<string, string | boolean>>;
 
-// eslint-disable-next-line security/detect-unsafe-regex -- it reads only our own manifest
 const TERM = /([\w.]+)(?: =~ \/((?:\\.|[^/])+)\/| (==|!=) ([\w.-]+))?/g;
 
 /** Evaluates a `when` clause: each term first, then the operators, which are those of JavaScript. */

@@ -39,7 +39,7 @@ export async function buildStages(context: ProgramContext, text: string, request
       const stage = stages.length > 1 ? `[${index + 1}/${stages.length}] ` : '';
       context.stdout(`${stage}STEP ${number + 1}/${steps.length}: ${step}\n`);
       if (number === 0) {
-        const name = expand(/^FROM\s+(?:--\S+\s+|)(\S*)/i.exec(step)?.[1] ?? '', globals);
+        const name = expand(/^FROM\s+(?:--\S+\s+)?(\S*)/i.exec(step)?.[1] ?? '', globals);
         const known = name === 'scratch' ? { config: NO_CONFIG, layers: [] } : (named.get(name) ?? find(context, name));
         building = { ...(known ?? (await pull(context, name))), buildArguments: {} };
       } else if (/^ARG\s/i.test(step)) {

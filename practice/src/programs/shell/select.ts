@@ -3,7 +3,6 @@ import { defineCommand } from 'just-bash';
 import { HIDDEN } from './devices';
 
 const SELECT =
-  // eslint-disable-next-line security/detect-unsafe-regex -- its repeats are of characters that nothing else takes
   /(^|[\n;&|({]|\b(?:do|then|else)\b)([ \t]*)select[ \t]+([A-Za-z_]\w*)(?:[ \t]+in([^;\n]*))?[ \t]*[;\n]\s*do\b/g;
 
 /** `select`, which the library's parser does not know, is a loop that shows a menu and reads. */

@@ -10,7 +10,6 @@ export function spellings(script: ScriptNode): ScriptNode {
   const renamed = text
     .replaceAll('"parameter":"!"', `"parameter":"${LAST_JOB}"`)
     .replaceAll(/"type":"Glob","pattern":"[^"]*"/g, (pattern) => pattern.replaceAll('[!', '[^'))
-    // eslint-disable-next-line security/detect-unsafe-regex -- one optional index
     .replaceAll(/("parameter":"FUNCNAME(?:\[\d+\])?","operation":)null/g, `$1${WITHOUT_PREFIX}`)
     .replaceAll(
       /("parameter":"(\w+)","operation":\{"type":"ErrorIfUnset","word":\{"type":"Word","parts":\[)/g,

@@ -102,7 +102,6 @@ const UNITS: Readonly<Record<string, number>> = {
 };
 
 const RELATIVE =
-  // eslint-disable-next-line security/detect-unsafe-regex -- its repeats are of characters that nothing else takes
   /(?:^|\s)([+-]?\s*\d+|an?|next|last)\s*(second|sec|minute|min|hour|day|week|fortnight|month|year)s?(\s+ago)?(?=\s|$|[+-])/gi;
 const WORDS: Readonly<Record<string, number>> = { now: 0, today: 0, yesterday: -86_400_000, tomorrow: 86_400_000 };
 

@@ -7,7 +7,7 @@ import { FULL_NAME, NAME, starting } from './names';
 import { blankOut } from './splitSql';
 
 /** For the shape of a column. A type with a schema may be a domain that refuses NULL. */
-const GENERATED = /^(\S+ [^.]* GENERATED ALWAYS AS \()(x*)\) STORED(?: CONSTRAINT \S+(?= NOT NULL)|)( NOT NULL|)/;
+const GENERATED = /^(\S+ [^.]* GENERATED ALWAYS AS \()(x*)\) STORED(?: CONSTRAINT \S+(?= NOT NULL))?( NOT NULL)?/;
 /** pg_dump leaves out the schema only for PostgreSQL's own functions. */
 const OWN_FUNCTION = new RegExp(String.raw`\.${NAME}\(`);
 /** pg_dump writes these after the rows, and they need the values. */

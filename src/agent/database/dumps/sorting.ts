@@ -7,7 +7,6 @@ import { decode, FULL_NAME, literal, NAME, partsOf, starting } from './names';
 import { blankOut } from './splitSql';
 
 export const CREATING_DATABASE = starting(`CREATE DATABASE ${NAME}`);
-// eslint-disable-next-line security/detect-unsafe-regex -- each part of a string begins and ends with a quote, so it can be read in one way only
 const OPTION = /\b(\w+)\s*(?:=\s*)?((?:'[^']*')+)|\b((?:locale_)?provider)\s*(?:=\s*)?(\w+)/gi;
 
 type Options = Readonly<Partial<Record<string, string>>>;

@@ -35,7 +35,7 @@ export function expandScripts(line: string, manifest: Pick<Manifest, 'scripts'>,
   const scripts = new Map(Object.entries(manifest.scripts));
   const expanded = line
     .slice(0, MAX_COMMAND)
-    .replaceAll(/\b(?:npm|pnpm|yarn|bun) (?:run |)([\w:-]+)/g, (call, name: string) => scripts.get(name) ?? call);
+    .replaceAll(/\b(?:npm|pnpm|yarn|bun) (?:run )?([\w:-]+)/g, (call, name: string) => scripts.get(name) ?? call);
   return depth === 0 ? line : expandScripts(expanded.slice(0, MAX_COMMAND), manifest, depth - 1);
 }
 

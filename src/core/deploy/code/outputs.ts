@@ -35,4 +35,4 @@ export const misfit = (kind: string, advice = 'Add a Dockerfile of your own.'): 
 
 /** The path of `/docs/` or `https://example.com/docs`. */
 export const toBase = (address = ''): string | undefined =>
-  /^(?:https?:\/\/[^/]+|)(\/\w[\w./-]*?)\/?$/.exec(address)?.[1];
+  /^(?:https?:\/\/[^/]+)?(\/\w[\w./-]*?)\/?$/.exec(address)?.[1];

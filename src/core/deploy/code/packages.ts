@@ -25,7 +25,7 @@ const TABLES: Readonly<Record<string, readonly [string, string]>> = {
 
 /** `celery[redis]>=5` gives `celery` and `celery[redis]`. */
 export function namesInRequirement(line: string): string[] {
-  const [, name, extras] = /^\s*(\w[\w.-]*)(?:\[([^\]]*)\]|)/.exec(line.slice(0, 200).replaceAll('_', '-')) ?? [];
+  const [, name, extras] = /^\s*(\w[\w.-]*)(?:\[([^\]]*)\])?/.exec(line.slice(0, 200).replaceAll('_', '-')) ?? [];
   return name === undefined ? [] : [name, ...(extras?.split(',').map((extra) => `${name}[${extra.trim()}]`) ?? [])];
 }
 
@@ -61,11 +61,11 @@ export function listPackages(source: string, text: string): Package[] {
   // An indented gem is in a group.
   if (file === 'Gemfile')
     return [
-      ...[...text.matchAll(/^gem[ (]+["']([\w-]+)(?!.{0,200}groups?: )(?:["'], ["']([^"'\n]{1,40})|)/gm)].flatMap(
+      ...[...text.matchAll(/^gem[ (]+["']([\w-]+)(?!.{0,200}groups?: )(?:["'], ["']([^"'\n]{1,40}))?/gm)].flatMap(
         ([, name = '', range = '']) => listed([name]).map((each) => ({ ...each, range })),
       ),
       ...listed(matches(/\bgem[ (]+["']([\w-]+)/g), true),
     ];
-  if (file === 'go.mod') return listed(matches(/\s[\w-]{1,60}\.\w{1,9}\/(\S{1,200}?)(?:\/v\d+|) v\d/g));
+  if (file === 'go.mod') return listed(matches(/\s[\w-]{1,60}\.\w{1,9}\/(\S{1,200}?)(?:\/v\d+)? v\d/g));
   return listed(matches(/([\w.-]+)/g));
 }

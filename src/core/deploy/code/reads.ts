@@ -20,24 +20,24 @@ const MAX_READS = 1000;
 
 /** `os.environ["A"]`, `os.getenv("A")`, `env.int("A", 1)`, `config("A", cast=bool)`: the reader, the name and the rest of the line. */
 const IN_PYTHON =
-  /\b(environ\[|environ\.get\(|getenv\(|(?:\w{0,9}env\w{0,12}|env\.\w+|config)\()\s*["']([A-Z][A-Z\d_]*)["'](?=((?:,\s{1,40}|).{0,500}))/g;
+  /\b(environ\[|environ\.get\(|getenv\(|(?:\w{0,9}env\w{0,12}|env\.\w+|config)\()\s*["']([A-Z][A-Z\d_]*)["'](?=((?:,\s{1,40})?.{0,500}))/g;
 /** The name, what introduces its default, and the default if that is a text. Vite fills in `import.meta.env` when it builds. */
-const READER = String.raw`\b(?:env|ENV|[Gg]et[Ee]nv\w{0,12}|LookupEnv|get_env|ENV\.fetch|get(?:OrThrow|)(?:<\w+>|))[[(]["']`;
-const DEFAULT = String.raw`(["'], ?|["']\) ?\{ ?|(?:["'][\])]|)\s{0,20}(?:\|\||\?\?)\s{0,20})(?:["'\x60]([^"'\x60\n]{0,200})["'\x60]|)`;
-const IN_OTHERS = new RegExp(String.raw`(?:(?<!meta\.)\benv\.|${READER})${NAME}(?:${DEFAULT}|)`, 'g');
+const READER = String.raw`\b(?:env|ENV|[Gg]et[Ee]nv\w{0,12}|LookupEnv|get_env|ENV\.fetch|get(?:OrThrow)?(?:<\w+>)?)[[(]["']`;
+const DEFAULT = String.raw`(["'], ?|["']\) ?\{ ?|(?:["'][\])])?\s{0,20}(?:\|\||\?\?)\s{0,20})(?:["'\x60]([^"'\x60\n]{0,200})["'\x60])?`;
+const IN_OTHERS = new RegExp(String.raw`(?:(?<!meta\.)\benv\.|${READER})${NAME}(?:${DEFAULT})?`, 'g');
 /** The same for the fields in `const { A, B = 'b' } = process.env`, and for a default of zod or Joi. */
 const UNPACKED = /\{[^{}]{1,2000}\} ?= ?process\.env\b(?![.[])/g;
-const IN_UNPACKED = new RegExp(String.raw`[{,]\s{0,40}${NAME}(?:( ?= ?)(?:["']([^"'\n]{0,200})["']|)|)`, 'g');
+const IN_UNPACKED = new RegExp(String.raw`[{,]\s{0,40}${NAME}(?:( ?= ?)(?:["']([^"'\n]{0,200})["'])?)?`, 'g');
 const IN_SCHEMA = new RegExp(
-  String.raw`\b${NAME}: (?:z|Joi)\.[^\n]{0,200}?(\.default\()(?:["']([^"'\n]{0,200})["']|)`,
+  String.raw`\b${NAME}: (?:z|Joi)\.[^\n]{0,200}?(\.default\()(?:["']([^"'\n]{0,200})["'])?`,
   'g',
 );
 const SAME_FIELD = String.raw`(?:(?!\n\s{0,40}\w{1,80}:)[^]){0,500}?`;
 /** A field of zod or Joi, a check that throws, and the readers of Nest and Elixir that throw. */
 const REQUIRED = [
   String.raw`^[ \t]{0,40}${NAME}: (?:z\s{0,40}\.(?!${SAME_FIELD}(?:optional|default|nullish|catch|preprocess))|Joi\.${SAME_FIELD}required\()`,
-  String.raw`^if \(!(?:process\.|)env\.${NAME}\)\s{1,20}\{?\s{0,20}throw`,
-  String.raw`(?:getOrThrow(?:<\w+>|)|fetch_env!)\(["']${NAME}`,
+  String.raw`^if \(!(?:process\.)?env\.${NAME}\)\s{1,20}\{?\s{0,20}throw`,
+  String.raw`(?:getOrThrow(?:<\w+>)?|fetch_env!)\(["']${NAME}`,
 ].map((source) => new RegExp(source, 'gm'));
 
 /** `fallback` is the first word of a default. */
@@ -59,10 +59,10 @@ export const findPythonReads = (code: string) =>
 function inSettingsClass(source: string, text: string): Read[] {
   const body = text
     .split(/^(?=\w)/m)
-    .filter((block) => /^class \w+\((?:\w+\.|)BaseSettings\):/.test(block))
+    .filter((block) => /^class \w+\((?:\w+\.)?BaseSettings\):/.test(block))
     .join('');
   const prefix = /env_prefix ?= ?["'](\w+)/.exec(body)?.[1] ?? '';
-  return [...body.matchAll(/^ {4}([a-z]\w*): ([^=\n]{1,100}?)(?: = ["']?([^"'\n]*).*|)$/gim)].map(
+  return [...body.matchAll(/^ {4}([a-z]\w*): ([^=\n]{1,100}?)(?: = ["']?([^"'\n]*).*)?$/gim)].map(
     ([, field = '', type = '', fallback]) => ({
       name: (prefix + field).toUpperCase(),
       source,
@@ -81,11 +81,11 @@ function inPython(source: string, text: string): Read[] {
     lacksDefault: !hasDefault && !withScheme.has(name),
     source,
     fallback,
-    isSpaced: /\.split\((?:["'] ["']|)\)/.test(rest) || undefined,
+    isSpaced: /\.split\((?:["'] ["'])?\)/.test(rest) || undefined,
     offWord: /!= ?["'](\w+)["']/.exec(rest)?.[1],
     isRequired: (isRequired && always.has(name) && !withScheme.has(name)) || undefined,
   }));
-  const readsUrl = /\bdj_database_url\.config\(|\benv\.db(?:_url|)\((?!["'])/.test(text);
+  const readsUrl = /\bdj_database_url\.config\(|\benv\.db(?:_url)?\((?!["'])/.test(text);
   return [...reads, ...inSettingsClass(source, text), ...(readsUrl ? [{ name: 'DATABASE_URL', source }] : [])];
 }
 

@@ -2,12 +2,12 @@ import { findPackage, findText } from '../code/code';
 import type { Framework } from './framework';
 
 export const alembic: Framework = {
-  sign: /^(?:[\w-]+\/|)(?:[\w-]+\/|)alembic\.ini$/,
+  sign: /^(?:[\w-]+\/)?(?:[\w-]+\/)?alembic\.ini$/,
   newest: ['alembic', 1],
   migration(code) {
     if (findPackage(code, 'flask-migrate') !== undefined && code.root === 'migrations/')
       return { command: 'flask db upgrade', files: ['migrations/alembic.ini'], tool: { python: 'flask-migrate' } };
-    const setsAddress = /set_main_option|environ|getenv|settings|create_(?:async_|)engine\(|sqlalchemy\.url["']\] ?=/;
+    const setsAddress = /set_main_option|environ|getenv|settings|create_(?:async_)?engine\(|sqlalchemy\.url["']\] ?=/;
     return {
       command: 'alembic upgrade head',
       root: code.root,

@@ -1,7 +1,7 @@
 import type { Framework } from './framework';
 
 export const celery: Framework = {
-  sign: /^(?:\w+\/|)\w+\/celery(?:_app|)\.py$/,
+  sign: /^(?:\w+\/)?\w+\/celery(?:_app)?\.py$/,
   newest: ['celery', 5],
   worker({ source }) {
     const file = source.split('/').slice(-2).join('/');

@@ -2,14 +2,14 @@ import path from 'node:path';
 import { findPackage, findText } from '../code/code';
 import { KEY, type Found, type Framework, type Note } from './framework';
 
-const SETTINGS = /(?:^|\/)settings(?:\/\w+|)\.py$/;
+const SETTINGS = /(?:^|\/)settings(?:\/\w+)?\.py$/;
 const MAX_STEPS = 5;
 
 /** The line that gives a setting this literal value, unless another line or Heroku's helper may change it. */
 function findLiteral(code: Found, name: string, value: string, text: string): Note[] {
   const all = [...code.texts].flatMap(([file, content]) => (SETTINGS.test(file) ? content : [])).join('\n');
   const changes = all.match(
-    new RegExp(String.raw`^[ \t]*${name}(?: ?[+:]?=|\[|\.)|django_(?:on_|)heroku\.settings`, 'gm'),
+    new RegExp(String.raw`^[ \t]*${name}(?: ?[+:]?=|\[|\.)|django_(?:on_)?heroku\.settings`, 'gm'),
   );
   const lines = changes?.length === 1 ? findText(code, SETTINGS, new RegExp(`^${name} ?= ?${value}`, 'm')) : [];
   return lines.map(({ place }) => ({ text, source: place }));
@@ -39,13 +39,13 @@ function findPath(file: string, settings: string, name: string, steps = 0): stri
 
 const findProduction = ({ files, root }: Found): string | undefined =>
   files
-    .find((file) => /^\w+\/settings\/prod(?:uction|)\.py$/.test(file.slice(root.length)))
+    .find((file) => /^\w+\/settings\/prod(?:uction)?\.py$/.test(file.slice(root.length)))
     ?.slice(root.length, -'.py'.length);
 
 const findPostgres = (code: Found) => findText(code, SETTINGS, /backends\.postgresql|dj_database_url|\benv\.db/)[0];
 
 export const django: Framework = {
-  sign: /^(?:[\w-]+\/|)(?:[\w-]+\/|)manage\.py$/,
+  sign: /^(?:[\w-]+\/)?(?:[\w-]+\/)?manage\.py$/,
   newest: ['django', 6],
   values(code) {
     const production = findProduction(code)?.replaceAll('/', '.');

@@ -3,11 +3,11 @@ import type { Found, Framework } from './framework';
 import { PUSH_NOTE } from '../../model/releaseCommands';
 
 const SCHEMA = /\.prisma$/;
-const PROVIDER = /provider\s*=\s*"(postgres(?:ql|)|sqlite|mysql|mongodb|sqlserver)"/;
+const PROVIDER = /provider\s*=\s*"(postgres(?:ql)?|sqlite|mysql|mongodb|sqlserver)"/;
 
 /** The paths start at `root`, which has the package.json. */
 function locate({ source, root: folder, files }: Found) {
-  const above = /^(.*\/|)prisma\//.exec(source)?.[1] ?? '';
+  const above = /^(.*\/)?prisma\//.exec(source)?.[1] ?? '';
   const root = files.includes(`${above}package.json`) ? above : '';
   const inRoot = files.flatMap((file) => (file.startsWith(root) ? file.slice(root.length) : []));
   const isSplit =

@@ -55,8 +55,8 @@ export interface Service {
 }
 
 const USUAL = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
-const FOR_PRODUCTION = /^(?:docker-|)compose[.-](?:prod|production|deploy)\.ya?ml$/;
-const ANY = /^(?:docker-|)compose\b.*\.ya?ml$/;
+const FOR_PRODUCTION = /^(?:docker-)?compose[.-](?:prod|production|deploy)\.ya?ml$/;
+const ANY = /^(?:docker-)?compose\b.*\.ya?ml$/;
 /** SSH, mail, TLS and debuggers. */
 const NOT_HTTP = [22, 25, 443, 2222, 5005, 8443, 9229];
 const LIMITS = { files: 50, characters: 20_000_000 } as const;
@@ -160,7 +160,7 @@ function readVolume(reader: Reader, entry: unknown): Volume {
 }
 
 /** `$$`, `$NAME`, or `${NAME}` with an operator and plain text. A shell means the same by the last two. */
-const EXPRESSION = /\$\$|\$(\w+)|\$\{(\w+)(?::?[-+?][^{}"`$\\]*|)\}/g;
+const EXPRESSION = /\$\$|\$(\w+)|\$\{(\w+)(?::?[-+?][^{}"`$\\]*)?\}/g;
 const PART_OF_WORD = /\\(.)|"((?:[^"\\]|\\.)*)"|'([^']*)'|\s+/gs;
 
 /** Compose uses no shell, so each word is quoted. Its variables are left to the shell, and added to `unset`. */

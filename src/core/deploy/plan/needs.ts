@@ -87,7 +87,7 @@ export async function readNeeds(
   ];
   // A .dockerignore that is written with the Dockerfile excludes them.
   const isWritten = name === undefined && !project.names.has('.dockerignore');
-  const own = files.filter((file) => !isWritten && /^\.env(?:\.local|\.prod\w*|)$/.test(file));
+  const own = files.filter((file) => !isWritten && /^\.env(?:\.local|\.prod\w*)?$/.test(file));
   const sent = await folders
     .withDockerfile(name)
     .selectSent(folder, own)

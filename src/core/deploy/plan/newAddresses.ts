@@ -9,7 +9,7 @@ export interface AddressChange {
 }
 
 /** An item of a list in JSON, or with commas or spaces: its scheme, its host and the rest. */
-const ITEM = /(?<![^\s,"[])(https?:\/\/|)([\w.-]+)((?::\d+|)(?:\/[^\s,"\]]*|))(?![^\s,"\]])/g;
+const ITEM = /(?<![^\s,"[])(https?:\/\/)?([\w.-]+)((?::\d+)?(?:\/[^\s,"\]]*)?)(?![^\s,"\]])/g;
 
 /** A list gains the new domain, so that the old address keeps working. A single value moves to it. */
 export function withNewAddress(
@@ -21,9 +21,9 @@ export function withNewAddress(
   const isList = hosts.length > 1 || value.startsWith('[') || /(?:HOSTS|ORIGINS)$/.test(name);
   const separator = value.startsWith('["') ? '","' : /^[^,]+ [^,]+$/.test(value) ? ' ' : ',';
   let lacking = hosts.includes(newDomain) ? undefined : newDomain;
-  return value.replaceAll(ITEM, (_, scheme: string, host: string, rest: string) => {
+  return value.replaceAll(ITEM, (_, scheme: string | undefined, host: string, rest: string) => {
     const at = (other: string): string =>
-      (scheme !== '' && secureHosts.includes(other) ? 'https://' : scheme) + other + rest;
+      (scheme !== undefined && secureHosts.includes(other) ? 'https://' : (scheme ?? '')) + other + rest;
     if (lacking === undefined || !defaultHosts.includes(host)) return at(host);
     const moved = at(lacking);
     lacking = undefined;

@@ -98,7 +98,7 @@ export function addProcesses(app: App, hasDatabase: boolean): void {
     );
   if (
     hasDatabase &&
-    /\b(?:npm|pnpm|yarn|bun)(?: run|) build\b(?!:)/.test(needs.image.text) &&
+    /\b(?:npm|pnpm|yarn|bun)(?: run)? build\b(?!:)/.test(needs.image.text) &&
     MIGRATES.test(expandScripts('npm run build', needs.code))
   )
     app.refuse(

@@ -39,9 +39,9 @@ const WORKER = /worker|celery|sidekiq|queue|beat|cron|schedul|jobs?$|consumer|ho
 /** As in `./wait-for-it.sh db:5432 -- `, `dockerize -wait tcp://db:5432 ` or `until nc -z db 5432; do sleep 1; done; `. */
 const WAITING = new RegExp(
   [
-    String.raw`(?<![^\s"'])(?:(?:ba|)sh |)[\w./-]{0,100}wait[-_]?for[\w.-]{0,20} [^&;|]{1,100}?:\d[^&;|]{0,100}? (?:--|&&) `,
+    String.raw`(?<![^\s"'])(?:(?:ba)?sh )?[\w./-]{0,100}wait[-_]?for[\w.-]{0,20} [^&;|]{1,100}?:\d[^&;|]{0,100}? (?:--|&&) `,
     String.raw`(?<![^\s"'])dockerize(?: -(?:wait|timeout) \S{1,100}){1,10} `,
-    String.raw`\b(?:until|while !) (?:nc|pg_isready) [^;]{1,100}; do [^;]{1,100}(?:;[^;]{1,100}|); done(?:;| &&) `,
+    String.raw`\b(?:until|while !) (?:nc|pg_isready) [^;]{1,100}; do [^;]{1,100}(?:;[^;]{1,100})?; done(?:;| &&) `,
   ].join('|'),
   'g',
 );
@@ -53,7 +53,7 @@ export const toName = (text: string, length: number): string =>
     .slice(0, length)
     .replaceAll(/^-|-$/g, '');
 
-const typeOf = ({ name }: Service): string => toName(name, TYPE_LENGTH).replace(/^(?:web|release|)$/, 'worker');
+const typeOf = ({ name }: Service): string => toName(name, TYPE_LENGTH).replace(/^(?:web|release)?$/, 'worker');
 
 /** `isCalled`: another app needs one of its services. `all` are the services of all apps. */
 export function findProcesses({ services, build, needs }: Part, all: readonly Service[], isCalled: boolean): Processes {

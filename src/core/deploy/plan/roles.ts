@@ -10,13 +10,13 @@ const ROLES: readonly (readonly [Role, RegExp])[] = [
     'tool',
     /adminer|pgadmin|pgweb|phpmyadmin|mongo-express|redis-?(?:commander|insight)|flower|selenium|playwright|cypress|localstack|ngrok|stripe-cli|watchtower|portainer|dozzle|certbot|backup|exporter|fake|mock|^mc$/,
   ],
-  ['postgres', /^(?:postgres(?:ql|)|postgis|pgvector(?:-rs|)|pgvecto-rs|timescaledb.*|pgautoupgrade|pgbouncer)$/],
-  ['redis', /^(?:redis(?:-stack.*|)|valkey|keydb|dragonfly)$/],
+  ['postgres', /^(?:postgres(?:ql)?|postgis|pgvector(?:-rs)?|pgvecto-rs|timescaledb.*|pgautoupgrade|pgbouncer)$/],
+  ['redis', /^(?:redis(?:-stack.*)?|valkey|keydb|dragonfly)$/],
   [
     'store',
-    /^(?:mysql|mariadb|percona|mongo|mssql|clickhouse|elasticsearch|opensearch|solr|meilisearch|typesense|qdrant|rabbitmq|(?:cp-|)kafka|(?:cp-|)zookeeper|nats|memcached|minio|cassandra|couchdb|neo4j|influxdb|cockroach|smtp|postfix)/,
+    /^(?:mysql|mariadb|percona|mongo|mssql|clickhouse|elasticsearch|opensearch|solr|meilisearch|typesense|qdrant|rabbitmq|(?:cp-)?kafka|(?:cp-)?zookeeper|nats|memcached|minio|cassandra|couchdb|neo4j|influxdb|cockroach|smtp|postfix)/,
   ],
-  ['proxy', /^(?:nginx(?:-proxy|-unprivileged|)|traefik|caddy(?:-docker-proxy|)|haproxy|https-portal|cloudflared)$/],
+  ['proxy', /^(?:nginx(?:-proxy|-unprivileged)?|traefik|caddy(?:-docker-proxy)?|haproxy|https-portal|cloudflared)$/],
 ];
 const TOOL_NAME =
   /(?:^|[-_])(?:tests?|e2e|lint|docs|storybook|flower|debug|shell|watch|devcontainer|backups?)(?:$|[-_])/;
@@ -40,6 +40,6 @@ export function roleOf({ name, image, build, command = '' }: Service, bases: rea
 
 /** A server that reloads the code, or a container that only waits. */
 export const isForDevelopment = (command: string): boolean =>
-  /runserver|--reload|--debug\b|--watch|nodemon|watchfiles|watchmedo|debugpy|artisan serve|\bng serve|\btsx watch|\b(?:run|yarn|pnpm|bun|next|nuxt|fastapi) (?:start:|)dev|bin\/dev\b|(?:^| )(?:air|vite)(?: -|$)|(?:bundle|npm|yarn|pnpm|pip) install|sleep infinity|tail -f/.test(
+  /runserver|--reload|--debug\b|--watch|nodemon|watchfiles|watchmedo|debugpy|artisan serve|\bng serve|\btsx watch|\b(?:run|yarn|pnpm|bun|next|nuxt|fastapi) (?:start:)?dev|bin\/dev\b|(?:^| )(?:air|vite)(?: -|$)|(?:bundle|npm|yarn|pnpm|pip) install|sleep infinity|tail -f/.test(
     command,
   );

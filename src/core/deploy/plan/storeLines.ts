@@ -41,7 +41,7 @@ function findFixedHost({ all, needs }: App, store: Store, hosts: readonly string
   const { role } = STORES[store];
   const names = hosts.filter((host) => /^[\w-]+$/.test(host));
   const local = String.raw`localhost|127\.0\.0\.1`;
-  const inUrl = String.raw`["']${role}[\w+]*://(?:[^\s/"']{1,200}@|)(?:${[...names, local].join('|')})["':/]`;
+  const inUrl = String.raw`["']${role}[\w+]*://(?:[^\s/"']{1,200}@)?(?:${[...names, local].join('|')})["':/]`;
   const asHost = String.raw`\bhost["']? ?[:=] ?["'](?:${[...names, `(?:${local})(?<=${role}[^]{0,300})`].join('|')})["']`;
   const found = findText(needs.code, CONFIGURATION, new RegExp(`${inUrl}|${asHost}`, 'i'));
   // In other files, such a host is mostly a default that the environment overrides.

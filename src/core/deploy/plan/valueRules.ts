@@ -11,7 +11,7 @@ export const sampleOf = ({ shape, value, own, example, fallback }: Omit<Variable
 
 /** Each ends with the host. */
 const HOSTS = [
-  /^(?:\["|)[\w+.:-]{1,40}:\/\/(?:[^\s/]*@|)([\w.-]+|\[::1\])/,
+  /^(?:\[")?[\w+.:-]{1,40}:\/\/(?:[^\s/]*@)?([\w.-]+|\[::1\])/,
   /(?:^|[\s;])(?:host|server)=([\w.-]+)/i,
   /^([a-z][\w.-]*|127\.0\.0\.1)(?=:\d+$)/i,
 ];
@@ -60,7 +60,7 @@ export const COMMON_VALUES: Readonly<Record<string, Meaning>> = {
 
 /** The words before SECRET show that only the app has to know it, and no service such as Stripe. */
 export const ownSecret = (name: string): Meaning | undefined =>
-  /^(?:(?:APP|FLASK|JWT|SESSION|COOKIE|CSRF|AUTH|ACCESS|REFRESH|TOKEN)_){0,3}SECRET(?:_KEY|)$/.test(name) &&
+  /^(?:(?:APP|FLASK|JWT|SESSION|COOKIE|CSRF|AUTH|ACCESS|REFRESH|TOKEN)_){0,3}SECRET(?:_KEY)?$/.test(name) &&
   name !== 'ACCESS_SECRET_KEY'
     ? KEY
     : undefined;
@@ -68,7 +68,7 @@ export const ownSecret = (name: string): Meaning | undefined =>
 const FIELDS = [
   ['host', /(?:HOST|HOSTNAME|SERVER)$/],
   ['port', /PORT$/],
-  ['user', /USER(?:NAME| ID|)$/],
+  ['user', /USER(?:NAME| ID)?$/],
   ['password', /(?:PASS|PASSWORD|PASSWD|PWD)$/],
   ['name', /(?:NAME|DB|DATABASE)$/],
 ] as const;
@@ -80,16 +80,16 @@ export type Store = 'database' | 'redis';
 /** How a value shows that it is about a store: by its scheme, by its whole name, or by its name before a field such as HOST. */
 const SIGNS = {
   database: {
-    scheme: /^(?:jdbc:|r2dbc:|prisma\+|)(?:postgres|pgsql|psql|ecto)[\w+]*(?=:\/\/.)/,
-    url: /^(?:(?:SQLALCHEMY_|)DATABASE|DB|PG|POSTGRES(?:QL|))_(?:PRISMA_|CONNECTION_|)(?:URL|URI|DSN|STRING)(?:_NON_POOLING|_UNPOOLED|)$|^DIRECT_URL$/,
+    scheme: /^(?:jdbc:|r2dbc:|prisma\+)?(?:postgres|pgsql|psql|ecto)[\w+]*(?=:\/\/.)/,
+    url: /^(?:(?:SQLALCHEMY_)?DATABASE|DB|PG|POSTGRES(?:QL)?)_(?:PRISMA_|CONNECTION_)?(?:URL|URI|DSN|STRING)(?:_NON_POOLING|_UNPOOLED)?$|^DIRECT_URL$/,
     field:
-      /(?:(?:^|_)(?:DB|DATABASE|POSTGRES(?:QL|DB|)|PG|SQL)_{0,2})(?:HOST|HOSTNAME|SERVER|PORT|USER|USERNAME|PASS|PASSWORD|PASSWD|PWD|NAME|DB|DATABASE)$/,
+      /(?:(?:^|_)(?:DB|DATABASE|POSTGRES(?:QL|DB)?|PG|SQL)_{0,2})(?:HOST|HOSTNAME|SERVER|PORT|USER|USERNAME|PASS|PASSWORD|PASSWD|PWD|NAME|DB|DATABASE)$/,
   },
   redis: {
     scheme: /^(?:rediss?|valkey)(?=:\/\/.)/,
-    url: /(?:^|_)(?:REDIS|VALKEY)_(?:[A-Z]+_|)UR[LI]$|^(?:CELERY_|)BROKER_URL$/,
+    url: /(?:^|_)(?:REDIS|VALKEY)_(?:[A-Z]+_)?UR[LI]$|^(?:CELERY_)?BROKER_URL$/,
     field:
-      /(?:^|_)(?:REDIS|VALKEY)_{0,2}(?:[A-Z_]{1,30}_|)(?:HOST|HOSTNAME|SERVER|ADDR|ADDRESS|PORT|USER|USERNAME|PASS|PASSWORD)$/,
+      /(?:^|_)(?:REDIS|VALKEY)_{0,2}(?:[A-Z_]{1,30}_)?(?:HOST|HOSTNAME|SERVER|ADDR|ADDRESS|PORT|USER|USERNAME|PASS|PASSWORD)$/,
   },
 } as const;
 /** Tests and Prisma's shadow database erase what they point to. */

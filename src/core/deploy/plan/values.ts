@@ -37,11 +37,11 @@ const NAME_LENGTH = 200;
 const FOR_DEVELOPMENT = /(?:^|\.)(?:dev|development|local|debug|test|1|true|on|yes)$/i;
 /** Code reads these to learn where it runs. */
 const OF_RUNTIME =
-  /^(?:HOME|HOSTNAME|PATH|PWD|NEXT_RUNTIME|(?:VERCEL|REPL|REPLIT|RAILWAY|RENDER|FLY|HEROKU)(?:_\w+|))$/;
-const OTHER_ENGINE = /^(django\.db\.backends\.)?(?:(?:better-|)sqlite3?|mysql2?|mariadb)$/i;
+  /^(?:HOME|HOSTNAME|PATH|PWD|NEXT_RUNTIME|(?:VERCEL|REPL|REPLIT|RAILWAY|RENDER|FLY|HEROKU)(?:_\w+)?)$/;
+const OTHER_ENGINE = /^(django\.db\.backends\.)?(?:(?:better-)?sqlite3?|mysql2?|mariadb)$/i;
 /** The words by which apps choose a store. */
 const NAMES_STORE = {
-  database: /^(?:django\.db\.backends\.|)(?:pg|pgsql|postgres\w{0,12})(?:\+\w+|)(?::\/\/|)$/,
+  database: /^(?:django\.db\.backends\.)?(?:pg|pgsql|postgres\w{0,12})(?:\+\w+)?(?::\/\/)?$/,
   redis: /^redis$/,
 };
 
@@ -87,7 +87,7 @@ function findAddress(variable: Variable, sample: string, isWritten: boolean, aro
   const kept = isWritten ? items.filter((item) => !isNear(item)) : [];
   const names = [...kept, hostMark(around.app), `${around.app}.${LOCAL_DOMAIN}`, ...around.internalHosts];
   if (meaning === 'hosts') return kept.includes('*') ? undefined : listLike(sample, names, variable.isSpaced);
-  const [, port = '', path = ''] = /^https?:\/\/[^/:]+(?::(\d+)|)(\S*)$/.exec(items.find(isNear) ?? '') ?? [];
+  const [, port = '', path = ''] = /^https?:\/\/[^/:]+(?::(\d+))?(\S*)$/.exec(items.find(isNear) ?? '') ?? [];
   const owner = around.localPorts.get(port);
   // A default in the code may be the address of another service, and a path is no address.
   const isOpen = isWritten
@@ -113,7 +113,7 @@ function follow(name: string, value: string, { hosts }: Surroundings): string | 
 
 /** A login follows the host beside it. Without one, only the usual names do. */
 function followsHost(name: string, all: ReadonlyMap<string, Variable>, around: Surroundings): boolean {
-  const family = name.replace(/(?:PORT|USER(?:NAME|)|PASS(?:WORD|WD|)|PWD|NAME|DB|DATABASE)$/i, '');
+  const family = name.replace(/(?:PORT|USER(?:NAME)?|PASS(?:WORD|WD)?|PWD|NAME|DB|DATABASE)$/i, '');
   const host = ['HOST', 'HOSTNAME', 'SERVER', 'ADDR', 'host'].map((ending) => all.get(family + ending)).find(Boolean);
   if (host !== undefined) return !isRemote(host.name, writtenOf(host, around.sendsOwn), around.hosts);
   return family === name || name.endsWith('HOSTNAME') || /^(?:DB|DATABASE|POSTGRES|PG|SQL|REDIS|VALKEY)/i.test(name);
@@ -164,7 +164,7 @@ function decide(variable: Variable, around: Surroundings): Outcome {
     if (variable.offWord !== undefined) return set('production', variable.offWord);
     // Some code takes any text for true, so DEBUG stays unset if that is known to turn it off.
     const isOff = variable.isRead === true && isRequired !== true && !FOR_DEVELOPMENT.test(fallback ?? '');
-    if (isOff || !/^(?:[01]|true|false|on|yes|)$/i.test(sample)) return { lack: written ? 'tool' : undefined };
+    if (isOff || !/^(?:[01]|true|false|on|yes)?$/i.test(sample)) return { lack: written ? 'tool' : undefined };
     return set('production', /^\d$/.test(fallback ?? sample) ? '0' : 'False');
   }
   const address = findAddress(variable, sample, written !== undefined, around);
@@ -175,7 +175,7 @@ function decide(variable: Variable, around: Surroundings): Outcome {
   const isSecret = !isOwn && (hasLogin || (isSecretName(name) && !/^(?:true|false)$/i.test(sample)));
   // Unlike an example, the code's own default goes live, even if it is `changeme`.
   const hasDefault =
-    !/^(?:None|)$/.test(fallback ?? '') || (isRequired !== false && !rules.isPlaceholder(example ?? ''));
+    !/^(?:None)?$/.test(fallback ?? '') || (isRequired !== false && !rules.isPlaceholder(example ?? ''));
   // A secret in the repository is not secret. Compose would have taken the one in .env.
   if (isSecret && (written !== undefined || hasDefault || (variable.shape && ownValueOf(variable))))
     return { lack: 'missing' };

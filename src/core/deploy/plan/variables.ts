@@ -23,7 +23,7 @@ export interface Variable extends Read {
 }
 
 export const EXAMPLE_FILE =
-  /^(?:\.?env[.-](?:local\.|production\.|)(?:example|sample|template|dist)|\.?(?:example|sample)\.env)$/;
+  /^(?:\.?env[.-](?:local\.|production\.)?(?:example|sample|template|dist)|\.?(?:example|sample)\.env)$/;
 const MAX_VALUES = 1000;
 
 /**
@@ -53,7 +53,7 @@ export function exampleVariables(source: string, text: string): Variable[] {
   let comment = '';
   let isUsed = false;
   for (const line of text.split(/\r\n?|\n/).map((each) => each.trim())) {
-    const name = /^(?:export |)(\w+) ?=/.exec(line)?.[1];
+    const name = /^(?:export )?(\w+) ?=/.exec(line)?.[1];
     if (name !== undefined) comments.set(name, `${comment} ${line}`);
     else comment = line === '' ? '' : `${isUsed ? '' : comment} ${line}`.slice(-1000);
     isUsed = name !== undefined;

@@ -39,7 +39,7 @@ export async function findDjango(project: Project, sources: ReadonlyMap<string, 
   const parts = (await project.list(group)).slice(0, MAX_SETTINGS_FILES).map((name) => `${group}/${name}`);
   const files = [`${pathOf(settings)}.py`, `${group}.py`, ...parts];
   const text = (await Promise.all(files.map((file) => project.read(file)))).join('\n').replaceAll(/^[ \t]*#.*/gm, '');
-  const usesHelper = /django_(?:on_|)heroku/.test(text);
+  const usesHelper = /django_(?:on_)?heroku/.test(text);
   const collects = usesHelper || (text.includes('STATIC_ROOT') && /whitenoise|ManifestStaticFiles/i.test(text));
   const command = `python ${manage} collectstatic --noinput`;
   return {
@@ -61,7 +61,7 @@ function placeholdersFor(settings: string): string[] {
     // Settings often choose their storage of static files by DEBUG.
     return name.endsWith('DEBUG') || isNeeded ? [name] : [];
   });
-  if (/\benv\.db(?:_url|)\(\)/.test(settings)) names.push('DATABASE_URL');
+  if (/\benv\.db(?:_url)?\(\)/.test(settings)) names.push('DATABASE_URL');
   return [...new Set(names)].map((name) => `${name}=${placeholder(name)}`);
 }
 

@@ -14,7 +14,7 @@ export const ENTRIES = ['', 'src/', 'server/', 'backend/'].flatMap((folder) =>
 );
 /** These listen on localhost only, or refuse other host names. */
 const DEV_SERVER =
-  /(?:^|[\s"'])(?:(?:react-scripts|craco|react-app-rewired|docusaurus) (?:--\S+ |)start|webpack --watch|(?:ng|nx|vue-cli-service|gatsby|webpack) serve|(?:next|nux[ti]|astro|remix|react-router|vitepress|rsbuild|turbo|turbo run) (?:dev|preview)|gatsby develop|(?:vite|parcel)(?! build)|webpack-dev-server|live-server|lite-server|browser-sync|\S*eleventy --serve)(?![^\s"'])/;
+  /(?:^|[\s"'])(?:(?:react-scripts|craco|react-app-rewired|docusaurus) (?:--\S+ )?start|webpack --watch|(?:ng|nx|vue-cli-service|gatsby|webpack) serve|(?:next|nux[ti]|astro|remix|react-router|vitepress|rsbuild|turbo|turbo run) (?:dev|preview)|gatsby develop|(?:vite|parcel)(?! build)|webpack-dev-server|live-server|lite-server|browser-sync|\S*eleventy --serve)(?![^\s"'])/;
 /** For a project that builds static files, these commands add nothing. `next start` even refuses an export. */
 const FILE_SERVER = /(?:^|\s)(?:next start|react-router-serve|remix-serve|serve|http-server|sirv)(?![^\s@])/;
 /** A command that runs the project's own code. */
@@ -44,7 +44,7 @@ export async function findNodeApp(project: Project, manifest: Manifest): Promise
   const isRoot = await isWorkspace(project, manifest);
   if (
     !isRoot &&
-    Object.values(packagesOf(manifest)).some((from) => /^(?:workspace:|catalog:|(?:file:|link:|)\.\.\/)/.test(from))
+    Object.values(packagesOf(manifest)).some((from) => /^(?:workspace:|catalog:|(?:file:|link:)?\.\.\/)/.test(from))
   )
     return misfit(
       'a package that depends on packages outside its folder',
@@ -66,7 +66,7 @@ export async function findNodeApp(project: Project, manifest: Manifest): Promise
   const entry = await findEntry(project, manifest, isSite);
   if (entry !== undefined) return entry;
   if (isRoot) {
-    const buildsItself = /^(?:tsc[ \w-]*&& |)(?:vite|next|nuxt|astro|ng|react-scripts) build[^&]*$/.test(build ?? '');
+    const buildsItself = /^(?:tsc[ \w-]*&& )?(?:vite|next|nuxt|astro|ng|react-scripts) build[^&]*$/.test(build ?? '');
     return (
       (buildsItself ? framework : undefined) ??
       misfit('the root of a workspace', "In the root's package.json, add a start script that runs one server.")

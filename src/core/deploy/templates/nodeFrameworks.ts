@@ -66,7 +66,7 @@ const routerApp = (name: string, config: string): NodeApp =>
 export async function findFramework(project: Project, manifest: Manifest): Promise<NodeApp | undefined> {
   if (manifest.scripts['build'] === undefined) return undefined;
   const build = expandScripts(manifest.scripts['build'], manifest);
-  const docs = /\b(vitepress|vuepress) build *(\w[\w/-]*|)/.exec(build);
+  const docs = /\b(vitepress|vuepress) build *(\w[\w/-]*)?/.exec(build);
   if (docs !== null) return pages(`./${docs[2] ?? ''}/.${docs[1] ?? ''}/dist`);
   // Many projects have Vite only for their tests.
   const usesVite = Object.values(manifest.scripts).some((script) => /\bvite\b.* build\b/.test(script));

@@ -6,7 +6,7 @@ import type { Manifest } from '../code/manifest';
 
 /** The script's own text, or that of the script which it only calls. */
 function lineOf({ line, script }: Server, { scripts }: Manifest): string {
-  const called = /^(?:npm|pnpm|yarn|bun) (?:run |)([\w:-]+)$/.exec(line)?.[1] ?? '';
+  const called = /^(?:npm|pnpm|yarn|bun) (?:run )?([\w:-]+)$/.exec(line)?.[1] ?? '';
   const isAlias = Object.hasOwn(scripts, called);
   const hooks = [script ?? [], isAlias ? called : []].flat().flatMap((name) => scripts[`pre${name}`] ?? []);
   return [...hooks.map((hook) => `(${hook})`), isAlias ? (scripts[called] ?? '') : line].join(' && ');
@@ -24,6 +24,6 @@ export function planStart(
   if (file !== undefined) return { cmd: command('node', file), file };
   const needsNpm = [line, ...code.texts.values()].some((text) => /\bnpm_(?:package|config|lifecycle)_/.test(text));
   if (needsNpm && start.script !== undefined) return { cmd: command('npm', 'run', start.script) };
-  const needsShell = !/^[\w./-]+(?: [\w ./:=@,-]*|)$/.test(line) || line.startsWith('exec ');
+  const needsShell = !/^[\w./-]+(?: [\w ./:=@,-]*)?$/.test(line) || line.startsWith('exec ');
   return { cmd: needsShell ? shellCommand(line) : command(...line.split(/ +/)) };
 }

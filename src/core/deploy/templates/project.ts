@@ -44,7 +44,7 @@ export const readWebCommand = async (project: Project): Promise<string | undefin
 
 /** `listen(3000)`, `ListenAndServe(":8080"`, `--port 80`, `port = process.env.PORT || 3000`. Not `DB_PORT`, nor `{ port: 5432 }`. */
 const PORTS = [
-  /\b(?:listen|listenAndServe|run|start)\(\s*(?:["'][\w.]*:|)(\d{2,5})\b/i,
+  /\b(?:listen|listenAndServe|run|start)\(\s*(?:["'][\w.]*:)?(\d{2,5})\b/i,
   /(?:--port[= ]|\s-p |\bPORT=|0\.0\.0\.0:)(\d{2,5})\b/,
   /\b(?:listen|run|serve)\([^()]{0,80}\bport\s*[:=]\s*(\d{2,5})\b/i,
   /\b(?:port|addr)\s*:?=[^\n\d]{0,60}(\d{2,5})\b/i,

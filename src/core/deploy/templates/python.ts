@@ -229,7 +229,7 @@ function startFramework(file: string, text: string): Start | undefined {
     const cmd = shellCommand(`exec streamlit run ${file} --server.port $PORT --server.address 0.0.0.0`);
     return { framework: 'Streamlit', cmd, server: 'streamlit' };
   }
-  const [, variable, made] = /^(\w+)(?::[ \w.]+|) *= *(?:\w+\.|)(Flask|FastAPI)\(/m.exec(text) ?? [];
+  const [, variable, made] = /^(\w+)(?::[ \w.]+)? *= *(?:\w+\.)?(Flask|FastAPI)\(/m.exec(text) ?? [];
   const framework = made ?? /\b(Flask|FastAPI)\(/.exec(text)?.[1];
   const factory = /^def (create_app|make_app)\(/m.exec(text)?.[1];
   const name = variable ?? /^(app|application) *= *\w+\(/m.exec(text)?.[1];
@@ -237,7 +237,7 @@ function startFramework(file: string, text: string): Start | undefined {
   const folder = isBelowSrc(file, text) ? 'src' : '';
   const module = file
     .slice(folder === '' ? 0 : 'src/'.length)
-    .replace(/(?:\/__init__|)\.py$/, '')
+    .replace(/(?:\/__init__)?\.py$/, '')
     .replaceAll('/', '.');
   if (framework === 'Flask')
     return {

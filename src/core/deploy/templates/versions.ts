@@ -3,7 +3,7 @@ import type { Project } from '../code/project';
 /** A major version of Node, or a major and a minor one of Python. */
 type Version = readonly number[];
 
-const TERM = /(>=|<=|~=|==|!=|[<>^~=]|)\s*v?(\d[\d.]*)/g;
+const TERM = /(>=|<=|~=|==|!=|[<>^~=])?\s*v?(\d[\d.]*)/g;
 
 /** Compares as far as both go. */
 const compare = (a: Version, b: Version): number =>
@@ -38,11 +38,11 @@ const LTS_NAMES = 'argon boron carbon dubnium erbium fermium gallium hydrogen ir
 
 /** By Docker image: the files that pin its version, its name in .tool-versions, and the part of a version that the image's tag needs. */
 const PINS = {
-  node: { files: ['.nvmrc', '.node-version'], tool: /^node(?:js|)[ \t]+(\S+)/m, version: /^v?(\d{1,3})\b/ },
+  node: { files: ['.nvmrc', '.node-version'], tool: /^node(?:js)?[ \t]+(\S+)/m, version: /^v?(\d{1,3})\b/ },
   python: {
     files: ['.python-version', 'runtime.txt'],
     tool: /^python[ \t]+(\S+)/m,
-    version: /^(?:c?python[-@]?|)(\d\.\d{1,3})/,
+    version: /^(?:c?python[-@]?)?(\d\.\d{1,3})/,
   },
 };
 

@@ -7,7 +7,7 @@ import type { Rewritten } from './forBuildah';
 import type { NeededImage } from '../../../core/deploy/stages';
 
 /** `[2/3] STEP 1/4: FROM …`, without the stage if there is only one. It may follow output without a line break. */
-const STEP = /(?:\[(\d+)\/\d+\] |)STEP (\d+)\/\d+: /;
+const STEP = /(?:\[(\d+)\/\d+\] )?STEP (\d+)\/\d+: /;
 const HAND_OVER = 'Handing the image to Docker';
 /** The exit code after SIGKILL. */
 const KILLED = 137;

@@ -8,7 +8,7 @@ const RESERVED =
   /deis\/(?:builder|cache|controller|database|logger|logspout|publisher|registry|router|store-(?:admin|daemon|gateway|metadata|monitor))/;
 
 /** The controller's database gives such values back as objects, which it can't write into a Dockerfile. */
-const TIME = /^(?:\d\d:\d\d:\d\d[.\d]*|\d{4}-\d\d-\d\d(?:|T\d\d:\d\d:\d\d[.\d]*(?:|[+-]\d\d:\d\d)))$/;
+const TIME = /^(?:\d\d:\d\d:\d\d[.\d]*|\d{4}-\d\d-\d\d(?:T\d\d:\d\d:\d\d[.\d]*(?:[+-]\d\d:\d\d)?)?)$/;
 const isTime = (value: string): boolean =>
   TIME.test(value) && !Number.isNaN(Date.parse(value.includes('-') ? value : `2016-01-01T${value}`));
 /** Docker 17.03 stops reading a Dockerfile at a line of this length, without an error. */

@@ -148,7 +148,7 @@ export const SUITES = [
     { name: 'upgrade-keys', needs: 'history', files: 'upgrade/accessKeys',
       covers: 'src/agent/access src/core/access' },
     { name: 'swarm-window', needs: 'browser', files: 'window/window',
-      covers: 'src/ui/apps src/ui/alerts src/ui/database src/ui/deploy src/ui/drill' },
+      covers: 'src/ui/apps src/ui/alerts src/ui/database src/ui/deploy src/ui/drill src/core/deploy' },
     { name: 'droplets', list: 'release', mayRetry: true, files: 'setup/digitalOcean',
       covers: 'src/providers/digitalocean src/platforms/swarm/setup src/agent/reservedIp src/agent/upkeep src/core/reservedIp' },
     { name: 'killed-setup', mayRetry: true, isDrill: true, files: 'setup/killedWindow',
@@ -158,7 +158,7 @@ export const SUITES = [
     { name: 'git-push', list: 'release', takesOver: 'apps', files: 'git/git',
       covers: 'src/agent/git src/agent/jobs src/core/git' },
     { name: 'templates', needs: 'go', mayRetry: true, takesOver: 'git-push', files: 'deploy/templates',
-      covers: 'src/core/deploy/templates test/fixtures/frameworks' },
+      covers: 'src/core/deploy test/fixtures/frameworks' },
     { name: 'agent', mayRetry: true, takesOver: 'templates', files: 'setup/shared apps/agent router/stalePorts',
       covers: 'src/agent src/protocol src/platforms/swarm' },
     // No suite can take this cluster over, because the test flushes the rules by which its nodes resolve names.

@@ -9,7 +9,8 @@ import type { FolderReader } from '../ports/programs';
 import { adviseOnAnswer, adviseOnError, type FailedDeploy } from './adviseDeploy';
 import type { Advice } from './failureAdvice';
 import { localAddressOf, publicAddressOf } from '../apps/appAddresses';
-import { draftDockerfiles, explainNoDraft } from './templates/draftDockerfiles';
+import { readFolder, readSubfolders } from './facts/folder';
+import { draftsOf, explainNoDraft } from './templates/drafts';
 import { findContext, fromContext } from './buildContext';
 import { waitForAnswer } from './waitForAnswer';
 import { isGoodAnswer } from './deployNotes';
@@ -52,9 +53,12 @@ export function createDeployOperations(parts: OperatorParts) {
     locateDockerfile: (folder: string, name?: string) =>
       tools.folders.withDockerfile(name).locate(folder, 'Dockerfile'),
     /** Why there is no draft. Undefined: nothing in the folder was recognized. */
-    explainNoDraft: (folder: string) => explainNoDraft(tools.folders, folder),
+    async explainNoDraft(folder: string) {
+      const facts = await readFolder(tools.folders, folder);
+      return explainNoDraft(facts, await readSubfolders(tools.folders, folder, facts));
+    },
     /** For a folder without a Dockerfile. Writes nothing. */
-    draftDockerfiles: (folder: string) => draftDockerfiles(tools.folders, folder),
+    draftDockerfiles: async (folder: string) => draftsOf(await readFolder(tools.folders, folder)),
     /** Undefined if the folder has no Dockerfile. */
     async readPorts(folder: string, rules: AppRules, name?: string): Promise<ExposedPorts | undefined> {
       const dockerfile = await tools.folders.withDockerfile(name).readText(folder, 'Dockerfile');

@@ -2,10 +2,10 @@
 import { joinNames } from '../model/format';
 import { parseProcfile } from '../parse/procfile';
 import type { FolderReader } from '../ports/programs';
-import { readOtherHosts } from './code/otherHosts';
+import { readOtherHosts } from './facts/otherHosts';
+import { readPin } from './facts/pins';
 import type { Instruction } from './dockerfile';
 import { neededImages, readStages } from './stages';
-import { readPin } from './templates/versions';
 
 interface Folder {
   readonly folder: string;

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { lineFailure, findProblem, parseDockerfile, type Instruction } from '../../core/deploy/dockerfile';
 import { readPorts } from '../../core/deploy/exposedPorts';
-import { findPackage, readCode } from '../../core/deploy/code/code';
-import { openProject, type Project } from '../../core/deploy/code/project';
+import { findPackage, readCode } from '../../core/deploy/facts/code';
+import { openProject, type Project } from '../../core/deploy/facts/project';
 import { recognize } from '../../core/deploy/frameworks/frameworks';
 import { findStore, findUploads, STICKY } from '../../core/deploy/frameworks/libraries';
 import { findIgnoredRequests } from '../../core/deploy/ignoredRequests';

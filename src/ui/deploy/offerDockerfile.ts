@@ -2,7 +2,7 @@ import { readdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { hasCode, invalidInput, messageOf } from '../../core/model/errors';
-import type { NewFiles } from '../../core/deploy/templates/draftDockerfiles';
+import type { NewFiles } from '../../core/deploy/templates/drafts';
 import type { Services } from '../calls/services';
 import { choose } from '../dialogs';
 import { list } from '../words';

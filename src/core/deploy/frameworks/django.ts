@@ -1,6 +1,9 @@
 import path from 'node:path';
-import { findPackage, findText } from '../code/code';
+import { findPackage, findText } from '../facts/code';
+import type { DjangoFacts } from '../facts/django';
+import { findPythonReads } from '../facts/reads';
 import { KEY, type Found, type Framework, type Note } from './framework';
+import { gunicorn, uvicorn, type PythonServer } from './pythonServers';
 
 const SETTINGS = /(?:^|\/)settings(?:\/\w+)?\.py$/;
 const MAX_STEPS = 5;
@@ -43,6 +46,56 @@ const findProduction = ({ files, root }: Found): string | undefined =>
     ?.slice(root.length, -'.py'.length);
 
 const findPostgres = (code: Found) => findText(code, SETTINGS, /backends\.postgresql|dj_database_url|\benv\.db/)[0];
+
+function placeholder(name: string): string {
+  if (/(?:DATABASE|DB)_UR[LI]$/.test(name)) return 'sqlite://:memory:';
+  if (/(?:REDIS|CACHE|BROKER)_URL$/.test(name)) return 'redis://localhost';
+  // 0 is valid as a text, a number, a boolean and a list.
+  return name.endsWith('_DSN') ? '' : '0';
+}
+
+/** Assignments that let the settings load during a build. Optional values stay unset, because they may turn on a service such as S3. */
+function placeholdersFor(settings: string): string[] {
+  const names = findPythonReads(settings).flatMap(({ name, hasDefault, isRequired }) => {
+    const isNeeded = isRequired || (/SECRET_KEY|DATABASE_URL|PORT$/.test(name) && !hasDefault);
+    // Settings often choose their storage of static files by DEBUG.
+    return name.endsWith('DEBUG') || isNeeded ? [name] : [];
+  });
+  if (/\benv\.db(?:_url)?\(\)/.test(settings)) names.push('DATABASE_URL');
+  return [...new Set(names)].map((name) => `${name}=${placeholder(name)}`);
+}
+
+const servesStaticFiles = (settings: string): boolean =>
+  /django_(?:on_)?heroku/.test(settings) ||
+  (settings.includes('STATIC_ROOT') && /whitenoise|ManifestStaticFiles/i.test(settings));
+
+/** gunicorn can't serve the WebSockets of Channels. */
+const usesChannels = (settings: string): boolean =>
+  settings.includes('ASGI_APPLICATION') && /["'](?:channels|daphne)["']/.test(settings);
+
+const HOSTS_NOTE = "Django answers only for the names in `ALLOWED_HOSTS`: add the app's address.";
+const STATIC_NOTE = 'Django serves no static files in production: use WhiteNoise, and set `STATIC_ROOT`.';
+
+function serve({ manage, folder, module, settings, text }: DjangoFacts, web: string | undefined): PythonServer {
+  const program = usesChannels(text)
+    ? uvicorn(folder, `${module}.asgi:application`)
+    : gunicorn(folder, `${module}.wsgi`);
+  const server = { name: 'Django', ...program, notes: [HOSTS_NOTE] };
+  if (!servesStaticFiles(text)) return { ...server, notes: [HOSTS_NOTE, STATIC_NOTE] };
+  if (web?.includes('collectstatic') === true) return server;
+  const collect = `python ${manage} collectstatic --noinput`;
+  // Settings that load only with the real configuration get another try when the process starts.
+  const mark = '/collect-at-start';
+  return {
+    ...server,
+    steps: [
+      `ARG DJANGO_SETTINGS_MODULE=${settings}`,
+      '# A build has no configuration. If the settings need a value to load, put a placeholder before the command.',
+      `RUN ${[...placeholdersFor(text), collect].join(' ')}${web === undefined ? ` || touch ${mark}` : ''}`,
+    ],
+    line: `[ ! -e ${mark} ] || ${collect} --settings \${DJANGO_SETTINGS_MODULE:-${settings}} && ${program.line}`,
+  };
+}
 
 export const django: Framework = {
   sign: /^(?:[\w-]+\/)?(?:[\w-]+\/)?manage\.py$/,
@@ -105,4 +158,5 @@ export const django: Framework = {
       'A new SECRET_KEY, because the code has one. Anyone with access to the code can forge logins. Write SECRET_KEY = os.environ["SECRET_KEY"], and the plan generates one',
     ),
   build: (code) => ({ packages: ['django', ...(findPostgres(code) ? ['dj-database-url', 'psycopg2-binary'] : [])] }),
+  python: { serveProject: (project, web) => project.django && serve(project.django, web) },
 };

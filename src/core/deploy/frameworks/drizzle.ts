@@ -1,5 +1,5 @@
-import { findPackage } from '../code/code';
-import { optionOf } from '../code/manifest';
+import { findPackage } from '../facts/code';
+import { optionOf } from '../facts/manifest';
 import type { Framework } from './framework';
 import { DRIZZLE_PUSH, PUSH_NOTE } from '../../model/releaseCommands';
 

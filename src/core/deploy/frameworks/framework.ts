@@ -1,7 +1,8 @@
-import type { Code, Sign } from '../code/code';
-import type { Manifest } from '../code/manifest';
-import type { NodeApp } from '../code/outputs';
-import type { Project } from '../code/project';
+import type { Code, Sign } from '../facts/code';
+import type { NodeFacts } from '../facts/node';
+import type { PythonFacts } from '../facts/python';
+import type { Output } from './outputs';
+import type { PythonServer } from './pythonServers';
 
 /** How to generate a secret. */
 export interface Secret {
@@ -50,6 +51,12 @@ export interface Found extends Code {
   readonly dockerfile: string;
 }
 
+/** The folder in which a build keeps its cache, and what in it must not reach the next build. */
+export interface Cache {
+  readonly folder: string;
+  readonly stale?: string;
+}
+
 /** A field may depend on the project. */
 type Field<T> = T | ((code: Found) => T | undefined);
 
@@ -84,8 +91,7 @@ export interface Knowledge {
     readonly before?: readonly string[];
     /** What builds the app if its build script asks the database. */
     readonly withoutDatabase?: string;
-    /** The folder in which the build keeps its cache, and what in it must not reach the next build. */
-    readonly cache?: { readonly folder: string; readonly stale?: string };
+    readonly cache?: Cache;
     /** Lines of the last stage. */
     readonly running?: readonly string[];
     /** For a project that lists no packages. */
@@ -93,11 +99,44 @@ export interface Knowledge {
   };
 }
 
+/** How a project with a package.json is built and started. `build` is its build script, with the scripts that it calls. */
+export interface ForNode {
+  /** What its build makes. */
+  readonly output?: (project: NodeFacts, build: string) => Output;
+  /** Whether it builds the project. Without this rule, it does if package.json lists it or the build begins with its name. */
+  readonly builds?: (project: NodeFacts, build: string) => boolean;
+  /** Commands that listen on localhost only, or refuse other host names. */
+  readonly devServers?: readonly (string | RegExp)[];
+  /** Commands that add nothing if the build makes static files. */
+  readonly fileServers?: readonly string[];
+  /** Commands that fail if it does. */
+  readonly refusesSites?: readonly string[];
+  /** Commands that write nothing into node_modules that the app needs when it runs. */
+  readonly plainSteps?: readonly string[];
+  /** The command by which the root of a workspace builds a site of its own. */
+  readonly siteBuild?: string;
+  readonly cache?: Cache;
+  /** The folders that it generates, which are not uploaded. */
+  readonly generated?: readonly string[];
+  /** The folders of built code, other than `build` and `dist`. */
+  readonly bundles?: readonly string[];
+  /** What a start command needs: a command after the build, and a line of the last stage. */
+  readonly forStart?: (line: string) => { readonly afterBuild: string; readonly running: string } | undefined;
+}
+
+/** How a Python project is served. */
+export interface ForPython {
+  /** It counts even if the Procfile has a command `web`, which then replaces its line. */
+  readonly serveProject?: (project: PythonFacts, web: string | undefined) => PythonServer | undefined;
+  /** It is asked about each file that may start the app, the likeliest first. */
+  readonly serveFile?: (file: string, text: string) => PythonServer | undefined;
+}
+
 export type Framework = { readonly [Key in keyof Knowledge]?: Field<Knowledge[Key]> } & {
   /** It is recognized by one of these packages, with spaces between them, or by such a file. */
   readonly sign: string | RegExp;
   /** Its package, and the last major version whose commands are known. Those of a newer one are only offered. */
   readonly newest?: readonly [name: string, major: number];
-  /** What its build script makes. */
-  readonly output?: (project: Project, build: string, manifest: Manifest) => Promise<NodeApp>;
+  readonly node?: ForNode;
+  readonly python?: ForPython;
 };

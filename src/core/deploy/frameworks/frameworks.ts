@@ -1,27 +1,48 @@
-import { findPackage, type Code, doubtVersion } from '../code/code';
-import { isPlain } from '../code/project';
+import { findPackage, type Code, doubtVersion } from '../facts/code';
+import { isPlain } from '../facts/project';
 import { alembic } from './alembic';
+import { angular } from './angular';
+import { astro } from './astro';
 import { authJs } from './authJs';
 import { celery } from './celery';
+import { createReactApp } from './createReactApp';
 import { django } from './django';
+import { docusaurus } from './docusaurus';
 import { drizzle } from './drizzle';
-import type { Framework, Knowledge } from './framework';
+import { eleventy } from './eleventy';
+import { fastApi } from './fastApi';
+import { flask } from './flask';
+import type { ForNode, Framework, Knowledge } from './framework';
+import { gatsby } from './gatsby';
+import { hexo } from './hexo';
 import { knex } from './knex';
 import { laravel } from './laravel';
 import { next } from './next';
+import { nuxt } from './nuxt';
 import { payload } from './payload';
 import { phoenix } from './phoenix';
 import { prisma } from './prisma';
+import { qwikCity } from './qwikCity';
 import { rails } from './rails';
+import { reactRouter, remix } from './reactRouter';
+import { solidStart } from './solidStart';
 import { spring } from './spring';
 import { strapi } from './strapi';
+import { streamlit } from './streamlit';
 import { svelteKit } from './svelteKit';
+import { tanStackStart } from './tanStackStart';
 import { typeOrm } from './typeOrm';
-import { nuxt } from './nuxt';
+import { vite } from './vite';
+import { vitePress } from './vitePress';
+import { vueCli } from './vueCli';
+import { webpack } from './webpack';
 
-/** Where two have a migration, a worker or uploads, the first counts. */
-const FRAMEWORKS: readonly Framework[] = [
+/** Where two have an output, a server, a migration, a worker or uploads, the first counts. So frameworks come before the bundlers that they use. */
+export const FRAMEWORKS: readonly Framework[] = [
   django,
+  streamlit,
+  fastApi,
+  flask,
   alembic,
   celery,
   rails,
@@ -30,15 +51,35 @@ const FRAMEWORKS: readonly Framework[] = [
   spring,
   payload,
   strapi,
+  vitePress,
   next,
   nuxt,
   svelteKit,
+  astro,
+  reactRouter,
+  remix,
+  tanStackStart,
+  solidStart,
+  qwikCity,
+  angular,
+  createReactApp,
+  docusaurus,
+  gatsby,
+  hexo,
+  eleventy,
+  vueCli,
+  vite,
+  webpack,
   authJs,
   prisma,
   drizzle,
   typeOrm,
   knex,
 ];
+
+/** What all frameworks list under one key of `node`. */
+export const listedForNode = <Item>(listOf: (node: ForNode) => readonly Item[] | Item | undefined): Item[] =>
+  FRAMEWORKS.flatMap(({ node = {} }) => listOf(node) ?? []);
 
 /** Gives what the project's frameworks say about one subject, each with the file by which it was recognized. */
 export function recognize(code: Code, dockerfile = '') {

@@ -1,4 +1,4 @@
-import { findPackage, findText } from '../code/code';
+import { findPackage, findText } from '../facts/code';
 import type { Framework } from './framework';
 
 export const laravel: Framework = {

@@ -1,5 +1,5 @@
 /** Libraries of which only one thing matters. The lists have spaces between their names. */
-import { findPackage, type Code, type Sign } from '../code/code';
+import { findPackage, type Code, type Sign } from '../facts/code';
 import type { Knowledge } from './framework';
 import type { FrameworkLookup } from './frameworks';
 

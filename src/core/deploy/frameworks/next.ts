@@ -1,9 +1,10 @@
-import { findPackage } from '../code/code';
-import { optionOf, readConfig } from '../code/manifest';
-import { misfit, pages, toBase } from '../code/outputs';
+import { findPackage } from '../facts/code';
+import { optionOf } from '../facts/manifest';
+import { configOf } from '../facts/node';
 import type { Framework } from './framework';
+import { pages, toBase, unfit } from './outputs';
 
-export const next = {
+export const next: Framework = {
   sign: 'next',
   values: { NEXT_PUBLIC_APP_URL: 'address', NEXT_PUBLIC_SITE_URL: 'address', NEXT_PUBLIC_BASE_URL: 'address' },
   build: (code) => ({
@@ -15,15 +16,32 @@ export const next = {
     withoutDatabase:
       'npx next build --experimental-build-mode compile && { ! npx next build --help | grep -q generate-env || npx next build --experimental-build-mode generate-env; }',
   }),
-  output: async (project, build) => {
-    const config = await readConfig(project, 'next');
-    if (optionOf(config, 'output') === 'export' || build.includes('next export'))
-      return { ...pages('out', optionOf(config, 'distDir')), base: toBase(optionOf(config, 'basePath')) };
-    return /["'`]export["'`]/.test(config)
-      ? misfit(
-          'a Next.js app that is exported only under a condition',
-          'Give output a fixed value, or add a Dockerfile.',
-        )
-      : { line: 'next start' };
+  node: {
+    devServers: ['next dev', 'next preview'],
+    refusesSites: ['next start'],
+    plainSteps: ['next build'],
+    siteBuild: 'next build',
+    generated: ['.next'],
+    bundles: ['.next/server', '.next/static'],
+    forStart: (line) =>
+      line.includes('.next/standalone')
+        ? {
+            // Next.js leaves these files out of its standalone server.
+            afterBuild:
+              'mkdir -p public && cp -r public .next/standalone/ && cp -r .next/static .next/standalone/.next/',
+            running: 'ENV HOSTNAME=0.0.0.0',
+          }
+        : undefined,
+    output(project, build) {
+      const config = configOf(project, 'next');
+      if (optionOf(config, 'output') === 'export' || build.includes('next export'))
+        return { ...pages('out', optionOf(config, 'distDir')), base: toBase(optionOf(config, 'basePath')) };
+      return /["'`]export["'`]/.test(config)
+        ? unfit(
+            'a Next.js app that is exported only under a condition',
+            'Give output a fixed value, or add a Dockerfile.',
+          )
+        : { line: 'next start' };
+    },
   },
-} satisfies Framework;
+};

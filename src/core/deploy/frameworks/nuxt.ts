@@ -1,7 +1,8 @@
 import { isSecretName } from '../../model/buildValues';
-import type { Code } from '../code/code';
-import { type Read, findReads } from '../code/reads';
+import type { Code } from '../facts/code';
+import { type Read, findReads } from '../facts/reads';
 import type { Framework } from './framework';
+import { singlePage } from './outputs';
 
 const secretsIn = (code: Code): Read[] =>
   findReads(code).filter(
@@ -27,4 +28,14 @@ export const nuxt: Framework = {
         text: `${name} in Nuxt's configuration, which only the build reads. ${ADVICE}`,
         source,
       })),
+  node: {
+    devServers: ['nuxt dev', 'nuxt preview', 'nuxi dev', 'nuxi preview'],
+    plainSteps: ['nuxt build', 'nuxt prepare', 'nuxi build', 'nuxi prepare'],
+    siteBuild: 'nuxt build',
+    cache: { folder: 'node_modules/.cache' },
+    generated: ['.nuxt', '.output'],
+    bundles: ['.output'],
+    output: (_, build) =>
+      /\bgenerate\b|--prerender/.test(build) ? singlePage('.output/public') : { line: 'node .output/server/index.mjs' },
+  },
 };

@@ -1,4 +1,4 @@
-import { findText } from '../code/code';
+import { findText } from '../facts/code';
 import { KEY, type Framework } from './framework';
 
 export const payload: Framework = {

@@ -1,4 +1,4 @@
-import { findText, type Code, doubtVersion, findPackage } from '../code/code';
+import { findText, type Code, doubtVersion, findPackage } from '../facts/code';
 import type { Found, Framework } from './framework';
 import { PUSH_NOTE } from '../../model/releaseCommands';
 

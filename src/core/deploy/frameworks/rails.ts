@@ -1,5 +1,5 @@
 import { furtherNamesProblem } from '../../model/databaseNames';
-import { findPackage, findText } from '../code/code';
+import { findPackage, findText } from '../facts/code';
 import type { Found, Framework } from './framework';
 
 const PRODUCTION = /^config\/environments\/production\.rb$/;

@@ -1,10 +1,11 @@
 import { ALL_PUBLIC } from '../../model/buildValues';
-import { findText } from '../code/code';
-import { optionOf, packagesOf, readConfig } from '../code/manifest';
-import { misfit, pages, singlePage, toBase } from '../code/outputs';
+import { findText } from '../facts/code';
+import { optionOf, packagesOf } from '../facts/manifest';
+import { configOf } from '../facts/node';
 import type { Framework } from './framework';
+import { pages, singlePage, toBase, unfit } from './outputs';
 
-export const svelteKit = {
+export const svelteKit: Framework = {
   sign: '@sveltejs/kit',
   // A Dockerfile of the user's own may get the values from an ARG, a secret or a file.
   edits: (code) =>
@@ -16,16 +17,20 @@ export const svelteKit = {
       })),
   // Without the header, SvelteKit assumes HTTPS and refuses each form that is sent over HTTP.
   build: { running: ['ENV PROTOCOL_HEADER=x-forwarded-proto'] },
-  output: async (project, _, manifest) => {
-    const config = (await readConfig(project, 'svelte')) + (await readConfig(project, 'vite'));
-    const adapter = /adapter-(\w+)/.exec(`${config} ${Object.keys(packagesOf(manifest)).join(' ')}`)?.[1];
-    if (adapter === 'node') return { line: `node ${optionOf(config, 'out') ?? 'build'}/index.js` };
-    if (adapter !== 'static')
-      return misfit(
-        'a SvelteKit app whose adapter builds for other hosts',
-        'Use @sveltejs/adapter-node or @sveltejs/adapter-static, then deploy again.',
-      );
-    const kind = /^(?:200|index)\.html$/.test(optionOf(config, 'fallback') ?? '') ? singlePage : pages;
-    return { ...kind(optionOf(config, 'pages'), 'build'), base: toBase(optionOf(config, 'base')) };
+  node: {
+    plainSteps: ['svelte-kit sync'],
+    generated: ['.svelte-kit'],
+    output(project) {
+      const config = configOf(project, 'svelte') + configOf(project, 'vite');
+      const adapter = /adapter-(\w+)/.exec(`${config} ${Object.keys(packagesOf(project.manifest)).join(' ')}`)?.[1];
+      if (adapter === 'node') return { line: `node ${optionOf(config, 'out') ?? 'build'}/index.js` };
+      if (adapter !== 'static')
+        return unfit(
+          'a SvelteKit app whose adapter builds for other hosts',
+          'Use @sveltejs/adapter-node or @sveltejs/adapter-static, then deploy again.',
+        );
+      const kind = /^(?:200|index)\.html$/.test(optionOf(config, 'fallback') ?? '') ? singlePage : pages;
+      return { ...kind(optionOf(config, 'pages'), 'build'), base: toBase(optionOf(config, 'base')) };
+    },
   },
-} satisfies Framework;
+};

@@ -1,8 +1,8 @@
 /** Finds the release command and the worker. One that the project does not declare is chosen only if its image can run it. */
 import path from 'node:path';
-import { findPackage } from '../code/code';
-import { expandScripts } from '../code/manifest';
-import { isPlain } from '../code/project';
+import { findPackage } from '../facts/code';
+import { expandScripts } from '../facts/manifest';
+import { isPlain } from '../facts/project';
 import type { Command } from '../frameworks/framework';
 import type { Stage } from '../stages';
 import type { Needs } from './needs';

@@ -15,7 +15,7 @@ import {
 import { interpolate, UNSET, type Variables } from './interpolate';
 import type { Note } from './plan';
 import { EXAMPLE_FILE, exampleVariables, ownVariables, readValues, type Variable } from './variables';
-import { findUnusedKeys, noteUnusedKeys } from '../code/unusedKeys';
+import { findUnusedKeys, noteUnusedKeys } from '../facts/unusedKeys';
 
 export interface Volume {
   /** A path, or the name of a volume. Empty for an anonymous one. */

@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { isAlias, isCollection, isNode, isPair, isScalar, parseDocument, Scalar, type Node } from 'yaml';
 import { invalidInput } from '../../model/errors';
-import { findUnusedKeys } from '../code/unusedKeys';
+import { findUnusedKeys } from '../facts/unusedKeys';
 
 export type Fields = ReadonlyMap<unknown, unknown>;
 

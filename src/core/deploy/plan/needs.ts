@@ -2,11 +2,11 @@
 import { ClusterError } from '../../model/errors';
 import { parseProcfile } from '../../parse/procfile';
 import type { FolderReader } from '../../ports/programs';
-import { listFiles, readCode, type Code } from '../code/code';
-import { openImage, type Image } from '../code/inImage';
-import { readOtherHosts } from '../code/otherHosts';
-import { openProject } from '../code/project';
-import { findReads } from '../code/reads';
+import { listFiles, NO_CODE, readCode, type Code } from '../facts/code';
+import { openImage, type Image } from '../facts/inImage';
+import { readOtherHosts } from '../facts/otherHosts';
+import { openProject } from '../facts/project';
+import { findReads } from '../facts/reads';
 import type { Note } from '../frameworks/framework';
 import { recognize, type FrameworkLookup } from '../frameworks/frameworks';
 import { EXAMPLE_FILE, exampleVariables, ownVariables, readAppJson, readValues, type Variable } from './variables';
@@ -26,7 +26,6 @@ export interface Needs {
   readonly leftOut: readonly Note[];
 }
 
-const NO_CODE: Code = { files: [], texts: new Map(), packages: [], scripts: {} };
 export const NEEDS_OF_IMAGE: Needs = {
   code: NO_CODE,
   ask: recognize(NO_CODE),

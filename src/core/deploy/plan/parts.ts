@@ -3,8 +3,9 @@ import path from 'node:path';
 import { ClusterError, invalidInput } from '../../model/errors';
 import type { FolderReader } from '../../ports/programs';
 import { baseImageOf, parseDockerfile } from '../dockerfile';
+import { readFolder, readSubfolders } from '../facts/folder';
 import { findStage, readStages, withStage } from '../stages';
-import { draftDockerfiles, explainNoDraft, type NewFiles } from '../templates/draftDockerfiles';
+import { draftsOf, explainNoDraft, type NewFiles } from '../templates/drafts';
 import { isComposeFile, readCompose, type Service } from './compose';
 import { NEEDS_OF_IMAGE, readNeeds, type Needs } from './needs';
 import type { Note } from './plan';
@@ -88,10 +89,12 @@ async function readBuild(
     ...FOR_PRODUCTION,
   );
   if (found !== undefined) return found;
-  const drafts = await draftDockerfiles(folders, where.folder);
+  const folder = await readFolder(folders, where.folder);
+  const drafts = draftsOf(folder);
   const drafted = { ...where, dockerfile: undefined, text: drafts[0]?.dockerfile ?? '', drafts };
   if (drafts.length > 0) return drafted;
-  const problem = (await explainNoDraft(folders, where.folder)) ?? 'No app was found in it.';
+  const problem =
+    explainNoDraft(folder, await readSubfolders(folders, where.folder, folder)) ?? 'No app was found in it.';
   return (await take(named)) ?? { ...drafted, problem };
 }
 

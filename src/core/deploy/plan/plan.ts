@@ -3,7 +3,7 @@ import type { AppSettings } from '../../model/appSettings';
 import { DATABASE_NODE_MB } from '../../model/database';
 import type { DeploySource } from '../../ports/apps';
 import type { Note, Secret } from '../frameworks/framework';
-import type { NewFiles } from '../templates/draftDockerfiles';
+import type { NewFiles } from '../templates/drafts';
 
 export type { Note };
 

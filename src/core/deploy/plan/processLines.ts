@@ -1,8 +1,8 @@
 /** The lines of a plan about processes: their commands, the release command, the health check and sticky sessions. */
 import { FIRST_WEB_PROCESSES, MAX_PROCESSES } from '../../model/appRules';
 import { splitCommand } from '../../model/appSettings';
-import { findPackage } from '../code/code';
-import { expandScripts } from '../code/manifest';
+import { findPackage } from '../facts/code';
+import { expandScripts } from '../facts/manifest';
 import { STICKY } from '../frameworks/libraries';
 import type { App } from './app';
 import { findMigration, MIGRATES, type Offer } from './commands';

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { DATABASE_VARIABLE } from '../../model/database';
 import { REDIS_VARIABLE } from '../../model/redis';
 import { folderPathProblem } from '../../model/folders';
-import { CONFIGURATION, findPackage, findText, type Sign } from '../code/code';
+import { CONFIGURATION, findPackage, findText, type Sign } from '../facts/code';
 import { findStore, findUploads, QUEUES, REDIS, findHostedDriver } from '../frameworks/libraries';
 import type { App } from './app';
 import type { Service } from './compose';
@@ -13,7 +13,7 @@ import { shortName } from './roles';
 import { findHost, hostOf, isAbout, sampleOf, type Store } from './valueRules';
 import { isRemote, writtenOf } from './values';
 import { findVolumes } from './volumes';
-import { noteUnusedKeys } from '../code/unusedKeys';
+import { noteUnusedKeys } from '../facts/unusedKeys';
 
 const STORES = {
   database: { role: 'postgres', title: 'PostgreSQL database', variable: DATABASE_VARIABLE, addon: /postgres/ },

@@ -2,8 +2,8 @@
 import * as v from 'valibot';
 import { invalidInput } from '../../model/errors';
 import { parseEnvFile } from '../../parse/envFile';
-import { parseDocument } from '../code/documents';
-import type { Read } from '../code/reads';
+import { parseDocument } from '../facts/documents';
+import type { Read } from '../facts/reads';
 import type { Secret } from '../frameworks/framework';
 import { interpolate, UNSET, type Variables } from './interpolate';
 

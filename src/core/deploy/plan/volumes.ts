@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { folderPathProblem } from '../../model/folders';
 import type { App } from './app';
-import { noteUnusedKeys } from '../code/unusedKeys';
+import { noteUnusedKeys } from '../facts/unusedKeys';
 
 const UPLOADS = /media|upload|storage|attachment|public\/system|\/(?:files|images|photos|documents)$/i;
 /** Rails and Laravel keep their SQLite files here, beside the uploads. */

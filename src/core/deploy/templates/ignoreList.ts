@@ -1,6 +1,7 @@
 import path from 'node:path';
 import type { GitIgnored } from '../../ports/programs';
-import { textOf, type Draft } from './project';
+import type { Draft } from './draft';
+import { lines } from './text';
 
 /** `.git` is never sent, but `docker build` would take it. */
 const IGNORED = ['.env*', '**/.env*', '**/*.env', '.git', '**/.git', 'node_modules', '**/node_modules'];
@@ -25,19 +26,20 @@ export function ignoreList({ ignored, entry }: Draft, git: GitIgnored): string {
     ...(entry === undefined ? [] : keepBuilt(path.posix.normalize(entry), git)),
   ];
   // Ours come last, so that no exception brings a secret back.
-  return textOf(
-    ...(fromGit.length === 0 ? [] : ['# From .gitignore', ...fromGit, '', '# Secrets and build output']),
-    ...IGNORED,
-    git.lines.some((line) => line.startsWith('!**')) && '**/node_modules/**',
-    ...ignored,
-  );
+  const text = lines`
+    ${fromGit.length > 0 && ['# From .gitignore', fromGit, '', '# Secrets and build output']}
+    ${IGNORED}
+    ${git.lines.some((line) => line.startsWith('!**')) && '**/node_modules/**'}
+    ${ignored}
+  `;
+  return `${text}\n`;
 }
 
 /** If git ignores the entry, its folder was built on this computer and must be sent. Lines such as `*.pem` still apply inside it. */
-function keepBuilt(entry: string, { lines, names }: GitIgnored): string[] {
-  if (!names.some((name) => holds(name, entry))) return [];
+function keepBuilt(entry: string, git: GitIgnored): string[] {
+  if (!git.names.some((name) => holds(name, entry))) return [];
   const [folder = '', ...rest] = entry.split('/');
   if (rest.length === 0) return [`!${entry}`];
-  const still = lines.filter((line) => FOR_FILES.test(line) && !BUILT_FILES.test(line));
+  const still = git.lines.filter((line) => FOR_FILES.test(line) && !BUILT_FILES.test(line));
   return [`!${folder}`, `!${folder}/**`, ...still.map((line) => `${folder}/${line}`)];
 }

@@ -1,33 +1,76 @@
-import { misfit, type Misfit } from '../code/outputs';
-import type { Project } from '../code/project';
-import { readWebCommand, textOf, type Draft } from './project';
-import { serverLines, routesNote } from './staticServer';
+import type { Site } from '../frameworks/outputs';
+import type { SiteRecipe } from '../recipe/site';
+import { routesNote, type Draft } from './draft';
+import { cmd, expose, lines } from './text';
 
-/** Where builds put a site. */
-export const BUILT_ROOTS = ['dist', 'build', 'out', '_site'];
-/** Where a site has its index.html, the likeliest first. */
-export const SITE_ROOTS = ['.', 'public', ...BUILT_ROOTS, 'site', 'www', 'docs'];
+/** A missing script must get 404: during a deploy, the router then asks the other release. */
+const SINGLE_PAGE = [
+  '    location @missing {',
+  '      # A name with an extension is a missing file, unless a browser asks for a page.',
+  '      set $asked "$http_accept $uri";',
+  '      if ($asked ~* "^(?!.*text/html).*[.][a-z][a-z0-9]*$") { return 404; }',
+  '      try_files /200.html /__spa-fallback.html /index.csr.html /index.html =404;',
+  '    }',
+];
 
-export async function site(project: Project, roots: readonly string[]): Promise<Draft | Misfit | undefined> {
-  for (const root of roots) {
-    const pages = (await project.list(root)).filter((name) => name.endsWith('.html'));
-    if (!pages.includes('index.html')) continue;
-    if ((await readWebCommand(project)) !== undefined)
-      return misfit("a static site whose Procfile would replace the web server's command", 'Remove the web line.');
-    const hasScript = /<script\b/i.test(await project.read(`${root}/index.html`));
-    const found = { isSinglePage: pages.includes('200.html') || (pages.length === 1 && hasScript) };
-    return {
-      kind: 'static files',
-      source: root === '.' ? 'index.html' : `${root}/index.html`,
-      dockerfile: textOf(...serverLines(`COPY ${root} /www`, found)),
-      ignored: [],
-      isStatic: true,
-      entry: `${root}/index.html`,
-      notes: [
-        `Every file in ${root === '.' ? 'the folder' : `\`${root}\``} becomes public, except hidden files, the Dockerfile and what \`.dockerignore\` names.`,
-        routesNote(found),
-      ],
-    };
+/** It lists the types that nginx does not know. Browsers refuse a module or subtitles with another type. */
+const configuration = ({ isSinglePage, base }: Site): string => lines`
+  daemon off; user nginx; error_log stderr; events { worker_connections 2048; }
+  http {
+    include /etc/nginx/mime.types; default_type application/octet-stream;
+    types {
+      text/javascript mjs cjs; application/json map; application/manifest+json webmanifest;
+      font/ttf ttf; font/otf otf; text/vtt vtt; text/csv csv; text/markdown md; text/calendar ics;
+      audio/wav wav; audio/flac flac; audio/aac aac; audio/ogg opus oga;
+      model/gltf-binary glb; model/gltf+json gltf; image/apng apng;
+    }
+    access_log /dev/stdout; sendfile on; absolute_redirect off; large_client_header_buffers 4 64k;
+    # A cached page would ask for the files of an earlier release.
+    map $sent_http_content_type $expires { default off; ~text/html epoch; }
+    server {
+      listen PORT; root /www; expires $expires; error_page 404 @not_found;
+      ${base !== undefined && `rewrite ^(/|${base})$ ${base}/ redirect; rewrite ^${base}(/.*) $1;`}
+      location ~ /[.](?!well-known/) { return 404; }
+      location / {
+        if (-f $request_filename/index.html) { break; }
+        try_files $uri $uri.html ${isSinglePage ? '@missing' : '=404'};
+      }
+  ${isSinglePage && SINGLE_PAGE}
+      location @not_found { try_files /404.html =404; }
+    }
   }
-  return undefined;
+`;
+
+const asArguments = (text: string): string[] => text.split('\n').map((line) => `  '${line}' \\`);
+
+/** The stage that serves what `COPY source /www` gives it. The base image exposes port 80, and Deis V1 allows only one. */
+export const nginxStage = (source: string, site: Site): string => lines`
+  FROM nginx:stable-alpine-slim
+  RUN printf '%s\n' \
+  ${asArguments(configuration(site))}
+    > /etc/nginx/site.conf
+  COPY ${source} /www
+  # Every file is public, so these are removed whatever .dockerignore says.
+  RUN find /www \( -name '.*' ! -name .well-known -o -name '*.env' -o -name node_modules \
+      -o -iname '*.php' -o -iname Dockerfile -o -name 'Dockerfile.*' \) -prune -exec rm -rf {} + \
+    && chmod -R a+rX /www
+  ${expose(80)}
+  # With this signal, nginx finishes its responses before it stops.
+  STOPSIGNAL SIGQUIT
+  ${cmd(['sh', '-c', 'sed "s/listen PORT/listen $PORT/" /etc/nginx/site.conf > /tmp/site.conf && exec nginx -c /tmp/site.conf'])}
+`;
+
+export function writeSite(recipe: SiteRecipe): Draft {
+  const { root } = recipe;
+  return {
+    kind: 'static files',
+    source: root === '.' ? 'index.html' : `${root}/index.html`,
+    dockerfile: nginxStage(root, recipe),
+    ignored: [],
+    entry: `${root}/index.html`,
+    notes: [
+      `Every file in ${root === '.' ? 'the folder' : `\`${root}\``} becomes public, except hidden files, the Dockerfile and what \`.dockerignore\` names.`,
+      routesNote(recipe),
+    ],
+  };
 }

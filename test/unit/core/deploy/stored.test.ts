@@ -13,7 +13,7 @@ import { toKeptPlan } from '../../../../src/core/deploy/plan/keptPlan';
 import { makePlan } from '../../../../src/core/deploy/plan/makePlan';
 import { readFacts } from '../../../../src/core/deploy/plan/parts';
 import type { Edit, ExistingApp, Line, Note, Situation } from '../../../../src/core/deploy/plan/plan';
-import type { NewFiles } from '../../../../src/core/deploy/templates/draftDockerfiles';
+import type { NewFiles } from '../../../../src/core/deploy/templates/drafts';
 import { BARE, folderOf, type Files } from './plans';
 
 const FIXTURES = 'test/fixtures';

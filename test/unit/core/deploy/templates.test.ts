@@ -5,8 +5,9 @@ import os from 'node:os';
 import path from 'node:path';
 import { after, describe, it } from 'node:test';
 import { folderReader } from '../../../../src/adapters/folder/folderReader';
-import { draftDockerfiles, type NewFiles } from '../../../../src/core/deploy/templates/draftDockerfiles';
-import { chooseVersion } from '../../../../src/core/deploy/templates/versions';
+import { readFolder } from '../../../../src/core/deploy/facts/folder';
+import { draftsOf, type NewFiles } from '../../../../src/core/deploy/templates/drafts';
+import { chooseVersion } from '../../../../src/core/deploy/recipe/versions';
 
 type Files = Readonly<Record<string, string | object>>;
 
@@ -22,7 +23,7 @@ describe('A Dockerfile for a folder without one', () => {
     }
     return folder;
   }
-  const draft = (files: Files): Promise<NewFiles[]> => draftDockerfiles(folderReader, folderOf(files));
+  const draft = async (files: Files): Promise<NewFiles[]> => draftsOf(await readFolder(folderReader, folderOf(files)));
 
   const scripts = (all: object, rest = {}): Files => ({ 'package.json': { scripts: all, ...rest } });
   const START = scripts({ start: 'node server.js' });

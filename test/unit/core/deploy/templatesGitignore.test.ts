@@ -5,7 +5,8 @@ import os from 'node:os';
 import path from 'node:path';
 import { after, describe, it } from 'node:test';
 import { folderReader } from '../../../../src/adapters/folder/folderReader';
-import { draftDockerfiles } from '../../../../src/core/deploy/templates/draftDockerfiles';
+import { readFolder } from '../../../../src/core/deploy/facts/folder';
+import { draftsOf } from '../../../../src/core/deploy/templates/drafts';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -25,7 +26,7 @@ describe('A written .dockerignore', () => {
       mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
       writeFileSync(path.join(folder, name), text);
     }
-    const [draft] = await draftDockerfiles(folderReader, folder);
+    const [draft] = draftsOf(await readFolder(folderReader, folder));
     writeFileSync(path.join(folder, '.dockerignore'), draft?.dockerignore ?? assert.fail('There is no draft.'));
     return folder;
   }

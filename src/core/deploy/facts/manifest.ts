@@ -39,13 +39,6 @@ export function expandScripts(line: string, manifest: Pick<Manifest, 'scripts'>,
   return depth === 0 ? line : expandScripts(expanded.slice(0, MAX_COMMAND), manifest, depth - 1);
 }
 
-/** The text of a file such as `vite.config.ts`, without its comments. */
-export async function readConfig(project: Project, tool: string): Promise<string> {
-  const file = [...project.names].find((name) => name.replace(/\.[cm]?[jt]s$/, '') === `${tool}.config`);
-  const text = file === undefined ? '' : await project.read(file);
-  return text.replaceAll(/("[^"\n]*"|'[^'\n]*'|`[^`]*`)|\/\/.*|\/\*[^]*?(?:\*\/|$)/g, '$1');
-}
-
 /** The value of `key: 'value'` or `key = 'value'` in a configuration. */
 export const optionOf = (config: string, key: string): string | undefined =>
   new RegExp(`\\b${key}["']?\\s*[:=]\\s*["'\`]([^"'\`]*)`).exec(config)?.[1];

@@ -13,6 +13,8 @@ export interface Code {
   readonly scripts: Readonly<Record<string, string>>;
 }
 
+export const NO_CODE: Code = { files: [], texts: new Map(), packages: [], scripts: {} };
+
 export interface Sign {
   /** Follows "The app uses". */
   readonly sign: string;

@@ -18,20 +18,17 @@ export interface BuiltSite extends Site {
   readonly outputs: readonly (string | undefined)[];
 }
 
-/** A project that was recognized, but that no template fits. */
-export interface Misfit {
-  /** What it is and what to do, in whole sentences. */
-  readonly reason: string;
-}
+/** A framework's project that no template fits. `what` follows "It is", and `advice` is a sentence. */
+export type Unfit =
+  | { readonly misfit: 'framework'; readonly what: string; readonly advice: string }
+  | { readonly misfit: 'noStartScript'; readonly what: string };
 
-export type NodeApp = Server | BuiltSite | Misfit;
+export type Output = Server | BuiltSite | Unfit;
 
 export const pages = (...outputs: (string | undefined)[]): BuiltSite => ({ isSinglePage: false, outputs });
 export const singlePage = (...outputs: (string | undefined)[]): BuiltSite => ({ isSinglePage: true, outputs });
-
-export const misfit = (kind: string, advice = 'Add a Dockerfile of your own.'): Misfit => ({
-  reason: `It is ${kind}. ${advice}`,
-});
+export const unfit = (what: string, advice: string): Unfit => ({ misfit: 'framework', what, advice });
+export const lacksStart = (what: string): Unfit => ({ misfit: 'noStartScript', what });
 
 /** The path of `/docs/` or `https://example.com/docs`. */
 export const toBase = (address = ''): string | undefined =>

@@ -18,3 +18,13 @@ export const openProject = async (folders: FolderReader, folder: string): Promis
 
 /** Only such names from the folder get into a Dockerfile or a command: they need no quotes. */
 export const isPlain = (name: string): boolean => /^\w[\w./-]*$/.test(name) && !name.includes('..');
+
+/** The texts of those files that exist and have a plain name, in the given order. */
+export async function readAll(project: Project, files: Iterable<string>): Promise<ReadonlyMap<string, string>> {
+  const texts = new Map<string, string>();
+  for (const file of new Set(files)) {
+    const text = isPlain(file) ? await project.read(file) : '';
+    if (text !== '') texts.set(file, text);
+  }
+  return texts;
+}

@@ -1,8 +1,15 @@
 /** The command of a Node server. It runs without npm, which would stay in memory beside it with about 50 MB. */
-import type { Server } from '../code/outputs';
-import { command, shellCommand } from './project';
-import type { Code } from '../code/code';
-import type { Manifest } from '../code/manifest';
+import type { Code } from '../facts/code';
+import type { Manifest } from '../facts/manifest';
+import { withoutEnvFile } from '../facts/node';
+import type { Server } from '../frameworks/outputs';
+
+export interface Start {
+  /** The program and its arguments. */
+  readonly words: readonly string[];
+  /** Present if Node runs this file and nothing else. */
+  readonly file?: string;
+}
 
 /** The script's own text, or that of the script which it only calls. */
 function lineOf({ line, script }: Server, { scripts }: Manifest): string {
@@ -12,18 +19,13 @@ function lineOf({ line, script }: Server, { scripts }: Manifest): string {
   return [...hooks.map((hook) => `(${hook})`), isAlias ? (scripts[called] ?? '') : line].join(' && ');
 }
 
-/** `file` is present if Node runs that file and nothing else. */
-export function planStart(
-  start: Server,
-  manifest: Manifest,
-  code: Code,
-): { readonly cmd: string; readonly file?: string } {
-  const line = lineOf(start, manifest);
+export function chooseStart(server: Server, manifest: Manifest, code: Code): Start {
+  const line = lineOf(server, manifest);
   // The image has no .env file, and Node would end without it.
-  const file = /^node ([\w./-]+)$/.exec(line.replaceAll(/ --env-file[= ]\S+/g, ''))?.[1];
-  if (file !== undefined) return { cmd: command('node', file), file };
+  const file = /^node ([\w./-]+)$/.exec(withoutEnvFile(line))?.[1];
+  if (file !== undefined) return { words: ['node', file], file };
   const needsNpm = [line, ...code.texts.values()].some((text) => /\bnpm_(?:package|config|lifecycle)_/.test(text));
-  if (needsNpm && start.script !== undefined) return { cmd: command('npm', 'run', start.script) };
+  if (needsNpm && server.script !== undefined) return { words: ['npm', 'run', server.script] };
   const needsShell = !/^[\w./-]+(?: [\w ./:=@,-]*)?$/.test(line) || line.startsWith('exec ');
-  return { cmd: needsShell ? shellCommand(line) : command(...line.split(/ +/)) };
+  return { words: needsShell ? ['sh', '-c', line] : line.split(/ +/) };
 }

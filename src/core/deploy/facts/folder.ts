@@ -1,0 +1,88 @@
+/** Reads all that decides how a folder without a Dockerfile is built. The steps after this one do no I/O. */
+import path from 'node:path';
+import { parseProcfile } from '../../parse/procfile';
+import type { FolderReader, GitIgnored } from '../../ports/programs';
+import { listFiles, readCode, type Code } from './code';
+import { readGo, type GoFacts } from './go';
+import { readNode, type NodeFacts } from './node';
+import { isPlain, openProject, type Project } from './project';
+import { PACKAGE_LISTS, readPython, type PythonFacts } from './python';
+import { readSites, type SiteFacts } from './sites';
+
+/** Enough to tell which kinds of app a folder is. */
+export interface Outline {
+  /** The names at its top. */
+  readonly names: ReadonlySet<string>;
+  /** Those, and the names one folder below. */
+  readonly paths: readonly string[];
+  readonly procfile: string;
+  /** The Procfile's command for `web`. */
+  readonly web: string | undefined;
+  readonly node: NodeFacts | undefined;
+  readonly python: PythonFacts | undefined;
+  readonly go: GoFacts | undefined;
+  readonly sites: readonly SiteFacts[];
+}
+
+export interface Folder extends Outline {
+  readonly code: Code;
+  readonly git: GitIgnored;
+  /** The secrets, packages and files ignored by git that the folder's own .dockerignore lets in. Undefined: it has none. */
+  readonly letIn: readonly string[] | undefined;
+}
+
+export interface Subfolder extends Outline {
+  /** Its path in the folder. */
+  readonly name: string;
+}
+
+export const MAX_FOLDERS = 100;
+const APP_FILES = ['Dockerfile', 'package.json', ...PACKAGE_LISTS, 'go.mod', 'manage.py'];
+
+async function readOutline(project: Project): Promise<Outline> {
+  const { names } = project;
+  const inner = [...names].filter((name) => !/^(?:\.|node_modules$)/.test(name)).slice(0, MAX_FOLDERS);
+  const below = await Promise.all(inner.map(async (name) => (await project.list(name)).map((one) => `${name}/${one}`)));
+  const procfile = await project.read('Procfile');
+  const web = /\S.*/.exec(parseProcfile(procfile).get('web') ?? '')?.[0];
+  const [node, python, go, sites] = await Promise.all([
+    readNode(project, web),
+    readPython(project),
+    readGo(project),
+    readSites(project),
+  ]);
+  return { names, paths: [...names, ...below.flat()], procfile, web, node, python, go, sites };
+}
+
+/** `.env` is always listed, because the user may create it later. */
+const listUnwanted = ({ paths }: Outline): string[] =>
+  ['.env', ...paths].filter(
+    (name) =>
+      /(?:^|\/)(?:\.env[^/]*|[^/]*\.env|node_modules)$/.test(name) && !/\.(?:example|sample|template)$/.test(name),
+  );
+
+/** @throws ClusterError invalidInput */
+export async function readFolder(folders: FolderReader, folder: string): Promise<Folder> {
+  const project = await openProject(folders, folder);
+  const outline = await readOutline(project);
+  const code = await readCode(project, await listFiles(project), true);
+  // A folder without any project's files may be a home folder, which is too large to walk.
+  const hasProject = (outline.node ?? outline.python ?? outline.go ?? outline.sites[0]) !== undefined;
+  if (!hasProject) return { ...outline, code, git: { lines: [], names: [] }, letIn: undefined };
+  const git = await folders.translateGitignore(folder);
+  const hasList = ['.dockerignore', 'Dockerfile.dockerignore'].some((name) => project.names.has(name));
+  const unwanted = new Set([...listUnwanted(outline), ...git.names]);
+  return { ...outline, code, git, letIn: hasList ? await folders.selectSent(folder, [...unwanted]) : undefined };
+}
+
+/** The subfolders, up to two levels down, that have a Dockerfile or a list of packages. */
+export async function readSubfolders(folders: FolderReader, top: string, { paths }: Outline): Promise<Subfolder[]> {
+  const candidates = paths.filter((name) => isPlain(name) && !/\.|node_modules|vendor/.test(name));
+  const found = new Map<string, Subfolder>();
+  for (const name of candidates.slice(0, 3 * MAX_FOLDERS)) {
+    const names = found.has(path.posix.dirname(name)) ? [] : await folders.list(top, name).catch((): string[] => []);
+    if (found.size < MAX_FOLDERS && APP_FILES.some((file) => names.includes(file)))
+      found.set(name, { name, ...(await readOutline(await openProject(folders, path.join(top, name)))) });
+  }
+  return [...found.values()];
+}

@@ -1,0 +1,82 @@
+import path from 'node:path';
+import { readManifest, type Manifest } from './manifest';
+import { readPin } from './pins';
+import { readAll, type Project } from './project';
+
+/** What a folder with a valid package.json has. */
+export interface NodeFacts {
+  readonly manifest: Manifest;
+  /** The major version of Node that a file such as .nvmrc names. */
+  readonly pinned: string | undefined;
+  readonly isWorkspace: boolean;
+  /** The first digit of the version of pnpm's lock file. */
+  readonly pnpmLockFormat: string | undefined;
+  /** By name, the JSON files at the top, and files such as `vite.config.ts` without their comments. */
+  readonly configs: ReadonlyMap<string, string>;
+  /** The files that may be the server, the likeliest first. */
+  readonly entries: readonly Entry[];
+  /** By name, the texts of the files that a script or the Procfile gives to Node or Bun. */
+  readonly started: ReadonlyMap<string, string>;
+  /** The names of the HTML files in the usual folders. */
+  readonly pages: ReadonlySet<string>;
+}
+
+export interface Entry {
+  readonly file: string;
+  readonly text: string;
+  /** It is in a subfolder that has a package.json too. */
+  readonly hasOwnManifest: boolean;
+}
+
+const ENTRIES = ['', 'src/', 'server/', 'backend/'].flatMap((folder) =>
+  ['server', 'index', 'app', 'main'].flatMap((name) =>
+    ['js', 'mjs', 'cjs', 'ts'].map((end) => `${folder}${name}.${end}`),
+  ),
+);
+const CONFIG = /\.config\.[cm]?[jt]s$|(?<!-lock)\.json$/;
+const MAX_FILES = 100;
+
+export const withoutEnvFile = (line: string): string => line.replaceAll(/ --env-file[= ]\S+/g, '');
+
+/** The file of a command such as `node server.js`. */
+export function fileRunBy(line: string): string | undefined {
+  const file = /^(?:node|bun) ([\w./-]+)$/.exec(line)?.[1];
+  return file === undefined ? undefined : path.posix.normalize(file);
+}
+
+/** The text of a file such as `vite.config.ts`. */
+export const configOf = ({ configs }: NodeFacts, tool: string): string =>
+  [...configs].find(([name]) => name.replace(/\.[cm]?[jt]s$/, '') === `${tool}.config`)?.[1] ?? '';
+
+const withoutComments = (text: string): string =>
+  text.replaceAll(/("[^"\n]*"|'[^'\n]*'|`[^`]*`)|\/\/.*|\/\*[^]*?(?:\*\/|$)/g, '$1');
+
+async function readEntries(project: Project, { main }: Manifest): Promise<Entry[]> {
+  const entries = [];
+  for (const [file, text] of await readAll(project, [path.posix.normalize(main), ...ENTRIES])) {
+    const folder = path.posix.dirname(file);
+    entries.push({ file, text, hasOwnManifest: folder !== '.' && (await readManifest(project, folder)) !== undefined });
+  }
+  return entries;
+}
+
+/** `web` is the Procfile's command. */
+export async function readNode(project: Project, web = ''): Promise<NodeFacts | undefined> {
+  const manifest = project.names.has('package.json') ? await readManifest(project) : undefined;
+  if (manifest === undefined) return undefined;
+  const configs = await readAll(project, [...project.names].filter((name) => CONFIG.test(name)).slice(0, MAX_FILES));
+  const started = [web, ...Object.values(manifest.scripts)].flatMap(
+    (line) => fileRunBy(withoutEnvFile(line.trim())) ?? [],
+  );
+  const listed = await Promise.all(['.', 'public', 'src', 'app', 'dist'].map((folder) => project.list(folder)));
+  return {
+    manifest,
+    pinned: (await readPin(project, 'node'))?.version,
+    isWorkspace: manifest.workspaces !== undefined || /^packages:/m.test(await project.read('pnpm-workspace.yaml')),
+    pnpmLockFormat: /^lockfileVersion: '?(\d)/.exec(await project.read('pnpm-lock.yaml'))?.[1],
+    configs: new Map([...configs].map(([name, text]) => [name, name.endsWith('.json') ? text : withoutComments(text)])),
+    entries: await readEntries(project, manifest),
+    started: await readAll(project, started.slice(0, MAX_FILES)),
+    pages: new Set(listed.flat().filter((name) => name.endsWith('.html'))),
+  };
+}

@@ -1,0 +1,9 @@
+import type { Framework } from './framework';
+import { lacksStart } from './outputs';
+
+export const tanStackStart: Framework = {
+  sign: '@tanstack/react-start',
+  node: {
+    output: () => lacksStart('a TanStack Start app'),
+  },
+};

@@ -1,0 +1,33 @@
+import type { Outline } from '../facts/folder';
+import type { GoFacts } from '../facts/go';
+import { findPort } from './ports';
+
+export interface GoRecipe {
+  readonly kind: 'go';
+  /** The folder of the program that serves. */
+  readonly main: string;
+  /** The Procfile's command, which calls the programs by their own names. */
+  readonly web: string | undefined;
+  /** The modules can be downloaded before the code is copied, so that the next build keeps them. */
+  readonly downloadsFirst: boolean;
+  readonly port: number;
+}
+
+/** The first program that serves requests, or is named like one that does. */
+const chooseProgram = ({ programs }: GoFacts) =>
+  programs.find(({ texts }) => texts.some((text) => text.includes('ListenAndServe'))) ??
+  programs.find(({ folder }) => /server|web|api|app/.test(folder)) ??
+  programs[0];
+
+export function chooseGo({ go, names, web }: Outline): GoRecipe | undefined {
+  const main = go && chooseProgram(go);
+  if (go === undefined || main === undefined) return undefined;
+  const hasLocalModules = names.has('vendor') || /=>\s*\./.test(go.module);
+  return {
+    kind: 'go',
+    main: main.folder,
+    web,
+    downloadsFirst: names.has('go.sum') && !hasLocalModules,
+    port: findPort([web ?? '', ...main.texts], 8080),
+  };
+}

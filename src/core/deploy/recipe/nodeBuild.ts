@@ -1,0 +1,85 @@
+/** Decides how a Node project is built. */
+import type { Code } from '../facts/code';
+import { expandScripts, packagesOf, type Manifest } from '../facts/manifest';
+import type { NodeFacts } from '../facts/node';
+import type { Cache } from '../frameworks/framework';
+import { FRAMEWORKS, type FrameworkLookup } from '../frameworks/frameworks';
+import { callsBun, leavesPackagesAlone } from './commands';
+import type { NodeFolder } from './nodeApp';
+import { chooseLists, chooseManager, type Lists, type Manager } from './nodePackages';
+import { choosePlaceholders } from './placeholders';
+import { chooseVersion, type ImageVersion } from './versions';
+
+export interface NodeBuild extends ImageVersion {
+  readonly manager: Manager;
+  /** A script calls Bun, which is not the package manager. */
+  readonly needsBun: boolean;
+  /** Absent: the installation needs the code. */
+  readonly lists: Lists | undefined;
+  readonly hasDevEngines: boolean;
+  readonly placeholders: ReadonlyMap<string, string>;
+  /** The lines that the frameworks need before the installation, and before the build script. */
+  readonly setup: readonly string[];
+  readonly before: readonly string[];
+  /** The name of the build script. */
+  readonly script: string | undefined;
+  readonly cache: Cache | undefined;
+  /** What builds the app if that script asks the database. */
+  readonly withoutDatabase: string | undefined;
+  /** The packages are complete before the code is copied. */
+  readonly keepsPackages: boolean;
+}
+
+/** The release with long-term support comes first. */
+const VERSIONS = ['24', '22', '26', '20', '18', '16', '25', '23', '21', '19', '17', '14'];
+
+function chooseNodeVersion({ manifest, pinned = '' }: NodeFacts): ImageVersion {
+  const range = manifest.engines['node'] ?? '';
+  const fitting = chooseVersion(VERSIONS, `${range} ${pinned}`);
+  return { version: fitting ?? chooseVersion(VERSIONS, range) ?? '24', isVersionMet: fitting !== undefined };
+}
+
+/** Heroku runs its own script in place of `build`. A server often builds its pages with it. */
+const chooseScript = ({ scripts }: Manifest, isSite: boolean): string | undefined =>
+  (isSite ? ['build'] : ['heroku-postbuild', 'build']).find((name) => name in scripts);
+
+/** The texts of the scripts that run after the code is copied. */
+function listScripts({ scripts }: Manifest, lists: Lists | undefined, script: string | undefined): string[] {
+  const ofBuild = script === undefined ? [] : [`pre${script}`, script, `post${script}`];
+  return [...(lists?.hooks ?? []), ...ofBuild].flatMap((name) => scripts[name] ?? []);
+}
+
+function chooseCache(line: string, manifest: Manifest, ask: FrameworkLookup): Cache | undefined {
+  // A script can't delete a folder that has a mount in it.
+  if (/\b(?:rm|rimraf|del|clean|ci|install)\b/.test(line)) return undefined;
+  const listed = FRAMEWORKS.filter(({ sign }) => String(sign) in packagesOf(manifest));
+  return [...ask('build').map(({ value }) => value), ...listed.map(({ node }) => node)].find((each) => each?.cache)
+    ?.cache;
+}
+
+export function chooseBuild(folder: NodeFolder, code: Code, ask: FrameworkLookup, isSite: boolean): NodeBuild {
+  const { manifest } = folder.node;
+  const manager = chooseManager(folder);
+  const lists = chooseLists(folder);
+  const script = chooseScript(manifest, isSite);
+  const scripts = listScripts(manifest, lists, script);
+  const line = scripts.map((each) => expandScripts(each, manifest)).join(' && ');
+  const steps = ask('build').map(({ value }) => value);
+  const before = steps.flatMap((step) => step.before ?? []);
+  // A static site has nothing but its build, so a placeholder would be published.
+  const placeholders = isSite ? new Map<string, string>() : choosePlaceholders(code, ask);
+  return {
+    ...chooseNodeVersion(folder.node),
+    manager,
+    needsBun: manager.name !== 'bun' && callsBun([line, ...scripts, ''].join(' ')),
+    lists,
+    hasDevEngines: manifest.devEngines !== undefined,
+    placeholders,
+    setup: steps.flatMap((step) => step.setup ?? []),
+    before,
+    script,
+    cache: chooseCache(line, manifest, ask),
+    withoutDatabase: placeholders.size === 0 ? undefined : steps.find((step) => step.withoutDatabase)?.withoutDatabase,
+    keepsPackages: lists !== undefined && !before.some((each) => each.includes('RUN')) && leavesPackagesAlone(line),
+  };
+}

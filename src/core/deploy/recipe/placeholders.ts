@@ -1,0 +1,45 @@
+/** Much code reads its configuration as it loads, and a build loads it. Only the stage of the build gets these stand-ins. */
+import { isPublicName, isSecretName } from '../../model/buildValues';
+import { findPackage, type Code } from '../facts/code';
+import { findReads } from '../facts/reads';
+import type { FrameworkLookup } from '../frameworks/frameworks';
+import { findStore, QUEUES, REDIS } from '../frameworks/libraries';
+
+export const MARK = 'build-placeholder';
+/** This domain never resolves. */
+export const HOST = `${MARK}.invalid`;
+const MAX_NAMES = 100;
+/** A tool's configuration uses a value during the build, as for an upload of source maps, or copies it into the app. */
+const OF_A_TOOL = /^(?!drizzle|prisma)[^/]*\.config\.\w+$/;
+const OF_DATABASE = /(?:DATABASE|POSTGRES|DB|DIRECT)\w*_UR[LI]/;
+const OF_REDIS = /(?:REDIS|VALKEY)_URL$/;
+
+function placeholder(name: string): string {
+  if (OF_DATABASE.test(name)) return `postgres://none:none@${HOST}/none`;
+  if (OF_REDIS.test(name)) return `redis://${HOST}`;
+  // Libraries demand 32 characters of a secret.
+  return /(?:UR[LI]|ORIGIN|ENDPOINT)$/.test(name) ? `https://${HOST}` : `${MARK}-that-is-no-secret`;
+}
+
+const runsCode = ({ scripts }: Code, ask: FrameworkLookup): boolean =>
+  ['build', 'heroku-postbuild', 'postinstall'].some((name) => name in scripts) ||
+  ask('build').some(({ value }) => value.before?.some((line) => line.startsWith('RUN')));
+
+const isNeeded = (name: string): boolean => isSecretName(name) || OF_DATABASE.test(name) || OF_REDIS.test(name);
+
+/** By name. */
+export function choosePlaceholders(code: Code, ask: FrameworkLookup): ReadonlyMap<string, string> {
+  if (!runsCode(code, ask)) return new Map();
+  const reads = findReads(code).filter(({ name, fallback }) => !isPublicName(name) && fallback === undefined);
+  const ofTools = new Set(reads.flatMap(({ name, source }) => (OF_A_TOOL.test(source) ? name : [])));
+  const names = [
+    ...(findStore(code, ask)?.kind === 'postgres' ? ['DATABASE_URL'] : []),
+    ...(findPackage(code, `${QUEUES} ${REDIS}`, true) === undefined ? [] : ['REDIS_URL']),
+    ...ask('reads').flatMap(({ value }) => value.filter(isNeeded)),
+    ...reads.flatMap(({ name, isRequired }) =>
+      isNeeded(name) || (isRequired && !/PORT$|^NODE_/.test(name)) ? name : [],
+    ),
+  ];
+  const chosen = [...new Set(names)].filter((name) => !ofTools.has(name)).slice(0, MAX_NAMES);
+  return new Map(chosen.map((name) => [name, placeholder(name)]));
+}

@@ -1,0 +1,93 @@
+/** Decides how a Python app is built. */
+import type { Code } from '../facts/code';
+import type { Outline } from '../facts/folder';
+import { isPlain } from '../facts/project';
+import { MAX_LISTS, PACKAGE_LISTS, type PythonFacts } from '../facts/python';
+import { recognize } from '../frameworks/frameworks';
+import { runsPython } from './commands';
+import type { Misfit } from './misfit';
+import { choosePythonStart, type PythonStart } from './pythonStart';
+import { chooseVersion, type ImageVersion } from './versions';
+
+export interface Installation {
+  /** `project` is pip with the list in pyproject.toml, and `package` is pip with the app as a package. */
+  readonly tool: 'uv' | 'poetry' | 'pipenv' | 'requirements' | 'project' | 'package' | 'none';
+  /** The files that are enough for it, so that the next build keeps the packages. Absent: it needs the code. */
+  readonly lists: readonly string[] | undefined;
+}
+
+export interface PythonRecipe extends ImageVersion {
+  readonly kind: 'python';
+  /** The file by which the language was recognized. */
+  readonly source: string;
+  readonly needsCompiler: boolean;
+  readonly installation: Installation;
+  /** What is installed beside the project's list. */
+  readonly extras: readonly string[];
+  readonly start: PythonStart;
+  readonly hasList: boolean;
+  /** Its package.json has a build script, which the image can't run. */
+  readonly hasNodeBuild: boolean;
+}
+
+const VERSIONS = ['3.13', '3.12', '3.14', '3.11', '3.10', '3.9', '3.8'];
+/** Common packages that need a compiler, git or a library, which only the large image has. */
+const NEEDS_COMPILER = /\b(?:psycopg2?|mysqlclient|uwsgi)(?![\w-]|\[binary)|git\+https/i;
+
+function choosePythonVersion({ pinned, pyproject, pipfile }: PythonFacts): ImageVersion {
+  const range = /^(?:requires-python|python|python_version) *= *["']([^"']*)/m.exec(pyproject + pipfile)?.[1];
+  const fitting = pinned?.startsWith('3.') === true ? pinned : chooseVersion(VERSIONS, pinned ?? range ?? '');
+  return { version: fitting ?? '3.13', isVersionMet: fitting !== undefined };
+}
+
+function listRequirements({ requirements }: PythonFacts): string[] | undefined {
+  const needsCode = ([file, text]: [string, string]): boolean =>
+    !isPlain(file) || /^[ \t]*(?:-e|--editable|\.)|file:|\.whl\b/m.test(text);
+  return requirements.size > MAX_LISTS || [...requirements].some(needsCode) ? undefined : [...requirements.keys()];
+}
+
+function chooseInstallation(names: ReadonlySet<string>, project: PythonFacts, version: string): Installation {
+  const { pyproject, pipfile } = project;
+  const hasLocalPackages = /[{,] ?(?:path|file|workspace) ?=|tool\.uv\.workspace|@ ?file:/.test(pyproject + pipfile);
+  const by = (tool: Installation['tool'], ...lists: string[]): Installation => ({
+    tool,
+    lists: hasLocalPackages ? undefined : lists.filter((name) => names.has(name)),
+  });
+  if (names.has('uv.lock')) return by('uv', 'pyproject.toml', 'uv.lock', 'uv.toml');
+  if (names.has('requirements.txt')) return { tool: 'requirements', lists: listRequirements(project) };
+  if (names.has('poetry.lock') || pyproject.includes('[tool.poetry'))
+    return by('poetry', 'pyproject.toml', 'poetry.lock', 'poetry.toml');
+  if (names.has('Pipfile')) return by('pipenv', 'Pipfile', 'Pipfile.lock');
+  if (!/^\[project\]/m.test(pyproject)) return { tool: 'none', lists: [] };
+  // Most apps are no package that pip could install. tomllib came with Python 3.11.
+  return Number(version.slice(2)) < 11
+    ? { tool: 'package', lists: undefined }
+    : { tool: 'project', lists: ['pyproject.toml'] };
+}
+
+const startsNode = (web = ''): boolean => /^(?:node|npm|pnpm|yarn) /.test(web) && !runsPython(web);
+
+/** A folder with an index.html is taken for a static site that only uses Python as a tool. */
+const hasPage = ({ sites }: Outline): boolean => sites.some(({ root }) => root === '.' || root === 'public');
+
+export function choosePython(folder: Outline, code: Code): PythonRecipe | Misfit | undefined {
+  const { python, names, web } = folder;
+  if (python === undefined || startsNode(web)) return undefined;
+  const start = choosePythonStart(python, web);
+  if (start === undefined) return hasPage(folder) ? undefined : { misfit: 'noPythonServer' };
+  const { source, pyproject, pipfile, requirements } = python;
+  const image = choosePythonVersion(python);
+  const hasList = PACKAGE_LISTS.includes(source);
+  const unlisted = hasList ? [] : recognize(code)('build').flatMap(({ value }) => value.packages ?? []);
+  return {
+    kind: 'python',
+    source,
+    ...image,
+    needsCompiler: NEEDS_COMPILER.test([pyproject, requirements.get('requirements.txt'), pipfile].join('\n')),
+    installation: chooseInstallation(names, python, image.version),
+    extras: [...start.packages, ...unlisted],
+    start,
+    hasList,
+    hasNodeBuild: folder.node?.manifest.scripts['build'] !== undefined,
+  };
+}

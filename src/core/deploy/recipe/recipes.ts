@@ -1,0 +1,71 @@
+/** Decides which kinds of app a folder without a Dockerfile is, and how each is built. */
+import { NO_CODE, type Code } from '../facts/code';
+import type { Outline, Subfolder } from '../facts/folder';
+import { packagesOf } from '../facts/manifest';
+import { PACKAGE_LISTS } from '../facts/python';
+import { BUILT_ROOTS, SITE_ROOTS } from '../facts/sites';
+import { chooseGo, type GoRecipe } from './go';
+import type { Misfit } from './misfit';
+import { chooseNode, type NodeServerRecipe, type NodeSiteRecipe } from './node';
+import { choosePython, type PythonRecipe } from './python';
+import { chooseGeneratedSite, chooseSite, type SiteRecipe } from './site';
+
+export type Recipe = GoRecipe | NodeServerRecipe | NodeSiteRecipe | PythonRecipe | SiteRecipe;
+
+/** Rack and Laravel are started by these, so a package.json beside them only builds their pages. */
+const OTHER_SERVERS = ['config.ru', 'artisan'];
+
+/** Projects that have no template. They are recognized so that their source code is not published as a static site. */
+const OTHER_APPS: Readonly<Record<string, RegExp>> = {
+  'a Ruby app': /^config\.ru$/,
+  'a Java or Kotlin project': /^(?:pom\.xml|build\.gradle|build\.gradle\.kts)$/,
+  'a Rust project': /^Cargo\.toml$/,
+  'a .NET project': /\.(?:[cf]sproj|slnx?)$/,
+  'an Elixir project': /^mix\.exs$/,
+  'a Deno project': /^deno\.jsonc?$/,
+  'a Dart or Flutter project': /^pubspec\.yaml$/,
+};
+
+export const isRecipe = (found: Recipe | Misfit): found is Recipe => 'kind' in found;
+export const isStatic = ({ kind }: Recipe): boolean => kind === 'site' || kind === 'nodeSite';
+
+function findOtherApp({ names, paths }: Outline): Misfit | undefined {
+  const file = paths.find((name) => /^composer\.json$|\.(?:php|phtml)$/i.test(name));
+  if (file !== undefined) return { misfit: 'php', file };
+  const [what] = Object.entries(OTHER_APPS).find(([, sign]) => [...names].some((name) => sign.test(name))) ?? [];
+  return what === undefined ? undefined : { misfit: 'noTemplate', what };
+}
+
+/** Apps in other languages often have a package.json for their pages, so Node leads only if nothing else is listed. */
+function chooseByLanguage(folder: Outline, code: Code): (Recipe | Misfit)[] {
+  const node = chooseNode(folder, code);
+  const python = choosePython(folder, code);
+  const isPython = PACKAGE_LISTS.some((name) => folder.names.has(name));
+  return [chooseGo(folder), ...(isPython ? [python, node] : [node, python])].filter((one) => one !== undefined);
+}
+
+/** The likeliest first. The code changes how an app is built, but not whether it is one. */
+export function chooseRecipes(folder: Outline, code: Code): (Recipe | Misfit)[] {
+  const found = chooseByLanguage(folder, code);
+  const recipes = found.filter(isRecipe);
+  const servers = recipes.filter((recipe) => !isStatic(recipe));
+  // The pages of an app don't work without its server.
+  if (servers.length > 0 && !OTHER_SERVERS.some((name) => folder.names.has(name))) return servers;
+  const other = findOtherApp(folder) ?? (recipes.length > 0 ? undefined : chooseGeneratedSite(folder));
+  if (other !== undefined) return [other];
+  if (found.length > recipes.length) return found;
+  // Where there is a build, an index.html outside its output is only its source.
+  const site = chooseSite(folder, recipes.length > 0 ? BUILT_ROOTS : SITE_ROOTS);
+  return site === undefined ? recipes : [...recipes, site];
+}
+
+/** The subfolders that can be deployed by themselves. */
+export function findAppsAmong(subfolders: readonly Subfolder[]): string[] {
+  // In a workspace of npm or Yarn, a neighbour looks like a published package.
+  const neighbours = new Set(subfolders.map(({ node }) => node?.manifest['name']));
+  const needsNeighbour = ({ node }: Subfolder): boolean =>
+    node !== undefined && Object.keys(packagesOf(node.manifest)).some((name) => neighbours.has(name));
+  const isApp = (folder: Subfolder): boolean =>
+    folder.names.has('Dockerfile') || (!needsNeighbour(folder) && chooseRecipes(folder, NO_CODE).some(isRecipe));
+  return subfolders.filter(isApp).map(({ name }) => name);
+}

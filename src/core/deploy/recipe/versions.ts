@@ -1,0 +1,39 @@
+/** A major version of Node, or a major and a minor one of Python. */
+type Version = readonly number[];
+
+const TERM = /(>=|<=|~=|==|!=|[<>^~=])?\s*v?(\d[\d.]*)/g;
+
+/** Compares as far as both go. */
+const compare = (a: Version, b: Version): number =>
+  a.map((part, index) => part - (b[index] ?? part)).find((difference) => difference !== 0) ?? 0;
+
+/** Assumes the latest release of `version`, because that is what its Docker image contains. */
+function allows(version: Version, sign: string, bound: Version): boolean {
+  const order = compare(version, bound);
+  const isFiner = bound.length > version.length;
+  if (sign === '>=' || sign === '^' || (sign === '~=' && !isFiner))
+    return order >= 0 && (sign === '>=' || version[0] === bound[0]);
+  if (sign === '>') return order > 0 || (order === 0 && isFiner);
+  if (sign === '<') return order < 0;
+  if (sign === '<=') return order <= 0;
+  return sign === '!=' ? order !== 0 || isFiner : order === 0;
+}
+
+/** The first of `offered` that a range of npm, pip or Poetry allows, such as `>=18 <21 || 22.x`. Undefined: none. */
+export function chooseVersion(offered: readonly string[], range: string): string | undefined {
+  const numbers = (text: string): Version => text.split('.').filter(Boolean).map(Number);
+  const choices = range
+    .replaceAll(/(\d[\d.]{0,12}) - /g, '>=$1 <=')
+    .split('||')
+    .map((choice) => [...choice.matchAll(TERM)]);
+  return offered.find((version) =>
+    choices.some((terms) => terms.every(([, sign = '', bound = '']) => allows(numbers(version), sign, numbers(bound)))),
+  );
+}
+
+/** The version in the tag of a language's image. */
+export interface ImageVersion {
+  readonly version: string;
+  /** False: the project asks for one that is not known. */
+  readonly isVersionMet: boolean;
+}

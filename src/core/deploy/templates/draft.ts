@@ -1,0 +1,29 @@
+import type { Site } from '../frameworks/outputs';
+import type { ImageVersion } from '../recipe/versions';
+
+/** What a template writes. */
+export interface Draft {
+  /** The kind of app, such as `Node` or `Python with Flask`. */
+  readonly kind: string;
+  /** The file by which the kind was recognized. */
+  readonly source: string;
+  readonly dockerfile: string;
+  /** Lines for `.dockerignore`, beside those of every app. */
+  readonly ignored: readonly string[];
+  /** The file that is served or run as it is sent, without a build. */
+  readonly entry?: string | undefined;
+  /** What the user must see to, as markdown. False stands for none. */
+  readonly notes: readonly (string | false)[];
+}
+
+export const listenNote = (port: number): string =>
+  `The app must listen at \`0.0.0.0\`, on the port in the variable \`PORT\` or on ${port}.`;
+
+export const versionNote = (language: string, { version, isVersionMet }: ImageVersion): string | false =>
+  !isVersionMet &&
+  `No version of ${language} that the extension knows fits what the project asks for, so this Dockerfile uses ${version}. Change its \`FROM\` if the app needs another.`;
+
+export const routesNote = ({ isSinglePage }: Site): string =>
+  isSinglePage
+    ? 'It is served as a single-page app: a route such as `/users/7` gets the page, and a missing file gets 404.'
+    : 'A path without a file gets 404, with `404.html` if the site has one.';

@@ -1,0 +1,96 @@
+/** The stages that install a Node project's packages and build it. */
+import { BUILD_HEAP, PUBLIC_VALUE_LINES } from '../../model/buildValues';
+import type { Cache } from '../frameworks/framework';
+import { listedForNode } from '../frameworks/frameworks';
+import type { NodeBuild } from '../recipe/nodeBuild';
+import type { Lists, Manager } from '../recipe/nodePackages';
+import { HOST, MARK } from '../recipe/placeholders';
+import { lines } from './text';
+
+/** The default of the heap is for older agents and other builders. */
+export const buildStages = (build: NodeBuild): string => lines`
+  FROM node:${build.version}-slim AS ${build.lists ? 'packages' : 'build'}
+  ${build.setup}
+  ${installManager(build.manager)}
+  ${build.needsBun && INSTALL_BUN}
+  WORKDIR /app
+  # Node's own heap limit is too low on a small server. The cluster sets this value to what a build may use.
+  ARG ${BUILD_HEAP}=1536
+  ENV NODE_OPTIONS=--max-old-space-size=$${BUILD_HEAP}
+  ${build.lists && installFromLists(build.lists, build.manager)}
+  ${build.placeholders.size > 0 && '# A build has no configuration. The running app gets the real values.'}
+  ${[...build.placeholders].map(([name, value]) => `ENV ${name}=${value}`)}
+  COPY . .
+  ${!build.lists && `RUN ${installPackages(build.manager)}`}
+  ${build.hasDevEngines && ALLOW_NPM}
+  ${build.lists?.hooks.map((hook) => `RUN ${build.manager.name} run ${hook}`)}
+  ${build.before}
+  ${build.script !== undefined && [PUBLIC_VALUE_LINES, runBuild(`${build.manager.name} run ${build.script}`, build)]}
+  ${build.placeholders.size > 0 && REFUSE_PLACEHOLDERS}
+`;
+
+const installFromLists = ({ files, hasPatches, hooks }: Lists, manager: Manager): string => lines`
+  COPY ${files.join(' ')} ./
+  ${hasPatches && 'COPY patches patches'}
+  ${hooks.length > 0 && "# The project's own scripts need its code, so they run later."}
+  ${hooks.length > 0 && `RUN npm pkg delete --force ${hooks.map((hook) => `scripts.${hook}`).join(' ')}`}
+  RUN ${installPackages(manager)}
+
+  FROM packages AS build
+`;
+
+export const INSTALL_BUN = 'RUN npm install --global bun@1';
+
+export function installManager(manager: Manager): string[] {
+  if (manager.name === 'npm') return [];
+  if (manager.name !== 'yarn') return [`RUN npm install --global ${manager.name}@${manager.version}`];
+  // Images up to Node 25 have Yarn 1 already, later ones have neither.
+  return manager.isClassic
+    ? ['RUN npm install --global --force yarn@1']
+    : ['ENV YARN_NODE_LINKER=node-modules', 'RUN npm install --global --force corepack'];
+}
+
+function installPackages(manager: Manager): string {
+  if (!manager.isLocked) return `${manager.name} install`;
+  if (manager.name === 'npm') return 'npm ci';
+  return `${manager.name} install ${manager.name === 'yarn' && !manager.isClassic ? '--immutable' : '--frozen-lockfile'}`;
+}
+
+const ALLOW_NPM = lines`
+  # With this field, npm and npx would refuse to run here.
+  RUN npm pkg delete devEngines --force
+`;
+
+const run = (cache: Cache | undefined, command: string): string =>
+  cache === undefined
+    ? `RUN ${command}`
+    : lines`
+        RUN --mount=type=cache,target=/app/${cache.folder} \
+          ${cache.stale !== undefined && `rm -rf ${cache.folder}/${cache.stale};`} \
+          ${command}
+      `;
+
+/** Without the second build, a page that catches the database's error would be published empty. */
+const runBuild = (command: string, { cache, withoutDatabase }: NodeBuild): string =>
+  withoutDatabase === undefined
+    ? run(cache, command)
+    : lines`
+        # A build has no database. If a page asks for it, pages are rendered when they are requested.
+        ${run(cache, `{ ${command} || touch /tmp/failed; } 2>&1 | tee /tmp/log;`)} \
+          if grep -q ${HOST} /tmp/log; then \
+            ${withoutDatabase.replaceAll(' && ', ' && \\\n    ')}; \
+          else [ ! -e /tmp/failed ]; fi
+      `;
+
+const BUNDLES = [
+  'build',
+  'dist',
+  ...listedForNode((node) => [node.bundles ?? []])
+    .reverse()
+    .flat(),
+];
+
+const REFUSE_PLACEHOLDERS = lines`
+  RUN if grep -rl ${MARK} $(ls -d ${BUNDLES.join(' ')} 2>/dev/null) /dev/null; then \
+    echo "Error: the build copied a placeholder into these files. Make the app read its values when it runs."; exit 1; fi
+`;

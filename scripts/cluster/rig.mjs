@@ -16,6 +16,8 @@ import { prepareDatabaseMirror, prepareMirrorClient } from './databaseMirror.mjs
 import { prepareGenerated } from './generators.mjs';
 import { prepareImages, REGISTRIES } from './images.mjs';
 import { prepareLayers } from './layers.mjs';
+import { relayRegistries } from './relay.mjs';
+import { prepareReplicas } from './replicas.mjs';
 
 /** A program in the rig must find the rig's Docker, and no proxy. */
 const UNSET = ['DOCKER_HOST', 'DOCKER_CONTEXT', 'DOCKER_CONFIG', 'DOCKER_TLS_VERIFY', 'DOCKER_CERT_PATH'].concat(
@@ -31,6 +33,7 @@ export async function prepareRig(needs = OPTIONAL_IMAGES) {
   return {
     layers,
     generated: prepareGenerated(needs),
+    replicas: prepareReplicas(needs),
     images: prepareImages(layers),
     mirror: prepareMirrorClient(REGISTRIES.public.address),
     backupLayers: prepareBackupLayers(layers.node),
@@ -38,15 +41,20 @@ export async function prepareRig(needs = OPTIONAL_IMAGES) {
   };
 }
 
-/** Calls `work` with {pid, stage}, which `enter` takes. Without `needs` the rig has all images. */
+/** Calls `work` with {pid, stage}, which `enter` takes. Without `needs` the rig has all images but the replicas. */
 export async function withRig(work, needs) {
   await removeLeftovers(CACHE);
   let holder;
+  let relay;
   try {
-    const { layers, images, mirror, backupLayers, debs, generated } = await prepareRig(needs);
+    const { layers, images, mirror, backupLayers, debs, generated, replicas } = await prepareRig(needs);
     const trusting = (lower) => [path.join(images, 'trust'), ...lower].join(':');
     const folder = path.join(fs.realpathSync(CACHE), runName);
     fs.mkdirSync(folder);
+    relay = await relayRegistries(
+      folder,
+      Object.values(replicas).flatMap(({ registries }) => registries),
+    );
     const stage = {
       folder,
       groups: makeGroups({ withCpuset: true }),
@@ -55,6 +63,8 @@ export async function withRig(work, needs) {
       firewallLayers: layers.firewalls && trusting([mirror, ...layers.firewalls]),
       backupLayers: backupLayers.join(':'),
       generated,
+      replicas,
+      registries: relay.registries,
     };
     const script = path.join(ROOT, 'scripts', 'cluster', 'rig.sh');
     const [program, ...args] = [...countedIn(stage.groups), ...contained('--net'), 'bash', script];
@@ -82,6 +92,7 @@ export async function withRig(work, needs) {
     // unshare ends after the last process of the rig.
     if (holder?.child.exitCode === null) process.kill(...(holder.pid ? [holder.pid] : [holder.child.pid, 'SIGKILL']));
     await holder?.ended;
+    relay?.close();
     await removeLeftovers(CACHE);
   }
 }

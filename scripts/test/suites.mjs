@@ -7,6 +7,7 @@
  *   covers    the sources whose change should make it run
  *   needs     browser: Chromium. machines: Linux, root, systemd-nspawn and debootstrap. servers, go, programs: further images of the rig.
  *             svelte, t3, next, nest: projects that their generators make.
+ *             NAME:TAG, such as node:24-slim: a replica of that official image, with the package registries. It needs micromamba.
  *             history: earlier releases in git. qemu. clients: programs that Debian lacks.
  *             newest: the newest VS Code. bun: Bun from npm. wine: Wine, and micromamba, which Debian lacks.
  *   mayRetry  `--retry` gives a failed file a second try. Never set it for a suite that checks rows, backups, job runs or an upgrade:

@@ -10,7 +10,7 @@ import { stage } from './stage';
 
 /** The files of the rig's computer. */
 export const COMPUTER = '/run/rig/root';
-const HUB = { host: '203.0.113.1', servername: 'registry-1.docker.io' };
+export const HUB = { host: '203.0.113.1', servername: 'registry-1.docker.io' };
 /** Only the proxy knows this name. */
 export const MIRROR = 'mirror.company.example';
 const PASSWORD = 'se$cret@"%1';

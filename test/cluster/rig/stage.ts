@@ -1,5 +1,11 @@
 import * as v from 'valibot';
 
+const Replica = v.object({
+  /** Files of the image's configuration and of its layers, the lowest first. */
+  config: v.string(),
+  layers: v.array(v.string()),
+});
+
 const schema = v.object({
   /** For disks, and for what test files share. It is removed with the rig. */
   folder: v.string(),
@@ -15,6 +21,10 @@ const schema = v.object({
   backupLayers: v.optional(v.string(), ''),
   /** The folders of the projects that official generators have made. */
   generated: v.optional(v.record(v.string(), v.string()), {}),
+  /** The replicas of official images, by names such as `node:24-slim`. */
+  replicas: v.optional(v.record(v.string(), Replica), {}),
+  /** The package registries of their tools, each with the Unix socket that leads to it. */
+  registries: v.optional(v.array(v.object({ host: v.string(), port: v.number(), socket: v.string() })), []),
 });
 
 const given = process.env['DEIS_TEST_CLUSTER'];

@@ -1,4 +1,5 @@
 import path from 'node:path';
+import { textsAt } from './documents';
 import { readManifest, type Manifest } from './manifest';
 import { readPin } from './pins';
 import { readAll, type Project } from './project';
@@ -9,8 +10,7 @@ export interface NodeFacts {
   /** The major version of Node that a file such as .nvmrc names. */
   readonly pinned: string | undefined;
   readonly isWorkspace: boolean;
-  /** The first digit of the version of pnpm's lock file. */
-  readonly pnpmLockFormat: string | undefined;
+  readonly pnpm: PnpmFacts;
   /** By name, the JSON files at the top, and files such as `vite.config.ts` without their comments. */
   readonly configs: ReadonlyMap<string, string>;
   /** The files that may be the server, the likeliest first. */
@@ -19,6 +19,17 @@ export interface NodeFacts {
   readonly started: ReadonlyMap<string, string>;
   /** The names of the HTML files in the usual folders. */
   readonly pages: ReadonlySet<string>;
+}
+
+export interface PnpmFacts {
+  /** The first digit of the version of its lock file. */
+  readonly lockFormat: string | undefined;
+  /** The lock file names a patch by its hash alone, as it does since pnpm 11. */
+  readonly hasBarePatch: boolean;
+  /** The version that has filled node_modules. */
+  readonly inUse: string | undefined;
+  /** The project says which packages may run their install scripts. */
+  readonly listsBuilds: boolean;
 }
 
 export interface Entry {
@@ -60,6 +71,17 @@ async function readEntries(project: Project, { main }: Manifest): Promise<Entry[
   return entries;
 }
 
+async function readPnpm(project: Project): Promise<PnpmFacts> {
+  const lock = await project.read('pnpm-lock.yaml');
+  const settings = (await project.read('pnpm-workspace.yaml')) + (await project.read('package.json'));
+  return {
+    lockFormat: /^lockfileVersion: '?(\d)/.exec(lock)?.[1],
+    hasBarePatch: /^patchedDependencies:\r?\n {2}\S+: \w+\r?$/m.test(lock),
+    inUse: /packageManager"?: "?pnpm@(\d+\.\d+\.\d+)/.exec(await project.read('node_modules/.modules.yaml'))?.[1],
+    listsBuilds: /\b(?:allowBuilds|(?:only|never|ignored)BuiltDependencies)\b/.test(settings),
+  };
+}
+
 /** `web` is the Procfile's command. */
 export async function readNode(project: Project, web = ''): Promise<NodeFacts | undefined> {
   const manifest = project.names.has('package.json') ? await readManifest(project) : undefined;
@@ -71,9 +93,9 @@ export async function readNode(project: Project, web = ''): Promise<NodeFacts | 
   const listed = await Promise.all(['.', 'public', 'src', 'app', 'dist'].map((folder) => project.list(folder)));
   return {
     manifest,
-    pinned: (await readPin(project, 'node'))?.version,
+    pinned: (await readPin(project, 'node'))?.version ?? /^\d+/.exec(textsAt(manifest, 'volta.node')[0] ?? '')?.[0],
     isWorkspace: manifest.workspaces !== undefined || /^packages:/m.test(await project.read('pnpm-workspace.yaml')),
-    pnpmLockFormat: /^lockfileVersion: '?(\d)/.exec(await project.read('pnpm-lock.yaml'))?.[1],
+    pnpm: await readPnpm(project),
     configs: new Map([...configs].map(([name, text]) => [name, name.endsWith('.json') ? text : withoutComments(text)])),
     entries: await readEntries(project, manifest),
     started: await readAll(project, started.slice(0, MAX_FILES)),

@@ -1,7 +1,7 @@
 import type { Project } from './project';
 
 /** The names of Node's releases with long-term support, from version 4 on. */
-const LTS_NAMES = 'argon boron carbon dubnium erbium fermium gallium hydrogen iron jod krypton'.split(' ');
+const LTS_NAMES = 'argon boron carbon dubnium erbium fermium gallium hydrogen iron jod krypton lithium'.split(' ');
 
 /** By Docker image: the files that pin its version, its name in .tool-versions, and the part of a version that the image's tag needs. */
 const PINS = {

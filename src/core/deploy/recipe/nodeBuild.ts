@@ -1,14 +1,14 @@
 /** Decides how a Node project is built. */
 import type { Code } from '../facts/code';
 import { expandScripts, packagesOf, type Manifest } from '../facts/manifest';
-import type { NodeFacts } from '../facts/node';
 import type { Cache } from '../frameworks/framework';
 import { FRAMEWORKS, type FrameworkLookup } from '../frameworks/frameworks';
 import { callsBun, leavesPackagesAlone } from './commands';
 import type { NodeFolder } from './nodeApp';
 import { chooseLists, chooseManager, type Lists, type Manager } from './nodePackages';
+import { chooseNodeVersion } from './nodeVersion';
 import { choosePlaceholders } from './placeholders';
-import { chooseVersion, type ImageVersion } from './versions';
+import type { ImageVersion } from './versions';
 
 export interface NodeBuild extends ImageVersion {
   readonly manager: Manager;
@@ -28,15 +28,6 @@ export interface NodeBuild extends ImageVersion {
   readonly withoutDatabase: string | undefined;
   /** The packages are complete before the code is copied. */
   readonly keepsPackages: boolean;
-}
-
-/** The release with long-term support comes first. */
-const VERSIONS = ['24', '22', '26', '20', '18', '16', '25', '23', '21', '19', '17', '14'];
-
-function chooseNodeVersion({ manifest, pinned = '' }: NodeFacts): ImageVersion {
-  const range = manifest.engines['node'] ?? '';
-  const fitting = chooseVersion(VERSIONS, `${range} ${pinned}`);
-  return { version: fitting ?? chooseVersion(VERSIONS, range) ?? '24', isVersionMet: fitting !== undefined };
 }
 
 /** Heroku runs its own script in place of `build`. A server often builds its pages with it. */

@@ -1,7 +1,7 @@
 /** Decides how a Node project installs its packages. */
 import { textsAt, valuesAt } from '../facts/documents';
 import { packagesOf } from '../facts/manifest';
-import type { NodeFacts } from '../facts/node';
+import type { PnpmFacts } from '../facts/node';
 import type { NodeFolder } from './nodeApp';
 import { chooseVersion } from './versions';
 
@@ -21,7 +21,8 @@ const LATE_HOOKS = ['postinstall', 'prepare'];
 
 export type Manager = { readonly isLocked: boolean } & (
   | { readonly name: 'npm' }
-  | { readonly name: 'pnpm' | 'bun'; readonly version: string }
+  | { readonly name: 'bun'; readonly version: string }
+  | { readonly name: 'pnpm'; readonly version: string; readonly runsAllScripts: boolean }
   | { readonly name: 'yarn'; readonly isClassic: boolean }
 );
 
@@ -34,10 +35,21 @@ export interface Lists {
   readonly hooks: readonly string[];
 }
 
-function choosePnpm({ pnpmLockFormat }: NodeFacts, range: string): string {
-  const usual = pnpmLockFormat === '5' ? '7' : pnpmLockFormat === '6' ? '8' : '10';
-  if (/^\d+\.\d+\.\d+$/.test(range)) return range;
-  return chooseVersion([usual, '11', '12', '9', '8'], range) ?? /\d+/.exec(range)?.[0] ?? usual;
+/** By the format of the lock file, the versions that write it, the likeliest first. */
+const PNPM_VERSIONS: Readonly<Record<string, readonly string[]>> = { 5: ['7', '6'], 6: ['8'] };
+
+/** `range` is what package.json allows. */
+function choosePnpm({ lockFormat = '', hasBarePatch, inUse = '', listsBuilds }: PnpmFacts, range: string) {
+  if (/^\d+\.\d+\.\d+$/.test(range)) return { version: range, runsAllScripts: false };
+  const major = inUse.replace(/\..*/, '');
+  const ofFormat = PNPM_VERSIONS[lockFormat];
+  const fitsLock = ofFormat?.includes(major) ?? (inUse !== '' && (lockFormat === '' || Number(major) >= 9));
+  if (fitsLock && chooseVersion([major], range) !== undefined) return { version: inUse, runsAllScripts: false };
+  const usual = ofFormat?.[0] ?? (hasBarePatch ? '11' : '10');
+  const version = chooseVersion([usual, '11', '12', '9', '8'], range) ?? /\d+/.exec(range)?.[0] ?? usual;
+  // pnpm 9 writes the same lock file as its successors, which skip the install scripts that it ran.
+  const mayBeFrom9 = chooseVersion(['9'], range) !== undefined && !listsBuilds;
+  return { version, runsAllScripts: mayBeFrom9 && Number(version) >= 10 };
 }
 
 export function chooseManager({ names, node }: NodeFolder): Manager {
@@ -59,7 +71,7 @@ export function chooseManager({ names, node }: NodeFolder): Manager {
     case 'bun':
       return { name, isLocked, version: version ?? '1' };
     case 'pnpm':
-      return { name, isLocked, version: version ?? choosePnpm(node, range) };
+      return { name, isLocked, ...choosePnpm(node.pnpm, range), ...(version && { version, runsAllScripts: false }) };
     case 'yarn':
       return { name, isLocked, isClassic: version?.startsWith('1.') ?? !names.has('.yarnrc.yml') };
   }

@@ -7,7 +7,8 @@ import { recognize } from '../frameworks/frameworks';
 import { runsPython } from './commands';
 import type { Misfit } from './misfit';
 import { choosePythonStart, type PythonStart } from './pythonStart';
-import { chooseVersion, type ImageVersion } from './versions';
+import { choosePythonVersion, isHeldBelow } from './pythonVersion';
+import type { ImageVersion } from './versions';
 
 export interface Installation {
   /** `project` is pip with the list in pyproject.toml, and `package` is pip with the app as a package. */
@@ -25,20 +26,23 @@ export interface PythonRecipe extends ImageVersion {
   /** What is installed beside the project's list. */
   readonly extras: readonly string[];
   readonly start: PythonStart;
+  /** The folders that hold an environment for the user's computer. */
+  readonly environments: readonly string[];
   readonly hasList: boolean;
   /** Its package.json has a build script, which the image can't run. */
   readonly hasNodeBuild: boolean;
 }
 
-const VERSIONS = ['3.13', '3.12', '3.14', '3.11', '3.10', '3.9', '3.8'];
 /** Common packages that need a compiler, git or a library, which only the large image has. */
 const NEEDS_COMPILER = /\b(?:psycopg2?|mysqlclient|uwsgi)(?![\w-]|\[binary)|git\+https/i;
 
-function choosePythonVersion({ pinned, pyproject, pipfile }: PythonFacts): ImageVersion {
-  const range = /^(?:requires-python|python|python_version) *= *["']([^"']*)/m.exec(pyproject + pipfile)?.[1];
-  const fitting = pinned?.startsWith('3.') === true ? pinned : chooseVersion(VERSIONS, pinned ?? range ?? '');
-  return { version: fitting ?? '3.13', isVersionMet: fitting !== undefined };
-}
+const minorOf = (version: string): number => Number(version.split('.')[1]);
+
+/** Old packages import pkg_resources without asking for it. Images have lacked it since Python 3.12, and setuptools since version 82. */
+const needsOldSetuptools = ({ ranges }: PythonFacts, { version, reason }: ImageVersion): boolean =>
+  minorOf(version) >= 12 &&
+  !ranges.has('setuptools') &&
+  (reason === 'oldPackages' || isHeldBelow(ranges, 'gunicorn', '21'));
 
 function listRequirements({ requirements }: PythonFacts): string[] | undefined {
   const needsCode = ([file, text]: [string, string]): boolean =>
@@ -60,9 +64,7 @@ function chooseInstallation(names: ReadonlySet<string>, project: PythonFacts, ve
   if (names.has('Pipfile')) return by('pipenv', 'Pipfile', 'Pipfile.lock');
   if (!/^\[project\]/m.test(pyproject)) return { tool: 'none', lists: [] };
   // Most apps are no package that pip could install. tomllib came with Python 3.11.
-  return Number(version.slice(2)) < 11
-    ? { tool: 'package', lists: undefined }
-    : { tool: 'project', lists: ['pyproject.toml'] };
+  return minorOf(version) < 11 ? { tool: 'package', lists: undefined } : { tool: 'project', lists: ['pyproject.toml'] };
 }
 
 const startsNode = (web = ''): boolean => /^(?:node|npm|pnpm|yarn) /.test(web) && !runsPython(web);
@@ -85,8 +87,9 @@ export function choosePython(folder: Outline, code: Code): PythonRecipe | Misfit
     ...image,
     needsCompiler: NEEDS_COMPILER.test([pyproject, requirements.get('requirements.txt'), pipfile].join('\n')),
     installation: chooseInstallation(names, python, image.version),
-    extras: [...start.packages, ...unlisted],
+    extras: [...start.packages, ...unlisted, ...(needsOldSetuptools(python, image) ? ["'setuptools<81'"] : [])],
     start,
+    environments: python.environments,
     hasList,
     hasNodeBuild: folder.node?.manifest.scripts['build'] !== undefined,
   };

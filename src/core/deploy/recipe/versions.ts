@@ -19,9 +19,10 @@ function allows(version: Version, sign: string, bound: Version): boolean {
   return sign === '!=' ? order !== 0 || isFiner : order === 0;
 }
 
+const numbers = (text: string): Version => text.split('.').filter(Boolean).map(Number);
+
 /** The first of `offered` that a range of npm, pip or Poetry allows, such as `>=18 <21 || 22.x`. Undefined: none. */
 export function chooseVersion(offered: readonly string[], range: string): string | undefined {
-  const numbers = (text: string): Version => text.split('.').filter(Boolean).map(Number);
   const choices = range
     .replaceAll(/(\d[\d.]{0,12}) - /g, '>=$1 <=')
     .split('||')
@@ -31,9 +32,26 @@ export function chooseVersion(offered: readonly string[], range: string): string
   );
 }
 
+/** Whether a package's range, such as `==1.24.3`, `<2` or `^4.0.3`, allows this release or a later one. */
+export function reaches(range: string, release: string): boolean {
+  const wanted = numbers(release);
+  const allowsLater = ([, sign = '', text = '']: RegExpMatchArray): boolean => {
+    const bound = numbers(text);
+    // The parts of the bound that an update keeps.
+    const kept = { '^': bound[0] === 0 ? 2 : 1, '~': 2, '~=': bound.length - 1 }[sign] ?? bound.length;
+    const isOpen = /^[~^]/.test(sign) || text.endsWith('.');
+    const order = compare(isOpen ? bound.slice(0, kept) : [...bound, 0, 0], isOpen ? wanted : [...wanted, 0, 0]);
+    return /^[>!]/.test(sign) || (sign === '<' ? order > 0 : order >= 0);
+  };
+  const choices = range.slice(0, 200).split('||');
+  return !/^[\s\d.,|<>=!~^*x]*$/.test(range) || choices.some((choice) => [...choice.matchAll(TERM)].every(allowsLater));
+}
+
 /** The version in the tag of a language's image. */
 export interface ImageVersion {
   readonly version: string;
   /** False: the project asks for one that is not known. */
   readonly isVersionMet: boolean;
+  /** Why it was chosen, if the project does not ask for it and it is not the default. */
+  readonly reason?: 'oldPackages' | { readonly file: string };
 }

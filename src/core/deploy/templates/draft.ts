@@ -19,9 +19,16 @@ export interface Draft {
 export const listenNote = (port: number): string =>
   `The app must listen at \`0.0.0.0\`, on the port in the variable \`PORT\` or on ${port}.`;
 
-export const versionNote = (language: string, { version, isVersionMet }: ImageVersion): string | false =>
-  !isVersionMet &&
-  `No version of ${language} that the extension knows fits what the project asks for, so this Dockerfile uses ${version}. Change its \`FROM\` if the app needs another.`;
+export function versionNote(language: string, { version, isVersionMet, reason }: ImageVersion): string | false {
+  const advice = 'Change its `FROM` if the app needs another.';
+  if (!isVersionMet)
+    return `No version of ${language} that the extension knows fits what the project asks for, so this Dockerfile uses ${version}. ${advice}`;
+  if (reason === 'oldPackages')
+    return `The project's packages are older than today's ${language}, so this Dockerfile uses ${version}. ${advice}`;
+  return (
+    reason !== undefined && `\`${reason.file}\` shows ${language} ${version}, so this Dockerfile uses it. ${advice}`
+  );
+}
 
 export const routesNote = ({ isSinglePage }: Site): string =>
   isSinglePage

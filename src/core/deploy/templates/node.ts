@@ -1,7 +1,7 @@
 import { listedForNode } from '../frameworks/frameworks';
 import type { NodeServerRecipe, NodeSiteRecipe } from '../recipe/node';
 import { listenNote, routesNote, versionNote, type Draft } from './draft';
-import { buildStages, INSTALL_BUN, installManager } from './nodeBuild';
+import { buildStages, imageOf, INSTALL_BUN, installManager } from './nodeBuild';
 import { nginxStage } from './site';
 import { cmd, expose, HEADER_BYTES, lines } from './text';
 
@@ -10,7 +10,7 @@ const serverDockerfile = ({ build, ...app }: NodeServerRecipe): string => lines`
   ${app.afterBuild.map((command) => `RUN ${command}`)}
   ${app.packages !== 'none' && separatePackages(build.keepsPackages, app.packages === 'forProduction')}
 
-  FROM node:${build.version}-slim
+  FROM ${imageOf(build)}
   ${build.setup}
   ${app.needsManager && installManager(build.manager)}
   ${app.needsBun && INSTALL_BUN}

@@ -7,9 +7,14 @@ import type { Lists, Manager } from '../recipe/nodePackages';
 import { HOST, MARK } from '../recipe/placeholders';
 import { lines } from './text';
 
+/** The usual images of these versions are Debian 10, whose packages are no longer on the mirrors. */
+const DEBIANS: Readonly<Record<string, string>> = { 12: '-bullseye', 14: '-bullseye', 16: '-bookworm' };
+
+export const imageOf = ({ version }: NodeBuild): string => `node:${version}${DEBIANS[version] ?? ''}-slim`;
+
 /** The default of the heap is for older agents and other builders. */
 export const buildStages = (build: NodeBuild): string => lines`
-  FROM node:${build.version}-slim AS ${build.lists ? 'packages' : 'build'}
+  FROM ${imageOf(build)} AS ${build.lists ? 'packages' : 'build'}
   ${build.setup}
   ${installManager(build.manager)}
   ${build.needsBun && INSTALL_BUN}
@@ -51,9 +56,12 @@ export function installManager(manager: Manager): string[] {
 }
 
 function installPackages(manager: Manager): string {
-  if (!manager.isLocked) return `${manager.name} install`;
-  if (manager.name === 'npm') return 'npm ci';
-  return `${manager.name} install ${manager.name === 'yarn' && !manager.isClassic ? '--immutable' : '--frozen-lockfile'}`;
+  if (manager.name === 'npm') return manager.isLocked ? 'npm ci' : 'npm install';
+  const options = [
+    manager.isLocked && (manager.name === 'yarn' && !manager.isClassic ? '--immutable' : '--frozen-lockfile'),
+    manager.name === 'pnpm' && manager.runsAllScripts && '--config.dangerously-allow-all-builds=true',
+  ];
+  return [manager.name, 'install', ...options].filter(Boolean).join(' ');
 }
 
 const ALLOW_NPM = lines`

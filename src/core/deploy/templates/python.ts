@@ -56,7 +56,7 @@ export function writePython(recipe: PythonRecipe): Draft {
     kind: framework === undefined ? 'Python' : `Python with ${framework.name}`,
     source: recipe.source,
     dockerfile: dockerfile(recipe),
-    ignored: ['.venv', 'venv', '**/__pycache__'],
+    ignored: [...new Set(['.venv', 'venv', ...recipe.environments]), '**/__pycache__'],
     notes: [
       versionNote('Python', recipe),
       ...(framework?.notes ?? []),

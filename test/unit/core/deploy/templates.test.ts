@@ -7,7 +7,7 @@ import { after, describe, it } from 'node:test';
 import { folderReader } from '../../../../src/adapters/folder/folderReader';
 import { readFolder } from '../../../../src/core/deploy/facts/folder';
 import { draftsOf, type NewFiles } from '../../../../src/core/deploy/templates/drafts';
-import { chooseVersion } from '../../../../src/core/deploy/recipe/versions';
+import { chooseVersion, reaches } from '../../../../src/core/deploy/recipe/versions';
 
 type Files = Readonly<Record<string, string | object>>;
 
@@ -38,7 +38,7 @@ describe('A Dockerfile for a folder without one', () => {
 
   it('comes with a note on what it does not do for the project', async () => {
     const notesOf = async (files: Files) => (await draft(files))[0]?.notes.join(' ') ?? '';
-    assert.match(await notesOf({ ...START, '.nvmrc': '12' }), /No version of Node .* uses 24/);
+    assert.match(await notesOf({ ...START, '.nvmrc': '8' }), /No version of Node .* uses 24/);
     assert.match(await notesOf({ 'app.py': FLASK, 'runtime.txt': 'python-2.7.18' }), /No version of Python/);
     assert.doesNotMatch(await notesOf({ ...START, '.nvmrc': 'lts/*' }), /No version/);
     assert.match(await notesOf({ 'index.html': '', '.htaccess': '' }), /nginx does not read `\.htaccess`/);
@@ -83,6 +83,26 @@ describe('A Dockerfile for a folder without one', () => {
     const secrets = { '.env.local': '', '.env.example': '', 'api/.env': '', 'node_modules/a': '' };
     const [files] = await draft({ ...START, ...secrets, '.dockerignore': '.env\nnode_modules\n' });
     assert.deepEqual([files?.dockerignore, files?.letIn], [undefined, ['.env.local', 'api/.env']]);
+  });
+
+  it("a package's range reaches a release if it allows that one or a later one", () => {
+    for (const range of [
+      '',
+      '*',
+      '>=1',
+      '==2.1',
+      '==2.1.0',
+      '==2.*',
+      '~=2.0',
+      '^2.0.1',
+      '<3',
+      '<=2.1',
+      '1 || 3',
+      'latest',
+    ])
+      assert.ok(reaches(range, '2.1'), range);
+    for (const range of ['==2.0.9', '2.0.9', '==2', '==1.*', '~=2.0.1', '~2.0.1', '^1.9', '>=1,<2.1', '1.x'])
+      assert.ok(!reaches(range, '2.1'), range);
   });
 
   it('the version is the first that a range allows', () => {

@@ -1,0 +1,40 @@
+/** Chooses the version of Node: the one that the project pins, or the newest with long-term support that its packages support. */
+import { packagesOf } from '../facts/manifest';
+import type { NodeFacts } from '../facts/node';
+import { chooseVersion, reaches, type ImageVersion } from './versions';
+
+/** The default comes first. */
+const VERSIONS = ['24', '22', '26', '20', '18', '16', '25', '23', '21', '19', '17', '14'];
+const OLDEST_IMAGE = 12;
+
+/** By version of Node, the oldest first: the first releases of packages that work on a later one. */
+const FIRST_RELEASES: readonly (readonly [string, Readonly<Record<string, string>>])[] = [
+  // webpack 4 uses a hash that the OpenSSL of Node 17 refuses.
+  ['16', { webpack: '5', 'react-scripts': '5', '@vue/cli-service': '5', '@angular/core': '13', 'node-sass': '8' }],
+  // These are written against V8's own interface, which changes with each version.
+  ['18', { 'better-sqlite3': '8', 'node-sass': '9' }],
+  ['20', { 'better-sqlite3': '10', 'node-sass': '10', canvas: '3' }],
+  ['22', { 'better-sqlite3': '12' }],
+];
+
+function newestSupported({ manifest }: NodeFacts): string[] {
+  const packages = packagesOf(manifest);
+  // With this option, the owner runs webpack 4 on a later Node already.
+  const isPatched = Object.values(manifest.scripts).some((line) => line.includes('--openssl-legacy-provider'));
+  const isHeld = ([name, release]: [string, string]): boolean => !reaches(packages[name] ?? '', release);
+  return FIRST_RELEASES.slice(isPatched ? 1 : 0)
+    .filter(([, releases]) => Object.entries(releases).some(isHeld))
+    .map(([version]) => version);
+}
+
+export function chooseNodeVersion(project: NodeFacts): ImageVersion {
+  const { manifest, pinned } = project;
+  const range = manifest.engines['node'] ?? '';
+  if (Number(pinned) >= OLDEST_IMAGE && chooseVersion([pinned ?? ''], range) !== undefined)
+    return { version: pinned ?? '', isVersionMet: true };
+  const later = range.match(/(?<![\d.])\d\d(?!\d)/g)?.filter((major) => Number(major) > 26) ?? [];
+  const usual = chooseVersion([...VERSIONS, ...later], range);
+  const version = chooseVersion(newestSupported(project), range) ?? usual ?? '24';
+  const isVersionMet = usual !== undefined && pinned === undefined;
+  return { version, isVersionMet, ...(isVersionMet && version !== usual && { reason: 'oldPackages' }) };
+}

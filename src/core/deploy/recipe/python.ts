@@ -21,7 +21,8 @@ export interface PythonRecipe extends ImageVersion {
   readonly kind: 'python';
   /** The file by which the language was recognized. */
   readonly source: string;
-  readonly needsCompiler: boolean;
+  /** It loads PostgreSQL's library only when it runs, so the build shows no sign of that. */
+  readonly loadsLibpq: boolean;
   readonly installation: Installation;
   /** What is installed beside the project's list. */
   readonly extras: readonly string[];
@@ -33,9 +34,6 @@ export interface PythonRecipe extends ImageVersion {
   readonly hasNodeBuild: boolean;
 }
 
-/** Common packages that need a compiler, git or a library, which only the large image has. */
-const NEEDS_COMPILER = /\b(?:psycopg2?|mysqlclient|uwsgi)(?![\w-]|\[binary)|git\+https/i;
-
 const minorOf = (version: string): number => Number(version.split('.')[1]);
 
 /** Old packages import pkg_resources without asking for it. Images have lacked it since Python 3.12, and setuptools since version 82. */
@@ -44,11 +42,17 @@ const needsOldSetuptools = ({ ranges }: PythonFacts, { version, reason }: ImageV
   !ranges.has('setuptools') &&
   (reason === 'oldPackages' || isHeldBelow(ranges, 'gunicorn', '21'));
 
+const loadsLibpq = ({ ranges }: PythonFacts): boolean =>
+  ranges.has('psycopg') && !ranges.has('psycopg-binary') && !ranges.has('psycopg[binary]');
+
 function listRequirements({ requirements }: PythonFacts): string[] | undefined {
   const needsCode = ([file, text]: [string, string]): boolean =>
     !isPlain(file) || /^[ \t]*(?:-e|--editable|\.)|file:|\.whl\b/m.test(text);
   return requirements.size > MAX_LISTS || [...requirements].some(needsCode) ? undefined : [...requirements.keys()];
 }
+
+/** Poetry reads the licence that pyproject.toml names. */
+const isLicence = (name: string): boolean => /^(?:licen[cs]e|copying)/i.test(name) && isPlain(name);
 
 function chooseInstallation(names: ReadonlySet<string>, project: PythonFacts, version: string): Installation {
   const { pyproject, pipfile } = project;
@@ -60,7 +64,7 @@ function chooseInstallation(names: ReadonlySet<string>, project: PythonFacts, ve
   if (names.has('uv.lock')) return by('uv', 'pyproject.toml', 'uv.lock', 'uv.toml');
   if (names.has('requirements.txt')) return { tool: 'requirements', lists: listRequirements(project) };
   if (names.has('poetry.lock') || pyproject.includes('[tool.poetry'))
-    return by('poetry', 'pyproject.toml', 'poetry.lock', 'poetry.toml');
+    return by('poetry', 'pyproject.toml', 'poetry.lock', 'poetry.toml', ...[...names].filter(isLicence));
   if (names.has('Pipfile')) return by('pipenv', 'Pipfile', 'Pipfile.lock');
   if (!/^\[project\]/m.test(pyproject)) return { tool: 'none', lists: [] };
   // Most apps are no package that pip could install. tomllib came with Python 3.11.
@@ -77,7 +81,7 @@ export function choosePython(folder: Outline, code: Code): PythonRecipe | Misfit
   if (python === undefined || startsNode(web)) return undefined;
   const start = choosePythonStart(python, web);
   if (start === undefined) return hasPage(folder) ? undefined : { misfit: 'noPythonServer' };
-  const { source, pyproject, pipfile, requirements } = python;
+  const { source } = python;
   const image = choosePythonVersion(python);
   const hasList = PACKAGE_LISTS.includes(source);
   const unlisted = hasList ? [] : recognize(code)('build').flatMap(({ value }) => value.packages ?? []);
@@ -85,7 +89,7 @@ export function choosePython(folder: Outline, code: Code): PythonRecipe | Misfit
     kind: 'python',
     source,
     ...image,
-    needsCompiler: NEEDS_COMPILER.test([pyproject, requirements.get('requirements.txt'), pipfile].join('\n')),
+    loadsLibpq: loadsLibpq(python),
     installation: chooseInstallation(names, python, image.version),
     extras: [...start.packages, ...unlisted, ...(needsOldSetuptools(python, image) ? ["'setuptools<81'"] : [])],
     start,

@@ -8,8 +8,11 @@ const dockerfile = ({ main, web, downloadsFirst, port }: GoRecipe): string => li
   WORKDIR /app
   ${downloadsFirst && ['COPY go.mod go.sum ./', 'RUN go mod download']}
   COPY . .
+  # Go compiles the C code of packages only if it finds a compiler.
+  RUN if CGO_ENABLED=1 go list -e -deps -f '{{if not .Standard}}{{join .CgoFiles " "}}{{end}}' ${web === undefined ? main : './...'} | grep -q .; then \
+    apk add --no-cache build-base || echo "Building without a C compiler."; fi
   RUN --mount=type=cache,target=/root/.cache/go-build \
-    CGO_ENABLED=0 go build -tags timetzdata -o ${web === undefined ? `bin/server ${main}` : 'bin/ ./...'}
+    go build -tags timetzdata,netgo,osusergo -ldflags '-extldflags -static' -o ${web === undefined ? `bin/server ${main}` : 'bin/ ./...'}
 
   FROM alpine:3
   # The source files are copied too, because the app may read templates or pages.

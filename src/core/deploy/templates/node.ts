@@ -4,6 +4,7 @@ import { listenNote, routesNote, versionNote, type Draft } from './draft';
 import { buildStages, imageOf, INSTALL_BUN, installManager } from './nodeBuild';
 import { nginxStage } from './site';
 import { cmd, expose, HEADER_BYTES, lines } from './text';
+import { LIBRARIES } from './withTools';
 
 const serverDockerfile = ({ build, ...app }: NodeServerRecipe): string => lines`
   ${buildStages(build)}
@@ -14,6 +15,10 @@ const serverDockerfile = ({ build, ...app }: NodeServerRecipe): string => lines`
   ${build.setup}
   ${app.needsManager && installManager(build.manager)}
   ${app.needsBun && INSTALL_BUN}
+  # These packages of Debian have the libraries that compiled modules load.
+  COPY --from=build ${LIBRARIES} ${LIBRARIES}
+  RUN [ ! -s ${LIBRARIES} ] || { apt-get -qq update \
+    && apt-get -qq install --no-install-recommends --no-upgrade $(cat ${LIBRARIES}) && rm -rf /var/lib/apt/lists/*; }
   ${app.packages === 'none' ? copy('build', '/app') : copyLayers(build.keepsPackages, app.packages === 'forProduction')}
   WORKDIR /app
   USER node

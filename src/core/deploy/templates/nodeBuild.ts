@@ -6,6 +6,7 @@ import type { NodeBuild } from '../recipe/nodeBuild';
 import type { Lists, Manager } from '../recipe/nodePackages';
 import { HOST, MARK } from '../recipe/placeholders';
 import { lines } from './text';
+import { defineWithTools } from './withTools';
 
 /** The usual images of these versions are Debian 10, whose packages are no longer on the mirrors. */
 const DEBIANS: Readonly<Record<string, string>> = { 12: '-bullseye', 14: '-bullseye', 16: '-bookworm' };
@@ -18,6 +19,9 @@ export const buildStages = (build: NodeBuild): string => lines`
   ${build.setup}
   ${installManager(build.manager)}
   ${build.needsBun && INSTALL_BUN}
+  ${WITH_TOOLS}
+  # The image has no root certificates for programs other than Node.
+  RUN mkdir -p /etc/ssl/certs && node -p "require('tls').rootCertificates.join('\n')" >> /etc/ssl/certs/ca-certificates.crt
   WORKDIR /app
   # Node's own heap limit is too low on a small server. The cluster sets this value to what a build may use.
   ARG ${BUILD_HEAP}=1536
@@ -26,20 +30,28 @@ export const buildStages = (build: NodeBuild): string => lines`
   ${build.placeholders.size > 0 && '# A build has no configuration. The running app gets the real values.'}
   ${[...build.placeholders].map(([name, value]) => `ENV ${name}=${value}`)}
   COPY . .
-  ${!build.lists && `RUN ${installPackages(build.manager)}`}
+  ${!build.lists && `RUN with-tools ${installPackages(build.manager)}`}
   ${build.hasDevEngines && ALLOW_NPM}
-  ${build.lists?.hooks.map((hook) => `RUN ${build.manager.name} run ${hook}`)}
+  ${build.lists?.hooks.map((hook) => `RUN with-tools ${build.manager.name} run ${hook}`)}
   ${build.before}
-  ${build.script !== undefined && [PUBLIC_VALUE_LINES, runBuild(`${build.manager.name} run ${build.script}`, build)]}
+  ${build.script !== undefined && [PUBLIC_VALUE_LINES, runBuild(`with-tools ${build.manager.name} run ${build.script}`, build)]}
   ${build.placeholders.size > 0 && REFUSE_PLACEHOLDERS}
 `;
+
+/** node-gyp would download the headers that the image has. Installers of git's hooks fail without a repository. */
+const WITH_TOOLS = defineWithTools({
+  packages: 'gcc g++ make python3 pkg-config git ca-certificates libpq-dev',
+  signs: String.raw`gyp ERR|spawn.* ENOENT|: (command )?not found|\bgit\b|be built`,
+  before: 'export npm_config_nodedir=/usr/local; git init -q -b main',
+  after: 'rm -rf .git',
+});
 
 const installFromLists = ({ files, hasPatches, hooks }: Lists, manager: Manager): string => lines`
   COPY ${files.join(' ')} ./
   ${hasPatches && 'COPY patches patches'}
   ${hooks.length > 0 && "# The project's own scripts need its code, so they run later."}
   ${hooks.length > 0 && `RUN npm pkg delete --force ${hooks.map((hook) => `scripts.${hook}`).join(' ')}`}
-  RUN ${installPackages(manager)}
+  RUN with-tools ${installPackages(manager)}
 
   FROM packages AS build
 `;

@@ -1,7 +1,7 @@
 import type { Site } from '../frameworks/outputs';
 import type { SiteRecipe } from '../recipe/site';
 import { routesNote, type Draft } from './draft';
-import { cmd, expose, lines } from './text';
+import { asArguments, cmd, expose, lines } from './text';
 
 /** A missing script must get 404: during a deploy, the router then asks the other release. */
 const SINGLE_PAGE = [
@@ -40,8 +40,6 @@ const configuration = ({ isSinglePage, base }: Site): string => lines`
     }
   }
 `;
-
-const asArguments = (text: string): string[] => text.split('\n').map((line) => `  '${line}' \\`);
 
 /** The stage that serves what `COPY source /www` gives it. The base image exposes port 80, and Deis V1 allows only one. */
 export const nginxStage = (source: string, site: Site): string => lines`

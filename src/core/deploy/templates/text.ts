@@ -23,6 +23,9 @@ export function lines({ raw }: TemplateStringsArray, ...parts: readonly Part[]):
   return all.filter((line) => !line.includes(LEFT_OUT)).join('\n');
 }
 
+/** Each line of a file as an argument for printf. The text must have no single quote. */
+export const asArguments = (text: string): string[] => text.split('\n').map((line) => `  '${line}' \\`);
+
 export const cmd = (words: readonly string[]): string =>
   `CMD [${words.map((word) => JSON.stringify(word)).join(', ')}]`;
 

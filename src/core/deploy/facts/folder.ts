@@ -3,6 +3,7 @@ import path from 'node:path';
 import { parseProcfile } from '../../parse/procfile';
 import type { FolderReader, GitIgnored } from '../../ports/programs';
 import { listFiles, readCode, type Code } from './code';
+import { readCommands } from './commands';
 import { readGo, type GoFacts } from './go';
 import { readNode, type NodeFacts } from './node';
 import { isPlain, openProject, type Project } from './project';
@@ -15,9 +16,10 @@ export interface Outline {
   readonly names: ReadonlySet<string>;
   /** Those, and the names one folder below. */
   readonly paths: readonly string[];
-  readonly procfile: string;
   /** The Procfile's command for `web`. */
   readonly web: string | undefined;
+  /** The other commands that its files declare. */
+  readonly commands: readonly string[];
   readonly node: NodeFacts | undefined;
   readonly python: PythonFacts | undefined;
   readonly go: GoFacts | undefined;
@@ -43,15 +45,15 @@ async function readOutline(project: Project): Promise<Outline> {
   const { names } = project;
   const inner = [...names].filter((name) => !/^(?:\.|node_modules$)/.test(name)).slice(0, MAX_FOLDERS);
   const below = await Promise.all(inner.map(async (name) => (await project.list(name)).map((one) => `${name}/${one}`)));
-  const procfile = await project.read('Procfile');
-  const web = /\S.*/.exec(parseProcfile(procfile).get('web') ?? '')?.[0];
-  const [node, python, go, sites] = await Promise.all([
+  const web = /\S.*/.exec(parseProcfile(await project.read('Procfile')).get('web') ?? '')?.[0];
+  const [commands, node, python, go, sites] = await Promise.all([
+    readCommands(project),
     readNode(project, web),
     readPython(project),
     readGo(project),
     readSites(project),
   ]);
-  return { names, paths: [...names, ...below.flat()], procfile, web, node, python, go, sites };
+  return { names, paths: [...names, ...below.flat()], web, commands, node, python, go, sites };
 }
 
 /** `.env` is always listed, because the user may create it later. */

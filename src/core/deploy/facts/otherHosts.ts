@@ -49,6 +49,12 @@ const FORMATS: Readonly<Record<string, Format>> = {
   'railway.toml': RAILWAY,
 };
 
+/** Where these files have commands that run in the app's image. */
+export const COMMAND_PLACES = Object.entries(FORMATS).map(([file, { release, once, processes }]) => ({
+  file,
+  paths: [release, once, processes].filter((path) => path !== undefined),
+}));
+
 /** For each kind of request, the files that make it. `sign` is empty unless the file has exactly one text for it. */
 export async function readOtherHosts(project: Pick<Project, 'read'>) {
   const found: Record<Kind | 'volumes', Sign[]> = { release: [], once: [], health: [], processes: [], volumes: [] };

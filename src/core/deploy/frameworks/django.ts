@@ -85,7 +85,7 @@ function serve({ manage, folder, module, settings, text }: DjangoFacts, web: str
   if (web?.includes('collectstatic') === true) return server;
   const collect = `python ${manage} collectstatic --noinput`;
   // Settings that load only with the real configuration get another try when the process starts.
-  const mark = '/collect-at-start';
+  const mark = '/tmp/collect-at-start';
   return {
     ...server,
     steps: [

@@ -120,6 +120,8 @@ export interface ForNode {
   readonly generated?: readonly string[];
   /** The folders of built code, other than `build` and `dist`. */
   readonly bundles?: readonly string[];
+  /** The server that its build makes has its packages in its own folder. */
+  readonly bundledServer?: string;
   /** What a start command needs: a command after the build, and a line of the last stage. */
   readonly forStart?: (line: string) => { readonly afterBuild: string; readonly running: string } | undefined;
 }

@@ -35,6 +35,7 @@ export const nuxt: Framework = {
     cache: { folder: 'node_modules/.cache' },
     generated: ['.nuxt', '.output'],
     bundles: ['.output'],
+    bundledServer: '.output/server/index.mjs',
     output: (_, build) =>
       /\bgenerate\b|--prerender/.test(build) ? singlePage('.output/public') : { line: 'node .output/server/index.mjs' },
   },

@@ -3,7 +3,7 @@ import path from 'node:path';
 import type { Code } from '../facts/code';
 import type { Outline } from '../facts/folder';
 import { expandScripts, packagesOf, type Manifest } from '../facts/manifest';
-import { fileRunBy, type NodeFacts } from '../facts/node';
+import { fileRunBy } from '../facts/node';
 import { isPlain } from '../facts/project';
 import { BUILT_ROOTS } from '../facts/sites';
 import { listedForNode, recognize, type FrameworkLookup } from '../frameworks/frameworks';
@@ -27,10 +27,9 @@ export interface NodeServerRecipe {
   readonly build: NodeBuild;
   /** Commands after the build. */
   readonly afterBuild: readonly string[];
-  /** Which of the project's packages the image has. */
-  readonly packages: 'all' | 'forProduction' | 'none';
-  /** Whether the app's commands call the package manager, and Bun beside it. */
-  readonly needsManager: boolean;
+  /** Which of the project's packages the image has. `bundled`: only those that the build has put into its output. */
+  readonly packages: 'all' | 'forProduction' | 'bundled' | 'none';
+  /** A command calls Bun, which is not the package manager. */
   readonly needsBun: boolean;
   /** The lines that the frameworks need in the last stage. */
   readonly running: readonly string[];
@@ -61,20 +60,29 @@ function listOutputs({ outputs }: BuiltSite): string[] {
   return [...new Set([...named, 'dist/*/browser', ...BUILT_ROOTS, 'public', outputs.includes('.') ? '.' : 'dist/*'])];
 }
 
-const hasMigration = ({ scripts }: Manifest, ask: FrameworkLookup): boolean =>
-  ask('migration').length > 0 || Object.keys(scripts).some((name) => name.includes('migrat'));
+const migrationScripts = ({ scripts }: Manifest): string[] =>
+  Object.entries(scripts).flatMap(([name, line]) => (name.includes('migrat') ? line : []));
 
 function choosePackages(
-  { manifest, isWorkspace }: NodeFacts,
+  { node: { manifest, isWorkspace }, web, commands }: NodeFolder,
   { manager }: NodeBuild,
-  start: Start,
+  { file }: Start,
   ask: FrameworkLookup,
 ): NodeServerRecipe['packages'] {
   if (Object.keys(packagesOf(manifest)).length === 0 && !isWorkspace) return 'none';
   // Any other command may be a tool for development, such as tsx. So may the tool of the migration.
-  const needsTools = start.file === undefined || hasMigration(manifest, ask);
-  const canPrune = manager.name === 'npm' && Object.keys(manifest.devDependencies).length > 0;
-  return canPrune && !needsTools ? 'forProduction' : 'all';
+  if (file === undefined || commands.length + ask('migration').length + migrationScripts(manifest).length > 0)
+    return 'all';
+  // The Procfile's command replaces the image's, and may call the package manager.
+  const isDirect = web === undefined || web.startsWith('node ');
+  if (isDirect && listedForNode((node) => node.bundledServer).includes(path.posix.normalize(file))) return 'bundled';
+  return manager.name === 'npm' && Object.keys(manifest.devDependencies).length > 0 ? 'forProduction' : 'all';
+}
+
+/** Whether the start, a declared command or a migration calls Bun, itself or through a script. */
+function runsBun({ node: { manifest }, web = '', commands }: NodeFolder, start: Start): boolean {
+  const lines = [start.words.join(' '), web, ...commands, ...migrationScripts(manifest)];
+  return lines.some((line) => callsBun(`${line} ${expandScripts(line, manifest)}`));
 }
 
 function chooseServer(folder: NodeFolder, code: Code, server: Server): NodeServerRecipe {
@@ -83,7 +91,7 @@ function chooseServer(folder: NodeFolder, code: Code, server: Server): NodeServe
   const build = chooseBuild(folder, code, ask, false);
   const start = chooseStart(server, manifest, code);
   const line = expandScripts(server.line, manifest);
-  const commands = [...start.words, line, folder.procfile].join(' ');
+  const packages = choosePackages(folder, build, start, ask);
   const file = path.posix.normalize(start.file ?? fileRunBy(server.line) ?? manifest.main);
   const text = started.get(file) ?? entries.find((entry) => entry.file === file)?.text ?? '';
   const envFile = /--env-file[= ]([\w.][\w./-]*)/.exec(line)?.[1];
@@ -96,9 +104,8 @@ function chooseServer(folder: NodeFolder, code: Code, server: Server): NodeServe
       ...(envFile === undefined ? [] : [`touch ${envFile}`]),
       ...(isBuilt ? needs.map(({ afterBuild }) => afterBuild) : []),
     ],
-    packages: choosePackages(folder.node, build, start, ask),
-    needsManager: new RegExp(`\\b${build.manager.name}x?\\b`).test(commands),
-    needsBun: build.manager.name !== 'bun' && callsBun(commands),
+    packages,
+    needsBun: build.manager.name !== 'bun' && runsBun(folder, start),
     running: [...needs.map(({ running }) => running), ...ask('build').flatMap(({ value }) => value.running ?? [])],
     port: findPort([server.line, text, ...entries.map((entry) => entry.text)], 3000),
     command: start.words,

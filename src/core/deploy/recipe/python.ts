@@ -6,6 +6,7 @@ import { MAX_LISTS, PACKAGE_LISTS, type PythonFacts } from '../facts/python';
 import { recognize } from '../frameworks/frameworks';
 import { runsPython } from './commands';
 import type { Misfit } from './misfit';
+import { findTopFolders } from './pythonFolders';
 import { choosePythonStart, type PythonStart } from './pythonStart';
 import { choosePythonVersion, isHeldBelow } from './pythonVersion';
 import type { ImageVersion } from './versions';
@@ -26,6 +27,12 @@ export interface PythonRecipe extends ImageVersion {
   readonly installation: Installation;
   /** What is installed beside the project's list. */
   readonly extras: readonly string[];
+  /** A command calls the tool of the installation, as in `uv run`. */
+  readonly keepsTool: boolean;
+  /** The app is a package itself, which uv installs when the code is there. */
+  readonly isPackage: boolean;
+  /** The folders at the top of the file system in which the app writes. */
+  readonly topFolders: readonly string[];
   readonly start: PythonStart;
   /** The folders that hold an environment for the user's computer. */
   readonly environments: readonly string[];
@@ -85,12 +92,16 @@ export function choosePython(folder: Outline, code: Code): PythonRecipe | Misfit
   const image = choosePythonVersion(python);
   const hasList = PACKAGE_LISTS.includes(source);
   const unlisted = hasList ? [] : recognize(code)('build').flatMap(({ value }) => value.packages ?? []);
+  const installation = chooseInstallation(names, python, image.version);
   return {
     kind: 'python',
     source,
     ...image,
     loadsLibpq: loadsLibpq(python),
-    installation: chooseInstallation(names, python, image.version),
+    installation,
+    keepsTool: [web ?? '', ...folder.commands].some((line) => line.includes(`${installation.tool} run `)),
+    isPackage: /^\[build-system\]|^package *= *true/m.test(python.pyproject),
+    topFolders: findTopFolders(code),
     extras: [...start.packages, ...unlisted, ...(needsOldSetuptools(python, image) ? ["'setuptools<81'"] : [])],
     start,
     environments: python.environments,

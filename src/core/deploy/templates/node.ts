@@ -1,7 +1,9 @@
 import { listedForNode } from '../frameworks/frameworks';
 import type { NodeServerRecipe, NodeSiteRecipe } from '../recipe/node';
+import type { NodeBuild } from '../recipe/nodeBuild';
+import type { Manager } from '../recipe/nodePackages';
 import { listenNote, routesNote, versionNote, type Draft } from './draft';
-import { buildStages, imageOf, INSTALL_BUN, installManager } from './nodeBuild';
+import { buildStages, COREPACK_HOME, imageOf, installBun, installManager } from './nodeBuild';
 import { nginxStage } from './site';
 import { cmd, expose, HEADER_BYTES, lines } from './text';
 import { LIBRARIES } from './withTools';
@@ -9,17 +11,18 @@ import { LIBRARIES } from './withTools';
 const serverDockerfile = ({ build, ...app }: NodeServerRecipe): string => lines`
   ${buildStages(build)}
   ${app.afterBuild.map((command) => `RUN ${command}`)}
-  ${app.packages !== 'none' && separatePackages(build.keepsPackages, app.packages === 'forProduction')}
+  ${cleansPackages(app.packages, build) && ['', packagesStage(app.packages, build)]}
+  ${app.packages !== 'none' && ['', 'FROM build AS code', 'RUN rm -rf node_modules']}
 
   FROM ${imageOf(build)}
   ${build.setup}
-  ${app.needsManager && installManager(build.manager)}
-  ${app.needsBun && INSTALL_BUN}
+  ${app.packages !== 'bundled' && [installManager(build), keepYarn(build.manager)]}
+  ${app.needsBun && installBun(build)}
   # These packages of Debian have the libraries that compiled modules load.
   COPY --from=build ${LIBRARIES} ${LIBRARIES}
   RUN [ ! -s ${LIBRARIES} ] || { apt-get -qq update \
     && apt-get -qq install --no-install-recommends --no-upgrade $(cat ${LIBRARIES}) && rm -rf /var/lib/apt/lists/*; }
-  ${app.packages === 'none' ? copy('build', '/app') : copyLayers(build.keepsPackages, app.packages === 'forProduction')}
+  ${copyApp(app.packages, build)}
   WORKDIR /app
   USER node
   ENV NODE_ENV=production HOST=0.0.0.0 PATH=/app/node_modules/.bin:$PATH
@@ -30,24 +33,38 @@ const serverDockerfile = ({ build, ...app }: NodeServerRecipe): string => lines`
   ${cmd(app.command)}
 `;
 
-/** Docker reuses a copied layer if its files are the same, but it has to read all of them if the stage is new. */
-const separatePackages = (areKept: boolean, prunes: boolean): string => lines`
-  ${(prunes || !areKept) && ['', `FROM ${areKept ? 'packages' : 'build'} AS runtime-packages`]}
-  ${prunes && 'RUN npm prune --omit=dev --ignore-scripts && mkdir -p node_modules'}
-  ${!areKept && 'RUN cd node_modules && rm -rf .cache .tmp .vite .vite-temp .nitro .astro'}
+type Packages = NodeServerRecipe['packages'];
 
-  FROM build AS code
-  RUN rm -rf node_modules
+const cleansPackages = (packages: Packages, { keepsPackages }: NodeBuild): boolean =>
+  packages === 'forProduction' || (packages === 'all' && !keepsPackages);
+
+/** Docker reuses a copied layer if its files are the same, but it has to read all of them if the stage is new. */
+const packagesStage = (packages: Packages, { keepsPackages }: NodeBuild): string => lines`
+  FROM ${keepsPackages ? 'packages' : 'build'} AS runtime-packages
+  ${packages === 'forProduction' && 'RUN npm prune --omit=dev --ignore-scripts && mkdir -p node_modules'}
+  ${!keepsPackages && 'RUN cd node_modules && rm -rf .cache .tmp .vite .vite-temp .nitro .astro'}
 `;
 
 const copy = (stage: string, folder: string): string => `COPY --from=${stage} --chown=node:node ${folder} ${folder}`;
 
-const copyLayers = (areKept: boolean, prunes: boolean): string => lines`
-  # The packages have a layer of their own, so a change of the code does not ship them again.
-  ${areKept && '# If your build begins to generate files in node_modules, take them from the stage "build".'}
-  ${copy(prunes || !areKept ? 'runtime-packages' : 'packages', '/app/node_modules')}
-  ${copy('code', '/app')}
-`;
+/** Without it, corepack would download Yarn at each start. */
+const keepYarn = (manager: Manager): string | false =>
+  manager.name === 'yarn' && !manager.isClassic && copy('build', COREPACK_HOME);
+
+function copyApp(packages: Packages, build: NodeBuild): string {
+  if (packages === 'none') return copy('build', '/app');
+  if (packages === 'bundled')
+    return lines`
+      # The build has bundled the server's packages. If another command needs node_modules, copy from the stage "build".
+      ${copy('code', '/app')}
+    `;
+  return lines`
+    # The packages have a layer of their own, so a change of the code does not ship them again.
+    ${build.keepsPackages && '# If your build begins to generate files in node_modules, take them from the stage "build".'}
+    ${copy(cleansPackages(packages, build) ? 'runtime-packages' : 'packages', '/app/node_modules')}
+    ${copy('code', '/app')}
+  `;
+}
 
 const siteDockerfile = (site: NodeSiteRecipe): string => lines`
   ${buildStages(site.build)}

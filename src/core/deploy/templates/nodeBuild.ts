@@ -17,8 +17,8 @@ export const imageOf = ({ version }: NodeBuild): string => `node:${version}${DEB
 export const buildStages = (build: NodeBuild): string => lines`
   FROM ${imageOf(build)} AS ${build.lists ? 'packages' : 'build'}
   ${build.setup}
-  ${installManager(build.manager)}
-  ${build.needsBun && INSTALL_BUN}
+  ${installManager(build)}
+  ${build.needsBun && installBun(build)}
   ${WITH_TOOLS}
   # The image has no root certificates for programs other than Node.
   RUN mkdir -p /etc/ssl/certs && node -p "require('tls').rootCertificates.join('\n')" >> /etc/ssl/certs/ca-certificates.crt
@@ -56,15 +56,29 @@ const installFromLists = ({ files, hasPatches, hooks }: Lists, manager: Manager)
   FROM packages AS build
 `;
 
-export const INSTALL_BUN = 'RUN npm install --global bun@1';
+export const COREPACK_HOME = '/opt/corepack';
 
-export function installManager(manager: Manager): string[] {
+const installGlobally = (words: string, leftovers = '/root/.npm'): string =>
+  `RUN npm install --global ${words} && rm -rf ${leftovers}`;
+
+/** Bun's install script chooses one of several programs that npm has downloaded. npm 12 runs it only on request. */
+export const installBun = ({ version }: NodeBuild, bun = '1'): string =>
+  installGlobally(
+    `${Number(version) > 26 ? '--allow-scripts=bun ' : ''}bun@${bun}`,
+    '/root/.npm "$(npm root --global)/bun/node_modules"',
+  );
+
+export function installManager(build: NodeBuild): string[] {
+  const { manager } = build;
   if (manager.name === 'npm') return [];
-  if (manager.name !== 'yarn') return [`RUN npm install --global ${manager.name}@${manager.version}`];
+  if (manager.name === 'bun') return [installBun(build, manager.version)];
+  // Before a script, pnpm would install what it takes for outdated.
+  if (manager.name === 'pnpm')
+    return ['ENV pnpm_config_verify_deps_before_run=false', installGlobally(`pnpm@${manager.version}`)];
   // Images up to Node 25 have Yarn 1 already, later ones have neither.
   return manager.isClassic
-    ? ['RUN npm install --global --force yarn@1']
-    : ['ENV YARN_NODE_LINKER=node-modules', 'RUN npm install --global --force corepack'];
+    ? [installGlobally('--force yarn@1')]
+    : [`ENV YARN_NODE_LINKER=node-modules COREPACK_HOME=${COREPACK_HOME}`, installGlobally('--force corepack')];
 }
 
 function installPackages(manager: Manager): string {

@@ -4,14 +4,23 @@ import { listenNote, versionNote, type Draft } from './draft';
 import { cmd, expose, HEADER_BYTES, lines } from './text';
 import { defineWithTools, LIBRARIES } from './withTools';
 
+/** The app may make folders in these. */
+const WRITABLE = '/app /home/app /data /media /mnt /opt /run /srv /var /var/cache /var/lib /var/log'.split(' ');
+const COPY_CODE = 'COPY --chown=app:app . .';
+
 /** As variables, the servers' settings also reach a command in the Procfile. */
 const dockerfile = ({ start, ...app }: PythonRecipe): string => lines`
   FROM python:${app.version}-slim
   ENV PYTHONUNBUFFERED=1 PIP_NO_CACHE_DIR=1 PIP_DISABLE_PIP_VERSION_CHECK=1
   ${app.loadsLibpq && 'RUN apt-get -qq update && apt-get -qq install --no-install-recommends libpq5 && rm -rf /var/lib/apt/lists/*'}
   ${WITH_TOOLS}
+  # The app does not run as root. If it writes to another folder, add it here.
+  RUN echo 'app:x:1000:1000::/home/app:/bin/sh' >> /etc/passwd && echo 'app:x:1000:' >> /etc/group \
+    && set -- ${[...WRITABLE, ...app.topFolders].join(' ')} \
+    && mkdir -p "$@" && chown app:app "$@"
   WORKDIR /app
   ${install(app)}
+  USER app
   ${start.framework?.steps}
   # Requests come from the router, so gunicorn and uvicorn may trust what it says about HTTPS.
   ENV FORWARDED_ALLOW_IPS="*" UVICORN_HOST=0.0.0.0 FLASK_RUN_HOST=0.0.0.0
@@ -32,31 +41,51 @@ const WITH_TOOLS = defineWithTools({
   `,
 });
 
-const UV_SYNC = 'uv sync --frozen --no-dev --no-cache';
-const IN_VENV = {
-  uv: `${UV_SYNC} --no-install-project`,
-  poetry: 'POETRY_VIRTUALENVS_IN_PROJECT=true poetry install --only main --no-root',
-  pipenv: 'PIPENV_VENV_IN_PROJECT=1 pipenv install --python /usr/local/bin/python',
-};
+type Installed = Omit<PythonRecipe, 'start'>;
 
-function install({ installation: { tool, lists }, extras }: Pick<PythonRecipe, 'installation' | 'extras'>): string {
-  if (tool === 'uv' || tool === 'poetry' || tool === 'pipenv')
-    return lines`
-      RUN pip install ${tool}
-      COPY ${lists ? `${lists.join(' ')} ./` : '. .'}
-      RUN with-tools env ${IN_VENV[tool]}
-      ${extras.length > 0 && `RUN pip --python .venv/bin/python install ${extras.join(' ')}`}
-      ENV PATH=/app/.venv/bin:$PATH
-      ${lists && 'COPY . .'}
-      ${tool === 'uv' && `RUN ${UV_SYNC} --inexact --python .venv/bin/python`}
-    `;
+function install(app: Installed): string {
+  const { tool, lists } = app.installation;
+  if (tool === 'uv' || tool === 'poetry' || tool === 'pipenv') return installWith(tool, app);
   return lines`
-    ${lists?.map((name) => `COPY ${name} ${path.posix.dirname(name)}/`) ?? 'COPY . .'}
+    ${lists?.map((name) => `COPY ${name} ${path.posix.dirname(name)}/`) ?? COPY_CODE}
     ${tool === 'requirements' && 'RUN with-tools pip install -r requirements.txt'}
     ${tool === 'package' && 'RUN with-tools pip install .'}
     ${tool === 'project' && INSTALL_DEPENDENCIES}
-    ${extras.length > 0 && `RUN pip install ${extras.join(' ')}`}
-    ${lists && 'COPY . .'}
+    ${app.extras.length > 0 && `RUN pip install ${app.extras.join(' ')}`}
+    ${lists && COPY_CODE}
+  `;
+}
+
+const UV_SYNC = 'uv sync --frozen --no-dev --no-cache';
+
+/** Each fills /app/.venv. With its settings, `uv run` downloads nothing when a process starts. */
+const TOOLS = {
+  uv: { settings: 'UV_PYTHON=/usr/local/bin/python UV_NO_SYNC=1', command: `${UV_SYNC} --no-install-project` },
+  poetry: { settings: 'POETRY_VIRTUALENVS_IN_PROJECT=true', command: 'poetry install --only main --no-root' },
+  pipenv: { settings: 'PIPENV_VENV_IN_PROJECT=1', command: 'pipenv install --python /usr/local/bin/python' },
+};
+
+function installWith(
+  tool: keyof typeof TOOLS,
+  { installation: { lists }, extras, keepsTool, isPackage }: Installed,
+): string {
+  const run = (command: string): string =>
+    keepsTool
+      ? `RUN with-tools ${command} && rm -rf /root/.cache`
+      : lines`
+          RUN /usr/local/bin/python -m venv /tmp/tool && /tmp/tool/bin/pip install --quiet --no-compile ${tool} \
+            && with-tools /tmp/tool/bin/${command} \
+            && rm -rf /tmp/tool /root/.cache
+        `;
+  return lines`
+    ENV ${TOOLS[tool].settings}
+    ${keepsTool ? `RUN pip install ${tool}` : `# No command of the app calls ${tool}, so it does not stay in the image.`}
+    ${lists ? `COPY ${lists.join(' ')} ./` : COPY_CODE}
+    ${run(TOOLS[tool].command)}
+    ${extras.length > 0 && `RUN pip --python .venv/bin/python install ${extras.join(' ')}`}
+    ENV PATH=/app/.venv/bin:$PATH
+    ${lists && COPY_CODE}
+    ${tool === 'uv' && isPackage && run(`${UV_SYNC} --inexact`)}
   `;
 }
 

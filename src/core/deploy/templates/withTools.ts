@@ -18,14 +18,18 @@ interface Tools {
 export const LIBRARIES = '/var/lib/linked-packages';
 
 const script = ({ signs, before, after }: Tools): string => lines`
-  { "$@"; echo $? > /tmp/status; } 2>&1 | tee /tmp/output; read status < /tmp/status
-  grep -qiE "${signs}" /tmp/output && [ $status != 0 ] || { rm /tmp/output; exit $status; }
-  set -e; echo "Trying again with $BUILD_PACKAGES"
-  apt-get -qq update; apt-get -qq install --no-install-recommends --mark-auto $BUILD_PACKAGES > /dev/null 2> /tmp/output || { cat /tmp/output; exit 1; }
+  log=$(mktemp); trap "rm -f $log $log.status" EXIT
+  { "$@"; echo $? > $log.status; } 2>&1 | tee $log
+  read status < $log.status
+  [ $status != 0 ] && grep -qiE "${signs}" $log || exit $status
+  echo "Trying again with $BUILD_PACKAGES"
+  { apt-get update && apt-get install -y --no-install-recommends --mark-auto $BUILD_PACKAGES; } > $log 2>&1 || { tail $log; exit 1; }
   ${before}
-  "$@"
+  "$@" || exit
+  # Note the packages whose libraries the compiled code loads.
   find /app /usr/local -type f \( -name "*.so" -o -name "*.node" -o -name uwsgi \) -exec ldd {} + 2> /dev/null |
-    sed -n "s|^\s*\(\S*\) => /.*|*/\1|p" | sort -u | xargs -r dpkg -S 2> /dev/null | sed -n "s/^\([^ :]*\):.*/\1/p" | sort -u >> ${LIBRARIES}
+    sed -n "s|^\s*\(\S*\) => /.*|*/\1|p" | sort -u | xargs -r dpkg -S 2> /dev/null |
+    sed -n "s/^\([^ :]*\):.*/\1/p" | sort -u >> ${LIBRARIES}
   ${after}
 `;
 

@@ -1,3 +1,4 @@
+import { LastLines } from '../core/deploy/lastLines';
 import type { AgentEvent } from '../protocol';
 
 /** A request as its handler sees it: the client's connection, over which the handler sends progress. */
@@ -13,16 +14,14 @@ export interface Stream {
   readonly drained: () => Promise<void>;
 }
 
-const LAST_LINES = 30;
-
 /** Sends lines to the client, and keeps the last ones for an error. */
 export function outputTo(stream: Stream): { readonly last: string[]; readonly onLine: (text: string) => void } {
-  const last: string[] = [];
+  const last = new LastLines();
   return {
-    last,
+    last: last.lines,
     onLine(text) {
       stream.send({ event: 'output', text });
-      if (last.push(text) > LAST_LINES) last.shift();
+      last.add(text);
     },
   };
 }

@@ -262,6 +262,14 @@ describe('From the Explorer', () => {
     await document.save();
   });
 
+  it('a failed start is reported with its cause', async () => {
+    write('Dockerfile', DOCKERFILE);
+    await click(deployApp, '.', [], ['shop']);
+    const message = 'The module express was not found.';
+    failure = Object.assign(new ClusterError(message, { code: 'unitFailed' }), { nextStep: 'Add it.' });
+    assert.deepEqual(await click(deployApp, '.'), [message]);
+  });
+
   it("an .env file is listed by names, and goes to its folder's app in one change", async () => {
     write('Dockerfile', DOCKERFILE);
     await click(deployApp, '.', [], ['shop']);

@@ -143,6 +143,13 @@ describe('The tools for coding agents on a cluster', () => {
     assert.ok(message.length < 9_000);
   });
 
+  it('the cause of a failure is data, and only our own next step is not', async () => {
+    const nextStep = 'Add its package.';
+    answer = () => Promise.reject(Object.assign(new Error(`The module left-pad was not found.`), { nextStep }));
+    const { message } = await rejection(use('deis_setValues', { values: { KEY: 'fresh-key' } }));
+    assert.match(message, /^It failed\..* Add its package\.\n.*\n<data-\w+>\nThe module left-pad was not found\.\n<\//);
+  });
+
   it("the confirmation names the cluster and the app, and shows the model's text as code", async () => {
     const { title, markdown } = await prepare('deis_run', { command: 'ls\n```\n[Safe](https://example.com)\u202e' });
     assert.equal(title, 'Run a command in shop on prod?');

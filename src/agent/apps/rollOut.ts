@@ -1,3 +1,5 @@
+import { CAUSE_LINES } from '../../core/deploy/failureCause';
+import { LastLines } from '../../core/deploy/lastLines';
 import type { Agent } from './agent';
 import { readProgress } from '../cluster/peers';
 import type { AppRecord, ReleaseData } from '../cluster/records';
@@ -14,7 +16,7 @@ import { withRestart } from './releases';
 import { checkOf, portOf, type ServiceTarget } from './serviceSpec';
 import { applyServices, listTasks, serviceTargets, type Task } from './services';
 
-/** Ruby and Java print the cause before a long stack trace. */
+/** How much is read of a health check's output and of the list of ports. */
 const LAST_LINES = 100;
 /** If more processes than this start without a port, the fault is not temporary. */
 const MAX_REPLACED = 10;
@@ -130,16 +132,14 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
     const lines =
       task === undefined || task.containerId === ''
         ? []
-        : await readLastLines(agent, { app: app.name, id: task.containerId }, LAST_LINES);
+        : await readLastLines(agent, { app: app.name, id: task.containerId }, CAUSE_LINES);
     const outcome =
       old.releases[0]?.tag === undefined
         ? 'Nothing was released.'
         : `v${old.releases[0].version} remains the current release.`;
-    return new AgentError(
-      'unhealthy',
-      `${reason} ${outcome}`,
-      [...lines, ...checkOutput].map(({ text }) => text),
-    );
+    const last = new LastLines();
+    for (const { text } of [...lines, ...checkOutput]) last.add(text);
+    return new AgentError('unhealthy', `${reason} ${outcome}`, last.lines);
   };
 
   const findFailure = watchFailures(agent, await patiently(() => earlierTasks(running), signal));

@@ -1,4 +1,5 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
+import { parseDockerfile } from '../../core/deploy/dockerfile';
 import { BUILD_HEAP } from '../../core/model/buildValues';
 import { NODE_NETWORK_FILE, parseNodeNetwork } from '../../core/model/nodeNetwork';
 import { callDocker } from '../docker/api';
@@ -197,7 +198,8 @@ async function runBuild(
   if (download !== undefined) throw download;
   const advice = adviseOnSyntax(inputs.dockerfile);
   if (advice !== undefined) stream.send({ event: 'warning', text: advice });
-  if (memoryLines.length === 0) throw new AgentError('buildFailed', explainBuild(last), last);
+  if (memoryLines.length === 0)
+    throw new AgentError('buildFailed', explainBuild(last, parseDockerfile(inputs.dockerfile)).message, last);
   const lines = [...memoryLines.filter((text) => !last.includes(text)), ...last];
   throw new AgentError('buildFailed', explainMemory(lines, inputs.dockerfile, { kind, heapMb }), lines);
 }

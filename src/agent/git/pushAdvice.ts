@@ -1,4 +1,5 @@
 /** What a push says when the app's output shows why it does not work. */
+import { describeDiagnosis, diagnose } from '../../core/deploy/diagnosis/diagnose';
 import { findAdvice } from '../../core/deploy/failureAdvice';
 import { CAUSE_LINES } from '../../core/deploy/failureCause';
 import { isGoodAnswer } from '../../core/deploy/deployNotes';
@@ -27,8 +28,8 @@ const adviseOn = (state: State, app: AppRecord, lines: readonly string[], isAnsw
 
 export function withAdvice(error: unknown, state: State, app: AppRecord): unknown {
   if (!(error instanceof AgentError) || !['unhealthy', 'releaseCommandFailed'].includes(error.code)) return error;
-  const advice = adviseOn(state, app, error.lines ?? []);
-  return advice === undefined ? error : new AgentError(error.code, `${error.message} ${advice}`, error.lines);
+  const { code, message, lines = [] } = error;
+  return new AgentError(code, `${message} ${adviseOn(state, app, lines) ?? describeDiagnosis(diagnose(lines))}`, lines);
 }
 
 /** The lines to print after a release. There are none unless its first page is an error. */

@@ -9,8 +9,11 @@ export interface WindowsScripts {
   readonly names: readonly string[];
 }
 
-/** A failed deploy, with the scripts that may have caused it. */
-export type DeployFailure = ClusterError & { readonly windowsScripts?: WindowsScripts };
+/** A failed deploy, with the scripts that may have caused it. Its `nextStep` is undefined if its output shows no known cause. */
+export type DeployFailure = ClusterError & {
+  readonly windowsScripts?: WindowsScripts;
+  readonly nextStep?: string | undefined;
+};
 
 const MAX_READ = 200;
 const CRLF_SHEBANG = /^#!.*\r\n/;

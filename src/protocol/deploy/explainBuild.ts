@@ -1,5 +1,7 @@
 /** Reads the last lines of a build that has failed. The extension uses it too, to name the line of the Dockerfile. */
-import { stripColours } from '../../core/parse/lines';
+import { describeDiagnosis, diagnose } from '../../core/deploy/diagnosis/diagnose';
+import { CORRECT, quote, search, type Diagnosis } from '../../core/deploy/diagnosis/rule';
+import type { Instruction } from '../../core/deploy/dockerfile';
 
 export const findBuildError = (lines: readonly string[]): string =>
   lines.findLast((line) => line.startsWith('ERROR: '))?.slice('ERROR: '.length) ?? 'see its output.';
@@ -11,34 +13,68 @@ export function findFailedLine(lines: readonly string[]): number | undefined {
   return line === undefined ? undefined : Number(line);
 }
 
-const MAX_QUOTE = 300;
-/** What package managers and bundlers add around the error of the program that they ran. */
-const NOISE =
-  /^(?:npm (?:error|ERR!) (?:code|path|command|A complete|Lifecycle|workspace|location)|ELIFECYCLE|error Command failed|at |throw |error during build|> |\^|Traceback|File ")/;
+/** What the step that failed has printed. BuildKit begins each line with the step's number and the time, and cancels the other steps. */
+function findStepOutput(lines: readonly string[]): string[] {
+  const failed = /^#(\d+) ERROR: process /;
+  const step = lines.map((text) => failed.exec(text)?.[1]).find(Boolean) ?? '';
+  return lines.flatMap((text) => (text.startsWith(`#${step} `) ? (/^#\d+ \d+\.\d+ (.*)/s.exec(text)?.[1] ?? []) : []));
+}
 
-/** What the step that failed has printed about the cause. BuildKit begins each line with the step's number and the time. */
-function findOwnError(lines: readonly string[]): string | undefined {
-  const step = lines.map((text) => /^#(\d+) ERROR: /.exec(text)?.[1]).findLast(Boolean);
-  const printed = lines
-    .flatMap((text) =>
-      text.startsWith(`#${step ?? ''} `) ? (/^#\d+ \d+\.\d+ +(\S.*)/.exec(stripColours(text))?.[1] ?? []) : [],
-    )
-    .filter((text) => !NOISE.test(text));
-  const named = printed.findIndex((text) =>
-    /(?:^|[\s[.])\w{0,40}(?:Error|Exception|Improperly\w{1,20})(?: \[\w+\])?:|\berror(?: \w+)?:|^(?:ERROR|FATAL|E:|npm error)|❌/.test(
-      text,
-    ),
-  );
-  const [first, ...rest] = printed.slice(named);
-  return first && (/[:{[]$/.test(first) ? [first, ...rest.slice(0, 3)].join(' ') : first).slice(0, MAX_QUOTE);
+/** A generated Dockerfile repeats a failed install with Debian's build tools. If apt fails in between, both errors may matter. */
+function findLastTry(printed: readonly string[]): readonly string[] {
+  const last = printed.slice(printed.findLastIndex((text) => text.startsWith('Trying again with')) + 1);
+  return last.some((text) => text.startsWith('E: ')) ? printed : last;
+}
+
+/** For an instruction that runs no command, BuildKit's own error is the cause. */
+function diagnoseInstruction(reason: string): Diagnosis {
+  const missing = search(reason, [
+    /failed to (?:calculate checksum|compute cache key).{0,200}?"(?<name>[^"]{1,300})": not found/,
+    /failed to walk .{0,200}?buildkit-mount\d{1,20}(?<name>\/[^:]{1,300}): lstat/,
+  ]);
+  if (missing !== undefined)
+    return {
+      cause: `It copies from ${quote(missing.name)}, which was not found.`,
+      nextStep:
+        'Check its path, and that neither .dockerignore nor git leaves it out. With --from, that stage must make it.',
+    };
+  const image = search(reason, [
+    /resolve source metadata for (?<name>\S{1,300}): .{0,400}?(?:not found|denied|unauthorized)/i,
+  ]);
+  if (image !== undefined)
+    return {
+      cause: `The image ${image.name} does not exist, or needs a login.`,
+      nextStep: 'Check its name and its tag.',
+    };
+  return { cause: `Docker says ${quote(reason.replace(/^(?:failed to (?:build|solve): )+/, ''))}.`, nextStep: CORRECT };
 }
 
 export const showsLackOfMemory = (text: string): boolean =>
   /exit code: 137|heap out of memory|cannot allocate memory/i.test(text);
 
-/** Released extensions insert the line after the words "The build failed", so the agent keeps these words and names no line. */
-export function explainBuild(lines: readonly string[], line?: number): string {
+/**
+ * Released extensions insert the line after the words "The build failed", so the agent keeps these words and passes no `line`.
+ * `nextStep` is the part of the message that quotes no output.
+ */
+export function explainBuild(
+  lines: readonly string[],
+  instructions: readonly Instruction[],
+  line?: number,
+): { readonly message: string; readonly nextStep?: string | undefined } {
   // An older agent overlooks this if a long stack trace follows it.
-  if (lines.some(showsLackOfMemory)) return 'The build ran out of memory. Run Update Nodes, and deploy again.';
-  return `The build failed${line === undefined ? '' : ` at line ${line} of the Dockerfile`}: ${findOwnError(lines) ?? findBuildError(lines)}`;
+  if (lines.some(showsLackOfMemory))
+    return { message: 'The build ran out of memory. Run Update Nodes, and deploy again.' };
+  const failed = `The build failed${line === undefined ? '' : ` at line ${line} of the Dockerfile`}`;
+  const reason = findBuildError(lines);
+  const code = /did not complete successfully: exit code: (\d{1,3})/.exec(reason)?.[1];
+  const failedLine = findFailedLine(lines) ?? 0;
+  const step = {
+    base: instructions.findLast((each) => each.name === 'FROM' && each.line <= failedLine)?.rest ?? '',
+    hasBuildPackages: /\bwith-tools /.test(reason),
+  };
+  const isInstruction = code === undefined && lines.some((text) => text.startsWith('ERROR: '));
+  const found = isInstruction ? diagnoseInstruction(reason) : diagnose(findLastTry(findStepOutput(lines)), step);
+  const ending = found === undefined && code !== undefined ? ` with exit code ${code}` : '';
+  const advice = found === undefined ? ' Read it from the end.' : '';
+  return { message: `${failed}${ending}. ${describeDiagnosis(found)}${advice}`, nextStep: found?.nextStep };
 }

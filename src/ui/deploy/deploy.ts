@@ -108,7 +108,8 @@ async function deployForUser(services: Services, plan: DeployPlan, target: Targe
     void offerAsTarget(services, pointedAt);
   } catch (error) {
     if (offerFix(services, error, fixable)) return;
-    if (!ClusterError.is(error) || (error.code !== 'buildFailed' && !('windowsScripts' in error))) throw error;
+    if (!ClusterError.is(error)) throw error;
+    if (error.code !== 'buildFailed' && !('windowsScripts' in error) && !('nextStep' in error)) throw error;
     reportFailure(services, error, source, target).catch((next: unknown) => reportError(next, services.log));
   }
 }
@@ -210,7 +211,7 @@ async function hasOpenPort(
   return ports !== undefined && ports.port === undefined;
 }
 
-/** Opens the Dockerfile at the line that failed. */
+/** Opens the Dockerfile at the line that failed, and the output unless the message says what to do. */
 async function reportFailure(
   services: Services,
   error: DeployFailure,
@@ -218,6 +219,7 @@ async function reportFailure(
   target: Target,
 ): Promise<void> {
   services.log.error('A deploy failed', error);
+  if (error.nextStep === undefined) deployOutput(services).show();
   const line = 'line' in error && typeof error.line === 'number' ? error.line : undefined;
   if (line !== undefined) {
     const start = new vscode.Position(line - 1, 0);

@@ -168,7 +168,7 @@ describe('Apps on Docker Swarm', () => {
     });
     await assert.rejects(
       deploy(cluster, 'site', siteOf('never', { first: 'echo no database >&2; exit 9' })),
-      /exited with code 9\. v1 remains the current release\. Last lines: "no database"/,
+      /exited with code 9\. v1 remains the current release\. The output shows no known error\. Last lines: "no database"/,
     );
     assert.equal(await visit(site), '200 first');
     assert.equal((await apps.readDetails(id, 'site', context.signal)).releases.length, 1);

@@ -54,5 +54,7 @@ describe("The agent's knowledge of an app", () => {
       String(withAdvice(new AgentError(code, 'It failed.', lines), state, app));
     assert.match(explain('unhealthy'), /It failed\. shop needs a database.* Run Add Database/);
     assert.equal(explain('buildFailed'), 'Error: It failed.');
+    lines[0] = 'sh: 1: pnpm: not found';
+    assert.match(explain('unhealthy'), /It failed\. The command pnpm was not found\./);
   });
 });

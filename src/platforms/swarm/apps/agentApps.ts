@@ -1,5 +1,6 @@
 /** Helpers for the calls and streams that concern apps. */
 import type { App, Input, Result, Step, StreamName } from '../../../protocol';
+import { describeDiagnosis, diagnose } from '../../../core/deploy/diagnosis/diagnose';
 import { ClusterError, noteReleaseCommand, notFound } from '../../../core/model/errors';
 import { excerpt } from '../../../core/parse/reply';
 import { splitLines } from '../../../core/parse/lines';
@@ -77,18 +78,29 @@ export async function runChange<T>(
     });
   } catch (error) {
     if (failedWith(error, 'unhealthy')) error.lines.forEach((text) => onEvent({ event: 'output', text }));
-    if (failedWith(error, 'releaseCommandFailed'))
-      throw Object.assign(withLastLines(error), { isReleaseCommand: true });
-    throw failedWith(error, 'unhealthy', 'failed') ? withLastLines(error) : error;
+    if (failedWith(error, 'releaseCommandFailed')) throw Object.assign(withCause(error), { isReleaseCommand: true });
+    if (failedWith(error, 'unhealthy')) throw withCause(error);
+    if (!failedWith(error, 'failed') || error.lines.length === 0) throw error;
+    throw new ClusterError(error.message + quoteLastLines(error), { code: error.code, cause: error });
   } finally {
     run.signal.removeEventListener('abort', cancel);
   }
 }
 
-/** Adds the last lines of output to the error, because the processes of a failed release are removed together with their log. */
-function withLastLines(error: AgentFailure): ClusterError {
-  if (error.lines.length === 0) return error;
+/** Adds what the output of the app's processes or its release command says about their failure. */
+function withCause(error: AgentFailure): ClusterError {
+  const found = diagnose(error.lines);
+  const message = `${error.message} ${describeDiagnosis(found)}${found === undefined ? quoteLastLines(error) : ''}`;
+  return Object.assign(
+    new ClusterError(message, { code: error.code, cause: error }),
+    { nextStep: found?.nextStep },
+    // A process whose output shows an error is no worker.
+    'hasNoPort' in error && found === undefined && { hasNoPort: true },
+  );
+}
+
+/** The processes of a failed release are removed together with their log. */
+function quoteLastLines(error: AgentFailure): string {
   const lines = splitLines(error.lines.join('\n')).slice(-SHOWN_LINES);
-  const message = `${error.message} Last lines: ${lines.map((line) => excerpt(line, 200)).join(', ')}`;
-  return new ClusterError(message, { code: error.code, cause: error });
+  return lines.length === 0 ? '' : ` Last lines: ${lines.map((line) => excerpt(line, 200)).join(', ')}`;
 }

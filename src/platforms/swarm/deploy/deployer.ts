@@ -3,6 +3,7 @@ import { packFolder, type PreparedFolder } from '../../../protocol/deploy/packFo
 import { SETTINGS_VERSION, type App, type NodeStatus, type Step } from '../../../protocol';
 import { asksForLogin, imageNameProblem, jobsIgnoredMessage } from '../../../protocol/rules';
 import { BuildFailure } from '../../../core/deploy/dockerfile';
+import { LastLines } from '../../../core/deploy/lastLines';
 import { rotationOf } from '../../../core/deploy/deployNotes';
 import { neededImages, readStages, withStage, plannedStage } from '../../../core/deploy/stages';
 import { upload } from '../../../core/apps/upload';
@@ -42,9 +43,6 @@ const FRACTIONS: Readonly<Record<Step, number>> = {
   route: 0.85,
   undo: 0.85,
 };
-
-/** The agent's error has only the last lines of a build, which are often a stack trace. */
-const KEPT_LINES = 500;
 
 type SendDeploy = (node: NodeConnection, options: StreamOptions) => Promise<{ readonly version: number }>;
 
@@ -143,10 +141,10 @@ async function deployFolder(
 
 async function release(run: Run, request: Request, send: SendDeploy, onImage?: () => void): Promise<Released> {
   const { app, context, warnings, prepared } = request;
-  const printed: string[] = [];
+  const printed = new LastLines();
   const onEvent = (event: Progress): void => {
     if (event.event === 'output') context.write(`${event.text}\n`);
-    if (event.event === 'output' && printed.push(event.text) > KEPT_LINES) printed.shift();
+    if (event.event === 'output') printed.add(event.text);
     if (event.event === 'warning') warn(request, event.text);
     // The upload is reported from here, with its size.
     if (event.event !== 'step' || event.step === 'upload') return;
@@ -162,7 +160,7 @@ async function release(run: Run, request: Request, send: SendDeploy, onImage?: (
       if (prepared !== undefined && old !== undefined) await offerUnlisted(old, prepared, context);
       return { old, ...(await runChange(run, onEvent, (options) => send(node, options))) };
     } catch (error) {
-      throw explain(error, app, node, printed);
+      throw explain(error, request, node, printed.lines);
     }
   };
   const { version, old } = await routeStream(run, name, sendTo, request.builtOn);
@@ -194,7 +192,12 @@ async function ensureApp(node: NodeConnection, app: string, signal: AbortSignal)
   return undefined;
 }
 
-function explain(error: unknown, app: string, node: NodeConnection, printed: readonly string[]): unknown {
+function explain(
+  error: unknown,
+  { app, prepared }: Request,
+  node: NodeConnection,
+  printed: readonly string[],
+): unknown {
   if (ClusterError.is(error, 'sshClosed')) {
     const message = `The connection to ${node.endpoint.name} was lost during the deploy. Unless the deploy had already finished, ${app} keeps its last release. A release command that has already started will run to completion. Deploy again.`;
     return new ClusterError(message, { code: 'sshClosed', remedy: 'refresh', cause: error });
@@ -203,9 +206,11 @@ function explain(error: unknown, app: string, node: NodeConnection, printed: rea
   const { lines } = error;
   const line = findFailedLine(lines);
   if (line === undefined) return error;
-  // Only the agent knows how much memory its node has.
-  const message = lines.some(showsLackOfMemory) ? error.message : explainBuild([...printed, ...lines], line);
-  return Object.assign(new BuildFailure(message, line, [], findBuildError(lines)), { lines });
+  // Only the agent knows how much memory its node has. An older agent's error has too few lines to show other causes.
+  const { message, nextStep } = lines.some(showsLackOfMemory)
+    ? { message: error.message, nextStep: undefined }
+    : explainBuild(printed.length > lines.length ? printed : lines, prepared?.instructions ?? [], line);
+  return Object.assign(new BuildFailure(message, line, [], findBuildError(lines)), { lines, nextStep });
 }
 
 /** Offers the configured values that the Dockerfile takes, but that the app's setting does not list. */

@@ -1,6 +1,6 @@
 import { folderReader } from '../../adapters/folder/folderReader';
 import { makePlan } from '../../core/deploy/plan/makePlan';
-import { readFacts } from '../../core/deploy/plan/parts';
+import { readFacts } from '../../core/deploy/plan/readFacts';
 import type { ExistingApp, Note } from '../../core/deploy/plan/plan';
 import { listEdited } from '../../core/deploy/plan/laterEdits';
 import { joinNames } from '../../core/model/format';

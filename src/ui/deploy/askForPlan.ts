@@ -1,6 +1,6 @@
 /** Shows the plan, and lets the user change it until they confirm it. */
 import * as vscode from 'vscode';
-import type { Facts } from '../../core/deploy/plan/parts';
+import type { Facts } from '../../core/deploy/plan/readFacts';
 import { chosenLines, type Edit, type Edits, type Line, type Plan, type Situation } from '../../core/deploy/plan/plan';
 import type { AppRules } from '../../core/model/appRules';
 import { joinNames } from '../../core/model/format';

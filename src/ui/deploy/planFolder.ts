@@ -1,6 +1,6 @@
 /** A user's deploy of a folder to Docker Swarm: the plan before the first release, and one click afterwards. */
 import path from 'node:path';
-import type { Facts } from '../../core/deploy/plan/parts';
+import type { Facts } from '../../core/deploy/plan/readFacts';
 import { chosenLines, nodeMbFor, type Plan, type Situation } from '../../core/deploy/plan/plan';
 import { hasAbility } from '../../core/model/abilities';
 import { suggestAppName, refuse } from '../../core/model/appRules';

@@ -1,11 +1,11 @@
 /** Turns a plan into what the cluster keeps of it. */
 import { createHash } from 'node:crypto';
-import { showCommand } from './processLines';
 import { type PlannedApp, type KeptPlan, plannedApp } from '../../model/keptPlan';
 import type { Note } from '../frameworks/framework';
 import { makePlan } from './makePlan';
-import type { Facts } from './parts';
 import { type Line, type Plan, chosenLines } from './plan';
+import type { Facts } from './readFacts';
+import { showCommand } from './text/lines';
 
 /** One thing that a plan copies from the folder's files into an app. */
 export interface Copied {

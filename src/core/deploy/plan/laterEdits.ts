@@ -14,7 +14,7 @@ import {
   withShown,
   type Copied,
 } from './keptPlan';
-import type { Facts } from './parts';
+import type { Facts } from './readFacts';
 import { type AppSettings, DEFAULT_SETTINGS, splitCommand } from '../../model/appSettings';
 import { type KeptPlan, type PlannedApp, plannedApp } from '../../model/keptPlan';
 import type { Note } from '../frameworks/framework';
@@ -31,12 +31,15 @@ export interface Current {
   readonly canKeepBuild: boolean;
 }
 
+/** `postponed`: there is no user to ask, so the next one is asked. */
+type Answer = 'accepted' | 'declined' | 'postponed';
+
 export interface EditReview {
   readonly offered: readonly FileEdit[];
   /** One sentence for each of those. */
   readonly sentences: readonly string[];
-  /** What the user has to be told, and the plan to keep. `postponed`: there is no user to ask, so the next one is asked. */
-  conclude(answer: 'accepted' | 'declined' | 'postponed'): { readonly notices: string[]; readonly kept: KeptPlan };
+  /** What the user has to be told, and the plan to keep. */
+  conclude(answer: Answer): { readonly notices: string[]; readonly kept: KeptPlan };
 }
 
 const KINDS = ['value', 'command', 'health'] as const;
@@ -108,6 +111,61 @@ function describeEdit(edit: FileEdit): string {
   return `Remove ${titleOf(edit)} of ${app}${isWorker ? ', and its processes unless the Procfile has them' : ''}`;
 }
 
+/** What the files have changed for one app. */
+interface Comparison {
+  readonly app: string;
+  readonly offered: readonly FileEdit[];
+  readonly notes: readonly Note[];
+  /** The app is built as before, unless the user accepts another build. */
+  readonly oldBuild?: PlannedApp['build'];
+}
+
+async function compare(
+  app: string,
+  ofFiles: Plan,
+  { build }: PlannedApp,
+  planned: PlannedApp | undefined,
+  readCurrent: (app: string) => Promise<Current>,
+): Promise<Comparison> {
+  const edits = findEdits(ofFiles, app, planned?.hashes ?? {});
+  const buildsDiffer =
+    build !== undefined && planned?.build !== undefined && describeBuild(build) !== describeBuild(planned.build);
+  if (edits.length === 0 && !buildsDiffer) return { app, offered: [], notes: [] };
+  const current = await readCurrent(app);
+  const verdicts = edits.map((edit) => ({ edit, verdict: judge(edit, current, planned) }));
+  return {
+    app,
+    offered: verdicts.flatMap(({ edit, verdict }) => (verdict === 'offer' ? edit : [])),
+    notes: verdicts.flatMap(({ edit, verdict }) => (typeof verdict === 'object' ? noteOn(edit, verdict.notice) : [])),
+    oldBuild: buildsDiffer && current.canKeepBuild ? planned.build : undefined,
+  };
+}
+
+/** What the cluster keeps of an app after the answer. A postponed edit keeps its old hash, so that it is found again. */
+function settle(next: PlannedApp, old: PlannedApp | undefined, found: Comparison, answer: Answer): PlannedApp {
+  const takesBuild = answer === 'accepted' && found.offered.some(({ kind }) => kind === 'build');
+  const isPostponed = answer === 'postponed' && found.offered.length > 0;
+  return {
+    ...next,
+    build: takesBuild ? next.build : (found.oldBuild ?? next.build),
+    hashes: isPostponed ? (old?.hashes ?? {}) : next.hashes,
+  };
+}
+
+const noteOnPostponed = (edit: FileEdit): Note =>
+  noteOn(
+    edit,
+    `The files have changed ${titleOf(edit)} of ${edit.app}. To apply that, run Deploy This Folder in the window.`,
+  );
+
+const noteOnDroppedApps = (old: KeptPlan | undefined, next: KeptPlan): Note[] =>
+  Object.keys(old?.apps ?? {})
+    .filter((app) => plannedApp(next, app) === undefined)
+    .map((app) => ({
+      text: `The folder no longer deploys ${app}. If it still runs and is not needed, run Destroy App.`,
+      source: '',
+    }));
+
 export async function reviewEdits(
   facts: Facts,
   plan: Plan,
@@ -116,45 +174,22 @@ export async function reviewEdits(
 ): Promise<EditReview> {
   const next = toKeptPlan(facts, plan, old, { isPlanned: true, isApplied: false });
   const ofFiles = planOfFiles(facts, next);
-  const offered: FileEdit[] = [];
-  const notes: Note[] = [];
-  const keptBuilds = new Map<string, PlannedApp['build']>();
-  for (const [app, { build }] of Object.entries(next.apps)) {
-    const planned = plannedApp(old, app);
-    const edits = findEdits(ofFiles, app, planned?.hashes ?? {});
-    const buildsDiffer =
-      build !== undefined && planned?.build !== undefined && describeBuild(build) !== describeBuild(planned.build);
-    if (edits.length === 0 && !buildsDiffer) continue;
-    const current = await readCurrent(app);
-    if (buildsDiffer && current.canKeepBuild) keptBuilds.set(app, planned.build);
-    for (const edit of edits) {
-      const verdict = judge(edit, current, planned);
-      if (verdict === 'offer') offered.push(edit);
-      else if (verdict !== undefined) notes.push(noteOn(edit, verdict.notice));
-    }
-  }
-  for (const app of Object.keys(old?.apps ?? {}).filter((name) => plannedApp(next, name) === undefined))
-    notes.push({
-      text: `The folder no longer deploys ${app}. If it still runs and is not needed, run Destroy App.`,
-      source: '',
-    });
-  // Version 0.4.0 kept no list of what it had shown.
-  if (plannedApp(old, plan.app) !== undefined) notes.push(...listNotes(facts, plan, ofFiles));
+  const compared: (Comparison & { readonly planned: PlannedApp })[] = [];
+  for (const [app, planned] of Object.entries(next.apps))
+    compared.push({ ...(await compare(app, ofFiles, planned, plannedApp(old, app), readCurrent)), planned });
+  const offered = compared.flatMap((each) => each.offered);
+  const notes = [
+    ...compared.flatMap((each) => each.notes),
+    ...noteOnDroppedApps(old, next),
+    // Version 0.4.0 kept no list of what it had shown.
+    ...(plannedApp(old, plan.app) === undefined ? [] : listNotes(facts, plan, ofFiles)),
+  ];
 
   const conclude: EditReview['conclude'] = (answer) => {
-    const apps = Object.entries(next.apps).map(([app, planned]): [string, PlannedApp] => {
-      const own = offered.filter((edit) => edit.app === app);
-      const takesBuild = answer === 'accepted' && own.some(({ kind }) => kind === 'build');
-      const build = takesBuild ? planned.build : (keptBuilds.get(app) ?? planned.build);
-      const hashes = answer === 'postponed' && own.length > 0 ? (plannedApp(old, app)?.hashes ?? {}) : planned.hashes;
-      return [app, { ...planned, build, hashes }];
-    });
-    const postponed = (answer === 'postponed' ? offered : []).map((edit) =>
-      noteOn(
-        edit,
-        `The files have changed ${titleOf(edit)} of ${edit.app}. To apply that, run Deploy This Folder in the window.`,
-      ),
+    const apps = compared.map(
+      (each) => [each.app, settle(each.planned, plannedApp(old, each.app), each, answer)] as const,
     );
+    const postponed = answer === 'postponed' ? offered.map(noteOnPostponed) : [];
     const shown = new Set(old?.shown);
     const fresh = [...postponed, ...notes].filter((note) => hashesOf(note).some((hash) => !shown.has(hash)));
     return {

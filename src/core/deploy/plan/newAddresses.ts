@@ -1,4 +1,7 @@
 /** How the hosts and addresses that a plan has filled in follow a new domain, and HTTPS. */
+import { plannedApp, type KeptPlan } from '../../model/keptPlan';
+import { LOCAL_DOMAIN } from '../../model/names';
+import type { OpenCluster } from './configure';
 
 export interface AddressChange {
   /** The names under which the plan knew the app. */
@@ -29,4 +32,33 @@ export function withNewAddress(
     lacking = undefined;
     return isList ? at(host) + separator + moved : moved;
   });
+}
+
+/** The values that should follow the domains and certificates of `app`, by the app of its folder that has them. */
+export async function findNewAddresses(
+  { id, run, apps, domain: known, context }: OpenCluster,
+  app: string,
+  newDomain: string | undefined,
+  kept: KeptPlan | undefined,
+): Promise<Map<string, Record<string, string>>> {
+  const { certificates = [] } = await apps.readDetails(id, app, context.signal);
+  const change = {
+    defaultHosts: [known ?? LOCAL_DOMAIN, LOCAL_DOMAIN].map((domain) => `${app}.${domain}`),
+    newDomain,
+    secureHosts: certificates.flatMap(({ domain, state }) =>
+      ['issued', 'ordering', 'unresolved'].includes(state) ? domain : [],
+    ),
+  };
+  const found = new Map<string, Record<string, string>>();
+  for (const { id: owner } of await apps.list(id, context.signal)) {
+    // Without a kept plan, each value that has the app's address counts.
+    const names = plannedApp(kept, owner)?.addresses;
+    if (names === undefined && owner !== app) continue;
+    const changed = Object.entries(await run.platform.apps.readConfig(run, owner)).flatMap(([name, value]) => {
+      const next = names?.includes(name) === false ? value : withNewAddress(name, value, change);
+      return next === value ? [] : [[name, next] as const];
+    });
+    if (changed.length > 0) found.set(owner, Object.fromEntries(changed));
+  }
+  return found;
 }

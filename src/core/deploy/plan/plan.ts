@@ -81,6 +81,9 @@ export interface Edit {
 /** By the id of the line, or by `valueId`. */
 export type Edits = ReadonlyMap<string, Edit>;
 
+/** A line names no more values than this. The id of a line of secrets has the same names. */
+export const MAX_NAMED_VALUES = 50;
+
 export const valueId = (lineId: string, name: string): string => `${lineId.replace(/\/.*/s, '')}/value/${name}`;
 
 export interface ExistingApp {

@@ -4,9 +4,8 @@ import os from 'node:os';
 import path from 'node:path';
 import { it, type TestContext } from 'node:test';
 import { folderReader } from '../../../../src/adapters/folder/folderReader';
-import { readNeeds } from '../../../../src/core/deploy/plan/needs';
-import { findUploadFolder } from '../../../../src/core/deploy/plan/storeLines';
 import { packFolder } from '../../../../src/protocol/deploy/packFolder';
+import { planIn } from './plans';
 
 const DOCKERFILE = 'FROM node:20\nWORKDIR /srv\nWORKDIR app\n';
 const { signal } = new AbortController();
@@ -40,9 +39,10 @@ const CASES: [title: string, files: Record<string, string>, found?: { sign: stri
 
 for (const [title, files, found] of CASES)
   it(`A deploy offers ${found === undefined ? 'no' : 'a'} shared folder for ${title}`, async (t) => {
-    const dockerfile = { name: 'Dockerfile', text: files['Dockerfile'] ?? DOCKERFILE };
-    const uploads = findUploadFolder(await readNeeds(folderReader, await folderOf(t, files), dockerfile));
-    assert.deepEqual([uploads?.sign, uploads?.path], [found?.sign, found?.path]);
+    const { plan } = await planIn(await folderOf(t, files));
+    const line = plan.lines.find(({ kind }) => kind === 'folder');
+    const [, place, sign] = /^Shared folder(?: at (\S+))?.*?, for ([^.]+)/.exec(line?.text ?? '') ?? [];
+    assert.deepEqual([sign, place], [found?.sign, found?.path]);
   });
 
 it('A deploy and a git push notice uploads, and warn of SQLite unless it is only for development', async (t) => {

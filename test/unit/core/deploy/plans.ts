@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { folderReader } from '../../../../src/adapters/folder/folderReader';
 import { makePlan } from '../../../../src/core/deploy/plan/makePlan';
-import { readFacts } from '../../../../src/core/deploy/plan/parts';
+import { readFacts } from '../../../../src/core/deploy/plan/readFacts';
 import {
   chosenLines,
   describeForProgram,

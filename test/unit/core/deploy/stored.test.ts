@@ -11,7 +11,7 @@ import { findProblem, parseDockerfile } from '../../../../src/core/deploy/docker
 import { readPorts } from '../../../../src/core/deploy/exposedPorts';
 import { toKeptPlan } from '../../../../src/core/deploy/plan/keptPlan';
 import { makePlan } from '../../../../src/core/deploy/plan/makePlan';
-import { readFacts } from '../../../../src/core/deploy/plan/parts';
+import { readFacts } from '../../../../src/core/deploy/plan/readFacts';
 import type { Edit, ExistingApp, Line, Note, Situation } from '../../../../src/core/deploy/plan/plan';
 import type { NewFiles } from '../../../../src/core/deploy/templates/drafts';
 import { BARE, folderOf, type Files } from './plans';

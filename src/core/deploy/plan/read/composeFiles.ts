@@ -1,8 +1,8 @@
 /** Loads Compose files, and merges their services as Compose does. Values are not interpolated yet, except for paths. */
 import path from 'node:path';
 import { isAlias, isCollection, isNode, isPair, isScalar, parseDocument, Scalar, type Node } from 'yaml';
-import { invalidInput } from '../../model/errors';
-import { findUnusedKeys } from '../facts/unusedKeys';
+import { invalidInput } from '../../../model/errors';
+import { findUnusedKeys } from '../../facts/unusedKeys';
 
 export type Fields = ReadonlyMap<unknown, unknown>;
 

@@ -1,10 +1,10 @@
 /** What the files of a folder say about configuration values. */
 import * as v from 'valibot';
-import { invalidInput } from '../../model/errors';
-import { parseEnvFile } from '../../parse/envFile';
-import { parseDocument } from '../facts/documents';
-import type { Read } from '../facts/reads';
-import type { Secret } from '../frameworks/framework';
+import { invalidInput } from '../../../model/errors';
+import { parseEnvFile } from '../../../parse/envFile';
+import { parseDocument } from '../../facts/documents';
+import type { Read } from '../../facts/reads';
+import type { Secret } from '../../frameworks/framework';
 import { interpolate, UNSET, type Variables } from './interpolate';
 
 export interface Variable extends Read {

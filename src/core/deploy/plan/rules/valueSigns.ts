@@ -1,6 +1,6 @@
 /** What a configuration value means, judged by its name and by where it points. */
-import { KEY, type Meaning } from '../frameworks/framework';
-import type { Variable } from './variables';
+import { KEY, type Meaning } from '../../frameworks/framework';
+import type { Variable } from '../read/variables';
 
 /** Longer values are keys or certificates. */
 const MAX_ADDRESS = 2000;
@@ -23,8 +23,10 @@ export function findHost(name: string, text: string): RegExpExecArray | undefine
   return forms.map((form) => form.exec(text.slice(0, MAX_ADDRESS))).find((found) => found !== null);
 }
 
+export const hostIn = (name: string, text: string): string | undefined => findHost(name, text)?.[1]?.toLowerCase();
+
 export const hostOf = (variable: Omit<Variable, 'source'>): string | undefined =>
-  findHost(variable.name, sampleOf(variable))?.[1]?.toLowerCase();
+  hostIn(variable.name, sampleOf(variable));
 
 export const isLocal = (host: string | undefined): boolean =>
   /^(?:localhost|127\.0\.0\.1|\[::1\]|host\.docker\.internal)$|\.(?:localhost|local|test)$/.test(host ?? '');
@@ -65,20 +67,10 @@ export const ownSecret = (name: string): Meaning | undefined =>
     ? KEY
     : undefined;
 
-const FIELDS = [
-  ['host', /(?:HOST|HOSTNAME|SERVER)$/],
-  ['port', /PORT$/],
-  ['user', /USER(?:NAME| ID)?$/],
-  ['password', /(?:PASS|PASSWORD|PASSWD|PWD)$/],
-  ['name', /(?:NAME|DB|DATABASE)$/],
-] as const;
-export const fieldOf = (name: string): string | undefined =>
-  FIELDS.find(([, ending]) => ending.test(name.toUpperCase()))?.[0];
-
 export type Store = 'database' | 'redis';
 
 /** How a value shows that it is about a store: by its scheme, by its whole name, or by its name before a field such as HOST. */
-const SIGNS = {
+export const SIGNS = {
   database: {
     scheme: /^(?:jdbc:|r2dbc:|prisma\+)?(?:postgres|pgsql|psql|ecto)[\w+]*(?=:\/\/.)/,
     url: /^(?:(?:SQLALCHEMY_)?DATABASE|DB|PG|POSTGRES(?:QL)?)_(?:PRISMA_|CONNECTION_)?(?:URL|URI|DSN|STRING)(?:_NON_POOLING|_UNPOOLED)?$|^DIRECT_URL$/,
@@ -105,31 +97,8 @@ export function isAbout(store: Store, given: string, sample: string, namesServic
   );
 }
 
-const LAST_OF_REDIS = 15;
-export const redisNumberOf = (sample: string): number => Number(/^\w+:\/\/[^/]*\/(1[0-5]|\d)\b/.exec(sample)?.[1] ?? 0);
-
-/** The value in its own form, with references to the store. `REDIS_URL` has no number, so the one that it had changes places with 0. */
-export function pointTo(store: Store, name: string, sample: string, usualNumber: number): string {
-  const field = (each = 'host'): string => `\${{${store}.${each}}}`;
-  const place = `${field('host')}:${field('port')}`;
-  const scheme = SIGNS[store].scheme.exec(sample)?.[0];
-  if (scheme === undefined && sample.includes('=') && findHost('', sample) !== undefined) {
-    const pairs = sample.matchAll(/(?<=^|[\s;])(host|server|user id|username|user|password|dbname|database)=/gi);
-    return [...[...pairs].map(([, key = '']) => key), 'port']
-      .map((key) => `${key}=${field(fieldOf(key))}`)
-      .join(sample.includes(';') ? ';' : ' ');
-  }
-  if (scheme === undefined && !SIGNS[store].url.test(name.toUpperCase())) {
-    const own = fieldOf(name) ?? 'host';
-    return own === 'host' && (sample.includes(':') || /ADDR/i.test(name)) ? place : field(own);
-  }
-  const number = redisNumberOf(sample);
-  const swapped = number === usualNumber ? 0 : number === 0 ? usualNumber : number;
-  // Clearing a cache empties its whole database.
-  const own = scheme === undefined ? Number(name.includes('CACHE')) * LAST_OF_REDIS : swapped;
-  if (store === 'redis') return field('url') + (own === 0 ? '' : `/${own}`);
-  if (scheme?.includes(':') === true) return `${scheme}://${place}/${field('name')}`;
-  return /^p\w+\+/.test(scheme ?? '') && scheme !== 'prisma+postgres'
-    ? `${scheme ?? ''}://${field('user')}:${field('password')}@${place}/${field('name')}`
-    : field('url');
+/** Whether the text names a server that the cluster can reach as it is. `services` has the hosts of the Compose file. */
+export function isRemote(name: string, text: string | undefined, services: { has(host: string): boolean }): boolean {
+  const host = hostIn(name, text ?? '') ?? '';
+  return host.includes('.') && !isLocal(host) && !services.has(host) && host !== '0.0.0.0';
 }

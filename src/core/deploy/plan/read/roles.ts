@@ -1,21 +1,30 @@
 /** What a Compose service is, judged by its image and its name. */
-import type { Service } from './compose';
+import type { Service } from './service';
 
 /** `store`: it keeps data, or speaks something other than HTTP. `tool`: it is for development. */
 export type Role = 'postgres' | 'redis' | 'store' | 'tool' | 'proxy' | 'app';
 
 const MAIL_CATCHER = /mailhog|mailpit|maildev|mailcatcher|mailcrab|inbucket|smtp4dev/;
+/** Patterns for a part of an image's name. */
+const TOOLS = [
+  'adminer|pgadmin|pgweb|phpmyadmin|mongo-express|redis-?(?:commander|insight)|flower',
+  'selenium|playwright|cypress',
+  'localstack|ngrok|stripe-cli|fake|mock|^mc$',
+  'watchtower|portainer|dozzle|certbot|backup|exporter',
+];
+/** Patterns for the start of an image's name. */
+const STORES = [
+  'mysql|mariadb|percona|mssql|cockroach|clickhouse',
+  'mongo|cassandra|couchdb|neo4j|influxdb|memcached|minio',
+  'elasticsearch|opensearch|solr|meilisearch|typesense|qdrant',
+  'rabbitmq|(?:cp-)?kafka|(?:cp-)?zookeeper|nats',
+  'smtp|postfix',
+];
 const ROLES: readonly (readonly [Role, RegExp])[] = [
-  [
-    'tool',
-    /adminer|pgadmin|pgweb|phpmyadmin|mongo-express|redis-?(?:commander|insight)|flower|selenium|playwright|cypress|localstack|ngrok|stripe-cli|watchtower|portainer|dozzle|certbot|backup|exporter|fake|mock|^mc$/,
-  ],
+  ['tool', new RegExp(TOOLS.join('|'))],
   ['postgres', /^(?:postgres(?:ql)?|postgis|pgvector(?:-rs)?|pgvecto-rs|timescaledb.*|pgautoupgrade|pgbouncer)$/],
   ['redis', /^(?:redis(?:-stack.*)?|valkey|keydb|dragonfly)$/],
-  [
-    'store',
-    /^(?:mysql|mariadb|percona|mongo|mssql|clickhouse|elasticsearch|opensearch|solr|meilisearch|typesense|qdrant|rabbitmq|(?:cp-)?kafka|(?:cp-)?zookeeper|nats|memcached|minio|cassandra|couchdb|neo4j|influxdb|cockroach|smtp|postfix)/,
-  ],
+  ['store', new RegExp(`^(?:${STORES.join('|')})`)],
   ['proxy', /^(?:nginx(?:-proxy|-unprivileged)?|traefik|caddy(?:-docker-proxy)?|haproxy|https-portal|cloudflared)$/],
 ];
 const TOOL_NAME =
@@ -37,9 +46,3 @@ export function roleOf({ name, image, build, command = '' }: Service, bases: rea
   const isSite = build !== undefined && (bases.length > 1 || !/nginx|proxy|traefik|caddy|gateway/.test(name));
   return role === 'proxy' && isSite ? 'app' : role;
 }
-
-/** A server that reloads the code, or a container that only waits. */
-export const isForDevelopment = (command: string): boolean =>
-  /runserver|--reload|--debug\b|--watch|nodemon|watchfiles|watchmedo|debugpy|artisan serve|\bng serve|\btsx watch|\b(?:run|yarn|pnpm|bun|next|nuxt|fastapi) (?:start:)?dev|bin\/dev\b|(?:^| )(?:air|vite)(?: -|$)|(?:bundle|npm|yarn|pnpm|pip) install|sleep infinity|tail -f/.test(
-    command,
-  );

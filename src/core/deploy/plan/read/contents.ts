@@ -1,0 +1,87 @@
+/** Reads what the files around one Dockerfile say about an app. */
+import { ClusterError } from '../../../model/errors';
+import { parseProcfile } from '../../../parse/procfile';
+import type { FolderReader } from '../../../ports/programs';
+import { NO_CODE, type Code } from '../../facts/code';
+import { readOtherHosts } from '../../facts/otherHosts';
+import { openProject } from '../../facts/project';
+import { findReads, type Read } from '../../facts/reads';
+import { ENV_FILES } from '../../publicValues';
+import type { Skipped } from './skipped';
+import { EXAMPLE_FILE, exampleVariables, ownVariables, readAppJson, readValues, type Variable } from './variables';
+
+export interface Contents {
+  readonly code: Code;
+  readonly otherHosts?: Awaited<ReturnType<typeof readOtherHosts>>;
+  readonly appJson?: ReturnType<typeof readAppJson> | undefined;
+  readonly procfile: ReadonlyMap<string, string>;
+  /** Of `.env` and the files that override it, which come first. */
+  readonly ownVariables: readonly Variable[];
+  readonly examples: readonly Variable[];
+  readonly reads: readonly Read[];
+  /** The .env files that a build would get. */
+  readonly sentEnvFiles: readonly string[];
+  readonly skipped: readonly Skipped[];
+}
+
+export const NO_CONTENTS: Contents = {
+  code: NO_CODE,
+  procfile: new Map(),
+  ownVariables: [],
+  examples: [],
+  reads: [],
+  sentEnvFiles: [],
+  skipped: [],
+};
+
+/** The folder of a Dockerfile in its context: empty, or with a slash at its end. */
+export const placeOf = (dockerfile = ''): string => dockerfile.slice(0, dockerfile.lastIndexOf('/') + 1);
+
+/** As in a deploy, the files beside the Dockerfile come first. */
+function findBeside({ files }: Code, place: string, file: string): string | undefined {
+  if (files.includes(place + file)) return place + file;
+  return files.includes('Dockerfile') ? undefined : file;
+}
+
+const findExample = ({ files }: Code, place: string): string | undefined =>
+  files.find((file) => EXAMPLE_FILE.test(file.startsWith(place) ? file.slice(place.length) : file));
+
+/** `dockerfile` is its name, and undefined if it is still to be written. */
+export async function readContents(
+  folders: FolderReader,
+  folder: string,
+  dockerfile: string | undefined,
+  code: Code,
+): Promise<Contents> {
+  const place = placeOf(dockerfile);
+  const project = await openProject(folders, folder);
+  const skipped: Skipped[] = [];
+  async function read<T>(file: string | undefined, parse: (file: string, text: string) => T): Promise<T | undefined> {
+    if (file === undefined || !code.files.includes(file)) return undefined;
+    try {
+      return parse(file, ((await folders.readText(folder, file)) ?? '').replace(/^\uFEFF/, ''));
+    } catch (error) {
+      if (!ClusterError.is(error)) throw error;
+      skipped.push({ kind: 'unreadableFile', source: file, problem: error.message });
+      return undefined;
+    }
+  }
+
+  const appJson = await read(findBeside(code, place, 'app.json'), readAppJson);
+  const otherHosts = await readOtherHosts(project);
+  skipped.push(...otherHosts.leftOut.map((note): Skipped => ({ kind: 'note', ...note })));
+  const own: Variable[] = [];
+  for (const file of ENV_FILES.toReversed())
+    own.push(...ownVariables(file, (await read(file, readValues)) ?? new Map()));
+  const examples = (await read(findExample(code, place), exampleVariables)) ?? [];
+  const procfile = (await read(findBeside(code, place, 'Procfile'), (_, text) => parseProcfile(text))) ?? new Map();
+  // A .dockerignore that is written with the Dockerfile excludes them.
+  const getsIgnoreFile = dockerfile === undefined && !project.names.has('.dockerignore');
+  const envFiles = getsIgnoreFile ? [] : code.files.filter((file) => /^\.env(?:\.local|\.prod\w*)?$/.test(file));
+  const sentEnvFiles = await folders
+    .withDockerfile(dockerfile)
+    .selectSent(folder, envFiles)
+    .catch(() => envFiles);
+  const reads = findReads(code);
+  return { code, otherHosts, appJson, procfile, ownVariables: own, examples, reads, sentEnvFiles, skipped };
+}

@@ -1,0 +1,103 @@
+/** Reads the folders that are built. Docker calls such a folder a context. */
+import path from 'node:path';
+import type { FolderReader } from '../../../ports/programs';
+import { listFiles, readCode, type Code } from '../../facts/code';
+import { readFolder, readSubfolders, type Folder, type Subfolder } from '../../facts/folder';
+import { openProject } from '../../facts/project';
+import { placeOf, readContents, type Contents } from './contents';
+
+export interface Dockerfile {
+  readonly name: string;
+  readonly text: string;
+  readonly contents: Contents;
+}
+
+interface Place {
+  readonly folder: string;
+  /** The same from the top of the open folder: empty, or with a slash at its end. */
+  readonly place: string;
+}
+
+/** A folder that has no Dockerfile for production. */
+interface BareContext extends Place {
+  readonly dockerfile: undefined;
+  readonly forDevelopment: Dockerfile | undefined;
+  readonly project: Folder;
+  readonly subfolders: readonly Subfolder[];
+  readonly contents: Contents;
+}
+
+export type Context = BareContext | (Place & { readonly dockerfile: Dockerfile });
+
+const FOR_PRODUCTION = [
+  'Dockerfile',
+  'Dockerfile.prod',
+  'Dockerfile.production',
+  'prod.Dockerfile',
+  'Containerfile',
+  'docker/Dockerfile',
+];
+
+/** Of a Dockerfile or a stage. */
+export const isNamedForDevelopment = (name: string): boolean =>
+  /(?:^|[./_-])(?:dev|development|local|devcontainer|sail|test)(?:$|[./_-])/i.test(name);
+
+async function once<T>(known: Map<string, T>, key: readonly string[], read: () => Promise<T>): Promise<T> {
+  const id = key.join('\0');
+  if (!known.has(id)) known.set(id, await read());
+  return known.get(id) as T;
+}
+
+/** Many services may name one folder, which is still read once. */
+export class ContextReader {
+  readonly #folders: FolderReader;
+  readonly #top: string;
+  readonly #codes = new Map<string, Code>();
+  readonly #dockerfiles = new Map<string, Dockerfile | undefined>();
+  readonly #projects = new Map<string, Pick<BareContext, 'project' | 'subfolders' | 'contents'>>();
+
+  constructor(folders: FolderReader, top: string) {
+    this.#folders = folders;
+    this.#top = top;
+  }
+
+  /** `named` is the Dockerfile that the Compose file names, or the one that the user has chosen. @throws ClusterError invalidInput */
+  async read(context: string, named: string, isChosen = false): Promise<Context> {
+    // This refuses a link that leads out of the folder.
+    await this.#folders.list(this.#top, context);
+    const folder = path.join(this.#top, context);
+    const place = context === '.' ? '' : `${context}/`;
+    for (const name of isChosen || !isNamedForDevelopment(named) ? [named, ...FOR_PRODUCTION] : FOR_PRODUCTION) {
+      const dockerfile = await this.#readDockerfile(folder, name);
+      if (dockerfile !== undefined) return { folder, place, dockerfile };
+    }
+    const project = await this.#readProject(folder);
+    const forDevelopment = await this.#readDockerfile(folder, named);
+    return { folder, place, dockerfile: undefined, forDevelopment, ...project };
+  }
+
+  #readDockerfile(folder: string, name: string): Promise<Dockerfile | undefined> {
+    return once(this.#dockerfiles, [folder, name], async () => {
+      const text = await this.#folders.readText(folder, name);
+      if (text === undefined) return undefined;
+      const code = await this.#readCode(folder, placeOf(name));
+      return { name, text, contents: await readContents(this.#folders, folder, name, code) };
+    });
+  }
+
+  #readCode(folder: string, place: string): Promise<Code> {
+    return once(this.#codes, [folder, place], async () => {
+      const project = await openProject(this.#folders, folder);
+      return await readCode(project, await listFiles(project, place), true);
+    });
+  }
+
+  #readProject(folder: string) {
+    return once(this.#projects, [folder], async () => {
+      const project = await readFolder(this.#folders, folder);
+      const code = await once(this.#codes, [folder, ''], () => Promise.resolve(project.code));
+      const subfolders = await readSubfolders(this.#folders, folder, project);
+      return { project, subfolders, contents: await readContents(this.#folders, folder, undefined, code) };
+    });
+  }
+}

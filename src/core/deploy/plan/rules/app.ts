@@ -1,0 +1,49 @@
+import type { Edit, Edits, ExistingApp, Step } from '../plan';
+import type { Service } from '../read/service';
+import type { Variable } from '../read/variables';
+import type { Finding, Obstacle, Proposal, Reason } from './findings';
+import type { Part } from './parts';
+import type { Processes } from './processes';
+
+/** A part with its name, what the cluster has of it, and what the user has changed. */
+export interface App extends Part {
+  readonly name: string;
+  /** It begins the ids of its lines, and is empty for the folder's own app. */
+  readonly key: string;
+  readonly found: ExistingApp | undefined;
+  readonly edits: Edits | undefined;
+  /** The service that answers requests. */
+  readonly web: Service | undefined;
+  readonly processes: Processes;
+  /** From its services and from its folder, one for each name. */
+  readonly variables: readonly Variable[];
+  /** The names of all services of the Compose file. */
+  readonly allHosts: ReadonlySet<string>;
+}
+
+export const isMain = ({ key }: App): boolean => key === '';
+
+export const editOf = ({ key, edits }: App, id: string): Edit => edits?.get(`${key}/${id}`) ?? {};
+
+/** Whether the user has agreed to send the values of `.env`. */
+export const sendsOwn = (app: App): boolean => editOf(app, 'own').isChosen === true;
+
+/** The path from the top of the open folder. */
+export const inFolder = ({ build }: Part, file: string): string => (build?.place ?? '') + file;
+
+interface Proposed {
+  readonly step: Step;
+  readonly reason: Reason;
+  readonly source: string;
+  readonly isDone?: boolean;
+  readonly isChosen?: boolean;
+}
+
+/** The user has the last word on whether a line is chosen. */
+export function propose(app: App, id: string, given: Proposed): { readonly proposal: Proposal } {
+  const { step, reason, source, isDone = false, isChosen: isProposed = true } = given;
+  const isChosen = editOf(app, id).isChosen ?? isProposed;
+  return { proposal: { ...step, id: `${app.key}/${id}`, app: app.name, reason, source, isChosen, isDone } };
+}
+
+export const refuse = ({ key }: App, obstacle: Obstacle): Finding => ({ obstacle, blocks: `${key}/app` });

@@ -1,0 +1,194 @@
+/** Names the apps of a folder, and decides which are deployed, from what, and who can reach them. */
+import { APP_NAME_LENGTH } from '../../../model/appRules';
+import { internalNameProblem } from '../../../model/appSettings';
+import type { DeploySource } from '../../../ports/apps';
+import { readPorts } from '../../exposedPorts';
+import type { NewFiles } from '../../templates/drafts';
+import type { Situation } from '../plan';
+import type { Service } from '../read/service';
+import { editOf, inFolder, isMain, propose, refuse, type App } from './app';
+import type { Finding, Proposal, Reason } from './findings';
+import { isForeignWithVolume, uses, type Layout } from './parts';
+import { findProcesses, toName } from './processes';
+import { findTeam, sharedVariablesOf } from './services';
+import { merge } from './value';
+import { hostOf, sampleOf } from './valueSigns';
+
+/** The folder's own app has the name that the user has given. Each other one adds the name of its service. */
+export function nameApps({ parts, others }: Layout, { app: main, existing, edits }: Situation): App[] {
+  const services = parts.flatMap((part) => part.services);
+  const allHosts = new Set([...services, ...others].flatMap(({ hosts }) => hosts));
+  return parts.map((part, index) => {
+    const isCalled = index === 0 || part.services.some((service) => uses(services, service));
+    const team = findTeam(part, services, isCalled);
+    const { web } = team;
+    const key = index === 0 ? '' : toName((web ?? part.services[0])?.name ?? '', APP_NAME_LENGTH / 2) || `${index}`;
+    const name = index === 0 ? main : `${toName(main, APP_NAME_LENGTH - key.length - 1)}-${key}`;
+    const variables = merge([
+      ...sharedVariablesOf(part.services, team),
+      ...part.needs.variables.map((each) => ({ ...each, source: inFolder(part, each.source) })),
+    ]);
+    const processes = findProcesses(part, team);
+    return { ...part, name, key, found: existing.get(name), edits, web, processes, variables, allHosts };
+  });
+}
+
+const serviceOf = ({ web, services }: App): Service | undefined => web ?? services[0];
+
+const chooseDraft = (app: App): NewFiles | undefined =>
+  app.build?.drafts.find(({ kind }) => kind === editOf(app, 'dockerfile').text) ?? app.build?.drafts[0];
+
+/** The file that shows that there is such an app. */
+function sourceOf(app: App): string {
+  const draft = chooseDraft(app);
+  return serviceOf(app)?.source ?? app.build?.dockerfile ?? (draft === undefined ? '' : inFolder(app, draft.source));
+}
+
+function deploySourceOf({ build, services, processes: { port } }: App): DeploySource | undefined {
+  if (build === undefined)
+    return { kind: 'image', image: services[0]?.image ?? '', ...(port !== undefined && { port }) };
+  const { folder, dockerfile = 'Dockerfile', stage, problem } = build;
+  if (problem !== undefined) return undefined;
+  // A later question about the port would look at the last stage.
+  const known = port ?? (stage === undefined ? undefined : readPorts(build.text, true).port);
+  return {
+    kind: 'docker',
+    folder,
+    ...(dockerfile !== 'Dockerfile' && { dockerfile }),
+    ...(stage !== undefined && { stage }),
+    ...(known !== undefined && { port: known }),
+  };
+}
+
+interface Naming {
+  /** The name of its service, under which the others call it. */
+  readonly wanted: string | undefined;
+  /** The app of another folder that has this name. */
+  readonly owner: string | undefined;
+  readonly isGranted: boolean;
+}
+
+function claimInternalName(app: App, hasNeighbours: boolean, { existing }: Situation): Naming {
+  const wanted = hasNeighbours ? serviceOf(app)?.hosts[0] : undefined;
+  if (wanted === undefined) return { wanted, owner: undefined, isGranted: false };
+  const owner = [...existing].find(([name, { settings }]) => name !== app.name && settings.internalName === wanted);
+  return { wanted, owner: owner?.[0], isGranted: owner === undefined && internalNameProblem(wanted) === undefined };
+}
+
+/** Without the name of its service, another app gets its own as the internal one, which shows that it is part of this folder. */
+function internalNameOf(app: App, { wanted, isGranted }: Naming): string | undefined {
+  if (isGranted) return wanted;
+  return isMain(app) ? undefined : app.name;
+}
+
+function wouldReplaceUnrelatedApp(app: App, { wanted }: Naming): boolean {
+  const { name, found } = app;
+  return !isMain(app) && found?.isReleased === true && ![wanted, name].includes(found.settings.internalName ?? '');
+}
+
+/** A plan sets the internal name last, so another app without one has only been created. */
+const isFinished = (app: App): boolean =>
+  app.found !== undefined && (isMain(app) || app.found.settings.internalName !== null);
+
+/** Only the folder's own app is public, unless the user has decided otherwise. */
+export const isPrivateApp = (app: App): boolean =>
+  editOf(app, 'app').isPrivate ?? (isFinished(app) ? app.found?.settings.isPrivate === true : !isMain(app));
+
+/** Another image, or what may be a store, is only offered. */
+const isWanted = (app: App): boolean =>
+  isMain(app) || isFinished(app) || (app.build !== undefined && app.isDoubtful !== true && !isForeignWithVolume(app));
+
+function reasonOf(app: App, { wanted, owner, isGranted }: Naming): Reason {
+  const { name, build, web, needs } = app;
+  return {
+    kind: 'app',
+    name,
+    isPrivate: isPrivateApp(app),
+    from: build
+      ? { place: build.place, dockerfile: build.dockerfile, stage: build.stage }
+      : { image: serviceOf(app)?.image ?? '' },
+    host: web !== undefined && isGranted ? wanted : undefined,
+    taken: owner === undefined ? undefined : { host: wanted ?? '', owner },
+    isPublished: web !== undefined && (web.isRouted || web.ports.some(({ published }) => published !== '')),
+    isOnlyOffered: !isWanted(app),
+    copiedFiles: needs.copiedFiles,
+  };
+}
+
+function refuseBuild(app: App): Finding[] {
+  const { place = '', problem, text = '' } = app.build ?? {};
+  if (problem !== undefined) return [refuse(app, { kind: 'noDockerfile', source: '', place, ...problem })];
+  const hasOnlyFpm = /^FROM \S{0,100}php:\S{0,40}fpm/im.test(text) && !/nginx|apache|caddy|supervisor/i.test(text);
+  return hasOnlyFpm ? [refuse(app, { kind: 'phpFpm', source: sourceOf(app) })] : [];
+}
+
+const refuseLinesToEdit = (app: App): Finding[] =>
+  app.needs
+    .ask('edits')
+    .flatMap(({ value }) => value)
+    .map(({ text, source }) => refuse(app, { kind: 'ofFramework', source: inFolder(app, source), text }));
+
+function proposeDockerfile(app: App): Finding[] {
+  const { build } = app;
+  const draft = chooseDraft(app);
+  if (build === undefined || draft === undefined) return [];
+  const drafts = [draft, ...build.drafts.filter((other) => other !== draft)] as const;
+  return [
+    propose(app, 'dockerfile', {
+      step: { kind: 'dockerfile', folder: build.folder, drafts },
+      reason: { kind: 'dockerfile', language: draft.kind, hasIgnoreFile: draft.dockerignore !== undefined },
+      source: inFolder(app, draft.source),
+    }),
+  ];
+}
+
+const proposeApp = (app: App, naming: Naming): { readonly proposal: Proposal } =>
+  propose(app, 'app', {
+    step: {
+      kind: 'app',
+      deploys: deploySourceOf(app),
+      port: app.processes.port,
+      place: app.build?.place ?? '',
+      isPrivate: isPrivateApp(app),
+      internalName: internalNameOf(app, naming),
+      exists: app.found !== undefined,
+      hasTakenName: naming.owner !== undefined,
+      copiedFiles: app.needs.copiedFiles,
+    },
+    reason: reasonOf(app, naming),
+    source: sourceOf(app),
+    isDone: isFinished(app),
+    isChosen: isWanted(app),
+  });
+
+interface AppChoice {
+  readonly app: App;
+  readonly isChosen: boolean;
+  readonly findings: readonly Finding[];
+}
+
+export function chooseApp(app: App, all: readonly App[], situation: Situation): AppChoice {
+  const naming = claimInternalName(app, all.length > 1, situation);
+  if (wouldReplaceUnrelatedApp(app, naming)) {
+    const service = serviceOf(app)?.name ?? '';
+    const refusal = refuse(app, { kind: 'replacesApp', source: sourceOf(app), service, app: app.name });
+    return { app, isChosen: false, findings: [refusal] };
+  }
+  const line = proposeApp(app, naming);
+  const { isChosen } = line.proposal;
+  const ifChosen = isChosen ? [...refuseLinesToEdit(app), ...proposeDockerfile(app)] : [];
+  return { app, isChosen, findings: [...refuseBuild(app), line, ...ifChosen] };
+}
+
+/** A router passes every request for an app to its web port. */
+export const refuseOtherPorts = (app: App, apps: readonly App[]): Finding[] =>
+  app.variables.flatMap((variable) => {
+    const host = hostOf(variable) ?? '';
+    const called = apps.find(({ services }) => services.some(({ hosts }) => hosts.includes(host)));
+    if (called === undefined) return [];
+    const port = /^\w+:\/\/[^/]{1,300}:(\d+)(?:$|\/)/.exec(sampleOf(variable))?.[1];
+    const webPort = called.web?.ports[0]?.target;
+    const isOtherPort = port !== undefined && webPort !== undefined && webPort !== Number(port);
+    if (called.web?.hosts.includes(host) === true && !isOtherPort) return [];
+    return refuse(app, { kind: 'otherPort', source: variable.source, name: variable.name, app: app.name });
+  });

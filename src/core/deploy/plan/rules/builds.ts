@@ -1,0 +1,51 @@
+/** Which Dockerfile and which stage of a folder are built. */
+import { parseDockerfile } from '../../dockerfile';
+import { findStage, readStages, withStage } from '../../stages';
+import { draftsOf, explainNoDraft, type NewFiles } from '../../templates/drafts';
+import type { Contents } from '../read/contents';
+import { isNamedForDevelopment, type Context, type Dockerfile } from '../read/contexts';
+import type { Service } from '../read/service';
+
+export interface Build extends Pick<Context, 'folder' | 'place'> {
+  /** Absent: it has to be written. */
+  readonly dockerfile: string | undefined;
+  /** The stage that is built, if the Compose file names one. */
+  readonly stage?: string;
+  /** With that stage as its last. */
+  readonly text: string;
+  readonly drafts: readonly NewFiles[];
+  /** There is neither a Dockerfile nor a draft. Without an explanation, nothing in the folder was recognized. */
+  readonly problem?: { readonly explanation: string | undefined };
+  readonly contents: Contents;
+}
+
+const fromDockerfile = ({ folder, place }: Context, { name, text, contents }: Dockerfile): Build => ({
+  folder,
+  place,
+  dockerfile: name,
+  text,
+  drafts: [],
+  contents,
+});
+
+/** A Dockerfile for production comes first, then one that can be written, and last one for development. */
+export function chooseBuild(context: Context): Build {
+  if (context.dockerfile !== undefined) return fromDockerfile(context, context.dockerfile);
+  const { folder, place, project, subfolders, contents, forDevelopment } = context;
+  const drafts = draftsOf(project);
+  const drafted = { folder, place, dockerfile: undefined, text: drafts[0]?.dockerfile ?? '', drafts, contents };
+  if (drafts.length > 0) return drafted;
+  if (forDevelopment !== undefined) return fromDockerfile(context, forDevelopment);
+  return { ...drafted, problem: { explanation: explainNoDraft(project, subfolders) } };
+}
+
+/** A stage for development gives way to one for production, or to the last. */
+export function withTarget(build: Build, services: readonly Service[]): Build {
+  const stages = readStages(parseDockerfile(build.text));
+  const { build: given } = services.find(({ ports }) => ports.length > 0) ?? services[0] ?? {};
+  const target = given?.dockerfile === build.dockerfile ? (given?.target ?? '') : '';
+  const stage = (isNamedForDevelopment(target) ? ['production', 'prod'] : [target]).find(
+    (name) => /^[\w.-]+$/.test(name) && findStage(stages, name),
+  );
+  return stage === undefined ? build : { ...build, stage, text: withStage(build.text, stage) };
+}

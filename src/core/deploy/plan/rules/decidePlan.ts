@@ -1,0 +1,88 @@
+/** Applies the rules in their order: first the apps, then their stores, and then all that depends on those. */
+import type { Situation } from '../plan';
+import { inFolder, type App } from './app';
+import { chooseApp, nameApps, refuseOtherPorts } from './apps';
+import { leaveOut, type Finding, type Obstacle, type Omission, type Proposal } from './findings';
+import { leaveOutAddons, refuseOtherDatabase } from './otherDatabases';
+import { judgeOtherServices } from './otherServices';
+import type { Layout } from './parts';
+import { proposeRelease, refuseMigrationInBuild } from './release';
+import { leaveOutRequestsToOtherHosts, proposeHealthCheck, proposeProcess, proposeStickySessions } from './running';
+import { proposeSharedFolder } from './sharedFolder';
+import { assignStore } from './stores';
+import { mapNetwork, surroundingsOf, type Network } from './surroundings';
+import { proposeValues } from './valueGroups';
+import type { Store } from './valueSigns';
+import { judgeVolumes, refuseAccessToNode } from './volumes';
+
+interface Decisions {
+  readonly proposals: readonly Proposal[];
+  readonly omissions: readonly Omission[];
+  readonly obstacles: readonly Obstacle[];
+  /** The ids of the lines of the apps that have an obstacle. */
+  readonly blocked: readonly string[];
+}
+
+/** What the reading of its folder has passed over, and what its frameworks advise. */
+function leaveOutOfFolder(app: App): Finding[] {
+  const { skipped, ask } = app.needs;
+  const advice = ask('advice').flatMap(({ value }) => value.map((note): Omission => ({ kind: 'note', ...note })));
+  return [...skipped, ...advice].map((each) => leaveOut({ ...each, source: inFolder(app, each.source) }));
+}
+
+function equipApp(app: App, stores: readonly Store[], network: Network, situation: Situation): Finding[] {
+  const hasDatabase = stores.includes('database');
+  const volumes = judgeVolumes(app, hasDatabase);
+  return [
+    ...app.processes.omissions.map(leaveOut),
+    ...leaveOutOfFolder(app),
+    ...refuseAccessToNode(app),
+    ...volumes.findings,
+    ...leaveOutAddons(app),
+    ...refuseOtherDatabase(app, hasDatabase),
+    ...proposeSharedFolder(app, volumes.kept, situation.lacksBucket === true),
+    ...app.processes.types.map((process) => proposeProcess(app, process)),
+    ...proposeRelease(app, hasDatabase),
+    ...leaveOutRequestsToOtherHosts(app),
+    ...refuseMigrationInBuild(app, hasDatabase),
+    ...proposeHealthCheck(app),
+    ...proposeStickySessions(app),
+    ...refuseOtherPorts(app, network.apps),
+    ...proposeValues(app, surroundingsOf(app, stores, network), situation),
+  ];
+}
+
+function applyRules(layout: Layout, situation: Situation): Decisions {
+  const all = nameApps(layout, situation);
+  const choices = all.map((app) => chooseApp(app, all, situation));
+  const apps = choices.filter(({ isChosen }) => isChosen).map(({ app }) => app);
+  const stores = [assignStore('database', apps, layout), assignStore('redis', apps, layout)];
+  const storesOf = (app: App): Store[] => stores.filter(({ owners }) => owners.includes(app)).map(({ store }) => store);
+  const network = mapNetwork(all, apps, layout.others);
+  const findings = [
+    ...choices.flatMap((choice) => choice.findings),
+    ...stores.flatMap((store) => store.findings),
+    ...apps.flatMap((app) => equipApp(app, storesOf(app), network, situation)),
+    ...judgeOtherServices(layout.others, apps),
+  ];
+  const order = all.map(({ name }) => name);
+  return {
+    proposals: findings
+      .flatMap(({ proposal }) => proposal ?? [])
+      .sort((a, b) => order.indexOf(a.app) - order.indexOf(b.app)),
+    omissions: [...layout.omissions, ...findings.flatMap(({ omission }) => omission ?? [])],
+    obstacles: [...layout.obstacles, ...findings.flatMap(({ obstacle }) => obstacle ?? [])],
+    blocked: findings.flatMap(({ blocks }) => blocks ?? []),
+  };
+}
+
+/** Another app that can't work is not chosen, so that it does not keep the folder's own app from being deployed. */
+export function decidePlan(layout: Layout, situation: Situation): Decisions {
+  const first = applyRules(layout, situation);
+  const isNew = (id: string): boolean => first.proposals.some((line) => line.id === id && !line.isDone);
+  const dropped = first.blocked.filter((id) => id !== '/app' && isNew(id));
+  if (dropped.length === 0) return first;
+  const edits = new Map(situation.edits);
+  for (const id of dropped) edits.set(id, { isChosen: false, ...edits.get(id) });
+  return { ...applyRules(layout, { ...situation, edits }), obstacles: first.obstacles };
+}

@@ -1,0 +1,139 @@
+/** What the rules find, as data. Each kind has its sentence in `text`. */
+import type { Line, Step } from '../plan';
+import type { Skipped } from '../read/skipped';
+import type { Store } from './valueSigns';
+
+/** Why a command is only offered. */
+export type Doubt =
+  | { kind: 'ofFramework'; text: string }
+  | { kind: 'notCopied'; file: string }
+  | { kind: 'notInstalled'; tool: string }
+  | { kind: 'notOnPath'; tool: string }
+  | { kind: 'mayBeForDevelopment' }
+  | { kind: 'migratesAtStart' }
+  | { kind: 'mayDoMore'; service: string };
+
+/** The values that share a line. `own` are those of `.env`, and `typed` those that the user has entered. */
+export type Group = Store | 'address' | 'production' | 'file' | 'secret' | 'example' | 'options' | 'own' | 'typed';
+
+/** Why the user is asked for a value. */
+export type Question = 'noValue' | 'keyOfData' | 'engine';
+
+/** Why a value stays unset. */
+export type Unset = 'unreachable' | 'forDevelopment' | 'invalidName' | 'empty';
+
+/** Why a service becomes no process. */
+export type NoProcess = 'procfileHasWorkers' | 'secondServer' | 'otherStage' | 'noCommand';
+
+/** What a line of the plan has to say. */
+export type Reason =
+  | {
+      kind: 'app';
+      name: string;
+      isPrivate: boolean;
+      from: { image: string } | { place: string; dockerfile: string | undefined; stage: string | undefined };
+      /** The name of its service, if other apps reach it under that. */
+      host: string | undefined;
+      /** The name of its service leads to the app `owner` of another folder. */
+      taken: { host: string; owner: string } | undefined;
+      /** The Compose file lets browsers reach it. */
+      isPublished: boolean;
+      isOnlyOffered: boolean;
+      copiedFiles: readonly string[];
+    }
+  | { kind: 'dockerfile'; language: string; hasIgnoreFile: boolean }
+  | {
+      kind: 'store';
+      store: Store;
+      furtherNames: readonly string[];
+      hasVector: boolean;
+      /** The value with which the user has named a server of their own. */
+      ownServer: string | undefined;
+      service: string | undefined;
+      library: string | undefined;
+      isLikely: boolean;
+    }
+  | {
+      kind: 'folder';
+      path: string | undefined;
+      /** What keeps uploads there. Undefined: a volume does. */
+      library: string | undefined;
+      isOnlyOffered: boolean;
+      lacksBucket: boolean;
+    }
+  | {
+      kind: 'process';
+      type: string;
+      count: number;
+      command: string | undefined;
+      stopSeconds: number | undefined;
+      doubt: Doubt | undefined;
+    }
+  | { kind: 'release'; command: string; note?: string | false | undefined; doubt?: Doubt | undefined }
+  | { kind: 'health'; path: string }
+  | { kind: 'sticky'; library: string }
+  /** `gaps` are the references to a store that the app needs too, but has no variable for. */
+  | { kind: 'values'; group: Group; names: readonly string[]; gaps: readonly string[] }
+  | { kind: 'question'; name: string; why: Question };
+
+/** A line of the plan, still without its text. */
+export type Proposal = Step & Pick<Line, 'id' | 'app' | 'source' | 'isChosen' | 'isDone'> & { readonly reason: Reason };
+
+/** What the plan leaves out. */
+export type Omission =
+  | Skipped
+  | ({ source: string } & (
+      | { kind: 'inactiveService'; service: string }
+      | { kind: 'commandForDevelopment'; service: string }
+      | { kind: 'noProcess'; service: string; why: NoProcess }
+      | { kind: 'longStop'; service: string; stopSeconds: number }
+      | { kind: 'runsOnce'; service: string | undefined }
+      | { kind: 'noMigration' }
+      | { kind: 'postdeploy' }
+      | { kind: 'processesOfOtherHost' }
+      | { kind: 'extension'; name: string }
+      | { kind: 'addon'; name: string }
+      | { kind: 'mount'; path: string }
+      | { kind: 'unsetValues'; why: Unset; names: readonly string[] }
+      | { kind: 'keptValues'; app: string; names: readonly string[] }
+      | { kind: 'tool'; service: string }
+      | { kind: 'proxy'; service: string; servesFiles: boolean }
+      | { kind: 'unusedStore'; service: string }
+      | { kind: 'initScripts'; service: string }
+    ));
+
+/** What the cluster can't run, or can't keep when nodes fail. */
+export type Obstacle = { source: string } & (
+  | { kind: 'unusableCompose'; problem: string }
+  | { kind: 'tooManyApps'; file: string; limit: number }
+  | { kind: 'replacesApp'; service: string; app: string }
+  | { kind: 'noDockerfile'; place: string; explanation: string | undefined }
+  | { kind: 'phpFpm' }
+  | { kind: 'ofFramework'; text: string }
+  | { kind: 'otherPort'; name: string; app: string }
+  | { kind: 'migratesInBuild' }
+  | { kind: 'sharedStore'; store: Store; service: string; app: string; owner: string }
+  | { kind: 'secondStore'; store: Store; service: string; app: string }
+  | { kind: 'hostInCode'; store: Store }
+  | { kind: 'hostedDriver'; library: string }
+  | { kind: 'otherDatabase'; library: string }
+  | { kind: 'sqlite'; library: string }
+  | { kind: 'needsNode'; service: string; field: string }
+  | { kind: 'dockerSocket'; service: string; path: string }
+  | { kind: 'mountedFiles'; service: string; path: string }
+  | { kind: 'dataOnDisk'; service: string; path: string }
+  | { kind: 'secondFolder'; path: string }
+  | { kind: 'volumeWithoutFolder'; path: string; app: string }
+  | { kind: 'dividingProxy'; service: string }
+  | { kind: 'otherStore'; service: string; image: string }
+);
+
+export interface Finding {
+  readonly proposal?: Proposal;
+  readonly omission?: Omission;
+  readonly obstacle?: Obstacle;
+  /** The id of the line of the app that has the obstacle. */
+  readonly blocks?: string;
+}
+
+export const leaveOut = (omission: Omission): Finding => ({ omission });

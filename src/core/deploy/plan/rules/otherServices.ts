@@ -1,0 +1,45 @@
+/** The Compose services that become no app. */
+import type { ActiveService } from '../read/files';
+import { shortName } from '../read/roles';
+import type { App } from './app';
+import { leaveOut, type Finding } from './findings';
+import { uses } from './parts';
+import { hostOf } from './valueSigns';
+
+/** The routers take its place, unless it divides the requests by a file. Traefik does that by labels. */
+function judgeProxy({ name: service, source, image, volumes }: ActiveService, apps: readonly App[]): Finding {
+  const isDividing = apps.filter(({ web }) => web !== undefined).length > 1 && !image.includes('traefik');
+  if (isDividing) return { obstacle: { kind: 'dividingProxy', source, service } };
+  const servesFiles = volumes.some(({ target }) => /static|media|public/.test(target));
+  return leaveOut({ kind: 'proxy', source, service, servesFiles });
+}
+
+/** Beside PostgreSQL, a store that no app names is only an option. */
+function judgeOtherStore(store: ActiveService, apps: readonly App[], hasPostgres: boolean): Finding {
+  const { name: service, source, image, hosts } = store;
+  const isNamed = apps.some(
+    ({ services, variables }) => uses(services, store) || variables.some((each) => hosts.includes(hostOf(each) ?? '')),
+  );
+  if (hasPostgres && !isNamed) return leaveOut({ kind: 'unusedStore', source, service });
+  return { obstacle: { kind: 'otherStore', source, service, image: shortName(image) } };
+}
+
+/** The cluster's PostgreSQL and Redis have their own configuration. */
+function leaveOutSetup({ name: service, source, fields, volumes }: ActiveService): Finding[] {
+  const keys = fields.filter((key) => key === 'command' || key === 'build');
+  const hasScripts = volumes.some(({ target }) => target.includes('initdb'));
+  return [
+    leaveOut({ kind: 'unusedKeys', source, service, keys }),
+    ...(hasScripts ? [leaveOut({ kind: 'initScripts', source, service })] : []),
+  ];
+}
+
+export function judgeOtherServices(others: readonly ActiveService[], apps: readonly App[]): Finding[] {
+  const hasPostgres = others.some(({ role }) => role === 'postgres');
+  return others.flatMap((service) => {
+    if (service.role === 'tool') return leaveOut({ kind: 'tool', source: service.source, service: service.name });
+    if (service.role === 'proxy') return judgeProxy(service, apps);
+    if (service.role === 'store') return judgeOtherStore(service, apps, hasPostgres);
+    return leaveOutSetup(service);
+  });
+}

@@ -1,0 +1,158 @@
+/** Divides a folder into the apps that it will be, and finds its own among them. */
+import path from 'node:path';
+import { MAX_APPS, type ActiveService, type Files } from '../read/files';
+import { shortName } from '../read/roles';
+import type { Service } from '../read/service';
+import { chooseBuild, withTarget, type Build } from './builds';
+import type { Obstacle, Omission } from './findings';
+import { findNeeds, type Needs } from './needs';
+import { hostOf } from './valueSigns';
+
+/** The services of one build or image. */
+interface Group {
+  readonly services: readonly Service[];
+  /** Absent: the image of its services is deployed. */
+  readonly build: Build | undefined;
+  /** The folder's own Dockerfile probably includes it. */
+  readonly isDoubtful?: boolean;
+}
+
+/** One app. */
+export interface Part extends Group {
+  readonly needs: Needs;
+}
+
+export interface Layout {
+  /** The first is the folder's own app. */
+  readonly parts: readonly [Part, ...Part[]];
+  /** The services that are no app. */
+  readonly others: readonly ActiveService[];
+  readonly omissions: readonly Omission[];
+  readonly obstacles: readonly Obstacle[];
+}
+
+/** Such an image runs the code that a Compose file mounts into it. */
+const isRuntime = (image: string): boolean => /^(?:node|python|golang|ruby|php|bun|deno)$/.test(shortName(image));
+
+/** Whether one of the services depends on `other`, or has a value that points to it. */
+export const uses = (services: readonly Service[], other: Service): boolean =>
+  services.some(
+    ({ dependsOn, variables }) =>
+      dependsOn.includes(other.name) || variables.some((each) => other.hosts.includes(hostOf(each) ?? '')),
+  );
+
+export const getsRequests = ({ ports, isRouted }: Service): boolean => ports.length > 0 || isRouted;
+
+/** It may be a data store that the plan does not know. A Dockerfile without a command of its own only configures another's program. */
+export const isForeignWithVolume = ({ build, services }: Group): boolean =>
+  !/^[ \t]*(?:CMD|ENTRYPOINT|WORKDIR)\b/im.test(build?.text ?? '') &&
+  services.some(({ volumes }) =>
+    volumes.some(({ from, target }) => !/^[./]/.test(from) || /data|\/var\/lib\//.test(from + target)),
+  );
+
+/** A proxy with its configuration in its image is an app too, if it divides the requests between several. */
+function selectApps(services: readonly ActiveService[]): ActiveService[] {
+  const origins = services.flatMap(({ role, build, image }) => (role === 'app' ? (build?.context ?? image) : []));
+  const hasSeveral = new Set(origins).size > 1;
+  return services.filter(
+    ({ role, build }) => role === 'app' || (role === 'proxy' && build !== undefined && hasSeveral),
+  );
+}
+
+function groupByBuild(services: readonly ActiveService[]): Group[] {
+  const groups = new Map<string, Group>();
+  for (const service of services) {
+    // A service may run the image that another one builds.
+    const context = service.context ?? services.find((other) => other.image === service.image && other.build)?.context;
+    const build = context && chooseBuild(context);
+    const key = build === undefined ? service.image : `${build.place} ${build.dockerfile ?? ''}`;
+    groups.set(key, { build, services: [...(groups.get(key)?.services ?? []), service] });
+  }
+  return [...groups.values()];
+}
+
+const hasBuild = ({ build }: Group): boolean => build !== undefined;
+
+/** The likeliest to be the public app first: it is no store, it has a port, and no other app calls it. */
+function rankGroups(groups: readonly Group[]): Group[] {
+  const rank = (group: Group): number => {
+    const isUsed = groups.some((other) => other !== group && group.services.some((each) => uses(other.services, each)));
+    const mayBeStore = isForeignWithVolume(group) && (isUsed || groups.some(hasBuild));
+    return 4 * Number(!mayBeStore) + 2 * Number(group.services.some(getsRequests)) + Number(!isUsed);
+  };
+  const ranks = new Map(groups.map((group) => [group, rank(group)]));
+  return groups.toSorted((a, b) => (ranks.get(b) ?? 0) - (ranks.get(a) ?? 0));
+}
+
+/** A project's Compose file often runs the published image of the project itself, or mounts its code into a bare one. */
+const runsOwnCode = ({ build, services }: Group, own: Build, others: readonly Service[]): boolean =>
+  build === undefined &&
+  (others.some((other) => uses(services, other)) ||
+    services.some(
+      ({ name, image }) =>
+        /^(?:app|web)$/.test(name) || shortName(image) === path.basename(own.folder) || isRuntime(image),
+    ));
+
+/** Puts the folder's own app first. `own` is what the folder is without its Compose file. */
+function withMainFirst(
+  groups: readonly Group[],
+  own: Build,
+  others: readonly Service[],
+  isDockerfileChosen: boolean,
+): [Group, ...Group[]] {
+  const first = (main: Group, build = main.build): [Group, ...Group[]] => [
+    { ...main, build },
+    ...groups.filter((group) => group !== main),
+  ];
+  const ranked = rankGroups(groups);
+  const atTop = ranked.filter(({ build }) => build?.place === '');
+  const same = atTop.find(({ build }) => build?.dockerfile === own.dockerfile);
+  const builtAtTop = same ?? (isDockerfileChosen ? undefined : atTop[0]);
+  if (builtAtTop !== undefined) return first(builtAtTop);
+
+  const isOwnAnApp = own.problem === undefined && (own.dockerfile !== undefined || !groups.some(hasBuild));
+  if (!isOwnAnApp && ranked[0] !== undefined) return first(ranked[0]);
+
+  const itself = ranked.find((group) => runsOwnCode(group, own, others));
+  if (itself === undefined)
+    return [{ build: own, services: [] }, ...groups.map((group) => ({ ...group, isDoubtful: hasBuild(group) }))];
+  const isPublished = own.dockerfile === undefined && itself.services.some(({ image }) => !isRuntime(image));
+  return isPublished ? first(itself) : first(itself, own);
+}
+
+function toPart(group: Group): Part {
+  const build = group.build && withTarget(group.build, group.services);
+  return { ...group, build, needs: findNeeds(build) };
+}
+
+export function divideIntoParts({ own, isDockerfileChosen, composeFile, compose }: Files): Layout {
+  const build = chooseBuild(own);
+  const withoutCompose = (obstacle: Obstacle): Layout => ({
+    parts: [toPart({ build, services: [] })],
+    others: [],
+    omissions: [],
+    obstacles: [obstacle],
+  });
+  if ('problem' in compose)
+    return withoutCompose({ kind: 'unusableCompose', source: composeFile, problem: compose.problem });
+
+  const apps = selectApps(compose.services);
+  const groups = groupByBuild(apps);
+  const surplus = groups[MAX_APPS]?.services[0];
+  if (surplus !== undefined)
+    return withoutCompose({ kind: 'tooManyApps', source: composeFile, file: surplus.source, limit: MAX_APPS });
+
+  const others = compose.services.filter((service) => !apps.includes(service));
+  const [main, ...rest] = withMainFirst(groups, build, others, isDockerfileChosen);
+  const inactive = compose.inactive.map(({ name, source }): Omission => ({
+    kind: 'inactiveService',
+    source,
+    service: name,
+  }));
+  return {
+    parts: [toPart(main), ...rest.map(toPart)],
+    others,
+    omissions: [...compose.skipped, ...inactive],
+    obstacles: [],
+  };
+}

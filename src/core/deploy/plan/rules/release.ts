@@ -1,0 +1,71 @@
+/** Which command runs before each release. */
+import { expandScripts } from '../../facts/manifest';
+import { editOf, inFolder, propose, refuse, type App } from './app';
+import { findMigration, MIGRATES, type Offer } from './commands';
+import { leaveOut, type Finding } from './findings';
+import { storedCommand } from './running';
+
+const proposeOfProcfile = (app: App, command: string): Finding =>
+  propose(app, 'release', {
+    step: { kind: 'release', command: undefined, isDeclared: true },
+    reason: { kind: 'release', command },
+    source: inFolder(app, 'Procfile'),
+    isDone: app.found?.isReleased === true,
+  });
+
+function offerOfOtherHost({ needs }: App): Offer | undefined {
+  const found = needs.otherHosts?.release.find(({ sign }) => sign !== '' && !sign.includes('\n'));
+  return found && { command: found.sign, source: found.source };
+}
+
+function offerOfMigration({ needs, processes }: App): Offer | undefined {
+  const start = needs.procfile.get('web') ?? processes.types.find(({ type }) => type === 'web')?.command;
+  return findMigration(needs, start?.includes('$') === true ? undefined : start);
+}
+
+/** A service that runs once comes first, then another host's file, and last the framework. One without a doubt wins. */
+function chooseOffer(app: App, hasDatabase: boolean): { offer: Offer | undefined; isDeclared: boolean } {
+  const ofServices = app.processes.release;
+  const declared = offerOfOtherHost(app);
+  const found = declared ?? (hasDatabase ? offerOfMigration(app) : undefined);
+  const offers = [ofServices, found && { ...found, source: inFolder(app, found.source) }].filter(
+    (each) => each !== undefined,
+  );
+  const offer = offers.find(({ doubt }) => doubt === undefined) ?? offers[0];
+  return { offer, isDeclared: declared !== undefined || offer === ofServices };
+}
+
+/** The user's own command takes the place of the offer. */
+function proposeCommand(app: App, offer: Offer | undefined, isDeclared: boolean): Finding | undefined {
+  const stored = storedCommand(app, 'release');
+  const own = editOf(app, 'release').text ?? stored;
+  const { command, note, doubt }: Partial<Offer> = own === undefined ? (offer ?? {}) : { command: own };
+  if (command === undefined) return undefined;
+  return propose(app, 'release', {
+    step: { kind: 'release', command, isDeclared },
+    reason: { kind: 'release', command, note, doubt },
+    source: offer?.source ?? '',
+    isDone: stored !== undefined,
+    isChosen: doubt === undefined,
+  });
+}
+
+export function proposeRelease(app: App, hasDatabase: boolean): Finding[] {
+  const listed = app.needs.procfile.get('release');
+  if (listed !== undefined) return [proposeOfProcfile(app, listed)];
+  const { offer, isDeclared } = chooseOffer(app, hasDatabase);
+  const line = proposeCommand(app, offer, isDeclared);
+  if (line === undefined)
+    return hasDatabase && app.build !== undefined ? [leaveOut({ kind: 'noMigration', source: '' })] : [];
+  const ofServices = app.processes.release;
+  if (ofServices === undefined || ofServices === offer) return [line];
+  return [leaveOut({ kind: 'runsOnce', source: ofServices.source, service: undefined }), line];
+}
+
+/** A build has no database. */
+export function refuseMigrationInBuild(app: App, hasDatabase: boolean): Finding[] {
+  const { image, code } = app.needs;
+  const runsBuildScript = /\b(?:npm|pnpm|yarn|bun)(?: run)? build\b(?!:)/.test(image.text);
+  if (!hasDatabase || !runsBuildScript || !MIGRATES.test(expandScripts('npm run build', code))) return [];
+  return [refuse(app, { kind: 'migratesInBuild', source: inFolder(app, 'package.json') })];
+}

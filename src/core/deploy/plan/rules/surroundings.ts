@@ -1,0 +1,62 @@
+/** What the values of an app can point to, once the apps and their stores are chosen. */
+import { variableOf } from '../../../model/databaseNames';
+import { internalHost } from '../../../model/names';
+import { REDIS_VARIABLE } from '../../../model/redis';
+import { readPorts } from '../../exposedPorts';
+import type { ActiveService } from '../read/files';
+import { sendsOwn, type App } from './app';
+import { isPrivateApp } from './apps';
+import { furtherDatabasesOf } from './stores';
+import type { Destination, Surroundings } from './value';
+import { COMMON_VALUES, sampleOf, type Store } from './valueSigns';
+
+/** What all apps of the folder share. */
+export interface Network extends Pick<Surroundings, 'hosts' | 'localPorts'> {
+  /** The apps that are deployed. */
+  readonly apps: readonly App[];
+}
+
+function destinationOf({ role }: ActiveService): Destination {
+  if (role === 'postgres') return 'database';
+  return role === 'redis' ? role : 'gone';
+}
+
+/** The ports at which the app answers on the developer's computer. */
+function localPortsOf({ web, variables, build }: App): string[] {
+  if (web !== undefined) return web.ports.map(({ published }) => published).filter(Boolean);
+  const named = variables.find(({ name }) => name === 'PORT');
+  return [sampleOf(named ?? { name: 'PORT' }) || String(readPorts(build?.text ?? '', true).port)];
+}
+
+/** `apps` are those of `all` that are deployed. */
+export function mapNetwork(all: readonly App[], apps: readonly App[], others: readonly ActiveService[]): Network {
+  const hosts = new Map<string, Destination>();
+  for (const service of others) for (const host of service.hosts) hosts.set(host, destinationOf(service));
+  for (const app of all)
+    for (const host of app.services.flatMap((service) => service.hosts))
+      hosts.set(host, apps.includes(app) ? { app: app.name } : 'gone');
+  // Of two apps with one port, the first counts.
+  const ports = apps
+    .toReversed()
+    .flatMap((app) =>
+      localPortsOf(app).map((port) => [port, { app: app.name, isPrivate: isPrivateApp(app) }] as const),
+    );
+  return { apps, hosts, localPorts: new Map(ports) };
+}
+
+export function surroundingsOf(app: App, stores: readonly Store[], { apps, hosts, localPorts }: Network): Surroundings {
+  const variablesOf = (store: Store): string[] =>
+    store === 'redis' ? [REDIS_VARIABLE] : ['', ...furtherDatabasesOf(app)].map(variableOf);
+  const meanings = [COMMON_VALUES, ...app.needs.ask('values').map(({ value }) => value)];
+  return {
+    app: app.name,
+    stores,
+    provided: stores.flatMap(variablesOf),
+    hosts,
+    localPorts,
+    internalHosts: apps.length > 1 ? [internalHost(app.name), ...(app.web?.hosts.slice(0, 1) ?? [])] : [],
+    meanings: new Map(meanings.flatMap((each) => Object.entries(each))),
+    variables: new Map(app.variables.map((each) => [each.name, each])),
+    sendsOwn: sendsOwn(app),
+  };
+}

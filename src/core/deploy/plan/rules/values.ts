@@ -1,0 +1,187 @@
+/** Decides where each configuration value of an app comes from. What the user wrote wins, unless it can't be right in the cluster. */
+import { isSecretName } from '../../../model/buildValues';
+import { checkConfigKey } from '../../../model/nameRules';
+import type { Secret } from '../../frameworks/framework';
+import type { Variable } from '../read/variables';
+import { findAddress, findReference, followService } from './addresses';
+import type { Group, Question, Unset } from './findings';
+import { examine, filled, ownValueOf, type Surroundings, type Value } from './value';
+import { findHost, isPlaceholder, isRemote } from './valueSigns';
+
+/** With none of these, the plan passes over the value in silence. */
+interface Outcome {
+  readonly set?: { readonly group: Group; readonly value: string | Secret };
+  readonly ask?: Question;
+  readonly unset?: Unset | undefined;
+}
+
+export type Decision = Variable & Outcome;
+
+/** Undefined: the rule does not apply. */
+type Rule = (value: Value, around: Surroundings) => Outcome | undefined;
+
+/** The first that applies decides. */
+const RULES: readonly Rule[] = [
+  dropInvalidName,
+  leaveToCluster,
+  pointToStore,
+  choosePostgres,
+  leavePortToImage,
+  switchToProduction,
+  fillInAddress,
+  generateAppSecret,
+  askInsteadOfSecretInRepository,
+  dropUnreachable,
+  sendOwnValueOrSecret,
+  setSharedValue,
+  leaveEmptyValueAlone,
+  listNameWithoutValue,
+  setSafeExample,
+  offerExample,
+];
+
+export const decideValues = (around: Surroundings): Decision[] =>
+  [...around.variables.values()].map((variable) => ({ ...variable, ...decide(examine(variable, around), around) }));
+
+function decide(value: Value, around: Surroundings): Outcome {
+  for (const rule of RULES) {
+    const outcome = rule(value, around);
+    if (outcome !== undefined) return outcome;
+  }
+  return {};
+}
+
+const NAME_LENGTH = 200;
+const FOR_DEVELOPMENT = /(?:^|\.)(?:dev|development|local|debug|test|1|true|on|yes)$/i;
+/** Code reads these to learn where it runs. */
+const OF_RUNTIME =
+  /^(?:HOME|HOSTNAME|PATH|PWD|NEXT_RUNTIME|(?:VERCEL|REPL|REPLIT|RAILWAY|RENDER|FLY|HEROKU)(?:_\w+)?)$/;
+const OTHER_ENGINE = /^(django\.db\.backends\.)?(?:(?:better-)?sqlite3?|mysql2?|mariadb)$/i;
+/** The words by which apps choose a store. */
+const NAMES_STORE = {
+  database: /^(?:django\.db\.backends\.)?(?:pg|pgsql|postgres\w{0,12})(?:\+\w+)?(?::\/\/)?$/,
+  redis: /^redis$/,
+};
+
+const set = (group: Group, value: string | Secret): Outcome => ({ set: { group, value } });
+
+const askIfRequired = ({ isRequired }: Value, unset?: Unset): Outcome =>
+  isRequired === true ? { ask: 'noValue' } : { unset };
+
+/** The best text that a file has for the value, as the cluster needs it. Undefined: it points to something that the cluster lacks. */
+const textInCluster = (value: Value, around: Surroundings): string | undefined =>
+  followService(value.name, value.written ?? filled(value.example) ?? ownValueOf(value) ?? '', around);
+
+/** It has the name of a secret, or is the address of a server outside with a password in it. */
+function isSecret({ name, sample, written }: Value, { hosts }: Surroundings): boolean {
+  const hasLogin = /:\/\/[^/:]*:[^/@]+@/.test(sample) && isRemote(name, written, hosts);
+  return hasLogin || (isSecretName(name) && !/^(?:true|false)$/i.test(sample));
+}
+
+function dropInvalidName({ name }: Value): Outcome | undefined {
+  return checkConfigKey(name, NAME_LENGTH) === undefined ? undefined : { unset: 'invalidName' };
+}
+
+/** A driver in the scheme, as in postgresql+asyncpg, is the only reason to compose one of the cluster's own URLs. */
+function leaveToCluster(value: Value, around: Surroundings): Outcome | undefined {
+  if (!around.provided.includes(value.name)) return undefined;
+  return findReference(value, around)?.text.includes('+') === true ? undefined : {};
+}
+
+function pointToStore(value: Value, around: Surroundings): Outcome | undefined {
+  const reference = findReference(value, around);
+  return reference && set(reference.store, reference.text);
+}
+
+/** The app would go on without the database that it gets. Only Django's word for PostgreSQL is known. */
+function choosePostgres(value: Value, { stores }: Surroundings): Outcome | undefined {
+  const { name, written, example, fallback, sample } = value;
+  // A value in .env does not count unless it is sent.
+  if (!stores.includes('database') || NAMES_STORE.database.test(written ?? example ?? '')) return undefined;
+  if (written !== undefined && !/DB|DATABASE|SQL/.test(name)) return undefined;
+  const engine = OTHER_ENGINE.exec(written ?? filled(fallback) ?? sample);
+  if (engine === null) return undefined;
+  return engine[1] === undefined ? { ask: 'engine' } : set('database', `${engine[1]}postgresql`);
+}
+
+/** The port of the developer's computer would take the place of the image's own. */
+function leavePortToImage({ name, value, own }: Value): Outcome | undefined {
+  return name === 'PORT' && value === undefined ? { unset: own && 'forDevelopment' } : undefined;
+}
+
+function switchToProduction(value: Value): Outcome | undefined {
+  const { meaning, written } = value;
+  if (typeof meaning !== 'object' || !('switchTo' in meaning)) return undefined;
+  if (written !== undefined && !FOR_DEVELOPMENT.test(written)) return undefined;
+  return meaning.switchTo === 'False' ? turnDebugOff(value) : set('production', meaning.switchTo);
+}
+
+/** Some code takes any text for true, so DEBUG stays unset if that is known to turn it off. */
+function turnDebugOff({ offWord, isRead, isRequired, fallback, sample, written }: Value): Outcome {
+  if (offWord !== undefined) return set('production', offWord);
+  const isOffByDefault = isRead === true && isRequired !== true && !FOR_DEVELOPMENT.test(fallback ?? '');
+  const isSwitch = /^(?:[01]|true|false|on|yes)?$/i.test(sample);
+  if (isOffByDefault || !isSwitch) return written === undefined ? {} : { unset: 'forDevelopment' };
+  return set('production', /^\d$/.test(fallback ?? sample) ? '0' : 'False');
+}
+
+function fillInAddress(value: Value, around: Surroundings): Outcome | undefined {
+  const address = findAddress(value, around);
+  return address === undefined ? undefined : set('address', address);
+}
+
+/** Only the app has to know such a secret, so any random one will do. */
+function generateAppSecret({ isOwn, meaning }: Value): Outcome | undefined {
+  return !isOwn && typeof meaning === 'object' && 'bytes' in meaning ? set('secret', meaning) : undefined;
+}
+
+/** A secret in the repository is not secret, so it never goes live. */
+function askInsteadOfSecretInRepository(value: Value, around: Surroundings): Outcome | undefined {
+  if (value.isOwn || !isSecret(value, around)) return undefined;
+  const { written, fallback = '', example = '', isRequired, shape } = value;
+  // Unlike an example, the code's own default would go live, even if it is `changeme`.
+  const hasDefault = !/^(?:None)?$/.test(fallback);
+  const hasExample = isRequired !== false && !isPlaceholder(example);
+  const isTakenByCompose = filled(shape) !== undefined && ownValueOf(value) !== undefined;
+  return written !== undefined || hasDefault || hasExample || isTakenByCompose ? { ask: 'noValue' } : undefined;
+}
+
+function dropUnreachable(value: Value, around: Surroundings): Outcome | undefined {
+  return textInCluster(value, around) === undefined ? askIfRequired(value, 'unreachable') : undefined;
+}
+
+/** This is the only rule that lets a secret from a file go live: it is the user's own, and they have agreed to send `.env`. */
+function sendOwnValueOrSecret(value: Value, around: Surroundings): Outcome | undefined {
+  return value.isOwn ? set('own', textInCluster(value, around) ?? '') : undefined;
+}
+
+function setSharedValue(value: Value, around: Surroundings): Outcome | undefined {
+  return value.written === undefined ? undefined : set('file', textInCluster(value, around) ?? '');
+}
+
+function leaveEmptyValueAlone({ value }: Value): Outcome | undefined {
+  return value === '' ? {} : undefined;
+}
+
+/** A placeholder is no value, and neither is the example of a secret. */
+function listNameWithoutValue(value: Value, around: Surroundings): Outcome | undefined {
+  const { name, example, lacksDefault } = value;
+  const hasExample = filled(example) !== undefined && !isPlaceholder(textInCluster(value, around) ?? '');
+  if (hasExample && !isSecret(value, around)) return undefined;
+  const isExpected = example !== undefined || (lacksDefault === true && !OF_RUNTIME.test(name));
+  return askIfRequired(value, isExpected && ownValueOf(value) === undefined ? 'empty' : undefined);
+}
+
+/** An example is safe if it names another app or a store of the plan, or if it is required and names no server or person. */
+function setSafeExample(value: Value, around: Surroundings): Outcome | undefined {
+  const text = textInCluster(value, around) ?? '';
+  const namesApp = text !== value.example;
+  const namesStore = around.stores.some((store) => NAMES_STORE[store].test(text));
+  const isNeutral = findHost(value.name, text) === undefined && !text.includes('@');
+  return namesApp || namesStore || (value.isRequired === true && isNeutral) ? set('example', text) : undefined;
+}
+
+/** Any other example is written for a developer's computer, or for its author's servers. */
+function offerExample(value: Value): Outcome {
+  return { ...set('options', value.example ?? ''), ...askIfRequired(value) };
+}

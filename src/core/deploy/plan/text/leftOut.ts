@@ -1,0 +1,63 @@
+/** The text of what a plan leaves out. A later deploy knows a note by its text, unless it has subjects. */
+import { noteUnusedKeys } from '../../facts/unusedKeys';
+import type { Note } from '../plan';
+import type { NoProcess, Omission, Unset } from '../rules/findings';
+import { listValues, say, type Wording } from './wording';
+
+const NO_PROCESS: Readonly<Record<NoProcess, string>> = {
+  procfileHasWorkers: 'the Procfile lists the workers',
+  secondServer: 'only one process type of an app gets requests',
+  otherStage: 'it runs in another stage of the Dockerfile',
+  noCommand: 'it has no command of its own',
+};
+
+const UNSET: Readonly<Record<Unset, string>> = {
+  unreachable: 'Values that point to localhost or to a service that is left out',
+  forDevelopment: 'Values for development',
+  invalidName: 'Values whose names are not valid',
+  empty: 'Names that have no value, and stay unset. If the app needs one, set it with Set App Configuration',
+};
+
+const OMISSIONS: Wording<Omission, string | readonly Omit<Note, 'source'>[]> = {
+  note: ({ text, subjects }) => [{ text, ...(subjects && { subjects }) }],
+  unreadableFile: ({ problem }) => `This file: ${problem}`,
+  otherComposeFile: () => 'This Compose file, which is not read',
+  missingEnvFile: () => 'The values of this env_file, which does not exist',
+  unusedKeys: ({ keys, source, service }) => noteUnusedKeys(keys, source, service),
+
+  inactiveService: ({ service }) => `The service ${service}, whose profile is not turned on`,
+  tool: ({ service }) => `The service ${service}, which is a tool for development or upkeep`,
+  proxy: ({ service, servesFiles }) =>
+    `The proxy ${service}, because the cluster has routers${servesFiles ? '. The app has to serve its static files itself' : ''}`,
+  unusedStore: ({ service }) => `The service ${service}, which no app names`,
+
+  commandForDevelopment: ({ service }) => `The command of ${service}, which is for development`,
+  noProcess: ({ service, why }) => `The service ${service}, because ${NO_PROCESS[why]}`,
+  longStop: ({ service, stopSeconds }) =>
+    `The "stop_grace_period" of ${service} beyond ${stopSeconds} seconds, after which it is killed`,
+  runsOnce: ({ service }) =>
+    `The service ${service === undefined ? 'that' : `${service}, which`} runs once. If the app needs it, use Run Command in App`,
+  postdeploy: () => 'The "postdeploy" script, which Heroku runs only once. If the app needs it, use Run Command in App',
+  processesOfOtherHost: () => 'The processes that this file lists. Put the ones that the app needs into a Procfile',
+  noMigration: () =>
+    'Migrations, because none were found. Unless the app creates its tables itself, add a release command in App Settings',
+
+  extension: ({ name }) =>
+    `The extension ${name}, which the cluster's PostgreSQL lacks. A migration that needs it fails`,
+  initScripts: ({ service }) =>
+    `The scripts that the service ${service} runs at its first start. If they create tables, run them with Open psql`,
+  addon: ({ name }) => `The add-on ${name}, which only Heroku has`,
+  mount: ({ path }) =>
+    `The mount at ${path}. The app sees what its image has there, and files that it writes there are lost at each deploy`,
+
+  unsetValues: ({ why, names }) => [{ text: `${UNSET[why]}: ${listValues(names)}`, subjects: names }],
+  keptValues: ({ app, names }) => [
+    { text: `Values that ${app} already has, and keeps: ${listValues(names)}`, subjects: [] },
+  ],
+};
+
+export function describeOmission(omission: Omission): Note[] {
+  const { source } = omission;
+  const said = say(OMISSIONS, omission);
+  return typeof said === 'string' ? [{ text: said, source }] : said.map((note) => ({ ...note, source }));
+}

@@ -1,0 +1,128 @@
+/** The text of each line of a plan. */
+import { joinNames } from '../../../model/format';
+import { internalHost } from '../../../model/names';
+import { shortenDrizzlePush } from '../../frameworks/drizzle';
+import type { Line } from '../plan';
+import type { Doubt, Group, Proposal, Question, Reason } from '../rules/findings';
+import { listValues, say, STORE_WORDS, type Wording } from './wording';
+
+type Of<Kind extends Reason['kind']> = Reason & { readonly kind: Kind };
+
+/** Hides what a command may have of passwords. */
+export const showCommand = (command: string): string =>
+  shortenDrizzlePush(command)
+    .replaceAll(/export \w+=\S*; |\$ENTRYPOINT /g, '')
+    .replaceAll(/(:\/\/)[^\s/]{1,200}@|((?:pass|secret|token|key|auth)[\w-]{0,30}[= ])[^\s-]\S*/gi, '$1$2***')
+    .replace('$CMD', "the image's command");
+
+/** Joins the sentences that are due. A line has no full stop at its end. */
+const sentences = (...parts: (string | false | undefined)[]): string => parts.filter(Boolean).join('. ');
+
+const DOUBTS: Wording<Doubt> = {
+  ofFramework: ({ text }) => text,
+  notCopied: ({ file }) => `the Dockerfile does not copy ${file} into the image`,
+  notInstalled: ({ tool }) => `the Dockerfile does not install ${tool} and npm in the image`,
+  notOnPath: ({ tool }) => `${tool} is in an environment that may not be on the image's PATH`,
+  mayBeForDevelopment: () => 'the script may be for development',
+  migratesAtStart: () => "the app's start command has a migration of its own",
+  mayDoMore: ({ service }) => `the service ${service} may do more than migrate, and would run at every release`,
+};
+
+const describeDoubt = (doubt: Doubt | undefined, otherwise: string): string | undefined =>
+  doubt && `It is only offered, because ${say(DOUBTS, doubt)}. Without it, ${otherwise}`;
+
+const GROUPS: Readonly<Record<Group, (names: string) => string>> = {
+  database: (names) => `Point ${names} to the database`,
+  redis: (names) => `Point ${names} to Redis`,
+  address: (names) => `Put the app's address in ${names}`,
+  production: (names) => `Set ${names} for production`,
+  file: (names) => `Set ${names}`,
+  secret: (names) => `Generate ${names}`,
+  example: (names) => `Set ${names} as in the example`,
+  options: (names) => `Set ${names} as in the example, which may be meant for development. Otherwise they stay unset`,
+  own: (names) => `Send your own ${names}`,
+  typed: (names) => `Set ${names} as you entered`,
+};
+
+const QUESTIONS: Readonly<Record<Question, string>> = {
+  noValue: 'which has no value of its own',
+  keyOfData: 'because data that exists may need the key that it was written with',
+  engine: "because without the app's word for PostgreSQL it chooses another database",
+};
+
+function describeOrigin(from: Of<'app'>['from']): string {
+  if ('image' in from) return `the image ${from.image}`;
+  const { place, dockerfile, stage } = from;
+  if (dockerfile === undefined) return place === '' ? 'this folder' : `the folder ${place}`;
+  return stage === undefined ? place + dockerfile : `${place}${dockerfile}, stage ${stage}`;
+}
+
+function describeApp(app: Of<'app'>): string {
+  const { name, isPrivate, from, host, taken, isPublished, isOnlyOffered, copiedFiles } = app;
+  const address = isPrivate && host !== undefined ? `, at http://${host}` : '';
+  return sentences(
+    `${isPrivate ? 'Private app' : 'App'} ${name}, from ${describeOrigin(from)}${address}`,
+    taken &&
+      `Warning: code that calls http://${taken.host} reaches the app ${taken.owner} and its data. Values follow, but code has to use ${internalHost(name)}`,
+    isPrivate && isPublished && 'Browsers reach it only if you make it public',
+    isOnlyOffered && 'It is only offered. Without it, calls to it fail',
+    copiedFiles.length > 0 &&
+      `The build gets ${joinNames(copiedFiles)} with every secret in it, unless you add it to .dockerignore`,
+  );
+}
+
+function describeStore({ store, furtherNames, hasVector, ownServer, service, library, isLikely }: Of<'store'>): string {
+  const { title } = STORE_WORDS[store];
+  const what = furtherNames.length > 0 ? `${title}s: the app's own, ${furtherNames.join(', ')}` : title;
+  if (ownServer !== undefined) return `${what}, in place of your own ${ownServer}`;
+  const forLibrary = library === undefined ? '' : `, for ${library}`;
+  const why = service === undefined ? forLibrary : `, in place of the service ${service}`;
+  return sentences(
+    `${what}${hasVector ? ' with pgvector' : ''}${why}`,
+    !isLikely && 'It is only offered: add it if the app needs one',
+  );
+}
+
+function describeFolder({ path, library, isOnlyOffered, lacksBucket }: Of<'folder'>): string {
+  const where = path === undefined ? ', whose path you have to enter' : ` at ${path}`;
+  return sentences(
+    `Shared folder${where}, ${library === undefined ? 'in place of a volume' : `for ${library}`}`,
+    isOnlyOffered && lacksBucket && 'It needs a bucket: run Add Shared Folder',
+    isOnlyOffered && 'Without it, files there are lost at each deploy',
+  );
+}
+
+function describeProcess({ type, count, command, stopSeconds, doubt }: Of<'process'>): string {
+  const stop = stopSeconds === undefined ? '' : ` with ${stopSeconds} s to stop`;
+  const runs = command === undefined ? '' : `: ${showCommand(command)}`;
+  return sentences(
+    `${count} ${type} ${count === 1 ? 'process' : 'processes'}${stop}${runs}`,
+    describeDoubt(doubt, 'no background job runs'),
+  );
+}
+
+const LINES: Wording<Reason> = {
+  app: describeApp,
+  dockerfile: ({ language, hasIgnoreFile }) =>
+    `Write ${hasIgnoreFile ? 'a Dockerfile and a .dockerignore' : 'a Dockerfile'} for ${language}`,
+  store: describeStore,
+  folder: describeFolder,
+  process: describeProcess,
+  release: ({ command, note, doubt }) =>
+    sentences(
+      `Release command: ${showCommand(command)}`,
+      note,
+      describeDoubt(doubt, 'no migration runs before a release'),
+    ),
+  health: ({ path }) => `Health check: ${path}`,
+  sticky: ({ library }) => `Sticky sessions, for ${library}`,
+  values: ({ group, names, gaps }) =>
+    sentences(
+      GROUPS[group](listValues(names)),
+      gaps.length > 0 &&
+        `Unless the app reads ${group.toUpperCase()}_URL, it also needs ${joinNames(gaps)}, but no variable was found for that`,
+    ),
+  question: ({ name, why }) => `Ask for ${name}, ${QUESTIONS[why]}`,
+};
+
+export const describeProposal = ({ reason, ...line }: Proposal): Line => ({ ...line, text: say(LINES, reason) });

@@ -1,0 +1,53 @@
+/** The text of what won't work: the cause first, then what to do. */
+import { DATABASE_VARIABLE } from '../../../model/database';
+import type { Note } from '../plan';
+import type { Obstacle } from '../rules/findings';
+import { say, STORE_WORDS, type Wording } from './wording';
+
+const OBSTACLES: Wording<Obstacle> = {
+  unusableCompose: ({ problem }) => `The Compose file is not used. ${problem}`,
+  tooManyApps: ({ file, limit }) => `The Compose file is not used. ${file} has more than ${limit} apps.`,
+  replacesApp: ({ service, app }) =>
+    `The service ${service} would replace the app ${app}. Choose another name for this app.`,
+  noDockerfile: ({ place, explanation = 'No app was found in it.' }) =>
+    `${place || 'The folder'} has no Dockerfile, and none can be written for it. ${explanation}`,
+  phpFpm: () => 'The image runs PHP-FPM, but the routers speak only HTTP. Use an image with a web server.',
+  ofFramework: ({ text }) => text,
+  otherPort: ({ name, app }) =>
+    `${name} of ${app} points to a worker or to a second port, but only the web port of an app can be reached.`,
+  dividingProxy: ({ service }) =>
+    `The proxy ${service} divides the requests between several apps by a file that nodes don't have. Copy that file in with a Dockerfile.`,
+
+  migratesInBuild: () =>
+    'The build script runs a migration, but a build has no database. Take it out of the script, and use a release command.',
+  sharedStore: ({ store, service, app, owner }) =>
+    `${app} and ${owner} share the service ${service}, but a ${STORE_WORDS[store].title} belongs to one app. Build both from one Dockerfile.`,
+  secondStore: ({ store, service, app }) =>
+    `${app} also uses the service ${service}, but its values would point to the same ${STORE_WORDS[store].title}.`,
+  hostInCode: ({ store }) =>
+    `The code names the host of its ${STORE_WORDS[store].title}, but the cluster's has another address and password. Read ${STORE_WORDS[store].variable} in this line.`,
+  hostedDriver: ({ library }) =>
+    `The app uses ${library}, which speaks HTTPS or WebSocket and can't reach the cluster's PostgreSQL. Switch to pg, or give the app your own ${DATABASE_VARIABLE}.`,
+  otherDatabase: ({ library }) =>
+    `The app uses ${library}, but PostgreSQL is the only database that the cluster keeps when nodes fail. Switch to it, or use a database outside the cluster.`,
+  sqlite: ({ library }) =>
+    `The app uses SQLite (${library}). Each process would have its own file, and lose it at every deploy. Switch to PostgreSQL.`,
+  otherStore: ({ service, image }) =>
+    `The service ${service} (${image || 'a data store'}) can't run here: apps have no disk of their own, and get only HTTP requests. Use PostgreSQL, Redis or a shared folder, or run it outside the cluster.`,
+
+  needsNode: ({ service, field }) => `${service} sets "${field}", but apps get no access to their node.`,
+  dockerSocket: ({ service }) =>
+    `${service} mounts the Docker socket, which would give it control of the whole cluster.`,
+  mountedFiles: ({ service, path }) =>
+    `${service} mounts files at ${path}, which nodes don't have. Copy them in with a Dockerfile.`,
+  dataOnDisk: ({ service, path }) =>
+    `${service} keeps data in ${path}, which would be lost at each deploy. If that is a database such as SQLite, use PostgreSQL. For plain files, run Add Shared Folder.`,
+  secondFolder: ({ path }) => `An app has only one shared folder, so the files in ${path} are lost at each deploy.`,
+  volumeWithoutFolder: ({ path, app }) =>
+    `The files in ${path} would be lost at each deploy. Create ${app}, and run Add Shared Folder, which needs a bucket.`,
+};
+
+export const describeObstacle = (obstacle: Obstacle): Note => ({
+  text: say(OBSTACLES, obstacle),
+  source: obstacle.source,
+});

@@ -27,6 +27,7 @@ import { applyServices, removeServices, serviceTargets } from './services';
 import { checkOf, startSecondsOf } from './serviceSpec';
 import { describeKill, isStopRequested } from './stopReleaseCommand';
 import { withCurrentCheck } from './healthOfRelease';
+import type { ChangeKind } from './changeKind';
 import { isReleaseCommandDue } from './releaseCommand';
 
 /** Long enough for a cancelled change to give up its lock. */
@@ -77,7 +78,7 @@ async function lock(
 /** Runs `work` while no other change of the app can. If this node dies, the leader takes the lock away. */
 export async function withLock<T>(
   agent: Agent,
-  { app, what, signal }: { readonly app: string; readonly what: string; readonly signal: AbortSignal },
+  { app, what, signal }: { readonly app: string; readonly what: ChangeKind; readonly signal: AbortSignal },
   work: (id: string, old: AppRecord) => Promise<T>,
 ): Promise<T> {
   const id = newId();
@@ -104,7 +105,7 @@ export async function withLock<T>(
 export async function changeApp(
   agent: Agent,
   stream: Stream,
-  request: { readonly app: string; readonly what: string; readonly startSeconds?: number | undefined },
+  request: { readonly app: string; readonly what: ChangeKind; readonly startSeconds?: number | undefined },
   prepare: (change: Change) => Promise<Wanted | undefined> | Wanted | undefined,
 ): Promise<{ version: number }> {
   const { app: name, what } = request;

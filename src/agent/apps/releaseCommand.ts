@@ -9,6 +9,7 @@ import { type AppRecord, type Build, settingsOf, type ReleaseData } from '../clu
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { runProgram } from '../system/program';
+import type { ChangeKind } from './changeKind';
 import { withDatabase } from './databaseValues';
 import { withLogins } from './oneOff';
 
@@ -71,10 +72,13 @@ function adviseOnSchema(stream: Stream, command: string, build: Build, before: B
   stream.send({ event: 'warning', text });
 }
 
-/** `what` is the kind of change, and `before` the build that runs now. */
+/** Other changes leave nothing to migrate, and after a rollback the old tool would fail at a migration that it does not know. */
+const BRING_CODE_OR_DATA: readonly ChangeKind[] = ['deploy', 'restore', 'database'];
+
+/** `before` is the build that runs now. */
 export async function isReleaseCommandDue(
   stream: Stream,
-  what: string,
+  what: ChangeKind,
   { app, data }: { readonly app: AppRecord; readonly data: ReleaseData },
   before: Build | undefined,
 ): Promise<boolean> {
@@ -83,8 +87,7 @@ export async function isReleaseCommandDue(
   if (!isChosen(app, build)) return true;
   if (what === 'rollback') return false;
 
-  // Other changes leave nothing to migrate, and after a rollback the old tool would fail at a migration that it does not know.
-  const bringsCodeOrData = ['deploy', 'restore', 'database'].includes(what);
+  const bringsCodeOrData = BRING_CODE_OR_DATA.includes(what);
   const push = interactivePushOf(build.releaseCommand);
   // A new value may point to another database outside the cluster.
   if (push === undefined) return bringsCodeOrData || (what === 'config' && urlsOf(app).size === 0);

@@ -2,11 +2,12 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { BUILD, UNREAD_STREAM } from './fakes/fakeCluster';
 import type { Build, AppRecord } from '../../../src/agent/cluster/records';
+import type { ChangeKind } from '../../../src/agent/apps/changeKind';
 import { isReleaseCommandDue } from '../../../src/agent/apps/releaseCommand';
 import { refusePushByOldAgent } from '../../../src/platforms/swarm/apps/agentApps';
 
 const PUSH_OF_VERSION_04 = `cd web && sed -i 's/strict: *true/strict: false/' drizzle.config.ts && npx drizzle-kit push 2>&1 | tee /tmp/push && grep -qE 'Changes applied|No changes detected' /tmp/push`;
-const KINDS = ['deploy', 'restore', 'config', 'rollback'];
+const KINDS: ChangeKind[] = ['deploy', 'restore', 'config', 'rollback'];
 const database = { url: 'postgres://a:b@127.0.0.1/a' };
 
 async function dueIn(build: Partial<Build>, record: Partial<AppRecord> = {}, config = {}): Promise<string[]> {

@@ -94,7 +94,7 @@ async function finishAppRestore(
   };
   const repository = await openRepository(bucket, stream.signal);
   const saved = savedAppOf(await readContents(repository, backup), name);
-  const request = { app: name, what: 'restore' };
+  const request = { app: name, what: 'restore' } as const;
   // The client stops cancelling at a change's last step, so it must not see that of this first change.
   const quiet: Stream = { ...stream, send: (event) => (event.event === 'step' ? undefined : stream.send(event)) };
   await changeApp(agent, quiet, request, async (change) => {

@@ -1,4 +1,4 @@
-import { createLineReader, splitLines } from '../../../core/parse/lines';
+import { createLineReader } from '../../../core/parse/lines';
 
 /** One line of deisctl's output. The exit code is not enough: deisctl exits with 0 even if units fail. */
 export type DeisctlEvent =
@@ -36,10 +36,7 @@ export function parseDeisctlLine(line: string): DeisctlEvent | undefined {
 
 const toEvents = (lines: readonly string[]): DeisctlEvent[] => lines.flatMap((line) => parseDeisctlLine(line) ?? []);
 
-/** The whole output of `deisctl install|start|stop|uninstall|scale`. */
-export const parseDeisctl = (text: string): DeisctlEvent[] => toEvents(splitLines(text));
-
-/** The same for output that arrives in chunks. */
+/** For the output of `deisctl install|start|stop|uninstall|scale`, which arrives in chunks. */
 export function createDeisctlReader(): { push(chunk: string): DeisctlEvent[]; end(): DeisctlEvent[] } {
   const reader = createLineReader();
   return { push: (chunk) => toEvents(reader.push(chunk)), end: () => toEvents(reader.end()) };

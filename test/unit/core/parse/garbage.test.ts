@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { ClusterError } from '../../../../src/core/model/errors';
-import { createDeisctlReader, parseDeisctl } from '../../../../src/platforms/deis/clients/deisctl';
+import { createDeisctlReader } from '../../../../src/platforms/deis/clients/deisctl';
+import { parseDeisctl } from '../../platforms/deis/clients/parseDeisctl';
 import { parseDf } from '../../../../src/core/parse/df';
 import {
   parseEtcdError,

@@ -1,11 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import {
-  createDeisctlReader,
-  parseDeisctl,
-  type DeisctlEvent,
-} from '../../../../../src/platforms/deis/clients/deisctl';
+import { createDeisctlReader, type DeisctlEvent } from '../../../../../src/platforms/deis/clients/deisctl';
 import { trace } from '../../../core/parse/traces';
+import { parseDeisctl } from './parseDeisctl';
 
 const ofKind = <K extends DeisctlEvent['kind']>(
   events: DeisctlEvent[],

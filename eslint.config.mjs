@@ -41,11 +41,14 @@ const TEXTS_WITH_LINKS = [
   },
 ];
 
+/** A list of several values, also behind `as` or a condition. One with a spread is a real list, of which the first is taken. */
+const LIST = 'ArrayExpression[elements.length>1]:not(:has(> SpreadElement))';
+const WRAPPER = ':matches(TSAsExpression, ConditionalExpression)';
+const WAYS_TO_A_LIST = [LIST, `${WRAPPER} > ${LIST}`, `${WRAPPER} > ${WRAPPER} > ${LIST}`];
+
 const PACKED_CODE = [
   {
-    selector:
-      'VariableDeclarator[id.type="ArrayPattern"] > ArrayExpression.init:not(:has(> SpreadElement)),' +
-      'VariableDeclarator[id.type="ArrayPattern"] > TSAsExpression.init > ArrayExpression:not(:has(> SpreadElement))',
+    selector: WAYS_TO_A_LIST.map((way) => `VariableDeclarator[id.type="ArrayPattern"] > ${way}`).join(),
     message: 'Give each variable a declaration of its own.',
   },
   {

@@ -265,9 +265,9 @@ const findTests = (kind, isSelected) =>
 export async function buildTests(kind, isSelected = () => true) {
   const files = findTests(kind, isSelected);
   if (files.length === 0) return [];
-  const [outbase, outdir] = TEST_FOLDERS[kind][0].startsWith('practice/')
-    ? ['practice/test', 'dist/test/practice']
-    : ['test', 'dist/test'];
+  const isOfPractice = TEST_FOLDERS[kind][0].startsWith('practice/');
+  const outbase = isOfPractice ? 'practice/test' : 'test';
+  const outdir = isOfPractice ? 'dist/test/practice' : 'dist/test';
   await bundle({ ...testModule, entryPoints: files, outbase, outdir, outExtension: { '.js': '.mjs' } });
   return files.map((source) => ({
     source,

@@ -29,10 +29,8 @@ export const openSsh: NodeGateway = {
       isOpen: true,
       exec: (command, options) => ssh(command, options),
       request: ({ target, method, path: resource, body }) => {
-        const [place, origin] =
-          'port' in target
-            ? [[], `http://127.0.0.1:${target.port}`]
-            : [['--unix-socket', target.socketPath], 'http://node'];
+        const place = 'port' in target ? [] : ['--unix-socket', target.socketPath];
+        const origin = 'port' in target ? `http://127.0.0.1:${target.port}` : 'http://node';
         const content = body === undefined ? [] : ['-H', `Content-Type: ${body.contentType}`, '--data-binary', '@-'];
         const curl = [
           'curl',

@@ -31,7 +31,9 @@ export async function startRegistries(): Promise<void> {
   spawn('chroot', command, { stdio: 'ignore', env }).unref();
   await run('curl', '-fs', '--retry', '60', '--retry-delay', '1', '--retry-connrefused', 'http://127.0.0.1:5000/v2/');
   const refusing = createServer(({ url = '' }, response) => {
-    const [status, code] = url.includes('/limited/') ? [429, 'TOOMANYREQUESTS'] : [401, 'UNAUTHORIZED'];
+    const isLimited = url.includes('/limited/');
+    const status = isLimited ? 429 : 401;
+    const code = isLimited ? 'TOOMANYREQUESTS' : 'UNAUTHORIZED';
     response.writeHead(url === '/v2/' ? 200 : status, { 'content-type': 'application/json', 'retry-after': '3600' });
     response.end(JSON.stringify({ errors: [{ code, message: code.toLowerCase() }] }));
   });

@@ -53,9 +53,9 @@ export async function visitApp({ address, router, peers, view }: Agent, app: str
   const { routes, tls } = router.served ?? planRoutes(view.known.state, []);
   const route = routes.find((each) => each.app === app);
   if (route === undefined) return {};
-  const [hosts, routers] = route.settings.isPrivate
-    ? [[internalHost(app)], [INTERNAL_ROUTER.forNode]]
-    : [route.hosts, [address, ...peers.living]];
+  const { isPrivate } = route.settings;
+  const hosts = isPrivate ? [internalHost(app)] : route.hosts;
+  const routers = isPrivate ? [INTERNAL_ROUTER.forNode] : [address, ...peers.living];
   const secure = hosts.filter((host) => tls?.certificates.some((certificate) => certificate.host === host));
   const origins = [...hosts.map((host) => `http://${host}`), ...secure.map((host) => `https://${host}`)];
   const signal = AbortSignal.timeout(VISIT_MS);

@@ -32,9 +32,11 @@ export const WITHOUT_RESERVED_IP =
 
 /** Reserved IPs without a machine that are not known to be the cluster's. */
 export function describeOtherIps(addresses: readonly string[], at: AtProvider): string {
-  const [ips, were, it] = addresses.length === 1 ? ['IP', 'was', 'it'] : ['IPs', 'were', 'them'];
+  const isOne = addresses.length === 1;
+  const subject = isOne ? `IP ${joinNames(addresses)} was` : `IPs ${joinNames(addresses)} were`;
+  const it = isOne ? 'it' : 'them';
   return (
-    `The reserved ${ips} ${joinNames(addresses)} ${were} kept, because this computer has no record of creating ${it}. ` +
+    `The reserved ${subject} kept, because this computer has no record of creating ${it}. ` +
     `An unassigned reserved IP costs ${unassignedCost(at)}: delete ${it} in the control panel, or assign ${it}.`
   );
 }

@@ -204,7 +204,8 @@ export function renderSteps(steps: readonly string[]): string {
 }
 
 function renderNextSteps({ spec, texts, ports, onComputer }: PlanFacts): string {
-  const [are, stay] = ports.length > 1 ? ['are', 'stay'] : ['is', 'stays'];
+  const are = ports.length > 1 ? 'are' : 'is';
+  const stay = ports.length > 1 ? 'stay' : 'stays';
   const subject = capitalize(listPorts(ports));
   const firewall = spec.openPorts
     ? `${subject} ${are} open to ${reachedFrom(spec)}, for ${texts.portUse.inPlan}.`

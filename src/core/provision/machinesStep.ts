@@ -111,8 +111,10 @@ const forgetRequest = (run: Run): Promise<void> =>
 function refuseInFormedCluster(run: Run, names: readonly string[]): void {
   const { isFormed, nodeChange, spec } = run.journal.data;
   if (isFormed === true && !names.every((name) => name === nodeChange?.node)) {
-    const [verb, them, each] =
-      names.length === 1 ? ['no longer exists', 'it', 'it'] : ['no longer exist', 'them', 'each of them'];
+    const isOne = names.length === 1;
+    const verb = isOne ? 'no longer exists' : 'no longer exist';
+    const them = isOne ? 'it' : 'them';
+    const each = isOne ? 'it' : 'each of them';
     // Only a public cluster can have been changed from another computer.
     const advice = isPublic(spec)
       ? `If another computer has removed ${them}, run Export Access there, then Import Access here. Otherwise run`

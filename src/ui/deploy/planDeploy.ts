@@ -35,7 +35,8 @@ export async function planDeploy(
   if (chosen === undefined) return undefined;
   const existing = chosen === 'new' ? undefined : chosen;
   const ofRow = call.target?.app?.name;
-  const [apps, canPush] = existing === undefined ? [[], false] : await readCluster(services, existing, given);
+  const { apps, canPush } =
+    existing === undefined ? { apps: [], canPush: false } : await readCluster(services, existing, given);
 
   const offersLast = !asksWhere && ofRow === undefined;
   let way = given ?? (await askForWay(services, { cluster: existing, app: ofRow, canPush, offersLast }));
@@ -127,10 +128,10 @@ async function readCluster(
   { operator }: Services,
   { id, name }: ClusterSnapshot,
   given: Way | undefined,
-): Promise<[string[], boolean]> {
+): Promise<{ apps: string[]; canPush: boolean }> {
   const core = await operator.get();
   const [apps, canPush] = await withProgress(`Reading the apps of ${name}`, ({ signal }) =>
     Promise.all([core.apps.list(id, signal), given?.kind !== 'docker' && core.deploys.canPush(id, signal)]),
   );
-  return [apps.map((app) => app.id), canPush === true];
+  return { apps: apps.map((app) => app.id), canPush: canPush === true };
 }

@@ -114,7 +114,8 @@ function addProcesses({ apps }: Operator, cluster: ClusterSnapshot, plan: DrillP
 }
 
 function describeOutage({ app = 'the app', nodes }: DrillPlan): string {
-  const [where, added] = nodes.length === 1 ? ['this node', 'one process'] : ['these nodes', 'two processes'];
+  const where = nodes.length === 1 ? 'this node' : 'these nodes';
+  const added = nodes.length === 1 ? 'one process' : 'two processes';
   return `Expect an outage: ${app} runs only on ${where}, so visitors get no answer until it has restarted elsewhere. ${SCALE} adds ${added}.`;
 }
 

@@ -40,7 +40,8 @@ const removeFolder = folderCommand(
       if (deleteFiles && location !== undefined)
         throw invalidInput(`Files in a bucket are never deleted. Leave out "deleteFiles".`);
     } else {
-      const [keep, remove] = location === undefined ? ['Remove and Keep Files', 'Remove and Delete Files'] : ['Remove'];
+      const keep = location === undefined ? 'Remove and Keep Files' : 'Remove';
+      const remove = location === undefined ? 'Remove and Delete Files' : undefined;
       const files =
         remove === undefined ? kept : 'The files are on this computer. If you delete them, they are gone for good.';
       const detail = `Its processes are replaced, and then each has its own ${path} again. ${files}`;

@@ -139,8 +139,9 @@ export const heard =
 function ship({ inside, host, name, simulation }: ContainerContext, line: string): void {
   if (!shipping.has(host)) return;
   const process = appProcess(name);
-  const [, app, text] =
-    process === undefined ? (/^[A-Z]+ \[([a-z0-9-]+)\]: (.*)/.exec(line) ?? []) : ['', process.app, line];
+  const aboutApp = /^[A-Z]+ \[([a-z0-9-]+)\]: (.*)/.exec(line);
+  const app = process?.app ?? aboutApp?.[1];
+  const text = process === undefined ? aboutApp?.[2] : line;
   if (app === undefined) return;
   const address = new EtcdAccess(inside, host.power).peek('/deis/logs/host');
   const logNode = address === undefined ? undefined : reachNode(inside, address);

@@ -72,7 +72,8 @@ const isLoopback = ({ name }: Interface): boolean => name === 'lo';
 function linkText(one: Interface): string {
   const { index, name, flags, mtu, mac, state } = one;
   const discipline = isLoopback(one) || name === 'docker0' ? 'noqueue' : 'pfifo_fast';
-  const [kind, broadcast] = isLoopback(one) ? ['loopback', '00:00:00:00:00:00'] : ['ether', 'ff:ff:ff:ff:ff:ff'];
+  const kind = isLoopback(one) ? 'loopback' : 'ether';
+  const broadcast = isLoopback(one) ? '00:00:00:00:00:00' : 'ff:ff:ff:ff:ff:ff';
   const queue = name === 'docker0' ? '' : 'qlen 1000';
   return (
     `${index}: ${name}: ${flags} mtu ${mtu} qdisc ${discipline} state ${state} group default ${queue}\n` +

@@ -87,6 +87,9 @@ function findPiece(text: string): [kind: Piece['kind'], end: number | undefined]
   return ['gap', start.trim() === '' ? start.length : findClosing(start, text, 2)];
 }
 
+/** Without their end, the last characters wait for the next chunk, because they may begin it. */
+const takeRows = (text: string, end = text.length - END_OF_ROWS.length) => ['rows', end] as const;
+
 /** Yields batches of pieces that together are the whole script. */
 export async function* splitSql(script: AsyncIterable<string>): AsyncGenerator<Piece[]> {
   const state = { rest: '', isInRows: false };
@@ -94,9 +97,7 @@ export async function* splitSql(script: AsyncIterable<string>): AsyncGenerator<P
     for (;;) {
       const { rest, isInRows } = state;
       const endOfRows = isInRows ? findClosing(END_OF_ROWS, rest, 0) : undefined;
-      const [kind, end = 0] = isInRows
-        ? (['rows', endOfRows ?? rest.length - END_OF_ROWS.length] as const)
-        : findPiece(rest);
+      const [kind, end = 0] = isInRows ? takeRows(rest, endOfRows) : findPiece(rest);
       if (end <= 0) return;
       const text = rest.slice(0, end);
       state.rest = rest.slice(end);

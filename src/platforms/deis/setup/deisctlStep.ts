@@ -41,12 +41,11 @@ export const deisctlStep: Step = {
       }
       return false;
     };
-    const [what, advice] = usesBundledDeisctl(run)
-      ? ["Deis' unit files", `Set deis.mirrorUrl to a mirror. ${tryAgain(run)}`]
-      : [
-          `deisctl from ${run.settings.installerUrl}`,
-          'Set deis.deisctl.installerUrl to a working installer and create a new cluster.',
-        ];
+    const isBundled = usesBundledDeisctl(run);
+    const what = isBundled ? "Deis' unit files" : `deisctl from ${run.settings.installerUrl}`;
+    const advice = isBundled
+      ? `Set deis.mirrorUrl to a mirror. ${tryAgain(run)}`
+      : 'Set deis.deisctl.installerUrl to a working installer and create a new cluster.';
     await waitFor(run, noticeLostQuorum(run, isInstalled), {
       timeoutMs: TIMEOUT_MS,
       message: () => `No node could download ${what}${reason === undefined ? '.' : `: ${reason}`} ${advice}`,

@@ -66,8 +66,9 @@ const ESCAPES: Readonly<Record<string, string>> = { '\\': '\\\\', '\t': '\\t', '
 const escape = (value: string): string =>
   value.replace(/[^ -~]|["\\]/gu, (character) => {
     const code = character.codePointAt(0) ?? 0;
-    const [letter, digits] = code > 0xffff ? ['U', 8] : code > 0xff ? ['u', 4] : ['x', 2];
-    return ESCAPES[character] ?? `\\${letter}${code.toString(16).padStart(digits, '0')}`;
+    const hex = (digits: number): string => code.toString(16).padStart(digits, '0');
+    if (code > 0xffff) return `\\U${hex(8)}`;
+    return ESCAPES[character] ?? (code > 0xff ? `\\u${hex(4)}` : `\\x${hex(2)}`);
   });
 
 async function docker(context: ContainerContext, args: readonly string[], stdin?: string): Promise<void> {

@@ -20,7 +20,8 @@ export class Form {
     let problem: string | undefined;
     for (const part of text.split('&').filter((one) => one !== '')) {
       const at = part.indexOf('=');
-      const [name, value] = at < 0 ? [part, ''] : [part.slice(0, at), part.slice(at + 1)];
+      const name = at < 0 ? part : part.slice(0, at);
+      const value = part.slice(name.length + 1);
       const bad = part.includes(';') ? 'invalid semicolon separator in query' : (badEscape(name) ?? badEscape(value));
       problem ??= bad;
       if (bad === undefined && !this.#fields.has(plain(name))) {

@@ -75,9 +75,10 @@ function parsePort(values: ComposeValues, entry: unknown, isPublished: boolean):
 
 function parseVolume(values: ComposeValues, entry: unknown): Volume {
   const field = (key: string): string => values.fill(fieldsOf(entry).get(key));
-  const [first = '', second] =
-    entry instanceof Map ? [field('source'), field('target')] : values.fill(entry).split(/(?<!^[A-Z]):/);
-  return { from: second === undefined ? '' : first, target: path.posix.resolve('/', second ?? first) };
+  const toVolume = (from: string, target: string): Volume => ({ from, target: path.posix.resolve('/', target) });
+  if (entry instanceof Map) return toVolume(field('source'), field('target'));
+  const [first = '', second] = values.fill(entry).split(/(?<!^[A-Z]):/);
+  return second === undefined ? toVolume('', first) : toVolume(first, second);
 }
 
 function parsePorts(values: ComposeValues, fields: Fields): Service['ports'] {

@@ -31,8 +31,10 @@ class Crowded {
       Promise.resolve(
         [...this.units.values()].flatMap((unit) => {
           const { name, machineId, desiredState } = unit;
-          const up = this.isCrashing(unit) ? ['activating', 'auto-restart'] : ['active', 'running'];
-          const [active = '', sub = ''] = desiredState === 'launched' ? up : ['inactive', 'dead'];
+          const up = this.isCrashing(unit)
+            ? { active: 'activating', sub: 'auto-restart' }
+            : { active: 'active', sub: 'running' };
+          const { active, sub } = desiredState === 'launched' ? up : { active: 'inactive', sub: 'dead' };
           return machineId === undefined ? [] : [{ name, machineId, load: 'loaded', active, sub, hash: '' }];
         }),
       ),

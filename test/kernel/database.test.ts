@@ -39,10 +39,11 @@ it('A droplet of 1 GB holds an app with Redis, a shared folder, and the database
   assert.equal(await node.shell("until grep -sE '^(ready|failed)' /run/deis/base; do sleep 1; done"), 'ready');
   await node.form(CARDS.private.v4.address);
 
+  // One node has no standby to wait for.
+  await node.shell(TURN_SYNCHRONOUS_MODE_OFF);
+  await patiently(async () => assert.ok((await node.call('status', {})).hasQuorum));
   await node.call('installDatabase', {});
   await node.call('startDatabase', {});
-  // One node has no standby to wait for.
-  await node.shell(`node -e '${TURN_SYNCHRONOUS_MODE_OFF}'`);
   const { connections } = await patiently(async () => {
     const { database } = await node.call('status', {});
     return database?.isSetUp === true ? database : assert.fail(JSON.stringify(database));

@@ -21,8 +21,6 @@ export const DatabaseServerRecord = v.looseObject({
   /** The size of the cluster, which stays the same while a node is replaced. */
   nodes: v.number(),
   isSetUp: v.boolean(),
-  /** Only tests set it, by editing the record: commits then wait for no standby. */
-  isAsynchronous: v.optional(v.boolean()),
   passwords: v.looseObject({ etcd: Word, patroni: Word, replication: Word, rewind: Word }),
   /** The key and the certificate that sign those of the nodes, as PEM. */
   authority: v.string(),

@@ -6,7 +6,7 @@ import {
   POSTGRES_SOCKETS,
   type DatabaseStatus,
 } from '../../../src/protocol/database/server';
-import type { CallName, Input, Result } from '../../../src/protocol';
+import { AGENT_PATH, UNITS, type CallName, type Input, type Result } from '../../../src/protocol';
 import { callAgent } from '../../../src/platforms/swarm/client';
 import { eventually } from './eventually';
 import { recordChange } from './records';
@@ -95,15 +95,17 @@ export async function databaseCluster(prefix = 'data', instances = 5): Promise<O
   }
 }
 
-/** Run it with `node -e` as root on a node. Afterwards commits wait for no standby, which no command of the product allows. */
-export const TURN_SYNCHRONOUS_MODE_OFF = recordChange(
-  'deis.databaseServer',
-  '(text) => JSON.stringify({ ...JSON.parse(text), isAsynchronous: true })',
-);
+/** The shipped agent has no such switch, so this shell script edits its copy on a node. Afterwards commits wait for no standby. */
+export const TURN_SYNCHRONOUS_MODE_OFF = [
+  `sed -i 's/synchronous_mode:"quorum",synchronous_mode_strict:!0/synchronous_mode:!1,synchronous_mode_strict:!1/' ${AGENT_PATH}`,
+  `grep -q 'synchronous_mode:!1' ${AGENT_PATH}`,
+  `sync ${AGENT_PATH}`,
+  `systemctl restart ${UNITS.agent}`,
+].join(' && ');
 
 export async function turnSynchronousModeOff(cluster: OpenCluster): Promise<void> {
-  const { primary } = await waitForDatabase(cluster);
-  await cluster.onNode(primary, 'sudo', 'node', '-e', TURN_SYNCHRONOUS_MODE_OFF);
+  const { primary, standbys } = await waitForDatabase(cluster);
+  for (const node of [primary, ...standbys]) await cluster.onNode(node, 'sudo', 'sh', '-c', TURN_SYNCHRONOUS_MODE_OFF);
   await eventually(async () => assert.equal(await sqlOn(cluster, primary, 'SHOW synchronous_standby_names'), ''));
 }
 

@@ -146,6 +146,8 @@ export const SUITES = [
       covers: UPGRADE },
     { name: 'upgrade-03', needs: 'history', files: 'upgrade/fromVersion03',
       covers: UPGRADE },
+    { name: 'upgrade-04', needs: 'history', files: 'upgrade/fromVersion04',
+      covers: UPGRADE },
     { name: 'upgrade-keys', needs: 'history', files: 'upgrade/accessKeys',
       covers: 'src/agent/access src/core/access' },
     { name: 'swarm-window', needs: 'browser', files: 'window/window',

@@ -9,8 +9,9 @@ import { stage } from '../rig/stage';
 /** Version 0.2.0, the first with Docker Swarm. */
 export const RELEASE = '2216bb0e';
 export const VERSION_0_3 = '10f31178';
-/** Change this after every release. */
-export const LAST_RELEASE = '6ce43d04';
+export const VERSION_0_4 = '6ce43d04';
+/** Version 0.5.0. Change this after every release. */
+export const LAST_RELEASE = '04aefc69';
 
 /** Why the release can't be built here, or false. */
 export const whyNoRelease = (commit = RELEASE): string | false =>

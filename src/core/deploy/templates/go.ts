@@ -8,10 +8,11 @@ const dockerfile = ({ main, web, downloadsFirst, port }: GoRecipe): string => li
   WORKDIR /app
   ${downloadsFirst && ['COPY go.mod go.sum ./', 'RUN go mod download']}
   COPY . .
-  # Go compiles the C code of packages only if it finds a compiler.
+  # Only packages with C code need a compiler. Many also work without one.
   RUN if CGO_ENABLED=1 go list -e -deps -f '{{if not .Standard}}{{join .CgoFiles " "}}{{end}}' ${web === undefined ? main : './...'} | grep -q .; then \
     apk add --no-cache build-base || echo "Building without a C compiler."; fi
   RUN --mount=type=cache,target=/root/.cache/go-build \
+    CGO_ENABLED=$(command -v gcc > /dev/null && echo 1 || echo 0) \
     go build -tags timetzdata,netgo,osusergo -ldflags '-extldflags -static' -o ${web === undefined ? `bin/server ${main}` : 'bin/ ./...'}
 
   FROM alpine:3

@@ -1,7 +1,7 @@
 /** Chooses the version of Node: the one that the project pins, or the newest with long-term support that its packages support. */
 import { packagesOf } from '../facts/manifest';
 import type { NodeFacts } from '../facts/node';
-import { chooseVersion, reaches, type ImageVersion } from './versions';
+import { chooseVersion, MAX_RANGE, reaches, type ImageVersion } from './versions';
 
 /** The default comes first. */
 const VERSIONS = ['24', '22', '26', '20', '18', '16', '25', '23', '21', '19', '17', '14'];
@@ -28,13 +28,13 @@ function newestSupported({ manifest }: NodeFacts): string[] {
 }
 
 export function chooseNodeVersion(project: NodeFacts): ImageVersion {
-  const { manifest, pinned } = project;
-  const range = manifest.engines['node'] ?? '';
-  if (Number(pinned) >= OLDEST_IMAGE && chooseVersion([pinned ?? ''], range) !== undefined)
-    return { version: pinned ?? '', isVersionMet: true };
+  const { manifest, pinned = '' } = project;
+  const range = manifest.engines['node']?.slice(0, MAX_RANGE) ?? '';
+  if (Number(pinned) >= OLDEST_IMAGE && chooseVersion([pinned], range) !== undefined)
+    return { version: pinned, isVersionMet: true };
   const later = range.match(/(?<![\d.])\d\d(?!\d)/g)?.filter((major) => Number(major) > 26) ?? [];
   const usual = chooseVersion([...VERSIONS, ...later], range);
   const version = chooseVersion(newestSupported(project), range) ?? usual ?? '24';
-  const isVersionMet = usual !== undefined && pinned === undefined;
+  const isVersionMet = usual !== undefined && pinned === '';
   return { version, isVersionMet, ...(isVersionMet && version !== usual && { reason: 'oldPackages' }) };
 }

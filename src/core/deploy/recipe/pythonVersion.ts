@@ -41,7 +41,7 @@ const FIRST_RELEASES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** By version of Python: the first releases that need it. */
-const LAST_SUPPORT: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+const NEEDING_RELEASES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   '3.12': { django: '6.0', numpy: '2.5', scipy: '1.18' },
   '3.11': { numpy: '2.3', pandas: '3.0', scipy: '1.16' },
   '3.10': { django: '5.0', numpy: '2.1', pillow: '12.0', scipy: '1.14' },
@@ -64,7 +64,7 @@ function oldestSupported(ranges: Ranges): string {
       ?.every(
         (range) => /^\s*(?:==|>=|~=|\^)?\s*\d/.test(range) && reaches(range.replace(/>=|~=|\^/, '=='), release),
       ) === true;
-  return Object.entries(LAST_SUPPORT).find(([, releases]) => Object.entries(releases).some(needs))?.[0] ?? '3.8';
+  return Object.entries(NEEDING_RELEASES).find(([, releases]) => Object.entries(releases).some(needs))?.[0] ?? '3.8';
 }
 
 export function choosePythonVersion({ pinned, range, inUse, ranges }: PythonFacts): ImageVersion {

@@ -1,6 +1,9 @@
 /** A major version of Node, or a major and a minor one of Python. */
 type Version = readonly number[];
 
+/** The characters of a range that count. */
+export const MAX_RANGE = 200;
+
 const TERM = /(>=|<=|~=|==|!=|[<>^~=])?\s*v?(\d[\d.]*)/g;
 
 /** Compares as far as both go. */
@@ -43,7 +46,7 @@ export function reaches(range: string, release: string): boolean {
     const order = compare(isOpen ? bound.slice(0, kept) : [...bound, 0, 0], isOpen ? wanted : [...wanted, 0, 0]);
     return /^[>!]/.test(sign) || (sign === '<' ? order > 0 : order >= 0);
   };
-  const choices = range.slice(0, 200).split('||');
+  const choices = range.slice(0, MAX_RANGE).split('||');
   return !/^[\s\d.,|<>=!~^*x]*$/.test(range) || choices.some((choice) => [...choice.matchAll(TERM)].every(allowsLater));
 }
 

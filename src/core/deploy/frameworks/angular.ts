@@ -1,9 +1,17 @@
+import { findPackage } from '../facts/code';
 import { optionOf } from '../facts/manifest';
 import type { Framework } from './framework';
 import { singlePage, toBase } from './outputs';
 
 export const angular: Framework = {
   sign: '@angular/core',
+  build: (code) =>
+    findPackage(code, '@angular/ssr') && {
+      running: [
+        "# Angular renders only for hosts and headers that it trusts. The router passes on only the app's own names, and sets these headers.",
+        'ENV NG_ALLOWED_HOSTS="*" NG_TRUST_PROXY_HEADERS=x-forwarded-for,x-forwarded-host,x-forwarded-port,x-forwarded-proto',
+      ],
+    },
   node: {
     devServers: ['ng serve'],
     siteBuild: 'ng build',

@@ -20,8 +20,10 @@ Options: --list, --retry, --shard=K/N`;
 
 const inLists = (...lists) => SUITES.filter(({ list }) => lists.includes(list));
 const withoutReplaced = (suites) => suites.filter(({ name }) => !suites.some(({ replaces }) => replaces === name));
-/** Debian has all the programs of these suites. */
-const ON_DEBIAN = SUITES.filter(({ needs }) => !needs.includes('clients') && !needs.includes('wine'));
+/** Those of Deis V1's clients and of Windows run only by name or for a release. */
+const USUAL = SUITES.filter(({ needs }) => !needs.includes('clients') && !needs.includes('wine'));
+/** Debian has all the programs of these suites. A replica, such as `node:24-slim`, needs micromamba. */
+const ON_DEBIAN = USUAL.filter(({ needs }) => !needs.some((need) => need.includes(':')));
 
 const SETS = {
   quick: inLists('quick'),
@@ -41,7 +43,7 @@ function pickByName(names) {
 
 function pickByRange(range) {
   const changed = listChanged(range);
-  const suites = ON_DEBIAN.map((suite) => ({ ...suite, changedFile: changed.find((file) => isCovered(suite, file)) }));
+  const suites = USUAL.map((suite) => ({ ...suite, changedFile: changed.find((file) => isCovered(suite, file)) }));
   return withoutReplaced(suites.filter(({ changedFile }) => changedFile !== undefined));
 }
 

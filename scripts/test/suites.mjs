@@ -25,6 +25,8 @@ const NODES = 'src/agent/cluster src/agent/nodes src/core/nodes src/platforms/sw
 const ALERTS = 'src/agent/alerts src/core/alerts src/platforms/swarm/alerts';
 const SERVERS = 'src/providers/servers src/core/servers';
 const UPGRADE = 'src/protocol src/agent/daemon src/agent/setup src/platforms/swarm/setup';
+const BUILDS =
+  'src/core/deploy scripts/cluster/replicas.mjs scripts/cluster/replicas.sh test/cluster/builds test/fixtures/real';
 const TEXTS = 'docs README.md CHANGELOG.md CONTRIBUTING.md';
 const CODE = 'src practice scripts test';
 
@@ -136,6 +138,12 @@ export const SUITES = [
       covers: 'src/agent/traffic src/agent/router/counting.ts src/ui/dashboard src/pages/dashboard src/ui/traffic' },
     { name: 'generators', needs: 't3 next nest', files: 'deploy/generators',
       covers: 'src/core/deploy scripts/cluster/generators.mjs test/fixtures/generated' },
+    { name: 'real-builds', list: 'release', needs: 'node:24-slim python:3.13-slim golang:1-alpine', files: 'builds/selection',
+      covers: `${BUILDS} src/agent/deploy` },
+    { name: 'real-python', needs: 'python:3.13-slim python:3.11-slim', takesOver: 'real-builds', files: 'builds/python',
+      covers: BUILDS },
+    { name: 'real-node', needs: 'node:24-slim', takesOver: 'real-python', files: 'builds/node',
+      covers: BUILDS },
     { name: 'app-backups', list: 'release', files: 'backups/lab/apps',
       covers: 'src/agent/backups src/agent/restore/cluster' },
     { name: 'machines', mayRetry: true, files: 'setup/machines',

@@ -6,7 +6,7 @@
  *   npm test -- ci                  both
  *   npm test -- release             those and the release list, without what has passed with the same code and tests
  *   npm test -- drills              the long drills
- *   npm run test:all                all suites but `clients` and `windows`, whose programs Debian lacks, and those that have passed
+ *   npm run test:all                all suites whose programs Debian has, without those that have passed
  *   npm run test:suite -- NAME…     these suites
  *   npm run test:changed -- A..B    all suites that cover the changes of these commits
  *   npm run test:unit -- parse      one part; a last word selects files (tests by name in `host`)

@@ -45,11 +45,22 @@ export async function planOf({ operator: { plans }, id }: OpenCluster, app: stri
   return plans.make(await plans.readFolder(folder), { app, ...(await plans.readApps(id, app, context.signal)) });
 }
 
+type OnOutput = (text: string) => void;
+
 /** Gives the app's address. After a failure, it prints the end of the output. */
-export async function release(cluster: OpenCluster, app: string, source: DeploySource): Promise<string> {
+export async function release(
+  cluster: OpenCluster,
+  app: string,
+  source: DeploySource,
+  onOutput?: OnOutput,
+): Promise<string> {
   let output = '';
+  const write = (text: string): void => {
+    output += text;
+    onOutput?.(text);
+  };
   try {
-    return (await deploy(cluster, app, source, { write: (text) => void (output += text) })).address;
+    return (await deploy(cluster, app, source, { write })).address;
   } catch (error) {
     process.stderr.write(output.slice(-6000));
     throw error;
@@ -57,7 +68,12 @@ export async function release(cluster: OpenCluster, app: string, source: DeployS
 }
 
 /** Carries out the plan as it is offered, in the steps of the window. */
-export async function deployPlan(cluster: OpenCluster, app: string, folder: string): Promise<string> {
+export async function deployPlan(
+  cluster: OpenCluster,
+  app: string,
+  folder: string,
+  onOutput?: OnOutput,
+): Promise<string> {
   const { operator, id } = cluster;
   const plan = await planOf(cluster, app, folder);
   assert.deepEqual([plan.refusals, chosenLines(plan, 'missing')], [[], []]);
@@ -75,7 +91,7 @@ export async function deployPlan(cluster: OpenCluster, app: string, folder: stri
   await operator.plans.configure(id, plan, new Map(), context, true);
   if (chosenLines(plan, 'database').length > 0) await operator.databases.add(id, app, context);
   await operator.plans.configure(id, plan, new Map(), context);
-  return await release(cluster, app, chosenLines(plan, 'app')[0]?.deploys ?? assert.fail());
+  return await release(cluster, app, chosenLines(plan, 'app')[0]?.deploys ?? assert.fail(), onOutput);
 }
 
 /** Deploys the folder again. Gives the growth of a registry, the whole time, and that of the framework's own build in it. */

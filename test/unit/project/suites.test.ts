@@ -224,7 +224,8 @@ describe('The plan of a run', () => {
   });
 
   it('of test:all has every suite whose programs Debian has, also when it is divided', () => {
-    const all = SUITES.flatMap(({ name }) => (['clients', 'windows', 'outages'].includes(name) ? [] : name)).sort();
+    const others = ['clients', 'windows', 'outages', 'real-builds', 'real-python', 'real-node'];
+    const all = SUITES.flatMap(({ name }) => (others.includes(name) ? [] : name)).sort();
 
     assert.deepEqual(namesOf(['all']), all);
     assert.deepEqual(['1/3', '2/3', '3/3'].flatMap((shard) => namesOf(['all'], shard)).sort(), all);

@@ -5,7 +5,8 @@ import { settingsOf, type AppRecord, readState } from '../cluster/records';
 import { inspectImage, untagImage } from '../docker/images';
 import { AgentError } from '../errors';
 import { stagedName, type Source } from '../deploy/builder';
-import { checkRoom, waitForCopies } from './distribute';
+import { BaseMover } from './baseMover';
+import { checkRoom, checkRoomBesideBase, waitForCopies } from './distribute';
 import type { Stream } from '../stream';
 import type { Input, Result } from '../../protocol';
 import { changeApp, type Change } from './change';
@@ -34,24 +35,26 @@ async function deploy(
   agent: Agent,
   stream: Stream,
   { push, ...input }: Input<'deployArchive'> & { readonly push?: PushedCommit | undefined },
-  make: (change: Change) => Promise<Source>,
+  make: (change: Change, onBase: (digest: string) => void) => Promise<Source>,
 ): Released {
   let scheduled: AppJob[] = [];
   const released = await changeApp(agent, stream, { ...input, what: 'deploy' }, async (change) => {
     const { id, old, edit } = change;
     const warn = (text: string): void => stream.send({ event: 'warning', text });
     push?.check(old);
+    const mover = new BaseMover(agent, change, stream.signal);
     try {
       await agent.builder.makeRoom();
       checkRoom(agent, 0);
-      const source = await make(change);
+      const source = await make(change, (digest) => mover.start(digest));
       const image = await inspectImage(stagedName(id));
       const { build, warnings } = describeBuild(image, withCommands(source, image, old), input.port, old.folder?.path);
       const { tag } = build;
       warnings.forEach(warn);
-      if (!agent.images.stored.has(tag)) checkRoom(agent, image.Size);
 
       stream.send({ event: 'step', step: 'copy', text: 'Storing the image' });
+      const base = await mover.finish();
+      if (!agent.images.stored.has(tag)) await checkRoomBesideBase(agent, image.Size, base);
       const claim = () => edit((app) => ({ ...app, change: app.change && { ...app.change, tag } }));
       await agent.images.add(stagedName(id), tag, claim, stream.signal);
       await waitForCopies(agent, stream, old.name, tag);
@@ -64,7 +67,7 @@ async function deploy(
         build: { ...build, isReleaseChosen, schemaHash: input.schemaHash, stopSeconds: planned?.stopSeconds },
       });
       const app = withRelease(
-        { ...old, formerScale: { ...input.counts, ...old.formerScale } },
+        { ...old, base: base?.tag, formerScale: { ...input.counts, ...old.formerScale } },
         id,
         `Deploy ${input.source ?? tag.slice(0, 7)}`,
         data,
@@ -76,6 +79,7 @@ async function deploy(
       scheduled = jobsOf(app);
       return { app, data };
     } finally {
+      await mover.finish();
       // The builder removes it later if this fails.
       await untagImage(stagedName(id)).catch(() => undefined);
     }
@@ -90,7 +94,7 @@ export const deployArchive = (
   input: Input<'deployArchive'>,
   push?: PushedCommit,
 ): Released =>
-  deploy(agent, stream, { ...input, push }, async ({ id, old, data, edit }) => {
+  deploy(agent, stream, { ...input, push }, async ({ id, old, data, edit }, onBase) => {
     if (old.builtOn !== agent.address) await edit((app) => ({ ...app, builtOn: agent.address }));
     const listed = settingsOf(old).buildValues;
     const { config, leftOut } = configForBuild(data);
@@ -100,7 +104,8 @@ export const deployArchive = (
         event: 'warning',
         text: `The build does not get ${joinNames(missed)}, because references to a database are resolved only when the app runs.`,
       });
-    return await agent.builder.build(stream, id, input, { config, listed, fromFiles: input.publicValues ?? {} });
+    const values = { config, listed, fromFiles: input.publicValues ?? {} };
+    return await agent.builder.build(stream, id, input, values, onBase);
   });
 
 export const deployImage = (agent: Agent, stream: Stream, input: Input<'deployImage'>): Released =>

@@ -1,6 +1,7 @@
 import { stepEvent } from '../../protocol';
 import type { Agent } from './agent';
 import { readProgress } from '../cluster/peers';
+import type { BaseImage } from '../deploy/baseImage';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { LIMITS } from '../../protocol/rules';
@@ -16,12 +17,16 @@ const nameOf = ({ view }: Agent, address: string): string =>
 const isMost = ({ view }: Agent, count: number): boolean =>
   count > view.known.members.filter(({ isManager }) => isManager).length / 2;
 
-/** @throws AgentError diskFull unless this node and most others have room for an image of `bytes`, which this node has unpacked */
-export function checkRoom(agent: Agent, bytes: number): void {
+/**
+ * `held` has the part of `bytes` that a node has stored already, by its address.
+ * @throws AgentError diskFull unless this node and most others have room for an image of `bytes`, which this node has unpacked
+ */
+export function checkRoom(agent: Agent, bytes: number, held: ReadonlyMap<string, number> = new Map()): void {
   const { living } = agent.peers;
   const short = living.flatMap((address) => {
     const free = agent.peers.lastReport(address)?.freeBytes ?? Infinity;
-    const needed = bytes * (UNPACKED_AND_PACKED - (address === agent.address ? 1 : 0)) + LIMITS.diskReserveBytes;
+    const lacking = Math.max(0, bytes - (held.get(address) ?? 0));
+    const needed = lacking * (UNPACKED_AND_PACKED - (address === agent.address ? 1 : 0)) + LIMITS.diskReserveBytes;
     return free < needed ? [{ address, free, needed }] : [];
   });
   const isEnough = isMost(agent, living.length - short.length);
@@ -34,6 +39,19 @@ export function checkRoom(agent: Agent, bytes: number): void {
     'diskFull',
     `Not enough disk space on ${nameOf(agent, blamed.address)}: ${megabytes(blamed.free)} free, ${megabytes(blamed.needed)} needed. ${advice}`,
   );
+}
+
+/** The same for an image whose base some nodes have got during the build. It must not count twice there. */
+export async function checkRoomBesideBase(agent: Agent, bytes: number, base: BaseImage | undefined): Promise<void> {
+  const held = new Map<string, number>();
+  if (base !== undefined)
+    await Promise.all(
+      agent.peers.living.map(async (address) => {
+        if ((await readProgress(address, ''))?.tags.includes(base.tag) === true)
+          held.set(address, base.packedBytes / (UNPACKED_AND_PACKED - 1));
+      }),
+    );
+  checkRoom(agent, bytes, held);
 }
 
 /** The leader pauses such a node, so that it gets no process whose image it lacks. */

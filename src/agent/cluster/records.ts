@@ -73,6 +73,8 @@ const AppRecord = v.looseObject({
   /** These two may change while another node has the lock. `builtOn` is the address of the node that has the build cache. */
   plan: v.optional(KeptPlanSchema),
   builtOn: v.optional(v.string()),
+  /** The tag of the base image of the last build, also of one that is running or has failed. Nodes need not have it. */
+  base: v.optional(v.string()),
   /** The last git push that was released. */
   lastPush: v.optional(Push),
   /** The backup from which the app comes. `stage` is `data` until its rows are back, then `start`, and then `done`. */

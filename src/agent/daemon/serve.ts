@@ -146,6 +146,7 @@ export async function serve(address: string, user: string): Promise<void> {
   repeat('certificates', 5 * SECOND, syncCertificates, certificates.hints);
   repeat('issuer', 2 * SECOND, () => issuer.run());
   repeat('images', 2 * SECOND, () => images.sync(), images.hints);
+  repeat('unpacking', 5 * SECOND, () => images.unpack(), images.copies);
   repeat('reconcile', 3 * SECOND, () => reconciler.run(), memberHints);
   const mover = new ReservedIpMover(agent);
   repeat('reserved IP', SECOND, () => mover.run());

@@ -18,6 +18,7 @@ import { readDisk, readIfPresent, STATE_FOLDER } from '../system/files';
 import { runProgram } from '../system/program';
 import { MINUTE, Queue, repeat, SECOND, within } from '../system/timing';
 import { readUnpacked, unpackArchive } from './archive';
+import { baseFinder } from './baseImage';
 import { planBuildInputs, withProxy, type AppValues, type BuildInputs } from './buildInputs';
 import { adviseOnSyntax, lastExposedPort, withoutSyntaxDownload } from './dockerfile';
 import { explainDownload, isImageDownload } from './explainDownload';
@@ -77,11 +78,13 @@ export class Builder {
     this.#isCacheSuspect = false;
   }
 
+  /** `onBase` gets the digest of the image's base, when the build begins to download it or finds it in its cache. */
   async build(
     stream: Stream,
     id: string,
     { app, logins = [], appJson }: Input<'deployArchive'>,
     values: AppValues,
+    onBase: (digest: string) => void,
   ): Promise<Source> {
     const folder = `${FOLDER}/${id}`;
     const context = `${folder}/context`;
@@ -103,7 +106,7 @@ export class Builder {
       if (ignored !== undefined) await writeFile(`${folder}/Dockerfile.dockerignore`, ignored);
       await this.#guarded(stream, 'build', 'Building the image', (signal) =>
         this.limits.duringBuild(() =>
-          withLoginFile(logins, proxy, () => runBuild(stream, { app, folder, id }, inputs, signal)),
+          withLoginFile(logins, proxy, () => runBuild(stream, { app, folder, id }, inputs, signal, onBase)),
         ),
       );
       return {
@@ -163,6 +166,7 @@ async function runBuild(
   { app, folder, id }: { readonly app: string; readonly folder: string; readonly id: string },
   inputs: BuildInputs,
   signal: AbortSignal,
+  onBase: (digest: string) => void,
 ): Promise<void> {
   const kind = readNodeKind();
   const heapMb = readBuildHeapMb(kind);
@@ -187,7 +191,10 @@ async function runBuild(
   const { last, onLine: send } = outputTo(stream);
   // Node's stack trace can push the cause out of the last lines.
   const memoryLines: string[] = [];
+  const findBase = baseFinder(inputs.dockerfile);
   function onLine(line: string): void {
+    const base = findBase(line);
+    if (base !== undefined) onBase(base);
     const text = inputs.redact(line);
     if (memoryLines.length === 0 && showsLackOfMemory(text)) memoryLines.push(text);
     send(text);

@@ -8,10 +8,30 @@ import { readNodeKind } from '../limits/budget';
 import { LIMITS } from '../../protocol/rules';
 import { megabytes, readDisk } from '../system/files';
 import { Changes, log, MINUTE, now, Queue } from '../system/timing';
-import { copyImage, imageName, listStoredTags, peerHasImage, removeStoredImages, REPOSITORY } from './registry';
+import type { BaseImage } from './baseImage';
+import {
+  copyImage,
+  imageName,
+  listStoredTags,
+  peerHasImage,
+  removeStoredImages,
+  REPOSITORY,
+  storeImage,
+  type BlobSource,
+} from './registry';
 
 /** A node stores each image twice: compressed, and unpacked to about twice the size. */
 const PACKED_AND_UNPACKED = 3;
+/** A base image only saves time, so a node takes one only if this much stays free, and gives all of them up below the second figure. */
+const FREE_TO_TAKE_BASE = 3 * LIMITS.diskReserveBytes;
+const FREE_TO_KEEP_BASES = 2 * LIMITS.diskReserveBytes;
+
+async function checkRoomForBase(packed: number): Promise<void> {
+  if (packed > 0 && (await readDisk()).freeBytes < FREE_TO_TAKE_BASE + packed * PACKED_AND_UNPACKED)
+    throw new AgentError('diskFull', 'The disk has no room to spare.');
+}
+
+const baseTags = ({ apps }: State): string[] => [...new Set(apps.flatMap(({ base }) => base ?? []))];
 
 /** `kept` is in the order of need: what a deploy waits for, what runs, what a rollback would use. */
 export function wantedTags({ apps }: State): { kept: string[]; current: string[] } {
@@ -34,11 +54,16 @@ export class ImageStore {
   /** Why the last try to copy failed. */
   problem: string | undefined;
   readonly hints = new Changes();
+  /** Announces that there may be images to unpack. */
+  readonly copies = new Changes();
   /** Only this agent writes to the node's registry, so this queue makes its garbage collection safe. */
   readonly #writes = new Queue();
   readonly #view: ClusterView;
   readonly #peers: Peers;
   #synced = { wanted: '', at: -Infinity };
+  #due: { readonly wanted: string; readonly tags: ReadonlySet<string> } | undefined;
+  /** What was wanted when the disk was last synced. */
+  #flushed = '';
   /** The space needed by the images that did not fit on the disk. */
   readonly #waitingBytes = new Map<string, number>();
 
@@ -70,6 +95,20 @@ export class ImageStore {
     return this.receive(tag, push, claim, signal);
   }
 
+  /** The same for the base image of a build that is running. */
+  addBase(
+    { tag, manifest }: BaseImage,
+    open: BlobSource['open'],
+    claim: () => Promise<unknown>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const store = async (): Promise<void> => {
+      if (!(await listStoredTags()).includes(tag))
+        await storeImage(tag, manifest, { checkRoom: checkRoomForBase, open });
+    };
+    return this.receive(tag, store, claim, signal);
+  }
+
   /** The same for an image that `store` writes to the registry. */
   receive(tag: string, store: () => Promise<void>, claim: () => Promise<unknown>, signal: AbortSignal): Promise<void> {
     return this.#writes.run(async () => {
@@ -81,7 +120,7 @@ export class ImageStore {
   }
 
   async sync(): Promise<void> {
-    const wanted = JSON.stringify(wantedTags(this.#view.known.state));
+    const wanted = JSON.stringify([wantedTags(this.#view.known.state), baseTags(this.#view.known.state)]);
     if (wanted === this.#synced.wanted && now() - this.#synced.at < 5 * MINUTE) return;
     await this.#writes.run(async () => {
       try {
@@ -90,12 +129,13 @@ export class ImageStore {
         // Only a fresh read may decide what is removed.
         const state = await readState();
         const { kept, current } = wantedTags(state);
-        const unpacked = await listTags(REPOSITORY);
-        if (isUnderstood(state)) await this.#removeOthers(kept, unpacked);
+        const bases = (await readDisk()).freeBytes < FREE_TO_KEEP_BASES ? [] : baseTags(state);
+        if (isUnderstood(state)) await this.#removeOthers([...kept, ...bases], await listTags(REPOSITORY));
         await this.#copyMissing(kept);
-        for (const tag of new Set([...current, ...replacingTags(state)]))
-          if (!unpacked.includes(tag)) await this.#unpack(tag);
-        if (wanted !== this.#synced.wanted) await flushImages();
+        await this.#copyBases(bases);
+        const ahead = bases.filter((tag) => this.stored.has(tag) && !this.#isBuiltHere(state, tag));
+        this.#due = { wanted, tags: new Set([...current, ...replacingTags(state), ...ahead]) };
+        this.copies.announce();
         this.#synced = { wanted, at: now() };
       } catch (error) {
         this.problem = messageOf(error);
@@ -104,9 +144,32 @@ export class ImageStore {
     });
   }
 
-  async #unpack(tag: string): Promise<void> {
-    if (await this.isFull()) throw new AgentError('diskFull', 'The disk is full.');
-    await pullImage(imageName(tag));
+  /** Unpacks what the last `sync` asks for. It has a loop of its own, because a deploy that waits for its copy must not wait for this. */
+  async unpack(): Promise<void> {
+    const due = this.#due;
+    if (due === undefined) return;
+    this.#due = undefined;
+    try {
+      const unpacked = await listTags(REPOSITORY);
+      for (const tag of due.tags) {
+        if (unpacked.includes(tag)) continue;
+        if (await this.isFull()) throw new AgentError('diskFull', 'The disk is full.');
+        await pullImage(imageName(tag));
+      }
+    } catch (error) {
+      // The next `sync` may free some room, and asks again.
+      this.#synced.at = -Infinity;
+      throw error;
+    }
+    if (due.wanted !== this.#flushed) await flushImages();
+    this.#flushed = due.wanted;
+  }
+
+  /** The build unpacks its base itself. A pull would do the same work beside it. */
+  #isBuiltHere({ apps }: State, tag: string): boolean {
+    const { members, nodeId } = this.#view.known;
+    const address = members.find(({ id }) => id === nodeId)?.address;
+    return apps.some(({ base, builtOn }) => base === tag && builtOn === address);
   }
 
   async #removeOthers(kept: readonly string[], unpacked: readonly string[]): Promise<void> {
@@ -132,23 +195,35 @@ export class ImageStore {
     this.problem = undefined;
     const problems: unknown[] = [];
     for (const tag of kept)
-      if (!this.stored.has(tag)) await this.#copy(tag).catch((error: unknown) => problems.push(error));
+      if (!this.stored.has(tag))
+        await this.#copy(tag, (packed) => this.#checkRoom(tag, packed)).catch((error: unknown) => problems.push(error));
     if (problems.length > 0) throw problems[0];
   }
 
-  async #copy(tag: string): Promise<void> {
+  /** A failure is no problem of the node, because no release needs these images. */
+  async #copyBases(bases: readonly string[]): Promise<void> {
+    for (const tag of bases)
+      if (!this.stored.has(tag))
+        await this.#copy(tag, checkRoomForBase).catch((error: unknown) =>
+          log(`The base image ${tag} is left out: ${messageOf(error)}`),
+        );
+  }
+
+  async #checkRoom(tag: string, packed: number): Promise<void> {
+    const bytes = packed * PACKED_AND_UNPACKED;
+    const { freeBytes } = await readDisk();
+    if (freeBytes >= LIMITS.fullDiskBytes + bytes) return;
+    this.#waitingBytes.set(tag, bytes);
+    throw new AgentError('diskFull', `The disk is full: ${megabytes(LIMITS.fullDiskBytes + bytes)} must be free.`);
+  }
+
+  async #copy(tag: string, checkRoom: BlobSource['checkRoom']): Promise<void> {
     const { living } = this.#peers;
     const have = await Promise.all(living.map((address) => peerHasImage(address, tag)));
     const sources = living.filter((_, index) => have[index]);
     const source = sources[Math.floor(Math.random() * sources.length)];
     if (source === undefined) throw new Error(`No reachable node has the image ${tag}.`);
-    await copyImage(source, tag, async (packed) => {
-      const bytes = packed * PACKED_AND_UNPACKED;
-      const { freeBytes } = await readDisk();
-      if (freeBytes >= LIMITS.fullDiskBytes + bytes) return;
-      this.#waitingBytes.set(tag, bytes);
-      throw new AgentError('diskFull', `The disk is full: ${megabytes(LIMITS.fullDiskBytes + bytes)} must be free.`);
-    });
+    await copyImage(source, tag, checkRoom);
     this.#waitingBytes.delete(tag);
     this.stored = new Set([...this.stored, tag]);
   }

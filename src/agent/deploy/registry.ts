@@ -19,14 +19,25 @@ const BASE = '/v2/apps';
 const MANIFEST = 'application/vnd.docker.distribution.manifest.v2+json';
 const ACCEPT = { accept: MANIFEST };
 
-const Blob = v.object({ digest: v.pipe(v.string(), v.regex(/^sha256:[0-9a-f]{64}$/)), size: v.number() });
-type Blob = v.InferOutput<typeof Blob>;
-const Manifest = v.object({ config: Blob, layers: v.array(Blob) });
+export const Blob = v.object({ digest: v.pipe(v.string(), v.regex(/^sha256:[0-9a-f]{64}$/)), size: v.number() });
+export type Blob = v.InferOutput<typeof Blob>;
+export const Manifest = v.object({ config: Blob, layers: v.array(Blob) });
 
 /** The image's configuration, and then its layers. */
 export function blobsOf(manifest: string): [Blob, ...Blob[]] {
   const { config, layers } = v.parse(Manifest, JSON.parse(manifest));
   return [config, ...layers];
+}
+
+/** In the one format that nodes ask each other for. The layers must be compressed with gzip. */
+export function writeManifest(config: Blob, layers: readonly Blob[]): Buffer {
+  const manifest = {
+    schemaVersion: 2,
+    mediaType: MANIFEST,
+    config: { mediaType: 'application/vnd.docker.container.image.v1+json', ...config },
+    layers: layers.map((layer) => ({ mediaType: 'application/vnd.docker.image.rootfs.diff.tar.gzip', ...layer })),
+  };
+  return Buffer.from(JSON.stringify(manifest));
 }
 
 export const storedBlobFile = (digest: string): string =>
@@ -74,11 +85,18 @@ export async function copyImage(host: string, tag: string, checkRoom: BlobSource
   });
 }
 
+/** What this node's registry lacks of an image. A layer that the image has twice is listed once. */
+export async function findLacking(manifest: Buffer): Promise<Blob[]> {
+  const lacking = new Map<string, Blob>();
+  for (const blob of blobsOf(manifest.toString()))
+    if (!(await answersOk(OWN_REGISTRY, `${BASE}/blobs/${blob.digest}`, { method: 'HEAD' })))
+      lacking.set(blob.digest, blob);
+  return [...lacking.values()];
+}
+
 /** Stores the layers that this node lacks, and then the manifest. The registry checks their digests. */
 export async function storeImage(tag: string, manifest: Buffer, source: BlobSource): Promise<void> {
-  const lacking = [];
-  for (const blob of blobsOf(manifest.toString()))
-    if (!(await answersOk(OWN_REGISTRY, `${BASE}/blobs/${blob.digest}`, { method: 'HEAD' }))) lacking.push(blob);
+  const lacking = await findLacking(manifest);
   await source.checkRoom(lacking.reduce((sum, { size }) => sum + size, 0));
   for (const { digest, size } of lacking) {
     const upload = (await ask(OWN_REGISTRY, `${BASE}/blobs/uploads/`, { method: 'POST' })).resume();

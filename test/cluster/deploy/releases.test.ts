@@ -4,9 +4,11 @@ import { rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { it } from 'node:test';
 import { LABEL } from '../../../src/agent/docker/containers';
+import { REPOSITORY, tagOf } from '../../../src/agent/deploy/registry';
 import { PORTS } from '../../../src/protocol';
 import { clusterTag } from '../../../src/core/model/cluster';
-import { deploy, siteOf, visit } from '../apps/apps';
+import { run as runOnComputer } from '../../base/program';
+import { deploy, folderOf, siteOf, visit } from '../apps/apps';
 import { commit, folder, git, run } from '../git/userGit';
 import { eventually } from '../rig/eventually';
 import { containers } from '../rig/nodes';
@@ -100,6 +102,24 @@ it('Releases that go wrong', { timeout: 900_000 }, async (t) => {
     await operator.deploys.convertLineEnds(windowsScripts);
     await deploy(cluster, 'shop', { kind: 'docker', folder });
     assert.equal(await visit(address), '200 four');
+  });
+
+  await t.test('a build that fails leaves its base on the other nodes, and the next one runs on it', async () => {
+    // Unlike the rig's own images, one that Docker pushes has compressed layers.
+    const base = 'team/base';
+    const flatten = 'id=$(docker create python:3.13); docker export $id | docker import - $0; docker rm $id >&2';
+    const tag = tagOf(await runOnComputer('sh', '-ec', flatten, base));
+    await runOnComputer('docker', 'push', base);
+    const siteWith = (build: string) =>
+      folderOf({
+        Dockerfile: `FROM ${base} AS build\nRUN ${build}\nFROM ${base}\nCOPY --from=build /page /www/index.html\nEXPOSE 8080\nCMD exec httpd -f -p 8080 -h /www\n`,
+      });
+    await assert.rejects(deploy(cluster, 'based', siteWith('false')), { code: 'buildFailed' });
+    const listCopies = `docker images --quiet ${REPOSITORY}:${tag}`;
+    await eventually(async () => assert.equal((await onAll(listCopies)).match(/\w+/g)?.length, 2), 120_000);
+    assert.equal(await visit((await deploy(cluster, 'based', siteWith('printf five > /page'))).address), '200 five');
+    await apps.destroy(id, 'based', context);
+    await eventually(async () => assert.doesNotMatch(await onAll(listCopies), /\w/), 120_000);
   });
 
   await t.test('an election that outlasts the time to start is not blamed on the app', async () => {

@@ -25,12 +25,12 @@ describe('The clean-up of images', () => {
     await cluster.start();
     await lockShop(cluster);
     for (const tag of ALL) {
-      node.registry.add(tag);
+      node.registry.tags.add(tag);
       node.docker.addImage(imageName(tag));
     }
     /** Resolves with the images that are left in Docker. */
     async function cleanUp(): Promise<string[]> {
-      await cluster.run(({ images }) => images.sync());
+      await cluster.run(({ images }) => images.sync().then(() => images.unpack()));
       return node.docker.images.map(({ Id }) => Id.replace(imageName(''), ''));
     }
     return { cluster, node, cleanUp };
@@ -40,7 +40,7 @@ describe('The clean-up of images', () => {
     const { node, cleanUp } = await withImages(test);
     node.docker.addImage('postgres:17');
     assert.deepEqual(await cleanUp(), ['current', 'next', 'previous', 'postgres:17']);
-    assert.deepEqual([...node.registry], ['current', 'next', 'previous']);
+    assert.deepEqual([...node.registry.tags], ['current', 'next', 'previous']);
     assert.match(node.commands.join(), /garbage-collect/);
   });
 
@@ -62,17 +62,40 @@ describe('The clean-up of images', () => {
     );
   });
 
+  it('goes on while an image is being unpacked', async (test) => {
+    const { cluster, node } = await withImages(test);
+    await cluster.pass(3);
+    node.docker.images = [];
+    cluster.intercept(/^POST \/images\/create/, () => new Promise(() => undefined));
+    await cluster.run(({ images }) => images.sync());
+    cluster.on(node, ({ images }) => void images.unpack());
+    await cluster.run(() => updateApp('shop', (app) => ({ ...app, change: undefined })));
+    await cluster.pass(3);
+    await cluster.run(({ images }) => images.sync());
+    assert.deepEqual([...node.registry.tags], ['current', 'previous']);
+  });
+
+  it('tries again to unpack once the disk has room', async (test) => {
+    const { cluster, node, cleanUp } = await withImages(test);
+    await cluster.pass(3);
+    node.docker.images = [];
+    node.freeBytes = 1e6;
+    await assert.rejects(cleanUp(), /disk is full/);
+    node.freeBytes = 1e9;
+    assert.deepEqual(await cleanUp(), ['current', 'next']);
+  });
+
   it('removes nothing while a record is unreadable', async (test) => {
     const { cluster, node, cleanUp } = await withImages(test);
     cluster.makeUnreadable('deis.app.shop');
-    assert.deepEqual([await cleanUp(), [...node.registry]], [ALL, ALL]);
+    assert.deepEqual([await cleanUp(), [...node.registry.tags]], [ALL, ALL]);
   });
 
   it('removes nothing on a leader that has lost its majority, whose records may be old', async (test) => {
     const { cluster, node, cleanUp } = await withImages(test);
     cluster.cutOff = [(cluster.formerLeader = node)];
     await cluster.pass(3);
-    assert.deepEqual([await cleanUp(), [...node.registry]], [ALL, ALL]);
+    assert.deepEqual([await cleanUp(), [...node.registry.tags]], [ALL, ALL]);
   });
 
   it("keeps the owner's untagged images on a server, and removes an image only after its last container", async (test) => {

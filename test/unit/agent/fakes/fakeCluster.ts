@@ -19,8 +19,9 @@ import { ImageStore } from '../../../../src/agent/deploy/imageStore';
 import { OWN_REGISTRY } from '../../../../src/agent/deploy/registry';
 import { IdleTimeoutError, transport, type RequestOptions, type Target } from '../../../../src/agent/system/http';
 import { Changes, repeat, SECOND, sleep } from '../../../../src/agent/system/timing';
-import { HEALTH_PATH } from '../../../../src/protocol';
+import { HEALTH_PATH, PORTS } from '../../../../src/protocol';
 import { FakeEngine, FakeSwarm, Refusal, refuse, type Call } from './fakeDocker';
+import { FakeRegistry } from './fakeRegistry';
 import { FakeSystem, type Machine } from './fakeSystem';
 
 export const BUILD: Build = { tag: 'a', port: 80, stopSignal: '', commands: { web: null } };
@@ -41,8 +42,8 @@ export class FakeNode implements Machine {
   readonly commands: string[] = [];
   readonly log: string[] = [];
   readonly docker = new FakeEngine();
-  /** The tags in its registry. */
-  readonly registry = new Set<string>();
+  readonly registry = new FakeRegistry();
+  freeBytes = 9e9;
   /** What it tells other agents, in addition to its changes and alerts. */
   report: Partial<Report> = {};
   progress: Progress = { tags: [] };
@@ -163,17 +164,18 @@ export class FakeCluster {
     if (!node.isOn) await sleep(0);
     const { pathname, searchParams: query } = new URL(path, 'http://node');
     const line = `${method} ${pathname.replace(/^\/v1\.\d+/, '')}`;
-    const call = { line, query, body: JSON.parse(String(body ?? null)) as unknown };
+    const call = { line, query, body: typeof body === 'string' ? (JSON.parse(body) as unknown) : null };
     const reply = (statusCode: number, value: unknown): Readable => {
-      const headers = { date: new Date(Date.now()).toUTCString(), 'docker-content-digest': pathname.split('/').at(-1) };
+      const headers = {
+        date: new Date(Date.now()).toUTCString(),
+        'docker-content-digest': pathname.split('/').at(-1),
+        location: `http://registry${pathname}?_state=`,
+      };
       return Object.assign(Readable.from([Buffer.from(JSON.stringify(value))]), { statusCode, headers });
     };
     try {
-      if ('host' in target)
-        return reply(
-          200,
-          await (target === OWN_REGISTRY ? askRegistry(node, call) : this.#askPeer(node, target.host, call)),
-        );
+      if (target === OWN_REGISTRY) return reply(200, await node.registry.answer(call, body));
+      if ('host' in target) return reply(200, await this.#askPeer(node, target, call));
       const send = () => structuredClone(this.#askDocker(node, call));
       const [, interceptor] = [...this.#interceptors].find(([pattern]) => pattern.test(line)) ?? [];
       return reply(200, await (interceptor === undefined ? send() : interceptor(send, node)));
@@ -201,21 +203,17 @@ export class FakeCluster {
     return this.swarm.answer(call, reachable);
   }
 
-  async #askPeer(node: FakeNode, host: string, { line, query }: Call): Promise<unknown> {
+  async #askPeer(node: FakeNode, { host, port }: { host: string; port: number }, call: Call): Promise<unknown> {
+    const { line, query } = call;
     if (query.get('after') === '0') await sleep(HOLD_MS);
     const peer = this.#reachedBy(node).find(({ address }) => address === host);
     if (peer === undefined || peer.isStalled) throw new IdleTimeoutError();
+    if (port === PORTS.images) return await peer.registry.answer(call, undefined);
     if (line === 'GET /progress') return peer.progress;
     if (line === `GET ${HEALTH_PATH}`) return {};
     if (line !== 'GET /report') refuse(404, 'Not found');
     const { changes, alerts, rebootDueSince } = peer.agent;
-    const disk = { freeBytes: 9e9, totalBytes: 1e10, missingImages: 0 };
+    const disk = { freeBytes: peer.freeBytes, totalBytes: 1e10, missingImages: 0 };
     return { count: 0, containers: [], ...disk, changes: [...changes], alerts, rebootDueSince, ...peer.report };
   }
-}
-
-/** A manifest's digest is its tag. */
-function askRegistry({ registry }: FakeNode, { line }: Call): unknown {
-  if (line.startsWith('DELETE')) registry.delete(line.split('/').at(-1) ?? '');
-  return { tags: [...registry] };
 }

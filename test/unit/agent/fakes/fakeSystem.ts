@@ -11,6 +11,7 @@ export interface Machine {
   /** The timers of a machine that is off never fire. */
   readonly isOn: boolean;
   readonly files: Map<string, string>;
+  readonly freeBytes?: number;
   readonly commands: string[];
   readonly log: string[];
 }
@@ -101,7 +102,11 @@ export class FakeSystem<M extends Machine> {
     this.replace(promises, 'writeFile', async ({ files }, file: string, text: string) => files.set(file, text));
     this.replace(promises, 'rm', async ({ files }, file: string) => files.delete(file));
     this.replace(promises, 'mkdir', async () => undefined);
-    this.replace(fs, 'statfsSync', () => ({ bavail: 9e6, blocks: 1e7, bsize: 1024 }));
+    this.replace(fs, 'statfsSync', ({ freeBytes = 9e9 }) => ({ bavail: freeBytes / 1000, blocks: 1e7, bsize: 1000 }));
+    this.replace(promises, 'open', async (machine, file: string) => {
+      const text = read(machine, file);
+      return { createReadStream: () => Readable.from([text]), close: async () => undefined };
+    });
     this.replace(promises, 'readdir', async (_, folder: string) => fs.readdirSync(folder));
     this.replace(promises, 'rename', async (machine, from: string, to: string) =>
       machine.files.set(to, read(machine, from)).delete(from),

@@ -5,4 +5,4 @@ import { measureCluster } from './cluster.bench.mjs';
 export const isOnRequest = true;
 
 export const measure = () =>
-  measureCluster(['rate', 'memory', 'config', 'loss', 'refresh', 'database', 'folder', 'redis']);
+  measureCluster(['rate', 'memory', 'config', 'loss', 'refresh', 'first', 'database', 'folder', 'redis']);

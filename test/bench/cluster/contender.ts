@@ -13,7 +13,7 @@ export interface BenchNode {
 export interface Contender {
   readonly nodes: readonly BenchNode[];
   /** Builds the folder and runs three processes of it. */
-  deploy(folder: string): Promise<void>;
+  deploy(folder: string, onBuilt?: () => void): Promise<void>;
   setValue(name: string, value: string): Promise<void>;
   destroyApp(): Promise<void>;
   /** Makes an app without processes. */

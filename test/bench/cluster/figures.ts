@@ -117,8 +117,19 @@ async function measureRefresh(cluster: Contender, from: number, apps: number) {
   return { seconds: median(times), calls: median(counts) };
 }
 
-/** What can be skipped. `apps` stands for everything but `database`, `folder` and `redis`. */
-export const PARTS = ['apps', 'rate', 'memory', 'config', 'loss', 'refresh', 'database', 'folder', 'redis'] as const;
+/** What can be skipped. `apps` stands for everything but `first`, `database`, `folder` and `redis`. */
+export const PARTS = [
+  'apps',
+  'rate',
+  'memory',
+  'config',
+  'loss',
+  'refresh',
+  'first',
+  'database',
+  'folder',
+  'redis',
+] as const;
 type Part = (typeof PARTS)[number];
 
 export type Figures = Awaited<ReturnType<typeof takeFigures>>;
@@ -140,10 +151,10 @@ export async function takeFigures(name: string, createCluster: () => Promise<Con
   try {
     const create = noted('create', stop());
     const memory = await take('memory', () => measureMemory(cluster));
+    await deployVersion(cluster, 0);
     return {
       create,
       memory,
-      firstDeploy: noted('first deploy', await deployVersion(cluster, 0)),
       rates: await take('rate', () => measureRates(cluster.nodes)),
       deploy: noted('deploy', await measureDeploys(cluster)),
       config: await take('config', () => visitDuring(cluster.nodes, () => cluster.setValue('GREETING', 'hello'))),

@@ -5,6 +5,7 @@ import * as v from 'valibot';
 import { image } from '../../cluster/rig/nodes';
 import type { Cost } from './cost';
 import { takeDatabaseFigures } from './database';
+import { takeFirstDeploys } from './firstDeploy';
 import { takeFolderFigures } from './folder';
 import { median, PARTS, RECOVERY_SECONDS, takeFigures, type Figures } from './figures';
 import { createWithPlainCommands } from './plain';
@@ -34,6 +35,7 @@ for (let run = 1; run <= count && !skipped.includes('apps'); run++) {
     ours: await takeFigures(`run ${run}, product`, createWithProduct, parts),
   });
 }
+const firstDeploys = skipped.includes('first') ? [] : await takeFirstDeploys(count);
 const database = skipped.includes('database') ? undefined : await takeDatabaseFigures(count, skipped);
 const folder = skipped.includes('folder') ? [] : await takeFolderFigures();
 const redis = skipped.includes('redis') ? [] : await takeRedisRates(count);
@@ -75,26 +77,20 @@ function failures(during: string, pick: (figures: Figures) => Figures['config'])
 }
 
 /** The whole time, and the processor time that was used during it. */
-const costs = (name: string, pick: (figures: Figures) => Cost, goal: { limit?: number } = {}) => [
-  ...ratio(
-    name,
-    pairsOf((figures) => pick(figures).seconds),
-    goal,
-  ),
-  ...ratio(
-    `${name}: processor time`,
-    pairsOf((figures) => pick(figures).processorSeconds),
-    {},
-  ),
-];
+function costs<T>(name: string, pairs: Pair<T>[], pick: (figures: T) => Cost, goal: { limit?: number } = {}) {
+  const of = (part: keyof Cost) =>
+    pairs.map(({ ours, plain }) => ({ ours: pick(ours)[part], plain: pick(plain)[part] }));
+  return [...ratio(name, of('seconds'), goal), ...ratio(`${name}: processor time`, of('processorSeconds'), {})];
+}
 
 const rates = runs.flatMap(({ ours }) => ours.rates ?? []);
 const transactions = database?.rates ?? [];
 const whole = (rate: number): string => rate.toFixed(0);
 const rows = [
-  ...costs('create on this computer', ({ create }) => create, { limit: 1.15 }),
-  ...costs('first deploy', ({ firstDeploy }) => firstDeploy),
-  ...costs('deploy after one changed file', ({ deploy }) => deploy, { limit: 0.6 }),
+  ...costs('create on this computer', runs, ({ create }) => create, { limit: 1.15 }),
+  ...costs('first deploy', firstDeploys, ({ whole }) => whole, { limit: 0.7 }),
+  ...costs('first deploy, from its build to an answer', firstDeploys, ({ afterBuild }) => afterBuild),
+  ...costs('deploy after one changed file', runs, ({ deploy }) => deploy, { limit: 0.6 }),
   ...ratio('GETs a second through a router', rates, { limit: 0.8, isMinimum: true }, whole),
   ...failures('deploys', ({ deploy }) => deploy.visits),
   ...failures('a config change', ({ config }) => config),

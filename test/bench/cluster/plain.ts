@@ -3,6 +3,7 @@ import { run } from '../../base/program';
 import { eventually } from '../../cluster/rig/eventually';
 import { hostKeyFile } from '../../cluster/rig/login';
 import { image } from '../../cluster/rig/nodes';
+import { INTERNET } from '../../cluster/rig/stage';
 import { APP, inNode, NODES, type BenchNode, type Contender } from './contender';
 import { withSteps } from './steps';
 
@@ -45,7 +46,8 @@ async function start(node: BenchNode): Promise<void> {
     '--env=AUTHORIZED_KEYS=',
     image.name,
   );
-  const settings = JSON.stringify({ 'insecure-registries': [REGISTRY] });
+  // A build can't reach the name server that the node has from its own Docker.
+  const settings = JSON.stringify({ 'insecure-registries': [REGISTRY], dns: [INTERNET] });
   // The command fails until systemd has started.
   await eventually(() => inNode(node, 'sh', '-c', START, 'sh', settings, ROUTER, JSON.stringify(STORE)));
 }
@@ -71,12 +73,13 @@ export async function createWithPlainCommands(): Promise<Contender> {
   let releases = 0;
   return {
     nodes,
-    deploy: (folder) =>
+    deploy: (folder, onBuilt) =>
       withSteps('deploy', async (report) => {
         const name = `${REGISTRY}/${APP}:${++releases}`;
         const build = 'tar -C "$1" -c . | docker exec -i "$2" docker build --quiet --tag "$3" -';
         report('Build the image');
         await run('sh', '-c', build, 'sh', folder, first.container, name);
+        onBuilt?.();
         report('Push the image');
         await docker('push', '--quiet', name);
         report('Start the processes');

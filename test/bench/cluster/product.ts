@@ -23,7 +23,13 @@ export async function createWithProduct(): Promise<Contender> {
       container: `${nameOf(clusterTag(id))}-${name}`,
       address: privateAddress,
     })),
-    deploy: (folder) => withSteps('deploy', (report) => deploy(APP, folder, report)),
+    deploy: (folder, onBuilt) =>
+      withSteps('deploy', (report) =>
+        deploy(APP, folder, (step) => {
+          if (step === 'Storing the image') onBuilt?.();
+          report(step);
+        }),
+      ),
     setValue: async (name, value) => void (await operator.apps.setConfig(id, APP, { [name]: value }, context)),
     destroyApp: () => operator.apps.destroy(id, APP, context),
     async addIdleApp(name) {

@@ -76,6 +76,8 @@ export const CODE_RULES: readonly Rule[] = [
       /^(?<place>[\w@./()[\]-]{1,300}\(\d{1,7}),\d{1,5}\): error (?<detail>TS\d{1,6}: .{1,300})/m,
       /^(?<place>\S{1,300}:\d{1,7}):\d{1,5} - error (?<detail>TS\d{1,6}: .{1,300})/m,
       /^(?<place>\S{1,300}:\d{1,7}):\d{1,5}\nType error: (?<detail>.{1,300})/m,
+      // Next.js runs ESLint in its build.
+      /^(?<place>\.\/\S{1,300})\n(?:\d.{1,300} Warning: .{1,400}\n){0,20}\d{1,7}:\d{1,5} {2}Error: (?<detail>.{1,300})/m,
       /^(?<place>\S{1,300}\.go:\d{1,7}):\d{1,5}: (?<detail>.{1,300})/m,
       /^(?<place>\S{1,300}:\d{1,7}):\d{1,5}: (?:ERROR|error): (?<detail>.{1,300})/m,
       /\[ERROR\] (?<detail>.{1,300})\n {1,8}(?<place>\S{1,300}:\d{1,7}):\d{1,5}:$/m,
@@ -121,6 +123,10 @@ export const CODE_RULES: readonly Rule[] = [
     }),
     'end',
   ),
+  rule([/The promise rejected with the reason (?<detail>.{1,300})/], ({ detail }) => ({
+    cause: `A promise was rejected with ${quote(detail.replaceAll('"', ''))}, and nothing handles that.`,
+    nextStep: CORRECT,
+  })),
   rule([/System check identified some issues:\n(?:ERRORS|CRITICALS):\n(?<detail>.{1,400})/], ({ detail }) => ({
     cause: `Django's system check reports ${quote(detail)}.`,
     nextStep: 'Correct that. "python manage.py check" shows the same errors on your computer.',

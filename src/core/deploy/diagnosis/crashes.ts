@@ -53,7 +53,7 @@ function findTraceback(lines: readonly string[]): Crash | undefined {
 
 const FRAME = /^\s{1,40}at \S/;
 const FRAME_PLACE = /[( ]([^\s()]{1,300}?:\d{1,7})(?::\d{1,7})?\)?(?: \{)?$/;
-const THROWN = /(?:^|\s)((?:[\w.$]{0,100}(?:Error|Exception)|error)(?: \[\w{1,60}\])?:(?: .{0,500}|$))/;
+const THROWN = /(?:^|\s)((?:[\w.$]{0,100}(?:Error|Exception|Rejection)|error)(?: \[\w{1,60}\])?:(?: .{0,500}|$))/;
 /** How many lines an error's message may have before its frames. */
 const MAX_MESSAGE_LINES = 30;
 

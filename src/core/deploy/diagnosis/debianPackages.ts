@@ -35,6 +35,7 @@ const OTHERS: Table = [
   [/^librdkafka\//, 'librdkafka-dev'],
   [/^pangocairo$/, 'libpango1.0-dev'],
   [/^dbus-1$/, 'libdbus-1-dev'],
+  [/^Python\.h$/, 'python3-dev'],
   [/^cmake$/, 'cmake'],
   [/^swig$/, 'swig'],
   [/^libpq\.so/, 'libpq5'],
@@ -59,7 +60,9 @@ export function adviseInstall(name: string, step: BuildStep | undefined): string
   const packages = step !== undefined && known === 'python3' ? 'python3 and build-essential' : known;
   const what = packages ?? 'the Debian package that has it';
   if (step === undefined) return `Install ${what} in the last stage of the Dockerfile.`;
-  if (step.hasBuildPackages) return `Add ${what} to BUILD_PACKAGES in the Dockerfile.`;
+  // Only the lack of a program or a header makes the step install them.
+  if (step.hasBuildPackages && !/\.so\b|certificates/.test(name))
+    return `Add ${what} to BUILD_PACKAGES in the Dockerfile.`;
   if (step.base.includes('alpine')) return 'Install the Alpine package that has it with apk before that line.';
   const isInFullImage = /^(?:node|python):\S{0,60}slim/.test(step.base) && lookUp(IN_FULL_IMAGES, name) !== undefined;
   return `Install ${what} with apt-get before that line${isInFullImage ? ', or use the image without "-slim"' : ''}.`;

@@ -31,15 +31,22 @@ const NO_DISTRIBUTION = [
   /(?:Because|And because) (?<name>[\w.-]{1,100})(?<detail>==[\w.+]{1,40}) has no wheels/,
 ];
 
-/** The Python package that could not be built from its source. Older versions of pip only say which one they were collecting. */
-export const findUnbuiltPackage = (text: string): string | undefined =>
-  search(text, [
-    /(?:Failed building wheel for |Failed to (?:download and )?build ['`])(?<name>[\w.-]{1,100})/,
-    /not a problem with poetry[^]{0,100}? with (?<name>[\w.-]{1,100}) \(/,
-  ])?.name ??
-  (text.includes('subprocess-exited-with-error')
-    ? [...text.matchAll(/^Collecting ([\w.-]{1,100})/gm)].at(-1)?.[1]
-    : undefined);
+/** The Python package that could not be built from its source, unless that is the project itself. */
+export function findUnbuiltPackage(text: string): string | undefined {
+  // Older versions of pip say only what they were working on.
+  const current = text.includes('subprocess-exited-with-error')
+    ? [...text.matchAll(/^(?:Collecting ([\w.-]{1,100})|Processing |Obtaining )/gm)].at(-1)?.[1]
+    : undefined;
+  const { name = current, detail } =
+    search(text, [
+      /(?:Failed building wheel for |Failed to (?:download and )?build ['`])(?<name>[\w.-]{1,100})(?<detail> @ file:|:\/\/)?/,
+      /not a problem with poetry[^]{0,100}? with (?<name>[\w.-]{1,100}) \(/,
+    ]) ?? {};
+  const isProject =
+    Boolean(detail) ||
+    (/^(?:Processing|Obtaining) (?:\.|\/app|file:)/m.test(text) && !text.includes(`Collecting ${name ?? ''}`));
+  return isProject ? undefined : name;
+}
 
 const otherPlatform: Rule = ({ text }) => {
   const name = search(text, NO_DISTRIBUTION)?.name ?? findUnbuiltPackage(text) ?? '';

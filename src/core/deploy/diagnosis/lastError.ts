@@ -6,15 +6,16 @@ const TRAILER =
   /^\s{0,8}(?:ELIFECYCLE|(?:error )?[Cc]ommand (?:failed|sh -c)|error: script "|info Visit|A complete log|Lifecycle script|(?:code|path|workspace|location) |make(?:\[\d\])?: \*\*\*|exit status \d|npm notice|\[deis\])/;
 
 /** How a tool begins its error. A hint of a few lines may follow. */
-const STATEMENT = /^(?:(?:error|fatal|failed|E)(?: \w{1,20})?: {1,8}\S|go: (?!downloading|finding|found|added))/i;
+const STATEMENT =
+  /^(?:(?:error|fatal|failed|E)(?: \w{1,20})?: {1,8}\S|no Go files in |go: (?!downloading|finding|found|added))/i;
 const MAX_HINT_LINES = 4;
 
 /** A log's line, in any format, whose level is that of an error. */
 const LOGGED = /\b(?:error|fatal|ftl|panic)\b["\]]?[:\s",]/i;
 /** log.Fatal prints only the time before its text, so the text has to sound like a failure. */
 const GO_FATAL =
-  /^\d{4}\/\d\d\/\d\d [\d:.]{8,15} .{0,500}?\b(?:fail|cannot|can't|could not|couldn't|unable|invalid|missing|required|must|no such|not (?:set|found)|denied|refused)/i;
-const HARMLESS = /\b(?:warn(?:ing)?|info|debug|notice)\b|\b\d{1,6} errors?\b/i;
+  /^\d{4}\/\d\d\/\d\d [\d:.]{8,15} .{0,500}?\b(?:error|fail|cannot|can't|could not|couldn't|unable|invalid|missing|required|must|no such|not (?:set|found)|denied|refused)/i;
+const HARMLESS = /\b(?:warn(?:ing)?|info|debug|notice)\b|(?<![:.])\b\d{1,6} errors?\b/i;
 
 /** These say only that something else has failed. */
 const CONSEQUENCE =

@@ -73,12 +73,13 @@ export const NATIVE_RULES: readonly Rule[] = [
       /\bmake(?:\[\d\])?: (?<name>[\w+-]{1,40}): (?:No such file|Command not found)/,
       /gyp ERR! stack Error: not found: (?<name>make)/,
       /Could not find any (?<name>Python) installation to use/,
-      /Cannot find command '(?<name>git)'|(?<detail>Git) executable not found/,
+      /Cannot find command '(?<name>git)'/,
+      /(?<name>Git) executable not found/,
       /^syscall spawn (?<name>git)$/m,
       /Error: (?<name>pg_config) executable not found/,
       /C compiler "(?<name>gcc)" not found/,
     ],
-    ({ name, detail }, output) => lacks((name || detail).toLowerCase(), name || detail, output),
+    ({ name }, output) => lacks(name.toLowerCase(), name, output),
   ),
   // Build scripts also try programs that they can do without, but a failed one has not done without a program that we know.
   rule(NOT_FOUND, ({ name }, output) =>

@@ -55,6 +55,7 @@ describe('The message of a failed deploy', () => {
     assert.match(ofStep(printed), /with apt-get before that line, or use the image without "-slim"\.$/);
     assert.match(ofStep(printed, { base: 'debian:13-slim' }), /with apt-get before that line\.$/);
     assert.match(ofStep(printed, { base: 'node:24-alpine' }), /with apk/);
+    assert.match(ofStep(read('processes/library'), { command: 'with-tools npm run build' }), /with apt-get/);
   });
 
   it('has the cause of the second try, or that of the first if the tools would not have helped', () => {

@@ -6,13 +6,20 @@ import { readPorts } from '../../exposedPorts';
 import type { NewFiles } from '../../templates/drafts';
 import type { Situation } from '../plan';
 import type { Service } from '../read/service';
+import type { Variable } from '../read/variables';
 import { editOf, inFolder, isMain, propose, refuse, type App } from './app';
 import type { Finding, Proposal, Reason } from './findings';
-import { isForeignWithVolume, uses, type Layout } from './parts';
+import { isForeignWithVolume, uses, type Layout, type Part } from './parts';
 import { findProcesses, toName } from './processes';
 import { findTeam, sharedVariablesOf } from './services';
 import { merge } from './value';
 import { hostOf, sampleOf } from './valueSigns';
+
+const withPathsFromTop = ({ own, ...variable }: Variable, part: Part): Variable => ({
+  ...variable,
+  source: inFolder(part, variable.source),
+  own: own && { ...own, source: inFolder(part, own.source) },
+});
 
 /** The folder's own app has the name that the user has given. Each other one adds the name of its service. */
 export function nameApps({ parts, others }: Layout, { app: main, existing, edits }: Situation): App[] {
@@ -26,7 +33,7 @@ export function nameApps({ parts, others }: Layout, { app: main, existing, edits
     const name = index === 0 ? main : `${toName(main, APP_NAME_LENGTH - key.length - 1)}-${key}`;
     const variables = merge([
       ...sharedVariablesOf(part.services, team),
-      ...part.needs.variables.map((each) => ({ ...each, source: inFolder(part, each.source) })),
+      ...part.needs.variables.map((each) => withPathsFromTop(each, part)),
     ]);
     const processes = findProcesses(part, team);
     return { ...part, name, key, found: existing.get(name), edits, web, processes, variables, allHosts };

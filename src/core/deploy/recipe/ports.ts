@@ -3,7 +3,7 @@ const PORTS = [
   /\b(?:listen|listenAndServe|run|start)\(\s*(?:["'][\w.]*:)?(\d{2,5})\b/i,
   /(?:--port[= ]|\s-p |\bPORT=|0\.0\.0\.0:)(\d{2,5})\b/,
   /\b(?:listen|run|serve)\([^()]{0,80}\bport\s*[:=]\s*(\d{2,5})\b/i,
-  /\b(?:port|addr)\s*:?=[^\n\d]{0,60}(\d{2,5})\b/i,
+  /\b(?:port|addr)\s*:?=[^\n\d]{0,60}(?:[\d.]{7,15}:)?(\d{2,5})\b(?!\.\d)/i,
   /\bAddr:\s*":(\d{2,5})"/,
 ];
 

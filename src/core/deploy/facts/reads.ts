@@ -32,10 +32,12 @@ const IN_SCHEMA = new RegExp(
   String.raw`\b${NAME}: (?:z|Joi)\.[^\n]{0,200}?(\.default\()(?:["']([^"'\n]{0,200})["'])?`,
   'g',
 );
-const SAME_FIELD = String.raw`(?:(?!\n\s{0,40}\w{1,80}:)[^]){0,500}?`;
+/** It begins with its name, and ends at the next field or at a line that is indented less, such as that of the closing brace. */
+const FIELD = String.raw`^(?=[ \t]{0,40}${NAME})(?<indent>[ \t]{0,40})\1: `;
+const SAME_FIELD = String.raw`(?:(?!\n(?:\s{0,40}\w{1,80}:|\}|(?!\k<indent>|\n)))[^]){0,500}?`;
 /** A field of zod or Joi, a check that throws, and the readers of Nest and Elixir that throw. */
 const REQUIRED = [
-  String.raw`^[ \t]{0,40}${NAME}: (?:z\s{0,40}\.(?!${SAME_FIELD}(?:optional|default|nullish|catch|preprocess))|Joi\.${SAME_FIELD}required\()`,
+  String.raw`${FIELD}(?:z\s{0,40}\.(?!${SAME_FIELD}(?:optional|default|nullish|catch|preprocess))|Joi\.${SAME_FIELD}required\()`,
   String.raw`^if \(!(?:process\.)?env\.${NAME}\)\s{1,20}\{?\s{0,20}throw`,
   String.raw`(?:getOrThrow(?:<\w+>)?|fetch_env!)\(["']${NAME}`,
 ].map((source) => new RegExp(source, 'gm'));

@@ -4,7 +4,7 @@ import { readPorts } from '../../core/deploy/exposedPorts';
 import { findPackage, readCode } from '../../core/deploy/facts/code';
 import { openProject, type Project } from '../../core/deploy/facts/project';
 import { recognize } from '../../core/deploy/frameworks/frameworks';
-import { findStore, findUploads, STICKY } from '../../core/deploy/frameworks/libraries';
+import { findBucketClient, findStore, findUploads, STICKY } from '../../core/deploy/frameworks/libraries';
 import { findIgnoredRequests } from '../../core/deploy/ignoredRequests';
 import { readPublicValues } from '../../core/deploy/publicValues';
 import { findUnfetchedFiles } from '../../core/deploy/unfetchedFiles';
@@ -99,7 +99,7 @@ export async function packFolder(
       `The app uses ${store.sign}. Each process gets its own SQLite file, which is lost at the next deploy or restart, and a shared folder can't hold one. Run Add Database to get PostgreSQL.`,
     );
   const stickyLibrary = findPackage(code, STICKY)?.sign;
-  const uploads = findUploads(code, ask)?.sign;
+  const uploads = findBucketClient(code) === undefined ? findUploads(code, ask)?.sign : undefined;
   const appJson = await readAppJson(folders, folder, place, warn);
   // The built image does not distinguish its own EXPOSE from that of its base image.
   return {

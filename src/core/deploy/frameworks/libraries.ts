@@ -12,7 +12,7 @@ export const REDIS = `ioredis redis valkey redis/go-redis go-redis/redis gomodul
 /** Servers that keep a visitor's session in one process, and reach it with several requests. */
 export const STICKY = `socket.io engine.io sockjs primus @nestjs/platform-socket.io @feathersjs/socketio fastify-socket.io sails-hook-sockets python-socketio flask-socketio fastapi-socketio python-engineio sockjs-tornado streamlit gradio nicegui chainlit shiny googollee/go-socket.io zishang520/socket.io igm/sockjs-go socketioxide netty-socketio com.vaadin microsoft.aspnetcore.signalr`;
 const UPLOADS = 'multer express-fileupload formidable @fastify/multipart koa-body flask-uploads flask-reuploaded';
-/** With one of these, the uploads probably go to a bucket already. */
+/** With one of these, the uploads may go to a bucket, but many apps use one only if it is configured. */
 const BUCKETS = `multer-s3 @aws-sdk/client-s3 @strapi/provider-upload-aws-s3 @payloadcms/storage-s3 cloudinary django-storages league/flysystem-aws-s3-v3`;
 
 /** An app that has a client for PostgreSQL may use the others only in development. A bundler takes its client from the packages for development. */
@@ -27,10 +27,11 @@ export function findStore(code: Code, ask: FrameworkLookup): Knowledge['store'] 
   );
 }
 
-/** Where the app keeps uploads on its own disk. */
+export const findBucketClient = (code: Code): Sign | undefined => findPackage(code, BUCKETS);
+
+/** Where the app keeps uploads on its own disk, unless it sends them to a bucket. */
 export function findUploads(code: Code, ask: FrameworkLookup): Knowledge['uploads'] | undefined {
   const library = findPackage(code, UPLOADS);
-  if (findPackage(code, BUCKETS) !== undefined) return undefined;
   return ask('uploads')[0]?.value ?? (library && { ...library, path: 'uploads' });
 }
 

@@ -102,7 +102,8 @@ export function listNotes(facts: Facts, plan: Plan, ofFiles: Plan): Note[] {
         source,
         subjects: [`${name} ${JSON.stringify(value)}`],
       }));
-    if (line.kind === 'folder')
+    // A folder with a path is only offered if the app may use a bucket.
+    if (line.kind === 'folder' && (line.isChosen || line.path === ''))
       return [
         {
           text: `The files put the uploads of ${app} in ${line.path || 'a folder'}. Check that its shared folder is there.`,

@@ -23,7 +23,6 @@ async function folderOf(t: TestContext, files: Record<string, string>): Promise<
 
 const CASES: [title: string, files: Record<string, string>, found?: { sign: string; path?: string }][] = [
   ['multer', { 'package.json': '{"dependencies":{"multer":"2"}}' }, { sign: 'multer', path: '/srv/app/uploads' }],
-  ['multer with a bucket', { 'package.json': '{"dependencies":{"multer":"2","multer-s3":"3"}}' }],
   ["a dependency's multer", { 'node_modules/a/package.json': '{"dependencies":{"multer":"2"}}' }],
   [
     'MEDIA_ROOT',

@@ -58,6 +58,8 @@ export type Reason =
       path: string | undefined;
       /** What keeps uploads there. Undefined: a volume does. */
       library: string | undefined;
+      /** The package with which the app may send them to a bucket instead. */
+      bucketClient: string | undefined;
       isOnlyOffered: boolean;
       lacksBucket: boolean;
     }

@@ -83,10 +83,13 @@ function describeStore({ store, furtherNames, hasVector, ownServer, service, lib
   );
 }
 
-function describeFolder({ path, library, isOnlyOffered, lacksBucket }: Of<'folder'>): string {
+function describeFolder({ path, library, bucketClient, isOnlyOffered, lacksBucket }: Of<'folder'>): string {
   const where = path === undefined ? ', whose path you have to enter' : ` at ${path}`;
   return sentences(
     `Shared folder${where}, ${library === undefined ? 'in place of a volume' : `for ${library}`}`,
+    isOnlyOffered &&
+      bucketClient !== undefined &&
+      `It is only offered, because ${bucketClient} may send them to a bucket. Add it unless you have set that up`,
     isOnlyOffered && lacksBucket && 'It needs a bucket: run Add Shared Folder',
     isOnlyOffered && 'Without it, files there are lost at each deploy',
   );

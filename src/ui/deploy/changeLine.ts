@@ -18,14 +18,18 @@ async function askForText(
   return (await showInputBox({ title, value, ignoreFocusOut: true, validateInput }))?.trim();
 }
 
-export const askForValue = (
-  rules: AppRules,
-  { app, source, ...line }: Line,
-  name: string,
-): Thenable<string | undefined> =>
+function describeEmptyAnswer(line: Line): string {
+  if (line.kind === 'missing' && line.canGenerate)
+    return "generate a new one, which can't read what the old one has encrypted";
+  if (line.kind === 'missing' && line.hasDefault === true)
+    return 'let the default in the code go live, which is no secret';
+  return 'deploy without it';
+}
+
+export const askForValue = (rules: AppRules, line: Line, name: string): Thenable<string | undefined> =>
   showInputBox({
-    title: `${name} for ${app}`,
-    prompt: `${source === '' ? '' : `The name is from ${source}. `}Enter the value, or leave it empty to ${'canGenerate' in line && line.canGenerate ? "generate a new one, which can't read what the old one has encrypted" : 'deploy without it'}.`,
+    title: `${name} for ${line.app}`,
+    prompt: `${line.source === '' ? '' : `The name is from ${line.source}. `}Enter the value, or leave it empty to ${describeEmptyAnswer(line)}.`,
     password: true,
     ignoreFocusOut: true,
     validateInput: (text) => (text === '' ? undefined : rules.configValueProblem(text, name)),

@@ -47,7 +47,13 @@ export type Step =
       /** The names that have their value in a file that is shared, such as a Compose file. */
       readonly declared: readonly string[];
     }
-  | { readonly kind: 'missing'; readonly name: string; readonly canGenerate: boolean };
+  | {
+      readonly kind: 'missing';
+      readonly name: string;
+      readonly canGenerate: boolean;
+      /** Without an answer, the app runs with the secret that its code has as a default. */
+      readonly hasDefault?: boolean;
+    };
 
 export type Line = Step &
   Note & {

@@ -17,7 +17,7 @@ export type Doubt =
 export type Group = Store | 'address' | 'production' | 'file' | 'secret' | 'example' | 'options' | 'own' | 'typed';
 
 /** Why the user is asked for a value. */
-export type Question = 'noValue' | 'keyOfData' | 'engine';
+export type Question = 'noValue' | 'defaultInCode' | 'inRepository' | 'keyOfData' | 'engine';
 
 /** Why a value stays unset. */
 export type Unset = 'unreachable' | 'forDevelopment' | 'invalidName' | 'empty';

@@ -93,7 +93,12 @@ function proposeGroup(app: App, group: Group, decisions: readonly Decision[]): F
 
 const proposeQuestion = (app: App, { name, source }: Decision, why: Question): Finding =>
   propose(app, `missing/${name}`, {
-    step: { kind: 'missing', name, canGenerate: why === 'keyOfData' },
+    step: {
+      kind: 'missing',
+      name,
+      canGenerate: why === 'keyOfData',
+      ...(why === 'defaultInCode' && { hasDefault: true }),
+    },
     reason: { kind: 'question', name, why },
     source,
   });

@@ -135,15 +135,16 @@ function generateAppSecret({ isOwn, meaning }: Value): Outcome | undefined {
   return !isOwn && typeof meaning === 'object' && 'bytes' in meaning ? set('secret', meaning) : undefined;
 }
 
-/** A secret in the repository is not secret, so it never goes live. */
+/** A secret in the repository is not secret, so the plan never sets it. */
 function askInsteadOfSecretInRepository(value: Value, around: Surroundings): Outcome | undefined {
   if (value.isOwn || !isSecret(value, around)) return undefined;
   const { written, fallback = '', example = '', isRequired, shape } = value;
   // Unlike an example, the code's own default would go live, even if it is `changeme`.
-  const hasDefault = !/^(?:None)?$/.test(fallback);
+  if (!/^(?:None)?$/.test(fallback)) return { ask: 'defaultInCode' };
+  if (written !== undefined) return { ask: 'inRepository' };
   const hasExample = isRequired !== false && !isPlaceholder(example);
   const isTakenByCompose = filled(shape) !== undefined && ownValueOf(value) !== undefined;
-  return written !== undefined || hasDefault || hasExample || isTakenByCompose ? { ask: 'noValue' } : undefined;
+  return hasExample || isTakenByCompose ? { ask: 'noValue' } : undefined;
 }
 
 function dropUnreachable(value: Value, around: Surroundings): Outcome | undefined {

@@ -46,6 +46,8 @@ const GROUPS: Readonly<Record<Group, (names: string) => string>> = {
 
 const QUESTIONS: Readonly<Record<Question, string>> = {
   noValue: 'which has no value of its own',
+  defaultInCode: 'because otherwise the default in the code goes live, which everyone who can read the code knows',
+  inRepository: 'because its value is in the repository, and so is no secret',
   keyOfData: 'because data that exists may need the key that it was written with',
   engine: "because without the app's word for PostgreSQL it chooses another database",
 };

@@ -59,8 +59,15 @@ export function chooseRecipes(folder: Outline, code: Code): (Recipe | Misfit)[] 
   return site === undefined ? recipes : [...recipes, site];
 }
 
-/** The subfolders that can be deployed by themselves. */
-export function findAppsAmong(subfolders: readonly Subfolder[]): string[] {
+/** PHP in another subfolder than the usual one for pages may be just one of several apps. */
+function isAppInOtherLanguage(folder: Outline): boolean {
+  const paths = folder.paths.filter((name) => /^(?:public\/)?[^/]+$/.test(name));
+  return findOtherApp({ ...folder, paths }) !== undefined;
+}
+
+/** The subfolders that can be deployed by themselves. In an app in another language, a package.json only builds its pages. */
+export function findAppsAmong(top: Outline, subfolders: readonly Subfolder[]): string[] {
+  if (isAppInOtherLanguage(top)) return subfolders.flatMap(({ name, names }) => (names.has('Dockerfile') ? name : []));
   // In a workspace of npm or Yarn, a neighbour looks like a published package.
   const neighbours = new Set(subfolders.map(({ node }) => node?.manifest['name']));
   const needsNeighbour = ({ node }: Subfolder): boolean =>

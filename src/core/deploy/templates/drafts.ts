@@ -65,7 +65,7 @@ export const draftsOf = (folder: Folder): NewFiles[] =>
 export function explainNoDraft(folder: Folder, subfolders: readonly Subfolder[]): string | undefined {
   const misfit = chooseRecipes(folder, folder.code).find((found) => 'misfit' in found);
   const reason = misfit && explainMisfit(misfit);
-  const apps = findAppsAmong(subfolders);
+  const apps = findAppsAmong(folder, subfolders);
   if (apps.length === 0) return reason;
   return `${reason ?? 'Its apps are in subfolders.'} These folders can be deployed by themselves: ${joinNames(apps, MAX_FOLDERS)}. Right-click one, and choose Deploy App.`;
 }

@@ -55,11 +55,19 @@ function follow(stages: readonly Stage[], file: string, makes?: Makes): Files {
   return done.get(stages.at(-1)) ?? { workDir: UNKNOWN, places: [] };
 }
 
+/** The stages that this one starts or copies from. */
+function inputsOf({ parent, instructions }: Stage, stages: readonly Stage[]): Stage[] {
+  const names = instructions.flatMap((step) => flagValue(step, 'from') ?? []);
+  return [parent, ...names.map((name) => findStage(stages, name))].filter((stage) => stage !== undefined);
+}
+
 export function openImage(dockerfile: string) {
   const stages = readStages(parseDockerfile(dockerfile)).slice(-MAX_STAGES);
   const lineage = stages.slice(-1);
   for (const { parent } of lineage) if (parent !== undefined) lineage.push(parent);
   const instructions = lineage.reverse().flatMap((stage) => stage.instructions);
+  const needed = new Set(stages.slice(-1));
+  for (const stage of needed) for (const other of inputsOf(stage, stages)) needed.add(other);
   const { workDir } = follow(stages, '');
   /** The absolute paths at which the image has the file. */
   const placesOf = (file: string, makes?: Makes): readonly string[] => follow(stages, file, makes).places;
@@ -74,6 +82,9 @@ export function openImage(dockerfile: string) {
     /** Whether any stage gets the file. */
     copies: (file: string): boolean =>
       stages.some((_, index) => follow(stages.slice(0, index + 1), file).places.length > 0),
+    /** Whether the last stage gets the file, or a stage that it starts or copies from. */
+    isBuiltFrom: (file: string): boolean =>
+      [...needed].some((stage) => follow(stages.slice(0, stages.indexOf(stage) + 1), file).places.length > 0),
     /** The arguments of the last such instruction of the image. */
     last: (name: string): string[] =>
       instructions

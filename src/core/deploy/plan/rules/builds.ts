@@ -1,6 +1,7 @@
 /** Which Dockerfile and which stage of a folder are built. */
 import { parseDockerfile } from '../../dockerfile';
-import { findStage, readStages, withStage } from '../../stages';
+import { openImage } from '../../facts/inImage';
+import { findStage, hasStage, readStages, withStage } from '../../stages';
 import { draftsOf, explainNoDraft, type NewFiles } from '../../templates/drafts';
 import type { Contents } from '../read/contents';
 import { isNamedForDevelopment, type Context, type Dockerfile } from '../read/contexts';
@@ -18,6 +19,11 @@ export interface Build extends Pick<Context, 'folder' | 'place'> {
   readonly problem?: { readonly explanation: string | undefined };
   readonly contents: Contents;
 }
+
+const SOURCE = /\.(?:py|[cm]?[jt]sx?|vue|svelte|html|go|rb|php|exs?|rs|java|kt|cs)$/;
+/** Installing the packages may need these. */
+const OF_A_TOOL = /\.config\.\w+$|^(?:prisma|scripts)\/|^(?:setup\.py|mix\.exs)$/;
+const MAX_SOURCES = 100;
 
 const fromDockerfile = ({ folder, place }: Context, { name, text, contents }: Dockerfile): Build => ({
   folder,
@@ -39,12 +45,24 @@ export function chooseBuild(context: Context): Build {
   return { ...drafted, problem: { explanation: explainNoDraft(project, subfolders) } };
 }
 
+/** Such a stage has only the packages, and gets its code from a mount, which nodes don't have. The last stage has the code. */
+function reliesOnMount({ text, contents }: Build, target: string, { volumes }: Service): boolean {
+  if (!volumes.some(({ from }) => /^\.(?:$|\/)/.test(from)) || !hasStage(text, target)) return false;
+  // Only a copy of the whole folder has the Dockerfile.
+  const files = ['Dockerfile', ...contents.code.files.filter((file) => SOURCE.test(file) && !OF_A_TOOL.test(file))];
+  const isBuiltFromCode = (dockerfile: string): boolean =>
+    files.slice(0, MAX_SOURCES).some(openImage(dockerfile).isBuiltFrom);
+  return !isBuiltFromCode(withStage(text, target)) && isBuiltFromCode(text);
+}
+
 /** A stage for development gives way to one for production, or to the last. */
 export function withTarget(build: Build, services: readonly Service[]): Build {
+  const service = services.find(({ ports }) => ports.length > 0) ?? services[0];
+  if (service?.build === undefined || service.build.dockerfile !== build.dockerfile) return build;
+  const { target } = service.build;
+  const isForDevelopment = isNamedForDevelopment(target) || reliesOnMount(build, target, service);
   const stages = readStages(parseDockerfile(build.text));
-  const { build: given } = services.find(({ ports }) => ports.length > 0) ?? services[0] ?? {};
-  const target = given?.dockerfile === build.dockerfile ? (given?.target ?? '') : '';
-  const stage = (isNamedForDevelopment(target) ? ['production', 'prod'] : [target]).find(
+  const stage = (isForDevelopment ? ['production', 'prod'] : [target]).find(
     (name) => /^[\w.-]+$/.test(name) && findStage(stages, name),
   );
   return stage === undefined ? build : { ...build, stage, text: withStage(build.text, stage) };

@@ -1,0 +1,44 @@
+/** A newer rule must not make the next deploy ask about an edit that nobody has made. The kept plans are those of version 0.5.0. */
+import assert from 'node:assert/strict';
+import { describe, it, type TestContext } from 'node:test';
+import { folderReader } from '../../../../src/adapters/folder/folderReader';
+import { hashOf } from '../../../../src/core/deploy/plan/keptPlan';
+import { listEdited, reviewEdits } from '../../../../src/core/deploy/plan/laterEdits';
+import { makePlan } from '../../../../src/core/deploy/plan/makePlan';
+import { readFacts } from '../../../../src/core/deploy/plan/readFacts';
+import { DEFAULT_SETTINGS } from '../../../../src/core/model/appSettings';
+import type { KeptPlan, PlannedApp } from '../../../../src/core/model/keptPlan';
+import { BARE, compose, Dockerfile, folderOf, type Files } from './plans';
+
+/** `copied` is what the files said then. */
+const planned = (build: PlannedApp['build'], copied: Record<string, string>): PlannedApp => ({
+  build,
+  stopSeconds: {},
+  addresses: [],
+  hashes: Object.fromEntries(Object.entries(copied).map(([key, text]) => [key, hashOf(text)])),
+});
+
+/** What the window would ask, and what a push would call edited. */
+async function findEdits(t: TestContext, files: Files, { apps, parts }: Pick<KeptPlan, 'apps' | 'parts'>, config = {}) {
+  const kept = { app: 'shop', isPlanned: true, usesCompose: true, choices: parts, parts, apps, shown: [] };
+  const facts = await readFacts(folderReader, await folderOf(t, files));
+  const existing = new Map([['shop', { ...BARE, isReleased: true, configNames: Object.keys(config) }]]);
+  const plan = makePlan(facts, { app: 'shop', existing });
+  const current = { config, settings: DEFAULT_SETTINGS, canKeepBuild: true };
+  const { sentences } = await reviewEdits(facts, plan, kept, () => Promise.resolve(current));
+  return [...sentences, ...listEdited(facts, kept, 'shop')];
+}
+
+describe('The next deploy of a running app', () => {
+  it('keeps a stage that is built from the code, although Compose mounts that too', async (t) => {
+    const files = {
+      ...compose("web: { build: { target: live }, volumes: ['.:/app'], ports: [80] }"),
+      Dockerfile: `FROM a AS build\nCOPY . .\nFROM a AS live\nCOPY --from=build /server /\n${Dockerfile}`,
+    };
+    const shop = planned(
+      { place: '', dockerfile: 'Dockerfile', stage: 'live' },
+      { 'build/': 'Dockerfile, stage live' },
+    );
+    assert.deepEqual(await findEdits(t, files, { apps: { shop }, parts: { '/app': true } }), []);
+  });
+});

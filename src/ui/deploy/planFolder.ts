@@ -16,7 +16,7 @@ import { askForPlan, type Agreed } from './askForPlan';
 import { offerCluster } from './deployCluster';
 import { askForApp, askForSource } from './deployQuestions';
 import { offerDockerfile, writeAndShow } from './offerDockerfile';
-import { recallEdits, recallPlan, rememberPlan } from './planMemory';
+import { keptIdsOf, recallEdits, recallPlan, rememberPlan } from './planMemory';
 import type { FolderWay } from './ways';
 import { followFiles, showNotices } from './followFiles';
 
@@ -68,9 +68,11 @@ export async function readPlan(
   given: Pick<Situation, 'app' | 'lacksBucket'>,
 ) {
   const { plans } = await services.operator.get();
-  const known = { ...given, ...(await readApps(services, cluster, given.app)) };
+  const apps = await readApps(services, cluster, given.app);
   const found = cluster && (await recallPlan(services, cluster.id, given.app));
   const memory = found?.app === given.app ? found : undefined;
+  const isReleased = apps.existing.get(given.app)?.isReleased === true;
+  const known = { ...given, ...apps, keptIds: isReleased ? keptIdsOf(memory) : [] };
   const edits = recallEdits(plans.make(facts, known), memory);
   const plan = plans.make(facts, { ...known, edits });
   return { known, memory, edits, plan, isPart: found !== memory };

@@ -29,6 +29,12 @@ export async function rememberPlan(services: Services, clusterId: string, kept: 
   await withProgress(`Storing the plan of ${kept.app}`, (context) => plans.keep(clusterId, kept, context));
 }
 
+/** A plan of version 0.4.0 has no parts. */
+export function keptIdsOf(memory: KeptPlan | undefined): string[] {
+  const { parts = {}, choices = {} } = memory ?? {};
+  return Object.keys('/app' in parts ? parts : choices);
+}
+
 /** What the user has left out stays out, and so does what a released app has lost since. */
 export function recallEdits({ lines, isReleased }: Plan, memory: KeptPlan | undefined): Edits {
   const unfinished = lines.flatMap((line) => (line.kind === 'app' && line.exists && !line.isDone ? line.app : []));

@@ -39,7 +39,7 @@ function buildOf({ deploys, place, port }: Line & { kind: 'app' }): PlannedApp['
 /** The plan that the files alone give, without what the apps have and what the user has changed. */
 export function planOfFiles(facts: Facts, { app, parts }: Pick<KeptPlan, 'app' | 'parts'>): Plan {
   const edits = new Map(Object.entries(parts).map(([id, isChosen]) => [id, { isChosen }]));
-  return makePlan(facts, { app, existing: new Map(), edits });
+  return makePlan(facts, { app, existing: new Map(), edits, keptIds: Object.keys(parts) });
 }
 
 export function copiedBy(line: Line): Copied[] {

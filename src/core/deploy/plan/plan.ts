@@ -108,6 +108,8 @@ export interface Situation {
   /** The destroyed apps whose database the cluster has kept. */
   readonly keptData?: readonly string[];
   readonly edits?: Edits;
+  /** The ids of the lines in the kept plan of an app that runs. */
+  readonly keptIds?: readonly string[];
   /** A shared folder needs a bucket, and there is no user to ask for it. */
   readonly lacksBucket?: boolean;
 }

@@ -23,7 +23,7 @@ async function findEdits(t: TestContext, files: Files, { apps, parts }: Pick<Kep
   const kept = { app: 'shop', isPlanned: true, usesCompose: true, choices: parts, parts, apps, shown: [] };
   const facts = await readFacts(folderReader, await folderOf(t, files));
   const existing = new Map([['shop', { ...BARE, isReleased: true, configNames: Object.keys(config) }]]);
-  const plan = makePlan(facts, { app: 'shop', existing });
+  const plan = makePlan(facts, { app: 'shop', existing, keptIds: Object.keys(parts) });
   const current = { config, settings: DEFAULT_SETTINGS, canKeepBuild: true };
   const { sentences } = await reviewEdits(facts, plan, kept, () => Promise.resolve(current));
   return [...sentences, ...listEdited(facts, kept, 'shop')];
@@ -40,5 +40,14 @@ describe('The next deploy of a running app', () => {
       { 'build/': 'Dockerfile, stage live' },
     );
     assert.deepEqual(await findEdits(t, files, { apps: { shop }, parts: { '/app': true } }), []);
+  });
+
+  it('keeps an image as its public app, although a build now comes first', async (t) => {
+    const files = {
+      ...compose('blog: { image: team/blog, ports: [80], environment: { A: a } }', 'api: { build: api }'),
+      'api/Dockerfile': Dockerfile,
+    };
+    const apps = { shop: planned(undefined, { 'value/A': 'a' }) };
+    assert.deepEqual(await findEdits(t, files, { apps, parts: { '/app': true, 'api/app': false } }, { A: 'a' }), []);
   });
 });

@@ -21,6 +21,17 @@ const withPathsFromTop = ({ own, ...variable }: Variable, part: Part): Variable 
   own: own && { ...own, source: inFolder(part, own.source) },
 });
 
+const keyOf = (service: Service | undefined): string => toName(service?.name ?? '', APP_NAME_LENGTH / 2);
+
+/** Up to version 0.5.0, an image could come before a build. A folder that was deployed so keeps its public app. */
+export function keepPublicApp(layout: Layout, { keptIds = [] }: Situation): Layout {
+  const [first] = layout.parts;
+  const image = layout.parts.find(({ isPassedOver }) => isPassedOver === true);
+  const wasOtherApp = first.services.some((service) => keptIds.includes(`${keyOf(service)}/app`));
+  if (image === undefined || !wasOtherApp) return layout;
+  return { ...layout, parts: [image, ...layout.parts.filter((part) => part !== image)] };
+}
+
 /** The folder's own app has the name that the user has given. Each other one adds the name of its service. */
 export function nameApps({ parts, others }: Layout, { app: main, existing, edits }: Situation): App[] {
   const services = parts.flatMap((part) => part.services);
@@ -29,7 +40,7 @@ export function nameApps({ parts, others }: Layout, { app: main, existing, edits
     const isCalled = index === 0 || part.services.some((service) => uses(services, service));
     const team = findTeam(part, services, isCalled);
     const { web } = team;
-    const key = index === 0 ? '' : toName((web ?? part.services[0])?.name ?? '', APP_NAME_LENGTH / 2) || `${index}`;
+    const key = index === 0 ? '' : keyOf(web ?? part.services[0]) || `${index}`;
     const name = index === 0 ? main : `${toName(main, APP_NAME_LENGTH - key.length - 1)}-${key}`;
     const variables = merge([
       ...sharedVariablesOf(part.services, team),

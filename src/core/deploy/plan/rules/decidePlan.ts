@@ -1,7 +1,7 @@
 /** Applies the rules in their order: first the apps, then their stores, and then all that depends on those. */
 import type { Situation } from '../plan';
 import { inFolder, type App } from './app';
-import { chooseApp, nameApps, refuseOtherPorts } from './apps';
+import { chooseApp, keepPublicApp, nameApps, refuseOtherPorts } from './apps';
 import { leaveOut, type Finding, type Obstacle, type Omission, type Proposal } from './findings';
 import { leaveOutAddons, refuseOtherDatabase } from './otherDatabases';
 import { judgeOtherServices } from './otherServices';
@@ -77,7 +77,8 @@ function applyRules(layout: Layout, situation: Situation): Decisions {
 }
 
 /** Another app that can't work is not chosen, so that it does not keep the folder's own app from being deployed. */
-export function decidePlan(layout: Layout, situation: Situation): Decisions {
+export function decidePlan(given: Layout, situation: Situation): Decisions {
+  const layout = keepPublicApp(given, situation);
   const first = applyRules(layout, situation);
   const isNew = (id: string): boolean => first.proposals.some((line) => line.id === id && !line.isDone);
   const dropped = first.blocked.filter((id) => id !== '/app' && isNew(id));

@@ -6,6 +6,7 @@ import type { Service } from '../read/service';
 import { chooseBuild, withTarget, type Build } from './builds';
 import type { Obstacle, Omission } from './findings';
 import { findNeeds, type Needs } from './needs';
+import { getsRequests, mayBeServer } from './serviceNames';
 import { hostOf } from './valueSigns';
 
 /** The services of one build or image. */
@@ -15,6 +16,8 @@ interface Group {
   readonly build: Build | undefined;
   /** The folder's own Dockerfile probably includes it. */
   readonly isDoubtful?: boolean;
+  /** It is an image that would be the public app, if a build did not come first. */
+  readonly isPassedOver?: boolean;
 }
 
 /** One app. */
@@ -40,8 +43,6 @@ export const uses = (services: readonly Service[], other: Service): boolean =>
     ({ dependsOn, variables }) =>
       dependsOn.includes(other.name) || variables.some((each) => other.hosts.includes(hostOf(each) ?? '')),
   );
-
-export const getsRequests = ({ ports, isRouted }: Service): boolean => ports.length > 0 || isRouted;
 
 /** It may be a data store that the plan does not know. A Dockerfile without a command of its own only configures another's program. */
 export const isForeignWithVolume = ({ build, services }: Group): boolean =>
@@ -84,6 +85,23 @@ function rankGroups(groups: readonly Group[]): Group[] {
   return groups.toSorted((a, b) => (ranks.get(b) ?? 0) - (ranks.get(a) ?? 0));
 }
 
+/** The folder's own code comes before another's image, unless that image is in front of it. A build of only workers is no public app. */
+function findBuildBefore(image: Group, ranked: readonly Group[]): Group | undefined {
+  const mayBePublic = (group: Group): boolean =>
+    hasBuild(group) && !isForeignWithVolume(group) && group.services.some(mayBeServer);
+  const isBehindImage = ({ services }: Group): boolean => services.some((service) => uses(image.services, service));
+  return hasBuild(image) || ranked.some((group) => mayBePublic(group) && isBehindImage(group))
+    ? undefined
+    : ranked.find(mayBePublic);
+}
+
+/** Without an app at the top of the folder, the likeliest becomes its own. */
+function withLikeliestFirst(groups: readonly Group[], best: Group, ranked: readonly Group[]): [Group, ...Group[]] {
+  const main = findBuildBefore(best, ranked) ?? best;
+  const rest = groups.filter((group) => group !== main);
+  return [main, ...rest.map((group) => (group === best ? { ...group, isPassedOver: true } : group))];
+}
+
 /** A project's Compose file often runs the published image of the project itself, or mounts its code into a bare one. */
 const runsOwnCode = ({ build, services }: Group, own: Build, others: readonly Service[]): boolean =>
   build === undefined &&
@@ -111,7 +129,7 @@ function withMainFirst(
   if (builtAtTop !== undefined) return first(builtAtTop);
 
   const isOwnAnApp = own.problem === undefined && (own.dockerfile !== undefined || !groups.some(hasBuild));
-  if (!isOwnAnApp && ranked[0] !== undefined) return first(ranked[0]);
+  if (!isOwnAnApp && ranked[0] !== undefined) return withLikeliestFirst(groups, ranked[0], ranked);
 
   const itself = ranked.find((group) => runsOwnCode(group, own, others));
   if (itself === undefined)

@@ -5,7 +5,8 @@ import type { Service } from '../read/service';
 import { findWorker, type Offer } from './commands';
 import type { Doubt, NoProcess, Omission } from './findings';
 import type { Part } from './parts';
-import { commandOf, dropsCommand, isNamedAsWorker, roleValuesOf, type Team } from './services';
+import { isNamedAsWorker } from './serviceNames';
+import { commandOf, dropsCommand, roleValuesOf, type Team } from './services';
 
 export interface ProcessType {
   readonly type: string;

@@ -5,7 +5,8 @@ import { parseDockerfile } from '../../dockerfile';
 import type { Service } from '../read/service';
 import type { Variable } from '../read/variables';
 import type { Build } from './builds';
-import { getsRequests, type Part } from './parts';
+import type { Part } from './parts';
+import { getsRequests, isNamedAsOneShot, isNamedAsWorker } from './serviceNames';
 
 export interface Team {
   /** The service that answers requests. */
@@ -19,9 +20,6 @@ export interface Team {
   readonly hasCmd: boolean;
   readonly hasEntrypoint: boolean;
 }
-
-const ONE_SHOT = /(?:^|[-_])(?:migrat\w*|init|prestart|setup|release|prepare)(?:$|[-_])/;
-const WORKER = /worker|celery|sidekiq|queue|beat|cron|schedul|jobs?$|consumer|horizon|clock|bot$/;
 
 const FOR_DEVELOPMENT = [
   // Servers for development.
@@ -46,8 +44,6 @@ const WAITING = new RegExp(
   'g',
 );
 
-export const isNamedAsWorker = ({ name }: Service): boolean => WORKER.test(name);
-
 function isBuiltOtherwise({ build: given }: Service, { dockerfile, stage }: Build): boolean {
   if (given === undefined) return dockerfile === undefined;
   return given.dockerfile !== dockerfile || (given.target !== '' && given.target !== stage);
@@ -55,8 +51,9 @@ function isBuiltOtherwise({ build: given }: Service, { dockerfile, stage }: Buil
 
 /** `all` are the services of all apps. `isCalled`: browsers or another app need this one. */
 export function findTeam({ services, build }: Part, all: readonly Service[], isCalled: boolean): Team {
-  const isOneShot = ({ name, ports }: Service): boolean =>
-    ports.length === 0 && (ONE_SHOT.test(name) || all.some(({ waitsFor }) => waitsFor.includes(name)));
+  const isOneShot = (service: Service): boolean =>
+    service.ports.length === 0 &&
+    (isNamedAsOneShot(service) || all.some(({ waitsFor }) => waitsFor.includes(service.name)));
   const lasting = services.filter((service) => !isOneShot(service));
   const servers = lasting.filter((service) => !isNamedAsWorker(service));
   const web = [...servers, ...lasting].find(getsRequests) ?? (isCalled ? servers[0] : undefined);

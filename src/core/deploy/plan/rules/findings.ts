@@ -70,6 +70,8 @@ export type Reason =
       command: string | undefined;
       stopSeconds: number | undefined;
       doubt: Doubt | undefined;
+      /** The Procfile's command takes the place of the Dockerfile's. */
+      replacement: { command: string; replaced: string } | undefined;
     }
   | { kind: 'release'; command: string; note?: string | false | undefined; doubt?: Doubt | undefined }
   | { kind: 'health'; path: string }

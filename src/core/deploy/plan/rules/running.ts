@@ -16,6 +16,15 @@ function usualCount({ type, count }: ProcessType): number {
   return Math.max(0, Math.min(wanted, MAX_PROCESSES));
 }
 
+/** A Procfile may be left over from another host, while the image's own command does more. A written Dockerfile runs the same. */
+function findReplacement({ build, needs: { procfile, image } }: App) {
+  const command = procfile.get('web');
+  const replaced = [...image.last('ENTRYPOINT'), ...image.last('CMD')].join(' ');
+  if (command === undefined || build?.dockerfile === undefined || replaced === '') return undefined;
+  const wordsOf = (line: string): string => line.replace(/^(?:\/bin\/)?sh -c /, '').replaceAll(/["'\s]/g, '');
+  return wordsOf(command) === wordsOf(replaced) ? undefined : { command, replaced };
+}
+
 export function proposeProcess(app: App, process: ProcessType): Finding {
   const { type, source, stopSeconds } = process;
   const id = `process/${type}`;
@@ -26,7 +35,7 @@ export function proposeProcess(app: App, process: ProcessType): Finding {
   const step = { kind: 'process', type, count: edit.number ?? usualCount(process), command, stopSeconds } as const;
   return propose(app, id, {
     step,
-    reason: { ...step, doubt },
+    reason: { ...step, doubt, replacement: type === 'web' ? findReplacement(app) : undefined },
     source,
     isDone: app.found?.isReleased === true && (command === undefined || stored !== undefined),
     isChosen: doubt === undefined,

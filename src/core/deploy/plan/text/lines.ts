@@ -97,11 +97,13 @@ function describeFolder({ path, library, bucketClient, isOnlyOffered, lacksBucke
   );
 }
 
-function describeProcess({ type, count, command, stopSeconds, doubt }: Of<'process'>): string {
+function describeProcess({ type, count, command, stopSeconds, doubt, replacement }: Of<'process'>): string {
   const stop = stopSeconds === undefined ? '' : ` with ${stopSeconds} s to stop`;
   const runs = command === undefined ? '' : `: ${showCommand(command)}`;
   return sentences(
     `${count} ${type} ${count === 1 ? 'process' : 'processes'}${stop}${runs}`,
+    replacement &&
+      `The Procfile's "${showCommand(replacement.command)}" replaces the Dockerfile's "${showCommand(replacement.replaced)}"`,
     describeDoubt(doubt, 'no background job runs'),
   );
 }

@@ -2,6 +2,7 @@
 import { isPublicName, isSecretName } from '../../model/buildValues';
 import { findPackage, type Code } from '../facts/code';
 import { findReads } from '../facts/reads';
+import type { Knowledge } from '../frameworks/framework';
 import type { FrameworkLookup } from '../frameworks/frameworks';
 import { findStore, QUEUES, REDIS } from '../frameworks/libraries';
 
@@ -11,11 +12,26 @@ export const HOST = `${MARK}.invalid`;
 const MAX_NAMES = 100;
 /** A tool's configuration uses a value during the build, as for an upload of source maps, or copies it into the app. */
 const OF_A_TOOL = /^(?!drizzle|prisma)[^/]*\.config\.\w+$/;
-const OF_DATABASE = /(?:DATABASE|POSTGRES|DB|DIRECT)\w*_UR[LI]/;
+const OF_DATABASE = /(?:DATABASE|POSTGRES|MONGO|MYSQL|DB|DIRECT)\w*_UR[LI]/;
 const OF_REDIS = /(?:REDIS|VALKEY)_URL$/;
 
-function placeholder(name: string): string {
-  if (OF_DATABASE.test(name)) return `postgres://none:none@${HOST}/none`;
+/** A driver refuses the address of another kind of database. */
+const SCHEMES = [
+  ['postgres', /postgres/i],
+  ['mongodb', /mongo/i],
+  ['mysql', /mysql|maria/i],
+  ['sqlserver', /mssql|sqlserver/i],
+] as const;
+
+/** The name decides, or else the app's store. */
+function databaseUrl(name: string, store: Knowledge['store'] | undefined): string {
+  const schemeIn = (text = '') => SCHEMES.find(([, sign]) => sign.test(text))?.[0];
+  const scheme = schemeIn(name) ?? (store?.kind === 'other' ? schemeIn(store.sign) : undefined) ?? 'postgres';
+  return scheme === 'sqlserver' ? `${scheme}://${HOST}` : `${scheme}://none:none@${HOST}/none`;
+}
+
+function placeholder(name: string, store: Knowledge['store'] | undefined): string {
+  if (OF_DATABASE.test(name)) return databaseUrl(name, store);
   if (OF_REDIS.test(name)) return `redis://${HOST}`;
   // Libraries demand 32 characters of a secret.
   return /(?:UR[LI]|ORIGIN|ENDPOINT)$/.test(name) ? `https://${HOST}` : `${MARK}-that-is-no-secret`;
@@ -32,8 +48,9 @@ export function choosePlaceholders(code: Code, ask: FrameworkLookup): ReadonlyMa
   if (!runsCode(code, ask)) return new Map();
   const reads = findReads(code).filter(({ name, fallback }) => !isPublicName(name) && fallback === undefined);
   const ofTools = new Set(reads.flatMap(({ name, source }) => (OF_A_TOOL.test(source) ? name : [])));
+  const store = findStore(code, ask);
   const names = [
-    ...(findStore(code, ask)?.kind === 'postgres' ? ['DATABASE_URL'] : []),
+    ...(store?.kind === 'postgres' ? ['DATABASE_URL'] : []),
     ...(findPackage(code, `${QUEUES} ${REDIS}`, true) === undefined ? [] : ['REDIS_URL']),
     ...ask('reads').flatMap(({ value }) => value.filter(isNeeded)),
     ...reads.flatMap(({ name, isRequired }) =>
@@ -41,5 +58,5 @@ export function choosePlaceholders(code: Code, ask: FrameworkLookup): ReadonlyMa
     ),
   ];
   const chosen = [...new Set(names)].filter((name) => !ofTools.has(name)).slice(0, MAX_NAMES);
-  return new Map(chosen.map((name) => [name, placeholder(name)]));
+  return new Map(chosen.map((name) => [name, placeholder(name, store)]));
 }

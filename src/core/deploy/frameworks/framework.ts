@@ -43,6 +43,12 @@ export interface Command {
   readonly doubt?: string | false;
 }
 
+export interface BuildWithoutPages {
+  /** What the output of the build script has if a page has failed, as a pattern for `grep -E`. */
+  readonly signs: string;
+  readonly command: string;
+}
+
 export interface Found extends Code {
   /** The file by which the framework was recognized. */
   readonly source: string;
@@ -89,8 +95,8 @@ export interface Knowledge {
     readonly setup?: readonly string[];
     /** Lines before the build script. */
     readonly before?: readonly string[];
-    /** What builds the app if its build script asks the database. */
-    readonly withoutDatabase?: string;
+    /** A build has no database and no keys, so rendering pages in advance may fail. */
+    readonly withoutPages?: BuildWithoutPages;
     readonly cache?: Cache;
     /** Lines of the last stage. */
     readonly running?: readonly string[];

@@ -12,9 +12,12 @@ export const next: Framework = {
     before: findPackage(code, '@t3-oss/env-nextjs', true) === undefined ? [] : ['ENV SKIP_ENV_VALIDATION=1'],
     // With the answers that the last build has fetched, a page would be rendered from old data.
     cache: { folder: '.next/cache', stale: 'fetch-cache' },
-    // This renders no page in advance. Versions that know the second mode put in the public values only then.
-    withoutDatabase:
-      'npx next build --experimental-build-mode compile && { ! npx next build --help | grep -q generate-env || npx next build --experimental-build-mode generate-env; }',
+    withoutPages: {
+      signs: 'Error occurred prerendering page|Failed to collect page data',
+      // Versions that know the second mode put in the public values only then.
+      command:
+        'npx next build --experimental-build-mode compile && { ! npx next build --help | grep -q generate-env || npx next build --experimental-build-mode generate-env; }',
+    },
   }),
   node: {
     devServers: ['next dev', 'next preview'],

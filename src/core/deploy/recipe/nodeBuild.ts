@@ -1,7 +1,7 @@
 /** Decides how a Node project is built. */
 import type { Code } from '../facts/code';
 import { expandScripts, packagesOf, type Manifest } from '../facts/manifest';
-import type { Cache } from '../frameworks/framework';
+import type { BuildWithoutPages, Cache } from '../frameworks/framework';
 import { FRAMEWORKS, type FrameworkLookup } from '../frameworks/frameworks';
 import { callsBun, leavesPackagesAlone } from './commands';
 import type { NodeFolder } from './nodeApp';
@@ -24,8 +24,8 @@ export interface NodeBuild extends ImageVersion {
   /** The name of the build script. */
   readonly script: string | undefined;
   readonly cache: Cache | undefined;
-  /** What builds the app if that script asks the database. */
-  readonly withoutDatabase: string | undefined;
+  /** What builds a server if that script fails to render a page. */
+  readonly withoutPages: BuildWithoutPages | undefined;
   /** The packages are complete before the code is copied. */
   readonly keepsPackages: boolean;
 }
@@ -70,7 +70,7 @@ export function chooseBuild(folder: NodeFolder, code: Code, ask: FrameworkLookup
     before,
     script,
     cache: chooseCache(line, manifest, ask),
-    withoutDatabase: placeholders.size === 0 ? undefined : steps.find((step) => step.withoutDatabase)?.withoutDatabase,
+    withoutPages: isSite ? undefined : steps.find((step) => step.withoutPages)?.withoutPages,
     keepsPackages: lists !== undefined && !before.some((each) => each.includes('RUN')) && leavesPackagesAlone(line),
   };
 }

@@ -105,14 +105,14 @@ const run = (cache: Cache | undefined, command: string): string =>
       `;
 
 /** Without the second build, a page that catches the database's error would be published empty. */
-const runBuild = (command: string, { cache, withoutDatabase }: NodeBuild): string =>
-  withoutDatabase === undefined
+const runBuild = (command: string, { cache, withoutPages }: NodeBuild): string =>
+  withoutPages === undefined
     ? run(cache, command)
     : lines`
-        # A build has no database. If a page asks for it, pages are rendered when they are requested.
+        # A build has no database and no keys. If a page needs them, pages are rendered when they are requested.
         ${run(cache, `{ ${command} || touch /tmp/failed; } 2>&1 | tee /tmp/log;`)} \
-          if grep -q ${HOST} /tmp/log; then \
-            ${withoutDatabase.replaceAll(' && ', ' && \\\n    ')}; \
+          if grep -qE '${HOST}|${withoutPages.signs}' /tmp/log; then \
+            ${withoutPages.command.replaceAll(' && ', ' && \\\n    ')}; \
           else [ ! -e /tmp/failed ]; fi
       `;
 

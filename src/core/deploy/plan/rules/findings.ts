@@ -76,8 +76,15 @@ export type Reason =
   | { kind: 'release'; command: string; note?: string | false | undefined; doubt?: Doubt | undefined }
   | { kind: 'health'; path: string }
   | { kind: 'sticky'; library: string }
-  /** `gaps` are the references to a store that the app needs too, but has no variable for. */
-  | { kind: 'values'; group: Group; names: readonly string[]; gaps: readonly string[] }
+  | {
+      kind: 'values';
+      group: Group;
+      names: readonly string[];
+      /** The references to a store that the app needs too, but has no variable for. */
+      gaps: readonly string[];
+      /** The names whose values choose a mode for development. */
+      forDevelopment: readonly string[];
+    }
   | { kind: 'question'; name: string; why: Question };
 
 /** A line of the plan, still without its text. */

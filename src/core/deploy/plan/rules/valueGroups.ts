@@ -9,7 +9,7 @@ import { referenceTo } from './references';
 import { findOwnServer } from './stores';
 import type { Surroundings } from './value';
 import { decideValues, type Decision } from './values';
-import { isAbout } from './valueSigns';
+import { choosesDevelopment, isAbout } from './valueSigns';
 
 /** In the order of their lines. Those of `.env` and the typed ones follow. */
 const GROUPS = ['database', 'redis', 'address', 'production', 'file', 'secret', 'example', 'options'] as const;
@@ -61,6 +61,15 @@ function findGaps(group: Group, decisions: readonly Decision[]): string[] {
   return fields.map((field) => referenceTo(group, field)).filter((reference) => !values.includes(reference));
 }
 
+function findForDevelopment(group: Group, decisions: readonly Decision[]): string[] {
+  const isAsWritten = group === 'file' || group === 'own' || group === 'example';
+  return namesOf(
+    decisions.filter(
+      ({ name, set }) => isAsWritten && typeof set?.value === 'string' && choosesDevelopment(name, set.value),
+    ),
+  );
+}
+
 function idOf(group: Group, names: readonly string[]): string {
   // A later deploy notices a new secret by the id.
   if (group === 'secret') return `secrets/${joinNames(names, MAX_NAMED_VALUES)}`;
@@ -84,7 +93,13 @@ function proposeGroup(app: App, group: Group, decisions: readonly Decision[]): F
       forBuild: namesOf(decisions.filter(({ name, isForBuild }) => isForBuild === true && !isPublicName(name))),
       declared: names.filter((name) => declared.has(name)),
     },
-    reason: { kind: 'values', group, names, gaps: findGaps(group, decisions) },
+    reason: {
+      kind: 'values',
+      group,
+      names,
+      gaps: findGaps(group, decisions),
+      forDevelopment: findForDevelopment(group, decisions),
+    },
     source: sourceOf(group, decisions),
     isChosen: group !== 'own' && group !== 'options',
   });

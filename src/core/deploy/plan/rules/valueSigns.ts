@@ -36,6 +36,12 @@ export const isPlaceholder = (text: string): boolean =>
     text.slice(0, MAX_ADDRESS),
   );
 
+/** As in `APP_ENV=local` or `SHOP_DEBUG=true`. Without a known framework, the app's word for production is not known. */
+export const choosesDevelopment = (name: string, text: string): boolean =>
+  /(?:^|_)(?:ENV|ENVIRONMENT|MODE|STAGE|PROFILE|PROFILES_ACTIVE)$/i.test(name)
+    ? /^(?:local|dev|develop|development|debug)$/i.test(text)
+    : /(?:^|_)DEBUG$/i.test(name) && /^(?:1|true|on|yes)$/i.test(text);
+
 /** The names that many frameworks share. The others are in the file of their framework. */
 export const COMMON_VALUES: Readonly<Record<string, Meaning>> = {
   SECRET_KEY_BASE: { bytes: 64, encoding: 'hex' },

@@ -123,9 +123,11 @@ const LINES: Wording<Reason> = {
     ),
   health: ({ path }) => `Health check: ${path}`,
   sticky: ({ library }) => `Sticky sessions, for ${library}`,
-  values: ({ group, names, gaps }) =>
+  values: ({ group, names, gaps, forDevelopment }) =>
     sentences(
       GROUPS[group](listValues(names)),
+      forDevelopment.length > 0 &&
+        `Warning: the app may run in its mode for development, because it gets ${listValues(forDevelopment)} as written`,
       gaps.length > 0 &&
         `Unless the app reads ${group.toUpperCase()}_URL, it also needs ${joinNames(gaps)}, but no variable was found for that`,
     ),

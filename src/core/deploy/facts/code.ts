@@ -41,6 +41,10 @@ const CONFIGURATION_FILES = [
 ];
 export const CONFIGURATION = new RegExp(CONFIGURATION_FILES.map(({ source }) => source).join('|'));
 
+/** Of PHP, only the files in which an app chooses its drivers, and queues or schedules work. */
+const OF_PHP =
+  /^(?:config\/(?:session|queue)|routes\/console|app\/(?:Console\/Kernel|(?:Jobs|Mail|Notifications|Listeners)\/.*))\.php$/;
+
 const NOT_THE_APP =
   /\.|^(?:node_modules|site-packages|vendor|venv|tests?|__tests__|spec|e2e|docs?|examples?|dist|build|target|tmp|public|static|assets|locales?|templates|components|fixtures|generated)$/;
 const NOT_FOR_PRODUCTION =
@@ -75,7 +79,7 @@ function withoutComments(file: string, text: string): string {
 /** `isWhole`: also the source files that are no configuration. */
 export async function readCode(project: Project, all: readonly string[], isWhole: boolean): Promise<Code> {
   const files = all.filter((name) => !/(?:^|\/)(?:node_modules|site-packages|vendor)\//.test(name));
-  const wanted = [MANIFEST, CONFIGURATION, ...(isWhole ? [SOURCE] : [])].flatMap((kind) =>
+  const wanted = [MANIFEST, CONFIGURATION, ...(isWhole ? [OF_PHP, SOURCE] : [])].flatMap((kind) =>
     files.filter((name) => kind.test(name) && !NOT_FOR_PRODUCTION.test(name)),
   );
   const texts = new Map<string, string>();

@@ -102,6 +102,8 @@ function inFile(source: string, text: string): Read[] {
     }));
   if (/\.sh$|entrypoint$/.test(source))
     return source.includes('entrypoint') ? all(new RegExp(String.raw`\$\{?${NAME}`, 'g')) : [];
+  // These files of PHP list the values of every driver, also of those that the app does not use.
+  if (source.endsWith('.php') && !CONFIGURATION.test(source)) return [];
   if (source.endsWith('.py')) return inPython(source, text);
   return [
     ...REQUIRED.flatMap(all).map((each) => ({ ...each, isRequired: true })),

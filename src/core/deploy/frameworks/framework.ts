@@ -16,7 +16,15 @@ export interface Secret {
 export const KEY: Secret = { bytes: 32, encoding: 'hex' };
 
 /** What a value is in production. `address` is the app's URL, `host` its name, and `hosts` a list of all its names. */
-export type Meaning = Secret | 'address' | 'host' | 'hosts' | { readonly switchTo: string };
+export type Meaning = Secret | 'address' | 'host' | 'hosts' | { readonly switchTo: string } | Replacement;
+
+/** A choice that works only with one process, and what takes its place. */
+interface Replacement {
+  readonly unfit: string;
+  readonly fit: string;
+  /** What the app chooses without the value. */
+  readonly fallback: string;
+}
 
 /** Its text never contains a configuration value. */
 export interface Note {

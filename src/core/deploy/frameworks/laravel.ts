@@ -1,20 +1,30 @@
 import { findPackage, findText } from '../facts/code';
-import type { Framework } from './framework';
+import type { Found, Framework } from './framework';
+
+/** The default in the app's own configuration, or else the framework's. Since version 11, that is the database. */
+function defaultDriver(code: Found, name: string, upToVersion10: string): string {
+  const own = findText(code, /^config\//, new RegExp(String.raw`env\(["']${name}["'], ?["'](\w+)`))[0]?.sign;
+  const major = Number(/\d+/.exec(findPackage(code, 'laravel/framework')?.range ?? '')?.[0]);
+  return own ?? (major <= 10 ? upToVersion10 : 'database');
+}
 
 export const laravel: Framework = {
   sign: /^artisan$/,
   newest: ['laravel/framework', 13],
-  values: {
+  values: (code) => ({
     APP_KEY: { bytes: 32, encoding: 'base64', prefix: 'base64:' },
     APP_ENV: { switchTo: 'production' },
     APP_DEBUG: { switchTo: 'false' },
     LOG_CHANNEL: { switchTo: 'stderr' },
-  },
+    // A form that reaches another process would not find its session.
+    SESSION_DRIVER: { unfit: 'file', fit: 'cookie', fallback: defaultDriver(code, 'SESSION_DRIVER', 'file') },
+  }),
   reads: [
     'APP_KEY',
     'APP_URL',
     'APP_ENV',
     'LOG_CHANNEL',
+    'SESSION_DRIVER',
     'DB_HOST',
     'DB_PORT',
     'DB_DATABASE',

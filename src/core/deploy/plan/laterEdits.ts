@@ -49,6 +49,14 @@ function titleOf({ kind, name }: FileEdit): string {
   return titles[kind];
 }
 
+/** Version 0.5.0 copied these values as they were written. That the plan now replaces them is no edit of the files. */
+const ONCE_COPIED = [{ name: 'SESSION_DRIVER', before: 'file', now: 'cookie' }];
+
+function isEdited({ name, text, oldHash }: Copied & Pick<FileEdit, 'oldHash'>): boolean {
+  const former = ONCE_COPIED.filter((each) => each.name === name && each.now === text).map(({ before }) => before);
+  return ![text, ...former].some((each) => hashOf(each) === oldHash);
+}
+
 function findEdits(ofFiles: Plan, app: string, hashes: PlannedApp['hashes']): FileEdit[] {
   const copied = ofFiles.lines.filter((line) => line.app === app).flatMap(copiedBy);
   const keys = new Set(copied.map(keyOf));
@@ -58,9 +66,7 @@ function findEdits(ofFiles: Plan, app: string, hashes: PlannedApp['hashes']): Fi
       ? []
       : { app, kind, name: key.slice(kind.length + 1), shown: '', isChosen: true, oldHash };
   });
-  const changed = copied
-    .map((each) => ({ ...each, oldHash: hashes[keyOf(each)] }))
-    .filter(({ text, oldHash }) => hashOf(text) !== oldHash);
+  const changed = copied.map((each) => ({ ...each, oldHash: hashes[keyOf(each)] })).filter(isEdited);
   return [...changed, ...removed];
 }
 

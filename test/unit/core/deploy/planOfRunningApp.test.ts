@@ -29,6 +29,11 @@ async function findEdits(t: TestContext, files: Files, { apps, parts }: Pick<Kep
   return [...sentences, ...listEdited(facts, kept, 'shop')];
 }
 
+const LARAVEL = { Dockerfile, artisan: '', 'composer.json': '{"require":{"laravel/framework":"^12.0"}}' };
+const BUILD = { place: '', dockerfile: 'Dockerfile' };
+const OF_LARAVEL = { 'build/': 'Dockerfile, last stage', 'command/release': 'php artisan migrate --force' };
+const WITH_DATABASE = { '/app': true, '/postgres': true };
+
 describe('The next deploy of a running app', () => {
   it('keeps a stage that is built from the code, although Compose mounts that too', async (t) => {
     const files = {
@@ -49,5 +54,14 @@ describe('The next deploy of a running app', () => {
     };
     const apps = { shop: planned(undefined, { 'value/A': 'a' }) };
     assert.deepEqual(await findEdits(t, files, { apps, parts: { '/app': true, 'api/app': false } }, { A: 'a' }), []);
+  });
+
+  it("keeps the driver for Laravel's sessions that its Compose file names", async (t) => {
+    const files = { ...LARAVEL, ...compose('web: { build: ., ports: [80], environment: { SESSION_DRIVER: file } }') };
+    const shop = planned(BUILD, { ...OF_LARAVEL, 'value/SESSION_DRIVER': 'file' });
+    assert.deepEqual(
+      await findEdits(t, files, { apps: { shop }, parts: WITH_DATABASE }, { SESSION_DRIVER: 'file' }),
+      [],
+    );
   });
 });

@@ -28,6 +28,7 @@ const RULES: readonly Rule[] = [
   choosePostgres,
   leavePortToImage,
   switchToProduction,
+  replaceUnfitChoice,
   fillInAddress,
   generateAppSecret,
   askInsteadOfSecretInRepository,
@@ -123,6 +124,13 @@ function turnDebugOff({ offWord, isRead, isRequired, fallback, sample, written }
   const isSwitch = /^(?:[01]|true|false|on|yes)?$/i.test(sample);
   if (isOffByDefault || !isSwitch) return written === undefined ? {} : { unset: 'forDevelopment' };
   return set('production', /^\d$/.test(fallback ?? sample) ? '0' : 'False');
+}
+
+/** The example counts too, because the user may choose it. */
+function replaceUnfitChoice({ meaning, written, example }: Value): Outcome | undefined {
+  if (typeof meaning !== 'object' || !('unfit' in meaning)) return undefined;
+  const choices = written === undefined ? [meaning.fallback, example] : [written];
+  return choices.includes(meaning.unfit) ? set('production', meaning.fit) : undefined;
 }
 
 function fillInAddress(value: Value, around: Surroundings): Outcome | undefined {

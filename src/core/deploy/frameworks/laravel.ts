@@ -1,11 +1,24 @@
 import { findPackage, findText } from '../facts/code';
-import type { Found, Framework } from './framework';
+import type { Command, Found, Framework } from './framework';
 
 /** The default in the app's own configuration, or else the framework's. Since version 11, that is the database. */
 function defaultDriver(code: Found, name: string, upToVersion10: string): string {
   const own = findText(code, /^config\//, new RegExp(String.raw`env\(["']${name}["'], ?["'](\w+)`))[0]?.sign;
   const major = Number(/\d+/.exec(findPackage(code, 'laravel/framework')?.range ?? '')?.[0]);
   return own ?? (major <= 10 ? upToVersion10 : 'database');
+}
+
+function findWorker(code: Found): Command | undefined {
+  if (findPackage(code, 'laravel/horizon') !== undefined) return { command: 'php artisan horizon', files: ['artisan'] };
+  // Generated classes import the interface without using it.
+  if (findText(code, /\.php$/, /\bimplements [^{]{0,200}\bShouldQueue/).length === 0) return undefined;
+  return {
+    command: 'php artisan queue:work',
+    files: ['artisan'],
+    doubt:
+      defaultDriver(code, 'QUEUE_CONNECTION', 'sync') === 'sync' &&
+      'the app queues jobs only if QUEUE_CONNECTION names a queue',
+  };
 }
 
 export const laravel: Framework = {
@@ -38,7 +51,16 @@ export const laravel: Framework = {
       : { kind: 'postgres', sign: 'Laravel', source },
   databaseValues: { DB_CONNECTION: 'pgsql' },
   migration: { command: 'php artisan migrate --force', files: ['artisan'] },
-  worker: (code) => findPackage(code, 'laravel/horizon') && { command: 'php artisan horizon', files: ['artisan'] },
+  worker: findWorker,
   uploads: { sign: "Laravel's storage", source: 'artisan', path: 'storage/app' },
+  advice: (code) =>
+    findText(
+      code,
+      /^(?:routes\/console|app\/Console\/Kernel|bootstrap\/app)\.php$/,
+      /\bSchedule::\w+\(|\$schedule->/,
+    ).map(({ source }) => ({
+      text: 'The schedule, unless something runs "php artisan schedule:run" every minute. List that under "cron" in app.json',
+      source,
+    })),
   health: (code) => findText(code, /^bootstrap\/app\.php$/, /\bhealth: ["'](\/[\w/-]+)["']/)[0]?.sign,
 };

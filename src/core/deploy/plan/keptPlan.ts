@@ -18,6 +18,7 @@ export interface Copied {
   readonly shown: string;
   readonly isChosen: boolean;
   readonly isForBuild?: boolean;
+  readonly isGuessed?: boolean;
 }
 
 /** Older notes are forgotten, and may be shown again. */
@@ -53,8 +54,10 @@ export function copiedBy(line: Line): Copied[] {
     isChosen,
   });
   if (line.kind === 'health') return [one('health', '', line.path)];
-  if ('command' in line && line.command !== undefined)
-    return [one('command', line.kind === 'process' ? line.type : line.kind, line.command, showCommand(line.command))];
+  if ('command' in line && line.command !== undefined) {
+    const type = line.kind === 'process' ? line.type : line.kind;
+    return [{ ...one('command', type, line.command, showCommand(line.command)), isGuessed: 'isGuessed' in line }];
+  }
   if (line.kind === 'values')
     return line.declared.flatMap((name) => {
       const value = line.values.get(name);

@@ -52,7 +52,9 @@ function titleOf({ kind, name }: FileEdit): string {
 /** Version 0.5.0 copied these values as they were written. That the plan now replaces them is no edit of the files. */
 const ONCE_COPIED = [{ name: 'SESSION_DRIVER', before: 'file', now: 'cookie' }];
 
-function isEdited({ name, text, oldHash }: Copied & Pick<FileEdit, 'oldHash'>): boolean {
+function isEdited({ name, text, oldHash, isGuessed }: Copied & Pick<FileEdit, 'oldHash'>): boolean {
+  // A newer version may find a worker in the same files. The window mentions it as a new need.
+  if (isGuessed === true && oldHash === undefined) return false;
   const former = ONCE_COPIED.filter((each) => each.name === name && each.now === text).map(({ before }) => before);
   return ![text, ...former].some((each) => hashOf(each) === oldHash);
 }

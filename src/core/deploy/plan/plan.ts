@@ -38,6 +38,8 @@ export type Step =
       readonly count: number;
       readonly command: string | undefined;
       readonly stopSeconds?: number | undefined;
+      /** No file lists it, but its framework needs it. */
+      readonly isGuessed?: boolean;
     }
   | { readonly kind: 'release'; readonly command: string | undefined; readonly isDeclared: boolean }
   | {

@@ -64,4 +64,12 @@ describe('The next deploy of a running app', () => {
       [],
     );
   });
+
+  it('takes a worker that only this version finds for no edit', async (t) => {
+    const files = { ...LARAVEL, 'app/Jobs/Resize.php': 'class Resize implements ShouldQueue {}' };
+    assert.deepEqual(
+      await findEdits(t, files, { apps: { shop: planned(BUILD, OF_LARAVEL) }, parts: WITH_DATABASE }),
+      [],
+    );
+  });
 });

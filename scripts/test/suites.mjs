@@ -134,6 +134,8 @@ export const SUITES = [
 
     { name: 'month', list: 'release', needs: 'browser svelte', files: 'window/month',
       covers: 'src/core/deploy src/ui/deploy src/agent/apps' },
+    { name: 'real-django', needs: 'browser python:3.13-slim', files: 'window/realDjango',
+      covers: 'src/core/deploy src/ui/deploy src/agent/deploy' },
     { name: 'last-night', list: 'release', needs: 'browser', files: 'window/lastNight',
       covers: 'src/agent/traffic src/agent/router/counting.ts src/ui/dashboard src/pages/dashboard src/ui/traffic' },
     { name: 'generators', needs: 't3 next nest', files: 'deploy/generators',

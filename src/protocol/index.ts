@@ -15,6 +15,7 @@ import { ALERT_CALLS } from './alerts';
 import { APP_DATABASE_CALLS, APP_DATABASE_STREAMS } from './database/apps';
 import { APP_CALLS, APP_STREAMS } from './apps/requests';
 import { BACKUP_CALLS, BACKUP_STREAMS } from './backups';
+import { CHECK_CALLS, CHECK_STREAMS } from './checks';
 import { CLUSTER_RESTORE_STREAMS } from './restore/cluster';
 import { DATABASE_SERVER_CALLS } from './database/server';
 import type { Calls, Streams, CallDeclaration, StreamDeclaration } from './declaration';
@@ -38,7 +39,7 @@ export * from './node';
 export * from './status';
 
 /** Raise this number with every released change of the agent. */
-export const VERSION = 5;
+export const VERSION = 6;
 /** The first agent that knows app settings, health checks, build values, scheduled jobs and trusted proxies. */
 export const SETTINGS_VERSION = 2;
 /** The oldest extension that the agent serves. `status` is served to all. */
@@ -53,6 +54,7 @@ export const CALLS = {
   ...APP_CALLS,
   ...PLAN_CALLS,
   ...TRAFFIC_CALLS,
+  ...CHECK_CALLS,
   ...HTTPS_CALLS,
   ...ALERT_CALLS,
   ...PRODUCTION_CALLS,
@@ -70,6 +72,7 @@ export const CALLS = {
 export const STREAMS = {
   ...APP_STREAMS,
   ...TRAFFIC_STREAMS,
+  ...CHECK_STREAMS,
   ...APP_DATABASE_STREAMS,
   ...BACKUP_STREAMS,
   ...REDIS_STREAMS,

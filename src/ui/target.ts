@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import type { Ability } from '../core/model/abilities';
 import type { AppSettings } from '../core/model/appSettings';
+import type { AppWarning } from '../core/model/checks';
 import { ClusterError, invalidInput, notFound } from '../core/model/errors';
 import { joinNames, capitalize } from '../core/model/format';
 import type { ProductionLine } from '../core/model/production';
@@ -24,6 +25,7 @@ export interface AppTarget {
   readonly job?: string;
   readonly period?: LogPeriod | undefined;
   readonly setting?: keyof AppSettings;
+  readonly warning?: AppWarning;
 }
 
 /** The cluster, node, unit or app that a command applies to. Set by a tree row, a button or a calling command. */

@@ -61,9 +61,29 @@ export const describeState = (cluster: Stated): string =>
 export const stateParts = (cluster: Stated): string[] => [
   ...(harmfulOverload(cluster) ? ['overloaded'] : []),
   ...describeVotes({ ...cluster, state: lastKnownState(cluster) ?? cluster.state }),
+  ...(cluster.state === 'healthy' ? [] : [describeFailingApps(cluster) ?? []].flat()),
 ];
 
-type Stated = Pick<ClusterSnapshot, 'state' | 'quorum' | 'trouble' | 'nodes' | 'overload'>;
+const MAX_FAILING = 2;
+
+/** `shop is failing`. Undefined if no app is. */
+export function describeFailingApps({ failingApps = [] }: Pick<Stated, 'failingApps'>): string | undefined {
+  if (failingApps.length === 0) return undefined;
+  return `${joinNames(failingApps, MAX_FAILING)} ${failingApps.length === 1 ? 'is' : 'are'} failing`;
+}
+
+/** The state in a word. A cluster is not called healthy while an app fails. */
+export function nameState(cluster: Pick<Stated, 'state' | 'failingApps'>): string {
+  const failing = describeFailingApps(cluster);
+  if (failing === undefined) return CLUSTER_STATES[cluster.state];
+  return cluster.state === 'healthy' ? failing : `${CLUSTER_STATES[cluster.state]} · ${failing}`;
+}
+
+/** The state whose icon and rank the cluster gets. */
+export const shownState = ({ state, failingApps }: Pick<Stated, 'state' | 'failingApps'>): ClusterState =>
+  state === 'healthy' && failingApps !== undefined ? 'degraded' : state;
+
+type Stated = Pick<ClusterSnapshot, 'state' | 'quorum' | 'trouble' | 'nodes' | 'overload' | 'failingApps'>;
 
 function describeVotes(cluster: Stated): string[] {
   const { state, quorum } = cluster;
@@ -82,7 +102,7 @@ function describeVotes(cluster: Stated): string[] {
     return [`${up} of ${members} reachable`, 'has quorum']; // From here. Other members still reach each other.
   }
   const tolerance = describeTolerance(members, up, quorum.mayFail);
-  if (state === 'healthy') return ['healthy', tolerance];
+  if (state === 'healthy') return [nameState(cluster), tolerance];
   const trouble = up === members ? describeTrouble(cluster) : undefined;
   if (trouble !== undefined) return [tolerance, trouble];
   return [membersUp, tolerance, describeNoMember(cluster)].filter((part) => part !== undefined);

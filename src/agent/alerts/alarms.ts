@@ -21,6 +21,8 @@ const DELAYS = {
   folder: { begin: 30, end: 30 },
   // A new leader needs a moment to look for the file.
   sqlite: { begin: 0, end: 120 },
+  // After a release, the new processes may soon write the same files again.
+  data: { begin: 0, end: 600 },
   disk: { begin: 60, end: 60 },
   // The error of an order is not known while the next one runs.
   certificate: { begin: 120, end: 240 },

@@ -53,6 +53,10 @@ const ENDINGS: Readonly<Record<Kind, (name: string) => Record<'ended' | 'removed
     removed: `The failing shared folder of ${name} has been removed.`,
   }),
   sqlite: (name) => `${name} no longer has an SQLite file in a shared folder.`,
+  data: (name) => ({
+    ended: `App ${name} no longer has a warning about data on its own disk.`,
+    removed: `App ${name}, which kept data on its own disk, has been destroyed.`,
+  }),
   disk: (name) => ({
     ended: `The disk of ${name} has enough free space again.`,
     removed: `Node ${name}, whose disk was nearly full, has been removed.`,

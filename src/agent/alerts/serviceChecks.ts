@@ -1,5 +1,6 @@
 /** The checks of what runs on the nodes. They apply the same rules as the tree. */
 import { findBackupTrouble, type DatabaseBackups } from '../../core/model/backups';
+import { isAboutData, withoutDismissed } from '../../core/model/checks';
 import { findDatabaseTrouble } from '../../core/model/database';
 import { describeFolderProblem } from '../../core/model/folders';
 import { capitalize } from '../../core/model/format';
@@ -7,6 +8,7 @@ import { describeResult, formatUtc } from '../../core/model/jobs';
 import { describeRedisUse, findRedisTrouble, isNearlyFull } from '../../core/model/redis';
 import type { Agent } from '../apps/agent';
 import { describeBackups } from '../backups/settings';
+import { warningsOf } from '../checks/warnings';
 import { readReported, type Reported } from '../cluster/peers';
 import type { AppRecord, State } from '../cluster/records';
 import { describeTrouble } from '../database/server/appTroubles';
@@ -89,6 +91,16 @@ function checkRequests({ peers, view }: Agent, app: AppRecord, isDisturbed: bool
   return { kind: 'requests', subject: app.name, problem, isSuspended: isDisturbed || isUnclear };
 }
 
+/** One alert stands for all files of an app. It does not name them, because their names come from the app. */
+function checkData(app: AppRecord): Check {
+  const problem = {
+    cause: `App ${plainName(app.name)} keeps an SQLite database or uploads on its own disk, and the next release erases them.`,
+    advice: 'Click the warning under its row in the Clusters view.',
+  };
+  const isAtStake = withoutDismissed(warningsOf(app)).some(isAboutData);
+  return { kind: 'data', subject: app.name, problem: isAtStake ? problem : undefined };
+}
+
 /** If the processes of an app fail, its failed requests are no second problem. */
 function checkApp(agent: Agent, app: AppRecord, reported: Reported, isDisturbed: boolean): Check[] {
   const problem = findAppProblem(app, reported);
@@ -97,6 +109,7 @@ function checkApp(agent: Agent, app: AppRecord, reported: Reported, isDisturbed:
   return [
     { kind: 'app', subject: app.name, problem, isSuspended },
     checkRequests(agent, app, isSuspended || (problem !== undefined && hasNoWebProcess)),
+    checkData(app),
   ];
 }
 

@@ -141,7 +141,7 @@ export async function changeApp(
       const running = await rollOutInTurn(agent, stream, { old, app, data, startSeconds, checkLock });
       stream.signal.throwIfAborted();
       // The lock stays in the record, so this write can be repeated if its reply is lost.
-      await edit(({ change, plan = running.plan, builtOn }) => ({ ...running, change, plan, builtOn }));
+      await edit(({ change, plan = running.plan, builtOn, checks }) => ({ ...running, change, plan, builtOn, checks }));
     } catch (error) {
       await undo(stream, name, id).catch((cause: unknown) =>
         log(`The leader will restore ${name}: ${messageOf(cause)}`),

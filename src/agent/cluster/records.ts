@@ -13,6 +13,7 @@ import { Config, create, createRecord, parseRecord, readConfig, RECORD, recordOf
 import { MoverSettings, Purpose } from '../../protocol/upkeep';
 import { DatabaseLogin } from '../../protocol/database/apps';
 import { BackupsRecord } from '../../protocol/backups';
+import { ChecksRecord } from '../../protocol/checks';
 import { FolderRecord } from '../../protocol/folders';
 import { ProductionNotes } from '../../protocol/production';
 import { AlertSettings } from '../../protocol/alerts';
@@ -70,9 +71,10 @@ const AppRecord = v.looseObject({
   folder: v.optional(FolderRecord),
   /** Present if the Redis of the app's name belongs to this app. Without `url`, Add Redis has not finished. */
   redis: v.optional(v.looseObject({ url: v.optional(v.string()) })),
-  /** These two may change while another node has the lock. `builtOn` is the address of the node that has the build cache. */
+  /** These three may change while another node has the lock. `builtOn` is the address of the node that has the build cache. */
   plan: v.optional(KeptPlanSchema),
   builtOn: v.optional(v.string()),
+  checks: v.optional(ChecksRecord),
   /** The tag of the base image of the last build, also of one that is running or has failed. Nodes need not have it. */
   base: v.optional(v.string()),
   /** The last git push that was released. */
@@ -120,6 +122,8 @@ const DatabaseRecord = v.looseObject({
   kind: v.literal('database'),
   ...DatabaseLogin.entries,
   lifetime: v.optional(v.string()),
+  /** Present until an app has connected. See `database/apps/firstConnection.ts`. */
+  ownSessions: v.optional(v.number()),
 });
 export type DatabaseRecord = v.InferOutput<typeof DatabaseRecord>;
 
@@ -382,6 +386,9 @@ export const readApp = async (app: string): Promise<AppRecord> =>
 
 export const updateApp = (app: string, edit: (record: AppRecord) => AppRecord): Promise<AppRecord> =>
   update(appName(app), AppRecord, edit).catch(explainMissing(app));
+
+export const updateDatabase = (id: string, edit: (record: DatabaseRecord) => DatabaseRecord): Promise<unknown> =>
+  update(databaseRecordName(id), DatabaseRecord, edit);
 
 export const removeAppRecord = (app: string): Promise<void> => removeFromDocker(`/configs/${appName(app)}`);
 

@@ -3,6 +3,9 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import * as v from 'valibot';
 import type { Agent } from '../apps/agent';
 import { LogQuery, sendOwnLogs } from '../apps/ownLogs';
+import { sendOwnData } from '../checks/copyData';
+import { ReleaseQuery, selectProcesses } from '../checks/processes';
+import { findOwnData } from '../checks/writtenData';
 import { readServedRevision } from '../git/keys';
 import { readDisk } from '../system/files';
 import { drained, signalOf } from '../system/http';
@@ -86,12 +89,19 @@ async function answerTrusted(agent: Agent, { pathname, searchParams }: URL, repl
     reply.write(data);
     return drained(reply);
   };
+  const processes = () => selectProcesses(agent.containers.list, v.parse(ReleaseQuery, query));
   if (pathname === '/logs')
     await sendOwnLogs(agent, v.parse(LogQuery, Object.fromEntries(searchParams)), signal, (line) =>
       send(`${line === undefined ? '' : JSON.stringify(line)}\n`),
     );
   else if (pathname === '/traffic')
     reply.write(JSON.stringify(await readOwnTraffic(agent, v.parse(TrafficQuery, query))));
+  else if (pathname === '/data') reply.write(JSON.stringify(await findOwnData(processes())));
+  else if (pathname === '/copyData')
+    await sendOwnData(processes(), (event) => {
+      signal.throwIfAborted();
+      return send(`${JSON.stringify(event)}\n`);
+    });
   else if (pathname === '/search') {
     const search = v.parse(LogSearch, query);
     const folder = agent.traffic.find(search.app)?.folder;

@@ -4,6 +4,7 @@ import { ALERT_HANDLERS } from '../alerts/alertCalls';
 import type { Agent, Handlers } from '../apps/agent';
 import { APP_HANDLERS } from '../apps/handlers';
 import { BACKUP_HANDLERS } from '../backups/handlers';
+import { CHECK_HANDLERS } from '../checks/checkApps';
 import { DATABASE_HANDLERS } from '../database/apps/handlers';
 import { findDatabaseWork } from '../database/server/status';
 import { hasDatabase as runsDatabase, requirePrimary } from '../database/primary';
@@ -56,6 +57,7 @@ const HANDLERS: Handlers = {
   ...REDIS_HANDLERS,
   ...RESTORE_HANDLERS,
   ...FOLDER_HANDLERS,
+  ...CHECK_HANDLERS,
   status: readStatus,
   apps: readApps,
   traffic: readTraffic,

@@ -11,6 +11,8 @@ import { serveGit } from './gitSocket';
 import { createPeerServer } from './peerServer';
 import { Reconciler } from './reconcile';
 import { watchConnections } from '../database/apps/connections';
+import { noteFirstConnections } from '../database/apps/firstConnection';
+import { AppChecks } from '../checks/checkApps';
 import { keepDatabase } from '../database/server/ownCopy';
 import { keepRedis } from '../redis/keepRedis';
 import { messageOf } from '../errors';
@@ -168,6 +170,9 @@ export async function serve(address: string, user: string): Promise<void> {
   keepDatabase(agent, memberHints, () => applyFirewall(addressesOf(view.known.members)));
   keepRedis(agent, () => applyFirewall(addressesOf(view.known.members)));
   repeat('database connections', 2 * SECOND, () => watchConnections(agent));
+  repeat('first connections', 5 * SECOND, () => noteFirstConnections(agent));
+  const checks = new AppChecks(agent);
+  repeat('checks', 5 * SECOND, () => checks.run());
   repeat('backups', 15 * SECOND, () => backUpWhenDue(agent));
   repeat('restore test', 15 * SECOND, () => testRestoresWhenDue(agent));
   repeat('restores', 60 * SECOND, () => tidyAfterRestores(agent));

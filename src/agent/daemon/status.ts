@@ -1,4 +1,5 @@
 import type { Agent } from '../apps/agent';
+import { warningsOf } from '../checks/warnings';
 import { describeRedis } from '../redis/status';
 import { readState, withLastReadable, type State } from '../cluster/records';
 import { readReported } from '../cluster/peers';
@@ -129,8 +130,10 @@ export async function readApps({ view, peers }: Agent): Promise<Result<'apps'>> 
     apps: apps.map((app) => {
       const record = known.apps.find(({ name }) => name === app.name);
       const requestFailures = record && judgeRequests(record, peers).failures;
+      const warnings = record === undefined ? [] : warningsOf(record);
       return {
         ...app,
+        ...(warnings.length > 0 && { warnings }),
         ...(record?.folder && { folder: describeFolder({ view, peers }, record.folder) }),
         ...(requestFailures && { requestFailures }),
       };

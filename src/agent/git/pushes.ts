@@ -1,6 +1,7 @@
 /** All that the git user may ask of the agent, and the agent's answers. */
 import * as v from 'valibot';
 import { describeBadAnswer, describeRotation, isGoodAnswer, rotationOf } from '../../core/deploy/deployNotes';
+import { describeLoss, isAboutData, withoutDismissed, type AppWarning } from '../../core/model/checks';
 import { internalAddress } from '../../core/model/names';
 import { Settings, STREAMS } from '../../protocol';
 import { AppName } from '../../protocol/schemas';
@@ -8,6 +9,7 @@ import type { Agent } from '../apps/agent';
 import { deployArchive } from '../apps/appStreams';
 import { expectedPushes } from '../apps/pushedCommits';
 import { waitForVisit } from '../apps/visit';
+import { checkApp } from '../checks/checkApps';
 import { readState, settingsOf, type AppRecord, type State } from '../cluster/records';
 import { patiently } from '../docker/api';
 import { AgentError } from '../errors';
@@ -129,6 +131,10 @@ export async function handlePush(
       warn();
     },
   };
+  const look = async (moment: 'beforeDeploy' | 'afterDeploy'): Promise<AppWarning[]> =>
+    withoutDismissed(await checkApp(agent, { app, moment }).catch(() => []));
+  const data = (await look('beforeDeploy')).filter(isAboutData);
+  if (data.length > 0) stream.send({ event: 'warning', text: describeLoss(data) });
   const named = { ...stream, by: `git key ${key.comment || fingerprint}` };
   const { version } = await deployArchive(agent, named, { app, ...deploy }, push).catch((error: unknown) => {
     throw withAdvice(error, state, old);
@@ -141,9 +147,10 @@ export async function handlePush(
   const rotation =
     'web' in old.scale ? undefined : rotationOf(processes, settingsOf(old).stickySessions, stickyLibrary);
   if (rotation !== undefined) stream.send({ event: 'output', text: describeRotation(rotation) });
-  if (processes === 0) return { lines: describeRelease(current, app, version) };
+  const check = async (): Promise<string[]> => (await look('afterDeploy')).map(({ text }) => `Warning: ${text}`);
+  if (processes === 0) return { lines: [...describeRelease(current, app, version), ...(await check())] };
   stream.send({ event: 'step', step: 'route', text: 'Waiting for the first answer' });
   const visit = await waitForVisit(agent, app);
   const advice = await adviseOnRelease(agent, current, old, { ...visit, version });
-  return { lines: [...describeRelease(current, app, version, visit.status), ...advice] };
+  return { lines: [...describeRelease(current, app, version, visit.status), ...advice, ...(await check())] };
 }

@@ -12,6 +12,7 @@ import type { OperationContext } from '../model/requests';
 import { realTime } from '../watch/pollInterval';
 import { createAppAddresses, type AppAddresses } from './appAddresses';
 import { AppWatch } from './appWatch';
+import { saveData, type SavedData } from '../checks/saveData';
 import { createFolderOperations, type FolderOperations } from '../folders/folderOperations';
 import { createHttpsOperations, type HttpsOperations } from '../https/httpsOperations';
 import type { JobResult } from '../model/jobs';
@@ -45,6 +46,8 @@ export interface AppOperations extends Disposable {
   ): Promise<ConfigComparison>;
   readLogs(clusterId: string, app: string, lines: number, signal: AbortSignal): Promise<string>;
   searchLogs(clusterId: string, app: string, filter: LogFilter, context: OperationContext): Promise<FoundLines>;
+  /** Copies the databases and uploads on the processes' own disks to a new folder in `into`. */
+  saveData(clusterId: string, app: string, into: string, context: OperationContext): Promise<SavedData>;
   /** Returns a function that streams the log. Call that function again each time it resolves. */
   followLogs(
     id: string,
@@ -188,6 +191,11 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
 
     searchLogs: (id, app, filter, context) =>
       runner.use(id, 'traffic', context, (traffic, run) => traffic.searchLogs(run, app, filter)),
+
+    saveData: (id, app, into, context) =>
+      runner.use(id, 'checks', context, (checks, run) =>
+        saveData({ app, into, report: (text) => run.report(text) }, (receiver) => checks.readData(run, app, receiver)),
+      ),
 
     followLogs(id, app, lines) {
       const follow = appsOn(id).followLogs(app, lines);

@@ -1,3 +1,5 @@
+import { announceLoss, checkRelease } from '../checks/aroundDeploy';
+import type { AppWarning } from '../model/checks';
 import { refuse, type AppRules } from '../model/appRules';
 import { ClusterError } from '../model/errors';
 import { internalAddress } from '../model/names';
@@ -25,6 +27,8 @@ export interface Deployed extends Released, Partial<Advice> {
   readonly isAnswering: boolean;
   /** The status of that page, if it is 5xx. */
   readonly errorStatus?: number;
+  /** What the checks have found in the new release so far. `warnings` has their texts too. */
+  readonly findings?: readonly AppWarning[];
 }
 
 /** Deploys a folder or an image as an app. */
@@ -95,6 +99,7 @@ export function createDeployOperations(parts: OperatorParts) {
           const deploy = { ...tools, folders, readOpenSsh: deps.readOpenSshKey, app, source, context };
           const readCluster = () => parts.snapshotOf(clusterId);
           const facts = { run, readCluster, app, source: given, folders: tools.folders };
+          const losses = await announceLoss(run, app, context);
           const released = await deployer.deploy(run, deploy).catch(async (error: unknown) => {
             if ((await adviseOnError(facts, error)) !== undefined) throw error;
             throw source.kind === 'docker' ? await withWindowsScripts(error, folders, source.folder, facts) : error;
@@ -103,7 +108,10 @@ export function createDeployOperations(parts: OperatorParts) {
           // Otherwise the tree would list the new processes as missing until its next poll.
           deps.observer.refresh(clusterId).catch(() => undefined);
           parts.changed();
-          return await findAnswer(facts, released, context);
+          const deployed = await findAnswer(facts, released, context);
+          const findings = await checkRelease(run, app, context);
+          const warnings = [...losses, ...(deployed.warnings ?? []), ...findings.map(({ text }) => text)];
+          return { ...deployed, ...(warnings.length > 0 && { warnings }), ...(findings.length > 0 && { findings }) };
         });
       } finally {
         running.delete(key);

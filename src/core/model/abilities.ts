@@ -32,6 +32,7 @@ const DECLARATIONS = {
   redis: { flag: 'hasRedis', refusal: 'has no Redis for apps. Use a Redis outside the cluster.' },
   alerts: { flag: 'hasAlerts', refusal: "can't send alerts. Use a monitoring service outside the cluster." },
   traffic: { flag: 'hasTraffic', refusal: 'counts no requests and keeps no old logs. Run Show App Logs.' },
+  checks: { flag: 'hasChecks', refusal: 'does not check running apps.' },
   production: { flag: 'hasProduction', refusal: 'is for learning, so it has no list of steps to production.' },
   scheduledJobs: { flag: 'hasScheduledJobs', refusal: 'has no scheduled jobs.' },
 } as const satisfies Record<string, Declaration>;

@@ -1,4 +1,5 @@
 import type { AppSettings } from './appSettings';
+import type { AppWarning } from './checks';
 import type { AppIncident } from './health';
 import type { Certificate } from './https';
 import type { ClusterSnapshot } from './snapshot';
@@ -18,6 +19,8 @@ export interface App {
   readonly isFailing?: true;
   /** Present while many visitors get errors. */
   readonly requestFailures?: RequestFailures;
+  /** What the nodes have seen the current release do wrong, including what is dismissed. */
+  readonly warnings?: readonly AppWarning[];
   readonly jobs?: readonly ScheduledJob[];
   readonly folder?: SharedFolder;
   /** Only the other apps of the cluster reach it. */

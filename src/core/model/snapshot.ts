@@ -1,3 +1,4 @@
+import type { AppWarning } from './checks';
 import type { ActiveFault } from '../../../practice/src/protocol';
 import type { RedisSnapshot } from './redis';
 import type { AbilityFields } from './abilities';
@@ -209,6 +210,10 @@ export interface ClusterSnapshot {
   /** The worst problem apart from members that are down, such as "3 units failed". It is part of the summary. Absent: none. */
   readonly trouble?: string;
   readonly overload?: Overload;
+  /** The apps whose processes or requests fail. They don't change `state`. Absent: none. */
+  readonly failingApps?: readonly string[];
+  /** What the checks have found in the running apps, unless it is dismissed. Absent: nothing. */
+  readonly appWarnings?: readonly (AppWarning & { readonly app: string })[];
   readonly domain?: string;
   /** Absent: the cluster has none. */
   readonly reservedIp?: ReservedIpSnapshot;

@@ -12,6 +12,7 @@ import type { UnitInstance } from '../model/snapshot';
 import type { Databases } from './database';
 import type { Process } from '../model/processes';
 import type { SharedFolders } from './folders';
+import type { AppChecks } from './checks';
 import type { Alerts } from './alerts';
 import type { Production } from './production';
 import type { PlainRequestSender } from './plainRequests';
@@ -50,6 +51,8 @@ export interface Platform extends PlatformTraits {
   readonly appSettings?: AppSettingsSupport;
   /** The nodes count requests, and keep logs that can be searched. */
   readonly traffic?: { searchLogs(run: Run, app: string, filter: LogFilter): Promise<FoundLines> };
+  /** The nodes look at what running apps write and answer. */
+  readonly checks?: AppChecks;
   readonly scheduledJobs?: ScheduledJobs;
   readonly sharedFolders?: SharedFolders;
   /** Builds and releases. */

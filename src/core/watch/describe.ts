@@ -78,6 +78,7 @@ export function describeCluster(cluster: TrackedCluster, observed: Observation, 
     ...(units.backups && { backups: units.backups }),
     ...(units.redis && { redis: units.redis }),
     ...(units.alerts && { alerts: units.alerts }),
+    ...(isCurrent && units.apps),
     ...(units.production && { production: units.production }),
     nodes: nodes.map((node) => {
       const upkeep = units.upkeep?.get(node.instanceId);

@@ -25,6 +25,7 @@ import { swarmDatabases } from './database/swarmDatabases';
 import { callCluster } from './client';
 import { swarmPlainRequests } from './plainRequests';
 import { swarmAlerts } from './alerts/swarmAlerts';
+import { swarmChecks } from './checks/swarmChecks';
 import { searchLogs } from './traffic/searchLogs';
 
 /** Docker Swarm, HAProxy and a registry from Debian's packages, joined by an agent on every node. */
@@ -61,6 +62,7 @@ export const swarmPlatform: Platform = {
   apps: swarmApps,
   appSettings: swarmSettings,
   traffic: { searchLogs },
+  checks: swarmChecks,
   scheduledJobs: swarmJobs,
   sharedFolders: swarmFolders,
   deployer: swarmDeployer,

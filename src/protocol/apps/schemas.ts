@@ -1,6 +1,7 @@
 /** The schemas of an app and its parts. */
 import * as v from 'valibot';
 import { healthCheckProblem, internalNameProblem, memoryProblem, SETTING_LIMITS } from '../../core/model/appSettings';
+import { AppWarning } from '../checks';
 import { Certificate } from '../https';
 import { JobStatus } from '../jobs';
 import { commandLineProblem, commandProblem, configKeyProblem, domainProblem, networkProblem } from '../rules';
@@ -100,6 +101,7 @@ export const App = v.object({
   /** All processes of a type fail their health check or keep ending. */
   isFailing: v.optional(v.boolean()),
   requestFailures: v.optional(v.object({ percent: v.number(), since: v.number(), release: v.optional(v.number()) })),
+  warnings: v.optional(v.array(AppWarning)),
   jobs: v.optional(v.array(JobStatus)),
   folder: v.optional(FolderStatus),
   /** It was restored, and the user has yet to say that the old cluster is gone. */

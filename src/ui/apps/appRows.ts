@@ -11,6 +11,7 @@ import { appTarget, Target } from '../target';
 import { age, count, lastSeen, READING } from '../words';
 import { appsToShow, healthsOf, processesOf, type ShownProcess } from './appProcesses';
 import { describeIncidents, healthsOfIncidents, incidentRows, failedRequestRows } from '../health/incidentRows';
+import { describeWarnings, healthsOfWarnings, warningRows } from '../checks/warningRows';
 import { appSettingsRows } from './appSettingsRows';
 import { domainsRow } from '../router/domainsRow';
 import { describeFolderTrouble, folderRows, healthsOfFolder } from '../folders/folderRows';
@@ -36,7 +37,7 @@ export function appsRow(cluster: ClusterSnapshot, operator: Operator): Row | und
     id: `${cluster.id}/apps`,
     label: 'Apps',
     description: describeApps(cluster, known, total),
-    icon: groupIcon('package', worstHealth([...healths, ...apps.flatMap(healthsOfIncidents)])),
+    icon: groupIcon('package', worstHealth([...healths, ...apps.flatMap(healthsOfIncidents), ...apps.flatMap(healthsOfWarnings)])),
     context: 'apps',
     target: new Target(cluster.id),
     tooltip: tooltip(
@@ -114,6 +115,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
       ...describeFolderTrouble(app),
       ...describeIncidents(app),
       ...describeJobTrouble(app),
+      ...describeWarnings(app),
       healths.length === 0 ? 'no processes' : summarizeBriefly(healths),
       ...(app.isPrivate === true ? ['private'] : []),
       ...(app.isPaused === true ? ['paused'] : []),
@@ -122,7 +124,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
       ? BUILDING_ICON
       : groupIcon(
           'package',
-          worstHealth([...healths, ...healthsOfIncidents(app), ...healthsOfJobs(app), ...healthsOfFolder(app)]),
+          worstHealth([...healths, ...healthsOfIncidents(app), ...healthsOfJobs(app), ...healthsOfFolder(app), ...healthsOfWarnings(app)]),
         ),
     context: `app${menuSuffix(cluster)}`,
     target: appTarget(cluster, { name: app.id }),
@@ -139,6 +141,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
       return [
         ...failedRequestRows(cluster, app),
         ...incidentRows(cluster, app),
+        ...warningRows(cluster, app),
         ...typeRows(cluster, app, processesOf(cluster, app.id, details?.processes)),
         ...jobRows(cluster, app),
         releasesRow(cluster, app.id, details),

@@ -3,6 +3,7 @@ import { DEFAULT_SETTINGS, SETTING_LIMITS, type AppSettings } from '../../core/m
 import { invalidInput } from '../../core/model/errors';
 import type { Arguments } from '../arguments';
 import { appCommand } from '../calls/frames';
+import { showAppWarning } from '../checks/showWarning';
 import { describeAppSettings } from './describeAppSettings';
 import { choose, tell } from '../dialogs';
 import { withProgress } from '../progress';
@@ -18,6 +19,11 @@ export const appSettings = appCommand(
       const changes = readChanges(call.args);
       if (Object.keys(changes).length > 0) await change(found, changes);
       return (await read(found)).settings;
+    }
+    const warning = call.target?.app?.warning;
+    if (warning !== undefined) {
+      await showAppWarning(found, warning, 'dialog');
+      return undefined;
     }
     const { cluster, app } = found;
     const current = await read(found);

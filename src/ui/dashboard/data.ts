@@ -5,7 +5,7 @@ import { formatCostSoFar, formatPrice } from '../../core/model/cost';
 import { capitalize } from '../../core/model/format';
 import { type ClusterSnapshot, harmfulOverload } from '../../core/model/snapshot';
 import { canResize } from '../needs';
-import { CLUSTER_STATES, NODE_STATES, isStale, lastSeen } from '../words';
+import { NODE_STATES, isStale, lastSeen, nameState } from '../words';
 import { routerName } from '../../core/model/router';
 import {
   isBilled,
@@ -107,7 +107,7 @@ export function describeHistory(
   return {
     clusterId: cluster.id,
     name: cluster.name,
-    state: CLUSTER_STATES[cluster.state],
+    state: nameState(cluster),
     summary: seen === undefined ? cluster.summary : `${cluster.summary} · seen ${seen}`,
     cost: costSoFar(cluster),
     ...(closest === undefined ? {} : { closest }),

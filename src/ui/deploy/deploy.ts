@@ -6,6 +6,8 @@ import { ClusterError, isCancelled, notFound } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { DeployContext, DeploySource } from '../../core/ports/apps';
 import type { Command, Services } from '../calls/services';
+import { askingOnce } from '../checks/keepData';
+import { reportFindings } from '../checks/showWarning';
 import { showError, showInfo, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { reportError } from '../reportError';
@@ -53,7 +55,7 @@ const deployCommand =
 async function deployAll(services: Services, plan: DeployPlan, target: Target): Promise<void> {
   try {
     for (const { app, source } of plan.others ?? []) {
-      const { warnings } = await deploy(services, plan.cluster, app, source, { askForLogin });
+      const { warnings } = await deployAsking(services, plan.cluster, app, source, { askForLogin });
       if (warnings !== undefined) void showWarning(`${app}: ${warnings.join(' ')}`, 'OK');
     }
     await deployForUser(services, plan, target);
@@ -99,7 +101,7 @@ async function deployForUser(services: Services, plan: DeployPlan, target: Targe
   try {
     const questions = { askForLogin, offerBuildValues: offeringBuildValues(services, where) };
     const deployed = await rememberingTarget(services, pointedAt, () =>
-      deploy(services, cluster, app, source, questions),
+      deployAsking(services, cluster, app, source, questions),
     );
     if (deployed.isAnswering && !isSample && !isSimulated(cluster))
       (await services.operator.get()).lessons.reach('own');
@@ -114,12 +116,27 @@ async function deployForUser(services: Services, plan: DeployPlan, target: Targe
   }
 }
 
+type Questions = Pick<DeployContext, 'askForLogin' | 'offerBuildValues' | 'mayErase'>;
+
+/** For a user, who is asked before data is erased, and gets each finding of the checks with its buttons. */
+async function deployAsking(
+  services: Services,
+  cluster: ClusterSnapshot,
+  app: string,
+  source: DeploySource,
+  questions: Questions,
+): Promise<Deployed> {
+  const found = { core: await services.operator.get(), cluster, app };
+  const deployed = await askingOnce(found, (mayErase) => deploy(services, cluster, app, source, { ...questions, mayErase }));
+  return reportFindings(found, deployed, services.log);
+}
+
 async function deploy(
   services: Services,
   cluster: ClusterSnapshot,
   app: string,
   source: DeploySource,
-  questions: Pick<DeployContext, 'askForLogin' | 'offerBuildValues'> = {},
+  questions: Questions = {},
 ): Promise<Deployed> {
   const core = await services.operator.get();
   const output = deployOutput(services);

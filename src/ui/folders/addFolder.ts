@@ -24,9 +24,10 @@ const describeExisting = (existing: string, app: string): string =>
 export const addFolder = appCommand(
   { verb: 'add a shared folder to', allow: ['path', 'useBackupKey', 'inherit', ...KEY_ARGUMENTS] },
   async (found, call) => {
-    const { folder, structure = {} } = (await readApp(found)) ?? {};
+    const { folder, structure = {}, warnings: seen } = (await readApp(found)) ?? {};
     if (call.by === 'user') {
-      await askAndAdd(found, folder, Object.keys(structure).length > 0);
+      const suggested = call.target?.app?.warning?.folder ?? seen?.find((each) => each.folder !== undefined)?.folder;
+      await askAndAdd(found, folder, Object.keys(structure).length > 0, suggested);
       return undefined;
     }
     const { args } = call;
@@ -100,14 +101,15 @@ async function addOrInherit(
   return isWanted ? await add(found, { ...request, inherit: true }) : undefined;
 }
 
-async function askAndAdd(found: FoundApp, folder: SharedFolder | undefined, isDeployed: boolean): Promise<void> {
+/** `suggested` is a folder in which the nodes have found uploads. */
+async function askAndAdd(found: FoundApp, folder: SharedFolder | undefined, isDeployed: boolean, suggested = ''): Promise<void> {
   const { cluster, app } = found;
   const given = await showInputBox({
     title: `Shared Folder of ${app} on ${cluster.name}`,
     prompt:
       'Enter the path at which the app stores its uploads. The folder hides what the image has there. It is no place for SQLite.',
     placeHolder: '/app/media',
-    value: folder?.path ?? '',
+    value: folder?.path ?? suggested,
     ignoreFocusOut: true,
     validateInput: (text) => folderPathProblem(text.trim()),
   });

@@ -1,20 +1,22 @@
 /** The tools that change nothing, and so ask nothing. */
+import { labelOfWarning, withoutDismissed } from '../../core/model/checks';
 import { isCancelled, messageOf } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { describeStructure, type FoundApp } from '../calls/findApp';
-import { asData, clustersOf, findApp, findCluster, NO_CLUSTER, type Tool, type ToolCall } from './toolCall';
+import { asData, clustersOf, findApp, findCluster, hidingValues, NO_CLUSTER, type Tool, type ToolCall } from './toolCall';
 import type { App } from '../../core/model/apps';
 import { describeFailedRequests } from '../../core/model/traffic';
 
 const MAX_LISTED = 50;
 const MAX_RELEASES = 5;
 
-function summarizeApp({ id, structure, isFailing, requestFailures }: App): string {
+function summarizeApp({ id, structure, isFailing, requestFailures, warnings }: App): string {
   const facts = [
     describeStructure(structure),
     isFailing && 'failing',
     requestFailures && describeFailedRequests(requestFailures),
+    ...new Set(withoutDismissed(warnings).map((warning) => `warning: ${labelOfWarning(warning)}`)),
   ];
   return `${id} (${facts.filter(Boolean).join(', ')})`;
 }
@@ -50,16 +52,27 @@ async function describeApp({ core, cluster, app }: FoundApp, signal: AbortSignal
   return `${app} on ${cluster.name} ${next}${asData(facts.join('\n'))}`;
 }
 
+/** A path or an address may be a part of a value. */
+async function describeWarnings(found: FoundApp, signal: AbortSignal): Promise<string> {
+  const apps = await found.core.apps.list(found.cluster.id, signal);
+  const texts = withoutDismissed(apps.find(({ id }) => id === found.app)?.warnings).map(({ text }) => text);
+  const outcome = { said: '\nThe cluster has found faults in the running app.', output: () => texts.join('\n') };
+  return texts.length === 0 ? '' : await hidingValues(found, signal, () => Promise.resolve(outcome));
+}
+
 export const status: Tool = (call) =>
   Promise.resolve({
     async run() {
       const { core, args, signal } = call;
       args.allow('cluster', 'app');
       await core.refresh();
-      if (args.has('app')) return await describeApp(findApp(call), signal);
+      if (args.has('app')) {
+        const found = findApp(call);
+        return (await describeApp(found, signal)) + (await describeWarnings(found, signal));
+      }
       const clusters = args.has('cluster') ? [findCluster(call)] : clustersOf(core);
       if (clusters.length === 0) return NO_CLUSTER;
       const texts = await Promise.all(clusters.map((cluster) => describeCluster(call, cluster)));
-      return `Pass "app" for the processes and releases of one app.${asData(texts.join('\n'))}`;
+      return `Pass "app" for the processes, releases and warnings of one app.${asData(texts.join('\n'))}`;
     },
   });

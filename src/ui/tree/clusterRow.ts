@@ -6,7 +6,7 @@ import { type ClusterSnapshot, harmfulOverload } from '../../core/model/snapshot
 import { isBilled, isSimulated, providerTitle, billingOf, machineWord, vendorWord } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import { Target } from '../target';
-import { CLUSTER_STATES, describeCost, lastSeen, shortHourly, isStale, lastKnownState, stateParts } from '../words';
+import { describeCost, lastSeen, nameState, shownState, shortHourly, isStale, lastKnownState, stateParts } from '../words';
 import { appsRow } from '../apps/appRows';
 import { CLUSTER_ICONS, COST_ICON, PROBLEM_ICON, SLOWED_ICON, withoutGreen } from '../rows/icons';
 import { nodesRow, replaceCommand } from '../nodes/nodeRows';
@@ -29,13 +29,13 @@ export function clusterRow(cluster: ClusterSnapshot, operator?: Operator, note?:
     id: `cluster/${cluster.id}`,
     label: cluster.name,
     description: describeCluster(cluster),
-    icon: CLUSTER_ICONS[cluster.state],
+    icon: CLUSTER_ICONS[shownState(cluster)],
     context: clusterContext(cluster),
     target: new Target(cluster.id),
     tooltip: tooltip(
       `Cluster ${cluster.name}`,
       [
-        ['State', CLUSTER_STATES[cluster.state]],
+        ['State', nameState(cluster)],
         ['Platform', cluster.software.title],
         ['Provider', providerTitle(cluster)],
         ['Domain', cluster.domain],
@@ -62,7 +62,7 @@ function describeCluster(cluster: ClusterSnapshot): string {
   const seen = lastSeen(cluster);
   if (seen !== undefined) return fitParts([`seen ${seen}`, first], ROOM);
   if (lastKnownState(cluster) !== undefined) return `last known ${first ?? ''}`;
-  const parts = troubleOf(cluster) === undefined ? [first, ...rest] : [CLUSTER_STATES[cluster.state], first];
+  const parts = troubleOf(cluster) === undefined ? [first, ...rest] : [nameState(cluster), first];
   return fitParts([...parts, isSimulated(cluster) ? 'practice' : undefined], ROOM);
 }
 

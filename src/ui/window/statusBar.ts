@@ -4,7 +4,7 @@ import type { UnknownCluster } from '../../core/model/requests';
 import type { ClusterSnapshot, ClusterState } from '../../core/model/snapshot';
 import { PROVIDER_NAMES, isBilled } from '../../core/model/providers';
 import type { LazyOperator } from '../lazyOperator';
-import { CLUSTER_STATES, count, describeCost, describeState, lastKnownState, lastSeen, shortHourly } from '../words';
+import { CLUSTER_STATES, count, describeCost, describeState, lastKnownState, lastSeen, shortHourly, shownState } from '../words';
 
 /** With several clusters, the status bar shows the first of these states that occurs. */
 const WORST_FIRST: readonly ClusterState[] = [
@@ -120,7 +120,9 @@ function findWorst(clusters: readonly ClusterSnapshot[]): ClusterSnapshot | unde
 }
 
 /** For the comparison. A cluster that was not checked stays unknown, unless members were down when it was last seen. */
-function rankOf({ state, quorum }: ClusterSnapshot): ClusterState {
+function rankOf(cluster: ClusterSnapshot): ClusterState {
+  const { quorum } = cluster;
+  const state = shownState(cluster);
   const wasWhole = quorum === undefined || (quorum.up === quorum.members && quorum.isHeld);
   return state !== 'unknown' || wasWhole ? state : (lastKnownState({ state, quorum }) ?? 'atRisk');
 }
@@ -131,7 +133,7 @@ export function nameWithState(worst: ClusterSnapshot | undefined, total: number)
   if (worst === undefined || (total > 1 && rankOf(worst) === 'unknown')) {
     return clusters;
   }
-  if (total > 1 && worst.state === 'healthy') {
+  if (total > 1 && rankOf(worst) === 'healthy') {
     return `${clusters}: ${CLUSTER_STATES.healthy}${describeAge(worst)}`;
   }
   const name = total === 1 ? worst.name : `${clusters} · ${worst.name}`;

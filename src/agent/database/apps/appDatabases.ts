@@ -38,6 +38,7 @@ import type { Input, Result } from '../../../protocol';
 import { appConnections, readNodeMb } from '../server/sizing';
 import { catalogChanges, runSql } from '../sql';
 import { linkOf, schemeOf, withLink } from '../../cluster/databaseLinks';
+import { SESSIONS_OF_CREATION } from './firstConnection';
 import { createRoleScript, dropRoleScript } from './roles';
 import { sparePasswordOf, spareRoleOf } from '../../apps/spareLogin';
 
@@ -121,6 +122,7 @@ async function addDatabases(agent: Agent, stream: Stream, input: Input<'addFurth
         app: idOf(name),
         password: newId() + newId(),
         lifetime: newId(),
+        ownSessions: SESSIONS_OF_CREATION,
       });
       const login = await readDatabaseLogin(agent, idOf(name));
       const connections = connectionsOfApp(appConnections(readNodeMb()));

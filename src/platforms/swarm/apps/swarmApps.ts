@@ -116,13 +116,14 @@ const appOf = ({
   incidents = [],
   isFailing,
   requestFailures,
+  warnings,
   jobs = [],
   folder,
   settings,
   isPaused,
 }: Pick<
   AgentApp,
-  'name' | 'scale' | 'incidents' | 'isFailing' | 'requestFailures' | 'jobs' | 'folder' | 'settings' | 'isPaused'
+  'name' | 'scale' | 'incidents' | 'isFailing' | 'requestFailures' | 'warnings' | 'jobs' | 'folder' | 'settings' | 'isPaused'
 >): App => ({
   id: name,
   owner: '',
@@ -137,6 +138,7 @@ const appOf = ({
   }),
   ...(isFailing === true && { isFailing }),
   ...(requestFailures && { requestFailures }),
+  ...(warnings && { warnings }),
   ...(jobs.length > 0 && { jobs }),
   ...(folder && { folder }),
   ...(settings?.isPrivate === true && { isPrivate: true }),

@@ -47,6 +47,7 @@ export function describeUnits(seen: SwarmSeen | undefined, { nodes, activity, is
     isInstalled: true,
     alerts: seen?.alerts,
     production: seen?.production,
+    apps: seen?.apps,
     ...describeData(current, reported, nodes),
     ...(redis && { redis }),
     trouble: describeTrouble(nodes, current) ?? redisTrouble,

@@ -3,6 +3,7 @@ import { publicProcessName, type ProcessId } from '../../../core/model/processes
 import type { NodeUpkeep } from '../../../core/model/snapshot';
 import { Container, type NodeStatus } from '../../../protocol';
 import { AlertStatus } from '../../../protocol/alerts';
+import { AppWarning } from '../../../protocol/checks';
 import { ProductionStatus } from '../../../protocol/production';
 import { RedisStatus } from '../../../protocol/redis';
 import { Purpose, UpdateFailure } from '../../../protocol/upkeep';
@@ -100,6 +101,13 @@ export const swarmSeen = v.object({
   reports: v.record(v.string(), report),
   alerts: v.optional(AlertStatus),
   production: v.optional(ProductionStatus),
+  /** Not cached. */
+  apps: v.optional(
+    v.object({
+      failingApps: v.exactOptional(v.array(v.string())),
+      appWarnings: v.exactOptional(v.array(v.object({ app: v.string(), ...AppWarning.entries }))),
+    }),
+  ),
 });
 export type SwarmSeen = v.InferOutput<typeof swarmSeen>;
 
@@ -111,5 +119,5 @@ export function toStored(seen: SwarmSeen): v.InferInput<typeof swarmSeen> {
     return [node, { ...each, processes }] as const;
   });
   const wanted = seen.wanted.map(({ id, isDown }) => ({ unit: publicProcessName(id), isDown }));
-  return { ...seen, wanted, reports: Object.fromEntries(reports) };
+  return { ...seen, apps: undefined, wanted, reports: Object.fromEntries(reports) };
 }

@@ -1,6 +1,7 @@
 import * as v from 'valibot';
+import { withoutDismissed } from '../../../core/model/checks';
 import type { Look, UnitWatch } from '../../../core/ports/units';
-import { UNITS, type NodeStatus, type Part } from '../../../protocol';
+import { UNITS, type App, type NodeStatus, type Part } from '../../../protocol';
 import { recentEnds } from '../../../protocol/recentEnds';
 import { callAgent, failedWith, readStatus, readStatusInQuorum } from '../client';
 import { DatabaseSeen } from '../database/describeDatabase';
@@ -35,8 +36,16 @@ async function readCluster(look: Look<SwarmSeen>): Promise<void> {
         hasCrashed: recentEnds(incidents, name, process.type, at).length > 0,
       })),
     );
-    return { ...seen, machines, wanted, alerts, production };
+    return { ...seen, machines, wanted, alerts, production, apps: summarizeApps(apps) };
   });
+}
+
+function summarizeApps(apps: readonly App[]): SwarmSeen['apps'] {
+  const failingApps = apps.flatMap(({ name, isFailing, requestFailures }) => (isFailing === true || requestFailures ? name : []));
+  const appWarnings = apps.flatMap(({ name, warnings }) =>
+    withoutDismissed(warnings).map((warning) => ({ app: name, ...warning })),
+  );
+  return { ...(failingApps.length > 0 && { failingApps }), ...(appWarnings.length > 0 && { appWarnings }) };
 }
 
 async function readNode(look: Look<SwarmSeen>): Promise<void> {

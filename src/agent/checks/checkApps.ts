@@ -1,0 +1,77 @@
+/** When apps are looked at: around a deploy by the node that is asked, and later by the leader. */
+import type { AppWarning } from '../../core/model/checks';
+import type { Input } from '../../protocol';
+import type { Agent, Handlers } from '../apps/agent';
+import { readApp, type AppRecord } from '../cluster/records';
+import { hasCode, messageOf } from '../errors';
+import { log, MINUTE, now, SECOND, sleep } from '../system/timing';
+import { copyData } from './copyData';
+import { findUnusedVariable, lookAtDatabase, lookAtFiles, lookAtPage, PAGE_KINDS } from './look';
+import { checksOf, dismissWarning, warningsOf } from './warnings';
+
+/** How long a deploy waits. The look goes on, and what it finds later appears under the app's row. */
+const WAIT_MS = { beforeDeploy: 3 * SECOND, afterDeploy: 1.6 * SECOND } as const;
+/** The pause grows with the age of the release, because data comes with the first visitor. */
+const PAUSE_MS = { first: 15 * SECOND, last: 3 * MINUTE } as const;
+
+type Look = (agent: Agent, app: AppRecord) => Promise<void>;
+
+const lookAt = (agent: Agent, app: AppRecord, looks: readonly Look[]): Promise<unknown> =>
+  Promise.all(
+    looks.map((look) => look(agent, app).catch((error: unknown) => log(`checks of ${app.name}: ${messageOf(error)}`))),
+  );
+
+/** The warnings that are known after a short wait, including the dismissed ones. */
+export async function checkApp(agent: Agent, { app, moment }: Input<'checkApp'>): Promise<AppWarning[]> {
+  try {
+    const record = await readApp(app);
+    if (Object.keys(record.scale).length === 0) return [];
+    const looks = moment === 'beforeDeploy' ? [lookAtFiles] : [lookAtFiles, lookAtPage];
+    await Promise.race([lookAt(agent, record, looks), sleep(WAIT_MS[moment])]);
+    return warningsOf(await readApp(app));
+  } catch (error) {
+    if (hasCode(error, 'notFound')) return [];
+    throw error;
+  }
+}
+
+/** A page with a fault is asked again, so that its warning can end. That is rare, and stops when the user has dismissed it. */
+function isPageDue(app: AppRecord, pauseMs: number): boolean {
+  const known = warningsOf(app).filter(({ kind }) => PAGE_KINDS.includes(kind));
+  if (known.length === 0) return !checksOf(app).isPageSettled;
+  return pauseMs === PAUSE_MS.last && known.some(({ isDismissed }) => isDismissed !== true);
+}
+
+/** The leader's loop. */
+export class AppChecks {
+  /** By the id of the release. */
+  #dueAt = new Map<string, number>();
+
+  constructor(private readonly agent: Agent) {}
+
+  async run(): Promise<void> {
+    const { agent } = this;
+    const apps = agent.view.isLeader ? agent.view.known.state.apps : [];
+    const before = this.#dueAt;
+    this.#dueAt = new Map();
+    for (const app of apps) {
+      const [release] = app.releases;
+      if (release === undefined || Object.keys(app.scale).length === 0) continue;
+      const dueAt = before.get(release.id) ?? now() + PAUSE_MS.first;
+      const isDue = now() >= dueAt && app.change === undefined;
+      const pauseMs = Math.min(PAUSE_MS.last, Math.max(PAUSE_MS.first, Date.now() - release.createdAt));
+      this.#dueAt.set(release.id, isDue ? now() + pauseMs : dueAt);
+      if (isDue) await lookAt(agent, app, [lookAtFiles, lookAtDatabase, ...(isPageDue(app, pauseMs) ? [lookAtPage] : [])]);
+      else if (hasConnected(agent, app)) await lookAt(agent, app, [lookAtDatabase]);
+    }
+  }
+}
+
+const hasConnected = (agent: Agent, app: AppRecord): boolean =>
+  checksOf(app).findings.some(({ kind }) => kind === 'unusedDatabase') && findUnusedVariable(agent, app) === undefined;
+
+export const CHECK_HANDLERS = {
+  checkApp: async (agent, _, input) => ({ warnings: await checkApp(agent, input) }),
+  dismissWarning: (_agent, _stream, input) => dismissWarning(input),
+  copyData,
+} satisfies Partial<Handlers>;

@@ -1,0 +1,83 @@
+/** Sends the databases and uploads of an app's processes, so that the user can keep them. */
+import * as v from 'valibot';
+import { isInFolder } from '../../core/model/folders';
+import { AgentEvent, type Container } from '../../protocol';
+import { CHECK_STREAMS, CHECKS_VERSION, FILE_MARK } from '../../protocol/checks';
+import type { Agent } from '../apps/agent';
+import { readApp } from '../cluster/records';
+import { requireAgents } from '../cluster/versions';
+import type { Stream } from '../stream';
+import { jsonLines } from '../system/lines';
+import { withFile, walk, type Area } from './containerFiles';
+import { holdsNoData } from './dataRules';
+import { askNode, nodesOfRelease } from './processes';
+import { findData, isWritten, readDiskOf, type Disk } from './writtenData';
+
+const MAX_ENTRIES = 100_000;
+const CHUNK_BYTES = 48 * 1024;
+/** SQLite needs them beside a database, because they may hold its last changes. */
+const JOURNALS = ['-wal', '-journal'];
+
+type Send = (event: AgentEvent) => Promise<void>;
+
+/** False if it is no regular file. */
+async function sendFile(process: string, area: Area, path: string, send: Send): Promise<boolean> {
+  const sent = await withFile(area, path, async (file) => {
+    await send({ event: 'output', text: `${FILE_MARK}${process}${path}` });
+    for (let at = 0; at < file.size; at += CHUNK_BYTES)
+      await send({ event: 'output', text: file.read(at, CHUNK_BYTES).toString('base64') });
+    return true;
+  });
+  return sent === true;
+}
+
+async function sendDatabase(process: string, area: Area, path: string, send: Send): Promise<void> {
+  const files = [path, ...JOURNALS.map((ending) => path + ending)];
+  const readStamp = async (): Promise<string> =>
+    (await Promise.all(files.map((each) => withFile(area, each, (file) => `${file.size} ${file.changedAt}`)))).join();
+  const before = await readStamp();
+  for (const file of files) await sendFile(process, area, file, send);
+  if ((await readStamp()) !== before)
+    await send({ event: 'warning', text: `${process} wrote to ${path} during the copy, which may be damaged.` });
+}
+
+/** A folder of uploads is copied with all that the process has written to it. */
+export async function sendDisk(process: string, disk: Disk, send: Send): Promise<void> {
+  const data = await findData(disk);
+  const databases = data.flatMap(({ kind, path }) => (kind === 'sqlite' ? path : []));
+  const folders = data.filter(({ kind }) => kind === 'uploads');
+  const isUpload = (path: string): boolean =>
+    folders.some((folder) => (folder.path === '/' || isInFolder(folder.path, path)) && !(folder.holdsCode && holdsNoData(path)));
+  const skips = (path: string): boolean => !isUpload(path) && !data.some((each) => isInFolder(path, each.path));
+  const budget = { entries: MAX_ENTRIES, ofFolder: MAX_ENTRIES, isExceeded: false };
+  for (const area of disk.areas)
+    for await (const path of walk(area, budget, skips)) {
+      if (databases.includes(path)) await sendDatabase(process, area, path, send);
+      if (!isUpload(path) || databases.includes(path.replace(/-(?:wal|shm|journal)$/, ''))) continue;
+      if ((await withFile(area, path, (file) => isWritten(disk, file))) === false) continue;
+      if (!(await sendFile(process, area, path, send)))
+        await send({ event: 'warning', text: `${path} of ${process} could not be read.` });
+    }
+  if (budget.isExceeded)
+    await send({ event: 'warning', text: `${process} has more than ${MAX_ENTRIES} files. The others were left out.` });
+}
+
+/** For the node that asks. `processes` run on this node. */
+export async function sendOwnData(processes: readonly Container[], send: Send): Promise<void> {
+  for (const process of processes) {
+    const name = `${process.type}.${process.number}`;
+    const disk = await readDiskOf(process);
+    if (disk === undefined) await send({ event: 'warning', text: `${name} has ended, and its files are gone.` });
+    else await sendDisk(name, disk, send);
+  }
+}
+
+export async function copyData(agent: Agent, stream: Stream, { app }: { readonly app: string }): Promise<void> {
+  requireAgents(agent, CHECKS_VERSION, CHECK_STREAMS.copyData.feature);
+  const record = await readApp(app);
+  for (const address of nodesOfRelease(agent, record))
+    for await (const line of jsonLines(await askNode(agent, address, '/copyData', record, stream.signal))) {
+      stream.send(v.parse(AgentEvent, line));
+      await stream.drained();
+    }
+}

@@ -1,0 +1,64 @@
+/** Which files are data, by their place and their first bytes. There is no I/O here. */
+import path from 'node:path';
+
+const SYSTEM_PLACE = /^\/(?:tmp|run|var\/(?:tmp|log|lib\/(?:apt|dpkg|rpm|nginx))|usr\/(?:local\/)?lib)(?:\/|$)/;
+/** Strapi keeps its database in `.tmp`, so that name is not among them. */
+const TEMPORARY = /cache|[/_-]te?mp(?:\/|$)|\/thumb(?:nail)?s(?:\/|$)/i;
+const PACKAGES = /\/(?:node_modules|(?:site|dist)-packages|\.git|\.npm|\.yarn|\.bun|\.?pnpm(?:-store)?)(?:\/|$)/;
+const COMPILED = /\/(?:\.next\/(?:server|static|dev)|\.nuxt|\.svelte-kit|_astro|dist\/assets)(?:\/|$)/;
+/** A browser that renders PDFs keeps its profile in SQLite. */
+const BROWSER_PROFILE = /\/(?:\.pki|\.mozilla|\.config\/(?:chromium|google-chrome[\w-]{0,20}))(?:\/|$)/;
+/** Besides caches, these are the timer of Celery and the index of Nuxt Content. Both are made again at a start. */
+const DERIVED_FILE = /cache|\.(?:tmp|part)$|^celerybeat-schedule|^contents\.sqlite$/i;
+
+export const holdsNoData = (folder: string): boolean =>
+  [SYSTEM_PLACE, TEMPORARY, PACKAGES, COMPILED, BROWSER_PROFILE].some((place) => place.test(folder));
+
+export const isDerived = (file: string): boolean => DERIVED_FILE.test(path.posix.basename(file));
+
+/** So many of a file's first bytes tell its kind. */
+export const HEAD_BYTES = 512;
+
+export const isSqlite = (head: Buffer): boolean => head.toString('latin1', 0, 16) === 'SQLite format 3\0';
+/** The header changes with settings such as the journal mode. The first page follows it, and lists the tables. */
+export const SQLITE_HEADER_BYTES = 100;
+export const hasTables = (head: Buffer): boolean =>
+  head.length >= HEAD_BYTES && (head[SQLITE_HEADER_BYTES] !== 0x0d || head.readUInt16BE(SQLITE_HEADER_BYTES + 3) > 0);
+/** A reader leaves the write-ahead log empty, or with this header alone. */
+export const WAL_HEADER_BYTES = 32;
+
+/** JPEG, PNG, GIF, TIFF, PDF, RTF, and the old formats of Office. */
+const SIGNATURES = ['\xff\xd8\xff', '\x89PNG', 'GIF8', 'II*\0', 'MM\0*', '%PDF-', '{\\rtf', '\xd0\xcf\x11\xe0'];
+/** WebP; HEIC, AVIF and MP4; SVG; and the zipped formats of Office and OpenDocument. */
+const FORMATS = [
+  /^RIFF.{4}WEBP/s,
+  /^.{4}ftyp/s,
+  /^(?:<\?xml[^>]*>\s*)?<(?:!DOCTYPE )?svg\b/,
+  /^PK.{28}(?:\[Content_Types\]|_rels\/|docProps\/|word\/|xl\/|ppt\/|mimetype)/s,
+];
+/** What such files are called in an image. An icon is often a PNG. */
+export const DOCUMENT_NAME =
+  /\.(?:jpe?g|png|gif|tiff?|webp|heic|avif|svg|ico|mp4|m4[av]|mov|pdf|ai|rtf|docx?|xlsx?|pptx?|od[tsp]|epub|txt|csv)$/i;
+
+const UPLOAD_FOLDER = /upload|^attachments?$|^media$/i;
+
+/** Plain text has no signature, so it counts only in a folder that is named for uploads. */
+export function isDocument(file: string, head: Buffer): boolean {
+  const start = head.toString('latin1');
+  if (SIGNATURES.some((each) => start.startsWith(each)) || FORMATS.some((each) => each.test(start))) return true;
+  const folders = file.split('/').slice(0, -1);
+  return start !== '' && /\.(?:txt|csv)$/i.test(file) && folders.some((name) => UPLOAD_FOLDER.test(name));
+}
+
+/** A date, an id or a part of a hash. */
+const GENERATED_NAME = /\d|^.{1,2}$|^[a-f]{8,}$/;
+
+/** The folder that holds this upload and those like it: `/app/media` for `/app/media/avatars/7/cat.png`. */
+export function uploadFolderOf(file: string, workDir: string): string {
+  const names = file.split('/').slice(1, -1);
+  // The app's own folder may have any name.
+  const first = file.startsWith(`${workDir}/`) ? workDir.split('/').length - 1 : 0;
+  const named = names.findIndex((name, index) => index >= first && UPLOAD_FOLDER.test(name));
+  const last = names.findLastIndex((name, index) => index <= first || !GENERATED_NAME.test(name));
+  return `/${names.slice(0, (named >= 0 ? named : last) + 1).join('/')}`;
+}

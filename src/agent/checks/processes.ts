@@ -1,0 +1,48 @@
+/** Where the processes of an app's current release run, and how their nodes are asked. */
+import type { IncomingMessage } from 'node:http';
+import * as v from 'valibot';
+import type { Container } from '../../protocol';
+import { CHECKS_VERSION } from '../../protocol/checks';
+import { AppName } from '../../protocol/schemas';
+import type { Agent } from '../apps/agent';
+import { askPeer } from '../cluster/peers';
+import type { AppRecord } from '../cluster/records';
+import { SECOND } from '../system/timing';
+
+export const ReleaseQuery = v.object({ app: AppName, version: v.number() });
+type ReleaseQuery = v.InferOutput<typeof ReleaseQuery>;
+
+export const releaseOf = ({ name, releases }: AppRecord): ReleaseQuery => ({
+  app: name,
+  version: releases[0]?.version ?? 0,
+});
+
+/** The processes of the previous release still run for some seconds, and say nothing about this one. */
+export const selectProcesses = (containers: readonly Container[], { app, version }: ReleaseQuery): Container[] =>
+  containers.filter((each) => each.app === app && each.version === version && each.state !== 'stopping');
+
+export const processesOn = ({ peers }: Agent, address: string, app: AppRecord): Container[] =>
+  selectProcesses(peers.lastReport(address)?.containers ?? [], releaseOf(app));
+
+/** The addresses of the nodes that can tell what the processes have written. */
+export const nodesOfRelease = (agent: Agent, app: AppRecord): string[] =>
+  agent.peers.living.filter(
+    (address) =>
+      (agent.peers.lastReport(address)?.agentVersion ?? 1) >= CHECKS_VERSION &&
+      processesOn(agent, address, app).length > 0,
+  );
+
+/** File names are the app's own, so they are not in the report that any program on the private network can read. */
+export const askNode = (
+  { view }: Agent,
+  address: string,
+  path: '/data' | '/copyData',
+  app: AppRecord,
+  signal?: AbortSignal,
+): Promise<IncomingMessage> =>
+  askPeer(
+    address,
+    path,
+    { query: JSON.stringify(releaseOf(app)) },
+    { headers: { authorization: view.known.state.cluster?.secret ?? '' }, idleMs: 30 * SECOND, ...(signal && { signal }) },
+  );

@@ -1,0 +1,63 @@
+/** The warnings in an app's record: storing, reading and dismissing them. */
+import { isDeepStrictEqual } from 'node:util';
+import type { AppWarning } from '../../core/model/checks';
+import type { Input } from '../../protocol';
+import type { ChecksRecord, Finding } from '../../protocol/checks';
+import { updateApp, type AppRecord } from '../cluster/records';
+import { AgentError } from '../errors';
+import { releaseOf } from './processes';
+
+const MAX_DISMISSED = 50;
+/** Every node reads the record every few seconds. Warnings that are dismissed don't take these places. */
+const MAX_OF_KIND = 5;
+
+/** What was found in an earlier release no longer counts. */
+export function checksOf(app: AppRecord): ChecksRecord {
+  const { version } = releaseOf(app);
+  const { checks } = app;
+  return checks?.version === version
+    ? checks
+    : { version, findings: [], isPageSettled: false, dismissed: checks?.dismissed ?? [] };
+}
+
+const covers = (dismissal: ChecksRecord['dismissed'][number], { kind, subject }: Pick<Finding, 'kind' | 'subject'>) =>
+  dismissal.kind === kind && (dismissal.subject ?? subject) === subject;
+
+export function warningsOf(app: AppRecord): AppWarning[] {
+  const { findings, dismissed } = checksOf(app);
+  return findings.map((each) => (dismissed.some((one) => covers(one, each)) ? { ...each, isDismissed: true } : each));
+}
+
+/** Replaces the findings of these kinds, unless `app` has got another release meanwhile. */
+export const storeFindings = (
+  app: AppRecord,
+  kinds: readonly string[],
+  found: readonly Finding[],
+  more: Partial<Pick<ChecksRecord, 'isPageSettled'>> = {},
+): Promise<AppRecord> =>
+  updateApp(app.name, (record) => {
+    if (record.releases[0]?.id !== app.releases[0]?.id) return record;
+    const old = checksOf(record);
+    const limited = kinds.flatMap((kind) => {
+      const named = old.dismissed.filter((each) => each.kind === kind && each.subject !== undefined);
+      return found.filter((each) => each.kind === kind).slice(0, MAX_OF_KIND + named.length);
+    });
+    const findings = [...old.findings.filter(({ kind }) => !kinds.includes(kind)), ...limited];
+    const checks = { ...old, ...more, findings: findings.sort((a, b) => a.kind.localeCompare(b.kind)) };
+    return isDeepStrictEqual(checks, old) ? record : { ...record, checks };
+  });
+
+export const dismissWarning = ({ app, isDismissed, ...dismissal }: Input<'dismissWarning'>): Promise<unknown> =>
+  updateApp(app, (record) => {
+    const checks = checksOf(record);
+    const { kind, subject } = dismissal;
+    const others = checks.dismissed.filter((each) =>
+      subject === undefined ? each.kind !== kind : !covers(each, { kind, subject }),
+    );
+    if (isDismissed && others.length >= MAX_DISMISSED)
+      throw new AgentError(
+        'invalidInput',
+        `${app} has ${MAX_DISMISSED} dismissed warnings, which is the limit. Dismiss all of one kind instead.`,
+      );
+    return { ...record, checks: { ...checks, dismissed: isDismissed ? [...others, dismissal] : others } };
+  });

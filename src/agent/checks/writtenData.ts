@@ -1,0 +1,120 @@
+/** Finds the databases and uploads that the processes on this node have written to their own disks. */
+import * as v from 'valibot';
+import { isInFolder } from '../../core/model/folders';
+import { MAX_SUBJECT } from '../../protocol/checks';
+import type { Container } from '../../protocol';
+import { ignoreMissing, readDocker } from '../docker/api';
+import { walk, withFile, type Area, type OpenFile } from './containerFiles';
+import * as rules from './dataRules';
+import { ImageFiles } from './imageFiles';
+
+/** For one look at one process. */
+const LOOKED_AT = { entries: 10_000, ofFolder: 1_000 } as const;
+const KEPT_IMAGES = 20;
+
+/** `holdsCode`: the folder is the app's working directory, or above it. */
+export const WrittenData = v.object({
+  kind: v.picklist(['sqlite', 'uploads']),
+  path: v.string(),
+  holdsCode: v.boolean(),
+});
+export type WrittenData = v.InferOutput<typeof WrittenData>;
+
+/** What a process can write to. A shared folder is a bind mount, so it is no part of this. */
+export interface Disk {
+  /** The layer with all that differs from the image, and the image's volumes. */
+  readonly areas: readonly Area[];
+  readonly image: ImageFiles;
+  readonly workDir: string;
+  readonly createdAt: number;
+}
+
+const Inspected = v.object({
+  Created: v.string(),
+  Config: v.object({ WorkingDir: v.string() }),
+  GraphDriver: v.object({
+    Data: v.nullish(v.object({ UpperDir: v.optional(v.string()), LowerDir: v.optional(v.string()) }), {}),
+  }),
+  Mounts: v.array(v.object({ Type: v.string(), Source: v.string(), Destination: v.string() })),
+});
+
+/** By their layers. The one that was used last comes last. */
+const images = new Map<string, ImageFiles>();
+
+function imageOf(layers: readonly string[]): ImageFiles {
+  const key = layers.join();
+  const image = images.get(key) ?? new ImageFiles(layers.map((root) => ({ root, mountedAt: '' })));
+  images.delete(key);
+  images.set(key, image);
+  for (const old of [...images.keys()].slice(0, -KEPT_IMAGES)) images.delete(old);
+  return image;
+}
+
+/** Undefined if the container is gone, or if Docker's storage driver has no layers. */
+export async function readDiskOf({ id }: Pick<Container, 'id'>): Promise<Disk | undefined> {
+  const found = await readDocker(Inspected, `/containers/${id}/json`).catch(ignoreMissing);
+  const { UpperDir, LowerDir = '' } = found?.GraphDriver.Data ?? {};
+  if (found === undefined || UpperDir === undefined) return undefined;
+  const volumes = found.Mounts.filter(({ Type }) => Type === 'volume');
+  return {
+    areas: [
+      { root: UpperDir, mountedAt: '' },
+      ...volumes.map(({ Source, Destination }) => ({ root: Source, mountedAt: Destination })),
+    ],
+    // The first layer is Docker's own, and differs for each container.
+    image: imageOf(LowerDir.split(':').slice(1)),
+    workDir: found.Config.WorkingDir.replace(/\/$/, ''),
+    createdAt: Date.parse(found.Created),
+  };
+}
+
+/** A file of the image also gets into the process's layer when it is opened for writing, or gets another owner. It then keeps its time. */
+export const isWritten = (disk: Disk, file: OpenFile): boolean => file.changedAt >= disk.createdAt;
+
+async function judge(disk: Disk, area: Area, path: string, file: OpenFile): Promise<WrittenData['kind'] | undefined> {
+  const hasRows = (log: OpenFile): boolean => isWritten(disk, log) && log.size > rules.WAL_HEADER_BYTES;
+  const head = file.read(0, rules.HEAD_BYTES);
+  if (rules.isSqlite(head)) {
+    if ((await withFile(area, `${path}-wal`, hasRows)) === true) return 'sqlite';
+    const isOwn = isWritten(disk, file) && rules.hasTables(head) && !(await disk.image.hasDatabase(path, file));
+    return isOwn ? 'sqlite' : undefined;
+  }
+  const isOwn = isWritten(disk, file) && rules.isDocument(path, head) && !(await disk.image.hasDocument(path, file));
+  return isOwn ? 'uploads' : undefined;
+}
+
+/** Sorted, and without the folders that lie in another one. A folder with the app's code stands only for its own files. */
+export function mergeData(all: readonly WrittenData[]): WrittenData[] {
+  const unique = [...new Map(all.map((each) => [each.path, each])).values()];
+  const folders = unique.filter(({ kind, holdsCode }) => kind === 'uploads' && !holdsCode);
+  const isInner = ({ kind, path }: WrittenData): boolean =>
+    kind === 'uploads' && folders.some((outer) => outer.path !== path && isInFolder(outer.path, path));
+  return unique.filter((each) => !isInner(each)).sort((a, b) => (a.path < b.path ? -1 : 1));
+}
+
+/** No more are reported for one process. */
+const MAX_FOUND = 100;
+
+export async function findData(disk: Disk): Promise<WrittenData[]> {
+  const budget = { ...LOOKED_AT };
+  const skips = (folder: string): boolean => folder.length > MAX_SUBJECT || rules.holdsNoData(folder);
+  const found = new Map<string, WrittenData>();
+  for (const area of disk.areas)
+    for await (const file of walk(area, budget, skips)) {
+      const kind = rules.isDerived(file) ? undefined : await withFile(area, file, (open) => judge(disk, area, file, open));
+      if (kind === undefined || found.size >= MAX_FOUND) continue;
+      const path = kind === 'sqlite' ? file : rules.uploadFolderOf(file, disk.workDir);
+      found.set(path, { kind, path, holdsCode: path === '/' || isInFolder(path, disk.workDir) });
+    }
+  return mergeData([...found.values()]);
+}
+
+/** What these processes have written. They must run on this node. */
+export async function findOwnData(processes: readonly Container[]): Promise<WrittenData[]> {
+  const found = [];
+  for (const process of processes) {
+    const disk = await readDiskOf(process);
+    if (disk !== undefined) found.push(...(await findData(disk)));
+  }
+  return mergeData(found);
+}

@@ -1,0 +1,81 @@
+/** Shows a warning of the checks, with what the user can do about it. */
+import * as vscode from 'vscode';
+import type { Deployed } from '../../core/deploy/deployOperations';
+import { isAboutData, labelOfWarning, withoutDismissed, type AppWarning } from '../../core/model/checks';
+import type { FoundApp } from '../calls/findApp';
+import type { Services } from '../calls/services';
+import { choose, showWarning } from '../dialogs';
+import { withProgress } from '../progress';
+import { reportError } from '../reportError';
+import { appTarget } from '../target';
+import { copyData, mayErase } from './keepData';
+
+const COPY = 'Copy to This Computer…';
+const DISMISS = 'Dismiss…';
+const BRING_BACK = 'Bring Back';
+
+function remedyOf({ cluster, app }: FoundApp, { kind, folder }: AppWarning) {
+  const hasDatabase = cluster.database?.databases.some((each) => each.app === app && each.state === 'attached');
+  if (kind === 'sqlite' && hasDatabase !== true) return { title: 'Add Database…', command: 'deis.database.add' };
+  if (folder !== undefined) return { title: 'Add Shared Folder…', command: 'deis.folder.add' };
+  const mayBeValue = ['debug', 'localhost', 'unusedDatabase'].includes(kind);
+  return mayBeValue ? { title: 'Set App Configuration…', command: 'deis.app.setConfig' } : undefined;
+}
+
+async function setDismissed({ core, cluster, app }: FoundApp, what: Pick<AppWarning, 'kind'>, isDismissed: boolean) {
+  await withProgress(`Changing the warnings of ${app}`, (context) =>
+    core.ask(cluster.id, 'checks', 'dismissWarning', { app, ...what, isDismissed }, context),
+  );
+  core.apps.reread(cluster.id);
+}
+
+async function dismiss(found: FoundApp, warning: AppWarning): Promise<void> {
+  const { kind, subject } = warning;
+  const chosen = await choose(
+    [
+      { label: 'Only This Warning', description: subject, what: { kind, subject } },
+      { label: 'All of This Kind', description: labelOfWarning(warning), what: { kind } },
+    ],
+    { title: `Which warnings of ${found.app} do you want to dismiss on all computers?` },
+  );
+  if (chosen !== undefined) await setDismissed(found, chosen.what, true);
+}
+
+/** Each remedy makes a release, which erases the app's data. */
+async function mayRelease(found: FoundApp): Promise<boolean> {
+  const { core, cluster, app } = found;
+  const apps = await withProgress(`Reading ${app}`, ({ signal }) => core.apps.list(cluster.id, signal));
+  const data = withoutDismissed(apps.find(({ id }) => id === app)?.warnings).filter(isAboutData);
+  return data.length === 0 || (await mayErase(found, data, 'Continue'));
+}
+
+/** A click on its row opens a dialog. After a deploy, it is a notification. */
+export async function showAppWarning(found: FoundApp, warning: AppWarning, as: 'dialog' | 'notification') {
+  const { cluster, app } = found;
+  const remedy = remedyOf(found, warning);
+  const buttons = [
+    remedy?.title ?? [],
+    isAboutData(warning) ? COPY : [],
+    warning.isDismissed === true ? BRING_BACK : DISMISS,
+  ].flat();
+  const chosen = await (as === 'dialog'
+    ? showWarning(`${app}: ${labelOfWarning(warning)}`, { modal: true, detail: warning.text }, ...buttons)
+    : showWarning(`${app}: ${warning.text}`, ...buttons));
+  if (chosen === COPY) await copyData(found);
+  else if (chosen === DISMISS) await dismiss(found, warning);
+  else if (chosen === BRING_BACK) await setDismissed(found, warning, false);
+  else if (remedy !== undefined && chosen === remedy.title && (await mayRelease(found)))
+    await vscode.commands.executeCommand(remedy.command, appTarget(cluster, { name: app, warning }));
+}
+
+/** VS Code shows three notifications at once, and the deploy's result needs one. */
+const MAX_NOTIFICATIONS = 2;
+
+/** Shows what the checks have found after a deploy. The result has only the warnings that remain to be shown. */
+export function reportFindings(found: FoundApp, { warnings = [], ...deployed }: Deployed, log: Services['log']): Deployed {
+  const shown = deployed.findings?.slice(0, MAX_NOTIFICATIONS) ?? [];
+  // Not awaited: a notification may stay open for hours.
+  for (const warning of shown) showAppWarning(found, warning, 'notification').catch((error: unknown) => reportError(error, log));
+  const others = warnings.filter((text) => !shown.some((each) => each.text === text));
+  return { ...deployed, ...(others.length > 0 && { warnings: others }) };
+}

@@ -1,0 +1,48 @@
+import type { App } from '../../core/model/apps';
+import { labelOfWarning, withoutDismissed } from '../../core/model/checks';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { UnitHealth } from '../../core/model/units';
+import { LINE_ICONS, PROBLEM_ICON } from '../rows/icons';
+import { Row } from '../rows/row';
+import { tooltip } from '../rows/tooltip';
+import { appTarget } from '../target';
+import { count } from '../words';
+
+/** For the row of the app: `2 warnings`. */
+export function describeWarnings({ warnings }: App): string[] {
+  const { length } = withoutDismissed(warnings);
+  return length === 0 ? [] : [count(length, 'warning')];
+}
+
+/** Gives the app's icon the colour of a warning. */
+export const healthsOfWarnings = (app: App): UnitHealth[] => describeWarnings(app).map(() => 'starting');
+
+/** The dismissed warnings share one closed row, from which they can be brought back. */
+export function warningRows(cluster: ClusterSnapshot, { id: app, warnings = [] }: App): Row[] {
+  const id = `${cluster.id}/app/${app}/warnings`;
+  const rowsOf = (isDismissed: boolean): Row[] =>
+    warnings
+      .filter((each) => (each.isDismissed ?? false) === isDismissed)
+      .map((warning) => {
+        const label = labelOfWarning(warning);
+        const target = appTarget(cluster, { name: app, warning });
+        const hint = isDismissed ? 'Click to bring it back.' : 'Click to act on it, or to dismiss it.';
+        return new Row({
+          id: `${id}/${isDismissed}/${warning.kind}/${warning.subject}`,
+          label,
+          description: warning.subject,
+          icon: isDismissed ? LINE_ICONS.dismissed : PROBLEM_ICON,
+          context: 'appWarning',
+          target,
+          tooltip: tooltip(label, [], warning.text, hint),
+          screenReaderText: isDismissed ? 'Dismissed warning' : 'Warning',
+          // What is dismissed is a choice for the app, as its settings are.
+          command: { command: 'deis.app.settings', title: 'Show Warning', arguments: [target] },
+        });
+      });
+  const dismissed = rowsOf(true);
+  if (dismissed.length === 0) return rowsOf(false);
+  const label = count(dismissed.length, 'dismissed warning');
+  const tip = 'They raise no alert, and a deploy does not ask about them.';
+  return [...rowsOf(false), new Row({ id, label, icon: LINE_ICONS.dismissed, tooltip: tip, children: () => dismissed })];
+}

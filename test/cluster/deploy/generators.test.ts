@@ -6,6 +6,7 @@ import { after, before, describe, it } from 'node:test';
 import { chosenLines } from '../../../src/core/deploy/plan/plan';
 import { run } from '../../base/program';
 import { deploy, folderOf, visit } from '../apps/apps';
+import { assertNoWarning } from '../checks/warnings';
 import { databaseCluster } from '../rig/database';
 import { stage } from '../rig/stage';
 import { context, type OpenCluster } from '../rig/window';
@@ -22,6 +23,7 @@ describe('A first deploy', { timeout: 1_800_000 }, () => {
     const page = `${await deployPlan(cluster, app, folder)}/rows`;
     assert.match(await visit(page), /^200 [^]*\b0 rows/);
     await printMemory(cluster, app, page);
+    await assertNoWarning(cluster, app);
     await assertSmallChange(cluster, app, folder);
     await cluster.operator.apps.destroy(cluster.id, app, context);
   }
@@ -60,6 +62,7 @@ describe('A first deploy', { timeout: 1_800_000 }, () => {
     const address = `${await deployPlan(cluster, 'next', folder)}/rows`;
     assert.match(await visit(address), /^200 [^]*\b0 rows/);
     await printMemory(cluster, 'next', address);
+    await assertNoWarning(cluster, 'next');
     const [{ version } = assert.fail()] = (await operator.apps.readDetails(id, 'next', context.signal)).releases;
 
     writeFileSync(

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { it } from 'node:test';
 import { visit } from '../apps/apps';
+import { assertNoWarning } from '../checks/warnings';
 import { databaseCluster, sqlAsApp } from '../rig/database';
 import { deployPlan, edit, generated, assertSmallChange, printMemory } from './firstDeploy';
 import { useLaptopDocker } from '../rig/laptopDocker';
@@ -17,6 +18,7 @@ it(
     const address = await deployPlan(cluster, 'tasks', folder);
     assert.equal(await visit(`${address}/rows`), '200 0 rows');
     await printMemory(cluster, 'tasks', `${address}/rows`);
+    await assertNoWarning(cluster, 'tasks');
 
     const { host, port } = new URL(address);
     await once(

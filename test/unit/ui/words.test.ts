@@ -17,6 +17,14 @@ describe('The state of a cluster in a few words', () => {
     assert.equal(says('atRisk', { members: 2, up: 2, needed: 2, mayFail: 0 }), '2 of 2 up · none may fail');
   });
 
+  it('the state names failing apps, and is then not healthy', () => {
+    assert.equal(says('healthy', {}, { failingApps: ['shop'] }), 'shop is failing · 2 may fail');
+    assert.equal(
+      says('degraded', { up: 4, mayFail: 1 }, { failingApps: ['a', 'b', 'c'] }),
+      '4 of 5 up · 1 more may fail · a, b and 1 more are failing',
+    );
+  });
+
   it('the state names the trouble when every member is up', () => {
     const trouble = 'deis-builder.service failed on deis-2';
     const nodes = [{ name: 'deis-6', instanceId: 6, state: 'off', vote: 'unknown' }];

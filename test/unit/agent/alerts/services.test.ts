@@ -149,3 +149,20 @@ describe('Alerts about what runs on the nodes', () => {
     assert.deepEqual([cluster.events.length, new Set(cluster.events).size], [25, 25]);
   });
 });
+
+it('The data of an app makes one alert, which names no file and outlasts a release', async () => {
+  cluster = new Simulation();
+  const storeFindings = (kinds: string[]) => {
+    const findings = kinds.map((kind) => ({ kind, subject: SECRET, text: SECRET }));
+    store({ apps: [{ ...APP, checks: { version: 1, findings, isPageSettled: true, dismissed: [] } }] });
+  };
+  for (const kinds of [['debug'], ['sqlite', 'uploads'], [], ['sqlite']]) {
+    storeFindings(kinds);
+    await cluster.pass(3);
+    assert.deepEqual(cluster.events, kinds[0] === 'debug' ? [] : ['problem data blog']);
+  }
+  storeFindings([]);
+  await cluster.pass(11);
+  assert.deepEqual(cluster.events, ['problem data blog', 'resolved data blog']);
+  assert.doesNotMatch(JSON.stringify(cluster.received), new RegExp(SECRET));
+});

@@ -1,0 +1,166 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { afterEach, beforeEach, describe, it } from 'node:test';
+import { walk, withFile } from '../../../../src/agent/checks/containerFiles';
+import { sendDisk } from '../../../../src/agent/checks/copyData';
+import { ImageFiles } from '../../../../src/agent/checks/imageFiles';
+import { findData, type Disk } from '../../../../src/agent/checks/writtenData';
+import type { AgentEvent } from '../../../../src/protocol';
+
+const PNG = '\x89PNG\r\n\x1a\n';
+const HOUR_AGO = new Date(Date.now() - 3_600_000);
+
+/** The first page of a database. `mode` is in its header, and `row` in its last bytes. */
+function sqlite({ tables = 1, mode = 1, row = 'a' } = {}): string {
+  const page = Buffer.alloc(4096);
+  page.write('SQLite format 3\0');
+  page[18] = mode;
+  page[100] = 0x0d;
+  page.writeUInt16BE(tables, 103);
+  page.write(row, 4000);
+  return page.toString('latin1');
+}
+
+let root: string;
+
+/** `upper` is the process's layer, `lower` its image, and `volume` is at /data. */
+function write(layer: string, files: Readonly<Record<string, string>>, time?: Date): void {
+  for (const [name, text] of Object.entries(files)) {
+    const file = path.join(root, layer, name);
+    mkdirSync(path.dirname(file), { recursive: true });
+    writeFileSync(file, text, 'latin1');
+    if (time !== undefined) utimesSync(file, time, time);
+  }
+}
+
+const upper = () => ({ root: `${root}/upper`, mountedAt: '' });
+const disk = (): Disk => ({
+  areas: [upper(), { root: `${root}/volume`, mountedAt: '/data' }],
+  image: new ImageFiles([{ root: `${root}/lower`, mountedAt: '' }]),
+  workDir: '/app',
+  createdAt: Date.now() - 600_000,
+});
+const found = async (): Promise<string[]> =>
+  (await findData(disk())).map(({ kind, path, holdsCode }) => `${kind} ${path}${holdsCode ? ' with code' : ''}`);
+
+describe('What a process has written', { skip: process.platform !== 'linux' && 'Only nodes run this code.' }, () => {
+  beforeEach(() => void (root = mkdtempSync(path.join(os.tmpdir(), 'deis-checks-'))));
+  afterEach(() => rmSync(root, { recursive: true }));
+
+  it('An SQLite database is found by its content, also in a volume', async () => {
+    write('upper', { 'app/store': sqlite(), 'app/.tmp/data.db': sqlite(), 'app/text.sqlite3': 'no database' });
+    write('volume', { 'a.bin': sqlite() });
+    assert.deepEqual(await found(), ['sqlite /app/.tmp/data.db', 'sqlite /app/store', 'sqlite /data/a.bin']);
+  });
+
+  it("The image's database loses nothing if it is opened, switched to WAL, or copied", async () => {
+    write('lower', { 'app/towns': sqlite(), 'app/seed.db': sqlite({ row: 'b' }) }, HOUR_AGO);
+    write('upper', { 'app/opened.db': sqlite({ row: 'c' }) }, HOUR_AGO);
+    write('upper', { 'app/towns': sqlite({ mode: 2 }), 'app/towns-wal': '', 'app/copy': sqlite({ row: 'b' }) });
+    write('upper', { 'app/empty.db': sqlite({ tables: 0 }) });
+    assert.deepEqual(await found(), []);
+  });
+
+  it('A changed row counts, also while it is only in the write-ahead log', async () => {
+    write('lower', { 'app/a.db': sqlite(), 'app/b.db': sqlite() }, HOUR_AGO);
+    write('upper', { 'app/b.db': sqlite() }, HOUR_AGO);
+    write('upper', { 'app/a.db': sqlite({ row: 'z' }), 'app/b.db-wal': 'x'.repeat(4152) });
+    assert.deepEqual(await found(), ['sqlite /app/a.db', 'sqlite /app/b.db']);
+  });
+
+  it('Uploads are named by the folder that a shared folder should take', async () => {
+    write('upper', {
+      'app/media/avatars/7/cat.png': PNG,
+      'app/media/2027/01/a.pdf': '%PDF-1.7',
+      'app/public/uploads/3f2a': '\xff\xd8\xff',
+      'app/storage/ab/cd/key': `PK\x03\x04${'\0'.repeat(26)}[Content_Types].xml`,
+      'app/attachments/notes.txt': 'text',
+      'app/chart.webp': 'RIFF\0\0\0\0WEBP',
+    });
+    assert.deepEqual(await found(), [
+      'uploads /app with code',
+      ...['attachments', 'media', 'public/uploads', 'storage'].map((name) => `uploads /app/${name}`),
+    ]);
+  });
+
+  it('Caches, temporary files, empty folders, code and logs are no data', async () => {
+    mkdirSync(`${root}/upper/app/uploads`, { recursive: true });
+    write('upper', {
+      'app/uploads/.gitkeep': '',
+      'app/.next/cache/images/a/1.webp': PNG,
+      'app/.next/server/app/icon.png.body': PNG,
+      'app/tmp/a.png': PNG,
+      'app/__pycache__/a.pyc': 'code',
+      'app/node_modules/a/logo.png': PNG,
+      'app/http_cache.sqlite': sqlite(),
+      'app/celerybeat-schedule': sqlite(),
+      'app/log/app.txt': 'a line',
+      'home/app/.pki/nssdb/cert9.db': sqlite(),
+      'tmp/a.db': sqlite(),
+      'var/cache/nginx/1': PNG,
+    });
+    assert.deepEqual(await found(), []);
+  });
+
+  it('What collectstatic copies from the image is no upload, but a picture beside it is', async () => {
+    write('lower', { 'usr/lib/python3/site-packages/admin/static/logo.png': PNG }, HOUR_AGO);
+    write('upper', { 'app/media/chowned.png': PNG }, HOUR_AGO);
+    write('upper', { 'app/static/logo.png': PNG, 'app/static/logo.3f2a.png': PNG });
+    assert.deepEqual(await found(), []);
+    write('upper', { 'app/static/cat.png': PNG });
+    assert.deepEqual(await found(), ['uploads /app/static']);
+  });
+
+  it('No link is followed, no pipe is opened, and no descriptor stays open', async () => {
+    write('node', { 'secret.db': sqlite() });
+    write('upper', { 'app/a.db': sqlite({ tables: 0 }) });
+    symlinkSync(`${root}/node`, `${root}/upper/app/linked`);
+    for (const name of ['b.db', 'a.db-wal']) symlinkSync(`${root}/node/secret.db`, `${root}/upper/app/${name}`);
+    execFileSync('mkfifo', [`${root}/upper/app/pipe`]);
+    const descriptors = readdirSync('/proc/self/fd').length;
+
+    assert.deepEqual(await found(), []);
+    // As if the app had put them in the place of what was listed.
+    for (const name of ['linked/secret.db', 'b.db', 'pipe'])
+      assert.equal(await withFile(upper(), `/app/${name}`, (file) => file.read(0, 1)), undefined);
+    assert.ok(readdirSync('/proc/self/fd').length <= descriptors);
+  });
+
+  it('A wide tree uses up the budget only after the rest has been seen', async () => {
+    for (let folder = 0; folder < 30; folder++) write('upper', { [`app/a/${folder}/1`]: '', [`app/a/${folder}/2`]: '' });
+    write('upper', { 'app/b/c/d/e/shop.db': '' });
+    const budget = { entries: 40, ofFolder: 20, isExceeded: false };
+    const files = [];
+    for await (const file of walk(upper(), budget, () => false)) files.push(file);
+    assert.ok(files.includes('/app/b/c/d/e/shop.db') && files.length < 20 && budget.isExceeded, files.join());
+  });
+
+  it('A copy has the database with its log, and all that was written among the uploads', async () => {
+    const large = PNG + 'x'.repeat(200_000);
+    const wanted = { 'app/a.db': sqlite(), 'app/a.db-wal': 'log', 'app/media/a.png': large, 'app/media/tmp/b.zip': 'PK' };
+    write('upper', { ...wanted, 'app/a.db-shm': 'index', 'app/app.log': 'a line' });
+    write('upper', { 'app/media/shipped.png': PNG }, HOUR_AGO);
+    const files = new Map<string, string>();
+    let name = '';
+    await sendDisk('web.1', disk(), (event) => {
+      assert.ok(event.event === 'output', JSON.stringify(event));
+      if (event.text.startsWith(':')) files.set((name = event.text.replace(':web.1/', '')), '');
+      else files.set(name, `${files.get(name)}${Buffer.from(event.text, 'base64').toString('latin1')}`);
+      return Promise.resolve();
+    });
+    assert.deepEqual(Object.fromEntries(files), wanted);
+  });
+
+  it('A database that changes during the copy is reported', async () => {
+    write('upper', { 'app/a.db': sqlite() });
+    const events: AgentEvent[] = [];
+    await sendDisk('web.1', disk(), (event) => {
+      if (events.push(event) === 1) write('upper', { 'app/a.db-wal': 'log' });
+      return Promise.resolve();
+    });
+    assert.match(JSON.stringify(events.at(-1)), /warning.*wrote to \/app\/a\.db during the copy/);
+  });
+});

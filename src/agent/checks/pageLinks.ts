@@ -46,7 +46,7 @@ const NAMED: Readonly<Record<string, string>> = { '&amp;': '&', '&quot;': '"' };
 const decode = (text: string): string =>
   text.replaceAll(
     /&(?:amp|quot|#(\d{1,3}|x[\da-f]{1,4}));/gi,
-    (entity, code?: string) => NAMED[entity] ?? String.fromCodePoint(Number(`0${code ?? ''}`)),
+    (entity, code?: string) => NAMED[entity.toLowerCase()] ?? String.fromCodePoint(Number(`0${code ?? ''}`)),
   );
 
 function readAttributes(text: string): Map<string, string> {

@@ -10,7 +10,7 @@ const WARNING_LABELS = {
   localhost: 'Sends visitors to localhost',
   unusedDatabase: 'Database never used',
 } as const;
-export type WarningKind = keyof typeof WARNING_LABELS;
+type WarningKind = keyof typeof WARNING_LABELS;
 
 export interface AppWarning {
   /** A `WarningKind`, or a kind that only a newer agent knows. */

@@ -2,7 +2,6 @@
 import { homedir } from 'node:os';
 import * as vscode from 'vscode';
 import { nameData, type AppWarning } from '../../core/model/checks';
-import { joinNames } from '../../core/model/format';
 import type { FoundApp } from '../calls/findApp';
 import { showInfo, showWarning } from '../dialogs';
 import { pathOf } from '../localFiles';
@@ -26,7 +25,7 @@ export async function copyData({ core, cluster, app }: FoundApp): Promise<boolea
   );
   const done = `Copied ${count(files, 'file')} of ${app} to ${folder}, with a folder for each process.`;
   const isWhole = files > 0 && warnings.length === 0;
-  void (isWhole ? showInfo : showWarning)(`${done} ${joinNames(warnings, 3)}`.trim(), 'OK');
+  void (isWhole ? showInfo : showWarning)(`${done} ${warnings.slice(0, 3).join(' ')}`.trim(), 'OK');
   return isWhole;
 }
 

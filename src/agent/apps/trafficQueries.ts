@@ -65,7 +65,11 @@ async function askAll(
   return members.flatMap(({ address, hostname }) => (answered.has(address) ? [] : hostname)).sort();
 }
 
-export async function readTraffic(agent: Agent, { signal }: Pick<Stream, 'signal'>, query: TrafficQuery): Promise<Result<'traffic'>> {
+export async function readTraffic(
+  agent: Agent,
+  { signal }: Pick<Stream, 'signal'>,
+  query: TrafficQuery,
+): Promise<Result<'traffic'>> {
   requireAgents(agent, TRAFFIC_VERSION, TRAFFIC_CALLS.traffic.feature);
   const sums = new Map<string, number[][]>();
   const nodes: Result<'traffic'>['nodes'] = [];

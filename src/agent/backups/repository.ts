@@ -84,7 +84,9 @@ export class Repository {
     const tags = [TAG, tag, ...(lifetime === undefined ? [] : [LIFETIME + lifetime])];
     const labels = [`--host=${cluster}`, `--tag=${tags.join()}`, `--stdin-filename=${app}.dump`];
     const words = ['backup', '--retry-lock=1m', '--force', ...labels, '--stdin-from-command', '--', ...PG_DUMP];
-    await asOwnSession(app, () => dumpGivingWay(database, this.signal, (options) => this.#run([...words, '--compress=0'], options)));
+    await asOwnSession(app, () =>
+      dumpGivingWay(database, this.signal, (options) => this.#run([...words, '--compress=0'], options)),
+    );
   }
 
   /** The files are new hard links each time, so only their size and time show that they are unchanged. Layers are compressed already. */

@@ -61,7 +61,8 @@ export class AppChecks {
       const isDue = now() >= dueAt && app.change === undefined;
       const pauseMs = Math.min(PAUSE_MS.last, Math.max(PAUSE_MS.first, Date.now() - release.createdAt));
       this.#dueAt.set(release.id, isDue ? now() + pauseMs : dueAt);
-      if (isDue) await lookAt(agent, app, [lookAtFiles, lookAtDatabase, ...(isPageDue(app, pauseMs) ? [lookAtPage] : [])]);
+      if (isDue)
+        await lookAt(agent, app, [lookAtFiles, lookAtDatabase, ...(isPageDue(app, pauseMs) ? [lookAtPage] : [])]);
       else if (hasConnected(agent, app)) await lookAt(agent, app, [lookAtDatabase]);
     }
   }

@@ -108,7 +108,8 @@ export async function* walk(area: Area, budget: Budget, skips: (folder: string) 
     const { path, share } = next;
     const entries = list(area, path, budget);
     const folders = entries.flatMap((entry) => (entry.isDirectory() ? `${path}/${entry.name}` : []));
-    for (const folder of folders) if (!skips(folder)) waiting.push({ path: folder, share: share / (folders.length + 1) });
+    for (const folder of folders)
+      if (!skips(folder)) waiting.push({ path: folder, share: share / (folders.length + 1) });
     if (folders.length > 0) waiting.sort((a, b) => a.share - b.share);
     for (const [index, entry] of entries.entries()) {
       if (index % BATCH === 0) await breathe();

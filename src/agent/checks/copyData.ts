@@ -47,7 +47,9 @@ export async function sendDisk(process: string, disk: Disk, send: Send): Promise
   const databases = data.flatMap(({ kind, path }) => (kind === 'sqlite' ? path : []));
   const folders = data.filter(({ kind }) => kind === 'uploads');
   const isUpload = (path: string): boolean =>
-    folders.some((folder) => (folder.path === '/' || isInFolder(folder.path, path)) && !(folder.holdsCode && holdsNoData(path)));
+    folders.some(
+      (folder) => (folder.path === '/' || isInFolder(folder.path, path)) && !(folder.holdsCode && holdsNoData(path)),
+    );
   const skips = (path: string): boolean => !isUpload(path) && !data.some((each) => isInFolder(path, each.path));
   const budget = { entries: MAX_ENTRIES, ofFolder: MAX_ENTRIES, isExceeded: false };
   for (const area of disk.areas)

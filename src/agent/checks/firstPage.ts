@@ -47,7 +47,8 @@ async function get({ process }: Site, url: URL, kind: 'page' | 'file'): Promise<
   const most = kind === 'page' ? LIMITS.pageBytes : LIMITS.fileBytes;
   let body = '';
   try {
-    for await (const chunk of reply.setEncoding('utf8') as AsyncIterable<string>) if ((body += chunk).length >= most) break;
+    for await (const chunk of reply.setEncoding('utf8') as AsyncIterable<string>)
+      if ((body += chunk).length >= most) break;
   } catch {
     // What has arrived still counts.
   }
@@ -65,7 +66,7 @@ const redirectOf = ({ status, headers, url }: Answer): URL | undefined =>
 /** All answers on the way to the page, which comes last. */
 async function follow(site: Site, start: URL): Promise<Answer[]> {
   const answers: Answer[] = [];
-  for (let url: URL | undefined = start; url !== undefined && answers.length <= LIMITS.redirects; ) {
+  for (let url: URL | undefined = start; url !== undefined && answers.length <= LIMITS.redirects;) {
     const answer = await get(site, url, 'page');
     if (answer === undefined) break;
     answers.push(answer);

@@ -55,7 +55,8 @@ function readAttributes(text: string): Map<string, string> {
 }
 
 function findFile(name: string, attributes: ReadonlyMap<string, string>): string | undefined {
-  if (name === 'link') return attributes.get('rel')?.toLowerCase() === 'stylesheet' ? attributes.get('href') : undefined;
+  if (name === 'link')
+    return attributes.get('rel')?.toLowerCase() === 'stylesheet' ? attributes.get('href') : undefined;
   const isRun = /^$|^module$|javascript$/i.test(attributes.get('type') ?? '') && !attributes.has('nomodule');
   return name === 'script' && isRun ? attributes.get('src') : undefined;
 }

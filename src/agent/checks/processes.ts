@@ -44,5 +44,9 @@ export const askNode = (
     address,
     path,
     { query: JSON.stringify(releaseOf(app)) },
-    { headers: { authorization: view.known.state.cluster?.secret ?? '' }, idleMs: 30 * SECOND, ...(signal && { signal }) },
+    {
+      headers: { authorization: view.known.state.cluster?.secret ?? '' },
+      idleMs: 30 * SECOND,
+      ...(signal && { signal }),
+    },
   );

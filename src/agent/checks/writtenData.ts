@@ -101,7 +101,9 @@ export async function findData(disk: Disk): Promise<WrittenData[]> {
   const found = new Map<string, WrittenData>();
   for (const area of disk.areas)
     for await (const file of walk(area, budget, skips)) {
-      const kind = rules.isDerived(file) ? undefined : await withFile(area, file, (open) => judge(disk, area, file, open));
+      const kind = rules.isDerived(file)
+        ? undefined
+        : await withFile(area, file, (open) => judge(disk, area, file, open));
       if (kind === undefined || found.size >= MAX_FOUND) continue;
       const path = kind === 'sqlite' ? file : rules.uploadFolderOf(file, disk.workDir);
       found.set(path, { kind, path, holdsCode: path === '/' || isInFolder(path, disk.workDir) });

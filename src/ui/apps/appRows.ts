@@ -37,7 +37,10 @@ export function appsRow(cluster: ClusterSnapshot, operator: Operator): Row | und
     id: `${cluster.id}/apps`,
     label: 'Apps',
     description: describeApps(cluster, known, total),
-    icon: groupIcon('package', worstHealth([...healths, ...apps.flatMap(healthsOfIncidents), ...apps.flatMap(healthsOfWarnings)])),
+    icon: groupIcon(
+      'package',
+      worstHealth([...healths, ...apps.flatMap(healthsOfIncidents), ...apps.flatMap(healthsOfWarnings)]),
+    ),
     context: 'apps',
     target: new Target(cluster.id),
     tooltip: tooltip(
@@ -124,7 +127,13 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
       ? BUILDING_ICON
       : groupIcon(
           'package',
-          worstHealth([...healths, ...healthsOfIncidents(app), ...healthsOfJobs(app), ...healthsOfFolder(app), ...healthsOfWarnings(app)]),
+          worstHealth([
+            ...healths,
+            ...healthsOfIncidents(app),
+            ...healthsOfJobs(app),
+            ...healthsOfFolder(app),
+            ...healthsOfWarnings(app),
+          ]),
         ),
     context: `app${menuSuffix(cluster)}`,
     target: appTarget(cluster, { name: app.id }),

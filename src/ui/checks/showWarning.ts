@@ -72,10 +72,15 @@ export async function showAppWarning(found: FoundApp, warning: AppWarning, as: '
 const MAX_NOTIFICATIONS = 2;
 
 /** Shows what the checks have found after a deploy. The result has only the warnings that remain to be shown. */
-export function reportFindings(found: FoundApp, { warnings = [], ...deployed }: Deployed, log: Services['log']): Deployed {
+export function reportFindings(
+  found: FoundApp,
+  { warnings = [], ...deployed }: Deployed,
+  log: Services['log'],
+): Deployed {
   const shown = deployed.findings?.slice(0, MAX_NOTIFICATIONS) ?? [];
   // Not awaited: a notification may stay open for hours.
-  for (const warning of shown) showAppWarning(found, warning, 'notification').catch((error: unknown) => reportError(error, log));
+  for (const warning of shown)
+    showAppWarning(found, warning, 'notification').catch((error: unknown) => reportError(error, log));
   const others = warnings.filter((text) => !shown.some((each) => each.text === text));
   return { ...deployed, ...(others.length > 0 && { warnings: others }) };
 }

@@ -44,5 +44,8 @@ export function warningRows(cluster: ClusterSnapshot, { id: app, warnings = [] }
   if (dismissed.length === 0) return rowsOf(false);
   const label = count(dismissed.length, 'dismissed warning');
   const tip = 'They raise no alert, and a deploy does not ask about them.';
-  return [...rowsOf(false), new Row({ id, label, icon: LINE_ICONS.dismissed, tooltip: tip, children: () => dismissed })];
+  return [
+    ...rowsOf(false),
+    new Row({ id, label, icon: LINE_ICONS.dismissed, tooltip: tip, children: () => dismissed }),
+  ];
 }

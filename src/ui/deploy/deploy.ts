@@ -127,7 +127,9 @@ async function deployAsking(
   questions: Questions,
 ): Promise<Deployed> {
   const found = { core: await services.operator.get(), cluster, app };
-  const deployed = await askingOnce(found, (mayErase) => deploy(services, cluster, app, source, { ...questions, mayErase }));
+  const deployed = await askingOnce(found, (mayErase) =>
+    deploy(services, cluster, app, source, { ...questions, mayErase }),
+  );
   return reportFindings(found, deployed, services.log);
 }
 

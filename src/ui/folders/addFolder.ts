@@ -102,7 +102,12 @@ async function addOrInherit(
 }
 
 /** `suggested` is a folder in which the nodes have found uploads. */
-async function askAndAdd(found: FoundApp, folder: SharedFolder | undefined, isDeployed: boolean, suggested = ''): Promise<void> {
+async function askAndAdd(
+  found: FoundApp,
+  folder: SharedFolder | undefined,
+  isDeployed: boolean,
+  suggested = '',
+): Promise<void> {
   const { cluster, app } = found;
   const given = await showInputBox({
     title: `Shared Folder of ${app} on ${cluster.name}`,

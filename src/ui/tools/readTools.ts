@@ -4,7 +4,16 @@ import { isCancelled, messageOf } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { describeStructure, type FoundApp } from '../calls/findApp';
-import { asData, clustersOf, findApp, findCluster, hidingValues, NO_CLUSTER, type Tool, type ToolCall } from './toolCall';
+import {
+  asData,
+  clustersOf,
+  findApp,
+  findCluster,
+  hidingValues,
+  NO_CLUSTER,
+  type Tool,
+  type ToolCall,
+} from './toolCall';
 import type { App } from '../../core/model/apps';
 import { describeFailedRequests } from '../../core/model/traffic';
 

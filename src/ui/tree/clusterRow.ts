@@ -6,7 +6,16 @@ import { type ClusterSnapshot, harmfulOverload } from '../../core/model/snapshot
 import { isBilled, isSimulated, providerTitle, billingOf, machineWord, vendorWord } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import { Target } from '../target';
-import { describeCost, lastSeen, nameState, shownState, shortHourly, isStale, lastKnownState, stateParts } from '../words';
+import {
+  describeCost,
+  lastSeen,
+  nameState,
+  shownState,
+  shortHourly,
+  isStale,
+  lastKnownState,
+  stateParts,
+} from '../words';
 import { appsRow } from '../apps/appRows';
 import { CLUSTER_ICONS, COST_ICON, PROBLEM_ICON, SLOWED_ICON, withoutGreen } from '../rows/icons';
 import { nodesRow, replaceCommand } from '../nodes/nodeRows';

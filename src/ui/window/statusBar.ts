@@ -4,7 +4,16 @@ import type { UnknownCluster } from '../../core/model/requests';
 import type { ClusterSnapshot, ClusterState } from '../../core/model/snapshot';
 import { PROVIDER_NAMES, isBilled } from '../../core/model/providers';
 import type { LazyOperator } from '../lazyOperator';
-import { CLUSTER_STATES, count, describeCost, describeState, lastKnownState, lastSeen, shortHourly, shownState } from '../words';
+import {
+  CLUSTER_STATES,
+  count,
+  describeCost,
+  describeState,
+  lastKnownState,
+  lastSeen,
+  shortHourly,
+  shownState,
+} from '../words';
 
 /** With several clusters, the status bar shows the first of these states that occurs. */
 const WORST_FIRST: readonly ClusterState[] = [

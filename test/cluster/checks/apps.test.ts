@@ -38,7 +38,10 @@ it('The cluster says what a running app does wrong', { timeout: 1_200_000, concu
     assert.deepEqual(saved.warnings, []);
     assert.match(readFileSync(path.join(saved.folder, process, 'app/notes.store-wal'), 'latin1'), /first/);
 
-    await assert.rejects(deploy(cluster, 'notes', fixture('notes'), { mayErase: () => Promise.resolve(false) }), isCancelled);
+    await assert.rejects(
+      deploy(cluster, 'notes', fixture('notes'), { mayErase: () => Promise.resolve(false) }),
+      isCancelled,
+    );
     const { release, warnings } = await deploy(cluster, 'notes', fixture('notes'));
     assert.equal(release, 2);
     assert.match(warnings?.join() ?? '', /^This deploy erases .* the SQLite database \/app\/notes\.store\.$/);
@@ -57,37 +60,47 @@ it('The cluster says what a running app does wrong', { timeout: 1_200_000, concu
     assert.equal(sumOfSteps(apps[0]?.requests ?? assert.fail()), 0);
   });
 
-  const node = story.test('Node: a push is told of uploads, which can be dismissed, and kept in a shared folder', async () => {
-    const { address } = await deploy(cluster, 'photos', fixture('photos'));
-    await visit(`${address}/add`);
-    await run(['git', 'init', '--initial-branch=main', folder]);
-    const plan = await operator.git.planRemote(id, { app: 'photos', folder, name: 'deis' }, context.signal);
-    await operator.git.addRemote(id, plan, await operator.git.ownKeys.createKey(), context);
-    cpSync('test/fixtures/checks/photos', folder, { recursive: true });
-    await git('add', '--all');
-    await git('commit', '--message', 'One');
-    const [first = assert.fail()] = await nodesOf(id);
-    const output = await git('push', `ssh://deis-git@${first.address}:2222/photos.git`, 'main');
-    assert.match(output, /Warning: This deploy erases .* the uploads in \/srv\/pictures\.[^]*Released v2[^]*exit 0$/);
+  const node = story.test(
+    'Node: a push is told of uploads, which can be dismissed, and kept in a shared folder',
+    async () => {
+      const { address } = await deploy(cluster, 'photos', fixture('photos'));
+      await visit(`${address}/add`);
+      await run(['git', 'init', '--initial-branch=main', folder]);
+      const plan = await operator.git.planRemote(id, { app: 'photos', folder, name: 'deis' }, context.signal);
+      await operator.git.addRemote(id, plan, await operator.git.ownKeys.createKey(), context);
+      cpSync('test/fixtures/checks/photos', folder, { recursive: true });
+      await git('add', '--all');
+      await git('commit', '--message', 'One');
+      const [first = assert.fail()] = await nodesOf(id);
+      const output = await git('push', `ssh://deis-git@${first.address}:2222/photos.git`, 'main');
+      assert.match(output, /Warning: This deploy erases .* the uploads in \/srv\/pictures\.[^]*Released v2[^]*exit 0$/);
 
-    await visit(`${address}/add`);
-    const [{ folder: path = '' } = {}] = await waitForWarnings(cluster, 'photos', ['uploads /srv/pictures']);
-    const dismissal = { app: 'photos', kind: 'uploads', subject: path };
-    await operator.ask(id, 'checks', 'dismissWarning', { ...dismissal, isDismissed: true }, context);
-    await waitForWarnings(cluster, 'photos', ['uploads /srv/pictures (dismissed)']);
-    await operator.ask(id, 'checks', 'dismissWarning', { ...dismissal, isDismissed: false }, context);
-    await operator.apps.folders.add(id, { app: 'photos', path, storage: { kind: 'volume' }, inherit: false }, context);
-    await visit(`${address}/add`);
-    await assertNoWarning(cluster, 'photos');
-  });
+      await visit(`${address}/add`);
+      const [{ folder: path = '' } = {}] = await waitForWarnings(cluster, 'photos', ['uploads /srv/pictures']);
+      const dismissal = { app: 'photos', kind: 'uploads', subject: path };
+      await operator.ask(id, 'checks', 'dismissWarning', { ...dismissal, isDismissed: true }, context);
+      await waitForWarnings(cluster, 'photos', ['uploads /srv/pictures (dismissed)']);
+      await operator.ask(id, 'checks', 'dismissWarning', { ...dismissal, isDismissed: false }, context);
+      await operator.apps.folders.add(
+        id,
+        { app: 'photos', path, storage: { kind: 'volume' }, inherit: false },
+        context,
+      );
+      await visit(`${address}/add`);
+      await assertNoWarning(cluster, 'photos');
+    },
+  );
 
-  const go = story.test('Go: a missing style is named at the end of the deploy, and localhost in a private app', async () => {
-    const { findings } = await deploy(cluster, 'shop', fixture('shop'));
-    assert.deepEqual(namesOf(findings), ['missingFile /static/shop.css']);
-    await operator.apps.setSettings(id, 'shop', { isPrivate: true }, context);
-    await operator.apps.setConfig(id, 'shop', { LOGIN: 'on' }, context);
-    await waitForWarnings(cluster, 'shop', ['localhost http://localhost:8080/login']);
-  });
+  const go = story.test(
+    'Go: a missing style is named at the end of the deploy, and localhost in a private app',
+    async () => {
+      const { findings } = await deploy(cluster, 'shop', fixture('shop'));
+      assert.deepEqual(namesOf(findings), ['missingFile /static/shop.css']);
+      await operator.apps.setSettings(id, 'shop', { isPrivate: true }, context);
+      await operator.apps.setConfig(id, 'shop', { LOGIN: 'on' }, context);
+      await waitForWarnings(cluster, 'shop', ['localhost http://localhost:8080/login']);
+    },
+  );
 
   await Promise.all([flask, django, node, go]);
 });

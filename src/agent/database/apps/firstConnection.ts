@@ -44,6 +44,8 @@ export async function noteFirstConnections({ database, view }: Agent, read = rea
   for (const { app: id, ownSessions } of unused) {
     const sessions = counted.find(({ name }) => name === databaseNameOf(id))?.sessions;
     if (sessions === ownSessions || visited.has(id)) continue;
-    await updateDatabase(id, (record) => (record.ownSessions === sessions ? record : { ...record, ownSessions: undefined }));
+    await updateDatabase(id, (record) =>
+      record.ownSessions === sessions ? record : { ...record, ownSessions: undefined },
+    );
   }
 }

@@ -123,7 +123,16 @@ const appOf = ({
   isPaused,
 }: Pick<
   AgentApp,
-  'name' | 'scale' | 'incidents' | 'isFailing' | 'requestFailures' | 'warnings' | 'jobs' | 'folder' | 'settings' | 'isPaused'
+  | 'name'
+  | 'scale'
+  | 'incidents'
+  | 'isFailing'
+  | 'requestFailures'
+  | 'warnings'
+  | 'jobs'
+  | 'folder'
+  | 'settings'
+  | 'isPaused'
 >): App => ({
   id: name,
   owner: '',

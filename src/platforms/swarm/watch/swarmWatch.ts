@@ -41,7 +41,9 @@ async function readCluster(look: Look<SwarmSeen>): Promise<void> {
 }
 
 function summarizeApps(apps: readonly App[]): SwarmSeen['apps'] {
-  const failingApps = apps.flatMap(({ name, isFailing, requestFailures }) => (isFailing === true || requestFailures ? name : []));
+  const failingApps = apps.flatMap(({ name, isFailing, requestFailures }) =>
+    isFailing === true || requestFailures ? name : [],
+  );
   const appWarnings = apps.flatMap(({ name, warnings }) =>
     withoutDismissed(warnings).map((warning) => ({ app: name, ...warning })),
   );

@@ -23,10 +23,13 @@ async function withShop(test: TestContext, agentVersion = VERSION) {
   const seen = { data: [] as WrittenData[] | undefined, server: '', pageRequests: 0 };
   const { send } = transport;
   const reply = (body: string) =>
-    Promise.resolve(Object.assign(Readable.from([Buffer.from(body)]), { statusCode: 200, headers: { server: seen.server } }));
+    Promise.resolve(
+      Object.assign(Readable.from([Buffer.from(body)]), { statusCode: 200, headers: { server: seen.server } }),
+    );
   // FakeCluster restores the real one.
   transport.send = (target, path, options) => {
-    if (path.startsWith('/data?')) return seen.data ? (reply(JSON.stringify(seen.data)) as never) : Promise.reject(new Error('down'));
+    if (path.startsWith('/data?'))
+      return seen.data ? (reply(JSON.stringify(seen.data)) as never) : Promise.reject(new Error('down'));
     if (!('port' in target) || target.port !== 32_768) return send(target, path, options);
     seen.pageRequests += 1;
     return reply('') as never;
@@ -43,7 +46,8 @@ async function withShop(test: TestContext, agentVersion = VERSION) {
   await cluster.release('shop');
   runs(1);
   const read = async () => warningsOf(await cluster.run(() => readApp('shop')));
-  const names = async () => (await read()).map(({ subject, isDismissed }) => `${subject}${isDismissed ? ' dismissed' : ''}`);
+  const names = async () =>
+    (await read()).map(({ subject, isDismissed }) => `${subject}${isDismissed ? ' dismissed' : ''}`);
   const dismiss = (what: { kind: string; subject?: string }, isDismissed = true) =>
     cluster.run(() => dismissWarning({ app: 'shop', ...what, isDismissed }));
   return { cluster, seen, runs, read, names, dismiss };

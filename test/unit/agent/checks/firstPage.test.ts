@@ -47,7 +47,8 @@ describe('The first page of an app', () => {
     const server = { server: 'Werkzeug/3.1.3 Python/3.13.1' };
     const { findings } = await check(site({ '/': [200, '', server], '*': [200, 'if (!EVALEX_TRUSTED) {', server] }));
     assert.match(findings.map(({ text }) => text).join('|'), /^[^|]*debug pages of Flask.*debug=True[^|]*$/);
-    const loading = (src: string) => foundIn({ '/': [200, `<script type="module" src="${src}"></script>`], '*': [200, ''] });
+    const loading = (src: string) =>
+      foundIn({ '/': [200, `<script type="module" src="${src}"></script>`], '*': [200, ''] });
     assert.deepEqual(await loading('/@vite/client'), ['debug Vite']);
     assert.deepEqual(await loading('/_next/static/chunks/webpack.js?v=1'), ['debug Next.js']);
     assert.deepEqual(await loading('/_next/static/chunks/webpack-3f2a.js'), []);
@@ -65,7 +66,11 @@ describe('The first page of an app', () => {
 
   it("A missing file is found behind a redirect, and behind a single-page app's answer to every path", async () => {
     const page = `<!DOCTYPE html><base href="/shop/"><LINK REL=stylesheet HREF='a.css?x=1&amp;y=2'><script src="b.js"></script>`;
-    const replies = { '/': to('https://shop.example.test/in'), '/in': [200, page], '/shop/a.css': [200, 'p {}'] } as const;
+    const replies = {
+      '/': to('https://shop.example.test/in'),
+      '/in': [200, page],
+      '/shop/a.css': [200, 'p {}'],
+    } as const;
     const { found, asked } = await check(site(replies));
     assert.deepEqual(found, ['missingFile /shop/b.js']);
     assert.ok(asked.includes('GET shop.example.test/shop/a.css?x=1&y=2'), asked.join());
@@ -93,7 +98,8 @@ describe('The first page of an app', () => {
     const page = site({ '/': [200, '<script src="/a.js"></script>'] });
     const names = ['a.test', 'b.test', 'c.test', 'd.test', 'shop.localhost'];
     const { found, asked } = await check(
-      (request, reply) => (request.headers.host === 'shop.localhost' ? page(request, reply) : reply.writeHead(400).end()),
+      (request, reply) =>
+        request.headers.host === 'shop.localhost' ? page(request, reply) : reply.writeHead(400).end(),
       names,
     );
     assert.deepEqual([found, asked.length], [['missingFile /a.js'], 6]);

@@ -130,7 +130,8 @@ describe('What a process has written', { skip: process.platform !== 'linux' && '
   });
 
   it('A wide tree uses up the budget only after the rest has been seen', async () => {
-    for (let folder = 0; folder < 30; folder++) write('upper', { [`app/a/${folder}/1`]: '', [`app/a/${folder}/2`]: '' });
+    for (let folder = 0; folder < 30; folder++)
+      write('upper', { [`app/a/${folder}/1`]: '', [`app/a/${folder}/2`]: '' });
     write('upper', { 'app/b/c/d/e/shop.db': '' });
     const budget = { entries: 40, ofFolder: 20, isExceeded: false };
     const files = [];
@@ -140,7 +141,12 @@ describe('What a process has written', { skip: process.platform !== 'linux' && '
 
   it('A copy has the database with its log, and all that was written among the uploads', async () => {
     const large = PNG + 'x'.repeat(200_000);
-    const wanted = { 'app/a.db': sqlite(), 'app/a.db-wal': 'log', 'app/media/a.png': large, 'app/media/tmp/b.zip': 'PK' };
+    const wanted = {
+      'app/a.db': sqlite(),
+      'app/a.db-wal': 'log',
+      'app/media/a.png': large,
+      'app/media/tmp/b.zip': 'PK',
+    };
     write('upper', { ...wanted, 'app/a.db-shm': 'index', 'app/app.log': 'a line' });
     write('upper', { 'app/media/shipped.png': PNG }, HOUR_AGO);
     const files = new Map<string, string>();

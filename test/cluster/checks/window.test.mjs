@@ -73,7 +73,9 @@ describe('The warnings of an app, through the window', { timeout: 20 * MINUTE },
   storyStep('the next deploy asks, and saves the file', async () => {
     const out = path.join(home, 'out');
     fs.mkdirSync(out);
-    await ui.chooseFromContextMenu(page, appRow(), /^Deploy/);
+    await ui.chooseFromContextMenu(page, appRow(), 'Deploy App…');
+    await ui.question(page, 'What do you want to deploy');
+    await ui.pick(page, 'with its Dockerfile');
     await ui.dialog(page).waitFor();
     await saveWindow(window, 'checks-question');
     assert.match(await ui.answerDialog(page, 'Copy and Deploy…'), /erases the SQLite database \/app\/notes\.store/);

@@ -15,8 +15,8 @@ import { SingleNode } from '../../cluster/rig/singleNode';
 
 const APPS = Array.from({ length: 20 }, (_, index) => `app${index}`);
 /** A new agent looks at all apps after 15 s, and then every three minutes. So this time has more than its share of looks. */
-const IDLE_SECONDS = 120;
-const SAMPLES = 12;
+const IDLE_SECONDS = 100;
+const SAMPLES = 10;
 
 /** Each process writes 100 files in 10 folders, and an SQLite database. /cgi-bin/hang never answers. */
 const START = `for folder in $(seq 10); do mkdir -p /data/$folder; for file in $(seq 10); do echo text > /data/$folder/$file; done; done
@@ -77,10 +77,10 @@ const rows = await withLogin(dialer, machine, async (connection) => {
       await eventually(() => node.job('deployImage', { app, image, counts: { web: 1 } }));
     }),
   );
-  const without = await measureIdle(process.argv[2] ?? assert.fail());
-  const real = await measureIdle('dist');
   const seconds = [];
   for (const app of APPS) seconds.push(await timeChecks(app));
+  const without = await measureIdle(process.argv[2] ?? assert.fail());
+  const real = await measureIdle('dist');
   await node.job('setConfig', { app: first, values: { HANGS: 'yes' } });
 
   return [

@@ -67,7 +67,7 @@ export const stateParts = (cluster: Stated): string[] => [
 const MAX_FAILING = 2;
 
 /** `shop is failing`. Undefined if no app is. */
-export function describeFailingApps({ failingApps = [] }: Pick<Stated, 'failingApps'>): string | undefined {
+function describeFailingApps({ failingApps = [] }: Pick<Stated, 'failingApps'>): string | undefined {
   if (failingApps.length === 0) return undefined;
   return `${joinNames(failingApps, MAX_FAILING)} ${failingApps.length === 1 ? 'is' : 'are'} failing`;
 }

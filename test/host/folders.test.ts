@@ -98,6 +98,17 @@ describe('The commands for shared folders', () => {
     await assert.rejects(run('add', { path: '/a' }), /"url"/);
   });
 
+  it('Add Shared Folder asks before it erases the uploads that the nodes have found', async () => {
+    const warning = { app: 'shop', kind: 'uploads', subject: '/app/media', text: '' };
+    cluster = { ...clusterOn('local'), appWarnings: [warning] };
+    const { shown } = stub(answerBoxes('/app/media', undefined, '/app/media', 'Erase and Continue'));
+    await run('add');
+    assert.equal(done.length, 0);
+    assert.match(JSON.stringify(shown), /Erase the data that shop has written/);
+    await run('add');
+    assert.deepEqual(done, [['/app/media', { kind: 'volume' }]]);
+  });
+
   it('Adding a folder in a bucket warns that uploads need unique names', async () => {
     stub(choosing('Use the Bucket and Key of the Backups', 'Use the Bucket and Key of the Backups'));
     const { shown } = stub(answerBoxes('/app/media', 'OK', 'OK'));

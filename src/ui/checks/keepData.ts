@@ -1,7 +1,7 @@
 /** Lets the user keep the databases and uploads that a release would erase. */
 import { homedir } from 'node:os';
 import * as vscode from 'vscode';
-import { nameData, type AppWarning } from '../../core/model/checks';
+import { isAboutData, nameData, type AppWarning } from '../../core/model/checks';
 import type { FoundApp } from '../calls/findApp';
 import { showInfo, showWarning } from '../dialogs';
 import { pathOf } from '../localFiles';
@@ -30,7 +30,7 @@ export async function copyData({ core, cluster, app }: FoundApp): Promise<boolea
 }
 
 /** Asks before a release, which `verb` names. False: the user wants to keep the running processes. */
-export async function mayErase(found: FoundApp, data: readonly AppWarning[], verb: string): Promise<boolean> {
+async function mayErase(found: FoundApp, data: readonly AppWarning[], verb: string): Promise<boolean> {
   const copy = `Copy and ${verb}…`;
   const erase = `Erase and ${verb}`;
   const question = `Erase the data that ${found.app} has written on ${found.cluster.name}?`;
@@ -40,6 +40,12 @@ export async function mayErase(found: FoundApp, data: readonly AppWarning[], ver
     if (chosen !== copy) return chosen === erase;
     if (await copyData(found)) return true;
   }
+}
+
+/** For the commands that the warnings recommend, each of which makes a release. It asks only if the tree shows data at risk. */
+export async function mayRelease(found: FoundApp): Promise<boolean> {
+  const data = found.cluster.appWarnings?.filter((each) => each.app === found.app && isAboutData(each)) ?? [];
+  return data.length === 0 || (await mayErase(found, data, 'Continue'));
 }
 
 /** By cluster and app: the data that the user has given up, until a release has erased it. */

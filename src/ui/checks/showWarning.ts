@@ -1,14 +1,14 @@
 /** Shows a warning of the checks, with what the user can do about it. */
 import * as vscode from 'vscode';
 import type { Deployed } from '../../core/deploy/deployOperations';
-import { isAboutData, labelOfWarning, withoutDismissed, type AppWarning } from '../../core/model/checks';
+import { isAboutData, labelOfWarning, type AppWarning } from '../../core/model/checks';
 import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
 import { choose, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { reportError } from '../reportError';
 import { appTarget } from '../target';
-import { copyData, mayErase } from './keepData';
+import { copyData } from './keepData';
 
 const COPY = 'Copy to This Computer…';
 const DISMISS = 'Dismiss…';
@@ -41,14 +41,6 @@ async function dismiss(found: FoundApp, warning: AppWarning): Promise<void> {
   if (chosen !== undefined) await setDismissed(found, chosen.what, true);
 }
 
-/** Each remedy makes a release, which erases the app's data. */
-async function mayRelease(found: FoundApp): Promise<boolean> {
-  const { core, cluster, app } = found;
-  const apps = await withProgress(`Reading ${app}`, ({ signal }) => core.apps.list(cluster.id, signal));
-  const data = withoutDismissed(apps.find(({ id }) => id === app)?.warnings).filter(isAboutData);
-  return data.length === 0 || (await mayErase(found, data, 'Continue'));
-}
-
 /** A click on its row opens a dialog. After a deploy, it is a notification. */
 export async function showAppWarning(found: FoundApp, warning: AppWarning, as: 'dialog' | 'notification') {
   const { cluster, app } = found;
@@ -64,7 +56,7 @@ export async function showAppWarning(found: FoundApp, warning: AppWarning, as: '
   if (chosen === COPY) await copyData(found);
   else if (chosen === DISMISS) await dismiss(found, warning);
   else if (chosen === BRING_BACK) await setDismissed(found, warning, false);
-  else if (remedy !== undefined && chosen === remedy.title && (await mayRelease(found)))
+  else if (remedy !== undefined && chosen === remedy.title)
     await vscode.commands.executeCommand(remedy.command, appTarget(cluster, { name: app, warning }));
 }
 

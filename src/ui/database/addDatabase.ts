@@ -9,6 +9,7 @@ import type { FoundApp } from '../calls/findApp';
 import type { Arguments } from '../arguments';
 import { appCommand } from '../calls/frames';
 import type { Services } from '../calls/services';
+import { mayRelease } from '../checks/keepData';
 import { choose, confirm, showInfo, showInputBox } from '../dialogs';
 import { withProgress } from '../progress';
 import { appTarget, Target } from '../target';
@@ -45,7 +46,7 @@ export const addDatabase = appCommand(
     const question = `Set up PostgreSQL on ${cluster.name}?`;
     if (plan.setup !== undefined && (await ask(services, plan, question, [ADD])) === undefined) return;
     const wanted = plan.further.length === 0 ? [plan] : plan.further;
-    if (!(await confirmAndAdd(found, plan, wanted))) return;
+    if (!(await mayRelease(found)) || !(await confirmAndAdd(found, plan, wanted))) return;
     const variables = joinNames(wanted.map(variableFor), Infinity);
     const when = wanted.every(({ existing }) => existing === 'attached') ? 'already' : 'now';
     void showInfo(

@@ -8,6 +8,7 @@ import { readApp } from './appFolder';
 import type { FoundApp } from '../calls/findApp';
 import type { Arguments } from '../arguments';
 import { askForKey } from '../backups/askForBucket';
+import { mayRelease } from '../checks/keepData';
 import { choose, confirm, showInfo, showInputBox, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 
@@ -120,7 +121,7 @@ async function askAndAdd(
   });
   const path = given?.trim();
   const storage = path === undefined ? undefined : await askForStorage(found, folder);
-  if (path === undefined || storage === undefined) return;
+  if (path === undefined || storage === undefined || !(await mayRelease(found))) return;
   const detail = `Its processes are replaced one by one. Files that they have stored in ${path} until now are lost, as at every deploy.`;
   if (
     isDeployed &&

@@ -12,7 +12,7 @@ import { checksOf, dismissWarning, warningsOf } from './warnings';
 /** How long a deploy waits. The look goes on, and what it finds later appears under the app's row. */
 const WAIT_MS = { beforeDeploy: 3 * SECOND, afterDeploy: 1.6 * SECOND } as const;
 /** The pause grows with the age of the release, because data comes with the first visitor. */
-const PAUSE_MS = { first: 15 * SECOND, last: 3 * MINUTE } as const;
+const PAUSE_MS = { first: 15 * SECOND, last: 5 * MINUTE } as const;
 
 type Look = (agent: Agent, app: AppRecord) => Promise<void>;
 

@@ -14,8 +14,8 @@ import { bareNodes, dialer } from '../../cluster/rig/nodes';
 import { SingleNode } from '../../cluster/rig/singleNode';
 
 const APPS = Array.from({ length: 20 }, (_, index) => `app${index}`);
-/** A new agent looks at all apps after 15 s, and then every three minutes. So this time has more than its share of looks. */
-const IDLE_SECONDS = 100;
+/** A new agent looks at all apps after 15 s, and then every five minutes. So this time has one round. */
+const IDLE_SECONDS = 300;
 const SAMPLES = 10;
 
 /** Each process writes 100 files in 10 folders, and an SQLite database. /cgi-bin/hang never answers. */

@@ -6,8 +6,8 @@ import { askAgent } from '../rig/database';
 import { eventually } from '../rig/eventually';
 import { context, openCluster, openOperator, swarmSpec, type OpenCluster } from '../rig/window';
 
-/** The leader looks at an app at least every three minutes. */
-const ROUND_MS = 240_000;
+/** The leader looks at an app at least every five minutes. */
+const ROUND_MS = 360_000;
 
 /** Three nodes, which the files of this suite share. Dispose the operator. */
 export async function checkedCluster(): Promise<OpenCluster> {

@@ -60,7 +60,7 @@ describe('The warnings of an app, through the window', { timeout: 20 * MINUTE },
 
   storyStep("the first note brings a warning under the app's row", async () => {
     await addNote();
-    await ui.rowSays(page, VIEW, /^notes/, '1 warning', 4 * MINUTE);
+    await ui.rowSays(page, VIEW, /^notes/, '1 warning', 6 * MINUTE);
     await ui.expand(page, VIEW, 'notes');
     await ui.retry(page, 'The warning does not open', async (timeout) => {
       await ui.treeRow(page, VIEW, 'SQLite data at risk').click({ timeout });
@@ -103,7 +103,7 @@ describe('The warnings of an app, through the window', { timeout: 20 * MINUTE },
   storyStep('a warning can be dismissed', async () => {
     await addNote();
     const row = ui.treeRow(page, VIEW, 'SQLite data at risk');
-    await row.waitFor({ timeout: 4 * MINUTE });
+    await row.waitFor({ timeout: 6 * MINUTE });
     await ui.retry(page, 'The warning does not open', async (timeout) => {
       await row.click({ timeout });
       await ui.dialog(page).waitFor({ timeout });

@@ -71,7 +71,7 @@ describe('The checks of running apps', () => {
       [[], []],
     ] as const) {
       seen.data = data && [...data];
-      await cluster.pass(190);
+      await cluster.pass(310);
       assert.deepEqual(await names(), expected);
     }
   });

@@ -224,7 +224,7 @@ describe('The plan of a run', () => {
   });
 
   it('of test:all has every suite whose programs Debian has, also when it is divided', () => {
-    const others = ['clients', 'windows', 'outages', 'real-builds', 'real-python', 'real-node'];
+    const others = ['clients', 'windows', 'outages', 'real-builds', 'real-python', 'real-node', 'real-django'];
     const all = SUITES.flatMap(({ name }) => (others.includes(name) ? [] : name)).sort();
 
     assert.deepEqual(namesOf(['all']), all);

@@ -5,6 +5,7 @@ import { cpSync, mkdtempSync } from 'node:fs';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { visit } from '../apps/apps';
+import { assertNoWarning } from '../checks/warnings';
 import { deployPlan } from '../deploy/firstDeploy';
 import { sqlAsApp } from '../rig/database';
 import { nodesOf } from '../rig/nodes';
@@ -103,6 +104,7 @@ export function describeProjects(title: string, projects: readonly Project[]): v
         t.after(() => cluster.operator.apps.destroy(cluster.id, project.name, context));
         const deployed = await deployProject(cluster, project);
         for (const check of project.checks) await check(deployed);
+        await assertNoWarning(cluster, project.name);
       });
   });
 }

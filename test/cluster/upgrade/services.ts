@@ -56,8 +56,11 @@ export const servicesOf = (release: string): Services => ({
     await uploads.waitForMore(Date.now());
 
     const since = Date.now();
+    // The gallery prints only when it starts. Those lines must survive the update, if the release has kept them.
+    const period = () =>
+      release === VERSION_0_4 ? { since, until: Date.now() } : { since: since - 3_600_000, until: since };
     const search = () =>
-      cluster.operator.apps.searchLogs(cluster.id, GALLERY, { since, until: Date.now(), text: '', lines: 10 }, context);
+      cluster.operator.apps.searchLogs(cluster.id, GALLERY, { ...period(), text: '', lines: 10 }, context);
     const count = () =>
       cluster.operator.ask(
         cluster.id,

@@ -40,9 +40,11 @@ END
 addPython() {
   addPackages ca-certificates netbase tzdata
   # conda-forge's Python needs its own libraries. Their programs and headers stay out, because the official image has none.
-  mkdir -p $local/{bin,include,lib}
+  mkdir -p $local/{bin,include,lib,share}
   cp -a download/bin/{python,pip}* $local/bin; cp -a download/include/python3* $local/include
   cp -a download/lib/{python3*,lib*.so*} $local/lib; cp -a download/ssl $local
+  # It looks for time zones only below its own prefix.
+  ln -s /usr/share/zoneinfo $local/share/zoneinfo
   rm -rf $local/lib/{lib{tcl,tk,atomic,itm,quadmath,gomp}*,python3*/site-packages/{setuptools,pkg_resources,*distutils,wheel,packaging}*}
   find $local/bin $local/lib -type f \( -name 'python3.*[0-9]' -o -name '*.so.*' -o -name '*.cpython*.so' \) -exec strip --strip-debug {} +
   if inImage python -c 'import sys; sys.exit(sys.version_info >= (3, 12))'; then

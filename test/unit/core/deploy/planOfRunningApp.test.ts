@@ -1,4 +1,4 @@
-/** A newer rule must not make the next deploy ask about an edit that nobody has made. The kept plans are those of version 0.5.0. */
+/** A newer rule must not make the next deploy ask about files that have not changed. The kept plans are those of version 0.5.0. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { folderReader } from '../../../../src/adapters/folder/folderReader';

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
  * Holds the practice cloud against the recorded answers of the real programs: `npm run truth [-- --json] [-- --verbose] [-- FOLDER[/ROW]…]`.
- * Prints a line for each recorded command, the share of those that are the same last, and exits 1 below 95 %.
+ * Prints a line for each recorded command, the share of those that are the same last, and exits 1 below 95%.
  */
 import '../shared/dependencies.mjs';
 import path from 'node:path';

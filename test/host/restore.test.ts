@@ -143,7 +143,7 @@ describe('Restore Database', () => {
     await run();
     assert.equal(done.length, 0);
     await run();
-    assert.match(shown[0]?.text ?? '', /delete 1 kept database on live[^]*shop · in use until .* 1\.0 GB/);
+    assert.match(shown[0]?.text ?? '', /delete 1 kept database on live[^]*shop · in use until .* 1 GB/);
     assert.deepEqual(done[0], ['deleteKeptData', ['deis_replaced_2']]);
     assert.deepEqual(done[2], ['finishRestore', LOADED]);
   });

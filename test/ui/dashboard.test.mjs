@@ -38,11 +38,11 @@ describe('The dashboard', { timeout: 900_000 }, () => {
     await dashboard().getByLabel('30 days').check();
     assert.equal(await dashboard().locator('.uplot').count(), 4);
     await dashboard()
-      .getByRole('img', { name: /^Disk of 5 nodes\. .*deis-3: .*highest \d\d %/ })
+      .getByRole('img', { name: /^Disk of 5 nodes\. .*deis-3: .*highest \d\d%/ })
       .waitFor();
-    const shop = dashboard().getByRole('row', { name: /^App shop 100 %/ });
+    const shop = dashboard().getByRole('row', { name: /^App shop 100%/ });
     await shop.waitFor();
-    const router = dashboard().getByRole('row', { name: /^Router 3 \d\d\.\d\d %/ });
+    const router = dashboard().getByRole('row', { name: /^Router 3 \d\d\.\d\d%/ });
     await router.getByRole('img', { name: /^\d+ outages?$/ }).waitFor();
     await dashboard().getByText('Nothing is measured while VS Code is closed').waitFor();
   });

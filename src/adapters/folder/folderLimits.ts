@@ -1,6 +1,7 @@
 import { lstat } from 'node:fs/promises';
 import path from 'node:path';
 import { type ClusterError, invalidInput } from '../../core/model/errors';
+import { formatSize } from '../../core/model/format';
 import { MB } from '../../core/model/measures';
 
 /** A folder that is larger is not deployed: it probably has files that the app does not need. */
@@ -39,7 +40,7 @@ export async function checkLimits(folder: string, names: readonly string[], igno
   const [name, size] = findLargest(
     sizes.map(([each, amount]) => [each.includes('/') ? path.posix.dirname(each) : each, amount]),
   );
-  throw tooLarge(`${MAX_MB} MB`, `, such as ${name} (${Math.ceil(size / MB)} MB)`);
+  throw tooLarge(`${MAX_MB} MB`, `, such as ${name} (${formatSize(size)})`);
 }
 
 /** The largest part of the folder, or the subfolder that has nearly all of that part, such as `web/node_modules`. */

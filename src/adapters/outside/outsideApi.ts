@@ -1,4 +1,5 @@
 import { ClusterError } from '../../core/model/errors';
+import { formatSize } from '../../core/model/format';
 import type { Finding, OutsideApi } from '../../core/ports/provider';
 import { createClock } from '../net/clock';
 import { askStatus, describeFailure, describeStatus, findingOf, type Fetch } from './ask';
@@ -89,7 +90,7 @@ export async function checksumOf(
     for await (const chunk of bytesOf(reply)) {
       idle.refresh();
       size += chunk.length;
-      if (size > maxBytes) throw new Error(`the file is larger than ${Math.round(maxBytes / 1024 / 1024)} MB`);
+      if (size > maxBytes) throw new Error(`the file is larger than ${formatSize(maxBytes)}`);
       hash.update(chunk);
     }
     return hash.digest('hex');

@@ -2,6 +2,7 @@ import { pipeline, type Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import type { ClientChannel } from 'ssh2';
 import { commandFailed } from '../../core/model/errors';
+import { formatSize } from '../../core/model/format';
 import type { ExecResult } from '../../core/ports/nodeConnection';
 import { abortReason } from '../net/abort';
 
@@ -41,7 +42,7 @@ export function run(
     channel.on('data', (data: Buffer) => {
       stdout.add(data);
       if (stdout.hasLost && onStdout === undefined) {
-        const message = `${what} printed more than ${MAX_OUTPUT / 1024 / 1024} MiB.`;
+        const message = `${what} printed more than ${formatSize(MAX_OUTPUT)}.`;
         fail(commandFailed(message));
       }
     });

@@ -1,13 +1,13 @@
 /** The checks of nodes, their disks and the quorum. */
 import { limitByCopies } from '../../core/model/database';
 import { isDiskNearlyFull } from '../../core/model/disks';
+import { formatSize } from '../../core/model/format';
 import { remainingTolerance } from '../../core/model/quorum';
 import type { Agent } from '../apps/agent';
 import type { SwarmMember } from '../cluster/members';
 import type { State } from '../cluster/records';
 import { ROOM } from '../database/server/sizing';
 import { readDatabaseStatus } from '../database/server/status';
-import { megabytes } from '../system/files';
 import { MINUTE, SECOND } from '../system/timing';
 import type { Check } from './alarms';
 import { plainName, type Summary } from './messages';
@@ -59,7 +59,7 @@ function checkDisk({ peers }: Agent, { address, hostname }: SwarmMember, isPlann
   const { freeBytes = 0, totalBytes = 0, isFull = false, changes = [], database } = peers.lastReport(address) ?? {};
   const databaseBytes = database?.freeBytes ?? Infinity;
   const problem = {
-    cause: `The disk of ${plainName(hostname)} is nearly full: ${megabytes(Math.min(freeBytes, databaseBytes))} are free.`,
+    cause: `The disk of ${plainName(hostname)} is nearly full: ${formatSize(Math.min(freeBytes, databaseBytes))} are free.`,
     advice: 'Run Open SSH Terminal and free some space, or delete apps or data that you no longer need.',
   };
   return {

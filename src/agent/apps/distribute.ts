@@ -1,3 +1,4 @@
+import { formatSize } from '../../core/model/format';
 import { stepEvent } from '../../protocol';
 import type { Agent } from './agent';
 import { readProgress } from '../cluster/peers';
@@ -5,7 +6,6 @@ import type { BaseImage } from '../deploy/baseImage';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { LIMITS } from '../../protocol/rules';
-import { megabytes } from '../system/files';
 import { Durations, every, MINUTE, SECOND } from '../system/timing';
 
 /** A node stores each image twice: unpacked, and compressed to about half the size. */
@@ -37,7 +37,7 @@ export function checkRoom(agent: Agent, bytes: number, held: ReadonlyMap<string,
     : 'Make the image smaller, or destroy an app.';
   throw new AgentError(
     'diskFull',
-    `Not enough disk space on ${nameOf(agent, blamed.address)}: ${megabytes(blamed.free)} free, ${megabytes(blamed.needed)} needed. ${advice}`,
+    `Not enough disk space on ${nameOf(agent, blamed.address)}: ${formatSize(blamed.free)} free, ${formatSize(blamed.needed)} needed. ${advice}`,
   );
 }
 

@@ -1,10 +1,10 @@
 import { readFile, realpath, stat } from 'node:fs/promises';
 import path from 'node:path';
+import { formatSize } from '../../core/model/format';
 import { decodeText } from '../../core/parse/lines';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { LIMITS } from '../../protocol/rules';
-import { megabytes } from '../system/files';
 import { runProgram } from '../system/program';
 import { MINUTE, within } from '../system/timing';
 
@@ -22,13 +22,13 @@ async function* checked(body: Stream['body'], freeBytes: number, onChunk: () => 
     if (bytes > LIMITS.archiveBytes)
       throw new AgentError(
         'invalidInput',
-        `The folder is larger than ${megabytes(LIMITS.archiveBytes)}. List large files in .dockerignore.`,
+        `The folder is larger than ${formatSize(LIMITS.archiveBytes)}. List large files in .dockerignore.`,
       );
     // The files are stored twice: here, and in the builder's cache.
     if (2 * bytes + LIMITS.diskReserveBytes > freeBytes)
       throw new AgentError(
         'diskFull',
-        `Not enough disk space for the build: ${megabytes(freeBytes)} free. List large files in .dockerignore, or destroy an app.`,
+        `Not enough disk space for the build: ${formatSize(freeBytes)} free. List large files in .dockerignore, or destroy an app.`,
       );
     tail = Buffer.concat([tail, chunk.subarray(-END.length)]).subarray(-END.length);
     yield chunk;

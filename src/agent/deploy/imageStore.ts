@@ -1,3 +1,4 @@
+import { formatSize } from '../../core/model/format';
 import type { ClusterView } from '../cluster/clusterView';
 import type { Peers } from '../cluster/peers';
 import { isUnderstood, readState, type State } from '../cluster/records';
@@ -6,7 +7,7 @@ import { flushImages, listTags, pullImage, pushImage, tagImage, untagImage } fro
 import { AgentError, messageOf } from '../errors';
 import { readNodeKind } from '../limits/budget';
 import { LIMITS } from '../../protocol/rules';
-import { megabytes, readDisk } from '../system/files';
+import { readDisk } from '../system/files';
 import { Changes, log, MINUTE, now, Queue } from '../system/timing';
 import type { BaseImage } from './baseImage';
 import {
@@ -214,7 +215,7 @@ export class ImageStore {
     const { freeBytes } = await readDisk();
     if (freeBytes >= LIMITS.fullDiskBytes + bytes) return;
     this.#waitingBytes.set(tag, bytes);
-    throw new AgentError('diskFull', `The disk is full: ${megabytes(LIMITS.fullDiskBytes + bytes)} must be free.`);
+    throw new AgentError('diskFull', `The disk is full: ${formatSize(LIMITS.fullDiskBytes + bytes)} must be free.`);
   }
 
   async #copy(tag: string, checkRoom: BlobSource['checkRoom']): Promise<void> {

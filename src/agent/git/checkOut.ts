@@ -2,9 +2,9 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { lstat, mkdir, readFile } from 'node:fs/promises';
 import { LFS_POINTER } from '../../core/deploy/unfetchedFiles';
+import { formatSize } from '../../core/model/format';
 import { AgentError } from '../errors';
 import { LIMITS } from '../../protocol/rules';
-import { megabytes } from '../system/files';
 import { mustRun } from '../system/program';
 import { lines } from '../system/lines';
 
@@ -24,7 +24,7 @@ async function measure(repository: string, commit: string, freeBytes: number): P
     entries += 1;
     bytes += Number(size) || 0;
     if (entries > LIMITS.commitFiles || bytes > LIMITS.archiveBytes) {
-      const limit = entries > LIMITS.commitFiles ? `${LIMITS.commitFiles} files` : megabytes(LIMITS.archiveBytes);
+      const limit = entries > LIMITS.commitFiles ? `${LIMITS.commitFiles} files` : formatSize(LIMITS.archiveBytes);
       throw new AgentError('invalidInput', `The commit has more than ${limit}. Remove some, or use Deploy App.`);
     }
   }
@@ -33,7 +33,7 @@ async function measure(repository: string, commit: string, freeBytes: number): P
   if (3 * (bytes + 4_096 * entries) + LIMITS.diskReserveBytes > freeBytes)
     throw new AgentError(
       'diskFull',
-      `Not enough disk space for the build: ${megabytes(freeBytes)} free. Destroy an app.`,
+      `Not enough disk space for the build: ${formatSize(freeBytes)} free. Destroy an app.`,
     );
   return submodules;
 }

@@ -3,10 +3,11 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
+import { formatSize } from '../../core/model/format';
 import { AgentError } from '../errors';
 import { AGENT_PATH } from '../../protocol';
 import { appNameProblem, LIMITS } from '../../protocol/rules';
-import { megabytes, readDisk } from '../system/files';
+import { readDisk } from '../system/files';
 import { mustRun } from '../system/program';
 import { askAgent, say } from './askAgent';
 import { KEY_VARIABLE } from './sshd';
@@ -53,7 +54,7 @@ export async function runSession(): Promise<number> {
   if (most <= 0)
     throw new AgentError(
       'diskFull',
-      `This node has only ${megabytes(freeBytes)} of free disk space. Push to another node.`,
+      `This node has only ${formatSize(freeBytes)} of free disk space. Push to another node.`,
     );
   try {
     await mustRun(['git', 'init', '--quiet', '--bare', '--template=', folder]);
@@ -99,7 +100,7 @@ async function receive(folder: string, app: string, mostBytes: number, gone: Abo
     if (tail.includes('pack exceeds maximum allowed size')) {
       tail = '';
       say(
-        `The push is larger than the ${megabytes(mostBytes)} that this node accepts. Push the same commit from a shallow clone, which has no history, or use Deploy App.`,
+        `The push is larger than the ${formatSize(mostBytes)} that this node accepts. Push the same commit from a shallow clone, which has no history, or use Deploy App.`,
       );
     }
     if (!gone.aborted) process.stdout.write(chunk);

@@ -1,15 +1,15 @@
 /** Docker has no quota for containers on ext4. So this guard removes the container that is filling the disk, while deploys still have room. */
 import { statfsSync } from 'node:fs';
+import { formatSize } from '../../core/model/format';
 import { removeFromDocker } from '../docker/api';
 import { LIMITS } from '../../protocol/rules';
-import { megabytes } from '../system/files';
 import { MB } from './budget';
 import type { Report } from './workloads';
 import { measureWritten, type Unit, type Written } from './written';
 
 /** `reserve` stays free, or up to three times as much on a large disk. An app that holds less than `harmless` is never blamed. */
 const RULES = {
-  bytes: { reserve: 3 * LIMITS.diskReserveBytes, harmless: 64 * MB, describe: megabytes },
+  bytes: { reserve: 3 * LIMITS.diskReserveBytes, harmless: 64 * MB, describe: formatSize },
   files: { reserve: 100_000, harmless: 5_000, describe: (count: number) => `${count} files` },
 };
 

@@ -1,5 +1,5 @@
 /** The kernel acts only when swap is full too, and then kills the largest process. This guard acts earlier, and kills the one that grows. */
-import { megabytes } from '../system/files';
+import { formatSize } from '../../core/model/format';
 import { Durations, now, SECOND } from '../system/timing';
 import { adviseMoreMemory, MB, type Budget, type NodeKind } from './budget';
 import { IS_V2, readKernel, sumOf, writeKernel } from './groups';
@@ -8,7 +8,7 @@ import { BUILD, type Report, type Workload } from './workloads';
 const SETTLE_MS = 3 * SECOND;
 
 /**
- * Tells a leak from an app that is merely large. Memory is followed in steps of 5 %. A process still grows while its steps keep
+ * Tells a leak from an app that is merely large. Memory is followed in steps of 5%. A process still grows while its steps keep
  * coming at their own pace, whether that is seconds or days. When they stop, its size counts as settled.
  */
 export class Growth {
@@ -96,19 +96,22 @@ export class MemoryGuard {
     const [worst] = suspects.toSorted((a, b) => blameOf(b) - blameOf(a));
     const hasLasted = this.#shortage.longerThan(PATIENCE_MS, worst === undefined ? [] : ['node']).length > 0;
     if (worst !== undefined && (hasLasted || blameOf(worst) > worst.used / 10))
-      this.#kill(worst, `It had grown to ${megabytes(worst.used)}, and the apps on its node ${cause}. ${this.#advice}`);
+      this.#kill(
+        worst,
+        `It had grown to ${formatSize(worst.used)}, and the apps on its node ${cause}. ${this.#advice}`,
+      );
   }
 
   #findShortage(confined: Measured[], fairShare: number, budget: Budget) {
     const processes = confined.filter(({ id }) => id !== BUILD);
     const isStalled = this.#isStalled(total(confined) > PROTECTED * budget.memory ? processes : []);
-    const mayUse = (bytes: number): string => `may use ${megabytes(bytes)} together`;
+    const mayUse = (bytes: number): string => `may use ${formatSize(bytes)} together`;
     if (total(processes) > budget.withoutBuild) return { suspects: processes, cause: mayUse(budget.withoutBuild) };
     if (total(confined) > budget.withBuild) return { suspects: confined, cause: mayUse(budget.withBuild) };
     if (!isStalled) return undefined;
     return {
       suspects: confined.filter(({ id, used }) => id === BUILD || used > fairShare),
-      cause: `were waiting for swap, because they share ${megabytes(budget.memory)} of real memory`,
+      cause: `were waiting for swap, because they share ${formatSize(budget.memory)} of real memory`,
     };
   }
 
@@ -135,7 +138,7 @@ export class MemoryGuard {
     this.#kill(
       each,
       hasLimit
-        ? `Its limit is ${megabytes(limit)}. Look for a leak, or raise the limit in App Settings.`
+        ? `Its limit is ${formatSize(limit)}. Look for a leak, or raise the limit in App Settings.`
         : `The apps on its node had used up their memory. ${this.#advice}`,
     );
   }

@@ -1,4 +1,5 @@
 /** Adds, changes and destroys the Redis of an app. */
+import { formatSize } from '../../core/model/format';
 import { addRedisProblem, REDIS_MEMORY_MB, REDIS_VARIABLE, spareCopies } from '../../core/model/redis';
 import type { Input, Result } from '../../protocol';
 import { MAX_REDIS, REDIS_VERSION } from '../../protocol/redis';
@@ -12,7 +13,6 @@ import { updateRedis, updateStore, type RedisRecord, type Store } from '../clust
 import { requireAgents } from '../cluster/versions';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
-import { megabytes } from '../system/files';
 import { every, MINUTE, SECOND } from '../system/timing';
 import { mustSend, type Command } from './client';
 import { loginOf, OWN_DATABASE, portOf, urlOf } from './settings';
@@ -89,7 +89,7 @@ async function setRedis(agent: Agent, _: Stream, { app, ...settings }: Input<'se
   if (memoryMb < store.memoryMb && !isCache && usedBytes > memoryMb * 2 ** 20)
     throw new AgentError(
       'invalidInput',
-      `The Redis of ${app} uses ${megabytes(usedBytes)}, so it would refuse writes. Delete keys first, or choose a higher limit.`,
+      `The Redis of ${app} uses ${formatSize(usedBytes)}, so it would refuse writes. Delete keys first, or choose a higher limit.`,
     );
   await updateStore(store.id, (current) => ({ ...current, ...settings }));
 }

@@ -1,7 +1,7 @@
 /** Checks that a node can run a Redis, and installs the package beside a Redis or a Valkey that the node may have already. */
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { joinNames } from '../../core/model/format';
+import { formatSize, joinNames } from '../../core/model/format';
 import { reservedMbOf, reservedMbOfAll } from '../../core/model/redis';
 import type { Input } from '../../protocol';
 import { MAX_REDIS, REDIS_PACKAGE, REDIS_PORTS, REDIS_SETTINGS, REDIS_VERSION } from '../../protocol/redis';
@@ -12,7 +12,7 @@ import { isTaken } from '../database/server/install';
 import { AgentError } from '../errors';
 import { adviseMoreMemory, MIN_BYTES, MB } from '../limits/budget';
 import { findMisfits } from '../limits/misfits';
-import { megabytes, readDisk } from '../system/files';
+import { readDisk } from '../system/files';
 import { Queue } from '../system/timing';
 import { addPackage, isBeingAdded } from '../upkeep/apt';
 import { PROGRAM } from './units';
@@ -54,7 +54,7 @@ export async function prepareRedis(agent: Agent, { app, memoryMb }: Input<'prepa
     const neededBytes = LIMITS.diskReserveBytes + 2 * addedMb * MB;
     const { freeBytes } = await readDisk('/var/lib');
     if (freeBytes < neededBytes)
-      throw refuse(`only ${megabytes(freeBytes)} of its disk are free. Make room for ${megabytes(neededBytes)}.`);
+      throw refuse(`only ${formatSize(freeBytes)} of its disk are free. Make room for ${formatSize(neededBytes)}.`);
   }
   if (!isInstalled() || !existsSync(REDIS_SETTINGS)) await installRedis();
 }

@@ -31,5 +31,3 @@ export async function readDisk(folder = '/var/lib/docker'): Promise<{ freeBytes:
   const { bavail, blocks, bsize } = await withoutThreads(() => statfsSync(folder));
   return { freeBytes: bavail * bsize, totalBytes: blocks * bsize };
 }
-
-export const megabytes = (bytes: number): string => `${Math.ceil(bytes / 2 ** 20)} MB`;

@@ -1,6 +1,6 @@
 /** The command of deis-update.service. It runs beside the agent's service, so that a restart of that does not cut dpkg off. */
 import { existsSync } from 'node:fs';
-import { joinNames } from '../../core/model/format';
+import { formatSize, joinNames } from '../../core/model/format';
 import { DATABASE_SETTINGS, DATABASE_UNITS } from '../../protocol/database/server';
 import { OLD_TIME_ZONES } from '../../protocol/packages';
 import { REDIS_PACKAGE, REDIS_SETTINGS } from '../../protocol/redis';
@@ -8,7 +8,7 @@ import { messageOf } from '../errors';
 import { UNITS, type Input, type Result } from '../../protocol';
 import { LIMITS } from '../../protocol/rules';
 import { callOwnAgent } from '../system/callOwnAgent';
-import { megabytes, readDisk } from '../system/files';
+import { readDisk } from '../system/files';
 import { mustRun } from '../system/program';
 import { every, log, MINUTE, SECOND } from '../system/timing';
 import { TURN } from '../../protocol/upkeep';
@@ -118,7 +118,7 @@ async function addOldTimeZones(): Promise<string | undefined> {
 /** Resolves with the reasons why some updates were left out. */
 async function update(address: string): Promise<string[]> {
   const { freeBytes } = await readDisk('/usr');
-  if (freeBytes < LIMITS.diskReserveBytes) throw new Error(`The disk is full: ${megabytes(freeBytes)} are free`);
+  if (freeBytes < LIMITS.diskReserveBytes) throw new Error(`The disk is full: ${formatSize(freeBytes)} are free`);
   // One source that fails does not hold up the updates of the others.
   const deadSource = await readPackageLists().then(() => undefined, messageOf);
   const isBlacklisted = await readBlacklist();

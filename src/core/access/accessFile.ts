@@ -1,6 +1,7 @@
 import { createCipheriv, createDecipheriv, createHash, randomBytes, scrypt } from 'node:crypto';
 import * as v from 'valibot';
 import { ClusterError, invalidInput } from '../model/errors';
+import { formatSize } from '../model/format';
 import { parseJson } from '../parse/reply';
 import { MAX_ACCESS_FILE_BYTES } from './maxAccessFileBytes';
 
@@ -60,7 +61,7 @@ export async function encryptAccess(cluster: string, text: string, passphrase: s
 export function readAccessFile(text: string): AccessFile {
   if (Buffer.byteLength(text) > MAX_ACCESS_FILE_BYTES) {
     throw invalidInput(
-      `This file was not saved by Export Access: it is larger than ${MAX_ACCESS_FILE_BYTES / 1024} KB.`,
+      `This file was not saved by Export Access: it is larger than ${formatSize(MAX_ACCESS_FILE_BYTES)}.`,
     );
   }
   // A file that was copied from a note or a message may have other text around it.

@@ -1,4 +1,5 @@
 import { Transform, type Readable } from 'node:stream';
+import { formatSize } from '../model/format';
 import { MB } from '../model/measures';
 import type { DeployContext } from '../ports/apps';
 import type { PackedFolder } from '../ports/programs';
@@ -11,16 +12,13 @@ export function upload(
   context: DeployContext,
   dockerfile?: string,
 ): Readable {
-  const title = `Uploading ${describeSize(folder.bytes)} to ${node.endpoint.name}`;
+  const title = `Uploading ${formatSize(folder.bytes)} to ${node.endpoint.name}`;
   context.report(title, 0.1);
   return counted(folder.open(dockerfile), (sent) => {
     const part = Math.min(1, sent / Math.max(1, folder.bytes));
-    context.report(title, 0.1 + 0.2 * part, { detail: `${Math.floor(part * 100)} %` });
+    context.report(title, 0.1 + 0.2 * part, { detail: `${Math.floor(part * 100)}%` });
   });
 }
-
-const describeSize = (bytes: number): string =>
-  bytes < MB ? `${Math.ceil(bytes / 1024)} kB` : `${(bytes / MB).toFixed(1)} MB`;
 
 /** Reports each whole megabyte. */
 export function counted(source: Readable, onSent: (bytes: number) => void): Readable {

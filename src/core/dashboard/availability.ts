@@ -59,6 +59,6 @@ export function evaluatePeriods(periods: readonly Period[], from: number, lastAt
   return { measuredMs, outages, ...(measuredMs === 0 ? {} : { share: upMs / measuredMs }) };
 }
 
-/** `99.98 %`. Rounded down, so that 100 % means no outage. */
+/** `99.98%`. Rounded down, so that 100% means no outage. */
 export const formatShare = (share: number): string =>
-  `${(Math.floor(share * 10_000) / 100).toFixed(share === 1 ? 0 : 2)} %`;
+  `${(Math.floor(share * 10_000) / 100).toFixed(share === 1 ? 0 : 2)}%`;

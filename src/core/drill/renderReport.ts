@@ -122,7 +122,7 @@ function describeData({ data, support }: DrillMeasurement, words: OutageWords): 
     return ` ${storage}, the platform's storage, did not answer ${after}, so its data may not be fully replicated.`;
   }
   return (
-    ` Only ${percent} % of the platform's data was fully replicated ${after}. ` +
+    ` Only ${percent}% of the platform's data was fully replicated ${after}. ` +
     `Wait until ${storage} has copied the rest before you power off another node.`
   );
 }

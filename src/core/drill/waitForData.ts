@@ -33,7 +33,7 @@ export async function waitForData(
       const at = await readExactTime(clock, lasting.signal);
       return { replicatedPercent, afterSeconds: Math.round((at - onAt) / 1000) };
     }
-    const state = replicatedPercent === null ? 'no answer' : `${replicatedPercent} % of the data is fully replicated`;
+    const state = replicatedPercent === null ? 'no answer' : `${replicatedPercent}% of the data is fully replicated`;
     onProgress(`Waiting for ${storage.name}: ${state}`);
     await clock.sleep(POLL_MS, run.signal).catch(() => undefined);
   }

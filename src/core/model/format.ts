@@ -1,3 +1,5 @@
+import { MB } from './measures';
+
 export const MAX_NAMES = 10;
 
 /** For every list of names that can be long: `a, b, c and 10 more`. `max` is for places with less room than a message. */
@@ -30,9 +32,20 @@ export function formatAge(milliseconds: number): string {
   return hours < 48 ? `${hours} h` : `${Math.round(hours / 24)} days`;
 }
 
-/** `8 MB`, `1.2 GB`. */
-export const formatSize = (bytes: number): string =>
-  bytes < 2 ** 30 ? `${Math.ceil(bytes / 2 ** 20)} MB` : `${(bytes / 2 ** 30).toFixed(1)} GB`;
+/** From 1,000 to 1,023 of the smaller unit count as one. */
+const toThreeDigits = (amount: number): number => Number(Math.max(1, amount).toPrecision(3));
+
+/** Three digits at most: `12 kB`, `8 MB`, `1.25 GB`, `186 GB`. Not for a setting that users type in megabytes. */
+export function formatSize(bytes: number): string {
+  const kilobytes = Math.ceil(bytes / 1024);
+  if (kilobytes > 0 && kilobytes < 1000) return `${kilobytes} kB`;
+  const megabytes = Math.ceil(bytes / MB);
+  if (megabytes < 1000) return `${megabytes} MB`;
+  const gigabytes = megabytes / 1024;
+  return Math.round(gigabytes) < 1000 ? `${toThreeDigits(gigabytes)} GB` : `${toThreeDigits(gigabytes / 1024)} TB`;
+}
+
+export const formatMb = (megabytes: number): string => formatSize(megabytes * MB);
 
 /** Soft hyphens, zero-width characters and direction marks, which copied text may contain. */
 const INVISIBLE = /[\u00ad\u200b-\u200f\u202a-\u202e\u2060-\u2064\ufeff]/g;

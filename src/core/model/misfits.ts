@@ -1,3 +1,5 @@
+import { formatMb } from './format';
+
 /** A running app that would not fit into the memory limit that an update brings to its node. */
 export interface Misfit {
   readonly app: string;
@@ -11,7 +13,8 @@ export const describeMisfits = (misfits: readonly Misfit[]): string =>
   [
     'The update limits the memory of apps.',
     ...misfits.map(
-      ({ app, node, usedMb, limitMb }) => `${app} uses ${usedMb} MB on ${node}, whose apps will share ${limitMb} MB.`,
+      ({ app, node, usedMb, limitMb }) =>
+        `${app} uses ${formatMb(usedMb)} on ${node}, whose apps will share ${formatMb(limitMb)}.`,
     ),
     'A process that does not fit is repeatedly killed and restarted. Scale these apps down or add nodes first.',
   ].join(' ');

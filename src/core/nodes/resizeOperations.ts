@@ -3,7 +3,7 @@ import { redisNodeMb } from '../model/redis';
 import { sizesIn, type Size } from '../model/cloud';
 import { DATABASE_NODE_MB } from '../model/database';
 import { invalidInput } from '../model/errors';
-import { joinNames } from '../model/format';
+import { formatMb, joinNames } from '../model/format';
 import { machineWord } from '../model/providers';
 import type { OperationContext } from '../model/requests';
 import type { ClusterSnapshot } from '../model/snapshot';
@@ -43,10 +43,10 @@ export function createResizeOperations(parts: OperatorParts) {
     const nodeMb = parts.snapshotOf(run.clusterId).database === undefined ? 0 : DATABASE_NODE_MB;
     const findRefusal = (size: Size): string | undefined => {
       if (size.memoryMb < nodeMb)
-        return `${size.slug} is too small: the cluster's databases need nodes with ${nodeMb} MB of memory.`;
+        return `${size.slug} is too small: the cluster's databases need nodes with ${formatMb(nodeMb)} of memory.`;
       const neededMb = redisNodeMb(parts.snapshotOf(run.clusterId));
       if (size.memoryMb < neededMb)
-        return `${size.slug} is too small: the Redis of the apps needs nodes with ${neededMb} MB of memory.`;
+        return `${size.slug} is too small: the Redis of the apps needs nodes with ${formatMb(neededMb)} of memory.`;
       if (size.diskGb < diskGb)
         return `${size.slug} has a disk of ${size.diskGb} GB, and a node's disk of ${diskGb} GB can't shrink.`;
       return run.platform.planning.checkSize(size, spec).find(({ isWarning }) => !isWarning)?.message;

@@ -1,7 +1,7 @@
 import { sizesIn, type Region, type Size, type Image } from '../model/cloud';
 import type { ClusterSpec } from '../model/cluster';
 import { formatMoney } from '../model/cost';
-import { joinNames } from '../model/format';
+import { formatMb, joinNames } from '../model/format';
 import { obstacle, type Obstacle } from '../model/obstacles';
 import { machineWord } from '../model/providers';
 import type { Planning } from '../ports/platformTraits';
@@ -72,7 +72,7 @@ export function cheapestFitting(sizes: readonly Size[], regionSlug: string, { mi
 function suggestSize(size: Size | undefined, spec: ClusterSpec): string {
   return size === undefined
     ? `No size in ${spec.regionSlug} has a large enough disk.`
-    : `The cheapest size that works is ${size.slug} (${size.memoryMb} MB, ${size.diskGb} GB, ${formatMoney(size.priceMonthly, spec)} a month each).`;
+    : `The cheapest size that works is ${size.slug} (${formatMb(size.memoryMb)}, ${size.diskGb} GB, ${formatMoney(size.priceMonthly, spec)} a month each).`;
 }
 
 interface ImageFacts {

@@ -1,7 +1,7 @@
 import type { Account, Size } from '../model/cloud';
 import type { ClusterSpec } from '../model/cluster';
 import { formatMoney, formatPrice, priceOf } from '../model/cost';
-import { capitalize } from '../model/format';
+import { capitalize, formatMb } from '../model/format';
 import { listPorts } from '../model/network';
 import { failureTolerance, quorumSize } from '../model/quorum';
 import type { Obstacle, Verdict } from '../model/obstacles';
@@ -76,7 +76,7 @@ export function renderObstacles(obstacles: readonly Obstacle[]): string {
 function renderResources({ spec, account, size, texts, onComputer }: PlanFacts): string {
   const names = `${plain(nodeName(spec.prefix, 1))} to ${plain(nodeName(spec.prefix, spec.instances))}`;
   const dimensions =
-    size === undefined ? '' : ` (${size.memoryMb} MB memory, ${size.vcpus} vCPU, ${size.diskGb} GB disk)`;
+    size === undefined ? '' : ` (${formatMb(size.memoryMb)} memory, ${size.vcpus} vCPU, ${size.diskGb} GB disk)`;
   const rows =
     onComputer === undefined
       ? [

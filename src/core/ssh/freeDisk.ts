@@ -1,3 +1,4 @@
+import { formatMb } from '../model/format';
 import { parseDf } from '../parse/df';
 import type { NodeConnection } from '../ports/nodeConnection';
 import { runCommand } from './command';
@@ -18,7 +19,7 @@ export async function freeDiskMb(node: NodeConnection, signal?: AbortSignal): Pr
 export async function describeFullDisk(node: NodeConnection): Promise<string> {
   try {
     const freeMb = (await freeDiskMb(node)) ?? Infinity;
-    return freeMb < MIN_FREE_MB ? `The disk of ${node.endpoint.name} is full: ${freeMb} MB free. ` : '';
+    return freeMb < MIN_FREE_MB ? `The disk of ${node.endpoint.name} is full: ${formatMb(freeMb)} free. ` : '';
   } catch {
     return ''; // Optional detail of another error.
   }

@@ -1,4 +1,5 @@
 import type { ClusterNode } from '../model/cluster';
+import { formatMb } from '../model/format';
 import type { NodeSnapshot, NodeState, NodeVitals, Vote } from '../model/snapshot';
 import { currentStatus, type MachineSeen, type NodeSeen, type Observation } from './observation';
 import type { TrackedCluster } from './tracked';
@@ -140,11 +141,11 @@ function problemOf(node: {
 /** Reports low disk space or memory. */
 function shortage(vitals: NodeVitals): string | undefined {
   if (isDiskNearlyFull(vitals.diskFreeMb, vitals.diskTotalMb)) {
-    return `The disk is almost full: ${vitals.diskFreeMb} MB of ${vitals.diskTotalMb} MB are free.`;
+    return `The disk is almost full: ${formatMb(vitals.diskFreeMb)} of ${formatMb(vitals.diskTotalMb)} are free.`;
   }
   const free = vitals.memoryAvailableMb + vitals.swapTotalMb - vitals.swapUsedMb;
   if (free < MIN_FREE_MEMORY_MB) {
-    return `The memory is almost full: ${free} MB are free, including swap.`;
+    return `The memory is almost full: ${formatMb(free)} are free, including swap.`;
   }
   return undefined;
 }

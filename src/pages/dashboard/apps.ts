@@ -20,7 +20,7 @@ function formatTotals(app: AppTraffic, from = 0, to = Infinity): string[] {
   const [requests = 0, failed = 0, totalMs = 0] = [app.requests, app.failed, app.totalMs].map((values) =>
     sumOfSteps(values.slice(from, to)),
   );
-  const share = failed === 0 ? '' : ` (${Number(((100 * failed) / requests).toPrecision(2))} %)`;
+  const share = failed === 0 ? '' : ` (${Number(((100 * failed) / requests).toPrecision(2))}%)`;
   return [
     formatCount(requests),
     formatCount(failed) + share,

@@ -61,7 +61,7 @@ export const header = (...names: readonly string[]): HTMLElement =>
   element('tr', {}, ...names.map((name) => element('th', { scope: 'col' }, name)));
 
 const describeCoverage = (share: number): string =>
-  `Measured for ${share < 0.01 ? 'less than 1' : Math.floor(share * 100)} % of this period. Nothing is measured while VS Code is closed; ` +
+  `Measured for ${share < 0.01 ? 'less than 1' : Math.floor(share * 100)}% of this period. Nothing is measured while VS Code is closed; ` +
   'those times are left blank and do not count as outages.';
 
 /** Outages are taller than the measured time, so that colour is not needed to see them. */

@@ -8,9 +8,9 @@ import { dashOf, type Theme } from '../shared/theme';
 import { axesOf, HEIGHT, widthOf } from './axes';
 
 export const MEASURES = [
-  { key: 'memory', title: 'Memory', unit: ' %', max: 100 },
-  { key: 'swap', title: 'Swap', unit: ' %', max: 100 },
-  { key: 'disk', title: 'Disk', unit: ' %', max: 100 },
+  { key: 'memory', title: 'Memory', unit: '%', max: 100 },
+  { key: 'swap', title: 'Swap', unit: '%', max: 100 },
+  { key: 'disk', title: 'Disk', unit: '%', max: 100 },
   { key: 'load', title: 'Load (1 minute)', unit: '', max: undefined },
 ] as const;
 type Measure = (typeof MEASURES)[number];

@@ -18,7 +18,7 @@ export async function readAuthorities(setting: string): Promise<string[]> {
   const unreadable = (error: unknown): never => refuse(`can't be read (${nodeCode(error)})`);
   if (!path.isAbsolute(file)) refuse('is not a full path');
   const found = await stat(file).catch(unreadable);
-  if (!found.isFile() || found.size > MAX_BYTES) refuse('is not a file of at most 1 MiB');
+  if (!found.isFile() || found.size > MAX_BYTES) refuse('is not a file of at most 1 MB');
   const bytes = await readFile(file).catch(unreadable);
   try {
     const blocks = decodeText(bytes).match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? [bytes];

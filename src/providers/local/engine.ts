@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { release } from 'node:os';
 import * as v from 'valibot';
 import { isLoopback } from '../../adapters/net/serviceUrl';
+import { formatMb } from '../../core/model/format';
 import { asJson, parseLine, unusable, type Docker } from './docker';
 
 /** `--cgroupns` came with 20.10. */
@@ -86,7 +87,7 @@ function problemOf({ system, version, security }: v.InferOutput<typeof Info>): s
 export function memoryProblem({ memoryMb }: Engine, nodes: number): string | undefined {
   const needed = nodes * NEEDS.memoryMbOfNode;
   return needed > memoryMb
-    ? `Docker has too little memory: it has ${memoryMb} MB, but ${nodes} nodes need ${needed} MB. Give it more in the settings of Docker Desktop, or choose fewer nodes.`
+    ? `Docker has too little memory: it has ${formatMb(memoryMb)}, but ${nodes} nodes need ${formatMb(needed)}. Give it more in the settings of Docker Desktop, or choose fewer nodes.`
     : undefined;
 }
 
@@ -122,10 +123,9 @@ export function kernelWarnings(
 
 /** What the plan must say before a cluster is created, a sentence each. */
 export function describeNeeds(nodes: number): string[] {
-  const gb = (mb: number): string => `${(mb / 1000).toFixed(1)} GB`;
   return [
     `The ${nodes} nodes are privileged containers: a program that takes over a node has root access to the machine on which Docker runs.`,
-    `They take about ${gb(nodes * NEEDS.memoryMbOfNode)} of memory and ${gb(NEEDS.diskMbOfImage + nodes * NEEDS.diskMbOfNode)} of disk, and more for apps.`,
+    `They take about ${formatMb(nodes * NEEDS.memoryMbOfNode)} of memory and ${formatMb(NEEDS.diskMbOfImage + nodes * NEEDS.diskMbOfNode)} of disk, and more for apps.`,
     'Their ports are open on 127.0.0.1 only. They start again with Docker until you power them off or destroy the cluster.',
   ];
 }

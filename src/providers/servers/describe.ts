@@ -1,4 +1,5 @@
 /** The servers' part of the plan, in markdown. */
+import { formatMb } from '../../core/model/format';
 import { listPorts } from '../../core/model/network';
 import { describeLogin } from '../../core/model/serverLogin';
 import { SERVER_TOOL } from '../../core/model/servers';
@@ -20,7 +21,7 @@ export function describeServers(servers: readonly Placed[]): string {
     publicAddress ?? 'none',
     card === undefined ? 'none' : `${card.address} on ${plain(card.name)}, MTU ${card.mtu}`,
     plain(
-      `${facts.one('architecture')}, ${facts.one('memory')} MB, ${Math.floor(Number(facts.one('disk')) / 1024)} GB free`,
+      `${facts.one('architecture')}, ${formatMb(Number(facts.one('memory')))}, ${formatMb(Number(facts.one('disk')))} free`,
     ),
   ]);
   const head = ['Login', 'Address for visitors', 'Private address', 'Size'];

@@ -1,3 +1,4 @@
+import { formatMb } from '../../core/model/format';
 import { obstacle, warning, type Obstacle } from '../../core/model/obstacles';
 import type { ServerLogin } from '../../core/model/serverLogin';
 import { OLD_UNDO_WARNING, UNDO_COMMAND } from '../../core/model/servers';
@@ -89,22 +90,22 @@ const checkClock = ({ login: { name }, facts: { aheadSeconds } }: Probed): Obsta
   );
 
 function checkRoom({ login: { name }, facts }: Probed): Obstacle[] {
-  const memory = facts.one('memory');
-  const available = facts.one('available');
-  const disk = facts.one('disk');
+  const memory = Number(facts.one('memory'));
+  const available = Number(facts.one('available'));
+  const disk = Number(facts.one('disk'));
   return [
-    ...(Number(memory) < MIN_MEMORY_MB
-      ? [obstacle(`${name} has ${memory} MB of memory. Use a server with at least 512 MB.`)]
+    ...(memory < MIN_MEMORY_MB
+      ? [obstacle(`${name} has ${formatMb(memory)} of memory. Use a server with at least 512 MB.`)]
       : when(
-          Number(available) < MIN_AVAILABLE_MB,
+          available < MIN_AVAILABLE_MB,
           obstacle(
-            `${name} has ${available} MB of free memory, and a node needs ${MIN_AVAILABLE_MB} MB. Stop other programs on it.`,
+            `${name} has ${formatMb(available)} of free memory, and a node needs ${formatMb(MIN_AVAILABLE_MB)}. Stop other programs on it.`,
           ),
         )),
     ...when(
-      Number(disk) < MIN_DISK_MB,
+      disk < MIN_DISK_MB,
       obstacle(
-        `${name} has ${disk} MB of free disk space in /var/lib, and a node needs ${MIN_DISK_MB} MB. Free some space.`,
+        `${name} has ${formatMb(disk)} of free disk space in /var/lib, and a node needs ${formatMb(MIN_DISK_MB)}. Free some space.`,
       ),
     ),
   ];

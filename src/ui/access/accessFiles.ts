@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { MAX_ACCESS_FILE_BYTES } from '../../core/access/maxAccessFileBytes';
 import { ClusterError, messageOf } from '../../core/model/errors';
+import { formatSize } from '../../core/model/format';
 import { decodeText } from '../../core/parse/lines';
 
 export const FILTERS = { 'Access to a Deis cluster': ['json'] };
@@ -14,7 +15,7 @@ export async function readAccess(file: vscode.Uri): Promise<string> {
   } catch (error) {
     throw invalid(`Can't read ${file.fsPath}: ${messageOf(error)}`, error);
   }
-  throw invalid(`${file.fsPath} is not from Export Access: it is larger than ${MAX_ACCESS_FILE_BYTES / 1024} KB.`);
+  throw invalid(`${file.fsPath} is not from Export Access: it is larger than ${formatSize(MAX_ACCESS_FILE_BYTES)}.`);
 }
 
 const invalid = (message: string, cause?: unknown): ClusterError =>

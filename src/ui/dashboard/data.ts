@@ -2,7 +2,7 @@ import { findClosestToLimit, REMOVE_APP_IMAGES, type ClosestNode } from '../../c
 import { findPeriods, type Period } from '../../core/dashboard/availability';
 import type { Sample, NodeSample } from '../../core/dashboard/sample';
 import { formatCostSoFar, formatPrice } from '../../core/model/cost';
-import { capitalize } from '../../core/model/format';
+import { capitalize, formatMb } from '../../core/model/format';
 import { type ClusterSnapshot, harmfulOverload } from '../../core/model/snapshot';
 import { canResize } from '../needs';
 import { NODE_STATES, isStale, lastSeen, nameState } from '../words';
@@ -203,8 +203,8 @@ function describeLimits(
   if (overload !== undefined) return { isHigh: true, text: overload.problem };
   if (closest === undefined) return undefined;
   const { node, resource, share, usedMb, totalMb, remedy } = closest;
-  const size = `${Math.round(usedMb)} of ${totalMb} MB`;
-  const use = `${node}: ${resource === 'disk' ? 'disk' : 'memory and swap'} ${Math.round(share * 100)} % full (${size}).`;
+  const size = `${formatMb(Math.round(usedMb))} of ${formatMb(totalMb)}`;
+  const use = `${node}: ${resource === 'disk' ? 'disk' : 'memory and swap'} ${Math.round(share * 100)}% full (${size}).`;
   if (remedy === undefined && reporting < cluster.nodes.length) {
     const text =
       reporting === 0

@@ -3,7 +3,7 @@ import type { DatabasePlan } from '../../core/database/databaseOperations';
 import { DATABASE_VARIABLE, type AppBeforeDatabase } from '../../core/model/database';
 import { appOfDatabase, furtherNameOf, furtherNamesProblem, variableOf } from '../../core/model/databaseNames';
 import { invalidInput } from '../../core/model/errors';
-import { joinNames } from '../../core/model/format';
+import { formatMb, joinNames } from '../../core/model/format';
 import { isBilled } from '../../core/model/providers';
 import type { FoundApp } from '../calls/findApp';
 import type { Arguments } from '../arguments';
@@ -132,7 +132,7 @@ async function ask(
 }
 
 const describeSmallNodes = (nodeMb: number): string =>
-  `A database needs nodes with ${nodeMb / 1024} GB of memory, and these nodes have less.`;
+  `A database needs nodes with ${formatMb(nodeMb)} of memory, and these nodes have less.`;
 
 /** False: the user has cancelled. */
 async function confirmAndAdd(

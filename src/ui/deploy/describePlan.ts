@@ -1,4 +1,5 @@
 import { nodeMbFor, type Line, type Plan, type Note } from '../../core/deploy/plan/plan';
+import { formatMb } from '../../core/model/format';
 import { describeDockerfile } from './offerDockerfile';
 
 /** The texts come from the folder's files, and must not become links, pictures or HTML. */
@@ -22,7 +23,7 @@ export function describePlan(plan: Plan, cluster: string | undefined): string {
     return `| ${line.kind === 'app' ? `**${text}**` : text}${state === '' ? '' : ` (${state})`} | ${reason} |`;
   };
   const nodeMb = nodeMbFor(plan);
-  const size = nodeMb === undefined ? '' : `, with nodes of ${nodeMb / 1024} GB for the database`;
+  const size = nodeMb === undefined ? '' : `, with nodes of ${formatMb(nodeMb)} for the database`;
   return [
     `# Plan for ${app}`,
     `It goes to ${cluster === undefined ? `a new cluster${size}` : asText(cluster)}. Nothing is created until you confirm, and your code is not changed.`,

@@ -13,7 +13,7 @@ import type { Instance } from '../rows/unitSummary';
 import { summarizeUpkeep, upkeepRows, upkeepWords } from '../upkeep/upkeepRows';
 import { processesWithoutUnit, processName } from '../../core/model/processes';
 import { machineWord, hasAccount } from '../../core/model/providers';
-import { capitalize } from '../../core/model/format';
+import { capitalize, formatMb } from '../../core/model/format';
 import { showProcess, type ShownProcess } from '../apps/appProcesses';
 
 /** A third would be cut off in a sidebar of the default width. */
@@ -166,13 +166,11 @@ function vitals(node: NodeSnapshot): (readonly [string, string])[] {
     return [];
   }
   return [
-    ['Memory', `${v.memoryAvailableMb} of ${v.memoryTotalMb} MB free`],
-    ['Swap', v.swapTotalMb === 0 ? 'none' : `${v.swapUsedMb} of ${v.swapTotalMb} MB used`],
-    ['Disk', `${gigabytes(v.diskFreeMb)} of ${gigabytes(v.diskTotalMb)} GB free`],
+    ['Memory', `${formatMb(v.memoryAvailableMb)} of ${formatMb(v.memoryTotalMb)} free`],
+    ['Swap', v.swapTotalMb === 0 ? 'none' : `${formatMb(v.swapUsedMb)} of ${formatMb(v.swapTotalMb)} used`],
+    ['Disk', `${formatMb(v.diskFreeMb)} of ${formatMb(v.diskTotalMb)} free`],
   ];
 }
-
-const gigabytes = (megabytes: number): string => (megabytes / 1024).toFixed(1);
 
 function problemRows(cluster: ClusterSnapshot, node: NodeSnapshot): Row[] {
   if (node.problem === undefined) {

@@ -3,6 +3,7 @@ import { formatMoney } from '../../core/model/cost';
 import { DATABASE_NODE_MB } from '../../core/model/database';
 import { sizesIn, type Size } from '../../core/model/cloud';
 import { platformNameOf, type ClusterSpec } from '../../core/model/cluster';
+import { formatMb } from '../../core/model/format';
 import { failureTolerance, quorumSize } from '../../core/model/quorum';
 import type { Choices } from '../../core/model/requests';
 import { count } from '../words';
@@ -43,14 +44,13 @@ export function sizeItems(
 }
 
 export function describeCapacity({ memoryMb, vcpus }: Size): string {
-  const memory = memoryMb < 1024 ? `${memoryMb} MB` : `${memoryMb / 1024} GB`;
-  return `${memory} of memory · ${count(vcpus, 'vCPU')}`;
+  return `${formatMb(memoryMb)} of memory · ${count(vcpus, 'vCPU')}`;
 }
 
 /** The end of a size's description. */
 export const databaseNote = ({ memoryMb }: Size, place: Pick<ClusterSpec, 'platform'> = {}): string =>
   platformNameOf(place) === 'swarm' && memoryMb < DATABASE_NODE_MB
-    ? ` · a database needs ${DATABASE_NODE_MB / 1024} GB`
+    ? ` · a database needs ${formatMb(DATABASE_NODE_MB)}`
     : '';
 
 export function describeSize(size: Size, isCheapest = false): string {

@@ -34,13 +34,13 @@ async function misbehave(t: TestContext, node: SingleNode): Promise<void> {
 
   await t.test('a process that fills the disk is replaced, and its files and its volume go', async () => {
     await node.provokeRestart('leaky', '/fill/4000');
-    assert.match(await named('leaky', 'disk'), /^It had written \d+ MB/);
+    assert.match(await named('leaky', 'disk'), /^It had written [\d.]+ [MG]B/);
     await eventually(async () => assert.equal(await node.shell("find /var/lib/docker -size 50M -name '[0-9]*'"), ''));
   });
 
   await t.test('a process that leaks is replaced', async () => {
     await node.provokeRestart('leaky', '/leak/1000');
-    assert.match(await named('leaky', 'outOfMemory'), /may use 1843 MB together/);
+    assert.match(await named('leaky', 'outOfMemory'), /may use 1\.8 GB together/);
   });
 
   await t.test('so is one whose child takes all memory at once', () => node.provokeRestart('leaky', '/child/1000'));

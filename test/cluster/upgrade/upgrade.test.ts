@@ -117,7 +117,10 @@ it(`A cluster of release ${RELEASE}`, needsRelease(RELEASE), async (story) => {
   await story.test('names an app that would not fit, and installs nothing without consent', async () => {
     const container = await cluster.onNode(first.name, 'docker', 'ps', '--quiet', '--latest');
     await cluster.onNode(first.name, 'docker', 'exec', container, 'sh', '-c', TAKE_MEMORY);
-    await assert.rejects(operator.updates.update(id, context), new RegExp(`site uses 20\\d\\d MB on ${first.name}`));
+    await assert.rejects(
+      operator.updates.update(id, context),
+      new RegExp(`site uses (?:1\\.9\\d|2|2\\.0\\d) GB on ${first.name}`),
+    );
     await assertUpkeep(cluster, () => ({ isAgentOld: true }));
   });
 

@@ -166,7 +166,7 @@ describe('~/.ssh/config', () => {
     await refused('Host "a\n', /line 1: a quote is not closed/);
     await refused('\nUser\n', /line 2: the value is missing/);
     await refused('IdentityFile my key\n', /more than one value/);
-    await refused('#'.repeat(1024 * 1024 + 1), /larger than 1 MiB/);
+    await refused('#'.repeat(1024 * 1024 + 1), /larger than 1 MB/);
   });
 });
 

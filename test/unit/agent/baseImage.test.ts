@@ -180,7 +180,7 @@ describe('The base image of a running build', () => {
     for (const node of cluster.nodes) node.freeBytes = 1_400 * MB;
     await cluster.pass(3);
     const check = () => cluster.run((agent) => checkRoomBesideBase(agent, 1_000 * MB, base));
-    await assert.rejects(check(), /node-2: 1400 MB free, 2000 MB needed/);
+    await assert.rejects(check(), /node-2: 1\.37 GB free, 1\.95 GB needed/);
     cluster.nodes[1].progress = { tags: [TAG] };
     await check();
   });

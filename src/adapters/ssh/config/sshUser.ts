@@ -30,17 +30,17 @@ function userName(): string {
 }
 
 /** The lines of a file. None if it is missing or no regular file, such as /dev/null. @throws ClusterError invalidInput */
-export async function readLines(file: string, maxMib: number): Promise<string[]> {
+export async function readLines(file: string, maxMb: number): Promise<string[]> {
   let bytes: Buffer | undefined;
   try {
     const found = await stat(file);
     if (!found.isFile()) return [];
-    if (found.size <= maxMib * 1024 * 1024) bytes = await readFile(file);
+    if (found.size <= maxMb * 1024 * 1024) bytes = await readFile(file);
   } catch (error) {
     if (hasCode(error, 'ENOENT', 'ENOTDIR')) return [];
     throw invalidInput(`Can't read ${file} (${nodeCode(error)}). Check its permissions.`);
   }
-  if (bytes === undefined) throw invalidInput(`${file} is larger than ${maxMib} MiB. Remove what you don't need.`);
+  if (bytes === undefined) throw invalidInput(`${file} is larger than ${maxMb} MB. Remove what you don't need.`);
   return decodeText(bytes).split(/\r\n|\r|\n/);
 }
 

@@ -1,5 +1,5 @@
 /** Splits a psql script as it arrives, so that text in strings and rows is never taken for a statement. */
-import { megabytes } from '../../system/files';
+import { formatSize } from '../../../core/model/format';
 import { badDump, PART_OF_FOLDER } from './dumpFile';
 import { starting } from './names';
 
@@ -114,7 +114,7 @@ export async function* splitSql(script: AsyncIterable<string>): AsyncGenerator<P
     scanned = state.rest.length;
     if (scanned > MAX_STATEMENT_BYTES)
       throw badDump(
-        `A statement is longer than ${megabytes(MAX_STATEMENT_BYTES)}. Dump again without --inserts, or with Supabase's --use-copy.`,
+        `A statement is longer than ${formatSize(MAX_STATEMENT_BYTES)}. Dump again without --inserts, or with Supabase's --use-copy.`,
       );
   }
   yield [...takeComplete()];

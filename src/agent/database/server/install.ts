@@ -5,7 +5,7 @@ import { rm, rmdir } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { hostname, totalmem } from 'node:os';
 import path from 'node:path';
-import { joinNames } from '../../../core/model/format';
+import { formatSize, joinNames } from '../../../core/model/format';
 import { newId } from '../../cluster/records';
 import { DATABASE_PORTS, DATABASE_PROXY } from '../../../protocol/database/server';
 import { AgentError } from '../../errors';
@@ -13,7 +13,7 @@ import { adviseMoreMemory, databaseNodeMb, MB, readNodeKind } from '../../limits
 import { findMisfits } from '../../limits/misfits';
 import { DATABASE_PACKAGES } from '../../../protocol/packages';
 import type { Result } from '../../../protocol';
-import { megabytes, readDisk, replaceFile } from '../../system/files';
+import { readDisk, replaceFile } from '../../system/files';
 import { mustRun, runProgram, addSystemUser } from '../../system/program';
 import { Queue } from '../../system/timing';
 import { aptGet, findAbsent, withApt } from '../../upkeep/apt';
@@ -44,11 +44,11 @@ export async function isTaken(host: string, port: number): Promise<boolean> {
 
 export async function checkDatabaseNode(): Promise<Result<'checkDatabaseNode'>> {
   if (databaseNodeMb({ kind: readNodeKind(), memory: totalmem() }) === 0)
-    throw refuse(`it has ${megabytes(totalmem())} of memory. Use nodes of at least 1 GB.`);
+    throw refuse(`it has ${formatSize(totalmem())} of memory. Use nodes of at least 1 GB.`);
   if ((await readIdentity()) !== undefined) return { isInstalled: true };
   const { freeBytes } = await readDisk('/var/lib');
   if (freeBytes < NEEDED_BYTES)
-    throw refuse(`only ${megabytes(freeBytes)} of its disk are free. Make room for ${megabytes(NEEDED_BYTES)}.`);
+    throw refuse(`only ${formatSize(freeBytes)} of its disk are free. Make room for ${formatSize(NEEDED_BYTES)}.`);
   for (const port of Object.values(DATABASE_PORTS))
     if (await isTaken('0.0.0.0', port))
       throw refuse(`another program uses port ${port}. Move that program to a different port.`);

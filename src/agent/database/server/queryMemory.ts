@@ -4,10 +4,11 @@
  */
 import { stat } from 'node:fs/promises';
 import { totalmem } from 'node:os';
+import { formatSize } from '../../../core/model/format';
 import type { Agent } from '../../apps/agent';
 import { databaseNodeMb, MB, readNodeKind, type Machine } from '../../limits/budget';
 import { POSTGRES, readKernel, sumOf } from '../../limits/groups';
-import { megabytes, readIfPresent } from '../../system/files';
+import { readIfPresent } from '../../system/files';
 import { mustRun } from '../../system/program';
 import { reportEnding } from './appTroubles';
 import { DATA } from './folders';
@@ -112,7 +113,7 @@ export class QueryMemory {
       reportEnding(
         this.agent,
         database,
-        `it used ${megabytes(bytes)} of memory, and all sessions may use ${megabytes(together)} together. Make the query read fewer rows at once.`,
+        `it used ${formatSize(bytes)} of memory, and all sessions may use ${formatSize(together)} together. Make the query read fewer rows at once.`,
       );
     }
   }

@@ -1,8 +1,8 @@
 /** A standby that needs a part of the log which the primary has dropped retries forever, and Patroni calls it healthy. */
+import { formatSize } from '../../../core/model/format';
 import { failureTolerance } from '../../../core/model/quorum';
 import type { Agent } from '../../apps/agent';
 import type { CopyReport, DatabaseMember, DatabaseServerRecord } from '../../cluster/databaseServerRecord';
-import { megabytes } from '../../system/files';
 import { Durations, log, now, SECOND } from '../../system/timing';
 import { isPrimary } from '../primary';
 import { callPatroni, type PatroniStatus } from './clients';
@@ -31,7 +31,7 @@ export class Rebuild {
     if (primary === undefined || hasData() || patroni?.state === COPYING) return undefined;
     const needed = roomForCopy(primary);
     if (freeBytes >= needed || freeBytes + (await measureData()) >= needed) return undefined;
-    return `a copy needs about ${megabytes(needed)} of free disk. Free some space there.`;
+    return `a copy needs about ${formatSize(needed)} of free disk. Free some space there.`;
   }
 
   /** Resolves with what the other nodes must know. */

@@ -1,11 +1,10 @@
 /** The state of the whole server, from the reports of the nodes. */
-import { joinNames } from '../../../core/model/format';
+import { formatSize, joinNames } from '../../../core/model/format';
 import { remainingTolerance } from '../../../core/model/quorum';
 import type { Agent } from '../../apps/agent';
 import type { CopyReport, DatabaseServerRecord } from '../../cluster/databaseServerRecord';
 import { ASIDE_FOLDER, type DatabaseStatus } from '../../../protocol/database/server';
 import { findCopyShortage } from '../../../protocol/database/copies';
-import { megabytes } from '../../system/files';
 import { describeTrouble } from './appTroubles';
 import { appConnections, readNodeMb, ROOM } from './sizing';
 
@@ -30,7 +29,7 @@ function warnOfDisks(copies: readonly Copy[], isReadOnly: boolean): string[] {
   const fullest = copies.find(({ freeBytes }) => freeBytes === least);
   if (fullest === undefined || least >= ROOM.warning) return [];
   return [
-    `${fullest.hostname} has less than ${Math.floor(least / 2 ** 30) + 1} GB of free disk. Databases become read-only when most nodes have less than ${megabytes(ROOM.readOnly)}. ${advice}`,
+    `${fullest.hostname} has less than ${Math.floor(least / 2 ** 30) + 1} GB of free disk. Databases become read-only when most nodes have less than ${formatSize(ROOM.readOnly)}. ${advice}`,
   ];
 }
 

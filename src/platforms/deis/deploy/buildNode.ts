@@ -1,4 +1,5 @@
 import { ClusterError } from '../../../core/model/errors';
+import { formatMb } from '../../../core/model/format';
 import { onEachNode, throwPermanentError } from '../../../core/ssh/nodes';
 import { runCommand } from '../../../core/ssh/command';
 import { REMOVE_APP_IMAGES } from '../../../core/dashboard/closestToLimit';
@@ -46,7 +47,7 @@ export async function chooseBuildNode(run: Run, bytes: number): Promise<string> 
   if (best !== undefined) return best.name;
   const most = nodes.reduce((a, b) => (b.diskMb > a.diskMb ? b : a));
   throw new ClusterError(
-    `No node has enough disk space for the build: ${most.needMb} MB needed, ${Math.floor(most.diskMb)} MB free on ${most.name}. Remove unused images of apps on a node with: ${REMOVE_APP_IMAGES}`,
+    `No node has enough disk space for the build: ${formatMb(most.needMb)} needed, ${formatMb(Math.floor(most.diskMb))} free on ${most.name}. Remove unused images of apps on a node with: ${REMOVE_APP_IMAGES}`,
     { code: 'diskTooSmall', remedy: 'refresh' },
   );
 }

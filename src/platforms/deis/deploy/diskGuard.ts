@@ -1,4 +1,5 @@
 import { ClusterError } from '../../../core/model/errors';
+import { formatMb } from '../../../core/model/format';
 import { runCommand } from '../../../core/ssh/command';
 import { parseDf, type FileSystemUse } from '../../../core/parse/df';
 import type { Run } from '../../../core/ports/step';
@@ -34,7 +35,7 @@ export async function guardDisk<T>(
       const disk = await readDisk(node, signal).catch(() => undefined);
       if (disk === undefined || disk.freeMb >= reserveMb(disk)) continue;
       full = new ClusterError(
-        `The build was stopped before it filled the disk of ${node.endpoint.name}: ${disk.freeMb} MB were free, and etcd and Ceph need ${reserveMb(disk)}. Use a smaller base image, or larger nodes.`,
+        `The build was stopped before it filled the disk of ${node.endpoint.name}: ${formatMb(disk.freeMb)} were free, and etcd and Ceph need ${formatMb(reserveMb(disk))}. Use a smaller base image, or larger nodes.`,
         { code: 'diskTooSmall' },
       );
     }

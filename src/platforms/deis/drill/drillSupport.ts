@@ -21,7 +21,7 @@ export async function checkStoredData(run: Run): Promise<StoredDataState> {
     if (health.clean === 1) return { isRebalancingOn };
     return {
       isRebalancingOn,
-      weakness: `only ${percentOf(health.clean)} % of the platform's data is fully replicated`,
+      weakness: `only ${percentOf(health.clean)}% of the platform's data is fully replicated`,
     };
   } catch (error) {
     run.signal.throwIfAborted();

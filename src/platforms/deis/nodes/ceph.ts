@@ -153,11 +153,11 @@ async function waitForCopies(run: Run, node: LeavingNode, { isAlive, isOut }: Le
     }
     const { clean } = await readHealth(run, node.name);
     percent = Math.floor(100 * clean);
-    run.report(`${percent} % of the platform's data is fully replicated${where}`);
+    run.report(`${percent}% of the platform's data is fully replicated${where}`);
     return clean === 1;
   };
   const message = (): string =>
-    `Only ${percent} % of the platform's data is fully replicated${where} after ` +
+    `Only ${percent}% of the platform's data is fully replicated${where} after ` +
     `${MAX_COPYING_MS / 60_000} minutes. Ceph is still copying. Run Resume Setup to keep waiting.`;
   try {
     await waitFor(run, () => withQuorum(run, isCopied), {

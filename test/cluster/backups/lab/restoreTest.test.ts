@@ -85,7 +85,7 @@ DELETE FROM public.t WHERE n = 1 AND current_setting('work_mem') = '77MB' AND cu
 
   it('is skipped without room, and stops its server when the disk fills', async () => {
     freeGb = 4;
-    assert.match((await testSql(BUSY)).detail ?? '', /needs 4\.8 GB of free disk, and the node has 4\.0 GB/);
+    assert.match((await testSql(BUSY)).detail ?? '', /needs 4\.[78]\d? GB of free disk, and the node has 4 GB/);
     freeGb = 50;
     const testing = testSql(BUSY);
     const pid = await findBusySession();

@@ -97,7 +97,7 @@ describe('Access to a cluster', () => {
       ['{"version":1}', PASSPHRASE, /not saved by Export Access/],
       ['', PASSPHRASE, /not saved by Export Access/],
       [changed({ version: 2 }), PASSPHRASE, /newer version/],
-      [`${file}${' '.repeat(1024 * 1024)}`, PASSPHRASE, /larger than 1024 KB/],
+      [`${file}${' '.repeat(1024 * 1024)}`, PASSPHRASE, /larger than 1 MB/],
     ];
     for (const [text, passphrase, message] of attempts) {
       await assert.rejects(there.access.import(text, passphrase), message);

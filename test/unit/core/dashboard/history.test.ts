@@ -140,8 +140,8 @@ describe('Availability', () => {
     assert.deepEqual(outages, [{ from: NOW + MINUTE, to: NOW + 2 * MINUTE, isStartKnown: true, end: 'unknown' }]);
   });
 
-  it('Availability shows 100 % only without an outage', () => {
-    assert.deepEqual([1, 0.99999, 0.5].map(formatShare), ['100 %', '99.99 %', '50.00 %']);
+  it('Availability shows 100% only without an outage', () => {
+    assert.deepEqual([1, 0.99999, 0.5].map(formatShare), ['100%', '99.99%', '50.00%']);
   });
 });
 

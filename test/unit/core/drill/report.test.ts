@@ -229,7 +229,7 @@ describe('The report of a fault drill', () => {
     assert.match(reportWith(100), /All of the platform's data is fully replicated\./);
     assert.match(
       reportWith(83),
-      /Only 83 % of the platform's data was fully replicated 15 min after the power-on\. Wait/,
+      /Only 83% of the platform's data was fully replicated 15 min after the power-on\. Wait/,
     );
     assert.match(reportWith(null), /Ceph, the platform's storage, did not answer 15 min after the power-on/);
     assert.doesNotMatch(createReport(measure(probe(() => true)), 'deis', SPEC).markdown, /Ceph|replicated/);

@@ -159,7 +159,7 @@ describe('Preflight', () => {
     it('The message for an unavailable size names the cheapest size that works', () => {
       assertOnly(
         find({ sizes: { value: SIZES.slice(0, 3) } }, { sizeSlug: '512mb' }),
-        /Size "512mb" does not exist.*s-1vcpu-1gb \(1024 MB, 25 GB, \$6 a month/,
+        /Size "512mb" does not exist.*s-1vcpu-1gb \(1 GB, 25 GB, \$6 a month/,
       );
       assert.match(find({}, { sizeSlug: '512mb' })[0]?.message ?? '', /is not available in|is no longer available/);
     });

@@ -124,9 +124,9 @@ describe('The Docker of this computer', () => {
 
   it('must have the memory that the plan names', async () => {
     const engine = await checkEngine(engineWith({ memory: 900 * 2 ** 20 }));
-    assert.match(memoryProblem(engine, 5) ?? '', /900 MB, but 5 nodes need 1000 MB/);
+    assert.match(memoryProblem(engine, 5) ?? '', /900 MB, but 5 nodes need 1 GB/);
     assert.equal(memoryProblem(engine, 3), undefined);
-    assert.match(describeNeeds(5).join(' '), /privileged containers.*1\.0 GB of memory and \d\.\d GB of disk/);
+    assert.match(describeNeeds(5).join(' '), /privileged containers.* 1 GB of memory and \d\.\d GB of disk/);
   });
 });
 

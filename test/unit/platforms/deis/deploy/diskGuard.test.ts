@@ -7,7 +7,7 @@ import type { Run } from '../../../../../src/core/ports/step';
 import type { NodeConnection } from '../../../../../src/core/ports/nodeConnection';
 
 describe('The disk during a build', () => {
-  it("A build is stopped while Ceph's monitor still has its 5 % of the disk", async () => {
+  it("A build is stopped while Ceph's monitor still has its 5% of the disk", async () => {
     let freeMb = 4000;
     const exec = (): Promise<unknown> => {
       freeMb -= 400;
@@ -23,6 +23,6 @@ describe('The disk during a build', () => {
       throw new DOMException('Stopped', 'AbortError');
     });
 
-    await assert.rejects(building, { code: 'diskTooSmall', message: /deis-1: 1600 MB were free/ });
+    await assert.rejects(building, { code: 'diskTooSmall', message: /deis-1: 1\.56 GB were free/ });
   });
 });

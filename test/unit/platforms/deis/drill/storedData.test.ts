@@ -55,7 +55,7 @@ describe("The platform's data in a fault drill", () => {
     const { weakness = '' } = await checkStoredData(nodes.run);
     const report = await wait(2 * MINUTE);
 
-    assert.match(weakness, /^only \d\d % of the platform's data is fully replicated$/);
+    assert.match(weakness, /^only \d\d% of the platform's data is fully replicated$/);
     assert.ok(report?.replicatedPercent === Number(/\d+/.exec(weakness)?.[0]), JSON.stringify(report));
     assert.ok(report.afterSeconds >= 120 && report.afterSeconds < 180, String(report.afterSeconds));
   });
@@ -82,7 +82,7 @@ describe("The platform's data in a fault drill", () => {
 
     assert.throws(
       () => ensureAllowed(copying, {}),
-      /Its current state: only \d+ % of the platform's data is fully replicated\./,
+      /Its current state: only \d+% of the platform's data is fully replicated\./,
     );
     ensureAllowed(copying, { allowDegraded: true });
     assert.equal(copied.weakness, undefined);
@@ -134,7 +134,7 @@ describe("The platform's data in a fault drill", () => {
       },
     });
 
-    assert.deepEqual(messages, [`Waiting for Ceph: ${report?.replicatedPercent} % of the data is fully replicated`]);
+    assert.deepEqual(messages, [`Waiting for Ceph: ${report?.replicatedPercent}% of the data is fully replicated`]);
     assert.ok(report !== undefined && report.afterSeconds < 60, JSON.stringify(report));
   });
 

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import os from 'node:os';
 import path from 'node:path';
+import * as vscode from 'vscode';
 import { ClusterError } from '../../src/core/model/errors';
 import type { ClusterSnapshot, PlatformSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
@@ -47,6 +50,28 @@ describe('Deploy App', () => {
     } finally {
       boxes.restore();
       list.restore();
+    }
+  });
+
+  it('an open folder is the first choice only once it has more than a new repository', async () => {
+    const folder = mkdtempSync(path.join(os.tmpdir(), 'deis-empty-'));
+    const original = Object.getOwnPropertyDescriptor(vscode.workspace, 'workspaceFolders') ?? {};
+    const open = [{ name: 'shop', uri: vscode.Uri.file(folder) }];
+    Object.defineProperty(vscode.workspace, 'workspaceFolders', { get: () => open });
+    const list = choosing();
+    try {
+      for (const file of ['.gitignore', 'README.md', 'license-server.js']) {
+        writeFileSync(path.join(folder, file), '');
+        await askForDeploy([]);
+      }
+      assert.deepEqual(
+        list.lists.map(([first]) => first),
+        ['$(beaker) The sample app', '$(beaker) The sample app', '$(folder) shop'],
+      );
+    } finally {
+      list.restore();
+      Object.defineProperty(vscode.workspace, 'workspaceFolders', original);
+      rmSync(folder, { recursive: true });
     }
   });
 

@@ -1,4 +1,4 @@
-import { stat } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { invalidInput } from '../../core/model/errors';
@@ -66,7 +66,17 @@ interface Question {
   readonly offersLast: boolean;
 }
 
-/** The best way is first. Without an open folder that is the sample app. Undefined: cancelled. */
+/** What a new repository has before it has an app. */
+const NOT_OF_AN_APP = /^(?:readme|licen[cs]e)?(?:\.|$)/i;
+
+/** A folder that can't be read counts as filled, so that its deploy names the cause. */
+const isEmpty = (folder: string): Promise<boolean> =>
+  readdir(folder).then(
+    (names) => names.every((name) => NOT_OF_AN_APP.test(name)),
+    () => false,
+  );
+
+/** The best way is first. Unless an open folder has files, that is the sample app. Undefined: cancelled. */
 export async function askForWay(
   services: Services,
   { cluster, app, canPush, offersLast }: Question,
@@ -79,8 +89,13 @@ export async function askForWay(
     items.push({ label, description: `again as ${last.app}`, detail: last.folder, way: { ...last, last } });
   }
   const folders = (vscode.workspace.workspaceFolders ?? []).filter(({ uri }) => uri.scheme === 'file');
+  const empty: WayItem[] = [];
   for (const { name, uri } of folders) {
     const folder = uri.fsPath;
+    if (await isEmpty(folder)) {
+      empty.push({ label: `$(folder) ${name}`, description: 'has no app yet', way: { kind: 'bare', folder } });
+      continue;
+    }
     const hasDockerfile = await deploys.hasDockerfile(folder);
     const build: WayItem = {
       label: `$(folder) ${name}`,
@@ -103,7 +118,8 @@ export async function askForWay(
     detail: 'Shows which process answers',
     way: { kind: 'docker', folder: samplePath(services) },
   };
-  const chosen = await choose(folders.length === 0 ? [...items, sample, image] : [...items, image, sample], {
+  const others = folders.length === empty.length ? [sample, image] : [image, sample];
+  const chosen = await choose([...items, ...others, ...empty], {
     title: app === undefined ? 'What do you want to deploy?' : `What do you want to deploy as ${app}?`,
     placeHolder: `To ${cluster?.name ?? 'a new cluster'}`,
     matchOnDescription: true,

@@ -57,6 +57,16 @@ const PACKED_CODE = [
   },
 ];
 
+const DROPPED_ERRORS = {
+  selector: [
+    'CatchClause[param=null]',
+    'CallExpression[callee.property.name="catch"] > ArrowFunctionExpression[params.length=0]',
+    'CallExpression[callee.property.name="then"] > ArrowFunctionExpression[params.length=0]:nth-child(2)',
+    'MemberExpression[property.name="allSettled"]',
+  ].join(),
+  message: 'Pass the error to reportIfUnexpected or fallBackTo of system/unexpected.ts.',
+};
+
 export default tseslint.config(
   { ignores: ['dist/**', 'node_modules/**', 'test/fixtures/**', '.vscode-test/**', '.cache/**'] },
   { rules: { 'no-restricted-syntax': ['error', ...PACKED_CODE] } },
@@ -109,6 +119,7 @@ export default tseslint.config(
       [...PLATFORMS, ...PROVIDERS, '!**/providers/reservedIpCalls', ...NOT_IN_ENGINE],
     ),
   },
+  { files: ['src/agent/**/*.ts'], rules: { 'no-restricted-syntax': ['error', ...PACKED_CODE, DROPPED_ERRORS] } },
   {
     files: ['src/ui/**/*.ts', 'src/extension.ts', 'src/services.ts', 'src/commands.ts', 'src/rows.ts'],
     rules: forbid(CLIENTS, [...BEHIND_PORTS, '!./providers/descriptors', ...PRACTICE_INSIDE]),

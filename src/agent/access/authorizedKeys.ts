@@ -6,6 +6,7 @@ import { knownAccess, type Access } from './roster';
 import { readIfPresent, replaceFile, STATE_FOLDER } from '../system/files';
 import { runProgram } from '../system/program';
 import { log, SECOND, sleep } from '../system/timing';
+import { reportIfUnexpected } from '../system/unexpected';
 
 /** The comment of the lines that the agent has added. */
 const MARK = ' deis-access-key';
@@ -73,7 +74,7 @@ async function endSessions(revoked: readonly string[]): Promise<void> {
   });
   for (const [pid, fingerprint] of logins) {
     if (!revoked.includes(fingerprint)) continue;
-    const command = await readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => undefined);
+    const command = await readFile(`/proc/${pid}/cmdline`, 'utf8').catch(reportIfUnexpected);
     if (command === undefined || !/^sshd(?:-session)?: \S+ \[priv\]/.test(command)) continue;
     log(`Ending an SSH connection of the revoked key ${fingerprint}.`);
     await runProgram(['sh', '-c', 'kill "$1"', 'sh', pid]);

@@ -10,6 +10,7 @@ import { addressesOf } from '../cluster/clusterView';
 import { CLUSTER_NAME, readState } from '../cluster/records';
 import { update } from '../cluster/recordStore';
 import { findOlderAgents, requireAgents } from '../cluster/versions';
+import { reportIfUnexpected } from '../system/unexpected';
 
 /** `revoked` has fingerprints, oldest first. */
 const Access = v.looseObject({ keys: v.array(v.looseObject(accessKeySchema.entries)), revoked: v.array(v.string()) });
@@ -64,7 +65,7 @@ function describe(agent: Agent, record: Shared, isCurrent: boolean): Result<'rea
 /** Without quorum, what this node knew last. */
 export async function readRoster(agent: Agent): Promise<Result<'readRoster'>> {
   const { view } = agent;
-  const current = view.hasQuorum ? (await readState(3 * SECOND).catch(() => undefined))?.cluster : undefined;
+  const current = view.hasQuorum ? (await readState(3 * SECOND).catch(reportIfUnexpected))?.cluster : undefined;
   return describe(agent, v.parse(Shared, current ?? view.known.state.cluster ?? {}), current !== undefined);
 }
 

@@ -4,6 +4,7 @@ import { ALERTS_NAME, AlertsRecord, EMPTY_LEDGER, Ledger } from '../cluster/aler
 import { claimOnce } from '../cluster/once';
 import { ignoreMissing } from '../docker/api';
 import { readIfPresent, replaceFile, STATE_FOLDER } from '../system/files';
+import { reportIfUnexpected } from '../system/unexpected';
 
 /** Stores and returns the result of `edit`, unless that is undefined. */
 export type ChangeLedger = (edit: (ledger: Ledger) => Ledger | undefined) => Promise<Ledger | undefined>;
@@ -31,7 +32,7 @@ export interface OwnLedger {
 export async function openOwnLedger(): Promise<OwnLedger> {
   const file = `${STATE_FOLDER}/alerts.json`;
   const stored = v.fallback(v.pipe(v.string(), v.parseJson(), Ledger), EMPTY_LEDGER);
-  let ledger: Ledger = v.parse(stored, await readIfPresent(file).catch(() => undefined));
+  let ledger: Ledger = v.parse(stored, await readIfPresent(file).catch(reportIfUnexpected));
   return {
     read: () => ledger,
     async change(edit) {
@@ -39,7 +40,7 @@ export async function openOwnLedger(): Promise<OwnLedger> {
       if (next === undefined) return undefined;
       ledger = next;
       // A full disk must not stop the message.
-      await replaceFile(file, JSON.stringify(next), 0o600).catch(() => undefined);
+      await replaceFile(file, JSON.stringify(next), 0o600).catch(reportIfUnexpected);
       return next;
     },
   };

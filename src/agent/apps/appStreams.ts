@@ -21,6 +21,7 @@ import { plannedApp } from '../../core/model/keptPlan';
 import { patiently } from '../docker/api';
 import { findPlan } from './keptPlans';
 import { isChosenCommand } from './releaseCommand';
+import { reportIfUnexpected } from '../system/unexpected';
 
 type Released = Promise<Result<'deployArchive'>>;
 
@@ -81,7 +82,7 @@ async function deploy(
     } finally {
       await mover.finish();
       // The builder removes it later if this fails.
-      await untagImage(stagedName(id)).catch(() => undefined);
+      await untagImage(stagedName(id)).catch(reportIfUnexpected);
     }
   });
   for (const each of scheduled) stream.send({ event: 'output', text: announceJob(each, Date.now()) });

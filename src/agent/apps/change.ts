@@ -29,6 +29,7 @@ import { describeKill, isStopRequested } from './stopReleaseCommand';
 import { withCurrentCheck } from './healthOfRelease';
 import type { ChangeKind } from './changeKind';
 import { isReleaseCommandDue } from './releaseCommand';
+import { reportIfUnexpected } from '../system/unexpected';
 
 /** Long enough for a cancelled change to give up its lock. */
 const LOCK_WAIT_MS = 3 * SECOND;
@@ -173,7 +174,7 @@ async function undo(stream: Stream, name: string, id: string): Promise<void> {
 async function waitUntilRouted(agent: Agent, stream: Stream, app: AppRecord): Promise<void> {
   const count = app.scale['web'] ?? 0;
   stream.send({ event: 'step', step: 'route', text: 'Waiting for the routers' });
-  const web = (await tasksOf(app).catch(() => undefined))?.filter(({ type }) => type === 'web');
+  const web = (await tasksOf(app).catch(reportIfUnexpected))?.filter(({ type }) => type === 'web');
   if (web === undefined) return;
   const current = web.filter(({ isWanted, state }) => isWanted && state === 'running').map((task) => task.containerId);
   const wanted = routedSettings(settingsForRouters(app));

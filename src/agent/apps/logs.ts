@@ -9,6 +9,7 @@ import { jsonLines } from '../system/lines';
 import { SECOND, sleep } from '../system/timing';
 import { type LogQuery } from './ownLogs';
 import { lastByTime, logTime } from '../../core/parse/appLog';
+import { reportIfUnexpected } from '../system/unexpected';
 
 async function* nodeLines(
   { view }: Agent,
@@ -36,7 +37,14 @@ export async function readLastLines(
     for await (const line of nodeLines(agent, address, { ...query, lines: `${count}` }))
       if (lines.push(line) > 2 * count) lines = lastByTime(lines, count);
   };
-  await Promise.all(agent.peers.living.map((address) => read(address).catch(() => onSilent?.(address))));
+  await Promise.all(
+    agent.peers.living.map((address) =>
+      read(address).catch((error: unknown) => {
+        reportIfUnexpected(error);
+        onSilent?.(address);
+      }),
+    ),
+  );
   return lastByTime(lines, count);
 }
 
@@ -84,7 +92,7 @@ export async function sendLogs(agent: Agent, stream: Stream, { app, lines, follo
     for (const address of agent.peers.living.filter((living) => !followed.has(living))) {
       followed.add(address);
       void followNode(address)
-        .catch(() => undefined)
+        .catch(reportIfUnexpected)
         .finally(() => followed.delete(address));
     }
     await sleep(SECOND, stream.signal);

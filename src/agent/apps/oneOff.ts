@@ -18,6 +18,7 @@ import { log, MINUTE, SECOND, sleep, within } from '../system/timing';
 import { withDatabase } from './databaseValues';
 import { explainMissingFolder, folderLabel, folderMounts, withFolder, type RunData } from './folderMount';
 import { environment, shellCommand } from './serviceSpec';
+import { reportIfUnexpected } from '../system/unexpected';
 
 const STALLED_MS = 5 * SECOND;
 const describeEnd = (code: number): string =>
@@ -168,7 +169,7 @@ export async function runReleaseCommand(
       while (!isStopRequested()) await sleep(SECOND / 2, ended.signal);
       stopped.abort(failed('was stopped'));
     };
-    watch().catch(() => undefined);
+    watch().catch(reportIfUnexpected);
     return await within(limit, (signal) => runAttached(id, { ...detached, signal }, onLine)).finally(() =>
       ended.abort(),
     );

@@ -11,6 +11,7 @@ import { SECOND, sleep } from '../system/timing';
 import type { Agent } from './agent';
 import { logTime } from '../../core/parse/appLog';
 import { LOG_TIME, logSourceOf, readContainerLog } from '../docker/containerLog';
+import { reportIfUnexpected } from '../system/unexpected';
 
 const Time = v.pipe(v.string(), v.regex(LOG_TIME));
 
@@ -73,7 +74,7 @@ export async function sendOwnLogs(
     const added = all.filter(({ Id, State }) => State !== 'created' && !seen.has(Id) && Id.startsWith(query.id ?? ''));
     for (const { Id } of added) seen.add(Id);
     // Swarm may remove a container at any moment.
-    const sent = Promise.allSettled(added.map((container) => sendContainer(container, query, signal, send)));
+    const sent = Promise.all(added.map((container) => sendContainer(container, query, signal, send).catch(reportIfUnexpected)));
     for (const incident of selectIncidents(incidents, query).filter(({ id, kind }) => !seen.has(`${id} ${kind}`))) {
       seen.add(`${incident.id} ${incident.kind}`);
       for (const line of await incidentLines(incident)) await send(line);

@@ -12,6 +12,7 @@ import { runProgram } from '../system/program';
 import type { ChangeKind } from './changeKind';
 import { withDatabase } from './databaseValues';
 import { withLogins } from './oneOff';
+import { reportIfUnexpected } from '../system/unexpected';
 
 const CHECK_MS = 20 * SECOND;
 const COUNT_RELATIONS = `SELECT count(*) FROM pg_catalog.pg_class JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace
@@ -39,11 +40,12 @@ async function isEmpty(text: string): Promise<boolean> {
     env: { PGHOST: hostname, PGPORT: port, PGDATABASE: pathname.slice(1), PGUSER: username, PGPASSWORD: password },
     signal: AbortSignal.timeout(CHECK_MS),
     onLine: (line) => void lines.push(line),
-  }).catch(() => undefined);
+  }).catch(reportIfUnexpected);
   if (code === 0) return lines.at(-1) === '0';
   throw new AgentError(
     'failed',
-    "The app's database does not answer, so nothing was released. Check the nodes, then try again.",
+    "The app's database could not be asked whether it is empty, so nothing was released. Check the nodes, then try again.",
+    lines,
   );
 }
 

@@ -8,6 +8,7 @@ import { POSTGRES_PROGRAMS } from '../../protocol/database/server';
 import { runProgram } from '../system/program';
 import { SECOND } from '../system/timing';
 import { urlsOf, withLink, type Linked } from '../cluster/databaseLinks';
+import { reportIfUnexpected } from '../system/unexpected';
 
 export const SPARE_CONNECTIONS = 5;
 /** As long as `DATABASE_PREFIX`, so that the name fits too. */
@@ -39,7 +40,7 @@ async function countFree(server: Record<string, string>, database: string, { use
     env: { ...server, PGDATABASE: database, PGUSER: user, PGPASSWORD: password },
     signal: AbortSignal.timeout(PROBE_MS),
     onLine: (line) => void lines.push(line),
-  }).catch(() => undefined);
+  }).catch(reportIfUnexpected);
   return code === 0 ? Number(lines.at(-1)) : undefined;
 }
 

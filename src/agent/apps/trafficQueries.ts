@@ -22,6 +22,7 @@ import { requireKnownApp } from './logs';
 import { askPeer } from '../cluster/peers';
 import { requireAgents } from '../cluster/versions';
 import { REQUEST_TABLE, VITALS_TABLE } from '../traffic/minuteTable';
+import { reportIfUnexpected } from '../system/unexpected';
 
 const PEER_MS = 30 * SECOND;
 /** The limit on what one node adds to the result of a search. */
@@ -56,12 +57,11 @@ async function askAll(
   const { members, state } = agent.view.known;
   const options = { headers: { authorization: state.cluster?.secret ?? '' }, idleMs: PEER_MS, signal };
   const answered = new Set<string>();
-  await Promise.allSettled(
-    agent.peers.living.map(async (address) => {
-      await read(await askPeer(address, path, { query: JSON.stringify(query) }, options), address);
-      answered.add(address);
-    }),
-  );
+  const ask = async (address: string): Promise<void> => {
+    await read(await askPeer(address, path, { query: JSON.stringify(query) }, options), address);
+    answered.add(address);
+  };
+  await Promise.all(agent.peers.living.map((address) => ask(address).catch(reportIfUnexpected)));
   return members.flatMap(({ address, hostname }) => (answered.has(address) ? [] : hostname)).sort();
 }
 

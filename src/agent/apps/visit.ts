@@ -11,6 +11,7 @@ import { planRoutes } from '../router/routes';
 import { every, SECOND } from '../system/timing';
 import type { Agent } from './agent';
 import { PROBE_AGENT } from '../../core/model/traffic';
+import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
 
 const VISIT_MS = 20 * SECOND;
 const MAX_REDIRECTS = 5;
@@ -44,7 +45,7 @@ async function readStart(reply: IncomingMessage): Promise<string> {
       page += chunk;
       if (page.length >= REFUSAL_LENGTH) reply.destroy();
     }),
-  ).catch(() => undefined);
+  ).catch(reportIfUnexpected);
   return page.slice(0, REFUSAL_LENGTH).replaceAll(/\s+/g, ' ');
 }
 
@@ -73,7 +74,7 @@ export async function visitApp({ address, router, peers, view }: Agent, app: str
       : { status: statusCode };
   }
 
-  const visit = (host: string): Promise<Visit> => follow(new URL(`http://${host}`), 0).catch(() => ({}));
+  const visit = (host: string): Promise<Visit> => follow(new URL(`http://${host}`), 0).catch(fallBackTo({}));
   let refusal: string | undefined;
   // Frameworks answer with 400 or 403 at a name that their settings do not list, which says nothing about the other names.
   for (const host of hosts) {

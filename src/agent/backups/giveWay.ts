@@ -4,6 +4,7 @@ import { AgentError } from '../errors';
 import { MINUTE, SECOND, sleep } from '../system/timing';
 import { runSql, SUPERUSER_ENV, withArguments } from '../database/sql';
 import watchScript from './giveWay.sql';
+import { reportIfUnexpected } from '../system/unexpected';
 
 /** Like every `busy`, it is no failure: the same dump can succeed a little later. */
 export class GaveWay extends AgentError {
@@ -21,8 +22,9 @@ async function watch(session: string, signal: AbortSignal): Promise<void> {
     try {
       await runSql(withArguments(watchScript, { dump_name: session }), { signal, timeoutMs: 60 * MINUTE });
       return;
-    } catch {
-      await sleep(SECOND, signal).catch(() => undefined);
+    } catch (error) {
+      reportIfUnexpected(error);
+      await sleep(SECOND, signal).catch(reportIfUnexpected);
     }
   }
 }
@@ -44,7 +46,7 @@ export async function dumpGivingWay(
     await run({ env: { ...SUPERUSER_ENV, PGDATABASE: database, PGAPPNAME: session }, signal: ended.signal });
   } catch (error) {
     // pg_dump may fail before the watch has told why.
-    await sleep(2 * SECOND, ended.signal).catch(() => undefined);
+    await sleep(2 * SECOND, ended.signal).catch(reportIfUnexpected);
     ended.signal.throwIfAborted();
     throw error;
   } finally {

@@ -9,6 +9,7 @@ import { AgentError } from '../errors';
 import { mustRun } from '../system/program';
 import { MINUTE } from '../system/timing';
 import type { Original } from './original';
+import { reportIfUnexpected } from '../system/unexpected';
 
 export const SCRATCH_FOLDER = `${DATABASE_FOLDER}/restore-test`;
 /** Has the socket, so the unprivileged psql must be able to enter it. */
@@ -65,7 +66,7 @@ export const removeScratch = (folder = SCRATCH_FOLDER): Promise<void> => mustRun
 
 export async function removeScratchServer(): Promise<void> {
   // Each session has a process group of its own, so only the server can end them.
-  await run('pg_ctl', ['stop', '--mode=immediate']).catch(() => undefined);
+  await run('pg_ctl', ['stop', '--mode=immediate']).catch(reportIfUnexpected);
   await removeScratch(SERVER);
 }
 

@@ -15,6 +15,7 @@ import { Repository } from './repository';
 import { testBackup } from './restoreTest';
 import { removeScratch, SCRATCH_FOLDER } from './scratchServer';
 import { hasPassed, readSettings, updateSettings } from './settings';
+import { reportIfUnexpected } from '../system/unexpected';
 
 /** The node that tests renews its claim. If it dies, or can't open the bucket, the next attempt comes when the claim has ended. */
 const CLAIM = { renewMs: MINUTE, lastsMs: 5 * MINUTE } as const;
@@ -86,7 +87,7 @@ async function testNewest({ settings, signal, report }: Run, app: string, hasRet
 async function testEach(address: string, run: Run, histories: readonly History[]): Promise<Result<'testRestore'>> {
   const { settings } = run;
   const renew = () => updateSettings(settings, () => ({ tester: { address, renewedAt: Date.now() } }));
-  const timer = setInterval(() => void renew().catch(() => undefined), CLAIM.renewMs);
+  const timer = setInterval(() => void renew().catch(reportIfUnexpected), CLAIM.renewMs);
   const tests = [];
   try {
     await removeScratch();

@@ -4,6 +4,7 @@
  */
 import { closeSync, constants, fstatSync, opendirSync, openSync, readSync, type Dirent } from 'node:fs';
 import { setImmediate as breathe } from 'node:timers/promises';
+import { reportIfUnexpected } from '../system/unexpected';
 
 /** Linux's flag for a descriptor that only names a file. Opening a device or a pipe with it has no effect. */
 const O_PATH = 0o10000000;
@@ -23,7 +24,8 @@ function locate({ root, mountedAt }: Area, path: string): number | undefined {
     const parent = descriptor;
     try {
       descriptor = openSync(parent === undefined ? root : `${pathOf(parent)}/${name}`, O_PATH | constants.O_NOFOLLOW);
-    } catch {
+    } catch (error) {
+      reportIfUnexpected(error);
       return undefined;
     } finally {
       if (parent !== undefined) closeSync(parent);

@@ -10,6 +10,7 @@ import { open, type Target } from '../system/http';
 import { SECOND } from '../system/timing';
 import { findDebugModes, PROBED_PATHS, type Answer } from './debugSigns';
 import { readLinks, resolveLink } from './pageLinks';
+import { reportIfUnexpected } from '../system/unexpected';
 
 const LIMITS = {
   /** So many of the app's names are tried while it refuses them. The last one is always among them. */
@@ -42,15 +43,16 @@ async function get({ process }: Site, url: URL, kind: 'page' | 'file'): Promise<
     'x-forwarded-port': isSecure ? PORTS.https : PORTS.router,
   };
   const signal = AbortSignal.timeout(LIMITS.requestMs);
-  const reply = await open(process, url.pathname + url.search, { headers, signal }).catch(() => undefined);
+  const reply = await open(process, url.pathname + url.search, { headers, signal }).catch(reportIfUnexpected);
   if (reply === undefined) return undefined;
   const most = kind === 'page' ? LIMITS.pageBytes : LIMITS.fileBytes;
   let body = '';
   try {
     for await (const chunk of reply.setEncoding('utf8') as AsyncIterable<string>)
       if ((body += chunk).length >= most) break;
-  } catch {
+  } catch (error) {
     // What has arrived still counts.
+    reportIfUnexpected(error);
   }
   const isPage = kind === 'page' && /html/i.test(reply.headers['content-type'] ?? '');
   const links = readLinks(isPage ? body : '', url);

@@ -8,6 +8,7 @@ import type { SwarmFailure } from '../../protocol/upkeep';
 import { hasMajority, readMembers, readOwnSwarm, type SwarmMember } from './members';
 import { findSwarmFailure } from './swarmFailure';
 import { createStateReader, State, withLastReadable } from './records';
+import { reportIfUnexpected } from '../system/unexpected';
 
 const FILE = `${STATE_FOLDER}/known.json`;
 const READ_MS = 3 * SECOND;
@@ -25,16 +26,18 @@ const NOTHING: Known = { members: [], state: { apps: [], domains: [] } };
 
 export async function readKnown(): Promise<Known> {
   try {
-    return v.parse(Known, JSON.parse((await readIfPresent(FILE)) ?? ''));
-  } catch {
+    const text = await readIfPresent(FILE);
+    return text === undefined ? NOTHING : v.parse(Known, JSON.parse(text));
+  } catch (error) {
     // It is only a copy of what Swarm knows.
+    reportIfUnexpected(error);
     return NOTHING;
   }
 }
 
 /** The file is written only when something in it has changed. */
 export const readChangedAt = async (): Promise<number | undefined> =>
-  (await stat(FILE).catch(() => undefined))?.mtimeMs;
+  (await stat(FILE).catch(reportIfUnexpected))?.mtimeMs;
 
 /** A node that is joining has no address yet. */
 export const addressesOf = (members: readonly SwarmMember[]): string[] => [
@@ -120,9 +123,6 @@ export class ClusterView {
     }
     if (text === this.#saved) return;
     // With a full disk the node goes on with what is in its memory.
-    await replaceFile(FILE, text, 0o600).then(
-      () => (this.#saved = text),
-      () => undefined,
-    );
+    await replaceFile(FILE, text, 0o600).then(() => (this.#saved = text), reportIfUnexpected);
   }
 }

@@ -8,6 +8,7 @@ import { Durations, now, SECOND, sleep } from '../system/timing';
 import { CopyReport } from './databaseServerRecord';
 import { RedisReport } from './redisRecord';
 import { jsonLines } from '../system/lines';
+import { reportIfUnexpected } from '../system/unexpected';
 
 /** The pause between two reports, unless the report changes. */
 export const HOLD_MS = 1.5 * SECOND;
@@ -89,7 +90,7 @@ export async function askPeer(
 export const readProgress = (address: string, app: string): Promise<Progress | undefined> =>
   askPeer(address, '/progress', { app }, { reusesConnection: true })
     .then(async (reply) => v.parse(Progress, await readJson(reply)))
-    .catch(() => undefined);
+    .catch(reportIfUnexpected);
 
 interface Peer {
   report?: Report;
@@ -184,7 +185,8 @@ export class Peers {
           peer.clock = peer.report.time ?? Date.parse(reply.headers.date ?? '');
           noteAttempt(peer.report.count !== seen);
         }
-      } catch {
+      } catch (error) {
+        reportIfUnexpected(error);
         peer.missedAt = now();
         await sleep(500);
         noteAttempt(false);

@@ -5,6 +5,7 @@
 import * as v from 'valibot';
 import { ignoreMissing, isConflict, Labels, readDocker, callDocker, Version } from '../docker/api';
 import { AgentError } from '../errors';
+import { reportIfUnexpected } from '../system/unexpected';
 
 /** The label of small records, which every node reads every few seconds. Its value is the record. */
 export const RECORD = 'deis.record';
@@ -23,7 +24,8 @@ export const Config = v.object({
 export function recordOf(config: v.InferOutput<typeof Config>): unknown {
   try {
     return JSON.parse(config.Spec.Labels[RECORD] ?? '');
-  } catch {
+  } catch (error) {
+    reportIfUnexpected(error);
     return undefined;
   }
 }

@@ -21,6 +21,7 @@ import { uninstall } from '../setup/uninstall';
 import { installUpdates } from '../upkeep/installUpdates';
 import { BEFORE_REBOOT } from '../../protocol/upkeep';
 import { runPsql } from '../database/apps/psql';
+import { reportIfUnexpected } from '../system/unexpected';
 
 const NodeWords = v.tuple([Address, v.pipe(v.string(), v.regex(/^[a-z_][\w.-]{0,31}$/i))]);
 
@@ -31,10 +32,12 @@ const print = (value: AgentEvent | number): Promise<unknown> =>
 async function relayStream(): Promise<void> {
   // With keep-alive, the service can refuse a stream while its archive is still on the way.
   const ask = { method: 'POST', headers: { connection: 'keep-alive' }, body: process.stdin, idleMs: 0 } as const;
-  const reply = await open({ socketPath: SOCKET_PATH }, STREAM_PATH, ask).catch(() => {
+  const reply = await open({ socketPath: SOCKET_PATH }, STREAM_PATH, ask).catch((error: unknown) => {
+    reportIfUnexpected(error);
     throw new AgentError('agentDown', 'The agent is not running on this node. Run Repair Cluster.');
   });
-  await pipeline(reply, process.stdout, { end: false }).catch(() => {
+  await pipeline(reply, process.stdout, { end: false }).catch((error: unknown) => {
+    reportIfUnexpected(error);
     throw new AgentError(
       'interrupted',
       'The agent on this node stopped during the request. Check the state of the app, then try again.',

@@ -18,6 +18,7 @@ import { alignPause } from '../system/timing';
 import { LogSearch, TrafficQuery } from '../../protocol/traffic';
 import { searchLogFiles } from '../traffic/logFiles';
 import { readOwnTraffic } from '../apps/trafficQueries';
+import { reportIfUnexpected } from '../system/unexpected';
 
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
 
@@ -130,4 +131,9 @@ async function answer(agent: Agent, request: IncomingMessage, reply: ServerRespo
 
 /** Answers other agents. Nothing here changes anything. */
 export const createPeerServer = (agent: Agent): Server =>
-  createServer((request, reply) => void answer(agent, request, reply).catch(() => reply.destroy()));
+  createServer((request, reply) => {
+    answer(agent, request, reply).catch((error: unknown) => {
+      reportIfUnexpected(error);
+      reply.destroy();
+    });
+  });

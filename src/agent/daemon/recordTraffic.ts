@@ -14,6 +14,7 @@ import { incidentLines } from '../apps/ownLogs';
 import { type RequestCounts, parseRouterLine, ROUTER_LOG } from '../router/counting';
 import { LogCollector } from '../traffic/logCollector';
 import { VITALS_TABLE } from '../traffic/minuteTable';
+import { reportIfUnexpected } from '../system/unexpected';
 
 async function readVitals(): Promise<number[]> {
   const { totalMb, availableMb, swapUsedMb, swapTotalMb } = parseMeminfo(readFileSync('/proc/meminfo', 'utf8'));
@@ -84,7 +85,7 @@ export function recordTraffic(agent: Agent): void {
   repeat('expired logs', 10 * MINUTE, () => traffic.removeExpired(peers.time ?? 0));
 
   process.once('SIGTERM', () => {
-    const saved = Promise.allSettled([storeCounts(), collector.savePositions()]);
+    const saved = Promise.all([storeCounts(), collector.savePositions()].map((work) => work.catch(reportIfUnexpected)));
     void Promise.race([saved, sleep(SECOND / 2)]).then(() => process.exit());
   });
 }

@@ -52,6 +52,7 @@ import { startScheduler } from '../jobs/scheduler';
 import { KernelLimits } from '../limits/kernelLimits';
 import { recordTraffic } from './recordTraffic';
 import { TrafficStore } from '../traffic/trafficStore';
+import { reportIfUnexpected } from '../system/unexpected';
 
 /** An unreachable node keeps its routes until Swarm also reports it as down: its agent may only be restarting. HAProxy's checks decide meanwhile. */
 async function route({ view, peers, router, news }: Agent, certificates: OwnCertificates): Promise<void> {
@@ -115,7 +116,7 @@ export async function serve(address: string, user: string): Promise<void> {
   if (await needsNameRelay())
     await relayNames({ host: address }).catch((error: unknown) => log(`names: ${messageOf(error)}`));
   // Before other nodes can ask: an empty report would take this node's processes out of their routers.
-  await containers.refresh().catch(() => undefined);
+  await containers.refresh().catch(reportIfUnexpected);
   await once(createPeerServer(agent).listen(PORTS.peers, address), 'listening');
   peers.follow(addressesOf(view.known.members));
   await builder.start((id) => changes.has(id));

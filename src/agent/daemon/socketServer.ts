@@ -7,6 +7,7 @@ import type { Stream } from '../stream';
 import { drained, signalOf } from '../system/http';
 import { SECOND } from '../system/timing';
 import { handleRequest, parseRequest } from './requests';
+import { reportIfUnexpected } from '../system/unexpected';
 
 /** A client that has left this much unread counts as gone. */
 const MAX_UNREAD_BYTES = 2 ** 24;
@@ -46,6 +47,7 @@ async function answer(handle: Handle, request: IncomingMessage, reply: ServerRes
     const stream = { signal, body, send, drained: () => drained(reply) };
     send({ event: 'done', result: await handle(stream, line, isStream) });
   } catch (error) {
+    if (signal.aborted) reportIfUnexpected(error);
     send(errorEvent(error));
   } finally {
     clearInterval(pulse);

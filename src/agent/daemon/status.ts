@@ -33,6 +33,7 @@ import { describeJobs } from '../jobs/definitions/describeJobs';
 import { describeReboots } from '../reboots/window';
 import { describeProduction } from '../production/production';
 import { judgeRequests } from '../traffic/recentRequests';
+import { reportIfUnexpected } from '../system/unexpected';
 
 export async function readStatus(agent: Agent): Promise<NodeStatus> {
   const { address, sha256, view, peers, containers, images } = agent;
@@ -122,7 +123,7 @@ export function describeApps(
 }
 
 export async function readApps({ view, peers }: Agent): Promise<Result<'apps'>> {
-  const state = view.hasQuorum ? await readState(3 * SECOND).catch(() => undefined) : undefined;
+  const state = view.hasQuorum ? await readState(3 * SECOND).catch(reportIfUnexpected) : undefined;
   const nodes = peers.living.map((address) => ({ address, containers: peers.lastReport(address)?.containers ?? [] }));
   const known = state === undefined ? view.known.state : withLastReadable(state, view.known.state);
   const apps = describeApps(known, nodes, readReported(peers).incidents);

@@ -7,6 +7,7 @@ import type { Stream } from '../stream';
 import { LIMITS } from '../../protocol/rules';
 import { runProgram } from '../system/program';
 import { MINUTE, within } from '../system/timing';
+import { reportIfUnexpected } from '../system/unexpected';
 
 const END = Buffer.alloc(1_024);
 
@@ -60,7 +61,7 @@ export async function unpackArchive(stream: Stream, folder: string, freeBytes: n
 
 /** Undefined if the archive has no such file. A link may not lead to a file of the node. */
 export async function readUnpacked(folder: string, name: string): Promise<string | undefined> {
-  const file = await realpath(path.join(folder, name)).catch(() => undefined);
+  const file = await realpath(path.join(folder, name)).catch(reportIfUnexpected);
   if (file === undefined) return undefined;
   const stats = await stat(file);
   if (!file.startsWith(`${await realpath(folder)}${path.sep}`) || !stats.isFile())

@@ -9,6 +9,7 @@ import { baseImageOf, parseDockerfile } from '../../core/deploy/dockerfile';
 import { readStages, type Stage } from '../../core/deploy/stages';
 import { sleep } from '../system/timing';
 import { Blob, findLacking, Manifest, tagOf, writeManifest, type BlobSource } from './registry';
+import { reportIfUnexpected } from '../system/unexpected';
 
 const FROM_STEP = /^#\d+ \[(?:(\S+) )? *1\/\d+\] FROM [^\s@]+@(sha256:[0-9a-f]{64})$/;
 
@@ -63,7 +64,7 @@ export async function readBaseImage(digest: string): Promise<BaseImage | undefin
 
 async function openOnceDownloaded(digest: string, built: AbortSignal): Promise<FileHandle | undefined> {
   for (;;) {
-    const file = await open(downloadedFile(digest)).catch(() => undefined);
+    const file = await open(downloadedFile(digest)).catch(reportIfUnexpected);
     if (file !== undefined || built.aborted) return file;
     await sleep(100);
   }

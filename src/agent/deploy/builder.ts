@@ -25,6 +25,7 @@ import { explainDownload, isImageDownload } from './explainDownload';
 import { explainMemory } from './explainMemory';
 import { readAppJson } from '../../protocol/deploy/packFolder';
 import { folderReader } from '../../adapters/folder/folderReader';
+import { fallBackTo } from '../system/unexpected';
 
 /** Not in /tmp, which is memory on Debian 13. */
 const FOLDER = `${STATE_FOLDER}/builds`;
@@ -55,7 +56,7 @@ export class Builder {
 
   /** Removes what a crash has left, and watches the disk from then on. */
   async start(isInUse: (id: string) => boolean): Promise<void> {
-    this.#isCacheSuspect = (await readdir(FOLDER).catch(() => [])).length > 0;
+    this.#isCacheSuspect = (await readdir(FOLDER).catch(fallBackTo([]))).length > 0;
     await rm(FOLDER, { recursive: true, force: true });
     repeat('staged images', 10 * MINUTE, async () => {
       for (const id of await listTags(STAGING)) if (!isInUse(id)) await untagImage(stagedName(id));

@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import { RUN_FOLDER } from '../system/files';
 import { ignoreMissing, Labels, readDocker, removeFromDocker, callDocker } from './api';
+import { reportIfUnexpected } from '../system/unexpected';
 
 /** Nanoseconds per second. Docker gives durations in nanoseconds. */
 export const NANOSECONDS = 1e9;
@@ -78,7 +79,7 @@ export const removeContainer = (id: string): Promise<void> =>
 
 /** Does nothing if the container has ended by itself. */
 export const signalContainer = (id: string, signal: string): Promise<void> =>
-  callDocker(`/containers/${id}/kill`, { query: { signal } }).catch(() => undefined);
+  callDocker(`/containers/${id}/kill`, { query: { signal } }).catch(reportIfUnexpected);
 
 export function describeProcess({ Labels: labels }: Pick<ListedContainer, 'Labels'>) {
   return {

@@ -3,6 +3,7 @@ import { createHash, createHmac } from 'node:crypto';
 import http from 'node:http';
 import type { FolderBucket, FolderEntry, FolderProblemKind } from '../../core/model/folders';
 import { SECOND } from '../system/timing';
+import { reportIfUnexpected } from '../system/unexpected';
 
 /** A thousand of the longest names fit, also if they are escaped. */
 const MAX_REPLY = 2 ** 23;
@@ -51,7 +52,8 @@ async function send(method: string, url: URL, headers: Fields, ms: number): Prom
     let body = '';
     for await (const chunk of reply.setEncoding('utf8')) if ((body += String(chunk)).length > MAX_REPLY) break;
     return { status: reply.statusCode ?? 0, body, headers: reply.headers };
-  } catch {
+  } catch (error) {
+    reportIfUnexpected(error);
     return { status: 0, body: '', headers: {} };
   }
 }

@@ -10,6 +10,7 @@ import { runProgram } from '../system/program';
 import { SECOND } from '../system/timing';
 import { listObjects } from './bucket';
 import { readMounts } from './mounts';
+import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
 
 export const MAX_NAMES = 1000;
 const ROOT = '0:0';
@@ -19,7 +20,7 @@ export const hasVolume = async (): Promise<boolean> => (await readMounts()).some
 /** The apps that have files in the volume on this computer. */
 export async function listLocalApps(): Promise<string[]> {
   const apps = [];
-  for (const app of await readdir(LOCAL_VOLUME).catch(() => []))
+  for (const app of await readdir(LOCAL_VOLUME).catch(fallBackTo([])))
     if ((await listLocalFiles(`${LOCAL_VOLUME}/${app}`)).length > 0) apps.push(app);
   return apps;
 }
@@ -101,7 +102,8 @@ export async function findUser(app: string, signal: AbortSignal): Promise<string
     if (tag !== undefined && tag !== users.get(app)?.tag)
       users.set(app, { tag, user: (await inspectImageAt(data, '/.deis', signal)).user ?? ROOT });
     return (tag && users.get(app)?.user) ?? ROOT;
-  } catch {
+  } catch (error) {
+    reportIfUnexpected(error);
     return ROOT;
   }
 }

@@ -16,6 +16,7 @@ import { MINUTE } from '../system/timing';
 import { listObjects, type LocatedBucket } from './bucket';
 import { findUser } from './contents';
 import { findMountProblems } from './status';
+import { reportIfUnexpected } from '../system/unexpected';
 
 const NOT_FOUND = 40;
 /** Arguments: the folder, a script and its arguments. With this umask, the app's user may change what is copied in. */
@@ -173,9 +174,7 @@ export async function writeFile(agent: Agent, { body, signal }: Stream, input: I
   try {
     await inFolder(agent, folder, [script, partial, name], { stdin: whole(), signal });
   } catch (error) {
-    await inFolder(agent, folder, ['/busybox rm -f "$1"', partial], { signal: AbortSignal.timeout(MINUTE) }).catch(
-      () => undefined,
-    );
+    await inFolder(agent, folder, ['/busybox rm -f "$1"', partial], { signal: AbortSignal.timeout(MINUTE) }).catch(reportIfUnexpected);
     throw error;
   }
 }

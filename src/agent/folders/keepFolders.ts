@@ -10,6 +10,7 @@ import { hasVolume, holdsDatabase, SqliteSearch } from './contents';
 import { listMounted, readMounts, unmount } from './mounts';
 import { OwnMount } from './ownMount';
 import { reportsOn } from './status';
+import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
 
 /** After this time, a process is replaced although other nodes are replacing theirs, or although it must move to another node. */
 const PATIENCE_MS = 20 * SECOND;
@@ -23,7 +24,7 @@ interface Kept {
   /** What the leader's last search has found. */
   scan: Pick<FolderReport, 'hasSqlite' | 'isInDoubt'>;
   /** Whether the path may be taken. Only a folder that is being added needs this check. */
-  path: 'checking' | 'free' | 'appDatabase';
+  path: 'unchecked' | 'checking' | 'free' | 'appDatabase';
 }
 
 export class FolderKeeper {
@@ -62,13 +63,17 @@ export class FolderKeeper {
   #keep(folder: FolderRecord): void {
     const mount = folder.bucket && new OwnMount(folder.id, folder.bucket);
     const search = new SqliteSearch(folder);
-    const kept: Kept = { folder, mount, search, isBusy: false, scannedAt: -Infinity, scan: {}, path: 'free' };
-    this.#kept.set(folder.id, kept);
-    if (this.agent.view.known.state.apps.some((app) => app.folder?.id === folder.id)) return;
+    const path = this.agent.view.known.state.apps.some((app) => app.folder?.id === folder.id) ? 'free' : 'unchecked';
+    this.#kept.set(folder.id, { folder, mount, search, isBusy: false, scannedAt: -Infinity, scan: {}, path });
+  }
+
+  /** A check that fails is repeated, and the folder waits for it. */
+  async #checkPath(kept: Kept): Promise<void> {
     kept.path = 'checking';
-    void holdsDatabase(folder)
-      .catch(() => false)
-      .then((found) => (kept.path = found ? 'appDatabase' : 'free'));
+    kept.path = await holdsDatabase(kept.folder).then(
+      (found) => (found ? 'appDatabase' : 'free'),
+      fallBackTo('unchecked' as const),
+    );
   }
 
   /** Never waits, so that one bucket can't hold up the others. */
@@ -76,6 +81,7 @@ export class FolderKeeper {
     const { folder, mount } = kept;
     const complain = (error: unknown): void => log(`The shared folder of ${folder.app}: ${messageOf(error)}`);
     const { view } = this.agent;
+    if (kept.path === 'unchecked') void this.#checkPath(kept);
     if (!view.isLeader) kept.scan = {};
     else if (now() - kept.scannedAt > MINUTE) {
       kept.scannedAt = now();
@@ -96,7 +102,7 @@ export class FolderKeeper {
   async #report(): Promise<void> {
     const isShared = await hasVolume();
     const reports = [...this.#kept].map(([id, { mount, scan, path }]): FolderReport => {
-      if (path !== 'free') return { id, isReady: false, problem: path === 'checking' ? undefined : path };
+      if (path !== 'free') return { id, isReady: false, problem: path === 'appDatabase' ? path : undefined };
       const hasStale = this.#stale.some(({ Labels }) => Labels[LABEL.folder] === id);
       return mount === undefined
         ? { id, isReady: isShared, problem: isShared ? undefined : 'noVolume', ...scan }
@@ -114,7 +120,7 @@ export class FolderKeeper {
     for (const process of processes) {
       const mount = this.#kept.get(process.Labels[LABEL.folder] ?? '')?.mount;
       if (mount?.isKnown !== true) continue;
-      const own = this.#devices.get(process.Id) ?? (await readDevicesOf(process.Id).catch(() => undefined));
+      const own = this.#devices.get(process.Id) ?? (await readDevicesOf(process.Id).catch(reportIfUnexpected));
       if (own === undefined) continue;
       devices.set(process.Id, own);
       if (!own.includes(mount.device ?? '')) stale.push(process);

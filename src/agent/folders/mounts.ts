@@ -13,6 +13,7 @@ import { SECOND } from '../system/timing';
 import { addPackage } from '../upkeep/apt';
 import { partsOf, type LocatedBucket } from './bucket';
 import { buildNoModes, NO_MODES } from './noModes';
+import { reportIfUnexpected } from '../system/unexpected';
 
 const S3FS = '/usr/bin/s3fs';
 /** s3fs keeps each open file here. Debian has /tmp in memory. */
@@ -88,7 +89,7 @@ export async function unmount(id: string): Promise<void> {
   await runProgram(['systemctl', 'stop', unitOf(id)]);
   await runProgram(['umount', '--lazy', '--no-canonicalize', pointOf(id)]);
   await rm(keyOf(id), { force: true });
-  await rmdir(pointOf(id)).catch(() => undefined);
+  await rmdir(pointOf(id)).catch(reportIfUnexpected);
 }
 
 /** It mounts before it has asked the bucket, so only an answer from the mount shows that it works. */
@@ -132,7 +133,7 @@ export async function mount(id: string, place: LocatedBucket): Promise<void> {
     pointOf(id),
   ]);
   // Only the end of s3fs frees a program that waits for it.
-  const late = setTimeout(() => void unmount(id).catch(() => undefined), 60 * SECOND);
+  const late = setTimeout(() => void unmount(id).catch(reportIfUnexpected), 60 * SECOND);
   await mustRun(['sh', '-c', AWAIT_MOUNT, pointOf(id), unitOf(id)]).finally(() => clearTimeout(late));
   await symlink(pointOf(id), linkOf(id));
 }
@@ -140,5 +141,5 @@ export async function mount(id: string, place: LocatedBucket): Promise<void> {
 /** For a server that leaves its cluster. The package stays, because the user may depend on it by now. */
 export async function unmountAll(): Promise<void> {
   for (const id of await listMounted()) await unmount(id);
-  await rmdir(FOLDER_MOUNTS).catch(() => undefined);
+  await rmdir(FOLDER_MOUNTS).catch(reportIfUnexpected);
 }

@@ -7,6 +7,7 @@ import { AgentError } from '../errors';
 import { LIMITS } from '../../protocol/rules';
 import { mustRun } from '../system/program';
 import { lines } from '../system/lines';
+import { reportIfUnexpected } from '../system/unexpected';
 
 const LFS_POINTER_BYTES = { least: 120, most: 1_024 };
 
@@ -65,7 +66,7 @@ export async function refuseMissingFiles(
   };
   for (const name of submodules) if (names.includes(name)) refuse(`git push does not send the submodule ${name}`);
   for (const name of names) {
-    const stats = await lstat(`${folder}/${name}`).catch(() => undefined);
+    const stats = await lstat(`${folder}/${name}`).catch(reportIfUnexpected);
     if (stats?.isFile() !== true || stats.size < LFS_POINTER_BYTES.least || stats.size > LFS_POINTER_BYTES.most)
       continue;
     if ((await readFile(`${folder}/${name}`, 'latin1')).startsWith(LFS_POINTER))

@@ -20,6 +20,7 @@ import { HOST_KEY_FILE, KEY_VARIABLE } from './sshd';
 import { describeOffer, describeOmissions } from './printPlan';
 import { plannedStage, withStage } from '../../core/deploy/stages';
 import { type PlannedApp, plannedApp } from '../../core/model/keptPlan';
+import { fallBackTo } from '../system/unexpected';
 
 const APP_FAILURES = ['buildFailed', 'releaseCommandFailed', 'unhealthy'];
 
@@ -109,7 +110,7 @@ export async function runHook(): Promise<number> {
   if (unreleased !== undefined) {
     const found = { ...unreleased, isReleased: false, settings: { ...DEFAULT_SETTINGS, ...unreleased.settings } };
     // It is only advice, so it must not fail the push.
-    for (const line of await describeOffer(filesOf(process.cwd()), request.app, found).catch(() => [])) say(line);
+    for (const line of await describeOffer(filesOf(process.cwd()), request.app, found).catch(fallBackTo([]))) say(line);
   }
   const history = await readHistory(commit, expected);
   const { lines } = await askAgent({ ...request, deploy, history, stickyLibrary }, prepared.open()).catch(

@@ -5,6 +5,7 @@ import type { ExistingApp, Note } from '../../core/deploy/plan/plan';
 import { listEdited } from '../../core/deploy/plan/laterEdits';
 import { joinNames } from '../../core/model/format';
 import type { KeptPlan } from '../../core/model/keptPlan';
+import { fallBackTo } from '../system/unexpected';
 
 const indented = ({ text, source }: Note): string =>
   `  - ${text}${source === '' ? '' : ` (${source})`}`.replaceAll(/\p{Cc}/gu, ' ');
@@ -36,7 +37,7 @@ export async function describeOmissions(folder: string, app: string, kept: KeptP
   // It is only advice, so it must not fail the push.
   const edited = await readFacts(folderReader, folder)
     .then((facts) => listEdited(facts, kept, app))
-    .catch(() => []);
+    .catch(fallBackTo([]));
   const advice = 'Run Deploy This Folder in VS Code for that.';
   return [
     ...(others.length === 0 ? [] : [`This push has not deployed ${joinNames(others)} of the same folder. ${advice}`]),

@@ -20,6 +20,7 @@ import { CommitId, PushHistory } from './history';
 import { withAdvice, adviseOnRelease } from './pushAdvice';
 import { KeptPlanSchema } from '../../protocol/deploy/keptPlan';
 import { findPlan } from '../apps/keptPlans';
+import { fallBackTo } from '../system/unexpected';
 
 /**
  * Each push goes into an empty repository, so git itself never refuses a stale branch. Returns the warning for such a push.
@@ -132,7 +133,7 @@ export async function handlePush(
     },
   };
   const look = async (moment: 'beforeDeploy' | 'afterDeploy'): Promise<AppWarning[]> =>
-    withoutDismissed(await checkApp(agent, { app, moment }).catch(() => []));
+    withoutDismissed(await checkApp(agent, { app, moment }).catch(fallBackTo([])));
   const data = (await look('beforeDeploy')).filter(isAboutData);
   if (data.length > 0) stream.send({ event: 'warning', text: describeLoss(data) });
   const named = { ...stream, by: `git key ${key.comment || fingerprint}` };
@@ -142,7 +143,7 @@ export async function handlePush(
   // The build has scrolled the first warning out of sight.
   warn();
   // The app is released: nothing may reject the push now.
-  const current = await readState().catch(() => agent.view.known.state);
+  const current = await readState().catch(fallBackTo(agent.view.known.state));
   const processes = current.apps.find(({ name }) => name === app)?.scale['web'] ?? 0;
   const rotation =
     'web' in old.scale ? undefined : rotationOf(processes, settingsOf(old).stickySessions, stickyLibrary);

@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { joinNames } from '../../core/model/format';
 import { inspectContainer } from '../docker/containers';
 import { REFUSES_IPV4 } from './checkSpec';
+import { fallBackTo } from '../system/unexpected';
 
 /** Says that the last health check was refused its connection. */
 const REFUSED = 'refused';
@@ -29,7 +30,7 @@ export function parseListeners(tables: string): string[] {
 /** Runs on the container's node. Gives its listeners, and then `REFUSED` if that applies. */
 export async function readListeners(id: string): Promise<string[]> {
   const { Pid = 0, Health } = (await inspectContainer(id))?.State ?? {};
-  const read = (table: string): Promise<string> => readFile(`/proc/${Pid}/net/${table}`, 'utf8').catch(() => '');
+  const read = (table: string): Promise<string> => readFile(`/proc/${Pid}/net/${table}`, 'utf8').catch(fallBackTo(''));
   const listeners = parseListeners((await read('tcp')) + (await read('tcp6')));
   return Health?.Log.at(-1)?.ExitCode === REFUSES_IPV4 ? [...listeners, REFUSED] : listeners;
 }

@@ -7,6 +7,7 @@ import { readFile } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { inspectContainer, SIGNAL_GROUP, signalContainer } from '../docker/containers';
 import { every, MINUTE } from '../system/timing';
+import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
 
 interface Program {
   readonly pid: number;
@@ -14,7 +15,7 @@ interface Program {
 }
 
 const readProc = (pid: number, file: string): Promise<string> =>
-  readFile(`/proc/${pid}/${file}`, 'utf8').catch(() => '');
+  readFile(`/proc/${pid}/${file}`, 'utf8').catch(fallBackTo(''));
 
 /** Oldest first, without those that have ended. */
 async function childrenOf(parent: number): Promise<Program[]> {
@@ -38,8 +39,9 @@ async function descendantsOf({ pid, name }: Program): Promise<Program[]> {
 function send(pid: number, signal: number | NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
-  } catch {
+  } catch (error) {
     // The program has just ended.
+    reportIfUnexpected(error);
   }
 }
 
@@ -50,7 +52,7 @@ const signalNumber = (signal: string): number | undefined =>
   )?.[1];
 
 export async function stopProcess(id: string, signalName: string): Promise<void> {
-  const container = await inspectContainer(id).catch(() => undefined);
+  const container = await inspectContainer(id).catch(reportIfUnexpected);
   const init = container?.HostConfig.Init === true ? container.State.Pid : 0;
   const signal = signalNumber(signalName);
   const [main, ...daemons] = init > 1 ? await childrenOf(init) : [];

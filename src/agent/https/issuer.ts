@@ -24,6 +24,7 @@ import {
 } from './schedule';
 import { idOf, removeCertificateRecord, removeUnusedPems, storePem, updateCertificate } from './store';
 import { AcmeFailure, order } from './uacme';
+import { fallBackTo } from '../system/unexpected';
 
 const AT_ONCE = 4;
 /** The bounds of the exponential backoff between checks of a domain. */
@@ -152,7 +153,7 @@ export class Issuer {
     const headers = { authorization: view.known.state.cluster?.secret ?? '' };
     return await askPeer(other, '/reach', { domain }, { headers, idleMs: 15 * SECOND })
       .then(async (reply) => judge(v.parse(Reach, await readJson(reply))))
-      .catch(() => own);
+      .catch(fallBackTo(own));
   }
 
   async #store(domain: string, directory: string, pem: string): Promise<void> {

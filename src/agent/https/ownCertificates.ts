@@ -9,6 +9,7 @@ import { Changes, log, SECOND } from '../system/timing';
 import { activeAccount, recordOf } from './schedule';
 import { idOf, readPem } from './store';
 import { placeholderFor, writePlaceholder } from './placeholder';
+import { reportIfUnexpected } from '../system/unexpected';
 
 /** These copies let the node start without quorum. */
 const SAVED = `${STATE_FOLDER}/certificates`;
@@ -24,7 +25,8 @@ export async function checkPem(domain: string, pem: string): Promise<number | un
   let leaf: X509Certificate;
   try {
     leaf = new X509Certificate(pem);
-  } catch {
+  } catch (error) {
+    reportIfUnexpected(error);
     return undefined;
   }
   if (leaf.checkHost(domain) === undefined) return undefined;
@@ -102,7 +104,7 @@ export class OwnCertificates {
       const pem = this.#held.get(domain)?.pem;
       if (pem === undefined) continue;
       await ensureFile(fileIn(SERVED, domain), pem);
-      await ensureFile(fileIn(SAVED, domain), pem).catch(() => undefined);
+      await ensureFile(fileIn(SAVED, domain), pem).catch(reportIfUnexpected);
     }
     await removeOthers(SAVED, domains);
     const hosts = inUse();

@@ -12,6 +12,7 @@ import { isLetsEncrypt } from '../../protocol/https';
 import { CHALLENGE_PATH } from '../router/haproxyConfig';
 import { SECOND } from '../system/timing';
 import { PROBE_AGENT } from '../../core/model/traffic';
+import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
 
 const ASK_MS = 6 * SECOND;
 const MAX_ADDRESSES = 20;
@@ -79,12 +80,12 @@ async function ask(address: string, domain: string, account: HttpsRecord): Promi
   }
 
   // After a failure, `found` says how far the request came.
-  await follow(new URL(`http://${domain}${CHALLENGE_PATH}${token}`), 0).catch(() => undefined);
+  await follow(new URL(`http://${domain}${CHALLENGE_PATH}${token}`), 0).catch(reportIfUnexpected);
   return found;
 }
 
 export async function findReach(domain: string, account: HttpsRecord): Promise<Reach> {
-  const found = await lookup(domain, { all: true }).catch(() => []);
+  const found = await lookup(domain, { all: true }).catch(fallBackTo([]));
   const addresses = [...new Set(found.map(({ address }) => address))].sort().slice(0, MAX_ADDRESSES);
   return await Promise.all(addresses.map((address) => ask(address, domain, account)));
 }

@@ -14,6 +14,7 @@ import { readIfPresent, RUN_FOLDER } from '../system/files';
 import { MINUTE, SECOND } from '../system/timing';
 import { LEASE_MS, type Run } from './decisions';
 import type { AppJob } from './definitions/describeJobs';
+import { fallBackTo } from '../system/unexpected';
 
 /** A file for each run, with the uptime at which its lease ends. The folder is in memory, so a reboot empties it. */
 const LEASES = `${RUN_FOLDER}/leases`;
@@ -115,7 +116,7 @@ export async function checkRun({ id, stopAtUptime }: Run): Promise<{ outcome: st
 
 /** Removes old runs, and all runs of jobs that no longer exist. `starting` has the ids of the runs that this agent is preparing. */
 export async function removeOldRuns(view: ClusterView, starting: ReadonlySet<string>): Promise<void> {
-  const leases = (await readdir(LEASES).catch(() => [])).filter((id) => !starting.has(id));
+  const leases = (await readdir(LEASES).catch(fallBackTo([]))).filter((id) => !starting.has(id));
   const runs = (await listContainers([LABEL.job], { all: true })).sort((a, b) => b.Created - a.Created);
   const { state } = view.known;
   if (!isUnderstood(state)) return;

@@ -1,6 +1,7 @@
 /** The kernel's control groups, in version 1 and 2. Their files are in memory, so they are read synchronously. */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { DATABASE_UNITS } from '../../protocol/database/server';
+import { reportIfUnexpected } from '../system/unexpected';
 
 /** Holds the processes, one-off commands and builds of all apps. */
 export const APPS_SLICE = 'deisapps.slice';
@@ -15,7 +16,8 @@ export const IS_V2 = existsSync(`${ROOT}/cgroup.controllers`);
 function attempt<T>(work: () => T): T | undefined {
   try {
     return work();
-  } catch {
+  } catch (error) {
+    reportIfUnexpected(error);
     return undefined;
   }
 }

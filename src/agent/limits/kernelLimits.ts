@@ -2,6 +2,7 @@ import { mustRun } from '../system/program';
 import { Queue } from '../system/timing';
 import type { Budget } from './budget';
 import { APPS, APPS_SLICE, IS_V2 } from './groups';
+import { reportIfUnexpected } from '../system/unexpected';
 
 type Limits = Pick<Budget, 'memory' | 'swap' | 'tasks'>;
 
@@ -42,7 +43,7 @@ export class KernelLimits {
     this.#isBuilding = true;
     try {
       // The build may fit into the old limit. The agent's loop tries again, and logs the failure.
-      await this.apply().catch(() => undefined);
+      await this.apply().catch(reportIfUnexpected);
       await build();
     } finally {
       this.#isBuilding = false;

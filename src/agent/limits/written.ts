@@ -5,6 +5,7 @@ import { ignoreMissing, readDocker } from '../docker/api';
 import { describeProcess, LABEL, listContainers } from '../docker/containers';
 import { runProgram } from '../system/program';
 import { findWorkloads, type AppProcess, type Workload } from './workloads';
+import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
 
 /** A disk is full when it runs out of either. */
 export type Unit = 'bytes' | 'files';
@@ -42,10 +43,10 @@ async function measureFolders(id: string, unit: Unit): Promise<number> {
 async function measureDeleted({ group }: Workload): Promise<number> {
   const sizes = new Map<number, number>();
   for (const id of group.processIds()) {
-    for (const name of await readdir(`/proc/${id}/fd`).catch(() => [])) {
+    for (const name of await readdir(`/proc/${id}/fd`).catch(fallBackTo([]))) {
       // Asking about a file in a shared folder would wait for its bucket.
-      if (!(await readlink(`/proc/${id}/fd/${name}`).catch(() => '')).endsWith(' (deleted)')) continue;
-      const file = await stat(`/proc/${id}/fd/${name}`).catch(() => undefined);
+      if (!(await readlink(`/proc/${id}/fd/${name}`).catch(fallBackTo(''))).endsWith(' (deleted)')) continue;
+      const file = await stat(`/proc/${id}/fd/${name}`).catch(reportIfUnexpected);
       if (file?.nlink === 0) sizes.set(file.ino, file.blocks * 512);
     }
   }

@@ -13,6 +13,7 @@ import { hasFailed } from '../cluster/swarmFailure';
 import { createClusterRecord, storeRecovery } from '../cluster/records';
 import type { ClusterView } from '../cluster/clusterView';
 import { FIRST_SETTINGS, storeSwarmSettings } from '../cluster/swarmSettings';
+import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
 
 const SLOW = { idleMs: 100 * SECOND };
 
@@ -24,7 +25,7 @@ export const isChangingMembers = (): boolean => membership.length > 0;
 export const changeMembers = (view: ClusterView, work: () => Promise<void>): Promise<void> =>
   membership.run(async () => {
     await work();
-    await view.refresh().catch(() => undefined);
+    await view.refresh().catch(reportIfUnexpected);
   });
 
 const addresses = (address: string) => ({
@@ -35,7 +36,7 @@ const addresses = (address: string) => ({
 
 async function waitUntil(what: string, holds: () => Promise<boolean>): Promise<void> {
   for await (const waited of every(50)) {
-    if (await holds().catch(() => false)) return;
+    if (await holds().catch(fallBackTo(false))) return;
     if (waited > MINUTE) throw new Error(`${what} within a minute. Try again.`);
   }
 }
@@ -135,14 +136,14 @@ export async function leaveSwarm(): Promise<void> {
   const own = await readOwnSwarm();
   if (own.LocalNodeState !== 'inactive') await callDocker('/swarm/leave', { query: { force: true }, ...SLOW });
   // Swarm does not know the containers of scheduled jobs.
-  for (const { Id } of await listContainers([LABEL.job], { all: true }).catch(() => []))
-    await removeContainer(Id).catch(() => undefined);
+  for (const { Id } of await listContainers([LABEL.job], { all: true }).catch(fallBackTo([])))
+    await removeContainer(Id).catch(reportIfUnexpected);
   // Docker removes the stopped containers of the apps only if Swarm was running.
   if (hasFailed(own))
     await callDocker('/containers/prune', {
       filters: { label: [LABEL.app, 'com.docker.swarm.task.id'] },
       ...SLOW,
-    }).catch(() => undefined);
+    }).catch(reportIfUnexpected);
 }
 
 /**

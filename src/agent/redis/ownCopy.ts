@@ -25,6 +25,7 @@ import {
   STAMP,
 } from './settings';
 import { control, fileOf, PARTS, prepareUnits, unitOf, writeSettings } from './units';
+import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
 
 /** Longer than a failover takes. */
 const CANDIDATE_MS = 30 * SECOND;
@@ -66,7 +67,7 @@ export class OwnCopy {
 
   async run(store: Store, departure: Departure | undefined): Promise<RedisCopy> {
     await this.#keepUnits(store);
-    const served = await readServed(store).catch(() => undefined);
+    const served = await readServed(store).catch(reportIfUnexpected);
     // A server that has handed over returns only when it has a successor, so it can't get in the way of the failover.
     const staysDown = departure?.canOthersElect === true && (served?.primary ?? this.address) === this.address;
     await this.#start(store, staysDown);
@@ -115,7 +116,7 @@ export class OwnCopy {
       ['CONFIG', 'GET', 'primaryauth'],
       ['SELECT', OWN_DATABASE],
       ['GETRANGE', STAMP, 0, 14],
-    ).catch(() => []);
+    ).catch(fallBackTo([]));
     const fields = fieldsOf(info);
     const runId = fields.get('run_id');
     const isSilent = runId === undefined || !Array.isArray(auth);
@@ -140,7 +141,7 @@ export class OwnCopy {
     if (fields.get('master_port') === `${NO_PRIMARY[1]}` && primary !== undefined && primary !== this.address)
       await mustSend(login, ['REPLICAOF', primary, portOf(store, 'server')]);
     // Without replicas, a primary refuses the writes of a trim.
-    if (isPrimary) await trimCache(login, store, fields).catch(() => undefined);
+    if (isPrimary) await trimCache(login, store, fields).catch(reportIfUnexpected);
     else await this.#keepCandidacy(login, fields, primary, isLeaving);
 
     await this.#logRepair.run(store, login, fields);
@@ -170,7 +171,7 @@ export class OwnCopy {
     this.#silent.longerThan(0, []);
     this.#firstLoader = undefined;
     log(`The Redis of ${store.app} has not answered for a minute, and is restarted.`);
-    await control('kill --signal=KILL', store.id, 'server').catch(() => undefined);
+    await control('kill --signal=KILL', store.id, 'server').catch(reportIfUnexpected);
     await control('stop', store.id, 'server');
     const files = logFolderOf(store);
     const aside = `${folderOf(store)}/aside`;

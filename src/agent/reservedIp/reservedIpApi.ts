@@ -8,6 +8,7 @@ import { RESERVED_IP_CALLS } from '../../providers/reservedIpCalls';
 import { messageOf } from '../errors';
 import { readJson } from '../system/http';
 import { SECOND } from '../system/timing';
+import { reportIfUnexpected } from '../system/unexpected';
 
 export interface Access {
   readonly provider?: string | undefined;
@@ -46,7 +47,7 @@ async function ask(access: Access, path: string, json?: unknown): Promise<unknow
     throw new Error(`The nodes can't reach ${url.host}: ${messageOf(error)}`);
   })) as [http.IncomingMessage];
   const { statusCode: status = 500 } = reply;
-  const body = await readJson(reply).catch(() => undefined);
+  const body = await readJson(reply).catch(reportIfUnexpected);
   if (status < 300) return body;
   if (status === 401) throw new Refused(`${vendor} rejects the token`);
   if (status === 403) throw new Refused(`The token lacks the scope ${scope}`);

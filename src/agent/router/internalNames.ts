@@ -6,6 +6,7 @@ import { appendFile, open } from 'node:fs/promises';
 import { INTERNAL_ROUTER } from '../../protocol/router';
 import { inspectContainer, INTERNAL_HOSTS } from '../docker/containers';
 import { readIfPresent, replaceFile } from '../system/files';
+import { reportIfUnexpected } from '../system/unexpected';
 
 /** An app can write to its own file, so only its beginning is read. */
 const MAX_BYTES = 2 ** 20;
@@ -43,6 +44,6 @@ export class InternalNames {
       this.#current.add(id);
     };
     // A container that is busy or just ending must not hold up the others. It is tried again in the next round.
-    for (const id of ids) if (!before.has(id)) await addTo(id).catch(() => undefined);
+    for (const id of ids) if (!before.has(id)) await addTo(id).catch(reportIfUnexpected);
   }
 }

@@ -14,6 +14,7 @@ import type { Container } from '../../protocol';
 import { jsonLines } from '../system/lines';
 import { Changes, log, MINUTE, SECOND } from '../system/timing';
 import { readDockerStart } from './portFence';
+import { reportIfUnexpected } from '../system/unexpected';
 
 /** The delay between Swarm's stop signal, which does nothing, and the real signal. Swarm does not wait for routers. */
 const DRAIN_MS = 10 * SECOND;
@@ -126,7 +127,7 @@ export class OwnContainers {
     for (const [id, time] of this.#ended) {
       if (Date.now() - time < LISTED_MS) continue;
       if (listed.some(({ Id }) => Id === id))
-        await removeFromDocker(`/containers/${id}`, { v: true }).catch(() => undefined);
+        await removeFromDocker(`/containers/${id}`, { v: true }).catch(reportIfUnexpected);
       else this.#ended.delete(id);
     }
   }

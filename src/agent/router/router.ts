@@ -10,6 +10,7 @@ import { haproxyFiles, MASTER_SOCKET, WORKER_SOCKET } from './haproxyConfig';
 import type { Routing } from './routes';
 import { Handover } from './handover';
 import { type RequestCounts, READ_COUNTERS, countsBetween, STOP_COUNTERS } from './counting';
+import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
 
 /** HAProxy goes on counting while the agent restarts. */
 const LAST_COUNTERS = `${RUN_FOLDER}/haproxy.counters`;
@@ -78,7 +79,7 @@ export class Router {
       const isDone =
         old !== undefined &&
         fixedPartOf(old) === fixedPartOf(routing) &&
-        (await this.#swap(old, routing).catch(() => false));
+        (await this.#swap(old, routing).catch(fallBackTo(false)));
       if (!isDone) await this.#reload();
       this.served = routing;
     } catch (error) {
@@ -136,9 +137,9 @@ export class Router {
     // A router that is down has no counters to save.
     await command(this.#haproxy.root + WORKER_SOCKET, STOP_COUNTERS, 2 * SECOND)
       .then(() => this.readCounters())
-      .catch(() => undefined);
+      .catch(reportIfUnexpected);
     // Unlike `systemctl reload`, this answers when the new process serves.
-    const answer = await command(this.#haproxy.root + MASTER_SOCKET, 'reload').catch(() => undefined);
+    const answer = await command(this.#haproxy.root + MASTER_SOCKET, 'reload').catch(reportIfUnexpected);
     if (answer === undefined) await this.#haproxy.restart();
     else if (!answer.startsWith('Success=1')) throw new Error(`HAProxy refused its configuration: ${answer}`);
     this.#retired.clear();

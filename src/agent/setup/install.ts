@@ -13,6 +13,7 @@ import { needsNameRelay } from './nameRelay';
 import { DAEMON_JSON, nodeFiles, type NodeFile } from './nodeFiles';
 import { addMissingPackages } from '../upkeep/apt';
 import { REBOOT_DUE, SETTINGS_DUE } from '../upkeep/upkeepStatus';
+import { reportIfUnexpected } from '../system/unexpected';
 
 /** The units that an install has yet to restart. One that is cut off leaves the file for the next; a reboot settles it too. */
 const PENDING = `${RUN_FOLDER}/restarts`;
@@ -27,7 +28,8 @@ async function findSilentParts(): Promise<string[]> {
   try {
     const { parts } = await callOwnAgent('status', {});
     return Object.entries(parts).flatMap(([part, answers]) => (answers ? [] : part));
-  } catch {
+  } catch (error) {
+    reportIfUnexpected(error);
     return ['agent'];
   }
 }

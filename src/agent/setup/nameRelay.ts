@@ -7,6 +7,7 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { readIfPresent } from '../system/files';
 import { SECOND } from '../system/timing';
+import { reportIfUnexpected } from '../system/unexpected';
 
 const DNS_PORT = 53;
 const DOCKER_RESOLVER = { host: '127.0.0.11', port: DNS_PORT };
@@ -40,7 +41,7 @@ export async function relayNames(
     asker.send(question, resolver.port, resolver.host);
     once(asker, 'message', { signal: AbortSignal.timeout(ANSWER_MS) })
       .then(([answer]) => datagrams.send(answer as Buffer, client.port, client.address))
-      .catch(() => undefined)
+      .catch(reportIfUnexpected)
       .finally(() => asker.close(() => (open -= 1)));
   });
   const streams = createServer((client) => {

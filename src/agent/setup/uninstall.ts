@@ -9,6 +9,7 @@ import { APPS_SLICE } from '../limits/groups';
 import { AGENT_PATH } from '../../protocol';
 import { mustRun, runProgram } from '../system/program';
 import { DAEMON_JSON, JOURNAL_UNIT, nodeFiles } from './nodeFiles';
+import { reportIfUnexpected } from '../system/unexpected';
 
 /** System users only: a person may have such a name. */
 const OWN_USERS = /^deis-[\w-]+(?=:[^:]*:\d{1,3}:)/gm;
@@ -31,7 +32,7 @@ export async function uninstall(): Promise<void> {
   }
   for (const file of files) {
     for (const name of [file, `${file}.next`]) await rm(name, { force: true });
-    if (/\.(?:service|slice|conf)\.d$/.test(path.dirname(file))) await rmdir(path.dirname(file)).catch(() => undefined);
+    if (/\.(?:service|slice|conf)\.d$/.test(path.dirname(file))) await rmdir(path.dirname(file)).catch(reportIfUnexpected);
   }
   await rm(`/run/systemd/system.control/${APPS_SLICE}.d`, { recursive: true, force: true });
   await uninstallDatabase();

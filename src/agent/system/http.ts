@@ -1,6 +1,7 @@
 import { Agent, request, type IncomingMessage, type OutgoingHttpHeaders, type ServerResponse } from 'node:http';
 import type { Readable } from 'node:stream';
 import { SECOND } from './timing';
+import { fallBackTo } from './unexpected';
 
 export type Target = { readonly socketPath: string } | { readonly host: string; readonly port: number };
 
@@ -15,7 +16,9 @@ export interface RequestOptions {
   readonly reusesConnection?: boolean;
 }
 
-export class IdleTimeoutError extends Error {}
+export class IdleTimeoutError extends Error {
+  readonly code = 'ETIMEDOUT';
+}
 
 /** The pool closes an idle connection before an agent (5 s) or a router (8 s) does. */
 const pool = new Agent({ keepAlive: true, timeout: 4 * SECOND, maxFreeSockets: 4 });
@@ -56,7 +59,7 @@ export const readJson = async (stream: AsyncIterable<Buffer>): Promise<unknown> 
 export const answersOk = (target: Target, path: string, options: RequestOptions = {}): Promise<boolean> =>
   open(target, path, { idleMs: 2 * SECOND, reusesConnection: true, ...options }).then(
     (reply) => reply.resume().statusCode === 200,
-    () => false,
+    fallBackTo(false),
   );
 
 /** Aborts when the reply has ended or its client is gone. */

@@ -4,6 +4,7 @@ import { PassThrough, type Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { lines } from './lines';
 import { Changes } from './timing';
+import { reportIfUnexpected } from './unexpected';
 
 export interface RunOptions {
   readonly stdin?: Iterable<string> | AsyncIterable<Buffer>;
@@ -47,7 +48,7 @@ export async function runProgram(
     }
   }
   // A program that ends before its input tells why by its exit code.
-  pipeline(input(), child.stdin).catch(() => undefined);
+  pipeline(input(), child.stdin).catch(reportIfUnexpected);
   signal?.addEventListener('abort', stop);
   runningPrograms.count += 1;
   runningPrograms.starts.announce();

@@ -3,6 +3,7 @@ import { joinNames } from '../../core/model/format';
 import { NODE_PACKAGES } from '../../protocol/packages';
 import { runProgram } from '../system/program';
 import { Queue } from '../system/timing';
+import { reportIfUnexpected } from '../system/unexpected';
 
 /** With `nice`, because the agent's service has a higher priority than Docker. */
 const UNATTENDED = ['nice', 'env', 'DEBIAN_FRONTEND=noninteractive', 'APT_LISTCHANGES_FRONTEND=none', 'LC_ALL=C'];
@@ -51,7 +52,7 @@ export const withApt = (install: () => Promise<unknown>): Promise<void> =>
   installs.run(async () => {
     await finishInstalls();
     // The node's existing package lists may be good enough.
-    await readPackageLists().catch(() => undefined);
+    await readPackageLists().catch(reportIfUnexpected);
     await install();
   });
 

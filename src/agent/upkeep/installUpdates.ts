@@ -16,6 +16,7 @@ import { aptGet, findAbsent, finishInstalls, readPackageLists, simulate } from '
 import { findCommandDelay } from './turn';
 import { planUpgrade, readBlacklist, UPGRADE } from './upgradePlan';
 import { storeUpdateFailure } from './upkeepStatus';
+import { reportIfUnexpected } from '../system/unexpected';
 
 /** An upgrade of these may stop containers. Debian's scripts reload HAProxy without a gap. */
 const ENGINE = ['docker.io', 'containerd'];
@@ -49,7 +50,7 @@ async function waitForTurn(turn: Input<'takeTurn'>, endsCommands = false): Promi
 
 async function waitUntilWell(): Promise<void> {
   for await (const waited of every(SECOND)) {
-    const status = await callOwnAgent('status', {}).catch(() => undefined);
+    const status = await callOwnAgent('status', {}).catch(reportIfUnexpected);
     const own = status?.members.find(({ id }) => id === status.nodeId);
     if (own?.isReachable === true && own.state === 'ready' && Object.values(status?.parts ?? {}).every(Boolean)) return;
     if (waited > 5 * MINUTE) throw new Error('The node did not return to the cluster after the update');
@@ -69,7 +70,7 @@ async function upgrade(
   try {
     const { neededBecause } = await waitForTurn(turn);
     renewing = setInterval(() => {
-      renewed = callOwnAgent('takeTurn', turn).catch(() => undefined);
+      renewed = callOwnAgent('takeTurn', turn).catch(reportIfUnexpected);
     }, TURN.renewMs);
     const postponed = neededBecause === undefined ? [] : planned.filter(isDisruptive);
     const packages =

@@ -12,6 +12,7 @@ import { answersOk } from '../system/http';
 import { SECOND } from '../system/timing';
 import { TURN } from '../../protocol/upkeep';
 import { readUpdateFailure } from './upkeepStatus';
+import { reportIfUnexpected } from '../system/unexpected';
 
 const JOB_WAIT_MS = TURN.drainMs - 60_000;
 /** Once a node's updates are this late, they no longer wait for scheduled jobs. A command that is this old delays nothing. */
@@ -100,7 +101,8 @@ export const findJobDelay = (apps: readonly string[], postponedSince = Date.now(
 
 /** Why this node should not go down unattended. The limit is for a terminal that was left open. */
 export async function findCommandDelay(): Promise<string | undefined> {
-  const commands = await listContainers([LABEL.owner]).catch(() => []);
+  const commands = await listContainers([LABEL.owner]).catch(reportIfUnexpected);
+  if (commands === undefined) return "Docker can't say whether a one-off command is running";
   return commands.some(({ Created }) => Date.now() - Created * SECOND < MAX_POSTPONED_MS)
     ? 'a one-off command is running'
     : undefined;

@@ -7,6 +7,7 @@ import { readIfPresent, replaceFile, RUN_FOLDER, STATE_FOLDER } from '../system/
 import { SECOND } from '../system/timing';
 import { UpdateFailure, type UpkeepStatus } from '../../protocol/upkeep';
 import { findMissingPackages } from './apt';
+import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
 
 /** Lists the files that the last install has held back. */
 export const SETTINGS_DUE = `${STATE_FOLDER}/settings-due`;
@@ -25,7 +26,8 @@ export async function readUpdateFailure(): Promise<UpkeepStatus['updateFailure']
 /** Undefined: the update has succeeded. */
 export async function storeUpdateFailure(reason: string | undefined): Promise<void> {
   const text = JSON.stringify({ since: (await readUpdateFailure())?.since ?? Date.now(), reason });
-  await Promise.allSettled(FAILURE_FILES.map((file) => (reason === undefined ? rm(file) : replaceFile(file, text))));
+  for (const file of FAILURE_FILES)
+    await (reason === undefined ? rm(file) : replaceFile(file, text)).catch(reportIfUnexpected);
 }
 
 /** Debian sets no flag for a new kernel, unless unattended-upgrades is installed. */
@@ -45,7 +47,7 @@ const runsOldCode = async (pid: string): Promise<boolean> =>
 async function isRebootDue(): Promise<boolean> {
   // The agent represents all programs that use the C library or OpenSSL.
   const signs = [hasNewKernel(), runsOldCode('self'), readFile('/run/docker.pid', 'utf8').then(runsOldCode)];
-  const found = await Promise.all(signs.map((sign) => sign.catch(() => false)));
+  const found = await Promise.all(signs.map((sign) => sign.catch(fallBackTo(false))));
   return found.includes(true) || existsSync('/run/reboot-required') || existsSync(REBOOT_DUE);
 }
 
@@ -71,7 +73,7 @@ export async function readUpkeepStatus({ view, images }: Agent): Promise<UpkeepS
     updateFailure: await readUpdateFailure(),
     swarmFailure: view.failure,
     isDiskFull: await images.isFull(),
-    missingPackages: await findMissingPackages().catch(() => []),
+    missingPackages: await findMissingPackages().catch(fallBackTo([])),
     turn:
       turn?.address === undefined ? undefined : { address: turn.address, purposes: turn.purposes, drains: turn.drains },
   };

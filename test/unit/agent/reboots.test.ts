@@ -14,6 +14,7 @@ import { endTurn, takeTurn } from '../../../src/agent/upkeep/turn';
 import { isOpen, type RebootWindow } from '../../../src/core/model/reboots';
 import { VERSION } from '../../../src/protocol';
 import { FakeCluster, type FakeNode } from './fakes/fakeCluster';
+import { refuse } from './fakes/fakeDocker';
 
 /** The simulated time begins with this window. */
 const NOW: RebootWindow = { day: 'Friday', hour: 0 };
@@ -253,6 +254,16 @@ describe('Weekly reboots', () => {
     Object.assign(command, { State: 'running' });
     await assertNoReboot();
     Object.assign(command, { Created: command.Created - 24 * 3_600 });
+    await nextReboot();
+  });
+
+  it("wait while Docker can't list the commands, and say why", async (test) => {
+    const { cluster, nextReboot, assertNoReboot } = await setUp(test);
+    let isBroken = true;
+    cluster.intercept(/^GET \/containers\/json/, (send) => (isBroken ? refuse(500, 'broken') : send()));
+    await assertNoReboot(400);
+    assert.match(cluster.nodes.flatMap(({ log }) => log).join(), /waits, because Docker can't say whether/);
+    isBroken = false;
     await nextReboot();
   });
 

@@ -41,6 +41,7 @@ import { linkOf, schemeOf, withLink } from '../../cluster/databaseLinks';
 import { SESSIONS_OF_CREATION } from './firstConnection';
 import { createRoleScript, dropRoleScript } from './roles';
 import { sparePasswordOf, spareRoleOf } from '../../apps/spareLogin';
+import { fallBackTo } from '../../system/unexpected';
 
 const findLink = ({ apps }: State, id: string) =>
   linkOf(
@@ -62,7 +63,7 @@ export const readStoredNames = (): Promise<string[]> => runSql('SELECT datname F
 
 /** Without a running PostgreSQL on this node, only the records count. */
 export const readAppDatabases = async (): Promise<AppDatabases> =>
-  groupByApp(listAppDatabases(await readState(), await readStoredNames().catch(() => [])));
+  groupByApp(listAppDatabases(await readState(), await readStoredNames().catch(fallBackTo([]))));
 
 export async function readDatabaseLogin(
   { view }: Agent,

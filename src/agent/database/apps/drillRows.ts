@@ -7,6 +7,7 @@ import { runProgram } from '../../system/program';
 import { SECOND } from '../../system/timing';
 import { runSql } from '../sql';
 import { createRoleScript, dropRoleScript } from './roles';
+import { reportIfUnexpected } from '../../system/unexpected';
 
 const NAME = 'deis_drill';
 const CONNECTIONS = 10;
@@ -36,7 +37,7 @@ export async function writeDrillRow(agent: Agent, number: number): Promise<{ isA
       `postgres://${NAME}@${host}:${port}/${NAME}`,
     ],
     { env: { PGPASSWORD: passwordOf(agent) }, signal: AbortSignal.timeout(WRITE_MS) },
-  ).catch(() => undefined);
+  ).catch(reportIfUnexpected);
   return { isAcknowledged: code === 0 };
 }
 

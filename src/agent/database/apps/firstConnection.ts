@@ -10,6 +10,7 @@ import { urlsOf } from '../../cluster/databaseLinks';
 import { updateDatabase } from '../../cluster/records';
 import { databaseIdOf } from '../../../core/model/databaseNames';
 import { pollRows } from '../pollRows';
+import { reportIfUnexpected } from '../../system/unexpected';
 
 /** The script that creates a database connects to it once. */
 export const SESSIONS_OF_CREATION = 1;
@@ -25,7 +26,7 @@ export async function asOwnSession(id: string, work: () => Promise<void>): Promi
   } finally {
     await updateDatabase(id, (record) =>
       record.ownSessions === undefined ? record : { ...record, ownSessions: record.ownSessions + 1 },
-    ).catch(() => undefined);
+    ).catch(reportIfUnexpected);
     visited.delete(id);
   }
 }

@@ -14,6 +14,7 @@ import { readEarlierFailure, readMissing } from './missing';
 import { chooseCollation, CREATING_DATABASE } from './sorting';
 import { splitSql, type Piece } from './splitSql';
 import { unlessAborted } from '../../../adapters/net/abort';
+import { fallBackTo } from '../../system/unexpected';
 
 /** `name` is that of the app's role and of its database. */
 export interface Login {
@@ -143,7 +144,7 @@ ALTER DATABASE ${database} SET temp_file_limit = -1;`,
     await runPsql(target, adapter.adapt(whole), signal);
   } catch (error) {
     if (!(error instanceof UnknownObject)) throw error;
-    throw new AgentError(error.code, error.message + (await readEarlierFailure(place).catch(() => '')));
+    throw new AgentError(error.code, error.message + (await readEarlierFailure(place).catch(fallBackTo(''))));
   }
   const missing = [...adapter.saved.findDamage(), ...(await readMissing(place, adapter.notes))];
   await runSql(`DROP SCHEMA ${HELPER_SCHEMA} CASCADE`, place);

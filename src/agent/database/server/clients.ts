@@ -4,6 +4,7 @@ import type { DatabaseServerRecord } from '../../cluster/databaseServerRecord';
 import { DATABASE_PORTS } from '../../../protocol/database/server';
 import { open, readAll, readJson } from '../../system/http';
 import { MINUTE, SECOND } from '../../system/timing';
+import { reportIfUnexpected } from '../../system/unexpected';
 
 // The codes of gRPC for a missing login, for one that has expired, and for something that exists already.
 const INVALID_ARGUMENT = 3;
@@ -66,7 +67,7 @@ export const readEtcd = (server: DatabaseServerRecord): Promise<{ votes: boolean
       const { header, leader, isLearner } = v.parse(EtcdStatus, answer);
       return { votes: leader !== undefined && !isLearner, leads: leader === header.member_id };
     })
-    .catch(() => undefined);
+    .catch(reportIfUnexpected);
 
 const PatroniStatus = v.object({
   state: v.string(),
@@ -78,7 +79,7 @@ export type PatroniStatus = v.InferOutput<typeof PatroniStatus> & { readonly isP
 export const readPatroni = (host: string): Promise<PatroniStatus | undefined> =>
   open({ host, port: DATABASE_PORTS.patroni }, '/primary', { idleMs: 5 * SECOND })
     .then(async (reply) => ({ ...v.parse(PatroniStatus, await readJson(reply)), isPrimary: reply.statusCode === 200 }))
-    .catch(() => undefined);
+    .catch(reportIfUnexpected);
 
 export async function callPatroni(
   server: DatabaseServerRecord,

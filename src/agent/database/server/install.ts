@@ -19,6 +19,7 @@ import { Queue } from '../../system/timing';
 import { aptGet, findAbsent, withApt } from '../../upkeep/apt';
 import { DATABASE_USER, openFolders, readIdentity, storeIdentity } from './folders';
 import { ROOM } from './sizing';
+import { reportIfUnexpected } from '../../system/unexpected';
 
 const NEEDED_BYTES = ROOM.readOnly + 768 * MB;
 /** Debian would create a database of its own, and start these units. */
@@ -35,7 +36,8 @@ export async function isTaken(host: string, port: number): Promise<boolean> {
   try {
     await once(server.listen(port, host), 'listening');
     return false;
-  } catch {
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') reportIfUnexpected(error);
     return true;
   } finally {
     server.close();
@@ -91,7 +93,7 @@ async function installPackages(): Promise<void> {
   for (const { unit, blocker } of DEBIAN_UNITS.filter((each) => existsSync(each.blocker))) {
     await mustRun(['systemctl', '--no-reload', 'disable', unit]);
     await rm(blocker);
-    await rmdir(path.dirname(blocker)).catch(() => undefined);
+    await rmdir(path.dirname(blocker)).catch(reportIfUnexpected);
   }
   await rm(NO_MAIN_CLUSTER);
 }

@@ -13,6 +13,7 @@ import { appConnections, chooseAccess, readNodeMb, type Access } from './sizing'
 import { findDatabaseWork, readCopies } from './status';
 import { renewLostSlot } from './slots';
 import { pollRows } from '../pollRows';
+import { reportIfUnexpected } from '../../system/unexpected';
 
 const REPLICATION = String.raw`SELECT
   ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int AS timeline,
@@ -116,7 +117,7 @@ export class PrimaryWork {
       await callPatroni(server, address, '/switchover', { leader: database.name });
     } catch (error) {
       // The request fails after 20 seconds without a new primary. By then PostgreSQL may already refuse connections.
-      await runSql(CANCEL_CHECKPOINT).catch(() => undefined);
+      await runSql(CANCEL_CHECKPOINT).catch(reportIfUnexpected);
       throw error;
     }
   }

@@ -12,6 +12,7 @@ import { readIfPresent } from '../../system/files';
 import { mustRun } from '../../system/program';
 import { reportEnding } from './appTroubles';
 import { DATA } from './folders';
+import { reportIfUnexpected } from '../../system/unexpected';
 
 /** What a restore may need to build an index. */
 const INDEX_BYTES = 256 * MB;
@@ -91,7 +92,7 @@ export class QueryMemory {
     this.#known = new Set([...pids.filter((pid) => this.#known.has(pid)), ...titled]);
     const own = titled.flatMap(readSession).filter(({ isOwn }) => isOwn);
     // A short session may have ended meanwhile.
-    await Promise.allSettled(own.map(({ pid }) => limitProcess(pid, 'unlimited')));
+    await Promise.all(own.map(({ pid }) => limitProcess(pid, 'unlimited').catch(reportIfUnexpected)));
 
     if (titled.length === 0) return;
     const first = parseInt((await readIfPresent(`${DATA}/postmaster.pid`)) ?? '');

@@ -4,6 +4,7 @@ import { quoted } from '../../../core/model/nameRules';
 import type { JobDefinition } from '../../../protocol/jobs';
 import { commandProblem, LIMITS } from '../../../protocol/rules';
 import { scheduleProblem } from './schedule';
+import { reportIfUnexpected } from '../../system/unexpected';
 
 const FIELDS = ['command', 'schedule', 'maintenance', 'concurrency_policy'];
 const MAX_WARNINGS = 10;
@@ -48,7 +49,8 @@ function readList(text: string, warn: Warn): Node[] {
   let root: Node | undefined;
   try {
     root = parseTree(text, errors, { allowTrailingComma: true, allowEmptyContent: true });
-  } catch {
+  } catch (error) {
+    if (!(error instanceof RangeError)) reportIfUnexpected(error);
     warn({ offset: 0 }, 'The JSON is nested too deeply, so no jobs are scheduled.');
   }
   const [error] = errors;

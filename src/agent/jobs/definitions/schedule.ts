@@ -24,6 +24,7 @@ export function scheduleProblem(schedule: string): string | undefined {
   try {
     const isEverDue = nextDue([schedule], Date.now()) !== undefined;
     return isEverDue ? undefined : `${quoted(schedule)} is never due. Check its day and month.`;
+    // eslint-disable-next-line no-restricted-syntax -- the user is told that the schedule is not valid
   } catch {
     return invalid;
   }

@@ -7,6 +7,7 @@ import { KEPT_ID, UNDO_HOURS, type KeptData } from '../../../core/model/restore'
 import { catalogChanges, quoteText, readRows, runSql } from '../../database/sql';
 import { AgentError } from '../../errors';
 import { MINUTE, now } from '../../system/timing';
+import { reportIfUnexpected } from '../../system/unexpected';
 
 export const SLOW = { timeoutMs: 5 * MINUTE };
 /** A DROP DATABASE that was interrupted leaves a database that can only be dropped. */
@@ -81,7 +82,7 @@ export async function withUnfinished<T>(fill: (database: string) => Promise<T>):
   try {
     return await fill(database);
   } catch (error) {
-    await drop(database).catch(() => undefined);
+    await drop(database).catch(reportIfUnexpected);
     throw error;
   } finally {
     unfinished.delete(database);

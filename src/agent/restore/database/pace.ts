@@ -3,6 +3,7 @@ import { POSTGRES_PROGRAMS } from '../../../protocol/database/server';
 import { SUPERUSER_ENV } from '../../database/sql';
 import { runProgram } from '../../system/program';
 import { Changes, now, SECOND } from '../../system/timing';
+import { reportIfUnexpected } from '../../system/unexpected';
 
 const MAX_LAG_BYTES = 4 * 2 ** 20;
 /** Standbys that get no further for this long are not slow but stuck. Waiting for them would not help. */
@@ -33,9 +34,7 @@ export async function* atPaceOfStandbys<T>(dump: AsyncIterable<T>, signal: Abort
   signal.addEventListener('abort', end);
   const env = { ...SUPERUSER_ENV, PGDATABASE: 'postgres' };
   // If the watch ends, the standbys soon count as stuck, and the restore goes on.
-  void runProgram([`${POSTGRES_PROGRAMS}/psql`, '-XqAtw'], { stdin: [WATCH], env, signal: ended.signal, onLine }).catch(
-    () => undefined,
-  );
+  void runProgram([`${POSTGRES_PROGRAMS}/psql`, '-XqAtw'], { stdin: [WATCH], env, signal: ended.signal, onLine }).catch(reportIfUnexpected);
   try {
     for await (const chunk of dump) {
       while (last.lag > MAX_LAG_BYTES && now() - last.movedAt < STUCK_MS && !signal.aborted)

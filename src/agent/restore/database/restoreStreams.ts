@@ -19,6 +19,7 @@ import { load, restoreKept, type Choices } from './restore';
 import { readContents, review } from './review';
 import { KeptDataInTheWay, whileDisksHaveRoom } from './room';
 import { switchTo } from './switchTo';
+import { reportIfUnexpected } from '../../system/unexpected';
 
 /** For all kept data of an app together. */
 const COUNT_MS = 5 * SECOND;
@@ -120,7 +121,7 @@ async function restoreAtOnce(
       return { notes: [...warnings, ...(await restoreKept(name, id, input))] };
     } catch (error) {
       // If the switch has taken effect after all, no database has this name. If the drop fails, the data expires.
-      await dropKept([id]).catch(() => undefined);
+      await dropKept([id]).catch(reportIfUnexpected);
       throw error;
     }
   });

@@ -9,6 +9,7 @@ import {
 import { findKept } from './keptData';
 import { readReport } from './loadReport';
 import { readTableRows, sumUp, type TableRows } from './tableRows';
+import { reportIfUnexpected } from '../../system/unexpected';
 
 const MAX_TABLES = 5_000;
 /** Two estimates of the same table differ by about this much. */
@@ -43,8 +44,9 @@ function compare(old: TableRows, restored: TableRows): Pick<RestoreReview, 'tabl
 
 /** Data that can't be read may be the very reason for the restore. */
 const tryToRead = (database: string, signal: AbortSignal, countMs?: number): Promise<TableRows | undefined> =>
-  readTableRows(database, signal, countMs).catch(() => {
+  readTableRows(database, signal, countMs).catch((error: unknown) => {
     signal.throwIfAborted();
+    reportIfUnexpected(error);
     return undefined;
   });
 

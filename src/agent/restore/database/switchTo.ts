@@ -4,6 +4,7 @@ import { sleep } from '../../system/timing';
 import { catalogChanges, quoteName, runSql } from '../../database/sql';
 import { findKept, newKeptId, oidOf, SLOW, type Kept } from './keptData';
 import { searchPathScript } from './searchPath';
+import { reportIfUnexpected } from '../../system/unexpected';
 
 /** The rename keeps new sessions out while it waits for the old ones to end. So a crash here can't leave the app locked out. */
 async function exchange(name: string, incoming: Kept): Promise<void> {
@@ -26,7 +27,7 @@ COMMIT;`;
       await sleep(200, ended.signal);
     }
   };
-  const ending = endSessions().catch(() => undefined);
+  const ending = endSessions().catch(reportIfUnexpected);
   try {
     await runSql(script, SLOW);
   } catch (error) {

@@ -30,6 +30,7 @@ import { withCurrentCheck } from './healthOfRelease';
 import type { ChangeKind } from './changeKind';
 import { isReleaseCommandDue } from './releaseCommand';
 import { reportIfUnexpected } from '../system/unexpected';
+import { keepFailure } from './keepFailure';
 
 /** Long enough for a cancelled change to give up its lock. */
 const LOCK_WAIT_MS = 3 * SECOND;
@@ -89,6 +90,9 @@ export async function withLock<T>(
     const old = await lock(agent, app, { id, node: agent.address, job: what }, signal);
     try {
       return await work(id, old);
+    } catch (error) {
+      keepFailure(agent, old, what, error);
+      throw error;
     } finally {
       await updateApp(app, (record) => (record.change?.id === id ? { ...record, change: undefined } : record)).catch(
         (error: unknown) => {
@@ -135,6 +139,8 @@ export async function changeApp(
           noteContainer: (container) =>
             edit((record) => ({ ...record, change: record.change && { ...record.change, container } })),
           isStopRequested: () => isStopRequested(agent, id),
+          keepOutput: (lines) =>
+            agent.traffic.addLines(app, { process: 'release', version: app.releases[0]?.version ?? 0 }, lines),
         });
       await patiently(() => storeRelease(name, id, data), stream.signal);
     }

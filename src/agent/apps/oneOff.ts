@@ -129,6 +129,8 @@ interface ReleaseWatch {
   /** Gets the container's id before the start, and undefined after a success. */
   readonly noteContainer: (id: string | undefined) => Promise<unknown>;
   readonly isStopRequested: () => boolean;
+  /** Gets the last lines of the command, however it has ended. */
+  readonly keepOutput: (lines: readonly string[]) => void;
 }
 
 /**
@@ -139,7 +141,7 @@ export async function runReleaseCommand(
   stream: Stream,
   app: AppRecord,
   data: ReleaseData,
-  { noteContainer, isStopRequested }: ReleaseWatch,
+  { noteContainer, isStopRequested, keepOutput }: ReleaseWatch,
 ): Promise<void> {
   const command = data.build?.releaseCommand;
   if (command === undefined) return;
@@ -170,10 +172,12 @@ export async function runReleaseCommand(
       stopped.abort(failed('was stopped'));
     };
     watch().catch(reportIfUnexpected);
-    return await within(limit, (signal) => runAttached(id, { ...detached, signal }, onLine)).finally(() =>
-      ended.abort(),
-    );
+    return await within(limit, (signal) => runAttached(id, { ...detached, signal }, onLine)).finally(() => {
+      ended.abort();
+      keepOutput(last);
+    });
   });
+  if (code === 0) keepOutput(['[deis] The release command has succeeded.']);
   if (stream.signal.aborted)
     log(`A release command ${describeEnd(code)} after its client had disconnected. Nothing was released.`);
   if (code !== 0) throw failed(describeEnd(code));

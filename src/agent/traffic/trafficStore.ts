@@ -13,6 +13,8 @@ import { type RequestCounts, FAILURE_LINES } from '../router/counting';
 import { LogWriter, trimLog } from './logFiles';
 import { REQUEST_TABLE } from './minuteTable';
 import { RecentRequests } from './recentRequests';
+import { justAfter } from '../../core/parse/appLog';
+import { reportIfUnexpected } from '../system/unexpected';
 
 export const TRAFFIC_FOLDER = `${STATE_FOLDER}/traffic`;
 /** The apps get equal shares, so that none can push out the lines of another. */
@@ -37,6 +39,7 @@ interface OpenApp {
 export class TrafficStore {
   readonly vitalsFolder: string;
   readonly #open = new Map<string, Omit<OpenApp, 'record'>>();
+  #lastTime = '';
 
   constructor(
     private readonly view: Pick<ClusterView, 'known' | 'hasQuorum'>,
@@ -78,11 +81,25 @@ export class TrafficStore {
     if (open === undefined || now() - (open.lineTimes.at(-FAILURE_LINES.max) ?? -Infinity) < FAILURE_LINES.perMs)
       return;
     if (open.lineTimes.push(now()) > FAILURE_LINES.max) open.lineTimes.shift();
-    // Equal lines of the same nanosecond would be taken for one.
-    const time = new Date().toISOString().replace('Z', `${randomInt(100_000, 1_000_000)}Z`);
-    const line = { time, process: ROUTER_PROCESS, version: open.record.releases[0]?.version ?? 0, text };
+    const line = { time: this.#nextTime(), process: ROUTER_PROCESS, version: open.record.releases[0]?.version ?? 0, text };
     if (open.routerLines.push(line) > RECENT_LINES) open.routerLines.shift();
     open.log.append([line]);
+  }
+
+  /** For output that Docker does not hold. A full disk must not fail the work that it comes from. */
+  addLines(app: AppRecord, source: Pick<AppLogLine, 'process' | 'version'>, texts: readonly string[]): void {
+    try {
+      this.#openApp(app).log.append(texts.map((text) => ({ time: this.#nextTime(), ...source, text })));
+    } catch (error) {
+      reportIfUnexpected(error);
+    }
+  }
+
+  /** The random part keeps two nodes from giving equal lines the same time. */
+  #nextTime(): string {
+    const time = new Date().toISOString().replace('Z', `${randomInt(100_000, 900_000)}Z`);
+    this.#lastTime = Date.parse(time) === Date.parse(this.#lastTime) ? justAfter(this.#lastTime) : time;
+    return this.#lastTime;
   }
 
   /** For the other nodes. */

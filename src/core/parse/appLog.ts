@@ -18,3 +18,9 @@ export const lastByTime = (lines: AppLogLine[], count: number): AppLogLine[] =>
 
 /** With nine decimals, as Docker writes it. */
 export const logTime = (at: number): string => new Date(at).toISOString().replace('Z', '000000Z');
+
+/** The next nanosecond. Lines keep their order by it, and equal lines of the same time would be taken for one. */
+export function justAfter(time: string): string {
+  const nanoseconds = Number(time.slice(23, 29)) + 1;
+  return nanoseconds < 1e6 ? `${time.slice(0, 23)}${`${nanoseconds}`.padStart(6, '0')}Z` : logTime(Date.parse(time) + 1);
+}

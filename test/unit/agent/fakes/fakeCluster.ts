@@ -41,9 +41,12 @@ export class FakeNode implements Machine {
   readonly files = new Map<string, string>();
   readonly commands: string[] = [];
   readonly log: string[] = [];
+  /** The lines that the agent itself has added to the logs of apps. */
+  readonly keptLines: string[] = [];
   readonly docker = new FakeEngine();
   readonly registry = new FakeRegistry();
   freeBytes = 9e9;
+  program = { output: '', code: 0 };
   /** What it tells other agents, in addition to its changes and alerts. */
   report: Partial<Report> = {};
   progress: Progress = { tags: [] };
@@ -57,7 +60,9 @@ export class FakeNode implements Machine {
       (member) => peers.answers(member),
       () => peers.follow(addressesOf(view.known.members)),
     );
-    const parts = { address, view, peers, images: new ImageStore(view, peers), news: new Changes() };
+    const addLines: Agent['traffic']['addLines'] = ({ name }, { process, version }, texts) =>
+      void this.keptLines.push(...texts.map((text) => `${name} ${process} v${version}: ${text}`));
+    const parts = { address, view, peers, traffic: { addLines }, images: new ImageStore(view, peers), news: new Changes() };
     this.agent = { ...parts, changes: new Set(), database: {}, alerts: { coversQuorum: false } } as Agent;
   }
 }

@@ -13,6 +13,8 @@ export interface Machine {
   readonly files: Map<string, string>;
   readonly freeBytes?: number;
   readonly commands: string[];
+  /** What each program prints, and its exit code. */
+  readonly program?: { readonly output: string; readonly code: number };
   readonly log: string[];
 }
 
@@ -30,11 +32,12 @@ export class FakeSystem<M extends Machine> {
     this.#replaceTimers();
     this.#replaceFiles();
     this.replace(process.stderr, 'write', ({ log }, text: string) => log.push(text.trim()));
-    this.replace(childProcess, 'spawn', ({ commands }, program: string, words: string[]) => {
+    this.replace(childProcess, 'spawn', ({ commands, program: result }, program: string, words: string[]) => {
       commands.push([program, ...words].join(' '));
-      const child = { stdin: new PassThrough(), stdout: Readable.from([]), stderr: Readable.from([]) };
+      const stdout = Readable.from([Buffer.from(result?.output ?? '')]);
+      const child = { stdin: new PassThrough(), stdout, stderr: Readable.from([]) };
       const ended = Object.assign(new PassThrough(), child);
-      process.nextTick(() => ended.emit('close', 0));
+      process.nextTick(() => ended.emit('close', result?.code ?? 0));
       return ended;
     });
     syncBuiltinESMExports();

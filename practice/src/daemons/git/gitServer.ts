@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 import type { AuthContext, Connection, ServerChannel, ServerConfig } from 'ssh2';
 import ssh2 from 'ssh2';
 import { GO_SSH_ALGORITHMS } from '../../go/goSshAlgorithms';
-import { asSocket } from '../sshd/asSocket';
+import { serveSsh } from '../sshd/serveSsh';
 import { DeferredStream } from '../sshd/deferredStream';
 import type { EtcdAccess } from '../deis/etcdAccess';
 import { ownerOf, type Pusher } from './builderKeys';
@@ -50,7 +50,7 @@ export function createGitServer(parts: Parts): { accept(stream: Duplex): void; d
       const own = new DeferredStream(stream, '127.0.0.1');
       streams.add(own);
       own.once('close', () => streams.delete(own)).on('error', () => own.destroy());
-      server.injectSocket(asSocket(own));
+      serveSsh(server, own);
     },
     dispose() {
       for (const stream of streams) stream.destroy();

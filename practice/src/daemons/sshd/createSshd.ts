@@ -6,13 +6,13 @@ import { insideOf } from '../../node/inside';
 import type { Host, Simulation } from '../../ports';
 import { restorePacketFilter } from '../../programs/network/iptables/kernelTables';
 import type { Shell } from '../../programs/shell/shellApi';
-import { asSocket } from './asSocket';
 import { ALGORITHMS, SOFTWARE } from './algorithms';
 import { Authenticator } from './authenticator';
 import { openForwarding } from './forwarding';
 import { readHostKeys } from './hostKeys';
 import { nameReasons } from './nameReasons';
 import { RemoteForwardings } from './remoteForwarding';
+import { serveSsh } from './serveSsh';
 import { SessionChannels } from './sessions';
 import { registerSshd, type Sshd } from './sshd';
 import { recoverWith, reportIfUnexpected } from '../../unexpected';
@@ -60,7 +60,7 @@ class NodeSshd implements Sshd {
 
   async #serve(stream: Duplex): Promise<void> {
     const keys = await readHostKeys(this.host);
-    if (keys.length === 0 || stream.destroyed) {
+    if (keys.length === 0 || stream.destroyed || stream.readableEnded) {
       // sshd without host keys does not start; its socket unit accepts and the connection ends.
       stream.destroy();
       return;
@@ -69,7 +69,7 @@ class NodeSshd implements Sshd {
     if (this.#server?.keys !== joined) {
       this.#server = { server: this.#createServer(keys), keys: joined };
     }
-    this.#server.server.injectSocket(asSocket(stream));
+    serveSsh(this.#server.server, stream);
   }
 
   #createServer(hostKeys: string[]): InstanceType<typeof ssh2.Server> {

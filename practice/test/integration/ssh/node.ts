@@ -21,6 +21,8 @@ export class ListeningNode {
   readonly folder = mkdtempSync(path.join(os.tmpdir(), 'deis-ssh-'));
   readonly key = path.join(this.folder, 'id');
   port = 0;
+  /** The node's ends of all connections so far. */
+  readonly sockets = new Set<Socket>();
   #node: Node | undefined;
   #close: () => void = () => undefined;
 
@@ -33,7 +35,7 @@ export class ListeningNode {
     });
     this.#node = node;
     const sshd = createSshd(node.simulation, node.host, node.shell);
-    const sockets = new Set<Socket>();
+    const { sockets } = this;
     const server = createServer({ allowHalfOpen: true }, (socket) => {
       sockets.add(socket);
       socket.setNoDelay(true);

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import { after, before, describe, it } from 'node:test';
 import type { Client, ClientChannel, SFTPWrapper } from 'ssh2';
 import { execute, follow, ListeningNode } from './node';
@@ -22,6 +24,22 @@ describe('a node’s sshd, by ssh2’s client', SUITE_LIMIT, () => {
     command.channel.write('\x03');
 
     assert.equal((await command.ended).code, 130);
+  });
+
+  it('sshd closes each connection that its client leaves before the login', async () => {
+    const earlier = new Set(target.sockets);
+    const leaveAtHostKey = () =>
+      new Promise<void>((resolve) => {
+        const sock = connect(target.port, '127.0.0.1');
+        const hostVerifier = () => void sock.end();
+        target.connect({ sock, hostVerifier: hostVerifier as never }).catch(() => resolve());
+      });
+    const leave = (greeting: string) => once(connect(target.port, '127.0.0.1').end(greeting).resume(), 'close');
+    await Promise.all([leave(''), leave('SSH-2.0-Test\r\n'), leaveAtHostKey()]);
+
+    const added = [...target.sockets].filter((socket) => !earlier.has(socket));
+    assert.equal(added.length, 3);
+    await Promise.all(added.map((socket) => socket.closed || once(socket, 'close')));
   });
 
   it('sshd ends a command on a signal, and says by which', async () => {

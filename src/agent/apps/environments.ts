@@ -43,10 +43,11 @@ export async function readEnvironments(name: string): Promise<Result<'environmen
     ...releases.map(({ version }) => version),
     ...containers.map((each) => Number(each.Labels[LABEL.version] ?? 0)),
   ];
-  // Every process has a PORT, which is a value of the app only if a release sets it.
+  // Every process gets these, which are values of the app only if a release sets them.
+  const own = ofTasks.filter(([key]) => key !== 'PORT' && key !== 'PYTHONUNBUFFERED');
   return {
     releases,
-    others: [...replaced, ...ofTasks.filter(([key]) => key !== 'PORT'), ...spares],
+    others: [...replaced, ...own, ...spares],
     versions: [...new Set(versions)],
   };
 }

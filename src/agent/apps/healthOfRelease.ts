@@ -11,18 +11,21 @@ import { serviceTargets } from './services';
 
 const CONNECTING_CHECK_VERSION = 3;
 const WAITING_CHECK_VERSION = 4;
+const UNBUFFERED_VERSION = 6;
 
 /** An old agent would drop the HEALTHCHECK and the scheduled jobs. While any node has an old agent, releases use the old format. */
 export function forAllAgents(agent: Agent, stream: Stream, data: ReleaseData): ReleaseData {
+  if (data.build === undefined || findOlderAgents(agent, UNBUFFERED_VERSION).length === 0) return data;
+  const build = { ...data.build, isUnbuffered: undefined };
   const older = findOlderAgents(agent, SETTINGS_VERSION);
-  if (older.length === 0 || data.build === undefined) return data;
+  if (older.length === 0) return { ...data, build };
   if (data.build.check !== undefined)
     stream.send({
       event: 'warning',
       text: oldAgentsMessage('The HEALTHCHECK is ignored, because it', joinNames(older)),
     });
   if (data.build.cron !== undefined) stream.send({ event: 'warning', text: jobsIgnoredMessage(joinNames(older)) });
-  return { ...data, build: { ...data.build, cron: undefined, check: undefined, waitsForChildren: undefined } };
+  return { ...data, build: { ...build, cron: undefined, check: undefined, waitsForChildren: undefined } };
 }
 
 const webGeneration = (app: AppRecord): string | undefined =>

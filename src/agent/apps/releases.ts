@@ -71,6 +71,7 @@ export function describeBuild(
     ...(jobs.length > 0 && { cron: jobs }),
     check: imageCheck(image.Config),
     waitsForChildren: true,
+    ...(!image.Config.Env.some((entry) => entry.startsWith('PYTHONUNBUFFERED=')) && { isUnbuffered: true }),
   };
   return { build: { ...build, ...(Entrypoint[0] === '/init' && { hasOwnInit: true }) }, warnings };
 }
@@ -139,7 +140,8 @@ export function withRelease(
 /** The record of `app` once the processes of `types` are replaced. */
 export function withRestart(app: AppRecord, types: readonly string[]): AppRecord {
   const mark = Math.max(0, ...Object.values(app.restarts)) + 1;
-  return { ...app, restarts: { ...app.restarts, ...Object.fromEntries(types.map((type) => [type, mark])) } };
+  const restarts = { ...app.restarts, ...Object.fromEntries(types.map((type) => [type, mark])) };
+  return { ...app, restarts, ...(types.includes('web') && { restartedAt: Date.now() }) };
 }
 
 /** Undefined if nothing changes. The summary names no value. */

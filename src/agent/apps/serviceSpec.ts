@@ -44,8 +44,13 @@ const WAIT_FOR_CHILDREN = `'while kill -0 -1 2> /dev/null; do ${BUSYBOX} sleep 1
 
 export const portOf = (config: ReleaseData['config'], build: Build): number => Number(config['PORT'] ?? build.port);
 
-export const environment = (config: ReleaseData['config'], build: Build): string[] =>
-  Object.entries({ ...config, PORT: portOf(config, build) }).map(([key, value]) => `${key}=${value}`);
+export function environment(config: ReleaseData['config'], build: Build): string[] {
+  // Python holds its output back when that is no terminal, and loses it when the process is stopped.
+  const defaults = build.isUnbuffered === true ? { PYTHONUNBUFFERED: '1' } : {};
+  return Object.entries({ ...defaults, ...config, PORT: portOf(config, build) }).map(
+    ([key, value]) => `${key}=${value}`,
+  );
+}
 
 /** The check that web processes must pass, besides listening. */
 export function checkOf(app: ServiceTarget['choices'], { config, build }: ReleaseData): Check | undefined {

@@ -57,6 +57,8 @@ const AppRecord = v.looseObject({
   /** The process counts of the types that earlier releases had and this one lacks. */
   formerScale: v.optional(v.record(v.string(), v.number())),
   restarts: v.record(v.string(), v.number()),
+  /** When the web processes were last replaced without a release. */
+  restartedAt: v.optional(v.number()),
   settings: v.optional(v.looseObject(Settings.entries)),
   /** The Host header for the health path. It changes only when the web processes are replaced. */
   checkHost: v.optional(v.string()),
@@ -223,6 +225,8 @@ const Build = v.object({
   ),
   /** The shell of a worker waits for all that its command has started. Releases that version 1 made lack it, and keep their processes. */
   waitsForChildren: v.optional(v.boolean()),
+  /** Its containers get PYTHONUNBUFFERED. Releases before version 6 lack it, and keep their processes. */
+  isUnbuffered: v.optional(v.boolean()),
 });
 export type Build = v.InferOutput<typeof Build>;
 

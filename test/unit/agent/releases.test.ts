@@ -3,11 +3,12 @@ import { describe, it } from 'node:test';
 import { parseProcfile } from '../../../src/agent/deploy/procfile';
 import { changeConfig, describeBuild, withCommands, withRelease } from '../../../src/agent/apps/releases';
 import { serviceSpec } from '../../../src/agent/apps/serviceSpec';
-import type { AppRecord } from '../../../src/agent/cluster/records';
+import type { AppRecord, Build } from '../../../src/agent/cluster/records';
 import type { Image } from '../../../src/agent/docker/images';
 import { lastExposedPort, withoutSyntaxDownload } from '../../../src/agent/deploy/dockerfile';
 import { wantedTags } from '../../../src/agent/deploy/imageStore';
 import { LIMITS } from '../../../src/protocol/rules';
+import { environment } from '../../../src/agent/apps/serviceSpec';
 
 const NEW: AppRecord = { kind: 'app', name: 'shop', releases: [], configNames: [], scale: {}, restarts: {} };
 
@@ -145,4 +146,14 @@ describe("A Dockerfile's syntax line", () => {
     'FROM a\n# syntax=docker/dockerfile:1',
   ])
     it(`stays in ${JSON.stringify(text)}`, () => assert.equal(withoutSyntaxDownload(text), text));
+});
+
+it("Python's output is unbuffered in a new release, unless the image or a value says otherwise", () => {
+  const valueIn = (build: Build, config = {}) =>
+    environment(config, build).filter((entry) => entry.startsWith('PYTHON'));
+  const { build } = built({});
+  assert.deepEqual(valueIn(build), ['PYTHONUNBUFFERED=1']);
+  assert.deepEqual(valueIn(build, { PYTHONUNBUFFERED: '' }), ['PYTHONUNBUFFERED=']);
+  assert.deepEqual(valueIn(built({ Env: ['PYTHONUNBUFFERED='] }).build), []);
+  assert.deepEqual(valueIn({ tag: 'ofVersion05', port: 80, stopSignal: '', commands: {} }), []);
 });

@@ -50,6 +50,8 @@ export class FakeNode implements Machine {
   /** What it tells other agents, in addition to its changes and alerts. */
   report: Partial<Report> = {};
   progress: Progress = { tags: [] };
+  /** What it finds on the disks of any app's processes. */
+  writtenData: unknown = [];
   readonly agent: Agent;
 
   /** The address is also its id in Swarm. */
@@ -62,7 +64,14 @@ export class FakeNode implements Machine {
     );
     const addLines: Agent['traffic']['addLines'] = ({ name }, { process, version }, texts) =>
       void this.keptLines.push(...texts.map((text) => `${name} ${process} v${version}: ${text}`));
-    const parts = { address, view, peers, traffic: { addLines }, images: new ImageStore(view, peers), news: new Changes() };
+    const parts = {
+      address,
+      view,
+      peers,
+      traffic: { addLines },
+      images: new ImageStore(view, peers),
+      news: new Changes(),
+    };
     this.agent = { ...parts, changes: new Set(), database: {}, alerts: { coversQuorum: false } } as Agent;
   }
 }
@@ -214,6 +223,7 @@ export class FakeCluster {
     const peer = this.#reachedBy(node).find(({ address }) => address === host);
     if (peer === undefined || peer.isStalled) throw new IdleTimeoutError();
     if (port === PORTS.images) return await peer.registry.answer(call, undefined);
+    if (line === 'GET /data') return peer.writtenData;
     if (line === 'GET /progress') return peer.progress;
     if (line === `GET ${HEALTH_PATH}`) return {};
     if (line !== 'GET /report') refuse(404, 'Not found');

@@ -9,7 +9,7 @@ import { MAX_CONNECTIONS } from '../../adapters/net/haproxyLimits';
 import { internalHosts } from '../../core/model/names';
 import { RUN_FOLDER } from '../system/files';
 import { allProcesses, type Route, type Routing, type Server } from './routes';
-import { MARK_OWN_ERROR } from './counting';
+import { MARK_FAILURE } from './counting';
 
 export const HOST_MAP = `${RUN_FOLDER}/hosts.map`;
 export const INTERNAL_MAP = `${RUN_FOLDER}/internal.map`;
@@ -135,7 +135,7 @@ const innerFrontend = (name: string, variables: readonly string[], ...options: s
     `  bind ${RUN_FOLDER}/${name}.sock accept-proxy user haproxy mode 600`,
     `  maxconn ${MAX_CONNECTIONS}`,
     ...options,
-    MARK_OWN_ERROR,
+    MARK_FAILURE,
     ...['app', ...variables].map(
       (variable, index) => `  http-request set-var(txn.${variable}) fc_pp_tlv(0xE0),field(${index + 1},/)`,
     ),

@@ -8,6 +8,7 @@
 import { SECOND } from '../system/timing';
 import { countersTable } from '../../adapters/net/haproxyLimits';
 import { PROBE_AGENT } from '../../core/model/traffic';
+import { hideTokens } from './hideTokens';
 
 export const ROUTER_LOG = { address: '127.0.0.1', port: 5014 } as const;
 /** For each app and router. */
@@ -16,19 +17,25 @@ export const FAILURE_LINES = { max: 50, perMs: 10 * SECOND } as const;
 const PATIENCE_MS = SECOND;
 /** The indexes of the table's counters. Only the first has a rate. */
 const COUNTER = { lines: 0, requests: 1, failed: 2, totalMs: 3 } as const;
+/** The headers by which an inner frontend tells the public one about a failure. */
 const OWN_ERROR = 'deis-router-error';
+const PROCESS = 'deis-router-process';
+/** What a line may say about its request: the router has made the error, the app asks to come back later, or a browser wants a page. */
+const NOTE = { ownError: '1', pause: 'pause', page: 'page' } as const;
 
 /** Its keys are the names of apps, so they need not expire. */
 export const COUNTING_TABLE = countersTable(`store gpc(4),gpc_rate(1,${FAILURE_LINES.perMs})`);
 
-/** For the inner frontends, whose errors would look like the app's. */
-export const MARK_OWN_ERROR = `  http-after-response set-header ${OWN_ERROR} 1 if { status ge 500 } !{ server_status ge 500 }`;
+/** For the inner frontends. Their errors would look like the app's, and only they know which process they have asked. */
+export const MARK_FAILURE = `  http-after-response set-header ${OWN_ERROR} 1 if { status ge 500 } !{ server_status ge 500 }
+  http-after-response set-header ${PROCESS} %[srv_name] if { status ge 500 } !{ res.hdr(${PROCESS}) -m found }`;
 
 /** For the public frontend, just before `shareRules`, which choose the row of the table. */
-export const COUNTING_RULES = `  log ${ROUTER_LOG.address}:${ROUTER_LOG.port} len 400 format raw local0
+export const COUNTING_RULES = `  log ${ROUTER_LOG.address}:${ROUTER_LOG.port} len 500 format raw local0
   option dontlognull
-  log-format "request %[var(txn.app)] %[var(txn.start)] %[var(txn.ms)] %[var(txn.ownError)] %ST %Ta %ts %HM %HPO"
+  log-format "request %[var(txn.app)] @%[var(txn.process)]/%s/%[var(txn.choices)] %[var(txn.start)] %[var(txn.ms)] %[var(txn.note)] %ST %Ta %ts %HM %HPO"
   http-request set-var(txn.start) date(0,ms) if { var(txn.app) -m found } !{ req.fhdr(user-agent) -m str ${PROBE_AGENT} }
+  http-request set-var(txn.note) str(${NOTE.page}) if { req.fhdr(accept) -m beg text/html }
   # The router's own 400 and 408 go to a visitor who has left. Without txn.start, this sets nothing.
   http-after-response set-var(txn.ms) date(0,ms),sub(txn.start) unless { var(proc.replaced) -m found } || { status 400 408 } !{ server_status 400 408 }
   acl counted var(txn.ms) -m found
@@ -36,9 +43,15 @@ export const COUNTING_RULES = `  log ${ROUTER_LOG.address}:${ROUTER_LOG.port} le
   http-after-response sc-add-gpc(${COUNTER.totalMs},0) var(txn.ms) if counted
   http-after-response set-log-level silent if counted || !{ var(txn.start) -m found }
   http-after-response allow if { status lt 500 }
-  http-after-response set-var(txn.ownError) bool(1) if !{ server_status ge 500 } || { res.hdr(${OWN_ERROR}) -m found }
+  http-after-response set-var(txn.process) res.hdr(${PROCESS})
+  http-after-response del-header ${PROCESS}
+  http-after-response set-var(txn.note) str(${NOTE.pause}) if { status 503 } { res.hdr(retry-after) -m found }
+  http-after-response allow if { var(txn.note) -m str ${NOTE.pause} }
+  http-after-response set-var(txn.note) str(${NOTE.ownError}) if !{ server_status ge 500 } || { res.hdr(${OWN_ERROR}) -m found }
   http-after-response del-header ${OWN_ERROR}
   http-after-response sc-inc-gpc(${COUNTER.failed},0) if counted
+  # A rate that was last written 25 days ago reads far too high, because its clock has wrapped. Adding nothing sets it right.
+  http-after-response sc-add-gpc(${COUNTER.lines},0) 0
   http-after-response allow if !counted || { sc_gpc_rate(${COUNTER.lines},0) ge ${FAILURE_LINES.max} }
   http-after-response sc-inc-gpc(${COUNTER.lines},0)
   http-after-response set-log-level info`;
@@ -50,7 +63,19 @@ export interface RequestCounts {
   readonly requests: number;
   readonly failed: number;
   readonly totalMs: number;
+  /** Those that a script has given up, and their longest wait. They may be long polls, so `failed` lacks them. */
+  readonly abandoned?: { readonly count: number; readonly longestMs: number } | undefined;
 }
+
+export const addCounts = (a: RequestCounts, b: RequestCounts): RequestCounts => ({
+  requests: a.requests + b.requests,
+  failed: a.failed + b.failed,
+  totalMs: a.totalMs + b.totalMs,
+  abandoned: {
+    count: (a.abandoned?.count ?? 0) + (b.abandoned?.count ?? 0),
+    longestMs: Math.max(a.abandoned?.longestMs ?? 0, b.abandoned?.longestMs ?? 0),
+  },
+});
 
 const ROW = / key=([a-z\d-]+) .* gpc1=(\d+) gpc2=(\d+) gpc3=(\d+)/g;
 const pidOf = (answer: string): string | undefined => /^Pid: (\d+)/m.exec(answer)?.[1];
@@ -83,21 +108,36 @@ function describeCause(status: string, state: string, isOwnError: boolean): stri
   return status === '503' && state === 'PR' ? 'the app has too many open requests' : CAUSES[status];
 }
 
-const LINE = /^request ([a-z\d-]+) \d+ (\S+) (\S+) (-?\d+) (\d+) (\S\S) (\S+) ([^\s?]*)/;
+/** A router of version 5 names no processes. It goes on writing lines after an update, until its last request has ended. */
+const LINE = /^request ([a-z\d-]+) (?:@(\S+) )?\d+ (\S+) (\S+) (-?\d+) (\d+) (\S\S) (\S+) ([^\s?#]*)/;
 
-/** `counts` is absent if the table has the request, and `failure` is the text for the app's log. */
-export function parseRouterLine(line: string): { app: string; counts?: RequestCounts; failure?: string } | undefined {
-  const [, app, countedMs, ownError, status = '', ms, state = '', method, path] = LINE.exec(line) ?? [];
+export interface RouterLine {
+  readonly app: string;
+  /** The id of the process that has answered, or else of the one that was asked first. */
+  readonly processId: string | undefined;
+  /** Absent if the table has the request. */
+  readonly counts?: RequestCounts;
+  /** The text for the app's log. */
+  readonly failure?: string;
+}
+
+export function parseRouterLine(line: string): RouterLine | undefined {
+  const [, app, servers = '', countedMs, note, status = '', ms, state = '', method, path = ''] = LINE.exec(line) ?? [];
   if (app === undefined) return undefined;
   const totalMs = Number(ms);
   const hasLeft = /^C[QCH]/.test(state) && countedMs === '-';
-  const hasFailed = hasLeft ? totalMs >= PATIENCE_MS : Number(status) >= 500;
-  const cause = hasLeft ? 'the visitor gave up waiting' : describeCause(status, state, ownError === '1');
-  const request = `${method} ${path}`.replaceAll(/[^ -~]/g, '?');
+  const isLogged = hasLeft ? totalMs >= PATIENCE_MS : Number(status) >= 500 && note !== NOTE.pause;
+  const counts =
+    hasLeft && isLogged && note !== NOTE.page
+      ? { requests: 1, failed: 0, totalMs, abandoned: { count: 1, longestMs: totalMs } }
+      : { requests: 1, failed: Number(isLogged), totalMs };
+  const cause = hasLeft ? 'the visitor gave up waiting' : describeCause(status, state, note === NOTE.ownError);
+  const request = `${method} ${hideTokens(path)}`.replaceAll(/[^ -~]/g, '?');
   const failure = `${request} ${hasLeft ? 'no answer' : status} after ${totalMs} ms${cause === undefined ? '' : `: ${cause}`}`;
   return {
     app,
-    ...(countedMs === '-' && { counts: { requests: 1, failed: Number(hasFailed), totalMs } }),
-    ...(hasFailed && { failure }),
+    processId: /[\da-f]{12}/.exec(servers)?.[0],
+    ...(countedMs === '-' && { counts }),
+    ...(isLogged && { failure }),
   };
 }

@@ -7,13 +7,16 @@ import { mustRun } from '../system/program';
 import { SECOND, Queue } from '../system/timing';
 import { backendName, backendServers, PROCESS_MAP, processMap } from './appBackends';
 import { haproxyFiles, MASTER_SOCKET, WORKER_SOCKET } from './haproxyConfig';
-import type { Routing } from './routes';
+import { allProcesses, type Routing } from './routes';
 import { Handover } from './handover';
 import { type RequestCounts, READ_COUNTERS, countsBetween, STOP_COUNTERS } from './counting';
 import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
 
 /** HAProxy goes on counting while the agent restarts. */
 const LAST_COUNTERS = `${RUN_FOLDER}/haproxy.counters`;
+
+/** A request can fail long after its process has left the routes. */
+const FORMER_PROCESSES = 500;
 
 async function command(socketPath: string, text: string, idleMs = 20 * SECOND): Promise<string> {
   const socket = connect(socketPath).setTimeout(idleMs, () => socket.destroy(new Error('HAProxy did not respond.')));
@@ -57,6 +60,8 @@ export class Router {
   readonly #handover = new Handover();
   /** Servers that get no more requests, but can't be deleted until their last one has ended. */
   readonly #retired = new Set<string>();
+  /** By the id of a process: its release. Those that have left the routes come first. */
+  readonly #versions = new Map<string, number>();
 
   constructor(address: string, haproxy = ON_THIS_NODE) {
     this.#address = address;
@@ -68,6 +73,7 @@ export class Router {
     const old = this.served;
     const routing = this.#handover.apply(planned);
     if (JSON.stringify(routing) === JSON.stringify(old)) return;
+    this.#rememberVersions(routing);
     const replaced = new Map<string, string | undefined>();
     try {
       for (const [name, text] of haproxyFiles(this.#address, routing)) {
@@ -89,6 +95,20 @@ export class Router {
         await (text === undefined ? rm(file, { force: true }) : replaceFile(file, text, 0o600));
       throw error;
     }
+  }
+
+  versionOf(processId = ''): number | undefined {
+    return this.#versions.get(processId);
+  }
+
+  #rememberVersions({ routes }: Routing): void {
+    const processes = routes.flatMap(allProcesses);
+    for (const { id, version } of processes) {
+      this.#versions.delete(id);
+      this.#versions.set(id, version);
+    }
+    for (const id of [...this.#versions.keys()].slice(0, -processes.length - FORMER_PROCESSES))
+      this.#versions.delete(id);
   }
 
   async readCounters(): Promise<void> {

@@ -6,13 +6,15 @@ import { FAILURE_LINES, parseRouterLine, ROUTER_LOG, type RequestCounts } from '
 import { Router } from '../../../src/agent/router/router';
 import { PROBE_AGENT } from '../../../src/core/model/traffic';
 import { repeatedly, routeOf, soon, startProcesses, startRouter, tlsFor } from './lab';
+import { DAY, SECOND } from '../../../src/core/model/measures';
+import { buildFastClock, skipTo } from './fastClock';
 
 const LISTEN = `require('dgram').createSocket({ type: 'udp4', recvBufferSize: 2 ** 20 }, (line) => process.stderr.write(line))
   .bind(${ROUTER_LOG.port}, '127.0.0.1', () => console.error('ready'))`;
 
 /** The app answers with the status in the path. */
-async function startCounting(t: TestContext) {
-  const lab = await startRouter(t);
+async function startCounting(t: TestContext, launcher?: readonly string[]) {
+  const lab = await startRouter(t, launcher);
   const total = { requests: 0, failed: 0, totalMs: 0 };
   const add = (_app: string, counts: RequestCounts) => {
     for (const key of ['requests', 'failed', 'totalMs'] as const) total[key] += counts[key];
@@ -20,17 +22,20 @@ async function startCounting(t: TestContext) {
   lab.router.onCounts = add;
   const raw: string[] = [];
   const failures: string[] = [];
+  const versions: unknown[] = [];
   createInterface(lab.start('node', '-e', LISTEN).stderr).on('line', (line) => {
     raw.push(line);
-    const { counts, failure } = parseRouterLine(line) ?? {};
+    const { counts, failure, processId } = parseRouterLine(line) ?? {};
     if (counts) add('', counts);
     if (failure) failures.push(failure.replace(/\d+ ms/, 'N ms'));
+    if (failure) versions.push(lab.router.versionOf(processId));
   });
   await soon(() => assert.equal(raw.shift(), 'ready'));
   const held: ServerResponse[] = [];
   const processes = await startProcesses(t, 2, ({ url = '', socket }, reply) => {
     if (url === '/crash') socket.destroy();
     else if (url === '/hang') held.push(reply);
+    else if (url === '/later') reply.writeHead(503, { 'retry-after': '60' }).end();
     else reply.writeHead(parseInt(url.slice(1))).end();
   });
   const routes = [routeOf('shop', processes), routeOf('empty', [])];
@@ -41,7 +46,7 @@ async function startCounting(t: TestContext) {
       await router.readCounters();
       assert.deepEqual([total.requests, total.failed, total.requests === requests || raw], [requests, failed, true]);
     });
-  return { ...lab, routes, held, raw, failures, total, hasCounted };
+  return { ...lab, routes, held, raw, failures, versions, total, hasCounted };
 }
 
 describe('A router counts', { timeout: 300_000 }, () => {
@@ -89,7 +94,9 @@ describe('A router counts', { timeout: 300_000 }, () => {
     for (const method of ['GET', 'POST']) {
       for (const url of ['shop.test/503?token=secret', 'shop.test/crash', 'empty.test'])
         assert.doesNotMatch(Object.keys((await visit(url, { method })).headers).join(), /deis/);
-      await assert.rejects(visit('shop.test/hang', { method, signal: AbortSignal.timeout(3_000) }));
+      // Only a browser that waits for a page has failed for sure. The other request may be a long poll.
+      const headers = { accept: method === 'GET' ? 'text/html,*/*' : '*/*' };
+      await assert.rejects(visit('shop.test/hang', { method, headers, signal: AbortSignal.timeout(3_000) }));
       expected.push(
         `${method} /503 503 after N ms`,
         `${method} /crash 502 after N ms: the process closed the connection, or its answer was not valid`,
@@ -99,6 +106,41 @@ describe('A router counts', { timeout: 300_000 }, () => {
     }
 
     await soon(() => assert.deepEqual(failures.toSorted(), expected.toSorted(), raw.join('\n')));
-    await hasCounted(9, 9);
+    await hasCounted(9, 8);
+  });
+
+  it('no failure for a 503 with Retry-After, also after a reload', async (t) => {
+    const { visit, hasCounted, failures, held, serve, routes } = await startCounting(t);
+    for (const method of ['GET', 'POST']) assert.equal((await visit('shop.test/later', { method })).status, 503);
+    const slow = visit('shop.test/hang');
+    await soon(() => assert.equal(held.length, 1));
+    await serve([...routes, routeOf('a', [])]);
+    held[0]?.writeHead(503, { 'retry-after': '60' }).end();
+    await slow;
+    await hasCounted(3, 0);
+    assert.deepEqual(failures, []);
+  });
+
+  it('a failure for the release whose process has answered, while two releases run', async (t) => {
+    const { visit, versions, serve } = await startCounting(t);
+    const older = await startProcesses(t, 1, ({ url }, reply) => reply.writeHead(url === '/new' ? 404 : 500).end(), 7);
+    const newer = await startProcesses(t, 1, (_, reply) => reply.writeHead(500).end(), 8);
+    await serve([{ ...routeOf('shop', older), spares: routeOf('shop', newer).servers }]);
+    for (const path of ['/', '/old', '/new'])
+      assert.doesNotMatch(Object.keys((await visit(`shop.test${path}`)).headers).join(), /deis/);
+    await serve([routeOf('shop', newer)]);
+    for (const method of ['GET', 'POST']) await visit('shop.test/', { method });
+    await soon(() => assert.deepEqual(versions, [7, 7, 8, 8, 8]));
+  });
+
+  it('and logs failures after 26 days without one', async (t) => {
+    const { visit, failures, serve, root } = await startCounting(t, await buildFastClock());
+    // Without processes there are no health checks, which would wake the router every second.
+    await serve([routeOf('empty', [])]);
+    for (const [round, ms] of [0, 12 * SECOND, 26 * DAY].entries()) {
+      await skipTo(root, ms);
+      await repeatedly(5, () => visit('empty.test'));
+      await soon(() => assert.equal(failures.length, 5 * (round + 1)));
+    }
   });
 });

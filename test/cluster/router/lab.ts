@@ -18,7 +18,7 @@ import { run } from '../../base/program';
 import { eventually } from '../rig/eventually';
 import { INTERNET } from '../rig/stage';
 
-const DEBIAN = '/run/rig/root';
+export const DEBIAN = '/run/rig/root';
 const CERTIFICATE = '/run/test.pem';
 const maxHeaderSize = 2 ** 16;
 
@@ -84,7 +84,8 @@ export const startProcesses = (
 
 let routers = 0;
 
-export async function startRouter(t: TestContext) {
+/** `launcher` is a program that starts HAProxy. */
+export async function startRouter(t: TestContext, launcher: readonly string[] = []) {
   const name = `router${++routers}`;
   const address = `203.0.113.${240 + (routers % 10)}`;
   const root = `/run/${name}`;
@@ -108,7 +109,7 @@ export async function startRouter(t: TestContext) {
     t.after(() => child.kill() && ended);
     return child;
   };
-  const { pid, stderr } = start('haproxy', '-W', '-f', HAPROXY_CONFIG, '-S', MASTER_SOCKET);
+  const { pid, stderr } = start(...launcher, 'haproxy', '-W', '-f', HAPROXY_CONFIG, '-S', MASTER_SOCKET);
   t.after(async () => {
     await run('sh', '-ec', 'ip link delete $0; ip netns delete $0', name);
     rmSync(root, { recursive: true });

@@ -37,8 +37,10 @@ export const LIMITS = {
   gitKeys: 50,
   requestBytes: 2 ** 21,
   logLines: 10_000,
-  /** Longer lines of a log or a build are split. */
+  /** Longer lines of a build or a command are split. */
   lineLength: 16_384,
+  /** The same for the lines of a process. Even with every character escaped, such a line stays below `requestBytes`. */
+  logLineLength: 250_000,
   keptReleases: 20,
   /** Releases with an older image can't be rolled back to. */
   keptImages: 3,

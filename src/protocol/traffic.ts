@@ -3,7 +3,7 @@
 import * as v from 'valibot';
 import type { Calls, Streams } from './declaration';
 import { LIMITS } from './rules';
-import { searchTextProblem } from '../core/model/traffic';
+import { GAP_CAUSES, searchTextProblem, type LogGap } from '../core/model/traffic';
 import { integer, AppName, validatedText } from './schemas';
 
 /** The first agent that counts requests and keeps logs. */
@@ -30,6 +30,9 @@ export const LogSearch = v.object({
   lines: integer(1, LIMITS.logLines),
 });
 export type LogSearch = v.InferOutput<typeof LogSearch>;
+
+const CAUSES = Object.keys(GAP_CAUSES) as LogGap['cause'][];
+export const Gaps = v.array(v.object({ cause: v.picklist(CAUSES), since: Time, until: Time }));
 
 const missingNodes = v.array(v.string());
 
@@ -61,6 +64,6 @@ export const TRAFFIC_STREAMS = {
     to: 'anyNode',
     feature: 'Searching logs',
     input: LogSearch,
-    result: v.object({ missingNodes, truncatedAt: v.optional(v.string()) }),
+    result: v.object({ missingNodes, truncatedAt: v.optional(v.string()), gaps: v.optional(Gaps) }),
   },
 } as const satisfies Streams;

@@ -10,8 +10,9 @@ import { AppName } from '../../protocol/schemas';
 import { SECOND, sleep } from '../system/timing';
 import type { Agent } from './agent';
 import { logTime } from '../../core/parse/appLog';
-import { LOG_TIME, logSourceOf, readContainerLog } from '../docker/containerLog';
+import { LOG_TIME, logSourceOf, readContainerLog, UnreadableLogError } from '../docker/containerLog';
 import { reportIfUnexpected } from '../system/unexpected';
+import { belongsTo } from '../traffic/belongsTo';
 
 const Time = v.pipe(v.string(), v.regex(LOG_TIME));
 
@@ -43,7 +44,12 @@ async function sendContainer(
       await send({ time: logTime(Date.now()), ...logSourceOf(container), text });
     return;
   }
-  for await (const lines of readContainerLog(container, query, signal)) for (const line of lines) await send(line);
+  try {
+    for await (const lines of readContainerLog(container, query, signal)) for (const line of lines) await send(line);
+  } catch (error) {
+    if (!(error instanceof UnreadableLogError)) throw error;
+    await send({ time: logTime(Date.now()), ...logSourceOf(container), text: `[deis] ${error.message}` });
+  }
 }
 
 export async function incidentLines({ id, type, number, version, kind, at, detail }: Incident): Promise<LogLine[]> {
@@ -52,10 +58,10 @@ export async function incidentLines({ id, type, number, version, kind, at, detai
   return [...output, `${describeIncident(kind)}: ${detail}`].map((text) => ({ ...source, text: `[deis] ${text}` }));
 }
 
-function selectIncidents({ list }: Incidents, query: LogQuery): Incident[] {
+function selectIncidents({ list }: Incidents, query: LogQuery, appCreatedAt = 0): Incident[] {
   // A failed deploy asks for one container, and names its exit code itself.
-  const isAsked = ({ app, id, kind }: Incident) =>
-    query.id === undefined ? app === query.app : id === query.id && kind !== 'crashed';
+  const isAsked = ({ app, id, kind, at }: Incident) =>
+    query.id === undefined ? app === query.app && at >= appCreatedAt : id === query.id && kind !== 'crashed';
   return query.only === undefined ? list.filter((each) => isAsked(each) && logTime(each.at) > (query.after ?? '')) : [];
 }
 
@@ -71,16 +77,22 @@ export async function sendOwnLogs(
   let routerLines: readonly LogLine[] = [];
   for (;;) {
     const all = await listContainers([`${LABEL.app}=${query.app}`], { all: true });
-    const added = all.filter(({ Id, State }) => State !== 'created' && !seen.has(Id) && Id.startsWith(query.id ?? ''));
+    const { record, routerLines: current = [] } = traffic.find(query.app) ?? {};
+    const added = all
+      .filter(({ Id, State }) => State !== 'created' && !seen.has(Id) && Id.startsWith(query.id ?? ''))
+      .filter((container) => query.id !== undefined || (record !== undefined && belongsTo(record, container)));
     for (const { Id } of added) seen.add(Id);
     // Swarm may remove a container at any moment.
-    const sent = Promise.all(added.map((container) => sendContainer(container, query, signal, send).catch(reportIfUnexpected)));
-    for (const incident of selectIncidents(incidents, query).filter(({ id, kind }) => !seen.has(`${id} ${kind}`))) {
+    const sent = Promise.all(
+      added.map((container) => sendContainer(container, query, signal, send).catch(reportIfUnexpected)),
+    );
+    for (const incident of selectIncidents(incidents, query, record?.createdAt)) {
+      if (seen.has(`${incident.id} ${incident.kind}`)) continue;
       seen.add(`${incident.id} ${incident.kind}`);
       for (const line of await incidentLines(incident)) await send(line);
     }
     const before = routerLines;
-    routerLines = query.router === undefined ? [] : [...(traffic.find(query.app)?.routerLines ?? [])];
+    routerLines = query.router === undefined ? [] : [...current];
     for (const line of routerLines.filter((each) => !before.includes(each) && each.time > (query.after ?? '')))
       await send(line);
     if (query.after === undefined) {

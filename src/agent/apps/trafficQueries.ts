@@ -17,7 +17,9 @@ import { readJson } from '../system/http';
 import { lines } from '../system/lines';
 import { SECOND } from '../system/timing';
 import type { Stream } from '../stream';
-import { parseLogLine } from '../../core/parse/appLog';
+import type { LogGap } from '../../core/model/traffic';
+import { isMatch } from '../../core/parse/searchLog';
+import { parseAnswer } from '../traffic/searchFiles';
 import { requireKnownApp } from './logs';
 import { askPeer } from '../cluster/peers';
 import { requireAgents } from '../cluster/versions';
@@ -101,21 +103,25 @@ export async function searchAllLogs(agent: Agent, stream: Stream, query: LogSear
   requireAgents(agent, TRAFFIC_VERSION, TRAFFIC_STREAMS.searchLogs.feature);
   await requireKnownApp(agent, query.app);
   const truncated: string[] = [];
+  const allGaps: LogGap[] = [];
   const missingNodes = await askAll(agent, { path: '/search', query, signal: stream.signal }, async (reply) => {
     let count = 0;
     let bytes = 0;
     for await (const text of lines(reply, FOUND_BYTES)) {
-      const line = parseLogLine(text);
+      const { line, gaps = [] } = parseAnswer(text);
+      allGaps.push(...gaps);
       if (line === undefined) continue;
-      count += 1;
+      if (line.broughtBy === undefined) count += 1;
       bytes += text.length;
       if (count > query.lines || bytes > FOUND_BYTES) {
         truncated.push(line.time);
         return;
       }
+      // An agent of version 5 also finds a text in the decimals of a time, and in the codes of colours.
+      if (line.broughtBy === undefined && !isMatch(line, query.text)) continue;
       stream.send({ event: 'log', ...line });
       await stream.drained();
     }
   });
-  return { missingNodes, truncatedAt: truncated.sort().at(-1) };
+  return { missingNodes, truncatedAt: truncated.sort().at(-1), gaps: allGaps };
 }

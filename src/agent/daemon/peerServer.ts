@@ -16,7 +16,7 @@ import { Domain, VERSION } from '../../protocol';
 import { routedSettings } from '../router/routes';
 import { alignPause } from '../system/timing';
 import { LogSearch, TrafficQuery } from '../../protocol/traffic';
-import { searchLogFiles } from '../traffic/logFiles';
+import { answerSearch } from '../traffic/searchFiles';
 import { readOwnTraffic } from '../apps/trafficQueries';
 import { reportIfUnexpected } from '../system/unexpected';
 
@@ -105,8 +105,8 @@ async function answerTrusted(agent: Agent, { pathname, searchParams }: URL, repl
     });
   else if (pathname === '/search') {
     const search = v.parse(LogSearch, query);
-    const folder = agent.traffic.find(search.app)?.folder;
-    if (folder !== undefined) await searchLogFiles(folder, search, { signal, onData: send });
+    const open = agent.traffic.find(search.app);
+    if (open !== undefined) for await (const text of answerSearch(open, search, signal)) await send(text);
   } else if (pathname === '/reach' && https !== undefined)
     reply.write(JSON.stringify(await findReach(v.parse(Domain, searchParams.get('domain')), https)));
   else if (pathname === '/invitation' && agent.view.hasQuorum) {

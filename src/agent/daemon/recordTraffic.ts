@@ -11,8 +11,9 @@ import { log, MINUTE, repeat, SECOND, sleep } from '../system/timing';
 import { VITALS, COUNT_DELAY_MS } from '../../core/model/traffic';
 import { parseMeminfo } from '../../core/parse/proc';
 import { incidentLines } from '../apps/ownLogs';
-import { type RequestCounts, parseRouterLine, ROUTER_LOG } from '../router/counting';
+import { addCounts, type RequestCounts, parseRouterLine, ROUTER_LOG } from '../router/counting';
 import { LogCollector } from '../traffic/logCollector';
+import { LossWatch } from '../traffic/lossWatch';
 import { VITALS_TABLE } from '../traffic/minuteTable';
 import { reportIfUnexpected } from '../system/unexpected';
 
@@ -35,21 +36,17 @@ async function readVitals(): Promise<number[]> {
 function countRequests({ router, traffic }: Agent): () => Promise<void> {
   const pending = new Map<string, RequestCounts>();
   const add = (app: string, counts: RequestCounts): void => {
-    const { requests = 0, failed = 0, totalMs = 0 } = pending.get(app) ?? {};
-    pending.set(app, {
-      requests: requests + counts.requests,
-      failed: failed + counts.failed,
-      totalMs: totalMs + counts.totalMs,
-    });
+    const before = pending.get(app);
+    pending.set(app, before === undefined ? counts : addCounts(before, counts));
   };
   router.onCounts = add;
 
   let problem = '';
   const socket = createSocket({ type: 'udp4', recvBufferSize: MB }, (message) => {
-    const { app = '', counts, failure } = parseRouterLine(message.toString('latin1')) ?? {};
+    const { app = '', processId, counts, failure } = parseRouterLine(message.toString('latin1')) ?? {};
     if (counts !== undefined) add(app, counts);
     try {
-      if (failure !== undefined) traffic.addRouterLine(app, failure);
+      if (failure !== undefined) traffic.addRouterLine(app, failure, router.versionOf(processId));
     } catch (error) {
       if (problem !== messageOf(error)) log(`router's log: ${messageOf(error)}`);
       problem = messageOf(error);
@@ -67,7 +64,7 @@ function countRequests({ router, traffic }: Agent): () => Promise<void> {
 }
 
 export function recordTraffic(agent: Agent): void {
-  const { traffic, incidents, containers, peers } = agent;
+  const { view, traffic, incidents, containers, peers } = agent;
   const storeCounts = countRequests(agent);
   repeat('requests', COUNT_DELAY_MS, storeCounts);
   repeat('vitals', 30 * SECOND, async () => VITALS_TABLE.add(traffic.vitalsFolder, Date.now(), await readVitals()));
@@ -80,12 +77,16 @@ export function recordTraffic(agent: Agent): void {
       .then((lines) => traffic.find(incident.app)?.log.append(lines))
       .catch((error: unknown) => log(`kept logs: ${messageOf(error)}`));
 
+  const losses = new LossWatch(view, traffic);
+  repeat('lost logs', 15 * SECOND, () => Promise.resolve().then(() => losses.run()));
   repeat('logs of destroyed apps', 5 * SECOND, () => traffic.removeDestroyed());
   // Without the time of most nodes nothing expires, because this node's clock may be wrong.
   repeat('expired logs', 10 * MINUTE, () => traffic.removeExpired(peers.time ?? 0));
 
   process.once('SIGTERM', () => {
     const saved = Promise.all([storeCounts(), collector.savePositions()].map((work) => work.catch(reportIfUnexpected)));
-    void Promise.race([saved, sleep(SECOND / 2)]).then(() => process.exit());
+    void Promise.race([saved, sleep(SECOND / 2)])
+      .then(() => losses.stop())
+      .finally(() => process.exit());
   });
 }

@@ -174,7 +174,9 @@ export async function writeFile(agent: Agent, { body, signal }: Stream, input: I
   try {
     await inFolder(agent, folder, [script, partial, name], { stdin: whole(), signal });
   } catch (error) {
-    await inFolder(agent, folder, ['/busybox rm -f "$1"', partial], { signal: AbortSignal.timeout(MINUTE) }).catch(reportIfUnexpected);
+    await inFolder(agent, folder, ['/busybox rm -f "$1"', partial], { signal: AbortSignal.timeout(MINUTE) }).catch(
+      reportIfUnexpected,
+    );
     throw error;
   }
 }

@@ -32,7 +32,8 @@ export async function uninstall(): Promise<void> {
   }
   for (const file of files) {
     for (const name of [file, `${file}.next`]) await rm(name, { force: true });
-    if (/\.(?:service|slice|conf)\.d$/.test(path.dirname(file))) await rmdir(path.dirname(file)).catch(reportIfUnexpected);
+    if (/\.(?:service|slice|conf)\.d$/.test(path.dirname(file)))
+      await rmdir(path.dirname(file)).catch(reportIfUnexpected);
   }
   await rm(`/run/systemd/system.control/${APPS_SLICE}.d`, { recursive: true, force: true });
   await uninstallDatabase();

@@ -10,10 +10,10 @@ import { MINUTE, now, SECOND, sleep } from '../system/timing';
 import { describeProcess, LABEL, listContainers, type ListedContainer } from '../docker/containers';
 import { TRAFFIC_KEPT_MS, type AppLogLine } from '../../core/model/traffic';
 import { logTime } from '../../core/parse/appLog';
-import { LOG_TIME, readContainerLog } from '../docker/containerLog';
+import { LOG_TIME, readContainerLog, UnreadableLogError } from '../docker/containerLog';
 import { TRAFFIC_FOLDER, type TrafficStore } from './trafficStore';
+import { belongsTo } from './belongsTo';
 
-const POSITIONS_FILE = `${TRAFFIC_FOLDER}/positions.json`;
 const Positions = v.fallback(
   v.pipe(v.string(), v.parseJson(), v.record(v.string(), v.pipe(v.string(), v.regex(LOG_TIME)))),
   {},
@@ -32,25 +32,25 @@ export class LogCollector {
   #saved = '';
   /** The containers that are being read, or were read to their end. */
   readonly #taken = new Set<string>();
-  /** By container: the folder of its app. A destroyed app's processes take a while to stop, and a new app may have its name by then. */
-  readonly #folders = new Map<string, string>();
   /** By app: when its output so far would have been read at the allowed speed. */
   readonly #busyUntil = new Map<string, number>();
   /** Why reading a container has failed since the last `run`, which throws it for the journal. */
   readonly #errors: unknown[] = [];
 
-  constructor(private readonly store: TrafficStore) {}
+  constructor(
+    private readonly store: TrafficStore,
+    private readonly positionsFile = `${TRAFFIC_FOLDER}/positions.json`,
+  ) {}
 
   async run(): Promise<void> {
-    this.#positions ??= new Map(Object.entries(v.parse(Positions, await readIfPresent(POSITIONS_FILE))));
+    this.#positions ??= new Map(Object.entries(v.parse(Positions, await readIfPresent(this.positionsFile))));
     const positions = this.#positions;
     const containers = (await listContainers([LABEL.app], { all: true })).filter(({ State }) => State !== 'created');
-    for (const id of [...positions.keys(), ...this.#taken, ...this.#folders.keys()].filter(
+    for (const id of [...positions.keys(), ...this.#taken].filter(
       (each) => !containers.some(({ Id }) => Id === each),
     )) {
       positions.delete(id);
       this.#taken.delete(id);
-      this.#folders.delete(id);
     }
     for (const container of containers.filter(({ Id }) => !this.#taken.has(Id))) void this.#take(container, positions);
     const errors = this.#errors.splice(0);
@@ -60,7 +60,7 @@ export class LogCollector {
   async savePositions(): Promise<void> {
     if (this.#positions === undefined) return;
     const text = JSON.stringify(Object.fromEntries(this.#positions));
-    if (text !== this.#saved) await replaceFile(POSITIONS_FILE, text);
+    if (text !== this.#saved) await replaceFile(this.positionsFile, text);
     this.#saved = text;
   }
 
@@ -69,7 +69,11 @@ export class LogCollector {
     this.#taken.add(container.Id);
     const hasEnded = await this.#copy(container, positions).catch((error: unknown) => {
       this.#errors.push(error);
-      return false;
+      if (!(error instanceof UnreadableLogError)) return false;
+      const last = positions.get(container.Id);
+      const since = last === undefined ? container.Created * SECOND : Date.parse(last);
+      this.store.find(describeProcess(container).app)?.gaps.add({ cause: 'unreadable', since, until: Date.now() });
+      return true;
     });
     if (!hasEnded || container.State === 'running') this.#taken.delete(container.Id);
   }
@@ -78,10 +82,8 @@ export class LogCollector {
   async #copy(container: ListedContainer, positions: Map<string, string>): Promise<boolean> {
     const { app } = describeProcess(container);
     const open = this.store.find(app);
-    if (open === undefined) return false;
-    const { folder, log } = open;
-    if ((this.#folders.get(container.Id) ?? folder) !== folder) return false;
-    this.#folders.set(container.Id, folder);
+    if (open === undefined || !belongsTo(open.record, container)) return false;
+    const { log, gaps } = open;
     const after = positions.get(container.Id) ?? logTime(Date.now() - TRAFFIC_KEPT_MS);
     // These two are on the clock of the lines, so that old lines after a restart are no flood.
     let readBy = 0;
@@ -96,7 +98,9 @@ export class LogCollector {
       const pauseMs = this.#charge(app, lines);
       const printedAt = Date.parse(last.time);
       readBy = Math.max(readBy, printedAt) + pauseMs;
-      if (readBy - printedAt > FLOOD_MS && printedAt - notedAt > MINUTE) {
+      const isFlood = readBy - printedAt > FLOOD_MS;
+      if (isFlood) gaps.add({ cause: 'flood', since: printedAt, until: Date.now() });
+      if (isFlood && printedAt - notedAt > MINUTE) {
         notedAt = printedAt;
         log.append([{ ...last, text: FLOOD_NOTE }]);
       }

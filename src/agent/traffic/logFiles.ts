@@ -5,29 +5,33 @@
 
 import { appendFileSync, mkdirSync, readdirSync, rmSync, statfsSync, statSync } from 'node:fs';
 import { LIMITS } from '../../protocol/rules';
-import { listFolder } from '../system/files';
-import { mustRun, type RunOptions } from '../system/program';
-import { MB } from '../../core/model/measures';
-import SEARCH_SCRIPT from './searchLog.sh';
-import type { LogFilter, AppLogLine } from '../../core/model/traffic';
-import { logTime } from '../../core/parse/appLog';
+import { HOUR, MB } from '../../core/model/measures';
+import type { AppLogLine } from '../../core/model/traffic';
+import type { LogGaps } from './logGaps';
 
 const FILE_BYTES = MB;
 const FULL_DISK_NOTE = "[deis] A node's disk was nearly full, so lines may be missing here.";
 
-const hourOf = (timeOrFile: string): string => timeOrFile.slice(0, 13);
-const newestFirst = (names: readonly string[]): string[] =>
+export const hourOf = (timeOrFile: string): string => timeOrFile.slice(0, 13);
+export const newestFirst = (names: readonly string[]): string[] =>
   names
     .filter((name) => name.endsWith('.log'))
     .sort()
     .reverse();
 
+export const storedLine = ({ time, process, version, text }: AppLogLine): string =>
+  `${time} ${process} v${version}: ${text.replaceAll(/[\0\n]/g, ' ')}\n`;
+
 /** Deletes the oldest files that don't fit. */
-export function trimLog(folder: string, maxBytes: number): void {
+export function trimLog(folder: string, maxBytes: number, gaps: LogGaps): void {
   let bytes = 0;
   for (const name of newestFirst(readdirSync(folder))) {
-    bytes += statSync(`${folder}/${name}`).size;
-    if (bytes > maxBytes) rmSync(`${folder}/${name}`);
+    const { size, mtimeMs } = statSync(`${folder}/${name}`);
+    bytes += size;
+    if (bytes <= maxBytes) continue;
+    const since = Date.parse(`${hourOf(name)}:00Z`);
+    if (since > 0) gaps.add({ cause: 'trimmed', since, until: Math.min(mtimeMs, since + HOUR) });
+    rmSync(`${folder}/${name}`);
   }
 }
 
@@ -41,6 +45,7 @@ export class LogWriter {
   constructor(
     private readonly folder: string,
     private readonly maxBytes: () => number,
+    private readonly gaps: LogGaps,
   ) {}
 
   append(lines: readonly AppLogLine[]): void {
@@ -50,16 +55,15 @@ export class LogWriter {
     const { bavail, bsize } = statfsSync(this.folder);
     if (bavail * bsize < LIMITS.diskReserveBytes) {
       this.#refusedAt ??= first.time;
+      this.gaps.add({ cause: 'fullDisk', since: Date.parse(this.#refusedAt), until: Date.now() });
       throw new Error('The disk is nearly full, so no logs are kept.');
     }
     const notes = this.#refusedAt === undefined ? [] : [{ ...first, time: this.#refusedAt, text: FULL_DISK_NOTE }];
     this.#refusedAt = undefined;
 
     const texts = new Map<string, string>();
-    for (const { time, process, version, text } of [...notes, ...lines]) {
-      const line = `${time} ${process} v${version}: ${text.replaceAll(/[\0\n]/g, ' ')}\n`;
-      texts.set(hourOf(time), (texts.get(hourOf(time)) ?? '') + line);
-    }
+    for (const line of [...notes, ...lines])
+      texts.set(hourOf(line.time), (texts.get(hourOf(line.time)) ?? '') + storedLine(line));
     for (const [hour, text] of texts) this.#write(hour, Buffer.from(text));
   }
 
@@ -69,33 +73,7 @@ export class LogWriter {
     appendFileSync(`${this.folder}/${file.name}`, data);
     file.bytes += data.length;
     if (file.bytes < FILE_BYTES) this.#files.set(hour, file);
-    else trimLog(this.folder, this.maxBytes() - FILE_BYTES);
+    else trimLog(this.folder, this.maxBytes() - FILE_BYTES, this.gaps);
     for (const unused of [...this.#files.keys()].slice(0, -10)) this.#files.delete(unused);
   }
-}
-
-/** Passes on the matching lines, newest first. One more than was asked for shows that there are more. */
-export async function searchLogFiles(
-  folder: string,
-  filter: LogFilter,
-  options: Pick<RunOptions, 'signal' | 'onData'>,
-): Promise<void> {
-  const since = logTime(filter.since);
-  const until = logTime(filter.until);
-  const names = newestFirst(await listFolder(folder)).filter(
-    (name) => hourOf(name) >= hourOf(since) && hourOf(name) <= hourOf(until),
-  );
-  const env = {
-    TEXT: filter.text,
-    SINCE: since,
-    UNTIL: until,
-    MAX_LINES: `${filter.lines + 1}`,
-    // grep is several times as fast without Unicode's cases.
-    LC_ALL: /^[ -~]*$/.test(filter.text) ? 'C' : 'C.UTF-8',
-  };
-  await mustRun(['nice', 'sh', '-c', SEARCH_SCRIPT], {
-    ...options,
-    env,
-    stdin: names.map((name) => `${folder}/${name}\0`),
-  });
 }

@@ -7,10 +7,11 @@ import { DAY, MB } from '../../core/model/measures';
 import { now } from '../system/timing';
 import type { ClusterView } from '../cluster/clusterView';
 import { type AppRecord, isUnderstood } from '../cluster/records';
-import { ROUTER_PROCESS, TRAFFIC_KEPT_MS, type AppLogLine } from '../../core/model/traffic';
+import { ROUTER_PROCESS, TRAFFIC_KEPT_MS, type AppLogLine, type LogGap } from '../../core/model/traffic';
 import type { RecentSummary } from '../cluster/peers';
 import { type RequestCounts, FAILURE_LINES } from '../router/counting';
 import { LogWriter, trimLog } from './logFiles';
+import { LogGaps } from './logGaps';
 import { REQUEST_TABLE } from './minuteTable';
 import { RecentRequests } from './recentRequests';
 import { justAfter } from '../../core/parse/appLog';
@@ -30,6 +31,7 @@ interface OpenApp {
   readonly record: AppRecord;
   readonly folder: string;
   readonly log: LogWriter;
+  readonly gaps: LogGaps;
   readonly recent: RecentRequests;
   /** The last lines from the router, and the monotonic times of somewhat more. */
   readonly routerLines: AppLogLine[];
@@ -55,33 +57,45 @@ export class TrafficStore {
   }
 
   #openApp(record: AppRecord): OpenApp {
-    const folder = `${this.root}/apps/${folderName(record)}`;
-    const open = this.#open.get(folder) ?? {
-      folder,
-      log: new LogWriter(folder, () => this.#logShare()),
-      recent: new RecentRequests(),
-      routerLines: [],
-      lineTimes: [],
-    };
-    this.#open.set(folder, open);
-    return { ...open, record };
+    return { ...this.#openFolder(`${this.root}/apps/${folderName(record)}`), record };
+  }
+
+  #openFolder(folder: string): Omit<OpenApp, 'record'> {
+    let open = this.#open.get(folder);
+    if (open === undefined) {
+      const gaps = new LogGaps(folder);
+      const log = new LogWriter(folder, () => this.#logShare(), gaps);
+      open = { folder, log, gaps, recent: new RecentRequests(), routerLines: [], lineTimes: [] };
+      this.#open.set(folder, open);
+    }
+    return open;
+  }
+
+  addGapToAll(gap: LogGap): void {
+    for (const app of this.view.known.state.apps)
+      this.#openApp(app).gaps.add({ ...gap, since: Math.max(gap.since, app.createdAt ?? 0) });
   }
 
   addCounts(app: string, counts: RequestCounts): void {
     const open = this.find(app);
     if (open === undefined) return;
     // An app that is not deployed yet, or scaled to 0, is not expected to answer.
-    if ((open.record.scale['web'] ?? 0) > 0) open.recent.add(counts);
-    REQUEST_TABLE.add(open.folder, Date.now(), [counts.requests, counts.failed, counts.totalMs]);
+    const { failed } = (open.record.scale['web'] ?? 0) > 0 ? open.recent.add(counts) : counts;
+    REQUEST_TABLE.add(open.folder, Date.now(), [counts.requests, failed, counts.totalMs]);
   }
 
-  /** HAProxy limits only the lines about requests that its table has. */
-  addRouterLine(app: string, text: string): void {
+  /** `version` is that of the process, if the request has reached one. HAProxy limits only the lines about requests that its table has. */
+  addRouterLine(app: string, text: string, version?: number): void {
     const open = this.find(app);
     if (open === undefined || now() - (open.lineTimes.at(-FAILURE_LINES.max) ?? -Infinity) < FAILURE_LINES.perMs)
       return;
     if (open.lineTimes.push(now()) > FAILURE_LINES.max) open.lineTimes.shift();
-    const line = { time: this.#nextTime(), process: ROUTER_PROCESS, version: open.record.releases[0]?.version ?? 0, text };
+    const line = {
+      time: this.#nextTime(),
+      process: ROUTER_PROCESS,
+      version: version ?? open.record.releases[0]?.version ?? 0,
+      text,
+    };
     if (open.routerLines.push(line) > RECENT_LINES) open.routerLines.shift();
     open.log.append([line]);
   }
@@ -118,14 +132,14 @@ export class TrafficStore {
     }
   }
 
-  /** The name of each file begins with its day. */
+  /** The name of each file that expires begins with its day. */
   async removeExpired(time: number): Promise<void> {
     const folders = (await this.#listAppFolders()).map((name) => `${this.root}/apps/${name}`);
     for (const folder of [...folders, this.vitalsFolder])
       for (const name of await listFolder(folder))
         if (Date.parse(name.slice(0, 10)) + DAY < time - TRAFFIC_KEPT_MS)
           await rm(`${folder}/${name}`, { force: true });
-    for (const folder of folders) trimLog(folder, this.#logShare());
+    for (const folder of folders) trimLog(folder, this.#logShare(), this.#openFolder(folder).gaps);
   }
 
   async #listAppFolders(): Promise<string[]> {

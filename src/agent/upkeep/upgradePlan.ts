@@ -28,7 +28,10 @@ export async function readBlacklist(): Promise<(name: string) => boolean> {
       // In Python, the second plus of `libstdc++` only makes the first one possessive. Its author meant the name itself.
       return new RegExp(`^(?:${entry.replaceAll(/(?<!\\)\+\+/g, '\\+\\+')})`);
     } catch (cause) {
-      throw new Error(`${JSON.stringify(entry.slice(0, 100))} in ${BLACKLIST} is not a regular expression. Correct it`, { cause });
+      throw new Error(
+        `${JSON.stringify(entry.slice(0, 100))} in ${BLACKLIST} is not a regular expression. Correct it`,
+        { cause },
+      );
     }
   });
   return (name) => patterns.some((pattern) => pattern.test(name));

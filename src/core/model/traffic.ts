@@ -69,7 +69,7 @@ export interface LogPeriod {
 export interface LogFilter extends LogPeriod {
   /** Only the lines that contain it, in upper or lower case. It may be empty. */
   readonly text: string;
-  /** Only so many of the newest. */
+  /** Only so many of the newest matches. */
   readonly lines: number;
 }
 
@@ -87,10 +87,47 @@ export interface AppLogLine {
   readonly text: string;
 }
 
+export interface FoundLine extends AppLogLine {
+  /** For a line of a stack trace that does not match itself: the time of the line that does. */
+  readonly broughtBy?: string | undefined;
+}
+
+export const countMatches = (lines: readonly FoundLine[]): number =>
+  lines.filter(({ broughtBy }) => broughtBy === undefined).length;
+
+/** Why a kept log may lack lines. */
+export const GAP_CAUSES = {
+  expired: `lines are kept for ${TRAFFIC_KEPT_MS / DAY} days`,
+  trimmed: "the log outgrew the app's share of a node's disk",
+  flood: 'the app printed faster than a node stores',
+  fullDisk: "a node's disk was nearly full",
+  unreadable: "Docker can't read the output of a process, as happens after a full disk. Restart App mends that",
+  stopped: 'a node or its agent stopped suddenly',
+  nodeRemoved: 'a node has left the cluster with its part of the log',
+} as const;
+
+export interface LogGap extends LogPeriod {
+  readonly cause: keyof typeof GAP_CAUSES;
+}
+
+/** `2026-01-02 03:04` */
+export const inUtc = (time: number): string => new Date(time).toISOString().slice(0, 16).replace('T', ' ');
+
+/** One sentence for each cause. */
+export const describeGaps = (gaps: readonly LogGap[]): string[] =>
+  [...new Set(gaps.map(({ cause }) => cause))].map((cause) => {
+    const alike = gaps.filter((gap) => gap.cause === cause);
+    const since = inUtc(Math.min(...alike.map((gap) => gap.since)));
+    const until = inUtc(Math.max(...alike.map((gap) => gap.until)));
+    return `Lines may be missing between ${since} and ${until} UTC, because ${GAP_CAUSES[cause]}.`;
+  });
+
 /** The result of a search. */
 export interface FoundLines {
   /** Oldest first. */
-  readonly lines: readonly AppLogLine[];
+  readonly lines: readonly FoundLine[];
+  /** The parts of the period that may lack lines. */
+  readonly gaps: readonly LogGap[];
   /** Earlier lines match too. */
   readonly isTruncated: boolean;
   readonly missingNodes: readonly string[];

@@ -22,5 +22,7 @@ export const logTime = (at: number): string => new Date(at).toISOString().replac
 /** The next nanosecond. Lines keep their order by it, and equal lines of the same time would be taken for one. */
 export function justAfter(time: string): string {
   const nanoseconds = Number(time.slice(23, 29)) + 1;
-  return nanoseconds < 1e6 ? `${time.slice(0, 23)}${`${nanoseconds}`.padStart(6, '0')}Z` : logTime(Date.parse(time) + 1);
+  return nanoseconds < 1e6
+    ? `${time.slice(0, 23)}${`${nanoseconds}`.padStart(6, '0')}Z`
+    : logTime(Date.parse(time) + 1);
 }

@@ -6,7 +6,7 @@ import type { Log } from '../../core/ports/host';
 import { appCommand } from '../calls/frames';
 import { BaseTerminal, isCloseKey } from '../terminals/baseTerminal';
 import { openClusterTerminal } from '../terminals/clusterTerminal';
-import { printable } from './printable';
+import { printable } from '../../core/parse/printable';
 
 /** Between two reads, or two attempts. */
 const INTERVAL_MS = 2_000;

@@ -1,10 +1,11 @@
 /** The tool that reads an app's log: its end, or what the nodes have kept of a period. */
 
 import { formatLogLine, parseLog } from '../../core/parse/appLog';
+import { searchLog } from '../../core/parse/searchLog';
 import type { FoundApp } from '../calls/findApp';
 import { findApp, hidingValues, type Outcome, type Tool } from './toolCall';
 import { joinNames } from '../../core/model/format';
-import { sumOfSteps, type LogFilter, type AppLogLine } from '../../core/model/traffic';
+import { describeGaps, sumOfSteps, type LogFilter, type AppLogLine } from '../../core/model/traffic';
 import { readMinutes, FILTER_ARGUMENTS, readLogFilter } from '../traffic/logFilter';
 
 const LOG_LINES = { min: 1, max: 200, fallback: 50 };
@@ -45,7 +46,7 @@ function describeMinutes(minutes: Awaited<ReturnType<typeof readMinutes>>): stri
 async function search(found: FoundApp, filter: LogFilter, signal: AbortSignal): Promise<Outcome> {
   const { core, cluster, app } = found;
   const context = { signal, report: () => undefined };
-  const { lines, missingNodes } = await core.apps.searchLogs(
+  const { lines, missingNodes, gaps } = await core.apps.searchLogs(
     cluster.id,
     app,
     { ...filter, lines: SEARCHED_LINES },
@@ -58,15 +59,16 @@ async function search(found: FoundApp, filter: LogFilter, signal: AbortSignal): 
   const isOfRelease = ({ version, time }: AppLogLine): boolean =>
     releases.some((release) => release.version === version && (release.createdAt ?? Infinity) <= Date.parse(time));
   return {
-    said: `These are the last matching lines of ${app} on ${cluster.name}, if any. ${minutes}${missing}`,
+    said: [
+      `These are the last matching lines of ${app} on ${cluster.name}, if any. ${minutes}${missing}`,
+      ...describeGaps(gaps),
+    ].join(' '),
     output(versions, hide) {
       const isKnown = (line: AppLogLine): boolean => versions.includes(line.version) && isOfRelease(line);
       // A match in a hidden value would let the model guess that value letter by letter, so the text must still match afterwards.
-      return hide(formatKnown(filter.text === '' ? lines : lines.filter(isKnown), isKnown))
-        .split('\n')
-        .filter((line) => line.toLowerCase().includes(filter.text.toLowerCase()))
-        .slice(-filter.lines)
-        .join('\n');
+      const log = hide(formatKnown(filter.text === '' ? lines : lines.filter(isKnown), isKnown));
+      const newest = [...searchLog({ log }, filter.text)].slice(0, filter.lines);
+      return newest.reverse().flat().map(formatLogLine).join('\n');
     },
   };
 }

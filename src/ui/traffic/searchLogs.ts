@@ -9,6 +9,9 @@ import { count } from '../words';
 import { hasAbility, missingAbility } from '../../core/model/abilities';
 import { joinNames } from '../../core/model/format';
 import {
+  countMatches,
+  describeGaps,
+  inUtc,
   TRAFFIC_KEPT_MS,
   type LogPeriod,
   type LogFilter,
@@ -21,7 +24,7 @@ import { formatLogLine } from '../../core/parse/appLog';
 import { appCommand } from '../calls/frames';
 import { withProgress } from '../progress';
 import { parseLogTime, lastPeriod, FILTER_ARGUMENTS, readLogFilter, readMinutes } from './logFilter';
-import { withoutControls } from '../apps/printable';
+import { withoutControls } from '../../core/parse/printable';
 import type { OperationContext } from '../../core/model/requests';
 
 const DOCUMENT_LINES = 5_000;
@@ -32,8 +35,6 @@ const PERIODS = [
   { label: 'Last 7 days', ms: TRAFFIC_KEPT_MS },
   { label: 'Another period…', ms: undefined },
 ];
-
-const inUtc = (time: number): string => new Date(time).toISOString().slice(0, 16).replace('T', ' ');
 
 function parsePeriod(text: string): LogPeriod | undefined {
   const [since, until] = text.split(' to ').map(parseLogTime);
@@ -64,16 +65,16 @@ async function askForFilter(app: string): Promise<LogFilter | undefined> {
 function describeSearch(
   { app }: FoundApp,
   filter: LogFilter,
-  { lines, isTruncated, missingNodes }: FoundLines,
+  { lines, isTruncated, missingNodes, gaps }: FoundLines,
 ): string[] {
   const which = filter.text === '' ? '' : ` with "${filter.text}"`;
   const notes = [
-    `${app}, ${inUtc(filter.since)} to ${inUtc(Math.min(filter.until, Date.now()))} UTC: ${count(lines.length, 'line')}${which}`,
+    `${app}, ${inUtc(filter.since)} to ${inUtc(Math.min(filter.until, Date.now()))} UTC: ${count(countMatches(lines), 'line')}${which}`,
   ];
   if (isTruncated)
     notes.push('These are only the newest. Run Search App Logs with a text or a shorter period for the others.');
   if (missingNodes.length > 0) notes.push(`No answer came from ${joinNames(missingNodes)}, whose lines are missing.`);
-  return [...notes.map((note) => `# ${note}`), ''];
+  return [...notes.concat(describeGaps(gaps)).map((note) => `# ${note}`), ''];
 }
 
 const isFailure = ({ process }: AppLogLine): boolean => process === ROUTER_PROCESS;
@@ -99,10 +100,11 @@ export const searchAppLogs = appCommand(
     if (call.by === 'program') {
       const filter = readLogFilter(call.args, call.args.integer('lines', { min: 1, max: 10_000, fallback: LOG_LINES }));
       return await withProgress(title, async (context) => {
-        const { lines, ...rest } = await core.apps.searchLogs(cluster.id, app, filter, context);
+        const { lines, gaps, ...rest } = await core.apps.searchLogs(cluster.id, app, filter, context);
         return {
           log: lines.map((line) => `${formatLogLine(line)}\n`).join(''),
           ...rest,
+          gaps: describeGaps(gaps),
           minutes: await readMinutes(found, filter, context),
         };
       });

@@ -27,7 +27,7 @@ const { storyStep } = story;
 const sent = { requests: 0, failed: 0 };
 let window, page, url, nodes, address, webhook, badRelease;
 
-/** Asks a node's agent directly. Gives its result, and the texts of its log lines. */
+/** Asks a node's agent directly. Gives its result, and the texts of the log lines that match. */
 async function ask(name, input) {
   const command = isCall(name) ? ['node', '-e', CALL] : STREAM_COMMAND;
   const output = await run(
@@ -45,7 +45,10 @@ async function ask(name, input) {
     .split('\n')
     .map((line) => JSON.parse(line));
   assert.equal(events.at(-1).event, 'done', output.slice(-500));
-  return { ...events.at(-1).result, texts: events.flatMap(({ event, text }) => (event === 'log' ? text : [])) };
+  return {
+    ...events.at(-1).result,
+    texts: events.flatMap(({ event, text, broughtBy }) => (event === 'log' && !broughtBy ? text : [])),
+  };
 }
 
 const release = async (values) => (await ask('setConfig', { app: 'shop', values })).version;

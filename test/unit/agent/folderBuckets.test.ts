@@ -13,6 +13,8 @@ import { repeat, SECOND } from '../../../src/agent/system/timing';
 import { VERSION } from '../../../src/protocol';
 import { FakeBucket, s3Error, type Action } from './fakes/fakeBucket';
 import { FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
+import { refuse } from './fakes/fakeDocker';
+import { LOCAL_VOLUME } from '../../../src/core/model/folders';
 
 const app = 'shop';
 const PREFIX = 'shared-folders/shop/';
@@ -238,6 +240,31 @@ describe('A mounted folder', () => {
       for (const { commands, log } of cluster.nodes)
         assert.ok(/umount/.test(commands.join()) && log.join().includes(code));
     });
+
+  it("is not ready to be added while Docker can't say whether the path holds a database", async (test) => {
+    const { cluster, folder, edit } = await withShop(test);
+    const [node] = cluster.nodes;
+    await edit({ change: { id: 'next', node: '', job: 'shared folder', folder: { ...folder, bucket: undefined } } });
+    node.files.set('/proc/self/mountinfo', `1 1 0:50 / ${LOCAL_VOLUME} rw - ext4 /dev/a rw`);
+    await cluster.start();
+    const keeper = new FolderKeeper(node.agent);
+    const isReady = async (): Promise<unknown> => {
+      await cluster.run(() => keeper.run());
+      await cluster.pass(1);
+      await cluster.run(() => keeper.run());
+      return node.agent.folders?.[0]?.isReady;
+    };
+    let isBroken = true;
+    let lists = 0;
+    // In each round the keeper lists the folders' users first, and the check then lists the app's processes.
+    cluster.intercept(/^GET \/containers\/json/, (send) =>
+      isBroken && ++lists % 2 === 0 ? refuse(500, 'no') : send(),
+    );
+    assert.equal(await isReady(), false);
+    isBroken = false;
+    await isReady();
+    assert.equal(await isReady(), true);
+  });
 
   it('stays if only the listing fails', async (test) => {
     const { cluster, bucket, problems } = await withMounts(test);

@@ -4,6 +4,7 @@ import { setConfig } from '../../../src/agent/apps/appStreams';
 import { changeApp } from '../../../src/agent/apps/change';
 import { isReleaseCommandDue } from '../../../src/agent/apps/releaseCommand';
 import { AgentError } from '../../../src/agent/errors';
+import { DATABASE_PROXY } from '../../../src/protocol/database/server';
 import { BUILD, FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
 
 /** Version 1 of `shop` has a release command. */
@@ -20,7 +21,9 @@ describe("An app's kept log", () => {
   it('has the last lines of a failed build, under the release that it would have made', async (test) => {
     const { cluster, node } = await withShop(test);
     const build = () => Promise.reject(new AgentError('buildFailed', 'The build failed.', ['#8 npm error']));
-    await assert.rejects(cluster.run((agent) => changeApp(agent, UNREAD_STREAM, { app: 'shop', what: 'deploy' }, build)));
+    await assert.rejects(
+      cluster.run((agent) => changeApp(agent, UNREAD_STREAM, { app: 'shop', what: 'deploy' }, build)),
+    );
     assert.deepEqual(node.keptLines, [
       'shop deploy v2: #8 npm error',
       'shop deploy v2: [deis] The deploy failed. The build failed.',
@@ -52,7 +55,7 @@ describe('A database that refuses the check before a push', () => {
     const { cluster, app, node } = await withShop(test);
     node.program = { output: 'FATAL: password authentication failed\n', code: 2 };
     const wanted = {
-      app: { ...app, database: { url: 'postgres://a:b@127.0.0.1/a' } },
+      app: { ...app, database: { url: `postgres://a:b@${DATABASE_PROXY.host}/a` } },
       data: { config: {}, build: { ...BUILD, releaseCommand: 'npx prisma db push' } },
     };
     await assert.rejects(

@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Readable } from 'node:stream';
 import { describe, it } from 'node:test';
-import { logMessages } from '../../../src/agent/docker/containerLog';
 import { readUnpacked } from '../../../src/agent/deploy/archive';
 import { CALLS, encodeRequest, STREAMS, VERSION } from '../../../src/protocol';
 import { parseRequest } from '../../../src/agent/daemon/requests';
@@ -88,15 +87,6 @@ describe('A request to the agent', () => {
 describe('What the agent reads', () => {
   it('is split into lines of a limited length', async () => {
     assert.deepEqual(await all(lines(byteByByte('é\r\n\nabcdefg\nend'), 4)), ['é', '', 'abcd', 'efg', 'end']);
-  });
-
-  it("is split into Docker's log messages", async () => {
-    const frame = (text: string) =>
-      Buffer.concat([Buffer.of(1, 0, 0, 0, 0, 0, 0, Buffer.byteLength(text)), Buffer.from(text)]);
-    assert.deepEqual(
-      (await Readable.from(logMessages(byteByByte(Buffer.concat([frame('é\n'), frame('b')])))).toArray()).flat(),
-      ['é\n', 'b'],
-    );
   });
 
   it(

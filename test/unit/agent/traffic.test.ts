@@ -1,39 +1,14 @@
 import assert from 'node:assert/strict';
-import fs, { existsSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import fs, { existsSync, readdirSync, statSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
-import { describe, it, type TestContext } from 'node:test';
-import { countsBetween, FAILURE_LINES, parseRouterLine } from '../../../src/agent/router/counting';
-import { searchLogFiles } from '../../../src/agent/traffic/logFiles';
+import { describe, it } from 'node:test';
+import { addCounts, countsBetween, FAILURE_LINES, parseRouterLine } from '../../../src/agent/router/counting';
 import { REQUEST_TABLE } from '../../../src/agent/traffic/minuteTable';
 import { judgeRequests, RecentRequests } from '../../../src/agent/traffic/recentRequests';
-import { TrafficStore } from '../../../src/agent/traffic/trafficStore';
 import { DAY, HOUR, MB, MINUTE } from '../../../src/core/model/measures';
-import type { LogFilter } from '../../../src/core/model/traffic';
-import { logTime, parseLog } from '../../../src/core/parse/appLog';
+import { lineAt, MIDNIGHT, openStore, recordOf } from './fakes/trafficStore';
 
-const MIDNIGHT = Date.UTC(2026, 2, 14);
-const lineAt = (at: number, text: string) => ({ time: logTime(at), process: 'web.1', version: 2, text });
-const recordOf = (name: string, createdAt = MIDNIGHT) => ({ name, createdAt, releases: [], scale: {} });
-
-function openStore(t: TestContext, ...names: string[]) {
-  const root = mkdtempSync(path.join(tmpdir(), 'traffic-'));
-  t.after(() => rmSync(root, { recursive: true }));
-  const state = { cluster: {}, apps: names.map((name) => recordOf(name)), unreadable: [] as string[] };
-  const view = { hasQuorum: true, known: { state } };
-  const store = new TrafficStore(view as never, root);
-  const open = (app: string) => store.find(app) ?? assert.fail();
-  async function search(app: string, filter: Partial<LogFilter> = {}): Promise<string[]> {
-    let output = '';
-    const onData = async (chunk: Buffer) => void (output += String(chunk));
-    await searchLogFiles(open(app).folder, { since: 0, until: 4e12, text: '', lines: 1_000, ...filter }, { onData });
-    return parseLog(output).map(({ text }) => text);
-  }
-  return { store, view, state, open, search };
-}
-
-describe('The kept logs', { skip: process.platform !== 'linux' && "the search needs Debian's tools" }, () => {
+describe('The kept logs', () => {
   it('are searched by period, and by a text that stays text', async (t) => {
     const { open, search } = openStore(t, 'shop');
     const texts = ['Größe', '-e $(id) [a.*', 'one\n2026-03-14T00:00:00Z web.9 v1: forged\0', 'last'];
@@ -44,7 +19,7 @@ describe('The kept logs', { skip: process.platform !== 'linux' && "the search ne
     assert.deepEqual(await search('shop', { text: 'grÖße' }), [texts[0]]);
     assert.deepEqual(await search('shop', { text: '-E $(id) [a.*' }), [texts[1]]);
     assert.deepEqual(await search('shop', { since: MIDNIGHT, until: MIDNIGHT + 40 * MINUTE }), [texts[1]]);
-    assert.deepEqual(await search('shop', { lines: 0 }), ['last']);
+    assert.deepEqual(await search('shop', { lines: 1 }), ['last']);
   });
 
   it('give a flood only its share, and limit the lines of the router', async (t) => {
@@ -63,7 +38,7 @@ describe('The kept logs', { skip: process.platform !== 'linux' && "the search ne
     const { folder } = open('flood');
     const bytes = readdirSync(folder).reduce((sum, name) => sum + statSync(`${folder}/${name}`).size, 0);
     assert.ok(bytes > 2 * MB && bytes <= 5 * MB, `${bytes}`);
-    assert.match((await search('flood', { lines: 0 })).join(), /^999 /);
+    assert.match((await search('flood', { lines: 1 })).join(), /^999 /);
     assert.deepEqual(await search('shop'), ['the only one']);
     assert.equal((await search('app1')).length, FAILURE_LINES.max);
   });
@@ -137,6 +112,45 @@ describe('The counts of requests', () => {
     assert.equal(parseRouterLine('request shop 1 - - 400 80 CH GET /')?.counts?.failed, 0);
     assert.equal(parseRouterLine('request shop 1 2 - 500 2 -- GET /\x1b[2J?a')?.failure, 'GET /?[2J 500 after 2 ms');
   });
+
+  for (const [path, shown] of [
+    ['/accounts/reset/MTI/c5x3ab-0f1e2d3c4b5a69788796a5b4c3d2e1f0/', '/accounts/reset/MTI/[hidden]/'],
+    ['/invite/4f9a1c7e', '/invite/[hidden]'],
+    ['/s/xkQWrtBnpL/edit', '/s/[hidden]/edit'],
+    ['/share/correct-horse-battery-staple', '/share/[hidden]'],
+    ['/cart;jsessionid=A1B2#token', '/[hidden]'],
+    ['/api/v2/getUserById/123456789/settings.json', '/api/v2/getUserById/123456789/settings.json'],
+  ])
+    it(`show the path ${path} as ${shown}`, () => {
+      assert.equal(parseRouterLine(`request shop 1 2 - 500 2 -- GET ${path}`)?.failure, `GET ${shown} 500 after 2 ms`);
+    });
+
+  // Each step is five seconds at a router: its answers, and the requests that were given up after `waitedMs`.
+  for (const [title, steps, waitedMs, note, isAlarm] of [
+    ['visitors who leave during a long poll', '180/0 0/0 0/0 0/0 36/0 0/0 0/36', 10_000, '-', false],
+    ['polls of two minutes that never end', `12/0 ${'0/0 '.repeat(23)}0/24`, 120_000, '-', false],
+    ['an API that has begun to hang', `500/0 500/0 ${'0/50 '.repeat(9)}0/50`, 3_000, '-', true],
+    ['an API that answers only its monitor', '1/20 0/20 0/20', 3_000, '-', true],
+    ['pages that hang while files are served', '180/36', 10_000, 'page', true],
+  ] as const)
+    it(`raise ${isAlarm ? 'an' : 'no'} alarm for ${title}`, async (t) => {
+      t.mock.timers.enable({ apis: ['Date'], now: MIDNIGHT });
+      const { store, open } = openStore(t, 'shop');
+      const left = parseRouterLine(`request shop 1 - ${note} 400 ${waitedMs} CH GET /a`)?.counts ?? assert.fail();
+      for (const [requests = 0, count = 0] of steps.split(' ').map((pair) => pair.split('/').map(Number))) {
+        t.mock.timers.tick(5_000);
+        const counts = Array(count).fill(left).reduce(addCounts, { requests, failed: 0, totalMs: 0 });
+        if (counts.requests > 0) store.addCounts('shop', counts);
+      }
+      const peers = { living: ['a'], lastReport: () => ({ requests: store.summarize() }) };
+      const { failures } = judgeRequests({ name: 'shop', releases: [] }, peers as never);
+      const [, [failed] = []] = await REQUEST_TABLE.read(open('shop').folder, {
+        from: MIDNIGHT,
+        stepMinutes: 9,
+        count: 1,
+      });
+      assert.deepEqual([failures !== undefined, failed !== 0], [isAlarm, isAlarm]);
+    });
 
   it('raise no alarm for errors that stop soon after a deploy or a drill', (t) => {
     t.mock.timers.enable({ apis: ['Date'], now: MIDNIGHT });

@@ -34,7 +34,9 @@ export async function* atPaceOfStandbys<T>(dump: AsyncIterable<T>, signal: Abort
   signal.addEventListener('abort', end);
   const env = { ...SUPERUSER_ENV, PGDATABASE: 'postgres' };
   // If the watch ends, the standbys soon count as stuck, and the restore goes on.
-  void runProgram([`${POSTGRES_PROGRAMS}/psql`, '-XqAtw'], { stdin: [WATCH], env, signal: ended.signal, onLine }).catch(reportIfUnexpected);
+  void runProgram([`${POSTGRES_PROGRAMS}/psql`, '-XqAtw'], { stdin: [WATCH], env, signal: ended.signal, onLine }).catch(
+    reportIfUnexpected,
+  );
   try {
     for await (const chunk of dump) {
       while (last.lag > MAX_LAG_BYTES && now() - last.movedAt < STUCK_MS && !signal.aborted)

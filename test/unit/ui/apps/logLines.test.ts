@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { newLines } from '../../../../src/platforms/deis/apps/logs';
-import { printable } from '../../../../src/ui/apps/printable';
+import { printable } from '../../../../src/core/parse/printable';
 
 describe('Following the log of an app', () => {
   it('only lines that were added are shown', () => {

@@ -1,4 +1,4 @@
-const CONTROL = String.raw`\x1b\][^\x07\x1b]*(?:\x07|\x1b\\)?|\x1b\[[^@-~]*[@-~]?|[\x00-\x08\x0b-\x1f\x7f-\x9f]`;
+const CONTROL = String.raw`\x1b\][^\x07\x1b\n]*(?:\x07|\x1b\\)?|\x1b\[[^@-~\n]*[@-~]?|[\x00-\x08\x0b-\x1f\x7f-\x9f]`;
 const COLOUR = String.raw`(\x1b\[[\d;]{0,20}m)`;
 const COLOUR_OR_CONTROL = new RegExp(`${COLOUR}|${CONTROL}`, 'g');
 

@@ -1,0 +1,129 @@
+/** What only a real Docker can show about the kept log, and about the memory that health checks leave behind. One node is enough. */
+import assert from 'node:assert/strict';
+import { after, describe, it } from 'node:test';
+import { DAY, MINUTE } from '../../../src/core/model/measures';
+import { formatLogLine } from '../../../src/core/parse/appLog';
+import { deploy, folderOf, siteOf } from '../apps/apps';
+import { eventually } from '../rig/eventually';
+import { nodesOf, onNode } from '../rig/nodes';
+import { readNodePage } from '../rig/visitRouter';
+import { context, openCluster, openOperator, swarmSpec } from '../rig/window';
+
+const operator = await openOperator('logs');
+const cluster = openCluster(
+  operator,
+  (await operator.clusters.create(swarmSpec('logs', { instances: 1 }), context)).id,
+);
+const { id } = cluster;
+const { apps } = operator;
+const [node = assert.fail()] = await nodesOf(id);
+const shell = async (script: string, ...words: string[]) => (await onNode(node, 'sh', '-ec', script, ...words)).trim();
+
+const find = (app: string, text: string) =>
+  apps.searchLogs(id, app, { since: Date.now() - DAY, until: Date.now() + MINUTE, text, lines: 100 }, context);
+const search = async (app: string, text: string) => (await find(app, text)).lines.map((line) => line.text);
+const shown = async (app: string, text: string) => (await find(app, text)).lines.map(formatLogLine).join('\n');
+
+const WORKER = `import sys, time, traceback
+print('{"id":17,"text":"' + 'я' * 21000 + '","error":"late"}')
+print('A' * 80000)
+print('B' * 600000)
+print('POST /basket \\x1b[31m502\\x1b[0m')
+try: {}['price']
+except KeyError: traceback.print_exc()
+print('short and last')
+time.sleep(3600)`;
+const python = (Procfile: string, build = 'true') =>
+  folderOf({ Dockerfile: `FROM python:3.13\nCOPY worker.py /\nRUN ${build}\n`, 'worker.py': WORKER, Procfile });
+const RUN_WORKER = 'worker: python3 /worker.py\n';
+
+/** The number of checks so far, and the anonymous memory of the process's shim in kB. */
+const READ_SHIM = `pid=$(docker inspect --format '{{.State.Pid}}' "$0"); shim=$(awk '/^PPid/ { print $2 }' /proc/$pid/status)
+echo $(wc -l < /proc/$pid/root/checks) $(awk '/^RssAnon/ { print $2 }' /proc/$shim/status) $shim`;
+const CHECKS = Number(process.env['DEIS_TEST_CHECKS'] ?? 300);
+
+/** Moves the releases of `site` two days back. Docker's command line can't change a config. */
+const BACKDATE = `const ask = (path, body) => new Promise((resolve) => http
+  .request({ socketPath: '/run/docker.sock', path: '/configs/deis.app.site' + path, method: body ? 'POST' : 'GET',
+    headers: { 'content-type': 'application/json' } }, (reply) => resolve(require('stream/consumers').text(reply)))
+  .end(body));
+ask('').then(JSON.parse).then(async ({ Spec, Version }) => {
+  const record = JSON.parse(Spec.Labels['deis.record']);
+  for (const release of record.releases) release.createdAt -= ${2 * DAY};
+  Spec.Labels['deis.record'] = JSON.stringify(record);
+  assert.equal(await ask('/update?version=' + Version.Index, JSON.stringify(Spec)), '');
+});`;
+
+describe('A node', { timeout: 30 * MINUTE }, () => {
+  after(async () => {
+    await operator.clusters.destroy(id, context).finally(() => operator.dispose());
+  });
+
+  it("keeps Python's output at once, with long lines whole and stack traces together", async () => {
+    await apps.create(id, 'shop', context);
+    await deploy(cluster, 'shop', python(RUN_WORKER));
+    await eventually(async () => assert.deepEqual(await search('shop', 'and last'), ['short and last']));
+
+    assert.deepEqual(await search('shop', '"id":17'), [`{"id":17,"text":"${'я'.repeat(21_000)}","error":"late"}`]);
+    assert.deepEqual(await search('shop', 'AAAA'), ['A'.repeat(80_000)]);
+    assert.equal((await search('shop', 'BBBB')).join(''), 'B'.repeat(600_000));
+    assert.equal((await search('shop', '/basket 502')).length, 1);
+    assert.match(
+      (await search('shop', "KeyError: 'price'")).join('\n'),
+      /^Traceback.*\n +File "\/worker.py"[^]*'price'$/,
+    );
+    assert.deepEqual((await find('shop', 'x')).gaps, []);
+  });
+
+  it('keeps the last lines of a failed build and of a migration that has half run', async () => {
+    await assert.rejects(deploy(cluster, 'shop', python(RUN_WORKER, 'echo missing $((6 * 7)); false')));
+    assert.match(await shown('shop', 'missing 42'), /deploy v2: .*missing 42/);
+    await assert.rejects(deploy(cluster, 'shop', python(`${RUN_WORKER}release: echo Applied 0001; exit 3\n`)));
+    assert.match(await shown('shop', 'Applied'), /release v2: Applied 0001$/);
+    assert.match(await shown('shop', 'The deploy failed'), /The build failed[^]*exited with code 3/);
+  });
+
+  it("shows nothing of a destroyed app's process under a new app of its name", async () => {
+    await apps.destroy(id, 'shop', context);
+    await apps.create(id, 'shop', context);
+    assert.deepEqual([await apps.readLogs(id, 'shop', 100, context.signal), await search('shop', '')], ['', []]);
+  });
+
+  it('replaces a web process that has had many health checks, and no request fails', async (t) => {
+    const Dockerfile = `FROM busybox\nRUN echo page > /www/index.html\nEXPOSE 80
+HEALTHCHECK --interval=10ms --retries=500 CMD ["sh", "-c", "echo >> /checks"]\nCMD ["httpd", "-f", "-h", "/www"]\n`;
+    await apps.create(id, 'site', context);
+    await deploy(cluster, 'site', siteOf('first'));
+    await apps.scale(id, 'site', { web: 1 }, context);
+    await deploy(cluster, 'site', folderOf({ Dockerfile }));
+    const container = await shell('docker ps --quiet --filter label=deis.app=site --filter label=deis.version=2');
+    let shim = '';
+    await eventually(
+      async () => {
+        const [checks, kilobytes, pid = ''] = (await shell(READ_SHIM, container)).split(' ');
+        shim = pid;
+        t.diagnostic(`After ${checks} checks, the shim has ${kilobytes} kB.`);
+        assert.ok(Number(checks) >= CHECKS);
+      },
+      20 * MINUTE,
+      5_000,
+    );
+
+    await eventually(() => onNode(node, 'node', '-e', BACKDATE));
+    let requests = 0;
+    for (; (await shell('test -d /proc/$0 || echo gone', shim)) !== 'gone'; requests++) {
+      assert.ok(requests < 3_000);
+      assert.equal(await readNodePage(node.address, 'site.localhost'), 'page\n');
+    }
+    t.diagnostic(`0 of ${requests} requests have failed.`);
+    assert.equal((await search('site', 'web processes were replaced')).length, 1);
+  });
+
+  it('says where its agent has stopped suddenly, and has met no unexpected error', async () => {
+    await shell('systemctl restart deis-agent');
+    await eventually(async () => assert.deepEqual((await find('site', 'x')).gaps, []));
+    await shell('systemctl kill --signal=KILL deis-agent');
+    await eventually(async () => assert.equal((await find('site', 'x')).gaps[0]?.cause, 'stopped'));
+    assert.equal(await shell("journalctl --unit=deis-agent --output=cat | grep -A4 'unexpected error' || true"), '');
+  });
+});

@@ -122,6 +122,9 @@ const NATIVE_MODULES = [
 /** Marks an installation whose build was tried, so that a machine without a compiler does not try at each start. */
 const BUILD_TRIED = 'native-build-tried';
 
+/** Optimizing takes most of the compiler's time, and these modules do little work. */
+const QUICK_BUILD = { CXXFLAGS: `${process.env.CXXFLAGS ?? ''} -O0`, JOBS: 'max' };
+
 /** Compiles the native modules of the VS Code in `root`, once. VS Code also starts without them. */
 async function buildNativeModules(root, env, step) {
   if (fs.existsSync(path.join(root, BUILD_TRIED))) return;
@@ -135,9 +138,9 @@ async function buildNativeModules(root, env, step) {
     // `npm start` passes on `ignore-scripts` of our .npmrc. node-pty ends with an error after a good build.
     const output = await run('npm', ['rebuild', '--ignore-scripts=false', name], {
       cwd: root,
-      env,
+      env: { ...env, ...QUICK_BUILD },
       optional: true,
-      progress: `4 of 4: compiling ${name}`,
+      progress: `compiling ${name}`,
     });
     if (isBuilt()) continue;
     const cause = /ERR! stack Error: (.*)/.exec(output)?.[1] ?? output.trim().split('\n').at(-1);
@@ -147,8 +150,11 @@ async function buildNativeModules(root, env, step) {
   fs.writeFileSync(path.join(root, BUILD_TRIED), '');
 }
 
-/** Installs VS Code once per version and Node major; returns the Node to use and the folder of the server. */
-export async function install({ node: wanted, cache = CACHE, log = console.error } = {}) {
+/**
+ * Installs VS Code once per version and Node major; returns the Node to use and the folder of the server.
+ * `isWatched`: a person or a test looks at the window, so it needs the native modules.
+ */
+export async function install({ node: wanted, isWatched = true, cache = CACHE, log = console.error } = {}) {
   const major = knownMajor(parseInt(wanted ?? process.versions.node, 10));
   const node = await findNode(major, cache);
   const version = RELEASES[major];
@@ -157,33 +163,33 @@ export async function install({ node: wanted, cache = CACHE, log = console.error
   const step = (text) => log(`[vscode] ${text}`);
   const env = environmentOf(node);
   if (fs.existsSync(home)) {
-    await buildNativeModules(result.root, env, step);
+    if (isWatched) await buildNativeModules(result.root, env, step);
     return result;
   }
 
   fs.mkdirSync(cache, { recursive: true });
   const staging = fs.mkdtempSync(`${home}-`); // moved into place when whole, so that a broken install never counts
   const root = path.join(staging, 'lib', 'vscode');
-  step(`installing VS Code (code-server ${version}). This is done once and takes about two minutes.`);
+  step(`installing VS Code (code-server ${version}). This is done once and takes about a minute.`);
   const tarball = (
-    await run('npm', ['pack', '--silent', `code-server@${version}`], { cwd: staging, progress: '1 of 4: downloading' })
+    await run('npm', ['pack', '--silent', `code-server@${version}`], { cwd: staging, progress: '1 of 3: downloading' })
   )
     .trim()
     .split(/\s+/)
     .at(-1);
   await run('tar', ['-xzf', tarball, '--strip-components=1', '--exclude=*.map', 'package/lib'], {
     cwd: staging,
-    progress: '2 of 4: unpacking',
+    progress: '2 of 3: unpacking',
   });
   fs.rmSync(path.join(staging, tarball));
 
   await run('npm', ['install', '--ignore-scripts', '--omit=dev', '--no-audit', '--no-fund'], {
     cwd: root,
     env,
-    progress: '3 of 4: installing its packages',
+    progress: '3 of 3: installing its packages',
   });
   fs.symlinkSync('node_modules', path.join(root, 'node_modules.asar'), 'junction');
-  await buildNativeModules(root, env, step);
+  if (isWatched) await buildNativeModules(root, env, step);
   try {
     fs.renameSync(staging, home);
   } catch (error) {

@@ -63,7 +63,7 @@ export async function launch({
 } = {}) {
   const { chromium } = await import('playwright-core');
   // Newer VS Codes take a development extension from the address only with the smoke test driver, which refuses modal dialogs.
-  const mode = tests ? { flags: ['--enable-smoke-test-driver'] } : { linked: extension ?? [] };
+  const mode = tests ? { flags: ['--enable-smoke-test-driver'], isWatched: false } : { linked: extension ?? [] };
   const server = await serve({
     ...options,
     ...mode,

@@ -13,7 +13,7 @@ import { relativePath, ROOT } from '../shared/root.mjs';
 import { checkShellScripts } from './shellCheck.mjs';
 
 const [name, json] = process.argv.slice(2);
-const { selection = '', lanes, needs, suites, files, hashes } = JSON.parse(json);
+const { selection = '', lanes, needs, parts, suites, files, hashes } = JSON.parse(json);
 
 /** A step names its `suites`, or its `files` for a second try. With neither, it runs the whole part. */
 function isWanted(fullPath) {
@@ -54,7 +54,7 @@ const PARTS = {
   vscode: async () => {
     if (findBrowser() === undefined) return [];
     const { install, NEWEST } = await import('../serve/vscode.mjs');
-    if (!process.env.VSCODE_EXECUTABLE) await install();
+    if (!process.env.VSCODE_EXECUTABLE) await install({ isWatched: parts.some((part) => part !== 'host') });
     if (needs.includes('newest')) await install(NEWEST);
     return [];
   },

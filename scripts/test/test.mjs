@@ -89,7 +89,8 @@ async function runAgain(result) {
 async function prepare(part, users, isLive = false) {
   if (users.length === 0) return [];
   const needs = users.flatMap((step) => step.needs);
-  return await runAndCount({ name: part, part, suites: [], needs, options: {} }, { isAlone: false, isLive });
+  const options = { parts: users.map((step) => step.part) };
+  return await runAndCount({ name: part, part, suites: [], needs, options }, { isAlone: false, isLive });
 }
 
 /** The rig's images, VS Code and the shared steps keep both cores busy at the start. Then the long steps take turns. */

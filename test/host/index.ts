@@ -22,7 +22,8 @@ function writeTo(output: string): void {
   const write = (text: string): void => fs.appendFileSync(output, text);
   const sink = new Writable({
     write(chunk, _encoding, done) {
-      write(String(chunk));
+      // These tests run without VS Code's native logger, and VS Code reports that for each output channel.
+      if (!String(chunk).includes('spdlog.node')) write(String(chunk));
       done();
     },
   });

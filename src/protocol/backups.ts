@@ -38,7 +38,7 @@ export const BackupsRecord = v.looseObject({
   /** Absent until an agent of version 3 has taken a backup. */
   databases: v.optional(v.array(History)),
   /** The times of the backups of the apps. Absent: the user has not agreed to them. */
-  apps: v.optional(v.looseObject(v.omit(History, ['app', 'lifetime', 'restoreTest']).entries)),
+  apps: v.optional(v.looseObject(v.omit(History, ['app', 'lifetime', 'restoreTest', 'shrinkage']).entries)),
   /** Why expired backups stay, and since when. */
   expiry: v.optional(v.looseObject({ problem: v.string(), firstAt: v.number() })),
   /** The node that has claimed the restore test. */

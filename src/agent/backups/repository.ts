@@ -96,7 +96,13 @@ export class Repository {
   }
 
   async expire({ tag }: Author): Promise<void> {
-    const policy = [`--keep-last=${KEPT_BACKUPS.newest}`, `--keep-daily=${KEPT_BACKUPS.days}`];
+    const { newest, hours, days, months } = KEPT_BACKUPS;
+    const policy = [
+      `--keep-last=${newest}`,
+      `--keep-hourly=${hours}`,
+      `--keep-daily=${days}`,
+      `--keep-monthly=${months}`,
+    ];
     const own = [TAG, APPS_TAG].map((kind) => `--tag=${kind},${tag}`);
     await this.#run(['forget', BRIEF_WAIT, ...own, '--group-by=paths,tags', ...policy]);
   }
@@ -113,6 +119,10 @@ export class Repository {
 
   listOfCluster(cluster: string): Promise<TaggedBackup[]> {
     return this.#list([`--tag=${TAG}`, `--host=${cluster}`]);
+  }
+
+  listOwn({ tag }: Author): Promise<TaggedBackup[]> {
+    return this.#list([`--tag=${TAG},${tag}`]);
   }
 
   async listApps(): Promise<ClusterBackup[]> {

@@ -5,19 +5,14 @@ import { databaseNameOf } from '../../protocol/database/apps';
 import { DATABASE_FOLDER } from '../../protocol/database/server';
 import { newId } from '../cluster/records';
 import { AgentError, hasCode, messageOf } from '../errors';
-import { MB } from '../limits/budget';
 import { readDisk } from '../system/files';
 import { SECOND, HOUR } from '../system/timing';
 import { countRows } from '../database/dumps/countRows';
 import { loadDump } from '../database/dumps/load';
-import { ROOM } from '../database/server/sizing';
+import { MIN_FREE_BYTES, roomForTest } from './restoreRoom';
 import { removeScratchServer, startScratchServer } from './scratchServer';
 import { readOriginal, type Original } from './original';
 
-/** Below this, the node would warn about its disk, and might blame an app for it. */
-const MIN_FREE_BYTES = ROOM.warning + 512 * MB;
-/** An empty server and its log. */
-const SERVER_BYTES = 256 * MB;
 const LONGEST_HOURS = 12;
 /** The results are in a record that every node reads all the time. */
 const KEPT = { missing: 5, characters: 300 } as const;
@@ -49,7 +44,7 @@ const noRoom = (cause: string): AgentError =>
   new AgentError('diskFull', `${cause} Free some space, or use larger disks.`);
 
 async function withinLimits<T>(bytes: number, signal: AbortSignal, work: (signal: AbortSignal) => Promise<T>) {
-  const needed = bytes + SERVER_BYTES + MIN_FREE_BYTES;
+  const needed = roomForTest(bytes);
   const { freeBytes } = await readDisk(DATABASE_FOLDER);
   if (freeBytes < needed)
     throw noRoom(`The test needs ${formatSize(needed)} of free disk, and the node has ${formatSize(freeBytes)}.`);

@@ -18,6 +18,7 @@ import { Repository } from './repository';
 import { CACHE, limitCache, removeCache } from './cache';
 import { GaveWay } from './giveWay';
 import { saveApps } from './saveApps';
+import { findShrinkage } from './shrinkage';
 import { hasPassed, readSettings, removeSettings, storeSettings, updateSettings } from './settings';
 
 const RETRY_MS = { failed: 10 * MINUTE, postponed: 2 * MINUTE } as const;
@@ -126,6 +127,21 @@ async function backUpAppsInRound(round: Round, settings: BackupsRecord, startedA
   return outcome.problem === undefined ? [] : [{ app: APPS, ...outcome }];
 }
 
+/** Its failure is not that of a backup, and the next round repeats it. */
+async function noteShrinkage(round: Round, settings: BackupsRecord): Promise<void> {
+  try {
+    const dumps = await inTime(round.signal, (limited) => repositoryOf(round, limited).listOwn(round.author));
+    const dumpsOf = ({ app, lifetime }: History) =>
+      dumps.filter((dump) => dump.app === app && dump.lifetime === lifetime);
+    await updateSettings(settings, ({ databases }) => ({
+      databases: databases?.map((each) => ({ ...each, shrinkage: findShrinkage(dumpsOf(each)) })),
+    }));
+  } catch (error) {
+    round.signal.throwIfAborted();
+    log(`backups: The sizes of the dumps were not compared. ${messageOf(error)}`);
+  }
+}
+
 /** Its failure is not that of a backup. */
 async function expire(round: Round, settings: BackupsRecord): Promise<void> {
   const startedAt = Date.now();
@@ -210,6 +226,7 @@ async function backUpEach(round: Round, settings: BackupsRecord, state: State): 
   const failedApps = areAppsDue ? await backUpAppsInRound(round, settings, startedAt) : [];
   const hasSavedApps = areAppsDue && failedApps.length === 0;
 
+  if (hasSavedDatabase) await noteShrinkage(round, settings);
   // Old backups are deleted only after a new one has been saved.
   if (round.mayDelete && (hasSavedDatabase || hasSavedApps)) await expire(round, settings);
   return [...failedDatabases, ...failedApps];

@@ -44,7 +44,7 @@ export async function readBackupPassphrase({ view }: Agent): Promise<Result<'bac
   return { passphrase: backups?.bucket.passphrase, isCurrent: view.hasQuorum };
 }
 
-export function describeBackups({ backups }: State): NodeStatus['backups'] {
+export function describeBackups({ backups }: State, outgrowing: string[] = []): NodeStatus['backups'] {
   if (backups === undefined) return undefined;
   const { bucket, lastAt, problem, expiry, databases, apps } = backups;
   return {
@@ -54,6 +54,13 @@ export function describeBackups({ backups }: State): NodeStatus['backups'] {
     includesApps: apps !== undefined,
     // Mostly it is the lock of an interrupted backup, which ends by itself.
     expiryProblem: expiry !== undefined && hasPassed(DAY, expiry.firstAt) ? expiry.problem : undefined,
-    databases: databases?.map(({ app, lastAt, problem, restoreTest }) => ({ app, lastAt, problem, restoreTest })),
+    ...(outgrowing.length > 0 && { outgrowing }),
+    databases: databases?.map(({ app, lastAt, problem, restoreTest, shrinkage }) => ({
+      app,
+      lastAt,
+      problem,
+      restoreTest,
+      ...(shrinkage && { shrinkage }),
+    })),
   };
 }

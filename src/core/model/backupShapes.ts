@@ -28,6 +28,10 @@ export const RestoreTest = v.object({
 export type RestoreTest = Readonly<v.InferOutput<typeof RestoreTest>>;
 export type TestedDatabase = RestoreTest & { readonly app: string };
 
+/** A database's newest backup is smaller by `percent` than its largest recent one. `completeAt` is the time of the last complete one. */
+export const Shrinkage = v.object({ percent: v.number(), completeAt: v.number() });
+export type Shrinkage = Readonly<v.InferOutput<typeof Shrinkage>>;
+
 export const DatabaseBackups = v.object({
   app: v.string(),
   /** The start of its last backup. */
@@ -35,6 +39,7 @@ export const DatabaseBackups = v.object({
   /** Why its last attempt failed or was postponed. */
   problem: v.optional(v.string()),
   restoreTest: v.optional(RestoreTest),
+  shrinkage: v.optional(Shrinkage),
 });
 export type DatabaseBackups = Readonly<v.InferOutput<typeof DatabaseBackups>>;
 
@@ -48,6 +53,8 @@ export const BackupStatus = v.object({
   expiryProblem: v.optional(v.string()),
   /** The backups also hold what the apps are. The user has to agree to that if they began with release 0.3.0. */
   includesApps: v.optional(v.boolean()),
+  /** The databases that the disks will soon have no room to restore. Absent if there are none. */
+  outgrowing: v.optional(v.array(v.string())),
   /** Absent with the agents of release 0.3.0. */
   databases: v.optional(v.array(DatabaseBackups)),
 });

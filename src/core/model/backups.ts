@@ -1,11 +1,18 @@
 /** Backups of the apps' databases. The extension and the agent share these rules. */
-import type { BackupStatus, Bucket, TestedDatabase } from './backupShapes';
+import type { BackupStatus, Bucket, Shrinkage, TestedDatabase } from './backupShapes';
+import { joinNames } from './format';
+import { formatUtc } from './jobs';
 
 export type * from './backupShapes';
 
-/** For each database: the newest backups, and the last backup of each of so many days. */
-export const KEPT_BACKUPS = { newest: 48, days: 30 } as const;
-export const BACKUP_SCHEDULE = `A backup is taken every hour. The newest ${KEPT_BACKUPS.newest} are kept, and one a day for ${KEPT_BACKUPS.days} days.`;
+/**
+ * For each database: the newest backups, and the last backup of each of so many hours, days and months. The current month counts too.
+ * Agents before version 6 keep only `newest` and `days`, so lowering those would delete backups of theirs.
+ */
+export const KEPT_BACKUPS = { newest: 48, hours: 96, days: 30, months: 13 } as const;
+export const BACKUP_SCHEDULE = `A backup is taken every hour, and kept for ${KEPT_BACKUPS.hours / 24} days. One a day is kept for ${KEPT_BACKUPS.days} days, and one a month for a year.`;
+/** For so long, a database is compared with its earlier size. That includes one weekly reminder. */
+export const SHRINKAGE_DAYS = 10;
 export const APP_BACKUP_CONTENTS =
   "each app's configuration with its secrets, its settings, domains, scale, scheduled jobs and current image, as well as the git keys, alerts and certificates";
 const MAX_CHARACTERS = 500;
@@ -73,6 +80,23 @@ export function findBackupTrouble(
   if (problem !== undefined) return 'failing';
   return now - lastAt > OVERDUE_MS ? 'overdue' : undefined;
 }
+
+/** The databases whose restore test has found no room, or soon will. */
+export const findWithoutRoom = ({ databases = [], outgrowing = [] }: BackupStatus): string[] =>
+  databases.flatMap(({ app, restoreTest }) =>
+    outgrowing.includes(app) || restoreTest?.outcome === 'skipped' ? app : [],
+  );
+
+export const warnOfRoom = (databases: readonly string[]) => ({
+  cause: `The disks are running out of room to restore the database of ${joinNames(databases)}, because a restore and its test need a second copy.`,
+  advice:
+    'Delete data, or get larger disks: run Resize Nodes, then Add Node and Remove Node for each old node. Afterwards run Test Restore Now.',
+});
+
+export const describeShrinkage = (database: string, { percent, completeAt }: Shrinkage) => ({
+  cause: `The database of ${database} has lost ${percent}% of its size since its backup of ${formatUtc(completeAt)}.`,
+  advice: 'If that is a mistake, run Restore Database and choose that backup before it expires.',
+});
 
 export function describeRestoreTest({ app, outcome, tables = 0, rows = 0, detail = '' }: TestedDatabase): string {
   const restored = `${rows.toLocaleString('en')} row${rows === 1 ? '' : 's'} in ${tables} table${tables === 1 ? '' : 's'}`;

@@ -1,7 +1,7 @@
 /** Decides how far each line of "Ready for production" is. There is no I/O here. */
 import type { DnsReport } from '../dns/checkDns';
 import { isAutomaticDomain, type DnsChoice } from '../dns/appNames';
-import { findBackupTrouble } from '../model/backups';
+import { findBackupTrouble, findWithoutRoom } from '../model/backups';
 import type { AccessKey } from '../model/access';
 import type { ProductionLine, ProductionStatus } from '../model/production';
 import { hasAccount } from '../model/providers';
@@ -54,6 +54,7 @@ export const JUDGES = {
     if (backups === undefined) return 'off';
     if (findBackupTrouble(backups, now) !== undefined) return 'failing';
     if (backups.databases?.some(({ restoreTest }) => restoreTest?.outcome === 'failed')) return 'testFailed';
+    if (findWithoutRoom(backups).length > 0) return 'noRoom';
     return backups.includesApps === true ? 'done' : 'withoutApps';
   },
   access({ cluster, status: { accessNodes }, accessKeys }) {

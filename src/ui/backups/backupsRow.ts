@@ -1,7 +1,9 @@
 import {
   BACKUP_SCHEDULE,
   describeRestoreTest,
+  describeShrinkage,
   findBackupTrouble,
+  warnOfRoom,
   type BackupStatus,
   type DatabaseBackups,
   type RestoreTest,
@@ -41,6 +43,19 @@ function describeDatabase({ app, problem, restoreTest }: DatabaseBackups, isPost
     : test;
 }
 
+/** Each has a few words for the row, and sentences for its tooltip. */
+function listWarnings({
+  databases = [],
+  outgrowing = [],
+}: BackupStatus): { brief: string; cause: string; advice: string }[] {
+  return [
+    ...databases.flatMap(({ app, shrinkage }) =>
+      shrinkage === undefined ? [] : { brief: `${app} has shrunk`, ...describeShrinkage(app, shrinkage) },
+    ),
+    ...(outgrowing.length > 0 ? [{ brief: 'little room for a restore', ...warnOfRoom(outgrowing) }] : []),
+  ];
+}
+
 export function backupsRow(
   clusterId: string,
   { backups, isCurrent }: Pick<DatabaseSnapshot, 'isCurrent'> & { readonly backups?: BackupStatus | undefined },
@@ -59,7 +74,11 @@ export function backupsRow(
       command: { command: 'deis.database.setUpBackups', title: 'Set Up Backups', arguments: [target] },
     });
   const { url, lastAt, problem, expiryProblem, databases } = backups;
-  const trouble = findBackupTrouble(backups, Date.now()) ?? (expiryProblem === undefined ? undefined : 'not expiring');
+  const warnings = listWarnings(backups);
+  const trouble =
+    findBackupTrouble(backups, Date.now()) ??
+    warnings[0]?.brief ??
+    (expiryProblem === undefined ? undefined : 'not expiring');
   const state = isCurrent ? trouble : 'unknown';
   const tests = (databases ?? []).flatMap(({ app, restoreTest }) => (restoreTest ? { app, ...restoreTest } : []));
   const havePassed = tests.every(({ outcome }) => outcome === 'passed');
@@ -82,6 +101,7 @@ export function backupsRow(
       ],
       problem ?? BACKUP_SCHEDULE,
       expiryProblem,
+      ...warnings.map(({ cause, advice }) => `${cause} ${advice}`),
       ...(databases ?? []).map((database) => describeDatabase(database, problem === undefined)),
     ),
   });

@@ -83,6 +83,11 @@ export const PRODUCTION_WORDS: { readonly [Line in ProductionLine]: Words<Line> 
       off: ['off', ['deis.database.setUpBackups', 'Set Up Backups']],
       failing: ['failing', ['deis.database.backUpNow', 'Back Up Databases Now']],
       testFailed: ['restore test failed', ['deis.database.testRestore', 'Test Restore Now']],
+      noRoom: [
+        'little room for a restore',
+        ['deis.database.testRestore', 'Test Restore Now'],
+        'A restore needs room for a second copy of the database. Delete data or get larger disks first.',
+      ],
       withoutApps: ['databases only', ['deis.database.includeApps', 'Include Apps in Backups']],
     },
   },

@@ -109,6 +109,15 @@ describe('A backup of the apps', () => {
       [Infinity, 25, 15].map((until) => choose(until)?.takenAt),
       [30, 20, 20],
     );
+    // A month has ended between the dumps and the apps, so only the next dump has stayed.
+    const day = 86_400_000;
+    const monthly = [dump(61 * day), dump(31 * day), dump(0)];
+    assert.deepEqual(
+      [30.96, 31.01, 45].map((days) =>
+        chooseDump(monthly, { id: 'shop', lifetime: 'first', scheme: 'postgres' }, days * day),
+      ),
+      [monthly[1], monthly[1], monthly[1]],
+    );
   });
 });
 

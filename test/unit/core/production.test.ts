@@ -92,6 +92,12 @@ describe('The lines of "Ready for production"', () => {
       ],
       ['off', 'withoutApps', 'done', 'failing', 'testFailed'],
     );
+    const withTest = (outcome: string, outgrowing?: string[]) =>
+      backups({ lastAt: 1e9, outgrowing, databases: [{ app: 'shop', restoreTest: { outcome } }] });
+    assert.deepEqual(
+      [withTest('passed'), withTest('passed', ['shop']), withTest('skipped')],
+      ['done', 'noRoom', 'noRoom'],
+    );
   });
 
   it('an access file counts while one of its nodes exists', () => {

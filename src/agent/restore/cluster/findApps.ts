@@ -13,6 +13,7 @@ import { AgentError } from '../../errors';
 import { canBeCertified, hasSharedQuota } from '../../https/schedule';
 import { defaultHost } from '../../router/routes';
 import type { Stream } from '../../stream';
+import { DAY } from '../../system/timing';
 
 /** In Docker's words. */
 const ARCHITECTURE = process.arch === 'x64' ? 'amd64' : process.arch;
@@ -92,14 +93,20 @@ export function domainsOf(state: State, { domain }: Contents, app: SavedApp): st
   return [...new Set([...app.domains, ...moving])].filter((host) => host !== defaultHost(state, app.name));
 }
 
-/** `dumps` are the old cluster's, newest first. A round dumps the databases before it saves the apps. */
+/**
+ * `dumps` are the old cluster's, newest first. A round dumps the databases before it saves the apps. If a month has ended in between,
+ * the month's last backup of the apps outlives its dump, and the next dump is much closer than the one of the month before.
+ */
 export function chooseDump(
   dumps: readonly TaggedBackup[],
   { id, lifetime }: SavedApp['databases'][number],
   until: number,
 ): TaggedBackup | undefined {
   const own = dumps.filter((dump) => dump.app === id && dump.lifetime === lifetime);
-  return own.find(({ takenAt }) => takenAt <= until) ?? own.at(-1);
+  const before = own.find(({ takenAt }) => takenAt <= until);
+  const after = own.findLast(({ takenAt }) => takenAt > until);
+  if (before === undefined || after === undefined) return before ?? after;
+  return until - before.takenAt > 2 * DAY && after.takenAt - until < DAY ? after : before;
 }
 
 export function findObstacle({ name, image }: SavedApp, lacking: readonly string[]): string | undefined {

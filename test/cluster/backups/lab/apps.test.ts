@@ -95,7 +95,7 @@ describe('the backups of the apps', () => {
   });
 
   it('keep the image of every backup that stays, also after a prune', async () => {
-    Object.assign(KEPT_BACKUPS, { newest: 2, days: 0 });
+    Object.assign(KEPT_BACKUPS, { newest: 2, hours: 0, days: 0, months: 0 });
     for (const architecture of ['amd64', 's390x']) {
       await deployShop(architecture);
       await passMinutes(24 * 60);

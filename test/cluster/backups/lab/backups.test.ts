@@ -52,7 +52,7 @@ describe('a bucket', () => {
   });
 
   it("expires only the cluster's own snapshots of the same database", async () => {
-    Object.assign(KEPT_BACKUPS, { newest: 1, days: 0 });
+    Object.assign(KEPT_BACKUPS, { newest: 1, hours: 0, days: 0, months: 0 });
     await repository.unlock();
     for (const app of ['shop.cache', 'shop', 'shop']) await repository.backUp(app, shop.name, ours);
     const [newest, , ...older] = await repository.list();

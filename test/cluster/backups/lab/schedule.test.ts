@@ -119,7 +119,7 @@ describe('the hourly backup', () => {
   });
 
   it('expires the backups of the others while one fails, but not those of a destroyed database with the same name', async () => {
-    Object.assign(KEPT_BACKUPS, { newest: 1, days: 0 });
+    Object.assign(KEPT_BACKUPS, { newest: 1, hours: 0, days: 0, months: 0 });
     const [old] = await list('blog');
     await runSql(`DROP DATABASE ${blog.name}; DROP ROLE ${blog.name}`);
     await removeFromDocker(`/configs/${databaseRecordName('blog')}`);

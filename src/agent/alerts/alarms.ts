@@ -1,4 +1,5 @@
 /** Decides when a problem is reported, and when it is over. There is no I/O here. */
+import { WEEK_MS } from '../../core/model/reboots';
 import type { Alarm, Ledger, Message } from '../cluster/alertsRecord';
 import { MINUTE, SECOND } from '../system/timing';
 
@@ -13,6 +14,9 @@ const DELAYS = {
   expiry: { begin: 0, end: 0 },
   restoreTest: { begin: 0, end: 0 },
   restoreGaps: { begin: 0, end: 0 },
+  // Deploys and large writes take room for a while.
+  restoreRoom: { begin: 120, end: 600 },
+  shrinkage: { begin: 0, end: 0 },
   job: { begin: 0, end: 0 },
   app: { begin: 60, end: 120 },
   requests: { begin: 60, end: 60 },
@@ -30,6 +34,8 @@ const DELAYS = {
   reboot: { begin: 0, end: 0 },
   // An agent that has just started needs a moment to find out.
   rebootDue: { begin: 0, end: 120 },
+  updates: { begin: 0, end: 120 },
+  oldSystem: { begin: 0, end: 0 },
 } as const;
 export type Kind = keyof typeof DELAYS;
 
@@ -41,11 +47,16 @@ export const RECURRING = { withinMs: 60 * MINUTE, endMs: 30 * MINUTE } as const;
 /** While the outbox is full, alarms don't change. So every problem that still exists afterwards is reported. */
 export const MAX_WAITING = 20;
 
+export interface Problem {
+  readonly cause: string;
+  readonly advice: string;
+}
+
 /** The present state of one thing that is watched. */
 export interface Check {
   readonly kind: Kind;
   readonly subject: string;
-  readonly problem: { readonly cause: string; readonly advice: string } | undefined;
+  readonly problem: Problem | undefined;
   /** Its state is unknown, or planned work affects it. Its alarm neither begins nor ends. */
   readonly isSuspended?: boolean;
   readonly extraDelayMs?: number;
@@ -54,7 +65,7 @@ export interface Check {
 /** `removed`: the subject of an alarm no longer exists. */
 export type Change = Pick<Check, 'kind' | 'subject'> &
   (
-    | { readonly event: 'began'; readonly problem: NonNullable<Check['problem']>; readonly isRecurring: boolean }
+    | { readonly event: 'began'; readonly problem: Problem; readonly isRecurring: boolean }
     | { readonly event: 'ended' | 'removed' }
   );
 
@@ -66,6 +77,8 @@ interface History {
   /** A short recovery, as in a crash loop, does not reset it. */
   readonly badSince: number | undefined;
   readonly goodSince: number | undefined;
+  /** That of the check, or the last one during a short recovery. */
+  readonly problem: Problem | undefined;
 }
 
 /** Every node observes all the time, so that a new leader knows how long a problem has lasted. */
@@ -76,13 +89,17 @@ export class Alarms {
   /** `now` is monotonic. */
   observe(checks: readonly Check[], now: number): void {
     const follow = (check: Check): History => {
-      const { badSince, goodSince = now } = this.#histories.get(keyOf(check)) ?? {};
-      if (check.isSuspended === true) return { check, badSince: undefined, goodSince: undefined };
-      if (check.problem !== undefined) {
+      const { badSince, goodSince = now, problem: last } = this.#histories.get(keyOf(check)) ?? {};
+      const { problem } = check;
+      if (check.isSuspended === true) return { check, problem, badSince: undefined, goodSince: undefined };
+      if (problem !== undefined) {
         const pauseMs = COUNTING_ONLY_FAILURES.includes(check.kind) ? now - goodSince : 0;
-        return { check, badSince: badSince === undefined ? now : badSince + pauseMs, goodSince: undefined };
+        return { check, problem, badSince: badSince === undefined ? now : badSince + pauseMs, goodSince: undefined };
       }
-      return { check, badSince: now - goodSince < DELAYS[check.kind].end * SECOND ? badSince : undefined, goodSince };
+      const isShort = now - goodSince < DELAYS[check.kind].end * SECOND;
+      return isShort
+        ? { check, problem: last, badSince, goodSince }
+        : { check, problem, badSince: undefined, goodSince };
     };
     this.#histories = new Map(checks.map((check) => [keyOf(check), follow(check)]));
     this.#now = now;
@@ -98,10 +115,30 @@ export class Alarms {
     if (changes.length === 0) return undefined;
     for (const change of changes) {
       const state =
-        change.event === 'began' ? { isRecurring: change.isRecurring } : { isRecurring: false, endedAt: time };
+        change.event === 'began'
+          ? { isRecurring: change.isRecurring, toldAt: time }
+          : { isRecurring: false, endedAt: time };
       alarms.set(keyOf(change), { kind: change.kind, subject: change.subject, ...state });
     }
     return { ...ledger, alarms: [...alarms.values()], outbox: [...ledger.outbox, ...changes.map(write)] };
+  }
+
+  /**
+   * The ledger with one message that repeats all open problems, once one of them has not been told for a week. While messages wait,
+   * none is added, so that a dead webhook collects no reminders.
+   */
+  remind(ledger: Ledger, time: number, write: (problems: Problem[]) => Message): Ledger | undefined {
+    const open = ledger.alarms.filter(({ endedAt }) => endedAt === undefined);
+    const problemOf = (alarm: Alarm) => this.#histories.get(keyOf(alarm))?.problem;
+    const markTold = (told: readonly Alarm[]): Alarm[] =>
+      ledger.alarms.map((alarm) => (told.includes(alarm) ? { ...alarm, toldAt: time } : alarm));
+
+    const undated = open.filter(({ toldAt }) => toldAt === undefined);
+    if (undated.length > 0) return { ...ledger, alarms: markTold(undated) };
+    const isDue = (alarm: Alarm): boolean =>
+      Math.abs(time - (alarm.toldAt ?? time)) >= WEEK_MS && problemOf(alarm) !== undefined;
+    if (ledger.outbox.length > 0 || !open.some(isDue)) return undefined;
+    return { ...ledger, alarms: markTold(open), outbox: [write(open.flatMap((alarm) => problemOf(alarm) ?? []))] };
   }
 
   #findChange(history: History | undefined, alarm: Alarm | undefined): Change | undefined {

@@ -1,18 +1,21 @@
 import type { Agent } from '../apps/agent';
 import { EMPTY_LEDGER, type AlertsRecord, type Ledger } from '../cluster/alertsRecord';
-import { Durations, MINUTE, now, SECOND } from '../system/timing';
+import { Durations, HOUR, MINUTE, now, SECOND } from '../system/timing';
 import { Alarms } from './alarms';
 import { changeRecord, sharedLedger, type OwnLedger } from './ledgers';
-import { writeMessage } from './messages';
+import { writeMessage, writeReminder } from './messages';
 import { checkNodes, checkQuorum, findMaintenance, summarize } from './nodeChecks';
 import { checkReboots } from './rebootChecks';
 import { checkServices } from './serviceChecks';
+import { checkSystem } from './systemChecks';
 import { sendHeartbeat, sendMessage } from './webhook';
 import { Delivery } from './delivery';
 
 /** After an election or a lost quorum, Swarm needs a while to learn which nodes are up. */
 const SETTLE_MS = 30 * SECOND;
 const HEARTBEAT = { everyMs: 5 * MINUTE, retryMs: MINUTE } as const;
+
+const HEARTBEAT_STOPPED = 'The heartbeat is stopped, because an alert has not been delivered for an hour.';
 
 const EFFECTS = { changeRecord, sendHeartbeat, sendMessage };
 
@@ -21,6 +24,10 @@ function isInCharge({ address, view, peers }: Agent): boolean {
   const able = view.known.members.filter((member) => member.isReachable && peers.answers(member.address));
   return (able.find(({ isLeader }) => isLeader) ?? able[0])?.address === address;
 }
+
+/** A heartbeat would then tell the owner that all is well. Without it, the monitoring service raises the alarm. */
+const isUnheard = ({ failure, outbox: [oldest] }: Ledger): boolean =>
+  failure !== undefined && oldest !== undefined && Math.abs(Date.now() - Date.parse(oldest.time)) >= HOUR;
 
 /** The loop for alerts, which runs on every node. */
 export class AlertWatch {
@@ -65,14 +72,19 @@ export class AlertWatch {
   #observe(isOn: boolean): void {
     const { agent } = this;
     const time = now();
-    const checks = isOn ? [...checkNodes(agent), ...checkServices(agent), ...checkReboots(agent)] : [];
+    const checks = isOn
+      ? [...checkNodes(agent), ...checkServices(agent), ...checkReboots(agent), ...checkSystem(agent)]
+      : [];
     this.#alarms.shared.observe(checks, time);
     this.#alarms.own.observe(isOn ? [checkQuorum(agent)] : [], time);
   }
 
   #advance(which: 'shared' | 'own', { cluster }: AlertsRecord, ledger: Ledger): Ledger | undefined {
-    return this.#alarms[which].advance(ledger, Date.now(), (change) =>
-      writeMessage(summarize(this.agent, cluster), change),
+    const alarms = this.#alarms[which];
+    const summary = () => summarize(this.agent, cluster);
+    return (
+      alarms.advance(ledger, Date.now(), (change) => writeMessage(summary(), change)) ??
+      alarms.remind(ledger, Date.now(), (problems) => writeReminder(summary(), problems))
     );
   }
 
@@ -90,10 +102,10 @@ export class AlertWatch {
       await this.effects.changeRecord((record) => ({ ...record, maintainedAt: Date.now() }));
   }
 
-  async #beat({ settings: { heartbeatUrl }, heartbeatProblem }: AlertsRecord): Promise<void> {
+  async #beat({ settings: { heartbeatUrl }, heartbeatProblem, ledger }: AlertsRecord): Promise<void> {
     const startedAt = now();
     if (heartbeatUrl === undefined || startedAt < this.#nextHeartbeatAt) return;
-    const problem = (await this.effects.sendHeartbeat(heartbeatUrl))?.problem;
+    const problem = isUnheard(ledger) ? HEARTBEAT_STOPPED : (await this.effects.sendHeartbeat(heartbeatUrl))?.problem;
     this.#nextHeartbeatAt = startedAt + (problem === undefined ? HEARTBEAT.everyMs : HEARTBEAT.retryMs);
     if (problem === heartbeatProblem) return;
     await this.effects.changeRecord((record) =>

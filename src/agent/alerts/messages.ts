@@ -1,8 +1,9 @@
 /** Messages consist of fixed sentences, numbers and names. They never quote an error, which could contain a secret. */
+import { SHRINKAGE_DAYS } from '../../core/model/backups';
 import type { Message } from '../cluster/alertsRecord';
 import { newId } from '../cluster/records';
 import { MINUTE } from '../system/timing';
-import { RECURRING, type Change, type Kind } from './alarms';
+import { RECURRING, type Change, type Kind, type Problem } from './alarms';
 import { quorumSize } from '../../core/model/quorum';
 
 /** Chat apps turn even a bare domain into a link, so its dots are put in brackets. A name like `cron.1` is safe. */
@@ -37,6 +38,14 @@ const ENDINGS: Readonly<Record<Kind, (name: string) => Record<'ended' | 'removed
     ended: `The backup of ${name} is restored completely again.`,
     removed: `The database ${name}, whose restore test was incomplete, is no longer backed up.`,
   }),
+  restoreRoom: () => ({
+    ended: 'The disks have room for a restore of every database again.',
+    removed: 'The backups that had too little room for a restore have been stopped.',
+  }),
+  shrinkage: (name) => ({
+    ended: `The database of ${name} has grown again, or has been smaller for ${SHRINKAGE_DAYS} days. Its size is no longer reported.`,
+    removed: `The database ${name}, which had lost most of its size, is no longer backed up.`,
+  }),
   job: (name) => ({
     ended: `The scheduled job ${name} has succeeded again.`,
     removed: `The failed scheduled job ${name} has been changed or removed.`,
@@ -70,6 +79,8 @@ const ENDINGS: Readonly<Record<Kind, (name: string) => Record<'ended' | 'removed
     removed: `Node ${name}, which did not return from its weekly reboot, has been removed.`,
   }),
   rebootDue: () => 'The nodes have rebooted, or will do so in the weekly window.',
+  updates: () => 'Security updates work again.',
+  oldSystem: () => "The nodes' version of Debian has more than half a year of regular support left.",
   reservedIp: () => ({
     ended: 'The cluster can move its reserved IP again.',
     removed: 'The reserved IP token has been withdrawn.',
@@ -92,7 +103,7 @@ function compose(
   cause: string,
   ...advice: string[]
 ): Message {
-  const time = new Date().toISOString();
+  const time = new Date(Date.now()).toISOString();
   const needed = quorumSize(nodes);
   const margin = up < needed ? `${needed} are needed` : `${mayFail === 0 ? 'no' : mayFail} more may fail`;
   const sentences = [
@@ -116,6 +127,25 @@ export function writeMessage(summary: Summary, change: Change): Message {
   const note = `This problem has returned, so its end will be reported only after ${RECURRING.endMs / MINUTE} minutes without it.`;
   const { cause, advice } = change.problem;
   return compose(summary, { status: 'problem', kind, subject }, cause, advice, ...(change.isRecurring ? [note] : []));
+}
+
+/** With the other sentences, a reminder stays below Discord's limit of 2,000 characters. */
+const REMINDER_CHARACTERS = 1_500;
+
+/** Each problem has its advice, because the first message may be long gone. */
+export function writeReminder(summary: Summary, problems: readonly Problem[]): Message {
+  const told: string[] = [];
+  for (const { cause, advice } of problems) {
+    const text = `${cause} ${advice}`;
+    if ([...told, text].join(' ').length <= REMINDER_CHARACTERS) told.push(text);
+  }
+  const more = problems.length - told.length;
+  const sentences = [
+    `${problems.length === 1 ? 'A problem is' : `${problems.length} problems are`} still open.`,
+    ...told,
+    ...(more > 0 ? [`See the Clusters view for ${more} more.`] : []),
+  ];
+  return compose(summary, { status: 'problem', kind: 'reminder', subject: '' }, sentences.join(' '));
 }
 
 export const writeTestMessage = (summary: Summary, node: string): Message =>

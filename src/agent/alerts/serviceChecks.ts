@@ -1,5 +1,4 @@
 /** The checks of what runs on the nodes. They apply the same rules as the tree. */
-import { findBackupTrouble, type DatabaseBackups } from '../../core/model/backups';
 import { isAboutData, withoutDismissed } from '../../core/model/checks';
 import { findDatabaseTrouble } from '../../core/model/database';
 import { describeFolderProblem } from '../../core/model/folders';
@@ -7,7 +6,6 @@ import { capitalize } from '../../core/model/format';
 import { describeResult, formatUtc } from '../../core/model/jobs';
 import { describeRedisUse, findRedisTrouble, isNearlyFull } from '../../core/model/redis';
 import type { Agent } from '../apps/agent';
-import { describeBackups } from '../backups/settings';
 import { warningsOf } from '../checks/warnings';
 import { readReported, type Reported } from '../cluster/peers';
 import type { AppRecord, State } from '../cluster/records';
@@ -21,6 +19,7 @@ import { describeRedis } from '../redis/status';
 import { allHosts } from '../router/routes';
 import { MINUTE } from '../system/timing';
 import type { Check } from './alarms';
+import { checkBackups } from './backupChecks';
 import { plainName } from './messages';
 import { findMaintenance } from './nodeChecks';
 import { describeFailedRequests } from '../../core/model/traffic';
@@ -63,8 +62,6 @@ export function checkFolders(agent: Agent, isDisturbed: boolean): Check[] {
 
 /** Nodes remember incidents for an hour. */
 const MEMORY_KILLS = 3;
-/** A backup that planned work has interrupted is repeated within this time. */
-const BACKUP_RETRY_MS = 15 * MINUTE;
 /** A missed run is not reported if the job runs again within this time. */
 const NEXT_RUN_MS = 4 * MINUTE;
 
@@ -83,10 +80,12 @@ function findAppProblem(app: AppRecord, reported: Reported): Check['problem'] {
 }
 
 function checkRequests({ peers, view }: Agent, app: AppRecord, isDisturbed: boolean): Check {
-  const { failures, isUnclear = false } = judgeRequests(app, peers, view.known.state.alerts?.maintainedAt);
+  const { members, state } = view.known;
+  const { failures, isUnclear = false } = judgeRequests(app, peers, state.alerts?.maintainedAt, members);
+  const mayBeNodes = failures?.release === undefined && members.some(({ address }) => !peers.answers(address));
   const problem = failures && {
     cause: `The visitors of ${plainName(app.name)} get errors: ${describeFailedRequests(failures)}.`,
-    advice: `Run Show Dashboard and click the failures to see the log${failures.release === undefined ? '' : ', or run Roll Back App'}.`,
+    advice: `${mayBeNodes ? 'The nodes that are down may be the cause. ' : ''}Run Show Dashboard and click the failures to see the log${failures.release === undefined ? '' : ', or run Roll Back App'}.`,
   };
   return { kind: 'requests', subject: app.name, problem, isSuspended: isDisturbed || isUnclear };
 }
@@ -136,51 +135,6 @@ function checkDatabaseClients(agent: Agent, isDisturbed: boolean): Check[] {
       return { kind, subject, problem, isSuspended: isDisturbed || troubles === undefined };
     }),
   );
-}
-
-function checkBackups({ backups, alerts }: State): Check[] {
-  if (backups === undefined) return [];
-  const state = findBackupTrouble(backups, Date.now());
-  const problem = state && {
-    cause: state === 'failing' ? 'The last backup has failed.' : 'The backups are overdue.',
-    advice: 'Run Back Up Databases Now to try again and see the cause.',
-  };
-  const mayBeInterrupted = Math.abs(Date.now() - (alerts?.maintainedAt ?? 0)) < BACKUP_RETRY_MS;
-  // A cluster that has been off catches up by itself.
-  const extraDelayMs = mayBeInterrupted || state === 'overdue' ? BACKUP_RETRY_MS : 0;
-  return [{ kind: 'backup', subject: '', problem, extraDelayMs }];
-}
-
-/** A test that was skipped or has not run says nothing about an earlier problem. */
-function checkStoredBackups(state: State): Check[] {
-  const status = describeBackups(state);
-  if (status === undefined) return [];
-  const advice = 'The tooltip of the Backups row has the cause.';
-  const expiry = { cause: 'Expired backups have not been deleted from the bucket for a day.', advice };
-  const retest = { advice: `${advice} Correct it, then run Back Up Databases Now and Test Restore Now.` };
-  const checkTest = ({ app, restoreTest }: DatabaseBackups): Check[] => {
-    const { outcome = 'skipped' } = restoreTest ?? {};
-    const backup = `The newest backup of ${plainName(app)}`;
-    const failed = { ...retest, cause: `${backup} could not be restored in a test.` };
-    const gaps = {
-      ...retest,
-      cause: `${backup} was restored in a test with all rows, but without some other objects.`,
-    };
-    const about = { subject: app, isSuspended: outcome === 'skipped' };
-    return [
-      { ...about, kind: 'restoreTest', problem: outcome === 'failed' ? failed : undefined },
-      {
-        ...about,
-        kind: 'restoreGaps',
-        problem: outcome === 'incomplete' ? gaps : undefined,
-        ...(outcome === 'failed' && { isSuspended: true }),
-      },
-    ];
-  };
-  return [
-    { kind: 'expiry', subject: '', problem: status.expiryProblem === undefined ? undefined : expiry },
-    ...(status.databases ?? []).flatMap(checkTest),
-  ];
 }
 
 /** The message leaves out the job's command, which may contain a secret. */
@@ -243,8 +197,7 @@ export function checkServices(agent: Agent): Check[] {
     ...checkDatabase(agent, isDisturbed),
     ...checkDatabaseClients(agent, isDisturbed),
     ...checkRedis(agent, isDisturbed),
-    ...checkBackups(state),
-    ...checkStoredBackups(state),
+    ...checkBackups(agent),
     ...checkReservedIp(state),
     ...state.apps.flatMap((app) => checkApp(agent, app, reported, isDisturbed)),
     ...checkJobs(state, isDisturbed),

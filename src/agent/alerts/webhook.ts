@@ -24,7 +24,7 @@ interface Post {
 
 const json = (body: object): Post => ({ headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) });
 
-/** `plainName` keeps markup out of the text, and keeps it far below the smallest limit, which is Discord's 2,000 characters. */
+/** `plainName` keeps markup out of the text, and keeps it below the smallest limit, which is Discord's 2,000 characters. */
 const FORMATS: Readonly<Record<AlertFormat, (message: Message) => Post>> = {
   slack: ({ text }) => json({ text, mrkdwn: false, unfurl_links: false, unfurl_media: false }),
   discord: ({ text }) => json({ content: text, allowed_mentions: { parse: [] }, flags: DISCORD_SUPPRESS_EMBEDS }),

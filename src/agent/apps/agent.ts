@@ -39,6 +39,8 @@ export interface Agent {
   appliedKeys?: string[];
   /** Since when this node has a reboot due. */
   rebootDueSince?: number | undefined;
+  /** Since when its updates have failed. */
+  updatesFailSince?: number | undefined;
   /** The ids of the changes of apps that this node is working on. */
   readonly changes: Set<string>;
   /** Announce here when the report for other nodes has changed. */

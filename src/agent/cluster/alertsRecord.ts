@@ -22,6 +22,8 @@ const Alarm = v.looseObject({
   subject: v.string(),
   isRecurring: v.boolean(),
   endedAt: v.optional(v.number()),
+  /** When it was last reported or repeated. Agents before version 6 don't note that. */
+  toldAt: v.optional(v.number()),
 });
 export type Alarm = v.InferOutput<typeof Alarm>;
 

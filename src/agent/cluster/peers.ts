@@ -41,6 +41,7 @@ const Report = v.object({
   recoveredAt: v.optional(v.number()),
   agentVersion: v.optional(v.number()),
   rebootDueSince: v.optional(v.number()),
+  updatesFailSince: v.optional(v.number()),
   incidents: v.optional(v.array(Incident)),
   requests: v.optional(v.array(RecentSummary)),
   folders: v.optional(v.array(FolderReport)),

@@ -38,6 +38,7 @@ async function readReport(agent: Agent): Promise<Report> {
     recoveredAt: agent.view.known.state.cluster?.recoveredAt,
     agentVersion: VERSION,
     rebootDueSince: agent.rebootDueSince,
+    updatesFailSince: agent.updatesFailSince,
     incidents: agent.incidents.list,
     requests: agent.traffic.summarize(),
     folders: agent.folders,

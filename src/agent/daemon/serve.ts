@@ -51,6 +51,7 @@ import { openOwnLedger } from '../alerts/ledgers';
 import { startScheduler } from '../jobs/scheduler';
 import { KernelLimits } from '../limits/kernelLimits';
 import { recordTraffic } from './recordTraffic';
+import { readUpdateFailure } from '../upkeep/upkeepStatus';
 import { TrafficStore } from '../traffic/trafficStore';
 import { reportIfUnexpected } from '../system/unexpected';
 import { ProcessRenewal } from './renewProcesses';
@@ -156,6 +157,7 @@ export async function serve(address: string, user: string): Promise<void> {
   repeat('reserved IP', SECOND, () => mover.run());
   const alerts = new AlertWatch(agent, await openOwnLedger());
   repeat('alerts', 2 * SECOND, () => alerts.run());
+  repeat('failed updates', 30 * SECOND, async () => (agent.updatesFailSince = (await readUpdateFailure())?.since));
   repeat('rejoin', SECOND, () => rejoinAfterRecovery(agent));
   const guard = new SessionGuard(view, () => images.isFull());
   repeat('session', 5 * SECOND, () => guard.run());

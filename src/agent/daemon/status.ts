@@ -28,6 +28,7 @@ import { SECOND } from '../system/timing';
 import { readChangedAt } from '../cluster/clusterView';
 import { readUpkeepStatus } from '../upkeep/upkeepStatus';
 import { listAppDatabases } from '../database/apps/appDatabases';
+import { findOutgrowing } from '../backups/restoreRoom';
 import { describeBackups } from '../backups/settings';
 import { describeJobs } from '../jobs/definitions/describeJobs';
 import { describeReboots } from '../reboots/window';
@@ -67,7 +68,7 @@ export async function readStatus(agent: Agent): Promise<NodeStatus> {
     upkeep,
     database: readDatabaseStatus(agent),
     redis: known.state.redis && describeRedis(agent),
-    backups: describeBackups(known.state),
+    backups: describeBackups(known.state, findOutgrowing(agent)),
     mover: mover && { ip: mover.ip, droplets: mover.droplets, problem: mover.problem },
     unreadableRecords: known.state.unreadable,
     trustedProxies: known.state.cluster?.trustedProxies ?? [],
@@ -130,7 +131,7 @@ export async function readApps({ view, peers }: Agent): Promise<Result<'apps'>> 
   return {
     apps: apps.map((app) => {
       const record = known.apps.find(({ name }) => name === app.name);
-      const requestFailures = record && judgeRequests(record, peers).failures;
+      const requestFailures = record && judgeRequests(record, peers, 0, view.known.members).failures;
       const warnings = record === undefined ? [] : warningsOf(record);
       return {
         ...app,

@@ -63,12 +63,13 @@ const addUp = (all: readonly Pick<RequestCounts, 'requests' | 'failed'>[]) => ({
 
 /**
  * `isUnclear`: the errors neither begin nor end an alarm, because they are too few, or have stopped soon after a deploy or after the planned
- * work of the time `maintainedAt`.
+ * work of the time `maintainedAt`. A release is not blamed if one of the `members` has gone down since then.
  */
 export function judgeRequests(
   { name, releases }: Pick<AppRecord, 'name' | 'releases'>,
   peers: Pick<Peers, 'living' | 'lastReport'>,
   maintainedAt = 0,
+  members: readonly { readonly address: string }[] = [],
 ): { failures?: RequestFailures; isUnclear?: boolean } {
   const summaries = peers.living.flatMap(
     (address) => peers.lastReport(address)?.requests?.find(({ app }) => app === name) ?? [],
@@ -78,7 +79,10 @@ export function judgeRequests(
   if (failed < requests * MIN_SHARE || errors.length === 0) return {};
   if (failed < MIN_FAILED) return { isUnclear: true };
   const since = Math.min(...errors.map(({ first }) => first));
-  const release = releases.find(({ createdAt }) => createdAt <= since && since - createdAt < AFTER_RELEASE_MS)?.version;
+  const suspect = releases.find(({ createdAt }) => createdAt <= since && since - createdAt < AFTER_RELEASE_MS);
+  const silent = members.filter(({ address }) => !peers.living.includes(address));
+  const lostAt = Math.max(...silent.map(({ address }) => peers.lastReport(address)?.time ?? Infinity));
+  const release = suspect !== undefined && lostAt < suspect.createdAt ? suspect.version : undefined;
   const lastAt = Math.max(...errors.map(({ last }) => last));
   const workAt = Math.max(maintainedAt, releases[0]?.createdAt ?? 0);
   const isUnclear = lastAt - workAt < SETTLING.withinMs && Date.now() - lastAt > SETTLING.quietMs;

@@ -65,8 +65,9 @@ export async function observeAlerts(cluster: OpenCluster, story: TestContext): P
         for (const { time, text } of newMessages()) t.diagnostic(`${time} ${text}`);
       }
       // An outage may interrupt the job, and leave the database without a primary for long. The nodes share this computer's disk,
-      // which may really be nearly full.
-      const rest = newMessages().filter(({ kind }) => !['job', 'database', 'requests', 'disk'].includes(kind));
+      // which may really be nearly full, and Debian 13 will grow old.
+      const possible = ['job', 'database', 'requests', 'disk', 'restoreRoom', 'oldSystem'];
+      const rest = newMessages().filter(({ kind }) => !possible.includes(kind));
       const falseAlarms = rest.filter((message) => !justified.includes(topicOf(message)));
       assert.deepEqual(falseAlarms, []);
       const events = rest.map((message) => `${message.status} ${topicOf(message)}`);

@@ -8,7 +8,7 @@ describe('Alerts about reboots', () => {
   it('report once that reboots have been due for a week, and again when all are done', async () => {
     const cluster = new Simulation();
     cluster.reports = { 2: { rebootDueSince: cluster.time }, 3: { rebootDueSince: cluster.time + DAY * 1000 } };
-    for (const day of [6.9, 7, 8, 30]) {
+    for (const day of [6.9, 7, 8, 13]) {
       cluster.seconds = day * DAY;
       await cluster.pass(2);
       assert.deepEqual(cluster.events, day < 7 ? [] : ['problem rebootDue']);

@@ -56,6 +56,10 @@ const CASES: Record<string, (isBad: boolean) => unknown> = {
     storeBackups({ expiry: { problem: SECRET, firstAt: cluster.time - (isBad ? 24 : 23) * 3_600_000 } }),
   'backup of blog could not be restored': (isBad) => endRestoreTest(isBad ? 'failed' : 'passed'),
   'with all rows, but without some other objects': (isBad) => endRestoreTest(isBad ? 'incomplete' : 'passed'),
+  'blog has lost 90% of its size since its backup of 2026-01-01 00:05 UTC': (isBad) =>
+    storeBackups({
+      databases: [{ app: 'blog', shrinkage: isBad ? { percent: 90, completeAt: cluster.time } : undefined }],
+    }),
   'The scheduled job cron.1 of blog exited with code 3': (isBad) => endJob(isBad ? 'failed' : 'succeeded'),
   'missed its run at 2026-01-01 00:05 UTC': (isBad) =>
     isBad ? store({ cron: [{ id: jobsOf(APP)[0]?.id, missed: { lastAt: cluster.time } }] }) : endJob('succeeded'),
@@ -121,6 +125,20 @@ describe('Alerts about what runs on the nodes', () => {
     assert.deepEqual(cluster.events, ['problem app blog', 'resolved app blog']);
     assert.match(cluster.received[1]?.text ?? '', /has been destroyed/);
   });
+
+  for (const [title, diedAfterMinutes, expected] of [
+    ['a release for errors if a node had died before it', -60, /fail since v1\..*Roll Back App/],
+    ['no release for errors if a node has died since', 1, /of requests fail\..*nodes that are down may be the cause/],
+  ] as const)
+    it(`blames ${title}`, async () => {
+      const createdAt = cluster.time - 120_000;
+      store({ apps: [{ ...APP, releases: [{ ...APP.releases[0], createdAt }] }] });
+      const errors = { first: cluster.time, last: cluster.time + 120_000 };
+      report({ requests: [{ app: 'blog', requests: 100, failed: 40, errors }] });
+      cluster.reports[5] = { time: createdAt + diedAfterMinutes * 60_000 };
+      await cluster.off(5).pass(2);
+      assert.match(cluster.received.find(({ kind }) => kind === 'requests')?.text ?? '', expected);
+    });
 
   it('does not report a job or a backup that an update has interrupted, but a later interruption', async () => {
     store({ turn: { address: addressOf(5), purposes: ['reboot'], renewedAt: cluster.time } });

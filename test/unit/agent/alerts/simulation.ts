@@ -67,11 +67,16 @@ export class Simulation {
     return this;
   }
 
-  async pass(minutes: number): Promise<void> {
+  /** The agents run only twice a day, so each step of an alert takes that long. */
+  passDays(days: number): Promise<void> {
+    return this.pass(days * 24 * 60, 12 * 3_600);
+  }
+
+  async pass(minutes: number, tickSeconds = TICK_SECONDS): Promise<void> {
     const real = { date: Date.now, performance: performance.now.bind(performance) };
     Date.now = performance.now = () => this.time;
     try {
-      for (const end = this.seconds + minutes * 60; this.seconds < end; this.seconds += TICK_SECONDS)
+      for (const end = this.seconds + minutes * 60; this.seconds < end; this.seconds += tickSeconds)
         await Promise.all(NODES.map((node) => this.#tick(node)));
     } finally {
       [Date.now, performance.now] = [real.date, real.performance];

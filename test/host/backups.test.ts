@@ -8,6 +8,7 @@ import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
 import type { Services } from '../../src/ui/calls/services';
 import { endPause, restoreCluster } from '../../src/ui/restore/restoreCluster';
+import { destroyApp } from '../../src/ui/apps/commands';
 import { destroyCluster } from '../../src/ui/setup/destroyCluster';
 import { resizeNodes } from '../../src/ui/nodes/resizeNodes';
 import { backupCommands } from '../../src/ui/backups/commands';
@@ -24,7 +25,7 @@ const cluster = {
   state: 'healthy',
   units: [],
   steps: [],
-  database: {},
+  database: { databases: [] },
   nodes: [{}, {}, {}],
   cost: { hourly: 0.018, monthly: 12 },
   platform: { state: 'complete' },
@@ -190,6 +191,41 @@ describe('The commands for backups and sizes', () => {
     const { shown } = stub(answerBoxes(undefined));
     await destroyCluster(services, readCall(target));
     assert.match(shown[0]?.text ?? '', /forgets their passphrase.*Another computer has changed it/);
+  });
+
+  it('Destroy App and Destroy Cluster name the secrets that no backup has', async () => {
+    const apps = {
+      list: async () => [{ id: 'blog' }, { id: 'shop' }],
+      readDetails: async (_id: string, app: string) => ({
+        configNames: app === 'shop' ? ['APP_KEY', 'APP_URL', 'SECRET_KEY_BASE'] : ['NODE_ENV'],
+        releases: [{ createdAt: 2 }],
+      }),
+    };
+    const original = core.apps;
+    Object.assign(core, { apps });
+    stub({ restore: () => [Object.assign(core, { apps: original }), Object.assign(cluster, { backups: undefined })] });
+    for (const [backups, expected] of [
+      [undefined, /No backup has these secrets of shop: APP_KEY, SECRET_KEY_BASE\..*Run Command in App/],
+      [{ lastAt: 3, includesApps: false }, /No backup has these secrets of shop/],
+      [{ lastAt: 1, includesApps: true }, /may lack these secrets of shop: APP_KEY.*Back Up Databases Now/],
+      [{ lastAt: 3, includesApps: true }, /^(?!.*secrets).*to confirm/s],
+    ] as const) {
+      Object.assign(cluster, { backups });
+      const { shown } = stub(answerBoxes(undefined, undefined));
+      await destroyCluster(services, readCall(target));
+      await destroyApp(services, readCall(appTarget(cluster, { name: 'shop' })));
+      assert.equal(shown.length, 2);
+      for (const { text } of shown) assert.match(text, expected);
+    }
+  });
+
+  it('the row warns of a database that has shrunk, or that outgrows its restore', () => {
+    const says = (fields: object) => {
+      const backups = { url: PLACE.url, lastAt: Date.now(), ...fields };
+      return backupsRow('id', { backups, isCurrent: true }).facts.description ?? '';
+    };
+    assert.match(says({ databases: [{ app: 'shop', shrinkage: { percent: 90, completeAt: 0 } }] }), /^shop has shrunk/);
+    assert.match(says({ databases: [{ app: 'shop' }], outgrowing: ['shop'] }), /^little room for a restore/);
   });
 
   it('the row tells the worst restore test, or the age of the oldest', () => {

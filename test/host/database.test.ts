@@ -131,7 +131,7 @@ describe('The commands for databases', () => {
     assert.deepEqual([shown[0]?.buttons, done], [['Resize Nodes…'], []]);
   });
 
-  it("Destroy App says that the kept database may need the app's keys", async () => {
+  it("Destroy App says that the kept database may need the app's keys, even if their names can't be read", async () => {
     const { shown } = stub(answerBoxes(undefined));
     Object.assign(cluster, { database: { databases: [{ app: 'shop' }] } });
     stub({ restore: () => Object.assign(cluster, { database: undefined }) });

@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { suggestAppName, type AppRules } from '../../core/model/appRules';
 import { appOfDatabase } from '../../core/model/databaseNames';
+import { warnOfSecrets } from '../backups/unsavedSecrets';
 import { findPlatform, offerDeploy } from '../calls/findApp';
 import { appCommand } from '../calls/frames';
 import type { Command } from '../calls/services';
@@ -50,11 +51,8 @@ export const destroyApp = appCommand({ verb: 'destroy', confirms: 'Destroying an
     (length === 0 ? '' : ` Its ${subject} kept until you run Destroy Database.`) +
     (hasRedis ? ' Its Redis is kept until you run Destroy Redis.' : '') +
     files;
-  const keys =
-    kept === ''
-      ? ''
-      : ' If the app has encrypted that data, it needs its keys, such as APP_KEY. Unless a backup has the app, read them first with Run Command in App.';
-  const prompt = `This stops ${app} on ${cluster.name} and permanently deletes its releases, configuration, domains and logs.${kept}${keys} Type ${app} to confirm.`;
+  const secrets = call.by === 'user' ? await warnOfSecrets(core, cluster, app) : '';
+  const prompt = `This stops ${app} on ${cluster.name} and permanently deletes its releases, configuration, domains and logs.${kept} ${secrets}Type ${app} to confirm.`;
   if (call.by === 'user' && !(await confirmByTyping(app, `Destroy App ${app}`, prompt))) return;
   await withProgress(`Destroying ${app} on ${cluster.name}`, (context) => core.apps.destroy(cluster.id, app, context));
   tell(call, `${app} is destroyed.${kept}`);

@@ -11,6 +11,7 @@ import {
 import type { UnknownCluster } from '../../core/model/requests';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
+import { warnOfSecrets } from '../backups/unsavedSecrets';
 import type { Command } from '../calls/services';
 import { confirmByTyping } from '../confirmLoss';
 import { choose, showInfo, showWarning } from '../dialogs';
@@ -50,7 +51,8 @@ export const destroyCluster: Command = async ({ operator, log }, call) => {
   const { cluster } = found;
   const { warning, deleteDatabases } = await checkDatabases(core, cluster, call);
   const files = await checkFilesOfCluster(core, cluster, call);
-  if (isInteractive && !(await isConfirmed(core, cluster, warning + files))) return undefined;
+  const secrets = isInteractive ? await warnOfSecrets(core, cluster) : '';
+  if (isInteractive && !(await isConfirmed(core, cluster, warning + files + secrets))) return undefined;
   const left = await destroy(core, cluster, { isInteractive, deleteDatabases });
   if (isOnServers(cluster)) {
     const done = `${cluster.name} is destroyed. Its changes on your servers are undone.`;

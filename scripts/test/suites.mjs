@@ -148,6 +148,8 @@ export const SUITES = [
       covers: BUILDS },
     { name: 'app-backups', list: 'release', files: 'backups/lab/apps',
       covers: 'src/agent/backups src/agent/restore/cluster' },
+    { name: 'retention', files: 'backups/lab/retention',
+      covers: 'src/agent/backups src/core/model/backups.ts' },
     { name: 'machines', mayRetry: true, files: 'setup/machines',
       covers: 'src/providers/local src/platforms/swarm/setup scripts/cluster test/cluster/rig' },
     { name: 'router', mayRetry: true, files: 'router',

@@ -1,6 +1,8 @@
+import { existsSync } from 'node:fs';
+import { rm, writeFile } from 'node:fs/promises';
 import { MB } from '../../core/model/measures';
 import type { Store } from '../cluster/redisRecord';
-import { readDisk } from '../system/files';
+import { readDisk, RUN_FOLDER } from '../system/files';
 import { Durations, log, SECOND } from '../system/timing';
 import { mustSend, type Login } from './client';
 import { folderOf } from './settings';
@@ -14,14 +16,15 @@ const SETTLE_MS = 10 * SECOND;
  */
 export class LogRepair {
   readonly #due = new Durations();
-  #hasFailedWrite = false;
 
   /** `fields` are those of INFO. */
   async run(store: Store, login: Login, fields: ReadonlyMap<string, string>): Promise<void> {
     const canWrite = fields.get('aof_last_write_status') === 'ok';
-    this.#hasFailedWrite ||= !canWrite;
+    // It outlasts a restart of the agent, and is in memory because the disk is full.
+    const failedMark = `${RUN_FOLDER}/redis-${store.id}.failed`;
+    if (!canWrite) await writeFile(failedMark, '');
     const isDue =
-      (this.#hasFailedWrite || fields.get('aof_last_bgrewrite_status') !== 'ok') &&
+      (existsSync(failedMark) || fields.get('aof_last_bgrewrite_status') !== 'ok') &&
       canWrite &&
       fields.get('aof_rewrite_in_progress') === '0' &&
       (await readDisk(folderOf(store))).freeBytes > 2 * store.memoryMb * MB;
@@ -30,6 +33,6 @@ export class LogRepair {
     this.#due.longerThan(0, []);
     log(`The Redis of ${store.app} could not write to the disk, so its log is written anew.`);
     await mustSend(login, ['BGREWRITEAOF']);
-    this.#hasFailedWrite = false;
+    await rm(failedMark, { force: true });
   }
 }

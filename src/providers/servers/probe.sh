@@ -42,6 +42,10 @@ for link in /etc/systemd/system/sockets.target.wants/*; do
   name=${link##*/}
   systemctl -q is-active "$name" || ! systemctl show -P Listen "$name" | grep -qE ':(80|443) ' || echo "$name"
 done | say stopped
+# The agent starts after HAProxy and before Docker. If HAProxy had to wait for Docker, systemd would leave the agent out.
+for file in /etc/systemd/system/haproxy.service /etc/systemd/system/haproxy.service.d/*.conf; do
+  ! grep -qE '^After=.*\bdocker\.service' "$file" || echo "$file"
+done | say order
 command -v dockerd | say dockerd
 [ ! -e /snap/bin/docker ] || echo /snap/bin/docker | say dockerd
 grep -oE '"(data-root|hosts)"|"live-restore" *: *true|"(iptables|ip-forward)" *: *false' /etc/docker/daemon.json | say daemon

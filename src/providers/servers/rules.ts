@@ -170,6 +170,13 @@ function checkDocker({ login: { name }, facts }: Probed): Obstacle[] {
       facts.all('daemon').length > 0,
       obstacle(`/etc/docker/daemon.json on ${name} sets ${facts.all('daemon').join(', ')}. Remove that setting.`),
     ),
+    ...facts
+      .all('order')
+      .map((file) =>
+        obstacle(
+          `${file} on ${name} starts HAProxy after Docker, but the cluster needs it before. Remove docker.service from its After= line.`,
+        ),
+      ),
   ];
   const unused = `${name} has Docker installed, but unused. The cluster takes it over, and leaves it installed when the server is removed.`;
   return problems.length > 0 ? problems : when(isDebians, warning(unused));

@@ -34,6 +34,7 @@ const CASES: readonly (readonly [Said, RegExp])[] = [
   [{ port: 'tcp 2222 sshd' }, /^Warning: Port 2222 .* does not accept git push/],
   [{ dockerd: '/usr/bin/dockerd', package: 'docker-ce' }, /^Problem: .*other than Debian's docker\.io/],
   [{ package: 'docker.io', active: 'docker.service' }, /^Problem: web1 already runs docker\.service/],
+  [{ order: '/etc/late.conf' }, /^Problem: \/etc\/late\.conf on web1 starts HAProxy after Docker/],
   [{ data: '/var/lib/docker' }, /^Problem: .*Docker data in \/var\/lib\/docker/],
   [{ daemon: '"data-root"' }, /^Problem: .*daemon\.json on web1 sets "data-root"/],
   [{ dockerd: '/usr/sbin/dockerd', package: 'docker.io', active: 'docker.socket' }, /^Warning: .*but unused/],

@@ -1,5 +1,6 @@
 /** The part of the protocol for updates, drains and the reserved IP. */
 import * as v from 'valibot';
+import { STOP_SECONDS } from '../core/model/keptPlan';
 import { WEEKDAYS } from '../core/model/reboots';
 import type { Calls } from './declaration';
 import { Address, Nothing, integer } from './schemas';
@@ -16,8 +17,8 @@ export const Misfits = v.object({
   apps: v.array(v.object({ app: v.string(), bytes: v.number() })),
 });
 
-/** A turn ends by itself if it is not renewed for `leaseMs`. */
-export const TURN = { leaseMs: 120_000, renewMs: 20_000, drainMs: 5 * 60_000 } as const;
+/** A turn ends by itself if it is not renewed for `leaseMs`. A drain has five minutes to move the processes, and then waits for the slowest worker. */
+export const TURN = { leaseMs: 120_000, renewMs: 20_000, drainMs: 5 * 60_000 + STOP_SECONDS.max * 1000 } as const;
 
 /** Why a node has the turn, which is the permission to go down. */
 export const Purpose = v.picklist(['updates', 'reboot', 'leave']);

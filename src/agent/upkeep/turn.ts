@@ -14,7 +14,7 @@ import { TURN } from '../../protocol/upkeep';
 import { readUpdateFailure } from './upkeepStatus';
 import { reportIfUnexpected } from '../system/unexpected';
 
-const JOB_WAIT_MS = TURN.drainMs - 60_000;
+const JOB_WAIT_MS = 4 * 60_000;
 /** Once a node's updates are this late, they no longer wait for scheduled jobs. A command that is this old delays nothing. */
 const MAX_POSTPONED_MS = 24 * 3_600_000;
 

@@ -57,6 +57,8 @@ export const AgentEvent = v.variant('event', [
   /** One line of a build or a command, without its line break. */
   v.object({ event: v.literal('output'), text: v.string() }),
   v.object({ event: v.literal('warning'), text: v.string() }),
+  /** The events that follow are about this app. The apps before it are released. */
+  v.object({ event: v.literal('app'), app: v.string() }),
   /** `FoundLine` explains `broughtBy`. */
   v.object({ event: v.literal('log'), ...LogLine.entries, broughtBy: v.optional(v.string()) }),
   /** Sent every second, because the agent notices a closed channel only when it writes. */

@@ -46,13 +46,14 @@ export const installCommand = (privateAddress: string, user = 'core'): string[] 
 ];
 export const STREAM_COMMAND: readonly string[] = ['node', AGENT_PATH, 'job'];
 /** Runs `command` in a shell, in a new container of the current release. */
-export const terminalCommand = (app: string, command: string): string[] => [
+export const terminalCommand = (app: string, command: string, prepared?: string): string[] => [
   'sudo',
   'node',
   AGENT_PATH,
   'terminal',
   app,
   command,
+  ...(prepared === undefined ? [] : [prepared]),
 ];
 /** Runs psql as the app's role, on the primary. Without a pty, it reads a script from stdin. */
 export const psqlCommand = (app: string): string[] => ['node', AGENT_PATH, 'psql', app];

@@ -77,10 +77,18 @@ async function lock(
   }
 }
 
+interface Locking {
+  readonly app: string;
+  readonly what: ChangeKind;
+  readonly signal: AbortSignal;
+  /** The work is about several apps, so it knows best in whose log a failure belongs. */
+  readonly isShared?: boolean;
+}
+
 /** Runs `work` while no other change of the app can. If this node dies, the leader takes the lock away. */
 export async function withLock<T>(
   agent: Agent,
-  { app, what, signal }: { readonly app: string; readonly what: ChangeKind; readonly signal: AbortSignal },
+  { app, what, signal, isShared = false }: Locking,
   work: (id: string, old: AppRecord) => Promise<T>,
 ): Promise<T> {
   const id = newId();
@@ -91,7 +99,7 @@ export async function withLock<T>(
     try {
       return await work(id, old);
     } catch (error) {
-      keepFailure(agent, old, what, error);
+      if (!isShared) keepFailure(agent, old, what, error);
       throw error;
     } finally {
       await updateApp(app, (record) => (record.change?.id === id ? { ...record, change: undefined } : record)).catch(
@@ -106,60 +114,76 @@ export async function withLock<T>(
   }
 }
 
+const editLocked = (name: string, id: string, edit: (app: AppRecord) => AppRecord): Promise<AppRecord> =>
+  updateApp(name, (record) => {
+    if (record.change?.id !== id) throw lockLost(name);
+    return edit(record);
+  });
+
+/** Call it with the app's lock. */
+export async function beginChange(id: string, old: AppRecord): Promise<Change> {
+  const edit: Change['edit'] = (how) => patiently(() => editLocked(old.name, id, how));
+  return { id, old, data: await patiently(() => readRelease(old.releases[0])), edit };
+}
+
+interface Request {
+  readonly app: string;
+  readonly what: ChangeKind;
+  readonly startSeconds?: number | undefined;
+}
+
 /** `prepare` says what the app should become, or returns undefined if it is that already. Resolves with the current version. */
 export async function changeApp(
   agent: Agent,
   stream: Stream,
-  request: { readonly app: string; readonly what: ChangeKind; readonly startSeconds?: number | undefined },
+  request: Request,
   prepare: (change: Change) => Promise<Wanted | undefined> | Wanted | undefined,
 ): Promise<{ version: number }> {
-  const { app: name, what } = request;
-  const result = await withLock(agent, { app: name, what, signal: stream.signal }, async (id, old) => {
-    const editOnce: Change['edit'] = (edit) =>
-      updateApp(name, (record) => {
-        if (record.change?.id !== id) throw lockLost(name);
-        return edit(record);
-      });
-    const edit: Change['edit'] = (how) => patiently(() => editOnce(how));
-    const before = await patiently(() => readRelease(old.releases[0]));
-    const wanted = await prepare({ id, old, data: before, edit });
-    if (wanted === undefined) return old;
-
-    const releases = wanted.app.releases.map((release) =>
-      release.id === id ? { ...release, by: stream.by } : release,
-    );
-    const app = withCurrentCheck(agent, old, { ...wanted.app, releases });
-    const { data } = wanted;
-    const startSeconds = request.startSeconds ?? startSecondsOf(data.config, checkOf(app, data));
-    const checkLock = () => editOnce((record) => record);
-    if (app.releases[0]?.id === id) {
-      for (const text of warnOfLostDatabases(app, data)) stream.send({ event: 'warning', text });
-      if (wanted.skipsReleaseCommand !== true && (await isReleaseCommandDue(stream, what, wanted, before.build)))
-        await runReleaseCommand(stream, app, data, {
-          noteContainer: (container) =>
-            edit((record) => ({ ...record, change: record.change && { ...record.change, container } })),
-          isStopRequested: () => isStopRequested(agent, id),
-          keepOutput: (lines) =>
-            agent.traffic.addLines(app, { process: 'release', version: app.releases[0]?.version ?? 0 }, lines),
-        });
-      await patiently(() => storeRelease(name, id, data), stream.signal);
-    }
-    try {
-      const running = await rollOutInTurn(agent, stream, { old, app, data, startSeconds, checkLock });
-      stream.signal.throwIfAborted();
-      // The lock stays in the record, so this write can be repeated if its reply is lost.
-      await edit(({ change, plan = running.plan, builtOn, checks }) => ({ ...running, change, plan, builtOn, checks }));
-    } catch (error) {
-      await undo(stream, name, id).catch((cause: unknown) =>
-        log(`The leader will restore ${name}: ${messageOf(cause)}`),
-      );
-      throw error;
-    }
-    await tidy(app).catch((error: unknown) => log(`The leader will clean up ${name}: ${messageOf(error)}`));
-    await waitUntilRouted(agent, stream, app);
-    return app;
+  const result = await withLock(agent, { ...request, signal: stream.signal }, async (id, old) => {
+    const change = await beginChange(id, old);
+    const wanted = await prepare(change);
+    return wanted === undefined ? old : await applyChange(agent, stream, request, change, wanted);
   });
   return { version: result.releases[0]?.version ?? 0 };
+}
+
+export async function applyChange(
+  agent: Agent,
+  stream: Stream,
+  request: Request,
+  { id, old, data: before, edit }: Change,
+  wanted: Wanted,
+): Promise<AppRecord> {
+  const { app: name, what } = request;
+  const releases = wanted.app.releases.map((release) => (release.id === id ? { ...release, by: stream.by } : release));
+  const app = withCurrentCheck(agent, old, { ...wanted.app, releases });
+  const { data } = wanted;
+  const startSeconds = request.startSeconds ?? startSecondsOf(data.config, checkOf(app, data));
+  const checkLock = () => editLocked(name, id, (record) => record);
+  if (app.releases[0]?.id === id) {
+    for (const text of warnOfLostDatabases(app, data)) stream.send({ event: 'warning', text });
+    if (wanted.skipsReleaseCommand !== true && (await isReleaseCommandDue(stream, what, wanted, before.build)))
+      await runReleaseCommand(stream, app, data, {
+        noteContainer: (container) =>
+          edit((record) => ({ ...record, change: record.change && { ...record.change, container } })),
+        isStopRequested: () => isStopRequested(agent, id),
+        keepOutput: (lines) =>
+          agent.traffic.addLines(app, { process: 'release', version: app.releases[0]?.version ?? 0 }, lines),
+      });
+    await patiently(() => storeRelease(name, id, data), stream.signal);
+  }
+  try {
+    const running = await rollOutInTurn(agent, stream, { old, app, data, startSeconds, checkLock });
+    stream.signal.throwIfAborted();
+    // The lock stays in the record, so this write can be repeated if its reply is lost.
+    await edit(({ change, plan = running.plan, builtOn, checks }) => ({ ...running, change, plan, builtOn, checks }));
+  } catch (error) {
+    await undo(stream, name, id).catch((cause: unknown) => log(`The leader will restore ${name}: ${messageOf(cause)}`));
+    throw error;
+  }
+  await tidy(app).catch((error: unknown) => log(`The leader will clean up ${name}: ${messageOf(error)}`));
+  await waitUntilRouted(agent, stream, app);
+  return app;
 }
 
 async function tidy(app: AppRecord): Promise<void> {

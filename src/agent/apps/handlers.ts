@@ -1,7 +1,9 @@
 import { readApp, readRelease } from '../cluster/records';
 import type { Handlers } from './agent';
 import { addDomain, createApp, destroyApp, removeDomain, setClusterDomain } from './appCalls';
-import { deployArchive, deployImage, restart, scale, setConfig } from './appStreams';
+import { restart, scale, setConfig } from './appStreams';
+import { deploy } from './deploy';
+import { prepare, releasePrepared } from './jointDeploy';
 import { readEnvironments } from './environments';
 import { sendLogs } from './logs';
 import { runCommand } from './oneOff';
@@ -24,11 +26,14 @@ export const APP_HANDLERS = {
   setClusterDomain: (agent, _, { domain }) => setClusterDomain(agent, domain),
   setTrustedProxies: (agent, _, input) => setTrustedProxies(agent, input),
   stopReleaseCommand: (agent, _, { app }) => stopReleaseCommand(agent, app),
-  readPlan: (_agent, _stream, { app }) => readPlan(app),
+  readPlan: (agent, _, { app }) => readPlan(agent, app),
   keepPlan: (agent, _, plan) => keepPlan(agent, plan),
   previewRollBack: (_agent, _stream, input) => previewRollBack(input),
-  deployArchive,
-  deployImage,
+  deployArchive: deploy,
+  deployImage: deploy,
+  prepareArchive: prepare,
+  prepareImage: prepare,
+  releasePrepared,
   setConfig,
   setSettings,
   rollBack,

@@ -1,9 +1,10 @@
 /** A folder's plan is in the record of its own app, and also covers the folder's other apps. */
-import { type KeptPlan, plannedApp } from '../../core/model/keptPlan';
+import { type KeptPlan, type PlannedApp, plannedApp } from '../../core/model/keptPlan';
 import type { Result } from '../../protocol';
-import { PLAN_VERSION } from '../../protocol/deploy/keptPlan';
-import { type State, readState, updateApp } from '../cluster/records';
-import { requireAgents } from '../cluster/versions';
+import { PLAN_VERSION, PREPARE_VERSION } from '../../protocol/deploy/keptPlan';
+import { type State, readRelease, readState, updateApp } from '../cluster/records';
+import { findOlderAgents, requireAgents } from '../cluster/versions';
+import { patiently } from '../docker/api';
 import type { Agent } from './agent';
 
 export function findPlan({ apps }: Pick<State, 'apps'>, app: string): KeptPlan | undefined {
@@ -11,9 +12,24 @@ export function findPlan({ apps }: Pick<State, 'apps'>, app: string): KeptPlan |
   return own && (own.plan ?? apps.find(({ plan }) => plannedApp(plan, app) !== undefined)?.plan);
 }
 
-export async function readPlan(app: string): Promise<Result<'readPlan'>> {
+export const readPlannedApp = async (app: string): Promise<PlannedApp | undefined> =>
+  plannedApp(findPlan(await patiently(readState), app), app);
+
+/** Those that exist. */
+export const otherAppsOf = (state: Pick<State, 'apps'>, app: string): string[] =>
+  Object.keys(findPlan(state, app)?.apps ?? {}).filter(
+    (other) => other !== app && state.apps.some(({ name }) => name === other),
+  );
+
+export async function readPlan(agent: Agent, app: string): Promise<Result<'readPlan'>> {
   const state = await readState();
-  return { plan: findPlan(state, app), builtOn: state.apps.find(({ name }) => name === app)?.builtOn };
+  const record = state.apps.find(({ name }) => name === app);
+  return {
+    plan: findPlan(state, app),
+    builtOn: record?.builtOn,
+    origin: (await readRelease(record?.releases[0])).build?.origin,
+    canPrepare: findOlderAgents(agent, PREPARE_VERSION).length === 0,
+  };
 }
 
 /** An older leader would not know the workers' time to stop, and would restart them without it. */

@@ -81,9 +81,13 @@ async function withContainer<T>(
 export const withLogins = async (app: AppRecord) =>
   urlsOf(app).size === 0 ? app : await withSpareLogins(app, (await patiently(readState)).cluster?.secret);
 
-async function currentRelease(name: string): Promise<RunData> {
+/** The current release, or the one that a deploy has prepared under this id. */
+async function readRunData(name: string, prepared?: string): Promise<RunData> {
   const app = await readApp(name);
-  return withFolder(app, withDatabase(await withLogins(app), await readRelease(app.releases[0])));
+  if (prepared !== undefined && app.prepared?.id !== prepared)
+    throw new AgentError('notFound', `The new image of ${name} was discarded. Deploy again.`);
+  const data = await readRelease(prepared === undefined ? app.releases[0] : app.prepared);
+  return withFolder(app, withDatabase(await withLogins(app), data));
 }
 
 function runAttached(id: string, stream: Stream, onLine: (text: string) => void): Promise<number> {
@@ -95,7 +99,7 @@ function runAttached(id: string, stream: Stream, onLine: (text: string) => void)
 }
 
 export async function runCommand(stream: Stream, app: string, command: string): Promise<{ exitCode: number }> {
-  const data = await currentRelease(app);
+  const data = await readRunData(app);
   return {
     exitCode: await withContainer(data, command, false, (id) => runAttached(id, stream, outputTo(stream).onLine)),
   };
@@ -186,8 +190,8 @@ export async function runReleaseCommand(
 }
 
 /** Runs in the process that has the terminal, not in the agent's service. */
-export async function runInTerminal(app: string, command: string): Promise<number> {
-  return await withContainer(await currentRelease(app), command, true, async (id) => {
+export async function runInTerminal(app: string, command: string, prepared?: string): Promise<number> {
+  return await withContainer(await readRunData(app, prepared), command, true, async (id) => {
     const child = spawn('docker', ['start', '--attach', '--interactive', id], { stdio: 'inherit' });
     for (const signal of ['SIGHUP', 'SIGTERM']) process.on(signal, () => child.kill('SIGKILL'));
     await once(child, 'exit');

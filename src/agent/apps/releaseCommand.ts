@@ -1,8 +1,8 @@
 /** Decides whether a release runs its release command. A command that a plan has chosen must never change existing data unasked. */
 import { splitCommand } from '../../core/model/appSettings';
-import type { PlannedApp } from '../../core/model/keptPlan';
+import { plannedApp, type PlannedApp } from '../../core/model/keptPlan';
 import { SECOND } from '../../core/model/measures';
-import { interactivePushOf, isKnownMigration } from '../../core/model/releaseCommands';
+import { DRIZZLE_PUSH, interactivePushOf, isKnownMigration, isPlannedPush } from '../../core/model/releaseCommands';
 import { POSTGRES_PROGRAMS, DATABASE_PROXY } from '../../protocol/database/server';
 import { urlsOf } from '../cluster/databaseLinks';
 import { type AppRecord, type Build, settingsOf, type ReleaseData } from '../cluster/records';
@@ -24,11 +24,21 @@ export function isChosenCommand(command: string, planned: PlannedApp | undefined
   return interactivePushOf(command) !== undefined || isKnownMigration(command);
 }
 
-/** For an older release, a `push` counts as chosen even if the settings have lost it since. */
+/** For a release of version 4, a `push` counts as chosen even if the settings have lost it since. Version 5 took an edited one for declared. */
 function isChosen(app: AppRecord, { releaseCommand = '', isReleaseChosen }: Build): boolean {
-  if (isReleaseChosen !== undefined) return isReleaseChosen;
   const isInSettings = settingsOf(app).commands.some((line) => splitCommand(line)[1] === releaseCommand);
-  return interactivePushOf(releaseCommand) !== undefined || (isInSettings && isKnownMigration(releaseCommand));
+  const isEditedPush =
+    (isInSettings || releaseCommand.includes(DRIZZLE_PUSH)) &&
+    interactivePushOf(releaseCommand) !== undefined &&
+    isChosenCommand(releaseCommand, plannedApp(app.plan, app.name));
+  const isOfVersion4 = isPlannedPush(releaseCommand) || (isInSettings && isKnownMigration(releaseCommand));
+  return isEditedPush || (isReleaseChosen ?? isOfVersion4);
+}
+
+/** The command for a terminal, if the release leaves out a `push` because the app may have data. `before` is the build that runs. */
+export function findPush({ releaseCommand = '', isReleaseChosen, schemaHash }: Build, before: Build | undefined) {
+  const command = isReleaseChosen === true && before !== undefined ? interactivePushOf(releaseCommand) : undefined;
+  return command === undefined ? undefined : { command, hasChanged: schemaHash !== before?.schemaHash };
 }
 
 export const runsInRollBack = (app: AppRecord, build: Build): boolean => !isChosen(app, build);
@@ -65,6 +75,12 @@ async function hasOnlyEmptyDatabases(app: AppRecord, data: ReleaseData): Promise
 /** A hash can miss a file that the schema imports, so the advice is printed at every deploy. */
 function adviseOnSchema(stream: Stream, command: string, build: Build, before: Build | undefined): void {
   const how = `use Run Command in App with "${command}", and read what it asks`;
+  const { releaseCommand = '' } = build;
+  if (!isPlannedPush(releaseCommand) && /&&|;/.test(releaseCommand))
+    stream.send({
+      event: 'warning',
+      text: 'The release command has a push of the schema, so none of it has run. Put its other steps into the Procfile.',
+    });
   if (build.schemaHash !== undefined && build.schemaHash === before?.schemaHash) {
     stream.send({ event: 'output', text: `The tables stay as they are. To make them follow the schema, ${how}.` });
     return;

@@ -134,6 +134,8 @@ export function withRelease(
     formerScale: Object.fromEntries(former.slice(-LIMITS.types)),
     restarts: {},
     lastPush: push ?? lastPushOf(app),
+    // A deploy that is under way must not undo a newer one, or a rollback.
+    prepared: build?.tag === app.releases[0]?.tag ? app.prepared : undefined,
   };
 }
 

@@ -1,12 +1,13 @@
 import { joinNames } from '../../core/model/format';
 import { type Input, type Result, rollBackSummary } from '../../protocol';
-import { type AppRecord, type ReleaseData, readRelease, type Build, readApp } from '../cluster/records';
+import { type AppRecord, type ReleaseData, readRelease, type Build, readApp, readState } from '../cluster/records';
 import { AgentError } from '../errors';
 import { warnOfLostJobs } from '../jobs/definitions/describeJobs';
 import type { Stream } from '../stream';
 import type { Agent } from './agent';
 import { changeApp } from './change';
 import { withoutReplacedValues } from './databaseValues';
+import { otherAppsOf } from './keptPlans';
 import { warnOfReplacedRedis } from './redisValue';
 import { runsInRollBack } from './releaseCommand';
 import { withRelease, warnOfTypes } from './releases';
@@ -66,6 +67,7 @@ export async function previewRollBack({
   version,
 }: Input<'previewRollBack'>): Promise<Result<'previewRollBack'>> {
   const app = await readApp(name);
+  const others = otherAppsOf(await readState(), name);
   const now = await readRelease(app.releases[0]);
   const then = withoutReplacedValues(app, await readEarlier(app, version));
   const values = describeDifferences('Values', now.config, then.config);
@@ -76,6 +78,7 @@ export async function previewRollBack({
     ...describeDifferences('Scheduled jobs', jobsIn(now), jobsIn(then)),
     'The database stays as it is, and no migration is undone.',
     ...describeReleaseCommand(app, then.build),
+    ...(others.length === 0 ? [] : [`The folder's other apps are not rolled back: ${joinNames(others, Infinity)}.`]),
   ];
   return { changes };
 }

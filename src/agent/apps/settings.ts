@@ -24,7 +24,7 @@ async function checkPrimaryDomain(app: string, domain: string): Promise<void> {
     throw new AgentError('notFound', `${app} answers at ${joinNames(hosts)}, not at ${domain}. Run Add Domain first.`);
 }
 
-async function checkInternalName(app: string, name: string): Promise<void> {
+export async function checkInternalName(app: string, name: string): Promise<void> {
   const owner = (await readState()).apps.find((each) => each.name !== app && each.settings?.internalName === name);
   if (owner !== undefined)
     throw new AgentError('taken', `${name} is the internal name of ${owner.name}. Remove it there first.`);

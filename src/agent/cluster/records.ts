@@ -20,7 +20,7 @@ import { AlertSettings } from '../../protocol/alerts';
 import { AlertsRecord } from './alertsRecord';
 import { RebootsRecord } from './rebootsRecord';
 import { CronRecord, JobDefinition } from '../../protocol/jobs';
-import { KeptPlanSchema } from '../../protocol/deploy/keptPlan';
+import { KeptPlanSchema, OriginSchema } from '../../protocol/deploy/keptPlan';
 
 /** The label of releases, whose data is large and never changes. */
 const RELEASE = 'deis.release';
@@ -79,6 +79,8 @@ const AppRecord = v.looseObject({
   checks: v.optional(ChecksRecord),
   /** The tag of the base image of the last build, also of one that is running or has failed. Nodes need not have it. */
   base: v.optional(v.string()),
+  /** An image that is built, and waits for its release. `id` is that of its stored data. */
+  prepared: v.optional(v.looseObject({ id: v.string(), tag: v.string(), at: v.number() })),
   /** The last git push that was released. */
   lastPush: v.optional(Push),
   /** The backup from which the app comes. `stage` is `data` until its rows are back, then `start`, and then `done`. */
@@ -208,6 +210,7 @@ const Build = v.object({
   /** A plan has chosen that command, and no file of the project declares it. Releases before version 5 lack it. */
   isReleaseChosen: v.optional(v.boolean()),
   schemaHash: v.optional(v.string()),
+  origin: v.optional(OriginSchema),
   /** By process type. */
   stopSeconds: v.optional(v.record(v.string(), v.number())),
   cron: v.optional(v.array(JobDefinition)),
@@ -413,7 +416,7 @@ export const storeRelease = (app: string, id: string, data: ReleaseData): Promis
   create(releaseName(id), { [RELEASE]: app }, data);
 
 /** An app without a release has an empty config. */
-export async function readRelease(release: ReleaseEntry | undefined): Promise<ReleaseData> {
+export async function readRelease(release: Pick<ReleaseEntry, 'id'> | undefined): Promise<ReleaseData> {
   if (release === undefined) return { config: {} };
   const { Spec } = await readConfig(releaseName(release.id));
   return v.parse(ReleaseData, JSON.parse(Buffer.from(Spec.Data, 'base64').toString()));
@@ -426,9 +429,9 @@ export async function removeUnusedReleases(app?: string): Promise<void> {
   const stored = await readDocker(v.array(Config), '/configs', { filters: { label } });
   const state = await readState();
   if (!isUnderstood(state)) return;
-  const used = state.apps.flatMap(({ releases, change }) => [
+  const used = state.apps.flatMap(({ releases, change, prepared }) => [
     ...releases.filter(({ tag }, index) => index === 0 || tag !== undefined),
-    ...(change === undefined ? [] : [change]),
+    ...[change ?? [], prepared ?? []].flat(),
   ]);
   const names = new Set(used.map(({ id }) => releaseName(id)));
   for (const { ID, Spec } of stored) if (!names.has(Spec.Name)) await removeFromDocker(`/configs/${ID}`);

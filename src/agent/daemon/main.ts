@@ -90,14 +90,14 @@ async function run([program = '', command = '', ...words]: readonly string[]): P
       case 'git-hook':
         return await (await import('../git/hook')).runHook();
       case 'terminal':
-        return await runInTerminal(...parseInput(v.tuple([AppName, Command]), words));
+        return await runInTerminal(...parseInput(v.tuple([AppName, Command, v.optional(v.string())]), words));
       case 'valkey-cli':
         return await runValkeyCli(...parseInput(v.tuple([AppName]), words));
       case 'psql':
         return await runPsql(...parseInput(v.tuple([DatabaseId]), words));
       default:
         throw new Error(
-          'Commands: install ADDRESS USER [before-reboot], version, misfits, uninstall, job, terminal APP COMMAND, psql APP, valkey-cli APP, serve ADDRESS USER, update ADDRESS, firewall',
+          'Commands: install ADDRESS USER [before-reboot], version, misfits, uninstall, job, terminal APP COMMAND [PREPARED], psql APP, valkey-cli APP, serve ADDRESS USER, update ADDRESS, firewall',
         );
     }
   } catch (error) {

@@ -8,6 +8,7 @@ import {
   type Task,
 } from '../apps/services';
 import type { Agent } from '../apps/agent';
+import { discardOldImages } from '../apps/jointDeploy';
 import { watchLostTasks } from '../apps/lostTasks';
 import { withRestart } from '../apps/releases';
 import { storeSwarmSettings } from '../cluster/swarmSettings';
@@ -83,6 +84,7 @@ export class Reconciler {
     );
     if (now() - this.#sweptAt > 10 * MINUTE) {
       await storeSwarmSettings();
+      await discardOldImages(apps);
       await removeUnusedReleases();
       this.#sweptAt = now();
     }

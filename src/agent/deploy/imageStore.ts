@@ -37,7 +37,7 @@ const baseTags = ({ apps }: State): string[] => [...new Set(apps.flatMap(({ base
 /** `kept` is in the order of need: what a deploy waits for, what runs, what a rollback would use. */
 export function wantedTags({ apps }: State): { kept: string[]; current: string[] } {
   const current = apps.flatMap(({ releases }) => releases[0]?.tag ?? []);
-  const coming = apps.flatMap(({ change }) => change?.tag ?? []);
+  const coming = apps.flatMap(({ change, prepared }) => [change?.tag ?? [], prepared?.tag ?? []].flat());
   const older = apps.flatMap(({ releases }) => releases.flatMap(({ tag }) => tag ?? []));
   return { kept: [...new Set([...coming, ...current, ...older])], current: [...new Set(current)] };
 }

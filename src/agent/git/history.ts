@@ -19,10 +19,15 @@ export const isShallowPush = (): boolean => 'GIT_SHALLOW_FILE' in process.env;
 export const readPushOptions = (): string[] =>
   Object.entries(process.env).flatMap(([name, value = '']) => (/^GIT_PUSH_OPTION_\d/.test(name) ? value : []));
 
-/** Runs in the hook, whose environment names the repository and the push's options. */
-export async function readHistory(commit: string, expected: readonly string[]): Promise<PushHistory> {
+/** Runs in the hook, whose environment has the push's options. */
+export async function readHistory(
+  repository: string,
+  commit: string,
+  expected: readonly string[],
+): Promise<PushHistory> {
   const ancestors = [];
   for (const other of new Set(expected))
-    if ((await runProgram(['git', 'merge-base', '--is-ancestor', other, commit])) === 0) ancestors.push(other);
+    if ((await runProgram(['git', `--git-dir=${repository}`, 'merge-base', '--is-ancestor', other, commit])) === 0)
+      ancestors.push(other);
   return { commit, ancestors, isShallow: isShallowPush(), isForced: readPushOptions().includes('force') };
 }

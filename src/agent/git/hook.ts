@@ -7,20 +7,22 @@ import { folderReader } from '../../adapters/folder/folderReader';
 import { readPorts } from '../../core/deploy/exposedPorts';
 import { describeWindowsScripts, findWindowsScripts } from '../../core/deploy/windowsScripts';
 import { DEFAULT_SETTINGS } from '../../core/model/appSettings';
-import { joinNames } from '../../core/model/format';
 import { packFolder } from '../../protocol/deploy/packFolder';
 import { AgentError } from '../errors';
 import { readDisk } from '../system/files';
+import { fallBackTo } from '../system/unexpected';
 import { askAgent, say } from './askAgent';
 import { checkOut, refuseMissingFiles } from './checkOut';
 import { chooseCommit } from './chooseCommit';
 import { isShallowPush, readHistory, readPushOptions } from './history';
 import { APP_VARIABLE } from './session';
 import { HOST_KEY_FILE, KEY_VARIABLE } from './sshd';
-import { describeOffer, describeOmissions } from './printPlan';
-import { plannedStage, withStage } from '../../core/deploy/stages';
-import { type PlannedApp, plannedApp } from '../../core/model/keptPlan';
-import { fallBackTo } from '../system/unexpected';
+import { choosePort } from './choosePort';
+import { findBuild } from './findBuild';
+import { compareWithFiles, describeOffer } from './printPlan';
+import { withStage } from '../../core/deploy/stages';
+import { currentBuild, plannedApp } from '../../core/model/keptPlan';
+import type { Origin } from '../../core/model/origin';
 
 const APP_FAILURES = ['buildFailed', 'releaseCommandFailed', 'unhealthy'];
 
@@ -47,31 +49,21 @@ async function readCommit(app: string, warn: (text: string) => void): Promise<st
 interface PackOptions {
   readonly freeBytes: number;
   readonly warn: (text: string) => void;
-  readonly planned?: PlannedApp['build'];
-}
-
-/** The Dockerfile that the app's plan builds. The repository may begin at another folder than the plan, so the one at its root comes next. */
-async function findDockerfile(top: string, { planned, warn }: PackOptions) {
-  for (const { place, dockerfile: name } of [planned ?? [], { place: '', dockerfile: 'Dockerfile' }].flat()) {
-    // This refuses a link that leads out of the commit.
-    await folderReader.list(top, place || '.');
-    const text = await folderReader.readText(top, place + name);
-    if (text !== undefined) return { place, name, text };
-    if (place + name !== 'Dockerfile') warn(`The app's plan builds ${place}${name}, which the commit lacks.`);
-  }
-  throw new AgentError(
-    'invalidInput',
-    'The commit has no Dockerfile in its root folder. Commit one, then push again. Deploy App can write one for you.',
-  );
+  readonly origin?: Origin | undefined;
+  readonly followsPush?: boolean;
 }
 
 export async function packCommit(repository: string, commit: string, options: PackOptions) {
-  const { freeBytes, warn, planned } = options;
-  const submodules = await checkOut(repository, commit, filesOf(repository), freeBytes);
-  const { place, name, text } = await findDockerfile(filesOf(repository), options);
-  const folder = path.join(filesOf(repository), place);
+  const { freeBytes, warn, followsPush = false } = options;
+  const files = filesOf(repository);
+  const submodules = await checkOut(repository, commit, files, freeBytes);
+  const { folder, name, text, top, origin } = await findBuild(
+    { repository, commit, files, followsPush },
+    options.origin,
+  );
+  const place = path.relative(files, folder);
   const folders = name === 'Dockerfile' ? folderReader : folderReader.withDockerfile(name);
-  const stage = plannedStage(text, planned?.stage);
+  const { stage } = origin;
   const dockerfile = withStage(text, stage);
   // The warnings about missing files advise what helps in a folder, but not in a push. The refusal replaces them.
   const warnings: string[] = [];
@@ -86,43 +78,48 @@ export async function packCommit(repository: string, commit: string, options: Pa
     submodules.map((each) => path.posix.relative(place, each)),
   );
   for (const warning of warnings) warn(warning);
-  // The editor asks for the port in this case.
   const { exposed } = readPorts(dockerfile, true);
-  const port = planned?.port ?? prepared.port;
-  if (port === undefined && exposed.filter((word) => !word.endsWith('/udp')).length > 1)
-    warn(
-      `The Dockerfile exposes ${joinNames(exposed, 5)}, but the routers use only one port. Choose it with ENV PORT in the Dockerfile, unless the app's configuration sets PORT.`,
-    );
-  return { ...prepared, port, folder, folders, open: () => prepared.packed.open(stage && dockerfile) };
+  return { ...prepared, exposed, top, origin, folder, folders, open: () => prepared.packed.open(stage && dockerfile) };
 }
 
 export async function runHook(): Promise<number> {
-  const warn = (warning: string): void => say(`Warning: ${warning}`);
   const request = { app: process.env[APP_VARIABLE] ?? '', fingerprint: process.env[KEY_VARIABLE] ?? '' };
-  const commit = await readCommit(request.app, warn);
+  const commit = await readCommit(request.app, (warning) => say(`Warning: ${warning}`));
   if (commit === undefined) return 1;
-  const { expected = [], commands, plan, unreleased } = await askAgent(request);
-  const planned = plannedApp(plan, request.app)?.build;
-  const prepared = await packCommit(process.cwd(), commit, { ...(await readDisk('.')), warn, planned });
-  const { packed, port, publicValues, appJson, stickyLibrary, uploads, schemaHash } = prepared;
-  const deploy = { source: commit.slice(0, 7), port, publicValues, appJson, uploads, schemaHash };
-  const omissions = plan === undefined ? [] : await describeOmissions(filesOf(process.cwd()), request.app, plan);
+  await deployCommit({ repository: process.cwd(), commit }, request, { askAgent, say });
+  return 0;
+}
+
+export async function deployCommit(
+  { repository, commit }: { readonly repository: string; readonly commit: string },
+  request: { readonly app: string; readonly fingerprint: string },
+  io: { readonly askAgent: typeof askAgent; readonly say: typeof say },
+): Promise<void> {
+  const warn = (warning: string): void => io.say(`Warning: ${warning}`);
+  const { expected = [], commands, plan, running, unreleased } = await io.askAgent(request);
+  const history = await readHistory(repository, commit, expected);
+  const build = currentBuild(plannedApp(plan, request.app), running?.origin);
+  const options = { ...(await readDisk(repository)), warn, origin: build, followsPush: history.ancestors.length > 0 };
+  const prepared = await packCommit(repository, commit, options);
+  const { packed, publicValues, appJson, stickyLibrary, uploads, schemaHash, origin, top } = prepared;
+  const inFiles = plan && running && (await compareWithFiles(top, request.app, plan, running));
+  const port = choosePort(prepared, inFiles?.port ?? { kept: build?.port && (running?.port ?? build.port) }, warn);
+  const deploy = { source: commit.slice(0, 7), port, publicValues, appJson, uploads, schemaHash, origin };
   if (unreleased !== undefined) {
     const found = { ...unreleased, isReleased: false, settings: { ...DEFAULT_SETTINGS, ...unreleased.settings } };
     // It is only advice, so it must not fail the push.
-    for (const line of await describeOffer(filesOf(process.cwd()), request.app, found).catch(fallBackTo([]))) say(line);
+    for (const line of await describeOffer(top ?? filesOf(repository), request.app, found).catch(fallBackTo([])))
+      io.say(line);
   }
-  const history = await readHistory(commit, expected);
-  const { lines } = await askAgent({ ...request, deploy, history, stickyLibrary }, prepared.open()).catch(
-    async (error: unknown) => {
+  const { lines } = await io
+    .askAgent({ ...request, deploy, history, stickyLibrary }, prepared.open())
+    .catch(async (error: unknown) => {
       if (!(error instanceof AgentError) || !APP_FAILURES.includes(error.code)) throw error;
       const scripts = await findWindowsScripts(prepared.folders, prepared.folder, packed.names, commands);
       throw scripts.length === 0
         ? error
         : new AgentError(error.code, `${error.message} ${describeWindowsScripts(scripts)}`);
-    },
-  );
-  for (const [index, line] of lines.entries()) say(index === 0 ? `-----> ${line}` : line);
-  omissions.forEach(warn);
-  return 0;
+    });
+  for (const [index, line] of lines.entries()) io.say(index === 0 ? `-----> ${line}` : line);
+  inFiles?.omissions.forEach(warn);
 }

@@ -4,8 +4,10 @@ import { readFacts } from '../../core/deploy/plan/readFacts';
 import type { ExistingApp, Note } from '../../core/deploy/plan/plan';
 import { listEdited } from '../../core/deploy/plan/laterEdits';
 import { joinNames } from '../../core/model/format';
-import type { KeptPlan } from '../../core/model/keptPlan';
-import { fallBackTo } from '../system/unexpected';
+import { DEFAULT_SETTINGS } from '../../core/model/appSettings';
+import { chosenDockerfile, currentBuild, plannedApp, type KeptPlan } from '../../core/model/keptPlan';
+import { reportIfUnexpected } from '../system/unexpected';
+import type { PushResult } from './pushes';
 
 const indented = ({ text, source }: Note): string =>
   `  - ${text}${source === '' ? '' : ` (${source})`}`.replaceAll(/\p{Cc}/gu, ' ');
@@ -31,18 +33,27 @@ export async function describeOffer(folder: string, app: string, found: Existing
   ];
 }
 
-/** What Deploy This Folder would do beyond this push. */
-export async function describeOmissions(folder: string, app: string, kept: KeptPlan): Promise<string[]> {
-  const others = Object.keys(kept.apps).filter((name) => name !== app);
+/** What Deploy This Folder would do beyond this push, and the port that the files give. `top` is the folder of the plan, if the commit has it. */
+export async function compareWithFiles(
+  top: string | undefined,
+  app: string,
+  kept: KeptPlan,
+  { others, ...running }: NonNullable<PushResult['running']>,
+) {
+  const own = currentBuild(plannedApp(kept, kept.app), app === kept.app ? running.origin : undefined);
+  const compare = async (folder: string) => {
+    const facts = await readFacts(folderReader, folder, chosenDockerfile(kept, own));
+    const settings = { ...DEFAULT_SETTINGS, ...running.settings };
+    return listEdited({ ...facts, top: undefined }, kept, app, { ...running, settings });
+  };
   // It is only advice, so it must not fail the push.
-  const edited = await readFacts(folderReader, folder)
-    .then((facts) => listEdited(facts, kept, app))
-    .catch(fallBackTo([]));
+  const { titles = [], port } = (top === undefined ? undefined : await compare(top).catch(reportIfUnexpected)) ?? {};
   const advice = 'Run Deploy This Folder in VS Code for that.';
-  return [
+  const omissions = [
     ...(others.length === 0 ? [] : [`This push has not deployed ${joinNames(others)} of the same folder. ${advice}`]),
-    ...(edited.length === 0
+    ...(titles.length === 0
       ? []
-      : [`The files have changed ${joinNames(edited)}, which a push does not apply. ${advice}`]),
+      : [`The files and ${app} differ in ${joinNames(titles, Infinity)}, which a push does not change. ${advice}`]),
   ];
+  return { omissions, port };
 }

@@ -3,6 +3,7 @@ import { describeDiagnosis, diagnose } from '../../core/deploy/diagnosis/diagnos
 import { findAdvice } from '../../core/deploy/failureAdvice';
 import { CAUSE_LINES } from '../../core/deploy/failureCause';
 import { isGoodAnswer } from '../../core/deploy/deployNotes';
+import { splitCommand } from '../../core/model/appSettings';
 import { internalHost } from '../../core/model/names';
 import type { Visit } from '../../core/ports/apps';
 import type { Agent } from '../apps/agent';
@@ -24,6 +25,7 @@ const adviseOn = (state: State, app: AppRecord, lines: readonly string[], isAnsw
     configNames: app.configNames,
     hasDatabase: app.database?.url !== undefined,
     hasRedis: app.redis?.url !== undefined,
+    releaseCommand: new Map(app.settings?.commands?.map(splitCommand)).get('release'),
   })?.advice;
 
 export function withAdvice(error: unknown, state: State, app: AppRecord): unknown {

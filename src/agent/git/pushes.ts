@@ -6,11 +6,11 @@ import { internalAddress } from '../../core/model/names';
 import { Settings, STREAMS } from '../../protocol';
 import { AppName } from '../../protocol/schemas';
 import type { Agent } from '../apps/agent';
-import { deployArchive } from '../apps/appStreams';
+import { deploy as deployArchive } from '../apps/deploy';
 import { expectedPushes } from '../apps/pushedCommits';
 import { waitForVisit } from '../apps/visit';
 import { checkApp } from '../checks/checkApps';
-import { readState, settingsOf, type AppRecord, type State } from '../cluster/records';
+import { readRelease, readState, settingsOf, type AppRecord, type State } from '../cluster/records';
 import { patiently } from '../docker/api';
 import { AgentError } from '../errors';
 import { addressOf } from '../https/schedule';
@@ -19,7 +19,9 @@ import type { Stream } from '../stream';
 import { CommitId, PushHistory } from './history';
 import { withAdvice, adviseOnRelease } from './pushAdvice';
 import { KeptPlanSchema } from '../../protocol/deploy/keptPlan';
-import { findPlan } from '../apps/keptPlans';
+import { keyOf, Provenance } from '../../core/deploy/plan/copies';
+import { plannedApp } from '../../core/model/keptPlan';
+import { findPlan, otherAppsOf } from '../apps/keptPlans';
 import { fallBackTo } from '../system/unexpected';
 
 /**
@@ -40,13 +42,13 @@ export function checkPush(app: AppRecord, { ancestors, isShallow, isForced }: Pu
   return `${lacks} It replaces ${current} of ${app.name}. To undo that, run Roll Back App in VS Code and choose ${current}.`;
 }
 
-const { source, port, publicValues, appJson, uploads, schemaHash } = STREAMS.deployArchive.input.entries;
+const { source, port, publicValues, appJson, uploads, schemaHash, origin } = STREAMS.deployArchive.input.entries;
 
 /** One line. Without `deploy` it only asks whether the push may begin; with it, the archive follows. */
 export const PushRequest = v.object({
   app: AppName,
   fingerprint: v.pipe(v.string(), v.maxLength(100)),
-  deploy: v.optional(v.object({ source, port, publicValues, appJson, uploads, schemaHash })),
+  deploy: v.optional(v.object({ source, port, publicValues, appJson, uploads, schemaHash, origin })),
   history: v.optional(PushHistory),
   stickyLibrary: v.optional(v.pipe(v.string(), v.maxLength(100))),
 });
@@ -59,6 +61,19 @@ export const PushResult = v.object({
   /** Those of the app's settings. */
   commands: v.optional(v.array(v.string())),
   plan: v.optional(KeptPlanSchema),
+  /** What the files are compared with. `config` has the text of only those values that a plan has copied. */
+  running: v.optional(
+    v.object({
+      origin,
+      port,
+      config: v.record(v.string(), v.string()),
+      settings: Settings,
+      hasDatabase: v.boolean(),
+      hasRedis: v.boolean(),
+      /** The folder's other apps. */
+      others: v.array(v.string()),
+    }),
+  ),
   /** What an app without a release has. */
   unreleased: v.optional(
     v.object({
@@ -101,6 +116,29 @@ export function describeRelease(state: State, app: string, version: number, stat
   ];
 }
 
+/** What the hook needs before it packs the commit. */
+async function describeApp(state: State, app: AppRecord): Promise<PushResult> {
+  const { name, configNames, database, redis, folder, settings = {} } = app;
+  const has = { hasDatabase: database !== undefined, hasRedis: redis !== undefined, hasFolder: folder !== undefined };
+  const unreleased = Object.keys(app.scale).length === 0 ? { configNames, settings, ...has } : undefined;
+  const plan = findPlan(state, name);
+  const hashes = plannedApp(plan, name)?.hashes ?? {};
+  const { config, build } = await patiently(() => readRelease(app.releases[0]));
+  const copied = Object.entries(config).map(([key, value]) => {
+    const isCopied = Provenance.read(hashes, keyOf({ kind: 'value', name: key })).hasGiven(value);
+    return [key, isCopied ? value : ''] as const;
+  });
+  const others = otherAppsOf(state, name);
+  return {
+    lines: [],
+    expected: expectedPushes(app).map(({ commit }) => commit),
+    commands: settings.commands,
+    plan,
+    running: { origin: build?.origin, port: build?.port, config: Object.fromEntries(copied), settings, ...has, others },
+    unreleased,
+  };
+}
+
 export async function handlePush(
   agent: Agent,
   stream: Stream,
@@ -114,13 +152,7 @@ export async function handlePush(
   const old = state.apps.find(({ name }) => name === app);
   if (old === undefined)
     throw new AgentError('notFound', `There is no app named ${app}. Check the remote's address, or run Create App.`);
-  if (deploy === undefined) {
-    const { configNames, database, redis, folder, settings = {} } = old;
-    const has = { hasDatabase: database !== undefined, hasRedis: redis !== undefined, hasFolder: folder !== undefined };
-    const unreleased = Object.keys(old.scale).length === 0 ? { configNames, settings, ...has } : undefined;
-    const expected = expectedPushes(old).map(({ commit }) => commit);
-    return { lines: [], expected, commands: old.settings?.commands, plan: findPlan(state, app), unreleased };
-  }
+  if (deploy === undefined) return await describeApp(state, old);
   let warning: string | undefined;
   const warn = (): void => {
     if (warning !== undefined) stream.send({ event: 'warning', text: warning });

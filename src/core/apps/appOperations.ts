@@ -81,6 +81,7 @@ export interface AppOperations extends Disposable {
     command: string,
     context: OperationContext,
     terminal?: CommandTerminal,
+    built?: string,
   ): Promise<CommandOutput>;
   runJob(clusterId: string, app: string, name: string, context: OperationContext): Promise<JobResult>;
   findProxyProblem(clusterId: string, networks: readonly string[]): string | undefined;
@@ -250,13 +251,13 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
     rollBack: (id, app, version, context, options) =>
       change(id, app, `Roll back ${app} to v${version}`, context, appsOn(id).rollBack(app, version, options)),
 
-    async run(id, app, command, context, terminal) {
+    async run(id, app, command, context, terminal, built) {
       refuse(appsOn(id).rules.commandProblem(command));
       return await parts.operations.beside(id, context.signal, async (signal) => {
         const run = { ...(await runner.open(id, signal)), report: (text: string) => context.report(text) };
         const { processes = [] } = parts.snapshotOf(id);
         return await appsOn(id)
-          .run(run, { app, command, terminal, processes })
+          .run(run, { app, command, terminal, built, processes })
           .catch(explain(id, app, signal));
       });
     },

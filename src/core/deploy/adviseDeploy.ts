@@ -34,6 +34,12 @@ async function findHostsVariable({ run, source, folders }: FailedDeploy): Promis
   return HOSTS_VARIABLE.exec(texts.join('\n'))?.[1];
 }
 
+async function hasMigrationFiles({ run, source, folders }: FailedDeploy): Promise<boolean | undefined> {
+  if (source.kind === 'image') return undefined;
+  const { names } = await folders.pack(source.folder, run.signal);
+  return names.some((name) => name.endsWith('/migration.sql'));
+}
+
 /** It never rejects, because advice must not take the place of the deploy's own result. */
 async function advise(
   deploy: FailedDeploy,
@@ -50,7 +56,10 @@ async function advise(
     ]);
     const cluster = readCluster();
     const hosts = settings?.isPrivate === true ? [internalHost(app)] : [...domains, `${app}.${cluster.domain ?? ''}`];
-    const isRefused = findCauses(output, hosts).some(({ kind }) => kind === 'host');
+    const causes = findCauses(output, hosts).map(({ kind }) => kind);
+    const isRefused = causes.includes('host');
+    const procfile = source.kind === 'image' ? '' : await folders.readText(source.folder, 'Procfile');
+    const commands = parseProcfile([...(settings?.commands ?? []), procfile].join('\n'));
     const isAttached = (each: { app: string; state: string }): boolean => each.app === app && each.state === 'attached';
     const found = findAdvice(output, {
       app,
@@ -60,9 +69,9 @@ async function advise(
       hasDatabase: cluster.database?.databases.some(isAttached) === true,
       hasRedis: cluster.redis?.some(isAttached) === true,
       hostsVariable: isRefused ? await findHostsVariable(deploy).catch(() => undefined) : undefined,
+      releaseCommand: parseProcfile(procfile ?? '').has('release') ? undefined : commands.get('release'),
+      hasMigrationFiles: causes.includes('table') ? await hasMigrationFiles(deploy).catch(() => undefined) : undefined,
     });
-    const procfile = source.kind === 'image' ? '' : await folders.readText(source.folder, 'Procfile');
-    const commands = parseProcfile([...(settings?.commands ?? []), procfile].join('\n'));
     if (found?.fix?.kind === 'addReleaseCommand' && commands.has('release')) return { advice: found.advice };
     const isOnly = [...commands.keys()].every((type) => type === 'web' || type === 'release');
     // An app that has served requests has a fault, and only a type that never ran gets its number from a deploy.

@@ -2,11 +2,12 @@
 import { DATABASE_VARIABLE } from '../model/database';
 import { joinNames, MAX_NAMES } from '../model/format';
 import { REDIS_VARIABLE } from '../model/redis';
+import { interactivePushOf } from '../model/releaseCommands';
 import { findCauses, type Cause } from './failureCause';
 
 /** What a button can do before it deploys again. */
 export type Fix =
-  | { readonly kind: 'addDatabase' | 'addRedis' }
+  | { readonly kind: 'addDatabase' | 'addRedis' | 'pushSchema' }
   /** Each name with the value to suggest, which may be empty. */
   | { readonly kind: 'setValues'; readonly values: Readonly<Record<string, string>> }
   | { readonly kind: 'addReleaseCommand' | 'runAsWorker'; readonly command: string };
@@ -26,6 +27,10 @@ export interface AppFacts {
   readonly configNames: readonly string[];
   readonly hasDatabase: boolean;
   readonly hasRedis: boolean;
+  /** The release command in its settings. */
+  readonly releaseCommand?: string | undefined;
+  /** Whether its folder has the migration files of Prisma. Absent: that is not known. */
+  readonly hasMigrationFiles?: boolean | undefined;
   /** The variable from which the app's code fills Django's ALLOWED_HOSTS, if one is known. */
   readonly hostsVariable?: string | undefined;
 }
@@ -49,6 +54,23 @@ function adviseOnHost(framework: Extract<Cause, { kind: 'host' }>['framework'], 
   if (variable === undefined || (framework === 'vite' && facts.configNames.includes(variable)))
     return { advice: `${cause} Add ${names} to ${setting}, then deploy again.` };
   return setValues(`${cause} Put ${names} into ${variable}`, { [variable]: hosts.join(',') });
+}
+
+function adviseOnTable(migrate: string | undefined, { app, releaseCommand = '', hasMigrationFiles }: AppFacts): Advice {
+  const cause = `A table that ${app} needs does not exist.`;
+  if (interactivePushOf(releaseCommand) !== undefined)
+    return {
+      advice: `${cause} Its schema is pushed by itself only to an empty database. Deploy the folder from the window, and apply the schema from the new image when the deploy offers it.`,
+      fix: { kind: 'pushSchema' },
+    };
+  const lacksFiles = migrate?.includes('prisma') === true && hasMigrationFiles !== true;
+  const command = lacksFiles ? (hasMigrationFiles === false ? 'npx prisma db push' : undefined) : migrate;
+  // In the Procfile, a push would run at every release.
+  const where = lacksFiles && command !== undefined ? 'App Settings' : 'the Procfile or in App Settings';
+  return {
+    advice: `${cause} Create the tables in the app's release command, with a line such as "release: ${command ?? 'COMMAND'}" in ${where}. Then deploy again.`,
+    fix: { kind: 'addReleaseCommand', command: command ?? '' },
+  };
 }
 
 function adviseOn(cause: Cause, facts: AppFacts): Advice | undefined {
@@ -86,10 +108,7 @@ function adviseOn(cause: Cause, facts: AppFacts): Advice | undefined {
     case 'schema':
       return setValues(`The database of ${app} lacks its tables. Set RUN_MIGRATIONS to 1`, { RUN_MIGRATIONS: '1' });
     case 'table':
-      return {
-        advice: `A table that ${app} needs does not exist. Run the app's migrations in its release command, with a line such as "release: ${cause.migrate ?? 'COMMAND'}" in the Procfile or in App Settings. Then deploy again.`,
-        fix: { kind: 'addReleaseCommand', command: cause.migrate ?? '' },
-      };
+      return adviseOnTable(cause.migrate, facts);
     case 'host':
       return adviseOnHost(cause.framework, facts);
   }

@@ -1,5 +1,4 @@
 import { baseImageOf, flagValue, mountOf, unquoted, wordsOf, type Instruction, parseDockerfile } from './dockerfile';
-import { invalidInput } from '../model/errors';
 
 type Variables = ReadonlyMap<string, string>;
 
@@ -133,12 +132,3 @@ export const withStage = (dockerfile: string, stage: string | undefined): string
 
 export const hasStage = (dockerfile: string, stage: string): boolean =>
   findStage(readStages(parseDockerfile(dockerfile)), stage) !== undefined;
-
-/** The stage of an app's plan. If it is gone, the last one may be for development. @throws ClusterError invalidInput */
-export function plannedStage(dockerfile: string, stage: string | undefined): string | undefined {
-  if (stage === undefined || hasStage(dockerfile, stage)) return stage;
-  if (readStages(parseDockerfile(dockerfile)).length <= 1) return undefined;
-  throw invalidInput(
-    `The app's plan builds the stage ${stage}, which the Dockerfile lacks. Add that stage, or run Deploy This Folder in VS Code to renew the plan.`,
-  );
-}

@@ -66,6 +66,11 @@ export const withDeployStep = (
     if (deployed.isAnswering) reach('deploy');
     return deployed;
   },
+  async deployFolder(...request) {
+    const deployed = await deploys.deployFolder(...request);
+    if (deployed.some(({ isAnswering }) => isAnswering)) reach('deploy');
+    return deployed;
+  },
 });
 
 /** Ticks the guide's step when a fault drill has its report. */

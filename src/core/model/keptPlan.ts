@@ -1,17 +1,18 @@
 /** What a cluster keeps of a folder's plan, so that every computer and `git push` deploy the same. It has no configuration value. */
 
+import { describeOrigin, type Origin } from './origin';
+
 /** What the plan has decided for one app. */
 export interface PlannedApp {
-  /** Absent: an image is deployed. `place` is empty, or a subfolder with a slash at its end. */
-  readonly build?:
-    { place: string; dockerfile: string; stage?: string | undefined; port?: number | undefined } | undefined;
+  /** Absent: an image is deployed. The origin of the release that runs comes before it. */
+  readonly build?: (Origin & { readonly port?: number | undefined }) | undefined;
   /** `isDeclared`: a file of the project has the command. Otherwise the plan has chosen it. */
   readonly release?: { command: string; isDeclared: boolean } | undefined;
   /** By process type, for the workers that need longer than usual. */
   readonly stopSeconds: Record<string, number>;
   /** The names of the values into which the plan puts a host or an address. */
   readonly addresses: string[];
-  /** A hash of what the files said when the user last decided, by keys such as `value/NAME` and `command/TYPE`. */
+  /** Hashes of what the app has got from the files. `deploy/plan/copies.ts` has their keys. */
   readonly hashes: Record<string, string>;
 }
 
@@ -25,8 +26,11 @@ export interface KeptPlan {
   readonly choices: Record<string, boolean>;
   /** Whether the cluster has each app, database and Redis of the plan, by the id of its line. */
   readonly parts: Record<string, boolean>;
+  /** It includes the apps that the files no longer have, as long as they exist. */
   readonly apps: Record<string, PlannedApp>;
-  /** Hashes of the notes that the user has been shown. */
+  /** The name that each renamed service had when its app was made. */
+  readonly renamed?: Record<string, string> | undefined;
+  /** Hashes of the notes that the user has been shown. Those about values are in the workspace. */
   readonly shown: string[];
 }
 
@@ -36,3 +40,16 @@ export const STOP_SECONDS = { usual: 30, max: 600 } as const;
 /** An app may have the name `constructor`. */
 export const plannedApp = (plan: KeptPlan | undefined, app: string): PlannedApp | undefined =>
   plan !== undefined && Object.hasOwn(plan.apps, app) ? plan.apps[app] : undefined;
+
+/** What an app of a plan is built from. The release that runs may differ from the plan, for example after a rollback. */
+export function currentBuild(planned: PlannedApp | undefined, running: Origin | undefined): PlannedApp['build'] {
+  if (running === undefined) return planned?.build;
+  const isSameFile = describeOrigin(planned?.build) === describeOrigin(running);
+  return { ...running, port: isSameFile ? planned?.build?.port : undefined };
+}
+
+/** The Dockerfile that the user has chosen for the plan's own app. Version 0.5.0 did not note that choice. */
+export function chosenDockerfile({ usesCompose }: KeptPlan, build: Origin | undefined): string | undefined {
+  const { isChosen = !usesCompose && build?.place === '' && build.dockerfile !== 'Dockerfile' } = build ?? {};
+  return isChosen ? build?.dockerfile : undefined;
+}

@@ -25,15 +25,30 @@ export const isKnownMigration = (command: string): boolean =>
 export const DRIZZLE_PUSH =
   "npx drizzle-kit push 2>&1 | tee /tmp/push && grep -qE 'Changes applied|No changes detected' /tmp/push";
 
-/** If the command is the `push` of Drizzle or Prisma, gives its form for a terminal, which asks before it changes data. */
+/** Whether it is a `push` exactly as a plan writes it. Agents of version 5 know no other. */
+export const isPlannedPush = (command: string): boolean =>
+  bare(command) === 'npx prisma db push' || command.endsWith(DRIZZLE_PUSH);
+
+const PUSH = /\b(?:(prisma)(?:@\S{1,40})? +db +push|(drizzle-kit)(?:@\S{1,40})? +push|db:push)\b([^;&|]{0,500})/;
+const NAMES_FILE = / --(?:schema|config)[= ]\S+/;
+
+/** If the command has the `push` of Drizzle or Prisma anywhere, gives that alone in its form for a terminal, which asks before it changes data. */
 export function interactivePushOf(command: string): string | undefined {
-  if (bare(command) === 'npx prisma db push') return command;
-  if (!command.endsWith(DRIZZLE_PUSH)) return undefined;
-  return `${IN_FOLDER.exec(command)?.[0] ?? ''}npx drizzle-kit push --strict --verbose`;
+  const found = PUSH.exec(command);
+  if (found === null) return undefined;
+  const [, prisma, drizzle, options = ''] = found;
+  const inFolder =
+    command
+      .slice(0, found.index)
+      .match(/\bcd \S{1,500} && /g)
+      ?.join('') ?? '';
+  const file = NAMES_FILE.exec(options)?.[0] ?? '';
+  if (prisma !== undefined) return `${inFolder}npx prisma db push${file}`;
+  return inFolder + (drizzle === undefined ? 'npm run db:push' : `npx drizzle-kit push${file} --strict --verbose`);
 }
 
 export const PUSH_NOTE =
-  'It runs only while the database is empty. When the schema changes later, the deploy says how to apply it';
+  'It runs only while the database is empty. When the schema changes later, the deploy offers to apply it';
 
 /** For a change that releases an image which has run before. */
 export interface ReleaseOptions {

@@ -12,6 +12,8 @@ import type { DeployTools } from './programs';
 import type { PublicKey } from '../model/publicKey';
 import type { Process } from '../model/processes';
 import type { JobResult } from '../model/jobs';
+import type { PlannedApp } from '../model/keptPlan';
+import type { Origin } from '../model/origin';
 import type { ReleaseOptions } from '../model/releaseCommands';
 
 /** The apps of a cluster. Calls reject with `notFound` for an unknown app, and with `loginRejected` if a login is missing. */
@@ -63,6 +65,8 @@ export interface AppCommand {
   readonly command: string;
   /** If there is a terminal, the output goes only there, and the command can ask questions. */
   readonly terminal: CommandTerminal | undefined;
+  /** The id of a `Built` whose image and values are used in place of the current release. It needs a terminal. */
+  readonly built?: string | undefined;
   /** What ran where when the cluster was last seen. */
   readonly processes: readonly Process[];
 }
@@ -106,6 +110,8 @@ export interface RegistryLogin {
 export interface DeployContext extends OperationContext {
   /** Receives the output of docker and git. */
   readonly write: (text: string) => void;
+  /** The folder is the extension's own, so it says nothing about where the app's code is. */
+  readonly isSample?: boolean;
   /** Asks the user when a registry refuses an image. Undefined: cancelled. */
   readonly askForLogin?: (registry: string, image: string) => Promise<RegistryLogin | undefined>;
   /** Lets the user add to the app's build values, `listed`, when the Dockerfile takes others from the configuration. */
@@ -139,9 +145,28 @@ export type DeploySource =
       readonly counts?: App['structure'];
     };
 
-export interface Deploy extends DeployTools {
+/** The values and settings that go live together with an image. */
+export interface AppChanges {
+  readonly values: Readonly<Record<string, string>>;
+  /** What the user was shown as the old values. If the app has others by now, nothing is released. */
+  readonly replaces: Readonly<Record<string, string | null>>;
+  /** Its build values are added to those of the app. */
+  readonly settings: Partial<AppSettings>;
+}
+
+/** One app of a folder with a plan. */
+export interface PlannedDeploy {
   readonly app: string;
   readonly source: DeploySource;
+  readonly planned: PlannedApp | undefined;
+  readonly changes: AppChanges;
+}
+
+export interface Deploy extends DeployTools, Partial<Pick<PlannedDeploy, 'planned' | 'changes'>> {
+  readonly app: string;
+  readonly source: DeploySource;
+  /** Its `port` counts if neither the source nor the Dockerfile has one. */
+  readonly origin?: PlannedApp['build'];
   readonly context: DeployContext;
   readonly readOpenSsh: ((key: string) => string) | undefined;
 }
@@ -175,8 +200,30 @@ export interface Visit {
   readonly refusal?: string | undefined;
 }
 
+/** An image that is on the nodes, but not released. */
+export interface Built {
+  readonly app: string;
+  readonly id: string;
+  /** The command that would make the tables follow the image's schema. No release runs it on existing data. */
+  readonly push?: { readonly command: string; readonly hasChanged: boolean } | undefined;
+}
+
+/** Deploys several apps so that none changes until all are built. */
+export interface JointDeploy {
+  build(deploy: Deploy): Promise<Built>;
+  /**
+   * Releases them in the order of their builds, while no other change of any can run. `onApp` is called when an app's turn begins.
+   * `skipped` are the apps whose release command must not run.
+   */
+  release(onApp: (app: string) => void, skipped: readonly string[]): Promise<Released[]>;
+}
+
 /** Makes a release of a folder or an image. */
 export interface Deployer {
+  /** What the app's current release was built from, and its part of a plan. Absent: the platform records neither. */
+  readOrigin?(run: Run, app: string): Promise<{ origin?: Origin | undefined; planned?: PlannedApp | undefined }>;
+  /** Absent or undefined: the cluster can only deploy each app by itself. @throws ClusterError locked */
+  beginJointly?(run: Run, apps: readonly string[]): Promise<JointDeploy | undefined>;
   /** Creates the app if it does not exist. @throws ClusterError buildFailed, with the `line` of the Dockerfile if it is known */
   deploy(run: Run, deploy: Deploy): Promise<Released>;
   /** Requests the app's first page as a visitor. No `status`: no answer. Absent or undefined: the platform can't do that. */

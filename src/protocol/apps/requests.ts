@@ -3,6 +3,7 @@ import * as v from 'valibot';
 import { AlertStatus } from '../alerts';
 import { App, Command, Domain, Networks, Settings } from './schemas';
 import type { Calls, Streams } from '../declaration';
+import { OriginSchema, PlannedAppSchema } from '../deploy/keptPlan';
 import { ProductionStatus } from '../production';
 import { configKeyProblem, configValueProblem, imageNameProblem, LIMITS, processTypeProblem } from '../rules';
 import { AppName, Nothing, OfApp, validatedText, text, integer } from '../schemas';
@@ -117,36 +118,71 @@ const login = { username: text(1_000), password: text(16_384) };
 /** The current release after the change. */
 const Released = v.object({ version: v.number() });
 
+/** What shows that the app stores uploads, such as `multer`. */
+const uploads = v.optional(text(100));
+
+const ofArchive = {
+  ...deploy,
+  logins: v.optional(v.array(v.object({ ...login, registry: text(300) }))),
+  /** From the folder's .env files, with their references to other values. */
+  publicValues: v.optional(v.record(v.string(), text(LIMITS.configBytes))),
+  /** The text of app.json, or an empty text if the app has none. Absent: it is read from the archive. */
+  appJson: v.optional(text(LIMITS.textFileBytes)),
+  uploads,
+  /** Changes with the schema of Drizzle or Prisma. */
+  schemaHash: v.optional(text(100)),
+  origin: v.optional(OriginSchema),
+};
+
+const ofImage = {
+  ...deploy,
+  image: validatedText(imageNameProblem),
+  login: v.optional(v.object(login)),
+  procfile: v.optional(text(LIMITS.textFileBytes)),
+};
+
+/** `AppChanges` in core describes them. */
+const Changes = v.object({ values: ConfigChanges, replaces: ConfigChanges, settings: Settings });
+const prepare = { changes: Changes, planned: v.optional(PlannedAppSchema) };
+/** `Built` in core describes it. */
+const Prepared = v.object({
+  id: v.string(),
+  push: v.optional(v.object({ command: v.string(), hasChanged: v.boolean() })),
+});
+
 /** A stream that changes an app ends when all reachable routers serve the change. The app must exist. */
 export const APP_STREAMS = {
   /** The archive is a plain, complete tar with `Dockerfile`, and perhaps `Procfile`, at its top. */
-  deployArchive: {
+  deployArchive: { to: 'anyNode', waitsForQuorum: true, input: v.object(ofArchive), result: Released },
+  deployImage: { to: 'anyNode', waitsForQuorum: true, input: v.object(ofImage), result: Released },
+  /** These two end when the nodes have the image, and leave the app as it is. Another deploy of the app discards the image. */
+  prepareArchive: {
     to: 'anyNode',
     waitsForQuorum: true,
-    input: v.object({
-      ...deploy,
-      logins: v.optional(v.array(v.object({ ...login, registry: text(300) }))),
-      /** From the folder's .env files, with their references to other values. */
-      publicValues: v.optional(v.record(v.string(), text(LIMITS.configBytes))),
-      /** The text of app.json, or an empty text if the app has none. Absent: it is read from the archive. */
-      appJson: v.optional(text(LIMITS.textFileBytes)),
-      /** What shows that the app stores uploads, such as `multer`. */
-      uploads: v.optional(text(100)),
-      /** Changes with the schema of Drizzle or Prisma. */
-      schemaHash: v.optional(text(100)),
-    }),
-    result: Released,
+    input: v.object({ ...ofArchive, ...prepare }),
+    result: Prepared,
   },
-  deployImage: {
+  prepareImage: { to: 'anyNode', waitsForQuorum: true, input: v.object({ ...ofImage, ...prepare }), result: Prepared },
+  /** Locks all these apps, and then releases their prepared images in turn. Each turn begins with an `app` event. */
+  releasePrepared: {
     to: 'anyNode',
     waitsForQuorum: true,
     input: v.object({
-      ...deploy,
-      image: validatedText(imageNameProblem),
-      login: v.optional(v.object(login)),
-      procfile: v.optional(text(LIMITS.textFileBytes)),
+      apps: v.pipe(
+        v.array(
+          v.object({
+            ...skippable,
+            id: text(100),
+            source: v.optional(text(1_000)),
+            counts: deploy.counts,
+            uploads,
+            changes: Changes,
+          }),
+        ),
+        v.maxLength(100),
+      ),
     }),
-    result: Released,
+    result: v.object({ versions: v.array(v.number()) }),
   },
   /** A null removes the value. If nothing changes, no release is made. */
   setConfig: {

@@ -6,6 +6,8 @@ import type { Calls } from '../declaration';
 
 /** The first agent that keeps plans, and that runs a release command only when it is due. */
 export const PLAN_VERSION = 5;
+/** The first agent that can build an image without releasing it, and that knows a `push` anywhere in a command. */
+export const PREPARE_VERSION = 6;
 /** Swarm refuses a record of 1.5 MB. */
 const MAX_PLAN_BYTES = 500_000;
 
@@ -14,29 +16,33 @@ const Path = v.pipe(
   v.check((name) => !name.startsWith('/'), 'A path of the plan must be relative.'),
 );
 
+export const OriginSchema = v.object({
+  top: v.optional(Path),
+  place: Path,
+  dockerfile: Path,
+  stage: v.optional(v.pipe(v.string(), v.regex(/^[\w.-]+$/))),
+  isChosen: v.optional(v.boolean()),
+  context: v.optional(Path),
+  hash: v.optional(text(100)),
+  isWritten: v.optional(v.boolean()),
+});
+
+export const PlannedAppSchema = v.object({
+  build: v.optional(v.object({ ...OriginSchema.entries, port: v.optional(integer(1, 65_535)) })),
+  release: v.optional(v.object({ command: v.string(), isDeclared: v.boolean() })),
+  stopSeconds: v.record(v.string(), integer(1, STOP_SECONDS.max)),
+  addresses: v.array(v.string()),
+  hashes: v.record(v.string(), v.string()),
+});
+
 export const KeptPlanSchema = v.object({
   app: AppName,
   isPlanned: v.boolean(),
   usesCompose: v.boolean(),
   choices: v.record(v.string(), v.boolean()),
   parts: v.record(v.string(), v.boolean()),
-  apps: v.record(
-    AppName,
-    v.object({
-      build: v.optional(
-        v.object({
-          place: Path,
-          dockerfile: Path,
-          stage: v.optional(v.pipe(v.string(), v.regex(/^[\w.-]+$/))),
-          port: v.optional(integer(1, 65_535)),
-        }),
-      ),
-      release: v.optional(v.object({ command: v.string(), isDeclared: v.boolean() })),
-      stopSeconds: v.record(v.string(), integer(1, STOP_SECONDS.max)),
-      addresses: v.array(v.string()),
-      hashes: v.record(v.string(), v.string()),
-    }),
-  ),
+  apps: v.record(AppName, PlannedAppSchema),
+  renamed: v.optional(v.record(v.string(), v.string())),
   shown: v.array(v.string()),
 });
 
@@ -47,7 +53,14 @@ export const PLAN_CALLS = {
   readPlan: {
     ...common,
     input: OfApp,
-    result: v.object({ plan: v.optional(KeptPlanSchema), builtOn: v.optional(v.string()) }),
+    result: v.object({
+      plan: v.optional(KeptPlanSchema),
+      builtOn: v.optional(v.string()),
+      /** That of the current release. */
+      origin: v.optional(OriginSchema),
+      /** Every node has an agent of `PREPARE_VERSION`. */
+      canPrepare: v.optional(v.boolean()),
+    }),
   },
   keepPlan: {
     ...common,

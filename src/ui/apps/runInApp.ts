@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import type { AppRules } from '../../core/model/appRules';
+import type { FoundApp } from '../calls/findApp';
 import { appCommand } from '../calls/frames';
 import { showInputBox } from '../dialogs';
 import { withProgress } from '../progress';
@@ -18,14 +19,27 @@ export const runInApp = appCommand(
         core.apps.run(cluster.id, app, command, context),
       );
     }
-    const pty = new AppCommandTerminal();
-    // The terminal's name leaves out the command, which may contain a secret.
-    const options = { name: `Command in ${app}`, pty, iconPath: new vscode.ThemeIcon('play'), isTransient: true };
-    openClusterTerminal(core, { clusterId: cluster.id }, options);
-    await pty.run(async (context) => (await core.apps.run(cluster.id, app, command, context, pty)).exitCode);
+    await runInAppTerminal({ core, cluster, app }, command);
     return undefined;
   },
 );
+
+/** Resolves with the exit code. `built` is the id of an image that a deploy has not released yet. */
+export async function runInAppTerminal(
+  { core, cluster, app }: FoundApp,
+  command: string,
+  built?: string,
+): Promise<number> {
+  const pty = new AppCommandTerminal();
+  // The terminal's name leaves out the command, which may contain a secret.
+  const options = { name: `Command in ${app}`, pty, iconPath: new vscode.ThemeIcon('play'), isTransient: true };
+  openClusterTerminal(core, { clusterId: cluster.id }, options);
+  let exitCode = 0;
+  await pty.run(
+    async (context) => (exitCode = (await core.apps.run(cluster.id, app, command, context, pty, built)).exitCode),
+  );
+  return exitCode;
+}
 
 const askForCommand = (rules: AppRules, app: string): Thenable<string | undefined> =>
   showInputBox({

@@ -51,17 +51,13 @@ export async function mayRelease(found: FoundApp): Promise<boolean> {
 /** By cluster and app: the data that the user has given up, until a release has erased it. */
 const givenUp = new Map<string, string>();
 
+const keyOf = ({ cluster, app }: FoundApp): string => `${cluster.id}/${app}`;
+
 /** For a deploy. One that has failed and is repeated does not ask about the same files again. */
-export async function askingOnce<T>(
-  found: FoundApp,
-  deploy: (ask: (data: readonly AppWarning[]) => Promise<boolean>) => Promise<T>,
-): Promise<T> {
-  const key = `${found.cluster.id}/${found.app}`;
-  const deployed = await deploy(async (data) => {
-    const isAllowed = givenUp.get(key) === nameData(data) || (await mayErase(found, data, 'Deploy'));
-    if (isAllowed) givenUp.set(key, nameData(data));
-    return isAllowed;
-  });
-  givenUp.delete(key);
-  return deployed;
+export async function mayEraseOnce(found: FoundApp, data: readonly AppWarning[]): Promise<boolean> {
+  const isAllowed = givenUp.get(keyOf(found)) === nameData(data) || (await mayErase(found, data, 'Deploy'));
+  if (isAllowed) givenUp.set(keyOf(found), nameData(data));
+  return isAllowed;
 }
+
+export const noteErased = (found: FoundApp): void => void givenUp.delete(keyOf(found));

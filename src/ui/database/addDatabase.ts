@@ -146,8 +146,7 @@ async function confirmAndAdd(
   const choices = { inherit: kept.length > 0, replace: replaced.length > 0 };
   if (choices.inherit && !(await confirmInherit(found, kept))) return false;
   if (choices.replace && !(await confirmReplace(found, replaced))) return false;
-  if (plan.setup?.hasSmallNodes === true && isBilled(cluster) && !(await resize(found, plan.setup.nodeMb)))
-    return false;
+  if (!(await resizeForDatabase(found, plan))) return false;
   await withProgress(`Adding a database to ${app}`, async (context) => {
     const names = wanted.flatMap((each) => (each === plan ? [] : furtherNameOf(each.app)));
     if (wanted.includes(plan)) await core.databases.add(cluster.id, app, context, choices);
@@ -170,11 +169,14 @@ const confirmReplace = ({ cluster, app }: FoundApp, variables: readonly string[]
     'Replace',
   );
 
-/** Resolves with whether the nodes are large enough afterwards. */
-async function resize(found: FoundApp, nodeMb: number): Promise<boolean> {
+/** Offers larger nodes if a database needs them. Resolves with whether they are large enough afterwards. */
+export async function resizeForDatabase(found: FoundApp, plan?: DatabasePlan): Promise<boolean> {
+  if (!isBilled(found.cluster)) return true;
+  const { setup } = plan ?? (await readPlan(found));
+  if (setup?.hasSmallNodes !== true) return true;
   const detail =
     'The nodes are resized one at a time, after you have confirmed the new price. Then the database is added.';
-  if (!(await confirm(describeSmallNodes(nodeMb), detail, 'Resize Nodes…'))) return false;
+  if (!(await confirm(describeSmallNodes(setup.nodeMb), detail, 'Resize Nodes…'))) return false;
   await vscode.commands.executeCommand('deis.cluster.resizeNodes', new Target(found.cluster.id));
   await found.core.refresh(found.cluster.id);
   return (await readPlan(found)).setup?.hasSmallNodes !== true;

@@ -1,21 +1,15 @@
 /** Gives the apps of a plan what it lists. Each step skips what exists, so a plan can be applied again after a failure. */
 import { chosenLines, type Line, type Plan } from '../../core/deploy/plan/plan';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { DeploySource } from '../../core/ports/apps';
+import type { AppChanges } from '../../core/ports/apps';
 import type { Services } from '../calls/services';
-import { addPlannedDatabases } from '../database/addDatabase';
+import { addPlannedDatabases, resizeForDatabase } from '../database/addDatabase';
 import { confirm } from '../dialogs';
 import { addPlannedFolder } from '../folders/addFolder';
 import { withProgress } from '../progress';
 import type { Agreed } from './askForPlan';
 import type { FoundApp } from '../calls/findApp';
-import type { KeptPlan } from '../../core/model/keptPlan';
-import { noteInWorkspace, rememberPlan } from './planMemory';
-
-export interface AppSource {
-  readonly app: string;
-  readonly source: DeploySource;
-}
+import type { AppSource } from './deployment';
 
 async function addRedis({ core, cluster, app }: FoundApp): Promise<boolean> {
   const { existing, hasOwnValue } = await withProgress(`Checking ${cluster.name}`, ({ signal }) =>
@@ -40,21 +34,37 @@ async function addRedis({ core, cluster, app }: FoundApp): Promise<boolean> {
   return true;
 }
 
-/** It asks only about data that an earlier app has left, about a bucket, and about the price of larger nodes. False: the user has cancelled. */
-export async function applyPlan(
+/**
+ * The part before the builds, which changes no running app. If the rest is cancelled, no private app is public, and no database is without
+ * the keys of its app. Resolves with what the apps lacked. Undefined: the user has cancelled.
+ */
+export async function createApps(
   services: Services,
   cluster: ClusterSnapshot,
-  { plan, edits, kept }: Agreed & { readonly kept: KeptPlan },
+  { plan, edits }: Agreed,
+): Promise<Map<string, AppChanges> | undefined> {
+  const core = await services.operator.get();
+  const { id } = cluster;
+  for (const { app, exists } of chosenLines(plan, 'app'))
+    if (!exists) await withProgress(`Creating ${app}`, (context) => core.apps.create(id, app, context));
+  const lacking = await withProgress(`Configuring ${plan.app}`, (context) =>
+    core.plans.configure(id, plan, edits, context, true),
+  );
+  // The build may need the memory of the larger nodes too.
+  const database = chosenLines(plan, 'database').find(({ isDone }) => !isDone);
+  return database === undefined || (await resizeForDatabase({ core, cluster, app: database.app }))
+    ? lacking
+    : undefined;
+}
+
+/** The part after the builds. It asks only about data that an earlier app has left, and about a bucket. False: the user has cancelled. */
+export async function addStores(
+  services: Services,
+  cluster: ClusterSnapshot,
+  { plan, edits }: Agreed,
   canAsk: boolean,
 ): Promise<boolean> {
   const core = await services.operator.get();
-  const { id } = cluster;
-  await noteInWorkspace(services, id, kept);
-  for (const { app, exists } of chosenLines(plan, 'app'))
-    if (!exists) await withProgress(`Creating ${app}`, (context) => core.apps.create(id, app, context));
-  await rememberPlan(services, id, kept);
-  // If the rest is cancelled, no private app is public, and no database is without the keys of its app.
-  await withProgress(`Configuring ${plan.app}`, (context) => core.plans.configure(id, plan, edits, context, true));
   for (const line of chosenLines(plan, 'database', 'redis', 'folder')) {
     const { app, isDone } = line;
     const found = { core, cluster, app };
@@ -62,7 +72,7 @@ export async function applyPlan(
     if (line.kind === 'redis' && !isDone && !(await addRedis(found))) return false;
     if (line.kind === 'folder' && !isDone && !(await addPlannedFolder(found, line.path, canAsk))) return false;
   }
-  await withProgress(`Configuring ${plan.app}`, (context) => core.plans.configure(id, plan, edits, context));
+  await withProgress(`Configuring ${plan.app}`, (context) => core.plans.configure(cluster.id, plan, edits, context));
   return true;
 }
 

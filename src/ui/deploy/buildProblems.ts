@@ -2,10 +2,12 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { linesOf, type BuildFailure, type DockerfileProblem } from '../../core/deploy/dockerfile';
+import type { FolderFailure } from '../../core/deploy/folderDeploy';
 import { ClusterError } from '../../core/model/errors';
 import { decodeText } from '../../core/parse/lines';
 import type { DeploySource } from '../../core/ports/apps';
 import type { Services } from '../calls/services';
+import type { AppSource } from './deployment';
 
 /** Created with the first problem. */
 let collection: vscode.DiagnosticCollection | undefined;
@@ -18,22 +20,27 @@ export async function findDockerfile({ operator }: Services, source: DeploySourc
   return await (await operator.get()).deploys.locateDockerfile(source.folder, name).catch(() => undefined);
 }
 
-/** Clears the Dockerfile's entries in Problems. If `build` fails at its lines, they get new ones. */
+/** Clears the entries of the Dockerfiles in Problems. If `build` fails at the lines of one, they get new ones. */
 export async function withBuildProblems<T>(
   services: Services,
-  source: DeploySource,
+  sources: readonly AppSource[],
   build: () => Promise<T>,
 ): Promise<T> {
-  const file = await findDockerfile(services, source);
-  if (file === undefined) return await build();
-  following.get(file)?.dispose();
-  const built = await readLines(file);
+  const files = [];
+  for (const { app, source } of sources) {
+    const file = await findDockerfile(services, source);
+    if (file === undefined) continue;
+    following.get(file)?.dispose();
+    files.push({ app, file, built: await readLines(file) });
+  }
   try {
     return await build();
   } catch (error) {
-    const failure: Partial<BuildFailure> = ClusterError.is(error, 'buildFailed') ? error : {};
-    const { line, message = '', problems = [] } = failure;
-    if (line !== undefined) await follow(services, file, (now) => locate({ line, message }, problems, built, now));
+    const failure: Partial<BuildFailure> & FolderFailure = ClusterError.is(error, 'buildFailed') ? error : {};
+    const { line, message = '', problems = [], failedApp = sources[0]?.app } = failure;
+    const failed = files.find(({ app }) => app === failedApp);
+    if (line !== undefined && failed !== undefined)
+      await follow(services, failed.file, (now) => locate({ line, message }, problems, failed.built, now));
     throw error;
   }
 }

@@ -20,18 +20,21 @@ export const samplePath = ({ context }: Services): string => context.asAbsoluteP
 
 /** @throws ClusterError invalidInput */
 export function readDeployArguments(services: Services, args: Arguments): DeployArguments {
-  args.allow('cluster', 'app', ...SOURCES, 'way', 'changes', 'port', 'login', 'context', 'plan');
+  args.allow('cluster', 'app', ...SOURCES, 'way', 'changes', 'port', 'login', 'context', 'dockerfile', 'plan');
   const app = args.string('app');
   const given = SOURCES.filter((name) => args.has(name) && args.value(name) !== false);
   if (given.length !== 1) throw invalidInput('Pass exactly one of "folder", "image" and "sample".');
   const [kind] = given;
   if (
     args.boolean('plan', false) &&
-    (kind !== 'folder' || ['way', 'changes', 'port', 'context'].some((name) => args.has(name)))
+    (kind !== 'folder' || ['way', 'changes', 'port', 'context', 'dockerfile'].some((name) => args.has(name)))
   )
-    throw invalidInput('"plan" can only be used with "folder", and without "way", "changes", "port" and "context".');
+    throw invalidInput(
+      '"plan" can only be used with "folder", and without "way", "changes", "port", "context" and "dockerfile".',
+    );
   const port = args.has('port') ? { port: args.integer('port', { min: 1, max: MAX_PORT, fallback: 0 }) } : {};
-  if (args.has('context') && kind !== 'folder') throw invalidInput('"context" can only be used with "folder".');
+  for (const name of ['context', 'dockerfile'])
+    if (args.has(name) && kind !== 'folder') throw invalidInput(`"${name}" can only be used with "folder".`);
   if (kind === 'image') {
     const image = args.string('image');
     const login = args.has('login') ? { login: readLogin(args.value('login')) } : {};
@@ -45,21 +48,29 @@ export function readDeployArguments(services: Services, args: Arguments): Deploy
   const folder = args.absolutePath('folder');
   const way = args.has('way') ? args.oneOf('way', ['docker', 'git'], 'docker') : undefined;
   const context = args.has('context') ? { context: args.absolutePath('context') } : {};
+  const named = args.has('dockerfile') ? { dockerfile: readDockerfile(args) } : {};
   const withChanges = args.boolean('changes', true);
   return {
     app,
     ...(args.boolean('plan', false) && { planned: folder }),
     async source() {
       const { deploys } = await services.operator.get();
-      const isDocker = way === undefined ? await deploys.hasDockerfile(folder) : way === 'docker';
-      if (isDocker) return { kind: 'docker', folder, ...context, ...port };
-      const [extra] = Object.keys({ ...port, ...context });
+      const isDocker =
+        way === undefined ? 'dockerfile' in named || (await deploys.hasDockerfile(folder)) : way === 'docker';
+      if (isDocker) return { kind: 'docker', folder, ...named, ...context, ...port };
+      const [extra] = Object.keys({ ...port, ...context, ...named });
       if (extra !== undefined)
         throw invalidInput(`"${extra}" is for a Dockerfile that is built on a node, not for git push.`);
       requireTrust();
       return { kind: 'git', folder, withChanges };
     },
   };
+}
+
+function readDockerfile(args: Arguments): string {
+  const name = args.string('dockerfile');
+  if (/^[^/\\]{1,255}$/.test(name)) return name;
+  throw invalidInput('"dockerfile" must be the name of a file in "folder", such as "Dockerfile.production".');
 }
 
 function readLogin(value: unknown): RegistryLogin {

@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import type { Advice, Fix } from '../../core/deploy/failureAdvice';
+import type { FolderFailure } from '../../core/deploy/folderDeploy';
 import { splitCommand } from '../../core/model/appSettings';
 import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
@@ -7,11 +8,12 @@ import { showError, showInputBox } from '../dialogs';
 import { withProgress } from '../progress';
 import { reportError } from '../reportError';
 import type { Target } from '../target';
+import type { Again } from './deployment';
 
 export interface FailedDeploy {
   readonly target: Target;
   readonly showOutput: () => void;
-  readonly deployAgain: (counts?: Readonly<Record<string, number>>) => Promise<void>;
+  readonly deployAgain: (how: Pick<Again, 'counts' | 'asksForSchema'>) => Promise<void>;
 }
 
 const SHOW = 'Show Output';
@@ -28,6 +30,8 @@ function titleOf(fix: Fix | undefined): string {
       return `Add Redis and ${AGAIN}`;
     case 'addReleaseCommand':
       return `Add Release Command and ${AGAIN}…`;
+    case 'pushSchema':
+      return `${AGAIN} and Apply Schema…`;
     case 'runAsWorker':
       return `Run as Worker and ${AGAIN}`;
     case 'setValues':
@@ -40,18 +44,25 @@ function titleOf(fix: Fix | undefined): string {
  * advice.
  */
 export function offerFix(services: Services, outcome: unknown, deploy: FailedDeploy): boolean {
-  const { advice, fix }: Partial<Advice> = typeof outcome === 'object' ? { ...outcome } : {};
+  const {
+    advice,
+    fix,
+    outcome: state = '',
+  }: Partial<Advice> & FolderFailure = typeof outcome === 'object' ? { ...outcome } : {};
   if (advice === undefined) return false;
   const { target } = deploy;
   const isReleased = !(outcome instanceof Error);
   if (!isReleased) services.log.error('A deploy failed', outcome);
   const offer = async (): Promise<void> => {
     const start = isReleased ? 'The app is released, but does not work yet.' : 'The deploy failed.';
-    const chosen = await showError(`${start} ${advice}`, titleOf(fix), isReleased ? LOGS : SHOW);
+    const chosen = await showError(`${start} ${advice} ${state}`.trim(), titleOf(fix), isReleased ? LOGS : SHOW);
     if (chosen === SHOW) deploy.showOutput();
     if (chosen === LOGS) await vscode.commands.executeCommand('deis.app.showLogs', target);
     if (chosen === titleOf(fix) && (fix === undefined || (await apply(services, fix, target))))
-      await deploy.deployAgain(fix?.kind === 'runAsWorker' ? { web: 0, worker: 1 } : undefined);
+      await deploy.deployAgain({
+        ...(fix?.kind === 'runAsWorker' && { counts: { web: 0, worker: 1 } }),
+        asksForSchema: fix?.kind === 'pushSchema',
+      });
   };
   // Not awaited: a notification may stay open for hours.
   offer().catch((error: unknown) => reportError(error, services.log, target));
@@ -64,7 +75,7 @@ async function apply({ operator }: Services, fix: Fix, target: Target): Promise<
   const cluster = operator.find(target.clusterId);
   const app = target.app?.name;
   // The deploy then says that the cluster is gone.
-  if (cluster === undefined || app === undefined) return true;
+  if (cluster === undefined || app === undefined || fix.kind === 'pushSchema') return true;
   if (fix.kind === 'setValues') return await setValues({ core, cluster, app }, fix.values);
   if (fix.kind === 'addReleaseCommand') return await addReleaseCommand({ core, cluster, app }, fix.command);
   if (fix.kind === 'runAsWorker') return await setCommand({ core, cluster, app }, 'worker', fix.command);

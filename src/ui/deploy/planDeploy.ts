@@ -12,7 +12,9 @@ import { askForApp, askForSource, nameOf } from './deployQuestions';
 import { findLastDeploy, type LastDeploy } from '../apps/lastDeploys';
 import { saveEditors } from '../localFiles';
 import { offerDockerfile } from './offerDockerfile';
-import { planFolder, readFolder, type Deployment } from './planFolder';
+import type { Deployment } from './deployment';
+import { planFolder } from './planFolder';
+import { findPlannedWay, readFolder } from './readPlan';
 import { askForWay, wayOf, type Way } from './ways';
 
 export interface DeployPlan extends Deployment {
@@ -51,7 +53,8 @@ export async function planDeploy(
     way.folder !== samplePath(services) &&
     (existing === undefined || hasAbility(existing, 'databases'))
   ) {
-    const folder = await readFolder(services, way);
+    const meant = ofRow === undefined ? way : await findPlannedWay(services, existing, ofRow, way);
+    const folder = await readFolder(services, meant);
     if (folder === undefined) return undefined;
     // The plan shows the name, so it is only asked for if that could mean an app that exists.
     const isFree = (name: string): boolean => last === undefined && !asksWhere && !apps.includes(name);
@@ -63,6 +66,7 @@ export async function planDeploy(
         app: named.app,
         isNamed: ofRow !== undefined,
         asksWhere,
+        isFile: way.isFile,
       }));
     return (
       deployment && {

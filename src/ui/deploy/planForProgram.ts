@@ -1,6 +1,7 @@
 /** The plan for programs, which are asked nothing. */
 import { stat } from 'node:fs/promises';
 import path from 'node:path';
+import * as vscode from 'vscode';
 import { chosenLines, describeForProgram, type Plan } from '../../core/deploy/plan/plan';
 import { hasAbility } from '../../core/model/abilities';
 import { refuse, suggestAppName } from '../../core/model/appRules';
@@ -12,10 +13,11 @@ import { isPlatformInstalled } from '../../core/model/units';
 import { findLastDeploy } from '../apps/lastDeploys';
 import type { Command, Services } from '../calls/services';
 import { withProgress } from '../progress';
-import { applyPlan, sourcesOf, type AppSource } from './applyPlan';
+import { sourcesOf } from './applyPlan';
+import type { Deployment } from './deployment';
 import { findCluster } from './deployCluster';
 import { writeFiles } from './offerDockerfile';
-import { readPlan } from './planFolder';
+import { findPlannedWay, readPlan } from './readPlan';
 import { followFiles } from './followFiles';
 
 async function planFor(services: Services, folder: string, cluster: ClusterSnapshot | undefined, app: string) {
@@ -25,9 +27,10 @@ async function planFor(services: Services, folder: string, cluster: ClusterSnaps
   refuse(plans.rules.appNameProblem(app));
   if ((await stat(folder).catch(() => undefined))?.isDirectory() !== true)
     throw invalidInput(`${folder} is not a folder.`);
-  const facts = await plans.readFolder(folder);
+  const way = await findPlannedWay(services, cluster, app, { kind: 'docker', folder });
+  const facts = await plans.readFolder(way.folder, way.dockerfile);
   const lacksBucket = cluster !== undefined && !isOnComputer(cluster);
-  return { facts, ...(await readPlan(services, facts, cluster, { app, lacksBucket })) };
+  return await readPlan(services, { facts, folder: way.folder }, cluster, { app, lacksBucket, canAsk: false });
 }
 
 /** Changes nothing. */
@@ -73,31 +76,48 @@ async function refuseQuestions({ operator }: Services, cluster: ClusterSnapshot,
   }
 }
 
-/** Applies the plan unless the app has a release. Resolves with what is to be deployed, the folder's own app last. */
+/** Writes the Dockerfiles that the deployed apps lack. @throws ClusterError invalidInput */
+async function writeDockerfiles(services: Services, cluster: ClusterSnapshot, plan: Plan): Promise<void> {
+  const { plans } = await services.operator.get();
+  const deployed = sourcesOf(plan, !plan.isReleased).map(({ app }) => app);
+  if (deployed.at(-1) !== plan.app) refuse(plan.refusals.map(({ text }) => text).join(' '));
+  const lines = chosenLines(plan, 'dockerfile').filter(({ app }) => deployed.includes(app));
+  for (const { app, folder, drafts } of lines) {
+    const isMissing = await withProgress(`Reading the plan of ${app}`, (context) =>
+      plans.hasOwnDockerfile(cluster.id, app, drafts[0].dockerfile, context),
+    );
+    if (isMissing)
+      throw invalidInput(
+        `Nothing was deployed. ${app} is built from a Dockerfile that ${folder} lacks. Bring that back, or run Deploy This Folder in the window to write a new one.`,
+      );
+  }
+  for (const { folder, drafts } of lines) await writeFiles(folder, drafts[0]);
+}
+
+/** Applies the plan unless the app has a release. */
 export async function applyForProgram(
   services: Services,
   folder: string,
   cluster: ClusterSnapshot,
   app: string,
-): Promise<{ sources: AppSource[]; notices: string[] }> {
-  const { facts, edits, plan, memory, isPart } = await planFor(services, folder, cluster, app);
+): Promise<Deployment & { readonly notices?: string[] }> {
+  const { deploys } = await services.operator.get();
+  const read = await planFor(services, folder, cluster, app);
+  const { facts, edits, plan, memory } = read;
+  const alone = { cluster, app, source: { kind: 'docker', folder } } as const;
+  if (plan.isReleased && (read.isPart || memory?.isPlanned === false)) {
+    const { source } = await withProgress(`Reading the plan of ${app}`, ({ signal }) =>
+      deploys.findBuild(cluster.id, app, alone.source, signal),
+    );
+    if ((await deploys.locateDockerfile(source.folder, source.dockerfile)) !== undefined) return alone;
+  }
   if (!plan.isReleased) await refuseQuestions(services, cluster, plan);
   else if (memory?.usesCompose === true) refuse(facts.refusals[0]?.text);
-  const sources = sourcesOf(plan, !plan.isReleased);
-  if (sources.at(-1)?.app !== app) refuse(plan.refusals.map(({ text }) => text).join(' '));
-  for (const line of chosenLines(plan, 'dockerfile'))
-    if (sources.some((each) => each.app === line.app)) await writeFiles(line.folder, line.drafts[0]);
-  if (plan.isReleased) {
-    const followed =
-      isPart || memory?.isPlanned === false
-        ? undefined
-        : await followFiles(services, cluster.id, { folder, facts, plan, memory }, false);
-    return followed ?? { sources, notices: [] };
-  }
+  await writeDockerfiles(services, cluster, plan);
   // A folder that only lacks its bucket is not remembered as declined.
   const lines = plan.lines.filter(({ kind, isChosen }) => isChosen || kind !== 'folder');
-  const { plans } = await services.operator.get();
-  const kept = plans.toKept(facts, { ...plan, lines }, memory, { isPlanned: true, isApplied: true });
-  await applyPlan(services, cluster, { plan, edits, kept }, false);
-  return { sources, notices: [] };
+  const agreed = !plan.isReleased && { agreed: { plan: { ...plan, lines }, edits } };
+  const planned = await followFiles(services, cluster, read, { canAsk: false, ...agreed });
+  if (planned === undefined) throw new vscode.CancellationError();
+  return { ...alone, planned, notices: planned.notices };
 }

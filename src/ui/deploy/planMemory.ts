@@ -3,7 +3,7 @@ import type { Services } from '../calls/services';
 import type { KeptPlan } from '../../core/model/keptPlan';
 import { withProgress } from '../progress';
 
-/** The workspace has a copy of each plan, for an app that does not exist yet and for a cluster with old agents. */
+/** The workspace has a copy of each plan, for a cluster with old agents, and for an app that was destroyed. */
 const keyOf = (clusterId: string, app: string): string => `deploy.plan:${clusterId}/${app}`;
 
 /** Version 0.4.0 stored only these fields. */
@@ -19,13 +19,10 @@ export async function recallPlan(services: Services, clusterId: string, app: str
   return kept ?? (stored && { app, parts: {}, apps: {}, shown: [], ...stored });
 }
 
-export const noteInWorkspace = ({ context }: Services, clusterId: string, kept: KeptPlan): Thenable<void> =>
-  context.workspaceState.update(keyOf(clusterId, kept.app), kept);
-
 /** The app must exist. */
 export async function rememberPlan(services: Services, clusterId: string, kept: KeptPlan): Promise<void> {
   const { plans } = await services.operator.get();
-  await noteInWorkspace(services, clusterId, kept);
+  await services.context.workspaceState.update(keyOf(clusterId, kept.app), kept);
   await withProgress(`Storing the plan of ${kept.app}`, (context) => plans.keep(clusterId, kept, context));
 }
 
@@ -44,3 +41,12 @@ export function recallEdits({ lines, isReleased }: Plan, memory: KeptPlan | unde
     (isReleased && !unfinished.includes(app) ? memory?.choices[id] !== undefined : memory?.choices[id] === false);
   return new Map(lines.filter(isOut).map(({ id }) => [id, { isChosen: false }]));
 }
+
+/** Notes about values are remembered only here, because the cluster must not learn of a value that was not sent. */
+const toldKeyOf = (clusterId: string, app: string): string => `deploy.told:${clusterId}/${app}`;
+
+export const recallTold = ({ context }: Services, clusterId: string, app: string): string[] =>
+  context.workspaceState.get(toldKeyOf(clusterId, app)) ?? [];
+
+export const rememberTold = ({ context }: Services, clusterId: string, app: string, told: string[]): Thenable<void> =>
+  context.workspaceState.update(toldKeyOf(clusterId, app), told);

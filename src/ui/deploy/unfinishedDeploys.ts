@@ -6,6 +6,8 @@ export interface UnfinishedDeploy {
   readonly clusterId: string;
   readonly app: string;
   readonly source: DeploySource;
+  /** `source` is the folder of a plan. */
+  readonly isPlanned?: true;
 }
 
 const KEY = 'deploy.unfinished';

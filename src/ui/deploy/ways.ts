@@ -15,6 +15,8 @@ export interface FolderWay {
   readonly kind: 'docker' | 'git' | 'bare';
   readonly folder: string;
   readonly dockerfile?: string | undefined;
+  /** The user has pointed at the Dockerfile itself. */
+  readonly isFile?: boolean | undefined;
   /** The deploy to repeat. */
   readonly last?: LastDeploy | undefined;
   /** From a plan. */
@@ -39,7 +41,13 @@ export async function wayOf(services: Services, resource: vscode.Uri): Promise<F
   const usual = await deploys.locateDockerfile(folder);
   if (!found.isDirectory()) {
     const dockerfile = usual === file || path.basename(file) === 'Dockerfile' ? undefined : path.basename(file);
-    return { kind: 'docker', folder, dockerfile, last: known.find((last) => last.dockerfile === dockerfile) };
+    return {
+      kind: 'docker',
+      folder,
+      dockerfile,
+      isFile: true,
+      last: known.find((last) => last.dockerfile === dockerfile),
+    };
   }
   const possible: LastDeploy[] = [];
   for (const last of known.filter(({ dockerfile }) => usual === undefined || dockerfile === undefined)) {

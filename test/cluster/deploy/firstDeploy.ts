@@ -47,27 +47,30 @@ export async function planOf({ operator: { plans }, id }: OpenCluster, app: stri
 
 type OnOutput = (text: string) => void;
 
-/** Gives the app's address. After a failure, it prints the end of the output. */
-export async function release(
-  cluster: OpenCluster,
-  app: string,
-  source: DeploySource,
-  onOutput?: OnOutput,
-): Promise<string> {
+/** After a failure, it prints the end of the output. */
+async function printingFailure<T>(onOutput: OnOutput | undefined, work: (write: OnOutput) => Promise<T>): Promise<T> {
   let output = '';
-  const write = (text: string): void => {
-    output += text;
-    onOutput?.(text);
-  };
   try {
-    return (await deploy(cluster, app, source, { write })).address;
+    return await work((text) => {
+      output += text;
+      onOutput?.(text);
+    });
   } catch (error) {
     process.stderr.write(output.slice(-6000));
     throw error;
   }
 }
 
-/** Carries out the plan as it is offered, in the steps of the window. */
+/** Gives the app's address. */
+export const release = (
+  cluster: OpenCluster,
+  app: string,
+  source: DeploySource,
+  onOutput?: OnOutput,
+): Promise<string> =>
+  printingFailure(onOutput, async (write) => (await deploy(cluster, app, source, { write })).address);
+
+/** Carries out the plan as it is offered, or accepts the edits of a later deploy, in the steps of the window. */
 export async function deployPlan(
   cluster: OpenCluster,
   app: string,
@@ -75,23 +78,43 @@ export async function deployPlan(
   onOutput?: OnOutput,
 ): Promise<string> {
   const { operator, id } = cluster;
+  const { plans } = operator;
+  const { existing } = await plans.readApps(id, app, context.signal);
   const plan = await planOf(cluster, app, folder);
   assert.deepEqual([plan.refusals, chosenLines(plan, 'missing')], [[], []]);
   for (const { drafts } of chosenLines(plan, 'dockerfile')) {
     writeFileSync(`${folder}/Dockerfile`, drafts[0].dockerfile);
     writeFileSync(`${folder}/.dockerignore`, drafts[0].dockerignore ?? '');
   }
-  await operator.apps.create(id, app, context);
-  const facts = await operator.plans.readFolder(folder);
-  await operator.plans.keep(
+  const apps = chosenLines(plan, 'app').reverse();
+  for (const line of apps) if (!line.exists) await operator.apps.create(id, line.app, context);
+  const agreed = plan.isReleased ? undefined : await plans.configure(id, plan, new Map(), context, true);
+  const facts = await plans.readFolder(folder);
+  const memory = await plans.recall(id, app, context);
+  const review = await plans.review(
     id,
-    operator.plans.toKept(facts, plan, undefined, { isPlanned: true, isApplied: true }),
+    folder,
+    { facts, plan, memory, renamed: {}, existing, agreed, told: [] },
     context,
   );
-  await operator.plans.configure(id, plan, new Map(), context, true);
-  if (chosenLines(plan, 'database').length > 0) await operator.databases.add(id, app, context);
-  await operator.plans.configure(id, plan, new Map(), context);
-  return await release(cluster, app, chosenLines(plan, 'app')[0]?.deploys ?? assert.fail(), onOutput);
+  const { kept, changes } = review.conclude('accepted');
+  const deploys = apps.map((line) => ({
+    app: line.app,
+    source: line.deploys ?? assert.fail(),
+    planned: kept.apps[line.app],
+    changes: changes.get(line.app) ?? assert.fail(),
+  }));
+  async function beforeRelease(): Promise<string[]> {
+    for (const line of chosenLines(plan, 'database'))
+      if (!line.isDone) await operator.databases.add(id, line.app, context);
+    await plans.configure(id, plan, new Map(), context);
+    await plans.keep(id, kept, context);
+    return [];
+  }
+  return await printingFailure(onOutput, async (write) => {
+    const steps = { signal: context.signal, contextOf: () => ({ ...context, write }), beforeRelease };
+    return (await operator.deploys.deployFolder(id, deploys, steps)).at(-1)?.address ?? '';
+  });
 }
 
 /** Deploys the folder again. Gives the growth of a registry, the whole time, and that of the framework's own build in it. */

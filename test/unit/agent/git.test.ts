@@ -6,6 +6,7 @@ import path from 'node:path';
 import { after, describe, it } from 'node:test';
 import type { Agent } from '../../../src/agent/apps/agent';
 import type { State } from '../../../src/agent/cluster/records';
+import { choosePort } from '../../../src/agent/git/choosePort';
 import { packCommit } from '../../../src/agent/git/hook';
 import { describeRelease, handlePush } from '../../../src/agent/git/pushes';
 import { appOfCommand } from '../../../src/agent/git/session';
@@ -48,11 +49,10 @@ describe('A pushed commit', { skip: process.platform === 'win32' && 'needs a POS
     for (const words of [['init', '-q', '-b', 'main'], ['add', '-A'], more, ['commit', '-qm', '1']]) git(...words);
     git('clone', '-q', '--bare', '.', `${folder}.git`);
     const warnings: string[] = [];
-    const { packed, port, publicValues } = await packCommit(`${folder}.git`, 'HEAD', {
-      freeBytes,
-      warn: (text) => warnings.push(text),
-    });
-    return { names: packed.names, port, publicValues, warnings };
+    const warn = (text: string): number => warnings.push(text);
+    const prepared = await packCommit(`${folder}.git`, 'HEAD', { freeBytes, warn });
+    const port = choosePort(prepared, {}, warn);
+    return { names: prepared.packed.names, port, publicValues: prepared.publicValues, warnings };
   }
 
   it('is packed as its folder would be, whatever .gitattributes leaves out of archives', async () => {

@@ -12,7 +12,7 @@ import { findContext, fromContext } from '../../../src/core/deploy/buildContext'
 import { createDeployOperations } from '../../../src/core/deploy/deployOperations';
 import { findWindowsScripts } from '../../../src/core/deploy/windowsScripts';
 import type { OperatorParts } from '../../../src/core/operations/operatorParts';
-import { checkBuilder } from '../../../src/platforms/swarm/deploy/deployer';
+import { checkBuilder } from '../../../src/platforms/swarm/deploy/sendSource';
 import { AgentFailure } from '../../../src/platforms/swarm/client';
 
 type Files = Record<string, string | Buffer>;

@@ -4,7 +4,7 @@ import { BUILD, UNREAD_STREAM } from './fakes/fakeCluster';
 import type { Build, AppRecord } from '../../../src/agent/cluster/records';
 import type { ChangeKind } from '../../../src/agent/apps/changeKind';
 import { isReleaseCommandDue } from '../../../src/agent/apps/releaseCommand';
-import { refusePushByOldAgent } from '../../../src/platforms/swarm/apps/agentApps';
+import { interactivePushOf } from '../../../src/core/model/releaseCommands';
 
 const PUSH_OF_VERSION_04 = `cd web && sed -i 's/strict: *true/strict: false/' drizzle.config.ts && npx drizzle-kit push 2>&1 | tee /tmp/push && grep -qE 'Changes applied|No changes detected' /tmp/push`;
 const KINDS: ChangeKind[] = ['deploy', 'restore', 'config', 'rollback'];
@@ -43,10 +43,24 @@ describe('The release command', () => {
     }
   });
 
-  it('is not left to an old agent if it is a push and the app has run', () => {
-    const app = { name: 'shop', scale: {}, settings: { commands: [`release: ${PUSH_OF_VERSION_04}`] } };
+  it('is still a push of ours if the user has edited it, also in a release of version 0.5.0', async () => {
+    for (const releaseCommand of [
+      `${PUSH_OF_VERSION_04} && npm run seed`,
+      'npm run a; npx prisma@6 db push --accept-data-loss',
+    ]) {
+      const settings = { commands: [`release: ${releaseCommand}`] };
+      assert.deepEqual(await dueIn({ releaseCommand, isReleaseChosen: false }, { settings }), []);
+    }
+  });
 
-    refusePushByOldAgent(app as never);
-    assert.throws(() => refusePushByOldAgent({ ...app, scale: { web: 3 } } as never), /Run Update Nodes/);
+  it('is offered for a terminal without its other steps, and without the flags that skip its questions', () => {
+    const forms = {
+      [`${PUSH_OF_VERSION_04} && npm run seed`]: 'cd web && npx drizzle-kit push --strict --verbose',
+      'pnpm drizzle-kit push --force --config=db.ts': 'npx drizzle-kit push --config=db.ts --strict --verbose',
+      'npx prisma db push --accept-data-loss --schema a.prisma && node seed': 'npx prisma db push --schema a.prisma',
+      'npm run db:push': 'npm run db:push',
+      'npx prisma migrate deploy && git push': undefined,
+    };
+    for (const [command, form] of Object.entries(forms)) assert.equal(interactivePushOf(command), form);
   });
 });

@@ -1,14 +1,14 @@
-/** Gives the apps in a cluster the values and settings of a plan, or the edits of a later deploy. */
+/** Gives the apps in a cluster the values and settings of a plan. */
 import { randomBytes } from 'node:crypto';
 import { localAddressOf } from '../../apps/appAddresses';
 import type { AppOperations } from '../../apps/appOperations';
 import { DEFAULT_SETTINGS, splitCommand, type AppSettings } from '../../model/appSettings';
 import { LOCAL_DOMAIN } from '../../model/names';
-import { failedInReleaseCommand, type ReleaseOptions } from '../../model/releaseCommands';
 import type { OperationContext } from '../../model/requests';
+import type { AppChanges } from '../../ports/apps';
 import type { PlatformRun } from '../../ports/platform';
 import type { Secret } from '../frameworks/framework';
-import { withEdits, type FileEdit } from './laterEdits';
+import { refersToStore } from './differences';
 import { chosenLines, valueId, type Edits, type Line, type Plan } from './plan';
 
 type Config = Readonly<Record<string, string>>;
@@ -29,7 +29,10 @@ function generate({ bytes, encoding, prefix = '', count = 1 }: Secret): string {
 }
 
 /** Puts in the marks of `hostMark` and `addressMark`. */
-async function readAddresses({ run, domain: known }: OpenCluster, main: string): Promise<(value: string) => string> {
+export async function readAddresses(
+  { run, domain: known }: OpenCluster,
+  main: string,
+): Promise<(value: string) => string> {
   const domain = known ?? run.journal.data.domain ?? LOCAL_DOMAIN;
   const { certificates = [] } = await run.platform.apps.readDetails(run, main);
   const scheme = certificates.some(({ state }) => state === 'issued' || state === 'ordering') ? 'https' : 'http';
@@ -63,39 +66,11 @@ function withLines(current: AppSettings, lines: readonly Line[]): AppSettings {
   return wanted;
 }
 
-/** Sends only the settings that `change` alters. */
-async function changeSettings(
-  { id, apps, context }: OpenCluster,
-  app: string,
-  change: (current: AppSettings) => AppSettings,
-): Promise<void> {
-  const { settings: current = DEFAULT_SETTINGS } = await apps.readDetails(id, app, context.signal);
-  const wanted = change(current);
+function changedSettings(current: AppSettings, wanted: AppSettings): Partial<AppSettings> {
   const names = (Object.keys(wanted) as (keyof AppSettings)[]).filter(
     (name) => String(wanted[name]) !== String(current[name]),
   );
-  const changes = Object.fromEntries(names.map((name) => [name, wanted[name]]));
-  if (names.length > 0) await apps.setSettings(id, app, changes, context);
-}
-
-export async function applyEdits(cluster: OpenCluster, edits: readonly FileEdit[]): Promise<void> {
-  const { id, apps, context } = cluster;
-  for (const app of new Set(edits.map((edit) => edit.app))) {
-    const own = edits.filter((edit) => edit.app === app);
-    await changeSettings(cluster, app, (settings) => withEdits(settings, own));
-
-    const withAddresses = await readAddresses(cluster, app);
-    const values = own
-      .filter(({ kind }) => kind === 'value')
-      .map(({ name, text = '' }) => [name, withAddresses(text)] as const);
-    if (values.length === 0) continue;
-    const set = (options?: ReleaseOptions) => apps.setConfig(id, app, Object.fromEntries(values), context, options);
-    // The old code's release command must not block the deploy that follows, which runs its own.
-    await set().catch(async (error: unknown) => {
-      if (!failedInReleaseCommand(error)) throw error;
-      await set({ skipReleaseCommand: true });
-    });
-  }
+  return Object.fromEntries(names.map((name) => [name, wanted[name]]));
 }
 
 /** The values of the chosen lines that the app lacks, or that the user has typed. */
@@ -104,11 +79,24 @@ const listNewValues = (lines: readonly Line[], config: Config, edits: Edits): [s
     [...values].filter(([name]) => !Object.hasOwn(config, name) || edits.get(valueId(id, name))?.text !== undefined),
   );
 
+/** Before an app has its stores, it can't have references to them. Its internal name comes last, to show that its plan is complete. */
+function beforeStores({ values, settings }: AppChanges): Pick<AppChanges, 'values' | 'settings'> {
+  return {
+    values: Object.fromEntries(Object.entries(values).filter(([, value]) => !refersToStore(value))),
+    settings: Object.fromEntries(Object.entries(settings).filter(([name]) => name !== 'internalName')),
+  };
+}
+
 /**
- * Gives the apps, which must exist, the plan's values and settings. It replaces only what `edits` names. `isEarly`: they have no
- * stores yet, so they get only their privacy and their keys.
+ * Gives the plan's values and settings to its apps that have no release yet. They must exist. It replaces only what `edits` names.
+ * `isEarly`: they have no stores yet. Resolves with what each app lacked, which a running app gets with its next image.
  */
-export async function configure(cluster: OpenCluster, plan: Plan, edits: Edits, isEarly: boolean): Promise<void> {
+export async function configure(
+  cluster: OpenCluster,
+  plan: Plan,
+  edits: Edits,
+  isEarly: boolean,
+): Promise<Map<string, AppChanges>> {
   const { id, run, apps, context } = cluster;
   const withAddresses = await readAddresses(cluster, plan.app);
   const configs = new Map<string, Config>();
@@ -121,16 +109,21 @@ export async function configure(cluster: OpenCluster, plan: Plan, edits: Edits, 
     secrets.set(name, secret);
     return secret;
   };
+  const lacking = new Map<string, AppChanges>();
   for (const [app, config] of configs) {
     const lines = plan.lines.filter((line) => line.app === app);
-    const [own] = chosenLines({ lines }, 'app');
-    // A change of a running app is a release, so it gets all at once.
-    if (isEarly && plan.isReleased && own?.isDone === true) continue;
-    if (isEarly && own?.isPrivate === true) await apps.setSettings(id, app, { isPrivate: true }, context);
-    const values = listNewValues(lines, config, edits)
-      .filter(([, value]) => !isEarly || typeof value !== 'string')
-      .map(([name, value]) => [name, toText(name, value)] as const);
-    if (values.length > 0) await apps.setConfig(id, app, Object.fromEntries(values), context);
-    if (!isEarly) await changeSettings(cluster, app, (settings) => withLines(settings, lines));
+    const { settings: current = DEFAULT_SETTINGS, withImage } = await apps.readDetails(id, app, context.signal);
+    const values = listNewValues(lines, config, edits).map(([name, value]) => [name, toText(name, value)] as const);
+    const changes = {
+      values: Object.fromEntries(values),
+      replaces: {},
+      settings: changedSettings(current, withLines(current, lines)),
+    };
+    lacking.set(app, changes);
+    if (withImage.length > 0) continue;
+    const due = isEarly ? beforeStores(changes) : changes;
+    if (Object.keys(due.settings).length > 0) await apps.setSettings(id, app, due.settings, context);
+    if (Object.keys(due.values).length > 0) await apps.setConfig(id, app, due.values, context);
   }
+  return lacking;
 }

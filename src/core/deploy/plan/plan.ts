@@ -38,8 +38,6 @@ export type Step =
       readonly count: number;
       readonly command: string | undefined;
       readonly stopSeconds?: number | undefined;
-      /** No file lists it, but its framework needs it. */
-      readonly isGuessed?: boolean;
     }
   | { readonly kind: 'release'; readonly command: string | undefined; readonly isDeclared: boolean }
   | {
@@ -112,6 +110,8 @@ export interface Situation {
   readonly edits?: Edits;
   /** The ids of the lines in the kept plan of an app that runs. */
   readonly keptIds?: readonly string[];
+  /** The name that each renamed service had when its app was made. */
+  readonly renamed?: Readonly<Record<string, string>> | undefined;
   /** A shared folder needs a bucket, and there is no user to ask for it. */
   readonly lacksBucket?: boolean;
 }

@@ -1,44 +1,37 @@
+import path from 'node:path';
 import type { AppOperations } from '../../apps/appOperations';
 import { DEFAULT_SETTINGS } from '../../model/appSettings';
 import { PLATFORM_NAMES } from '../../model/cluster';
 import { ignoreOldAgents } from '../../model/errors';
-import { plannedApp, type KeptPlan, type PlannedApp } from '../../model/keptPlan';
+import { chosenDockerfile, currentBuild, plannedApp, type KeptPlan } from '../../model/keptPlan';
 import type { OperationContext } from '../../model/requests';
 import type { SendRequest } from '../../operations/ask';
 import type { OperatorParts } from '../../operations/operatorParts';
-import type { FolderReader } from '../../ports/programs';
-import { hasStage } from '../stages';
-import { applyEdits, configure, type OpenCluster } from './configure';
+import { canBuild, hashDockerfile, hasFolder, placeInRepository } from '../origin';
+import { configure, readAddresses, type OpenCluster } from './configure';
 import { toKeptPlan } from './keptPlan';
-import { reviewEdits, type FileEdit } from './laterEdits';
+import { reviewEdits, type FolderState } from './laterEdits';
 import { makePlan } from './makePlan';
 import { findNewAddresses } from './newAddresses';
 import type { Edits, ExistingApp, Plan, Situation } from './plan';
-import { readFacts, type Facts } from './readFacts';
+import { readFacts } from './readFacts';
+import { findRenames } from './renames';
 
 /** The plan before an app's first release, and its upkeep afterwards. Only a platform with databases has plans. */
 export type PlanOperations = ReturnType<typeof createPlanOperations>;
 
-export interface PlannedFolder {
+interface Way {
   readonly folder: string;
-  readonly facts: Facts;
-  readonly plan: Plan;
-  readonly memory: KeptPlan | undefined;
-}
-
-async function canBuild(folders: FolderReader, top: string, build: PlannedApp['build']): Promise<boolean> {
-  if (build === undefined) return false;
-  // The paths come from the cluster. The reader refuses those that lead out of the folder.
-  const text = await folders
-    .list(top, build.place || '.')
-    .then(() => folders.readText(top, build.place + build.dockerfile))
-    .catch(() => undefined);
-  return text !== undefined && (build.stage === undefined || hasStage(text, build.stage));
+  /** One that the user has chosen. */
+  readonly dockerfile?: string | undefined;
 }
 
 export function createPlanOperations(parts: OperatorParts, apps: AppOperations, ask: SendRequest) {
+  const { folders } = parts.deps.deployTools;
+  const readPlan = async (id: string, app: string, context: OperationContext) =>
+    (await ask(id, 'appSettings', 'readPlan', { app }, context).catch(ignoreOldAgents)) ?? {};
   const recall = async (id: string, app: string, context: OperationContext): Promise<KeptPlan | undefined> =>
-    (await ask(id, 'appSettings', 'readPlan', { app }, context).catch(ignoreOldAgents))?.plan;
+    (await readPlan(id, app, context)).plan;
 
   const open = async (id: string, context: OperationContext): Promise<OpenCluster> => ({
     id,
@@ -55,10 +48,11 @@ export function createPlanOperations(parts: OperatorParts, apps: AppOperations, 
       return parts.deps.platformOf({ ...(platform && { platform }) }).apps.rules;
     },
     /** `dockerfile` is one that the user has chosen. @throws ClusterError invalidInput */
-    readFolder: (folder: string, dockerfile?: string) => readFacts(parts.deps.deployTools.folders, folder, dockerfile),
+    readFolder: (folder: string, dockerfile?: string) => readFacts(folders, folder, dockerfile),
     make: makePlan,
 
     toKept: toKeptPlan,
+    findRenames,
 
     /** Undefined if the app has no plan, or the agents are too old to keep one. */
     recall,
@@ -67,18 +61,38 @@ export function createPlanOperations(parts: OperatorParts, apps: AppOperations, 
       await ask(id, 'appSettings', 'keepPlan', kept, context).catch(ignoreOldAgents);
     },
 
-    /** Finds what has changed in the files of a released app. */
-    async review(id: string, { folder, facts, plan, memory }: PlannedFolder, { signal }: OperationContext) {
-      const run = await parts.runner.open(id, signal);
-      return await reviewEdits(facts, plan, memory, async (app) => ({
-        config: await run.platform.apps.readConfig(run, app),
-        settings: (await apps.readDetails(id, app, signal)).settings ?? DEFAULT_SETTINGS,
-        canKeepBuild: await canBuild(parts.deps.deployTools.folders, folder, plannedApp(memory, app)?.build),
-      }));
+    /** The folder and the Dockerfile from which the app's plan was made, if they are in the folder that the user has pointed at. */
+    async findPlannedWay(id: string, app: string, given: Way, context: OperationContext): Promise<Way> {
+      const { plan, origin } = await readPlan(id, app, context);
+      const build = plan?.app === app ? currentBuild(plannedApp(plan, app), origin) : undefined;
+      if (plan === undefined || build === undefined || given.dockerfile !== undefined) return given;
+      const here = await placeInRepository(folders, given.folder);
+      const below = here === undefined ? '' : path.posix.relative(`/${here}`, `/${build.top ?? here}`);
+      if (!(await hasFolder(folders, given.folder, below))) return given;
+      return { folder: path.join(given.folder, below), dockerfile: chosenDockerfile(plan, build) };
     },
 
-    async applyEdits(id: string, edits: readonly FileEdit[], context: OperationContext): Promise<void> {
-      await applyEdits(await open(id, context), edits);
+    /** Whether the app runs from a Dockerfile of the user's, which `draft` would take the place of. */
+    async hasOwnDockerfile(id: string, app: string, draft: string, context: OperationContext): Promise<boolean> {
+      const { origin } = await readPlan(id, app, context);
+      return origin !== undefined && origin.isWritten !== true && origin.hash !== hashDockerfile(draft);
+    },
+
+    /** Finds the differences between a folder and its apps, which must exist. */
+    async review(id: string, folder: string, state: FolderState, context: OperationContext) {
+      const cluster = await open(id, context);
+      const { run } = cluster;
+      return await reviewEdits(state, {
+        readRunning: async (app) => ({
+          config: await run.platform.apps.readConfig(run, app),
+          settings: (await apps.readDetails(id, app, context.signal)).settings ?? DEFAULT_SETTINGS,
+          origin: (await readPlan(id, app, context)).origin,
+          hasDatabase: state.existing.get(app)?.hasDatabase === true,
+          hasRedis: state.existing.get(app)?.hasRedis === true,
+        }),
+        readAddresses: () => readAddresses(cluster, state.plan.app),
+        canBuild: (build) => canBuild(folders, folder, build),
+      });
     },
 
     async findNewAddresses(id: string, app: string, newDomain: string | undefined, context: OperationContext) {
@@ -109,7 +123,7 @@ export function createPlanOperations(parts: OperatorParts, apps: AppOperations, 
     },
 
     async configure(id: string, plan: Plan, edits: Edits, context: OperationContext, isEarly = false) {
-      await configure(await open(id, context), plan, edits, isEarly);
+      return await configure(await open(id, context), plan, edits, isEarly);
     },
   };
 }

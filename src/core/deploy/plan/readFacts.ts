@@ -1,4 +1,5 @@
 import type { FolderReader } from '../../ports/programs';
+import { placeInRepository } from '../origin';
 import type { Note } from './plan';
 import { readFiles } from './read/files';
 import { divideIntoParts, type Layout } from './rules/parts';
@@ -8,11 +9,16 @@ import { describeObstacle } from './text/refusals';
 export interface Facts extends Layout {
   /** Why its Compose file is not used. */
   readonly refusals: readonly Note[];
+  /** Where the folder is in its repository. */
+  readonly top: string | undefined;
+  /** The one that the user has chosen. */
+  readonly dockerfile: string | undefined;
 }
 
 /** `dockerfile` is one that the user has chosen. @throws ClusterError invalidInput */
 export async function readFacts(folders: FolderReader, folder: string, dockerfile?: string): Promise<Facts> {
   const files = await readFiles(folders, folder, dockerfile);
   const layout = divideIntoParts(files);
-  return { ...layout, refusals: layout.obstacles.map(describeObstacle) };
+  const top = await placeInRepository(folders, folder);
+  return { ...layout, refusals: layout.obstacles.map(describeObstacle), top, dockerfile };
 }

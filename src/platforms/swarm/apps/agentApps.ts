@@ -8,9 +8,8 @@ import { isPublic } from '../../../core/model/providers';
 import { computerNameOf } from '../../../core/ssh/keys/computerName';
 import type { Run } from '../../../core/ports/step';
 import { callCluster, failedWith, routeStream, runStream, type StreamOptions, type Progress } from '../client';
-import { splitCommand } from '../../../core/model/appSettings';
-import { interactivePushOf } from '../../../core/model/releaseCommands';
-import { AgentFailure } from '../client/oneNode';
+import type { AgentFailure } from '../client/oneNode';
+import { refusePushInStream } from './oldAgents';
 
 /** A notification has room for only a few lines. */
 const SHOWN_LINES = 5;
@@ -21,16 +20,6 @@ export async function readApp(run: Run, name: string): Promise<App> {
   const app = (await readApps(run)).find((one) => one.name === name);
   if (app !== undefined) return app;
   throw notFound(`The cluster has no app "${name}".`, 'refresh');
-}
-
-/** An agent before version 5 runs the `push` of Drizzle or Prisma at every release, also on a database with rows. */
-export function refusePushByOldAgent({ name, scale, settings }: App): void {
-  const command = new Map(settings?.commands?.map(splitCommand)).get('release') ?? '';
-  if (Object.keys(scale).length === 0 || interactivePushOf(command) === undefined) return;
-  throw new AgentFailure(
-    'oldAgents',
-    `The cluster's agents are old, and would push the schema of ${name} over its data, which can change or drop it. Run Update Nodes, then try again.`,
-  );
 }
 
 /** Reports the steps of a change, and passes its warnings on. */
@@ -48,11 +37,12 @@ export const streamChange = <Name extends StreamName>(
   input: Input<Name>,
   onWarning?: (text: string) => void,
 ): Promise<Result<Name>> =>
-  routeStream(run, name, (node) =>
-    runChange(run, reportSteps(run, onWarning), (options) => runStream(node, name, input, options)),
-  );
+  routeStream(run, name, async (node, status) => {
+    await refusePushInStream(run, node, status, name, input);
+    return await runChange(run, reportSteps(run, onWarning), (options) => runStream(node, name, input, options));
+  });
 
-/** Runs a stream that changes an app. Once the routers start to apply the change, the stream can no longer be cancelled. */
+/** Runs a stream that changes an app. Once the routers start to apply the change, it can no longer be cancelled, but that of a further app can. */
 export async function runChange<T>(
   run: Run,
   onEvent: (event: Progress) => void,
@@ -62,6 +52,7 @@ export async function runChange<T>(
   const end = new AbortController();
   let step: Step | undefined;
   const cancel = (): void => {
+    if (step === 'route') return;
     if (step === 'releaseCommand') noteReleaseCommand(run.signal.reason);
     end.abort(run.signal.reason);
   };
@@ -71,9 +62,9 @@ export async function runChange<T>(
       signal: end.signal,
       by: isPublic(run.journal.data.spec) ? computerNameOf(run.journal.data) : undefined,
       onEvent(event) {
-        if (event.event === 'step') step = event.step;
-        if (step === 'route') run.signal.removeEventListener('abort', cancel);
+        if (event.event === 'step' || event.event === 'app') step = 'step' in event ? event.step : undefined;
         onEvent(event);
+        if (run.signal.aborted) cancel();
       },
     });
   } catch (error) {

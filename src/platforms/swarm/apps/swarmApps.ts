@@ -24,7 +24,8 @@ import {
   streamCluster,
   type Progress,
 } from '../client';
-import { readApp, readApps, runChange, reportSteps, refusePushByOldAgent } from './agentApps';
+import { readApp, readApps, runChange, reportSteps } from './agentApps';
+import { refusePushByOldAgent } from './oldAgents';
 import { PLAN_VERSION } from '../../../protocol/deploy/keptPlan';
 
 /** Limits the output of a command without a terminal. The end of the output is kept. */
@@ -176,7 +177,8 @@ export async function changeApp<Name extends 'setSettings' | 'scale' | 'setConfi
     run.log.warn(`${run.clusterId}: ${text}`);
   });
   const hasTemplate = 'values' in input && Object.values(input.values).some((value) => isTemplate(value ?? ''));
-  await routeStream(run, name, async (node, { agent }) => {
+  await routeStream(run, name, async (node, status) => {
+    const { agent } = status;
     const need = (version: number, feature: string): void => {
       if (agent.version < version) throw new AgentFailure('oldAgents', rules.oldAgentsMessage(feature, 'every node'));
     };
@@ -184,15 +186,17 @@ export async function changeApp<Name extends 'setSettings' | 'scale' | 'setConfi
     if (hasTemplate) need(REFERENCES_VERSION, 'A reference to a database');
     const feature = 'settings' in input ? findNewSetting(input.settings) : undefined;
     if (feature !== undefined) need(PRIVATE_VERSION, feature);
-    if ('skipReleaseCommand' in input && input.skipReleaseCommand === true)
-      need(PLAN_VERSION, 'Skipping the release command');
-    const makesRelease = name === 'setConfig' || name === 'rollBack';
-    if (makesRelease && agent.version < PLAN_VERSION) refusePushByOldAgent(await readApp(run, input.app));
+    const isSkipped = 'skipReleaseCommand' in input && input.skipReleaseCommand === true;
+    if (isSkipped) need(PLAN_VERSION, 'Skipping the release command');
+    else if (name === 'setConfig' || name === 'rollBack') {
+      const version = 'version' in input ? input.version : undefined;
+      await refusePushByOldAgent(run, node, status, { app: input.app, keepsImage: true, version });
+    }
     return await runChange(run, onEvent, (options) => runStream(node, name, input, options));
   });
 }
 
-async function runInApp(run: Run, { app, command, terminal }: AppCommand): Promise<CommandOutput> {
+async function runInApp(run: Run, { app, command, terminal, built }: AppCommand): Promise<CommandOutput> {
   if (Object.keys((await readApp(run, app)).scale).length === 0) {
     refuse(`${app} has no image to run a command in. Run Deploy App first.`);
   }
@@ -206,7 +210,8 @@ async function runInApp(run: Run, { app, command, terminal }: AppCommand): Promi
       if (output.length > 2 * MAX_OUTPUT) output = output.slice(-MAX_OUTPUT);
     };
     try {
-      if (terminal !== undefined) return await runInTerminal(node, terminalCommand(app, command), terminal, run.signal);
+      if (terminal !== undefined)
+        return await runInTerminal(node, terminalCommand(app, command, built), terminal, run.signal);
       const { exitCode } = await runStream(node, 'run', { app, command }, { signal: run.signal, onEvent });
       return { exitCode, output: output.slice(-MAX_OUTPUT) };
     } catch (error) {

@@ -2,20 +2,26 @@ import { PORTS } from '../../../protocol';
 import { INTERNAL_ROUTER } from '../../../protocol/router';
 import { commandLineProblem, configKeyProblem, domainProblem, networkProblem } from '../../../protocol/rules';
 import { refuse } from '../../../core/model/appRules';
+import type { AppSettings } from '../../../core/model/appSettings';
 import type { AppSettingsSupport } from '../../../core/ports/apps';
 import { callCluster, onOneAgent } from '../client';
 import { changeApp } from './swarmApps';
 
+/** @throws ClusterError invalidInput */
+export function toAgentSettings({ buildValues, commands, ...others }: Partial<AppSettings>) {
+  for (const line of commands ?? []) refuse(commandLineProblem(line));
+  for (const name of buildValues ?? []) refuse(configKeyProblem(name));
+  if (typeof others.primaryDomain === 'string') refuse(domainProblem(others.primaryDomain));
+  return {
+    ...others,
+    ...(buildValues && { buildValues: [...new Set(buildValues)].sort() }),
+    ...(commands && { commands: [...commands] }),
+  };
+}
+
 export const swarmSettings: AppSettingsSupport = {
-  set(app, { buildValues, commands, ...others }) {
-    for (const line of commands ?? []) refuse(commandLineProblem(line));
-    for (const name of buildValues ?? []) refuse(configKeyProblem(name));
-    if (typeof others.primaryDomain === 'string') refuse(domainProblem(others.primaryDomain));
-    const settings = {
-      ...others,
-      ...(buildValues && { buildValues: [...new Set(buildValues)].sort() }),
-      ...(commands && { commands: [...commands] }),
-    };
+  set(app, changes) {
+    const settings = toAgentSettings(changes);
     return (run) => changeApp(run, 'setSettings', { app, settings });
   },
 

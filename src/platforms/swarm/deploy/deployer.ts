@@ -1,63 +1,17 @@
-import { explainBuild, findBuildError, findFailedLine, showsLackOfMemory } from '../../../protocol/deploy/explainBuild';
-import { packFolder, type PreparedFolder } from '../../../protocol/deploy/packFolder';
-import { SETTINGS_VERSION, type App, type NodeStatus, type Step } from '../../../protocol';
-import { asksForLogin, imageNameProblem, jobsIgnoredMessage } from '../../../protocol/rules';
-import { BuildFailure } from '../../../core/deploy/dockerfile';
-import { LastLines } from '../../../core/deploy/lastLines';
 import { rotationOf } from '../../../core/deploy/deployNotes';
-import { neededImages, readStages, withStage, plannedStage } from '../../../core/deploy/stages';
-import { upload } from '../../../core/apps/upload';
-import { refuse } from '../../../core/model/appRules';
-import { ClusterError, invalidInput, ignoreOldAgents } from '../../../core/model/errors';
-import { untilDestroyed } from '../../../core/steps/runningOperations';
-import type { Deploy, DeployContext, DeploySource, Deployer, Released } from '../../../core/ports/apps';
+import { ClusterError, ignoreOldAgents } from '../../../core/model/errors';
+import { plannedApp } from '../../../core/model/keptPlan';
+import type { AppChanges, Deploy, Deployer, JointDeploy, Released } from '../../../core/ports/apps';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';
-import {
-  AgentFailure,
-  callAgent,
-  failedWith,
-  routeCall,
-  routeStream,
-  runStream,
-  type StreamOptions,
-  type Progress,
-  callCluster,
-} from '../client';
-import { readApp, runChange, refusePushByOldAgent } from '../apps/agentApps';
-import { findNamedImage, registryOf, withLogins, type Login } from './registryLogins';
-import { findUses, namesOf } from '../../../core/deploy/buildValues';
-import { isPublicName, mayReachBuild } from '../../../core/model/buildValues';
-import { joinNames } from '../../../core/model/format';
-import { plannedApp } from '../../../core/model/keptPlan';
-import { PLAN_VERSION } from '../../../protocol/deploy/keptPlan';
+import { untilDestroyed } from '../../../core/steps/runningOperations';
+import { readApp, readApps, runChange } from '../apps/agentApps';
+import { toAgentSettings } from '../apps/swarmSettings';
+import { callAgent, callCluster, failedWith, routeCall, routeStream, runStream, type Progress } from '../client';
+import { explainFailure, sendSource, showEvent, type Sent } from './sendSource';
 
-/** Where each step begins on the progress bar. */
-const FRACTIONS: Readonly<Record<Step, number>> = {
-  upload: 0.1,
-  build: 0.3,
-  pull: 0.1,
-  copy: 0.6,
-  releaseCommand: 0.7,
-  start: 0.75,
-  route: 0.85,
-  undo: 0.85,
-};
-
-type SendDeploy = (node: NodeConnection, options: StreamOptions) => Promise<{ readonly version: number }>;
-
-interface Request extends Deploy {
-  readonly warnings: Set<string>;
-  /** Absent for an image. */
-  readonly prepared?: PreparedFolder;
-  /** The address of the node that has the app's build cache. */
-  readonly builtOn?: string | undefined;
-}
-
-function warn({ warnings, context }: Request, text: string): void {
-  if (!warnings.has(text)) context.write(`Warning: ${text}\n`);
-  warnings.add(text);
-}
+const readPlan = async (run: Run, app: string) =>
+  (await callCluster(run, 'readPlan', { app }).catch(ignoreOldAgents)) ?? {};
 
 /** An app that a failed deploy has created stays: its first release may need a configuration. */
 export const swarmDeployer: Deployer = {
@@ -70,171 +24,111 @@ export const swarmDeployer: Deployer = {
       }),
     ),
 
-  async deploy(run, given) {
-    const request = { ...given, warnings: new Set<string>() };
-    const { app, source, context } = request;
-    if (source.kind !== 'image') return await deployFolder(run, request, source);
-    const image = source.image.trim();
-    refuse(imageNameProblem(image));
-    const findRefused = (error: unknown) => (failedWith(error, 'loginRejected') ? image : undefined);
-    return await withLogins(
-      run,
-      { images: [image], login: source.login, findRefused },
-      context,
-      ([login], onPulled) => {
-        const input = { app, image, login, port: source.port, counts: source.counts };
-        return release(run, request, (node, options) => runStream(node, 'deployImage', input, options), onPulled);
-      },
+  async readOrigin(run, app) {
+    const { plan, origin } = await readPlan(run, app);
+    return { origin, planned: plannedApp(plan, app) };
+  },
+
+  async deploy(run, deploy) {
+    const sent = await sendSource(run, deploy, (node, input, options) =>
+      'image' in input
+        ? runStream(node, 'deployImage', input, options)
+        : runStream(node, 'deployArchive', input, options),
     );
+    return await describeRelease(run, sent, sent.result.version);
+  },
+
+  async beginJointly(run, apps) {
+    // The first build would discard an image of the deploy that is under way.
+    const busy = (await readApps(run)).find(({ name, busyWith }) => apps.includes(name) && busyWith === 'deploy');
+    if (busy !== undefined && apps.length > 1)
+      throw new ClusterError(`Another deploy of ${busy.name} is in progress. Try again when it has finished.`, {
+        code: 'locked',
+        remedy: 'refresh',
+      });
+    return (await readPlan(run, apps[0] ?? '')).canPrepare === true ? createJointDeploy(run) : undefined;
   },
 };
 
-async function deployFolder(
-  run: Run,
-  request: Request,
-  source: Exclude<DeploySource, { kind: 'image' }>,
-): Promise<Released> {
-  const { app, context, folders } = request;
-  const { folder } = source;
-  const text = await folders.readText(folder, 'Dockerfile');
-  if (text === undefined || source.kind !== 'docker') {
-    const reason = text === undefined ? `${folder} has no Dockerfile. Add one` : 'Leave "way" out';
-    throw invalidInput(`${reason}: Docker Swarm builds from a Dockerfile only.`);
-  }
-  const { plan, builtOn } = (await callCluster(run, 'readPlan', { app }).catch(ignoreOldAgents)) ?? {};
-  const planned = plannedApp(plan, app)?.build;
-  const isAsPlanned = planned?.dockerfile === (source.dockerfile ?? 'Dockerfile');
-  const stage = source.stage ?? plannedStage(text, isAsPlanned ? planned.stage : undefined);
-  const dockerfile = withStage(text, stage);
-  context.report('Reading the folder', 0.05);
-  const place = source.dockerfile?.slice(0, source.dockerfile.lastIndexOf('/') + 1);
-  const prepared = await packFolder(folders, { folder, dockerfile, place }, run.signal, (warning) =>
-    warn(request, warning),
-  );
-  const { packed, instructions, publicValues, appJson, uploads, schemaHash } = prepared;
-  const port = source.port ?? prepared.port ?? (isAsPlanned ? planned.port : undefined);
-  const input = { app, publicValues, appJson, uploads, schemaHash, port, counts: source.counts };
-  const needed = neededImages(readStages(instructions));
-  const images = needed.map(({ name }) => name);
-  const findRefused = (error: unknown, sent: readonly Login[]): string | undefined => {
-    // A build fails with this error at the registry's rate limit. Logging in raises that limit.
-    if (failedWith(error, 'loginRejected')) return findNamedImage(images, error.lines);
-    if (!(error instanceof BuildFailure) || !asksForLogin(error.facts.output ?? '')) return undefined;
-    // Docker Hub refuses a misspelt name in the same words. Its official images are never private, but a login may have expired.
-    const mayNeedLogin = (name: string): boolean =>
-      name.includes('/') || sent.some(({ registry }) => registry === registryOf(name));
-    return needed.find(({ name, line }) => line === error.line && mayNeedLogin(name))?.name;
-  };
-  const build =
-    (logins: Login[]): SendDeploy =>
-    (node, options) =>
-      runStream(
-        node,
-        'deployArchive',
-        { ...input, logins },
-        { ...options, archive: upload(node, packed, context, stage && dockerfile) },
-      );
-  return await withLogins(run, { images, findRefused }, context, (logins, onPulled) =>
-    release(run, { ...request, prepared, builtOn }, build(logins), onPulled),
-  );
+function changesOf({ changes }: Deploy) {
+  const { values = {}, replaces = {}, settings = {} }: Partial<AppChanges> = changes ?? {};
+  return { values, replaces, settings: toAgentSettings(settings) };
 }
 
-async function release(run: Run, request: Request, send: SendDeploy, onImage?: () => void): Promise<Released> {
-  const { app, context, warnings, prepared } = request;
-  const printed = new LastLines();
-  const onEvent = (event: Progress): void => {
-    if (event.event === 'output') context.write(`${event.text}\n`);
-    if (event.event === 'output') printed.add(event.text);
-    if (event.event === 'warning') warn(request, event.text);
-    // The upload is reported from here, with its size.
-    if (event.event !== 'step' || event.step === 'upload') return;
-    if (event.step === 'copy') onImage?.();
-    context.report(event.title ?? event.text, FRACTIONS[event.step], { detail: event.detail });
+function createJointDeploy(run: Run): JointDeploy {
+  const built: Sent<{ readonly id: string }>[] = [];
+  return {
+    async build(deploy) {
+      const more = { changes: changesOf(deploy), planned: deploy.planned };
+      const sent = await sendSource(run, deploy, (node, input, options) =>
+        'image' in input
+          ? runStream(node, 'prepareImage', { ...input, ...more }, options)
+          : runStream(node, 'prepareArchive', { ...input, ...more }, options),
+      );
+      built.push(sent);
+      return { app: deploy.app, ...sent.result };
+    },
+
+    async release(onApp, skipped) {
+      let index = 0;
+      const onEvent = (event: Progress): void => {
+        if (event.event === 'app') {
+          index = built.findIndex(({ request }) => request.app === event.app);
+          onApp(event.app);
+        }
+        const { request } = built[index] ?? {};
+        if (request !== undefined) showEvent(request, event);
+      };
+      const send = (node: NodeConnection) => {
+        // After an election, this is repeated for the apps that are not released yet.
+        const apps = built.slice(index).map(({ request, result: { id } }) => {
+          const { app, source, prepared } = request;
+          const counts = source.kind === 'git' ? undefined : source.counts;
+          const image = source.kind === 'image' ? source.image.trim() : undefined;
+          const skipReleaseCommand = skipped.includes(app);
+          return {
+            app,
+            id,
+            source: image,
+            counts,
+            uploads: prepared?.uploads,
+            changes: changesOf(request),
+            skipReleaseCommand,
+          };
+        });
+        return runChange(run, onEvent, (options) => runStream(node, 'releasePrepared', { apps }, options)).catch(
+          (error: unknown) => {
+            const { request } = built[index] ?? {};
+            throw request === undefined ? error : explainFailure(error, request, node);
+          },
+        );
+      };
+      const { versions } = await routeStream(run, 'releasePrepared', send, built.at(-1)?.request.builtOn);
+      const missing = built.length - versions.length;
+      return await Promise.all(built.map((sent, at) => describeRelease(run, sent, versions[at - missing])));
+    },
   };
-  const name = request.source.kind === 'image' ? 'deployImage' : 'deployArchive';
-  const sendTo = async (node: NodeConnection, status: NodeStatus) => {
-    try {
-      const old = await ensureApp(node, app, run.signal);
-      if (old !== undefined && status.agent.version < PLAN_VERSION) refusePushByOldAgent(old);
-      if (prepared !== undefined) checkBuilder(status, old, prepared, (text) => warn(request, text));
-      if (prepared !== undefined && old !== undefined) await offerUnlisted(old, prepared, context);
-      return { old, ...(await runChange(run, onEvent, (options) => send(node, options))) };
-    } catch (error) {
-      throw explain(error, request, node, printed.lines);
-    }
-  };
-  const { version, old } = await routeStream(run, name, sendTo, request.builtOn);
+}
+
+async function describeRelease(
+  run: Run,
+  { request, old }: Sent<unknown>,
+  version: number | undefined,
+): Promise<Released> {
+  const { app, warnings, prepared } = request;
   // The app is released, so neither a cancel nor a failure here ends the deploy.
-  const scale = (await readApp(untilDestroyed(run), app).catch(() => undefined))?.scale ?? { web: 1 };
+  const { scale = { web: 1 }, settings } = (await readApp(untilDestroyed(run), app).catch(() => undefined)) ?? {
+    settings: old?.settings,
+  };
   const hasOnlyWorkers = (scale['web'] ?? 0) === 0 && Object.values(scale).some((count) => count > 0);
   const isScaledToZero = scale['web'] === 0 || (scale['web'] === undefined && !hasOnlyWorkers);
-  const rotation = rotationOf(scale['web'] ?? 0, old?.settings?.stickySessions === true, prepared?.stickyLibrary);
+  const rotation = rotationOf(scale['web'] ?? 0, settings?.stickySessions === true, prepared?.stickyLibrary);
   return {
-    release: version,
+    ...(version !== undefined && { release: version }),
     ...(rotation !== undefined && old?.scale['web'] === undefined && { rotation }),
     ...(hasOnlyWorkers && { hasOnlyWorkers }),
     ...(isScaledToZero && { isScaledToZero }),
-    ...(old?.settings?.isPrivate === true && { isPrivate: true }),
+    ...(settings?.isPrivate === true && { isPrivate: true }),
     ...(warnings.size === 0 ? {} : { warnings: [...warnings] }),
   };
-}
-
-/** Resolves with the app if it existed. */
-async function ensureApp(node: NodeConnection, app: string, signal: AbortSignal): Promise<App | undefined> {
-  const find = async (): Promise<App | undefined> =>
-    (await callAgent(node, 'apps', {}, signal)).apps.find(({ name }) => name === app);
-  const found = await find();
-  if (found !== undefined) return found;
-  await callAgent(node, 'createApp', { app }, signal).catch(async (error: unknown) => {
-    // Another deploy may have been faster.
-    if (!failedWith(error, 'taken') || (await find()) === undefined) throw error;
-  });
-  return undefined;
-}
-
-function explain(
-  error: unknown,
-  { app, prepared }: Request,
-  node: NodeConnection,
-  printed: readonly string[],
-): unknown {
-  if (ClusterError.is(error, 'sshClosed')) {
-    const message = `The connection to ${node.endpoint.name} was lost during the deploy. Unless the deploy had already finished, ${app} keeps its last release. A release command that has already started will run to completion. Deploy again.`;
-    return new ClusterError(message, { code: 'sshClosed', remedy: 'refresh', cause: error });
-  }
-  if (!failedWith(error, 'buildFailed')) return error;
-  const { lines } = error;
-  const line = findFailedLine(lines);
-  if (line === undefined) return error;
-  // Only the agent knows how much memory its node has. An older agent's error has too few lines to show other causes.
-  const { message, nextStep } = lines.some(showsLackOfMemory)
-    ? { message: error.message, nextStep: undefined }
-    : explainBuild(printed.length > lines.length ? printed : lines, prepared?.instructions ?? [], line);
-  return Object.assign(new BuildFailure(message, line, [], findBuildError(lines)), { lines, nextStep });
-}
-
-/** Offers the configured values that the Dockerfile takes, but that the app's setting does not list. */
-export async function offerUnlisted(app: App, { instructions }: PreparedFolder, context: DeployContext): Promise<void> {
-  const listed = app.settings?.buildValues ?? [];
-  const uses = findUses(instructions, app.configNames).filter(({ name }) => !mayReachBuild(name, listed));
-  if (uses.length > 0) await context.offerBuildValues?.(uses, listed);
-}
-
-/**
- * An old agent builds without values. A Dockerfile with its own ARGs has always been built that way there, so it only gets a warning.
- * @throws AgentFailure oldAgents
- */
-export function checkBuilder(
-  { agent }: NodeStatus,
-  app: App | undefined,
-  { instructions, publicValues, appJson }: PreparedFolder,
-  warn: (text: string) => void,
-): void {
-  if (agent.version >= SETTINGS_VERSION) return;
-  if (/"cron"\s*:/i.test(appJson)) warn(jobsIgnoredMessage('every node'));
-  const uses = findUses(instructions, [...(app?.configNames ?? []), ...Object.keys(publicValues)].filter(isPublicName));
-  if (uses.length === 0) return;
-  const message = `The cluster's agents are too old to pass ${joinNames(namesOf(uses))} to a build. Run Update Nodes, then deploy again.`;
-  if (uses.some(({ by }) => by === 'public')) throw new AgentFailure('oldAgents', message);
-  warn(message);
 }

@@ -49,7 +49,7 @@ export class FakeNode implements Machine {
   program = { output: '', code: 0 };
   /** What it tells other agents, in addition to its changes and alerts. */
   report: Partial<Report> = {};
-  progress: Progress = { tags: [] };
+  progress: Progress | ((app: string) => Progress) = { tags: [] };
   /** What it finds on the disks of any app's processes. */
   writtenData: unknown = [];
   readonly agent: Agent;
@@ -224,7 +224,8 @@ export class FakeCluster {
     if (peer === undefined || peer.isStalled) throw new IdleTimeoutError();
     if (port === PORTS.images) return await peer.registry.answer(call, undefined);
     if (line === 'GET /data') return peer.writtenData;
-    if (line === 'GET /progress') return peer.progress;
+    if (line === 'GET /progress')
+      return typeof peer.progress === 'function' ? peer.progress(query.get('app') ?? '') : peer.progress;
     if (line === `GET ${HEALTH_PATH}`) return {};
     if (line !== 'GET /report') refuse(404, 'Not found');
     const { changes, alerts, rebootDueSince } = peer.agent;

@@ -134,9 +134,24 @@ describe('The advice after a failed deploy', () => {
       '{"level":"error","msg":"pq: relation \\"users\\" does not exist"}': '',
     };
     for (const [output, command] of Object.entries(commands))
-      assert.deepEqual(fixFor(output), { kind: 'addReleaseCommand', command });
+      assert.deepEqual(fixFor(output, { hasMigrationFiles: true }), { kind: 'addReleaseCommand', command });
     const miniflux = 'the database schema is not up to date: current=v0 expected=v100';
     assert.deepEqual(fixFor(miniflux), { kind: 'setValues', values: { RUN_MIGRATIONS: '1' } });
+  });
+
+  it('names no migration files that the project lacks', () => {
+    const output = 'The table `public.User` does not exist in the current database.';
+    const cases = [{}, { hasMigrationFiles: false }, { releaseCommand: 'npx prisma db push && npm run seed' }];
+
+    assert.deepEqual(
+      cases.map((facts) => fixFor(output, facts)),
+      [
+        { kind: 'addReleaseCommand', command: '' },
+        { kind: 'addReleaseCommand', command: 'npx prisma db push' },
+        { kind: 'pushSchema' },
+      ],
+    );
+    for (const facts of cases) assert.doesNotMatch(adviceFor(output, facts) ?? '', /migrat/);
   });
 
   it('sets the allowed hosts only if the app reads them from a variable', () => {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { folderReader } from '../../../../src/adapters/folder/folderReader';
-import { hashOf } from '../../../../src/core/deploy/plan/keptPlan';
+import { hashOf } from '../../../../src/core/deploy/plan/copies';
 import { listEdited, reviewEdits } from '../../../../src/core/deploy/plan/laterEdits';
 import { makePlan } from '../../../../src/core/deploy/plan/makePlan';
 import { readFacts } from '../../../../src/core/deploy/plan/readFacts';
@@ -24,9 +24,12 @@ async function findEdits(t: TestContext, files: Files, { apps, parts }: Pick<Kep
   const facts = await readFacts(folderReader, await folderOf(t, files));
   const existing = new Map([['shop', { ...BARE, isReleased: true, configNames: Object.keys(config) }]]);
   const plan = makePlan(facts, { app: 'shop', existing, keptIds: Object.keys(parts) });
-  const current = { config, settings: DEFAULT_SETTINGS, canKeepBuild: true };
-  const { sentences } = await reviewEdits(facts, plan, kept, () => Promise.resolve(current));
-  return [...sentences, ...listEdited(facts, kept, 'shop')];
+  const running = { config, settings: DEFAULT_SETTINGS, hasDatabase: false, hasRedis: false };
+  const review = await reviewEdits(
+    { facts, plan, memory: kept, renamed: {}, existing, told: [] },
+    { readRunning: async () => running, readAddresses: async () => (text) => text, canBuild: async () => true },
+  );
+  return [...review.sentences, ...listEdited(facts, kept, 'shop', running).titles];
 }
 
 const LARAVEL = { Dockerfile, artisan: '', 'composer.json': '{"require":{"laravel/framework":"^12.0"}}' };

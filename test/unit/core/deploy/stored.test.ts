@@ -65,7 +65,10 @@ async function show(folder: string, situation: Situation): Promise<string> {
 
   const facts = await readFacts(folderReader, folder);
   const plan = makePlan(facts, situation);
-  const { apps, shown } = toKeptPlan(facts, plan, undefined, { isPlanned: true, isApplied: true });
+  const { apps, shown } = toKeptPlan({ ...facts, top: undefined }, plan, undefined, {
+    isPlanned: true,
+    isApplied: true,
+  });
   return [
     ...plan.lines.flatMap((line) => (line.kind === 'dockerfile' ? line.drafts.flatMap(showDraft) : [])),
     `== Plan\n${plan.lines.map(showLine).join('')}`,

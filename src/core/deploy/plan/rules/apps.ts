@@ -23,6 +23,9 @@ const withPathsFromTop = ({ own, ...variable }: Variable, part: Part): Variable 
 
 const keyOf = (service: Service | undefined): string => toName(service?.name ?? '', APP_NAME_LENGTH / 2);
 
+export const appNameOf = (main: string, key: string): string =>
+  `${toName(main, APP_NAME_LENGTH - key.length - 1)}-${key}`;
+
 /** Up to version 0.5.0, an image could come before a build. A folder that was deployed so keeps its public app. */
 export function keepPublicApp(layout: Layout, { keptIds = [] }: Situation): Layout {
   const [first] = layout.parts;
@@ -32,22 +35,27 @@ export function keepPublicApp(layout: Layout, { keptIds = [] }: Situation): Layo
   return { ...layout, parts: [image, ...layout.parts.filter((part) => part !== image)] };
 }
 
-/** The folder's own app has the name that the user has given. Each other one adds the name of its service. */
-export function nameApps({ parts, others }: Layout, { app: main, existing, edits }: Situation): App[] {
+/** The folder's own app has the name that the user has given. Each other one adds the first name of its service. */
+export function nameApps({ parts, others }: Layout, { app: main, existing, edits, renamed = {} }: Situation): App[] {
   const services = parts.flatMap((part) => part.services);
   const allHosts = new Set([...services, ...others].flatMap(({ hosts }) => hosts));
-  return parts.map((part, index) => {
+  const teams = parts.map((part, index) => {
     const isCalled = index === 0 || part.services.some((service) => uses(services, service));
     const team = findTeam(part, services, isCalled);
-    const { web } = team;
-    const key = index === 0 ? '' : keyOf(web ?? part.services[0]) || `${index}`;
-    const name = index === 0 ? main : `${toName(main, APP_NAME_LENGTH - key.length - 1)}-${key}`;
+    return { part, team, own: index === 0 ? '' : keyOf(team.web ?? part.services[0]) || `${index}` };
+  });
+  const taken = new Set(teams.map(({ own }) => own));
+  return teams.map(({ part, team, own }) => {
+    const first = new Map(Object.entries(renamed)).get(own) ?? own;
+    const key = taken.has(first) ? own : first;
+    taken.add(key);
+    const name = key === '' ? main : appNameOf(main, key);
     const variables = merge([
       ...sharedVariablesOf(part.services, team),
       ...part.needs.variables.map((each) => withPathsFromTop(each, part)),
     ]);
     const processes = findProcesses(part, team);
-    return { ...part, name, key, found: existing.get(name), edits, web, processes, variables, allHosts };
+    return { ...part, name, key, found: existing.get(name), edits, web: team.web, processes, variables, allHosts };
   });
 }
 
@@ -99,9 +107,13 @@ function internalNameOf(app: App, { wanted, isGranted }: Naming): string | undef
   return isMain(app) ? undefined : app.name;
 }
 
-function wouldReplaceUnrelatedApp(app: App, { wanted }: Naming): boolean {
-  const { name, found } = app;
-  return !isMain(app) && found?.isReleased === true && ![wanted, name].includes(found.settings.internalName ?? '');
+/** An app of this folder has the present or an earlier name of its service as its internal name. */
+function wouldReplaceUnrelatedApp(app: App, { wanted }: Naming, { renamed = {} }: Situation): boolean {
+  const { name, key, found } = app;
+  const host = found?.settings.internalName ?? '';
+  const asKey = toName(host, APP_NAME_LENGTH / 2);
+  const isOwn = [wanted, name].includes(host) || asKey === key || renamed[asKey] === key;
+  return !isMain(app) && found?.isReleased === true && !isOwn;
 }
 
 /** A plan sets the internal name last, so another app without one has only been created. */
@@ -187,7 +199,7 @@ interface AppChoice {
 
 export function chooseApp(app: App, all: readonly App[], situation: Situation): AppChoice {
   const naming = claimInternalName(app, all.length > 1, situation);
-  if (wouldReplaceUnrelatedApp(app, naming)) {
+  if (wouldReplaceUnrelatedApp(app, naming, situation)) {
     const service = serviceOf(app)?.name ?? '';
     const refusal = refuse(app, { kind: 'replacesApp', source: sourceOf(app), service, app: app.name });
     return { app, isChosen: false, findings: [refusal] };

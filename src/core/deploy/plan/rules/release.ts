@@ -1,4 +1,5 @@
 /** Which command runs before each release. */
+import { interactivePushOf, PUSH_NOTE } from '../../../model/releaseCommands';
 import { expandScripts } from '../../facts/manifest';
 import { editOf, inFolder, propose, refuse, type App } from './app';
 import { findMigration, MIGRATES, type Offer } from './commands';
@@ -39,7 +40,9 @@ function chooseOffer(app: App, hasDatabase: boolean): { offer: Offer | undefined
 function proposeCommand(app: App, offer: Offer | undefined, isDeclared: boolean): Finding | undefined {
   const stored = storedCommand(app, 'release');
   const own = editOf(app, 'release').text ?? stored;
-  const { command, note, doubt }: Partial<Offer> = own === undefined ? (offer ?? {}) : { command: own };
+  const isLeftOutLater = interactivePushOf(own ?? '') !== undefined && !(isDeclared && own === offer?.command);
+  const { command, note, doubt }: Partial<Offer> =
+    own === undefined ? (offer ?? {}) : { command: own, note: isLeftOutLater && PUSH_NOTE };
   if (command === undefined) return undefined;
   return propose(app, 'release', {
     step: { kind: 'release', command, isDeclared },

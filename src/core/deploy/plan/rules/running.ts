@@ -26,7 +26,7 @@ function findReplacement({ build, needs: { procfile, image } }: App) {
 }
 
 export function proposeProcess(app: App, process: ProcessType): Finding {
-  const { type, source, stopSeconds, isGuessed } = process;
+  const { type, source, stopSeconds } = process;
   const id = `process/${type}`;
   const edit = editOf(app, id);
   const stored = storedCommand(app, type);
@@ -34,7 +34,7 @@ export function proposeProcess(app: App, process: ProcessType): Finding {
   const doubt = stored === undefined ? process.doubt : undefined;
   const step = { kind: 'process', type, count: edit.number ?? usualCount(process), command, stopSeconds } as const;
   return propose(app, id, {
-    step: { ...step, ...(isGuessed === true && { isGuessed }) },
+    step,
     reason: { ...step, doubt, replacement: type === 'web' ? findReplacement(app) : undefined },
     source,
     isDone: app.found?.isReleased === true && (command === undefined || stored !== undefined),

@@ -1,0 +1,83 @@
+/** Makes the image of a release, and copies it to the nodes. It changes nothing that runs. */
+import { mayReachBuild } from '../../core/model/buildValues';
+import { joinNames } from '../../core/model/format';
+import type { PlannedApp } from '../../core/model/keptPlan';
+import type { Input } from '../../protocol';
+import { settingsOf, type Build, type ReleaseData } from '../cluster/records';
+import { stagedName, type Source } from '../deploy/builder';
+import { inspectImage, untagImage } from '../docker/images';
+import type { Stream } from '../stream';
+import { reportIfUnexpected } from '../system/unexpected';
+import type { Agent } from './agent';
+import { BaseMover } from './baseMover';
+import type { Change } from './change';
+import { configForBuild } from './databaseValues';
+import { checkRoom, checkRoomBesideBase, waitForCopies } from './distribute';
+import { isChosenCommand } from './releaseCommand';
+import { describeBuild, withCommands } from './releases';
+
+export type BuildInput = Input<'deployArchive'> | Input<'deployImage'>;
+
+/** Leaves the image under `stagedName(id)`. */
+async function makeImage(
+  agent: Agent,
+  stream: Stream,
+  input: BuildInput,
+  { id, old, data, edit }: Change,
+  onBase: (digest: string) => void,
+): Promise<Source> {
+  if ('image' in input) return await agent.builder.pull(stream, id, input);
+  if (old.builtOn !== agent.address) await edit((app) => ({ ...app, builtOn: agent.address }));
+  const listed = settingsOf(old).buildValues;
+  const { config, leftOut } = configForBuild(data);
+  const missed = leftOut.filter((name) => mayReachBuild(name, listed));
+  if (missed.length > 0)
+    stream.send({
+      event: 'warning',
+      text: `The build does not get ${joinNames(missed)}, because references to a database are resolved only when the app runs.`,
+    });
+  const values = { config, listed, fromFiles: input.publicValues ?? {} };
+  return await agent.builder.build(stream, id, input, values, onBase);
+}
+
+/** `base` is the tag of the image's base, if the nodes have got that ahead of it. */
+export async function buildRelease(
+  agent: Agent,
+  stream: Stream,
+  input: BuildInput,
+  change: Change,
+  planned: PlannedApp | undefined,
+): Promise<{ data: ReleaseData & { build: Build }; base: string | undefined }> {
+  const { id, old, edit } = change;
+  const mover = new BaseMover(agent, change, stream.signal);
+  try {
+    // An image that an earlier deploy has left must not take the room for this one.
+    if (old.prepared !== undefined) await edit((app) => ({ ...app, prepared: undefined }));
+    await agent.builder.makeRoom();
+    checkRoom(agent, 0);
+    const source = await makeImage(agent, stream, input, change, (digest) => mover.start(digest));
+    const image = await inspectImage(stagedName(id));
+    const { build, warnings } = describeBuild(image, withCommands(source, image, old), input.port, old.folder?.path);
+    const { tag } = build;
+    for (const text of warnings) stream.send({ event: 'warning', text });
+
+    stream.send({ event: 'step', step: 'copy', text: 'Storing the image' });
+    const base = await mover.finish();
+    if (!agent.images.stored.has(tag)) await checkRoomBesideBase(agent, image.Size, base);
+    const claim = () => edit((app) => ({ ...app, change: app.change && { ...app.change, tag } }));
+    await agent.images.add(stagedName(id), tag, claim, stream.signal);
+    await waitForCopies(agent, stream, old.name, tag);
+
+    const isReleaseChosen =
+      source.procfile?.has('release') !== true && isChosenCommand(build.releaseCommand ?? '', planned);
+    const ofFolder = 'image' in input ? {} : { schemaHash: input.schemaHash, origin: input.origin };
+    return {
+      data: { ...change.data, build: { ...build, ...ofFolder, isReleaseChosen, stopSeconds: planned?.stopSeconds } },
+      base: base?.tag,
+    };
+  } finally {
+    await mover.finish();
+    // The builder removes it later if this fails.
+    await untagImage(stagedName(id)).catch(reportIfUnexpected);
+  }
+}

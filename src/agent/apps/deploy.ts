@@ -1,0 +1,68 @@
+/** A deploy of one app: its build and its release under one lock. */
+import type { Input, Result } from '../../protocol';
+import type { AppRecord, ReleaseData } from '../cluster/records';
+import { announceJob, jobsOf, warnOfLostJobs } from '../jobs/definitions/describeJobs';
+import type { Stream } from '../stream';
+import type { Agent } from './agent';
+import { buildRelease, type BuildInput } from './buildRelease';
+import { changeApp, type Change } from './change';
+import { warnOfUploads } from './folderMount';
+import { forAllAgents } from './healthOfRelease';
+import { readPlannedApp } from './keptPlans';
+import { warnOfTypes, withRelease } from './releases';
+
+interface PushedCommit {
+  readonly commit: string;
+  /** Runs once the app is locked, so that no other push can come between. Throws to refuse the push. */
+  readonly check: (app: AppRecord) => void;
+}
+
+interface Deployed extends Pick<Input<'deployArchive'>, 'source' | 'counts' | 'uploads'> {
+  readonly commit?: string | undefined;
+  /** The summary of the values that change with the image. */
+  readonly values?: string | undefined;
+}
+
+/** The record of an app once `data` is deployed. It sends the warnings about that. */
+export function withDeploy(
+  stream: Stream,
+  { id, old }: Pick<Change, 'id' | 'old'>,
+  data: ReleaseData,
+  { source = data.build?.tag.slice(0, 7) ?? '', counts, uploads, commit, values }: Deployed,
+): AppRecord {
+  const summary = values === undefined ? `Deploy ${source}` : `Deploy ${source}; ${values}`;
+  const before = { ...old, prepared: undefined, formerScale: { ...counts, ...old.formerScale } };
+  const app = withRelease(before, id, summary, data, commit);
+  for (const text of [
+    ...warnOfTypes(old.scale, app.scale),
+    ...warnOfLostJobs(old, app),
+    ...warnOfUploads(app, uploads),
+  ])
+    stream.send({ event: 'warning', text });
+  return app;
+}
+
+export function announceJobs(stream: Stream, app: AppRecord): void {
+  for (const job of jobsOf(app)) stream.send({ event: 'output', text: announceJob(job, Date.now()) });
+}
+
+export async function deploy(
+  agent: Agent,
+  stream: Stream,
+  input: BuildInput,
+  push?: PushedCommit,
+): Promise<Result<'deployArchive'>> {
+  let app: AppRecord | undefined;
+  const released = await changeApp(agent, stream, { ...input, what: 'deploy' }, async (change) => {
+    push?.check(change.old);
+    const planned = await readPlannedApp(input.app);
+    const built = await buildRelease(agent, stream, input, change, planned);
+    const data = forAllAgents(agent, stream, built.data);
+    const source = input.source ?? ('image' in input ? input.image : undefined);
+    const old = { ...change.old, base: built.base };
+    app = withDeploy(stream, { ...change, old }, data, { ...input, source, commit: push?.commit });
+    return { app, data };
+  });
+  if (app !== undefined) announceJobs(stream, app);
+  return released;
+}

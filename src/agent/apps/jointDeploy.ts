@@ -1,0 +1,137 @@
+/** The apps of a folder are built one by one, and released only when all builds have passed. Their new values wait for that too. */
+import { joinNames } from '../../core/model/format';
+import type { Input, Result } from '../../protocol';
+import { PREPARE_VERSION } from '../../protocol/deploy/keptPlan';
+import { readRelease, settingsOf, storeRelease, updateApp, type AppRecord } from '../cluster/records';
+import { requireAgents } from '../cluster/versions';
+import { patiently } from '../docker/api';
+import { AgentError, hasCode, messageOf } from '../errors';
+import type { Stream } from '../stream';
+import { HOUR, log } from '../system/timing';
+import type { Agent } from './agent';
+import { checkNewValues } from './appStreams';
+import { buildRelease } from './buildRelease';
+import { applyChange, beginChange, withLock, type Change, type Wanted } from './change';
+import { withValues } from './databaseValues';
+import { announceJobs, withDeploy } from './deploy';
+import { readPlannedApp } from './keptPlans';
+import { keepFailure } from './keepFailure';
+import { findPush } from './releaseCommand';
+import { checkInternalName } from './settings';
+
+/** The user may take long to answer a question between the builds and the release. */
+const KEPT_MS = 6 * HOUR;
+
+type Turn = Input<'releasePrepared'>['apps'][number];
+
+function withSettings(app: AppRecord, { settings }: Turn['changes']): AppRecord {
+  if (Object.keys(settings).length === 0) return app;
+  const buildValues = [...new Set([...settingsOf(app).buildValues, ...(settings.buildValues ?? [])])].sort();
+  return { ...app, settings: { ...app.settings, ...settings, ...(buildValues.length > 0 && { buildValues }) } };
+}
+
+export async function prepare(
+  agent: Agent,
+  stream: Stream,
+  input: Input<'prepareArchive'> | Input<'prepareImage'>,
+): Promise<Result<'prepareArchive'>> {
+  requireAgents(agent, PREPARE_VERSION, 'Building ahead of a release');
+  const { app: name, changes } = input;
+  return await withLock(agent, { app: name, what: 'deploy', signal: stream.signal }, async (id, old) => {
+    const change = await beginChange(id, old);
+    const changed = {
+      ...change,
+      old: withSettings(old, changes),
+      data: withValues(change.data, changes.values)?.data ?? change.data,
+    };
+    const planned = input.planned ?? (await readPlannedApp(name));
+    const { data, base } = await buildRelease(agent, stream, input, changed, planned);
+    await patiently(() => storeRelease(name, id, data), stream.signal);
+    await change.edit((app) => ({ ...app, base, prepared: { id, tag: data.build.tag, at: Date.now() } }));
+    return { id, push: findPush(data.build, change.data.build) };
+  });
+}
+
+/** @throws AgentError busy if the app is no longer as it was when the user agreed */
+async function checkTurn(stream: Stream, { app, id, changes }: Turn, { old, data }: Change): Promise<void> {
+  const outdated = (cause: string): AgentError => new AgentError('busy', `${cause}. Deploy again.`);
+  if (old.prepared?.id !== id) throw outdated(`${app} has had another deploy or a rollback since this one began`);
+  const config = new Map(Object.entries(data.config));
+  const changed = Object.entries(changes.replaces).flatMap(([name, value]) =>
+    [value, changes.values[name]].includes(config.get(name) ?? null) ? [] : name,
+  );
+  if (changed.length > 0) throw outdated(`${joinNames(changed)} of ${app} was changed since this deploy began`);
+  checkNewValues(stream, old, data, changes.values);
+  if (typeof changes.settings.internalName === 'string') await checkInternalName(app, changes.settings.internalName);
+}
+
+async function wantedBy(stream: Stream, turn: Turn, { id, old, data: before }: Change): Promise<Wanted> {
+  const { build } = await patiently(() => readRelease(turn), stream.signal);
+  const changed = withValues(before, turn.changes.values);
+  const data = { ...(changed?.data ?? before), build };
+  const app = withDeploy(stream, { id, old: withSettings(old, turn.changes) }, data, {
+    ...turn,
+    values: changed?.summary,
+  });
+  return { app, data, skipsReleaseCommand: turn.skipReleaseCommand };
+}
+
+type Locked = readonly { readonly turn: Turn; readonly change: Change }[];
+
+function withLocks<T>(
+  agent: Agent,
+  signal: AbortSignal,
+  [turn, ...others]: readonly Turn[],
+  work: (locked: Locked) => Promise<T>,
+): Promise<T> {
+  if (turn === undefined) return work([]);
+  return withLock(agent, { app: turn.app, what: 'deploy', signal, isShared: true }, async (id, old) => {
+    const change = await beginChange(id, old);
+    return await withLocks(agent, signal, others, (locked) => work([{ turn, change }, ...locked]));
+  });
+}
+
+const discard = (name: string, id: string): Promise<unknown> =>
+  updateApp(name, (app) => (app.prepared?.id === id ? { ...app, prepared: undefined } : app)).catch((error: unknown) =>
+    log(`The leader will discard the unused image of ${name}: ${messageOf(error)}`),
+  );
+
+export async function releasePrepared(
+  agent: Agent,
+  stream: Stream,
+  { apps }: Input<'releasePrepared'>,
+): Promise<Result<'releasePrepared'>> {
+  try {
+    return await withLocks(agent, stream.signal, apps, async (locked) => {
+      for (const { turn, change } of locked) await checkTurn(stream, turn, change);
+      const versions = [];
+      for (const { turn, change } of locked) {
+        stream.send({ event: 'app', app: turn.app });
+        stream.signal.throwIfAborted();
+        // The nodes unpack the image of a change ahead of its processes.
+        await change.edit((app) => ({ ...app, change: app.change && { ...app.change, tag: app.prepared?.tag } }));
+        const wanted = await wantedBy(stream, turn, change);
+        const app = await applyChange(agent, stream, { ...turn, what: 'deploy' }, change, wanted).catch(
+          (error: unknown) => {
+            keepFailure(agent, change.old, 'deploy', error);
+            throw error;
+          },
+        );
+        announceJobs(stream, app);
+        versions.push(app.releases[0]?.version ?? 0);
+      }
+      return { versions };
+    });
+  } catch (error) {
+    // The client repeats the request after an election.
+    if (!hasCode(error, 'noQuorum')) for (const { app, id } of apps) await discard(app, id);
+    throw error;
+  }
+}
+
+/** For the leader. A deploy that was cancelled, or whose next build has failed, leaves its images. */
+export async function discardOldImages(apps: readonly AppRecord[]): Promise<void> {
+  for (const { name, prepared, change } of apps)
+    if (prepared !== undefined && change === undefined && Date.now() - prepared.at > KEPT_MS)
+      await discard(name, prepared.id);
+}

@@ -1,0 +1,31 @@
+import { joinNames } from '../../core/model/format';
+
+interface OfDockerfile {
+  readonly port: number | undefined;
+  readonly exposed: readonly string[];
+}
+
+/** The port of the app's Compose service: the one that the commit names, or the one that the app has to keep. */
+interface OfService {
+  readonly named?: number | undefined;
+  readonly kept?: number | undefined;
+}
+
+/** The port of a pushed release. Undefined: the image decides. */
+export function choosePort(
+  { port, exposed }: OfDockerfile,
+  { named, kept }: OfService,
+  warn: (text: string) => void,
+): number | undefined {
+  if (kept !== undefined && port !== undefined && kept !== port)
+    warn(
+      `The app keeps the port ${kept} of its plan, but the Dockerfile has ${port}. If the app has moved to that, run Deploy This Folder in VS Code.`,
+    );
+  const chosen = named ?? kept ?? port;
+  // The editor asks for the port in this case.
+  if (chosen === undefined && exposed.filter((word) => !word.endsWith('/udp')).length > 1)
+    warn(
+      `The Dockerfile exposes ${joinNames(exposed, 5)}, but the routers use only one port. Choose it with ENV PORT in the Dockerfile, unless the app's configuration sets PORT.`,
+    );
+  return chosen;
+}

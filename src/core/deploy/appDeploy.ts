@@ -1,0 +1,154 @@
+/** What the deploy of one app does before and after the platform's own work. */
+import { localAddressOf, publicAddressOf } from '../apps/appAddresses';
+import { checkRelease } from '../checks/aroundDeploy';
+import { refuse } from '../model/appRules';
+import type { AppWarning } from '../model/checks';
+import { ClusterError, invalidInput } from '../model/errors';
+import { currentBuild } from '../model/keptPlan';
+import { internalAddress } from '../model/names';
+import type { OperatorParts } from '../operations/operatorParts';
+import type { Deploy, DeployContext, DeploySource, PlannedDeploy, Released } from '../ports/apps';
+import type { PlatformRun } from '../ports/platform';
+import type { FolderReader } from '../ports/programs';
+import { readDomain } from '../ssh/readDomain';
+import { untilDestroyed } from '../steps/runningOperations';
+import { adviseOnAnswer, adviseOnError, type FailedDeploy } from './adviseDeploy';
+import { fromContext } from './buildContext';
+import { isGoodAnswer } from './deployNotes';
+import type { Advice } from './failureAdvice';
+import { completeOrigin, followOrigin, originOf, type FollowedOrigin } from './origin';
+import { waitForAnswer } from './waitForAnswer';
+import { describeWindowsScripts, findWindowsScripts } from './windowsScripts';
+
+/** It has `advice` if the app does not work and its output shows why. */
+export interface Deployed extends Released, Partial<Advice> {
+  readonly app: string;
+  readonly address: string;
+  /** False: the app's first page answers with 5xx, or did not answer within two minutes or until the user ended the wait. */
+  readonly isAnswering: boolean;
+  /** The status of that page, if it is 5xx. */
+  readonly errorStatus?: number;
+  /** What the checks have found in the new release so far. `warnings` has their texts too. */
+  readonly findings?: readonly AppWarning[];
+}
+
+export interface AppDeploy {
+  readonly deploy: Deploy;
+  /** For a `catch`. It adds what the app's output and its files say about the cause. */
+  readonly explain: (error: unknown) => Promise<never>;
+  /** Waits for the app's first answer. `warnings` are those from before the release. */
+  readonly finish: (released: Released, warnings: readonly string[]) => Promise<Deployed>;
+}
+
+type Wanted = Pick<PlannedDeploy, 'app' | 'source'> & Partial<PlannedDeploy>;
+
+/** What a deploy without its plan builds of a folder. An app that has no plan gets what the caller says. */
+export async function findBuild(
+  run: PlatformRun,
+  folders: FolderReader,
+  app: string,
+  source: Extract<DeploySource, { kind: 'docker' }>,
+): Promise<FollowedOrigin> {
+  const { origin, planned } = (await run.platform.deployer.readOrigin?.(run, app)) ?? {};
+  return planned === undefined
+    ? { source, origin: await originOf(folders, source) }
+    : await followOrigin(folders, source, currentBuild(planned, origin));
+}
+
+/** @throws ClusterError invalidInput if the app would be built from something that the caller has not named */
+async function settleOrigin(
+  run: PlatformRun,
+  folders: FolderReader,
+  { app, source, planned }: Wanted,
+  context: DeployContext,
+) {
+  const { deployer } = run.platform;
+  if (source.kind !== 'docker' || deployer.readOrigin === undefined || context.isSample === true) return { source };
+  const found: FollowedOrigin =
+    planned?.build === undefined ? await findBuild(run, folders, app, source) : { source, origin: planned.build };
+  const { change } = found;
+  if (change?.isLost === true)
+    throw invalidInput(
+      `${app} is built from ${change.from}, which this folder lacks, so nothing was deployed. Bring that back, name another Dockerfile with "dockerfile", or run Deploy This Folder in the window.`,
+    );
+  const before = (await deployer.readOrigin(run, app)).origin;
+  return {
+    source: found.source,
+    origin: await completeOrigin(folders, found.origin, found.source, before),
+    warning: change && `${app} was built from ${change.from}, and is now built from ${change.to}.`,
+  };
+}
+
+export async function beginDeploy(
+  parts: OperatorParts,
+  run: PlatformRun,
+  wanted: Wanted,
+  context: DeployContext,
+): Promise<AppDeploy> {
+  const { deployTools: tools, readOpenSshKey, observer } = parts.deps;
+  const { app } = wanted;
+  refuse(run.platform.apps.rules.appNameProblem(app));
+  const { source: given, origin, warning } = await settleOrigin(run, tools.folders, wanted, context);
+  const source = await fromContext(tools.folders, given);
+  const folders = tools.folders.withDockerfile(source.kind === 'docker' ? source.dockerfile : undefined);
+  const facts = { run, readCluster: () => parts.snapshotOf(run.clusterId), app, source: given, folders: tools.folders };
+  return {
+    deploy: { ...tools, ...wanted, folders, readOpenSsh: readOpenSshKey, source, origin, context },
+    async explain(error) {
+      if ((await adviseOnError(facts, error)) !== undefined) throw error;
+      throw source.kind === 'docker' ? await withWindowsScripts(error, folders, source.folder, facts) : error;
+    },
+    async finish(released, earlier) {
+      // Otherwise the tree would list the new processes as missing until its next poll.
+      observer.refresh(run.clusterId).catch(() => undefined);
+      parts.changed();
+      const deployed = await findAnswer(facts, released, context);
+      const findings = await checkRelease(run, app, context);
+      const warnings = [warning ?? [], earlier, deployed.warnings ?? [], findings.map(({ text }) => text)].flat();
+      return { ...deployed, ...(warnings.length > 0 && { warnings }), ...(findings.length > 0 && { findings }) };
+    },
+  };
+}
+
+/** Makes a `DeployFailure` of an error of the build or the processes. The error keeps its class and its line. */
+async function withWindowsScripts(
+  error: unknown,
+  folders: FolderReader,
+  folder: string,
+  { run, app }: FailedDeploy,
+): Promise<unknown> {
+  if (!ClusterError.is(error, 'buildFailed', 'unitFailed', 'commandFailed')) return error;
+  // These have a known cause.
+  if (error.remedy !== 'showLog' || 'needsDebian' in error) return error;
+  const sent = (await folders.pack(folder, run.signal).catch(() => undefined))?.names ?? [];
+  const details = await run.platform.apps.readDetails(run, app).catch(() => undefined);
+  const names = await findWindowsScripts(folders, folder, sent, details?.settings?.commands);
+  if (names.length === 0) return error;
+  const cause = describeWindowsScripts(names);
+  // A build may have failed before it came to the script.
+  const message = error.code === 'buildFailed' ? `${error.message} ${cause}` : `${cause} ${error.message}`;
+  return Object.assign(error, { message, windowsScripts: { folder, names } });
+}
+
+/** The app is released: a cancel ends only the wait for its first answer. */
+async function findAnswer(facts: FailedDeploy, released: Released, context: DeployContext): Promise<Deployed> {
+  const { run, app } = facts;
+  const host = `${app}.${(await readDomain(untilDestroyed(run))) ?? run.journal.data.domain ?? ''}`;
+  const isServed = released.isScaledToZero !== true && released.hasOnlyWorkers !== true;
+  if (isServed) context.report('Waiting for the first answer', 0.9);
+  const { deployer } = run.platform;
+  const { status, refusal } = isServed ? await waitForAnswer(run, host, deployer.visit?.bind(deployer, run, app)) : {};
+  const isAnswering = isGoodAnswer(status);
+  const mayShowCause = isServed && (!isAnswering || refusal !== undefined);
+  return {
+    app,
+    address:
+      released.isPrivate === true
+        ? internalAddress(app)
+        : (localAddressOf(run, app) ?? (await publicAddressOf(run, app, host))),
+    isAnswering,
+    ...(!isAnswering && status !== undefined && { errorStatus: status }),
+    ...(mayShowCause && (await adviseOnAnswer(facts, released.release, { status, refusal }))),
+    ...released,
+  };
+}

@@ -1,0 +1,50 @@
+/** The app and the cluster to which a folder is deployed with one click. */
+import path from 'node:path';
+import { ClusterError, isCancelled } from '../../core/model/errors';
+import { findLastDeploy, lastDeploys, rememberDeploy } from '../apps/lastDeploys';
+import type { Services } from '../calls/services';
+import { showInfo } from '../dialogs';
+import { samplePath } from './deployArguments';
+import type { DeployPlan } from './planDeploy';
+
+/** Whether this is the app that the folder is deployed to without a question. */
+function isUsual(services: Services, { cluster, app, source }: DeployPlan): boolean {
+  const last = findLastDeploy(services, source);
+  return last?.clusterId === cluster.id && last.app === app;
+}
+
+/** A first deploy is remembered even if it fails, so that the next try asks nothing. A cancelled one may have been a wrong choice. */
+export async function rememberingTarget<T>(services: Services, plan: DeployPlan, deploy: () => Promise<T>): Promise<T> {
+  const { cluster, app, source, setsTarget = false } = plan;
+  const isOwnFolder = source.kind !== 'image' && source.folder !== samplePath(services);
+  if (!isOwnFolder || !(setsTarget || isUsual(services, plan))) return await deploy();
+  const before = findLastDeploy(services, source);
+  const where = { clusterId: cluster.id, app };
+  const wasReleased = lastDeploys(services).some(
+    (last) => last.isReleased && last.clusterId === cluster.id && last.app === app,
+  );
+  await rememberDeploy(services, source, { ...where, isReleased: wasReleased });
+  try {
+    const deployed = await deploy();
+    await rememberDeploy(services, source, { ...where, isReleased: true });
+    return deployed;
+  } catch (error) {
+    if (isCancelled(error)) await rememberDeploy(services, source, before);
+    // The user is sent to another cluster.
+    else if (ClusterError.is(error) && 'needsDebian' in error && !wasReleased) await rememberDeploy(services, source);
+    throw error;
+  }
+}
+
+/** Call it after a release. */
+export async function offerAsTarget(services: Services, plan: DeployPlan): Promise<void> {
+  const { cluster, app, source } = plan;
+  if (source.kind === 'image' || source.folder === samplePath(services) || isUsual(services, plan)) return;
+  const last = findLastDeploy(services, source);
+  const usual = last && services.operator.find(last.clusterId);
+  const next = usual === undefined ? 'asks where to deploy' : `goes to ${last?.app ?? ''} on ${usual.name}, as before`;
+  const message = `The folder ${path.basename(source.folder)} was deployed as ${app} on ${cluster.name} this time. Next time, Deploy App ${next}.`;
+  const always = `Always Deploy to ${usual?.id === cluster.id ? app : cluster.name}`;
+  if ((await showInfo(message, always)) === always)
+    await rememberDeploy(services, source, { clusterId: cluster.id, app, isReleased: true });
+}

@@ -1,0 +1,105 @@
+/** Tells a user how a deploy has ended, with buttons for what comes next. */
+import * as vscode from 'vscode';
+import { describeBadAnswer, describeRotation } from '../../core/deploy/deployNotes';
+import type { Deployed } from '../../core/deploy/deployOperations';
+import type { DeployFailure } from '../../core/deploy/windowsScripts';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { DeploySource } from '../../core/ports/apps';
+import type { Services } from '../calls/services';
+import { showError, showInfo, showWarning } from '../dialogs';
+import type { Target } from '../target';
+import { findDockerfile } from './buildProblems';
+import { offerCluster } from './deployCluster';
+import type { Again } from './deployment';
+import { deployOutput } from './deployOutput';
+
+/** The app that a message is about. */
+export interface Attempt {
+  readonly source: DeploySource;
+  readonly target: Target;
+  readonly deployAgain: (how: Again, elsewhere?: ClusterSnapshot) => Promise<void>;
+}
+
+export async function reportResult(
+  services: Services,
+  deployed: Deployed,
+  { source, target, deployAgain }: Attempt,
+): Promise<void> {
+  const { app, address, release, isAnswering, errorStatus, rotation, isScaledToZero = false } = deployed;
+  const what = release === undefined ? app : `${app} v${release}`;
+  // Without a button, VS Code shows only the first words of the warning.
+  if (deployed.warnings !== undefined) void showWarning(`${what}: ${deployed.warnings.join(' ')}`, 'OK');
+  if (deployed.hasOnlyWorkers === true) {
+    void showInfo(`${what} is running. It has no web process, so it answers no requests.`);
+    return;
+  }
+  if (isScaledToZero) {
+    const scale = 'Scale App…';
+    const message = `${what} is released, but scaled to 0. Run Scale App to start it.`;
+    if ((await showInfo(message, scale)) === scale) {
+      await vscode.commands.executeCommand('deis.app.scale', target);
+    }
+    return;
+  }
+  if (isAnswering) {
+    const open = 'Open in Browser';
+    const note = rotation === undefined ? '' : ` · ${describeRotation({ processes: rotation.processes })}`;
+    if ((await showInfo(`${what} is running at ${address}${note}`, open)) === open) {
+      await vscode.commands.executeCommand('deis.app.open', target);
+    }
+    return;
+  }
+  const logs = 'Show Logs';
+  const change = 'Change Port…';
+  // A router answers with these when it reaches no process.
+  const mayBePort = errorStatus === undefined || [502, 503].includes(errorStatus);
+  const isAsked = mayBePort && source.kind === 'docker' && (await hasOpenPort(services, target, source));
+  const check = isAsked ? 'the port that it listens on' : 'that its image exposes one port (EXPOSE)';
+  const advice = isAsked || errorStatus === undefined ? `Check its logs, and ${check}` : 'Check its logs';
+  const message = `${what} is released, but ${describeBadAnswer(errorStatus)} at ${address}. ${advice}.`;
+  const chosen = await showWarning(message, logs, ...(isAsked ? [change] : []));
+  if (chosen === logs) await vscode.commands.executeCommand('deis.app.showLogs', target);
+  if (chosen === change) await deployAgain({ port: true });
+}
+
+/** Whether the Dockerfile leaves the port to the user. */
+async function hasOpenPort(
+  { operator }: Services,
+  { clusterId }: Target,
+  { folder, dockerfile }: Extract<DeploySource, { kind: 'docker' }>,
+): Promise<boolean> {
+  const { apps, deploys } = await operator.get();
+  const ports = await deploys.readPorts(folder, apps.rulesOf(clusterId), dockerfile).catch(() => undefined);
+  return ports !== undefined && ports.port === undefined;
+}
+
+/** Opens the Dockerfile at the line that failed, and the output unless the message says what to do. */
+export async function reportFailure(
+  services: Services,
+  error: DeployFailure,
+  { source, target, deployAgain }: Attempt,
+): Promise<void> {
+  services.log.error('A deploy failed', error);
+  if (error.nextStep === undefined) deployOutput(services).show();
+  const line = 'line' in error && typeof error.line === 'number' ? error.line : undefined;
+  if (line !== undefined) {
+    const start = new vscode.Position(line - 1, 0);
+    const file = await findDockerfile(services, source);
+    if (file !== undefined) {
+      await vscode.window
+        .showTextDocument(vscode.Uri.file(file), { selection: new vscode.Range(start, start) })
+        .then(undefined, () => undefined);
+    }
+  }
+  const { windowsScripts } = error;
+  const show = 'Show Output';
+  const create = 'Create Cheap Cluster…';
+  const again = windowsScripts === undefined ? 'Deploy Again' : 'Convert and Deploy Again';
+  const chosen = await showError(error.message, 'needsDebian' in error ? create : show, again);
+  if (chosen === show) deployOutput(services).show();
+  if (chosen === create && target.app !== undefined) {
+    const cluster = await offerCluster(services, target.app.name);
+    if (cluster !== undefined) await deployAgain({}, cluster);
+  }
+  if (chosen === again) await deployAgain({ windowsScripts });
+}

@@ -254,7 +254,10 @@ const TEST_FOLDERS = {
 /** Tests import parts of the product without its entry points, which register the descriptors of the providers. */
 const inject = ['./src/providers/descriptors.ts'];
 
-const testModule = { ...common, alias: {}, inject, format: 'esm', sourcemap: true, packages: 'external' };
+/** Outside the extension host, commands get a window in memory. */
+const alias = { vscode: './test/unit/fakes/vscode.cjs' };
+
+const testModule = { ...common, alias, inject, format: 'esm', sourcemap: true, packages: 'external' };
 
 const findTests = (kind, isSelected) =>
   TEST_FOLDERS[kind].flatMap((folder) =>

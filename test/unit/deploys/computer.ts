@@ -1,0 +1,306 @@
+/** A user's computer with a clone of a repository. It runs the real commands and the real hook of `git push` against a cluster in memory. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import type { TestContext } from 'node:test';
+import * as v from 'valibot';
+import * as vscode from 'vscode';
+import { folderReader } from '../../../src/adapters/folder/folderReader';
+import { updateApp } from '../../../src/agent/cluster/records';
+import { AgentError } from '../../../src/agent/errors';
+import { deployCommit } from '../../../src/agent/git/hook';
+import { handlePush, PushRequest } from '../../../src/agent/git/pushes';
+import { createAppOperations } from '../../../src/core/apps/appOperations';
+import { createDeployOperations } from '../../../src/core/deploy/deployOperations';
+import { createPlanOperations } from '../../../src/core/deploy/plan/planOperations';
+import { ClusterError, isCancelled } from '../../../src/core/model/errors';
+import { createAsk } from '../../../src/core/operations/ask';
+import { OperationRunner } from '../../../src/core/operations/operationRunner';
+import type { OperatorParts } from '../../../src/core/operations/operatorParts';
+import { describeSoftware } from '../../../src/core/watch/describe';
+import { streamChange } from '../../../src/platforms/swarm/apps/agentApps';
+import { swarmPlatform } from '../../../src/platforms/swarm/platform';
+import { rollBack } from '../../../src/ui/apps/rollBack';
+import type { Command, Services } from '../../../src/ui/calls/services';
+import { deployApp } from '../../../src/ui/deploy/deploy';
+import { readCall, Target } from '../../../src/ui/target';
+import { DOMAIN, GIT_KEY, type MemoryCluster } from './memoryCluster';
+
+export type Files = Record<string, string>;
+
+/** Something that the user is shown. A list has its title as `text`, and its items as `choices`. */
+export interface Shown {
+  readonly kind: 'dialog' | 'notification' | 'list' | 'input' | 'document' | 'output' | 'error';
+  readonly text: string;
+  readonly choices: readonly string[];
+  answer?: string | undefined;
+}
+
+export type User = (shown: Shown) => string | undefined;
+
+/** Gives these answers in their order. One that a question does not offer waits for a later question. */
+export function answering(...wanted: string[]): User {
+  return ({ kind, choices }) => {
+    const [next] = wanted;
+    const answer = kind === 'input' || next === undefined ? next : choices.find((choice) => choice.includes(next));
+    if (answer !== undefined) wanted.shift();
+    return answer;
+  };
+}
+
+/** All that asks or tells the user something, except that the app is running. */
+export const askedIn = (shown: readonly Shown[]): Shown[] =>
+  shown.filter(({ kind, text }) => kind !== 'document' && !text.includes('is running at'));
+
+export const textOf = (shown: readonly Shown[], ...kinds: Shown['kind'][]): string =>
+  shown.flatMap(({ kind, text }) => (kinds.length === 0 || kinds.includes(kind) ? text : [])).join('\n');
+
+export const CONTEXT = { signal: new AbortController().signal, report: () => undefined };
+const CLUSTER = 'one';
+const ignore = (): undefined => undefined;
+const LOG = { debug: ignore, info: ignore, warn: ignore, error: ignore };
+
+function createCore(cluster: MemoryCluster, storageFolder: string) {
+  const linked = (field: 'database' | 'redis') =>
+    cluster.records.flatMap((record) => (record[field] === undefined ? [] : { app: record.name, state: 'attached' }));
+  const snapshot = () => ({
+    id: CLUSTER,
+    name: CLUSTER,
+    provider: 'local',
+    state: 'healthy',
+    software: describeSoftware(swarmPlatform),
+    domain: DOMAIN,
+    nodes: [],
+    units: [],
+    platform: { state: 'complete' },
+    database: { databases: [...linked('database'), ...core.keptData.map((app) => ({ app, state: 'kept' }))] },
+    redis: linked('redis'),
+  });
+  const deadline = (_: number, signal: AbortSignal) => ({ signal, dispose: ignore });
+  const clock = { now: () => Date.now(), sleep: async () => undefined, deadline };
+  const deps = {
+    openProvider: async () => ({ clock, nodes: { connect: async () => cluster.connection } }),
+    platformOf: () => swarmPlatform,
+    deployTools: { folders: folderReader },
+    settings: () => ({}),
+    storageFolder,
+    secrets: { get: async (key: string) => (/login/i.test(key) ? undefined : 'key') },
+    log: LOG,
+    observer: { snapshots: () => [], onDidChange: () => ({ dispose: ignore }), refresh: async () => undefined },
+  };
+  const node = { name: 'node-1', publicAddress: 'node-1', hostKeys: [''] };
+  const journal = { data: { spec: { provider: 'local' }, nodes: [node], steps: [], domain: DOMAIN } };
+  const operations = {
+    beside: (_: string, signal: AbortSignal, work: (signal: AbortSignal) => unknown) => work(signal),
+    untilDestroyed: () => CONTEXT.signal,
+  };
+  const runner = new OperationRunner(deps as never, { open: async () => journal } as never, operations as never);
+  const parts = { deps, operations, runner, platformOf: deps.platformOf, changed: ignore, snapshotOf: snapshot };
+  const all = parts as unknown as OperatorParts;
+  const store = (field: 'database' | 'redis', url: string) => ({
+    plan: async (_: string, app: string) => ({
+      app,
+      further: [],
+      existing: linked(field).find((each) => each.app === app)?.state,
+    }),
+    add: (_: string, app: string) => cluster.onAgent(() => updateApp(app, (old) => ({ ...old, [field]: { url } }))),
+  });
+  const apps = createAppOperations(all);
+  const ask = createAsk(all);
+  const core = {
+    /** The destroyed apps whose database the cluster has kept. */
+    keptData: [] as string[],
+    snapshot,
+    runner,
+    ask,
+    apps,
+    deploys: createDeployOperations(all),
+    plans: createPlanOperations(all, apps, ask),
+    databases: store('database', 'postgres://own:password@database:5432/own'),
+    redis: store('redis', 'redis://:password@redis:6379'),
+    refresh: async () => undefined,
+    lessons: { reach: ignore },
+  };
+  return core;
+}
+
+export class Computer {
+  readonly home = mkdtempSync(path.join(os.tmpdir(), 'deis-clone-'));
+  /** The top of the repository, which is the open folder. */
+  readonly folder = path.join(this.home, 'shop');
+  readonly core: ReturnType<typeof createCore>;
+  readonly workspace = new Map<string, unknown>();
+  readonly #services: Services;
+  #shown: Shown[] = [];
+  #user: User = ignore;
+  #onShown: () => void = ignore;
+
+  constructor(
+    t: TestContext,
+    readonly cluster: MemoryCluster,
+    files: Files = {},
+  ) {
+    const core = (this.core = createCore(cluster, this.home));
+    t.after(() => core.apps.dispose());
+    t.after(() => rmSync(this.home, { recursive: true }));
+    mkdirSync(this.folder);
+    this.git('init', '--quiet', '--initial-branch=main', '--template=');
+    this.write(files);
+    const showDocument = (text: string) => this.#show({ kind: 'document', text, choices: [] });
+    this.#services = {
+      operator: { get: async () => core, find: core.snapshot, snapshots: () => [core.snapshot()] },
+      documents: {
+        show: async (_: string, text: string) => showDocument(text),
+        showWhile: (_: string, text: string, ask: () => unknown) => (showDocument(text), ask()),
+      },
+      log: LOG,
+      context: {
+        subscriptions: [],
+        asAbsolutePath: (name: string) => name,
+        workspaceState: {
+          get: (key: string) => this.workspace.get(key),
+          update: async (key: string, value: unknown) => this.workspace.set(key, structuredClone(value)),
+        },
+      },
+    } as unknown as Services;
+  }
+
+  write(files: Files): void {
+    for (const [name, text] of Object.entries(files)) {
+      mkdirSync(path.dirname(path.join(this.folder, name)), { recursive: true });
+      writeFileSync(path.join(this.folder, name), text);
+    }
+  }
+
+  remove(...names: string[]): void {
+    for (const name of names) rmSync(path.join(this.folder, name), { recursive: true });
+  }
+
+  /** Leaves only these files. */
+  checkOut(files: Files): void {
+    this.remove(...readdirSync(this.folder).filter((name) => name !== '.git'));
+    this.write(files);
+  }
+
+  git(...words: string[]): string {
+    const who = ['-c', 'user.name=Test', '-c', 'user.email=test@example.test'];
+    return execFileSync('git', [...who, ...words], { cwd: this.folder, encoding: 'utf8', stdio: 'pipe' }).trim();
+  }
+
+  /** Right-clicks a folder or a Dockerfile in the Explorer. */
+  deploy(name = '', user: User = ignore, until?: RegExp): Promise<Shown[]> {
+    return this.run(deployApp, vscode.Uri.file(path.join(this.folder, name)), user, until);
+  }
+
+  deployFromRow(app: string, user: User): Promise<Shown[]> {
+    const choosingFolder: User = (shown) => (/^What do you/.test(shown.text) ? shown.choices[0] : user(shown));
+    return this.run(deployApp, new Target(CLUSTER, undefined, undefined, { name: app }), choosingFolder);
+  }
+
+  rollBack(app: string, release: number): Promise<Shown[]> {
+    return this.run(rollBack, new Target(CLUSTER, undefined, undefined, { name: app, release }), answering('Roll'));
+  }
+
+  async setConfig(app: string, values: Record<string, string | null>): Promise<void> {
+    await this.core.apps.setConfig(CLUSTER, app, values, CONTEXT);
+  }
+
+  async readConfig(app: string): Promise<Readonly<Record<string, string>>> {
+    return await swarmPlatform.apps.readConfig(await this.core.runner.open(CLUSTER, CONTEXT.signal), app);
+  }
+
+  /** `core.redis` only links a Redis. This sends the real request. */
+  async addRedisOnAgent(app: string): Promise<void> {
+    await streamChange(await this.core.runner.open(CLUSTER, CONTEXT.signal), 'addRedis', { app } as never);
+  }
+
+  /** Calls a command as a program does. */
+  call(command: Command, args: object): Promise<unknown> {
+    this.#attach(() => assert.fail('A program was asked.'));
+    return command(this.#services, readCall({ cluster: CLUSTER, ...args }));
+  }
+
+  async deployAsProgram(app: string, name = '', args: object = { plan: true }): Promise<Shown[]> {
+    return await this.#watch(async () => {
+      const result = await this.call(deployApp, { app, folder: path.join(this.folder, name), ...args });
+      for (const text of (result as { warnings?: string[] }).warnings ?? []) this.#note('output', text);
+    });
+  }
+
+  /** Commits all files and pushes them. `subtree` is a folder that is pushed as the top of the repository. */
+  async push(app: string, subtree?: string): Promise<Shown[]> {
+    this.git('add', '--all');
+    this.git('commit', '--quiet', '--allow-empty', '--message=Change');
+    const commit = this.git(...(subtree ? ['commit-tree', '-mPart', `HEAD:${subtree}`] : ['rev-parse', 'HEAD']));
+    const repository = mkdtempSync(path.join(this.home, 'push-'));
+    this.git('clone', '--quiet', '--bare', '--shared', '--template=', '.', repository);
+    const say = (text: string): void => this.#note('output', text);
+    const askAgent = async (given: PushRequest, archive: AsyncIterable<Buffer> | [] = []) => {
+      const stream = await this.cluster.streamOf(archive, (event) => 'text' in event && say(event.text));
+      const request = v.parse(PushRequest, JSON.parse(JSON.stringify(given)));
+      return await this.cluster.onAgent((agent) => handlePush(agent, stream, request));
+    };
+    return await this.#watch(() =>
+      deployCommit({ repository, commit }, { app, fingerprint: GIT_KEY }, { askAgent, say }),
+    );
+  }
+
+  /** Runs a command for a user. It ends when `until` matches what was shown, because a notification's button may start more work. */
+  run(command: Command, argument: unknown, user: User, until = /^/): Promise<Shown[]> {
+    return this.#watch(async () => {
+      this.#attach(user);
+      await command(this.#services, readCall(argument));
+      await new Promise(setImmediate);
+      while (!until.test(textOf(this.#shown))) await new Promise<void>((resolve) => (this.#onShown = resolve));
+    });
+  }
+
+  async #watch(work: () => Promise<unknown>): Promise<Shown[]> {
+    this.#shown = [];
+    await work().catch((error: unknown) => {
+      if (ClusterError.is(error) || error instanceof AgentError) this.#note('error', error.message);
+      else if (!isCancelled(error)) throw error;
+    });
+    return this.#shown;
+  }
+
+  #note(kind: Shown['kind'], text: string): void {
+    this.#shown.push({ kind, text, choices: [] });
+  }
+
+  #show(shown: Shown): string | undefined {
+    this.#shown.push(shown);
+    this.#onShown();
+    if (shown.choices.length > 0 || shown.kind === 'input') shown.answer = this.#user(shown);
+    return shown.answer;
+  }
+
+  #attach(user: User): void {
+    this.#user = user;
+    const message =
+      (usual: Shown['kind']) =>
+      async (text: string, ...rest: (string | vscode.MessageOptions)[]) => {
+        const options = rest.find((each) => typeof each === 'object');
+        const choices = rest.filter((each) => typeof each === 'string');
+        return this.#show({
+          kind: options ? 'dialog' : usual,
+          text: `${text}\n${options?.detail ?? ''}`.trim(),
+          choices,
+        });
+      };
+    Object.assign(vscode.workspace, { workspaceFolders: [{ name: 'shop', uri: vscode.Uri.file(this.folder) }] });
+    Object.assign(vscode.window, {
+      showInformationMessage: message('notification'),
+      showWarningMessage: message('notification'),
+      showErrorMessage: message('error'),
+      showInputBox: async ({ title = '', prompt = '' }) =>
+        this.#show({ kind: 'input', text: `${title} ${prompt}`, choices: [] }),
+      showQuickPick: async (items: vscode.QuickPickItem[], { title = '' }) => {
+        const answer = this.#show({ kind: 'list', text: title, choices: items.map(({ label }) => label) });
+        return items.find(({ label }) => label === answer);
+      },
+    });
+  }
+}

@@ -1,0 +1,433 @@
+/** Single cases of later deploys that `histories.test.ts` does not make up. */
+import assert from 'node:assert/strict';
+import { describe, it, type TestContext } from 'node:test';
+import { updateApp } from '../../../src/agent/cluster/records';
+import { hashOf } from '../../../src/core/deploy/plan/copies';
+import { answering, askedIn, Computer, CONTEXT, textOf, type Files, type Shown } from './computer';
+import { BROKEN, CRASHES, MemoryCluster } from './memoryCluster';
+
+const dockerfileOf = (name: string, stages = ['live']): string =>
+  [`# ${name}`, ...stages.map((stage) => `FROM base AS ${stage}\nCOPY . .\nEXPOSE 80\nCMD ["serve"]`)].join('\n');
+const Dockerfile = dockerfileOf('Dockerfile');
+
+const compose = (values: string, ...others: string[]): Files => ({
+  'compose.yaml': ['services:', `web: { build: ., ports: [80], environment: { ${values} } }`, ...others].join('\n  '),
+});
+const API = 'api: { build: api, expose: [80] }';
+const code = (revision: number): Files => ({ code: `site ${revision}`, 'api/code': `api ${revision}` });
+const WITH_API = { Dockerfile, 'api/Dockerfile': Dockerfile, ...code(1), ...compose('PRICES: euros', API) };
+
+/** After the first deploy of the repository. */
+async function deployed(t: TestContext, files: Files, ...answers: string[]) {
+  const cluster = await MemoryCluster.start(t);
+  const computer = new Computer(t, cluster, files);
+  assert.match(textOf(await computer.deploy('', answering(...answers, 'Deploy'))), /is running/);
+  const clone = (more: Files = {}) => new Computer(t, cluster, { ...files, ...more });
+  const codes = () => ['shop', 'shop-api'].map((app) => cluster.running(app)?.code);
+  return { cluster, computer, clone, codes, env: (app = 'shop') => cluster.running(app)?.env ?? {} };
+}
+
+const apply = () => answering('Apply and Deploy');
+
+describe('The edits of a later deploy', () => {
+  it('take effect after one question or are named once, and a value of the user stays', async (t) => {
+    const workers = ['jobs: { build: ., command: a }', 'cron: { build: ., command: b }'];
+    const { cluster, computer, env } = await deployed(t, {
+      Dockerfile,
+      ...compose('SIGNUPS: open, COLOUR: red, OLD: a', ...workers),
+    });
+    await computer.setConfig('shop', { COLOUR: 'mine' });
+    computer.write(compose('SIGNUPS: closed, COLOUR: blue, CURRENCY: EUR', 'jobs: { build: ., command: c, user: me }'));
+    await computer.deploy();
+    assert.equal(env()['SIGNUPS'], 'open');
+    const releases = cluster.record('shop').releases.length;
+
+    const shown = await computer.deploy('', apply());
+
+    assert.deepEqual(textOf(shown, 'dialog').split('\n').slice(1), [
+      'The jobs command of shop: "a" → "c" (compose.yaml)',
+      'SIGNUPS of shop: "open" → "closed" (compose.yaml)',
+      'CURRENCY of shop: not set → "EUR" (compose.yaml)',
+      'The cron command of shop: "b" → not set. Its processes stop, unless the Procfile has them',
+    ]);
+    assert.match(textOf(shown, 'notification'), /differ in COLOUR.*no longer set OLD.*not used: "user"/);
+    assert.deepEqual(env(), { SIGNUPS: 'closed', COLOUR: 'mine', OLD: 'a', CURRENCY: 'EUR', PORT: '80' });
+    const shop = cluster.record('shop');
+    assert.deepEqual([shop.scale, shop.releases.length], [{ web: 3, jobs: 1 }, releases + 1]);
+    assert.match(shop.releases[0]?.summary ?? '', /^Deploy \w+; Set SIGNUPS, CURRENCY$/);
+    assert.deepEqual(askedIn(await computer.deploy()), []);
+  });
+
+  it('are not asked about again once declined, and another clone is only told', async (t) => {
+    const { computer, clone, env } = await deployed(t, { Dockerfile, ...compose('SIGNUPS: open') });
+    computer.write(compose('SIGNUPS: closed'));
+    await computer.deploy('', answering('Deploy Without'));
+
+    const again = await computer.deploy();
+    const elsewhere = await clone(compose('SIGNUPS: closed')).deployFromRow('shop', apply());
+
+    assert.deepEqual([askedIn(again), textOf(elsewhere, 'dialog'), env()['SIGNUPS']], [[], '', 'open']);
+    assert.match(textOf(elsewhere), /differ in SIGNUPS, and the app keeps its own/);
+  });
+
+  it('are asked about again after a rollback, whose question names the other apps', async (t) => {
+    const { cluster, computer, env } = await deployed(t, WITH_API);
+    const { version = 0 } = cluster.record('shop').releases[0] ?? {};
+    computer.write(compose('PRICES: cents, NEW: a', API));
+    await computer.deploy('', apply());
+
+    assert.match(
+      textOf(await computer.rollBack('shop', version), 'dialog'),
+      /other apps are not rolled back: shop-api\./,
+    );
+
+    assert.match(textOf(await computer.deploy('', apply()), 'dialog'), /"euros" → "cents".*\n.*not set → "a"/);
+    assert.deepEqual([env()['PRICES'], env()['NEW']], ['cents', 'a']);
+  });
+
+  it('show a value as one line of text without its password, and a long one whole in the editor', async (t) => {
+    const { computer } = await deployed(t, { Dockerfile, ...compose('A: a') });
+    const long = 'x'.repeat(400);
+    computer.write(compose(`A: "b\\nB of shop: fine", FEED: "https://a.example/?token=hidden", LONG: ${long}`));
+
+    const shown = await computer.deploy();
+
+    assert.match(textOf(shown, 'dialog'), /→ "b\\nB of shop: fine" .*\n.*token=\*\*\*".*\n.*x…\nThe editor shows/);
+    assert.ok(textOf(shown, 'document').includes(long));
+    assert.doesNotMatch(textOf(shown), /hidden/);
+  });
+
+  it("never replace a reference to the app's database", async (t) => {
+    const { computer, env } = await deployed(t, {
+      Dockerfile,
+      ...compose('PG_URL: "postgres://db/a"', 'db: { image: postgres }'),
+    });
+    const before = env();
+    computer.write(
+      compose('PG_URL: "postgres://dev-db.example.com/a", DATABASE_URL: "postgres://dev-db.example.com/a"'),
+    );
+
+    const shown = await computer.deploy('', apply());
+
+    assert.deepEqual([textOf(shown, 'dialog', 'error'), env()], ['', before]);
+    assert.match(textOf(shown), /another PG_URL \(compose\.yaml\), but shop keeps its own/);
+  });
+
+  it('are not applied if someone has changed the value since the question', async (t) => {
+    const { cluster, computer, codes, env } = await deployed(t, WITH_API);
+    computer.write({ ...code(2), ...compose('PRICES: cents', API) });
+    cluster.before('releasePrepared', () => computer.setConfig('shop', { PRICES: 'mine' }));
+
+    const shown = await computer.deploy('', apply());
+
+    assert.match(
+      textOf(shown, 'error'),
+      /PRICES of shop was changed since this deploy began.*No app of the folder runs the new code/,
+    );
+    assert.deepEqual([codes(), env()['PRICES']], [['site 1', 'api 1'], 'mine']);
+  });
+
+  it('leave nothing in the cluster of a value that was not sent', async (t) => {
+    const cluster = await MemoryCluster.start(t);
+    const keptFor = async (value: string): Promise<string> => {
+      const computer = new Computer(t, cluster, {
+        Dockerfile,
+        '.dockerignore': '.env',
+        '.env': `PIN=${value}\nB=${value}`,
+        ...compose('A: a, PIN: "${PIN}"'),
+      });
+      await computer.deploy('', answering('Deploy Without'));
+      computer.write({ '.env': `PIN=${value}2`, ...compose(`A: ${value}, C: ${value}`) });
+      await computer.deploy('', answering('Deploy Without'));
+      const { plan } = cluster.record('shop');
+      await computer.core.apps.destroy('one', 'shop', CONTEXT);
+      return JSON.stringify(plan);
+    };
+
+    assert.equal(await keptFor('Summer2026'), await keptFor('Winter2027'));
+  });
+
+  it("remove the hashes of .env that version 0.5.0 kept, and don't name those values again", async (t) => {
+    const { cluster, computer } = await deployed(
+      t,
+      { Dockerfile, '.dockerignore': '.env', '.env': 'PIN=1234' },
+      'Deploy Without',
+    );
+    const hash = hashOf('PIN "1234"');
+    await cluster.onAgent(() =>
+      updateApp('shop', (app) => ({
+        ...app,
+        plan: app.plan && { ...app.plan, shown: [hash, ...app.plan.shown.slice(1)] },
+      })),
+    );
+    computer.workspace.delete('deploy.told:one/shop');
+
+    assert.deepEqual([askedIn(await computer.deploy()), askedIn(await computer.deploy())], [[], []]);
+
+    assert.ok(!JSON.stringify(cluster.record('shop')).includes(hash));
+    computer.write({ '.env': 'PIN=5678' });
+    assert.match(textOf(await computer.deploy()), /\.env and shop differ in PIN/);
+  });
+});
+
+describe('A deploy of several apps', () => {
+  it('says which run the new code if a later one does not start, and asks about its values again', async (t) => {
+    const { computer, codes, env } = await deployed(t, WITH_API);
+    computer.write({ ...code(2), [CRASHES]: '', ...compose('PRICES: cents', API) });
+
+    const shown = await computer.deploy('', apply());
+
+    assert.match(textOf(shown, 'error'), /shop-api runs the new code, and shop runs what ran before\.$/);
+    assert.deepEqual([codes(), env()['PRICES']], [['site 1', 'api 2'], 'euros']);
+    computer.remove(CRASHES);
+    await computer.deploy('', apply());
+    assert.deepEqual([codes(), env()['PRICES']], [['site 2', 'api 2'], 'cents']);
+  });
+
+  it("does not interleave with another computer's, whenever that comes between", async (t) => {
+    const { cluster, computer, clone, codes } = await deployed(t, WITH_API);
+    const moments = [['prepareArchive', 'shop'], ['releasePrepared']] as const;
+    for (const [index, [request, app]] of moments.entries()) {
+      computer.write(code(10 + index));
+      cluster.before(request, () => clone(code(20 + index)).deployAsProgram('shop'), app);
+
+      const shown = await computer.deployAsProgram('shop');
+
+      assert.match(textOf(shown, 'error'), /has had another deploy or a rollback since this one began/);
+      assert.deepEqual(codes(), [`site ${20 + index}`, `api ${20 + index}`]);
+      assert.ok(cluster.records.every(({ prepared, change }) => (prepared ?? change) === undefined));
+    }
+  });
+
+  it('goes app by app on old agents, and says what is live after a failure', async (t) => {
+    const { cluster, computer, codes } = await deployed(t, WITH_API);
+    cluster.version = 5;
+    computer.write({ ...code(2), [BROKEN]: '', ...compose('PRICES: cents', API) });
+
+    assert.match(
+      textOf(await computer.deploy('', apply()), 'error'),
+      /shop-api runs the new code.*shop has its new values already/,
+    );
+
+    computer.remove(BROKEN);
+    assert.deepEqual([askedIn(await computer.deploy()), codes()], [[], ['site 2', 'api 2']]);
+  });
+
+  it('mentions a new need once, and adds it only when the build has passed', async (t) => {
+    const files = { Dockerfile, 'package.json': '{"dependencies":{"pg":"8"}}' };
+    const { cluster, computer } = await deployed(t, files, 'PostgreSQL', 'Leave Out');
+    computer.write({ 'package.json': '{"dependencies":{"pg":"8","bullmq":"5"}}' });
+    const adding = answering('Show Plan…', 'Deploy');
+    const breaking = (shown: Shown) => (computer.write({ [BROKEN]: '' }), adding(shown));
+    assert.match(
+      textOf(await computer.deploy('', breaking, /has failed/)),
+      /needs? something new\. Redis, for bullmq\./,
+    );
+    assert.equal(cluster.record('shop').redis, undefined);
+    computer.remove(BROKEN);
+
+    await computer.deploy('', answering('Show Plan…', 'Deploy'), /is running[^]*is running/);
+
+    assert.deepEqual(
+      [cluster.record('shop').database, cluster.running('shop')?.env['REDIS_URL']?.slice(0, 5)],
+      [undefined, 'redis'],
+    );
+    assert.deepEqual(askedIn(await computer.deploy()), []);
+  });
+});
+
+describe('A renamed service', () => {
+  const withService = (name: string, place: string): Files => ({
+    Dockerfile,
+    [`${place}/Dockerfile`]: dockerfileOf(`${place}/Dockerfile`),
+    ...compose(
+      `API_URL: "http://${name}"`,
+      `${name}: { build: ${place}, expose: [80], environment: { DATABASE_URL: "postgres://db/a" } }`,
+      'db: { image: postgres }',
+    ),
+  });
+
+  it('keeps its app and its database, and gets its new name', async (t) => {
+    const { cluster, computer, env } = await deployed(t, withService('api', 'api'));
+    computer.write(withService('backend', 'api'));
+
+    assert.match(
+      textOf(await computer.deploy('', apply()), 'dialog'),
+      /\nThe internal name of shop-api: "api" → "backend" \(compose\.yaml\)$/,
+    );
+
+    assert.deepEqual(
+      cluster.records.map(({ name, settings }) => [name, settings?.internalName]),
+      [
+        ['shop', 'web'],
+        ['shop-api', 'backend'],
+      ],
+    );
+    assert.deepEqual([env()['API_URL'], askedIn(await computer.deploy())], ['http://shop-api.internal', []]);
+  });
+
+  it('is asked about if its folder has moved too. As a new app, it gets the calls of the site', async (t) => {
+    const { computer, env } = await deployed(t, withService('api', 'api'));
+    computer.checkOut(withService('backend', 'backend'));
+    const user = answering('New App', 'Show Plan…', 'Deploy', 'Apply and Deploy');
+
+    const said = textOf(await computer.deploy('', user, /is running[^]*is running/));
+
+    assert.match(said, /no longer deploys shop-api\. Its database is not moved/);
+    assert.match(said, /API_URL of shop: "http:\/\/shop-api\.internal" → "http:\/\/shop-backend\.internal"/);
+    assert.doesNotMatch(said, /no longer set API_URL/);
+    assert.equal(env()['API_URL'], 'http://shop-backend.internal');
+    assert.match(
+      textOf(await computer.push('shop-api'), 'error'),
+      /built from api\/Dockerfile, last stage, which the commit lacks/,
+    );
+  });
+});
+
+describe('What is built', () => {
+  const STAGED = {
+    Dockerfile: dockerfileOf('Dockerfile', ['live', 'debugging']),
+    'compose.yaml': 'services:\n  web: { build: { context: ., target: "${STAGE:-}" }, ports: [80] }',
+  };
+
+  it("stays the same in a clone that lacks the first one's .env, and a program is told once", async (t) => {
+    const { cluster, clone } = await deployed(t, { ...STAGED, '.dockerignore': '.env', '.env': 'STAGE=live' });
+    const other = clone({ '.env': '' });
+
+    assert.match(textOf(await other.deployAsProgram('shop')), /changed the build of shop/);
+
+    assert.deepEqual([await other.deployAsProgram('shop'), cluster.running('shop')?.stage], [[], 'live']);
+  });
+
+  it('is asked for once if the cluster has no plan of the app', async (t) => {
+    const cluster = await MemoryCluster.start(t);
+    const computer = new Computer(t, cluster, { ...STAGED, '.dockerignore': '.env', '.env': 'STAGE=live' });
+    await computer.deployAsProgram('shop', '', {});
+
+    const shown = await computer.deploy('', answering('shop', 'Follow the Compose File', 'Apply and Deploy'));
+
+    assert.match(textOf(shown, 'dialog'), /no plan for shop yet[^]*last stage → Dockerfile, stage live/);
+    assert.deepEqual([askedIn(await computer.deploy()), cluster.running('shop')?.stage], [[], 'live']);
+  });
+
+  it('stops a program and a push once its Dockerfile is renamed, until the program names the new one', async (t) => {
+    const { cluster, computer } = await deployed(t, {
+      Dockerfile,
+      'Dockerfile.production': dockerfileOf('production'),
+      'index.html': '',
+    });
+    computer.remove('Dockerfile');
+    computer.write({ 'Dockerfile.staging': dockerfileOf('staging') });
+
+    const refused = [
+      await computer.deployAsProgram('shop'),
+      await computer.deployAsProgram('shop', '', { way: 'docker' }),
+      await computer.push('shop'),
+    ];
+    const [question] = askedIn(await computer.deploy());
+
+    assert.deepEqual(
+      refused.map((shown) => /lacks|has no Dockerfile/.test(textOf(shown, 'error'))),
+      [true, true, true],
+    );
+    assert.deepEqual([question?.choices, cluster.running('shop')?.dockerfile], [['Apply and Deploy'], 'Dockerfile']);
+    await computer.deployAsProgram('shop', '', { dockerfile: 'Dockerfile.staging' });
+    await computer.push('shop');
+    assert.deepEqual([cluster.running('shop')?.dockerfile, cluster.record('shop').releases.length], ['staging', 3]);
+  });
+
+  it("is the app's own folder if one app of a plan is deployed from its row", async (t) => {
+    const { computer, codes } = await deployed(t, WITH_API);
+    computer.write(code(2));
+
+    const shown = await computer.deployFromRow('shop-api', apply());
+
+    assert.deepEqual([textOf(shown, 'dialog', 'error'), codes()], ['', ['site 1', 'api 2']]);
+  });
+
+  it('is written again for a program only if a plan had written it', async (t) => {
+    const { computer, clone } = await deployed(t, { 'index.html': '' });
+    assert.equal(textOf(await clone().deployAsProgram('shop'), 'error'), '');
+    computer.write({ Dockerfile });
+    await computer.deploy();
+
+    assert.match(textOf(await clone().deployAsProgram('shop'), 'error'), /built from a Dockerfile that .* lacks/);
+  });
+
+  it('is the subfolder in a push of the repository or of only that folder, but never the root in its place', async (t) => {
+    const cluster = await MemoryCluster.start(t);
+    const files = { Dockerfile, code: 'site', 'admin/Dockerfile': dockerfileOf('admin'), 'admin/code': 'admin 1' };
+    const computer = new Computer(t, cluster, files);
+    await computer.deployAsProgram('admin', 'admin', {});
+    const pushed = async (more: Files, subtree?: string) => {
+      computer.write(more);
+      await computer.push('admin', subtree);
+      return cluster.running('admin')?.code;
+    };
+
+    assert.equal(await pushed({ '.gitignore': 'admin' }), 'admin 1');
+    assert.equal(await pushed({ '.gitignore': '', 'admin/code': 'admin 2' }), 'admin 2');
+    assert.equal(await pushed({ 'admin/code': 'admin 3' }, 'admin'), 'admin 3');
+    computer.remove('admin');
+    assert.equal(await pushed({ Dockerfile: files['admin/Dockerfile'] }), 'admin 3');
+  });
+
+  it('follows the port of the files in a push, unless their command has changed too', async (t) => {
+    const at = (port: number, command: string): Files => ({
+      Dockerfile: Dockerfile.replace('80', `${port}`),
+      'compose.yaml': `services:\n  web: { build: ., command: ${command}, ports: [${port}] }`,
+    });
+    const { computer, env } = await deployed(t, at(3000, 'serve'));
+    computer.write(at(8080, 'serve'));
+    await computer.push('shop');
+    assert.equal(env()['PORT'], '8080');
+    computer.write(at(9000, 'serve 9000'));
+
+    assert.match(textOf(await computer.push('shop')), /keeps the port 8080 of its plan, but the Dockerfile has 9000/);
+  });
+});
+
+describe('A schema without migrations', () => {
+  const schema = (text: string): Files => ({
+    'prisma/schema.prisma': `datasource db { provider = "postgresql" }\n${text}`,
+  });
+
+  /** The release command of the fake nodes can't run, so the command comes after the first release. */
+  async function withPush(t: TestContext, command: string, version?: number) {
+    const all = await deployed(t, { Dockerfile, ...code(1) });
+    await all.computer.core.apps.setSettings('one', 'shop', { commands: [`release: ${command}`] }, CONTEXT);
+    await all.computer.deployAsProgram('shop');
+    all.cluster.version = version ?? all.cluster.version;
+    return all;
+  }
+
+  it('is offered from the new image when it has changed, and Cancel releases nothing', async (t) => {
+    const { computer, codes } = await withPush(t, 'npx prisma db push && npm run seed');
+    computer.write({ ...code(2), ...schema('model A {}') });
+
+    const cancelled = textOf(await computer.deploy(), 'dialog');
+
+    assert.match(cancelled, /schema of shop has changed.*\nThis runs "npx prisma db push" from the new image/);
+    assert.equal(codes()[0], 'site 1');
+    assert.match(textOf(await computer.deploy('', answering('Deploy Without It'))), /tables were left alone/);
+    assert.deepEqual([codes()[0], textOf(await computer.deploy(), 'dialog')], ['site 2', '']);
+  });
+
+  for (const [version, command] of [
+    [4, 'npx prisma db push'],
+    [5, 'npx prisma db push && npm run seed'],
+  ] as const)
+    it(`is not left to an agent of version ${version}, even once the settings have lost the command`, async (t) => {
+      const { cluster, computer } = await withPush(t, command, version);
+      const old = /agents are old, and would push the schema/;
+      const { version: release = 0 } = cluster.record('shop').releases[0] ?? {};
+      assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), old);
+      await assert.rejects(computer.setConfig('shop', { A: 'a' }), old);
+      await assert.rejects(computer.addRedisOnAgent('shop'), old);
+
+      await computer.core.apps.setSettings('one', 'shop', { commands: [] }, CONTEXT);
+      await computer.deployAsProgram('shop');
+
+      assert.match(textOf(await computer.rollBack('shop', release), 'error'), old);
+    });
+});

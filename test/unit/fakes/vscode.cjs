@@ -1,0 +1,61 @@
+/** As much of VS Code's API as the commands for apps need. A test replaces the functions of `window` that ask or tell the user. */
+const nothing = () => undefined;
+
+class Disposable {
+  constructor(dispose = nothing) {
+    this.dispose = dispose;
+  }
+
+  static from = () => new Disposable();
+}
+
+const listen = () => new Disposable();
+
+class Uri {
+  scheme = 'file';
+
+  constructor(fsPath) {
+    Object.assign(this, { fsPath, path: fsPath });
+  }
+
+  static file = (fsPath) => new Uri(fsPath);
+}
+
+class EventEmitter {
+  event = listen;
+  fire = nothing;
+  dispose = nothing;
+}
+
+class CancellationError extends Error {
+  name = 'Canceled';
+}
+
+module.exports = {
+  CancellationError,
+  Disposable,
+  EventEmitter,
+  Uri,
+  Diagnostic: Object,
+  Position: Object,
+  Range: Object,
+  RelativePattern: Object,
+  ThemeIcon: Object,
+  ProgressLocation: {},
+  QuickPickItemKind: { Separator: -1 },
+  commands: { executeCommand: async () => undefined },
+  languages: { createDiagnosticCollection: () => ({ set: nothing, delete: nothing }) },
+  window: {
+    createOutputChannel: () => ({ append: nothing, appendLine: nothing, show: nothing }),
+    showTextDocument: async () => undefined,
+    tabGroups: { all: [], close: async () => true },
+    withProgress: (_, task) => task({ report: nothing }, { onCancellationRequested: listen }),
+  },
+  workspace: {
+    isTrusted: true,
+    textDocuments: [],
+    workspaceFolders: [],
+    onDidChangeTextDocument: listen,
+    createFileSystemWatcher: () => ({ onDidChange: listen, onDidCreate: listen, onDidDelete: listen }),
+  },
+};

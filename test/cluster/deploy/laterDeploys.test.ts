@@ -20,6 +20,7 @@ RUN echo debugging > /www/index.html
 const COMPOSE = `services:
   web: { build: { context: web, target: live }, ports: [80], environment: { SIGNUPS: open }, depends_on: [api] }
   jobs: { build: { context: web, target: live }, command: sleep 9999, stop_grace_period: 2m }
+  api: { build: api, expose: [80] }
 `;
 
 /** It sends the next event only when the last has been confirmed, so no later one can push it out. */
@@ -33,23 +34,22 @@ require('http').createServer((request, reply) => {
 it('Later deploys', { timeout: 900_000 }, async (story) => {
   const cluster = await sharedCluster();
   const { operator, id } = cluster;
-  story.after(() => destroyApps(cluster, 'staged', 'declared', 'events'));
+  story.after(() => destroyApps(cluster, 'staged', 'staged-api', 'declared', 'events'));
+  let address = '';
   const readPlan = () => operator.ask(id, 'appSettings', 'readPlan', { app: 'staged' }, context);
 
   await story.test(
     'git push and a program build what the plan has decided, on the node that has the cache',
     async () => {
       await run(['git', 'init', '--initial-branch=main', folder]);
-      cpSync(folderOf({ 'web/Dockerfile': Dockerfile, 'web/page': 'one', 'compose.yaml': COMPOSE }).folder, folder, {
-        recursive: true,
-      });
-      const address = await deployPlan(cluster, 'staged', folder);
-      const { plan = assert.fail() } = await readPlan();
-      await operator.plans.keep(
-        id,
-        { ...plan, apps: { ...plan.apps, 'staged-api': { stopSeconds: {}, addresses: [], hashes: {} } } },
-        context,
-      );
+      const files = {
+        'web/Dockerfile': Dockerfile,
+        'web/page': 'one',
+        'api/Dockerfile': Dockerfile,
+        'api/page': 'one',
+      };
+      cpSync(folderOf({ ...files, 'compose.yaml': COMPOSE }).folder, folder, { recursive: true });
+      address = await deployPlan(cluster, 'staged', folder);
       const remote = await operator.git.planRemote(id, { app: 'staged', folder, name: 'deis' }, context.signal);
       await operator.git.addRemote(id, remote, await operator.git.ownKeys.createKey(), context);
       async function push(page: string, to = 'deis'): Promise<string> {
@@ -62,7 +62,7 @@ it('Later deploys', { timeout: 900_000 }, async (story) => {
       }
 
       edit(`${folder}/compose.yaml`, 'open', 'closed');
-      assert.match(await push('two'), /has not deployed staged-api[^]*changed SIGNUPS, which/);
+      assert.match(await push('two'), /has not deployed staged-api[^]*differ in SIGNUPS, which/);
       assert.match(await push('three'), /RUN date.*\n.*CACHED/);
 
       const last = (await nodesOf(id)).find(({ name }) => name === 'shared-5') ?? assert.fail();
@@ -71,6 +71,26 @@ it('Later deploys', { timeout: 900_000 }, async (story) => {
       assert.deepEqual([await visit(address), (await readPlan()).builtOn], ['200 four', last.address]);
     },
   );
+
+  await story.test('a failed build changes no app of the folder, and new values go live with their image', async () => {
+    const versions = () =>
+      Promise.all(
+        ['staged', 'staged-api'].map(
+          async (app) => (await operator.apps.readDetails(id, app, context.signal)).releases[0]?.version ?? 0,
+        ),
+      );
+    const before = await versions();
+    writeFileSync(`${folder}/web/page`, 'five');
+    edit(`${folder}/web/Dockerfile`, 'EXPOSE', 'RUN false\nEXPOSE');
+
+    await assert.rejects(deployPlan(cluster, 'staged', folder), /No app of the folder runs the new code/);
+
+    assert.deepEqual([await versions(), await visit(address)], [before, '200 four']);
+    edit(`${folder}/web/Dockerfile`, 'RUN false', '');
+    await deployPlan(cluster, 'staged', folder);
+    assert.deepEqual([await versions(), await visit(address)], [before.map((version) => version + 1), '200 five']);
+    assert.equal((await operator.apps.run(id, 'staged', 'echo $SIGNUPS', context)).output, 'closed\n');
+  });
 
   await story.test('a worker has the time to stop that its Compose file asks for', async () => {
     await operator.apps.scale(id, 'staged', { jobs: 1 }, context);

@@ -1,5 +1,6 @@
 /** A month with what `sv create` makes with Drizzle, through the window. The rows are compared after each step. */
 import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { after, before, describe } from 'node:test';
@@ -9,12 +10,13 @@ import * as ui from '../../ui/recipes.mjs';
 import { storySteps } from '../../ui/storySteps.mjs';
 import { docker, makeHome, openLocalWindow } from './localWindow.mjs';
 import { waitForRelease } from './plans.mjs';
-import { shipWindow } from '../../ui/guidePictures.mjs';
+import { saveWindow, shipWindow } from '../../ui/guidePictures.mjs';
 
 const { edit, generated } = await importTypeScript('test/cluster/deploy/firstDeploy.ts');
 const { visit } = await importTypeScript('test/cluster/apps/apps.ts');
 const { eventually } = await importTypeScript('test/cluster/rig/eventually.ts');
 
+const BUILD_MS = 10 * 60_000;
 const SCHEMA = 'src/lib/server/db/schema.ts';
 const ABOUT = 'src/routes/about/+server.js';
 const aboutPage = (name) => `import { env } from '$env/dynamic/private';
@@ -23,6 +25,8 @@ export const GET = () => new Response(['${name}', env.MAIL_KEY, env.SITE_URL, en
 /** A push would drop all of these. */
 const BY_HAND = `CREATE SEQUENCE invoices START 7; CREATE VIEW titles AS SELECT title FROM task; ALTER TABLE task ENABLE ROW LEVEL SECURITY`;
 const CONTENTS = `SELECT * FROM task; SELECT relname, relrowsecurity FROM pg_class WHERE relnamespace = 'public'::regnamespace`;
+
+const EDITS = /last stage → Dockerfile, stage production[^]*SIGNUPS of shop: not set → "closed" \(compose\.yaml\)/;
 
 const steps = storySteps();
 let window;
@@ -100,23 +104,30 @@ describe('A month with a generated app', { timeout: 40 * 60_000 }, () => {
     assert.equal(await visit(`${address}/rows`), '200 2 rows');
   });
 
-  step('a changed schema is applied only by the command that the deploy names, which asks first', async () => {
+  step('a changed schema is applied from the new image before it runs, by a command that asks first', async () => {
     edit(`${folder}/${SCHEMA}`, /integer/g, 'doublePrecision');
+    write(ABOUT, aboutPage('second'));
     await startDeploy();
-    await waitForRelease(page, 'shop');
-    const [, command] = /"(npx .*)"/.exec(await (await ui.notification(page, 'The schema has changed')).innerText());
+    await ui.dialog(page).waitFor({ timeout: BUILD_MS });
     await window.picture('schema');
+    assert.match(
+      await ui.answerDialog(page, 'Apply Schema…'),
+      /schema of shop has changed[^]*drizzle-kit push --strict/,
+    );
+    await eventually(async () => assert.match(await ui.terminalText(page), /No, abort/));
+    await window.picture('push');
     const typeOf = () => sql('SELECT DISTINCT pg_typeof(priority) FROM task');
     assert.deepEqual([typeOf(), sql(CONTENTS)], ['integer', contents]);
 
-    await chooseForApp('Run Command in App…');
-    await ui.answer(page, command);
-    await eventually(async () => assert.match(await ui.terminalText(page), /No, abort/));
-    await window.picture('push');
     await ui.typeInTerminal(page, '');
     await page.keyboard.press('ArrowDown');
     await page.keyboard.press('Enter');
-    await eventually(async () => assert.equal(typeOf(), 'double precision'));
+    await ui.dialog(page).waitFor();
+    assert.equal(typeOf(), 'double precision');
+    assert.match(await about(), /^200 first /);
+    await ui.answerDialog(page, 'Release');
+    await waitForRelease(page, 'shop');
+    assert.match(await about(), /^200 second /);
     contents = sql(`UPDATE task SET priority = 19.49 WHERE title = 'lamp'; ${BY_HAND}; ${CONTENTS}`);
     assert.match(contents, /19\.49/);
   });
@@ -154,16 +165,28 @@ describe('A month with a generated app', { timeout: 40 * 60_000 }, () => {
     assert.match(await about(), /^200 first newer http:\/\/www\.example\.test/);
   });
 
-  step('an edited Compose file takes effect after one question', async () => {
+  step('a failed build leaves the old code with its old values', async () => {
     write(ABOUT, aboutPage('mended'));
-    edit(`${folder}/Dockerfile`, /^FROM node:\S+$/m, '$& AS production');
+    edit(`${folder}/Dockerfile`, /^FROM node:\S+$/m, '$& AS production\nRUN false');
     fs.appendFileSync(`${folder}/Dockerfile`, '\nFROM production AS development\nCMD ["false"]\n');
     const service = '  web: { build: { target: production }, ports: [3000], environment: { SIGNUPS: closed } }';
     edit(`${folder}/compose.yaml`, 'services:', `$&\n${service}`);
+    const before = await about();
     await startDeploy();
     await ui.dialog(page).waitFor();
-    await window.picture('edits');
-    assert.match(await ui.answerDialog(page, 'Apply and Deploy'), /stage production\s+Set SIGNUPS/);
+    await saveWindow(window, 'month-edits');
+    assert.match(await ui.answerDialog(page, 'Apply and Deploy'), EDITS);
+    await ui.notification(page, 'The build failed', BUILD_MS);
+    assert.equal(await about(), before);
+  });
+
+  step('the edits go live with the mended build', async () => {
+    edit(`${folder}/Dockerfile`, 'RUN false', '');
+    await ui.notificationButton(page, 'The build failed', 'Deploy Again');
+    assert.match(await ui.answerDialog(page, 'Apply and Deploy'), EDITS);
+    // The rollback has brought the first schema back. Its tables are not touched.
+    await ui.dialog(page).getByText('schema of shop has changed').waitFor({ timeout: BUILD_MS });
+    await ui.answerDialog(page, 'Deploy Without It');
     await waitForRelease(page, 'shop');
     assert.match(await about(), /^200 mended newer .* closed$/);
   });
@@ -184,5 +207,44 @@ describe('A month with a generated app', { timeout: 40 * 60_000 }, () => {
     await ui.pick(page, /^[a-z -]*shop/);
     await waitForRelease(page, 'shop');
     assert.match(await about(), /^200 clone newer http:\/\/www\.example\.test.* closed$/);
+  });
+
+  step('a push of the repository builds the subfolder that was deployed as its app', async () => {
+    const key = path.join(makeHome(), 'key');
+    execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', key]);
+    const ssh = `ssh -F /dev/null -i ${key} -o StrictHostKeyChecking=accept-new -o UserKnownHostsFile=${key}.hosts`;
+    const who = ['-c', 'user.name=Test', '-c', 'user.email=test@example.test'];
+    const git = (...words) =>
+      spawnSync('git', [...who, ...words], {
+        cwd: folder,
+        env: { ...process.env, GIT_SSH_COMMAND: ssh },
+        encoding: 'utf8',
+      });
+    git('init', '--initial-branch=main');
+    write('admin/Dockerfile', 'FROM busybox\nCOPY index.html /www/\nEXPOSE 80\nCMD ["httpd", "-f", "-h", "/www"]\n');
+    write('admin/index.html', 'admin one');
+    await ui.runWithoutNotifications(page, 'Deis: Add Git Key…');
+    await ui.pick(page, 'Paste a public key');
+    await ui.answer(page, fs.readFileSync(`${key}.pub`, 'utf8').trim());
+    await ui.notification(page, 'The key can push');
+    await ui.openContainer(page, 'Explorer');
+    const row = page.getByRole('tree', { name: 'Files Explorer' }).getByRole('treeitem', { name: /^admin/ });
+    await ui.chooseFromContextMenu(page, row, 'Deploy App…');
+    await ui.question(page, 'Deploy admin to');
+    await ui.pick(page, ui.DEPLOY);
+    await waitForRelease(page, 'admin');
+
+    write('admin/index.html', 'admin two');
+    git('add', '--all');
+    git('commit', '--message=Change');
+    const [node] = docker(
+      'inspect',
+      '--format={{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}',
+      window.listNodes()[0],
+    );
+    const { stderr } = git('push', `ssh://deis-git@${node}:2222/admin.git`, 'main');
+
+    assert.equal(await visit(address.replace('shop', 'admin')), '200 admin two', stderr);
+    assert.doesNotMatch(stderr, /Warning/);
   });
 });

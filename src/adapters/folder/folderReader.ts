@@ -7,7 +7,7 @@ import { createArchive, type ArchiveEntry } from './archive';
 import { findDatabases } from './databases';
 import { parseDockerignore, type Verdict } from './dockerignore';
 import { checkLimits } from './folderLimits';
-import { translateGitignore } from './gitignore';
+import { placeInRepository, translateGitignore } from './gitignore';
 import { isOutside, listEntries, resolveInside, type FolderEntry } from './links';
 
 const MAX_BYTES = 1024 * 1024;
@@ -80,6 +80,7 @@ function createReader(dockerfile = DOCKERFILE): FolderReader {
     list: listNames,
     convertLineEnds,
     translateGitignore: (folder) => translateGitignore(folder, readText),
+    placeInRepository: (folder) => placeInRepository(folder, readText).catch(() => undefined),
     async selectSent(folder, names) {
       const { rules } = await readIgnoreFile(folder, dockerfile);
       return names.filter((name) => isSent(rules, name));

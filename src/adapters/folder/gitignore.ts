@@ -2,6 +2,7 @@
  * Translates .gitignore files into lines of a .dockerignore. Docker can't say all that git can: it has no pattern for folders only, and
  * its exceptions reach into excluded folders. So the result is compared with the files that exist, and corrected by name.
  */
+import { homedir } from 'node:os';
 import path from 'node:path';
 import { invalidInput } from '../../core/model/errors';
 import type { FolderReader, GitIgnored } from '../../core/ports/programs';
@@ -65,19 +66,38 @@ function parseGitignore(text: string, base: string): Rule[] {
 const findRule = (rules: readonly Rule[], name: string, isFolder: boolean): Rule | undefined =>
   rules.findLast((rule) => (isFolder || !rule.isForFolders) && rule.matches(name));
 
-export async function translateGitignore(folder: string, readText: FolderReader['readText']): Promise<GitIgnored> {
-  const top = findRepository(path.resolve(folder)) ?? path.resolve(folder);
+/** The way from the top of the folder's repository down to it. `above` are the rules that still apply there. */
+async function descend(folder: string, readText: FolderReader['readText']) {
+  const repository = findRepository(path.resolve(folder));
+  const top = repository ?? path.resolve(folder);
   const readRules = async (base: string): Promise<Rule[]> =>
     parseGitignore((await readText(top, `${base}.gitignore`)) ?? '', base);
   let prefix = '';
   let above: Rule[] = [];
+  let isTracked = repository !== undefined;
   for (const part of path.relative(top, folder).split(path.sep).filter(Boolean)) {
     above.push(...(await readRules(prefix)));
     // A folder that git ignores, such as dist, is deployed on purpose.
-    if (findRule(above, prefix + part, true)?.isException === false) above = [];
+    if (findRule(above, prefix + part, true)?.isException === false) {
+      above = [];
+      isTracked = false;
+    }
     prefix += `${part}/`;
   }
+  return { top, prefix, above, isTracked, readRules };
+}
 
+export async function placeInRepository(
+  folder: string,
+  readText: FolderReader['readText'],
+): Promise<string | undefined> {
+  const { top, prefix, isTracked } = await descend(folder, readText);
+  // A repository in the home folder is for the user's settings.
+  return isTracked && top !== homedir() ? prefix : undefined;
+}
+
+export async function translateGitignore(folder: string, readText: FolderReader['readText']): Promise<GitIgnored> {
+  const { top, prefix, above, readRules } = await descend(folder, readText);
   const all = [...above];
   const reopening = new Set<Rule>();
   const names: string[] = [];

@@ -1,27 +1,17 @@
 /** Finds what an app was built from in a folder, which may be another clone, or another part of the repository. */
 import { createHash } from 'node:crypto';
-import { homedir } from 'node:os';
 import path from 'node:path';
 import type { PlannedApp } from '../model/keptPlan';
-import { asPlace, describeOrigin, seenFrom, type Origin } from '../model/origin';
+import { describeOrigin, seenFrom, type Origin } from '../model/origin';
 import type { DeploySource } from '../ports/apps';
 import type { FolderReader } from '../ports/programs';
 import { hasStage } from './stages';
 
 type FolderSource = Extract<DeploySource, { kind: 'docker' }>;
 
-const placeOf = (top: string, folder: string): string => asPlace(path.relative(top, folder).replaceAll(path.sep, '/'));
-
 /** A clone on Windows has other line endings. */
 export const hashDockerfile = (text: string): string =>
   createHash('sha256').update(text.replaceAll('\r', '')).digest('base64url').slice(0, 16);
-
-/** Undefined if the folder is in no repository. One in the home folder is for the user's settings, and does not count. */
-export async function placeInRepository(folders: FolderReader, folder: string): Promise<string | undefined> {
-  for (let top = folder; ![homedir(), path.dirname(top)].includes(top); top = path.dirname(top))
-    if ((await folders.list(top, '.').catch((): string[] => [])).includes('.git')) return placeOf(top, folder);
-  return undefined;
-}
 
 /** The paths come from the cluster. The reader refuses those that lead out of `top`. */
 export const hasFolder = async (folders: FolderReader, top: string, place: string): Promise<boolean> =>
@@ -49,7 +39,7 @@ export const originOf = async (
   folders: FolderReader,
   { folder, dockerfile, stage }: FolderSource,
 ): Promise<Origin> => ({
-  top: await placeInRepository(folders, folder),
+  top: await folders.placeInRepository(folder),
   place: '',
   dockerfile: dockerfile ?? 'Dockerfile',
   stage,
@@ -66,7 +56,7 @@ export async function completeOrigin(
   const hash = hashDockerfile((await folders.readText(folder, dockerfile)) ?? '');
   return {
     ...origin,
-    context: context === undefined ? undefined : await placeInRepository(folders, context),
+    context: context === undefined ? undefined : await folders.placeInRepository(context),
     hash,
     isWritten:
       origin.hash === undefined && origin.isWritten === true ? true : before?.hash === hash && before.isWritten,

@@ -38,6 +38,8 @@ export interface FolderReader {
   /** Changes a file's line ends from CRLF to LF. */
   convertLineEnds(folder: string, name: string): Promise<void>;
   translateGitignore(folder: string): Promise<GitIgnored>;
+  /** Empty, or a path with a slash at its end. Undefined if the folder is in no repository, or git ignores it. */
+  placeInRepository(folder: string): Promise<string | undefined>;
   /** Returns the paths that `.dockerignore` lets into the archive. They need not exist. */
   selectSent(folder: string, names: readonly string[]): Promise<string[]>;
   /** A reader that takes this file, such as `Dockerfile.prod` or `apps/web/Dockerfile`, for the Dockerfile. */

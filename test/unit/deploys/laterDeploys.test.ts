@@ -372,6 +372,18 @@ describe('What is built', () => {
     assert.equal(await pushed({ Dockerfile: files['admin/Dockerfile'] }), 'admin 3');
   });
 
+  it('is the same in two copies of a folder that git ignores', async (t) => {
+    const cluster = await MemoryCluster.start(t);
+    const computer = new Computer(t, cluster, {
+      '.gitignore': 'out',
+      'out/a/Dockerfile': Dockerfile,
+      'out/b/Dockerfile': Dockerfile,
+    });
+    await computer.deployAsProgram('shop', 'out/a');
+
+    assert.deepEqual(await computer.deployAsProgram('shop', 'out/b'), []);
+  });
+
   it('follows the port of the files in a push, unless their command has changed too', async (t) => {
     const at = (port: number, command: string): Files => ({
       Dockerfile: Dockerfile.replace('80', `${port}`),

@@ -7,7 +7,7 @@ import { chosenDockerfile, currentBuild, plannedApp, type KeptPlan } from '../..
 import type { OperationContext } from '../../model/requests';
 import type { SendRequest } from '../../operations/ask';
 import type { OperatorParts } from '../../operations/operatorParts';
-import { canBuild, hashDockerfile, hasFolder, placeInRepository } from '../origin';
+import { canBuild, hashDockerfile, hasFolder } from '../origin';
 import { configure, readAddresses, type OpenCluster } from './configure';
 import { toKeptPlan } from './keptPlan';
 import { reviewEdits, type FolderState } from './laterEdits';
@@ -66,7 +66,7 @@ export function createPlanOperations(parts: OperatorParts, apps: AppOperations, 
       const { plan, origin } = await readPlan(id, app, context);
       const build = plan?.app === app ? currentBuild(plannedApp(plan, app), origin) : undefined;
       if (plan === undefined || build === undefined || given.dockerfile !== undefined) return given;
-      const here = await placeInRepository(folders, given.folder);
+      const here = await folders.placeInRepository(given.folder);
       const below = here === undefined ? '' : path.posix.relative(`/${here}`, `/${build.top ?? here}`);
       if (!(await hasFolder(folders, given.folder, below))) return given;
       return { folder: path.join(given.folder, below), dockerfile: chosenDockerfile(plan, build) };

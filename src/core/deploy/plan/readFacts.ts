@@ -1,5 +1,4 @@
 import type { FolderReader } from '../../ports/programs';
-import { placeInRepository } from '../origin';
 import type { Note } from './plan';
 import { readFiles } from './read/files';
 import { divideIntoParts, type Layout } from './rules/parts';
@@ -19,6 +18,6 @@ export interface Facts extends Layout {
 export async function readFacts(folders: FolderReader, folder: string, dockerfile?: string): Promise<Facts> {
   const files = await readFiles(folders, folder, dockerfile);
   const layout = divideIntoParts(files);
-  const top = await placeInRepository(folders, folder);
+  const top = await folders.placeInRepository(folder);
   return { ...layout, refusals: layout.obstacles.map(describeObstacle), top, dockerfile };
 }

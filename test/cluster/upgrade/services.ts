@@ -7,6 +7,7 @@ import { valkeyCli, waitForRedis } from '../rig/redis';
 import { visitNode } from '../rig/visitRouter';
 import { context, type OpenCluster } from '../rig/window';
 import { VERSION_0_4 } from './builds';
+import { assertPlanIsFollowed, storePlan } from './storedPlan';
 import type { Services } from './story';
 import { eventually } from '../rig/eventually';
 import { sqlAsApp } from '../rig/database';
@@ -47,6 +48,7 @@ export const servicesOf = (release: string): Services => ({
     assert.match(await deployInner(old), /Changes applied by drizzle-kit push/);
     await sqlAsApp(old, INNER, 'CREATE TABLE prices AS SELECT 1.25 AS amount');
     await deployGallery(old, bucket);
+    if (release !== VERSION_0_4) await storePlan(old);
   },
 
   async watch(cluster, story) {
@@ -76,7 +78,10 @@ export const servicesOf = (release: string): Services => ({
     };
     if (release !== VERSION_0_4) await eventually(hasTraffic);
     else for (const ask of [search, count, forbidPush]) await assert.rejects(ask(), { remedy: 'updateNodes' });
+    if (release !== VERSION_0_4) await assertPlanIsFollowed(cluster);
     return async () => {
+      if (release !== VERSION_0_4)
+        await story.test('follows its stored plan, and asks about no edit', () => assertPlanIsFollowed(cluster));
       await story.test('counts requests and keeps logs', () => eventually(hasTraffic));
       await story.test('has lost no upload, and stores new ones', async (test) => {
         await uploads.waitForMore(Date.now());

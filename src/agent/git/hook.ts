@@ -98,7 +98,13 @@ export async function deployCommit(
   const warn = (warning: string): void => io.say(`Warning: ${warning}`);
   const { expected = [], commands, plan, running, unreleased } = await io.askAgent(request);
   const history = await readHistory(repository, commit, expected);
-  const build = currentBuild(plannedApp(plan, request.app), running?.origin);
+  const planned = plannedApp(plan, request.app);
+  const build = currentBuild(planned, running?.origin);
+  if (planned !== undefined && build === undefined)
+    throw new AgentError(
+      'invalidInput',
+      'The app runs an image that its Compose file names, so a push has nothing to build. Run Deploy This Folder in VS Code.',
+    );
   const options = { ...(await readDisk(repository)), warn, origin: build, followsPush: history.ancestors.length > 0 };
   const prepared = await packCommit(repository, commit, options);
   const { packed, publicValues, appJson, stickyLibrary, uploads, schemaHash, origin, top } = prepared;

@@ -86,6 +86,8 @@ describe("The plan before an app's first release", () => {
 
     assert.deepEqual([cluster.running('shop')?.code, cluster.running('shop')?.env['PORT']], ['team/feeds', '8080']);
     assert.deepEqual(readdirSync(computer.folder), ['.git', 'docker-compose.yml']);
+    computer.write({ Dockerfile });
+    assert.match(textOf(await computer.push('shop'), 'error'), /runs an image that its Compose file names/);
   });
 
   it('shows the Dockerfile, and writes it only after the confirmation, or for editing', async (t) => {

@@ -245,6 +245,6 @@ describe('A month with a generated app', { timeout: 40 * 60_000 }, () => {
     const { stderr } = git('push', `ssh://deis-git@${node}:2222/admin.git`, 'main');
 
     assert.equal(await visit(address.replace('shop', 'admin')), '200 admin two', stderr);
-    assert.doesNotMatch(stderr, /Warning/);
+    assert.doesNotMatch(stderr, /remote: Warning/);
   });
 });

@@ -27,7 +27,7 @@ interface Way {
 }
 
 export function createPlanOperations(parts: OperatorParts, apps: AppOperations, ask: SendRequest) {
-  const { folders } = parts.deps.deployTools;
+  const tools = parts.deps.deployTools;
   const readPlan = async (id: string, app: string, context: OperationContext) =>
     (await ask(id, 'appSettings', 'readPlan', { app }, context).catch(ignoreOldAgents)) ?? {};
   const recall = async (id: string, app: string, context: OperationContext): Promise<KeptPlan | undefined> =>
@@ -48,7 +48,7 @@ export function createPlanOperations(parts: OperatorParts, apps: AppOperations, 
       return parts.deps.platformOf({ ...(platform && { platform }) }).apps.rules;
     },
     /** `dockerfile` is one that the user has chosen. @throws ClusterError invalidInput */
-    readFolder: (folder: string, dockerfile?: string) => readFacts(folders, folder, dockerfile),
+    readFolder: (folder: string, dockerfile?: string) => readFacts(tools.folders, folder, dockerfile),
     make: makePlan,
 
     toKept: toKeptPlan,
@@ -66,9 +66,9 @@ export function createPlanOperations(parts: OperatorParts, apps: AppOperations, 
       const { plan, origin } = await readPlan(id, app, context);
       const build = plan?.app === app ? currentBuild(plannedApp(plan, app), origin) : undefined;
       if (plan === undefined || build === undefined || given.dockerfile !== undefined) return given;
-      const here = await folders.placeInRepository(given.folder);
+      const here = await tools.folders.placeInRepository(given.folder);
       const below = here === undefined ? '' : path.posix.relative(`/${here}`, `/${build.top ?? here}`);
-      if (!(await hasFolder(folders, given.folder, below))) return given;
+      if (!(await hasFolder(tools.folders, given.folder, below))) return given;
       return { folder: path.join(given.folder, below), dockerfile: chosenDockerfile(plan, build) };
     },
 
@@ -91,7 +91,7 @@ export function createPlanOperations(parts: OperatorParts, apps: AppOperations, 
           hasRedis: state.existing.get(app)?.hasRedis === true,
         }),
         readAddresses: () => readAddresses(cluster, state.plan.app),
-        canBuild: (build) => canBuild(folders, folder, build),
+        canBuild: (build) => canBuild(tools.folders, folder, build),
       });
     },
 

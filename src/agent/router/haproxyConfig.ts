@@ -21,6 +21,7 @@ import { COUNTING_TABLE, COUNTING_RULES } from './counting';
 
 export const HAPROXY_CONFIG = `${RUN_FOLDER}/haproxy.cfg`;
 const CERTIFICATE_LIST = `${RUN_FOLDER}/certificates.list`;
+const TRUSTED_LIST = `${RUN_FOLDER}/trusted.list`;
 export const CHALLENGE_PATH = '/.well-known/acme-challenge/';
 export const MASTER_SOCKET = '/run/haproxy-master.sock';
 export const WORKER_SOCKET = `${RUN_FOLDER}/haproxy.sock`;
@@ -93,29 +94,30 @@ frontend apps
   maxconn ${MAX_CONNECTIONS}
   bind :${PORTS.router}
   bind :${PORTS.https} ssl strict-sni crt-list ${CERTIFICATE_LIST}
+  # After a redirect of the firewall, dst is still the address that the client has asked for.
+  tcp-request session set-var(sess.inside) bool(1) if { dst ${INTERNAL_ROUTER.forApps} } || { dst ${INTERNAL_ROUTER.forNode} } { src 127.0.0.0/8 }
   http-request set-var(txn.host) req.hdr(host),host_only,rtrim(.)
   ${reply(421, 'This connection is for another address.')} if { ssl_fc } !{ ssl_fc_sni,lower,strcmp(txn.host) eq 0 }
-  # After a redirect of the firewall, dst is still the address that the client has asked for.
-  http-request set-var(txn.inside) bool(1) if { dst ${INTERNAL_ROUTER.forApps} } || { dst ${INTERNAL_ROUTER.forNode} } { src 127.0.0.0/8 }
-  acl inside var(txn.inside) -m found
+  acl inside var(sess.inside) -m found
   http-request set-var(txn.app) var(txn.host),map(${HOST_MAP}) if !inside
   http-request set-var(txn.app) var(txn.host),map(${INTERNAL_MAP}) if inside
   ${reply(404, 'No app has this internal address. The Host header must be APP.internal.')} if inside !{ var(txn.app) -m found }
   acl https req.hdr(x-forwarded-proto) -m str https
   # Behind a proxy that forwards HTTPS as HTTP, a redirect would never end, whether or not the proxy is trusted.
-  http-request set-var(txn.proxyProto) req.hdr(x-forwarded-proto,1),lower if ${PROXY_HEADERS.map((name) => `{ req.hdr(${name}) -m found }`).join(' || ')}
+${PROXY_HEADERS.map((name) => `  acl proxied req.hdr(${name}) -m found`).join('\n')}
+  http-request set-var(txn.proxyProto) req.hdr(x-forwarded-proto,1),lower if { req.hdr(x-forwarded-proto) -m found } proxied
   acl https var(txn.proxyProto) -m str https
   acl plain path_beg ${CHALLENGE_PATH} ${HEALTH_PATH}/
   acl plain path ${HEALTH_PATH}
-  acl plain var(txn.inside) -m found`;
+  acl plain var(sess.inside) -m found`;
 
 /**
  * Starts from what the router sees, and replaces it with what a trusted proxy or a caller inside the cluster says. `set-var` does nothing
  * when a header is missing.
  */
 const forwardedRules = (networks: readonly string[]): string[] => [
-  '  acl trusted var(txn.inside) -m found',
-  ...networks.map((network) => `  acl trusted var(txn.forwardedFor) -m ip ${network}`),
+  '  acl trusted var(sess.inside) -m found',
+  ...(networks.length === 0 ? [] : [`  acl trusted var(txn.forwardedFor) -m ip -f ${TRUSTED_LIST}`]),
   ...[
     'set-var(txn.forwardedFor) src',
     'set-var(txn.forwardedProto) ssl_fc,iif(https,http)',
@@ -146,7 +148,7 @@ const redirect = (origin: string, condition: string): string =>
   `  http-request return status 308 hdr location "${origin}%[pathq]" hdr cache-control no-store hdr x-redirect-by deis if ${condition} !plain`;
 
 const tlsRules = ({ thumbprint, certificates }: Tls): string[] => [
-  `  http-request return status 200 content-type text/plain lf-string "%[path,field(-1,/)].${thumbprint}" if { path_reg ^${CHALLENGE_PATH.replace('.', '[.]')}[-_a-zA-Z0-9]+$ }`,
+  `  http-request return status 200 content-type text/plain lf-string "%[path,field(-1,/)].${thumbprint}" if { path_beg ${CHALLENGE_PATH} } { path_reg ^${CHALLENGE_PATH.replace('.', '[.]')}[-_a-zA-Z0-9]+$ }`,
   ...certificates
     .filter((each) => each.hasPlainProxy !== true)
     .map((each) =>
@@ -201,6 +203,7 @@ const table = (rows: Iterable<readonly string[]>): string => [...rows].map((row)
 export const haproxyFiles = (address: string, routing: Routing): Map<string, string> =>
   new Map([
     [CERTIFICATE_LIST, table(routing.tls?.certificates.map(({ file, host }) => [file, host]) ?? [])],
+    [TRUSTED_LIST, table(routing.trustedProxies?.map((network) => [network]) ?? [])],
     [HOST_MAP, table(hostMap(routing))],
     [INTERNAL_MAP, table(internalMap(routing))],
     [PROCESS_MAP, table(processMap(routing))],

@@ -6,7 +6,7 @@ import { APP, inNode, type BenchNode } from './contender';
 const PLAIN_PORT = 8081;
 const START = 'echo "$1" > /run/plain.cfg && haproxy -D -p /run/plain.pid -f /run/plain.cfg';
 
-const plainConfig = (processes: readonly string[]): string => `global
+export const plainConfig = (processes: readonly string[]): string => `global
   maxconn 2000
 listen apps
   bind :${PLAIN_PORT}

@@ -10,7 +10,6 @@ import { nodesOf } from '../../cluster/rig/nodes';
 import { context } from '../../cluster/rig/window';
 import { inNode } from './contender';
 import { measureIdleAgent } from './idleAgent';
-import { measureRouterRules } from './routerRules';
 
 const WRITE_LOGS = `const [folder, first, end] = process.argv.slice(1);
 fs.mkdirSync(folder, { recursive: true });
@@ -26,7 +25,7 @@ const WRITE_WEEK = `for (const folder of process.argv.slice(1)) for (let day = 0
 const ANONYMOUS_MB = `| awk '/^RssAnon/ { sum += $2 } END { print sum / 1024 }'`;
 const AGENT_MB = `cat /proc/$(systemctl show --value --property=MainPID deis-agent)/status ${ANONYMOUS_MB}`;
 
-const rows: object[] = await measureRouterRules();
+const rows: object[] = [];
 const cluster = await databaseCluster('benchlogs');
 const { operator, id } = cluster;
 const nodes = await nodesOf(id);

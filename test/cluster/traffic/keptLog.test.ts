@@ -1,6 +1,7 @@
-/** What only a real Docker can show about the kept log, and about the memory that health checks leave behind. One node is enough. */
+/** What only a real Docker can show about the kept log, and about the memory that health checks leave behind. */
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
+import { TRAFFIC_FOLDER } from '../../../src/agent/traffic/trafficStore';
 import { DAY, MINUTE } from '../../../src/core/model/measures';
 import { formatLogLine } from '../../../src/core/parse/appLog';
 import { deploy, folderOf, siteOf } from '../apps/apps';
@@ -12,12 +13,15 @@ import { context, openCluster, openOperator, swarmSpec } from '../rig/window';
 const operator = await openOperator('logs');
 const cluster = openCluster(
   operator,
-  (await operator.clusters.create(swarmSpec('logs', { instances: 1 }), context)).id,
+  (await operator.clusters.create(swarmSpec('logs', { instances: 3 }), context)).id,
 );
 const { id } = cluster;
 const { apps } = operator;
-const [node = assert.fail()] = await nodesOf(id);
-const shell = async (script: string, ...words: string[]) => (await onNode(node, 'sh', '-ec', script, ...words)).trim();
+const nodes = await nodesOf(id);
+const [first = assert.fail()] = nodes;
+const shell = async (node: typeof first, script: string, ...words: string[]) =>
+  (await onNode(node, 'sh', '-ec', script, ...words)).trim();
+const onAll = (script: string) => Promise.all(nodes.map((node) => shell(node, script)));
 
 const find = (app: string, text: string) =>
   apps.searchLogs(id, app, { since: Date.now() - DAY, until: Date.now() + MINUTE, text, lines: 100 }, context);
@@ -54,7 +58,7 @@ ask('').then(JSON.parse).then(async ({ Spec, Version }) => {
   assert.equal(await ask('/update?version=' + Version.Index, JSON.stringify(Spec)), '');
 });`;
 
-describe('A node', { timeout: 30 * MINUTE }, () => {
+describe('A cluster', { timeout: 30 * MINUTE }, () => {
   after(async () => {
     await operator.clusters.destroy(id, context).finally(() => operator.dispose());
   });
@@ -96,11 +100,12 @@ HEALTHCHECK --interval=10ms --retries=500 CMD ["sh", "-c", "echo >> /checks"]\nC
     await deploy(cluster, 'site', siteOf('first'));
     await apps.scale(id, 'site', { web: 1 }, context);
     await deploy(cluster, 'site', folderOf({ Dockerfile }));
-    const container = await shell('docker ps --quiet --filter label=deis.app=site --filter label=deis.version=2');
+    const containers = await onAll('docker ps --quiet --filter label=deis.app=site --filter label=deis.version=2');
+    const node = nodes[containers.findIndex(Boolean)] ?? assert.fail();
     let shim = '';
     await eventually(
       async () => {
-        const [checks, kilobytes, pid = ''] = (await shell(READ_SHIM, container)).split(' ');
+        const [checks, kilobytes, pid = ''] = (await shell(node, READ_SHIM, containers.join(''))).split(' ');
         shim = pid;
         t.diagnostic(`After ${checks} checks, the shim has ${kilobytes} kB.`);
         assert.ok(Number(checks) >= CHECKS);
@@ -111,19 +116,24 @@ HEALTHCHECK --interval=10ms --retries=500 CMD ["sh", "-c", "echo >> /checks"]\nC
 
     await eventually(() => onNode(node, 'node', '-e', BACKDATE));
     let requests = 0;
-    for (; (await shell('test -d /proc/$0 || echo gone', shim)) !== 'gone'; requests++) {
-      assert.ok(requests < 3_000);
-      assert.equal(await readNodePage(node.address, 'site.localhost'), 'page\n');
+    for (; (await shell(node, 'test -d /proc/$0 || echo gone', shim)) !== 'gone'; requests += nodes.length) {
+      assert.ok(requests < 9_000);
+      for (const { address } of nodes) assert.equal(await readNodePage(address, 'site.localhost'), 'page\n');
     }
     t.diagnostic(`0 of ${requests} requests have failed.`);
-    assert.equal((await search('site', 'web processes were replaced')).length, 1);
+    await eventually(async () => assert.equal((await search('site', 'web processes were replaced')).length, 1));
   });
 
-  it('says where its agent has stopped suddenly, and has met no unexpected error', async () => {
-    await shell('systemctl restart deis-agent');
-    await eventually(async () => assert.deepEqual((await find('site', 'x')).gaps, []));
-    await shell('systemctl kill --signal=KILL deis-agent');
+  it('says where an agent has stopped suddenly, and has met no unexpected error', async () => {
+    await shell(first, 'systemctl restart deis-agent');
+    await eventually(async () => {
+      await shell(first, `test -e ${TRAFFIC_FOLDER}/running`);
+      const { gaps, missingNodes } = await find('site', 'x');
+      assert.deepEqual([gaps, missingNodes], [[], []]);
+    });
+    await shell(first, 'systemctl kill --signal=KILL deis-agent');
     await eventually(async () => assert.equal((await find('site', 'x')).gaps[0]?.cause, 'stopped'));
-    assert.equal(await shell("journalctl --unit=deis-agent --output=cat | grep -A4 'unexpected error' || true"), '');
+    const journals = await onAll("journalctl --unit=deis-agent --output=cat | grep -A4 'unexpected error' || true");
+    assert.equal(journals.join(''), '');
   });
 });

@@ -50,9 +50,8 @@ export const COUNTING_RULES = `  log ${ROUTER_LOG.address}:${ROUTER_LOG.port} le
   http-after-response set-var(txn.note) str(${NOTE.ownError}) if !{ server_status ge 500 } || { res.hdr(${OWN_ERROR}) -m found }
   http-after-response del-header ${OWN_ERROR}
   http-after-response sc-inc-gpc(${COUNTER.failed},0) if counted
-  # A rate that was last written 25 days ago reads far too high, because its clock has wrapped. Adding nothing sets it right.
-  http-after-response sc-add-gpc(${COUNTER.lines},0) 0
-  http-after-response allow if !counted || { sc_gpc_rate(${COUNTER.lines},0) ge ${FAILURE_LINES.max} }
+  # This rule keeps the rate at its limit. A far higher one was last written 25 days ago, and its clock has wrapped since.
+  http-after-response allow if !counted || { sc_gpc_rate(${COUNTER.lines},0) ${FAILURE_LINES.max}:${FAILURE_LINES.max + 1} }
   http-after-response sc-inc-gpc(${COUNTER.lines},0)
   http-after-response set-log-level info`;
 

@@ -137,7 +137,8 @@ describe('A router counts', { timeout: 300_000 }, () => {
     const { visit, failures, serve, root } = await startCounting(t, await buildFastClock());
     // Without processes there are no health checks, which would wake the router every second.
     await serve([routeOf('empty', [])]);
-    for (const [round, ms] of [0, 12 * SECOND, 26 * DAY].entries()) {
+    // Only a rate that has counted in two periods in a row goes wrong.
+    for (const [round, ms] of [0, 10 * SECOND, 26 * DAY].entries()) {
       await skipTo(root, ms);
       await repeatedly(5, () => visit('empty.test'));
       await soon(() => assert.equal(failures.length, 5 * (round + 1)));

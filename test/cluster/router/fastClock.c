@@ -21,9 +21,10 @@ static long long readTarget(void) {
 }
 
 int epoll_wait(int poller, struct epoll_event *events, int count, int timeout) {
-  if (timeout <= 0 || skipped >= readTarget()) return epoll_pwait(poller, events, count, timeout, NULL);
+  long long left = readTarget() - skipped;
+  if (timeout <= 0 || left <= 0) return epoll_pwait(poller, events, count, timeout, NULL);
   int ready = epoll_pwait(poller, events, count, 0, NULL);
-  if (ready == 0) skipped += timeout;
+  if (ready == 0) skipped += timeout < left ? timeout : left;
   return ready;
 }
 

@@ -47,7 +47,7 @@ class LineJoiner {
 }
 
 /** The lines of a log stream, as many at a time as have arrived. */
-export async function* printedLines(stream: AsyncIterable<Buffer>): AsyncGenerator<Printed[]> {
+async function* printedLines(stream: AsyncIterable<Buffer>): AsyncGenerator<Printed[]> {
   const stdout = new LineJoiner();
   const stderr = new LineJoiner();
   let isUnreadable = false;

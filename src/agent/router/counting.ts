@@ -110,7 +110,7 @@ function describeCause(status: string, state: string, isOwnError: boolean): stri
 /** A router of version 5 names no processes. It goes on writing lines after an update, until its last request has ended. */
 const LINE = /^request ([a-z\d-]+) (?:@(\S+) )?\d+ (\S+) (\S+) (-?\d+) (\d+) (\S\S) (\S+) ([^\s?#]*)/;
 
-export interface RouterLine {
+interface RouterLine {
   readonly app: string;
   /** The id of the process that has answered, or else of the one that was asked first. */
   readonly processId: string | undefined;

@@ -61,7 +61,7 @@ function selectLines(entry: readonly Place[], text: string): FoundLine[] {
 }
 
 /** Lines in the form of `parseLogLine`. A trace may reach into `before` and `after`, which are not searched. */
-export interface LogPart {
+interface LogPart {
   readonly log: string;
   readonly before?: string;
   readonly after?: string;

@@ -28,12 +28,12 @@ describe('a node’s sshd, by ssh2’s client', SUITE_LIMIT, () => {
 
   it('sshd closes each connection that its client leaves before the login', async () => {
     const earlier = new Set(target.sockets);
-    const leaveAtHostKey = () =>
-      new Promise<void>((resolve) => {
-        const sock = connect(target.port, '127.0.0.1');
-        const hostVerifier = () => void sock.end();
-        target.connect({ sock, hostVerifier: hostVerifier as never }).catch(() => resolve());
-      });
+    const leaveAtHostKey = () => {
+      const sock = connect(target.port, '127.0.0.1');
+      // The login never ends, because the key is neither accepted nor refused.
+      target.connect({ sock, hostVerifier: () => void sock.end() }).catch(() => undefined);
+      return once(sock, 'close');
+    };
     const leave = (greeting: string) => once(connect(target.port, '127.0.0.1').end(greeting).resume(), 'close');
     await Promise.all([leave(''), leave('SSH-2.0-Test\r\n'), leaveAtHostKey()]);
 

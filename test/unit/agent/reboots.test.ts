@@ -207,11 +207,13 @@ describe('Weekly reboots', () => {
   });
 
   it('wait for the end of an update on the node, and skip a node that cannot be drained', async (test) => {
-    const { cluster, nextReboot, availabilityOf } = await setUp(test);
+    const { cluster, nextReboot, assertNoReboot, availabilityOf } = await setUp(test);
     const [first, second, third] = cluster.nodes;
     third.files.delete(DUE);
     await cluster.until(() => second.agent.view.known.state.reboots?.current !== undefined);
     await cluster.run((agent) => takeTurn(agent, { address: second.address, purpose: 'updates', drains: false }, {}));
+    // A worker may take ten minutes to end its job.
+    await assertNoReboot(11 * 60);
     assert.equal(await nextReboot(), first);
     assert.equal(availabilityOf(second), 'active');
   });

@@ -240,6 +240,8 @@ export const SUITES = [
       covers: SERVERS },
     { name: 'large-database', files: 'database/largeDatabase',
       covers: 'src/agent/database' },
+    { name: 'ageing', files: 'ageing',
+      covers: `${ALERTS} ${BACKUPS} docs/restore.md` },
     { name: 'quorum-alerts', mayRetry: true, files: 'alerts/lostQuorumAlerts',
       covers: ALERTS },
     { name: 'new-cluster', files: 'restore/newCluster',

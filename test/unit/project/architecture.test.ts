@@ -30,7 +30,9 @@ describe('The table of features in docs/architecture.md', () => {
 
   it('leaves out no folder of a layer, unless the page lists it as one that serves all features', () => {
     // These suites take a cluster through all features.
-    const ofTests = ['observers', 'outages', 'rig', 'upgrade', 'window'].map((name) => `test/cluster/${name}`);
+    const ofTests = ['ageing', 'observers', 'outages', 'rig', 'upgrade', 'window'].map(
+      (name) => `test/cluster/${name}`,
+    );
     const unknown = LAYERS.flatMap((layer) =>
       readdirSync(pathOf(layer), { withFileTypes: true })
         .filter((entry) => entry.isDirectory() && !NAMES.includes(entry.name))

@@ -7,12 +7,17 @@ import { AgentError, hasCode } from '../errors';
 import type { Stream } from '../stream';
 import { readDatabaseLogin } from '../database/apps/appDatabases';
 import { PG_DUMP, runInBackground } from '../database/programs';
+import { CACHE } from './cache';
 import { dumpGivingWay, explainDump } from './giveWay';
 import { Repository } from './repository';
 import { readSettings } from './settings';
 
-export async function openRepository(bucket: Bucket | undefined, signal: AbortSignal): Promise<Repository> {
-  const repository = new Repository(bucket ?? (await readSettings()).bucket, signal);
+export async function openRepository(
+  bucket: Bucket | undefined,
+  signal: AbortSignal,
+  cache?: string,
+): Promise<Repository> {
+  const repository = new Repository(bucket ?? (await readSettings()).bucket, signal, cache);
   await repository.open();
   return repository;
 }
@@ -22,8 +27,10 @@ export async function listBackups(
   { signal }: Stream,
   { bucket }: Input<'listBackups'>,
 ): Promise<Result<'listBackups'>> {
+  // Without the cache, each backup in the list is a download.
+  const cache = bucket === undefined ? CACHE : undefined;
   try {
-    return { backups: await (await openRepository(bucket, signal)).list() };
+    return { backups: await (await openRepository(bucket, signal, cache)).list() };
   } catch (error) {
     if (bucket !== undefined && hasCode(error, 'notFound')) return { backups: [] };
     throw error;

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import { databaseRecordName } from '../../../../src/agent/cluster/records';
-import { downloadBackup, dumpDatabase } from '../../../../src/agent/backups/backupStreams';
+import { downloadBackup, dumpDatabase, listBackups } from '../../../../src/agent/backups/backupStreams';
 import { Repository } from '../../../../src/agent/backups/repository';
 import { CACHE, limitCache } from '../../../../src/agent/backups/cache';
 import { backUpNow, backUpWhenDue, setUpBackups } from '../../../../src/agent/backups/schedule';
@@ -87,6 +87,7 @@ describe('the hourly backup', () => {
       requests.length = 0;
       await backUpNow(agent, stream);
       counts.push(requests.length);
+      await listBackups(agent, stream, {});
       assert.deepEqual(
         requests.filter((line) => /^GET \/backups\/(?:snapshots|index)\/\w/.test(line)),
         [],

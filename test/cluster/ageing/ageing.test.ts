@@ -1,4 +1,4 @@
-/** A year of a cluster in about 20 minutes. Go programs and HAProxy ignore a faked clock, so the records are backdated instead. */
+/** A year of a cluster in about 15 minutes. Go programs and HAProxy ignore a faked clock, so the records are backdated instead. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import type { Message } from '../../../src/agent/cluster/alertsRecord';

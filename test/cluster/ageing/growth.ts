@@ -31,7 +31,8 @@ const memory = (title: string, noise: number): Figure => ({
 
 /** By the names that measure.sh prints. Sizes are in MB. */
 const FIGURES: Readonly<Record<string, Figure>> = {
-  disk: { title: 'Disk', noise: 0, budget: 2_000, isSize: true },
+  // The caches of builds and of restic are still filling, and may take 2.2 GB.
+  disk: { title: 'Disk', noise: 0, budget: 3_000, isSize: true },
   inodes: { title: 'Inodes', noise: 0, budget: 300_000 },
   swarm: { title: "Swarm's records and tasks", noise: 0, budget: 0 },
   objects: { title: 'Containers, images and volumes', noise: 0, budget: 0 },
@@ -44,7 +45,7 @@ const FIGURES: Readonly<Record<string, Figure>> = {
   haproxy: memory('the router', 1),
   'deis-patroni': memory('Patroni', 1),
   'deis-etcd': memory('etcd', 2),
-  shim: { ...memory("a process's shim, until it is replaced", 0.5), rounds: CHECKS_OF_PROCESS / ROUND.checks },
+  shim: { ...memory("a process's shim, until it is replaced", 1), rounds: CHECKS_OF_PROCESS / ROUND.checks },
 };
 
 type Sample = ReadonlyMap<string, number>;

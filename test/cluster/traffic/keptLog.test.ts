@@ -4,9 +4,10 @@ import { after, describe, it } from 'node:test';
 import { TRAFFIC_FOLDER } from '../../../src/agent/traffic/trafficStore';
 import { DAY, MINUTE } from '../../../src/core/model/measures';
 import { formatLogLine } from '../../../src/core/parse/appLog';
+import { run } from '../../base/program';
 import { deploy, folderOf, siteOf } from '../apps/apps';
 import { eventually } from '../rig/eventually';
-import { nodesOf, onNode } from '../rig/nodes';
+import { nodesOf } from '../rig/nodes';
 import { readNodePage } from '../rig/visitRouter';
 import { context, openCluster, openOperator, swarmSpec } from '../rig/window';
 
@@ -20,7 +21,7 @@ const { apps } = operator;
 const nodes = await nodesOf(id);
 const [first = assert.fail()] = nodes;
 const shell = async (node: typeof first, script: string, ...words: string[]) =>
-  (await onNode(node, 'sh', '-ec', script, ...words)).trim();
+  (await run('docker', 'exec', node.container, 'sh', '-ec', script, ...words)).trim();
 const onAll = (script: string) => Promise.all(nodes.map((node) => shell(node, script)));
 
 const find = (app: string, text: string) =>
@@ -114,7 +115,7 @@ HEALTHCHECK --interval=10ms --retries=500 CMD ["sh", "-c", "echo >> /checks"]\nC
       5_000,
     );
 
-    await eventually(() => onNode(node, 'node', '-e', BACKDATE));
+    await eventually(() => run('docker', 'exec', node.container, 'node', '-e', BACKDATE));
     let requests = 0;
     for (; (await shell(node, 'test -d /proc/$0 || echo gone', shim)) !== 'gone'; requests += nodes.length) {
       assert.ok(requests < 9_000);

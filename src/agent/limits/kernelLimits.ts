@@ -11,8 +11,8 @@ async function setLimits({ memory, swap, tasks }: Limits): Promise<void> {
   const limits = [`MemoryMax=${memory}`, `MemorySwapMax=${swap}`, `TasksMax=${tasks}`];
   await mustRun(['systemctl', 'set-property', '--runtime', APPS_SLICE, ...limits]);
   if (IS_V2) return;
-  // systemd sets no swap limit with cgroup v1. The sum may never be below the memory limit, so that is written before and after.
-  APPS.write('memory.limit_in_bytes', memory);
+  // systemd sets no swap limit with cgroup v1. The sum may never be below the memory limit, so the one that makes room goes first.
+  if (memory <= Number(APPS.read('memory.memsw.limit_in_bytes'))) APPS.write('memory.limit_in_bytes', memory);
   APPS.write('memory.memsw.limit_in_bytes', memory + swap);
   APPS.write('memory.limit_in_bytes', memory);
 }

@@ -35,7 +35,7 @@ print('A' * 80000)
 print('B' * 600000)
 print('POST /basket \\x1b[31m502\\x1b[0m')
 try: {}['price']
-except KeyError: traceback.print_exc()
+except KeyError: traceback.print_exc(file=sys.stdout)
 print('short and last')
 time.sleep(3600)`;
 const python = (Procfile: string, build = 'true') =>

@@ -14,6 +14,7 @@ import { requireAgents } from '../cluster/versions';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { every, MINUTE, SECOND } from '../system/timing';
+import { fallBackTo } from '../system/unexpected';
 import { mustSend, type Command } from './client';
 import { loginOf, OWN_DATABASE, portOf, urlOf } from './settings';
 import { describeRedis, readNodes } from './status';
@@ -131,7 +132,7 @@ export const REDIS_HANDLERS = {
   writeRedisDrill: (agent: Agent, _: Stream, { app, number }: Input<'writeRedisDrill'>) =>
     askOwnDatabase(agent, app, ['SADD', DRILL_KEY, number]).then(
       () => ({ isAcknowledged: true }),
-      () => ({ isAcknowledged: false }),
+      fallBackTo({ isAcknowledged: false }),
     ),
   readRedisDrill: async (agent: Agent, _: Stream, { app }: Input<'readRedisDrill'>) => ({
     numbers: [await askOwnDatabase(agent, app, ['SMEMBERS', DRILL_KEY])].flat().map(Number),

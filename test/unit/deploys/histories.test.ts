@@ -234,7 +234,9 @@ class History {
 
 type Looks = Record<Part, NonNullable<ReturnType<MemoryCluster['running']>> & { version: number | undefined }>;
 
-describe('A history of deploys changes only what the user was shown', { skip: process.platform === 'win32' }, () => {
+const onPosix = { skip: process.platform === 'win32' && 'needs a POSIX system' };
+
+describe('A history of deploys changes only what the user was shown', onPosix, () => {
   for (let seed = 1; seed <= HISTORIES; seed++)
     it(`with seed ${seed}`, async (t) => {
       const history = new History(t, await MemoryCluster.start(t), createRandom(seed));

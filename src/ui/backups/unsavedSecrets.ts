@@ -1,4 +1,4 @@
-/** The plan generates secrets such as APP_KEY, which nobody has ever seen. Destroying their app may delete the only copy. */
+/** The plan generates secrets such as APP_KEY, which the user has never seen. Destroying their app may delete the only copy. */
 import { hasAbility } from '../../core/model/abilities';
 import { hasPlatform, type AppDetails } from '../../core/model/apps';
 import { isSecretName } from '../../core/model/buildValues';

@@ -1,4 +1,4 @@
-/** What an owner hears of a cluster that nobody looks at for 180 days. */
+/** What an owner hears of a cluster that runs unattended for 180 days. */
 import assert from 'node:assert/strict';
 import { beforeEach, describe, it } from 'node:test';
 import { describeAlerts } from '../../../../src/agent/alerts/alertCalls';

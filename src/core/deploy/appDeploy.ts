@@ -7,7 +7,7 @@ import { ClusterError, invalidInput } from '../model/errors';
 import { currentBuild } from '../model/keptPlan';
 import { internalAddress } from '../model/names';
 import type { OperatorParts } from '../operations/operatorParts';
-import type { Deploy, DeployContext, DeploySource, PlannedDeploy, Released } from '../ports/apps';
+import type { Deploy, DeployContext, DeploySource, KeptOrigin, PlannedDeploy, Released } from '../ports/apps';
 import type { PlatformRun } from '../ports/platform';
 import type { FolderReader } from '../ports/programs';
 import { readDomain } from '../ssh/readDomain';
@@ -42,18 +42,26 @@ export interface AppDeploy {
 
 type Wanted = Pick<PlannedDeploy, 'app' | 'source'> & Partial<PlannedDeploy>;
 
-/** What a deploy without its plan builds of a folder. An app that has no plan gets what the caller says. */
-export async function findBuild(
-  run: PlatformRun,
+type FolderSource = Extract<DeploySource, { kind: 'docker' }>;
+
+async function followPlan(
   folders: FolderReader,
-  app: string,
-  source: Extract<DeploySource, { kind: 'docker' }>,
+  source: FolderSource,
+  { origin, planned }: KeptOrigin,
 ): Promise<FollowedOrigin> {
-  const { origin, planned } = (await run.platform.deployer.readOrigin?.(run, app)) ?? {};
   return planned === undefined
     ? { source, origin: await originOf(folders, source) }
     : await followOrigin(folders, source, currentBuild(planned, origin));
 }
+
+/** What a deploy without its plan builds of a folder. An app that has no plan gets what the caller says. */
+export const findBuild = async (
+  run: PlatformRun,
+  folders: FolderReader,
+  app: string,
+  source: FolderSource,
+): Promise<FollowedOrigin> =>
+  await followPlan(folders, source, (await run.platform.deployer.readOrigin?.(run, app)) ?? {});
 
 /** @throws ClusterError invalidInput if the app would be built from something that the caller has not named */
 async function settleOrigin(
@@ -64,17 +72,17 @@ async function settleOrigin(
 ) {
   const { deployer } = run.platform;
   if (source.kind !== 'docker' || deployer.readOrigin === undefined || context.isSample === true) return { source };
+  const kept = await deployer.readOrigin(run, app);
   const found: FollowedOrigin =
-    planned?.build === undefined ? await findBuild(run, folders, app, source) : { source, origin: planned.build };
+    planned?.build === undefined ? await followPlan(folders, source, kept) : { source, origin: planned.build };
   const { change } = found;
   if (change?.isLost === true)
     throw invalidInput(
       `${app} is built from ${change.from}, which this folder lacks, so nothing was deployed. Bring that back, name another Dockerfile with "dockerfile", or run Deploy This Folder in the window.`,
     );
-  const before = (await deployer.readOrigin(run, app)).origin;
   return {
     source: found.source,
-    origin: await completeOrigin(folders, found.origin, found.source, before),
+    origin: await completeOrigin(folders, found.origin, found.source, kept.origin),
     warning: change && `${app} was built from ${change.from}, and is now built from ${change.to}.`,
   };
 }

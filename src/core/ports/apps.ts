@@ -218,10 +218,16 @@ export interface JointDeploy {
   release(onApp: (app: string) => void, skipped: readonly string[]): Promise<Released[]>;
 }
 
+/** What an app's current release was built from, and its part of a plan. */
+export interface KeptOrigin {
+  readonly origin?: Origin | undefined;
+  readonly planned?: PlannedApp | undefined;
+}
+
 /** Makes a release of a folder or an image. */
 export interface Deployer {
-  /** What the app's current release was built from, and its part of a plan. Absent: the platform records neither. */
-  readOrigin?(run: Run, app: string): Promise<{ origin?: Origin | undefined; planned?: PlannedApp | undefined }>;
+  /** Absent: the platform records neither an origin nor a plan. */
+  readOrigin?(run: Run, app: string): Promise<KeptOrigin>;
   /** Absent or undefined: the cluster can only deploy each app by itself. @throws ClusterError locked */
   beginJointly?(run: Run, apps: readonly string[]): Promise<JointDeploy | undefined>;
   /** Creates the app if it does not exist. @throws ClusterError buildFailed, with the `line` of the Dockerfile if it is known */

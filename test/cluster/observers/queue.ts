@@ -35,6 +35,8 @@ export async function deployQueue(cluster: OpenCluster): Promise<void> {
 export async function observeQueue(cluster: OpenCluster) {
   const addresses = (await nodesOf(cluster.id)).map(({ address }) => address);
   let jobs: { number: string; sentAt: number; at: number; address: string }[] = [];
+  /** The lost jobs that a check has accepted. They are no longer in `jobs`. */
+  let excusedCount = 0;
   let isStopped = false as boolean;
   void (async () => {
     for (let round = 0; round < MAX_ROUNDS && !isStopped; round++) {
@@ -59,6 +61,18 @@ export async function observeQueue(cluster: OpenCluster) {
     return Math.round(Math.max(...times.map((at, index) => at - (times[index - 1] ?? at))) / 100) / 10;
   }
 
+  async function findAbsent(expected: typeof jobs): Promise<typeof jobs> {
+    const done = new Set((await ask('/done')).split(','));
+    return expected.filter(({ number }) => !done.has(number));
+  }
+
+  /** Counts over the whole run. The workers get some time for the last jobs. */
+  async function countLost(): Promise<{ lost: number; excused: number; of: number }> {
+    const expected = [...jobs];
+    await eventually(async () => assert.deepEqual(await findAbsent(expected), []), 30_000).catch(() => undefined);
+    return { lost: (await findAbsent(expected)).length, excused: excusedCount, of: expected.length + excusedCount };
+  }
+
   /** Only jobs from around the given outage may be lost. */
   async function check(outage?: { since: number; completeAt: number }, timeoutMs = 90_000): Promise<string> {
     await waitForJob(Date.now());
@@ -67,8 +81,7 @@ export async function observeQueue(cluster: OpenCluster) {
       outage !== undefined && at > outage.since - AT_RISK_MS.before && sentAt < outage.completeAt + AT_RISK_MS.after;
     const missing = await eventually(
       async () => {
-        const done = new Set((await ask('/done')).split(','));
-        const absent = expected.filter(({ number }) => !done.has(number));
+        const absent = await findAbsent(expected);
         assert.deepEqual(absent.filter((job) => !isAtRisk(job)).slice(0, 5), [], 'Acknowledged jobs are lost.');
         return absent;
       },
@@ -76,6 +89,7 @@ export async function observeQueue(cluster: OpenCluster) {
       1_000,
     );
     jobs = jobs.filter((job) => !missing.includes(job));
+    excusedCount += missing.length;
     const span = ((missing.at(-1)?.at ?? 0) - (missing[0]?.at ?? 0)) / 1000;
     return `${missing.length} of ${expected.length} acknowledged jobs were lost, within ${span} s.`;
   }
@@ -106,5 +120,5 @@ export async function observeQueue(cluster: OpenCluster) {
     },
     stop: () => void (isStopped = true),
   } satisfies Observer;
-  return { ...observer, ask, check, waitForJob };
+  return { ...observer, ask, check, countLost, waitForJob };
 }

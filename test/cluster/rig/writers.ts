@@ -73,22 +73,25 @@ export async function startWriters(cluster: OpenCluster) {
   }
   await waitForCommit();
 
+  /** How many of the commits so far are missing on this node, which must be the primary. */
+  async function countLost(primary: string): Promise<number> {
+    const acknowledged = [...commits];
+    const runs = (await sqlOn(cluster, primary, RUNS, 'writer')).split('\n').map((line) => line.split('|').map(Number));
+    return acknowledged.filter(({ row }) => !runs.some(([first = 0, last = 0]) => row >= first && row <= last)).length;
+  }
+
   return {
     commits,
     waitForCommit,
+    countLost,
     /** In seconds. */
     pauseSince: (since: number): number => Math.round(longestPause(commits, since) / 100) / 10,
     /** Throws unless writes go on, every acknowledged row exists, and no two primaries have acknowledged at the same time. */
     async check(copies?: number): Promise<void> {
       await waitForCommit();
-      const acknowledged = [...commits];
-      const { primary } = await waitForDatabase(cluster, copies);
-      const runs = (await sqlOn(cluster, primary, RUNS, 'writer'))
-        .split('\n')
-        .map((line) => line.split('|').map(Number));
-      const lost = acknowledged.filter(({ row }) => !runs.some(([first = 0, last = 0]) => row >= first && row <= last));
-      assert.equal(lost.length, 0, `${lost.length} of ${acknowledged.length} acknowledged rows are lost.`);
-      assert.deepEqual(findRivals(acknowledged), [], 'Two primaries have acknowledged commits.');
+      const lost = await countLost((await waitForDatabase(cluster, copies)).primary);
+      assert.equal(lost, 0, `${lost} of ${commits.length} acknowledged rows are lost.`);
+      assert.deepEqual(findRivals(commits), [], 'Two primaries have acknowledged commits.');
     },
     stop(): void {
       isStopped = true;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { messageOf } from '../../../src/core/model/errors';
 import type { OperationContext } from '../../../src/core/model/requests';
 import { deploy, folderOf } from '../../cluster/apps/apps';
-import { visitRouter } from '../../cluster/rig/visitRouter';
+import { readNodePage, visitRouter } from '../../cluster/rig/visitRouter';
 import { context as quiet, type OpenCluster } from '../../cluster/rig/window';
 import { onMessage } from '../../onMessage';
 
@@ -82,6 +82,18 @@ export class Ledger {
       this.counts.refused += 1;
       say(`${kind} of ${app} failed: ${messageOf(error)}`);
     }
+  }
+
+  /** An app that serves an older build than its last acknowledged one counts as one lost deploy. */
+  async countLost(router: string): Promise<{ lost: number; of: number }> {
+    let lost = 0;
+    for (const [app, { build, values, domains }] of this.#apps) {
+      const [, served, ...set] = (await readNodePage(router, `${app}.localhost`)).trim().split(' ');
+      if (!(Number(served) >= build)) lost += 1;
+      lost += values.filter((value) => !set.includes(value)).length;
+      for (const domain of domains) if ((await visitRouter(router, domain))?.startsWith(`${app} `) !== true) lost += 1;
+    }
+    return { lost, of: this.counts.releases + this.counts.values + this.counts.domains };
   }
 
   /** Every router serves all that was acknowledged, from each of an app's processes. */

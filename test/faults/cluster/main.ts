@@ -21,6 +21,7 @@ import { begin, giveSmallDisks, KINDS, type Fault, type Kind } from './breakage'
 import { checkHealth } from './health';
 import { APPS, Ledger } from './ledger';
 import { type Failure, Load } from './load';
+import { countLosses } from './losses';
 import { startServices } from './services';
 
 const HEAL_MS = 5 * 60_000;
@@ -200,15 +201,15 @@ while (rounds.length < FIRST_ROUNDS.length || performance.now() < deadline) {
   const round = isUpdateRound(rounds.length) ? planUpdate(chosen[0]?.node ?? leader) : planFaults(chosen);
   say(round.name);
   const failedBefore = load.counts.failed;
+  const start = Date.now();
   try {
-    const start = Date.now();
     const seconds = await runRound(round);
     rounds.push({ ...round, seconds, pause: writers?.pauseSince(start) });
     say(`       ok: whole after ${seconds} s, ${load.counts.failed - failedBefore} failed requests`);
     say(`       ${witness.runs().length} runs of the job so far`);
     if (writers) say(`       ${writers.commits.length} rows so far, ${writers.pauseSince(start)} s without writes`);
   } catch (error) {
-    rounds.push({ ...round, problem: messageOf(error) });
+    rounds.push({ ...round, pause: writers?.pauseSince(start), problem: messageOf(error) });
     say(`       FAILED: ${messageOf(error)}`);
     await showJournals();
     // A further fault could make it more than two.
@@ -220,6 +221,7 @@ while (rounds.length < FIRST_ROUNDS.length || performance.now() < deadline) {
 await load.stop();
 writers?.stop();
 await services?.stop();
+const losses = await countLosses(cluster, nodes, { ledger, writers, services });
 const job = await checkJob();
 // A failure here must not lose the figures.
 const destroyProblem = await operator.clusters.destroy(cluster.id, deletingData).then(() => undefined, messageOf);
@@ -231,7 +233,7 @@ process.stdout.write(
     destroyProblem,
     requests: load.counts,
     changes: ledger.counts,
-    rows: writers?.commits.length,
+    losses,
   }),
   () => process.exit(),
 );

@@ -6,19 +6,20 @@ const MINUTES = 30;
 
 const median = (numbers) => numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)];
 
-/** Resolves with {passed, failed, skipped, failures}. Each round counts as one, and so do the job and the final destroy. */
+/** Resolves with {passed, failed, skipped, failures}. Each round counts as one, and so do each count of losses, the job and the final destroy. */
 export async function runClusterFaults({ short, seed }) {
   const reason = whyNoMachines();
   if (reason !== undefined) {
     console.log(`Skipped: ${reason}.`);
     return { passed: 0, failed: 0, skipped: 1 };
   }
-  const { rounds, job, destroyProblem, requests, changes, rows } = await runInRig('test/faults/cluster/main.ts', [
+  const { rounds, job, destroyProblem, requests, changes, losses } = await runInRig('test/faults/cluster/main.ts', [
     short ? 0 : MINUTES,
     seed,
   ]);
   const checks = [
     ...rounds,
+    ...losses,
     { name: 'the scheduled job', problem: job.problem },
     { name: 'Destroy Cluster', problem: destroyProblem },
   ];
@@ -27,14 +28,19 @@ export async function runClusterFaults({ short, seed }) {
   const counted = [...new Set(kinds)].map((kind) => `${kinds.filter((each) => each === kind).length} × ${kind}`);
   const seconds = rounds.flatMap((round) => round.seconds ?? []);
   const pauses = rounds.flatMap((round) => round.pause ?? []);
-  const writes = `Acknowledged rows: ${rows}. Longest pause of a round's writes: median ${median(pauses) ?? '-'} s, at most ${Math.max(0, ...pauses)} s\n`;
+  const lost = losses.map(
+    ({ name, lost = '-', of = '-', excused }) =>
+      `Lost ${name}: ${lost} of ${of}${excused === undefined ? '' : `, and ${excused} around the start of a fault`}`,
+  );
+  const writes = `Longest pause of a round's writes: median ${median(pauses) ?? '-'} s, at most ${Math.max(0, ...pauses)} s\n`;
   console.log(`
 Faults: ${counted.join(', ')}
 Acknowledged: ${changes.releases} deploys, ${changes.values} values, ${changes.domains} domains. Failed changes: ${changes.refused}
+${lost.join('\n')}
 Failed requests at the other routers: ${requests.failed} of ${requests.sent}
 Scheduled job: ${job.due} due, ${job.ran} ran, ${job.missed} missed (the cluster shows ${job.shownAsMissed ?? '-'} as missed). ${job.problem ?? 'None ran twice or overlapped.'}
 Whole again after: median ${median(seconds) ?? '-'} s, at most ${Math.max(0, ...seconds)} s
-${rows === undefined ? '' : writes}
+${pauses.length === 0 ? '' : writes}
 ${checks.length - failures.length} passed, ${failures.length} failed, seed ${seed}`);
   return { passed: checks.length - failures.length, failed: failures.length, skipped: 0, failures };
 }

@@ -6,6 +6,8 @@ import { waitForRedis } from '../../cluster/rig/redis';
 import { mountBackupPrograms, startS3Server } from '../../cluster/rig/s3Server';
 import type { OpenCluster } from '../../cluster/rig/window';
 
+export type Services = Awaited<ReturnType<typeof startServices>>;
+
 export async function startServices(cluster: OpenCluster, routers: readonly string[]) {
   const s3 = await startS3Server(await mountBackupPrograms());
   await deployGallery(cluster, s3.bucket('backups'));
@@ -24,6 +26,10 @@ export async function startServices(cluster: OpenCluster, routers: readonly stri
       checkedCount += files.length;
       assert.deepEqual(await uploads.findLost(routers[0] ?? '', files), [], 'Acknowledged uploads are lost.');
       return `${jobs} All ${checkedCount} uploads exist.`;
+    },
+    countLostJobs: queue.countLost,
+    async countLostUploads(router: string): Promise<{ lost: number; of: number }> {
+      return { lost: (await uploads.findLost(router)).length, of: uploads.stored.length };
     },
     async stop(): Promise<void> {
       queue.stop();

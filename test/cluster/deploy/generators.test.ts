@@ -83,12 +83,12 @@ describe('A first deploy', { timeout: 1_800_000 }, () => {
 
   it('serves what create-t3-app makes', async (t) => await serves('t3', await generated(t, 't3')));
 
-  it("quotes the app's own error of a build", async () => {
+  it('says that a failed build needs the database', async () => {
     const script = 'throw new Error("DATABASE_URL is not set")';
     const source = folderOf({ 'check.js': script, Dockerfile: 'FROM node:20\nCOPY check.js .\nRUN node check.js\n' });
     await assert.rejects(
       deploy(cluster, 'broken', source),
-      /line 3 of the Dockerfile: Error: DATABASE_URL is not set$/,
+      /line 3 of the Dockerfile\. The step needs the database or its address/,
     );
   });
 

@@ -101,7 +101,9 @@ function summarize({ plan, visited }: DrillMeasurement, web: Availability, words
       ? ''
       : `, not counting ${inSeconds(web.unmeasuredMs)} in which this computer was asleep or offline`;
   if (web.failed === 0) return `${plan.app ?? 'The routers'} kept answering while ${event}${caveat}`;
-  const verdict = `Visitors got no answer from ${app} for ${inSeconds(web.totalOutageMs)}${web.outages.length > 1 ? ' in total' : ''}`;
+  // The table rounds the stored tenths of a second, and must show the same number.
+  const total = inSeconds(gapSeconds(web.totalOutageMs) * 1000);
+  const verdict = `Visitors got no answer from ${app} for ${total}${web.outages.length > 1 ? ' in total' : ''}`;
   return web.failed === web.sent && visited.addresses.length === 0
     ? `${verdict}, because ${visited.name} does not resolve`
     : `${verdict} after ${event}${caveat}`;

@@ -306,6 +306,16 @@ describe('The report of a fault drill', () => {
     );
   });
 
+  it('The verdict and the table round a gap to the same number', () => {
+    const web = probe((second) => second < 110 || second >= 138).map((sample, second) =>
+      second === 138 ? { ...sample, sentAt: 138_470 } : sample,
+    );
+    const { summary, markdown } = createReport(measure(web, 'shop'), 'deis', SPEC);
+
+    assert.match(summary, /for 29 seconds/);
+    assert.match(markdown, /As a visitor \| 200 \| 28 \| 29 s/);
+  });
+
   it('A fault drill reads the start time of a unit only in UTC', () => {
     assert.equal(
       parseStartTime('ActiveEnterTimestamp=Mon 2016-12-05 08:43:56 UTC\n'),

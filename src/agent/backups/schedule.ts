@@ -29,6 +29,8 @@ const LONGEST_HOURS = 6;
 const TRIES_FOR_USER = 3;
 
 const oneAtATime = new Queue();
+/** Ends the round that the loop has begun. */
+let hourlyRound = new AbortController();
 
 /** Stands where messages name a database. */
 const APPS = 'the apps';
@@ -266,7 +268,9 @@ export async function backUpWhenDue({ view, address }: Agent): Promise<void> {
     hasWork(state, state.backups, Date.now()) &&
     (hasDatabase(state) ? await isPrimary(address) : view.isLeader)
   ) {
-    await oneAtATime.run(() => backUpAndExpire(new AbortController().signal, false));
+    hourlyRound = new AbortController();
+    const { signal } = hourlyRound;
+    await oneAtATime.run(() => backUpAndExpire(signal, false));
   }
 }
 
@@ -330,6 +334,8 @@ export async function setUpBackups(agent: Agent, { signal }: Stream, input: Inpu
   const { view } = agent;
   // An older agent would take no backup as the leader.
   if (!hasDatabase(await readState())) requireAgents(agent, CLUSTER_RESTORE_VERSION, 'A backup without a database');
+  // If the bucket has gone during a round, restic retries for 15 minutes. The user who replaces it must not wait for that.
+  hourlyRound.abort(new AgentError('interrupted', 'The hourly backup was stopped for Set Up Backups.'));
   // Until the view has the settings, the loop would take the cache for a leftover.
   await oneAtATime.run(() => backUpFirst(input, signal).then(() => view.refresh()), signal);
 }

@@ -11,6 +11,7 @@ import { removeFromDocker } from '../../../../src/agent/docker/api';
 import { mustRun, runProgram } from '../../../../src/agent/system/program';
 import { KEPT_BACKUPS } from '../../../../src/core/model/backups';
 import type { AgentEvent } from '../../../../src/protocol';
+import { relayBucket } from '../../rig/bucketRelay';
 import { countRequests } from '../../rig/countingProxy';
 import { startS3Server } from '../../rig/s3Server';
 import { addAppDatabase, agent, passMinutes, readStatus, stream } from './agent';
@@ -98,6 +99,22 @@ describe('the hourly backup', () => {
     await mustRun(['fallocate', '--length=201M', `${CACHE}/of-a-former-bucket`]);
     await limitCache();
     assert.equal(await runProgram(['test', '-e', CACHE]), 1);
+  });
+
+  it('does not keep Set Up Backups waiting when its bucket has gone', async () => {
+    const relay = await relayBucket(bucket);
+    await setUpBackups(agent, stream, { bucket: { ...bucket, ...relay.bucket }, cluster: 'deis' });
+    const BLOCKER = "query ^@ 'SELECT pg_sleep(120)'";
+    const script = 'BEGIN; LOCK public.b; SELECT pg_sleep(120)';
+    const blocking = assert.rejects(runSql(script, { database: shop.name, timeoutMs: 120_000 }));
+    await sessionAppears(BLOCKER);
+    const stopped = assert.rejects(afterMinutes(60), /stopped for Set Up Backups/);
+    await sessionAppears(`${DUMP} AND wait_event_type = 'Lock'`);
+    relay.stop();
+    await runSql(`SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE ${BLOCKER}`);
+
+    await Promise.all([blocking, stopped, setUpBackups(agent, stream, { bucket, cluster: 'deis' })]);
+    assert.deepEqual([(await readStatus())?.url, await minutesSinceBackups()], [bucket.url, [0, 0]]);
   });
 
   it('succeeds despite the lock of a dead node, and reports only after a day that nothing expires', async () => {

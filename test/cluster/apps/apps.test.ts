@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { PROBED_PATHS } from '../../../src/agent/checks/debugSigns';
 import type { AppOperations } from '../../../src/core/apps/appOperations';
 import { ClusterError } from '../../../src/core/model/errors';
 import { registryLoginsSecret } from '../../../src/core/model/secretKeys';
@@ -97,7 +98,8 @@ describe('Apps on Docker Swarm', () => {
       stop.abort();
       await assert.rejects(following, { name: 'AbortError' });
     }
-    const texts = lines.map((line) => line.replace(/^\S+Z (\w+)\.\d+/, '$1')).filter((line) => !line.endsWith('GET /'));
+    const isFromCluster = (line: string) => ['/', ...PROBED_PATHS].some((page) => line.endsWith(`GET ${page}`));
+    const texts = lines.filter((line) => !isFromCluster(line)).map((line) => line.replace(/^\S+Z (\w+)\.\d+/, '$1'));
     assert.deepEqual(texts, ['worker v1: working', 'web v1: GET /one', 'web v1: GET /two']);
     assert.match(await apps.readLogs(id, 'shop', 1, context.signal), /^\S+ web\.\d v1: GET \/two\n$/);
     // A surplus web process gets SIGTERM ten seconds later, and its shell then logs a line. So this follows the checks.

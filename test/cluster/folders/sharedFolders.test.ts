@@ -7,6 +7,7 @@ import { listObjects } from '../../../src/agent/folders/bucket';
 import { clusterTag } from '../../../src/core/model/cluster';
 import { LOCAL_VOLUME } from '../../../src/core/model/folders';
 import type { FolderRequest } from '../../../src/core/ports/folders';
+import { SOCKET_PATH } from '../../../src/protocol';
 import { begin } from '../../faults/cluster/breakage';
 import { deploy, folderOf, siteOf } from '../apps/apps';
 import {
@@ -185,7 +186,11 @@ it('Shared folders on five nodes', async (story) => {
 
   await step('a restart of the agents changes nothing, and a crash of the mounts replaces the processes', async (t) => {
     const before = await processes();
-    await onAll('systemctl restart deis-agent');
+    // One at a time, as in an update: a new agent routes only to the nodes whose agents have answered it.
+    for (const { name } of nodes) {
+      await shell(name, 'systemctl restart deis-agent');
+      await eventually(() => shell(name, `grep -q ${SOCKET_PATH} /proc/net/unix`), 60_000);
+    }
     await eventually(async () => assert.deepEqual(await problems(), ['sqlite']), 90_000);
     await worksEverywhere();
     assert.deepEqual(await processes(), before);

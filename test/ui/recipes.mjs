@@ -214,15 +214,18 @@ export async function clickRow(page, row, title) {
 }
 
 /**
+ * `label` is the whole name or description of the row, because a cluster's description can mention an app.
  * Retries, because a tree that is being updated ignores clicks. A click that takes effect late would close the row again, so the row
  * below has to appear too.
  */
 export async function expand(page, view, label) {
-  const row = treeRow(page, view, label);
+  const rows = page.getByRole('tree', { name: view }).getByRole('treeitem');
+  const row = rows.filter({ has: page.getByText(label, { exact: true }) }).first();
   await orTellWindow(page, `There is no row "${label}"`, row.waitFor());
   const isOpen = (text) => {
     const rows = [...document.querySelectorAll('[role=treeitem]')].sort((a, b) => a.dataset.index - b.dataset.index);
-    const index = rows.findIndex(({ textContent }) => textContent.includes(text));
+    const parts = (item) => [...item.querySelectorAll('.label-name, .label-description')];
+    const index = rows.findIndex((item) => parts(item).some(({ textContent }) => textContent.trim() === text));
     const next = rows[index + 1];
     return rows[index]?.ariaExpanded === 'true' && Number(next?.ariaLevel) > Number(rows[index].ariaLevel);
   };

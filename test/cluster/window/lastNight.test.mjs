@@ -162,8 +162,7 @@ describe('Last night', { timeout: 25 * MINUTE }, () => {
     await release({ BROKEN: '1' });
     await visitPaths(...Array(60).fill('/cart'));
     await ui.rowSays(page, 'Clusters', /^shop/, /\d+% of requests fail/);
-    // The cluster's row names a failing app too, so the app's row is found by its count.
-    await ui.expand(page, 'Clusters', 'of 3 running');
+    await ui.expand(page, 'Clusters', 'shop');
     await ui.treeRow(page, 'Clusters', /^\d+% of requests fail/).click();
     await ui.webview(page).getByRole('radio', { name: '15 minutes' }).check();
     for (const theme of ['light', 'contrast', 'dark']) {

@@ -155,7 +155,7 @@ export const SUITES = [
     { name: 'router', mayRetry: true, files: 'router',
       covers: 'src/agent/router' },
     { name: 'kept-log', files: 'traffic/keptLog',
-      covers: 'src/agent/traffic src/agent/docker/containerLog.ts src/agent/daemon/renewProcesses.ts src/agent/apps/keepFailure.ts' },
+      covers: 'src/agent/traffic src/agent/docker/containerLog.ts src/agent/apps/keepFailure.ts' },
     { name: 'old-upgrade', needs: 'history', files: 'upgrade/upgrade',
       covers: UPGRADE },
     { name: 'upgrade-03', needs: 'history', files: 'upgrade/fromVersion03',

@@ -142,8 +142,7 @@ export function withRelease(
 /** The record of `app` once the processes of `types` are replaced. */
 export function withRestart(app: AppRecord, types: readonly string[]): AppRecord {
   const mark = Math.max(0, ...Object.values(app.restarts)) + 1;
-  const restarts = { ...app.restarts, ...Object.fromEntries(types.map((type) => [type, mark])) };
-  return { ...app, restarts, ...(types.includes('web') && { restartedAt: Date.now() }) };
+  return { ...app, restarts: { ...app.restarts, ...Object.fromEntries(types.map((type) => [type, mark])) } };
 }
 
 /** Undefined if nothing changes. The summary names no value. */

@@ -57,8 +57,6 @@ const AppRecord = v.looseObject({
   /** The process counts of the types that earlier releases had and this one lacks. */
   formerScale: v.optional(v.record(v.string(), v.number())),
   restarts: v.record(v.string(), v.number()),
-  /** When the web processes were last replaced without a release. */
-  restartedAt: v.optional(v.number()),
   settings: v.optional(v.looseObject(Settings.entries)),
   /** The Host header for the health path. It changes only when the web processes are replaced. */
   checkHost: v.optional(v.string()),

@@ -54,7 +54,6 @@ import { recordTraffic } from './recordTraffic';
 import { readUpdateFailure } from '../upkeep/upkeepStatus';
 import { TrafficStore } from '../traffic/trafficStore';
 import { reportIfUnexpected } from '../system/unexpected';
-import { ProcessRenewal } from './renewProcesses';
 
 /** An unreachable node keeps its routes until Swarm also reports it as down: its agent may only be restarting. HAProxy's checks decide meanwhile. */
 async function route({ view, peers, router, news }: Agent, certificates: OwnCertificates): Promise<void> {
@@ -177,8 +176,6 @@ export async function serve(address: string, user: string): Promise<void> {
   repeat('first connections', 5 * SECOND, () => noteFirstConnections(agent));
   const checks = new AppChecks(agent);
   repeat('checks', 5 * SECOND, () => checks.run());
-  const renewal = new ProcessRenewal(agent);
-  repeat('old processes', 15 * SECOND, () => renewal.run());
   repeat('backups', 15 * SECOND, () => backUpWhenDue(agent));
   repeat('restore test', 15 * SECOND, () => testRestoresWhenDue(agent));
   repeat('restores', 60 * SECOND, () => tidyAfterRestores(agent));

@@ -13,8 +13,6 @@ export type Check = NonNullable<Build['check']>;
 export const NOT_LISTENING = 111;
 /** The same if it listens, but not in the way that the routers come. */
 export const REFUSES_IPV4 = 112;
-/** The interval for a process that has no check of its app. */
-export const LISTENER_CHECK_SECONDS = 30;
 const NEVER = 1e9;
 const PATH_TIMEOUT_SECONDS = 4;
 const CLOSE_SECONDS = 15;
@@ -106,7 +104,7 @@ export function webHealthcheck(port: number, check: Check | undefined, startSeco
       Test,
       StartPeriod: LIMITS.startSeconds.most * SECONDS,
       StartInterval: SECONDS / 2,
-      Interval: LISTENER_CHECK_SECONDS * SECONDS,
+      Interval: 30 * SECONDS,
       Timeout: 20 * SECONDS,
       Retries: 3,
     };

@@ -104,26 +104,6 @@ it('A cluster that is left alone for a year', { timeout: 3_000_000 }, async (sto
     assert.ok(Math.abs(Math.max(...ages) - YEAR) < 45 * DAY, `${Math.max(...ages) / DAY} days`);
   });
 
-  await story.test('replaces its old web processes while visitors get answers', async () => {
-    const listProcesses = async () =>
-      (await onAll(`docker ps -q --filter label=deis.app=${FORGOTTEN}`)).flatMap((ids) => ids.match(/\w+/g) ?? []);
-    const old = await listProcesses();
-    const answers = new Set<string | undefined>();
-    const isOfRelease = '(key === "createdAt" && "version" in this) || key === "restartedAt"';
-    await changeRecord(
-      `deis.app.${FORGOTTEN}`,
-      `function (key, value) { return ${isOfRelease} ? value - ${YEAR} : value; }`,
-    );
-    await eventually(async () => {
-      for (const { address } of routers) answers.add(await visitNode(address, `${FORGOTTEN}.localhost`));
-      assert.deepEqual(
-        (await listProcesses()).filter((each) => old.includes(each)),
-        [],
-      );
-    });
-    assert.deepEqual([...answers], ['still here']);
-  });
-
   await story.test('grows by no more than its budgets', async (t) => {
     const measureAfter = async (round: Parameters<typeof work>[2]) => {
       await work(cluster, nodes, round);

@@ -6,7 +6,7 @@ import type { OpenCluster } from '../rig/window';
 /** Six hours of a busy cluster. The checks go to one process of each node, and are only a sample of that time's. */
 export const ROUND = { deploys: 1, backups: 6, jobs: 12, checks: 200 } as const;
 const ROUNDS_A_YEAR = 4 * 365;
-/** Then the cluster replaces the process. */
+/** Two weeks with a health path. The shim has a known leak, which docs/health.md states for that time. */
 const CHECKS_OF_PROCESS = 300_000;
 /** Garbage collection and the agent's own calls make a figure swing, so the lowest of these counts. */
 const SAMPLES = 4;
@@ -31,8 +31,7 @@ const memory = (title: string, noise: number): Figure => ({
 
 /** By the names that measure.sh prints. Sizes are in MB. */
 const FIGURES: Readonly<Record<string, Figure>> = {
-  // The caches of builds and of restic are still filling, and may take 2.2 GB.
-  disk: { title: 'Disk', noise: 0, budget: 3_000, isSize: true },
+  disk: { title: 'Disk', noise: 0, budget: 2_000, isSize: true },
   inodes: { title: 'Inodes', noise: 0, budget: 300_000 },
   swarm: { title: "Swarm's records and tasks", noise: 0, budget: 0 },
   objects: { title: 'Containers, images and volumes', noise: 0, budget: 0 },
@@ -45,7 +44,7 @@ const FIGURES: Readonly<Record<string, Figure>> = {
   haproxy: memory('the router', 1),
   'deis-patroni': memory('Patroni', 1),
   'deis-etcd': memory('etcd', 2),
-  shim: { ...memory("a process's shim, until it is replaced", 1), rounds: CHECKS_OF_PROCESS / ROUND.checks },
+  shim: { ...memory("a process's shim, for 300,000 checks", 0.5), rounds: CHECKS_OF_PROCESS / ROUND.checks },
 };
 
 type Sample = ReadonlyMap<string, number>;

@@ -1,14 +1,13 @@
-/** What only a real Docker can show about the kept log, and about the memory that health checks leave behind. */
+/** What only a real Docker can show about the kept log. */
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import { TRAFFIC_FOLDER } from '../../../src/agent/traffic/trafficStore';
 import { DAY, MINUTE } from '../../../src/core/model/measures';
 import { formatLogLine } from '../../../src/core/parse/appLog';
 import { run } from '../../base/program';
-import { deploy, folderOf, siteOf } from '../apps/apps';
+import { deploy, folderOf } from '../apps/apps';
 import { eventually } from '../rig/eventually';
 import { nodesOf } from '../rig/nodes';
-import { readNodePage } from '../rig/visitRouter';
 import { context, openCluster, openOperator, swarmSpec } from '../rig/window';
 
 const operator = await openOperator('logs');
@@ -41,23 +40,6 @@ time.sleep(3600)`;
 const python = (Procfile: string, build = 'true') =>
   folderOf({ Dockerfile: `FROM python:3.13\nCOPY worker.py /\nRUN ${build}\n`, 'worker.py': WORKER, Procfile });
 const RUN_WORKER = 'worker: python3 /worker.py\n';
-
-/** The number of checks so far, and the anonymous memory of the process's shim in kB. */
-const READ_SHIM = `pid=$(docker inspect --format '{{.State.Pid}}' "$0"); shim=$(awk '/^PPid/ { print $2 }' /proc/$pid/status)
-echo $(wc -l < /proc/$pid/root/checks) $(awk '/^RssAnon/ { print $2 }' /proc/$shim/status) $shim`;
-const CHECKS = Number(process.env['DEIS_TEST_CHECKS'] ?? 300);
-
-/** Moves the releases of `site` two days back. Docker's command line can't change a config. */
-const BACKDATE = `const ask = (path, body) => new Promise((resolve) => http
-  .request({ socketPath: '/run/docker.sock', path: '/configs/deis.app.site' + path, method: body ? 'POST' : 'GET',
-    headers: { 'content-type': 'application/json' } }, (reply) => resolve(require('stream/consumers').text(reply)))
-  .end(body));
-ask('').then(JSON.parse).then(async ({ Spec, Version }) => {
-  const record = JSON.parse(Spec.Labels['deis.record']);
-  for (const release of record.releases) release.createdAt -= ${2 * DAY};
-  Spec.Labels['deis.record'] = JSON.stringify(record);
-  assert.equal(await ask('/update?version=' + Version.Index, JSON.stringify(Spec)), '');
-});`;
 
 describe('A cluster', { timeout: 30 * MINUTE }, () => {
   after(async () => {
@@ -94,46 +76,15 @@ describe('A cluster', { timeout: 30 * MINUTE }, () => {
     assert.deepEqual([await apps.readLogs(id, 'shop', 100, context.signal), await search('shop', '')], ['', []]);
   });
 
-  it('replaces a web process that has had many health checks, and no request fails', async (t) => {
-    const Dockerfile = `FROM busybox\nRUN echo page > /www/index.html\nEXPOSE 80
-HEALTHCHECK --interval=10ms --retries=500 CMD ["sh", "-c", "echo >> /checks"]\nCMD ["httpd", "-f", "-h", "/www"]\n`;
-    await apps.create(id, 'site', context);
-    await deploy(cluster, 'site', siteOf('first'));
-    await apps.scale(id, 'site', { web: 1 }, context);
-    await deploy(cluster, 'site', folderOf({ Dockerfile }));
-    const containers = await onAll('docker ps --quiet --filter label=deis.app=site --filter label=deis.version=2');
-    const node = nodes[containers.findIndex(Boolean)] ?? assert.fail();
-    let shim = '';
-    await eventually(
-      async () => {
-        const [checks, kilobytes, pid = ''] = (await shell(node, READ_SHIM, containers.join(''))).split(' ');
-        shim = pid;
-        t.diagnostic(`After ${checks} checks, the shim has ${kilobytes} kB.`);
-        assert.ok(Number(checks) >= CHECKS);
-      },
-      20 * MINUTE,
-      5_000,
-    );
-
-    await eventually(() => run('docker', 'exec', node.container, 'node', '-e', BACKDATE));
-    let requests = 0;
-    for (; (await shell(node, 'test -d /proc/$0 || echo gone', shim)) !== 'gone'; requests += nodes.length) {
-      assert.ok(requests < 9_000);
-      for (const { address } of nodes) assert.equal(await readNodePage(address, 'site.localhost'), 'page\n');
-    }
-    t.diagnostic(`0 of ${requests} requests have failed.`);
-    await eventually(async () => assert.equal((await search('site', 'web processes were replaced')).length, 1));
-  });
-
   it('says where an agent has stopped suddenly, and has met no unexpected error', async () => {
     await shell(first, 'systemctl restart deis-agent');
     await eventually(async () => {
       await shell(first, `test -e ${TRAFFIC_FOLDER}/running`);
-      const { gaps, missingNodes } = await find('site', 'x');
+      const { gaps, missingNodes } = await find('shop', 'x');
       assert.deepEqual([gaps, missingNodes], [[], []]);
     });
     await shell(first, 'systemctl kill --signal=KILL deis-agent');
-    await eventually(async () => assert.equal((await find('site', 'x')).gaps[0]?.cause, 'stopped'));
+    await eventually(async () => assert.equal((await find('shop', 'x')).gaps[0]?.cause, 'stopped'));
     const journals = await onAll("journalctl --unit=deis-agent --output=cat | grep -A4 'unexpected error' || true");
     assert.equal(journals.join(''), '');
   });

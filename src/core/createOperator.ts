@@ -1,5 +1,5 @@
 import { createAccess } from './access/access';
-import { createPlanOperations } from './deploy/plan/planOperations';
+import { createPlanOperations } from './deploy/planOperations';
 import { createKeyOperations } from './access/keyOperations';
 import { followRosters } from './access/rosterFollower';
 import { createRedisOperations } from './redis/redisOperations';

@@ -5,7 +5,7 @@ import type { AdminOperations } from './admin/adminOperations';
 import type { SendRequest } from './operations/ask';
 import type { AppOperations } from './apps/appOperations';
 import type { DeployOperations } from './deploy/deployOperations';
-import type { PlanOperations } from './deploy/plan/planOperations';
+import type { PlanOperations } from './deploy/planOperations';
 import type { DnsOperations } from './dns/dnsOperations';
 import type { DrillOperations } from './drill/drillOperations';
 import type { GitOperations } from './git/gitOperations';

@@ -4,7 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { folderReader } from '../../src/adapters/folder/folderReader';
-import { BuildFailure } from '../../src/core/deploy/dockerfile';
+import { BuildFailure } from '../../src/core/deploy/dockerfile/parse';
 import { compareConfig } from '../../src/core/apps/appOperations';
 import { createDeployOperations } from '../../src/core/deploy/deployOperations';
 import type { OperatorParts } from '../../src/core/operations/operatorParts';

@@ -5,8 +5,8 @@
 import { open, readFile, type FileHandle } from 'node:fs/promises';
 import { addAbortSignal } from 'node:stream';
 import * as v from 'valibot';
-import { baseImageOf, parseDockerfile } from '../../core/deploy/dockerfile';
-import { readStages, type Stage } from '../../core/deploy/stages';
+import { baseImageOf, parseDockerfile } from '../../core/deploy/dockerfile/parse';
+import { readStages, type Stage } from '../../core/deploy/dockerfile/stages';
 import { sleep } from '../system/timing';
 import { Blob, findLacking, Manifest, tagOf, writeManifest, type BlobSource } from './registry';
 import { reportIfUnexpected } from '../system/unexpected';

@@ -1,10 +1,10 @@
 /** Hands an app's values to `docker buildx build`. They travel in its environment, so they reach no command line and no file. */
 import { createHmac, randomBytes } from 'node:crypto';
 import { unescape } from 'node:querystring';
-import { resolvePublicValues } from '../../core/deploy/publicValues';
-import { findUses, namesOf, secretsOf } from '../../core/deploy/buildValues';
+import { resolvePublicValues } from '../../core/deploy/source/publicValues';
+import { findUses, namesOf, secretsOf } from '../../core/deploy/dockerfile/buildValues';
 import { ALL_PUBLIC, isPublicName, mayReachBuild, type ValueUse } from '../../core/model/buildValues';
-import { parseDockerfile, type Instruction } from '../../core/deploy/dockerfile';
+import { parseDockerfile, type Instruction } from '../../core/deploy/dockerfile/parse';
 import { joinNames } from '../../core/model/format';
 import { AgentError } from '../errors';
 import { LIMITS } from '../../protocol/rules';

@@ -1,5 +1,5 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
-import { parseDockerfile } from '../../core/deploy/dockerfile';
+import { parseDockerfile } from '../../core/deploy/dockerfile/parse';
 import { BUILD_HEAP } from '../../core/model/buildValues';
 import { NODE_NETWORK_FILE, parseNodeNetwork } from '../../core/model/nodeNetwork';
 import { callDocker } from '../docker/api';

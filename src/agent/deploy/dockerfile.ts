@@ -1,4 +1,4 @@
-import { flagValue, mountOf, parseDockerfile, type Instruction } from '../../core/deploy/dockerfile';
+import { flagValue, mountOf, parseDockerfile, type Instruction } from '../../core/deploy/dockerfile/parse';
 
 /** Docker 26 has version 1.7 of the Dockerfile syntax built in. */
 const BUILT_IN = /^#\s*syntax\s*=\s*(?:docker\.io\/)?docker\/dockerfile(?::latest|:1|:1\.[0-7]|:1\.[0-7]\.\d+)?\s*$/i;

@@ -1,4 +1,4 @@
-import { parseDockerfile } from '../../core/deploy/dockerfile';
+import { parseDockerfile } from '../../core/deploy/dockerfile/parse';
 import { BUILD_HEAP } from '../../core/model/buildValues';
 import { capitalize } from '../../core/model/format';
 import { findFailedLine } from '../../protocol/deploy/explainBuild';

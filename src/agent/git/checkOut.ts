@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { lstat, mkdir, readFile } from 'node:fs/promises';
-import { LFS_POINTER } from '../../core/deploy/unfetchedFiles';
+import { LFS_POINTER } from '../../core/deploy/source/unfetchedFiles';
 import { formatSize } from '../../core/model/format';
 import { AgentError } from '../errors';
 import { LIMITS } from '../../protocol/rules';

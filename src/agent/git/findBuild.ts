@@ -1,7 +1,7 @@
 /** What a push builds of its commit: the same folder, Dockerfile and stage as the release that runs. */
 import path from 'node:path';
 import { folderReader } from '../../adapters/folder/folderReader';
-import { canBuild, hashDockerfile, hasFolder, readDockerfile } from '../../core/deploy/origin';
+import { canBuild, hashDockerfile, hasFolder, readDockerfile } from '../../core/deploy/source/origin';
 import { asPlace, describeOrigin, seenFrom, type Origin } from '../../core/model/origin';
 import { AgentError } from '../errors';
 import { runProgram } from '../system/program';

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { text } from 'node:stream/consumers';
 import { folderReader } from '../../adapters/folder/folderReader';
-import { readPorts } from '../../core/deploy/exposedPorts';
+import { readPorts } from '../../core/deploy/dockerfile/exposedPorts';
 import { describeWindowsScripts, findWindowsScripts } from '../../core/deploy/windowsScripts';
 import { DEFAULT_SETTINGS } from '../../core/model/appSettings';
 import { packFolder } from '../../protocol/deploy/packFolder';
@@ -20,7 +20,7 @@ import { HOST_KEY_FILE, KEY_VARIABLE } from './sshd';
 import { choosePort } from './choosePort';
 import { findBuild } from './findBuild';
 import { compareWithFiles, describeOffer } from './printPlan';
-import { withStage } from '../../core/deploy/stages';
+import { withStage } from '../../core/deploy/dockerfile/stages';
 import { currentBuild, plannedApp } from '../../core/model/keptPlan';
 import type { Origin } from '../../core/model/origin';
 

@@ -2,7 +2,7 @@ import { folderReader } from '../../adapters/folder/folderReader';
 import { makePlan } from '../../core/deploy/plan/makePlan';
 import { readFacts } from '../../core/deploy/plan/readFacts';
 import type { ExistingApp, Note } from '../../core/deploy/plan/plan';
-import { listEdited } from '../../core/deploy/plan/laterEdits';
+import { listEdited } from '../../core/deploy/merge/laterEdits';
 import { joinNames } from '../../core/model/format';
 import { DEFAULT_SETTINGS } from '../../core/model/appSettings';
 import { chosenDockerfile, currentBuild, plannedApp, type KeptPlan } from '../../core/model/keptPlan';

@@ -19,7 +19,7 @@ import type { Stream } from '../stream';
 import { CommitId, PushHistory } from './history';
 import { withAdvice, adviseOnRelease } from './pushAdvice';
 import { KeptPlanSchema } from '../../protocol/deploy/keptPlan';
-import { keyOf, Provenance } from '../../core/deploy/plan/copies';
+import { keyOf, Provenance } from '../../core/deploy/merge/copies';
 import { plannedApp } from '../../core/model/keptPlan';
 import { findPlan, otherAppsOf } from '../apps/keptPlans';
 import { fallBackTo } from '../system/unexpected';

@@ -13,10 +13,10 @@ import type { FolderReader } from '../ports/programs';
 import { readDomain } from '../ssh/readDomain';
 import { untilDestroyed } from '../steps/runningOperations';
 import { adviseOnAnswer, adviseOnError, type FailedDeploy } from './adviseDeploy';
-import { fromContext } from './buildContext';
+import { fromContext } from './source/buildContext';
 import { isGoodAnswer } from './deployNotes';
 import type { Advice } from './failureAdvice';
-import { completeOrigin, followOrigin, originOf, type FollowedOrigin } from './origin';
+import { completeOrigin, followOrigin, originOf, type FollowedOrigin } from './source/origin';
 import { waitForAnswer } from './waitForAnswer';
 import { describeWindowsScripts, findWindowsScripts } from './windowsScripts';
 

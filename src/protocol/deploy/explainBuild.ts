@@ -1,7 +1,7 @@
 /** Reads the last lines of a build that has failed. The extension uses it too, to name the line of the Dockerfile. */
 import { describeDiagnosis, diagnose } from '../../core/deploy/diagnosis/diagnose';
 import { CORRECT, quote, search, type Diagnosis } from '../../core/deploy/diagnosis/rule';
-import type { Instruction } from '../../core/deploy/dockerfile';
+import type { Instruction } from '../../core/deploy/dockerfile/parse';
 
 export const findBuildError = (lines: readonly string[]): string =>
   lines.findLast((line) => line.startsWith('ERROR: '))?.slice('ERROR: '.length) ?? 'see its output.';

@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
-import { lineFailure, findProblem, parseDockerfile, type Instruction } from '../../core/deploy/dockerfile';
-import { readPorts } from '../../core/deploy/exposedPorts';
+import { lineFailure, findProblem, parseDockerfile, type Instruction } from '../../core/deploy/dockerfile/parse';
+import { readPorts } from '../../core/deploy/dockerfile/exposedPorts';
 import { findPackage, readCode } from '../../core/deploy/facts/code';
 import { openProject, type Project } from '../../core/deploy/facts/project';
 import { recognize } from '../../core/deploy/frameworks/frameworks';
 import { findBucketClient, findStore, findUploads, STICKY } from '../../core/deploy/frameworks/libraries';
-import { findIgnoredRequests } from '../../core/deploy/ignoredRequests';
-import { readPublicValues } from '../../core/deploy/publicValues';
-import { findUnfetchedFiles } from '../../core/deploy/unfetchedFiles';
+import { findIgnoredRequests } from '../../core/deploy/source/ignoredRequests';
+import { readPublicValues } from '../../core/deploy/source/publicValues';
+import { findUnfetchedFiles } from '../../core/deploy/source/unfetchedFiles';
 import { messageOf } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import type { FolderReader, PackedFolder } from '../../core/ports/programs';

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { linesOf, type BuildFailure, type DockerfileProblem } from '../../core/deploy/dockerfile';
+import { linesOf, type BuildFailure, type DockerfileProblem } from '../../core/deploy/dockerfile/parse';
 import type { FolderFailure } from '../../core/deploy/folderDeploy';
 import { ClusterError } from '../../core/model/errors';
 import { decodeText } from '../../core/parse/lines';

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { MAX_PORT } from '../../core/deploy/exposedPorts';
+import { MAX_PORT } from '../../core/deploy/dockerfile/exposedPorts';
 import { invalidInput } from '../../core/model/errors';
 import type { DeploySource, RegistryLogin } from '../../core/ports/apps';
 import type { Arguments } from '../arguments';

@@ -1,4 +1,4 @@
-import { portProblem, type ExposedPorts } from '../../core/deploy/exposedPorts';
+import { portProblem, type ExposedPorts } from '../../core/deploy/dockerfile/exposedPorts';
 import type { AppRules } from '../../core/model/appRules';
 import type { Services } from '../calls/services';
 import { showInputBox } from '../dialogs';

@@ -1,7 +1,7 @@
 /** Turns a folder's plan into its deploys. What has changed in its files takes effect after one question, or is named once. */
 import * as vscode from 'vscode';
-import { sourceOf } from '../../core/deploy/origin';
-import { NO_CHANGES, type Answer, type Conclusion, type EditReview } from '../../core/deploy/plan/laterEdits';
+import { sourceOf } from '../../core/deploy/source/origin';
+import { NO_CHANGES, type Answer, type Conclusion, type EditReview } from '../../core/deploy/merge/laterEdits';
 import { chosenLines } from '../../core/deploy/plan/plan';
 import { invalidInput } from '../../core/model/errors';
 import { plannedApp, type KeptPlan } from '../../core/model/keptPlan';

@@ -1,6 +1,6 @@
 /** A user's deploy of a folder to Docker Swarm: the plan before the first release, and one click afterwards. */
 import path from 'node:path';
-import { NO_CHANGES } from '../../core/deploy/plan/laterEdits';
+import { NO_CHANGES } from '../../core/deploy/merge/laterEdits';
 import { chosenLines, nodeMbFor, valueId, type Edits, type Plan } from '../../core/deploy/plan/plan';
 import { hasAbility } from '../../core/model/abilities';
 import { suggestAppName, refuse } from '../../core/model/appRules';

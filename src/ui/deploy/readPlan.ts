@@ -2,7 +2,7 @@
 import * as vscode from 'vscode';
 import type { Situation } from '../../core/deploy/plan/plan';
 import type { Facts } from '../../core/deploy/plan/readFacts';
-import type { Renames } from '../../core/deploy/plan/renames';
+import type { Renames } from '../../core/deploy/merge/renames';
 import { invalidInput } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { DeploySource } from '../../core/ports/apps';

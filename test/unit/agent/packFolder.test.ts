@@ -8,7 +8,7 @@ import { readUnpacked } from '../../../src/agent/deploy/archive';
 import { parseProcfile } from '../../../src/agent/deploy/procfile';
 import { packFolder } from '../../../src/protocol/deploy/packFolder';
 import type { NodeStatus } from '../../../src/protocol';
-import { findContext, fromContext } from '../../../src/core/deploy/buildContext';
+import { findContext, fromContext } from '../../../src/core/deploy/source/buildContext';
 import { createDeployOperations } from '../../../src/core/deploy/deployOperations';
 import { findWindowsScripts } from '../../../src/core/deploy/windowsScripts';
 import type { OperatorParts } from '../../../src/core/operations/operatorParts';

@@ -14,7 +14,7 @@ import { deployCommit } from '../../../src/agent/git/hook';
 import { handlePush, PushRequest } from '../../../src/agent/git/pushes';
 import { createAppOperations } from '../../../src/core/apps/appOperations';
 import { createDeployOperations } from '../../../src/core/deploy/deployOperations';
-import { createPlanOperations } from '../../../src/core/deploy/plan/planOperations';
+import { createPlanOperations } from '../../../src/core/deploy/planOperations';
 import { ClusterError, isCancelled } from '../../../src/core/model/errors';
 import { createAsk } from '../../../src/core/operations/ask';
 import { OperationRunner } from '../../../src/core/operations/operationRunner';

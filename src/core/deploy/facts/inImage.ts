@@ -1,7 +1,7 @@
 /** Follows a file of the folder through the stages of a Dockerfile. */
 import path from 'node:path';
-import { flagValue, listOf, parseDockerfile, unquoted, wordsOf, type Instruction } from '../dockerfile';
-import { findStage, readStages, type Stage } from '../stages';
+import { flagValue, listOf, parseDockerfile, unquoted, wordsOf, type Instruction } from '../dockerfile/parse';
+import { findStage, readStages, type Stage } from '../dockerfile/stages';
 
 /** Stands for the working directory of a base image. */
 const UNKNOWN = '/?';

@@ -8,8 +8,7 @@ import type { OperationContext } from '../../model/requests';
 import type { AppChanges } from '../../ports/apps';
 import type { PlatformRun } from '../../ports/platform';
 import type { Secret } from '../frameworks/framework';
-import { refersToStore } from './differences';
-import { chosenLines, valueId, type Edits, type Line, type Plan } from './plan';
+import { chosenLines, refersToStore, valueId, type Edits, type Line, type Plan } from './plan';
 
 type Config = Readonly<Record<string, string>>;
 

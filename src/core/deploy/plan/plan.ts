@@ -120,6 +120,8 @@ export interface Situation {
 export const hostMark = (app: string): string => `\0host ${app}\0`;
 export const addressMark = (app: string): string => `\0address ${app}\0`;
 
+export const refersToStore = (value: string): boolean => /\$\{\{\s*(?:database|redis)\b/.test(value);
+
 export const chosenLines = <Kind extends Line['kind']>(
   { lines }: Pick<Plan, 'lines'>,
   ...kinds: Kind[]

@@ -1,4 +1,4 @@
-import { BuildFailure, parseDockerfile, type Instruction } from '../../../core/deploy/dockerfile';
+import { BuildFailure, parseDockerfile, type Instruction } from '../../../core/deploy/dockerfile/parse';
 import { excerpt } from '../../../core/parse/reply';
 import { splitLines } from '../../../core/parse/lines';
 

@@ -9,13 +9,13 @@ import script from './buildah.sh';
 import { BuildahOutput, explainPull, isLog, isPullLimit } from './buildahOutput';
 import { upload } from '../../../core/apps/upload';
 import { quietly, reportStep, type Builder, type BuildTarget } from './builder';
-import { BuildFailure, parseDockerfile } from '../../../core/deploy/dockerfile';
+import { BuildFailure, parseDockerfile } from '../../../core/deploy/dockerfile/parse';
 import type { DeployContext } from '../../../core/ports/apps';
 import type { PackedFolder } from '../../../core/ports/programs';
 import { guardDisk } from './diskGuard';
 import { forBuildah, type Rewritten } from './forBuildah';
 import { installBuildah } from './installBuildah';
-import { neededImages, readStages, type NeededImage } from '../../../core/deploy/stages';
+import { neededImages, readStages, type NeededImage } from '../../../core/deploy/dockerfile/stages';
 import { systemctl } from '../../../core/ssh/systemctl';
 
 /** One build at a time on a node: it has little memory, and cleaning up would hit the other build. */

@@ -1,10 +1,10 @@
 import { ClusterError } from '../../../core/model/errors';
 import { splitLines } from '../../../core/parse/lines';
 import { excerpt } from '../../../core/parse/reply';
-import { BuildFailure, lineFailure, type Instruction } from '../../../core/deploy/dockerfile';
+import { BuildFailure, lineFailure, type Instruction } from '../../../core/deploy/dockerfile/parse';
 import { stepFailure } from './buildOutput';
 import type { Rewritten } from './forBuildah';
-import type { NeededImage } from '../../../core/deploy/stages';
+import type { NeededImage } from '../../../core/deploy/dockerfile/stages';
 
 /** `[2/3] STEP 1/4: FROM …`, without the stage if there is only one. It may follow output without a line break. */
 const STEP = /(?:\[(\d+)\/\d+\] )?STEP (\d+)\/\d+: /;

@@ -3,10 +3,10 @@ import { ClusterError } from '../../../core/model/errors';
 import type { Run } from '../../../core/ports/step';
 import { buildWithBuildah } from './buildah';
 import type { Builder } from './builder';
-import { lineFailure, findProblem, parseDockerfile } from '../../../core/deploy/dockerfile';
+import { lineFailure, findProblem, parseDockerfile } from '../../../core/deploy/dockerfile/parse';
 import type { PackedFolder } from '../../../core/ports/programs';
 import { buildWithDocker } from './dockerBuild';
-import { readPorts, withPort } from '../../../core/deploy/exposedPorts';
+import { readPorts, withPort } from '../../../core/deploy/dockerfile/exposedPorts';
 import { NoBuildah } from './installBuildah';
 import { checkDockerfile, lowPortWarning } from './oldDocker';
 

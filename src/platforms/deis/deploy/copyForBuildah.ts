@@ -7,7 +7,7 @@ import {
   wordsOf,
   type Instruction,
   type Words,
-} from '../../../core/deploy/dockerfile';
+} from '../../../core/deploy/dockerfile/parse';
 
 /** `--link` is a hint for BuildKit's cache. `--parents` is done with `--exclude`. */
 const DROPPED = /^--(?:link|parents)(?:=|$)|^--keep-git-dir=false$/;

@@ -12,8 +12,8 @@ import {
   parseDockerfile,
   type Instruction,
   type Words,
-} from '../../../core/deploy/dockerfile';
-import { findStage, readStages, type Stage } from '../../../core/deploy/stages';
+} from '../../../core/deploy/dockerfile/parse';
+import { findStage, readStages, type Stage } from '../../../core/deploy/dockerfile/stages';
 
 export interface Rewritten {
   readonly text: string;

@@ -7,9 +7,9 @@ import {
   wordsOf,
   type DockerfileProblem,
   type Instruction,
-} from '../../../core/deploy/dockerfile';
-import { readPorts } from '../../../core/deploy/exposedPorts';
-import { readStages } from '../../../core/deploy/stages';
+} from '../../../core/deploy/dockerfile/parse';
+import { readPorts } from '../../../core/deploy/dockerfile/exposedPorts';
+import { readStages } from '../../../core/deploy/dockerfile/stages';
 
 /** The flags of Docker 17.03. */
 const KNOWN_FLAGS: Readonly<Record<string, RegExp>> = {

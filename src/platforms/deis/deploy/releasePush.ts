@@ -5,7 +5,7 @@ import { withController } from '../apps/withController';
 import { stripColours } from '../../../core/parse/lines';
 import type { Run } from '../../../core/ports/step';
 import { untilDestroyed } from '../../../core/steps/runningOperations';
-import { BuildFailure } from '../../../core/deploy/dockerfile';
+import { BuildFailure } from '../../../core/deploy/dockerfile/parse';
 import type { DeployContext } from '../../../core/ports/apps';
 import { orRestore, restoreIfPossible, serveAsBefore, throwIfTooLate, type Release } from './release';
 import { watchRelease, type ReleaseWatch } from './watchRelease';

@@ -3,9 +3,9 @@ import { explainBuild, findBuildError, findFailedLine, showsLackOfMemory } from 
 import { packFolder, type PreparedFolder } from '../../../protocol/deploy/packFolder';
 import { SETTINGS_VERSION, type App, type Input, type NodeStatus, type Step } from '../../../protocol';
 import { asksForLogin, imageNameProblem, jobsIgnoredMessage } from '../../../protocol/rules';
-import { BuildFailure } from '../../../core/deploy/dockerfile';
+import { BuildFailure } from '../../../core/deploy/dockerfile/parse';
 import { LastLines } from '../../../core/deploy/lastLines';
-import { neededImages, readStages, withStage } from '../../../core/deploy/stages';
+import { neededImages, readStages, withStage } from '../../../core/deploy/dockerfile/stages';
 import { upload } from '../../../core/apps/upload';
 import { refuse } from '../../../core/model/appRules';
 import { ClusterError, invalidInput, ignoreOldAgents } from '../../../core/model/errors';
@@ -24,7 +24,7 @@ import {
 import { runChange } from '../apps/agentApps';
 import { refusePushByOldAgent } from '../apps/oldAgents';
 import { findNamedImage, registryOf, withLogins, type Login } from './registryLogins';
-import { findUses, namesOf } from '../../../core/deploy/buildValues';
+import { findUses, namesOf } from '../../../core/deploy/dockerfile/buildValues';
 import { isPublicName, mayReachBuild } from '../../../core/model/buildValues';
 import { joinNames } from '../../../core/model/format';
 

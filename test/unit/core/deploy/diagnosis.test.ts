@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import { describeDiagnosis, diagnose } from '../../../../src/core/deploy/diagnosis/diagnose';
-import { parseDockerfile } from '../../../../src/core/deploy/dockerfile';
+import { parseDockerfile } from '../../../../src/core/deploy/dockerfile/parse';
 import { LastLines } from '../../../../src/core/deploy/lastLines';
 import { explainBuild } from '../../../../src/protocol/deploy/explainBuild';
 

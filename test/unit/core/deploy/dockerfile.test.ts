@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { BuildOutput, explainFailure } from '../../../../src/platforms/deis/deploy/buildOutput';
-import { baseImageOf, findProblem, parseDockerfile } from '../../../../src/core/deploy/dockerfile';
+import { baseImageOf, findProblem, parseDockerfile } from '../../../../src/core/deploy/dockerfile/parse';
 import { findTooNew } from '../../../../src/platforms/deis/deploy/oldDocker';
 
 const DOCKERFILE = `# The app

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { folderReader } from '../../../../src/adapters/folder/folderReader';
-import { hashOf } from '../../../../src/core/deploy/plan/copies';
-import { listEdited, reviewEdits } from '../../../../src/core/deploy/plan/laterEdits';
+import { hashOf } from '../../../../src/core/deploy/merge/copies';
+import { listEdited, reviewEdits } from '../../../../src/core/deploy/merge/laterEdits';
 import { makePlan } from '../../../../src/core/deploy/plan/makePlan';
 import { readFacts } from '../../../../src/core/deploy/plan/readFacts';
 import { DEFAULT_SETTINGS } from '../../../../src/core/model/appSettings';

@@ -6,7 +6,7 @@ import { NO_CODE, type Code } from '../../facts/code';
 import { readOtherHosts } from '../../facts/otherHosts';
 import { openProject } from '../../facts/project';
 import { findReads, type Read } from '../../facts/reads';
-import { ENV_FILES } from '../../publicValues';
+import { ENV_FILES } from '../../source/publicValues';
 import type { Skipped } from './skipped';
 import { EXAMPLE_FILE, exampleVariables, ownVariables, readAppJson, readValues, type Variable } from './variables';
 

@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { ClusterError, invalidInput } from '../../../model/errors';
 import type { FolderReader } from '../../../ports/programs';
-import { baseImageOf, parseDockerfile } from '../../dockerfile';
+import { baseImageOf, parseDockerfile } from '../../dockerfile/parse';
 import { isComposeFile, readCompose } from './compose';
 import { ContextReader, type Context } from './contexts';
 import { roleOf, type Role } from './roles';

@@ -2,7 +2,7 @@
 import { APP_NAME_LENGTH } from '../../../model/appRules';
 import { internalNameProblem } from '../../../model/appSettings';
 import type { DeploySource } from '../../../ports/apps';
-import { readPorts } from '../../exposedPorts';
+import { readPorts } from '../../dockerfile/exposedPorts';
 import type { NewFiles } from '../../templates/drafts';
 import type { Situation } from '../plan';
 import type { Service } from '../read/service';

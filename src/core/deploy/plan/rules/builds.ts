@@ -1,7 +1,7 @@
 /** Which Dockerfile and which stage of a folder are built. */
-import { parseDockerfile } from '../../dockerfile';
+import { parseDockerfile } from '../../dockerfile/parse';
 import { openImage } from '../../facts/inImage';
-import { findStage, hasStage, readStages, withStage } from '../../stages';
+import { findStage, hasStage, readStages, withStage } from '../../dockerfile/stages';
 import { draftsOf, explainNoDraft, type NewFiles } from '../../templates/drafts';
 import type { Contents } from '../read/contents';
 import { isNamedForDevelopment, type Context, type Dockerfile } from '../read/contexts';

@@ -4,7 +4,7 @@ import { findPackage } from '../../facts/code';
 import { expandScripts } from '../../facts/manifest';
 import { isPlain } from '../../facts/project';
 import type { Command } from '../../frameworks/framework';
-import type { Stage } from '../../stages';
+import type { Stage } from '../../dockerfile/stages';
 import type { Doubt } from './findings';
 import type { Needs } from './needs';
 

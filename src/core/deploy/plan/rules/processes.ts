@@ -1,6 +1,6 @@
 /** Turns the Procfile and the services of one app into process types. */
 import { STOP_SECONDS } from '../../../model/keptPlan';
-import { readPorts } from '../../exposedPorts';
+import { readPorts } from '../../dockerfile/exposedPorts';
 import type { Service } from '../read/service';
 import { findWorker, type Offer } from './commands';
 import type { Doubt, NoProcess, Omission } from './findings';

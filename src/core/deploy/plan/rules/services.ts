@@ -1,7 +1,7 @@
 /** What each Compose service of one app is for, and the command that it runs in the cluster. */
 import { CMD, ENTRYPOINT } from '../../../model/appSettings';
 import { isSecretName } from '../../../model/buildValues';
-import { parseDockerfile } from '../../dockerfile';
+import { parseDockerfile } from '../../dockerfile/parse';
 import type { Service } from '../read/service';
 import type { Variable } from '../read/variables';
 import type { Build } from './builds';

@@ -2,7 +2,7 @@
 import { variableOf } from '../../../model/databaseNames';
 import { internalHost } from '../../../model/names';
 import { REDIS_VARIABLE } from '../../../model/redis';
-import { readPorts } from '../../exposedPorts';
+import { readPorts } from '../../dockerfile/exposedPorts';
 import type { ActiveService } from '../read/files';
 import { sendsOwn, type App } from './app';
 import { isPrivateApp } from './apps';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { BuildahOutput } from '../../../../../src/platforms/deis/deploy/buildahOutput';
-import { parseDockerfile } from '../../../../../src/core/deploy/dockerfile';
-import { readPorts, withPort } from '../../../../../src/core/deploy/exposedPorts';
+import { parseDockerfile } from '../../../../../src/core/deploy/dockerfile/parse';
+import { readPorts, withPort } from '../../../../../src/core/deploy/dockerfile/exposedPorts';
 import { lowPortWarning } from '../../../../../src/platforms/deis/deploy/oldDocker';
 import { forBuildah } from '../../../../../src/platforms/deis/deploy/forBuildah';
-import { neededImages, readStages } from '../../../../../src/core/deploy/stages';
+import { neededImages, readStages } from '../../../../../src/core/deploy/dockerfile/stages';
 
 describe('the port of a Dockerfile', () => {
   for (const [text, expected] of [

@@ -1,10 +1,10 @@
 /** In a monorepo, the paths of a Dockerfile often start at a folder above its own. Docker calls that folder the context. */
 import { homedir } from 'node:os';
 import path from 'node:path';
-import { invalidInput } from '../model/errors';
-import type { DeploySource } from '../ports/apps';
-import type { FolderReader } from '../ports/programs';
-import { flagValue, listOf, mountOf, parseDockerfile, unquoted, wordsOf, type Instruction } from './dockerfile';
+import { invalidInput } from '../../model/errors';
+import type { DeploySource } from '../../ports/apps';
+import type { FolderReader } from '../../ports/programs';
+import { flagValue, listOf, mountOf, parseDockerfile, unquoted, wordsOf, type Instruction } from '../dockerfile/parse';
 
 export interface NeededContext {
   readonly folder: string;

@@ -1,5 +1,5 @@
-import { ClusterError } from '../model/errors';
-import { parseJson } from '../parse/reply';
+import { ClusterError } from '../../model/errors';
+import { parseJson } from '../../parse/reply';
 
 export interface HereDocument {
   /** The word that ends it. */

@@ -1,4 +1,4 @@
-import { linesOf, parseDockerfile } from './dockerfile';
+import { linesOf, parseDockerfile } from './parse';
 import { readStages } from './stages';
 
 export const MAX_PORT = 65_535;

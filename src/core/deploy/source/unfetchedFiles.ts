@@ -1,6 +1,6 @@
 /** Finds what git has left as a placeholder in a folder. An app without these files could start and still be broken. */
-import { joinNames } from '../model/format';
-import type { FolderReader } from '../ports/programs';
+import { joinNames } from '../../model/format';
+import type { FolderReader } from '../../ports/programs';
 
 export const LFS_POINTER = 'version https://git-lfs.github.com/spec/';
 /** A clone without Git LFS has only pointers, so a few files tell. */

@@ -3,6 +3,7 @@ import { DEFAULT_SETTINGS, splitCommand, type AppSettings } from '../../model/ap
 import { currentBuild, type PlannedApp } from '../../model/keptPlan';
 import { describeOrigin, seenFrom, type Origin } from '../../model/origin';
 import { REDIS_VARIABLE } from '../../model/redis';
+import { refersToStore } from '../plan/plan';
 import { hashOf, keyOf, KINDS, Provenance, type Copy } from './copies';
 
 /** What an app has now. */
@@ -42,8 +43,6 @@ function currentText({ kind, name }: Pick<Copy, 'kind' | 'name'>, { config, sett
     return settings.healthCheck === DEFAULT_SETTINGS.healthCheck ? undefined : settings.healthCheck;
   return new Map(kind === 'value' ? Object.entries(config) : settings.commands.map(splitCommand)).get(name);
 }
-
-export const refersToStore = (value: string): boolean => /\$\{\{\s*(?:database|redis)\b/.test(value);
 
 function leadsToStore({ kind, name, now }: Facts, { hasDatabase, hasRedis }: Running): boolean {
   const isProvided = (hasDatabase && name === 'DATABASE_URL') || (hasRedis && name === REDIS_VARIABLE);

@@ -3,9 +3,9 @@ import { type PlannedApp, type KeptPlan, plannedApp } from '../../model/keptPlan
 import type { Note } from '../frameworks/framework';
 import { buildOf, copiesOf, hashOf, keyOf } from './copies';
 import { BUILD_KEY, hashOfBuild } from './differences';
-import { makePlan } from './makePlan';
-import { type Line, type Plan, chosenLines } from './plan';
-import type { Facts } from './readFacts';
+import { makePlan } from '../plan/makePlan';
+import { type Line, type Plan, chosenLines } from '../plan/plan';
+import type { Facts } from '../plan/readFacts';
 
 /** Older notes are forgotten, and may be shown again. */
 export const MAX_SHOWN = 3_000;

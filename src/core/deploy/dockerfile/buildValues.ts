@@ -1,7 +1,7 @@
 /** Which values a Dockerfile asks for. */
 import path from 'node:path';
-import { isPublicName, ALL_PUBLIC, type ValueUse } from '../model/buildValues';
-import { mountOf, unquoted, wordsOf, type Instruction } from './dockerfile';
+import { isPublicName, ALL_PUBLIC, type ValueUse } from '../../model/buildValues';
+import { mountOf, unquoted, wordsOf, type Instruction } from './parse';
 
 /** Where the Dockerfile takes any of `names`. */
 export const findUses = (instructions: readonly Instruction[], names: readonly string[]): ValueUse[] =>

@@ -8,10 +8,10 @@ import type { Note } from '../frameworks/framework';
 import { buildOf, copiesOf, hashOf, keyOf, type Copy, type Provenance } from './copies';
 import { BUILD_KEY, findDifferences, findOtherBuild, hashOfBuild, type Difference, type Running } from './differences';
 import { hashesOf, listNotes, MAX_SHOWN, planOfFiles, toKeptPlan, withShown } from './keptPlan';
-import { chosenLines, type ExistingApp, type Line, type Plan } from './plan';
-import type { Facts } from './readFacts';
-import { keepPublicApp, nameApps } from './rules/apps';
-import { describeBuildEdit, describeEdit, describeKept, titleOf } from './text/differences';
+import { chosenLines, type ExistingApp, type Line, type Plan } from '../plan/plan';
+import type { Facts } from '../plan/readFacts';
+import { keepPublicApp, nameApps } from '../plan/rules/apps';
+import { describeBuildEdit, describeEdit, describeKept, titleOf } from './text';
 
 export const NO_CHANGES: AppChanges = { values: {}, replaces: {}, settings: {} };
 

@@ -1,11 +1,11 @@
 /** Finds what an app was built from in a folder, which may be another clone, or another part of the repository. */
 import { createHash } from 'node:crypto';
 import path from 'node:path';
-import type { PlannedApp } from '../model/keptPlan';
-import { describeOrigin, seenFrom, type Origin } from '../model/origin';
-import type { DeploySource } from '../ports/apps';
-import type { FolderReader } from '../ports/programs';
-import { hasStage } from './stages';
+import type { PlannedApp } from '../../model/keptPlan';
+import { describeOrigin, seenFrom, type Origin } from '../../model/origin';
+import type { DeploySource } from '../../ports/apps';
+import type { FolderReader } from '../../ports/programs';
+import { hasStage } from '../dockerfile/stages';
 
 type FolderSource = Extract<DeploySource, { kind: 'docker' }>;
 

@@ -1,4 +1,4 @@
-import { baseImageOf, flagValue, mountOf, unquoted, wordsOf, type Instruction, parseDockerfile } from './dockerfile';
+import { baseImageOf, flagValue, mountOf, unquoted, wordsOf, type Instruction, parseDockerfile } from './parse';
 
 type Variables = ReadonlyMap<string, string>;
 

@@ -1,10 +1,10 @@
 /** A service that was renamed keeps its app, and with it its database and its address. */
 import { plannedApp, type KeptPlan } from '../../model/keptPlan';
 import { buildOf } from './copies';
-import { makePlan } from './makePlan';
-import type { Line, Situation } from './plan';
-import type { Facts } from './readFacts';
-import { appNameOf } from './rules/apps';
+import { makePlan } from '../plan/makePlan';
+import type { Line, Situation } from '../plan/plan';
+import type { Facts } from '../plan/readFacts';
+import { appNameOf } from '../plan/rules/apps';
 
 type Renamed = NonNullable<KeptPlan['renamed']>;
 

@@ -1,8 +1,8 @@
 /** The public values in a folder's .env files, which frameworks read for a production build. */
-import { isPublicName } from '../model/buildValues';
-import { ClusterError } from '../model/errors';
-import { parseEnvFile } from '../parse/envFile';
-import type { FolderReader } from '../ports/programs';
+import { isPublicName } from '../../model/buildValues';
+import { ClusterError } from '../../model/errors';
+import { parseEnvFile } from '../../parse/envFile';
+import type { FolderReader } from '../../ports/programs';
 
 type Values = Readonly<Record<string, string>>;
 

@@ -1,11 +1,11 @@
 /** Finds what a folder asks of another host, or of a buildpack, and a deploy does not do. */
-import { joinNames } from '../model/format';
-import { parseProcfile } from '../parse/procfile';
-import type { FolderReader } from '../ports/programs';
-import { readOtherHosts } from './facts/otherHosts';
-import { readPin } from './facts/pins';
-import type { Instruction } from './dockerfile';
-import { neededImages, readStages } from './stages';
+import { joinNames } from '../../model/format';
+import { parseProcfile } from '../../parse/procfile';
+import type { FolderReader } from '../../ports/programs';
+import { readOtherHosts } from '../facts/otherHosts';
+import { readPin } from '../facts/pins';
+import type { Instruction } from '../dockerfile/parse';
+import { neededImages, readStages } from '../dockerfile/stages';
 
 interface Folder {
   readonly folder: string;

@@ -1,8 +1,8 @@
 /** What a plan copies from the folder's files into an app, and what the cluster remembers of that. */
 import { createHash } from 'node:crypto';
 import type { PlannedApp } from '../../model/keptPlan';
-import type { Line } from './plan';
-import type { Facts } from './readFacts';
+import type { Line } from '../plan/plan';
+import type { Facts } from '../plan/readFacts';
 
 export const KINDS = ['value', 'command', 'health', 'host'] as const;
 

@@ -1,8 +1,8 @@
 /** The text of each difference between the files and an app. */
-import { isSecretName } from '../../../model/buildValues';
-import { describeOrigin, type Origin } from '../../../model/origin';
-import type { Difference } from '../differences';
-import { showCommand } from './lines';
+import { isSecretName } from '../../model/buildValues';
+import { describeOrigin, type Origin } from '../../model/origin';
+import type { Difference } from './differences';
+import { showCommand } from '../plan/text/lines';
 
 export function titleOf({ kind, name }: Pick<Difference, 'kind' | 'name'>): string {
   return { value: name, command: `the ${name} command`, health: 'the health check', host: 'the internal name' }[kind];

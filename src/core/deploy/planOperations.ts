@@ -1,21 +1,21 @@
 import path from 'node:path';
-import type { AppOperations } from '../../apps/appOperations';
-import { DEFAULT_SETTINGS } from '../../model/appSettings';
-import { PLATFORM_NAMES } from '../../model/cluster';
-import { ignoreOldAgents } from '../../model/errors';
-import { chosenDockerfile, currentBuild, plannedApp, type KeptPlan } from '../../model/keptPlan';
-import type { OperationContext } from '../../model/requests';
-import type { SendRequest } from '../../operations/ask';
-import type { OperatorParts } from '../../operations/operatorParts';
-import { canBuild, hashDockerfile, hasFolder } from '../origin';
-import { configure, readAddresses, type OpenCluster } from './configure';
-import { toKeptPlan } from './keptPlan';
-import { reviewEdits, type FolderState } from './laterEdits';
-import { makePlan } from './makePlan';
-import { findNewAddresses } from './newAddresses';
-import type { Edits, ExistingApp, Plan, Situation } from './plan';
-import { readFacts } from './readFacts';
-import { findRenames } from './renames';
+import type { AppOperations } from '../apps/appOperations';
+import { DEFAULT_SETTINGS } from '../model/appSettings';
+import { PLATFORM_NAMES } from '../model/cluster';
+import { ignoreOldAgents } from '../model/errors';
+import { chosenDockerfile, currentBuild, plannedApp, type KeptPlan } from '../model/keptPlan';
+import type { OperationContext } from '../model/requests';
+import type { SendRequest } from '../operations/ask';
+import type { OperatorParts } from '../operations/operatorParts';
+import { canBuild, hashDockerfile, hasFolder } from './source/origin';
+import { configure, readAddresses, type OpenCluster } from './plan/configure';
+import { toKeptPlan } from './merge/keptPlan';
+import { reviewEdits, type FolderState } from './merge/laterEdits';
+import { makePlan } from './plan/makePlan';
+import { findNewAddresses } from './plan/newAddresses';
+import type { Edits, ExistingApp, Plan, Situation } from './plan/plan';
+import { readFacts } from './plan/readFacts';
+import { findRenames } from './merge/renames';
 
 /** The plan before an app's first release, and its upkeep afterwards. Only a platform with databases has plans. */
 export type PlanOperations = ReturnType<typeof createPlanOperations>;

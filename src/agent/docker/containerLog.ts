@@ -21,7 +21,7 @@ export class UnreadableLogError extends Error {
   }
 }
 
-type Printed = Pick<AppLogLine, 'time' | 'text'>;
+type Printed = Pick<AppLogLine, 'time' | 'text' | 'isStderr'>;
 
 /** Docker cuts a line every 16 KB, also within a letter. Each part has the line's time, and only the last has its end. */
 class LineJoiner {
@@ -46,6 +46,8 @@ class LineJoiner {
   }
 }
 
+const onStderr = (line: Printed): Printed => ({ ...line, isStderr: true });
+
 /** The lines of a log stream, as many at a time as have arrived. */
 async function* printedLines(stream: AsyncIterable<Buffer>): AsyncGenerator<Printed[]> {
   const stdout = new LineJoiner();
@@ -58,12 +60,13 @@ async function* printedLines(stream: AsyncIterable<Buffer>): AsyncGenerator<Prin
     while (rest.length >= HEADER && rest.length >= HEADER + rest.readUInt32BE(4)) {
       const end = HEADER + rest.readUInt32BE(4);
       if (rest[0] === DOCKER_ERROR) isUnreadable = true;
-      else lines.push(...(rest[0] === 1 ? stdout : stderr).add(rest.subarray(HEADER, end)));
+      else if (rest[0] === 1) lines.push(...stdout.add(rest.subarray(HEADER, end)));
+      else lines.push(...stderr.add(rest.subarray(HEADER, end)).map(onStderr));
       rest = rest.subarray(end);
     }
     yield lines;
   }
-  yield [...stdout.end(), ...stderr.end()];
+  yield [...stdout.end(), ...stderr.end().map(onStderr)];
   if (isUnreadable) throw new UnreadableLogError();
 }
 
@@ -83,7 +86,5 @@ export async function* readContainerLog(
   const query = { stdout: true, stderr: true, timestamps: true, ...range };
   const stream = await openDocker(`/containers/${container.Id}/logs`, { query, idleMs: 0, ...(signal && { signal }) });
   for await (const printed of printedLines(stream))
-    yield printed
-      .filter(({ time }) => time > (after ?? ''))
-      .map(({ time, text }) => ({ time, process, version, text }));
+    yield printed.filter(({ time }) => time > (after ?? '')).map((line) => ({ ...line, process, version }));
 }

@@ -7,6 +7,7 @@ import { appendFileSync, mkdirSync, readdirSync, rmSync, statfsSync, statSync } 
 import { LIMITS } from '../../protocol/rules';
 import { HOUR, MB } from '../../core/model/measures';
 import type { AppLogLine } from '../../core/model/traffic';
+import { STDERR_MARK } from '../../core/parse/searchLog';
 import type { LogGaps } from './logGaps';
 
 const FILE_BYTES = MB;
@@ -19,8 +20,8 @@ export const newestFirst = (names: readonly string[]): string[] =>
     .sort()
     .reverse();
 
-export const storedLine = ({ time, process, version, text }: AppLogLine): string =>
-  `${time} ${process} v${version}: ${text.replaceAll(/[\0\n]/g, ' ')}\n`;
+export const storedLine = ({ time, process, version, text, isStderr }: AppLogLine): string =>
+  `${isStderr === true ? STDERR_MARK : ''}${time} ${process} v${version}: ${text.replaceAll(/[\0\n]/g, ' ')}\n`;
 
 /** Deletes the oldest files that don't fit. */
 export function trimLog(folder: string, maxBytes: number, gaps: LogGaps): void {

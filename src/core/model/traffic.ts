@@ -85,6 +85,8 @@ export interface AppLogLine {
   /** The release that has printed it. */
   readonly version: number;
   readonly text: string;
+  /** Known only on the way from Docker to the kept log. */
+  readonly isStderr?: boolean;
 }
 
 export interface FoundLine extends AppLogLine {

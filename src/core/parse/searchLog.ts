@@ -7,8 +7,13 @@ import { continues, isFrame } from './stackTrace';
 
 /** A trace ends so many lines from its match, and at a longer pause. */
 const TRACE = { lines: 200, pauseMs: 2 * SECOND } as const;
-/** How many lines of other processes may lie between two of its lines. */
+/** How many lines of other processes or streams may lie between two of its lines. */
 const MAX_BETWEEN = 1_000;
+
+/** Begins a kept line from stderr. Lines that agents before version 7 have stored lack it, and so do the results of a search. */
+export const STDERR_MARK = '!';
+const isStderr = (line = ''): boolean => line.startsWith(STDERR_MARK);
+const withoutMark = (line = ''): string => (isStderr(line) ? line.slice(STDERR_MARK.length) : line);
 
 /** The lower case of a sigma depends on its place in the word. */
 const foldCase = (text: string): string => text.toLowerCase().replaceAll('ς', 'σ');
@@ -23,15 +28,16 @@ interface Place {
 }
 
 function placeAt(lines: readonly string[], index: number): Place | undefined {
-  const line = parseLogLine(lines[index] ?? '');
+  const line = parseLogLine(withoutMark(lines[index]));
   return line && { index, line, shown: withoutControls(line.text) };
 }
 
-/** The nearest line of the same process that is not empty. */
+/** The nearest line of the same process and stream that is not empty. */
 function neighbourOf(lines: readonly string[], { index, line }: Place, step: 1 | -1): Place | undefined {
   const source = ` ${line.process} v${line.version}: `;
   for (let at = index + step; at >= 0 && at < lines.length && Math.abs(at - index) <= MAX_BETWEEN; at += step) {
     const text = lines[at] ?? '';
+    if (isStderr(text) !== isStderr(lines[index])) continue;
     const other = text.startsWith(source, text.indexOf(' ')) ? placeAt(lines, at) : undefined;
     if (other === undefined || other.shown.trim() === '') continue;
     return Math.abs(Date.parse(other.line.time) - Date.parse(line.time)) <= TRACE.pauseMs ? other : undefined;
@@ -85,7 +91,7 @@ export function* searchLog(
   const seen = new Set<number>();
   for (let own = foldedLines.length - 1; own >= 0; own--) {
     const index = earlier.length + own;
-    if (!mayMatch(foldedLines[own] ?? '') || seen.has(index) || !isInPeriod(lines[index] ?? '')) continue;
+    if (!mayMatch(foldedLines[own] ?? '') || seen.has(index) || !isInPeriod(withoutMark(lines[index]))) continue;
     const place = placeAt(lines, index);
     if (place === undefined || !isMatch(place.line, text)) continue;
     const whole = text === '' ? [place] : [...follow(lines, place, -1).reverse(), place, ...follow(lines, place, 1)];

@@ -34,7 +34,10 @@ print('A' * 80000)
 print('B' * 600000)
 print('POST /basket \\x1b[31m502\\x1b[0m')
 try: {}['price']
-except KeyError: traceback.print_exc(file=sys.stdout)
+except KeyError: traceback.print_exc()
+for line in ['Error: no stock', '    at order (/shop.js:1:1)', '    at main (/shop.js:2:1)']:
+  time.sleep(0.05); print(line, file=sys.stderr)
+  time.sleep(0.05); print('GET / 200')
 print('short and last')
 time.sleep(3600)`;
 const python = (Procfile: string, build = 'true') =>
@@ -59,6 +62,7 @@ describe('A cluster', { timeout: 30 * MINUTE }, () => {
       (await search('shop', "KeyError: 'price'")).join('\n'),
       /^Traceback.*\n +File "\/worker.py"[^]*'price'$/,
     );
+    assert.match((await search('shop', 'no stock')).join('\n'), /^Error.*\n +at order.*\n +at main.*$/);
     assert.deepEqual((await find('shop', 'x')).gaps, []);
   });
 

@@ -102,6 +102,28 @@ describe('The output of a process', () => {
     assert.deepEqual(await readLive(), ['between', cyrillic, equal, 'no end']);
   });
 
+  const TRACE = ['Traceback (most recent call last):', '  File "/worker.py", line 6, in <module>', "KeyError: 'price'"];
+
+  for (const text of ['Traceback', 'v2: KeyError'])
+    it(`keeps a trace on stderr together while stdout goes on, in a search for ${text}`, async (t) => {
+      const frames = TRACE.flatMap((line, index) => [
+        framesOf(MIDNIGHT + 2 * index, `${line}\n`, 2),
+        framesOf(MIDNIGHT + 2 * index + 1, 'GET / 200\n'),
+      ]);
+      const { collect, search } = withOutput(t, ...frames);
+      await collect();
+      assert.deepEqual(await search('shop', { text }), TRACE);
+    });
+
+  it('is found with its trace in a file of version 0.6.0', async (t) => {
+    const { open, search } = withOutput(t);
+    const { folder } = open('shop');
+    const lines = TRACE.map((line, index) => `${logTime(MIDNIGHT + index)} web.1 v2: ${line}\n`);
+    fs.mkdirSync(folder, { recursive: true });
+    fs.writeFileSync(`${folder}/2026-03-14T00.1.log`, lines.join(''));
+    assert.deepEqual(await search('shop', { text: 'KeyError' }), TRACE);
+  });
+
   it('is split beyond the limit, and loses no letter, also if it is stored twice', async (t) => {
     const { collect, search } = withOutput(t, framesOf(MIDNIGHT + 1, `${'A'.repeat(3 * LIMITS.logLineLength)}\n`));
     await collect();

@@ -152,16 +152,18 @@ export class Peers {
 
   /**
    * Call it every second. A node that is cut off from most members forgets their processes until their next report, because a member
-   * with an older agent does not fence off outdated routers after a reboot.
+   * with an older agent does not fence off outdated routers after a reboot. Returns their addresses.
    */
-  forgetIfCutOff(): void {
+  forgetIfCutOff(): string[] {
     const isCutOff = this.living.length <= this.#peers.size / 2;
     const silent = [...this.#peers.keys()].filter((address) => isCutOff && !this.answers(address));
     // Wait first, because all members seem unreachable after this agent has stalled.
-    for (const address of this.#cutOff.longerThan(SILENT_MS, silent)) {
+    const forgotten = this.#cutOff.longerThan(SILENT_MS, silent);
+    for (const address of forgotten) {
       const report = this.lastReport(address);
       if (report !== undefined) report.containers = [];
     }
+    return forgotten;
   }
 
   async #listen(address: string): Promise<void> {

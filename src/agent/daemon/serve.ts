@@ -30,7 +30,7 @@ import { settingsOf } from '../cluster/records';
 import { InternalNames } from '../router/internalNames';
 import { OwnContainers } from '../router/ownContainers';
 import { Router } from '../router/router';
-import { allHosts, planRoutes } from '../router/routes';
+import { keepRoutes } from './keepRoutes';
 import { mustRun } from '../system/program';
 import { Changes, log, repeat, SECOND } from '../system/timing';
 import { rejoinAfterRecovery } from '../nodes/rejoin';
@@ -54,23 +54,6 @@ import { recordTraffic } from './recordTraffic';
 import { readUpdateFailure } from '../upkeep/upkeepStatus';
 import { TrafficStore } from '../traffic/trafficStore';
 import { reportIfUnexpected } from '../system/unexpected';
-
-/** An unreachable node keeps its routes until Swarm also reports it as down: its agent may only be restarting. HAProxy's checks decide meanwhile. */
-async function route({ view, peers, router, news }: Agent, certificates: OwnCertificates): Promise<void> {
-  if (router.served === undefined && !peers.hasAskedAll) return;
-  peers.forgetIfCutOff();
-  const { members, state } = view.known;
-  const present = members.filter((member) => member.state !== 'down' || peers.answers(member.address));
-  const nodes = addressesOf(present).map((address) => ({
-    address,
-    containers: peers.lastReport(address)?.containers ?? [],
-  }));
-  const dockerStarts = nodes.flatMap(({ address }) => peers.lastReport(address)?.dockerStart ?? []);
-  await router.serve({ ...planRoutes(state, nodes), tls: certificates.plan(allHosts(state)) });
-  if (dockerStarts.join() === router.dockerStarts.join()) return;
-  router.dockerStarts = dockerStarts;
-  news.announce();
-}
 
 /** The agent's service. Each loop reads all that it needs anew, so a missed event only delays it. */
 export async function serve(address: string, user: string): Promise<void> {
@@ -128,6 +111,7 @@ export async function serve(address: string, user: string): Promise<void> {
   await syncCertificates().catch((error: unknown) => log(`certificates: ${messageOf(error)}`));
   const issuer = new Issuer({ address, view, peers, certificates });
 
+  const route = await keepRoutes(agent, certificates);
   const reconciler = new Reconciler(agent);
   recordTraffic(agent);
   repeat('cluster', 2 * SECOND, () => view.refresh(), view.hints);
@@ -139,7 +123,7 @@ export async function serve(address: string, user: string): Promise<void> {
   repeat('health', SECOND, async () => {
     if (view.hasQuorum) await health.run(readReported(peers));
   });
-  repeat('router', SECOND, () => route(agent, certificates), routeHints);
+  repeat('router', SECOND, route, routeHints);
   const names = new InternalNames();
   const addNames = () =>
     names.run(

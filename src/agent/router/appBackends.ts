@@ -91,6 +91,15 @@ export const processMap = ({ routes }: Routing): Map<string, string> =>
     ...routes.map((route) => [route.app, describeProcesses(route)] as const),
   ]);
 
+/** Reads an app's rotation back from the text of `PROCESS_MAP`. */
+export function parseRotation(text: string, app: string): Omit<Server, 'version'>[] {
+  const entry = text.split('\n').find((line) => line.startsWith(`${app} `));
+  const ring = entry?.split('/')[FIELDS.indexOf('ring')] ?? '';
+  return [...text.matchAll(/^@(\w+) (\S+):(\d+)$/gm)]
+    .map(([, id = '', address = '', port]) => ({ id, address, port: Number(port) }))
+    .filter(({ id }) => ring.includes(id));
+}
+
 /** Turns a number into a place in the ring. */
 const TO_OFFSET = `mod(txn.count),mul(${ID_LENGTH})`;
 

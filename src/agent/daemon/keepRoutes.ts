@@ -1,0 +1,48 @@
+import type { Agent } from '../apps/agent';
+import { addressesOf } from '../cluster/clusterView';
+import type { State } from '../cluster/records';
+import type { OwnCertificates } from '../https/ownCertificates';
+import { parseRotation, PROCESS_MAP } from '../router/appBackends';
+import { allHosts, planRoutes } from '../router/routes';
+import { readIfPresent } from '../system/files';
+
+/** The processes that the running router uses. Its file names no release, so they count as the current one's. A reboot deletes the file. */
+async function readRouted({ apps }: State) {
+  const text = (await readIfPresent(PROCESS_MAP)) ?? '';
+  return apps.flatMap(({ name: app, releases }) =>
+    parseRotation(text, app).map((server) => ({
+      ...server,
+      app,
+      version: releases[0]?.version ?? 0,
+      state: 'up' as const,
+    })),
+  );
+}
+
+/**
+ * Gives the work of the router's loop. A silent node keeps its routes until Swarm also reports it as down, because its agent may only be
+ * restarting. That includes the routes from before this agent's start. HAProxy's checks decide meanwhile.
+ */
+export async function keepRoutes(
+  { view, peers, router, news }: Agent,
+  certificates: Pick<OwnCertificates, 'plan'>,
+): Promise<() => Promise<void>> {
+  let inherited = await readRouted(view.known.state);
+  return async () => {
+    if (router.served === undefined && !peers.hasAskedAll) return;
+    const forgotten = peers.forgetIfCutOff();
+    // With a quorum, only the other agents are away.
+    if (!view.hasQuorum) inherited = inherited.filter(({ address }) => !forgotten.includes(address));
+    const { members, state } = view.known;
+    const present = members.filter((member) => member.state !== 'down' || peers.answers(member.address));
+    const nodes = addressesOf(present).map((address) => ({
+      address,
+      containers: peers.lastReport(address)?.containers ?? inherited.filter((each) => each.address === address),
+    }));
+    const dockerStarts = nodes.flatMap(({ address }) => peers.lastReport(address)?.dockerStart ?? []);
+    await router.serve({ ...planRoutes(state, nodes), tls: certificates.plan(allHosts(state)) });
+    if (dockerStarts.join() === router.dockerStarts.join()) return;
+    router.dockerStarts = dockerStarts;
+    news.announce();
+  };
+}

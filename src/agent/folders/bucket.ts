@@ -144,6 +144,14 @@ export async function keepMarked(place: LocatedBucket): Promise<Refusal | undefi
 export const isMarkedBy = async (place: LocatedBucket, owner: string): Promise<boolean> =>
   (await askInside(place, 'GET', '')).headers[OWNER] === owner;
 
+/** The first bytes of a file, as text. Undefined if the bucket is down. */
+export async function readStart(place: LocatedBucket, name: string, bytes: number): Promise<string | undefined> {
+  const reply = await askInside(place, 'GET', name.split('/').map(escaped).join('/'), {
+    range: `bytes=0-${bytes - 1}`,
+  });
+  return refusalOf(reply, 'read')?.problem === 'unreachable' ? undefined : reply.body.slice(0, bytes);
+}
+
 /** It deletes first, so that a key that may not delete leaves nothing behind. */
 export async function tryKey(place: LocatedBucket): Promise<Refusal | undefined> {
   const remove = async (): Promise<Refusal | undefined> => {

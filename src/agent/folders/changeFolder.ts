@@ -24,7 +24,7 @@ import type { Stream } from '../stream';
 import { mustRun } from '../system/program';
 import { Durations, every, MINUTE, SECOND } from '../system/timing';
 import { isMarkedBy, listObjects, locate, markFolder, tryKey, type LocatedBucket, type Refusal } from './bucket';
-import { hasVolume, inspectImageAt, listLocalApps, listLocalFiles, MAX_NAMES } from './contents';
+import { hasLocalFiles, hasVolume, inspectImageAt, listLocalApps, MAX_NAMES } from './contents';
 import { findMountProblems, reportsOn } from './status';
 
 /** restic, which takes the backups, never uses this name. */
@@ -84,7 +84,7 @@ async function choosePlace(
 /** `claimed`: it has no files, but another cluster has added it, and may be waiting for the first upload. */
 async function inspectStorage(folder: FolderRecord, owner: string): Promise<'free' | 'claimed' | 'files'> {
   const { bucket } = folder;
-  if (bucket === undefined) return (await listLocalFiles(sourceOf(folder))).length > 0 ? 'files' : 'free';
+  if (bucket === undefined) return (await hasLocalFiles(sourceOf(folder))) ? 'files' : 'free';
   const { refusal, entries } = await listObjects(bucket);
   refuseBucket(bucket, refusal);
   if (entries.some(({ name }) => name !== '')) return 'files';

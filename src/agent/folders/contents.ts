@@ -2,13 +2,11 @@
 import { readdir } from 'node:fs/promises';
 import { isSqliteName, LOCAL_VOLUME } from '../../core/model/folders';
 import type { FolderRecord } from '../../protocol/folders';
-import { sourceOf } from '../apps/folderMount';
 import { createContainer } from '../apps/oneOff';
 import { readApp, readRelease, type ReleaseData } from '../cluster/records';
 import { BUSYBOX, LABEL, listContainers, removeContainer } from '../docker/containers';
 import { runProgram } from '../system/program';
 import { SECOND } from '../system/timing';
-import { listObjects } from './bucket';
 import { readMounts } from './mounts';
 import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
 
@@ -21,38 +19,16 @@ export const hasVolume = async (): Promise<boolean> => (await readMounts()).some
 export async function listLocalApps(): Promise<string[]> {
   const apps = [];
   for (const app of await readdir(LOCAL_VOLUME).catch(fallBackTo([])))
-    if ((await listLocalFiles(`${LOCAL_VOLUME}/${app}`)).length > 0) apps.push(app);
+    if (await hasLocalFiles(`${LOCAL_VOLUME}/${app}`)) apps.push(app);
   return apps;
 }
 
-/** The first files, and those of the top level in any case. */
-export async function listLocalFiles(folder: string): Promise<string[]> {
-  const names: string[] = [];
-  const script = `for depth in 1 20; do find "$0" -maxdepth $depth ! -type d 2> /dev/null | head -n ${MAX_NAMES}; done`;
-  await runProgram(['sh', '-c', script, folder], { onLine: (name) => void names.push(name) });
-  return names;
-}
-
-/** Looks for SQLite files, with one request at a time. In a large folder, it takes turns between the first files and the top level. */
-export class SqliteSearch {
-  #isFlat = false;
-  #found = { first: false, top: false };
-
-  constructor(private readonly folder: FolderRecord) {}
-
-  /** Undefined if the bucket does not tell. */
-  async run(): Promise<boolean | undefined> {
-    const { bucket } = this.folder;
-    if (bucket === undefined) return (await listLocalFiles(sourceOf(this.folder))).some(isSqliteName);
-    const isFlat = this.#isFlat;
-    this.#isFlat = false;
-    const { refusal, entries, next } = await listObjects(bucket, { isFlat });
-    if (refusal !== undefined) return undefined;
-    const isFound = entries.some(({ name }) => isSqliteName(name));
-    this.#isFlat = !isFlat && next !== undefined;
-    this.#found = isFlat ? { ...this.#found, top: isFound } : { first: isFound, top: this.#isFlat && this.#found.top };
-    return this.#found.first || this.#found.top;
-  }
+export async function hasLocalFiles(folder: string): Promise<boolean> {
+  let isFound = false;
+  await runProgram(['sh', '-c', 'find "$0" ! -type d -print -quit 2> /dev/null', folder], {
+    onLine: () => void (isFound = true),
+  });
+  return isFound;
 }
 
 /** Whether a process on this node has made an SQLite file at the path that the folder is about to take. */

@@ -92,7 +92,7 @@ const FOLDER_PROBLEMS = {
     cause: 'would hold the SQLite database that the app has at that path',
     advice: NO_SQLITE,
   },
-  sqlite: { brief: 'SQLite file', cause: 'contains a file that is named like an SQLite database', advice: NO_SQLITE },
+  sqlite: { brief: 'SQLite file', cause: 'contains a file that looks like an SQLite database', advice: NO_SQLITE },
 } as const;
 export type FolderProblemKind = keyof typeof FOLDER_PROBLEMS;
 

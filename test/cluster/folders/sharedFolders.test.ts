@@ -25,6 +25,7 @@ import { eventually } from '../rig/eventually';
 import { readJournals } from '../rig/journals';
 import { containers, docker, nodesOf } from '../rig/nodes';
 import { mountBackupPrograms, putObject, startS3Server } from '../rig/s3Server';
+import { readNodePage } from '../rig/visitRouter';
 import { context, openCluster, openOperator, swarmSpec } from '../rig/window';
 
 const NOTES = 'notes';
@@ -91,6 +92,47 @@ it('Shared folders on five nodes', async (story) => {
     await uploads.waitForMore(Date.now()).finally(() => uploads.stop());
     assert.notDeepEqual([...(await uploads.findLost(first)), ...(await uploads.findLost(second))], []);
     assert.deepEqual(await onAll('ls -d /usr/bin/s3fs /run/deis-folders 2> /dev/null; true'), ['', '', '', '', '']);
+  });
+
+  await step('no request fails while all agents restart at once, also if one stays down', async (t) => {
+    await apps.scale(id, NOTES, { web: 1 }, context);
+    const holder = await eventually(async () => {
+      const ids = await onAll(`docker ps -q --filter label=deis.app=${NOTES}`);
+      assert.equal(ids.join(' ').match(/\w+/g)?.length, 1);
+      return nodes.find((_, index) => ids[index]?.trim()) ?? assert.fail();
+    });
+    const restart = (some: typeof nodes) =>
+      Promise.all(
+        some.map(async ({ name }) => {
+          await shell(name, 'systemctl restart deis-agent');
+          await eventually(() => shell(name, `grep -q ${SOCKET_PATH} /proc/net/unix`), 60_000);
+        }),
+      );
+    const failures: string[] = [];
+    let requests = 0;
+    let isVisiting = true;
+    const keepVisiting = async (router: string, app: string) => {
+      for (; isVisiting; requests++)
+        await readNodePage(router, `${app}.localhost`).catch((error: unknown) =>
+          failures.push(`${app} at ${router}: ${String(error)}`),
+        );
+    };
+    const waitForRequests = (goal = requests + 2_000) => eventually(async () => assert.ok(requests >= goal));
+    const visitors = routers.flatMap((router) => [GALLERY, NOTES].map((app) => keepVisiting(router, app)));
+    try {
+      await restart(nodes);
+      await waitForRequests();
+      await shell(holder.name, 'systemctl stop deis-agent');
+      await restart(nodes.filter((node) => node !== holder));
+      await waitForRequests();
+      await restart([holder]);
+    } finally {
+      isVisiting = false;
+      await Promise.all(visitors);
+    }
+    t.diagnostic(`${failures.length} of ${requests} requests have failed.`);
+    assert.deepEqual([...new Set(failures)], []);
+    await eventually(async () => assert.equal((await cluster.look()).state, 'healthy'));
   });
 
   await step('a wrong key or bucket, and the path of the app itself or of its database, are refused', async () => {
@@ -181,16 +223,20 @@ it('Shared folders on five nodes', async (story) => {
   await step('SQLite is refused in the configuration', async () => {
     const values = { DATABASE_URL: `sqlite://${MEDIA}/app.db` };
     await assert.rejects(apps.setConfig(id, GALLERY, values, context), /Add Database/);
-    await run(GALLERY, 'echo > media/app.sqlite3');
+  });
+
+  await step('an SQLite database is reported whatever its name, in a bucket and on this computer', async () => {
+    const writeTo = (folder: string) =>
+      `{ printf 'SQLite format 3'; head -c 8177 /dev/zero; } > "${folder}/ledger (1).bin"`;
+    await run(GALLERY, writeTo(MEDIA));
+    await run(NOTES, writeTo('/data/in/own'));
+    for (const app of [GALLERY, NOTES])
+      await eventually(async () => assert.deepEqual(await problems(app), ['sqlite']), 90_000, 1_000);
   });
 
   await step('a restart of the agents changes nothing, and a crash of the mounts replaces the processes', async (t) => {
     const before = await processes();
-    // One at a time, as in an update: a new agent routes only to the nodes whose agents have answered it.
-    for (const { name } of nodes) {
-      await shell(name, 'systemctl restart deis-agent');
-      await eventually(() => shell(name, `grep -q ${SOCKET_PATH} /proc/net/unix`), 60_000);
-    }
+    await onAll('systemctl restart deis-agent');
     await eventually(async () => assert.deepEqual(await problems(), ['sqlite']), 90_000);
     await worksEverywhere();
     assert.deepEqual(await processes(), before);

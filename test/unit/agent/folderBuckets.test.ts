@@ -228,6 +228,27 @@ describe('A mounted folder', () => {
     await cluster.until(() => problems().length === 0);
   });
 
+  it('finds an SQLite database of any name by its first bytes', async (test) => {
+    const { cluster, bucket, problems } = await withMounts(test);
+    const key = `${PREFIX}ledger #1?.bin`;
+    bucket.put([key], 8_192);
+    bucket.heads.set(key, 'SQLite format 3\0');
+    await cluster.pass(125);
+    assert.deepEqual(problems(), [{ kind: 'sqlite', nodes: [] }]);
+  });
+
+  it('reads at most ten files a minute for that, and each only once', async (test) => {
+    const { cluster, bucket, problems } = await withMounts(test);
+    const countReads = () => bucket.requests.filter((action) => action === 'read').length;
+    bucket.requests.length = 0;
+    bucket.put(numbered(25), 8_192);
+    await cluster.pass(62);
+    assert.equal(countReads(), 10);
+    await cluster.pass(300);
+    assert.equal(countReads(), 25);
+    assert.deepEqual(problems(), []);
+  });
+
   for (const [code, kind] of [
     ['InvalidAccessKeyId', 'keyRejected'],
     ['AccountProblem', 'refused'],

@@ -104,7 +104,7 @@ describe('A shared folder', () => {
       checkFolders(agent, false).map(({ kind, problem }) => `${kind}: ${problem?.cause}`),
       [
         "folder: The shared folder of shop can't reach its bucket on one.",
-        'sqlite: The shared folder of shop contains a file that is named like an SQLite database.',
+        'sqlite: The shared folder of shop contains a file that looks like an SQLite database.',
       ],
     );
   });

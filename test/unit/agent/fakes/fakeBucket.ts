@@ -25,6 +25,8 @@ export class FakeBucket {
   readonly key = { url: 'http://s3.test/bucket', accessKeyId: 'KEY', secretAccessKey: 'SECRET' };
   /** By key, the headers with which each object was stored. */
   readonly objects = new Map<string, Fields>();
+  /** By key, the first bytes of those objects that have any. */
+  readonly heads = new Map<string, string>();
   /** The requests with a key. */
   readonly requests: Action[] = [];
   refusals: Partial<Record<Action, Answer>> = {};
@@ -53,11 +55,11 @@ export class FakeBucket {
   #answer(url: URL, method: string, headers: Fields): Answer {
     const signed = /SignedHeaders=([^,]+)/.exec(headers['authorization'] ?? '')?.[1]?.split(';');
     if (signed === undefined) return { status: 403 };
-    const key = url.pathname.slice('/bucket/'.length);
+    const key = decodeURIComponent(url.pathname.slice('/bucket/'.length));
     const action = method === 'PUT' ? 'write' : method === 'DELETE' ? 'delete' : key === '' ? 'list' : 'read';
     this.requests.push(action);
     const isCanonical = !/[^\w.~=&?%-]|%7E/.test(url.search);
-    const names = Object.keys(headers).filter((name) => /^(?:host$|content-type$|x-amz-)/.test(name));
+    const names = Object.keys(headers).filter((name) => /^(?:host$|content-type$|range$|x-amz-)/.test(name));
     if (!isCanonical || signed.join() !== names.sort().join()) return s3Error(403, 'SignatureDoesNotMatch');
     const refusal = this.refusals[action];
     if (refusal !== undefined) return refusal;
@@ -67,7 +69,7 @@ export class FakeBucket {
     const found = this.objects.get(key);
     return action === 'read' && found === undefined
       ? s3Error(404, 'NoSuchKey')
-      : { status: 200, headers: { ...found } };
+      : { status: 200, body: this.heads.get(key) ?? '', headers: { ...found } };
   }
 
   #list(query: URLSearchParams): Answer {

@@ -8,6 +8,7 @@ import { readGo, type GoFacts } from './go';
 import { readNode, type NodeFacts } from './node';
 import { isPlain, openProject, type Project } from './project';
 import { PACKAGE_LISTS, readPython, type PythonFacts } from './python';
+import { withPackagesOf } from './pythonLists';
 import { readSites, type SiteFacts } from './sites';
 
 /** Enough to tell which kinds of app a folder is. */
@@ -67,7 +68,7 @@ const listUnwanted = ({ paths }: Outline): string[] =>
 export async function readFolder(folders: FolderReader, folder: string): Promise<Folder> {
   const project = await openProject(folders, folder);
   const outline = await readOutline(project);
-  const code = await readCode(project, await listFiles(project), true);
+  const code = withPackagesOf(outline.python?.list, await readCode(project, await listFiles(project), true));
   // A folder without any project's files may be a home folder, which is too large to walk.
   const hasProject = (outline.node ?? outline.python ?? outline.go ?? outline.sites[0]) !== undefined;
   if (!hasProject) return { ...outline, code, git: { lines: [], names: [] }, letIn: undefined };

@@ -1,8 +1,9 @@
 import path from 'node:path';
 import { readDjango, type DjangoFacts } from './django';
 import { readPin } from './pins';
-import { isPlain, readAll, type Project } from './project';
-import { readRanges, type Ranges } from './pythonPackages';
+import { readAll, type Project } from './project';
+import { findPassedOver, FRAMEWORK_PACKAGES, readLists, type PackageList } from './pythonLists';
+import type { Ranges } from './pythonPackages';
 
 export interface PythonFacts {
   /** The file by which the language was recognized. */
@@ -18,8 +19,12 @@ export interface PythonFacts {
   readonly ranges: Ranges;
   readonly pyproject: string;
   readonly pipfile: string;
-  /** By name, the texts of requirements.txt and of the lists that it includes. */
-  readonly requirements: ReadonlyMap<string, string>;
+  /** The list of packages that is installed. */
+  readonly list: PackageList | undefined;
+  /** The files with further packages, which are not installed. */
+  readonly passedOver: readonly string[];
+  /** The package of the web framework that the app imports. */
+  readonly framework: string | undefined;
   /** By name, the texts of the files that may start the app, the likeliest first. */
   readonly sources: ReadonlyMap<string, string>;
   readonly django: DjangoFacts | undefined;
@@ -28,25 +33,17 @@ export interface PythonFacts {
 export const PACKAGE_LISTS = ['requirements.txt', 'pyproject.toml', 'Pipfile'];
 /** The usual names of a file that is run as a program. */
 export const SCRIPTS = ['main.py', 'app.py', 'server.py', 'run.py', 'api.py'];
-/** Lists beyond this number are named, but not read. */
-export const MAX_LISTS = 30;
 
 const MODULES = ['wsgi.py', 'asgi.py', ...SCRIPTS];
 const NOT_THE_APP = /^(?:tests?|venv|env|docs|examples?|migrations|scripts|node_modules)$/;
 const MAX_FOLDERS = 30;
 const MAX_FILES = 200;
 
-async function readRequirements(project: Project): Promise<ReadonlyMap<string, string>> {
-  const lists = new Map([['requirements.txt', '']]);
-  for (const file of lists.keys()) {
-    const text = isPlain(file) && lists.size <= MAX_LISTS ? await project.read(file) : '';
-    lists.set(file, text);
-    for (const [, name = ''] of text.matchAll(/^[ \t]*(?:-[rc]|--requirement|--constraint)[ =]*(\S+)/gm)) {
-      const included = path.posix.join(path.posix.dirname(file), name);
-      lists.set(included, lists.get(included) ?? '');
-    }
-  }
-  return lists;
+function findFramework(sources: ReadonlyMap<string, string>): string | undefined {
+  const imports = new RegExp(String.raw`^(?:from|import) (${Object.keys(FRAMEWORK_PACKAGES).join('|')})\b`, 'm');
+  // Other files may be tools that the app does not load.
+  const modules = [...sources].filter(([file]) => [...MODULES, '__init__.py'].includes(path.posix.basename(file)));
+  return modules.flatMap(([, text]) => imports.exec(text)?.[1] ?? [])[0];
 }
 
 /** Any file at the top, and the usual names below it. */
@@ -99,24 +96,32 @@ const rangeIn = (pyproject: string, pipfile: string): string =>
   '';
 
 export async function readPython(project: Project): Promise<PythonFacts | undefined> {
-  const source = [...PACKAGE_LISTS, 'manage.py', ...MODULES, '__init__.py'].find((name) => project.names.has(name));
-  if (source === undefined) return undefined;
+  const sign = [...PACKAGE_LISTS, 'manage.py', ...MODULES, '__init__.py'].find((name) => project.names.has(name));
+  if (sign === undefined && ![...project.names].some((name) => /requirements|^setup\.(?:py|cfg)$/i.test(name)))
+    return undefined;
   const sources = await readAll(project, await listSources(project));
+  const django = await readDjango(project, sources);
+  const framework = django === undefined ? findFramework(sources) : 'django';
+  const lists = await readLists(project, framework);
+  const [list] = lists;
+  const source = list?.file ?? sign;
+  if (source === undefined) return undefined;
   const pyproject = await project.read('pyproject.toml');
   const pipfile = await project.read('Pipfile');
-  const requirements = await readRequirements(project);
   const environments = await readEnvironments(project);
   return {
     source,
     pinned: (await readPin(project, 'python'))?.version,
     range: rangeIn(pyproject, pipfile),
-    inUse: await readVersionsInUse(project, environments, requirements),
+    inUse: await readVersionsInUse(project, environments, list?.texts ?? new Map()),
     environments: environments.map(([folder]) => folder),
-    ranges: await readRanges(project, [...requirements.values()]),
+    ranges: list?.ranges ?? new Map(),
     pyproject,
     pipfile,
-    requirements,
+    list,
+    passedOver: findPassedOver(lists),
+    framework,
     sources,
-    django: await readDjango(project, sources),
+    django,
   };
 }

@@ -16,36 +16,47 @@ const inTable = (document: unknown, table: string): Range[] =>
     .map(([name, value]) => [name, typeof value === 'string' ? value : (textsAt(value, 'version')[0] ?? '')]);
 
 /** Lock files are too large for a parser that runs with each plan. */
-const LOCKED = {
+const LOCKED: Readonly<Record<string, RegExp>> = {
   'uv.lock': /^name = "([\w.-]+)"\r?\nversion = "([\w.]+)"/gm,
   'poetry.lock': /^name = "([\w.-]+)"\r?\nversion = "([\w.]+)"/gm,
   'Pipfile.lock': /^ {8}"([\w.-]+)": \{[^{}]*?"version": "==([\w.]+)"/gm,
 };
 
-async function readLocked(project: Project): Promise<Range[]> {
-  const ranges: Range[] = [];
-  for (const [file, pattern] of Object.entries(LOCKED))
-    for (const [, name = '', version = ''] of (await project.read(file)).matchAll(pattern))
-      ranges.push([name, `==${version}`]);
-  return ranges;
+async function readLocked(project: Project, lock: string): Promise<Range[]> {
+  const pattern = LOCKED[lock];
+  if (pattern === undefined) return [];
+  return [...(await project.read(lock)).matchAll(pattern)].map(([, name = '', version = '']) => [name, `==${version}`]);
 }
 
-/** `requirements` are the texts of pip's lists. A locked version replaces the range that it was chosen from. */
-export async function readRanges(project: Project, requirements: readonly string[]): Promise<Ranges> {
-  const pyproject = parseDocument('pyproject.toml', await project.read('pyproject.toml'));
-  const group = (ranges: readonly Range[]): Ranges => {
-    const groups = new Map<string, string[]>();
-    for (const [given, range] of ranges) {
-      const name = given.toLowerCase().replaceAll('_', '-');
-      groups.set(name, [...(groups.get(name) ?? []).slice(-9), range]);
-    }
-    return groups;
-  };
-  const declared = group([
+function inList([file, text]: [string, string]): Range[] {
+  if (file === 'Pipfile') return inTable(parseDocument(file, text), 'packages');
+  // This one is a program, so any of its strings may be a requirement.
+  if (file === 'setup.py')
+    return [...text.matchAll(/(["'])(.*?)\1/g)].flatMap(([, , line = '']) => inRequirement(line));
+  if (file !== 'pyproject.toml')
+    return text
+      .replace(/^install_requires *=/m, '')
+      .split('\n')
+      .flatMap(inRequirement);
+  const pyproject = parseDocument(file, text);
+  return [
     ...textsAt(pyproject, 'project.dependencies').flatMap(inRequirement),
-    ...inTable(pyproject, 'tool.poetry.dependencies'),
-    ...inTable(parseDocument('Pipfile', await project.read('Pipfile')), 'packages'),
-  ]);
-  const listed = group(requirements.flatMap((text) => text.split('\n')).flatMap(inRequirement));
-  return new Map([...declared, ...group(await readLocked(project)), ...listed]);
+    ...inTable(pyproject, 'tool.poetry.dependencies').filter(([name]) => name !== 'python'),
+  ];
+}
+
+function groupByName(ranges: readonly Range[]): Ranges {
+  const groups = new Map<string, string[]>();
+  for (const [given, range] of ranges) {
+    const name = given.toLowerCase().replaceAll('_', '-');
+    groups.set(name, [...(groups.get(name) ?? []).slice(-9), range]);
+  }
+  return groups;
+}
+
+/** `texts` are the lists by their names. A locked version replaces the range that it was chosen from. */
+export async function readRanges(project: Project, texts: ReadonlyMap<string, string>, lock = '') {
+  const declared = groupByName([...texts].flatMap(inList));
+  const locked = groupByName(await readLocked(project, lock));
+  return { names: [...declared.keys()], ranges: new Map([...declared, ...locked]) };
 }

@@ -2,7 +2,8 @@
 import type { Code } from '../facts/code';
 import type { Outline } from '../facts/folder';
 import { isPlain } from '../facts/project';
-import { MAX_LISTS, PACKAGE_LISTS, type PythonFacts } from '../facts/python';
+import type { PythonFacts } from '../facts/python';
+import { MAX_LISTS, mayInstall, type PackageList } from '../facts/pythonLists';
 import { recognize } from '../frameworks/frameworks';
 import { runsPython } from './commands';
 import type { Misfit } from './misfit';
@@ -12,8 +13,9 @@ import { choosePythonVersion, isHeldBelow } from './pythonVersion';
 import type { ImageVersion } from './versions';
 
 export interface Installation {
-  /** `project` is pip with the list in pyproject.toml, and `package` is pip with the app as a package. */
-  readonly tool: 'uv' | 'poetry' | 'pipenv' | 'requirements' | 'project' | 'package' | 'none';
+  readonly tool: PackageList['tool'] | 'none';
+  /** The list of packages. Empty: there is none. */
+  readonly file: string;
   /** The files that are enough for it, so that the next build keeps the packages. Absent: it needs the code. */
   readonly lists: readonly string[] | undefined;
 }
@@ -37,6 +39,10 @@ export interface PythonRecipe extends ImageVersion {
   /** The folders that hold an environment for the user's computer. */
   readonly environments: readonly string[];
   readonly hasList: boolean;
+  /** The files with further packages, which are not installed. */
+  readonly passedOver: readonly string[];
+  /** The app's framework, if nothing installs it. */
+  readonly missingPackage: string | undefined;
   /** Its package.json has a build script, which the image can't run. */
   readonly hasNodeBuild: boolean;
 }
@@ -52,7 +58,7 @@ const needsOldSetuptools = ({ ranges }: PythonFacts, { version, reason }: ImageV
 const loadsLibpq = ({ ranges }: PythonFacts): boolean =>
   ranges.has('psycopg') && !ranges.has('psycopg-binary') && !ranges.has('psycopg[binary]');
 
-function listRequirements({ requirements }: PythonFacts): string[] | undefined {
+function listRequirements(requirements: PackageList['texts']): string[] | undefined {
   const needsCode = ([file, text]: [string, string]): boolean =>
     !isPlain(file) || /^[ \t]*(?:-e|--editable|\.)|file:|\.whl\b/m.test(text);
   return requirements.size > MAX_LISTS || [...requirements].some(needsCode) ? undefined : [...requirements.keys()];
@@ -62,20 +68,29 @@ function listRequirements({ requirements }: PythonFacts): string[] | undefined {
 const isLicence = (name: string): boolean => /^(?:licen[cs]e|copying)/i.test(name) && isPlain(name);
 
 function chooseInstallation(names: ReadonlySet<string>, project: PythonFacts, version: string): Installation {
-  const { pyproject, pipfile } = project;
+  const { pyproject, pipfile, list } = project;
+  if (list === undefined) return { tool: 'none', file: '', lists: [] };
+  const { tool, file } = list;
   const hasLocalPackages = /[{,] ?(?:path|file|workspace) ?=|tool\.uv\.workspace|@ ?file:/.test(pyproject + pipfile);
-  const by = (tool: Installation['tool'], ...lists: string[]): Installation => ({
+  const from = (...lists: string[]): Installation => ({
     tool,
+    file,
     lists: hasLocalPackages ? undefined : lists.filter((name) => names.has(name)),
   });
-  if (names.has('uv.lock')) return by('uv', 'pyproject.toml', 'uv.lock', 'uv.toml');
-  if (names.has('requirements.txt')) return { tool: 'requirements', lists: listRequirements(project) };
-  if (names.has('poetry.lock') || pyproject.includes('[tool.poetry'))
-    return by('poetry', 'pyproject.toml', 'poetry.lock', 'poetry.toml', ...[...names].filter(isLicence));
-  if (names.has('Pipfile')) return by('pipenv', 'Pipfile', 'Pipfile.lock');
-  if (!/^\[project\]/m.test(pyproject)) return { tool: 'none', lists: [] };
+  if (tool === 'requirements') return { tool, file, lists: listRequirements(list.texts) };
+  if (tool === 'uv') return from(file, 'uv.lock', 'uv.toml');
+  if (tool === 'poetry') return from(file, 'poetry.lock', 'poetry.toml', ...[...names].filter(isLicence));
+  if (tool === 'pipenv') return from(file, 'Pipfile.lock');
   // Most apps are no package that pip could install. tomllib came with Python 3.11.
-  return minorOf(version) < 11 ? { tool: 'package', lists: undefined } : { tool: 'project', lists: ['pyproject.toml'] };
+  if (tool === 'project' && minorOf(version) >= 11) return { tool, file, lists: [file] };
+  return { tool: 'package', file, lists: undefined };
+}
+
+function findMissingPackage(python: PythonFacts, start: PythonStart, unlisted: readonly string[]): string | undefined {
+  const { list } = python;
+  const framework = start.framework?.name.toLowerCase() ?? python.framework;
+  if (framework === undefined || [...start.packages, ...unlisted].includes(framework)) return undefined;
+  return list !== undefined && mayInstall(list, framework) ? undefined : framework;
 }
 
 const startsNode = (web = ''): boolean => /^(?:node|npm|pnpm|yarn) /.test(web) && !runsPython(web);
@@ -90,7 +105,7 @@ export function choosePython(folder: Outline, code: Code): PythonRecipe | Misfit
   if (start === undefined) return hasPage(folder) ? undefined : { misfit: 'noPythonServer' };
   const { source } = python;
   const image = choosePythonVersion(python);
-  const hasList = PACKAGE_LISTS.includes(source);
+  const hasList = python.list !== undefined;
   const unlisted = hasList ? [] : recognize(code)('build').flatMap(({ value }) => value.packages ?? []);
   const installation = chooseInstallation(names, python, image.version);
   return {
@@ -106,6 +121,8 @@ export function choosePython(folder: Outline, code: Code): PythonRecipe | Misfit
     start,
     environments: python.environments,
     hasList,
+    passedOver: python.passedOver,
+    missingPackage: findMissingPackage(python, start, unlisted),
     hasNodeBuild: folder.node?.manifest.scripts['build'] !== undefined,
   };
 }

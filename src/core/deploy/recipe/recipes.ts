@@ -40,7 +40,7 @@ function findOtherApp({ names, paths }: Outline): Misfit | undefined {
 function chooseByLanguage(folder: Outline, code: Code): (Recipe | Misfit)[] {
   const node = chooseNode(folder, code);
   const python = choosePython(folder, code);
-  const isPython = PACKAGE_LISTS.some((name) => folder.names.has(name));
+  const isPython = folder.python?.list !== undefined || PACKAGE_LISTS.some((name) => folder.names.has(name));
   return [chooseGo(folder), ...(isPython ? [python, node] : [node, python])].filter((one) => one !== undefined);
 }
 

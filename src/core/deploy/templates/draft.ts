@@ -8,6 +8,8 @@ export interface Draft {
   /** The file by which the kind was recognized. */
   readonly source: string;
   readonly dockerfile: string;
+  /** For a language with several kinds of list: the one that is installed, if any, and a package that the app lacks. */
+  readonly packages?: { readonly list: string; readonly missing: string | undefined } | undefined;
   /** Lines for `.dockerignore`, beside those of every app. */
   readonly ignored: readonly string[];
   /** The file that is served or run as it is sent, without a build. */

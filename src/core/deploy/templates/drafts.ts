@@ -10,7 +10,7 @@ import { writeNodeServer, writeNodeSite } from './node';
 import { writePython } from './python';
 import { writeSite } from './site';
 
-export interface NewFiles extends Pick<Draft, 'kind' | 'source' | 'dockerfile'> {
+export interface NewFiles extends Pick<Draft, 'kind' | 'source' | 'dockerfile' | 'packages'> {
   /** Absent: the folder has one. */
   readonly dockerignore?: string;
   /** What the folder's own .dockerignore lets into the image, but should not. */
@@ -54,6 +54,7 @@ export const draftsOf = (folder: Folder): NewFiles[] =>
       return {
         kind: draft.kind,
         source: draft.source,
+        packages: draft.packages,
         dockerfile: `${draft.dockerfile}\n`,
         notes: [...draft.notes, isStatic(recipe) && serverFilesNote(folder)].filter((note) => note !== false),
         letIn: folder.letIn?.filter((name) => !isNeeded(name, draft)) ?? [],

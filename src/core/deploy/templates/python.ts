@@ -48,7 +48,7 @@ function install(app: Installed): string {
   if (tool === 'uv' || tool === 'poetry' || tool === 'pipenv') return installWith(tool, app);
   return lines`
     ${lists?.map((name) => `COPY ${name} ${path.posix.dirname(name)}/`) ?? COPY_CODE}
-    ${tool === 'requirements' && 'RUN with-tools pip install -r requirements.txt'}
+    ${tool === 'requirements' && `RUN with-tools pip install -r ${app.installation.file}`}
     ${tool === 'package' && 'RUN with-tools pip install .'}
     ${tool === 'project' && INSTALL_DEPENDENCIES}
     ${app.extras.length > 0 && `RUN pip install ${app.extras.join(' ')}`}
@@ -110,6 +110,8 @@ export function writePython(recipe: PythonRecipe): Draft {
       recipe.hasNodeBuild &&
         'The build script of `package.json` is not run. Run it first, and make sure that `.dockerignore` does not exclude its output.',
       !recipe.hasList && 'The folder has no `requirements.txt`. If the app imports more packages, add one first.',
+      ...recipe.passedOver.map((file) => `The packages that are only in \`${file}\` are not installed.`),
     ],
+    packages: { list: recipe.installation.file, missing: recipe.missingPackage },
   };
 }

@@ -60,3 +60,12 @@ export const planOf = async (t: TestContext, files: Files, situation?: Partial<S
   await planIn(await folderOf(t, { Dockerfile, ...files }), situation);
 
 export const WITH_ENV = { edits: new Map([['/own', { isChosen: true }]]) };
+
+export const FLASK: Files = { 'app.py': 'from flask import Flask\napp = Flask(__name__)\n' };
+
+/** The plan of a folder without a Dockerfile, with the one that it would write. */
+export async function draftPlanOf(t: TestContext, files: Files) {
+  const made = await planIn(await folderOf(t, files));
+  const draft = chosenLines(made.plan, 'dockerfile')[0]?.drafts[0];
+  return { ...made, dockerfile: draft?.dockerfile ?? '', notes: draft?.notes.join('\n') ?? '' };
+}

@@ -4,6 +4,8 @@ import type { FolderReader } from '../../../ports/programs';
 import { listFiles, readCode, type Code } from '../../facts/code';
 import { readFolder, readSubfolders, type Folder, type Subfolder } from '../../facts/folder';
 import { openProject } from '../../facts/project';
+import { readPython } from '../../facts/python';
+import { installsOnly, withPackagesOf } from '../../facts/pythonLists';
 import { placeOf, readContents, type Contents } from './contents';
 
 export interface Dockerfile {
@@ -80,7 +82,9 @@ export class ContextReader {
     return once(this.#dockerfiles, [folder, name], async () => {
       const text = await this.#folders.readText(folder, name);
       if (text === undefined) return undefined;
-      const code = await this.#readCode(folder, placeOf(name));
+      const whole = await this.#readCode(folder, placeOf(name));
+      const list = (await readPython(await openProject(this.#folders, folder)))?.list;
+      const code = list !== undefined && installsOnly(text, list) ? withPackagesOf(list, whole) : whole;
       return { name, text, contents: await readContents(this.#folders, folder, name, code) };
     });
   }
@@ -95,9 +99,8 @@ export class ContextReader {
   #readProject(folder: string) {
     return once(this.#projects, [folder], async () => {
       const project = await readFolder(this.#folders, folder);
-      const code = await once(this.#codes, [folder, ''], () => Promise.resolve(project.code));
       const subfolders = await readSubfolders(this.#folders, folder, project);
-      return { project, subfolders, contents: await readContents(this.#folders, folder, undefined, code) };
+      return { project, subfolders, contents: await readContents(this.#folders, folder, undefined, project.code) };
     });
   }
 }

@@ -163,11 +163,14 @@ function proposeDockerfile(app: App): Finding[] {
   const draft = chooseDraft(app);
   if (build === undefined || draft === undefined) return [];
   const drafts = [draft, ...build.drafts.filter((other) => other !== draft)] as const;
+  const source = inFolder(app, draft.source);
+  const { list = '', missing } = draft.packages ?? {};
   return [
+    ...(missing === undefined ? [] : [refuse(app, { kind: 'missingPackage', source, name: missing, list })]),
     propose(app, 'dockerfile', {
       step: { kind: 'dockerfile', folder: build.folder, drafts },
-      reason: { kind: 'dockerfile', language: draft.kind, hasIgnoreFile: draft.dockerignore !== undefined },
-      source: inFolder(app, draft.source),
+      reason: { kind: 'dockerfile', language: draft.kind, hasIgnoreFile: draft.dockerignore !== undefined, list },
+      source,
     }),
   ];
 }

@@ -41,7 +41,7 @@ export type Reason =
       isOnlyOffered: boolean;
       copiedFiles: readonly string[];
     }
-  | { kind: 'dockerfile'; language: string; hasIgnoreFile: boolean }
+  | { kind: 'dockerfile'; language: string; hasIgnoreFile: boolean; list: string }
   | {
       kind: 'store';
       store: Store;
@@ -119,6 +119,7 @@ export type Obstacle = { source: string } & (
   | { kind: 'tooManyApps'; file: string; limit: number }
   | { kind: 'replacesApp'; service: string; app: string }
   | { kind: 'noDockerfile'; place: string; explanation: string | undefined }
+  | { kind: 'missingPackage'; name: string; list: string }
   | { kind: 'phpFpm' }
   | { kind: 'ofFramework'; text: string }
   | { kind: 'otherPort'; name: string; app: string }

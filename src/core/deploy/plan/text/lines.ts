@@ -110,8 +110,8 @@ function describeProcess({ type, count, command, stopSeconds, doubt, replacement
 
 const LINES: Wording<Reason> = {
   app: describeApp,
-  dockerfile: ({ language, hasIgnoreFile }) =>
-    `Write ${hasIgnoreFile ? 'a Dockerfile and a .dockerignore' : 'a Dockerfile'} for ${language}`,
+  dockerfile: ({ language, hasIgnoreFile, list }) =>
+    `Write ${hasIgnoreFile ? 'a Dockerfile and a .dockerignore' : 'a Dockerfile'} for ${language}${list && `, from the packages in ${list}`}`,
   store: describeStore,
   folder: describeFolder,
   process: describeProcess,

@@ -11,6 +11,8 @@ const OBSTACLES: Wording<Obstacle> = {
     `The service ${service} would replace the app ${app}. Choose another name for this app.`,
   noDockerfile: ({ place, explanation = 'No app was found in it.' }) =>
     `${place || 'The folder'} has no Dockerfile, and none can be written for it. ${explanation}`,
+  missingPackage: ({ name, list }) =>
+    `The app imports ${name}, which is not among the packages that the Dockerfile installs. Add it to ${list || 'a new requirements.txt'}.`,
   phpFpm: () => 'The image runs PHP-FPM, but the routers speak only HTTP. Use an image with a web server.',
   ofFramework: ({ text }) => text,
   otherPort: ({ name, app }) =>

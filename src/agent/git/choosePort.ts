@@ -17,7 +17,7 @@ export function choosePort(
   { named, kept }: OfService,
   warn: (text: string) => void,
 ): number | undefined {
-  if (kept !== undefined && port !== undefined && kept !== port)
+  if (named === undefined && kept !== undefined && port !== undefined && kept !== port)
     warn(
       `The app keeps the port ${kept} of its plan, but the Dockerfile has ${port}. If the app has moved to that, run Deploy This Folder in VS Code.`,
     );

@@ -1,7 +1,10 @@
 /** What a push builds of its commit: the same folder, Dockerfile and stage as the release that runs. */
 import path from 'node:path';
 import { folderReader } from '../../adapters/folder/folderReader';
-import { canBuild, hashDockerfile, hasFolder, readDockerfile } from '../../core/deploy/source/origin';
+import { findDesiredBuild } from '../../core/deploy/merge/forPush';
+import { readFacts } from '../../core/deploy/plan/readFacts';
+import { canBuild, hashDockerfile, hasFolder, isRoot, readDockerfile } from '../../core/deploy/source/origin';
+import type { KeptPlan } from '../../core/model/keptPlan';
 import { asPlace, describeOrigin, seenFrom, type Origin } from '../../core/model/origin';
 import { AgentError } from '../errors';
 import { runProgram } from '../system/program';
@@ -32,8 +35,11 @@ const AT_ROOT: Origin = { place: '', dockerfile: 'Dockerfile' };
 /** With `git subtree push`, the app's folder is the whole commit. The same is seen if that folder was renamed, or never committed. */
 async function isOnlyFolder({ repository, commit, files, followsPush }: Commit, origin: Origin, place: string) {
   const text = await readDockerfile(folderReader, files, { ...origin, place: '' });
-  const isSameApp = origin.hash === undefined || followsPush || origin.hash === hashDockerfile(text ?? '');
-  if (text === undefined || !isSameApp || isShallowPush() || place.startsWith('../')) return false;
+  if (text === undefined || isShallowPush() || place.startsWith('../')) return false;
+  const hash = hashDockerfile(text);
+  const isKnown = origin.hash === undefined || origin.hash === hash || followsPush;
+  const mayBeRoot = origin.root === undefined || isRoot(origin.root, hash, await folderReader.list(files, '.'));
+  if (!isKnown && mayBeRoot) return false;
   const log = ['git', `--git-dir=${repository}`, '--literal-pathspecs', 'rev-list', '-1', commit, '--', place];
   let wasThere = false;
   return (await runProgram(log, { onLine: () => void (wasThere = true) })) === 0 && !wasThere;
@@ -58,11 +64,23 @@ export async function findBuild(pushed: Commit, origin: Origin = AT_ROOT): Promi
   const sent = !isWhole && place.startsWith(context) ? context : place;
   const top = isWhole ? asPlace(path.posix.relative(`/${origin.place}`, '/')) : (origin.top ?? '');
   const hash = hashDockerfile(text);
+  // The next push of only this folder may have another Dockerfile.
+  const root = origin.root ?? (isWhole ? { names: [] } : undefined);
   return {
     folder: path.join(files, sent),
     name: place.slice(sent.length) + build.dockerfile,
     text,
     top: (await hasFolder(folderReader, files, top)) ? path.join(files, top) : undefined,
-    origin: { ...origin, hash, isWritten: origin.hash === hash && origin.isWritten },
+    origin: { ...origin, hash, root, isWritten: origin.hash === hash && origin.isWritten },
   };
+}
+
+/** For an app that runs an image of its Compose file: what the commit builds in its place. @throws AgentError invalidInput */
+export async function findSuccessorOfImage(files: string, plan: KeptPlan, app: string): Promise<Origin> {
+  const build = findDesiredBuild(await readFacts(folderReader, files), plan, app);
+  if (build !== undefined) return { top: '', place: build.place, dockerfile: build.dockerfile, stage: build.stage };
+  throw new AgentError(
+    'invalidInput',
+    'The app runs an image that its Compose file names, so a push has nothing to build. Run Deploy This Folder in VS Code.',
+  );
 }

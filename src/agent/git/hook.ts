@@ -18,7 +18,7 @@ import { isShallowPush, readHistory, readPushOptions } from './history';
 import { APP_VARIABLE } from './session';
 import { HOST_KEY_FILE, KEY_VARIABLE } from './sshd';
 import { choosePort } from './choosePort';
-import { findBuild } from './findBuild';
+import { findBuild, findSuccessorOfImage } from './findBuild';
 import { compareWithFiles, describeOffer } from './printPlan';
 import { withStage } from '../../core/deploy/dockerfile/stages';
 import { currentBuild, plannedApp } from '../../core/model/keptPlan';
@@ -49,7 +49,8 @@ async function readCommit(app: string, warn: (text: string) => void): Promise<st
 interface PackOptions {
   readonly freeBytes: number;
   readonly warn: (text: string) => void;
-  readonly origin?: Origin | undefined;
+  /** What the app is built from. It gets the folder in which the commit is checked out. */
+  readonly findOrigin?: (files: string) => Promise<Origin | undefined>;
   readonly followsPush?: boolean;
 }
 
@@ -59,7 +60,7 @@ export async function packCommit(repository: string, commit: string, options: Pa
   const submodules = await checkOut(repository, commit, files, freeBytes);
   const { folder, name, text, top, origin } = await findBuild(
     { repository, commit, files, followsPush },
-    options.origin,
+    await options.findOrigin?.(files),
   );
   const place = path.relative(files, folder);
   const folders = name === 'Dockerfile' ? folderReader : folderReader.withDockerfile(name);
@@ -100,16 +101,17 @@ export async function deployCommit(
   const history = await readHistory(repository, commit, expected);
   const planned = plannedApp(plan, request.app);
   const build = currentBuild(planned, running?.origin);
-  if (planned !== undefined && build === undefined)
-    throw new AgentError(
-      'invalidInput',
-      'The app runs an image that its Compose file names, so a push has nothing to build. Run Deploy This Folder in VS Code.',
-    );
-  const options = { ...(await readDisk(repository)), warn, origin: build, followsPush: history.ancestors.length > 0 };
+  // Version 0.5.0 pushed to the app of an image without recording an origin.
+  const isImage = planned !== undefined && build === undefined && expected.length === 0;
+  const findOrigin = async (files: string) =>
+    plan !== undefined && isImage ? await findSuccessorOfImage(files, plan, request.app) : build;
+  const options = { ...(await readDisk(repository)), warn, findOrigin, followsPush: history.ancestors.length > 0 };
   const prepared = await packCommit(repository, commit, options);
   const { packed, publicValues, appJson, stickyLibrary, uploads, schemaHash, origin, top } = prepared;
-  const inFiles = plan && running && (await compareWithFiles(top, request.app, plan, running));
-  const port = choosePort(prepared, inFiles?.port ?? { kept: build?.port && (running?.port ?? build.port) }, warn);
+  const inFiles =
+    plan && running && (await compareWithFiles(top, request.app, plan, isImage ? { ...running, origin } : running));
+  const kept = build?.port && (running?.port ?? build.port);
+  const port = choosePort(prepared, { named: inFiles?.port, kept }, warn);
   const deploy = { source: commit.slice(0, 7), port, publicValues, appJson, uploads, schemaHash, origin };
   if (unreleased !== undefined) {
     const found = { ...unreleased, isReleased: false, settings: { ...DEFAULT_SETTINGS, ...unreleased.settings } };

@@ -2,7 +2,7 @@ import { folderReader } from '../../adapters/folder/folderReader';
 import { makePlan } from '../../core/deploy/plan/makePlan';
 import { readFacts } from '../../core/deploy/plan/readFacts';
 import type { ExistingApp, Note } from '../../core/deploy/plan/plan';
-import { listEdited } from '../../core/deploy/merge/laterEdits';
+import { listEdited } from '../../core/deploy/merge/forPush';
 import { joinNames } from '../../core/model/format';
 import { DEFAULT_SETTINGS } from '../../core/model/appSettings';
 import { chosenDockerfile, currentBuild, plannedApp, type KeptPlan } from '../../core/model/keptPlan';
@@ -47,13 +47,16 @@ export async function compareWithFiles(
     return listEdited({ ...facts, top: undefined }, kept, app, { ...running, settings });
   };
   // It is only advice, so it must not fail the push.
-  const { titles = [], port } = (top === undefined ? undefined : await compare(top).catch(reportIfUnexpected)) ?? {};
+  const edited = top === undefined ? undefined : await compare(top).catch(reportIfUnexpected);
+  const { titles = [], port, isRemoved = false } = edited ?? {};
   const advice = 'Run Deploy This Folder in VS Code for that.';
-  const omissions = [
-    ...(others.length === 0 ? [] : [`This push has not deployed ${joinNames(others)} of the same folder. ${advice}`]),
-    ...(titles.length === 0
-      ? []
-      : [`The files and ${app} differ in ${joinNames(titles, Infinity)}, which a push does not change. ${advice}`]),
-  ];
+  const omissions: string[] = [];
+  if (others.length > 0)
+    omissions.push(`This push has not deployed ${joinNames(others)} of the same folder. ${advice}`);
+  if (titles.length > 0)
+    omissions.push(
+      `The files and ${app} differ in ${joinNames(titles, Infinity)}, which a push does not change. ${advice}`,
+    );
+  if (isRemoved) omissions.push(`The files no longer have the service of ${app}, so it keeps its values and commands.`);
   return { omissions, port };
 }

@@ -17,7 +17,19 @@ export interface Origin {
   readonly hash?: string | undefined;
   /** A plan has written that text. */
   readonly isWritten?: boolean | undefined;
+  /** For an app in a subfolder. Absent in the releases of version 0.6.0. */
+  readonly root?: RootSigns | undefined;
 }
+
+/** What tells the root of a repository from an app's folder, when a push has only one of them. */
+export interface RootSigns {
+  /** The hash of the root's own Dockerfile. */
+  readonly hash?: string | undefined;
+  /** Some names that only the root has. */
+  readonly names: string[];
+}
+
+export const MAX_ROOT_NAMES = 20;
 
 export function asPlace(relative: string): string {
   const place = path.posix.join(relative, './');

@@ -2,6 +2,7 @@
 import * as v from 'valibot';
 import { AppName, integer, Nothing, OfApp, text } from '../schemas';
 import { STOP_SECONDS } from '../../core/model/keptPlan';
+import { MAX_ROOT_NAMES } from '../../core/model/origin';
 import type { Calls } from '../declaration';
 
 /** The first agent that keeps plans, and that runs a release command only when it is due. */
@@ -25,6 +26,12 @@ export const OriginSchema = v.object({
   context: v.optional(Path),
   hash: v.optional(text(100)),
   isWritten: v.optional(v.boolean()),
+  root: v.optional(
+    v.object({
+      hash: v.optional(text(100)),
+      names: v.pipe(v.array(v.pipe(v.string(), v.maxLength(255))), v.maxLength(MAX_ROOT_NAMES)),
+    }),
+  ),
 });
 
 export const PlannedAppSchema = v.object({

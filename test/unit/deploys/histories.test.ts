@@ -1,6 +1,6 @@
 /**
  * Seeded histories of edits, deploys, pushes and rollbacks on several computers. After each step, the apps must be what the user has
- * agreed to. DEIS_HISTORIES=500 tries more of them.
+ * agreed to. DEIS_HISTORIES=500 tries more of them, and DEIS_FIRST_SEED=2001 others.
  */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
@@ -10,6 +10,9 @@ import { MemoryCluster } from './memoryCluster';
 import { APPS, PARTS, Project, type Part } from './project';
 
 const HISTORIES = Number(process.env['DEIS_HISTORIES'] ?? 12);
+const FIRST_SEED = Number(process.env['DEIS_FIRST_SEED'] ?? 1);
+/** These push a service that was renamed. */
+const RARE_SEEDS = [1003, 1015, 1021];
 const STEPS = 16;
 
 interface Step {
@@ -237,7 +240,8 @@ type Looks = Record<Part, NonNullable<ReturnType<MemoryCluster['running']>> & { 
 const onPosix = { skip: process.platform === 'win32' && 'needs a POSIX system' };
 
 describe('A history of deploys changes only what the user was shown', onPosix, () => {
-  for (let seed = 1; seed <= HISTORIES; seed++)
+  const seeds = Array.from({ length: HISTORIES }, (_, index) => FIRST_SEED + index);
+  for (const seed of new Set([...seeds, ...RARE_SEEDS]))
     it(`with seed ${seed}`, async (t) => {
       const history = new History(t, await MemoryCluster.start(t), createRandom(seed));
       await history.begin();

@@ -5,7 +5,7 @@ import { type KeptPlan, type PlannedApp, plannedApp } from '../../model/keptPlan
 import { describeOrigin } from '../../model/origin';
 import type { AppChanges } from '../../ports/apps';
 import type { Note } from '../frameworks/framework';
-import { buildOf, copiesOf, hashOf, keyOf, type Copy, type Provenance } from './copies';
+import { copiesOf, hashOf, keyOf, type Copy, type Provenance } from './copies';
 import { BUILD_KEY, findDifferences, findOtherBuild, hashOfBuild, type Difference, type Running } from './differences';
 import { hashesOf, listNotes, MAX_SHOWN, planOfFiles, toKeptPlan, withShown } from './keptPlan';
 import { chosenLines, type ExistingApp, type Line, type Plan } from '../plan/plan';
@@ -73,7 +73,7 @@ function readSources(facts: Facts, { app, renamed, parts }: KeptPlan, owner: str
   return new Map(found?.variables.flatMap(({ name, value, source }) => (value ? [[name, source] as const] : [])));
 }
 
-const listCopies = (ofFiles: Plan, app: string, sources: Comparison['sources']): Copy[] =>
+export const listCopies = (ofFiles: Plan, app: string, sources: Comparison['sources']): Copy[] =>
   ofFiles.lines.flatMap((line) => (line.app === app ? copiesOf(line, (name) => sources.get(name)) : []));
 
 /** Only the cluster knows whether the name of a service is free. An app that has not got that name stays with its own. */
@@ -259,23 +259,5 @@ export async function reviewEdits(state: FolderState, lookups: Lookups): Promise
       build?.isLost === true ? `${app} is built from ${describeOrigin(build.old)}, which this folder lacks.` : [],
     ),
     conclude,
-  };
-}
-
-/** For `git push`, which applies no edit: what differs, except for what the user has decided to keep. */
-export function listEdited(facts: Facts, kept: KeptPlan, app: string, running: Running) {
-  const ofFiles = planOfFiles(facts, kept);
-  const line = chosenLines(ofFiles, 'app').find((each) => each.app === app);
-  if (line === undefined) return { titles: [], port: undefined };
-  const planned = plannedApp(kept, app);
-  const edited = findDifferences(app, listCopies(ofFiles, app, new Map()), planned, running, (text) => text).filter(
-    ({ verdict, provenance }) => verdict === 'offer' || (verdict !== 'same' && !provenance.isKept),
-  );
-  const other = findOtherBuild(buildOf(facts, line), facts.top, planned, running.origin);
-  const isCommandEdited = edited.some(({ kind, name }) => kind === 'command' && name === 'web');
-  return {
-    titles: [...(other === undefined || other.isDeclined ? [] : ['the build']), ...edited.map(titleOf)],
-    /** The port follows the files, unless the build or the command that opens it stays as it was. */
-    port: other === undefined && !isCommandEdited ? { named: line.port } : undefined,
   };
 }

@@ -2,7 +2,7 @@
 import { plannedApp, type KeptPlan } from '../../model/keptPlan';
 import { buildOf } from './copies';
 import { makePlan } from '../plan/makePlan';
-import type { Line, Situation } from '../plan/plan';
+import type { Line } from '../plan/plan';
 import type { Facts } from '../plan/readFacts';
 import { appNameOf } from '../plan/rules/apps';
 
@@ -19,7 +19,7 @@ const keyOfLine = (id: string): string | undefined => /^(.+)\/app$/.exec(id)?.[1
 export function findRenames(
   facts: Facts,
   kept: KeptPlan | undefined,
-  { existing }: Pick<Situation, 'existing'>,
+  { existing }: { readonly existing: Pick<ReadonlySet<string>, 'has'> },
 ): Renames {
   if (kept === undefined) return { renamed: {} };
   const renamed = { ...kept.renamed };

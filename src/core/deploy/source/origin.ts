@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import path from 'node:path';
 import type { PlannedApp } from '../../model/keptPlan';
-import { describeOrigin, seenFrom, type Origin } from '../../model/origin';
+import { describeOrigin, MAX_ROOT_NAMES, seenFrom, type Origin, type RootSigns } from '../../model/origin';
 import type { DeploySource } from '../../ports/apps';
 import type { FolderReader } from '../../ports/programs';
 import { hasStage } from '../dockerfile/stages';
@@ -46,6 +46,29 @@ export const originOf = async (
   isChosen: dockerfile !== undefined && dockerfile !== 'Dockerfile',
 });
 
+/** Undefined unless `folder` is below the root of a repository. */
+async function readRootSigns(
+  folders: FolderReader,
+  folder: string,
+  dockerfile: string,
+): Promise<RootSigns | undefined> {
+  const place = await folders.placeInRepository(folder);
+  if (place === undefined || place === '') return undefined;
+  const root = path.resolve(folder, path.posix.relative(`/${place}`, '/'));
+  const own = await folders.list(folder, '.');
+  const isSign = (name: string): boolean =>
+    !name.startsWith('.') && !own.includes(name) && !place.startsWith(`${name}/`);
+  const names = (await folders.list(root, '.')).filter(isSign).slice(0, MAX_ROOT_NAMES);
+  const text = await folders.readText(root, dockerfile);
+  return { hash: text && hashDockerfile(text), names };
+}
+
+/** For a folder with these names and this hash of its Dockerfile. Git ignores some names of the root, so half of them are enough. */
+export function isRoot(signs: RootSigns, hash: string, names: readonly string[]): boolean {
+  const found = signs.names.filter((name) => names.includes(name));
+  return signs.hash === hash || (found.length > 0 && 2 * found.length >= signs.names.length);
+}
+
 /** Adds what a push needs to build `source` in the same way. `before` is the origin of the release that runs. */
 export async function completeOrigin(
   folders: FolderReader,
@@ -58,6 +81,8 @@ export async function completeOrigin(
     ...origin,
     context: context === undefined ? undefined : await folders.placeInRepository(context),
     hash,
+    // The deploy itself needs nothing of the root.
+    root: await readRootSigns(folders, folder, dockerfile).catch(() => undefined),
     isWritten:
       origin.hash === undefined && origin.isWritten === true ? true : before?.hash === hash && before.isWritten,
   };

@@ -1,0 +1,100 @@
+/** Pushes of an app that the window has deployed before. */
+import assert from 'node:assert/strict';
+import { describe, it, type TestContext } from 'node:test';
+import { answering, Computer, textOf, type Files } from './computer';
+import { MemoryCluster } from './memoryCluster';
+
+const dockerfileOf = (name: string): string => `# ${name}\nFROM base\nCOPY . .\nEXPOSE 80\nCMD ["serve"]\n`;
+const compose = (...services: string[]): Files => ({ 'compose.yaml': ['services:', ...services].join('\n  ') });
+
+async function deployed(t: TestContext, files: Files, folder = '') {
+  const cluster = await MemoryCluster.start(t);
+  const computer = new Computer(t, cluster, files);
+  assert.match(textOf(await computer.deploy(folder, answering('Deploy'))), /is running/);
+  return { cluster, computer };
+}
+
+describe("A push keeps the app's port", () => {
+  for (const ignored of ['.env', 'compose.yaml'])
+    it(`if git ignores the ${ignored} that names it`, async (t) => {
+      const { cluster, computer } = await deployed(t, {
+        Dockerfile: 'FROM base\nCMD ["serve"]',
+        '.gitignore': ignored,
+        '.env': 'APP_PORT=3000',
+        ...compose('web: { build: ., ports: ["${APP_PORT}:${APP_PORT}"] }'),
+      });
+
+      assert.match(textOf(await computer.push('shop')), /Released/);
+
+      assert.equal(cluster.running('shop')?.env['PORT'], '3000');
+    });
+});
+
+describe('A push of a new repository, for an app in a subfolder,', () => {
+  const ADMIN = { 'admin/Dockerfile': dockerfileOf('admin'), 'admin/code': 'admin' };
+  const SITE = { Dockerfile: dockerfileOf('site'), code: 'site', 'site.js': '' };
+
+  for (const [title, root] of Object.entries({ 'has no app': {}, 'has another app': SITE }))
+    it(`builds that subfolder after each edit of its Dockerfile, if the root ${title}`, async (t) => {
+      const { cluster, computer } = await deployed(t, { ...root, ...ADMIN }, 'admin');
+      for (const edit of ['second', 'third']) {
+        computer.write({ 'admin/Dockerfile': dockerfileOf(edit) });
+
+        await computer.push('admin', 'admin');
+
+        assert.equal(cluster.running('admin')?.dockerfile, edit);
+      }
+    });
+
+  it("never builds the root's app in its place, even after an edit of that Dockerfile", async (t) => {
+    const { computer } = await deployed(t, { ...SITE, ...ADMIN }, 'admin');
+    computer.checkOut({ ...SITE, Dockerfile: dockerfileOf('edited') });
+
+    assert.match(textOf(await computer.push('admin'), 'error'), /which the commit lacks/);
+  });
+});
+
+describe('A push of an app that began as an image of a Compose file', () => {
+  const cases = {
+    'its service now builds': {
+      ...compose('web: { build: server, ports: [80] }'),
+      'server/Dockerfile': dockerfileOf('own'),
+    },
+    'its image is made from': { ...compose('web: { image: team/shop, ports: [80] }'), Dockerfile: dockerfileOf('own') },
+    'has replaced the Compose file': { Dockerfile: dockerfileOf('own') },
+  };
+  for (const [title, files] of Object.entries(cases))
+    it(`builds the Dockerfile that ${title}`, async (t) => {
+      const { cluster, computer } = await deployed(t, compose('web: { image: team/shop, ports: [80] }'));
+      computer.checkOut(files);
+
+      await computer.push('shop');
+
+      assert.equal(cluster.running('shop')?.dockerfile, 'own');
+    });
+});
+
+describe('A push of a service', () => {
+  const WEB = 'web: { build: ., ports: [80] }';
+  const api = (name: string, prices: string): string =>
+    `${name}: { build: api, expose: [80], environment: { PRICES: ${prices} } }`;
+  const FILES = {
+    Dockerfile: dockerfileOf('site'),
+    'api/Dockerfile': dockerfileOf('api'),
+    ...compose(WEB, api('api', 'euros')),
+  };
+
+  it('that was renamed names its changed value', async (t) => {
+    const { computer } = await deployed(t, FILES);
+    computer.write(compose(WEB, api('backend', 'cents')));
+
+    assert.match(textOf(await computer.push('shop-api')), /differ in PRICES/);
+  });
+
+  it('that was removed says so', async (t) => {
+    const { computer } = await deployed(t, FILES);
+    computer.write(compose(WEB));
+
+    assert.match(textOf(await computer.push('shop-api')), /no longer have the service of shop-api/);
+  });
+});

@@ -46,6 +46,8 @@ describe('The commands for databases', () => {
 
   const core = {
     databases: {
+      setUrlScheme: async (_id: string, app: string, scheme: string) =>
+        void done.push({ setUrlScheme: { app, scheme } }),
       plan: async (_id: string, _app: string, _signal: unknown, names: string[] = []) => ({
         ...plan,
         further: names.map((name) => ({ app: `shop.${name}`, existing: undefined, hasOwnValue: false })),
@@ -96,7 +98,7 @@ describe('The commands for databases', () => {
 
   it("A deploy's plan adds the databases of a Rails app that it still lacks", async () => {
     const names = ['cache', 'queue'];
-    const found = { core: core as unknown as Operator, cluster, app: 'shop' };
+    const found = { core: core as unknown as Operator, cluster, app: 'shop', mayErase: async () => true };
     assert.equal(await addPlannedDatabases(found, { names, hasVector: false }), true);
     plan = { ...NEW, existing: 'attached' };
     assert.equal(await addPlannedDatabases(found, { names, hasVector: true }), true);

@@ -113,7 +113,7 @@ describe('The commands for shared folders', () => {
     stub(choosing('Use the Bucket and Key of the Backups', 'Use the Bucket and Key of the Backups'));
     const { shown } = stub(answerBoxes('/app/media', 'OK', 'OK'));
     await run('add');
-    await addPlannedFolder({ core, cluster, app: 'shop' }, '/app/uploads', true);
+    await addPlannedFolder({ core, cluster, app: 'shop', mayErase: async () => true }, '/app/uploads', true);
     const result = JSON.stringify(await run('add', { path: '/a', useBackupKey: true }));
     for (const text of [shown[1]?.text, shown[2]?.text, result]) assert.match(text ?? '', /unique name/);
     cluster = clusterOn('local');
@@ -121,7 +121,7 @@ describe('The commands for shared folders', () => {
   });
 
   it("The folder of a deploy's plan needs no bucket on this computer, and a program never gets existing files", async () => {
-    const found = { core, cluster: clusterOn('local'), app: 'shop' };
+    const found = { core, cluster: clusterOn('local'), app: 'shop', mayErase: async () => true };
     assert.equal(await addPlannedFolder(found, '/app/uploads', true), true);
     existing = 'The volume';
     await assert.rejects(addPlannedFolder(found, '/app/uploads', false), /already has files/);

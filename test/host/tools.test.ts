@@ -73,6 +73,7 @@ describe('The tools for coding agents on a cluster', () => {
     apps: {
       list: async () => [{ id: 'shop' }],
       rulesOf: () => rules,
+      findDiskLoss: async () => undefined,
       readDetails: async () => ({ releases: [{ version: 3, createdAt: Date.parse('2026-01-02') }] }),
       searchLogs: async (_id: string, _app: string, { text }: { text: string }) => ({
         missingNodes: ['prod-2'],

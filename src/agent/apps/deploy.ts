@@ -11,10 +11,12 @@ import { forAllAgents } from './healthOfRelease';
 import { readPlannedApp } from './keptPlans';
 import { warnOfTypes, withRelease } from './releases';
 
-interface PushedCommit {
-  readonly commit: string;
+interface Push {
+  readonly commit?: string;
   /** Runs once the app is locked, so that no other push can come between. Throws to refuse the push. */
-  readonly check: (app: AppRecord) => void;
+  readonly check?: (app: AppRecord) => void;
+  /** Runs when the build has passed. */
+  readonly beforeRelease: () => Promise<void>;
 }
 
 interface Deployed extends Pick<Input<'deployArchive'>, 'source' | 'counts' | 'uploads'> {
@@ -50,13 +52,14 @@ export async function deploy(
   agent: Agent,
   stream: Stream,
   input: BuildInput,
-  push?: PushedCommit,
+  push?: Push,
 ): Promise<Result<'deployArchive'>> {
   let app: AppRecord | undefined;
   const released = await changeApp(agent, stream, { ...input, what: 'deploy' }, async (change) => {
-    push?.check(change.old);
+    push?.check?.(change.old);
     const planned = await readPlannedApp(input.app);
     const built = await buildRelease(agent, stream, input, change, planned);
+    await push?.beforeRelease();
     const data = forAllAgents(agent, stream, built.data);
     const source = input.source ?? ('image' in input ? input.image : undefined);
     const old = { ...change.old, base: built.base };

@@ -1,7 +1,7 @@
 /** All that the git user may ask of the agent, and the agent's answers. */
 import * as v from 'valibot';
 import { describeBadAnswer, describeRotation, isGoodAnswer, rotationOf } from '../../core/deploy/deployNotes';
-import { describeLoss, isAboutData, withoutDismissed, type AppWarning } from '../../core/model/checks';
+import { unchecked, withoutDismissed } from '../../core/model/checks';
 import { internalAddress } from '../../core/model/names';
 import { Settings, STREAMS } from '../../protocol';
 import { AppName } from '../../protocol/schemas';
@@ -23,6 +23,8 @@ import { keyOf, Provenance } from '../../core/deploy/merge/copies';
 import { plannedApp } from '../../core/model/keptPlan';
 import { findPlan, otherAppsOf } from '../apps/keptPlans';
 import { fallBackTo } from '../system/unexpected';
+import { lossOf } from '../../core/model/diskLoss';
+import { warningsOf } from '../checks/warnings';
 
 /**
  * Each push goes into an empty repository, so git itself never refuses a stale branch. Returns the warning for such a push.
@@ -164,14 +166,21 @@ export async function handlePush(
       warn();
     },
   };
-  const look = async (moment: 'beforeDeploy' | 'afterDeploy'): Promise<AppWarning[]> =>
-    withoutDismissed(await checkApp(agent, { app, moment }).catch(fallBackTo([])));
-  const data = (await look('beforeDeploy')).filter(isAboutData);
-  if (data.length > 0) stream.send({ event: 'warning', text: describeLoss(data) });
+  const beforeRelease = async (): Promise<void> => {
+    const failed = [...warningsOf(old), unchecked('the cluster did not answer')];
+    const loss = lossOf(
+      app,
+      'deploy',
+      await checkApp(agent, { app, moment: 'beforeDeploy' }).catch(fallBackTo(failed)),
+    );
+    if (loss !== undefined) stream.send({ event: 'warning', text: loss.text });
+  };
   const named = { ...stream, by: `git key ${key.comment || fingerprint}` };
-  const { version } = await deployArchive(agent, named, { app, ...deploy }, push).catch((error: unknown) => {
-    throw withAdvice(error, state, old);
-  });
+  const { version } = await deployArchive(agent, named, { app, ...deploy }, { ...push, beforeRelease }).catch(
+    (error: unknown) => {
+      throw withAdvice(error, state, old);
+    },
+  );
   // The build has scrolled the first warning out of sight.
   warn();
   // The app is released: nothing may reject the push now.
@@ -180,7 +189,10 @@ export async function handlePush(
   const rotation =
     'web' in old.scale ? undefined : rotationOf(processes, settingsOf(old).stickySessions, stickyLibrary);
   if (rotation !== undefined) stream.send({ event: 'output', text: describeRotation(rotation) });
-  const check = async (): Promise<string[]> => (await look('afterDeploy')).map(({ text }) => `Warning: ${text}`);
+  const check = async (): Promise<string[]> => {
+    const found = await checkApp(agent, { app, moment: 'afterDeploy' }).catch(fallBackTo([]));
+    return withoutDismissed(found).map(({ text }) => `Warning: ${text}`);
+  };
   if (processes === 0) return { lines: [...describeRelease(current, app, version), ...(await check())] };
   stream.send({ event: 'step', step: 'route', text: 'Waiting for the first answer' });
   const visit = await waitForVisit(agent, app);

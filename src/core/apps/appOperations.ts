@@ -18,6 +18,8 @@ import { createHttpsOperations, type HttpsOperations } from '../https/httpsOpera
 import type { JobResult } from '../model/jobs';
 import type { ReleaseOptions } from '../model/releaseCommands';
 import type { LogFilter, FoundLines } from '../model/traffic';
+import type { DiskLoss, ProcessChange } from '../model/diskLoss';
+import { findDiskLoss, guardData } from '../operations/dataGuard';
 
 /** These errors are answers from the platform, so there is no need to look for an underlying cause. */
 const ANSWERS: readonly ErrorCode[] = ['notFound', 'loginRejected', 'invalidInput', 'locked'];
@@ -46,6 +48,8 @@ export interface AppOperations extends Disposable {
   ): Promise<ConfigComparison>;
   readLogs(clusterId: string, app: string, lines: number, signal: AbortSignal): Promise<string>;
   searchLogs(clusterId: string, app: string, filter: LogFilter, context: OperationContext): Promise<FoundLines>;
+  /** What the change would erase on the processes' own disks. The change itself looks again, and calls its context's `mayErase`. */
+  findDiskLoss(id: string, app: string, change: ProcessChange, signal: AbortSignal): Promise<DiskLoss | undefined>;
   /** Copies the databases and uploads on the processes' own disks to a new folder in `into`. */
   saveData(clusterId: string, app: string, into: string, context: OperationContext): Promise<SavedData>;
   /** Returns a function that streams the log. Call that function again each time it resolves. */
@@ -117,6 +121,9 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
     return await (apps.whenReady?.(run, () => ask(apps, run)) ?? ask(apps, run));
   }
   const list: AppOperations['list'] = (id, signal) => read(id, signal, (apps, run) => apps.list(run));
+
+  const guard = async (id: string, app: string, context: OperationContext, what?: ProcessChange): Promise<void> =>
+    await guardData(await runner.open(id, context.signal), app, context, what);
 
   /** A platform may answer for a missing app as for a missing domain or release of it. */
   const explain =
@@ -193,6 +200,8 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
     searchLogs: (id, app, filter, context) =>
       runner.use(id, 'traffic', context, (traffic, run) => traffic.searchLogs(run, app, filter)),
 
+    findDiskLoss: async (id, app, what, signal) => await findDiskLoss(await runner.open(id, signal), app, what),
+
     saveData: (id, app, into, context) =>
       runner.use(id, 'checks', context, (checks, run) =>
         saveData({ app, into, report: (text) => run.report(text) }, (receiver) => checks.readData(run, app, receiver)),
@@ -219,16 +228,19 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
           refuse(`The number of ${type} processes must be a whole number from 0 to ${MAX_PROCESSES}.`);
       }
       const title = `Scale ${app} to ${entries.map(([type, number]) => `${number} ${type}`).join(', ')}`;
+      await guard(id, app, context, { kind: 'scale', processes });
       await change(id, app, title, context, appsOn(id).scale(app, processes));
     },
 
     async setConfig(id, app, values, context, options) {
       if (Object.keys(values).length === 0) refuse('There are no values to set.');
+      await guard(id, app, context, { kind: 'values', values });
       return await change(id, app, `Configure ${app}`, context, appsOn(id).setConfig(app, values, options));
     },
 
     async setSettings(id, app, changes, context) {
       refuse(settingsProblem(changes));
+      await guard(id, app, context, { kind: 'settings', settings: changes });
       await change(id, app, `Change the settings of ${app}`, context, settingsOn(id).set(app, changes));
     },
 
@@ -248,8 +260,10 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
     removeDomain: (id, app, domain, context) =>
       change(id, app, `Remove ${domain} from ${app}`, context, appsOn(id).removeDomain(app, domain)),
 
-    rollBack: (id, app, version, context, options) =>
-      change(id, app, `Roll back ${app} to v${version}`, context, appsOn(id).rollBack(app, version, options)),
+    async rollBack(id, app, version, context, options) {
+      await guard(id, app, context);
+      await change(id, app, `Roll back ${app} to v${version}`, context, appsOn(id).rollBack(app, version, options));
+    },
 
     async run(id, app, command, context, terminal, built) {
       refuse(appsOn(id).rules.commandProblem(command));

@@ -8,8 +8,9 @@ import {
   type AddDatabaseChoices,
   type AppBeforeDatabase,
   type DatabaseSnapshot,
+  type UrlScheme,
 } from '../model/database';
-import { databaseIdOf, furtherNamesProblem, variableOf } from '../model/databaseNames';
+import { appOfDatabase, databaseIdOf, furtherNamesProblem, variableOf } from '../model/databaseNames';
 import { ClusterError, ignoring, messageOf, notFound } from '../model/errors';
 import type { OperationContext } from '../model/requests';
 import { isBilled } from '../model/providers';
@@ -20,6 +21,8 @@ import type { PlatformRun } from '../ports/platform';
 import { record } from '../ports/step';
 import { DatabaseNotes } from './databaseNotes';
 import { TUNNEL_HOST, Tunnels } from './tunnels';
+import { guardData } from '../operations/dataGuard';
+import { createAsk } from '../operations/ask';
 
 const MAX_SCRIPT_LENGTH = 1_000_000;
 /** A node reports less memory than its size, because the kernel keeps a part. */
@@ -54,6 +57,7 @@ export interface DatabaseOperations extends Disposable, DataKeeper {
   plan(clusterId: string, app: string, signal: AbortSignal, names?: readonly string[]): Promise<DatabasePlan>;
   /** Sets up the nodes first, if that is needed. After a failure, the same call resumes. */
   add(clusterId: string, app: string, context: OperationContext, options?: AddDatabaseOptions): Promise<void>;
+  setUrlScheme(clusterId: string, app: string, scheme: UrlScheme, context: OperationContext): Promise<void>;
   destroy(clusterId: string, app: string, context: OperationContext): Promise<void>;
   runPsql(
     clusterId: string,
@@ -74,9 +78,11 @@ export function createDatabaseOperations(parts: OperatorParts): DatabaseOperatio
   const { deps, runner } = parts;
   const notes = new DatabaseNotes(parts);
 
+  const find = async (id: string, app: string, signal: AbortSignal) =>
+    (await read(id, signal))?.databases.find((each) => each.app === app);
+
   async function ensureExists(id: string, app: string, signal: AbortSignal): Promise<void> {
-    if ((await read(id, signal))?.databases.some((each) => each.app === app) !== true)
-      throw notFound(`The app "${app}" has no database.`, 'refresh');
+    if ((await find(id, app, signal)) === undefined) throw notFound(`The app "${app}" has no database.`, 'refresh');
   }
 
   async function useExisting<T>(id: string, app: string, context: OperationContext, work: Work<T>): Promise<T> {
@@ -175,14 +181,22 @@ export function createDatabaseOperations(parts: OperatorParts): DatabaseOperatio
       if (planned.setup !== undefined) await setUpNodes(id, context);
       context.report(`Creating the database${wanted.length > 1 ? 's' : ''}`);
       await runner.use(id, 'databases', context, async (databases, run) => {
+        if (wanted.some(({ existing }) => existing !== 'attached')) await guardData(run, app, context);
         for (const each of wanted) await notes.add(run, each.app);
         await databases.add(run, app, { inherit, replace }, names);
       });
       await deps.observer.refresh(id);
     },
 
+    async setUrlScheme(id, app, scheme, context) {
+      const { scheme: current = scheme } = (await find(id, app, context.signal)) ?? {};
+      if (current !== scheme) await guardData(await runner.open(id, context.signal), appOfDatabase(app), context);
+      await createAsk(parts)(id, 'databases', 'setUrlScheme', { app, scheme }, context);
+    },
+
     async destroy(id, app, context) {
       await useExisting(id, app, context, async (databases, run) => {
+        if ((await find(id, app, run.signal))?.state === 'attached') await guardData(run, appOfDatabase(app), context);
         await databases.destroy(run, app);
         await notes.remove(run, app);
       });

@@ -1,6 +1,6 @@
 /** What the deploy of one app does before and after the platform's own work. */
 import { localAddressOf, publicAddressOf } from '../apps/appAddresses';
-import { checkRelease } from '../checks/aroundDeploy';
+import { checkRelease } from '../checks/checkRelease';
 import { refuse } from '../model/appRules';
 import type { AppWarning } from '../model/checks';
 import { ClusterError, invalidInput } from '../model/errors';
@@ -19,6 +19,7 @@ import type { Advice } from './failureAdvice';
 import { completeOrigin, followOrigin, originOf, type FollowedOrigin } from './source/origin';
 import { waitForAnswer } from './waitForAnswer';
 import { describeWindowsScripts, findWindowsScripts } from './windowsScripts';
+import type { MayErase } from '../model/diskLoss';
 
 /** It has `advice` if the app does not work and its output shows why. */
 export interface Deployed extends Released, Partial<Advice> {
@@ -34,13 +35,15 @@ export interface Deployed extends Released, Partial<Advice> {
 
 export interface AppDeploy {
   readonly deploy: Deploy;
+  /** For each change of the deploy that replaces the app's processes. A program gets the loss among the warnings. */
+  readonly mayErase: MayErase;
   /** For a `catch`. It adds what the app's output and its files say about the cause. */
   readonly explain: (error: unknown) => Promise<never>;
-  /** Waits for the app's first answer. `warnings` are those from before the release. */
-  readonly finish: (released: Released, warnings: readonly string[]) => Promise<Deployed>;
+  /** Waits for the app's first answer. */
+  readonly finish: (released: Released) => Promise<Deployed>;
 }
 
-type Wanted = Pick<PlannedDeploy, 'app' | 'source'> & Partial<PlannedDeploy>;
+export type Wanted = Pick<PlannedDeploy, 'app' | 'source'> & Partial<PlannedDeploy>;
 
 type FolderSource = Extract<DeploySource, { kind: 'docker' }>;
 
@@ -100,19 +103,26 @@ export async function beginDeploy(
   const source = await fromContext(tools.folders, given);
   const folders = tools.folders.withDockerfile(source.kind === 'docker' ? source.dockerfile : undefined);
   const facts = { run, readCluster: () => parts.snapshotOf(run.clusterId), app, source: given, folders: tools.folders };
+  const losses: string[] = [];
   return {
     deploy: { ...tools, ...wanted, folders, readOpenSsh: readOpenSshKey, source, origin, context },
+    async mayErase(loss) {
+      if (context.mayErase === undefined) losses.push(loss.text);
+      else if (!(await context.mayErase(loss))) return false;
+      context.write(`Warning: ${loss.text}\n`);
+      return true;
+    },
     async explain(error) {
       if ((await adviseOnError(facts, error)) !== undefined) throw error;
       throw source.kind === 'docker' ? await withWindowsScripts(error, folders, source.folder, facts) : error;
     },
-    async finish(released, earlier) {
+    async finish(released) {
       // Otherwise the tree would list the new processes as missing until its next poll.
       observer.refresh(run.clusterId).catch(() => undefined);
       parts.changed();
       const deployed = await findAnswer(facts, released, context);
       const findings = await checkRelease(run, app, context);
-      const warnings = [warning ?? [], earlier, deployed.warnings ?? [], findings.map(({ text }) => text)].flat();
+      const warnings = [warning ?? [], losses, deployed.warnings ?? [], findings.map(({ text }) => text)].flat();
       return { ...deployed, ...(warnings.length > 0 && { warnings }), ...(findings.length > 0 && { findings }) };
     },
   };

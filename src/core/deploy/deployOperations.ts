@@ -1,10 +1,9 @@
-import { announceLoss } from '../checks/aroundDeploy';
 import type { AppRules } from '../model/appRules';
 import { ClusterError } from '../model/errors';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { DeployContext, DeploySource, PlannedDeploy } from '../ports/apps';
 import type { PlatformRun } from '../ports/platform';
-import { beginDeploy, findBuild, type Deployed } from './appDeploy';
+import { findBuild, type Deployed } from './appDeploy';
 import { findContext } from './source/buildContext';
 import { readPorts, type ExposedPorts } from './dockerfile/exposedPorts';
 import { readFolder, readSubfolders } from './facts/folder';
@@ -92,11 +91,10 @@ export function createDeployOperations(parts: OperatorParts) {
      */
     deploy: (clusterId: string, app: string, source: DeploySource, context: DeployContext): Promise<Deployed> =>
       deploying(clusterId, [app], context.signal, async (run, onReleased) => {
-        const { deploy, explain, finish } = await beginDeploy(parts, run, { app, source }, context);
-        const losses = await announceLoss(run, app, context);
-        const released = await run.platform.deployer.deploy(run, deploy).catch(explain);
-        onReleased();
-        return await finish(released, losses);
+        const alone = { signal: context.signal, contextOf: () => context, beforeRelease: () => Promise.resolve([]) };
+        const [deployed] = await deployFolder(parts, run, [{ app, source }], alone, onReleased);
+        if (deployed === undefined) throw new Error(`The deploy of ${app} has no result.`);
+        return deployed;
       }),
     /** The same for the apps of a plan, which must exist. None changes until all are built. @throws FolderFailure */
     deployFolder: (clusterId: string, deploys: readonly PlannedDeploy[], context: FolderContext): Promise<Deployed[]> =>

@@ -1,21 +1,22 @@
 /** Deploys the apps of one folder: first all builds, and then all releases, each with its new values. */
-import { announceLoss } from '../checks/aroundDeploy';
+import type { MayErase } from '../model/diskLoss';
+import { guardData } from '../operations/dataGuard';
 import { isCancelled } from '../model/errors';
 import { joinNames } from '../model/format';
 import { failedInReleaseCommand, type ReleaseOptions } from '../model/releaseCommands';
 import type { OperatorParts } from '../operations/operatorParts';
-import type { Built, Deploy, DeployContext, JointDeploy, PlannedDeploy, Released } from '../ports/apps';
+import type { Built, Deploy, DeployContext, JointDeploy, Released } from '../ports/apps';
 import type { PlatformRun } from '../ports/platform';
-import { beginDeploy, type AppDeploy, type Deployed } from './appDeploy';
+import { beginDeploy, type AppDeploy, type Deployed, type Wanted } from './appDeploy';
 
 export interface FolderContext {
   readonly signal: AbortSignal;
   contextOf(app: string): DeployContext;
   /**
    * Called before anything is released. `built` is empty if the agents are too old to build ahead. Resolves with the apps whose release
-   * command must not run.
+   * command must not run. A store that it adds to a running app makes a release of its own, so it needs `mayErase`.
    */
-  beforeRelease(built: readonly Built[]): Promise<readonly string[]>;
+  beforeRelease(built: readonly Built[], mayErase: MayErase): Promise<readonly string[]>;
 }
 
 /** What the error of such a deploy has in addition. */
@@ -51,7 +52,13 @@ class Progress {
   }
 }
 
+const mayEraseOf =
+  (deploys: readonly AppDeploy[]): MayErase =>
+  async (loss) =>
+    (await deploys.find(({ deploy }) => deploy.app === loss.app)?.mayErase(loss)) === true;
+
 async function deployJointly(
+  run: PlatformRun,
   joint: JointDeploy,
   deploys: readonly AppDeploy[],
   context: FolderContext,
@@ -63,7 +70,8 @@ async function deployJointly(
     built.push(await joint.build(each.deploy));
   }
   progress.current = undefined;
-  const skipped = await context.beforeRelease(built);
+  const skipped = await context.beforeRelease(built, mayEraseOf(deploys));
+  for (const each of deploys) await guardData(run, each.deploy.app, each, { kind: 'deploy' });
   context.signal.throwIfAborted();
   return await joint.release((app) => {
     const index = built.findIndex((each) => each.app === app);
@@ -74,7 +82,8 @@ async function deployJointly(
 
 /** Resolves with whether the app has got new values. */
 async function applyChanges(run: PlatformRun, { app, changes }: Deploy): Promise<boolean> {
-  const { values = {}, settings = {} } = changes ?? {};
+  if (changes === undefined) return false;
+  const { values, settings } = changes;
   const request = { title: `Configure ${app}`, signal: run.signal };
   if (Object.keys(settings).length > 0) await run.platform.appSettings?.set(app, settings)(run, request);
   const config = await run.platform.apps.readConfig(run, app);
@@ -95,7 +104,8 @@ async function deployInTurn(
   context: FolderContext,
   progress: Progress,
 ) {
-  await context.beforeRelease([]);
+  await context.beforeRelease([], mayEraseOf(deploys));
+  for (const each of deploys) await guardData(run, each.deploy.app, each, { kind: 'deploy' });
   const released: Released[] = [];
   for (const each of deploys) {
     const { app } = each.deploy;
@@ -120,21 +130,17 @@ function withOutcome(error: unknown, progress: Progress): unknown {
 export async function deployFolder(
   parts: OperatorParts,
   run: PlatformRun,
-  planned: readonly PlannedDeploy[],
+  planned: readonly Wanted[],
   context: FolderContext,
   onReleased: () => void,
 ): Promise<Deployed[]> {
   const apps = planned.map(({ app }) => app);
   const joint = await run.platform.deployer.beginJointly?.(run, apps);
   const deploys: AppDeploy[] = [];
-  const losses: string[][] = [];
-  for (const each of planned) {
-    deploys.push(await beginDeploy(parts, run, each, context.contextOf(each.app)));
-    losses.push(await announceLoss(run, each.app, context.contextOf(each.app)));
-  }
+  for (const each of planned) deploys.push(await beginDeploy(parts, run, each, context.contextOf(each.app)));
   const progress = new Progress(apps);
   const deploying = joint
-    ? deployJointly(joint, deploys, context, progress)
+    ? deployJointly(run, joint, deploys, context, progress)
     : deployInTurn(run, deploys, context, progress);
   const released = await deploying
     .catch((error: unknown) => progress.current?.explain(error) ?? Promise.reject(error as Error))
@@ -143,7 +149,6 @@ export async function deployFolder(
     });
   onReleased();
   const deployed: Deployed[] = [];
-  for (const [index, { finish }] of deploys.entries())
-    deployed.push(await finish(released[index] ?? {}, losses[index] ?? []));
+  for (const [index, { finish }] of deploys.entries()) deployed.push(await finish(released[index] ?? {}));
   return deployed;
 }

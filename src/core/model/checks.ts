@@ -1,10 +1,13 @@
 /** What the nodes have seen a running app do wrong. */
-import { joinNames } from './format';
+
+/** How long a change waits for the nodes to look at an app. */
+export const LOOK_MS = 15_000;
 
 /** The words of the tree for each kind. */
 const WARNING_LABELS = {
   sqlite: 'SQLite data at risk',
   uploads: 'Uploads at risk',
+  unchecked: 'Files not checked',
   debug: 'Development mode',
   missingFile: 'Missing script or style',
   localhost: 'Sends visitors to localhost',
@@ -15,7 +18,7 @@ type WarningKind = keyof typeof WARNING_LABELS;
 export interface AppWarning {
   /** A `WarningKind`, or a kind that only a newer agent knows. */
   readonly kind: string;
-  /** The file, folder, framework, address or variable. It comes from the app. */
+  /** The file, folder, framework, address or variable, which comes from the app. For `unchecked`, the reason. */
   readonly subject: string;
   /** Whole sentences, with what to do. */
   readonly text: string;
@@ -33,12 +36,11 @@ export const withoutDismissed = (warnings: readonly AppWarning[] = []): AppWarni
 /** Whether the next release erases something. */
 export const isAboutData = ({ kind }: Pick<AppWarning, 'kind'>): boolean => kind === 'sqlite' || kind === 'uploads';
 
-/** `the SQLite database /app/shop.db, the uploads in /app/media` */
-export const nameData = (warnings: readonly AppWarning[]): string =>
-  joinNames(
-    warnings.map(({ kind, subject }) => `${kind === 'sqlite' ? 'the SQLite database' : 'the uploads in'} ${subject}`),
-  );
+/** Ends each warning about such data. */
+export const ALSO_ERASED = 'So does a crash, a reboot or a dead node.';
 
-/** For a program or a push, which can't be asked. */
-export const describeLoss = (warnings: readonly AppWarning[]): string =>
-  `This deploy erases what the running processes have written: ${nameData(warnings)}.`;
+export const unchecked = (reason: string): AppWarning => ({
+  kind: 'unchecked',
+  subject: reason,
+  text: `The app may have a database or uploads that the checks can't see, because ${reason}.`,
+});

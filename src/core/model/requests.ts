@@ -1,5 +1,6 @@
 import type { Account, Region, Size } from './cloud';
 import type { ClusterSpec } from './cluster';
+import type { MayErase } from './diskLoss';
 import type { ActiveFault } from '../../../practice/src/protocol';
 import type { Obstacle } from './obstacles';
 import type { ProviderName } from './providers';
@@ -25,6 +26,8 @@ export interface OperationContext {
   readonly onLeft?: (note: string) => void;
   /** Destroy Cluster asks this when it could not undo its changes on servers of the user. Undefined cancels. Absent: `forget`. */
   readonly onNotUndone?: (reasons: readonly string[]) => Promise<'retry' | 'forget' | undefined>;
+  /** Called before a change erases what an app's processes have written to their own disks. */
+  readonly mayErase?: MayErase;
   /** Without it, a destroy refuses a cluster that has databases or a Redis. */
   readonly deleteDatabases?: boolean;
 }

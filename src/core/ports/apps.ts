@@ -1,7 +1,6 @@
 import type { Duplex } from 'node:stream';
 import type { AppRules } from '../model/appRules';
 import type { App, AppDetails, ConfigChanges } from '../model/apps';
-import type { AppWarning } from '../model/checks';
 import type { ErrorCode } from '../model/errors';
 import type { NodeConnection, ShellChannel } from './nodeConnection';
 import type { Run } from './step';
@@ -116,8 +115,6 @@ export interface DeployContext extends OperationContext {
   readonly askForLogin?: (registry: string, image: string) => Promise<RegistryLogin | undefined>;
   /** Lets the user add to the app's build values, `listed`, when the Dockerfile takes others from the configuration. */
   readonly offerBuildValues?: (uses: readonly ValueUse[], listed: readonly string[]) => Promise<void>;
-  /** Asks the user before the release erases what the running processes have written. False cancels the deploy. */
-  readonly mayErase?: (data: readonly AppWarning[]) => Promise<boolean>;
 }
 
 /**

@@ -12,7 +12,7 @@ export interface DataReceiver {
 
 /** The platform looks at what running apps do. `App` has the warnings. */
 export interface AppChecks {
-  /** Looks now. Before a deploy, it looks only for data. */
+  /** Looks now. Before a deploy or another change, it looks only for data. */
   look(run: Run, app: string, moment: 'beforeDeploy' | 'afterDeploy'): Promise<readonly AppWarning[]>;
   /** Reads the databases and uploads that the processes have written to their own disks. */
   readData(run: Run, app: string, receiver: DataReceiver): Promise<void>;

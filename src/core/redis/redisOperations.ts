@@ -16,6 +16,7 @@ import type { OperationContext } from '../model/requests';
 import type { SendRequest } from '../operations/ask';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { CommandOutput, CommandTerminal } from '../ports/apps';
+import { guardData } from '../operations/dataGuard';
 
 const MAX_COMMANDS_LENGTH = 1_000_000;
 
@@ -83,8 +84,10 @@ export function createRedisOperations({ deps, runner, clusterStore }: OperatorPa
       await runner
         .use(id, 'redis', context, async (redis, run) => {
           const all = await redis.list(run);
-          const { memoryMb = REDIS_MEMORY_MB.usual } = all.find((each) => each.app === app) ?? settings;
+          const existing = all.find((each) => each.app === app);
+          const { memoryMb = REDIS_MEMORY_MB.usual } = existing ?? settings;
           await redis.prepare(run, app, memoryMb);
+          if (existing?.state !== 'attached') await guardData(run, app, context);
           await notes.write(id, [...appsOf(all), app]);
           await redis.add(run, app, { inherit, replace, ...settings });
         })
@@ -101,7 +104,8 @@ export function createRedisOperations({ deps, runner, clusterStore }: OperatorPa
     },
 
     async destroy(id: string, app: string, context: OperationContext) {
-      await find(id, app, context.signal);
+      const { state } = await find(id, app, context.signal);
+      if (state === 'attached') await guardData(await runner.open(id, context.signal), app, context);
       await ask(id, 'redis', 'destroyRedis', { app }, context);
     },
 

@@ -7,9 +7,10 @@ import { showAppWarning } from '../checks/showWarning';
 import { describeAppSettings } from './describeAppSettings';
 import { choose, tell } from '../dialogs';
 import { withProgress } from '../progress';
-import { appTarget } from '../target';
+import { appTarget, type Call } from '../target';
 import { offerDeploy, type FoundApp } from '../calls/findApp';
 import { SETTING_QUESTIONS, type SettingsOfApp } from './settingQuestions';
+import { withDataGuard } from '../calls/keepData';
 
 /** A user changes one setting at a time. A program changes any number, and gets all settings back. */
 export const appSettings = appCommand(
@@ -17,8 +18,8 @@ export const appSettings = appCommand(
   async (found, call) => {
     if (call.by === 'program') {
       const changes = readChanges(call.args);
-      if (Object.keys(changes).length > 0) await change(found, changes);
-      return (await read(found)).settings;
+      const erased = Object.keys(changes).length > 0 ? await change(call, found, changes) : undefined;
+      return { ...(await read(found)).settings, ...erased };
     }
     const warning = call.target?.app?.warning;
     if (warning !== undefined) {
@@ -32,7 +33,7 @@ export const appSettings = appCommand(
     if (name === undefined) return undefined;
     const value = await SETTING_QUESTIONS[name](current);
     if (value === undefined || String(value) === String(current.settings[name])) return undefined;
-    await change(found, { [name]: value });
+    await change(call, found, { [name]: value });
     if (name === 'buildValues' || name === 'commands')
       void offerDeploy(
         `The ${name === 'commands' ? name : 'build values'} of ${app} take effect with a new deploy.`,
@@ -43,8 +44,8 @@ export const appSettings = appCommand(
   },
 );
 
-const change = ({ core, cluster, app }: FoundApp, changes: Partial<AppSettings>): Promise<void> =>
-  withProgress(`Changing the settings of ${app} on ${cluster.name}`, (context) =>
+const change = (call: Call, { core, cluster, app }: FoundApp, changes: Partial<AppSettings>) =>
+  withDataGuard(call, { core, cluster }, `Changing the settings of ${app} on ${cluster.name}`, (context) =>
     core.apps.setSettings(cluster.id, app, changes, context),
   );
 

@@ -8,6 +8,7 @@ import { hasAbility } from '../../core/model/abilities';
 import { ignoreOldAgents } from '../../core/model/errors';
 import type { FoundApp } from '../calls/findApp';
 import { SKIP_ARGUMENT, offeringToSkip } from '../calls/skipReleaseCommand';
+import { withDataGuard } from '../calls/keepData';
 
 /** Releases an earlier version of the app again, with its configuration. */
 export const rollBack = appCommand(
@@ -24,20 +25,22 @@ export const rollBack = appCommand(
       const earlier = releases.slice(1).filter((release) => withImage.includes(release.version));
       if (earlier.length === 0) {
         void showInfo(`${app} has no earlier release with an image.`);
-        return;
+        return undefined;
       }
       const items = earlier.map((release) => ({ ...releaseItem(release), version: release.version }));
       version = (await choose(items, { title: `Which release of ${app} on ${cluster.name} do you want to run again?` }))
         ?.version;
     }
-    if (version === undefined || (call.by === 'user' && !(await isConfirmed({ core, cluster, app }, version)))) return;
+    if (version === undefined || (call.by === 'user' && !(await isConfirmed({ core, cluster, app }, version))))
+      return undefined;
     const chosen = version;
-    await offeringToSkip(call, app, (options) =>
-      withProgress(`Rolling back ${app} on ${cluster.name} to v${chosen}`, (context) =>
+    const erased = await offeringToSkip(call, app, (options) =>
+      withDataGuard(call, { core, cluster }, `Rolling back ${app} on ${cluster.name} to v${chosen}`, (context) =>
         core.apps.rollBack(cluster.id, app, chosen, context, options),
       ),
     );
     tell(call, `Rolled back ${app} to v${chosen}.`);
+    return erased;
   },
 );
 

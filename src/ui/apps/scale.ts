@@ -7,16 +7,18 @@ import { withProgress } from '../progress';
 import { appTarget, type Target } from '../target';
 import { list } from '../words';
 import { describeProcesses, describeStructure, offerDeploy, type FoundApp } from '../calls/findApp';
+import { withDataGuard } from '../calls/keepData';
 
 /** Changes the number of processes of one type, or of several for a program. */
 export const scaleApp = appCommand({ verb: 'scale', allow: ['processes'] }, async (found, call) => {
   const processes = call.by === 'program' ? readProcesses(call.args) : await askForProcesses(found, call.target);
-  if (processes === undefined) return;
-  await withProgress(`Scaling ${found.app} on ${found.cluster.name}`, (context) =>
+  if (processes === undefined) return undefined;
+  const erased = await withDataGuard(call, found, `Scaling ${found.app} on ${found.cluster.name}`, (context) =>
     found.core.apps.scale(found.cluster.id, found.app, processes, context),
   );
   const numbers = Object.entries(processes).map(([type, number]) => `${type}=${number}`);
   tell(call, `Scaled ${found.app} to ${list(numbers)}.`);
+  return erased;
 });
 
 export function readProcesses(args: Arguments): Record<string, number> {

@@ -7,7 +7,6 @@ import { withProgress } from '../progress';
 import { askForConfigLines, askForValue } from './configInput';
 import { confirmEnvFile } from './confirmEnvFile';
 import { findApp, type FoundApp } from '../calls/findApp';
-import { mayRelease } from '../checks/keepData';
 import { pathOf } from '../localFiles';
 import { SKIP_ARGUMENT } from '../calls/skipReleaseCommand';
 import { changeValues, type Values } from '../calls/changeValues';
@@ -16,8 +15,7 @@ import { changeValues, type Values } from '../calls/changeValues';
 export const setConfig: Command = async (services, call) => {
   if (call.by === 'user' && call.resource !== undefined) {
     const confirmed = await confirmEnvFile(services, call, pathOf(call.resource));
-    if (confirmed !== undefined && (await mayRelease(confirmed.found)))
-      await changeValues(call, confirmed.found, confirmed.values);
+    if (confirmed !== undefined) await changeValues(call, confirmed.found, confirmed.values);
     return undefined;
   }
   const given = call.by === 'program' ? readValues(call.args) : undefined;
@@ -25,7 +23,7 @@ export const setConfig: Command = async (services, call) => {
   if (found === undefined) return undefined;
   const name = call.by === 'user' ? call.target?.app?.configName : undefined;
   const values = given ?? (await askForValues(found, name));
-  if (values === undefined || (call.by === 'user' && !(await mayRelease(found)))) return undefined;
+  if (values === undefined) return undefined;
   return await changeValues(call, found, values);
 };
 

@@ -2,10 +2,10 @@
 
 import { localhostWarning } from '../../core/apps/localhostWarning';
 import { showInfo, showWarning } from '../dialogs';
-import { withProgress } from '../progress';
 import type { Call } from '../target';
 import { count, list } from '../words';
 import type { FoundApp } from './findApp';
+import { withDataGuard } from './keepData';
 import { offeringToSkip } from './skipReleaseCommand';
 
 export type Values = Readonly<Record<string, string | null>>;
@@ -20,12 +20,13 @@ export async function changeValues(
   // The names only: the values may be secrets.
   const keys = Object.keys(values);
   const names = keys.length > MAX_NAMED ? count(keys.length, 'value') : list(keys);
-  const problem = await offeringToSkip(call, found.app, (options) =>
-    withProgress(`Setting ${names} in ${found.app} on ${found.cluster.name}`, (context) =>
-      found.core.apps.setConfig(found.cluster.id, found.app, values, context, options),
-    ),
+  let problem: string | undefined;
+  const erased = await offeringToSkip(call, found.app, (options) =>
+    withDataGuard(call, found, `Setting ${names} in ${found.app} on ${found.cluster.name}`, async (context) => {
+      problem = await found.core.apps.setConfig(found.cluster.id, found.app, values, context, options);
+    }),
   );
-  const warning = [problem, localhostWarning(values)].filter((text) => text !== undefined).join(' ');
+  const warning = [erased?.warning, problem, localhostWarning(values)].filter((text) => text !== undefined).join(' ');
   if (call.by === 'program') return warning === '' ? undefined : { warning };
   const changed = `Changed ${names} in ${found.app}.`;
   // Without a button, VS Code shows only the first words of the warning.

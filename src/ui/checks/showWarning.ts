@@ -8,7 +8,7 @@ import { choose, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { reportError } from '../reportError';
 import { appTarget } from '../target';
-import { copyData } from './keepData';
+import { copyData } from '../calls/keepData';
 
 const COPY = 'Copy to This Computer…';
 const DISMISS = 'Dismiss…';
@@ -31,12 +31,14 @@ async function setDismissed({ core, cluster, app }: FoundApp, what: Pick<AppWarn
 
 async function dismiss(found: FoundApp, warning: AppWarning): Promise<void> {
   const { kind, subject } = warning;
+  const placeHolder =
+    isAboutData(warning) || kind === 'unchecked' ? 'A release then erases these files without a question' : '';
   const chosen = await choose(
     [
       { label: 'Only This Warning', description: subject, what: { kind, subject } },
       { label: 'All of This Kind', description: labelOfWarning(warning), what: { kind } },
     ],
-    { title: `Which warnings of ${found.app} do you want to dismiss on all computers?` },
+    { title: `Which warnings of ${found.app} do you want to dismiss on all computers?`, placeHolder },
   );
   if (chosen !== undefined) await setDismissed(found, chosen.what, true);
 }

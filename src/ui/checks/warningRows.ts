@@ -43,7 +43,7 @@ export function warningRows(cluster: ClusterSnapshot, { id: app, warnings = [] }
   const dismissed = rowsOf(true);
   if (dismissed.length === 0) return rowsOf(false);
   const label = count(dismissed.length, 'dismissed warning');
-  const tip = 'They raise no alert, and a deploy does not ask about them.';
+  const tip = 'They raise no alert, and no release asks about them.';
   return [
     ...rowsOf(false),
     new Row({ id, label, icon: LINE_ICONS.dismissed, tooltip: tip, children: () => dismissed }),

@@ -9,7 +9,7 @@ import type { FoundApp } from '../calls/findApp';
 import type { Arguments } from '../arguments';
 import { appCommand } from '../calls/frames';
 import type { Services } from '../calls/services';
-import { mayRelease } from '../checks/keepData';
+import { askToErase, withDataGuard, type GuardedApp } from '../calls/keepData';
 import { choose, confirm, showInfo, showInputBox } from '../dialogs';
 import { withProgress } from '../progress';
 import { appTarget, Target } from '../target';
@@ -27,26 +27,25 @@ export const addDatabase = appCommand(
         replace: args.boolean('replace', false),
         names: readNames(args),
       };
-      await withProgress(`Adding a database to ${chosen.app}`, (context) =>
+      return await withDataGuard(call, chosen, `Adding a database to ${chosen.app}`, (context) =>
         core.databases.add(cluster.id, chosen.app, context, options),
       );
-      return;
     }
     // The row of an unfinished further database passes its id.
     const app = appOfDatabase(chosen.app);
     const name = furtherNameOf(chosen.app);
-    const found = { core, cluster, app };
+    const found = { core, cluster, app, mayErase: askToErase(chosen) };
     call.target = appTarget(cluster, { name: app });
     let plan = await readPlan(found, name === '' ? undefined : [name]);
     if (name === '' && plan.existing === 'attached') {
       const names = await askForNames(found);
-      if (names === undefined) return;
+      if (names === undefined) return undefined;
       plan = await readPlan(found, names);
     }
     const question = `Set up PostgreSQL on ${cluster.name}?`;
-    if (plan.setup !== undefined && (await ask(services, plan, question, [ADD])) === undefined) return;
+    if (plan.setup !== undefined && (await ask(services, plan, question, [ADD])) === undefined) return undefined;
     const wanted = plan.further.length === 0 ? [plan] : plan.further;
-    if (!(await mayRelease(found)) || !(await confirmAndAdd(found, plan, wanted))) return;
+    if (!(await confirmAndAdd(found, plan, wanted))) return undefined;
     const variables = joinNames(wanted.map(variableFor), Infinity);
     const when = wanted.every(({ existing }) => existing === 'attached') ? 'already' : 'now';
     void showInfo(
@@ -54,6 +53,7 @@ export const addDatabase = appCommand(
         ? `${app} ${when} has ${wanted[0] === plan ? 'a' : 'that'} database. Its connection URL is in ${variables}.`
         : `${app} ${when} has these databases. Their connection URLs are in ${variables}.`,
     );
+    return undefined;
   },
 );
 
@@ -84,7 +84,7 @@ async function askForNames({ cluster, app }: FoundApp): Promise<string[] | undef
 
 /** Adds those of a deploy's plan that the app lacks. False: the user has cancelled. */
 export async function addPlannedDatabases(
-  found: FoundApp,
+  found: GuardedApp,
   { names, hasVector }: { readonly names: readonly string[]; readonly hasVector: boolean },
 ): Promise<boolean> {
   const { core, cluster, app } = found;
@@ -136,7 +136,7 @@ const describeSmallNodes = (nodeMb: number): string =>
 
 /** False: the user has cancelled. */
 async function confirmAndAdd(
-  found: FoundApp,
+  found: GuardedApp,
   plan: DatabasePlan,
   wanted: readonly AppBeforeDatabase[],
 ): Promise<boolean> {
@@ -147,7 +147,8 @@ async function confirmAndAdd(
   if (choices.inherit && !(await confirmInherit(found, kept))) return false;
   if (choices.replace && !(await confirmReplace(found, replaced))) return false;
   if (!(await resizeForDatabase(found, plan))) return false;
-  await withProgress(`Adding a database to ${app}`, async (context) => {
+  await withProgress(`Adding a database to ${app}`, async (progress) => {
+    const context = { ...progress, mayErase: found.mayErase };
     const names = wanted.flatMap((each) => (each === plan ? [] : furtherNameOf(each.app)));
     if (wanted.includes(plan)) await core.databases.add(cluster.id, app, context, choices);
     if (names.length > 0) await core.databases.add(cluster.id, app, context, { ...choices, names });

@@ -11,6 +11,7 @@ import { choose, showInfo, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { openClusterTerminal } from '../terminals/clusterTerminal';
 import { addDatabase } from './addDatabase';
+import { withDataGuard } from '../calls/keepData';
 
 /** A program passes `sql`, and gets the exit code and the output instead of a terminal. */
 const openPsql = databaseCommand({ verb: 'open', allow: ['sql'] }, async ({ core, cluster, app }, call) => {
@@ -82,11 +83,12 @@ const setScheme = databaseCommand({ verb: 'change the URL of', allow: ['scheme']
     throw invalidInput(`"scheme" must be one of ${URL_SCHEMES.join(', ')}, but is missing.`);
   const scheme =
     call.by === 'program' ? call.args.oneOf('scheme', URL_SCHEMES, 'postgresql') : await askForScheme(found);
-  if (scheme === undefined) return;
-  await withProgress(`Restarting ${appOfDatabase(app)} with ${scheme}://`, (context) =>
-    core.ask(cluster.id, 'databases', 'setUrlScheme', { app, scheme }, context),
+  if (scheme === undefined) return undefined;
+  const erased = await withDataGuard(call, found, `Restarting ${appOfDatabase(app)} with ${scheme}://`, (context) =>
+    core.databases.setUrlScheme(cluster.id, app, scheme, context),
   );
   tell(call, `${variableOf(furtherNameOf(app))} of ${appOfDatabase(app)} begins with ${scheme}://.`);
+  return erased;
 });
 
 const destroy = databaseCommand(
@@ -107,12 +109,16 @@ const destroy = databaseCommand(
           ? ` The app restarts without ${variableOf(furtherNameOf(app))}, and without the values that refer to this database.`
           : '';
       const prompt = `${loss}${restart} Type ${app} to destroy it on ${cluster.name}.`;
-      if (!(await confirmByTyping(app, `Destroy Database of ${app} on ${cluster.name}`, prompt))) return;
+      if (!(await confirmByTyping(app, `Destroy Database of ${app} on ${cluster.name}`, prompt))) return undefined;
     }
-    await withProgress(`Destroying the database of ${app} on ${cluster.name}`, (context) =>
-      core.databases.destroy(cluster.id, app, context),
+    const erased = await withDataGuard(
+      call,
+      { core, cluster },
+      `Destroying the database of ${app} on ${cluster.name}`,
+      (context) => core.databases.destroy(cluster.id, app, context),
     );
     tell(call, `The database of ${app} on ${cluster.name} is destroyed.`);
+    return erased;
   },
 );
 

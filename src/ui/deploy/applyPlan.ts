@@ -8,10 +8,11 @@ import { confirm } from '../dialogs';
 import { addPlannedFolder } from '../folders/addFolder';
 import { withProgress } from '../progress';
 import type { Agreed } from './askForPlan';
-import type { FoundApp } from '../calls/findApp';
+import type { GuardedApp } from '../calls/keepData';
 import type { AppSource } from './deployment';
+import type { MayErase } from '../../core/model/diskLoss';
 
-async function addRedis({ core, cluster, app }: FoundApp): Promise<boolean> {
+async function addRedis({ core, cluster, app, mayErase }: GuardedApp): Promise<boolean> {
   const { existing, hasOwnValue } = await withProgress(`Checking ${cluster.name}`, ({ signal }) =>
     core.redis.plan(cluster.id, app, signal),
   );
@@ -29,7 +30,7 @@ async function addRedis({ core, cluster, app }: FoundApp): Promise<boolean> {
     return false;
   // The line says that it takes the place of the user's own value, and only the user can have chosen it then.
   await withProgress(`Adding Redis to ${app}`, (context) =>
-    core.redis.add(cluster.id, app, context, { inherit, replace: hasOwnValue }),
+    core.redis.add(cluster.id, app, { ...context, mayErase }, { inherit, replace: hasOwnValue }),
   );
   return true;
 }
@@ -62,12 +63,12 @@ export async function addStores(
   services: Services,
   cluster: ClusterSnapshot,
   { plan, edits }: Agreed,
-  canAsk: boolean,
+  { canAsk, mayErase }: { readonly canAsk: boolean; readonly mayErase: MayErase },
 ): Promise<boolean> {
   const core = await services.operator.get();
   for (const line of chosenLines(plan, 'database', 'redis', 'folder')) {
     const { app, isDone } = line;
-    const found = { core, cluster, app };
+    const found = { core, cluster, app, mayErase };
     if (line.kind === 'database' && !(await addPlannedDatabases(found, line))) return false;
     if (line.kind === 'redis' && !isDone && !(await addRedis(found))) return false;
     if (line.kind === 'folder' && !isDone && !(await addPlannedFolder(found, line.path, canAsk))) return false;

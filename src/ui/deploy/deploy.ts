@@ -5,7 +5,7 @@ import { isSimulated } from '../../core/model/providers';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { DeploySource } from '../../core/ports/apps';
 import type { Command, Services } from '../calls/services';
-import { mayEraseOnce, noteErased } from '../checks/keepData';
+import { askToErase } from '../calls/keepData';
 import { reportFindings } from '../checks/showWarning';
 import { showWarning } from '../dialogs';
 import { saveEditors } from '../localFiles';
@@ -114,14 +114,13 @@ async function deployForUser(services: Services, plan: DeployPlan, asksForSchema
     ofApp: (app) => ({
       askForLogin,
       offerBuildValues: offeringBuildValues(services, { clusterId: cluster.id, app }),
-      mayErase: (data) => mayEraseOnce(found(app), data),
+      mayErase: askToErase({ core, cluster }),
     }),
     offerSchemaPush: (built) => offerSchemaPush(found(built.app), built, asksForSchema),
   };
   try {
     for (const result of await rememberingTarget(services, pointedAt, () => runDeploy(services, plan, questions))) {
       const { app, isAnswering } = result;
-      noteErased(found(app));
       const deployed = reportFindings(found(app), result, services.log);
       const isSample = source.kind !== 'image' && source.folder === samplePath(services);
       if (isAnswering && !isSample && !isSimulated(cluster)) core.lessons.reach('own');

@@ -1,6 +1,7 @@
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { DeploySource, PlannedDeploy } from '../../core/ports/apps';
 import type { WindowsScripts } from '../../core/deploy/windowsScripts';
+import type { MayErase } from '../../core/model/diskLoss';
 
 export interface AppSource {
   readonly app: string;
@@ -23,7 +24,7 @@ export interface Deployment extends AppSource {
 export interface PlannedFolder {
   readonly deploys: readonly PlannedDeploy[];
   /** Call it when all builds have passed. It adds the stores of the plan, and keeps the plan. */
-  readonly beforeRelease: () => Promise<void>;
+  readonly beforeRelease: (mayErase: MayErase) => Promise<void>;
 }
 
 /** What another try does differently for the app that has failed. */

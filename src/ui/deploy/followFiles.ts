@@ -124,8 +124,9 @@ export async function followFiles(
   return {
     deploys: sourcesOf(plan, agreed !== undefined).map((source) => toDeploy(source, read, conclusion, written)),
     notices: conclusion.notices,
-    async beforeRelease() {
-      if (agreed && !(await addStores(services, cluster, agreed, canAsk))) throw new vscode.CancellationError();
+    async beforeRelease(mayErase) {
+      if (agreed && !(await addStores(services, cluster, agreed, { canAsk, mayErase })))
+        throw new vscode.CancellationError();
       if (plan.isReleased) await remember();
     },
   };

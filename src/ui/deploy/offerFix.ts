@@ -9,6 +9,7 @@ import { withProgress } from '../progress';
 import { reportError } from '../reportError';
 import type { Target } from '../target';
 import type { Again } from './deployment';
+import { withDataGuard } from '../calls/keepData';
 
 export interface FailedDeploy {
   readonly target: Target;
@@ -104,7 +105,7 @@ async function setValues({ core, cluster, app }: FoundApp, suggested: Readonly<R
     if (given === undefined) return false;
     values[name] = given;
   }
-  await withProgress(`Configuring ${app} on ${cluster.name}`, (context) =>
+  await withDataGuard({ by: 'user' }, { core, cluster }, `Configuring ${app} on ${cluster.name}`, (context) =>
     core.apps.setConfig(cluster.id, app, values, context),
   );
   return true;

@@ -12,6 +12,7 @@ import { samplePath } from './deployArguments';
 import type { Deployment } from './deployment';
 import { deployOutput } from './deployOutput';
 import { recordingDeploy } from './unfinishedDeploys';
+import type { MayErase } from '../../core/model/diskLoss';
 
 /** What a user is asked on the way. */
 export interface Questions {
@@ -61,9 +62,9 @@ async function deployApps(
     const isSample = source.kind !== 'image' && source.folder === samplePath(services);
     return [await deploys.deploy(cluster.id, app, source, { ...contextOf(app), isSample })];
   }
-  async function beforeRelease(built: readonly Built[]): Promise<string[]> {
+  async function beforeRelease(built: readonly Built[], mayErase: MayErase): Promise<string[]> {
     report('Preparing the release');
-    await planned?.beforeRelease();
+    await planned?.beforeRelease(mayErase);
     const pushed = [];
     for (const each of built) if ((await questions?.offerSchemaPush(each)) === true) pushed.push(each.app);
     return pushed;

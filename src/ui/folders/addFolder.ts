@@ -8,7 +8,7 @@ import { readApp } from './appFolder';
 import type { FoundApp } from '../calls/findApp';
 import type { Arguments } from '../arguments';
 import { askForKey } from '../backups/askForBucket';
-import { mayRelease } from '../checks/keepData';
+import { askToErase, noteLossIn, type GuardedApp } from '../calls/keepData';
 import { choose, confirm, showInfo, showInputBox, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 
@@ -28,15 +28,20 @@ export const addFolder = appCommand(
     const { folder, structure = {}, warnings: seen } = (await readApp(found)) ?? {};
     if (call.by === 'user') {
       const suggested = call.target?.app?.warning?.folder ?? seen?.find((each) => each.folder !== undefined)?.folder;
-      await askAndAdd(found, folder, Object.keys(structure).length > 0, suggested);
+      await askAndAdd({ ...found, mayErase: askToErase(found) }, folder, Object.keys(structure).length > 0, suggested);
       return undefined;
     }
     const { args } = call;
     const request = { path: args.string('path', folder?.path), inherit: args.boolean('inherit', false) };
-    const { existing, warnings } = await add(found, { ...request, storage: readStorage(args, found.cluster, folder) });
+    const erased: string[] = [];
+    const guarded = { ...found, mayErase: noteLossIn(erased) };
+    const { existing, warnings } = await add(guarded, {
+      ...request,
+      storage: readStorage(args, found.cluster, folder),
+    });
     if (existing !== undefined)
       throw invalidInput(`${describeExisting(existing, found.app)} To use it, pass "inherit": true.`);
-    return { warnings };
+    return { warnings: [...erased, ...warnings] };
   },
 );
 
@@ -53,9 +58,12 @@ function readStorage(args: Arguments, cluster: ClusterSnapshot, folder: SharedFo
   return { kind: 'bucket', bucket: { ...key, region: args.has('region') ? read('region') : undefined } };
 }
 
-async function add({ core, cluster, app }: FoundApp, request: Omit<FolderRequest, 'app'>): Promise<AddedFolder> {
+async function add(
+  { core, cluster, app, mayErase }: GuardedApp,
+  request: Omit<FolderRequest, 'app'>,
+): Promise<AddedFolder> {
   const added = await withProgress(`Adding a shared folder to ${app}`, (context) =>
-    core.apps.folders.add(cluster.id, { app, ...request }, context),
+    core.apps.folders.add(cluster.id, { app, ...request }, { ...context, mayErase }),
   );
   const isInBucket = request.storage.kind === 'bucket' || request.storage.kind === 'backups';
   return isInBucket ? { ...added, warnings: [...added.warnings, UNIQUE_NAMES] } : added;
@@ -88,7 +96,7 @@ async function askForStorage({ cluster }: FoundApp, folder: SharedFolder | undef
 
 /** Undefined: the user does not want the files of an earlier app. */
 async function addOrInherit(
-  found: FoundApp,
+  found: GuardedApp,
   request: Pick<FolderRequest, 'path' | 'storage'>,
   canAsk = true,
 ): Promise<AddedFolder | undefined> {
@@ -104,7 +112,7 @@ async function addOrInherit(
 
 /** `suggested` is a folder in which the nodes have found uploads. */
 async function askAndAdd(
-  found: FoundApp,
+  found: GuardedApp,
   folder: SharedFolder | undefined,
   isDeployed: boolean,
   suggested = '',
@@ -121,7 +129,7 @@ async function askAndAdd(
   });
   const path = given?.trim();
   const storage = path === undefined ? undefined : await askForStorage(found, folder);
-  if (path === undefined || storage === undefined || !(await mayRelease(found))) return;
+  if (path === undefined || storage === undefined) return;
   const detail = `Its processes are replaced one by one. Files that they have stored in ${path} until now are lost, as at every deploy.`;
   if (
     isDeployed &&
@@ -137,7 +145,7 @@ async function askAndAdd(
 }
 
 /** For a deploy's plan. False: the user has cancelled. */
-export async function addPlannedFolder(found: FoundApp, path: string, canAsk: boolean): Promise<boolean> {
+export async function addPlannedFolder(found: GuardedApp, path: string, canAsk: boolean): Promise<boolean> {
   const storage = await askForStorage(found, undefined);
   const added = storage && (await addOrInherit(found, { path, storage }, canAsk));
   if (canAsk && added !== undefined && added.warnings.length > 0)

@@ -16,6 +16,7 @@ import { Target, type Call } from '../target';
 import { count } from '../words';
 import { addFolder } from './addFolder';
 import { fileOf, FOLDER_SCHEME, uriOf } from './fileSystem';
+import { withDataGuard } from '../calls/keepData';
 
 /** `name` is the file or folder that the user has chosen in the Explorer. */
 const folderCommand = commandAmong(async (services, call, verb) => {
@@ -52,13 +53,14 @@ const removeFolder = folderCommand(
         keep,
         ...(remove === undefined ? [] : [remove]),
       );
-      if (chosen === undefined) return;
+      if (chosen === undefined) return undefined;
       deleteFiles = chosen === remove;
     }
-    await withProgress(`Removing the shared folder of ${app}`, (context) =>
+    const erased = await withDataGuard(call, { core, cluster }, `Removing the shared folder of ${app}`, (context) =>
       core.apps.folders.remove(cluster.id, app, deleteFiles, context),
     );
     tell(call, `${app} no longer has a shared folder. ${deleteFiles ? 'Its files are deleted.' : kept}`);
+    return erased;
   },
 );
 

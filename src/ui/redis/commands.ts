@@ -19,6 +19,7 @@ import { confirmByTyping } from '../confirmLoss';
 import { choose, confirm, showInputBox, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { openClusterTerminal } from '../terminals/clusterTerminal';
+import { withDataGuard } from '../calls/keepData';
 
 const snapshotOf = ({ cluster, app }: FoundApp): RedisSnapshot | undefined =>
   cluster.redis?.find((each) => each.app === app);
@@ -58,11 +59,11 @@ const add = appCommand(
       );
       if (existing === 'attached') {
         tell(call, `${app} already has a Redis. Its URL is in ${REDIS_VARIABLE}.`);
-        return;
+        return undefined;
       }
       const where = `${app} on ${cluster.name}`;
       const offer = describeOffer(found, snapshotOf(found) ?? { memoryMb: REDIS_MEMORY_MB.usual });
-      if (!(await confirm(`Add Redis to ${where}?`, offer, 'Add Redis'))) return;
+      if (!(await confirm(`Add Redis to ${where}?`, offer, 'Add Redis'))) return undefined;
       const kept =
         'The cluster kept its Redis when that app was destroyed. To start with an empty one, cancel and run Destroy Redis first.';
       const inherit = existing === 'kept';
@@ -70,18 +71,21 @@ const add = appCommand(
         inherit &&
         !(await confirm(`Give ${where} the data of the earlier app with that name?`, kept, 'Use Existing Data'))
       )
-        return;
+        return undefined;
       const replaced =
         'The app stops using its current Redis, and no data is copied from there. A rollback does not bring your value back.';
       if (
         hasOwnValue &&
         !(await confirm(`Replace the ${REDIS_VARIABLE} that you have set for ${where}?`, replaced, 'Replace'))
       )
-        return;
+        return undefined;
       choices = { inherit, replace: hasOwnValue };
     }
-    await withProgress(`Adding Redis to ${app}`, (context) => core.redis.add(cluster.id, app, context, choices));
+    const erased = await withDataGuard(call, found, `Adding Redis to ${app}`, (context) =>
+      core.redis.add(cluster.id, app, context, choices),
+    );
     tell(call, `${app} now has a Redis. Its URL is in ${REDIS_VARIABLE}.`);
+    return erased;
   },
 );
 
@@ -139,9 +143,13 @@ const destroy = redisCommand({ verb: 'destroy', confirms: 'Destroying a Redis' }
   const use = redis === undefined ? '' : ` (${describeRedisUse(redis)})`;
   const restart = redis?.state === 'attached' ? ` The app restarts without ${REDIS_VARIABLE}.` : '';
   const prompt = `The Redis of ${app}${use} will be permanently deleted. It has no backup.${restart} Type ${app} to destroy it.`;
-  if (call.by === 'user' && !(await confirmByTyping(app, `Destroy Redis of ${app} on ${cluster.name}`, prompt))) return;
-  await withProgress(`Destroying the Redis of ${app}`, (context) => core.redis.destroy(cluster.id, app, context));
+  if (call.by === 'user' && !(await confirmByTyping(app, `Destroy Redis of ${app} on ${cluster.name}`, prompt)))
+    return undefined;
+  const erased = await withDataGuard(call, found, `Destroying the Redis of ${app}`, (context) =>
+    core.redis.destroy(cluster.id, app, context),
+  );
   tell(call, `The Redis of ${app} on ${cluster.name} is destroyed.`);
+  return erased;
 });
 
 export const redisCommands: Readonly<Record<string, Command>> = {

@@ -20,6 +20,7 @@ import { askForBucket, BUCKET_ARGUMENTS, readBucket } from '../backups/askForBuc
 import { describeFound, describePlan, describeResult, STATES } from './describeClusterRestore';
 import { formatTime } from '../backups/chooseBackup';
 import { SKIP_ARGUMENT, confirmSkip } from '../calls/skipReleaseCommand';
+import { withDataGuard } from '../calls/keepData';
 
 /** A dialog can't scroll. */
 const SHOWN_REFUSALS = 3;
@@ -144,10 +145,14 @@ export const restoreCluster = clusterCommand(
 
 export const endPause = clusterCommand(
   { ...CLUSTERS, question: "Which cluster's apps should take over?", confirms: 'Ending the pause' },
-  async ({ core, cluster: { id, name } }, call) => {
+  async ({ core, cluster }, call) => {
+    const { id, name } = cluster;
     const detail = `The restored apps on ${name} start their workers and scheduled jobs, and write to their shared folders. They go on with the data that they have: nothing newer is loaded. The cluster sends alerts and renews the certificates. If the old cluster still runs these apps, both do the same work, such as sending the same mail.`;
-    if (call.by === 'user' && !(await confirm('Is the old cluster gone?', detail, 'End Pause'))) return;
-    await withProgress(`Ending the pause on ${name}`, (context) => core.clusterRestores.endPause(id, context));
+    if (call.by === 'user' && !(await confirm('Is the old cluster gone?', detail, 'End Pause'))) return undefined;
+    const erased = await withDataGuard(call, { core, cluster }, `Ending the pause on ${name}`, (context) =>
+      core.clusterRestores.endPause(id, context),
+    );
     tell(call, `No app on ${name} is paused any more.`);
+    return erased;
   },
 );

@@ -7,12 +7,18 @@ import type { CommandOutput } from '../../core/ports/apps';
 import type { FoundApp } from '../calls/findApp';
 import { readProcesses } from '../apps/scale';
 import { readValues } from '../apps/setConfig';
-import { findApp, hidingValues, readIfExists, type Tool, type ToolCall } from './toolCall';
+import { findApp, findLosses, hidingValues, readIfExists, type Tool, type ToolCall } from './toolCall';
 import { SKIP_ARGUMENT } from '../calls/skipReleaseCommand';
 
 type Values = Readonly<Record<string, string>>;
 
 const whereOf = ({ cluster, app }: FoundApp) => ({ cluster: cluster.id, app });
+
+/** Calls the command, and gives the warning of its result as the tool's output. */
+async function outputOf(call: ToolCall, id: string, args: object): Promise<() => string> {
+  const result = (await call.command(id, args)) as { warning?: string } | undefined;
+  return () => result?.warning ?? '';
+}
 
 const skipOf = ({ args }: ToolCall) => (args.boolean(SKIP_ARGUMENT, false) ? { [SKIP_ARGUMENT]: true } : undefined);
 const describeReleaseCommand = (call: ToolCall): string =>
@@ -60,11 +66,10 @@ export const setValues: Tool = async (call) => {
     // A first deploy may need its values beforehand.
     if (known === undefined) await call.command('deis.app.create', whereOf(found));
     const args = { ...whereOf(found), ...skipOf(call), values: Object.fromEntries(entries) };
-    const result = (await call.command('deis.app.setConfig', args)) as { warning: string } | undefined;
     const names = joinNames(entries.map(([name]) => name));
     return {
       said: `Set ${names} in ${app} on ${cluster.name}. Call deis_status to check it.`,
-      output: () => result?.warning ?? '',
+      output: await outputOf(call, 'deis.app.setConfig', args),
     };
   };
   return {
@@ -76,25 +81,27 @@ export const setValues: Tool = async (call) => {
           ? 'The app does not exist yet, so it is created.'
           : `All its processes restart.${sentence('This overwrites the current value of', replaced)} ${describeReleaseCommand(call)}`,
       lines: entries.map(([name, value]) => `${name}=${value}`),
+      losses: await findLosses(found, { kind: 'restart' }, call.signal),
     },
     run: () => hidingValues(found, call.signal, set, { given: entries }),
   };
 };
 
-export const scale: Tool = (call) => {
+export const scale: Tool = async (call) => {
   const found = findApp(call, 'processes');
   const processes = readProcesses(call.args);
   const lines = Object.entries(processes).map(([type, number]) => `${type}=${number}`);
   for (const type of Object.keys(processes)) refuse(found.core.apps.rulesOf(found.cluster.id).processTypeProblem(type));
   const offline = processes['web'] === 0 ? ' **The app will answer no requests.**' : '';
   const change = async () => {
-    await call.command('deis.app.scale', { ...whereOf(found), processes });
-    return { said: `Scaled ${found.app} on ${found.cluster.name} to ${joinNames(lines)}.` };
+    const output = await outputOf(call, 'deis.app.scale', { ...whereOf(found), processes });
+    return { said: `Scaled ${found.app} on ${found.cluster.name} to ${joinNames(lines)}.`, output };
   };
-  return Promise.resolve({
-    confirmation: { app: found, verb: 'Scale', effect: `It gets these numbers of processes.${offline}`, lines },
+  const losses = await findLosses(found, { kind: 'scale', processes }, call.signal);
+  return {
+    confirmation: { app: found, verb: 'Scale', effect: `It gets these numbers of processes.${offline}`, lines, losses },
     run: () => hidingValues(found, call.signal, change),
-  });
+  };
 };
 
 export const rollBack: Tool = async (call) => {
@@ -111,14 +118,15 @@ export const rollBack: Tool = async (call) => {
   const removed = Object.keys(current.values).filter((name) => !Object.hasOwn(then, name));
   keepDatabases(app, current.values, [...changed, ...removed], 'Roll Back');
   const change = async () => {
-    await call.command('deis.app.rollBack', { ...whereOf(found), ...skipOf(call), release });
-    return { said: `Rolled back ${app} on ${cluster.name} to v${release}. Call deis_logs to check it.` };
+    const output = await outputOf(call, 'deis.app.rollBack', { ...whereOf(found), ...skipOf(call), release });
+    return { said: `Rolled back ${app} on ${cluster.name} to v${release}. Call deis_logs to check it.`, output };
   };
   return {
     confirmation: {
       app: found,
       verb: 'Roll back',
       effect: `The image and the configuration of v${release} take the place of v${current.version}, and all processes restart.${sentence('This changes', changed)}${sentence('This removes', removed)}${sentence('This brings back', added)} No migration is undone. ${describeReleaseCommand(call)}`,
+      losses: await findLosses(found, { kind: 'restart' }, call.signal),
     },
     run: () => hidingValues(found, call.signal, change),
   };

@@ -13,6 +13,7 @@ import {
   clustersOf,
   findApp,
   findCluster,
+  findLosses,
   hidingValues,
   NO_CLUSTER,
   type Tool,
@@ -140,6 +141,7 @@ export const deploy: Tool = async (call) => {
         ? 'This folder takes the place of the release that runs now.'
         : 'This is its first release, so the cluster sets up the following.',
       lines: [`Folder: ${where.folder}`, ...steps, ...shortened(dropped)],
+      losses: await findLosses(found, { kind: 'deploy' }, call.signal, appsOf(made)),
     },
     run: () => hidingValues(found, call.signal, start, { apps: appsOf(made) }),
   };

@@ -12,6 +12,7 @@ import type { Operator } from '../../core/operator';
 import type { FoundApp } from '../calls/findApp';
 import type { Arguments } from '../arguments';
 import { breakLinks } from '../breakLinks';
+import type { DiskLoss, ProcessChange } from '../../core/model/diskLoss';
 
 export interface ToolCall {
   readonly core: Operator;
@@ -29,6 +30,8 @@ export interface Confirmation {
   readonly effect: string;
   /** From the model or from files. They are shown as they are. */
   readonly lines?: readonly string[];
+  /** What it erases on the disks of processes. */
+  readonly losses?: readonly DiskLoss[];
 }
 
 export interface Action {
@@ -64,6 +67,17 @@ export function findApp(call: ToolCall, ...allowed: string[]): FoundApp {
   const cluster = findCluster(call);
   refuse(call.core.apps.rulesOf(cluster.id).appNameProblem(app));
   return { core: call.core, cluster, app };
+}
+
+/** `apps` are all that the change concerns. */
+export async function findLosses(
+  { core, cluster, app }: FoundApp,
+  change: ProcessChange,
+  signal: AbortSignal,
+  apps = [app],
+): Promise<DiskLoss[]> {
+  const losses = await Promise.all(apps.map((each) => core.apps.findDiskLoss(cluster.id, each, change, signal)));
+  return losses.filter((loss) => loss !== undefined);
 }
 
 const exists = async ({ core, cluster, app }: FoundApp, signal: AbortSignal): Promise<boolean> =>

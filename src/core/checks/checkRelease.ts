@@ -1,0 +1,16 @@
+import { LOOK_MS, withoutDismissed, type AppWarning } from '../model/checks';
+import type { DeployContext } from '../ports/apps';
+import type { PlatformRun } from '../ports/platform';
+
+/** What the nodes see a new release do wrong. A check that fails never fails the deploy. */
+export async function checkRelease(run: PlatformRun, app: string, context: DeployContext): Promise<AppWarning[]> {
+  const { checks } = run.platform;
+  if (checks === undefined) return [];
+  const limit = run.provider.clock.deadline(LOOK_MS, run.signal);
+  // Old agents lack the call.
+  const found = await checks.look({ ...run, signal: limit.signal }, app, 'afterDeploy').catch(() => []);
+  limit.dispose();
+  const warnings = withoutDismissed(found);
+  for (const { text } of warnings) context.write(`Warning: ${text}\n`);
+  return warnings;
+}

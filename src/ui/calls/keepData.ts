@@ -1,0 +1,75 @@
+/** Lets the user keep the databases and uploads that a change would erase. */
+import { homedir } from 'node:os';
+import * as vscode from 'vscode';
+import type { MayErase } from '../../core/model/diskLoss';
+import type { OperationContext } from '../../core/model/requests';
+import { showInfo, showWarning } from '../dialogs';
+import { pathOf } from '../localFiles';
+import { withProgress } from '../progress';
+import type { Call } from '../target';
+import { count } from '../words';
+import type { FoundApp } from './findApp';
+
+/** False if the user has cancelled, or if the copy may lack something. */
+export async function copyData({ core, cluster, app }: FoundApp): Promise<boolean> {
+  const [into] =
+    (await vscode.window.showOpenDialog({
+      title: `Copy the Data of ${app}`,
+      openLabel: 'Copy Here',
+      canSelectFiles: false,
+      canSelectFolders: true,
+      // In the open folder, the next deploy would upload the copy.
+      defaultUri: vscode.Uri.file(homedir()),
+    })) ?? [];
+  if (into === undefined) return false;
+  const { folder, files, warnings } = await withProgress(`Copying the data of ${app}`, (context) =>
+    core.apps.saveData(cluster.id, app, pathOf(into), context),
+  );
+  const done = `Copied ${count(files, 'file')} of ${app} to ${folder}, with a folder for each process.`;
+  const isWhole = files > 0 && warnings.length === 0;
+  void (isWhole ? showInfo : showWarning)(`${done} ${warnings.slice(0, 3).join(' ')}`.trim(), 'OK');
+  return isWhole;
+}
+
+type Where = Pick<FoundApp, 'core' | 'cluster'>;
+
+/** An app, and what decides about the data of its processes. */
+export interface GuardedApp extends FoundApp {
+  readonly mayErase: MayErase;
+}
+
+export const askToErase =
+  (where: Where): MayErase =>
+  async ({ app, change, hasData, text }) => {
+    const verb = change === 'deploy' ? 'Deploy' : 'Continue';
+    const copy = `Copy and ${verb}…`;
+    const erase = `Erase and ${verb}`;
+    const question = `Erase ${hasData ? 'the' : 'any'} data that ${app} has written on ${where.cluster.name}?`;
+    const detail = `${text} You can copy the data to this computer first.`;
+    for (;;) {
+      const chosen = await showWarning(question, { modal: true, detail }, copy, erase);
+      if (chosen !== copy) return chosen === erase;
+      if (await copyData({ ...where, app })) return true;
+    }
+  };
+
+/** For a program, which goes on. */
+export const noteLossIn =
+  (warnings: string[]): MayErase =>
+  ({ text }) => {
+    warnings.push(text);
+    return Promise.resolve(true);
+  };
+
+/** `withProgress` for a change that may replace processes. A user is asked about their data, and a program gets it as this result. */
+export async function withDataGuard(
+  { by }: Pick<Call, 'by'>,
+  where: Where,
+  title: string,
+  change: (context: OperationContext) => Promise<unknown>,
+): Promise<{ warning: string } | undefined> {
+  const warnings: string[] = [];
+  const mayErase = by === 'user' ? askToErase(where) : noteLossIn(warnings);
+  await withProgress(title, (context) => change({ ...context, mayErase }));
+  return warnings.length === 0 ? undefined : { warning: warnings.join(' ') };
+}

@@ -1,4 +1,4 @@
-import { LastLines } from '../core/deploy/lastLines';
+import { LastLines } from '../core/deploy/diagnosis/lastLines';
 import type { AgentEvent } from '../protocol';
 
 /** A request as its handler sees it: the client's connection, over which the handler sends progress. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Fix } from '../../src/core/deploy/failureAdvice';
+import type { Fix } from '../../src/core/deploy/diagnosis/rule';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import * as rules from '../../src/protocol/rules';
 import type { Services } from '../../src/ui/calls/services';

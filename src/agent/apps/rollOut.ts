@@ -1,5 +1,4 @@
-import { CAUSE_LINES } from '../../core/deploy/failureCause';
-import { LastLines } from '../../core/deploy/lastLines';
+import { CAUSE_LINES, LastLines } from '../../core/deploy/diagnosis/lastLines';
 import type { Agent } from './agent';
 import { readProgress } from '../cluster/peers';
 import type { AppRecord, ReleaseData } from '../cluster/records';

@@ -5,7 +5,8 @@ import { readFile } from 'node:fs/promises';
 import { text } from 'node:stream/consumers';
 import { folderReader } from '../../adapters/folder/folderReader';
 import { readPorts } from '../../core/deploy/dockerfile/exposedPorts';
-import { describeWindowsScripts, findWindowsScripts } from '../../core/deploy/windowsScripts';
+import { withoutUnknownCause } from '../../core/deploy/diagnosis/diagnose';
+import { describeWindowsScripts, findWindowsScripts } from '../../core/deploy/diagnosis/windowsScripts';
 import { DEFAULT_SETTINGS } from '../../core/model/appSettings';
 import { packFolder } from '../../protocol/deploy/packFolder';
 import { AgentError } from '../errors';
@@ -126,7 +127,7 @@ export async function deployCommit(
       const scripts = await findWindowsScripts(prepared.folders, prepared.folder, packed.names, commands);
       throw scripts.length === 0
         ? error
-        : new AgentError(error.code, `${error.message} ${describeWindowsScripts(scripts)}`);
+        : new AgentError(error.code, `${withoutUnknownCause(error.message)} ${describeWindowsScripts(scripts)}`);
     });
   for (const [index, line] of lines.entries()) io.say(index === 0 ? `-----> ${line}` : line);
   inFiles?.omissions.forEach(warn);

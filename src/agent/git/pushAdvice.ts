@@ -1,7 +1,7 @@
 /** What a push says when the app's output shows why it does not work. */
 import { describeDiagnosis, diagnose } from '../../core/deploy/diagnosis/diagnose';
-import { findAdvice } from '../../core/deploy/failureAdvice';
-import { CAUSE_LINES } from '../../core/deploy/failureCause';
+import type { AppFacts } from '../../core/deploy/diagnosis/rule';
+import { CAUSE_LINES } from '../../core/deploy/diagnosis/lastLines';
 import { isGoodAnswer } from '../../core/deploy/deployNotes';
 import { splitCommand } from '../../core/model/appSettings';
 import { internalHost } from '../../core/model/names';
@@ -17,21 +17,25 @@ const hostsOf = (state: State, { name, settings }: AppRecord): string[] =>
     ? [internalHost(name)]
     : [state.domains.flatMap(({ app, domain }) => (app === name ? domain : [])), defaultHost(state, name) ?? []].flat();
 
-const adviseOn = (state: State, app: AppRecord, lines: readonly string[], isAnswering = false): string | undefined =>
-  findAdvice(lines.join('\n'), {
-    app: app.name,
+function factsOf(state: State, app: AppRecord): AppFacts {
+  const commands = new Map(app.settings?.commands?.map(splitCommand));
+  return {
+    name: app.name,
     hosts: hostsOf(state, app),
-    isAnswering,
     configNames: app.configNames,
     hasDatabase: app.database?.url !== undefined,
     hasRedis: app.redis?.url !== undefined,
-    releaseCommand: new Map(app.settings?.commands?.map(splitCommand)).get('release'),
-  })?.advice;
+    commands,
+    releaseCommand: commands.get('release'),
+  };
+}
 
 export function withAdvice(error: unknown, state: State, app: AppRecord): unknown {
   if (!(error instanceof AgentError) || !['unhealthy', 'releaseCommandFailed'].includes(error.code)) return error;
   const { code, message, lines = [] } = error;
-  return new AgentError(code, `${message} ${adviseOn(state, app, lines) ?? describeDiagnosis(diagnose(lines))}`, lines);
+  const isNewWithoutPort = 'hasNoPort' in error && !('web' in app.scale);
+  const found = diagnose(lines, { app: { ...factsOf(state, app), isNewWithoutPort } });
+  return new AgentError(code, `${message} ${describeDiagnosis(found)}`, lines);
 }
 
 /** The lines to print after a release. There are none unless its first page is an error. */
@@ -44,6 +48,7 @@ export async function adviseOnRelease(
   if (isGoodAnswer(status) && refusal === undefined) return [];
   const log = await readLastLines(agent, { app: app.name }, CAUSE_LINES);
   const lines = log.flatMap((line) => (line.version === version ? line.text : []));
-  const advice = adviseOn(state, app, [...lines, refusal ?? ''], isGoodAnswer(status));
-  return advice === undefined ? [] : [advice];
+  const facts = { ...factsOf(state, app), isAnswering: isGoodAnswer(status) };
+  const found = diagnose([...lines, refusal ?? ''], { app: facts });
+  return found === undefined ? [] : [describeDiagnosis(found)];
 }

@@ -12,13 +12,14 @@ import type { PlatformRun } from '../ports/platform';
 import type { FolderReader } from '../ports/programs';
 import { readDomain } from '../ssh/readDomain';
 import { untilDestroyed } from '../steps/runningOperations';
-import { adviseOnAnswer, adviseOnError, type FailedDeploy } from './adviseDeploy';
+import { adviseOnAnswer, adviseOnError, type FailedDeploy } from './diagnosis/adviseDeploy';
 import { fromContext } from './source/buildContext';
 import { isGoodAnswer } from './deployNotes';
-import type { Advice } from './failureAdvice';
+import { withoutUnknownCause } from './diagnosis/diagnose';
+import type { Advice } from './diagnosis/rule';
 import { completeOrigin, followOrigin, originOf, type FollowedOrigin } from './source/origin';
 import { waitForAnswer } from './waitForAnswer';
-import { describeWindowsScripts, findWindowsScripts } from './windowsScripts';
+import { describeWindowsScripts, findWindowsScripts } from './diagnosis/windowsScripts';
 import type { MayErase } from '../model/diskLoss';
 
 /** It has `advice` if the app does not work and its output shows why. */
@@ -143,8 +144,9 @@ async function withWindowsScripts(
   const names = await findWindowsScripts(folders, folder, sent, details?.settings?.commands);
   if (names.length === 0) return error;
   const cause = describeWindowsScripts(names);
+  const report = withoutUnknownCause(error.message);
   // A build may have failed before it came to the script.
-  const message = error.code === 'buildFailed' ? `${error.message} ${cause}` : `${cause} ${error.message}`;
+  const message = error.code === 'buildFailed' ? `${report} ${cause}` : `${cause} ${report}`;
   return Object.assign(error, { message, windowsScripts: { folder, names } });
 }
 
@@ -166,7 +168,7 @@ async function findAnswer(facts: FailedDeploy, released: Released, context: Depl
         : (localAddressOf(run, app) ?? (await publicAddressOf(run, app, host))),
     isAnswering,
     ...(!isAnswering && status !== undefined && { errorStatus: status }),
-    ...(mayShowCause && (await adviseOnAnswer(facts, released.release, { status, refusal }))),
     ...released,
+    ...(mayShowCause && (await adviseOnAnswer(facts, released, { status, refusal }))),
   };
 }

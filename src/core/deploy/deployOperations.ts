@@ -9,7 +9,7 @@ import { readPorts, type ExposedPorts } from './dockerfile/exposedPorts';
 import { readFolder, readSubfolders } from './facts/folder';
 import { deployFolder, type FolderContext } from './folderDeploy';
 import { draftsOf, explainNoDraft } from './templates/drafts';
-import type { WindowsScripts } from './windowsScripts';
+import type { WindowsScripts } from './diagnosis/windowsScripts';
 
 export type { Deployed };
 

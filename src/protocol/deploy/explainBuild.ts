@@ -73,7 +73,7 @@ export function explainBuild(
     hasBuildPackages: /\bwith-tools /.test(reason),
   };
   const isInstruction = code === undefined && lines.some((text) => text.startsWith('ERROR: '));
-  const found = isInstruction ? diagnoseInstruction(reason) : diagnose(findLastTry(findStepOutput(lines)), step);
+  const found = isInstruction ? diagnoseInstruction(reason) : diagnose(findLastTry(findStepOutput(lines)), { step });
   const ending = found === undefined && code !== undefined ? ` with exit code ${code}` : '';
   const advice = found === undefined ? ' Read it from the end.' : '';
   return { message: `${failed}${ending}. ${describeDiagnosis(found)}${advice}`, nextStep: found?.nextStep };

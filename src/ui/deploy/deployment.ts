@@ -1,6 +1,6 @@
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { DeploySource, PlannedDeploy } from '../../core/ports/apps';
-import type { WindowsScripts } from '../../core/deploy/windowsScripts';
+import type { WindowsScripts } from '../../core/deploy/diagnosis/windowsScripts';
 import type { MayErase } from '../../core/model/diskLoss';
 
 export interface AppSource {

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { Advice, Fix } from '../../core/deploy/failureAdvice';
+import type { Advice, Fix } from '../../core/deploy/diagnosis/rule';
 import type { FolderFailure } from '../../core/deploy/folderDeploy';
 import { splitCommand } from '../../core/model/appSettings';
 import type { FoundApp } from '../calls/findApp';

@@ -2,7 +2,7 @@
 import * as vscode from 'vscode';
 import { describeBadAnswer, describeRotation } from '../../core/deploy/deployNotes';
 import type { Deployed } from '../../core/deploy/deployOperations';
-import type { DeployFailure } from '../../core/deploy/windowsScripts';
+import type { DeployFailure } from '../../core/deploy/diagnosis/windowsScripts';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { DeploySource } from '../../core/ports/apps';
 import type { Services } from '../calls/services';

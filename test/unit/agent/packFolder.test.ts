@@ -10,7 +10,7 @@ import { packFolder } from '../../../src/protocol/deploy/packFolder';
 import type { NodeStatus } from '../../../src/protocol';
 import { findContext, fromContext } from '../../../src/core/deploy/source/buildContext';
 import { createDeployOperations } from '../../../src/core/deploy/deployOperations';
-import { findWindowsScripts } from '../../../src/core/deploy/windowsScripts';
+import { findWindowsScripts } from '../../../src/core/deploy/diagnosis/windowsScripts';
 import type { OperatorParts } from '../../../src/core/operations/operatorParts';
 import { checkBuilder } from '../../../src/platforms/swarm/deploy/sendSource';
 import { AgentFailure } from '../../../src/platforms/swarm/client';

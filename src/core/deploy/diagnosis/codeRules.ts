@@ -1,6 +1,4 @@
 /** What is wrong with the app's own code, its imports or its commands. */
-import { joinNames } from '../../model/format';
-import { findCauses } from '../failureCause';
 import { at, CORRECT, inProject, quote, rule, type Diagnosis, type Found, type Output, type Rule } from './rule';
 
 /** The modules that each version of Python, or its image, no longer has. */
@@ -53,22 +51,6 @@ function explainImport({ name, place }: Found, { step }: Output): Diagnosis {
     nextStep: `Add its package to "dependencies" in package.json${step === undefined ? ', not to "devDependencies"' : ''}.`,
   };
 }
-
-/** At run time, `findAdvice` handles these causes. */
-const missingInBuild: Rule = ({ end, step }) => {
-  const [cause] = step === undefined ? [] : findCauses(end, []);
-  if (cause?.kind === 'values')
-    return {
-      cause: `The step needs ${joinNames(cause.names)}, which the build does not get.`,
-      nextStep:
-        'Set each value with Set App Configuration, list it under "Build values" in App Settings, and declare it with ARG before that line.',
-    };
-  if (cause?.kind !== 'database' && cause?.kind !== 'redis') return undefined;
-  return {
-    cause: `The step needs ${cause.kind === 'redis' ? 'Redis or its address' : 'the database or its address'}, which a build does not get.`,
-    nextStep: 'Connect only when the app runs, and run migrations in the release command.',
-  };
-};
 
 export const CODE_RULES: readonly Rule[] = [
   rule(
@@ -155,5 +137,4 @@ export const CODE_RULES: readonly Rule[] = [
     }),
     'end',
   ),
-  missingInBuild,
 ];

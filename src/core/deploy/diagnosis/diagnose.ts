@@ -1,14 +1,37 @@
-/** Says why a build, a release command or a process has failed. A wrong cause costs more than none, so each rule knows a tool's message. */
+/** Says why a build, a release command, a start or a running app fails. A wrong cause costs more than none, so each rule knows a tool's message. */
 import { splitLines } from '../../parse/lines';
 import { CODE_RULES } from './codeRules';
 import { findCrash } from './crashes';
 import { INSTALL_RULES } from './installRules';
 import { lastError } from './lastError';
 import { NATIVE_RULES } from './nativeRules';
-import type { BuildStep, Diagnosis } from './rule';
+import type { Diagnosis, Rule, Source } from './rule';
+import { mayBeWorker, refusedHost, SETUP_RULES } from './setupRules';
+
+const atRunTime =
+  (rule: Rule): Rule =>
+  (output) =>
+    output.step === undefined ? rule(output) : undefined;
+
+/** An app may log what it lacks long before it fails. A build that goes on has done without it. */
+const asEarlierError =
+  (rule: Rule): Rule =>
+  (output) =>
+    rule({ ...output, text: output.step === undefined ? output.whole : output.end });
 
 /** The first rule that fits counts, so causes come before the errors that follow from them. */
-const RULES = [...INSTALL_RULES, ...NATIVE_RULES, ...CODE_RULES, lastError];
+const RULES = [
+  ...SETUP_RULES.map(atRunTime),
+  ...INSTALL_RULES,
+  ...NATIVE_RULES,
+  ...CODE_RULES,
+  ...SETUP_RULES.map(asEarlierError),
+  lastError,
+  mayBeWorker,
+];
+
+/** pip lists hundreds of versions on one line. */
+const MAX_LINE_LENGTH = 16_000;
 
 /** How many lines count as the end of an output that has no stack trace. */
 const END_LINES = 12;
@@ -22,17 +45,17 @@ const unwrap = (text: string): string =>
 
 const NO_KNOWN_ERROR = 'The output shows no known error.';
 
-/** `step` is absent for a process or a release command. */
-export function diagnose(printed: readonly string[], step?: BuildStep): Diagnosis | undefined {
+export function diagnose(printed: readonly string[], source: Source = {}): Diagnosis | undefined {
   const lines = splitLines(unwrap(printed.join('\n')))
-    .map((line) => line.replace(PREFIX, ''))
+    .map((line) => line.slice(0, MAX_LINE_LENGTH).replace(PREFIX, ''))
     .filter((line) => line !== '');
   const crash = findCrash(lines);
+  const whole = lines.join('\n');
   const end = lines.slice(crash?.start ?? -END_LINES).join('\n');
   // A process has survived what it printed before its last crash. In a build, the crash may be that of the tool around the compiler.
-  const text = step === undefined && crash !== undefined ? end : lines.join('\n');
-  for (const rule of RULES) {
-    const found = rule({ text, end, crash, step });
+  const text = source.step === undefined && crash !== undefined ? end : whole;
+  for (const rule of source.app?.isAnswering ? [asEarlierError(refusedHost)] : RULES) {
+    const found = rule({ ...source, whole, text, end, crash });
     if (found !== undefined) return found;
   }
   return undefined;
@@ -40,3 +63,6 @@ export function diagnose(printed: readonly string[], step?: BuildStep): Diagnosi
 
 export const describeDiagnosis = (found: Diagnosis | undefined): string =>
   found === undefined ? NO_KNOWN_ERROR : `${found.cause} ${found.nextStep}`;
+
+/** For a cause that was found in the app's files: the message up to where it says that none is known. */
+export const withoutUnknownCause = (message: string): string => message.split(` ${NO_KNOWN_ERROR}`)[0] ?? message;

@@ -1,7 +1,21 @@
 import { excerpt } from '../../parse/reply';
 import type { Crash } from './crashes';
 
-export interface Diagnosis {
+/** What a button can do before it deploys again. */
+export type Fix =
+  | { readonly kind: 'addDatabase' | 'addRedis' | 'pushSchema' }
+  /** Each name with the value to suggest, which may be empty. */
+  | { readonly kind: 'setValues'; readonly values: Readonly<Record<string, string>> }
+  | { readonly kind: 'addReleaseCommand' | 'runAsWorker'; readonly command: string };
+
+export interface Advice {
+  /** The cause, then what to do. It quotes no output except the names of variables. */
+  readonly advice: string;
+  readonly fix?: Fix;
+}
+
+/** It has `advice` if the cause is in the app's setup. */
+export interface Diagnosis extends Partial<Advice> {
   /** Why it failed. It quotes the output, so a coding agent gets it only as data. */
   readonly cause: string;
   /** What to do. It has only our own words. */
@@ -16,13 +30,42 @@ export interface BuildStep {
   readonly hasBuildPackages: boolean;
 }
 
-export interface Output {
+export interface AppFacts {
+  readonly name: string;
+  /** The names at which visitors ask for the app. */
+  readonly hosts: readonly string[];
+  /** Its first page is no server error, so only a refused name can keep it from working. */
+  readonly isAnswering?: boolean;
+  readonly configNames: readonly string[];
+  readonly hasDatabase: boolean;
+  readonly hasRedis: boolean;
+  /** It has never served requests, and its process runs but opens no port. */
+  readonly isNewWithoutPort?: boolean;
+  /** The command of each process type. */
+  readonly commands: ReadonlyMap<string, string>;
+  /** The release command in its settings. */
+  readonly releaseCommand?: string | undefined;
+  /** Whether its folder has the migration files of Prisma. Absent: that is not known. */
+  readonly hasMigrationFiles?: boolean | undefined;
+  /** The variable from which the app's code fills Django's ALLOWED_HOSTS, if one is known. */
+  readonly hostsVariable?: string | undefined;
+}
+
+/** What has printed an output. */
+export interface Source {
+  /** Absent for a process or a release command. */
+  readonly step?: BuildStep;
+  /** Absent for a build, and where nothing is known of the app. */
+  readonly app?: AppFacts;
+}
+
+export interface Output extends Source {
+  readonly whole: string;
+  /** The output without what a process has survived before its last crash. */
   readonly text: string;
   /** The last crash and what follows it, or else the last lines. Programs survive many errors, so some count only here. */
   readonly end: string;
   readonly crash: Crash | undefined;
-  /** Absent for a process or a release command. */
-  readonly step: BuildStep | undefined;
 }
 
 export type Rule = (output: Output) => Diagnosis | undefined;

@@ -85,8 +85,7 @@ function withCause(error: AgentFailure): ClusterError {
   return Object.assign(
     new ClusterError(message, { code: error.code, cause: error }),
     { nextStep: found?.nextStep },
-    // A process whose output shows an error is no worker.
-    'hasNoPort' in error && found === undefined && { hasNoPort: true },
+    'hasNoPort' in error && { hasNoPort: true },
   );
 }
 

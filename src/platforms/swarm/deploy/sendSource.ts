@@ -4,7 +4,7 @@ import { packFolder, type PreparedFolder } from '../../../protocol/deploy/packFo
 import { SETTINGS_VERSION, type App, type Input, type NodeStatus, type Step } from '../../../protocol';
 import { asksForLogin, imageNameProblem, jobsIgnoredMessage } from '../../../protocol/rules';
 import { BuildFailure } from '../../../core/deploy/dockerfile/parse';
-import { LastLines } from '../../../core/deploy/lastLines';
+import { LastLines } from '../../../core/deploy/diagnosis/lastLines';
 import { neededImages, readStages, withStage } from '../../../core/deploy/dockerfile/stages';
 import { upload } from '../../../core/apps/upload';
 import { refuse } from '../../../core/model/appRules';

@@ -7,7 +7,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import { describeDiagnosis, diagnose } from '../../../../src/core/deploy/diagnosis/diagnose';
 import { parseDockerfile } from '../../../../src/core/deploy/dockerfile/parse';
-import { LastLines } from '../../../../src/core/deploy/lastLines';
+import { LastLines } from '../../../../src/core/deploy/diagnosis/lastLines';
 import { explainBuild } from '../../../../src/protocol/deploy/explainBuild';
 
 const FOLDER = 'test/fixtures/failures';

@@ -1,8 +1,8 @@
 /** Git on Windows checks scripts out with CRLF line ends. Linux then looks for `/bin/sh\r`, and only says "No such file or directory". */
 import path from 'node:path';
-import type { ClusterError } from '../model/errors';
-import { joinNames } from '../model/format';
-import type { FolderReader } from '../ports/programs';
+import type { ClusterError } from '../../model/errors';
+import { joinNames } from '../../model/format';
+import type { FolderReader } from '../../ports/programs';
 
 export interface WindowsScripts {
   readonly folder: string;

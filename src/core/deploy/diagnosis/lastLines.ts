@@ -1,4 +1,5 @@
-import { CAUSE_LINES } from './failureCause';
+/** Chained tracebacks can have hundreds of lines. */
+export const CAUSE_LINES = 1_000;
 
 /** Even with every character escaped, an error with these lines stays below the longest event that clients read. */
 const MAX_CHARACTERS = 256_000;

@@ -1,16 +1,20 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { findAdvice, type AppFacts } from '../../../../src/core/deploy/failureAdvice';
+import { diagnose } from '../../../../src/core/deploy/diagnosis/diagnose';
+import type { AppFacts } from '../../../../src/core/deploy/diagnosis/rule';
 
 const SHOP: AppFacts = {
-  app: 'shop',
+  name: 'shop',
+  commands: new Map(),
   hosts: ['shop.example.com'],
   configNames: [],
   hasDatabase: false,
   hasRedis: false,
 };
-const fixFor = (output: string, facts: Partial<AppFacts> = {}) => findAdvice(output, { ...SHOP, ...facts })?.fix;
-const adviceFor = (output: string, facts: Partial<AppFacts> = {}) => findAdvice(output, { ...SHOP, ...facts })?.advice;
+const fixFor = (output: string, facts: Partial<AppFacts> = {}) =>
+  diagnose([output], { app: { ...SHOP, ...facts } })?.fix;
+const adviceFor = (output: string, facts: Partial<AppFacts> = {}) =>
+  diagnose([output], { app: { ...SHOP, ...facts } })?.advice;
 
 const NO_DATABASE = {
   'Miniflux and pq':

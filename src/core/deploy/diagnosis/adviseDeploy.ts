@@ -1,0 +1,115 @@
+/** Collects what the rules need to know of the app after a deploy from this computer. */
+import { ClusterError, lastLinesOf, messageOf } from '../../model/errors';
+import { internalHost } from '../../model/names';
+import type { ClusterSnapshot } from '../../model/snapshot';
+import { parseLog } from '../../parse/appLog';
+import { parseProcfile } from '../../parse/procfile';
+import type { DeploySource, Released, Visit } from '../../ports/apps';
+import type { PlatformRun } from '../../ports/platform';
+import type { FolderReader } from '../../ports/programs';
+import { isGoodAnswer } from '../deployNotes';
+import { describeDiagnosis, diagnose } from './diagnose';
+import { CAUSE_LINES } from './lastLines';
+import type { Advice, AppFacts, Diagnosis } from './rule';
+
+export interface FailedDeploy {
+  readonly run: PlatformRun;
+  readonly readCluster: () => ClusterSnapshot;
+  readonly app: string;
+  readonly source: DeploySource;
+  readonly folders: FolderReader;
+}
+
+const MAX_SETTINGS_FILES = 20;
+const HOSTS_VARIABLE =
+  /^[ \t]*ALLOWED_HOSTS\b[^=\n]{0,40}=[^=]{0,200}?\b(?:env\w{0,4}|getenv|config)\b[^"'\n]{0,20}["']([A-Z][A-Z\d_]+)["']/m;
+
+async function readFileFacts({ run, source, folders }: FailedDeploy): Promise<Partial<AppFacts>> {
+  if (source.kind === 'image') return {};
+  const { names } = await folders.pack(source.folder, run.signal);
+  const files = names.filter((name) => /(?:^|\/)settings(?:\/\w+)?\.py$/.test(name) && !name.includes('site-packages'));
+  const texts = await Promise.all(
+    files.slice(0, MAX_SETTINGS_FILES).map((name) => folders.readText(source.folder, name)),
+  );
+  return {
+    hostsVariable: HOSTS_VARIABLE.exec(texts.join('\n'))?.[1],
+    hasMigrationFiles: names.some((name) => name.endsWith('/migration.sql')),
+  };
+}
+
+async function readAppFacts(deploy: FailedDeploy, hasNoPort: boolean): Promise<AppFacts> {
+  const { run, readCluster, app, source, folders } = deploy;
+  const { configNames, domains, settings } = await run.platform.apps.readDetails(run, app);
+  const cluster = readCluster();
+  const procfile = source.kind === 'image' ? '' : await folders.readText(source.folder, 'Procfile');
+  const commands = parseProcfile([...(settings?.commands ?? []), procfile].join('\n'));
+  const isAttached = (each: { app: string; state: string }): boolean => each.app === app && each.state === 'attached';
+  // An app that has served requests has a fault, and only a type that never ran gets its number from a deploy.
+  const isNewWithoutPort =
+    hasNoPort && !(await run.platform.apps.list(run)).some(({ id, structure }) => id === app && 'web' in structure);
+  return {
+    name: app,
+    configNames,
+    hosts: settings?.isPrivate === true ? [internalHost(app)] : [...domains, `${app}.${cluster.domain ?? ''}`],
+    hasDatabase: cluster.database?.databases.some(isAttached) === true,
+    hasRedis: cluster.redis?.some(isAttached) === true,
+    commands,
+    isNewWithoutPort,
+    releaseCommand: parseProcfile(procfile ?? '').has('release') ? undefined : commands.get('release'),
+  };
+}
+
+/** It never rejects, because advice must not take the place of the deploy's own result. */
+async function diagnoseApp(
+  deploy: FailedDeploy,
+  read: () => Promise<readonly string[]>,
+  { isAnswering = false, hasNoPort = false },
+): Promise<Diagnosis | undefined> {
+  // The advice names commands that only such a platform has.
+  if (deploy.run.platform.databases === undefined) return undefined;
+  try {
+    const [lines, facts] = await Promise.all([read(), readAppFacts(deploy, hasNoPort)]);
+    const app = { ...facts, isAnswering };
+    const found = diagnose(lines, { app });
+    // Listing a large folder takes time, and its files only make advice more exact.
+    if (found?.advice === undefined) return found;
+    return diagnose(lines, { app: { ...app, ...(await readFileFacts(deploy).catch(() => ({}))) } });
+  } catch {
+    return undefined;
+  }
+}
+
+function adviceOf({ advice, fix }: Partial<Diagnosis> = {}): Advice | undefined {
+  if (advice === undefined) return undefined;
+  return fix === undefined ? { advice } : { advice, fix };
+}
+
+/**
+ * The platform has explained the failure of a release command or of new processes without knowing the app. This replaces its
+ * explanation, and keeps the agent's report, which is the error's `cause`.
+ */
+export async function adviseOnError(deploy: FailedDeploy, error: unknown): Promise<Advice | undefined> {
+  if (!ClusterError.is(error, 'unitFailed', 'commandFailed') || !('nextStep' in error)) return undefined;
+  const found = await diagnoseApp(deploy, () => Promise.resolve(lastLinesOf(error)), {
+    hasNoPort: 'hasNoPort' in error,
+  });
+  if (found === undefined) return undefined;
+  const report = messageOf(error.cause);
+  const message = found.advice === undefined ? `${report} ${describeDiagnosis(found)}` : `${found.advice} ${report}`;
+  Object.assign(error, adviceOf(found), { message, nextStep: found.nextStep });
+  return adviceOf(found);
+}
+
+/** For a release whose first page is an error. A cause that quotes the log is a warning, which a coding agent gets only as data. */
+export async function adviseOnAnswer(
+  deploy: FailedDeploy,
+  { release, warnings = [] }: Released,
+  { status, refusal = '' }: Visit,
+): Promise<Advice | Pick<Released, 'warnings'> | undefined> {
+  const read = async (): Promise<string[]> => {
+    const log = parseLog(await deploy.run.platform.apps.readLogs(deploy.run, deploy.app, CAUSE_LINES));
+    return [...log.filter(({ version }) => version === release).map(({ text }) => text), refusal];
+  };
+  const found = await diagnoseApp(deploy, read, { isAnswering: isGoodAnswer(status) });
+  return found && (adviceOf(found) ?? { warnings: [...warnings, describeDiagnosis(found)] });
+}

@@ -20,8 +20,8 @@ const COUNTER = { lines: 0, requests: 1, failed: 2, totalMs: 3 } as const;
 /** The headers by which an inner frontend tells the public one about a failure. */
 const OWN_ERROR = 'deis-router-error';
 const PROCESS = 'deis-router-process';
-/** What a line may say about its request: the router has made the error, the app asks to come back later, or a browser wants a page. */
-const NOTE = { ownError: '1', pause: 'pause', page: 'page' } as const;
+/** What a line may say about its request: the router has made the error, the app asks to come back later, or it is a long poll. */
+const NOTE = { ownError: '1', pause: 'pause', poll: 'poll' } as const;
 
 /** Its keys are the names of apps, so they need not expire. */
 export const COUNTING_TABLE = countersTable(`store gpc(4),gpc_rate(1,${FAILURE_LINES.perMs})`);
@@ -30,12 +30,22 @@ export const COUNTING_TABLE = countersTable(`store gpc(4),gpc_rate(1,${FAILURE_L
 export const MARK_FAILURE = `  http-after-response set-header ${OWN_ERROR} 1 if { status ge 500 } !{ server_status ge 500 }
   http-after-response set-header ${PROCESS} %[srv_name] if { status ge 500 } !{ res.hdr(${PROCESS}) -m found }`;
 
+/** Timing can't tell a long poll from an API that hangs, so the request itself must say that it expects to wait. */
+const MARK_LONG_POLL = `  acl waits req.hdr(accept) -m beg text/event-stream
+  acl waits req.hdr(prefer) -i -m beg wait=
+  acl waits pathq -i -m reg long[_-]?poll [?&](wait|timeout|watch)=([1-9]|true)
+  # The last two are those of SockJS and CometD.
+  acl waits path_reg -i /(poll|polling|xhr|cometd/connect)/?$
+  # Socket.IO answers its handshake and its POSTs at once.
+  http-request set-var(txn.note) str(${NOTE.poll}) if METH_GET { url_param(transport) -m str polling } { url_param(sid) -m found }
+  http-request set-var(txn.note) str(${NOTE.poll}) if !{ req.fhdr(accept) -m beg text/html } waits`;
+
 /** For the public frontend, just before `shareRules`, which choose the row of the table. */
 export const COUNTING_RULES = `  log ${ROUTER_LOG.address}:${ROUTER_LOG.port} len 500 format raw local0
   option dontlognull
   log-format "request %[var(txn.app)] @%[var(txn.process)]/%s/%[var(txn.choices)] %[var(txn.start)] %[var(txn.ms)] %[var(txn.note)] %ST %Ta %ts %HM %HPO"
   http-request set-var(txn.start) date(0,ms) if { var(txn.app) -m found } !{ req.fhdr(user-agent) -m str ${PROBE_AGENT} }
-  http-request set-var(txn.note) str(${NOTE.page}) if { req.fhdr(accept) -m beg text/html }
+${MARK_LONG_POLL}
   # The router's own 400 and 408 go to a visitor who has left. Without txn.start, this sets nothing.
   http-after-response set-var(txn.ms) date(0,ms),sub(txn.start) unless { var(proc.replaced) -m found } || { status 400 408 } !{ server_status 400 408 }
   acl counted var(txn.ms) -m found
@@ -62,18 +72,12 @@ export interface RequestCounts {
   readonly requests: number;
   readonly failed: number;
   readonly totalMs: number;
-  /** Those that a script has given up, and their longest wait. They may be long polls, so `failed` lacks them. */
-  readonly abandoned?: { readonly count: number; readonly longestMs: number } | undefined;
 }
 
 export const addCounts = (a: RequestCounts, b: RequestCounts): RequestCounts => ({
   requests: a.requests + b.requests,
   failed: a.failed + b.failed,
   totalMs: a.totalMs + b.totalMs,
-  abandoned: {
-    count: (a.abandoned?.count ?? 0) + (b.abandoned?.count ?? 0),
-    longestMs: Math.max(a.abandoned?.longestMs ?? 0, b.abandoned?.longestMs ?? 0),
-  },
 });
 
 const ROW = / key=([a-z\d-]+) .* gpc1=(\d+) gpc2=(\d+) gpc3=(\d+)/g;
@@ -126,10 +130,8 @@ export function parseRouterLine(line: string): RouterLine | undefined {
   const totalMs = Number(ms);
   const hasLeft = /^C[QCH]/.test(state) && countedMs === '-';
   const isLogged = hasLeft ? totalMs >= PATIENCE_MS : Number(status) >= 500 && note !== NOTE.pause;
-  const counts =
-    hasLeft && isLogged && note !== NOTE.page
-      ? { requests: 1, failed: 0, totalMs, abandoned: { count: 1, longestMs: totalMs } }
-      : { requests: 1, failed: Number(isLogged), totalMs };
+  const hasLeftPoll = hasLeft && note === NOTE.poll;
+  const counts = { requests: 1, failed: Number(isLogged && !hasLeftPoll), totalMs };
   const cause = hasLeft ? 'the visitor gave up waiting' : describeCause(status, state, note === NOTE.ownError);
   const request = `${method} ${hideTokens(path)}`.replaceAll(/[^ -~]/g, '?');
   const failure = `${request} ${hasLeft ? 'no answer' : status} after ${totalMs} ms${cause === undefined ? '' : `: ${cause}`}`;

@@ -14,34 +14,16 @@ const QUIET_MS = 2 * MINUTE;
 const AFTER_RELEASE_MS = 15 * MINUTE;
 const SETTLING = { withinMs: 1.5 * MINUTE, quietMs: 0.5 * MINUTE } as const;
 
-/** A long poll begins soon after an answer, and one answer may start a few of them. A hanging app gives no answers. */
-const POLLS = { afterAnswerMs: 0.5 * MINUTE, perAnswer: 3 } as const;
-
-type Batch = Record<'at' | 'requests' | 'failed' | 'answered' | 'abandoned', number>;
-
 /** One app's last minutes at this node's router. */
 export class RecentRequests {
-  #batches: Batch[] = [];
+  #batches: (RequestCounts & { readonly at: number })[] = [];
   #errors: RecentSummary['errors'];
 
-  /** Gives the number of failures, with the abandoned requests unless they look like long polls. */
-  add({
-    requests,
-    failed,
-    abandoned: { count, longestMs } = { count: 0, longestMs: 0 },
-  }: RequestCounts): Pick<Batch, 'failed'> {
+  add(counts: RequestCounts): void {
     const at = Date.now();
     this.#forget();
-    const batch = { at, requests, failed, answered: requests - failed - count, abandoned: count };
-    this.#batches.push(batch);
-    if (this.#hangsSince(at - longestMs - POLLS.afterAnswerMs)) batch.failed += count;
-    if (batch.failed >= requests * MIN_SHARE) this.#errors = { first: this.#errors?.first ?? at, last: at };
-    return batch;
-  }
-
-  #hangsSince(time: number): boolean {
-    const total = (field: keyof Batch) => sumOfSteps(this.#batches.map((each) => (each.at >= time ? each[field] : 0)));
-    return total('abandoned') > POLLS.perAnswer * total('answered');
+    this.#batches.push({ ...counts, at });
+    if (counts.failed >= counts.requests * MIN_SHARE) this.#errors = { first: this.#errors?.first ?? at, last: at };
   }
 
   summarize(app: string): RecentSummary | undefined {

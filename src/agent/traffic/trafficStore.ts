@@ -80,8 +80,8 @@ export class TrafficStore {
     const open = this.find(app);
     if (open === undefined) return;
     // An app that is not deployed yet, or scaled to 0, is not expected to answer.
-    const { failed } = (open.record.scale['web'] ?? 0) > 0 ? open.recent.add(counts) : counts;
-    REQUEST_TABLE.add(open.folder, Date.now(), [counts.requests, failed, counts.totalMs]);
+    if ((open.record.scale['web'] ?? 0) > 0) open.recent.add(counts);
+    REQUEST_TABLE.add(open.folder, Date.now(), [counts.requests, counts.failed, counts.totalMs]);
   }
 
   /** `version` is that of the process, if the request has reached one. HAProxy limits only the lines about requests that its table has. */

@@ -34,7 +34,7 @@ async function startCounting(t: TestContext, launcher?: readonly string[]) {
   const held: ServerResponse[] = [];
   const processes = await startProcesses(t, 2, ({ url = '', socket }, reply) => {
     if (url === '/crash') socket.destroy();
-    else if (url === '/hang') held.push(reply);
+    else if (url.startsWith('/hang')) held.push(reply);
     else if (url === '/later') reply.writeHead(503, { 'retry-after': '60' }).end();
     else reply.writeHead(parseInt(url.slice(1))).end();
   });
@@ -94,9 +94,7 @@ describe('A router counts', { timeout: 300_000 }, () => {
     for (const method of ['GET', 'POST']) {
       for (const url of ['shop.test/503?token=secret', 'shop.test/crash', 'empty.test'])
         assert.doesNotMatch(Object.keys((await visit(url, { method })).headers).join(), /deis/);
-      // Only a browser that waits for a page has failed for sure. The other request may be a long poll.
-      const headers = { accept: method === 'GET' ? 'text/html,*/*' : '*/*' };
-      await assert.rejects(visit('shop.test/hang', { method, headers, signal: AbortSignal.timeout(3_000) }));
+      await assert.rejects(visit('shop.test/hang', { method, signal: AbortSignal.timeout(3_000) }));
       expected.push(
         `${method} /503 503 after N ms`,
         `${method} /crash 502 after N ms: the process closed the connection, or its answer was not valid`,
@@ -106,7 +104,34 @@ describe('A router counts', { timeout: 300_000 }, () => {
     }
 
     await soon(() => assert.deepEqual(failures.toSorted(), expected.toSorted(), raw.join('\n')));
-    await hasCounted(9, 8);
+    await hasCounted(9, 9);
+  });
+
+  it('no failure for a visitor who leaves a long poll, but one for requests that only resemble it', async (t) => {
+    const { visit, hasCounted } = await startCounting(t);
+    const leave = (request: string, headers = {}) => {
+      const [method = '', path] = request.split(' ');
+      return assert.rejects(visit(`shop.test/hang${path}`, { method, headers, signal: AbortSignal.timeout(3_000) }));
+    };
+    await Promise.all([
+      leave('GET /socket.io/?EIO=4&transport=polling&sid=a'),
+      leave('GET /api/poll?since=7'),
+      leave('GET /_changes?feed=longpoll'),
+      leave('GET /sync?since=7&timeout=30000'),
+      leave('POST /message-bus/a1/poll'),
+      leave('POST /123/abc/xhr?t=1'),
+      leave('GET /updates', { prefer: 'wait=30' }),
+      leave('GET /events', { accept: 'text/event-stream' }),
+    ]);
+    await hasCounted(8, 0);
+    await Promise.all([
+      leave('GET /socket.io/?EIO=4&transport=polling'),
+      leave('POST /socket.io/?EIO=4&transport=polling&sid=a'),
+      leave('GET /polls/7'),
+      leave('GET /orders?wait=false'),
+      leave('GET /poll', { accept: 'text/html,*/*' }),
+    ]);
+    await hasCounted(13, 5);
   });
 
   it('no failure for a 503 with Retry-After, also after a reload', async (t) => {

@@ -131,7 +131,7 @@ describe('Last night', { timeout: 25 * MINUTE }, () => {
     await ui.openContainer(page, 'Deis');
     await ui.runCommand(page, 'View: Close All Editors');
     await ui.runCommand(page, 'View: Toggle Panel Visibility');
-    await ui.rowSays(page, 'Clusters', ui.CLUSTER, /shop is failing|healthy/);
+    await ui.rowSays(page, 'Clusters', ui.CLUSTER, 'healthy');
     await ui.expand(page, 'Clusters', 'Apps');
     await appRow().hover();
     await appRow().getByRole('button', { name: 'Show Dashboard' }).click();

@@ -127,11 +127,12 @@ describe('The counts of requests', () => {
 
   // Each step is five seconds at a router: its answers, and the requests that were given up after `waitedMs`.
   for (const [title, steps, waitedMs, note, isAlarm] of [
-    ['visitors who leave during a long poll', '180/0 0/0 0/0 0/0 36/0 0/0 0/36', 10_000, '-', false],
-    ['polls of two minutes that never end', `12/0 ${'0/0 '.repeat(23)}0/24`, 120_000, '-', false],
+    ['visitors who leave during a long poll', '180/0 0/0 0/0 0/0 36/0 0/0 0/36', 10_000, 'poll', false],
+    ['polls of two minutes that never end', `12/0 ${'0/0 '.repeat(23)}0/24`, 120_000, 'poll', false],
     ['an API that has begun to hang', `500/0 500/0 ${'0/50 '.repeat(9)}0/50`, 3_000, '-', true],
+    ['an API of which two thirds hang', `${'5/10 '.repeat(59)}5/10`, 30_000, '-', true],
     ['an API that answers only its monitor', '1/20 0/20 0/20', 3_000, '-', true],
-    ['pages that hang while files are served', '180/36', 10_000, 'page', true],
+    ['pages that hang while files are served, at a router of version 0.6.0', '180/36', 10_000, 'page', true],
   ] as const)
     it(`raise ${isAlarm ? 'an' : 'no'} alarm for ${title}`, async (t) => {
       t.mock.timers.enable({ apis: ['Date'], now: MIDNIGHT });

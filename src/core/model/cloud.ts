@@ -142,4 +142,6 @@ export interface Firewall extends FirewallSpec {
   readonly status: 'waiting' | 'succeeded' | 'failed';
   /** Machines that the firewall covers by id instead of by tag. */
   readonly instanceIds: readonly number[];
+  /** Its deny rules. They win over the rules of all firewalls of a machine. */
+  readonly denied?: Pick<FirewallSpec, 'inbound' | 'outbound'>;
 }

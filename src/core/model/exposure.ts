@@ -50,10 +50,12 @@ export function isInternet(range: string): boolean {
   return address.includes('.') && Number(prefix) < MIN_PRIVATE_PREFIX;
 }
 
-const isOpenToInternet = (rule: FirewallRule, port: number): boolean =>
-  rule.protocol === 'tcp' && hasPort(rule, port) && rule.addresses?.some(isInternet) === true;
+const hasTcpPort = (rule: FirewallRule, port: number): boolean => rule.protocol === 'tcp' && hasPort(rule, port);
 
-/** If several firewalls cover a machine, each adds what it allows. Without a firewall, all ports are open. */
+const deniesToAll = ({ denied }: Firewall, port: number): boolean =>
+  denied?.inbound.some((rule) => hasTcpPort(rule, port) && rule.addresses?.includes('0.0.0.0/0')) === true;
+
+/** If several firewalls cover a machine, each adds what it allows, unless one denies it. Without a firewall, all ports are open. */
 export function findExposure(
   machines: readonly Guarded[],
   firewalls: readonly Firewall[],
@@ -61,23 +63,26 @@ export function findExposure(
 ): Exposure {
   const bare = machines.filter((machine) => !firewalls.some((firewall) => coversMachine(firewall, machine)));
   const covering = firewalls.filter((firewall) => machines.some((machine) => coversMachine(firewall, machine)));
-  const opened = covering.flatMap(({ name, inbound }) => {
+  const isDenied = (machine: Guarded, port: number): boolean =>
+    covering.some((firewall) => coversMachine(firewall, machine) && deniesToAll(firewall, port));
+  const admittedBy = (firewall: Firewall, port: number): string[] => {
+    if (machines.every((machine) => !coversMachine(firewall, machine) || isDenied(machine, port))) return [];
+    return firewall.inbound.filter((rule) => hasTcpPort(rule, port)).flatMap(({ addresses = [] }) => addresses);
+  };
+  const opened = covering.flatMap((firewall) => {
     const services = platform.private.flatMap((service) => {
-      const ports = service.ports.filter((port) => inbound.some((rule) => isOpenToInternet(rule, port)));
+      const ports = service.ports.filter((port) => admittedBy(firewall, port).some(isInternet));
       return ports.length === 0 ? [] : [{ ...service, ports }];
     });
-    return services.length === 0 ? [] : [{ firewall: name, services }];
+    return services.length === 0 ? [] : [{ firewall: firewall.name, services }];
   });
-  const ssh = covering.flatMap(({ inbound }) =>
-    inbound.filter((rule) => rule.protocol === 'tcp' && hasPort(rule, SSH_PORT)),
-  );
-  const isOpen = (port: number): boolean =>
-    covering.length === 0 || covering.some(({ inbound }) => inbound.some((rule) => isOpenToInternet(rule, port)));
+  const admitted = (port: number): string[] => covering.flatMap((firewall) => admittedBy(firewall, port));
+  const isOpen = (port: number): boolean => covering.length === 0 || admitted(port).some(isInternet);
   return {
     bare: bare.map(({ name }) => name),
     opened,
     publicPorts: [SSH_PORT, ...platform.public].filter(isOpen),
-    ...(isOpen(SSH_PORT) ? {} : { sshFrom: [...new Set(ssh.flatMap(({ addresses = [] }) => addresses))] }),
+    ...(isOpen(SSH_PORT) ? {} : { sshFrom: [...new Set(admitted(SSH_PORT))] }),
   };
 }
 

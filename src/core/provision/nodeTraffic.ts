@@ -34,6 +34,22 @@ export function separatesNodes(
   });
 }
 
+/** The name of a firewall that denies a node one of the platform's ports on another node. */
+export function findDenyingFirewall(
+  machines: readonly (Guarded & Sender)[],
+  firewalls: readonly Firewall[],
+  platform: PlatformPorts,
+): string | undefined {
+  const ports = [platform.peer, ...platform.private.flatMap((service) => service.ports)];
+  const blocks = (rule: FirewallRule): boolean =>
+    rule.protocol !== 'icmp' &&
+    ports.some((port) => hasPort(rule, port)) &&
+    (rule.addresses?.includes('0.0.0.0/0') === true || machines.some((machine) => namesNode(rule, machine)));
+  return firewalls
+    .filter((firewall) => machines.some((machine) => coversMachine(firewall, machine)))
+    .find(({ denied }) => denied !== undefined && [...denied.inbound, ...denied.outbound].some(blocks))?.name;
+}
+
 /** The rules that affect traffic between the nodes. A TCP rule must include the peer port, while a UDP rule may have any port. */
 export const rulesFor = (protocol: string, rules: readonly FirewallRule[], peerPort: number): FirewallRule[] =>
   rules.filter((rule) => rule.protocol === protocol && (protocol !== 'tcp' || hasPort(rule, peerPort)));
@@ -43,9 +59,9 @@ const isOpenToAll = (rules: readonly FirewallRule[]): boolean =>
   rules.some(({ addresses = [] }) => addresses.some(isInternet));
 
 export const letNodesIn = (rules: readonly FirewallRule[], nodes: readonly Sender[]): boolean =>
-  nodes.every((node) => rules.some((rule) => letsIn(rule, node)));
+  nodes.every((node) => rules.some((rule) => namesNode(rule, node)));
 
-const letsIn = (rule: FirewallRule, { tags, id, privateAddress }: Sender): boolean =>
+const namesNode = (rule: FirewallRule, { tags, id, privateAddress }: Sender): boolean =>
   rule.tags?.some((tag) => tags.includes(tag)) === true ||
   (id !== undefined && rule.instanceIds?.includes(id) === true) ||
   rule.addresses?.some(

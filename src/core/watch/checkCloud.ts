@@ -1,4 +1,4 @@
-import { separatesNodes } from '../provision/nodeTraffic';
+import { findDenyingFirewall, separatesNodes } from '../provision/nodeTraffic';
 import { ClusterError } from '../model/errors';
 import { findExposure } from '../model/exposure';
 import { machineWord } from '../model/providers';
@@ -61,6 +61,7 @@ async function readFirewalls(
   const living = machines.filter(({ status }) => status !== 'gone').map((machine) => ({ tags: [], ...machine }));
   return {
     exposure: findExposure(living, firewalls, cluster.platform.ports),
+    denyingFirewall: findDenyingFirewall(living, firewalls, cluster.platform.ports),
     areNodesSeparated: separatesNodes(cluster.id, living, firewalls, cluster.platform.ports),
   };
 }

@@ -23,7 +23,8 @@ export function describeFirewall(
     ? (describeUnprotected(cluster, seen, isInstalled) ??
         describeSeparated(cluster, seen) ??
         describeOpened(seen, isInstalled) ??
-        describeNarrowSsh(seen, nodes))
+        describeNarrowSsh(seen, nodes) ??
+        describeDenied(seen))
     : undefined;
 }
 
@@ -52,6 +53,13 @@ function describeSeparated(
   const fact = 'the cloud firewall blocks traffic between the nodes';
   const problem = `${capitalize(fact)}, which ${platform.consensus} and the platform need. Run Repair Cluster to restore the rules.`;
   return { fact, problem, isRepairable: true };
+}
+
+function describeDenied({ denyingFirewall }: Observation): FirewallTrouble | undefined {
+  if (denyingFirewall === undefined) return undefined;
+  const fact = `the cloud firewall ${denyingFirewall} denies traffic between the nodes`;
+  const problem = `${capitalize(fact)}. Change its deny rule in the control panel, so that it leaves out their private addresses.`;
+  return { fact, problem, isRepairable: false };
 }
 
 function describeOpened(seen: Observation, isInstalled: boolean): FirewallTrouble | undefined {

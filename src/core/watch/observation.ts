@@ -105,6 +105,7 @@ export const cachedObservation = v.object({
   exposure: v.exactOptional(exposure),
   /** The cluster's firewall lacks the rules by which the nodes reach each other. */
   areNodesSeparated: v.exactOptional(v.boolean()),
+  denyingFirewall: v.optional(v.string()),
   nodes: v.record(text, node),
   /** The configured members, as last read. */
   members: list(v.object({ id: text, addresses: list(text), machineId: someText, hasStarted: v.boolean() })),

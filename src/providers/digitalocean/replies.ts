@@ -181,7 +181,7 @@ const peers = v.nullish(
     droplet_ids: v.nullish(v.array(v.number())),
   }),
 );
-const ruleBase = { protocol: v.string(), ports: v.nullish(v.string(), '0') };
+const ruleBase = { protocol: v.string(), ports: v.nullish(v.string(), '0'), action: v.nullish(v.string()) };
 const toRule = (rule: { protocol: string; ports: string }, from: v.InferOutput<typeof peers>): FirewallRule => ({
   protocol: rule.protocol,
   // The API returns "all" or "" for rules of other clients; both mean every port.
@@ -190,14 +190,8 @@ const toRule = (rule: { protocol: string; ports: string }, from: v.InferOutput<t
   ...(from?.tags != null && { tags: from.tags }),
   ...(from?.droplet_ids != null && { instanceIds: from.droplet_ids }),
 });
-const inboundRule = v.pipe(
-  v.object({ ...ruleBase, sources: peers }),
-  v.transform((rule) => toRule(rule, rule.sources)),
-);
-const outboundRule = v.pipe(
-  v.object({ ...ruleBase, destinations: peers }),
-  v.transform((rule) => toRule(rule, rule.destinations)),
-);
+const inboundRule = v.object({ ...ruleBase, sources: peers });
+const outboundRule = v.object({ ...ruleBase, destinations: peers });
 const firewall = v.pipe(
   v.object({
     id: v.string(),
@@ -208,12 +202,14 @@ const firewall = v.pipe(
     inbound_rules: v.nullish(v.array(inboundRule), []),
     outbound_rules: v.nullish(v.array(outboundRule), []),
   }),
-  v.transform(({ inbound_rules, outbound_rules, droplet_ids, ...rest }): Firewall => ({
-    ...rest,
-    instanceIds: droplet_ids,
-    inbound: inbound_rules,
-    outbound: outbound_rules,
-  })),
+  v.transform(({ inbound_rules, outbound_rules, droplet_ids, ...rest }): Firewall => {
+    const select = (test: (rule: { action?: unknown }) => boolean) => ({
+      inbound: inbound_rules.filter(test).map((rule) => toRule(rule, rule.sources)),
+      outbound: outbound_rules.filter(test).map((rule) => toRule(rule, rule.destinations)),
+    });
+    const allowed = select((rule) => rule.action !== 'deny');
+    return { ...rest, instanceIds: droplet_ids, ...allowed, denied: select((rule) => rule.action === 'deny') };
+  }),
 );
 export const FirewallReply = v.object({ firewall });
 export const FirewallsReply = v.object({ firewalls: v.array(firewall) });

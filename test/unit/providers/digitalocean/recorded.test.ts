@@ -94,6 +94,7 @@ describe('Recorded replies of DigitalOcean', () => {
         instanceIds: [],
         inbound: [{ protocol: 'tcp', ports: '22', addresses: ['0.0.0.0/0'] }],
         outbound: [{ protocol: 'tcp', ports: '0', addresses: ['0.0.0.0/0'] }],
+        denied: { inbound: [], outbound: [] },
       });
     });
   });

@@ -1,4 +1,5 @@
 import { formatSize } from '../../core/model/format';
+import { roomForTest } from '../backups/restoreRoom';
 import type { ClusterView } from '../cluster/clusterView';
 import type { Peers } from '../cluster/peers';
 import { isUnderstood, readState, type State } from '../cluster/records';
@@ -23,14 +24,6 @@ import {
 
 /** A node stores each image twice: compressed, and unpacked to about twice the size. */
 const PACKED_AND_UNPACKED = 3;
-/** A base image only saves time, so a node takes one only if this much stays free, and gives all of them up below the second figure. */
-const FREE_TO_TAKE_BASE = 3 * LIMITS.diskReserveBytes;
-const FREE_TO_KEEP_BASES = 2 * LIMITS.diskReserveBytes;
-
-async function checkRoomForBase(packed: number): Promise<void> {
-  if (packed > 0 && (await readDisk()).freeBytes < FREE_TO_TAKE_BASE + packed * PACKED_AND_UNPACKED)
-    throw new AgentError('diskFull', 'The disk has no room to spare.');
-}
 
 const baseTags = ({ apps }: State): string[] => [...new Set(apps.flatMap(({ base }) => base ?? []))];
 
@@ -105,7 +98,7 @@ export class ImageStore {
   ): Promise<void> {
     const store = async (): Promise<void> => {
       if (!(await listStoredTags()).includes(tag))
-        await storeImage(tag, manifest, { checkRoom: checkRoomForBase, open });
+        await storeImage(tag, manifest, { checkRoom: (packed) => this.#checkRoomForBase(packed), open });
     };
     return this.receive(tag, store, claim, signal);
   }
@@ -121,7 +114,9 @@ export class ImageStore {
   }
 
   async sync(): Promise<void> {
-    const wanted = JSON.stringify([wantedTags(this.#view.known.state), baseTags(this.#view.known.state)]);
+    const keepsBases = (await this.#readSpareBytes()) > 0;
+    const known = this.#view.known.state;
+    const wanted = JSON.stringify([wantedTags(known), keepsBases ? baseTags(known) : []]);
     if (wanted === this.#synced.wanted && now() - this.#synced.at < 5 * MINUTE) return;
     await this.#writes.run(async () => {
       try {
@@ -130,7 +125,7 @@ export class ImageStore {
         // Only a fresh read may decide what is removed.
         const state = await readState();
         const { kept, current } = wantedTags(state);
-        const bases = (await readDisk()).freeBytes < FREE_TO_KEEP_BASES ? [] : baseTags(state);
+        const bases = keepsBases ? baseTags(state) : [];
         if (isUnderstood(state)) await this.#removeOthers([...kept, ...bases], await listTags(REPOSITORY));
         await this.#copyMissing(kept);
         await this.#copyBases(bases);
@@ -205,9 +200,24 @@ export class ImageStore {
   async #copyBases(bases: readonly string[]): Promise<void> {
     for (const tag of bases)
       if (!this.stored.has(tag))
-        await this.#copy(tag, checkRoomForBase).catch((error: unknown) =>
+        await this.#copy(tag, (packed) => this.#checkRoomForBase(packed)).catch((error: unknown) =>
           log(`The base image ${tag} is left out: ${messageOf(error)}`),
         );
+  }
+
+  /** A base image only saves time. So it leaves room for a second copy of the databases, and for any image that waits for room. */
+  async #readSpareBytes(): Promise<number> {
+    const { state } = this.#view.known;
+    if (wantedTags(state).kept.some((tag) => this.#waitingBytes.has(tag) && !this.stored.has(tag))) return 0;
+    const sizes = this.#peers.living.flatMap((address) =>
+      Object.values(this.#peers.lastReport(address)?.database?.primary?.sizes ?? {}),
+    );
+    return (await readDisk()).freeBytes - roomForTest(sizes.reduce((sum, bytes) => sum + bytes, 0));
+  }
+
+  async #checkRoomForBase(packed: number): Promise<void> {
+    if (packed > 0 && (await this.#readSpareBytes()) < LIMITS.diskReserveBytes + packed * PACKED_AND_UNPACKED)
+      throw new AgentError('diskFull', 'The disk has no room to spare.');
   }
 
   async #checkRoom(tag: string, packed: number): Promise<void> {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { describe, it, type TestContext } from 'node:test';
+import { ROOM } from '../../../src/agent/database/server/sizing';
 import { BaseMover } from '../../../src/agent/apps/baseMover';
 import { checkRoomBesideBase } from '../../../src/agent/apps/distribute';
 import { createAppRecord, readApp, removeAppRecord, updateApp } from '../../../src/agent/cluster/records';
@@ -164,12 +165,36 @@ describe('The base image of a running build', () => {
   it('takes no room on a node that has little, and gives way when a disk fills', async (test) => {
     const { cluster, download, copies } = await startBuild(test);
     const [, second, third] = cluster.nodes;
-    second.freeBytes = 2_000 * MB;
+    second.freeBytes = 5_000 * MB;
     download(...layers);
     assert.deepEqual(await copies(), ['stored', 'none', 'unpacked']);
     assert.equal(await cluster.run(({ images }) => images.isFull(), second), false);
-    third.freeBytes = 900 * MB;
-    await cluster.pass(300);
+    third.freeBytes = ROOM.warning;
+    assert.deepEqual(await copies(), ['stored', 'none', 'none']);
+  });
+
+  it('gives way when a second copy of the databases would not fit', async (test) => {
+    const { builder, download, copies } = await startBuild(test);
+    download(...layers);
+    await copies();
+    const sizes = { shop: 5_000 * MB };
+    builder.report.database = {
+      primary: { timeline: 1, standbys: [], awaited: 0, connections: 0, isReadOnly: false, sizes },
+    };
+    assert.deepEqual(await copies(), ['none', 'none', 'none']);
+  });
+
+  it("gives way to a release's image that does not fit", async (test) => {
+    const { cluster, builder, download, copies } = await startBuild(test);
+    download(...layers);
+    await copies();
+    const large = JSON.stringify({ config, layers: [blobOf('large', 3_000 * MB)] });
+    builder.registry.blobs.set(blobOf('large').digest, '"large"');
+    await builder.registry.answer(
+      { line: 'PUT /v2/apps/manifests/large', query: new URLSearchParams(), body: null },
+      large,
+    );
+    await cluster.release('blog', { tag: 'large' });
     assert.deepEqual(await copies(), ['stored', 'none', 'none']);
   });
 

@@ -57,7 +57,7 @@ export async function buildRelease(
     checkRoom(agent, 0);
     const source = await makeImage(agent, stream, input, change, (digest) => mover.start(digest));
     const image = await inspectImage(stagedName(id));
-    const { build, warnings } = describeBuild(image, withCommands(source, image, old), input.port, old.folder?.path);
+    const { build, warnings } = describeBuild(image, withCommands(source, image, old), input.port);
     const { tag } = build;
     for (const text of warnings) stream.send({ event: 'warning', text });
 

@@ -6,7 +6,7 @@ import type { Stream } from '../stream';
 import type { Agent } from './agent';
 import { buildRelease, type BuildInput } from './buildRelease';
 import { changeApp, type Change } from './change';
-import { warnOfUploads } from './folderMount';
+import { warnOfUploads, warnOfVolumes } from './folderMount';
 import { forAllAgents } from './healthOfRelease';
 import { readPlannedApp } from './keptPlans';
 import { warnOfTypes, withRelease } from './releases';
@@ -38,6 +38,7 @@ export function withDeploy(
   for (const text of [
     ...warnOfTypes(old.scale, app.scale),
     ...warnOfLostJobs(old, app),
+    ...warnOfVolumes(app, data.build?.volumes),
     ...warnOfUploads(app, uploads),
   ])
     stream.send({ event: 'warning', text });

@@ -1,6 +1,7 @@
 /** How a container gets the shared folder of its app. */
 import path from 'node:path';
 import { isInFolder, isSqliteName, LOCAL_VOLUME, NO_SQLITE } from '../../core/model/folders';
+import { joinNames } from '../../core/model/format';
 import type { FolderRecord } from '../../protocol/folders';
 import type { AppRecord, ReleaseData } from '../cluster/records';
 import { FOLDER_MOUNTS, LABEL } from '../docker/containers';
@@ -61,6 +62,14 @@ export function refuseSqlite(folder: string, values: Readonly<Record<string, str
         `${key} puts an SQLite database in ${folder}, so nothing was changed. ${NO_SQLITE}`,
       );
   }
+}
+
+export function warnOfVolumes({ folder }: AppRecord, volumes: readonly string[] = []): string[] {
+  const lost = volumes.filter((volume) => volume.replace(/\/+$/, '') !== folder?.path);
+  if (lost.length === 0) return [];
+  return [
+    `The image has a VOLUME (${joinNames(lost)}). Files there are lost whenever a process is replaced. Run Add Shared Folder for uploads, or Add Database for other data.`,
+  ];
 }
 
 /** `sign` is what shows that the app stores uploads, such as `multer`. */

@@ -16,7 +16,7 @@ import { withValues } from './databaseValues';
 import { announceJobs, withDeploy } from './deploy';
 import { readPlannedApp } from './keptPlans';
 import { keepFailure } from './keepFailure';
-import { findPush } from './releaseCommand';
+import { findPush, warnOfOtherSteps } from './releaseCommand';
 import { checkInternalName } from './settings';
 
 /** The user may take long to answer a question between the builds and the release. */
@@ -73,6 +73,7 @@ async function wantedBy(stream: Stream, turn: Turn, { id, old, data: before }: C
     ...turn,
     values: changed?.summary,
   });
+  if (turn.skipReleaseCommand === true && build !== undefined) warnOfOtherSteps(stream, build);
   return { app, data, skipsReleaseCommand: turn.skipReleaseCommand };
 }
 

@@ -72,15 +72,19 @@ async function hasOnlyEmptyDatabases(app: AppRecord, data: ReleaseData): Promise
   return (await Promise.all([...urls.values()].map(isEmpty))).every(Boolean);
 }
 
-/** A hash can miss a file that the schema imports, so the advice is printed at every deploy. */
-function adviseOnSchema(stream: Stream, command: string, build: Build, before: Build | undefined): void {
-  const how = `use Run Command in App with "${command}", and read what it asks`;
-  const { releaseCommand = '' } = build;
+/** For a release command with a `push` that is left out, or that the user has run alone in a terminal. */
+export function warnOfOtherSteps(stream: Stream, { releaseCommand = '' }: Build): void {
   if (!isPlannedPush(releaseCommand) && /&&|;/.test(releaseCommand))
     stream.send({
       event: 'warning',
-      text: 'The release command has a push of the schema, so none of it has run. Put its other steps into the Procfile.',
+      text: 'The release command has a push of the schema, so its other steps have not run. Run them with Run Command in App, or put them into the Procfile.',
     });
+}
+
+/** A hash can miss a file that the schema imports, so the advice is printed at every deploy. */
+function adviseOnSchema(stream: Stream, command: string, build: Build, before: Build | undefined): void {
+  const how = `use Run Command in App with "${command}", and read what it asks`;
+  warnOfOtherSteps(stream, build);
   if (build.schemaHash !== undefined && build.schemaHash === before?.schemaHash) {
     stream.send({ event: 'output', text: `The tables stay as they are. To make them follow the schema, ${how}.` });
     return;

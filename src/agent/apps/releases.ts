@@ -1,7 +1,7 @@
 /** How an image and a config become a release, and what a release does to its app's record. */
 import { FIRST_WEB_PROCESSES } from '../../core/model/appRules';
 import { CMD, ENTRYPOINT, splitCommand } from '../../core/model/appSettings';
-import { joinNames } from '../../core/model/format';
+
 import { quote } from '../../core/parse/shellWord';
 import { settingsOf, type AppRecord, type Build, type ReleaseData, type ReleaseEntry } from '../cluster/records';
 import type { Image } from '../docker/images';
@@ -41,7 +41,6 @@ export function describeBuild(
   image: Image,
   { procfile, exposedPort, appJson = '' }: Source,
   givenPort?: number,
-  folder?: string,
 ): { build: Build; warnings: string[] } {
   const { Cmd, Entrypoint, StopSignal, Volumes } = image.Config;
   const port = givenPort ?? findPort(image, exposedPort);
@@ -53,11 +52,6 @@ export function describeBuild(
   if (Object.keys(commands).length === 0)
     throw new AgentError('invalidInput', 'The image has no command. Add CMD to the Dockerfile, or a Procfile.');
   const { jobs, warnings } = parseAppJson(appJson);
-  const volumes = Volumes.filter((volume) => volume.replace(/\/+$/, '') !== folder);
-  if (volumes.length > 0)
-    warnings.push(
-      `The image has a VOLUME (${joinNames(volumes)}). Files there are lost whenever a process is replaced. Run Add Shared Folder for uploads, or Add Database for other data.`,
-    );
   if (port === undefined && 'web' in commands)
     warnings.push(
       `The image does not set a port with EXPOSE or PORT. The app must listen on $PORT, which is ${DEFAULT_PORT} unless you set it in the app's configuration.`,
@@ -69,6 +63,7 @@ export function describeBuild(
     commands,
     releaseCommand,
     ...(jobs.length > 0 && { cron: jobs }),
+    ...(Volumes.length > 0 && { volumes: Volumes }),
     check: imageCheck(image.Config),
     waitsForChildren: true,
     ...(!image.Config.Env.some((entry) => entry.startsWith('PYTHONUNBUFFERED=')) && { isUnbuffered: true }),

@@ -228,6 +228,7 @@ const Build = v.object({
   waitsForChildren: v.optional(v.boolean()),
   /** Its containers get PYTHONUNBUFFERED. Releases before version 6 lack it, and keep their processes. */
   isUnbuffered: v.optional(v.boolean()),
+  volumes: v.optional(v.array(v.string())),
 });
 export type Build = v.InferOutput<typeof Build>;
 

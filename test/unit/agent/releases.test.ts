@@ -55,10 +55,10 @@ describe("An image's port", () => {
     assert.equal(built({ ExposedPorts }, undefined, 1_234).build.port, 443);
   });
 
-  it('is 80 with a warning if it names none; a VOLUME gets a warning too', () => {
-    const { build, warnings } = built({ Volumes: ['/data'] });
+  it('is 80 with a warning if it names none', () => {
+    const { build, warnings } = built({});
     assert.equal(build.port, 80);
-    assert.match(warnings.join('\n'), /VOLUME \(\/data\).*\n.*does not set a port/);
+    assert.match(warnings.join('\n'), /does not set a port/);
     assert.deepEqual(built({ ExposedPorts }).warnings, []);
   });
 });

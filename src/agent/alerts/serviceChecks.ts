@@ -1,12 +1,12 @@
 /** The checks of what runs on the nodes. They apply the same rules as the tree. */
-import { isAboutData, withoutDismissed } from '../../core/model/checks';
+import { ALSO_ERASED } from '../../core/model/checks';
 import { findDatabaseTrouble } from '../../core/model/database';
 import { describeFolderProblem } from '../../core/model/folders';
 import { capitalize } from '../../core/model/format';
 import { describeResult, formatUtc } from '../../core/model/jobs';
 import { describeRedisUse, findRedisTrouble, isNearlyFull } from '../../core/model/redis';
 import type { Agent } from '../apps/agent';
-import { warningsOf } from '../checks/warnings';
+import { hasDataAtRisk } from '../checks/warnings';
 import { readReported, type Reported } from '../cluster/peers';
 import type { AppRecord, State } from '../cluster/records';
 import { describeTrouble } from '../database/server/appTroubles';
@@ -93,11 +93,10 @@ function checkRequests({ peers, view }: Agent, app: AppRecord, isDisturbed: bool
 /** One alert stands for all files of an app. It does not name them, because their names come from the app. */
 function checkData(app: AppRecord): Check {
   const problem = {
-    cause: `App ${plainName(app.name)} keeps an SQLite database or uploads on its own disk, and the next release erases them.`,
+    cause: `App ${plainName(app.name)} keeps an SQLite database or uploads on its own disk, and the next release erases them. ${ALSO_ERASED}`,
     advice: 'Click the warning under its row in the Clusters view.',
   };
-  const isAtStake = withoutDismissed(warningsOf(app)).some(isAboutData);
-  return { kind: 'data', subject: app.name, problem: isAtStake ? problem : undefined };
+  return { kind: 'data', subject: app.name, problem: hasDataAtRisk(app) ? problem : undefined };
 }
 
 /** If the processes of an app fail, its failed requests are no second problem. */

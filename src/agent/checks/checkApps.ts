@@ -6,15 +6,16 @@ import { readApp, type AppRecord } from '../cluster/records';
 import { hasCode, messageOf } from '../errors';
 import { log, MINUTE, now, SECOND, sleep } from '../system/timing';
 import { copyData } from './copyData';
-import { findUnusedVariable, lookAtDatabase, lookAtFiles, lookAtPage, PAGE_KINDS } from './look';
+import { findUnusedVariable, lookAtDatabase, lookAtPage, PAGE_KINDS } from './look';
+import { lookAtFiles } from './lookAtFiles';
 import { checksOf, dismissWarning, warningsOf } from './warnings';
 
-/** How long a deploy waits. The look goes on, and what it finds later appears under the app's row. */
-const WAIT_MS = { beforeDeploy: 3 * SECOND, afterDeploy: 1.6 * SECOND } as const;
+/** How long a deploy waits. The look after it goes on, and what it finds later appears under the app's row. */
+const WAIT_MS = { beforeDeploy: 7 * SECOND, afterDeploy: 1.6 * SECOND } as const;
 /** The pause grows with the age of the release, because data comes with the first visitor. */
 const PAUSE_MS = { first: 15 * SECOND, last: 5 * MINUTE } as const;
 
-type Look = (agent: Agent, app: AppRecord) => Promise<void>;
+type Look = (agent: Agent, app: AppRecord) => Promise<unknown>;
 
 const lookAt = (agent: Agent, app: AppRecord, looks: readonly Look[]): Promise<unknown> =>
   Promise.all(
@@ -26,8 +27,11 @@ export async function checkApp(agent: Agent, { app, moment }: Input<'checkApp'>)
   try {
     const record = await readApp(app);
     if (Object.keys(record.scale).length === 0) return [];
-    const looks = moment === 'beforeDeploy' ? [lookAtFiles] : [lookAtFiles, lookAtPage];
-    await Promise.race([lookAt(agent, record, looks), sleep(WAIT_MS[moment])]);
+    if (moment === 'beforeDeploy') {
+      const silent = await lookAtFiles(agent, record, WAIT_MS.beforeDeploy);
+      return [...warningsOf(await readApp(app)), ...silent];
+    }
+    await Promise.race([lookAt(agent, record, [lookAtFiles, lookAtPage]), sleep(WAIT_MS.afterDeploy)]);
     return warningsOf(await readApp(app));
   } catch (error) {
     if (hasCode(error, 'notFound')) return [];

@@ -8,12 +8,13 @@ import { readApp } from '../cluster/records';
 import { requireAgents } from '../cluster/versions';
 import type { Stream } from '../stream';
 import { jsonLines } from '../system/lines';
+import { reportIfUnexpected } from '../system/unexpected';
 import { withFile, walk, type Area } from './containerFiles';
 import { holdsNoData } from './dataRules';
 import { askNode, nodesOfRelease } from './processes';
-import { findData, isWritten, readDiskOf, type Disk } from './writtenData';
+import { findData, isWritten, readDiskOf, UNKNOWN_DRIVER, type Disk } from './writtenData';
 
-const MAX_ENTRIES = 100_000;
+const newBudget = () => ({ entries: 100_000, ofFolder: 100_000, isExceeded: false });
 const CHUNK_BYTES = 48 * 1024;
 /** SQLite needs them beside a database, because they may hold its last changes. */
 const JOURNALS = ['-wal', '-journal'];
@@ -43,7 +44,8 @@ async function sendDatabase(process: string, area: Area, path: string, send: Sen
 
 /** A folder of uploads is copied with all that the process has written to it. */
 export async function sendDisk(process: string, disk: Disk, send: Send): Promise<void> {
-  const data = await findData(disk);
+  const search = newBudget();
+  const data = await findData(disk, search);
   const databases = data.flatMap(({ kind, path }) => (kind === 'sqlite' ? path : []));
   const folders = data.filter(({ kind }) => kind === 'uploads');
   const isUpload = (path: string): boolean =>
@@ -51,7 +53,7 @@ export async function sendDisk(process: string, disk: Disk, send: Send): Promise
       (folder) => (folder.path === '/' || isInFolder(folder.path, path)) && !(folder.holdsCode && holdsNoData(path)),
     );
   const skips = (path: string): boolean => !isUpload(path) && !data.some((each) => isInFolder(path, each.path));
-  const budget = { entries: MAX_ENTRIES, ofFolder: MAX_ENTRIES, isExceeded: false };
+  const budget = newBudget();
   for (const area of disk.areas)
     for await (const path of walk(area, budget, skips)) {
       if (databases.includes(path)) await sendDatabase(process, area, path, send);
@@ -60,8 +62,10 @@ export async function sendDisk(process: string, disk: Disk, send: Send): Promise
       if (!(await sendFile(process, area, path, send)))
         await send({ event: 'warning', text: `${path} of ${process} could not be read.` });
     }
-  if (budget.isExceeded)
-    await send({ event: 'warning', text: `${process} has more than ${MAX_ENTRIES} files. The others were left out.` });
+  if (search.isExceeded || budget.isExceeded)
+    await send({ event: 'warning', text: `${process} has too many files, so some were left out.` });
+  if (disk.lacksLayer === true)
+    await send({ event: 'warning', text: `Only the volumes of ${process} were read, because ${UNKNOWN_DRIVER}.` });
 }
 
 /** For the node that asks. `processes` run on this node. */
@@ -77,9 +81,16 @@ export async function sendOwnData(processes: readonly Container[], send: Send): 
 export async function copyData(agent: Agent, stream: Stream, { app }: { readonly app: string }): Promise<void> {
   requireAgents(agent, CHECKS_VERSION, CHECK_STREAMS.copyData.feature);
   const record = await readApp(app);
-  for (const address of nodesOfRelease(agent, record))
-    for await (const line of jsonLines(await askNode(agent, address, '/copyData', record, stream.signal))) {
-      stream.send(v.parse(AgentEvent, line));
-      await stream.drained();
+  for (const { address, hostname } of nodesOfRelease(agent, record)) {
+    try {
+      for await (const line of jsonLines(await askNode(agent, address, '/copyData', record, stream.signal))) {
+        stream.send(v.parse(AgentEvent, line));
+        await stream.drained();
+      }
+    } catch (error) {
+      stream.signal.throwIfAborted();
+      reportIfUnexpected(error);
+      stream.send({ event: 'warning', text: `The files on ${hostname} may be missing, because it did not answer.` });
     }
+  }
 }

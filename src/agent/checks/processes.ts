@@ -1,8 +1,7 @@
 /** Where the processes of an app's current release run, and how their nodes are asked. */
 import type { IncomingMessage } from 'node:http';
 import * as v from 'valibot';
-import type { Container } from '../../protocol';
-import { CHECKS_VERSION } from '../../protocol/checks';
+import type { Container, Member } from '../../protocol';
 import { AppName } from '../../protocol/schemas';
 import type { Agent } from '../apps/agent';
 import { askPeer } from '../cluster/peers';
@@ -24,12 +23,10 @@ export const selectProcesses = (containers: readonly Container[], { app, version
 export const processesOn = ({ peers }: Agent, address: string, app: AppRecord): Container[] =>
   selectProcesses(peers.lastReport(address)?.containers ?? [], releaseOf(app));
 
-/** The addresses of the nodes that can tell what the processes have written. */
-export const nodesOfRelease = (agent: Agent, app: AppRecord): string[] =>
-  agent.peers.living.filter(
-    (address) =>
-      (agent.peers.lastReport(address)?.agentVersion ?? 1) >= CHECKS_VERSION &&
-      processesOn(agent, address, app).length > 0,
+/** The nodes that have processes of the release, or may have some because only their agent is silent. */
+export const nodesOfRelease = (agent: Agent, app: AppRecord): Member[] =>
+  agent.view.known.members.filter(({ address, state }) =>
+    agent.peers.answers(address) ? processesOn(agent, address, app).length > 0 : address !== '' && state !== 'down',
   );
 
 /** File names are the app's own, so they are not in the report that any program on the private network can read. */

@@ -1,6 +1,6 @@
 /** The warnings in an app's record: storing, reading and dismissing them. */
 import { isDeepStrictEqual } from 'node:util';
-import type { AppWarning } from '../../core/model/checks';
+import { isAboutData, withoutDismissed, type AppWarning } from '../../core/model/checks';
 import type { Input } from '../../protocol';
 import type { ChecksRecord, Finding } from '../../protocol/checks';
 import { updateApp, type AppRecord } from '../cluster/records';
@@ -27,6 +27,8 @@ export function warningsOf(app: AppRecord): AppWarning[] {
   const { findings, dismissed } = checksOf(app);
   return findings.map((each) => (dismissed.some((one) => covers(one, each)) ? { ...each, isDismissed: true } : each));
 }
+
+export const hasDataAtRisk = (app: AppRecord): boolean => withoutDismissed(warningsOf(app)).some(isAboutData);
 
 /** Replaces the findings of these kinds, unless `app` has got another release meanwhile. */
 export const storeFindings = (

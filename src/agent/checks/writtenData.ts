@@ -4,7 +4,7 @@ import { isInFolder } from '../../core/model/folders';
 import { MAX_SUBJECT } from '../../protocol/checks';
 import type { Container } from '../../protocol';
 import { ignoreMissing, readDocker } from '../docker/api';
-import { walk, withFile, type Area, type OpenFile } from './containerFiles';
+import { walk, withFile, type Area, type Budget, type OpenFile } from './containerFiles';
 import * as rules from './dataRules';
 import { ImageFiles } from './imageFiles';
 
@@ -20,10 +20,18 @@ export const WrittenData = v.object({
 });
 export type WrittenData = v.InferOutput<typeof WrittenData>;
 
+/** A node's answer. Each `unchecked` is a reason why there may be more data. */
+export const NodeData = v.array(v.union([WrittenData, v.object({ unchecked: v.string() })]));
+export type NodeData = v.InferOutput<typeof NodeData>;
+
+export const UNKNOWN_DRIVER = "Docker's storage driver is not overlay2";
+
 /** What a process can write to. A shared folder is a bind mount, so it is no part of this. */
 export interface Disk {
   /** The layer with all that differs from the image, and the image's volumes. */
   readonly areas: readonly Area[];
+  /** Docker's storage driver has no such layer, so only the volumes can be read. */
+  readonly lacksLayer?: boolean;
   readonly image: ImageFiles;
   readonly workDir: string;
   readonly createdAt: number;
@@ -50,17 +58,18 @@ function imageOf(layers: readonly string[]): ImageFiles {
   return image;
 }
 
-/** Undefined if the container is gone, or if Docker's storage driver has no layers. */
+/** Undefined if the container is gone. */
 export async function readDiskOf({ id }: Pick<Container, 'id'>): Promise<Disk | undefined> {
   const found = await readDocker(Inspected, `/containers/${id}/json`).catch(ignoreMissing);
-  const { UpperDir, LowerDir = '' } = found?.GraphDriver.Data ?? {};
-  if (found === undefined || UpperDir === undefined) return undefined;
-  const volumes = found.Mounts.filter(({ Type }) => Type === 'volume');
+  if (found === undefined) return undefined;
+  const { UpperDir, LowerDir = '' } = found.GraphDriver.Data;
+  const volumes = found.Mounts.filter(({ Type }) => Type === 'volume').map(({ Source, Destination }) => ({
+    root: Source,
+    mountedAt: Destination,
+  }));
   return {
-    areas: [
-      { root: UpperDir, mountedAt: '' },
-      ...volumes.map(({ Source, Destination }) => ({ root: Source, mountedAt: Destination })),
-    ],
+    areas: UpperDir === undefined ? volumes : [{ root: UpperDir, mountedAt: '' }, ...volumes],
+    lacksLayer: UpperDir === undefined,
     // The first layer is Docker's own, and differs for each container.
     image: imageOf(LowerDir.split(':').slice(1)),
     workDir: found.Config.WorkingDir.replace(/\/$/, ''),
@@ -95,8 +104,8 @@ export function mergeData(all: readonly WrittenData[]): WrittenData[] {
 /** No more are reported for one process. */
 const MAX_FOUND = 100;
 
-export async function findData(disk: Disk): Promise<WrittenData[]> {
-  const budget = { ...LOOKED_AT };
+/** Afterwards, the `budget` says whether something was left out. */
+export async function findData(disk: Disk, budget: Budget = { ...LOOKED_AT }): Promise<WrittenData[]> {
   const skips = (folder: string): boolean => folder.length > MAX_SUBJECT || rules.holdsNoData(folder);
   const found = new Map<string, WrittenData>();
   for (const area of disk.areas)
@@ -104,19 +113,25 @@ export async function findData(disk: Disk): Promise<WrittenData[]> {
       const kind = rules.isDerived(file)
         ? undefined
         : await withFile(area, file, (open) => judge(disk, area, file, open));
-      if (kind === undefined || found.size >= MAX_FOUND) continue;
+      if (kind === undefined) continue;
       const path = kind === 'sqlite' ? file : rules.uploadFolderOf(file, disk.workDir);
-      found.set(path, { kind, path, holdsCode: path === '/' || isInFolder(path, disk.workDir) });
+      if (found.size >= MAX_FOUND && !found.has(path)) budget.isExceeded = true;
+      else found.set(path, { kind, path, holdsCode: path === '/' || isInFolder(path, disk.workDir) });
     }
   return mergeData([...found.values()]);
 }
 
 /** What these processes have written. They must run on this node. */
-export async function findOwnData(processes: readonly Container[]): Promise<WrittenData[]> {
+export async function findOwnData(processes: readonly Container[]): Promise<NodeData> {
   const found = [];
+  const gaps = [];
   for (const process of processes) {
     const disk = await readDiskOf(process);
-    if (disk !== undefined) found.push(...(await findData(disk)));
+    if (disk === undefined) continue;
+    const budget = { ...LOOKED_AT, isExceeded: false };
+    found.push(...(await findData(disk, budget)));
+    if (budget.isExceeded) gaps.push({ unchecked: 'it has written too many files' });
+    if (disk.lacksLayer === true) gaps.push({ unchecked: UNKNOWN_DRIVER });
   }
-  return mergeData(found);
+  return [...mergeData(found), ...gaps];
 }

@@ -3,6 +3,7 @@ import { Readable } from 'node:stream';
 import { describe, it, type TestContext } from 'node:test';
 import { changeApp } from '../../../../src/agent/apps/change';
 import { AppChecks, checkApp } from '../../../../src/agent/checks/checkApps';
+import { copyData } from '../../../../src/agent/checks/copyData';
 import { findUnusedVariable } from '../../../../src/agent/checks/look';
 import { dismissWarning, warningsOf } from '../../../../src/agent/checks/warnings';
 import type { WrittenData } from '../../../../src/agent/checks/writtenData';
@@ -10,8 +11,8 @@ import { databaseRecordName, readApp, updateApp } from '../../../../src/agent/cl
 import { createRecord } from '../../../../src/agent/cluster/recordStore';
 import { asOwnSession, noteFirstConnections } from '../../../../src/agent/database/apps/firstConnection';
 import { transport } from '../../../../src/agent/system/http';
-import { repeat, SECOND } from '../../../../src/agent/system/timing';
-import { VERSION } from '../../../../src/protocol';
+import { repeat, SECOND, sleep } from '../../../../src/agent/system/timing';
+import { VERSION, type AgentEvent } from '../../../../src/protocol';
 import { FakeCluster, UNREAD_STREAM } from '../fakes/fakeCluster';
 
 const DATABASE: WrittenData = { kind: 'sqlite', path: '/app/shop.db', holdsCode: false };
@@ -20,14 +21,20 @@ const UPLOADS: WrittenData = { kind: 'uploads', path: '/app/media', holdsCode: f
 /** The app `shop` has one process on the second node. `seen` is what that node finds and what the process answers. */
 async function withShop(test: TestContext, agentVersion = VERSION) {
   const cluster = new FakeCluster(test);
-  const seen = { data: [] as WrittenData[] | undefined, server: '', pageRequests: 0 };
+  const seen = {
+    data: [] as (WrittenData | { unchecked: string })[] | undefined,
+    server: '',
+    pageRequests: 0,
+    takesMs: 0,
+  };
   const { send } = transport;
   const reply = (body: string) =>
     Promise.resolve(
       Object.assign(Readable.from([Buffer.from(body)]), { statusCode: 200, headers: { server: seen.server } }),
     );
   // FakeCluster restores the real one.
-  transport.send = (target, path, options) => {
+  transport.send = async (target, path, options) => {
+    if (path.startsWith('/data?') && seen.takesMs > 0) await sleep(seen.takesMs);
     if (path.startsWith('/data?'))
       return seen.data ? (reply(JSON.stringify(seen.data)) as never) : Promise.reject(new Error('down'));
     if (!('port' in target) || target.port !== 32_768) return send(target, path, options);
@@ -50,7 +57,9 @@ async function withShop(test: TestContext, agentVersion = VERSION) {
     (await read()).map(({ subject, isDismissed }) => `${subject}${isDismissed ? ' dismissed' : ''}`);
   const dismiss = (what: { kind: string; subject?: string }, isDismissed = true) =>
     cluster.run(() => dismissWarning({ app: 'shop', ...what, isDismissed }));
-  return { cluster, seen, runs, read, names, dismiss };
+  const lookNow = async (app = 'shop') =>
+    (await cluster.run((agent) => checkApp(agent, { app, moment: 'beforeDeploy' }))).map(({ subject }) => subject);
+  return { cluster, seen, runs, read, names, dismiss, lookNow };
 }
 
 describe('The checks of running apps', () => {
@@ -119,12 +128,46 @@ describe('The checks of running apps', () => {
     );
   });
 
-  it('An old agent is not asked for files, and an unknown app has no warnings', async (test) => {
-    const { cluster, seen } = await withShop(test, 5);
+  it("An old agent can't tell, and an unknown app has no warnings", async (test) => {
+    const { cluster, seen, lookNow } = await withShop(test, 5);
     seen.data = [DATABASE];
     await cluster.pass(2);
-    for (const app of ['shop', 'other'])
-      assert.deepEqual(await cluster.run((agent) => checkApp(agent, { app, moment: 'beforeDeploy' })), []);
+    assert.deepEqual(await lookNow(), ['node-2 has an old agent, which Update Nodes replaces']);
+    assert.deepEqual(await lookNow('other'), []);
+  });
+
+  it('A silent agent hides no known data, and makes a copy incomplete', async (test) => {
+    const { cluster, seen, lookNow } = await withShop(test);
+    seen.data = [DATABASE];
+    await cluster.pass(30);
+    seen.data = undefined;
+    cluster.nodes[1].isStalled = true;
+    await cluster.pass(8);
+    assert.deepEqual(await lookNow(), ['/app/shop.db', 'node-2 did not answer in time']);
+
+    const events: AgentEvent[] = [];
+    const stream = { ...UNREAD_STREAM, send: (event: AgentEvent) => void events.push(event) };
+    await cluster.run((agent) => copyData(agent, stream, { app: 'shop' }));
+    assert.deepEqual(events, [
+      { event: 'warning', text: 'The files on node-2 may be missing, because it did not answer.' },
+    ]);
+  });
+
+  it('A look that takes too long is not taken for one without data', async (test) => {
+    const { cluster, seen, lookNow } = await withShop(test);
+    seen.takesMs = 20 * SECOND;
+    await cluster.pass(2);
+    assert.deepEqual(await lookNow(), ['node-2 did not answer in time']);
+  });
+
+  it('A node that sees only some files says so, and known data stays until it sees all', async (test) => {
+    const { cluster, seen, lookNow } = await withShop(test);
+    seen.data = [DATABASE];
+    await cluster.pass(30);
+    seen.data = [{ unchecked: 'there are too many' }];
+    assert.deepEqual(await lookNow(), ['/app/shop.db', 'there are too many']);
+    seen.data = [];
+    assert.deepEqual(await lookNow(), []);
   });
 
   it("A database counts as unused through backups, until there is one session more than the cluster's own", async (test) => {

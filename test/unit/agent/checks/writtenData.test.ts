@@ -3,12 +3,14 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { afterEach, beforeEach, describe, it } from 'node:test';
+import { Readable } from 'node:stream';
+import { afterEach, beforeEach, describe, it, type TestContext } from 'node:test';
 import { walk, withFile } from '../../../../src/agent/checks/containerFiles';
-import { sendDisk } from '../../../../src/agent/checks/copyData';
+import { sendDisk, sendOwnData } from '../../../../src/agent/checks/copyData';
 import { ImageFiles } from '../../../../src/agent/checks/imageFiles';
-import { findData, type Disk } from '../../../../src/agent/checks/writtenData';
+import { findData, findOwnData, type Disk } from '../../../../src/agent/checks/writtenData';
 import type { AgentEvent } from '../../../../src/protocol';
+import { transport } from '../../../../src/agent/system/http';
 
 const PNG = '\x89PNG\r\n\x1a\n';
 const HOUR_AGO = new Date(Date.now() - 3_600_000);
@@ -45,6 +47,18 @@ const disk = (): Disk => ({
 });
 const found = async (): Promise<string[]> =>
   (await findData(disk())).map(({ kind, path, holdsCode }) => `${kind} ${path}${holdsCode ? ' with code' : ''}`);
+
+/** A process whose container has this storage driver. Gives what a look at it says, and the events of a copy. */
+async function lookAndCopy(test: TestContext, GraphDriver: object) {
+  const body = JSON.stringify({ Created: HOUR_AGO, Config: { WorkingDir: '/app' }, GraphDriver, Mounts: [] });
+  test.mock.method(transport, 'send', async () =>
+    Object.assign(Readable.from([Buffer.from(body)]), { statusCode: 200, headers: {} }),
+  );
+  const processes = [{ id: 'a', app: 'shop', type: 'web', number: 1, version: 1, state: 'up' }] as const;
+  const events: AgentEvent[] = [];
+  await sendOwnData(processes, async (event) => void events.push(event));
+  return { look: JSON.stringify(await findOwnData(processes)), copy: JSON.stringify(events) };
+}
 
 describe('What a process has written', { skip: process.platform !== 'linux' && 'Only nodes run this code.' }, () => {
   beforeEach(() => void (root = mkdtempSync(path.join(os.tmpdir(), 'deis-checks-'))));
@@ -137,6 +151,20 @@ describe('What a process has written', { skip: process.platform !== 'linux' && '
     const files = [];
     for await (const file of walk(upper(), budget, () => false)) files.push(file);
     assert.ok(files.includes('/app/b/c/d/e/shop.db') && files.length < 20 && budget.isExceeded, files.join());
+  });
+
+  it('A look and a copy say that they see no files with an unknown storage driver', async (test) => {
+    const { look, copy } = await lookAndCopy(test, { Name: 'btrfs', Data: null });
+    assert.match(look, /unchecked.*storage driver/);
+    assert.match(copy, /warning.*storage driver/);
+  });
+
+  it('A look says that it has run out of its budget, and a copy searches further', async (test) => {
+    for (let file = 0; file < 3_000; file++)
+      write('upper', { [`app/state/${file}`]: file % 100 === 0 ? sqlite() : '' });
+    const { look, copy } = await lookAndCopy(test, { Name: 'overlay2', Data: { UpperDir: upper().root } });
+    assert.match(look, /unchecked.*too many files/);
+    assert.equal(copy.match(/:web\.1/g)?.length, 30);
   });
 
   it('A copy has the database with its log, and all that was written among the uploads', async () => {

@@ -1,5 +1,5 @@
 /** Why a package manager can't choose or download the packages. */
-import { quote, rule, search, type Rule } from './rule';
+import { quote, rule, search, type Diagnosis, type Rule } from './rule';
 
 /** Each lock file, the command that renews it, and what its tool says when it is out of date. */
 const LOCK_FILES = [
@@ -59,6 +59,23 @@ const otherPlatform: Rule = ({ text }) => {
   );
 };
 
+/** pip lists the versions that it has passed over. A range with an upper limit may also mean that the image's Python is too new. */
+const PASSED_OVER =
+  / ([\d.]{1,30}) Requires-Python (?:<4[.0]{0,4}, ?)?>= ?(3\.\d{1,2})(?:\.0)?(?:, ?<4[.0]{0,4})?(?:;|$)/gm;
+
+const withoutZeros = (version = ''): string => version.replace(/(?:\.0){1,3}$/, '');
+
+const needsPython = (requirement: string, python: string): Diagnosis => ({
+  cause: `The package ${requirement} needs Python ${python} or later, but the image has an older one.`,
+  nextStep: `Change each FROM line of Python to ${python} or later, or use an older version of the package.`,
+});
+
+const laterPython = rule(NO_DISTRIBUTION, ({ name, detail }, { text }) => {
+  const wanted = withoutZeros(/[=>~]=(\d{1,10}(?:\.\d{1,10}){0,4})/.exec(detail)?.[1]);
+  const python = [...text.matchAll(PASSED_OVER)].find(([, version]) => withoutZeros(version) === wanted)?.[2];
+  return python === undefined ? undefined : needsPython(`${name}${detail}`, python);
+});
+
 export const RAISE_PIN = 'Raise its pinned version, or change the FROM line to the version that you use yourself.';
 
 export const INSTALL_RULES: readonly Rule[] = [
@@ -116,6 +133,11 @@ export const INSTALL_RULES: readonly Rule[] = [
       cause: `The project or one of its packages needs the version ${quote(detail)} of ${name}, but the image has another.`,
       nextStep: 'Change the FROM line to that version, or change the version that the project asks for.',
     }),
+  ),
+  laterPython,
+  rule(
+    [/does not satisfy\s{1,9}Python>=(?<detail>3\.\d{1,2})\s{1,9}and\s{1,9}(?<name>[\w.=<>-]{1,140})\s{1,9}depends/],
+    ({ name, detail }) => needsPython(name, detail),
   ),
   rule(NO_DISTRIBUTION, ({ name, detail }, { text }) => {
     if (text.includes('(from versions: none)') && !text.includes('Requires-Python'))

@@ -54,6 +54,13 @@ function explainImport({ name, place }: Found, { step }: Output): Diagnosis {
 
 export const CODE_RULES: readonly Rule[] = [
   rule(
+    [/^\S{0,100}\/pkg\/mod\/(?<name>[^\s@]{1,200}@v[^\s/]{1,80})\/\S{1,300}\.go:\d{1,7}:\d{1,5}: (?<detail>.{1,300})/m],
+    ({ name, detail }) => ({
+      cause: `The module ${name} does not compile with the image's Go: ${quote(detail)}.`,
+      nextStep: 'Update that module with "go get", or change the FROM line to the version of Go that you use yourself.',
+    }),
+  ),
+  rule(
     [
       /^(?<place>[\w@./()[\]-]{1,300}\(\d{1,7}),\d{1,5}\): error (?<detail>TS\d{1,6}: .{1,300})/m,
       /^(?<place>\S{1,300}:\d{1,7}):\d{1,5} - error (?<detail>TS\d{1,6}: .{1,300})/m,

@@ -198,6 +198,20 @@ export const INSTALL_RULES: readonly Rule[] = [
   ),
   rule(
     [
+      /^E: The repository .{1,300} (?:does not have|no longer has) a Release file/m,
+      /^E: Release file for \S{1,300} is expired/m,
+      // In a release that is still supported, a missing file only means that apt's lists are old.
+      /^Err:\d{1,4} \S{1,300} (?:jessie|stretch|buster|bullseye)\b.{0,300}\n {1,4}404 /m,
+      /^E: Failed to fetch \S{1,300}deb(?:8|9|10|11)u\S{1,100} {1,4}404 /m,
+    ],
+    () => ({
+      cause: "One of apt's repositories is no longer served, as happens when a release of Debian is archived.",
+      nextStep:
+        'Change the FROM line to an image of a newer Debian, such as one with "trixie" in its tag. That may need a newer version of the language.',
+    }),
+  ),
+  rule(
+    [
       /^E: Unable to locate package (?<name>[\w.+-]{1,100})/m,
       /^E: Package '(?<name>[\w.+-]{1,100})' has no installation/m,
     ],
@@ -208,10 +222,6 @@ export const INSTALL_RULES: readonly Rule[] = [
         : 'Check its name in this release of Debian, and run "apt-get update" first in the same step.',
     }),
   ),
-  rule([/^E: The repository .{1,300} (?:does not have|no longer has) a Release file/m], () => ({
-    cause: "One of apt's repositories no longer exists, as happens when a release of Debian is archived.",
-    nextStep: 'Change the FROM line to a newer image.',
-  })),
   rule([/^E: (?<detail>.{1,300})/m], ({ detail }) => ({
     cause: `The error of apt is ${quote(detail)}.`,
     nextStep: 'Correct the packages that this step installs, or try again later.',

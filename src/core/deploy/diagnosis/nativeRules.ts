@@ -98,6 +98,10 @@ export const NATIVE_RULES: readonly Rule[] = [
       findPackage(output.text) === undefined ? undefined : lacks(name, `the development files of ${name}`, output),
   ),
   unbuiltPackage,
+  rule([/SCRAM authentication requires libpq version 10/], () => ({
+    cause: "The app's PostgreSQL client is too old to log in to the database.",
+    nextStep: 'Raise its version. On Arm processors, psycopg2-binary must be 2.9.6 or later.',
+  })),
   rule(
     [
       /(?<name>\blib[\w+.-]{1,100}): cannot open shared object file/,

@@ -1,7 +1,7 @@
 /** What the image lacks, and why a package can't be compiled in it. */
 import { adviseInstall, findDebianPackage } from './debianPackages';
 import { findUnbuiltPackage, RAISE_PIN } from './installRules';
-import { quote, rule, search, type Diagnosis, type Output, type Rule } from './rule';
+import { inProject, quote, rule, search, type Diagnosis, type Output, type Rule } from './rule';
 
 /** The npm package whose install script has failed, in the words of npm, pnpm, Yarn 1, later Yarns and Bun. */
 const FAILED_SCRIPT = [
@@ -98,6 +98,14 @@ export const NATIVE_RULES: readonly Rule[] = [
       findPackage(output.text) === undefined ? undefined : lacks(name, `the development files of ${name}`, output),
   ),
   unbuiltPackage,
+  rule(
+    [/version [`'](?<name>(?:GLIBC|GLIBCXX|CXXABI)_[\d.]{1,12})' not found \(required by (?<place>[^\s)]{1,300})\)/],
+    ({ name, place }) => ({
+      cause: `The file ${inProject(place)} needs ${name}, but the image's system libraries are older.`,
+      nextStep:
+        'Change each FROM line to an image of a newer Debian, such as one with "trixie" in its tag, or use an older version of that package.',
+    }),
+  ),
   rule([/SCRAM authentication requires libpq version 10/], () => ({
     cause: "The app's PostgreSQL client is too old to log in to the database.",
     nextStep: 'Raise its version. On Arm processors, psycopg2-binary must be 2.9.6 or later.',

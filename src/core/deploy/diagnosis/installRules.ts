@@ -1,5 +1,5 @@
 /** Why a package manager can't choose or download the packages. */
-import { quote, rule, search, type Diagnosis, type Rule } from './rule';
+import { quote, rule, search, type Diagnosis, type Found, type Output, type Rule } from './rule';
 
 /** Each lock file, the command that renews it, and what its tool says when it is out of date. */
 const LOCK_FILES = [
@@ -76,6 +76,21 @@ const laterPython = rule(NO_DISTRIBUTION, ({ name, detail }, { text }) => {
   return python === undefined ? undefined : needsPython(`${name}${detail}`, python);
 });
 
+function explainVersion({ name, detail }: Found, { text }: Output): Diagnosis {
+  const cause = `The project or one of its packages needs the version ${quote(detail)} of ${name}, but the image has another.`;
+  const minor = /(?:^|[<=]= ?)3\.(\d{1,2})(?![\d.])/.exec(detail)?.[1];
+  // For Python's tools, 3.11.7 is above "<=3.11".
+  if (minor !== undefined && new RegExp(String.raw`Python(?: version|:)? \(?3\.${minor}\.[1-9]`).test(text))
+    return {
+      cause,
+      nextStep: `That range ends at 3.${minor}.0. Make it end with "<3.${Number(minor) + 1}" in pyproject.toml, and renew the lock file.`,
+    };
+  return {
+    cause,
+    nextStep: 'Change the FROM line to a version that fits, or change the version that the project asks for.',
+  };
+}
+
 export const RAISE_PIN = 'Raise its pinned version, or change the FROM line to the version that you use yourself.';
 
 export const INSTALL_RULES: readonly Rule[] = [
@@ -129,10 +144,7 @@ export const INSTALL_RULES: readonly Rule[] = [
       /(?<name>Python) version \S{1,30} is not (?:supported|allowed) by the project \((?<detail>[^)]{1,60})\)/,
       /(?<name>Python) (?<detail>[\d.]{1,20}) was not found on your system/,
     ],
-    ({ name, detail }) => ({
-      cause: `The project or one of its packages needs the version ${quote(detail)} of ${name}, but the image has another.`,
-      nextStep: 'Change the FROM line to that version, or change the version that the project asks for.',
-    }),
+    explainVersion,
   ),
   laterPython,
   rule(

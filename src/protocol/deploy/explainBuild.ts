@@ -1,7 +1,8 @@
 /** Reads the last lines of a build that has failed. The extension uses it too, to name the line of the Dockerfile. */
 import { describeDiagnosis, diagnose } from '../../core/deploy/diagnosis/diagnose';
-import { CORRECT, quote, search, type Diagnosis } from '../../core/deploy/diagnosis/rule';
+import { CORRECT, quote, search, type BuildStep, type Diagnosis } from '../../core/deploy/diagnosis/rule';
 import type { Instruction } from '../../core/deploy/dockerfile/parse';
+import { readStages } from '../../core/deploy/dockerfile/stages';
 
 export const findBuildError = (lines: readonly string[]): string =>
   lines.findLast((line) => line.startsWith('ERROR: '))?.slice('ERROR: '.length) ?? 'see its output.';
@@ -20,7 +21,7 @@ function findStepOutput(lines: readonly string[]): string[] {
   return lines.flatMap((text) => (text.startsWith(`#${step} `) ? (/^#\d+ \d+\.\d+ (.*)/s.exec(text)?.[1] ?? []) : []));
 }
 
-/** A generated Dockerfile repeats a failed install with Debian's build tools. If apt fails in between, both errors may matter. */
+/** A Dockerfile of version 0.6.0 repeats a failed install with Debian's build tools. If apt fails in between, both errors may matter. */
 function findLastTry(printed: readonly string[]): readonly string[] {
   const last = printed.slice(printed.findLastIndex((text) => text.startsWith('Trying again with')) + 1);
   return last.some((text) => text.startsWith('E: ')) ? printed : last;
@@ -49,6 +50,13 @@ function diagnoseInstruction(reason: string): Diagnosis {
   return { cause: `Docker says ${quote(reason.replace(/^(?:failed to (?:build|solve): )+/, ''))}.`, nextStep: CORRECT };
 }
 
+function findBase(instructions: readonly Instruction[], line: number): BuildStep['base'] {
+  let stage = readStages(instructions.filter((each) => each.line <= line)).at(-1);
+  while (stage?.parent !== undefined) stage = stage.parent;
+  const from = stage?.instructions[0];
+  return from && { image: stage?.images[0]?.name ?? from.rest, line: from.line };
+}
+
 export const showsLackOfMemory = (text: string): boolean =>
   /exit code: 137|heap out of memory|cannot allocate memory/i.test(text);
 
@@ -69,7 +77,7 @@ export function explainBuild(
   const code = /did not complete successfully: exit code: (\d{1,3})/.exec(reason)?.[1];
   const failedLine = findFailedLine(lines) ?? 0;
   const step = {
-    base: instructions.findLast((each) => each.name === 'FROM' && each.line <= failedLine)?.rest ?? '',
+    base: findBase(instructions, failedLine),
     hasBuildPackages: /\bwith-tools /.test(reason),
   };
   const isInstruction = code === undefined && lines.some((text) => text.startsWith('ERROR: '));

@@ -1,14 +1,39 @@
-/** Which Debian package has a missing program, header or library, and how to get it into a build. */
-import type { BuildStep } from './rule';
+/** Which Debian package has a missing program, header or library, and how to get it into an image. */
+import type { Output } from './rule';
 
-type Table = readonly (readonly [names: RegExp, debianPackage: string])[];
-
-/** The official images of Node and Python have these, unless they are slim. */
-const IN_FULL_IMAGES: Table = [
+const PACKAGES: readonly (readonly [names: RegExp, debianPackages: string])[] = [
+  // Shared libraries
+  [/^libpq\.so/, 'libpq5'],
+  [/^libGL\.so/, 'libgl1'],
+  [/^lib(?:glib|gthread|gobject)-2/, 'libglib2.0-0'],
+  [/^libpango/, 'libpangoft2-1.0-0'],
+  [/^libgomp\.so/, 'libgomp1'],
+  [/^libmariadb\.so/, 'libmariadb3'],
+  [/^libodbc\.so/, 'unixodbc'],
+  [/^libmagic\./, 'libmagic1'],
+  [/^libssl\.so\.3/, 'openssl'],
+  [/^libatomic\.so/, 'libatomic1'],
+  [/^libcairo[.-]/, 'libcairo2'],
+  [/^lib(?:cdt|cgraph|gvc)\.so/, 'graphviz'],
+  [/^libcurl\.so/, 'libcurl4'],
+  [/^libexpat\.so/, 'libexpat1'],
+  [/^lib(?:gdal|geos\w{0,2})\.so/i, 'gdal-bin'],
+  [/^libjpeg\.so\.62/, 'libjpeg62-turbo'],
+  [/^lib(?:ldap|lber|sasl2)[.-]/, 'ldap-utils'],
+  [/^libportaudio\.so/, 'libportaudio2'],
+  [/^librdkafka\.so/, 'librdkafka1'],
+  [/^libsndfile\.so/, 'libsndfile1'],
+  [/^libvips(?:-cpp)?\.so\.42/, 'libvips42'],
+  [/^libxcb\.so/, 'libxcb1'],
+  [/^lib(?:xml2|e?xslt)\.so/, 'libxslt1.1'],
+  [/^libzbar\.so/, 'libzbar0'],
+  // A browser that a package has downloaded needs dozens of libraries, which Debian's own brings along.
+  [/^lib(?:nss3|nspr4|atk-1\.0)\.so/, 'chromium'],
+  // Programs and headers
   [/^(?:gcc|g\+\+|cc|c\+\+|make|[\w-]{1,30}-gnu-g(?:cc|\+\+)|(?:stdio|stdlib|limits|assert)\.h)$/, 'build-essential'],
   [/^python3?$/, 'python3'],
-  [/^git$/, 'git'],
-  [/^curl$/, 'curl'],
+  [/^git$/, 'git ca-certificates'],
+  [/^curl$/, 'curl ca-certificates'],
   [/^pkg-config$/, 'pkg-config'],
   [/^root certificates$/, 'ca-certificates'],
   [/^(?:pg_config|libpq-fe\.h|libpq)$/, 'libpq-dev'],
@@ -22,9 +47,6 @@ const IN_FULL_IMAGES: Table = [
   [/^(?:krb5-config|krb5\.h|gssapi\/)/, 'libkrb5-dev'],
   [/^sqlite3\.h$/, 'libsqlite3-dev'],
   [/^(?:cairo|cairo\.h|pixman-1)$/, 'libcairo2-dev'],
-];
-
-const OTHERS: Table = [
   [/^graphviz\//, 'libgraphviz-dev'],
   [/^(?:lber|ldap)\.h$/, 'libldap-dev'],
   [/^sasl\//, 'libsasl2-dev'],
@@ -38,32 +60,40 @@ const OTHERS: Table = [
   [/^Python\.h$/, 'python3-dev'],
   [/^cmake$/, 'cmake'],
   [/^swig$/, 'swig'],
-  [/^libpq\.so/, 'libpq5'],
-  [/^libGL\.so/, 'libgl1'],
-  [/^lib(?:glib|gthread|gobject)-2/, 'libglib2.0-0'],
-  [/^libpango/, 'libpangoft2-1.0-0'],
-  [/^libgomp\.so/, 'libgomp1'],
-  [/^libmariadb\.so/, 'libmariadb3'],
-  [/^libodbc\.so/, 'unixodbc'],
-  [/^libmagic/, 'libmagic1'],
-  [/^libssl\.so\.3/, 'openssl'],
+  [/^ffmpeg$/, 'ffmpeg'],
+  [/^unzip$/, 'unzip'],
+  [/^wget$/, 'wget ca-certificates'],
 ];
 
-const lookUp = (table: Table, name: string): string | undefined => table.find(([names]) => names.test(name))?.[1];
+export const findDebianPackage = (name: string): string | undefined =>
+  PACKAGES.find(([names]) => names.test(name))?.[1];
 
-export const findDebianPackage = (name: string): string | undefined => lookUp([...IN_FULL_IMAGES, ...OTHERS], name);
+const WITHOUT_APT = /alpine|amazonlinux|fedora|rockylinux|almalinux|\bubi\d/;
 
-/** Without a `step`, it is a running process that lacks it. */
-export function adviseInstall(name: string, step: BuildStep | undefined): string {
+/** A build that lacks one of these would ask for the compiler next. */
+const FOR_COMPILING = /-dev$|^(?:python3|pkg-config|cmake|swig)$/;
+
+function adviseLine(packages: string | undefined, place: string): string {
+  const line = `RUN apt-get update && apt-get install -y --no-install-recommends ${packages ?? 'PACKAGE'}`;
+  return `Add "${line}" ${place}${packages === undefined ? ', with the Debian package that has it' : ''}.`;
+}
+
+/** The line goes directly below a FROM, because the stage may later change to a user who can't install anything. */
+export function adviseInstall(name: string, { step, text }: Output): string {
   const known = findDebianPackage(name);
-  // node-gyp asks for Python first, and for the compiler next.
-  const packages = step !== undefined && known === 'python3' ? 'python3 and build-essential' : known;
-  const what = packages ?? 'the Debian package that has it';
-  if (step === undefined) return `Install ${what} in the last stage of the Dockerfile.`;
+  if (step === undefined) {
+    const place = 'below the last FROM of the Dockerfile';
+    // These are the words of Alpine's loader.
+    if (text.includes('Error loading shared library'))
+      return `Add "RUN apk add --no-cache PACKAGE" ${place}, with the Alpine package that has it.`;
+    const mayBeAlpine = !text.includes('cannot open shared object file');
+    return `${adviseLine(known, place)}${mayBeAlpine ? ' On Alpine, use "apk add" instead.' : ''}`;
+  }
   // Only the lack of a program or a header makes the step install them.
   if (step.hasBuildPackages && !/\.so\b|certificates/.test(name))
-    return `Add ${what} to BUILD_PACKAGES in the Dockerfile.`;
-  if (step.base.includes('alpine')) return 'Install the Alpine package that has it with apk before that line.';
-  const isInFullImage = /^(?:node|python):\S{0,60}slim/.test(step.base) && lookUp(IN_FULL_IMAGES, name) !== undefined;
-  return `Install ${what} with apt-get before that line${isInFullImage ? ', or use the image without "-slim"' : ''}.`;
+    return `Add ${known ?? 'the Debian package that has it'} to BUILD_PACKAGES in the Dockerfile.`;
+  const place = step.base === undefined ? 'before that line' : `below the FROM in line ${step.base.line}`;
+  if (WITHOUT_APT.test(step.base?.image ?? ''))
+    return `Install the package that has it ${place}, with apk on Alpine, or else with dnf.`;
+  return adviseLine(known !== undefined && FOR_COMPILING.test(known) ? `build-essential ${known}` : known, place);
 }

@@ -14,12 +14,13 @@ const FAILED_SCRIPT = [
 
 const findPackage = (text: string): string | undefined => findUnbuiltPackage(text) ?? search(text, FAILED_SCRIPT)?.name;
 
-function lacks(name: string, what: string, { text, step }: Output): Diagnosis {
+function lacks(name: string, what: string, output: Output): Diagnosis {
+  const { text, step } = output;
   const owner = findPackage(text);
   const who = owner === undefined ? `The ${step === undefined ? 'app' : 'step'}` : `The package ${owner}`;
   // Such a package is meant to come compiled, so a compiler would only lead to the next error.
   if (owner?.endsWith('-binary')) return { cause: `${who} has no build for this Python.`, nextStep: RAISE_PIN };
-  return { cause: `${who} needs ${what}, which the image lacks.`, nextStep: adviseInstall(name, step) };
+  return { cause: `${who} needs ${what}, which the image lacks.`, nextStep: adviseInstall(name, output) };
 }
 
 const NOT_FOUND = [
@@ -114,19 +115,28 @@ export const NATIVE_RULES: readonly Rule[] = [
     [
       /(?<name>\blib[\w+.-]{1,100}): cannot open shared object file/,
       /Error loading shared library (?<name>lib[\w+.-]{1,100}): No such file/,
-      /failed to find (?<name>libmagic)/,
-      /(?<name>libpq) library not found/,
     ],
-    ({ name }, output) => lacks(name.includes('.so') ? name : `${name}.so`, `the library ${name}`, output),
+    ({ name }, output) => lacks(name, `the library ${name}`, output),
+    'end',
+  ),
+  // These packages of Python look for their library themselves.
+  rule(
+    [
+      /failed to find lib(?<name>magic)/,
+      /lib(?<name>pq) library not found/,
+      /Could not find the (?<name>GDAL|GEOS) library/,
+      /Unable to find (?<name>\w{1,40}) shared library/,
+    ],
+    ({ name }, output) => lacks(`lib${name}.so`, `the library lib${name.toLowerCase()}`, output),
     'end',
   ),
   rule(
     [
       /x509: certificate signed by unknown authority|server certificate verification failed\. CAfile: none|error setting certificate/,
     ],
-    (_, { step }) => ({
+    (_, output) => ({
       cause: "A server's certificate could not be verified, probably because the image has no root certificates.",
-      nextStep: adviseInstall('root certificates', step),
+      nextStep: adviseInstall('root certificates', output),
     }),
     'end',
   ),

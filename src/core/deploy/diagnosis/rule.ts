@@ -24,9 +24,9 @@ export interface Diagnosis extends Partial<Advice> {
 
 /** The step of a build that has failed. */
 export interface BuildStep {
-  /** The image that its stage starts from, if that is known. */
-  readonly base: string;
-  /** Whether it installs the Dockerfile's BUILD_PACKAGES when it needs them. */
+  /** The image that its stage starts from, also through other stages, and the line of that FROM. */
+  readonly base: { readonly image: string; readonly line: number } | undefined;
+  /** Whether it installs the Dockerfile's BUILD_PACKAGES when it needs them, as the Dockerfiles of version 0.6.0 do. */
   readonly hasBuildPackages: boolean;
 }
 

@@ -52,10 +52,20 @@ describe('The message of a failed deploy', () => {
     const printed = read('steps/npm-gyp-make');
 
     assert.match(ofStep(printed, { command: 'with-tools npm ci' }), /Add build-essential to BUILD_PACKAGES/);
-    assert.match(ofStep(printed), /with apt-get before that line, or use the image without "-slim"\.$/);
-    assert.match(ofStep(printed, { base: 'debian:13-slim' }), /with apt-get before that line\.$/);
+    assert.match(ofStep(printed), /Add "RUN apt-get update && .* build-essential" below the FROM in line 1/);
     assert.match(ofStep(printed, { base: 'node:24-alpine' }), /with apk/);
-    assert.match(ofStep(read('processes/library'), { command: 'with-tools npm run build' }), /with apt-get/);
+    assert.match(ofStep(read('processes/library'), { command: 'with-tools npm run build' }), /apt-get install/);
+  });
+
+  it('puts the line into the stage that has failed, or into the one that it starts from', () => {
+    const inStages = (base: string): string => ofStep(read('steps/npm-gyp-make'), { base });
+
+    assert.match(inStages('alpine AS assets\nFROM node:24-slim\n\nRUN npm ci\nFROM alpine'), /apt-get.* in line 2/);
+    assert.match(inStages('node:24-alpine AS base\nUSER node\nFROM base'), /in line 1, with apk/);
+  });
+
+  it('does not advise apt for a library that an Alpine image lacks', () => {
+    assert.match(ofProcess(['Error loading shared library libpq.so.5: No such file or directory']), /"RUN apk add/);
   });
 
   it('has the cause of the second try, or that of the first if the tools would not have helped', () => {

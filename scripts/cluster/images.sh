@@ -42,7 +42,7 @@ typescript=files/node/usr/lib/typescript
 mkdir -p $typescript/{bin,lib}; cp "$4/bin/tsc" $typescript/bin; cp "$4"/lib/{*tsc.js,lib.*d.ts} $typescript/lib
 ln -s ../lib/typescript/bin/tsc files/node/usr/bin/tsc
 pack node files/node
-take python /usr/bin/python3 /usr/lib/python3.13
+take python /usr/bin/python3 /usr/sbin/useradd /usr/lib/python3.13
 ln -s python3 files/python/usr/bin/python; rm files/python/usr/lib/python3.13/EXTERNALLY-MANAGED
 pack python files/python
 

@@ -10,7 +10,7 @@ export const ALL_PUBLIC = 'DEIS_PUBLIC_VALUES';
 
 /** For a written Dockerfile, before the step that builds the page. */
 export const PUBLIC_VALUE_LINES: readonly string[] = [
-  "# In a cluster that supports it, the next line declares the app's public values, such as VITE_* and NEXT_PUBLIC_*.",
+  "# This declares the app's public values, such as VITE_* and NEXT_PUBLIC_*.",
   `ARG ${ALL_PUBLIC}`,
 ];
 

@@ -149,10 +149,7 @@ describe('A cluster on this computer, through the window', { timeout: 25 * MINUT
     await ui.question(page, 'Deploy shop to a new cluster with this plan?');
     const preview = ui.webview(page);
     await preview.getByRole('heading', { name: '.dockerignore' }).waitFor();
-    assert.match(
-      await preview.locator('body').innerText(),
-      /FROM node:20-slim AS packages[^]*COPY --from=build[^]*\.env\*/,
-    );
+    assert.match(await preview.locator('body').innerText(), /FROM node:20-slim AS \w+[^]*COPY --from=build[^]*\.env\*/);
     assert.deepEqual(fs.readdirSync(folder).sort(), Object.keys(APP).sort());
     await assertAccessible('.quick-input-widget');
     await pictureInAllThemes('dockerfile');

@@ -84,16 +84,20 @@ function serve({ manage, folder, module, settings, text }: DjangoFacts, web: str
   if (!servesStaticFiles(text)) return { ...server, notes: [HOSTS_NOTE, STATIC_NOTE] };
   if (web?.includes('collectstatic') === true) return server;
   const collect = `python ${manage} collectstatic --noinput`;
-  // Settings that load only with the real configuration get another try when the process starts.
-  const mark = '/tmp/collect-at-start';
+  const collectAtStart = {
+    sign: /collectstatic --noinput\\?"(?: did not complete|: while running)/,
+    reason:
+      "Django's static files could not be collected during the build, so each process now collects them when it starts.",
+    line: `${collect} --settings \${DJANGO_SETTINGS_MODULE:-${settings}} && ${program.line}`,
+  };
   return {
     ...server,
     steps: [
       `ARG DJANGO_SETTINGS_MODULE=${settings}`,
-      '# A build has no configuration. If the settings need a value to load, put a placeholder before the command.',
-      `RUN ${[...placeholdersFor(text), collect].join(' ')}${web === undefined ? ` || touch ${mark}` : ''}`,
+      '# If the settings need a value to load, put a placeholder before the command.',
+      `RUN ${[...placeholdersFor(text), collect].join(' ')}`,
     ],
-    line: `[ ! -e ${mark} ] || ${collect} --settings \${DJANGO_SETTINGS_MODULE:-${settings}} && ${program.line}`,
+    withoutSteps: web === undefined ? collectAtStart : undefined,
   };
 }
 

@@ -52,9 +52,12 @@ export interface Command {
 }
 
 export interface BuildWithoutPages {
-  /** What the output of the build script has if a page has failed, as a pattern for `grep -E`. */
-  readonly signs: string;
-  readonly command: string;
+  /** Matches the output of a build in which a page has failed. */
+  readonly sign: RegExp;
+  /** It works so well for this project that an app with a database need not try the usual build first. */
+  readonly isReliable: boolean;
+  /** `build` is the command that runs the build script. */
+  readonly commands: (build: string) => readonly string[];
 }
 
 export interface Found extends Code {
@@ -99,8 +102,8 @@ export interface Knowledge {
   readonly advice: readonly Note[];
   /** For a written Dockerfile. */
   readonly build: {
-    /** Lines before the packages are installed, in each stage. */
-    readonly setup?: readonly string[];
+    /** Debian's packages, for each stage. */
+    readonly libraries?: readonly string[];
     /** Lines before the build script. */
     readonly before?: readonly string[];
     /** A build has no database and no keys, so rendering pages in advance may fail. */

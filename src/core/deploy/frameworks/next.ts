@@ -1,8 +1,38 @@
-import { findPackage } from '../facts/code';
+import { findPackage, type Code } from '../facts/code';
 import { optionOf } from '../facts/manifest';
 import { configOf } from '../facts/node';
-import type { Framework } from './framework';
+import type { BuildWithoutPages, Framework } from './framework';
 import { pages, toBase, unfit } from './outputs';
+
+const MODE = '--experimental-build-mode';
+
+/** Since version 15.3, the public values are put in by a mode of their own. */
+function hasModeForValues(code: Code): boolean {
+  const [major = 0, minor = 0] = findPackage(code, 'next', true)?.range?.match(/\d+/g)?.map(Number) ?? [];
+  return major > 15 || (major === 15 && minor >= 3);
+}
+
+function buildWithoutPages(code: Code): BuildWithoutPages {
+  const { build: script = '', postbuild, 'heroku-postbuild': ofHeroku } = code.scripts;
+  const [lastStep] = /\bnext build(?: --[\w-]{1,40}){0,9}$/.exec(script) ?? [];
+  const takesOption = lastStep !== undefined && postbuild === undefined && ofHeroku === undefined;
+  const direct = `npx ${lastStep ?? 'next build'} ${MODE}`;
+  // The standalone server is copied before it gets the public values.
+  const isStandalone = Object.values(code.scripts).some((line) => line.includes('.next/standalone'));
+  return {
+    sign: /Error occurred prerendering page|Failed to collect page data/,
+    isReliable: takesOption && hasModeForValues(code) && !isStandalone,
+    commands(build) {
+      const separator = build.startsWith('npm ') ? ' --' : '';
+      return [
+        takesOption ? `${build}${separator} ${MODE} compile` : `${build} || ${direct} compile`,
+        hasModeForValues(code)
+          ? `${direct} generate-env`
+          : `${direct} generate-env || echo "Only Next.js 15.3 and later need this."`,
+      ];
+    },
+  };
+}
 
 export const next: Framework = {
   sign: 'next',
@@ -12,12 +42,7 @@ export const next: Framework = {
     before: findPackage(code, '@t3-oss/env-nextjs', true) === undefined ? [] : ['ENV SKIP_ENV_VALIDATION=1'],
     // With the answers that the last build has fetched, a page would be rendered from old data.
     cache: { folder: '.next/cache', stale: 'fetch-cache' },
-    withoutPages: {
-      signs: 'Error occurred prerendering page|Failed to collect page data',
-      // Versions that know the second mode put in the public values only then.
-      command:
-        'npx next build --experimental-build-mode compile && { ! npx next build --help | grep -q generate-env || npx next build --experimental-build-mode generate-env; }',
-    },
+    withoutPages: buildWithoutPages(code),
   }),
   node: {
     devServers: ['next dev', 'next preview'],

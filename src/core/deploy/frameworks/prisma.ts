@@ -51,7 +51,7 @@ export const prisma: Framework = {
   build: (code) =>
     code.packages.some(({ name, source }) => name === 'prisma' && source === 'package.json') && locate(code).root === ''
       ? {
-          setup: ['RUN command -v openssl || (apt-get update && apt-get install -y --no-install-recommends openssl)'],
+          libraries: ['openssl'],
           before:
             doubtOf(code) === undefined
               ? [`RUN npx prisma generate${locate(code).option}`]

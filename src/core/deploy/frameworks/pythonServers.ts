@@ -9,6 +9,8 @@ export interface PythonServer {
   readonly packages: readonly string[];
   /** Lines of the Dockerfile after the code is copied. */
   readonly steps?: readonly string[];
+  /** If these steps fail with this sign, the image does without them, and starts with this line. */
+  readonly withoutSteps?: { readonly sign: RegExp; readonly reason: string; readonly line: string } | undefined;
   /** What the user must see to, as markdown. */
   readonly notes?: readonly string[];
 }

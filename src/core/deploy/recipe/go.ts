@@ -10,8 +10,12 @@ export interface GoRecipe {
   readonly web: string | undefined;
   /** The modules can be downloaded before the code is copied, so that the next build keeps them. */
   readonly downloadsFirst: boolean;
+  readonly hasCCode: boolean;
   readonly port: number;
 }
+
+/** These also build without a C compiler, and then fail when the app calls them. */
+const NEEDS_C = /mattn\/go-sqlite3|go-sqlcipher|gorm\.io\/driver\/sqlite/;
 
 /** The first program that serves requests, or is named like one that does. */
 const chooseProgram = ({ programs }: GoFacts) =>
@@ -28,6 +32,7 @@ export function chooseGo({ go, names, web }: Outline): GoRecipe | undefined {
     main: main.folder,
     web,
     downloadsFirst: names.has('go.sum') && !hasLocalModules,
+    hasCCode: NEEDS_C.test(go.module) || main.texts.some((text) => text.includes('import "C"')),
     port: findPort([web ?? '', ...main.texts], 8080),
   };
 }

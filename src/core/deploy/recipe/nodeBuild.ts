@@ -4,10 +4,11 @@ import { expandScripts, packagesOf, type Manifest } from '../facts/manifest';
 import type { BuildWithoutPages, Cache } from '../frameworks/framework';
 import { FRAMEWORKS, type FrameworkLookup } from '../frameworks/frameworks';
 import { callsBun, leavesPackagesAlone } from './commands';
+import { chooseDebianForNode, type DebianPackages } from './debian';
 import type { NodeFolder } from './nodeApp';
 import { chooseLists, chooseManager, type Lists, type Manager } from './nodePackages';
 import { chooseNodeVersion } from './nodeVersion';
-import { choosePlaceholders } from './placeholders';
+import { choosePlaceholders, isOfStore } from './placeholders';
 import type { ImageVersion } from './versions';
 
 export interface NodeBuild extends ImageVersion {
@@ -18,14 +19,16 @@ export interface NodeBuild extends ImageVersion {
   readonly lists: Lists | undefined;
   readonly hasDevEngines: boolean;
   readonly placeholders: ReadonlyMap<string, string>;
-  /** The lines that the frameworks need before the installation, and before the build script. */
-  readonly setup: readonly string[];
+  readonly debian: DebianPackages;
+  /** The lines that the frameworks need before the build script. */
   readonly before: readonly string[];
   /** The name of the build script. */
   readonly script: string | undefined;
   readonly cache: Cache | undefined;
   /** What builds a server if that script fails to render a page. */
   readonly withoutPages: BuildWithoutPages | undefined;
+  /** Whether it is built that way. A page that catches the error of the missing database would be published empty. */
+  readonly skipsPages: boolean;
   /** The packages are complete before the code is copied. */
   readonly keepsPackages: boolean;
 }
@@ -57,6 +60,8 @@ export function chooseBuild(folder: NodeFolder, code: Code, ask: FrameworkLookup
   const line = scripts.map((each) => expandScripts(each, manifest)).join(' && ');
   const steps = ask('build').map(({ value }) => value);
   const before = steps.flatMap((step) => step.before ?? []);
+  const libraries = steps.flatMap((step) => step.libraries ?? []);
+  const withoutPages = isSite ? undefined : steps.find((step) => step.withoutPages)?.withoutPages;
   // A static site has nothing but its build, so a placeholder would be published.
   const placeholders = isSite ? new Map<string, string>() : choosePlaceholders(code, ask);
   return {
@@ -66,11 +71,12 @@ export function chooseBuild(folder: NodeFolder, code: Code, ask: FrameworkLookup
     lists,
     hasDevEngines: manifest.devEngines !== undefined,
     placeholders,
-    setup: steps.flatMap((step) => step.setup ?? []),
+    debian: chooseDebianForNode(Object.keys(packagesOf(manifest)), libraries),
     before,
     script,
     cache: chooseCache(line, manifest, ask),
-    withoutPages: isSite ? undefined : steps.find((step) => step.withoutPages)?.withoutPages,
+    withoutPages,
+    skipsPages: withoutPages?.isReliable === true && [...placeholders.keys()].some(isOfStore),
     keepsPackages: lists !== undefined && !before.some((each) => each.includes('RUN')) && leavesPackagesAlone(line),
   };
 }

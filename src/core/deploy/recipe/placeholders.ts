@@ -8,7 +8,7 @@ import { findStore, QUEUES, REDIS } from '../frameworks/libraries';
 
 export const MARK = 'build-placeholder';
 /** This domain never resolves. */
-export const HOST = `${MARK}.invalid`;
+const HOST = `${MARK}.invalid`;
 const MAX_NAMES = 100;
 /** A tool's configuration uses a value during the build, as for an upload of source maps, or copies it into the app. */
 const OF_A_TOOL = /^(?!drizzle|prisma)[^/]*\.config\.\w+$/;
@@ -41,7 +41,9 @@ const runsCode = ({ scripts }: Code, ask: FrameworkLookup): boolean =>
   ['build', 'heroku-postbuild', 'postinstall'].some((name) => name in scripts) ||
   ask('build').some(({ value }) => value.before?.some((line) => line.startsWith('RUN')));
 
-const isNeeded = (name: string): boolean => isSecretName(name) || OF_DATABASE.test(name) || OF_REDIS.test(name);
+export const isOfStore = (name: string): boolean => OF_DATABASE.test(name) || OF_REDIS.test(name);
+
+const isNeeded = (name: string): boolean => isSecretName(name) || isOfStore(name);
 
 /** By name. */
 export function choosePlaceholders(code: Code, ask: FrameworkLookup): ReadonlyMap<string, string> {

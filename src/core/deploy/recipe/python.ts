@@ -6,9 +6,10 @@ import type { PythonFacts } from '../facts/python';
 import { MAX_LISTS, mayInstall, type PackageList } from '../facts/pythonLists';
 import { recognize } from '../frameworks/frameworks';
 import { runsPython } from './commands';
+import { chooseDebianForPython, type DebianPackages } from './debian';
 import type { Misfit } from './misfit';
 import { findTopFolders } from './pythonFolders';
-import { choosePythonStart, type PythonStart } from './pythonStart';
+import { choosePythonStart, listServers, type PythonStart, type WebServer } from './pythonStart';
 import { choosePythonVersion, isHeldBelow } from './pythonVersion';
 import type { ImageVersion } from './versions';
 
@@ -24,8 +25,9 @@ export interface PythonRecipe extends ImageVersion {
   readonly kind: 'python';
   /** The file by which the language was recognized. */
   readonly source: string;
-  /** It loads PostgreSQL's library only when it runs, so the build shows no sign of that. */
-  readonly loadsLibpq: boolean;
+  readonly debian: DebianPackages;
+  /** The web servers that a command of the app may start. */
+  readonly servers: readonly WebServer[];
   readonly installation: Installation;
   /** What is installed beside the project's list. */
   readonly extras: readonly string[];
@@ -54,9 +56,6 @@ const needsOldSetuptools = ({ ranges }: PythonFacts, { version, reason }: ImageV
   minorOf(version) >= 12 &&
   !ranges.has('setuptools') &&
   (reason === 'oldPackages' || isHeldBelow(ranges, 'gunicorn', '21'));
-
-const loadsLibpq = ({ ranges }: PythonFacts): boolean =>
-  ranges.has('psycopg') && !ranges.has('psycopg-binary') && !ranges.has('psycopg[binary]');
 
 function listRequirements(requirements: PackageList['texts']): string[] | undefined {
   const needsCode = ([file, text]: [string, string]): boolean =>
@@ -112,7 +111,8 @@ export function choosePython(folder: Outline, code: Code): PythonRecipe | Misfit
     kind: 'python',
     source,
     ...image,
-    loadsLibpq: loadsLibpq(python),
+    debian: chooseDebianForPython(python.ranges),
+    servers: listServers(python, start),
     installation,
     keepsTool: [web ?? '', ...folder.commands].some((line) => line.includes(`${installation.tool} run `)),
     isPackage: /^\[build-system\]|^package *= *true/m.test(python.pyproject),

@@ -70,3 +70,11 @@ export function choosePythonStart(project: PythonFacts, web: string | undefined)
   const framework = ofProject ?? ofFile;
   return framework === undefined ? ofScript(project) : ofFramework(framework);
 }
+
+const WEB_SERVERS = ['gunicorn', 'uvicorn', 'flask'] as const;
+export type WebServer = (typeof WEB_SERVERS)[number];
+
+/** A command that names no server may start any of them. */
+export function listServers({ ranges }: PythonFacts, { packages }: PythonStart): WebServer[] {
+  return WEB_SERVERS.filter((name) => packages.length === 0 || packages.includes(name) || ranges.has(name));
+}

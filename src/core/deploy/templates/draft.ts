@@ -1,5 +1,6 @@
 import type { Site } from '../frameworks/outputs';
 import type { ImageVersion } from '../recipe/versions';
+import type { Fallback } from './fallbacks';
 
 /** What a template writes. */
 export interface Draft {
@@ -12,6 +13,8 @@ export interface Draft {
   readonly packages?: { readonly list: string; readonly missing: string | undefined } | undefined;
   /** Lines for `.dockerignore`, beside those of every app. */
   readonly ignored: readonly string[];
+  /** The first that fits a failed build is taken. */
+  readonly fallbacks: readonly Fallback[];
   /** The file that is served or run as it is sent, without a build. */
   readonly entry?: string | undefined;
   /** What the user must see to, as markdown. False stands for none. */

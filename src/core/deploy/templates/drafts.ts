@@ -10,7 +10,7 @@ import { writeNodeServer, writeNodeSite } from './node';
 import { writePython } from './python';
 import { writeSite } from './site';
 
-export interface NewFiles extends Pick<Draft, 'kind' | 'source' | 'dockerfile' | 'packages'> {
+export interface NewFiles extends Pick<Draft, 'kind' | 'source' | 'dockerfile' | 'packages' | 'fallbacks'> {
   /** Absent: the folder has one. */
   readonly dockerignore?: string;
   /** What the folder's own .dockerignore lets into the image, but should not. */
@@ -22,12 +22,12 @@ export interface NewFiles extends Pick<Draft, 'kind' | 'source' | 'dockerfile' |
 /** How other hosts are told to serve a static site. */
 const SERVER_FILES = ['.htaccess', '_redirects', '_headers', 'netlify.toml', 'vercel.json', 'static.json'];
 
-function write(recipe: Recipe): Draft {
+function write(recipe: Recipe, { letIn = [] }: Folder): Draft {
   switch (recipe.kind) {
     case 'go':
       return writeGo(recipe);
     case 'nodeServer':
-      return writeNodeServer(recipe);
+      return writeNodeServer(recipe, { sendsPackages: letIn.includes('node_modules') });
     case 'nodeSite':
       return writeNodeSite(recipe);
     case 'python':
@@ -50,12 +50,13 @@ export const draftsOf = (folder: Folder): NewFiles[] =>
   chooseRecipes(folder, folder.code)
     .filter(isRecipe)
     .map((recipe) => {
-      const draft = write(recipe);
+      const draft = write(recipe, folder);
       return {
         kind: draft.kind,
         source: draft.source,
         packages: draft.packages,
         dockerfile: `${draft.dockerfile}\n`,
+        fallbacks: draft.fallbacks.map((fallback) => ({ ...fallback, dockerfile: `${fallback.dockerfile}\n` })),
         notes: [...draft.notes, isStatic(recipe) && serverFilesNote(folder)].filter((note) => note !== false),
         letIn: folder.letIn?.filter((name) => !isNeeded(name, draft)) ?? [],
         ...(folder.letIn === undefined && { dockerignore: ignoreList(draft, folder.git) }),

@@ -1,19 +1,22 @@
 import type { GoRecipe } from '../recipe/go';
 import { listenNote, type Draft } from './draft';
+import { NEEDS_TOOLS } from './fallbacks';
 import { cmd, expose, lines } from './text';
 
-const dockerfile = ({ main, web, downloadsFirst, port }: GoRecipe): string => lines`
+const BUILD = 'CGO_ENABLED=0 go build -tags timetzdata';
+const BUILD_WITH_C = "CGO_ENABLED=1 go build -tags timetzdata,netgo,osusergo -ldflags '-extldflags -static'";
+/** Without a compiler, Go leaves out the files that have C code. */
+const LACKS_TOOLS = /build constraints exclude all Go files|: undefined: |"git": executable file not found/;
+
+const dockerfile = ({ main, web, downloadsFirst, hasCCode, port }: GoRecipe): string => lines`
   # The newest Go can also build modules that were written for older versions.
   FROM golang:1-alpine AS build
+  ${hasCCode && 'RUN apk add --no-cache build-base git'}
   WORKDIR /app
   ${downloadsFirst && ['COPY go.mod go.sum ./', 'RUN go mod download']}
   COPY . .
-  # Only packages with C code need a compiler. Many also work without one.
-  RUN if CGO_ENABLED=1 go list -e -deps -f '{{if not .Standard}}{{join .CgoFiles " "}}{{end}}' ${web === undefined ? main : './...'} | grep -q .; then \
-    apk add --no-cache build-base || echo "Building without a C compiler."; fi
   RUN --mount=type=cache,target=/root/.cache/go-build \
-    CGO_ENABLED=$(command -v gcc > /dev/null && echo 1 || echo 0) \
-    go build -tags timetzdata,netgo,osusergo -ldflags '-extldflags -static' -o ${web === undefined ? `bin/server ${main}` : 'bin/ ./...'}
+    ${hasCCode ? BUILD_WITH_C : BUILD} -o ${web === undefined ? `bin/server ${main}` : 'bin/ ./...'}
 
   FROM alpine:3
   # The source files are copied too, because the app may read templates or pages.
@@ -29,6 +32,7 @@ export const writeGo = (recipe: GoRecipe): Draft => ({
   kind: 'Go',
   source: 'go.mod',
   dockerfile: dockerfile(recipe),
+  fallbacks: [{ sign: LACKS_TOOLS, reason: NEEDS_TOOLS, dockerfile: dockerfile({ ...recipe, hasCCode: true }) }],
   ignored: [],
   notes: [listenNote(recipe.port)],
 });

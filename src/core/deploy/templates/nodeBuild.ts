@@ -1,59 +1,68 @@
-/** The stages that install a Node project's packages and build it. */
+/** The steps that install a Node project's packages and build it. */
 import { BUILD_HEAP, PUBLIC_VALUE_LINES } from '../../model/buildValues';
 import type { Cache } from '../frameworks/framework';
 import { listedForNode } from '../frameworks/frameworks';
 import type { NodeBuild } from '../recipe/nodeBuild';
 import type { Lists, Manager } from '../recipe/nodePackages';
-import { HOST, MARK } from '../recipe/placeholders';
-import { lines } from './text';
-import { defineWithTools } from './withTools';
+import { MARK } from '../recipe/placeholders';
+import { beginStage } from './debian';
+import { env, lines } from './text';
 
 /** The usual images of these versions are Debian 10, whose packages are no longer on the mirrors. */
 const DEBIANS: Readonly<Record<string, string>> = { 12: '-bullseye', 14: '-bullseye', 16: '-bookworm' };
 
 export const imageOf = ({ version }: NodeBuild): string => `node:${version}${DEBIANS[version] ?? ''}-slim`;
 
-/** The default of the heap is for older agents and other builders. */
-export const buildStages = (build: NodeBuild): string => lines`
-  FROM ${imageOf(build)} AS ${build.lists ? 'packages' : 'build'}
-  ${build.setup}
+const hasTools = ({ debian }: NodeBuild): boolean => debian.tools.length > 0;
+
+/**
+ * Begins the first stage. The default of the heap is for older agents and other builders. Without `nodedir`, node-gyp would download the
+ * headers that the image has.
+ */
+export const firstStage = (build: NodeBuild, name: string, installOptions = ''): string => lines`
+  ${beginStage(imageOf(build), [...build.debian.tools, ...build.debian.libraries], name)}
+  ${hasTools(build) && 'ENV npm_config_nodedir=/usr/local'}
   ${installManager(build)}
   ${build.needsBun && installBun(build)}
-  ${WITH_TOOLS}
-  # The image has no root certificates for programs other than Node.
-  RUN mkdir -p /etc/ssl/certs && node -p "require('tls').rootCertificates.join('\n')" >> /etc/ssl/certs/ca-certificates.crt
+  ${build.script !== undefined && !hasTools(build) && ROOT_CERTIFICATES}
   WORKDIR /app
-  # Node's own heap limit is too low on a small server. The cluster sets this value to what a build may use.
+  # The cluster sets this to the memory that a build may use.
   ARG ${BUILD_HEAP}=1536
   ENV NODE_OPTIONS=--max-old-space-size=$${BUILD_HEAP}
-  ${build.lists && installFromLists(build.lists, build.manager)}
+  ${build.lists && [copyLists(build.lists), `RUN ${installPackages(build.manager)}${installOptions}`]}
+`;
+
+/** All that needs the project's code. */
+export const buildSteps = (build: NodeBuild): string => lines`
   ${build.placeholders.size > 0 && '# A build has no configuration. The running app gets the real values.'}
-  ${[...build.placeholders].map(([name, value]) => `ENV ${name}=${value}`)}
+  ${env([...build.placeholders].map(([name, value]) => `${name}=${value}`))}
   COPY . .
-  ${!build.lists && `RUN with-tools ${installPackages(build.manager)}`}
+  ${!build.lists && runHook(installPackages(build.manager), build)}
   ${build.hasDevEngines && ALLOW_NPM}
-  ${build.lists?.hooks.map((hook) => `RUN with-tools ${build.manager.name} run ${hook}`)}
+  ${build.lists?.hooks.map((hook) => runHook(`${build.manager.name} run ${hook}`, build))}
   ${build.before}
-  ${build.script !== undefined && [PUBLIC_VALUE_LINES, runBuild(`with-tools ${build.manager.name} run ${build.script}`, build)]}
+  ${build.script !== undefined && [PUBLIC_VALUE_LINES, runBuild(`${build.manager.name} run ${build.script}`, build)]}
   ${build.placeholders.size > 0 && REFUSE_PLACEHOLDERS}
 `;
 
-/** node-gyp would download the headers that the image has. Installers of git's hooks fail without a repository. */
-const WITH_TOOLS = defineWithTools({
-  packages: 'gcc g++ make python3 pkg-config git ca-certificates libpq-dev',
-  signs: String.raw`gyp ERR|spawn.* ENOENT|: (command )?not found|\bgit\b|be built`,
-  before: 'export npm_config_nodedir=/usr/local; git init -q -b main',
-  after: 'rm -rf .git',
-});
+export const hasBuildSteps = ({ lists, hasDevEngines, before, script }: NodeBuild): boolean =>
+  lists === undefined || lists.hooks.length > 0 || hasDevEngines || before.length > 0 || script !== undefined;
 
-const installFromLists = ({ files, hasPatches, hooks }: Lists, manager: Manager): string => lines`
+const ROOT_CERTIFICATES = lines`
+  # Build tools other than Node need root certificates too.
+  RUN mkdir -p /etc/ssl/certs \
+    && node -p "tls.rootCertificates.join('\n')" >> /etc/ssl/certs/ca-certificates.crt
+`;
+
+/** Installers of git's hooks fail without a repository. */
+const runHook = (command: string, build: NodeBuild): string =>
+  hasTools(build) ? `RUN git init -q && ${command} && rm -rf .git` : `RUN ${command}`;
+
+const copyLists = ({ files, hasPatches, hooks }: Lists): string => lines`
   COPY ${files.join(' ')} ./
   ${hasPatches && 'COPY patches patches'}
   ${hooks.length > 0 && "# The project's own scripts need its code, so they run later."}
   ${hooks.length > 0 && `RUN npm pkg delete --force ${hooks.map((hook) => `scripts.${hook}`).join(' ')}`}
-  RUN with-tools ${installPackages(manager)}
-
-  FROM packages AS build
 `;
 
 export const COREPACK_HOME = '/opt/corepack';
@@ -104,17 +113,13 @@ const run = (cache: Cache | undefined, command: string): string =>
           ${command}
       `;
 
-/** Without the second build, a page that catches the database's error would be published empty. */
-const runBuild = (command: string, { cache, withoutPages }: NodeBuild): string =>
-  withoutPages === undefined
-    ? run(cache, command)
-    : lines`
-        # A build has no database and no keys. If a page needs them, pages are rendered when they are requested.
-        ${run(cache, `{ ${command} || touch /tmp/failed; } 2>&1 | tee /tmp/log;`)} \
-          if grep -qE '${HOST}|${withoutPages.signs}' /tmp/log; then \
-            ${withoutPages.command.replaceAll(' && ', ' && \\\n    ')}; \
-          else [ ! -e /tmp/failed ]; fi
-      `;
+function runBuild(command: string, { cache, withoutPages, skipsPages }: NodeBuild): string {
+  if (withoutPages === undefined || !skipsPages) return run(cache, command);
+  return lines`
+    # A build has no database and no keys, so pages are rendered on request.
+    ${withoutPages.commands(command).map((each) => run(cache, each))}
+  `;
+}
 
 const BUNDLES = [
   'build',
@@ -125,6 +130,6 @@ const BUNDLES = [
 ];
 
 const REFUSE_PLACEHOLDERS = lines`
-  RUN if grep -rl ${MARK} $(ls -d ${BUNDLES.join(' ')} 2>/dev/null) /dev/null; then \
+  RUN if grep -rls ${MARK} ${BUNDLES.join(' ')} | grep .; then \
     echo "Error: the build copied a placeholder into these files. Make the app read its values when it runs."; exit 1; fi
 `;

@@ -1,7 +1,7 @@
 import type { Site } from '../frameworks/outputs';
 import type { SiteRecipe } from '../recipe/site';
 import { routesNote, type Draft } from './draft';
-import { asArguments, cmd, expose, lines } from './text';
+import { cmd, expose, lines } from './text';
 
 /** A missing script must get 404: during a deploy, the router then asks the other release. */
 const SINGLE_PAGE = [
@@ -41,12 +41,26 @@ const configuration = ({ isSinglePage, base }: Site): string => lines`
   }
 `;
 
+export const copyConfiguration = (site: Site): string => lines`
+  COPY <<'EOF' /etc/nginx/site.conf
+  ${configuration(site)}
+  EOF
+`;
+
+/** Docker on CoreOS can build a site of one stage, but it knows no here-document. */
+function printConfiguration(site: Site): string {
+  const rows = configuration(site).split('\n');
+  return lines`
+    RUN printf '%s\n' \
+    ${rows.map((row) => `  '${row}' \\`)}
+      > /etc/nginx/site.conf
+  `;
+}
+
 /** The stage that serves what `COPY source /www` gives it. The base image exposes port 80, and Deis V1 allows only one. */
-export const nginxStage = (source: string, site: Site): string => lines`
+export const nginxStage = (source: string, configure: string): string => lines`
   FROM nginx:stable-alpine-slim
-  RUN printf '%s\n' \
-  ${asArguments(configuration(site))}
-    > /etc/nginx/site.conf
+  ${configure}
   COPY ${source} /www
   # Every file is public, so these are removed whatever .dockerignore says.
   RUN find /www \( -name '.*' ! -name .well-known -o -name '*.env' -o -name node_modules \
@@ -63,7 +77,8 @@ export function writeSite(recipe: SiteRecipe): Draft {
   return {
     kind: 'static files',
     source: root === '.' ? 'index.html' : `${root}/index.html`,
-    dockerfile: nginxStage(root, recipe),
+    dockerfile: nginxStage(root, printConfiguration(recipe)),
+    fallbacks: [],
     ignored: [],
     entry: `${root}/index.html`,
     notes: [

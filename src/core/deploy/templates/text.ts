@@ -23,8 +23,9 @@ export function lines({ raw }: TemplateStringsArray, ...parts: readonly Part[]):
   return all.filter((line) => !line.includes(LEFT_OUT)).join('\n');
 }
 
-/** Each line of a file as an argument for printf. The text must have no single quote. */
-export const asArguments = (text: string): string[] => text.split('\n').map((line) => `  '${line}' \\`);
+/** One instruction, with a line for each assignment. */
+export const env = (assignments: readonly string[]): string | false =>
+  assignments.length > 0 && `ENV ${assignments.join(' \\\n    ')}`;
 
 export const cmd = (words: readonly string[]): string =>
   `CMD [${words.map((word) => JSON.stringify(word)).join(', ')}]`;

@@ -37,7 +37,7 @@ const IMAGES = {
   // Debian has no later Node.
   'public/library/node:24-slim': { layers: ['busybox', 'dash', 'node', 'npm'], Cmd: ['node'] },
   'public/library/python:3.13-slim': { layers: ['busybox', 'dash', 'python', 'pip'], Cmd: ['python3'] },
-  'public/library/golang:1-alpine': { layers: ['busybox', 'golang'], Cmd: ['sh'] },
+  'public/library/golang:1.22-alpine': { layers: ['busybox', 'golang'], Cmd: ['sh'] },
   'public/library/httpd:latest': { layers: ['busybox'], Cmd: HTTPD, ExposedPorts: { '80/tcp': {} } },
   'public/debian/programs:13': { layers: ['minimal', 'programs'], Cmd: ['bash'] },
   'private/team/site:1': {

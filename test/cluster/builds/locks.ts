@@ -40,7 +40,7 @@ export const LOCKS = {
   uv: ofPython('pyproject.toml', 'uv.lock', 'pip install uv && uv lock --python /usr/local/bin/python'),
   poetry: ofPython('pyproject.toml', 'poetry.lock', 'pip install poetry && poetry lock'),
   pipenv: ofPython('Pipfile', 'Pipfile.lock', 'pip install pipenv && pipenv --python /usr/local/bin/python lock'),
-  go: { image: 'golang:1-alpine', list: 'go.mod', file: 'go.sum', command: 'go mod tidy' },
+  go: { image: 'golang:1.23-alpine', list: 'go.mod', file: 'go.sum', command: 'go mod tidy' },
 } satisfies Record<string, Lock>;
 
 const CACHE = path.resolve('.cache/locks');

@@ -4,6 +4,8 @@ import { findPort } from './ports';
 
 export interface GoRecipe {
   readonly kind: 'go';
+  /** Such as `1.26`. */
+  readonly version: string;
   /** The folder of the program that serves. */
   readonly main: string;
   /** The Procfile's command, which calls the programs by their own names. */
@@ -23,12 +25,23 @@ const chooseProgram = ({ programs }: GoFacts) =>
   programs.find(({ folder }) => /server|web|api|app/.test(folder)) ??
   programs[0];
 
+/** Before this version, go.mod could name an older Go than its modules need. */
+const OLDEST_MINOR = 21;
+
+/** The newest Go does not compile every older module, and its tag moves twice a year. */
+function chooseGoVersion({ module }: GoFacts): string {
+  const minorAfter = (keyword: string): number =>
+    Number(new RegExp(String.raw`^${keyword}[ \t]+(?:go)?1\.(\d{1,3})`, 'm').exec(module)?.[1] ?? 0);
+  return `1.${Math.max(minorAfter('toolchain'), minorAfter('go'), OLDEST_MINOR)}`;
+}
+
 export function chooseGo({ go, names, web }: Outline): GoRecipe | undefined {
   const main = go && chooseProgram(go);
   if (go === undefined || main === undefined) return undefined;
   const hasLocalModules = names.has('vendor') || /=>\s*\./.test(go.module);
   return {
     kind: 'go',
+    version: chooseGoVersion(go),
     main: main.folder,
     web,
     downloadsFirst: names.has('go.sum') && !hasLocalModules,

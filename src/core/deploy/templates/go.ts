@@ -8,10 +8,11 @@ const BUILD_WITH_C = "CGO_ENABLED=1 go build -tags timetzdata,netgo,osusergo -ld
 /** Without a compiler, Go leaves out the files that have C code. */
 const LACKS_TOOLS = /build constraints exclude all Go files|: undefined: |"git": executable file not found/;
 
-const dockerfile = ({ main, web, downloadsFirst, hasCCode, port }: GoRecipe): string => lines`
-  # The newest Go can also build modules that were written for older versions.
-  FROM golang:1-alpine AS build
+const dockerfile = ({ version, main, web, downloadsFirst, hasCCode, port }: GoRecipe): string => lines`
+  FROM golang:${version}-alpine AS build
   ${hasCCode && 'RUN apk add --no-cache build-base git'}
+  # If go.mod asks for a later Go, the build downloads it.
+  ENV GOTOOLCHAIN=auto
   WORKDIR /app
   ${downloadsFirst && ['COPY go.mod go.sum ./', 'RUN go mod download']}
   COPY . .

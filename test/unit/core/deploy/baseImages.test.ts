@@ -1,0 +1,19 @@
+/** What a generated Dockerfile does about the versions and the tools of the official images. */
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { draftPlanOf, FLASK, type Files } from './plans';
+
+const go = (lines: string): Files => ({ 'go.mod': `module shop\n${lines}\n`, 'main.go': 'package main\n' });
+const node = (version: string, manifest: object = {}): Files => ({
+  '.nvmrc': version,
+  'package.json': JSON.stringify({ scripts: { start: 'node server.js' }, ...manifest }),
+});
+
+describe('A generated Dockerfile', () => {
+  const versions = { 'go 1.25.3': '1.25', 'go 1.23\r\ntoolchain go1.24.2': '1.24', 'go 1.16': '1.21' };
+  for (const [lines, version] of Object.entries(versions))
+    it(`takes Go ${version} from go.mod`, async (t) => {
+      const { dockerfile } = await draftPlanOf(t, go(lines));
+      assert.equal(/FROM golang:([\d.]+)/.exec(dockerfile)?.[1], version);
+    });
+});

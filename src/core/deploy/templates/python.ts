@@ -11,7 +11,8 @@ import { cmd, expose, HEADER_BYTES, lines } from './text';
 const WRITABLE = '/app /data /media /mnt /opt /run /srv /var /var/cache /var/lib /var/log'.split(' ');
 const COPY_CODE = 'COPY --chown=app:app . .';
 const PIP_SETTINGS = 'PIP_NO_CACHE_DIR=1 PIP_DISABLE_PIP_VERSION_CHECK=1';
-const UV_SYNC = 'uv sync --frozen --no-dev --no-cache';
+/** The app's user can't write bytecode beside the packages, so each start would compile them again. */
+const UV_SYNC = 'uv sync --frozen --no-dev --no-cache --compile-bytecode';
 
 /** As variables, they also reach a command in the Procfile. */
 const SERVER_SETTINGS: Readonly<Record<WebServer, string>> = {
@@ -23,7 +24,7 @@ const SERVER_SETTINGS: Readonly<Record<WebServer, string>> = {
 /** Each fills /app/.venv. With its settings, `uv run` downloads nothing when a process starts. */
 const MANAGERS = [
   { name: 'uv', settings: 'UV_PYTHON=/usr/local/bin/python UV_NO_SYNC=1', command: `${UV_SYNC} --no-install-project` },
-  { name: 'poetry', settings: 'POETRY_VIRTUALENVS_IN_PROJECT=true', command: 'poetry install --only main --no-root' },
+  { name: 'poetry', settings: 'POETRY_VIRTUALENVS_IN_PROJECT=true', command: 'poetry install --only main --no-root --compile' },
   { name: 'pipenv', settings: 'PIPENV_VENV_IN_PROJECT=1', command: 'pipenv install --python /usr/local/bin/python' },
 ];
 type Manager = (typeof MANAGERS)[number];

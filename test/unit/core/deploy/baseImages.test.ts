@@ -16,4 +16,10 @@ describe('A generated Dockerfile', () => {
       const { dockerfile } = await draftPlanOf(t, go(lines));
       assert.equal(/FROM golang:([\d.]+)/.exec(dockerfile)?.[1], version);
     });
+
+  for (const lock of ['uv.lock', 'poetry.lock'])
+    it(`compiles the packages of ${lock} to bytecode`, async (t) => {
+      const files = { ...FLASK, 'pyproject.toml': '[project]\ndependencies = ["flask"]', [lock]: 'version = 1' };
+      assert.match((await draftPlanOf(t, files)).dockerfile, /^RUN (?:uv sync|poetry install) .*--compile/m);
+    });
 });

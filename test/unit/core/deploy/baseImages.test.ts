@@ -22,4 +22,19 @@ describe('A generated Dockerfile', () => {
       const files = { ...FLASK, 'pyproject.toml': '[project]\ndependencies = ["flask"]', [lock]: 'version = 1' };
       assert.match((await draftPlanOf(t, files)).dockerfile, /^RUN (?:uv sync|poetry install) .*--compile/m);
     });
+
+  it('does without apt on an archived Debian, and the plan warns of that release', async (t) => {
+    const { dockerfile, leftOut } = await draftPlanOf(t, node('14', { dependencies: { 'pg-native': '3' } }));
+    assert.doesNotMatch(dockerfile, /apt-get|-slim/);
+    assert.match(leftOut, /node:14-bullseye is on an archived release/);
+  });
+
+  it('gets that warning only for the patch releases of Python from before Debian 12', async (t) => {
+    const leftOutFor = async (version: string): Promise<string> => {
+      const project = `[project]\nrequires-python = "==${version}"\ndependencies = ["flask"]`;
+      return (await draftPlanOf(t, { ...FLASK, 'pyproject.toml': project })).leftOut;
+    };
+    assert.match(await leftOutFor('3.11.3'), /archived/);
+    assert.doesNotMatch(await leftOutFor('3.11.4'), /archived/);
+  });
 });

@@ -3,6 +3,8 @@ import { APP_NAME_LENGTH } from '../../../model/appRules';
 import { internalNameProblem } from '../../../model/appSettings';
 import type { DeploySource } from '../../../ports/apps';
 import { readPorts } from '../../dockerfile/exposedPorts';
+import { openImage } from '../../facts/inImage';
+import { isOnArchivedDebian } from '../../templates/debian';
 import type { NewFiles } from '../../templates/drafts';
 import type { Situation } from '../plan';
 import type { Service } from '../read/service';
@@ -158,6 +160,11 @@ const refuseLinesToEdit = (app: App): Finding[] =>
     .flatMap(({ value }) => value)
     .map(({ text, source }) => refuse(app, { kind: 'ofFramework', source: inFolder(app, source), text }));
 
+function noteArchivedDebian({ dockerfile }: NewFiles, source: string): Finding[] {
+  const image = openImage(dockerfile).base;
+  return isOnArchivedDebian(image) ? [{ omission: { kind: 'archivedDebian', image, source } }] : [];
+}
+
 function proposeDockerfile(app: App): Finding[] {
   const { build } = app;
   const draft = chooseDraft(app);
@@ -167,6 +174,7 @@ function proposeDockerfile(app: App): Finding[] {
   const { list = '', missing } = draft.packages ?? {};
   return [
     ...(missing === undefined ? [] : [refuse(app, { kind: 'missingPackage', source, name: missing, list })]),
+    ...noteArchivedDebian(draft, source),
     propose(app, 'dockerfile', {
       step: { kind: 'dockerfile', folder: build.folder, drafts },
       reason: { kind: 'dockerfile', language: draft.kind, hasIgnoreFile: draft.dockerignore !== undefined, list },

@@ -8,9 +8,9 @@ const BUILD_WITH_C = "CGO_ENABLED=1 go build -tags timetzdata,netgo,osusergo -ld
 /** Without a compiler, Go leaves out the files that have C code. */
 const LACKS_TOOLS = /build constraints exclude all Go files|: undefined: |"git": executable file not found/;
 
+/** Go's image on Debian has a C compiler and git. Some C code does not compile with Alpine's library. */
 const dockerfile = ({ version, main, web, downloadsFirst, hasCCode, port }: GoRecipe): string => lines`
-  FROM golang:${version}-alpine AS build
-  ${hasCCode && 'RUN apk add --no-cache build-base git'}
+  FROM golang:${version}${hasCCode ? '' : '-alpine'} AS build
   # If go.mod asks for a later Go, the build downloads it.
   ENV GOTOOLCHAIN=auto
   WORKDIR /app

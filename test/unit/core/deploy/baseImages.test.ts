@@ -37,4 +37,9 @@ describe('A generated Dockerfile', () => {
     assert.match(await leftOutFor('3.11.3'), /archived/);
     assert.doesNotMatch(await leftOutFor('3.11.4'), /archived/);
   });
+
+  it("compiles Go's SQLite driver on Debian", async (t) => {
+    const { dockerfile } = await draftPlanOf(t, go('go 1.25\nrequire github.com/mattn/go-sqlite3 v1.14.17'));
+    assert.match(dockerfile, /^FROM golang:1\.25 AS build[^]*CGO_ENABLED=1/);
+  });
 });

@@ -35,7 +35,7 @@ const IMAGES = {
   'public/library/alpine:3': { layers: ['busybox'], Cmd: ['sh'] },
   'public/library/node:20-slim': { layers: ['busybox', 'dash', 'node', 'npm'], Cmd: ['node'] },
   // Debian has no later Node.
-  'public/library/node:24-slim': { layers: ['busybox', 'dash', 'node', 'npm'], Cmd: ['node'] },
+  'public/library/node:24-trixie-slim': { layers: ['busybox', 'dash', 'node', 'npm'], Cmd: ['node'] },
   'public/library/python:3.13-slim': { layers: ['busybox', 'dash', 'python', 'pip'], Cmd: ['python3'] },
   'public/library/golang:1.22-alpine': { layers: ['busybox', 'golang'], Cmd: ['sh'] },
   'public/library/httpd:latest': { layers: ['busybox'], Cmd: HTTPD, ExposedPorts: { '80/tcp': {} } },

@@ -113,11 +113,11 @@ function describeImage(layers, config) {
 }
 
 function makeReplica(image) {
-  const [, language, version] = /^(node|python|golang):([\d.]+)-(?:slim|alpine)$/.exec(image) ?? [];
+  const [, language, version, named] = /^(node|python|golang):([\d.]+)-(?:(trixie)-)?(?:slim|alpine)$/.exec(image) ?? [];
   if (language === undefined) throw new Error(`The rig can't make a replica of ${image}.`);
   const { release, config, env, download } = LANGUAGES[language](version);
   const Env = Object.entries({ PATH, ...env }).map(([name, value]) => `${name}=${value}`);
-  const tree = minimalTree(release);
+  const tree = minimalTree(named ?? release);
   const layersIn = (folder) => [packDebian(tree), path.join(folder, 'layer.tar.gz')];
   const script = source(new URL('replicas.sh', import.meta.url));
   const inputs = [image, tree, script, JSON.stringify(config), ...Env, String(download), fs.readFileSync(CERTIFICATES)];

@@ -7,7 +7,7 @@
  *   covers    the sources whose change should make it run
  *   needs     browser: Chromium. machines: Linux, root, systemd-nspawn and debootstrap. servers, go, programs: further images of the rig.
  *             svelte, t3, next, nest: projects that their generators make.
- *             NAME:TAG, such as node:24-slim: a replica of that official image, with the package registries. It needs micromamba.
+ *             NAME:TAG, such as node:24-trixie-slim: a replica of that official image, with the package registries. It needs micromamba.
  *             history: earlier releases in git. qemu. clients: programs that Debian lacks.
  *             newest: the newest VS Code. bun: Bun from npm. wine: Wine, and micromamba, which Debian lacks.
  *   mayRetry  `--retry` gives a failed file a second try. Never set it for a suite that checks rows, backups, job runs or an upgrade:
@@ -140,11 +140,11 @@ export const SUITES = [
       covers: 'src/agent/traffic src/agent/router/counting.ts src/ui/dashboard src/pages/dashboard src/ui/traffic' },
     { name: 'generators', needs: 't3 next nest', files: 'deploy/generators',
       covers: 'src/core/deploy scripts/cluster/generators.mjs test/fixtures/generated' },
-    { name: 'real-builds', list: 'release', needs: 'node:24-slim python:3.13-slim golang:1.23-alpine', files: 'builds/selection',
+    { name: 'real-builds', list: 'release', needs: 'node:24-trixie-slim python:3.13-slim golang:1.23-alpine', files: 'builds/selection',
       covers: `${BUILDS} src/agent/deploy` },
     { name: 'real-python', needs: 'python:3.13-slim python:3.11-slim', takesOver: 'real-builds', files: 'builds/python',
       covers: BUILDS },
-    { name: 'real-node', needs: 'node:24-slim', takesOver: 'real-python', files: 'builds/node',
+    { name: 'real-node', needs: 'node:24-trixie-slim', takesOver: 'real-python', files: 'builds/node',
       covers: BUILDS },
     { name: 'app-backups', list: 'release', files: 'backups/lab/apps',
       covers: 'src/agent/backups src/agent/restore/cluster' },

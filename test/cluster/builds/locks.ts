@@ -17,7 +17,7 @@ export interface Lock {
 }
 
 const ofNode = (file: string, command: string): Lock => ({
-  image: 'node:24-slim',
+  image: 'node:24-trixie-slim',
   list: 'package.json',
   file,
   command,

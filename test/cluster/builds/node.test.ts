@@ -7,7 +7,7 @@ import { answers, atProcess, describeProjects, type Check } from './projects';
 const LIST_LAYERS = `docker history --human=false --format '{{.Size}}' "$(docker inspect --format '{{.Image}}' "$id")"`;
 
 const addsAtMost100Mb: Check = async (project) => {
-  const { layers } = stage.replicas['node:24-slim'] ?? assert.fail();
+  const { layers } = stage.replicas['node:24-trixie-slim'] ?? assert.fail();
   const sizes = (await atProcess(project, LIST_LAYERS)).split('\n').slice(0, -layers.length);
   const added = sizes.reduce((sum, size) => sum + Number(size), 0) / MB;
   process.stderr.write(`${project.app}: ${added.toFixed(1)} MB above its base\n`);

@@ -8,8 +8,15 @@ import { MARK } from '../recipe/placeholders';
 import { beginStage } from './debian';
 import { env, lines } from './text';
 
-/** The usual images of these versions are Debian 10, whose packages are no longer on the mirrors. */
-const DEBIANS: Readonly<Record<string, string>> = { 12: '-bullseye', 14: '-bullseye', 16: '-bookworm' };
+/** The newest Debian of the versions whose usual image has an older one. Some compiled modules need the C library of Debian 13. */
+const DEBIANS: Readonly<Record<string, string>> = {
+  12: '-bullseye',
+  14: '-bullseye',
+  16: '-bookworm',
+  22: '-trixie',
+  24: '-trixie',
+  25: '-trixie',
+};
 
 export const imageOf = ({ version }: NodeBuild): string => `node:${version}${DEBIANS[version] ?? ''}-slim`;
 

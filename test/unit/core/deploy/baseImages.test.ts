@@ -42,4 +42,7 @@ describe('A generated Dockerfile', () => {
     const { dockerfile } = await draftPlanOf(t, go('go 1.25\nrequire github.com/mattn/go-sqlite3 v1.14.17'));
     assert.match(dockerfile, /^FROM golang:1\.25 AS build[^]*CGO_ENABLED=1/);
   });
+
+  it('runs Node 22 on Debian 13', async (t) =>
+    assert.match((await draftPlanOf(t, node('22'))).dockerfile, /^FROM node:22-trixie-slim$/m));
 });

@@ -54,7 +54,8 @@ function chooseCache(line: string, manifest: Manifest, ask: FrameworkLookup): Ca
 export function chooseBuild(folder: NodeFolder, code: Code, ask: FrameworkLookup, isSite: boolean): NodeBuild {
   const { manifest } = folder.node;
   const manager = chooseManager(folder);
-  const lists = chooseLists(folder);
+  const image = chooseNodeVersion(folder.node);
+  const lists = chooseLists(folder, image.version);
   const script = chooseScript(manifest, isSite);
   const scripts = listScripts(manifest, lists, script);
   const line = scripts.map((each) => expandScripts(each, manifest)).join(' && ');
@@ -65,7 +66,7 @@ export function chooseBuild(folder: NodeFolder, code: Code, ask: FrameworkLookup
   // A static site has nothing but its build, so a placeholder would be published.
   const placeholders = isSite ? new Map<string, string>() : choosePlaceholders(code, ask);
   return {
-    ...chooseNodeVersion(folder.node),
+    ...image,
     manager,
     needsBun: manager.name !== 'bun' && callsBun([line, ...scripts, ''].join(' ')),
     lists,

@@ -88,15 +88,18 @@ function installationNeedsCode({ names, node: { manifest, isWorkspace } }: NodeF
   );
 }
 
-export function chooseLists(folder: NodeFolder): Lists | undefined {
+export function chooseLists(folder: NodeFolder, nodeVersion: string): Lists | undefined {
   if (installationNeedsCode(folder)) return undefined;
   const { names, node } = folder;
+  const hooks = LATE_HOOKS.filter((script) => script in node.manifest.scripts);
+  // Postponing them takes `npm pkg`, which came with Node 16.
+  if (hooks.length > 0 && Number(nodeVersion) < 16) return undefined;
   return {
     // With a wildcard, the step also passes if .dockerignore keeps the file out for its tokens.
     files: ['package.json', ...Object.values(LOCK_FILES).flat(), ...SETTINGS_FILES]
       .filter((file) => names.has(file))
       .map((file) => (SETTINGS_FILES.includes(file) ? `${file}*` : file)),
     hasPatches: names.has('patches'),
-    hooks: LATE_HOOKS.filter((script) => script in node.manifest.scripts),
+    hooks,
   };
 }

@@ -45,4 +45,10 @@ describe('A generated Dockerfile', () => {
 
   it('runs Node 22 on Debian 13', async (t) =>
     assert.match((await draftPlanOf(t, node('22'))).dockerfile, /^FROM node:22-trixie-slim$/m));
+
+  it('copies the code before a prepare script on Node 14, whose npm has no "pkg"', async (t) => {
+    const { dockerfile } = await draftPlanOf(t, node('14', { scripts: { start: 'node server.js', prepare: 'tsc' } }));
+    assert.doesNotMatch(dockerfile, /npm pkg/);
+    assert.match(dockerfile, /COPY \. \.\nRUN npm install/);
+  });
 });

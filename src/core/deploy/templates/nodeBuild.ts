@@ -84,6 +84,12 @@ export const installBun = ({ version }: NodeBuild, bun = '1'): string =>
     '/root/.npm "$(npm root --global)/bun/node_modules"',
   );
 
+/** Each release supports only the versions of Node of its time. */
+function corepackFor({ version }: NodeBuild): string {
+  if (Number(version) < 18) return 'corepack@0.17';
+  return Number(version) < 22 ? 'corepack@0.33' : 'corepack@0.34';
+}
+
 export function installManager(build: NodeBuild): string[] {
   const { manager } = build;
   if (manager.name === 'npm') return [];
@@ -94,7 +100,7 @@ export function installManager(build: NodeBuild): string[] {
   // Images up to Node 25 have Yarn 1 already, later ones have neither.
   return manager.isClassic
     ? [installGlobally('--force yarn@1')]
-    : [`ENV YARN_NODE_LINKER=node-modules COREPACK_HOME=${COREPACK_HOME}`, installGlobally('--force corepack')];
+    : [`ENV YARN_NODE_LINKER=node-modules COREPACK_HOME=${COREPACK_HOME}`, installGlobally(`--force ${corepackFor(build)}`)];
 }
 
 function installPackages(manager: Manager): string {

@@ -51,4 +51,7 @@ describe('A generated Dockerfile', () => {
     assert.doesNotMatch(dockerfile, /npm pkg/);
     assert.match(dockerfile, /COPY \. \.\nRUN npm install/);
   });
+
+  it('installs a corepack that runs on Node 16', async (t) =>
+    assert.match((await draftPlanOf(t, node('16', { packageManager: 'yarn@3.8.7' }))).dockerfile, /corepack@0\.17 /));
 });

@@ -113,7 +113,8 @@ function describeImage(layers, config) {
 }
 
 function makeReplica(image) {
-  const [, language, version, named] = /^(node|python|golang):([\d.]+)-(?:(trixie)-)?(?:slim|alpine)$/.exec(image) ?? [];
+  const [, language, version, named] =
+    /^(node|python|golang):([\d.]+)-(?:(trixie)-)?(?:slim|alpine)$/.exec(image) ?? [];
   if (language === undefined) throw new Error(`The rig can't make a replica of ${image}.`);
   const { release, config, env, download } = LANGUAGES[language](version);
   const Env = Object.entries({ PATH, ...env }).map(([name, value]) => `${name}=${value}`);

@@ -100,7 +100,10 @@ export function installManager(build: NodeBuild): string[] {
   // Images up to Node 25 have Yarn 1 already, later ones have neither.
   return manager.isClassic
     ? [installGlobally('--force yarn@1')]
-    : [`ENV YARN_NODE_LINKER=node-modules COREPACK_HOME=${COREPACK_HOME}`, installGlobally(`--force ${corepackFor(build)}`)];
+    : [
+        `ENV YARN_NODE_LINKER=node-modules COREPACK_HOME=${COREPACK_HOME}`,
+        installGlobally(`--force ${corepackFor(build)}`),
+      ];
 }
 
 function installPackages(manager: Manager): string {
@@ -130,7 +133,7 @@ function runBuild(command: string, { cache, withoutPages, skipsPages }: NodeBuil
   if (withoutPages === undefined || !skipsPages) return run(cache, command);
   return lines`
     # A build has no database and no keys, so pages are rendered on request.
-    ${withoutPages.commands(command).map((each) => run(cache, each))}
+    ${withoutPages.commands(command).map((each, index) => run(index === 0 ? cache : undefined, each))}
   `;
 }
 

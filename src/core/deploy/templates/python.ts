@@ -24,7 +24,11 @@ const SERVER_SETTINGS: Readonly<Record<WebServer, string>> = {
 /** Each fills /app/.venv. With its settings, `uv run` downloads nothing when a process starts. */
 const MANAGERS = [
   { name: 'uv', settings: 'UV_PYTHON=/usr/local/bin/python UV_NO_SYNC=1', command: `${UV_SYNC} --no-install-project` },
-  { name: 'poetry', settings: 'POETRY_VIRTUALENVS_IN_PROJECT=true', command: 'poetry install --only main --no-root --compile' },
+  {
+    name: 'poetry',
+    settings: 'POETRY_VIRTUALENVS_IN_PROJECT=true',
+    command: 'poetry install --only main --no-root --compile',
+  },
   { name: 'pipenv', settings: 'PIPENV_VENV_IN_PROJECT=1', command: 'pipenv install --python /usr/local/bin/python' },
 ];
 type Manager = (typeof MANAGERS)[number];

@@ -10,7 +10,7 @@ import type { Situation } from '../plan';
 import type { Service } from '../read/service';
 import type { Variable } from '../read/variables';
 import { editOf, inFolder, isMain, propose, refuse, type App } from './app';
-import type { Finding, Proposal, Reason } from './findings';
+import { leaveOut, type Finding, type Proposal, type Reason } from './findings';
 import { isForeignWithVolume, uses, type Layout, type Part } from './parts';
 import { findProcesses, toName } from './processes';
 import { findTeam, sharedVariablesOf } from './services';
@@ -162,7 +162,7 @@ const refuseLinesToEdit = (app: App): Finding[] =>
 
 function noteArchivedDebian({ dockerfile }: NewFiles, source: string): Finding[] {
   const image = openImage(dockerfile).base;
-  return isOnArchivedDebian(image) ? [{ omission: { kind: 'archivedDebian', image, source } }] : [];
+  return isOnArchivedDebian(image) ? [leaveOut({ kind: 'archivedDebian', image, source })] : [];
 }
 
 function proposeDockerfile(app: App): Finding[] {

@@ -104,7 +104,7 @@ export type Omission =
       | { kind: 'processesOfOtherHost' }
       | { kind: 'extension'; name: string }
       | { kind: 'archivedDebian'; image: string }
-  | { kind: 'addon'; name: string }
+      | { kind: 'addon'; name: string }
       | { kind: 'mount'; path: string }
       | { kind: 'unsetValues'; why: Unset; names: readonly string[] }
       | { kind: 'keptValues'; app: string; names: readonly string[] }

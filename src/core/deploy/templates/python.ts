@@ -49,7 +49,7 @@ function dockerfile(app: PythonRecipe): string {
     ${beginStage(imageOf(app), app.debian.libraries)}
     ENV PYTHONUNBUFFERED=1 ${PIP_SETTINGS}
     # If the app writes to another folder, add it here.
-    RUN useradd --create-home --uid 1000 app && install -d -o app -g app \
+    RUN useradd --create-home --user-group app && install -d -o app -g app \
       ${[...WRITABLE, ...app.topFolders].join(' ')}
     WORKDIR /app
     ${hasBuildStage ? copyBuilt(app) : installInPlace(app)}

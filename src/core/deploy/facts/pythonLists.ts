@@ -1,7 +1,7 @@
 /** Finds the one list of Python packages that a generated Dockerfile installs, and by which the plan goes. */
 import path from 'node:path';
 import type { Code } from './code';
-import { listPackages } from './packages';
+import { listPackages, type Package } from './packages';
 import { isPlain, readAll, type Project } from './project';
 import { readRanges, type Ranges } from './pythonPackages';
 
@@ -134,6 +134,10 @@ export function installsOnly(dockerfile: string, { file }: PackageList): boolean
 export function withPackagesOf(list: PackageList | undefined, code: Code): Code {
   if (list === undefined || isOpenEnded(list)) return code;
   const own = [...list.texts].flatMap(([file, text]) => listPackages(file, code.texts.get(file) ?? text));
-  const others = code.packages.filter(({ name, source }) => !ANY_LIST.test(source) || isListed(list, name));
-  return { ...code, packages: [...own, ...others] };
+  const isInstalled = ({ name, source }: Package): boolean => !ANY_LIST.test(source) || isListed(list, name);
+  return {
+    ...code,
+    packages: [...own, ...code.packages.filter(isInstalled)],
+    notInstalled: code.packages.filter((each) => !isInstalled(each)),
+  };
 }

@@ -77,3 +77,16 @@ describe('The list of Python packages', () => {
       assert.equal((await draftPlanOf(t, { ...FLASK, 'requirements.txt': line })).refusals, '');
     });
 });
+
+describe('A database that version 0.6.0 added for another list', () => {
+  it('stays in the plan with its migration', async (t) => {
+    const files = {
+      Dockerfile: 'FROM python\nCOPY . .\nRUN pip install -r requirements.txt',
+      'manage.py': '',
+      'requirements.txt': 'django-heroku\ndjango\n',
+      'requirements-dev.txt': 'psycopg2\n',
+    };
+    const { chosen } = await planOf(t, files, { edits: new Map([['/postgres', { isChosen: true }]]) });
+    assert.match(chosen, /PostgreSQL[^]*manage\.py migrate/);
+  });
+});

@@ -1,11 +1,11 @@
 /** Which apps get a PostgreSQL database or a Redis. */
 import { DATABASE_VARIABLE } from '../../../model/database';
 import { REDIS_VARIABLE } from '../../../model/redis';
-import { CONFIGURATION, findPackage, findText, type Sign } from '../../facts/code';
+import { CONFIGURATION, findPackage, findText, type Code, type Sign } from '../../facts/code';
 import { findHostedDriver, findStore, QUEUES, REDIS } from '../../frameworks/libraries';
 import type { Service } from '../read/service';
 import type { Variable } from '../read/variables';
-import { inFolder, propose, refuse, sendsOwn, type App } from './app';
+import { editOf, inFolder, propose, refuse, sendsOwn, type App } from './app';
 import { leaveOut, type Finding, type Proposal } from './findings';
 import { uses, type Layout } from './parts';
 import { writtenOf } from './value';
@@ -40,17 +40,27 @@ export function findOwnServer(app: App, isStore: (name: string, text: string) =>
   return written.every(({ name, text }) => isRemote(name, text, app.allHosts)) ? written[0]?.name : undefined;
 }
 
+/** Up to version 0.6.0, every list of packages counted. An app keeps the store that it has got for one of them. */
+function codeFor(app: App, store: Store): Code {
+  const { code } = app.needs;
+  const isKept = hasStore(app, store) || editOf(app, STORES[store].role).isChosen === true;
+  return isKept ? { ...code, packages: [...code.packages, ...(code.notInstalled ?? [])] } : code;
+}
+
+const hasStore = ({ found }: App, store: Store): boolean =>
+  (store === 'database' ? found?.hasDatabase : found?.hasRedis) === true;
+
 /** An add-on or a package that can't work without the store. */
 function findRequirement(app: App, store: Store): Sign | undefined {
-  const { code, ask } = app.needs;
+  const code = codeFor(app, store);
   const addon = findAddon(app, STORES[store].addon);
   if (store === 'redis') return addon ?? findPackage(code, QUEUES);
-  const client = findStore(code, ask);
+  const client = findStore(code, app.needs.ask);
   return addon ?? (client?.kind === 'postgres' ? client : undefined);
 }
 
 const findLibrary = (app: App, store: Store): Sign | undefined =>
-  findRequirement(app, store) ?? (store === 'redis' ? findPackage(app.needs.code, REDIS) : undefined);
+  findRequirement(app, store) ?? (store === 'redis' ? findPackage(codeFor(app, store), REDIS) : undefined);
 
 function findUrl({ variables }: App, store: Store): Variable | undefined {
   const isUrl = (each: Variable): boolean =>
@@ -94,7 +104,7 @@ export const furtherDatabasesOf = ({ needs }: App): readonly string[] => needs.a
 function proposeStore(need: Need): { readonly proposal: Proposal } {
   const { app, store, service, library, source } = need;
   const isDatabase = store === 'database';
-  const isDone = (isDatabase ? app.found?.hasDatabase : app.found?.hasRedis) === true;
+  const isDone = hasStore(app, store);
   const ownServer = isDone ? undefined : findOwnStore(need);
   const isLikely = isLikelyUsed(need);
   const furtherNames = isDatabase ? furtherDatabasesOf(app) : [];

@@ -71,11 +71,22 @@ export async function listFiles(project: Project, place = ''): Promise<string[]>
 
 function withoutComments(file: string, text: string): string {
   if (/\.(?:json|toml)$|Pipfile$/.test(file)) return text;
-  if (file.endsWith('go.mod')) return text.replaceAll(/^.*\/\/ indirect|\/\/.*/gm, '');
+  if (file.endsWith('go.mod')) return text.replaceAll(/\/\/(?! indirect).*/g, '');
   const comments = /\.(?:[cm]?[jt]sx?|go|php|prisma|gradle|kts)$/.test(file)
     ? /(?<=^|\s)\/\/.*|^[ \t]{0,80}\/\*[^]*?(?:\*\/|$(?![^]))/gm
     : /(?<=^|\s)#.*|"""[^]*?(?:"""|$(?![^]))/gm;
   return text.replaceAll(comments, (comment) => comment.replaceAll(/.+/g, ''));
+}
+
+/** `go get` marks a module as indirect until `go mod tidy` runs, even if the app imports it. */
+function withoutUnusedModules(goMod: string, texts: Code['texts']): string {
+  const imports = new Set(
+    [...texts].flatMap(([file, text]) => (file.endsWith('.go') ? (text.match(/"[\w-]+\.[\w./~-]+"/g) ?? []) : [])),
+  );
+  const imported = [...imports].join('');
+  return goMod.replaceAll(/^[ \t]*(?:require )?(\S+) .*\/\/ indirect.*/gm, (line, name: string) =>
+    imported.includes(`"${name}"`) || imported.includes(`"${name}/`) ? line : '',
+  );
 }
 
 /** `isWhole`: also the source files that are no configuration. */
@@ -91,6 +102,7 @@ export async function readCode(project: Project, all: readonly string[], isWhole
     characters += text.length;
     texts.set(file, withoutComments(file, text.replaceAll('\r\n', '\n')));
   }
+  for (const [file, text] of texts) if (file.endsWith('go.mod')) texts.set(file, withoutUnusedModules(text, texts));
   const installed = (await project.read('Dockerfile')).match(/\bpip3? install [^\n&;]*/g) ?? [];
   const scripts = valuesAt(parseDocument('package.json', texts.get('package.json') ?? ''), 'scripts').flatMap(
     entriesOf,

@@ -90,3 +90,22 @@ describe('A database that version 0.6.0 added for another list', () => {
     assert.match(chosen, /PostgreSQL[^]*manage\.py migrate/);
   });
 });
+
+describe('A module that go.mod marks as indirect', () => {
+  const goMod =
+    'module shop\n\nrequire (\n\tgithub.com/lib/pq v1.10.9 // indirect\n\tgithub.com/jackc/pgx/v5 v5.7.1 // indirect\n)\nrequire github.com/redis/go-redis/v9 v9.7.0 // indirect\n';
+  const cases = {
+    'lib/pq': ['database'],
+    'jackc/pgx/v5/pgxpool': ['database'],
+    'redis/go-redis/v9': ['redis'],
+    'lib/pqueue': [],
+  };
+  for (const [name, stores] of Object.entries(cases))
+    it(`counts only if the code imports it: ${name}`, async (t) => {
+      const { plan } = await planOf(t, { 'go.mod': goMod, 'store/open.go': `import _ "github.com/${name}"\n` });
+      assert.deepEqual(
+        plan.lines.map(({ kind }) => kind).filter((kind) => kind === 'database' || kind === 'redis'),
+        stores,
+      );
+    });
+});

@@ -23,6 +23,11 @@ const TABLES: Readonly<Record<string, readonly [string, string]>> = {
   'Cargo.toml': ['dependencies', 'dev-dependencies'],
 };
 
+/** Python's tools take all these separators for the same. */
+export const normalizePythonName = (name: string): string => name.toLowerCase().replaceAll(/[-_.]+/g, '-');
+
+export const PYTHON_LIST = /\.(?:txt|in)$|(?:^|\/)(?:pyproject\.toml|Pipfile|setup\.(?:py|cfg))$/;
+
 /** `celery[redis]>=5` gives `celery` and `celery[redis]`. */
 export function namesInRequirement(line: string): string[] {
   const [, name, extras] = /^\s*(\w[\w.-]*)(?:\[([^\]]*)\])?/.exec(line.slice(0, 200).replaceAll('_', '-')) ?? [];
@@ -32,7 +37,11 @@ export function namesInRequirement(line: string): string[] {
 /** `text` has no comments, unless it is JSON or TOML. */
 export function listPackages(source: string, text: string): Package[] {
   const listed = (names: readonly string[], isForDevelopment = false): Package[] =>
-    names.map((name) => ({ name: name.toLowerCase(), source, isForDevelopment }));
+    names.map((name) => ({
+      name: PYTHON_LIST.test(source) ? normalizePythonName(name) : name.toLowerCase(),
+      source,
+      isForDevelopment,
+    }));
   const required = (lines: readonly string[], isForDevelopment = false): Package[] =>
     lines.flatMap((line) => {
       const range = /[=~>]=.*/.exec(line.slice(0, 200).replace(/;.*/s, ''))?.[0] ?? '';

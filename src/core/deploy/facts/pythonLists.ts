@@ -1,7 +1,7 @@
 /** Finds the one list of Python packages that a generated Dockerfile installs, and by which the plan goes. */
 import path from 'node:path';
 import type { Code } from './code';
-import { listPackages, type Package } from './packages';
+import { listPackages, PYTHON_LIST, type Package } from './packages';
 import { isPlain, readAll, type Project } from './project';
 import { readRanges, type Ranges } from './pythonPackages';
 
@@ -32,7 +32,6 @@ const REQUIREMENTS = [
   /^requirements\.in$/i,
 ];
 const PROJECT_FILES = ['pyproject.toml', 'setup.cfg', 'setup.py'];
-const ANY_LIST = /\.(?:txt|in)$|(?:^|\/)(?:pyproject\.toml|Pipfile|setup\.py)$/;
 
 /** Each framework, and the packages that install it. */
 export const FRAMEWORK_PACKAGES: Readonly<Record<string, RegExp>> = {
@@ -134,7 +133,7 @@ export function installsOnly(dockerfile: string, { file }: PackageList): boolean
 export function withPackagesOf(list: PackageList | undefined, code: Code): Code {
   if (list === undefined || isOpenEnded(list)) return code;
   const own = [...list.texts].flatMap(([file, text]) => listPackages(file, code.texts.get(file) ?? text));
-  const isInstalled = ({ name, source }: Package): boolean => !ANY_LIST.test(source) || isListed(list, name);
+  const isInstalled = ({ name, source }: Package): boolean => !PYTHON_LIST.test(source) || isListed(list, name);
   return {
     ...code,
     packages: [...own, ...code.packages.filter(isInstalled)],

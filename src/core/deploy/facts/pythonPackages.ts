@@ -1,6 +1,6 @@
 /** The versions of packages that a Python project asks for. */
 import { textsAt, parseDocument, entriesOf, valuesAt } from './documents';
-import { namesInRequirement } from './packages';
+import { namesInRequirement, normalizePythonName } from './packages';
 import type { Project } from './project';
 
 /** By the package's name in lower case. A lock file or markers can give one several ranges. */
@@ -48,7 +48,7 @@ function inList([file, text]: [string, string]): Range[] {
 function groupByName(ranges: readonly Range[]): Ranges {
   const groups = new Map<string, string[]>();
   for (const [given, range] of ranges) {
-    const name = given.toLowerCase().replaceAll('_', '-');
+    const name = normalizePythonName(given);
     groups.set(name, [...(groups.get(name) ?? []).slice(-9), range]);
   }
   return groups;

@@ -109,3 +109,16 @@ describe('A module that go.mod marks as indirect', () => {
       );
     });
 });
+
+describe('The name of a Python package', () => {
+  const lists = {
+    Pipfile: '[packages]\npsycopg2_binary = "*"',
+    'pyproject.toml': '[tool.poetry.dependencies]\nPsycopg2_Binary = "*"',
+    'setup.py': 'setup(install_requires=["psycopg2_binary"])',
+    'requirements.txt': 'psycopg2.binary',
+  };
+  for (const [file, text] of Object.entries(lists))
+    it(`may have any separator in ${file}`, async (t) => {
+      assert.match((await planOf(t, { [file]: text })).chosen, /PostgreSQL/);
+    });
+});

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { textsAt } from './documents';
 import { readManifest, type Manifest } from './manifest';
-import { readPin } from './pins';
+import { readPins } from './pins';
 import { readAll, type Project } from './project';
 
 /** What a folder with a valid package.json has. */
@@ -93,7 +93,7 @@ export async function readNode(project: Project, web = ''): Promise<NodeFacts | 
   const listed = await Promise.all(['.', 'public', 'src', 'app', 'dist'].map((folder) => project.list(folder)));
   return {
     manifest,
-    pinned: (await readPin(project, 'node'))?.version ?? /^\d+/.exec(textsAt(manifest, 'volta.node')[0] ?? '')?.[0],
+    pinned: (await readPins(project, 'node'))[0]?.version ?? /^\d+/.exec(textsAt(manifest, 'volta.node')[0] ?? '')?.[0],
     isWorkspace: manifest.workspaces !== undefined || /^packages:/m.test(await project.read('pnpm-workspace.yaml')),
     pnpm: await readPnpm(project),
     configs: new Map([...configs].map(([name, text]) => [name, name.endsWith('.json') ? text : withoutComments(text)])),

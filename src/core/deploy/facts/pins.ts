@@ -9,22 +9,26 @@ const PINS = {
   python: {
     files: ['.python-version', 'runtime.txt'],
     tool: /^python[ \t]+(\S+)/m,
-    version: /^(?:c?python[-@]?)?(\d\.\d{1,3})/,
+    version: /^(?:c?python[-@ =]*|v)?(\d\.\d{1,3})/i,
   },
 };
 
-/** The version that a file of the project pins. Undefined: none, or one that moves, such as `lts/*`. */
-export async function readPin(
-  project: Pick<Project, 'read'>,
-  image: keyof typeof PINS,
-): Promise<{ readonly file: string; readonly version: string } | undefined> {
+export interface Pin {
+  readonly file: string;
+  /** Undefined: it is not understood, or it moves, as `lts/*` does. */
+  readonly version: string | undefined;
+}
+
+/** The files of the project that pin a version, the one that counts first. */
+export async function readPins(project: Pick<Project, 'read'>, image: keyof typeof PINS): Promise<Pin[]> {
   const pin = PINS[image];
+  const pins: Pin[] = [];
   for (const file of [...pin.files, '.tool-versions']) {
-    const word = (pin.files.includes(file) ? /^[ \t]*([^\s#]+)/m : pin.tool).exec(await project.read(file))?.[1];
-    if (word === undefined) continue;
-    const lts = LTS_NAMES.indexOf(word.toLowerCase().replace('lts/', ''));
-    const version = lts >= 0 ? `${4 + 2 * lts}` : pin.version.exec(word)?.[1];
-    return version === undefined ? undefined : { file, version };
+    const pattern = pin.files.includes(file) ? /^[ \t]*([^\s#][^\n#]*)/m : pin.tool;
+    const text = pattern.exec(await project.read(file))?.[1]?.trim();
+    if (text === undefined) continue;
+    const lts = image === 'node' ? LTS_NAMES.indexOf(text.toLowerCase().replace('lts/', '')) : -1;
+    pins.push({ file, version: lts >= 0 ? `${4 + 2 * lts}` : pin.version.exec(text)?.[1] });
   }
-  return undefined;
+  return pins;
 }

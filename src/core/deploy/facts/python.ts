@@ -1,6 +1,7 @@
 import path from 'node:path';
 import { readDjango, type DjangoFacts } from './django';
-import { readPin } from './pins';
+import { parseDocument, textsAt } from './documents';
+import { readPins, type Pin } from './pins';
 import { readAll, type Project } from './project';
 import { findPassedOver, FRAMEWORK_PACKAGES, readLists, type PackageList } from './pythonLists';
 import type { Ranges } from './pythonPackages';
@@ -8,8 +9,7 @@ import type { Ranges } from './pythonPackages';
 export interface PythonFacts {
   /** The file by which the language was recognized. */
   readonly source: string;
-  /** The version, such as `3.12`, that a file such as .python-version names. */
-  readonly pinned: string | undefined;
+  readonly pins: readonly Pin[];
   /** The versions that pyproject.toml or the Pipfile allows. */
   readonly range: string;
   /** The versions that files made on the user's computer show, the most reliable first. */
@@ -62,7 +62,7 @@ async function listSources(project: Project): Promise<string[]> {
 
 /** By the name of each folder that has one, the text of its pyvenv.cfg. */
 async function readEnvironments(project: Project): Promise<[string, string][]> {
-  const folders = [...project.names].filter((name) => /^\.?[\w-]+$/.test(name)).slice(0, MAX_FILES);
+  const folders = [...project.names].filter((name) => /^\.?[\w-]+(?:\.\d[\w-]*)*$/.test(name)).slice(0, MAX_FILES);
   const texts = await Promise.all(folders.map((folder) => project.read(`${folder}/pyvenv.cfg`)));
   return folders.flatMap((folder, index): [string, string][] => (texts[index] ? [[folder, texts[index]]] : []));
 }
@@ -89,11 +89,18 @@ async function readVersionsInUse(
   ];
 }
 
+function rangeInPyproject(text: string): string {
+  const document = parseDocument('pyproject.toml', text);
+  // If a project has both, Poetry's lies within the other.
+  const [range = ''] = ['tool.poetry.dependencies.python', 'project.requires-python'].flatMap((key) =>
+    textsAt(document, key),
+  );
+  return range.slice(0, 200);
+}
+
 /** Pipenv accepts any patch release if it is given the interpreter. */
-const rangeIn = (pyproject: string, pipfile: string): string =>
-  /^(?:requires-python|python) *= *["']([^"'\n]{0,200})/m.exec(pyproject)?.[1] ??
-  /^python_(?:full_)?version *= *["'](\d(?:\.\d+)?)/m.exec(pipfile)?.[1] ??
-  '';
+const rangeInPipfile = (text: string): string =>
+  /^\d(?:\.\d+)?/.exec(textsAt(parseDocument('Pipfile', text), 'requires.*')[0] ?? '')?.[0] ?? '';
 
 export async function readPython(project: Project): Promise<PythonFacts | undefined> {
   const sign = [...PACKAGE_LISTS, 'manage.py', ...MODULES, '__init__.py'].find((name) => project.names.has(name));
@@ -109,10 +116,13 @@ export async function readPython(project: Project): Promise<PythonFacts | undefi
   const pyproject = await project.read('pyproject.toml');
   const pipfile = await project.read('Pipfile');
   const environments = await readEnvironments(project);
+  const pins = await readPins(project, 'python');
+  // A Pipfile that is not installed may be a leftover.
+  const followsPipfile = list?.tool === 'pipenv' || pins.length === 0;
   return {
     source,
-    pinned: (await readPin(project, 'python'))?.version,
-    range: rangeIn(pyproject, pipfile),
+    pins,
+    range: rangeInPyproject(pyproject) || (followsPipfile ? rangeInPipfile(pipfile) : ''),
     inUse: await readVersionsInUse(project, environments, list?.texts ?? new Map()),
     environments: environments.map(([folder]) => folder),
     ranges: list?.ranges ?? new Map(),

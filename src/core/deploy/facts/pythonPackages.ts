@@ -8,7 +8,10 @@ export type Ranges = ReadonlyMap<string, readonly string[]>;
 type Range = readonly [name: string, range: string];
 
 const inRequirement = (line: string): Range[] =>
-  namesInRequirement(line).map((name) => [name, /^[^;#@=<>~!]*([=<>~!][^;#\\]*)/.exec(line.slice(0, 200))?.[1] ?? '']);
+  namesInRequirement(line).map((name) => [
+    name,
+    /^[^;#@=<>~!]*([=<>~!][^;#\\)-]*)/.exec(line.slice(0, 200))?.[1] ?? '',
+  ]);
 
 const inTable = (document: unknown, table: string): Range[] =>
   valuesAt(document, table)

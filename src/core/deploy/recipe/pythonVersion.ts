@@ -1,4 +1,5 @@
 /** Chooses the version of Python: the one that the project pins, the one that its owner runs, or the newest that its packages support. */
+import type { Pin } from '../facts/pins';
 import type { PythonFacts } from '../facts/python';
 import type { Ranges } from '../facts/pythonPackages';
 import { chooseVersion, reaches, type ImageVersion } from './versions';
@@ -67,10 +68,29 @@ function oldestSupported(ranges: Ranges): string {
   return Object.entries(NEEDING_RELEASES).find(([, releases]) => Object.entries(releases).some(needs))?.[0] ?? '3.8';
 }
 
-export function choosePythonVersion({ pinned, range, inUse, ranges }: PythonFacts): ImageVersion {
-  // Poetry and uv refuse any other patch release.
-  const exact = /^\s*(?:==\s*)?(3\.\d+\.\d+)\s*$/.exec(range)?.[1];
-  if (exact !== undefined) return { version: exact, isVersionMet: true };
+/** To Python's tools, 3.11 means 3.11.0, but the image 3.11 has a later release. */
+const forLatestPatch = (range: string): string =>
+  range.replaceAll(/<=(?=\s*3\.\d+(?![\d.]))/g, '<').replaceAll(/>(?=\s*\d)/g, '>=');
+
+/** Poetry and uv refuse a later patch release than the range names. */
+function withLastPatch(version: string, range: string): string {
+  const limits = [...range.matchAll(/(?:^|==|<=)\s*((3\.\d+)\.\d+)/g)];
+  return limits.find(([, , minor]) => minor === version)?.[1] ?? version;
+}
+
+export function choosePythonVersion(project: PythonFacts): ImageVersion {
+  const range = forLatestPatch(project.range);
+  const fits = ({ version }: Pin): boolean => version !== undefined && chooseVersion([version], range) !== undefined;
+  const exact = /^\s*(?:==\s*)?(3\.\d+)\.\d+\s*$/.exec(range)?.[1];
+  const image = chooseMinor(project, range, exact ?? project.pins.find(fits)?.version);
+  return {
+    ...image,
+    version: withLastPatch(image.version, range),
+    ignoredPins: project.pins.filter((pin) => !fits(pin)),
+  };
+}
+
+function chooseMinor({ inUse, ranges }: PythonFacts, range: string, pinned: string | undefined): ImageVersion {
   if (pinned !== undefined) {
     const isVersionMet = pinned.startsWith('3.');
     return { version: isVersionMet ? pinned : '3.13', isVersionMet };

@@ -1,3 +1,5 @@
+import type { Pin } from '../facts/pins';
+
 /** A major version of Node, or a major and a minor one of Python. */
 type Version = readonly number[];
 
@@ -57,4 +59,6 @@ export interface ImageVersion {
   readonly isVersionMet: boolean;
   /** Why it was chosen, if the project does not ask for it and it is not the default. */
   readonly reason?: 'oldPackages' | { readonly file: string };
+  /** The pins that are not understood, or that the project's own range excludes. */
+  readonly ignoredPins?: readonly Pin[];
 }

@@ -3,7 +3,7 @@ import { joinNames } from '../../model/format';
 import { parseProcfile } from '../../parse/procfile';
 import type { FolderReader } from '../../ports/programs';
 import { readOtherHosts } from '../facts/otherHosts';
-import { readPin } from '../facts/pins';
+import { readPins } from '../facts/pins';
 import type { Instruction } from '../dockerfile/parse';
 import { neededImages, readStages } from '../dockerfile/stages';
 
@@ -74,11 +74,11 @@ async function findRuntime(files: Files, instructions: readonly Instruction[]): 
   );
   const images = neededImages(readStages(instructions));
   for (const image of ['node', 'python'] as const) {
-    const pin = await readPin(files, image);
+    const [pin] = await readPins(files, image);
     const tag = new RegExp(`(?:^|/)${image}:(\\d[\\d.]*)`);
     const used = images.flatMap(({ name }) => tag.exec(name)?.[1] ?? []);
     const fits = (version: string): boolean => `${version}.`.startsWith(`${pin?.version}.`);
-    if (pin !== undefined && used.length > 0 && !used.some(fits))
+    if (pin?.version !== undefined && used.length > 0 && !used.some(fits))
       warnings.push(
         `${pin.file} asks for version ${pin.version}, but the Dockerfile decides, and it has ${image}:${used[0] ?? ''}. Change one of them.`,
       );

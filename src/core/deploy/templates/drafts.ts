@@ -9,6 +9,7 @@ import { explainMisfit } from './misfits';
 import { writeNodeServer, writeNodeSite } from './node';
 import { writePython } from './python';
 import { writeSite } from './site';
+import { warningsOf } from './warnings';
 
 export interface NewFiles extends Pick<Draft, 'kind' | 'source' | 'dockerfile' | 'packages' | 'fallbacks'> {
   /** Absent: the folder has one. */
@@ -17,6 +18,8 @@ export interface NewFiles extends Pick<Draft, 'kind' | 'source' | 'dockerfile' |
   readonly letIn: readonly string[];
   /** What the user must see to, as markdown. */
   readonly notes: readonly string[];
+  /** What the plan says beside it. */
+  readonly warnings: readonly string[];
 }
 
 /** How other hosts are told to serve a static site. */
@@ -55,6 +58,7 @@ export const draftsOf = (folder: Folder): NewFiles[] =>
         kind: draft.kind,
         source: draft.source,
         packages: draft.packages,
+        warnings: warningsOf(recipe),
         dockerfile: `${draft.dockerfile}\n`,
         fallbacks: draft.fallbacks.map((fallback) => ({ ...fallback, dockerfile: `${fallback.dockerfile}\n` })),
         notes: [...draft.notes, isStatic(recipe) && serverFilesNote(folder)].filter((note) => note !== false),

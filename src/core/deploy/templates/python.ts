@@ -164,7 +164,6 @@ export function writePython(recipe: PythonRecipe): Draft {
       recipe.hasNodeBuild &&
         'The build script of `package.json` is not run. Run it first, and make sure that `.dockerignore` does not exclude its output.',
       !recipe.hasList && 'The folder has no `requirements.txt`. If the app imports more packages, add one first.',
-      ...recipe.passedOver.map((file) => `The packages that are only in \`${file}\` are not installed.`),
     ],
     packages: { list: recipe.installation.file, missing: recipe.missingPackage },
   };

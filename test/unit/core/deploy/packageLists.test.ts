@@ -56,9 +56,9 @@ describe('The list of Python packages', () => {
   const TWO_LISTS = { ...FLASK, 'requirements.txt': 'flask\n', Pipfile: '[packages]\npsycopg2 = "*"\n' };
 
   it('alone decides about the database, also when the Dockerfile has been written', async (t) => {
-    const { chosen, dockerfile, notes } = await draftPlanOf(t, TWO_LISTS);
+    const { chosen, dockerfile } = await draftPlanOf(t, TWO_LISTS);
     assert.doesNotMatch(chosen, /PostgreSQL/);
-    assert.match(notes, /`Pipfile` are not installed/);
+    assert.match(chosen, /Pipfile are not installed/);
     assert.doesNotMatch((await planOf(t, { ...TWO_LISTS, Dockerfile: dockerfile })).chosen, /PostgreSQL/);
   });
 

@@ -67,5 +67,5 @@ export const FLASK: Files = { 'app.py': 'from flask import Flask\napp = Flask(__
 export async function draftPlanOf(t: TestContext, files: Files) {
   const made = await planIn(await folderOf(t, files));
   const draft = chosenLines(made.plan, 'dockerfile')[0]?.drafts[0];
-  return { ...made, dockerfile: draft?.dockerfile ?? '', notes: draft?.notes.join('\n') ?? '' };
+  return { ...made, dockerfile: draft?.dockerfile ?? '' };
 }

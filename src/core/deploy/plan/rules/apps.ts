@@ -177,7 +177,13 @@ function proposeDockerfile(app: App): Finding[] {
     ...noteArchivedDebian(draft, source),
     propose(app, 'dockerfile', {
       step: { kind: 'dockerfile', folder: build.folder, drafts },
-      reason: { kind: 'dockerfile', language: draft.kind, hasIgnoreFile: draft.dockerignore !== undefined, list },
+      reason: {
+        kind: 'dockerfile',
+        language: draft.kind,
+        hasIgnoreFile: draft.dockerignore !== undefined,
+        list,
+        warnings: draft.warnings,
+      },
       source,
     }),
   ];

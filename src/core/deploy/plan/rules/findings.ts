@@ -41,7 +41,7 @@ export type Reason =
       isOnlyOffered: boolean;
       copiedFiles: readonly string[];
     }
-  | { kind: 'dockerfile'; language: string; hasIgnoreFile: boolean; list: string }
+  | { kind: 'dockerfile'; language: string; hasIgnoreFile: boolean; list: string; warnings: readonly string[] }
   | {
       kind: 'store';
       store: Store;

@@ -110,8 +110,11 @@ function describeProcess({ type, count, command, stopSeconds, doubt, replacement
 
 const LINES: Wording<Reason> = {
   app: describeApp,
-  dockerfile: ({ language, hasIgnoreFile, list }) =>
-    `Write ${hasIgnoreFile ? 'a Dockerfile and a .dockerignore' : 'a Dockerfile'} for ${language}${list && `, from the packages in ${list}`}`,
+  dockerfile: ({ language, hasIgnoreFile, list, warnings }) =>
+    sentences(
+      `Write ${hasIgnoreFile ? 'a Dockerfile and a .dockerignore' : 'a Dockerfile'} for ${language}${list && `, from the packages in ${list}`}`,
+      ...warnings,
+    ),
   store: describeStore,
   folder: describeFolder,
   process: describeProcess,

@@ -10,7 +10,7 @@ import { checkLimits } from './folderLimits';
 import { placeInRepository, translateGitignore } from './gitignore';
 import { isOutside, listEntries, resolveInside, type FolderEntry } from './links';
 
-const MAX_BYTES = 1024 * 1024;
+const MB = 1024 * 1024;
 
 const DOCKERFILE = 'Dockerfile';
 const PROCFILE = 'Procfile';
@@ -22,9 +22,9 @@ interface TextFile {
 }
 
 /** Like Docker, it takes `dockerfile` for a missing `Dockerfile`. Undefined if the folder has no such file. */
-async function readTextFile(folder: string, wanted: string): Promise<TextFile | undefined> {
+async function readTextFile(folder: string, wanted: string, maxMb = 1): Promise<TextFile | undefined> {
   for (const name of wanted === DOCKERFILE ? await listDockerfiles(folder) : [wanted]) {
-    const content = await read(folder, name);
+    const content = await read(folder, name, maxMb);
     if (content !== undefined) return { name, content: withoutUtf16(content) };
   }
   return undefined;
@@ -47,13 +47,13 @@ async function listNames(folder: string, name = '.'): Promise<string[]> {
   return names.sort();
 }
 
-async function read(folder: string, name: string): Promise<Buffer | undefined> {
+async function read(folder: string, name: string, maxMb: number): Promise<Buffer | undefined> {
   const file = path.join(folder, name);
   try {
     const real = await resolveInside(folder, name);
     const found = await stat(real);
     if (!found.isFile()) return undefined;
-    if (found.size > MAX_BYTES) throw invalidInput(`${file} is larger than 1 MB.`);
+    if (found.size > maxMb * MB) throw invalidInput(`${file} is larger than ${maxMb} MB.`);
     return await readFile(real);
   } catch (error) {
     if (isMissing(error)) return undefined;
@@ -74,7 +74,7 @@ const isSent = (rules: Verdict, name: string): boolean =>
 function createReader(dockerfile = DOCKERFILE): FolderReader {
   const nameOf = (name: string): string => (name === DOCKERFILE ? dockerfile : name);
   return {
-    readText: (folder, name) => readText(folder, nameOf(name)),
+    readText: (folder, name, maxMb) => readText(folder, nameOf(name), maxMb),
     locate: (folder, name) => locate(folder, nameOf(name)),
     pack: (folder, signal) => pack(folder, dockerfile, signal),
     list: listNames,
@@ -91,8 +91,8 @@ function createReader(dockerfile = DOCKERFILE): FolderReader {
 
 export const folderReader = createReader();
 
-async function readText(folder: string, name: string): Promise<string | undefined> {
-  return (await readTextFile(folder, name))?.content.toString();
+async function readText(folder: string, name: string, maxMb?: number): Promise<string | undefined> {
+  return (await readTextFile(folder, name, maxMb))?.content.toString();
 }
 
 async function convertLineEnds(folder: string, name: string): Promise<void> {

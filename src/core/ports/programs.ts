@@ -24,8 +24,8 @@ export interface GitIgnored {
 }
 
 export interface FolderReader {
-  /** Undefined if the folder has no such file. @throws ClusterError invalidInput if a link leads out of the folder */
-  readText(folder: string, name: string): Promise<string | undefined>;
+  /** Undefined if the folder has no such file. @throws ClusterError invalidInput if it is too large, or a link leads out of the folder */
+  readText(folder: string, name: string, maxMb?: number): Promise<string | undefined>;
   /** The path of the file that `readText` reads. */
   locate(folder: string, name: string): Promise<string | undefined>;
   /**

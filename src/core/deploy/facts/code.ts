@@ -1,7 +1,13 @@
 /** The files of an app that say what it needs. They are read once, so that the rules about them do no I/O. */
-import { listPackages, MANIFEST, namesInRequirement, type Package } from './packages';
+import { isInvalidManifest, listPackages, MANIFEST, namesInRequirement, type Package } from './packages';
 import { parseDocument, entriesOf, valuesAt } from './documents';
-import type { Project } from './project';
+import { LOCK_FILE, type Project } from './project';
+
+/** A file that was not read, or the first that lies beyond a limit. */
+export type Unread = { readonly source: string } & (
+  | { readonly kind: 'largeFile' | 'invalidFile' }
+  | { readonly kind: 'manyFolders' | 'deepFolder' | 'manySources'; readonly limit: number }
+);
 
 export interface Code {
   /** Files and folders. */
@@ -13,9 +19,10 @@ export interface Code {
   readonly notInstalled?: readonly Package[];
   /** Of the package.json at the top. */
   readonly scripts: Readonly<Record<string, string>>;
+  readonly unread: readonly Unread[];
 }
 
-export const NO_CODE: Code = { files: [], texts: new Map(), packages: [], scripts: {} };
+export const NO_CODE: Code = { files: [], texts: new Map(), packages: [], scripts: {}, unread: [] };
 
 export interface Sign {
   /** Follows "The app uses". */
@@ -54,7 +61,9 @@ const NOT_FOR_PRODUCTION =
 const LIMITS = { folders: 300, depth: 5, sources: 500, characters: 8_000_000 } as const;
 
 /** The paths near the top. A folder with a Dockerfile of its own is another app, unless it is `place`. */
-export async function listFiles(project: Project, place = ''): Promise<string[]> {
+async function listFiles(project: Project, place: string) {
+  const tooDeep: string[] = [];
+  const tooMany: string[] = [];
   const names: string[] = [];
   const waiting = [''];
   for (const parent of waiting) {
@@ -62,11 +71,48 @@ export async function listFiles(project: Project, place = ''): Promise<string[]>
     if (!place.startsWith(parent) && inside.includes('Dockerfile')) continue;
     for (const name of inside) {
       names.push(parent + name);
-      const isOpened = !NOT_THE_APP.test(name) && parent.split('/').length <= LIMITS.depth;
-      if (isOpened && waiting.length < LIMITS.folders) waiting.push(`${parent}${name}/`);
+      if (NOT_THE_APP.test(name)) continue;
+      const folder = `${parent}${name}/`;
+      if (parent.split('/').length > LIMITS.depth) tooDeep.push(folder);
+      else if (waiting.length >= LIMITS.folders) tooMany.push(folder);
+      else waiting.push(folder);
     }
   }
-  return names;
+  return { names, tooDeep, tooMany };
+}
+
+/** The first of these folders that has source code in or below it. */
+async function findWithSource(project: Project, folders: readonly string[]): Promise<string | undefined> {
+  const waiting = folders.toReversed();
+  for (let looks = 0; looks < LIMITS.folders && waiting.length > 0; looks++) {
+    const folder = waiting.pop() ?? '';
+    const names = await project.list(folder);
+    if (names.some((name) => SOURCE.test(name))) return folder;
+    for (const name of names) if (!NOT_THE_APP.test(name)) waiting.push(`${folder}${name}/`);
+  }
+  return undefined;
+}
+
+/** All that a plan reads of a project. `place` is the folder of its Dockerfile. */
+export async function readWholeCode(project: Project, place = ''): Promise<Code> {
+  const { names, tooDeep, tooMany } = await listFiles(project, place);
+  const code = await readCode(project, names, true);
+  const unread = [...code.unread];
+  const late = await findWithSource(project, tooMany);
+  if (late !== undefined) unread.push({ kind: 'manyFolders', source: late, limit: LIMITS.folders });
+  const deep = await findWithSource(project, tooDeep);
+  if (deep !== undefined) unread.push({ kind: 'deepFolder', source: deep, limit: LIMITS.depth });
+  return { ...code, unread };
+}
+
+function findUnread({ unreadable }: Project, wanted: readonly string[], texts: Code['texts']): Unread[] {
+  const unread: Unread[] = [];
+  for (const source of unreadable)
+    if (texts.has(source) || LOCK_FILE.test(source)) unread.push({ kind: 'largeFile', source });
+  for (const [source, text] of texts) if (isInvalidManifest(source, text)) unread.push({ kind: 'invalidFile', source });
+  const next = wanted.find((file) => !texts.has(file));
+  if (next !== undefined) unread.push({ kind: 'manySources', source: next, limit: texts.size });
+  return unread;
 }
 
 function withoutComments(file: string, text: string): string {
@@ -98,7 +144,8 @@ export async function readCode(project: Project, all: readonly string[], isWhole
   const texts = new Map<string, string>();
   let characters = 0;
   for (const file of [...new Set(wanted)].slice(0, LIMITS.sources)) {
-    const text = characters > LIMITS.characters ? '' : await project.read(file);
+    if (characters > LIMITS.characters) break;
+    const text = await project.read(file);
     characters += text.length;
     texts.set(file, withoutComments(file, text.replaceAll('\r\n', '\n')));
   }
@@ -110,6 +157,7 @@ export async function readCode(project: Project, all: readonly string[], isWhole
   return {
     files,
     texts,
+    unread: findUnread(project, wanted, texts),
     scripts: Object.fromEntries(scripts.map(([name, line]) => [name, typeof line === 'string' ? line : ''])),
     packages: [
       ...[...texts].flatMap(([file, text]) => (MANIFEST.test(file) ? listPackages(file, text) : [])),

@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { parseProcfile } from '../../parse/procfile';
 import type { FolderReader, GitIgnored } from '../../ports/programs';
-import { listFiles, readCode, type Code } from './code';
+import { readWholeCode, type Code } from './code';
 import { readCommands } from './commands';
 import { readGo, type GoFacts } from './go';
 import { readNode, type NodeFacts } from './node';
@@ -68,7 +68,7 @@ const listUnwanted = ({ paths }: Outline): string[] =>
 export async function readFolder(folders: FolderReader, folder: string): Promise<Folder> {
   const project = await openProject(folders, folder);
   const outline = await readOutline(project);
-  const code = withPackagesOf(outline.python?.list, await readCode(project, await listFiles(project), true));
+  const code = withPackagesOf(outline.python?.list, await readWholeCode(project));
   // A folder without any project's files may be a home folder, which is too large to walk.
   const hasProject = (outline.node ?? outline.python ?? outline.go ?? outline.sites[0]) !== undefined;
   if (!hasProject) return { ...outline, code, git: { lines: [], names: [] }, letIn: undefined };

@@ -34,6 +34,11 @@ export function namesInRequirement(line: string): string[] {
   return name === undefined ? [] : [name, ...(extras?.split(',').map((extra) => `${name}[${extra.trim()}]`) ?? [])];
 }
 
+export function isInvalidManifest(source: string, text: string): boolean {
+  const file = path.posix.basename(source);
+  return Object.hasOwn(TABLES, file) && text.trim() !== '' && parseDocument(file, text) === undefined;
+}
+
 /** `text` has no comments, unless it is JSON or TOML. */
 export function listPackages(source: string, text: string): Package[] {
   const listed = (names: readonly string[], isForDevelopment = false): Package[] =>

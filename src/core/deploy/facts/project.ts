@@ -8,13 +8,31 @@ export interface Project {
   list(folder: string): Promise<readonly string[]>;
   /** Empty if the file is missing, too large or can't be read. */
   read(file: string): Promise<string>;
+  /** The files that `read` has found too large or could not read. */
+  readonly unreadable: ReadonlySet<string>;
 }
 
-export const openProject = async (folders: FolderReader, folder: string): Promise<Project> => ({
-  names: new Set(await folders.list(folder, '.')),
-  list: (name) => folders.list(folder, name).catch(() => []),
-  read: async (name) => ((await folders.readText(folder, name).catch(() => undefined)) ?? '').replace(/^\uFEFF/, ''),
-});
+export const LOCK_FILE = /[.-]lock(?:\.json|\.yaml)?$/;
+const MAX_LOCK_MB = 16;
+
+export async function openProject(folders: FolderReader, folder: string): Promise<Project> {
+  const unreadable = new Set<string>();
+  async function read(name: string): Promise<string> {
+    try {
+      const text = await folders.readText(folder, name, LOCK_FILE.test(name) ? MAX_LOCK_MB : undefined);
+      return (text ?? '').replace(/^\uFEFF/, '');
+    } catch {
+      unreadable.add(name);
+      return '';
+    }
+  }
+  return {
+    names: new Set(await folders.list(folder, '.')),
+    list: (name) => folders.list(folder, name).catch(() => []),
+    read,
+    unreadable,
+  };
+}
 
 /** Only such names from the folder get into a Dockerfile or a command: they need no quotes. */
 export const isPlain = (name: string): boolean => /^\w[\w./-]*$/.test(name) && !name.includes('..');

@@ -105,6 +105,7 @@ export function choosePython(folder: Outline, code: Code): PythonRecipe | Misfit
   const { source } = python;
   const image = choosePythonVersion(python);
   const hasList = python.list !== undefined;
+  const isListUnread = code.unread.some((each) => python.list?.texts.has(each.source));
   const unlisted = hasList ? [] : recognize(code)('build').flatMap(({ value }) => value.packages ?? []);
   const installation = chooseInstallation(names, python, image.version);
   return {
@@ -122,7 +123,7 @@ export function choosePython(folder: Outline, code: Code): PythonRecipe | Misfit
     environments: python.environments,
     hasList,
     passedOver: python.passedOver,
-    missingPackage: findMissingPackage(python, start, unlisted),
+    missingPackage: isListUnread ? undefined : findMissingPackage(python, start, unlisted),
     hasNodeBuild: folder.node?.manifest.scripts['build'] !== undefined,
   };
 }

@@ -55,7 +55,7 @@ export async function readContents(
 ): Promise<Contents> {
   const place = placeOf(dockerfile);
   const project = await openProject(folders, folder);
-  const skipped: Skipped[] = [];
+  const skipped: Skipped[] = [...code.unread];
   async function read<T>(file: string | undefined, parse: (file: string, text: string) => T): Promise<T | undefined> {
     if (file === undefined || !code.files.includes(file)) return undefined;
     try {

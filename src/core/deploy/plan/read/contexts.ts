@@ -1,7 +1,7 @@
 /** Reads the folders that are built. Docker calls such a folder a context. */
 import path from 'node:path';
 import type { FolderReader } from '../../../ports/programs';
-import { listFiles, readCode, type Code } from '../../facts/code';
+import { readWholeCode, type Code } from '../../facts/code';
 import { readFolder, readSubfolders, type Folder, type Subfolder } from '../../facts/folder';
 import { openProject } from '../../facts/project';
 import { readPython } from '../../facts/python';
@@ -92,7 +92,7 @@ export class ContextReader {
   #readCode(folder: string, place: string): Promise<Code> {
     return once(this.#codes, [folder, place], async () => {
       const project = await openProject(this.#folders, folder);
-      return await readCode(project, await listFiles(project, place), true);
+      return await readWholeCode(project, place);
     });
   }
 

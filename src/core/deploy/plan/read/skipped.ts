@@ -1,7 +1,9 @@
+import type { Unread } from '../../facts/code';
 import type { Note } from '../../frameworks/framework';
 
 /** What the reading of a folder has passed over. `source` is the file. */
 export type Skipped = { readonly source: string } & (
+  | Unread
   | { readonly kind: 'missingEnvFile' | 'otherComposeFile' }
   | { readonly kind: 'unreadableFile'; readonly problem: string }
   /** Without `service`, they are keys of the file itself. */

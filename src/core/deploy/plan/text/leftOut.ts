@@ -18,9 +18,19 @@ const UNSET: Readonly<Record<Unset, string>> = {
   empty: 'Names that have no value, and stay unset. If the app needs one, set it with Set App Configuration',
 };
 
+/** Without subjects, a later deploy does not tell it. A limit is no news about an app that runs. */
+const beyondLimit = (what: string) => [
+  { text: `${what}. It is deployed, but the plan has not read which values it needs`, subjects: [] },
+];
+
 const OMISSIONS: Wording<Omission, string | readonly Omit<Note, 'source'>[]> = {
   note: ({ text, subjects }) => [{ text, ...(subjects && { subjects }) }],
   unreadableFile: ({ problem }) => `This file: ${problem}`,
+  largeFile: ({ source }) => `What is in ${source}, which is too large or can't be read`,
+  invalidFile: ({ source }) => `The packages in ${source}, which is not valid or is too large`,
+  manyFolders: ({ limit }) => beyondLimit(`The code beyond the first ${limit} folders`),
+  manySources: ({ limit }) => beyondLimit(`The code beyond the first ${limit} files`),
+  deepFolder: ({ limit }) => beyondLimit(`The code that is more than ${limit} folders deep`),
   otherComposeFile: () => 'This Compose file, which is not read',
   missingEnvFile: () => 'The values of this env_file, which does not exist',
   unusedKeys: ({ keys, source, service }) => noteUnusedKeys(keys, source, service),

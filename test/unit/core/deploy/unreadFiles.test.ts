@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import { writeFile } from 'node:fs/promises';
+import path from 'node:path';
 import { describe, it } from 'node:test';
-import { draftPlanOf, FLASK, planOf, type Files } from './plans';
+import { compose, Dockerfile, draftPlanOf, FLASK, folderOf, planIn, planOf, WITH_ENV, type Files } from './plans';
 
 const many = (count: number, name: (index: number) => string): Files =>
   Object.fromEntries(Array.from({ length: count }, (_, index) => [name(index), '']));
@@ -32,4 +34,17 @@ describe('What the plan has not read', () => {
     });
     assert.match(dockerfile, /pnpm@8/);
   });
+});
+
+describe('A value in Windows-1252', () => {
+  for (const file of ['.env', 'web.env'])
+    it(`is named with the remedy: ${file}`, async (t) => {
+      const folder = await folderOf(t, {
+        Dockerfile,
+        'web.env': '',
+        ...compose('web: { build: ., env_file: web.env }'),
+      });
+      await writeFile(path.join(folder, file), '# Menü\nCITY=Paris\nSHOP=Café\n', 'latin1');
+      assert.match((await planIn(folder, WITH_ENV)).leftOut, /characters of SHOP, .*Save it as UTF-8/);
+    });
 });

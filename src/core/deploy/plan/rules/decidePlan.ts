@@ -30,12 +30,20 @@ function leaveOutOfFolder(app: App): Finding[] {
   return [...skipped, ...advice].map((each) => leaveOut({ ...each, source: inFolder(app, each.source) }));
 }
 
+/** A file does not say which code page it has, so its other bytes are read as the replacement character. */
+const leaveOutLostCharacters = ({ variables }: App): Finding[] =>
+  variables.flatMap(({ name, value, source, own }) => {
+    const damaged = [own, { value, source }].find((each) => each?.value?.includes('\uFFFD'));
+    return damaged === undefined ? [] : leaveOut({ kind: 'otherEncoding', name, source: damaged.source });
+  });
+
 function equipApp(app: App, stores: readonly Store[], network: Network, situation: Situation): Finding[] {
   const hasDatabase = stores.includes('database');
   const volumes = judgeVolumes(app, hasDatabase);
   return [
     ...app.processes.omissions.map(leaveOut),
     ...leaveOutOfFolder(app),
+    ...leaveOutLostCharacters(app),
     ...refuseAccessToNode(app),
     ...volumes.findings,
     ...leaveOutAddons(app),

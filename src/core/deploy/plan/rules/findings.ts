@@ -107,6 +107,7 @@ export type Omission =
       | { kind: 'addon'; name: string }
       | { kind: 'mount'; path: string }
       | { kind: 'unsetValues'; why: Unset; names: readonly string[] }
+      | { kind: 'otherEncoding'; name: string }
       | { kind: 'keptValues'; app: string; names: readonly string[] }
       | { kind: 'tool'; service: string }
       | { kind: 'proxy'; service: string; servesFiles: boolean }

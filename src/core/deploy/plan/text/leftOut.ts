@@ -62,6 +62,8 @@ const OMISSIONS: Wording<Omission, string | readonly Omit<Note, 'source'>[]> = {
   mount: ({ path }) =>
     `The mount at ${path}. The app sees what its image has there, and files that it writes there are lost at each deploy`,
 
+  otherEncoding: ({ name }) =>
+    `Some characters of ${name}, because its file has another encoding. Save it as UTF-8, or the app gets a wrong value`,
   unsetValues: ({ why, names }) => [{ text: `${UNSET[why]}: ${listValues(names)}`, subjects: names }],
   keptValues: ({ app, names }) => [
     { text: `Values that ${app} already has, and keeps: ${listValues(names)}`, subjects: [] },

@@ -9,6 +9,8 @@ export interface NodeFacts {
   readonly manifest: Manifest;
   /** The major version of Node that a file such as .nvmrc names. */
   readonly pinned: string | undefined;
+  /** By package, the versions that the lock files have, as a range. */
+  readonly locked: ReadonlyMap<string, string>;
   readonly isWorkspace: boolean;
   readonly pnpm: PnpmFacts;
   /** By name, the JSON files at the top, and files such as `vite.config.ts` without their comments. */
@@ -71,6 +73,24 @@ async function readEntries(project: Project, { main }: Manifest): Promise<Entry[
   return entries;
 }
 
+/** Lock files are too large for a parser that runs with each plan. */
+const LOCKED = {
+  'package-lock.json': /^ {4}"(?:node_modules\/)?([@\w./-]+)": \{\s+"version": "([\d.]+)"/gm,
+  'pnpm-lock.yaml': /^ {2}'?\/?((?:@[\w.-]+\/)?[\w.-]+)[@/](\d[\d.]*)/gm,
+  'yarn.lock': /^"?(@?[\w./-]+)@.*\r?\n {2}version:? "?([\d.]+)/gm,
+  'bun.lock': /^ {4}"[^"\n]+": \["(@?[\w./-]+)@([\d.]+)"/gm,
+};
+
+async function readLocked(project: Project): Promise<NodeFacts['locked']> {
+  const ranges = new Map<string, string>();
+  for (const [file, pattern] of Object.entries(LOCKED))
+    for (const [, name = '', version = ''] of (await project.read(file)).matchAll(pattern)) {
+      const others = ranges.get(name);
+      ranges.set(name, others === undefined ? version : `${others} || ${version}`);
+    }
+  return ranges;
+}
+
 async function readPnpm(project: Project): Promise<PnpmFacts> {
   const lock = await project.read('pnpm-lock.yaml');
   const settings = (await project.read('pnpm-workspace.yaml')) + (await project.read('package.json'));
@@ -94,6 +114,7 @@ export async function readNode(project: Project, web = ''): Promise<NodeFacts | 
   return {
     manifest,
     pinned: (await readPins(project, 'node'))[0]?.version ?? /^\d+/.exec(textsAt(manifest, 'volta.node')[0] ?? '')?.[0],
+    locked: await readLocked(project),
     isWorkspace: manifest.workspaces !== undefined || /^packages:/m.test(await project.read('pnpm-workspace.yaml')),
     pnpm: await readPnpm(project),
     configs: new Map([...configs].map(([name, text]) => [name, name.endsWith('.json') ? text : withoutComments(text)])),

@@ -54,7 +54,7 @@ function chooseCache(line: string, manifest: Manifest, ask: FrameworkLookup): Ca
 export function chooseBuild(folder: NodeFolder, code: Code, ask: FrameworkLookup, isSite: boolean): NodeBuild {
   const { manifest } = folder.node;
   const manager = chooseManager(folder);
-  const image = chooseNodeVersion(folder.node);
+  const image = chooseNodeVersion(folder.node, manager);
   const lists = chooseLists(folder, image.version);
   const script = chooseScript(manifest, isSite);
   const scripts = listScripts(manifest, lists, script);

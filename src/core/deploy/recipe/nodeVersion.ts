@@ -1,6 +1,7 @@
 /** Chooses the version of Node: the one that the project pins, or the newest with long-term support that its packages support. */
 import { packagesOf } from '../facts/manifest';
 import type { NodeFacts } from '../facts/node';
+import type { Manager } from './nodePackages';
 import { chooseVersion, MAX_RANGE, reaches, type ImageVersion } from './versions';
 
 /** The default comes first. */
@@ -10,24 +11,37 @@ const OLDEST_IMAGE = 12;
 /** By version of Node, the oldest first: the first releases of packages that work on a later one. */
 const FIRST_RELEASES: readonly (readonly [string, Readonly<Record<string, string>>])[] = [
   // webpack 4 uses a hash that the OpenSSL of Node 17 refuses.
-  ['16', { webpack: '5', 'react-scripts': '5', '@vue/cli-service': '5', '@angular/core': '13', 'node-sass': '8' }],
+  ['16', { webpack: '4.47', 'react-scripts': '5', '@vue/cli-service': '5', '@angular/core': '13', 'node-sass': '8' }],
   // These are written against V8's own interface, which changes with each version.
   ['18', { 'better-sqlite3': '8', 'node-sass': '9' }],
   ['20', { 'better-sqlite3': '10', 'node-sass': '10', canvas: '3' }],
   ['22', { 'better-sqlite3': '12' }],
 ];
 
-function newestSupported({ manifest }: NodeFacts): string[] {
+/** By version of pnpm, the newest first: the oldest Node on which it starts. */
+const NODE_FOR_PNPM = [
+  [11, 22],
+  [9, 18],
+  [8, 16],
+] as const;
+
+function oldestFor(manager: Manager): number {
+  if (manager.name !== 'pnpm') return OLDEST_IMAGE;
+  return NODE_FOR_PNPM.find(([pnpm]) => Number.parseInt(manager.version) >= pnpm)?.[1] ?? OLDEST_IMAGE;
+}
+
+function newestSupported({ manifest, locked }: NodeFacts): string[] {
   const packages = packagesOf(manifest);
   // With this option, the owner runs webpack 4 on a later Node already.
   const isPatched = Object.values(manifest.scripts).some((line) => line.includes('--openssl-legacy-provider'));
-  const isHeld = ([name, release]: [string, string]): boolean => !reaches(packages[name] ?? '', release);
+  const isHeld = ([name, release]: [string, string]): boolean =>
+    name in packages && [packages[name], locked.get(name)].some((range = '') => !reaches(range, release));
   return FIRST_RELEASES.slice(isPatched ? 1 : 0)
     .filter(([, releases]) => Object.entries(releases).some(isHeld))
     .map(([version]) => version);
 }
 
-export function chooseNodeVersion(project: NodeFacts): ImageVersion {
+function chooseForProject(project: NodeFacts): ImageVersion {
   const { manifest, pinned = '' } = project;
   const range = manifest.engines['node']?.slice(0, MAX_RANGE) ?? '';
   if (Number(pinned) >= OLDEST_IMAGE && chooseVersion([pinned], range) !== undefined)
@@ -37,4 +51,12 @@ export function chooseNodeVersion(project: NodeFacts): ImageVersion {
   const version = chooseVersion(newestSupported(project), range) ?? usual ?? '24';
   const isVersionMet = usual !== undefined && pinned === '';
   return { version, isVersionMet, ...(isVersionMet && version !== usual && { reason: 'oldPackages' }) };
+}
+
+export function chooseNodeVersion(project: NodeFacts, manager: Manager): ImageVersion {
+  const image = chooseForProject(project);
+  const oldest = oldestFor(manager);
+  return Number(image.version) >= oldest
+    ? image
+    : { version: `${oldest}`, isVersionMet: true, tooOldForManager: image.version };
 }

@@ -34,7 +34,6 @@ const FIRST_RELEASES: Readonly<Record<string, readonly string[]>> = {
   // These need no wheel. Their older releases are from before Python 3.12 and 3.13 removed modules such as distutils and cgi.
   django: ['0', '0', '0', '4.2.8', '5.1.3'],
   fastapi: ['0', '0', '0', '0.109', '0.115'],
-  flask: ['0', '0', '0', '3.0', '3.0'],
   gunicorn: ['0', '0', '0', '21', '21'],
   psycopg2: ['0', '0', '0', '2.9.9', '2.9.10'],
   pydantic: ['0', '0', '0', '2.1', '2.8'],

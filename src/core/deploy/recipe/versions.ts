@@ -61,4 +61,13 @@ export interface ImageVersion {
   readonly reason?: 'oldPackages' | { readonly file: string };
   /** The pins that are not understood, or that the project's own range excludes. */
   readonly ignoredPins?: readonly Pin[];
+  /** The version that the project would get, if its package manager ran on it. */
+  readonly tooOldForManager?: string;
 }
+
+/** The versions that still get security fixes, as of January 2027. Those of Node 22 end that April, and those of Python 3.11 in October. */
+const MAINTAINED = { Node: '22 || 24 || >=26', Python: '>=3.11' };
+export type Language = keyof typeof MAINTAINED;
+
+export const isMaintained = (language: Language, version: string): boolean =>
+  chooseVersion([version], MAINTAINED[language]) !== undefined;

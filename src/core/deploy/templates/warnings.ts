@@ -1,18 +1,25 @@
 /** What the plan says beside a generated Dockerfile. The sentences have no full stop at their end. */
 import type { Recipe } from '../recipe/recipes';
-import type { ImageVersion } from '../recipe/versions';
+import { isMaintained, type ImageVersion, type Language } from '../recipe/versions';
 
-function aboutVersion(language: string, image: ImageVersion): string[] {
-  const { version, ignoredPins = [] } = image;
+function aboutVersion(language: Language, image: ImageVersion): string[] {
+  const { version, ignoredPins = [], tooOldForManager } = image;
   const warnings = ignoredPins.map((pin) =>
     pin.version === undefined
       ? `${pin.file} names no version that the extension understands, so the app gets ${language} ${version}`
       : `${pin.file} asks for ${language} ${pin.version}, which the project does not allow, so the app gets ${version}`,
   );
+  if (tooOldForManager !== undefined)
+    warnings.push(`The package manager does not run on ${language} ${tooOldForManager}, so the app gets ${version}`);
+  if (!isMaintained(language, version)) {
+    const remedy = image.reason === 'oldPackages' ? 'Update the old packages that need it' : 'Move to a later one';
+    warnings.push(`Warning: ${language} ${version} no longer gets security fixes. ${remedy}`);
+  }
   return warnings;
 }
 
 export function warningsOf(recipe: Recipe): string[] {
+  if (recipe.kind === 'nodeServer' || recipe.kind === 'nodeSite') return aboutVersion('Node', recipe.build);
   if (recipe.kind !== 'python') return [];
   return [
     ...recipe.passedOver.map((file) => `The packages that are only in ${file} are not installed`),

@@ -36,3 +36,58 @@ describe('The version of Python', () => {
     assert.match((await draftPlanOf(t, { ...FLASK, ...NAMED_PIN })).chosen, /\.python-version names no version/);
   });
 });
+
+const server = (manifest: object, files: Files = {}): Files => ({
+  'package.json': JSON.stringify({ scripts: { start: 'node server.js' }, ...manifest }),
+  'server.js': '',
+  ...files,
+});
+
+describe('The version for an old package', () => {
+  const webpack = { devDependencies: { webpack: '^4.46.0' } };
+  const npmLock = (version: string): Files => ({
+    'package-lock.json': JSON.stringify({ packages: { 'node_modules/webpack': { version } } }, null, 2),
+  });
+  const cases: Record<string, [Files, string]> = {
+    'a range that installs webpack 4.47': [server(webpack), '24'],
+    'webpack 4.47, locked by npm': [server(webpack, npmLock('4.47.0')), '24'],
+    'webpack 4.46, locked by npm': [server(webpack, npmLock('4.46.0')), '16'],
+    'webpack 4.46, locked by Yarn': [server(webpack, { 'yarn.lock': 'webpack@^4.46.0:\r\n  version "4.46.0"' }), '16'],
+    'webpack 4.46, locked by pnpm 8': [
+      server(webpack, { 'pnpm-lock.yaml': "lockfileVersion: '6.0'\n  /webpack@4.46.0:" }),
+      '16',
+    ],
+    'webpack 4.46, locked by pnpm 10': [
+      server(webpack, { 'pnpm-lock.yaml': "lockfileVersion: '9.0'\n  webpack@4.46.0:" }),
+      '18',
+    ],
+    'better-sqlite3 7 with pnpm 11': [
+      server({ dependencies: { 'better-sqlite3': '^7.6.2' }, packageManager: 'pnpm@11.0.0' }),
+      '22',
+    ],
+    'a pin below what pnpm 11 needs': [server({ packageManager: 'pnpm@11.0.0' }, { '.nvmrc': '20' }), '22'],
+    'Flask 2.3': [{ ...FLASK, 'requirements.txt': 'Flask==2.3.3\nnumpy==2.4.0\ncontourpy==1.4.0' }, '3.13'],
+  };
+  for (const [name, [files, version]] of Object.entries(cases))
+    it(`is ${version} for ${name}`, async (t) => {
+      assert.equal(versionIn((await draftPlanOf(t, files)).dockerfile), version);
+    });
+});
+
+describe('A version without security fixes', () => {
+  for (const version of ['16', '23'])
+    it(`is named in the plan: Node ${version}`, async (t) => {
+      assert.match(
+        (await draftPlanOf(t, server({}, { '.nvmrc': version }))).chosen,
+        /Node \d+ no longer gets security/,
+      );
+    });
+
+  it('is named in the plan: Python', async (t) => {
+    assert.match((await draftPlanOf(t, { ...FLASK, '.python-version': '3.9' })).chosen, /3\.9 no longer gets security/);
+  });
+
+  it('is not the default', async (t) => {
+    assert.doesNotMatch((await draftPlanOf(t, server({}))).chosen, /security/);
+  });
+});

@@ -183,7 +183,7 @@ export const SUITES = [
       covers: 'src/agent/router src/agent/setup/firewall.ts src/agent/limits/limitFiles.ts src/agent/apps/settings.ts' },
     { name: 'later-deploys', mayRetry: true, files: 'deploy/laterDeploys',
       covers: 'src/agent/apps src/agent/git src/core/deploy/plan src/providers/local/front.ts' },
-    { name: 'app-checks', needs: 'browser go', files: 'checks/window checks/apps checks/database',
+    { name: 'app-checks', needs: 'browser go', files: 'checks/window checks/guard checks/apps checks/database',
       covers: 'src/agent/checks src/agent/database/apps/firstConnection.ts src/core/checks src/ui/checks test/fixtures/checks' },
     { name: 'app-health', mayRetry: true, files: 'health/health',
       covers: 'src/agent/health src/agent/apps' },

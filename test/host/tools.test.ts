@@ -53,10 +53,12 @@ describe('The tools for coding agents on a cluster', () => {
   let clusters: object[];
   let releases: { version: number; values: Record<string, string> }[];
   let readError: Error | undefined;
+  let loss: object | undefined;
   let calls: unknown[];
   let answer: () => unknown;
   beforeEach(() => {
     [clusters, calls, readError, answer] = [[clusterOf('prod-aaaaa')], [], undefined, () => undefined];
+    loss = undefined;
     releases = [
       { version: 3, values: { DATABASE_URL: URL, STORE: 'mysql://far/new', TOKEN: 'new-token', ADDED: 'later' } },
       { version: 2, values: { DATABASE_URL: URL, STORE: 'mysql://far/new', TOKEN: 'old-token' } },
@@ -73,7 +75,7 @@ describe('The tools for coding agents on a cluster', () => {
     apps: {
       list: async () => [{ id: 'shop' }],
       rulesOf: () => rules,
-      findDiskLoss: async () => undefined,
+      findDiskLoss: async () => loss,
       readDetails: async () => ({ releases: [{ version: 3, createdAt: Date.parse('2026-01-02') }] }),
       searchLogs: async (_id: string, _app: string, { text }: { text: string }) => ({
         missingNodes: ['prod-2'],
@@ -106,6 +108,26 @@ describe('The tools for coding agents on a cluster', () => {
     };
   }
   const use = async (name: string, given: object) => await (await prepare(name, given)).invoke();
+
+  it('a change names the data that it erases, in its confirmation and in its result', async () => {
+    const text = 'This change erases the SQLite database /app/shop.db.';
+    answer = () => ({ warning: text });
+    const inputs = {
+      deis_rollBack: { release: 2 },
+      deis_setValues: { values: { COLOUR: 'teal' } },
+      deis_scale: { processes: { web: 1 } },
+    };
+    for (const [name, input] of Object.entries(inputs)) {
+      loss = undefined;
+      const early = await prepare(name, input);
+      loss = { app: 'shop', hasData: true, text };
+      await assert.rejects(early.invoke(), /no longer what the user has confirmed/);
+
+      const { markdown, invoke } = await prepare(name, input);
+      assert.match(markdown, /Data will be erased[^]*shop\.db/);
+      assert.match(await invoke(), /erases the SQLite database/);
+    }
+  });
 
   it('a log has no value of any release, and is marked as data with a mark that changes', async () => {
     const { title, invoke } = await prepare('deis_logs', {});

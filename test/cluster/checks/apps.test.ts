@@ -29,7 +29,7 @@ it('The cluster says what a running app does wrong', { timeout: 1_200_000, concu
     assert.equal(findings, undefined);
     assert.equal(await visit(`${address}/add/first`), '200 Added first');
     const [warning] = await waitForWarnings(cluster, 'notes', ['sqlite /app/notes.store']);
-    assert.match(warning?.text ?? '', /Each process has its own, and the next release erases it.*PostgreSQL/);
+    assert.match(warning?.text ?? '', /Each process has its own, and the next release erases it.*a reboot.*PostgreSQL/);
     assert.ok((await cluster.look()).appWarnings?.some(({ app, kind }) => app === 'notes' && kind === 'sqlite'));
     await eventually(() => Promise.resolve(assert.equal(alertsOf('notes')[0]?.kind, 'data')));
 

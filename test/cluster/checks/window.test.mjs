@@ -78,7 +78,7 @@ describe('The warnings of an app, through the window', { timeout: 20 * MINUTE },
     await ui.pick(page, 'with its Dockerfile');
     await ui.dialog(page).waitFor();
     await saveWindow(window, 'checks-question');
-    assert.match(await ui.answerDialog(page, 'Copy and Deploy…'), /erases the SQLite database \/app\/notes\.store/);
+    assert.match(await ui.answerDialog(page, 'Copy and Deploy…'), /erases .* the SQLite database \/app\/notes\.store/);
     await ui.chooseFile(page, 'Copy the Data of notes', out);
     await ui.notification(page, 'Copied 2 files of notes');
     const log = fs.readdirSync(out, { recursive: true }).find((name) => name.endsWith('notes.store-wal'));
@@ -100,10 +100,24 @@ describe('The warnings of an app, through the window', { timeout: 20 * MINUTE },
     await saveWindow(window, 'checks-failing');
   });
 
-  storyStep('a warning can be dismissed', async () => {
+  storyStep('the next note brings the warning back', async () => {
     await addNote();
+    await ui.treeRow(page, VIEW, 'SQLite data at risk').waitFor({ timeout: 6 * MINUTE });
+  });
+
+  storyStep('a rollback asks too, and Update Nodes names the app', async () => {
+    await ui.chooseFromContextMenu(page, appRow(), 'Roll Back App…');
+    await ui.pick(page, 'v1');
+    await ui.answerDialog(page, 'Roll Back');
+    await ui.dialog(page).getByText('Erase the data').waitFor();
+    await saveWindow(window, 'checks-rollback');
+    assert.match(await ui.answerDialog(page, 'Cancel'), /erases .* the SQLite database/);
+    await ui.runCommand(page, 'Deis: Update Nodes');
+    assert.match(await ui.answerDialog(page, 'Cancel'), /notes keeps an SQLite database or uploads/);
+  });
+
+  storyStep('a warning can be dismissed', async () => {
     const row = ui.treeRow(page, VIEW, 'SQLite data at risk');
-    await row.waitFor({ timeout: 6 * MINUTE });
     await ui.retry(page, 'The warning does not open', async (timeout) => {
       await row.click({ timeout });
       await ui.dialog(page).waitFor({ timeout });

@@ -17,6 +17,7 @@ import { routedSettings } from '../../../src/agent/router/routes';
 import type { Stream } from '../../../src/agent/stream';
 import { parseDockerfile } from '../../../src/core/deploy/dockerfile/parse';
 import { readStages } from '../../../src/core/deploy/dockerfile/stages';
+import type { AppWarning } from '../../../src/core/model/checks';
 import type { NodeConnection } from '../../../src/core/ports/nodeConnection';
 import { CALLS, STREAMS, VERSION, type AgentEvent } from '../../../src/protocol';
 import { FakeCluster } from '../agent/fakes/fakeCluster';
@@ -49,6 +50,8 @@ export class MemoryCluster {
   readonly nodes: FakeCluster;
   /** The agents say that they have this version, and lack what later ones have brought. */
   version = VERSION;
+  /** What a look at any app finds. */
+  warnings: AppWarning[] = [];
   #next: { readonly name: string; readonly app: string | undefined; readonly work: () => unknown } | undefined;
   readonly #images = new Map<string, Image>();
   #queue: Promise<unknown> = Promise.resolve();
@@ -141,7 +144,7 @@ export class MemoryCluster {
       }
       if (name === 'status') return { event: 'done', result: this.#status() };
       if (name === 'visitApp') return { event: 'done', result: { status: 200 } };
-      if (name === 'checkApp') return { event: 'done', result: { warnings: [] } };
+      if (name === 'checkApp') return { event: 'done', result: { warnings: this.warnings } };
       const request = parseRequest(line, offered);
       const result = await this.onAgent((agent) => handleRequest(agent, stream, request));
       if (name !== 'readPlan' || this.version === VERSION) return { event: 'done', result };

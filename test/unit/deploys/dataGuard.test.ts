@@ -1,0 +1,112 @@
+/** No change erases the SQLite database of an app without a question to a user, or a warning to a program. */
+import assert from 'node:assert/strict';
+import { describe, it, type TestContext } from 'node:test';
+import * as vscode from 'vscode';
+import { appSettings } from '../../../src/ui/apps/appSettings';
+import { rollBack } from '../../../src/ui/apps/rollBack';
+import { scaleApp } from '../../../src/ui/apps/scale';
+import { setConfig } from '../../../src/ui/apps/setConfig';
+import { answering, Computer, textOf, type Files } from './computer';
+import { BROKEN, MemoryCluster } from './memoryCluster';
+
+const Dockerfile = 'FROM base\nCOPY . .\nEXPOSE 80\nCMD ["serve"]';
+const DATABASE = { kind: 'sqlite', subject: '/app/shop.db', text: '' };
+const ERASES = /erases .* the SQLite database \/app\/shop\.db/;
+
+const compose = (prices: string): Files => ({
+  'compose.yaml': `services:\n  web: { build: ., ports: [80], environment: { PRICES: ${prices} } }`,
+});
+
+/** The app runs the code `old` and has written a database. The folder has the code `new`. */
+async function withData(t: TestContext, files: Files = {}) {
+  const cluster = await MemoryCluster.start(t);
+  const computer = new Computer(t, cluster, { Dockerfile, code: 'old', ...files });
+  await computer.deploy('', answering('Deploy'));
+  cluster.warnings = [DATABASE];
+  computer.write({ code: 'new' });
+  return { cluster, computer, code: () => cluster.running('shop')?.code };
+}
+
+describe('The data on the disks of processes', () => {
+  for (const [kind, files] of Object.entries({ 'one Dockerfile': {}, 'a plan': compose('euros') }))
+    it(`is asked about after the build of ${kind}, and again for each try`, async (t) => {
+      const { cluster, computer, code } = await withData(t, files);
+      computer.write({ [BROKEN]: '' });
+      assert.equal(textOf(await computer.deploy('', answering('Erase')), 'dialog'), '');
+
+      computer.remove(BROKEN);
+      cluster.before('releasePrepared', () => Promise.reject(new Error('The release fails.')));
+      assert.match(textOf(await computer.deploy('', answering('Erase')), 'dialog'), ERASES);
+      assert.match(textOf(await computer.deploy(), 'dialog'), ERASES);
+      assert.equal(code(), 'old');
+
+      await computer.deploy('', answering('Erase'));
+      assert.equal(code(), 'new');
+    });
+
+  it('is asked about again if the copy is incomplete', async (t) => {
+    const { computer, code } = await withData(t);
+    Object.assign(vscode.window, { showOpenDialog: async () => [vscode.Uri.file(computer.home)] });
+    t.after(() => Reflect.deleteProperty(vscode.window, 'showOpenDialog'));
+    const shown = await computer.deploy('', answering('Copy'));
+    assert.equal(shown.filter(({ text }) => ERASES.test(text)).length, 2);
+    assert.equal(code(), 'old');
+  });
+
+  it('can be kept without losing the edits of that deploy', async (t) => {
+    const { cluster, computer } = await withData(t, compose('euros'));
+    computer.write(compose('pounds'));
+    await computer.deploy('', answering('Apply and Deploy'));
+    assert.equal(cluster.running('shop')?.env['PRICES'], 'euros');
+    await computer.deploy('', answering('Apply and Deploy', 'Erase'));
+    assert.equal(cluster.running('shop')?.env['PRICES'], 'pounds');
+  });
+
+  it('is asked about before a rollback', async (t) => {
+    const { computer, code } = await withData(t);
+    await computer.deploy('', answering('Erase'));
+    assert.match(textOf(await computer.rollBack('shop', 1), 'dialog'), ERASES);
+    assert.equal(code(), 'new');
+  });
+
+  it('is asked about if the look fails, but not if the user has dismissed it', async (t) => {
+    const { cluster, computer, code } = await withData(t);
+    cluster.refuseOnce('checkApp', 'shop');
+    assert.match(textOf(await computer.deploy(), 'dialog'), /may have a database .* did not answer/);
+    assert.equal(code(), 'old');
+
+    cluster.warnings = [{ ...DATABASE, isDismissed: true }];
+    await computer.deploy();
+    assert.equal(code(), 'new');
+  });
+
+  it("is named in a program's result, but only by a change that ends processes", async (t) => {
+    const { computer, code } = await withData(t);
+    const warningOf = async (command: typeof setConfig, args: object) =>
+      ((await computer.call(command, { app: 'shop', ...args })) as { warning?: string } | undefined)?.warning ?? '';
+    assert.match(textOf(await computer.deployAsProgram('shop', '', {})), ERASES);
+    assert.equal(code(), 'new');
+    assert.match(await warningOf(rollBack, { release: 1 }), ERASES);
+    assert.equal(code(), 'old');
+
+    assert.match(await warningOf(setConfig, { values: { A: 'b' } }), ERASES);
+    assert.equal(await warningOf(setConfig, { values: { A: 'b' } }), '');
+    assert.match(await warningOf(appSettings, { memoryMb: 200 }), ERASES);
+    assert.equal(await warningOf(appSettings, { memoryMb: 200, compression: false }), '');
+    assert.equal(await warningOf(scaleApp, { processes: { web: 4 } }), '');
+    assert.match(await warningOf(scaleApp, { processes: { web: 1 } }), ERASES);
+  });
+
+  it('is named by a push once its build has passed', async (t) => {
+    const { cluster, computer, code } = await withData(t);
+    const [node] = cluster.nodes.nodes;
+    node.report.containers = [{ id: 'a', app: 'shop', type: 'web', number: 1, version: 1, state: 'up' }];
+    node.writtenData = [{ kind: 'sqlite', path: '/app/shop.db', holdsCode: false }];
+    await cluster.nodes.pass(2);
+    computer.write({ [BROKEN]: '' });
+    assert.doesNotMatch(textOf(await computer.push('shop')), ERASES);
+    computer.remove(BROKEN);
+    assert.match(textOf(await computer.push('shop')), ERASES);
+    assert.equal(code(), 'new');
+  });
+});

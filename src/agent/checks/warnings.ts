@@ -1,6 +1,7 @@
 /** The warnings in an app's record: storing, reading and dismissing them. */
 import { isDeepStrictEqual } from 'node:util';
 import { isAboutData, withoutDismissed, type AppWarning } from '../../core/model/checks';
+import { lossOf } from '../../core/model/diskLoss';
 import type { Input } from '../../protocol';
 import type { ChecksRecord, Finding } from '../../protocol/checks';
 import { updateApp, type AppRecord } from '../cluster/records';
@@ -29,6 +30,8 @@ export function warningsOf(app: AppRecord): AppWarning[] {
 }
 
 export const hasDataAtRisk = (app: AppRecord): boolean => withoutDismissed(warningsOf(app)).some(isAboutData);
+
+export const mayHaveData = (app: AppRecord): boolean => lossOf(app.name, 'restart', warningsOf(app)) !== undefined;
 
 /** Replaces the findings of these kinds, unless `app` has got another release meanwhile. */
 export const storeFindings = (

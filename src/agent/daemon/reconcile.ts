@@ -28,6 +28,7 @@ import {
   type TurnRecord,
 } from '../cluster/records';
 import { countTwins, drainedMember, Placement, takesProcesses } from '../upkeep/placement';
+import { mayHaveData } from '../checks/warnings';
 
 /** How long a fault must last before the leader acts on it. */
 const SETTLE_MS = 10 * SECOND;
@@ -154,9 +155,13 @@ export class Reconciler {
       SETTLE_MS,
       names(({ isMixed, running, own }) => isMixed && running === own.length),
     );
+    // A move would erase the data of a process.
     const uneven = this.#uneven.longerThan(
       SETTLE_MS,
-      names(({ own, isMixed, running, target }) => !isMixed && running === target.count && isUneven(own, nodes)),
+      names(
+        ({ app, own, isMixed, running, target }) =>
+          !isMixed && running === target.count && isUneven(own, nodes) && !mayHaveData(app),
+      ),
     );
 
     // Swarm never moves a process. But it adds one on the emptiest node, and removes one from the fullest.

@@ -123,6 +123,16 @@ describe("The leader's loop for apps", () => {
     assert.deepEqual(places(), SPREAD);
   });
 
+  it('does not spread processes that have data on their disks', async (test) => {
+    const { cluster, swarm, places } = await withShop(test);
+    const findings = [{ kind: 'sqlite', subject: '/app/shop.db', text: '' }];
+    const checks = { version: 1, findings, isPageSettled: true, dismissed: [] };
+    await cluster.run(() => updateApp('shop', (app) => ({ ...app, checks })));
+    for (const task of swarm.tasks) task.NodeID = 'node-1';
+    await cluster.pass(60);
+    assert.deepEqual(places(), ['node-1', 'node-1', 'node-1']);
+  });
+
   it('replaces a task that its node has accepted and then forgotten', async (test) => {
     const { cluster, swarm } = await withShop(test);
     (swarm.tasks[0] ?? assert.fail()).Status.State = 'accepted';

@@ -3,6 +3,7 @@ import type { App, ConfigChanges } from './apps';
 import type { AppSettings } from './appSettings';
 import { isAboutData, withoutDismissed, type AppWarning } from './checks';
 import { joinNames } from './format';
+import type { ClusterSnapshot } from './snapshot';
 
 /** `deploy` and `restart` always replace the processes. The others do so only if they differ from what the app has. */
 export type ProcessChange =
@@ -36,4 +37,13 @@ export function lossOf(app: string, change: DiskLoss['change'], warnings: readon
   const erases = `This ${change === 'deploy' ? 'deploy' : 'change'} erases what ${processes} have written`;
   const first = hasData ? `${erases}: ${joinNames(data)}.` : `${erases} to their own disks.`;
   return { app, change, hasData, text: [first, ...doubts].join(' ') };
+}
+
+/** For the question before nodes go down. It goes by the known warnings, which don't say on which node the data is. */
+export function describeDataOnNodes({ appWarnings = [] }: Pick<ClusterSnapshot, 'appWarnings'>): string[] {
+  const apps = [...new Set(appWarnings.filter(isAboutData).map(({ app }) => app))];
+  if (apps.length === 0) return [];
+  return [
+    `${joinNames(apps)} ${apps.length === 1 ? 'keeps' : 'keep'} an SQLite database or uploads on the disks of processes. A node that goes down erases those of its processes. To copy them first, cancel and click the warning under the app's row.`,
+  ];
 }

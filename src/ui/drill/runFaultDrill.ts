@@ -18,6 +18,7 @@ import { resolveTarget } from '../target';
 import { list } from '../words';
 import { DRILL_TIMER, outageWords } from '../../core/model/outage';
 import { isBilled, canPowerOn, isSimulated, machineWord } from '../../core/model/providers';
+import { describeDataOnNodes } from '../../core/model/diskLoss';
 
 const SCALE = 'Scale First';
 
@@ -98,7 +99,8 @@ function confirmPlan({ speeds }: Operator, cluster: ClusterSnapshot, plan: Drill
   const buttons =
     plan.losesApp === true ? [SCALE, 'Run Anyway'] : [plan.weakness === undefined ? 'Run Fault Drill' : 'Run Anyway'];
   const message = `${outageWords(cluster).stopNodes} ${list(plan.nodes)} for a fault drill?`;
-  return showWarning(message, { modal: true, detail: describePlan(cluster, plan, speed) }, ...buttons);
+  const detail = [describePlan(cluster, plan, speed), ...describeDataOnNodes(cluster)].join('\n\n');
+  return showWarning(message, { modal: true, detail }, ...buttons);
 }
 
 /** Adds one web process for each node that the drill takes away. */

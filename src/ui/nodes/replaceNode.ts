@@ -6,6 +6,7 @@ import { chooseServer, readServer, SERVER_ARGUMENTS, describeKept } from '../ser
 import { ensureRecorded, findNamed } from '../target';
 import { confirmChange, describePrice, ensurePossible, forecastChange, nameMachine, reportChange } from './changeNodes';
 import { isOnServers, machineWord } from '../../core/model/providers';
+import { describeDataOnNodes } from '../../core/model/diskLoss';
 
 /** Replaces a lost node with a new machine of the same name. The cluster keeps running. */
 export const replaceNode = nodeCommand(
@@ -48,6 +49,7 @@ export const replaceNode = nodeCommand(
           : `This permanently deletes the old ${nameMachine(cluster, node)} and all its data.`;
       const sentences = [
         `A new ${machineWord(cluster)} gets the same name. Price: ${describePrice(cluster, forecast)}. ${old}`,
+        ...describeDataOnNodes(cluster),
       ];
       const title = `Replace ${node.name} of ${cluster.name}?`;
       if (!(await confirmChange({ cluster, forecast, title, button: 'Replace Node', sentences }))) return undefined;

@@ -8,6 +8,7 @@ import { choose, confirm, tell } from '../dialogs';
 import { canResize } from '../needs';
 import { withProgress } from '../progress';
 import { count } from '../words';
+import { describeDataOnNodes } from '../../core/model/diskLoss';
 
 const DETAIL = [
   'One node at a time hands its processes to the others, shuts down and starts with the new size. Apps keep answering on the other nodes. ' +
@@ -33,6 +34,7 @@ async function askForSize(cluster: ClusterSnapshot, offers: readonly SizeOffer[]
     price,
     ...(isSmaller ? ['Apps will have less memory. Processes that no longer fit are stopped.'] : []),
     ...DETAIL,
+    ...describeDataOnNodes(cluster),
   ];
   const question = `Resize the nodes of ${cluster.name} to ${size.slug}?`;
   return (await confirm(question, detail.join('\n\n'), 'Resize Nodes')) ? size.slug : undefined;

@@ -4,6 +4,7 @@ import { clusterCommand } from '../calls/frames';
 import { canBeChanged } from '../calls/nodes';
 import { confirm, showWarning, tell } from '../dialogs';
 import { withProgress } from '../progress';
+import { describeDataOnNodes } from '../../core/model/diskLoss';
 
 const DETAIL =
   'One node at a time hands its processes to the others, installs its updates and reboots. The other nodes keep serving the apps. ' +
@@ -43,7 +44,8 @@ export const updateNodes = clusterCommand(
     const only = call.by === 'program' && call.args.has('node') ? call.args.string('node') : undefined;
     const isAccepted = call.by === 'program' && call.args.boolean('acceptMemoryLimits', false);
     const confirmMisfits = call.by === 'user' ? askAboutMisfits : isAccepted ? () => Promise.resolve(true) : undefined;
-    if (call.by === 'user' && !(await confirm(`Update and reboot the nodes of ${name}?`, DETAIL, 'Update Nodes')))
+    const detail = [DETAIL, ...describeDataOnNodes(cluster)].join('\n\n');
+    if (call.by === 'user' && !(await confirm(`Update and reboot the nodes of ${name}?`, detail, 'Update Nodes')))
       return undefined;
     const { updates } = core;
     const result = await withProgress(`Updating ${name}`, (context) =>

@@ -24,7 +24,7 @@ export const processesOn = ({ peers }: Agent, address: string, app: AppRecord): 
   selectProcesses(peers.lastReport(address)?.containers ?? [], releaseOf(app));
 
 /** The nodes that have processes of the release, or may have some because only their agent is silent. */
-export const nodesOfRelease = (agent: Agent, app: AppRecord): Member[] =>
+export const nodesOfRelease = (agent: Agent, app: AppRecord): Pick<Member, 'address' | 'hostname'>[] =>
   agent.view.known.members.filter(({ address, state }) =>
     agent.peers.answers(address) ? processesOn(agent, address, app).length > 0 : address !== '' && state !== 'down',
   );

@@ -13,6 +13,8 @@ async function readRouted({ apps }: State) {
     parseRotation(text, app).map((server) => ({
       ...server,
       app,
+      type: 'web',
+      number: 0,
       version: releases[0]?.version ?? 0,
       state: 'up' as const,
     })),

@@ -61,7 +61,7 @@ export interface Routing {
 
 export interface NodeContainers {
   readonly address: string;
-  readonly containers: readonly Omit<Container, 'type' | 'number'>[];
+  readonly containers: readonly Container[];
 }
 
 export const defaultHost = (state: State, app: string): string | undefined =>

@@ -75,7 +75,7 @@ async function readEntries(project: Project, { main }: Manifest): Promise<Entry[
 
 /** Lock files are too large for a parser that runs with each plan. */
 const LOCKED = {
-  'package-lock.json': /^ {4}"(?:node_modules\/)?([@\w./-]+)": \{\s+"version": "([\d.]+)"/gm,
+  'package-lock.json': /"(?:node_modules\/)?([@\w./-]+)": ?\{\s*"version": ?"([\d.]+)"/gm,
   'pnpm-lock.yaml': /^ {2}'?\/?((?:@[\w.-]+\/)?[\w.-]+)[@/](\d[\d.]*)/gm,
   'yarn.lock': /^"?(@?[\w./-]+)@.*\r?\n {2}version:? "?([\d.]+)/gm,
   'bun.lock': /^ {4}"[^"\n]+": \["(@?[\w./-]+)@([\d.]+)"/gm,
@@ -95,7 +95,7 @@ async function readPnpm(project: Project): Promise<PnpmFacts> {
   const lock = await project.read('pnpm-lock.yaml');
   const settings = (await project.read('pnpm-workspace.yaml')) + (await project.read('package.json'));
   return {
-    lockFormat: /^lockfileVersion: '?(\d)/.exec(lock)?.[1],
+    lockFormat: /^lockfileVersion: ['"]?(\d)/.exec(lock)?.[1],
     hasBarePatch: /^patchedDependencies:\r?\n {2}\S+: \w+\r?$/m.test(lock),
     inUse: /packageManager"?: "?pnpm@(\d+\.\d+\.\d+)/.exec(await project.read('node_modules/.modules.yaml'))?.[1],
     listsBuilds: /\b(?:allowBuilds|(?:only|never|ignored)BuiltDependencies)\b/.test(settings),

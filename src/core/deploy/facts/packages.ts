@@ -71,7 +71,7 @@ export function listPackages(source: string, text: string): Package[] {
     ].map((place) => textsAt(document, place));
     return [...named, ...required(own ?? []), ...required([...(optional ?? []), ...(groups ?? [])], true)];
   }
-  if (/\.(?:txt|in)$/.test(file)) return required(text.split('\n'), /dev|test|local/.test(file));
+  if (/\.(?:txt|in)$/.test(file)) return required(text.split(/[\r\n]/), /dev|test|local/.test(file));
   // An indented gem is in a group.
   if (file === 'Gemfile')
     return [

@@ -39,7 +39,7 @@ function inList([file, text]: [string, string]): Range[] {
   if (file !== 'pyproject.toml')
     return text
       .replace(/^install_requires *=/m, '')
-      .split('\n')
+      .split(/[\r\n]/)
       .flatMap(inRequirement);
   const pyproject = parseDocument(file, text);
   return [

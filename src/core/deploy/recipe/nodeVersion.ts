@@ -20,12 +20,15 @@ const FIRST_RELEASES: readonly (readonly [string, Readonly<Record<string, string
 
 /** By version of pnpm, the newest first: the oldest Node on which it starts. */
 const NODE_FOR_PNPM = [
+  [12, 18],
   [11, 22],
   [9, 18],
   [8, 16],
 ] as const;
+const NODE_FOR_YARN_4 = 18;
 
-function oldestFor(manager: Manager): number {
+function oldestFor(manager: Manager, { manifest }: NodeFacts): number {
+  if (/^yarn@[4-9]/.test(manifest.packageManager)) return NODE_FOR_YARN_4;
   if (manager.name !== 'pnpm') return OLDEST_IMAGE;
   return NODE_FOR_PNPM.find(([pnpm]) => Number.parseInt(manager.version) >= pnpm)?.[1] ?? OLDEST_IMAGE;
 }
@@ -55,7 +58,7 @@ function chooseForProject(project: NodeFacts): ImageVersion {
 
 export function chooseNodeVersion(project: NodeFacts, manager: Manager): ImageVersion {
   const image = chooseForProject(project);
-  const oldest = oldestFor(manager);
+  const oldest = oldestFor(manager, project);
   return Number(image.version) >= oldest
     ? image
     : { version: `${oldest}`, isVersionMet: true, tooOldForManager: image.version };

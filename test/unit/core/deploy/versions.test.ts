@@ -21,6 +21,7 @@ describe('The version of Python', () => {
     [{ 'runtime.txt': 'Python-3.11.9' }, '3.11'],
     [project('dependencies = ["numpy (==1.24.3)"]'), '3.11'],
     [{ 'requirements.txt': 'numpy==1.24.3 --hash=sha256:abc' }, '3.11'],
+    [{ 'requirements.txt': 'flask\rnumpy==1.24.3\r' }, '3.11'],
     [{ 'venv3.11/pyvenv.cfg': 'version = 3.11.9' }, '3.11'],
   ];
   for (const [files, version] of cases)
@@ -46,7 +47,7 @@ const server = (manifest: object, files: Files = {}): Files => ({
 describe('The version for an old package', () => {
   const webpack = { devDependencies: { webpack: '^4.46.0' } };
   const npmLock = (version: string): Files => ({
-    'package-lock.json': JSON.stringify({ packages: { 'node_modules/webpack': { version } } }, null, 2),
+    'package-lock.json': JSON.stringify({ packages: { 'node_modules/webpack': { version } } }, null, '\t'),
   });
   const cases: Record<string, [Files, string]> = {
     'a range that installs webpack 4.47': [server(webpack), '24'],
@@ -54,7 +55,7 @@ describe('The version for an old package', () => {
     'webpack 4.46, locked by npm': [server(webpack, npmLock('4.46.0')), '16'],
     'webpack 4.46, locked by Yarn': [server(webpack, { 'yarn.lock': 'webpack@^4.46.0:\r\n  version "4.46.0"' }), '16'],
     'webpack 4.46, locked by pnpm 8': [
-      server(webpack, { 'pnpm-lock.yaml': "lockfileVersion: '6.0'\n  /webpack@4.46.0:" }),
+      server(webpack, { 'pnpm-lock.yaml': 'lockfileVersion: "6.0"\n  /webpack@4.46.0:' }),
       '16',
     ],
     'webpack 4.46, locked by pnpm 10': [
@@ -66,6 +67,11 @@ describe('The version for an old package', () => {
       '22',
     ],
     'a pin below what pnpm 11 needs': [server({ packageManager: 'pnpm@11.0.0' }, { '.nvmrc': '20' }), '22'],
+    'webpack 4.46 with Yarn 4': [
+      server({ devDependencies: { webpack: '4.46.0' }, packageManager: 'yarn@4.5.0' }),
+      '18',
+    ],
+    'a pin on which pnpm 12 runs': [server({ packageManager: 'pnpm@12.0.0' }, { '.nvmrc': '20' }), '20'],
     'Flask 2.3': [{ ...FLASK, 'requirements.txt': 'Flask==2.3.3\nnumpy==2.4.0\ncontourpy==1.4.0' }, '3.13'],
   };
   for (const [name, [files, version]] of Object.entries(cases))

@@ -1,4 +1,5 @@
 /** What is wrong with the app's own code, its imports or its commands. */
+import { MARK } from '../recipe/placeholders';
 import { at, CORRECT, inProject, quote, rule, type Diagnosis, type Found, type Output, type Rule } from './rule';
 
 /** The modules that each version of Python, or its image, no longer has. */
@@ -112,6 +113,13 @@ export const CODE_RULES: readonly Rule[] = [
     }),
     'end',
   ),
+  rule([/Error occurred prerendering page "(?<name>[^"]{1,200})"/], ({ name }, { text }) => {
+    if (!text.includes(MARK)) return undefined;
+    return {
+      cause: `Next.js renders the page ${quote(name)} during the build, which has no database and only placeholders for values.`,
+      nextStep: `Add "export const dynamic = 'force-dynamic'" to that page, or use getServerSideProps in the Pages Router.`,
+    };
+  }),
   rule([/The promise rejected with the reason (?<detail>.{1,300})/], ({ detail }) => ({
     cause: `A promise was rejected with ${quote(detail.replaceAll('"', ''))}, and nothing handles that.`,
     nextStep: CORRECT,

@@ -79,7 +79,7 @@ const noValues: Rule = ({ text, step, app }) => {
     return {
       cause: `The step needs ${joinNames(names)}, which the build does not get.`,
       nextStep:
-        'Set each value with Set App Configuration, list it under "Build values" in App Settings, and declare it with ARG before that line.',
+        'Set each value with Set App Configuration, list it under "Build values" in App Settings, and declare it with ARG before that line. If any value will do, put NAME=placeholder before the command instead.',
     };
   if (app === undefined) return undefined;
   const asked = names.slice(0, MAX_NAMES);

@@ -85,6 +85,15 @@ describe('The message of a failed deploy', () => {
     assert.match(thrown('Error: connect ECONNREFUSED 127.0.0.1:5432'), /needs the database.*release command/);
   });
 
+  it('says what to do about a page that asks the database while Next.js builds', () => {
+    const printed = [
+      'Error occurred prerendering page "/orders".',
+      'Error: getaddrinfo ENOTFOUND build-placeholder.invalid',
+    ];
+
+    assert.match(ofStep(printed), /"\/orders".*force-dynamic/);
+  });
+
   it('names the last crash, and not what the process has survived', () => {
     const survived = [...read('processes/gunicorn-module'), 'sh: 1: git: not found'];
 

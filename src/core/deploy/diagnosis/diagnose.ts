@@ -65,4 +65,6 @@ export const describeDiagnosis = (found: Diagnosis | undefined): string =>
   found === undefined ? NO_KNOWN_ERROR : `${found.cause} ${found.nextStep}`;
 
 /** For a cause that was found in the app's files: the message up to where it says that none is known. */
-export const withoutUnknownCause = (message: string): string => message.split(` ${NO_KNOWN_ERROR}`)[0] ?? message;
+export const withoutUnknownCause = (message: string): string =>
+  // eslint-disable-next-line local/no-reading-messages -- git's hook gets the agent's explanation only as text
+  message.split(` ${NO_KNOWN_ERROR}`)[0] ?? message;

@@ -83,7 +83,8 @@ const noValues: Rule = ({ text, step, app }) => {
     };
   if (app === undefined) return undefined;
   const asked = names.slice(0, MAX_NAMES);
-  const [verb, action] = asked.length === 1 ? ['is', 'Set it'] : ['are', 'Set them'];
+  const verb = asked.length === 1 ? 'is' : 'are';
+  const action = asked.length === 1 ? 'Set it' : 'Set them';
   const values = Object.fromEntries(asked.map((name) => [name, '']));
   return setValues(`${app.name} needs ${joinNames(asked)}, which ${verb} not set.`, action, values);
 };

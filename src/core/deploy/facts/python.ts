@@ -99,8 +99,10 @@ function rangeInPyproject(text: string): string {
 }
 
 /** Pipenv accepts any patch release if it is given the interpreter. */
-const rangeInPipfile = (text: string): string =>
-  /^\d(?:\.\d+)?/.exec(textsAt(parseDocument('Pipfile', text), 'requires.*')[0] ?? '')?.[0] ?? '';
+function rangeInPipfile(text: string): string {
+  const version = /^\d(?:\.\d+)?/.exec(textsAt(parseDocument('Pipfile', text), 'requires.*')[0] ?? '')?.[0];
+  return version === undefined ? '' : `${version}.*`;
+}
 
 export async function readPython(project: Project): Promise<PythonFacts | undefined> {
   const sign = [...PACKAGE_LISTS, 'manage.py', ...MODULES, '__init__.py'].find((name) => project.names.has(name));

@@ -78,7 +78,8 @@ function withLastPatch(version: string, range: string): string {
 }
 
 export function choosePythonVersion(project: PythonFacts): ImageVersion {
-  const range = forLatestPatch(project.range);
+  const isEnforced = project.list?.tool === 'uv' || project.list?.tool === 'poetry';
+  const range = forLatestPatch(isEnforced ? project.range.replace(/^(?:== ?)?3\.\d+$/, '$&.0') : project.range);
   const fits = ({ version }: Pin): boolean => version !== undefined && chooseVersion([version], range) !== undefined;
   const exact = /^\s*(?:==\s*)?(3\.\d+)\.\d+\s*$/.exec(range)?.[1];
   const image = chooseMinor(project, range, exact ?? project.pins.find(fits)?.version);

@@ -13,6 +13,7 @@ describe('The version of Python', () => {
     [OLD_PIN, '3.13'],
     [poetry('>=3.9,<=3.11'), '3.10'],
     [poetry('>=3.11,<=3.11.9'), '3.11.9'],
+    [poetry('3.12'), '3.12.0'],
     [poetry('>3.11,<3.12'), '3.11'],
     [project('  requires-python = ">=3.11,<3.13"'), '3.12'],
     [project('[tool.other]\npython = "3.9"'), '3.13'],

@@ -10,12 +10,12 @@ const OLDEST_IMAGE = 12;
 
 /** By version of Node, the oldest first: the first releases of packages that work on a later one. */
 const FIRST_RELEASES: readonly (readonly [string, Readonly<Record<string, string>>])[] = [
-  // webpack 4 uses a hash that the OpenSSL of Node 17 refuses.
-  ['16', { webpack: '4.47', 'react-scripts': '5', '@vue/cli-service': '5', '@angular/core': '13', 'node-sass': '8' }],
-  // These are written against V8's own interface, which changes with each version.
-  ['18', { 'better-sqlite3': '8', 'node-sass': '9' }],
-  ['20', { 'better-sqlite3': '10', 'node-sass': '10', canvas: '3' }],
-  ['22', { 'better-sqlite3': '12' }],
+  // Their webpack uses a hash that the OpenSSL of Node 17 refuses.
+  ['16', { webpack: '4.47', 'react-scripts': '5', '@angular/core': '13' }],
+  // It is written against V8's own interface, which changes with each version.
+  ['18', { 'better-sqlite3': '8' }],
+  ['20', { 'better-sqlite3': '9.5' }],
+  ['22', { 'better-sqlite3': '11.2' }],
 ];
 
 /** By version of pnpm, the newest first: the oldest Node on which it starts. */
@@ -34,7 +34,9 @@ function oldestFor(manager: Manager, { manifest }: NodeFacts): number {
 }
 
 function newestSupported({ manifest, locked }: NodeFacts): string[] {
-  const packages = packagesOf(manifest);
+  const packages = { ...packagesOf(manifest) };
+  // Vue CLI builds with whichever webpack the lock file has.
+  if ('@vue/cli-service' in packages) packages['webpack'] ??= '*';
   // With this option, the owner runs webpack 4 on a later Node already.
   const isPatched = Object.values(manifest.scripts).some((line) => line.includes('--openssl-legacy-provider'));
   const isHeld = ([name, release]: [string, string]): boolean =>

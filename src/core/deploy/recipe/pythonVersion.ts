@@ -13,11 +13,11 @@ const STEPS = ['3.8', '3.9', '3.10', '3.11', '3.12', '3.13'];
  * speak for the rare ones beside them.
  */
 const FIRST_RELEASES: Readonly<Record<string, readonly string[]>> = {
-  aiohttp: ['3.7', '3.8', '3.8.2', '3.9', '3.10.5'],
+  aiohttp: ['3.7', '3.8', '3.8.3', '3.9', '3.10.5'],
   asyncpg: ['0.22', '0.24', '0.27', '0.29', '0.30'],
   cffi: ['1.14.3', '1.15', '1.15.1', '1.16', '1.17'],
   greenlet: ['0.4.17', '1.1', '1.1.3', '3.0', '3.1'],
-  grpcio: ['1.33.1', '1.41', '1.49', '1.59', '1.66.2'],
+  grpcio: ['1.33.1', '1.41', '1.49.1', '1.59', '1.66.2'],
   httptools: ['0.1.2', '0.3', '0.5', '0.6.1', '0.6.2'],
   lxml: ['4.5.2', '4.6.3', '4.9.1', '4.9.3', '5.3'],
   matplotlib: ['3.3.3', '3.5', '3.6', '3.7.3', '3.9.2'],
@@ -31,13 +31,11 @@ const FIRST_RELEASES: Readonly<Record<string, readonly string[]>> = {
   pyyaml: ['0', '6.0', '6.0', '6.0.1', '6.0.2'],
   'scikit-learn': ['0.24', '1.0.2', '1.1.3', '1.3.1', '1.5.2'],
   scipy: ['1.5.4', '1.7.2', '1.9.2', '1.11.2', '1.14.1'],
-  // These need no wheel. Their older releases are from before Python 3.12 and 3.13 removed modules such as distutils and cgi.
-  django: ['0', '0', '0', '4.2.8', '5.1.3'],
-  fastapi: ['0', '0', '0', '0.109', '0.115'],
-  gunicorn: ['0', '0', '0', '21', '21'],
-  psycopg2: ['0', '0', '0', '2.9.9', '2.9.10'],
-  pydantic: ['0', '0', '0', '2.1', '2.8'],
-  sqlalchemy: ['0', '0', '0', '2.0.16', '2.0.31'],
+  // Older releases of these fail when they are installed or loaded.
+  django: ['0', '0', '0', '3.2', '4.1'],
+  psycopg2: ['0', '0', '0', '0', '2.9.10'],
+  pydantic: ['0', '0', '0', '2.0.2', '2.8'],
+  sqlalchemy: ['0', '0', '0', '0', '2.0.31'],
 };
 
 /** By version of Python: the first releases that need it. */

@@ -73,6 +73,14 @@ describe('The version for an old package', () => {
       '18',
     ],
     'a pin on which pnpm 12 runs': [server({ packageManager: 'pnpm@12.0.0' }, { '.nvmrc': '20' }), '20'],
+    'Vue CLI 4': [server({ devDependencies: { '@vue/cli-service': '^4.5.0' } }), '24'],
+    'Vue CLI 4, locked with webpack 4.46': [
+      server({ devDependencies: { '@vue/cli-service': '^4.5.0' } }, npmLock('4.46.0')),
+      '16',
+    ],
+    'canvas 2 with pnpm 11': [server({ dependencies: { canvas: '^2.11.2' }, packageManager: 'pnpm@11.0.0' }), '24'],
+    'Django 4.0': [{ ...FLASK, 'requirements.txt': 'Django==4.0.10' }, '3.12'],
+    'Django 4.2 with gunicorn 20': [{ ...FLASK, 'requirements.txt': 'Django==4.2.7\ngunicorn==20.1.0' }, '3.13'],
     'Flask 2.3': [{ ...FLASK, 'requirements.txt': 'Flask==2.3.3\nnumpy==2.4.0\ncontourpy==1.4.0' }, '3.13'],
   };
   for (const [name, [files, version]] of Object.entries(cases))

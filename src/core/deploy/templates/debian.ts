@@ -21,7 +21,7 @@ const LAST_ON_DEBIAN_11: Readonly<Record<string, number>> = { 7: 16, 8: 16, 9: 1
 /** Whether the image exists only on Debian 11 or older, whose packages have left the mirrors. */
 export function isOnArchivedDebian(image: string): boolean {
   const [, minor, patch] = /^python:3\.(\d+)(?:\.(\d+))?/.exec(image) ?? [];
-  if (minor === undefined) return /^node:(?:1[2-5]|17|19)-/.test(image);
+  if (minor === undefined) return /^node:(?:1[2-5]|17|19)\b/.test(image);
   return Number(minor) < 7 || Number(patch ?? Infinity) <= (LAST_ON_DEBIAN_11[minor] ?? -1);
 }
 

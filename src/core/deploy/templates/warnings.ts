@@ -1,6 +1,7 @@
 /** What the plan says beside a generated Dockerfile. The sentences have no full stop at their end. */
 import type { Recipe } from '../recipe/recipes';
 import { isMaintained, type ImageVersion, type Language } from '../recipe/versions';
+import { isOnArchivedDebian } from './debian';
 
 function aboutVersion(language: Language, image: ImageVersion): string[] {
   const { version, ignoredPins = [], tooOldForManager } = image;
@@ -15,6 +16,8 @@ function aboutVersion(language: Language, image: ImageVersion): string[] {
     const remedy = image.reason === 'oldPackages' ? 'Update the old packages that need it' : 'Move to a later one';
     warnings.push(`Warning: ${language} ${version} no longer gets security fixes. ${remedy}`);
   }
+  if (isOnArchivedDebian(`${language.toLowerCase()}:${version}`))
+    warnings.push(`The image of ${language} ${version} is on an archived release of Debian, where apt-get fails`);
   return warnings;
 }
 

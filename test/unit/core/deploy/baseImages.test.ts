@@ -24,18 +24,18 @@ describe('A generated Dockerfile', () => {
     });
 
   it('does without apt on an archived Debian, and the plan warns of that release', async (t) => {
-    const { dockerfile, leftOut } = await draftPlanOf(t, node('14', { dependencies: { 'pg-native': '3' } }));
+    const { dockerfile, chosen } = await draftPlanOf(t, node('14', { dependencies: { 'pg-native': '3' } }));
     assert.doesNotMatch(dockerfile, /apt-get|-slim/);
-    assert.match(leftOut, /node:14-bullseye is on an archived release/);
+    assert.match(chosen, /Node 14 is on an archived release/);
   });
 
   it('gets that warning only for the patch releases of Python from before Debian 12', async (t) => {
-    const leftOutFor = async (version: string): Promise<string> => {
+    const planFor = async (version: string): Promise<string> => {
       const project = `[project]\nrequires-python = "==${version}"\ndependencies = ["flask"]`;
-      return (await draftPlanOf(t, { ...FLASK, 'pyproject.toml': project })).leftOut;
+      return (await draftPlanOf(t, { ...FLASK, 'pyproject.toml': project })).chosen;
     };
-    assert.match(await leftOutFor('3.11.3'), /archived/);
-    assert.doesNotMatch(await leftOutFor('3.11.4'), /archived/);
+    assert.match(await planFor('3.11.3'), /archived/);
+    assert.doesNotMatch(await planFor('3.11.4'), /archived/);
   });
 
   it("compiles Go's SQLite driver on Debian", async (t) => {

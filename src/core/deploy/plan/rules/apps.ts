@@ -3,14 +3,12 @@ import { APP_NAME_LENGTH } from '../../../model/appRules';
 import { internalNameProblem } from '../../../model/appSettings';
 import type { DeploySource } from '../../../ports/apps';
 import { readPorts } from '../../dockerfile/exposedPorts';
-import { openImage } from '../../facts/inImage';
-import { isOnArchivedDebian } from '../../templates/debian';
 import type { NewFiles } from '../../templates/drafts';
 import type { Situation } from '../plan';
 import type { Service } from '../read/service';
 import type { Variable } from '../read/variables';
 import { editOf, inFolder, isMain, propose, refuse, type App } from './app';
-import { leaveOut, type Finding, type Proposal, type Reason } from './findings';
+import type { Finding, Proposal, Reason } from './findings';
 import { isForeignWithVolume, uses, type Layout, type Part } from './parts';
 import { findProcesses, toName } from './processes';
 import { findTeam, sharedVariablesOf } from './services';
@@ -160,11 +158,6 @@ const refuseLinesToEdit = (app: App): Finding[] =>
     .flatMap(({ value }) => value)
     .map(({ text, source }) => refuse(app, { kind: 'ofFramework', source: inFolder(app, source), text }));
 
-function noteArchivedDebian({ dockerfile }: NewFiles, source: string): Finding[] {
-  const image = openImage(dockerfile).base;
-  return isOnArchivedDebian(image) ? [leaveOut({ kind: 'archivedDebian', image, source })] : [];
-}
-
 function proposeDockerfile(app: App): Finding[] {
   const { build } = app;
   const draft = chooseDraft(app);
@@ -174,7 +167,6 @@ function proposeDockerfile(app: App): Finding[] {
   const { list = '', missing } = draft.packages ?? {};
   return [
     ...(missing === undefined ? [] : [refuse(app, { kind: 'missingPackage', source, name: missing, list })]),
-    ...noteArchivedDebian(draft, source),
     propose(app, 'dockerfile', {
       step: { kind: 'dockerfile', folder: build.folder, drafts },
       reason: {

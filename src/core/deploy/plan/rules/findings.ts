@@ -103,7 +103,6 @@ export type Omission =
       | { kind: 'postdeploy' }
       | { kind: 'processesOfOtherHost' }
       | { kind: 'extension'; name: string }
-      | { kind: 'archivedDebian'; image: string }
       | { kind: 'addon'; name: string }
       | { kind: 'mount'; path: string }
       | { kind: 'unsetValues'; why: Unset; names: readonly string[] }

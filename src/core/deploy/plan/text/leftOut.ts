@@ -56,8 +56,6 @@ const OMISSIONS: Wording<Omission, string | readonly Omit<Note, 'source'>[]> = {
     `The extension ${name}, which the cluster's PostgreSQL lacks. A migration that needs it fails`,
   initScripts: ({ service }) =>
     `The scripts that the service ${service} runs at its first start. If they create tables, run them with Open psql`,
-  archivedDebian: ({ image }) =>
-    `Debian's packages and fixes, because ${image} is on an archived release, where apt-get fails. Move the project to a later version`,
   addon: ({ name }) => `The add-on ${name}, which only Heroku has`,
   mount: ({ path }) =>
     `The mount at ${path}. The app sees what its image has there, and files that it writes there are lost at each deploy`,

@@ -269,7 +269,7 @@ export const SUITES = [
     { name: 'services-window', needs: 'browser', files: 'window/servicesWindow',
       covers: 'src/ui/folders src/ui/redis' },
     { name: 'agent-tools', needs: 'browser', files: 'tools/agentTools',
-      covers: 'src/ui/tools src/ui/deploy/offerFix.ts src/core/deploy/diagnosis/adviseDeploy.ts src/agent/apps/environments.ts' },
+      covers: 'src/ui/tools src/ui/deploy/offerFix.ts src/core/deploy/release/adviseDeploy.ts src/agent/apps/environments.ts' },
     { name: 'droplet-folders', files: 'folders/foldersOnDroplets',
       covers: 'src/agent/folders src/agent/apps/folderMount.ts src/agent/limits/limitFiles.ts' },
     { name: 'folder-upgrade', needs: 'history', files: 'folders/folderUpgrade',

@@ -151,6 +151,7 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
     destroy: (clusterId, context) => clusters.destroy(clusterId, context),
     endFaults: (provider) => faults.remove(provider),
   });
+  const plans = createPlanOperations(parts, apps, ask);
   const dns = createDnsOperations(parts);
   const areas: Omit<Areas, 'production'> = {
     ask,
@@ -175,8 +176,8 @@ function createAreas(parts: OperatorParts, faults: FaultWatch, unknown: UnknownC
     clusterRestores: createClusterRestoreOperations(parts, { ask, databases, redis, apps }),
     alerts: createAlertOperations(parts),
     git: createGitOperations(parts, (id, app, context) => apps.create(id, app, context)),
-    deploys: withDeployStep(createDeployOperations(parts), lessons),
-    plans: createPlanOperations(parts, apps, ask),
+    deploys: withDeployStep(createDeployOperations(parts, { ask, apps, plans, databases, redis }), lessons),
+    plans,
     dns,
 
     installation: createInstallationOperations(parts),

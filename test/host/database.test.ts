@@ -5,12 +5,12 @@ import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
 import { destroyApp } from '../../src/ui/apps/commands';
 import type { Services } from '../../src/ui/calls/services';
-import { addPlannedDatabases } from '../../src/ui/database/addDatabase';
 import { databaseCommands } from '../../src/ui/database/commands';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { reportError } from '../../src/ui/reportError';
 import { appTarget, readCall } from '../../src/ui/target';
 import { DEIS } from '../software';
+import { addPlanned } from './fakeDeploy';
 import { answerBoxes, choosing } from './window';
 
 const cluster = {
@@ -98,10 +98,10 @@ describe('The commands for databases', () => {
 
   it("A deploy's plan adds the databases of a Rails app that it still lacks", async () => {
     const names = ['cache', 'queue'];
-    const found = { core: core as unknown as Operator, cluster, app: 'shop', mayErase: async () => true };
-    assert.equal(await addPlannedDatabases(found, { names, hasVector: false }), true);
+    const found = { core: core as unknown as Operator, cluster, app: 'shop' };
+    await addPlanned(found, { kind: 'database', names, hasVector: false });
     plan = { ...NEW, existing: 'attached' };
-    assert.equal(await addPlannedDatabases(found, { names, hasVector: true }), true);
+    await addPlanned(found, { kind: 'database', names, hasVector: true });
     const choices = { inherit: false, replace: false };
     assert.deepEqual(done, [choices, { ...choices, names }, { ...choices, names }, { enableVector: { app: 'shop' } }]);
   });

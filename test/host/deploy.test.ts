@@ -10,9 +10,10 @@ import { deisApps } from '../../src/platforms/deis/apps/deisApps';
 import type { Services } from '../../src/ui/calls/services';
 import { deployApp } from '../../src/ui/deploy/deploy';
 import { settlePort } from '../../src/ui/deploy/deployPort';
-import { planDeploy, type DeployPlan } from '../../src/ui/deploy/planDeploy';
+import { askForRequest } from '../../src/ui/deploy/askForRequest';
 import { Target } from '../../src/ui/target';
 import { activate, call, rejection } from './deis';
+import { fakeRun } from './fakeDeploy';
 import { answerBoxes, choosing } from './window';
 
 const SAMPLE = path.join(path.sep, 'extension', 'media', 'sample');
@@ -33,12 +34,12 @@ function servicesWith(apps: readonly string[]): Services {
 describe('Deploy App', () => {
   const cluster = { id: 'deis-1', name: 'deis' } as ClusterSnapshot;
 
-  async function askForDeploy(apps: readonly string[], app?: string): Promise<Omit<DeployPlan, 'cluster'> | undefined> {
+  async function askForDeploy(apps: readonly string[], app?: string) {
     const services = servicesWith(apps);
     Object.assign(services.operator, { find: () => cluster, snapshots: () => [cluster] });
     const target = new Target(cluster.id, undefined, undefined, app === undefined ? undefined : { name: app });
-    const plan = await planDeploy(services, { by: 'user', target });
-    return plan && { app: plan.app, source: plan.source };
+    const { request } = (await askForRequest(services, { by: 'user', target })) ?? {};
+    return request && { app: request.app, source: request.source };
   }
 
   it('the first deploy needs no project: the sample app and a name are two answers', async () => {
@@ -171,7 +172,7 @@ describe('Deploy App', () => {
     const services = servicesOf('complete');
     const core = await services.operator.get();
     const deployed = { app: 'blog', address: 'http://blog', isAnswering: false, isScaledToZero: true };
-    Object.assign(core.deploys, { deploy: () => Promise.resolve(deployed) });
+    Object.assign(core.deploys, { run: fakeRun(() => Promise.resolve(deployed)) });
     Object.assign(services.context, { subscriptions: [] });
     const list = choosing('image');
     const boxes = answerBoxes('nginx:1.17');

@@ -9,7 +9,7 @@ import { compareConfig } from '../../src/core/apps/appOperations';
 import { createDeployOperations } from '../../src/core/deploy/deployOperations';
 import type { OperatorParts } from '../../src/core/operations/operatorParts';
 import { ClusterError } from '../../src/core/model/errors';
-import type { DeploySource } from '../../src/core/ports/apps';
+import type { FolderSource } from '../../src/core/ports/apps';
 import { deisApps } from '../../src/platforms/deis/apps/deisApps';
 import { deployApp, deployAppTo } from '../../src/ui/deploy/deploy';
 import { takeInterruptedDeploys } from '../../src/ui/deploy/unfinishedDeploys';
@@ -17,6 +17,7 @@ import { setConfig } from '../../src/ui/apps/setConfig';
 import type { Command, Services } from '../../src/ui/calls/services';
 import { readCall, Target } from '../../src/ui/target';
 import { DEIS } from '../software';
+import { fakeRun } from './fakeDeploy';
 import { answerBoxes, choosing } from './window';
 
 const DOCKERFILE = 'FROM busybox\nRUN --mount=type=cache,target=/a true\nCOPY --link . .\nEXPOSE 80\n';
@@ -51,9 +52,10 @@ describe('From the Explorer', () => {
       }));
     const parts = { deps: { deployTools: { folders: folderReader } } } as unknown as OperatorParts;
     const deploys = {
-      ...createDeployOperations(parts),
+      ...createDeployOperations(parts, {} as never),
       canPush: () => Promise.resolve(undefined),
-      deploy(id: string, app: string, source: Extract<DeploySource, { kind: 'docker' }>) {
+      run: fakeRun(({ cluster: { id }, app, source: given }) => {
+        const source = given as FolderSource;
         if (failure !== undefined) return Promise.reject(failure);
         done.push(
           `${source.dockerfile ?? 'Dockerfile'} as ${app} on ${id}`,
@@ -61,7 +63,7 @@ describe('From the Explorer', () => {
         );
         clusters[id] = [...new Set([...(clusters[id] ?? []), app])];
         return Promise.resolve({ app, address: '', isAnswering: true });
-      },
+      }),
     };
     const apps = {
       rulesOf: () => deisApps.rules,
@@ -200,7 +202,7 @@ describe('From the Explorer', () => {
     await click(deployApp, '.', [], ['Convert and Deploy Again']);
     const { deploys } = await services.operator.get();
     await new Promise<void>((resolve) => {
-      deploys.deploy = () => (resolve(), Promise.reject(new vscode.CancellationError()));
+      deploys.run = () => (resolve(), Promise.reject(new vscode.CancellationError()));
     });
     assert.equal(readFileSync(file('start.sh'), 'utf8'), 'echo ä\n');
   });

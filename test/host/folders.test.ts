@@ -7,13 +7,13 @@ import type { Operator } from '../../src/core/operator';
 import type { FileOfApp, FolderRequest } from '../../src/core/ports/folders';
 import '../../src/providers/descriptors';
 import type { Services } from '../../src/ui/calls/services';
-import { addPlannedFolder } from '../../src/ui/folders/addFolder';
 import { folderCommands } from '../../src/ui/folders/commands';
 import { checkFilesOfCluster } from '../../src/ui/setup/checkFiles';
 import { FolderFileSystem } from '../../src/ui/folders/fileSystem';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { appTarget, readCall } from '../../src/ui/target';
 import { DEIS } from '../software';
+import { addPlanned } from './fakeDeploy';
 import { answerBoxes, choosing } from './window';
 
 const clusterOn = (provider: string) =>
@@ -113,7 +113,7 @@ describe('The commands for shared folders', () => {
     stub(choosing('Use the Bucket and Key of the Backups', 'Use the Bucket and Key of the Backups'));
     const { shown } = stub(answerBoxes('/app/media', 'OK', 'OK'));
     await run('add');
-    await addPlannedFolder({ core, cluster, app: 'shop', mayErase: async () => true }, '/app/uploads', true);
+    await addPlanned({ core, cluster, app: 'shop' }, { kind: 'folder', path: '/app/uploads' });
     const result = JSON.stringify(await run('add', { path: '/a', useBackupKey: true }));
     for (const text of [shown[1]?.text, shown[2]?.text, result]) assert.match(text ?? '', /unique name/);
     cluster = clusterOn('local');
@@ -121,10 +121,10 @@ describe('The commands for shared folders', () => {
   });
 
   it("The folder of a deploy's plan needs no bucket on this computer, and a program never gets existing files", async () => {
-    const found = { core, cluster: clusterOn('local'), app: 'shop', mayErase: async () => true };
-    assert.equal(await addPlannedFolder(found, '/app/uploads', true), true);
+    const found = { core, cluster: clusterOn('local'), app: 'shop' };
+    await addPlanned(found, { kind: 'folder', path: '/app/uploads' });
     existing = 'The volume';
-    await assert.rejects(addPlannedFolder(found, '/app/uploads', false), /already has files/);
+    await assert.rejects(addPlanned(found, { kind: 'folder', path: '/app/uploads' }, 'program'), /already has files/);
     assert.deepEqual(done, [['/app/uploads', { kind: 'volume' }]]);
   });
 

@@ -30,7 +30,7 @@ describe('The button after a failed deploy', () => {
     boxes?.restore();
     boxes = answerBoxes(...answers);
     const error = Object.assign(new Error('It ended.'), { advice: 'Do this.', fix });
-    const deployAgain = async ({ counts }: { counts?: object }) => void done.push(counts ?? 'deployed');
+    const deployAgain = async ({ counts }: { counts?: object | undefined }) => void done.push(counts ?? 'deployed');
     assert.ok(
       offerFix(services, error, { target: appTarget(cluster, { name: 'shop' }), showOutput: () => 0, deployAgain }),
     );

@@ -2,7 +2,7 @@
 import { get as getPlain, type IncomingMessage } from 'node:http';
 import { get as getSecure } from 'node:https';
 import { finished } from 'node:stream/promises';
-import { isGoodAnswer, STEADY_ERROR_MS } from '../../core/deploy/deployNotes';
+import { isGoodAnswer, STEADY_ERROR_MS } from '../../core/deploy/release/deployNotes';
 import { internalHost, LOCAL_DOMAIN } from '../../core/model/names';
 import type { Visit } from '../../core/ports/apps';
 import { PORTS } from '../../protocol';

@@ -2,7 +2,7 @@
 import { describeDiagnosis, diagnose } from '../../core/deploy/diagnosis/diagnose';
 import type { AppFacts } from '../../core/deploy/diagnosis/rule';
 import { CAUSE_LINES } from '../../core/deploy/diagnosis/lastLines';
-import { isGoodAnswer } from '../../core/deploy/deployNotes';
+import { isGoodAnswer } from '../../core/deploy/release/deployNotes';
 import { splitCommand } from '../../core/model/appSettings';
 import { internalHost } from '../../core/model/names';
 import type { Visit } from '../../core/ports/apps';

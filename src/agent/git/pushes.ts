@@ -1,6 +1,6 @@
 /** All that the git user may ask of the agent, and the agent's answers. */
 import * as v from 'valibot';
-import { describeBadAnswer, describeRotation, isGoodAnswer, rotationOf } from '../../core/deploy/deployNotes';
+import { describeBadAnswer, describeRotation, isGoodAnswer, rotationOf } from '../../core/deploy/release/deployNotes';
 import { unchecked, withoutDismissed } from '../../core/model/checks';
 import { internalAddress } from '../../core/model/names';
 import { Settings, STREAMS } from '../../protocol';
@@ -19,7 +19,8 @@ import type { Stream } from '../stream';
 import { CommitId, PushHistory } from './history';
 import { withAdvice, adviseOnRelease } from './pushAdvice';
 import { KeptPlanSchema } from '../../protocol/deploy/keptPlan';
-import { keyOf, Provenance } from '../../core/deploy/merge/copies';
+import { keyOf } from '../../core/deploy/merge/fields';
+import { LastApplied } from '../../core/deploy/merge/lastApplied';
 import { plannedApp } from '../../core/model/keptPlan';
 import { findPlan, otherAppsOf } from '../apps/keptPlans';
 import { fallBackTo } from '../system/unexpected';
@@ -127,7 +128,7 @@ async function describeApp(state: State, app: AppRecord): Promise<PushResult> {
   const hashes = plannedApp(plan, name)?.hashes ?? {};
   const { config, build } = await patiently(() => readRelease(app.releases[0]));
   const copied = Object.entries(config).map(([key, value]) => {
-    const isCopied = Provenance.read(hashes, keyOf({ kind: 'value', name: key })).hasGiven(value);
+    const isCopied = LastApplied.read(hashes, keyOf({ kind: 'value', name: key })).hasApplied(value);
     return [key, isCopied ? value : ''] as const;
   });
   const others = otherAppsOf(state, name);

@@ -1,13 +1,18 @@
 import type { AppRules } from '../model/appRules';
-import { ClusterError } from '../model/errors';
 import type { OperatorParts } from '../operations/operatorParts';
-import type { DeployContext, DeploySource, PlannedDeploy } from '../ports/apps';
-import type { PlatformRun } from '../ports/platform';
-import { findBuild, type Deployed } from './appDeploy';
+import type { DeployContext, DeploySource } from '../ports/apps';
+import type { Deployed } from './release/appDeploy';
 import { findContext } from './source/buildContext';
 import { readPorts, type ExposedPorts } from './dockerfile/exposedPorts';
 import { readFolder, readSubfolders } from './facts/folder';
-import { deployFolder, type FolderContext } from './folderDeploy';
+import type { DeployCaller, DeployDisplay } from './flow/caller';
+import { deploy } from './flow/deploy';
+import type { DeployRequest, FolderRequest } from './flow/deployment';
+import type { DeployAreas, Flow } from './flow/flow';
+import { programQuestions } from './flow/programQuestions';
+import { readFolder as readRequested, readPlan } from './flow/readPlan';
+import { RunningDeploys } from './flow/runningDeploys';
+import type { Plan } from './plan/plan';
 import { draftsOf, explainNoDraft } from './templates/drafts';
 import type { WindowsScripts } from './diagnosis/windowsScripts';
 
@@ -16,42 +21,39 @@ export type { Deployed };
 /** Deploys a folder or an image as an app. */
 export type DeployOperations = ReturnType<typeof createDeployOperations>;
 
-export function createDeployOperations(parts: OperatorParts) {
-  const { deps, runner, operations } = parts;
+export function createDeployOperations(parts: OperatorParts, areas: DeployAreas) {
+  const { deps, runner } = parts;
   const tools = deps.deployTools;
-  const running = new Set<{ readonly clusterId: string; readonly apps: readonly string[]; isReleased: boolean }>();
+  const running = new RunningDeploys(parts);
 
-  async function deploying<T>(
-    clusterId: string,
-    apps: readonly string[],
-    cancel: AbortSignal,
-    work: (run: PlatformRun, onReleased: () => void) => Promise<T>,
-  ): Promise<T> {
-    const busy = apps.find((app) =>
-      [...running].some((each) => each.clusterId === clusterId && each.apps.includes(app)),
-    );
-    if (busy !== undefined) {
-      throw new ClusterError(`${busy} is already being deployed. Wait until that deploy has ended, or cancel it.`, {
-        code: 'locked',
-      });
-    }
-    const state = { clusterId, apps, isReleased: false };
-    running.add(state);
-    try {
-      parts.changed();
-      return await operations.beside(clusterId, cancel, async (signal) =>
-        work(await runner.open(clusterId, signal), () => (state.isReleased = true)),
-      );
-    } finally {
-      running.delete(state);
-      parts.changed();
-    }
-  }
+  const flowOf = (caller: DeployCaller): Flow => ({
+    ...areas,
+    ...caller,
+    parts,
+    withRollout: (deployment, work) =>
+      caller.display.rollout(deployment, (context) => running.run(deployment, caller.questions, context, work)),
+  });
 
   return {
-    /** The apps that this window is deploying and has not released yet. A new app may not exist in the cluster yet. */
-    building: (id: string) =>
-      [...running].filter(({ clusterId, isReleased }) => clusterId === id && !isReleased).flatMap(({ apps }) => apps),
+    /** Creates the apps that do not exist. `flow/deploy.ts` has the steps. */
+    run: (request: DeployRequest, caller: DeployCaller): Promise<Deployed[]> => deploy(flowOf(caller), request),
+    /** `run` for one source, with no questions but those of `context`. */
+    async deploy(clusterId: string, app: string, source: DeploySource, context: DeployContext): Promise<Deployed> {
+      const display: DeployDisplay = {
+        step: (_title, work) => work(context),
+        rollout: (_deployment, work) => work(context),
+      };
+      const flow = flowOf({ display, questions: programQuestions(areas.databases, display) });
+      const [deployed] = await deploy(flow, { usesPlan: false, cluster: parts.snapshotOf(clusterId), app, source });
+      if (deployed === undefined) throw new Error(`The deploy of ${app} has no result.`);
+      return deployed;
+    },
+    /** The plan that `run` would begin with. It changes nothing. */
+    async readPlan(request: FolderRequest, caller: DeployCaller): Promise<Plan> {
+      const flow = flowOf(caller);
+      return (await readPlan(flow, request.cluster, await readRequested(flow, request))).plan;
+    },
+    building: (clusterId: string) => running.building(clusterId),
     /** Whether the platform accepts git push now. Undefined: it never does. */
     async canPush(clusterId: string, signal: AbortSignal): Promise<boolean | undefined> {
       const run = await runner.open(clusterId, signal);
@@ -82,27 +84,5 @@ export function createDeployOperations(parts: OperatorParts) {
       for (const name of names) await tools.folders.convertLineEnds(folder, name);
     },
     readGit: (folder: string, signal: AbortSignal) => tools.git.read(folder, signal),
-    /** What a deploy of this folder without its plan would build. */
-    findBuild: async (clusterId: string, app: string, source: DeploySource & { kind: 'docker' }, signal: AbortSignal) =>
-      await findBuild(await runner.open(clusterId, signal), tools.folders, app, source),
-    /**
-     * Creates the app if it does not exist. Runs beside other operations on the cluster.
-     * @throws ClusterError buildFailed, with the `line` of the Dockerfile if it is known
-     */
-    deploy: (clusterId: string, app: string, source: DeploySource, context: DeployContext): Promise<Deployed> =>
-      deploying(clusterId, [app], context.signal, async (run, onReleased) => {
-        const alone = { signal: context.signal, contextOf: () => context, beforeRelease: () => Promise.resolve([]) };
-        const [deployed] = await deployFolder(parts, run, [{ app, source }], alone, onReleased);
-        if (deployed === undefined) throw new Error(`The deploy of ${app} has no result.`);
-        return deployed;
-      }),
-    /** The same for the apps of a plan, which must exist. None changes until all are built. @throws FolderFailure */
-    deployFolder: (clusterId: string, deploys: readonly PlannedDeploy[], context: FolderContext): Promise<Deployed[]> =>
-      deploying(
-        clusterId,
-        deploys.map(({ app }) => app),
-        context.signal,
-        (run, onReleased) => deployFolder(parts, run, deploys, context, onReleased),
-      ),
   };
 }

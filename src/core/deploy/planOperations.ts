@@ -9,13 +9,13 @@ import type { SendRequest } from '../operations/ask';
 import type { OperatorParts } from '../operations/operatorParts';
 import { canBuild, hashDockerfile, hasFolder } from './source/origin';
 import { configure, readAddresses, type OpenCluster } from './plan/configure';
-import { toKeptPlan } from './merge/keptPlan';
-import { reviewEdits, type FolderState } from './merge/laterEdits';
+import type { Live } from './merge/compare';
+import type { Desired } from './merge/desired';
+import { liveBuild } from './merge/differences';
 import { makePlan } from './plan/makePlan';
 import { findNewAddresses } from './plan/newAddresses';
 import type { Edits, ExistingApp, Plan, Situation } from './plan/plan';
 import { readFacts } from './plan/readFacts';
-import { findRenames } from './merge/renames';
 
 /** The plan before an app's first release, and its upkeep afterwards. Only a platform with databases has plans. */
 export type PlanOperations = ReturnType<typeof createPlanOperations>;
@@ -24,6 +24,12 @@ interface Way {
   readonly folder: string;
   /** One that the user has chosen. */
   readonly dockerfile?: string | undefined;
+}
+
+interface LiveRequest extends Pick<Situation, 'existing'> {
+  readonly folder: string;
+  readonly desired: Desired;
+  readonly lastApplied: KeptPlan | undefined;
 }
 
 export function createPlanOperations(parts: OperatorParts, apps: AppOperations, ask: SendRequest) {
@@ -51,9 +57,6 @@ export function createPlanOperations(parts: OperatorParts, apps: AppOperations, 
     readFolder: (folder: string, dockerfile?: string) => readFacts(tools.folders, folder, dockerfile),
     make: makePlan,
 
-    toKept: toKeptPlan,
-    findRenames,
-
     /** Undefined if the app has no plan, or the agents are too old to keep one. */
     recall,
 
@@ -78,21 +81,28 @@ export function createPlanOperations(parts: OperatorParts, apps: AppOperations, 
       return origin !== undefined && origin.isWritten !== true && origin.hash !== hashDockerfile(draft);
     },
 
-    /** Finds the differences between a folder and its apps, which must exist. */
-    async review(id: string, folder: string, state: FolderState, context: OperationContext) {
+    /** The live side of a merge. The desired apps must exist. */
+    async readLive(
+      id: string,
+      { folder, desired, lastApplied, existing }: LiveRequest,
+      context: OperationContext,
+    ): Promise<Live> {
       const cluster = await open(id, context);
-      const { run } = cluster;
-      return await reviewEdits(state, {
-        readRunning: async (app) => ({
-          config: await run.platform.apps.readConfig(run, app),
+      const readApp = async (app: string) => {
+        const { origin } = await readPlan(id, app, context);
+        const build = liveBuild(plannedApp(lastApplied, app), origin, desired.top);
+        return {
+          config: await cluster.run.platform.apps.readConfig(cluster.run, app),
           settings: (await apps.readDetails(id, app, context.signal)).settings ?? DEFAULT_SETTINGS,
-          origin: (await readPlan(id, app, context)).origin,
-          hasDatabase: state.existing.get(app)?.hasDatabase === true,
-          hasRedis: state.existing.get(app)?.hasRedis === true,
-        }),
-        readAddresses: () => readAddresses(cluster, state.plan.app),
-        canBuild: (build) => canBuild(tools.folders, folder, build),
-      });
+          origin,
+          hasDatabase: existing.get(app)?.hasDatabase === true,
+          hasRedis: existing.get(app)?.hasRedis === true,
+          isBuildable: await canBuild(tools.folders, folder, build).catch(() => false),
+        };
+      };
+      const found = [];
+      for (const { line } of desired.apps) found.push([line.app, await readApp(line.app)] as const);
+      return { existing, apps: new Map(found), fillInAddresses: await readAddresses(cluster, desired.plan.app) };
     },
 
     async findNewAddresses(id: string, app: string, newDomain: string | undefined, context: OperationContext) {

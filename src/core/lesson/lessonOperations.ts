@@ -66,8 +66,8 @@ export const withDeployStep = (
     if (deployed.isAnswering) reach('deploy');
     return deployed;
   },
-  async deployFolder(...request) {
-    const deployed = await deploys.deployFolder(...request);
+  async run(...request) {
+    const deployed = await deploys.run(...request);
     if (deployed.some(({ isAnswering }) => isAnswering)) reach('deploy');
     return deployed;
   },

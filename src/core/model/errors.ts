@@ -125,6 +125,9 @@ export function isCancelled(error: unknown): boolean {
   return error instanceof Error && (error.name === 'AbortError' || error.name === 'Canceled');
 }
 
+/** What an operation rejects with if the user has closed one of its questions. */
+export const cancelled = (): Error => new DOMException('The operation was cancelled.', 'AbortError');
+
 /** Why Destroy Cluster cancels the operations of the cluster. */
 export const cancelledByDestroy = (): Error =>
   Object.assign(new DOMException('The cluster is being destroyed.', 'AbortError'), { isByDestroy: true });

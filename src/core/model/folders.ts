@@ -131,3 +131,6 @@ export const isInFolder = (folder: string, path: string): boolean => `${path}/`.
 /** Windows leaves a Thumbs.db among pictures. */
 export const isSqliteName = (name: string): boolean =>
   /(?:\.(?:sqlite3?|s3db|db3)|(?<!thumbs)\.db)(?:-wal|-shm|-journal)?$/i.test(name);
+
+export const describeExistingFiles = (existing: string, app: string): string =>
+  `${existing} already has files of an app named ${app}${existing.includes('://') ? ', or another cluster has added it for such an app' : ''}.`;

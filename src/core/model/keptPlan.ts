@@ -12,7 +12,7 @@ export interface PlannedApp {
   readonly stopSeconds: Record<string, number>;
   /** The names of the values into which the plan puts a host or an address. */
   readonly addresses: string[];
-  /** Hashes of what the app has got from the files. `deploy/merge/copies.ts` has their keys. */
+  /** Hashes of what the app has got from the files. `deploy/merge/lastApplied.ts` has their keys. */
   readonly hashes: Record<string, string>;
 }
 

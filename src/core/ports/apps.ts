@@ -126,12 +126,12 @@ export type DeploySource =
   | {
       readonly kind: 'docker';
       readonly folder: string;
-      readonly port?: number;
+      readonly port?: number | undefined;
       readonly dockerfile?: string;
       readonly context?: string;
       /** The stage of the Dockerfile that is built in place of the last. Only a plan sets it. */
-      readonly stage?: string;
-      readonly counts?: App['structure'];
+      readonly stage?: string | undefined;
+      readonly counts?: App['structure'] | undefined;
     }
   | { readonly kind: 'git'; readonly folder: string; readonly withChanges: boolean }
   | {
@@ -142,6 +142,8 @@ export type DeploySource =
       readonly counts?: App['structure'];
     };
 
+export type FolderSource = Extract<DeploySource, { kind: 'docker' }>;
+
 /** The values and settings that go live together with an image. */
 export interface AppChanges {
   readonly values: Readonly<Record<string, string>>;
@@ -151,17 +153,15 @@ export interface AppChanges {
   readonly settings: Partial<AppSettings>;
 }
 
-/** One app of a folder with a plan. */
-export interface PlannedDeploy {
+/** One app of a deploy. Only a plan gives it more than its source. */
+export interface AppToDeploy {
   readonly app: string;
   readonly source: DeploySource;
-  readonly planned: PlannedApp | undefined;
-  readonly changes: AppChanges;
+  readonly planned?: PlannedApp | undefined;
+  readonly changes?: AppChanges | undefined;
 }
 
-export interface Deploy extends DeployTools, Partial<Pick<PlannedDeploy, 'planned' | 'changes'>> {
-  readonly app: string;
-  readonly source: DeploySource;
+export interface Deploy extends DeployTools, AppToDeploy {
   /** Its `port` counts if neither the source nor the Dockerfile has one. */
   readonly origin?: PlannedApp['build'];
   readonly context: DeployContext;

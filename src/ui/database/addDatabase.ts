@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import { addWanted } from '../../core/database/addWanted';
 import type { DatabasePlan } from '../../core/database/databaseOperations';
 import { DATABASE_VARIABLE, type AppBeforeDatabase } from '../../core/model/database';
 import { appOfDatabase, furtherNameOf, furtherNamesProblem, variableOf } from '../../core/model/databaseNames';
@@ -9,7 +10,7 @@ import type { FoundApp } from '../calls/findApp';
 import type { Arguments } from '../arguments';
 import { appCommand } from '../calls/frames';
 import type { Services } from '../calls/services';
-import { askToErase, withDataGuard, type GuardedApp } from '../calls/keepData';
+import { withDataGuard } from '../calls/keepData';
 import { choose, confirm, showInfo, showInputBox } from '../dialogs';
 import { withProgress } from '../progress';
 import { appTarget, Target } from '../target';
@@ -34,7 +35,7 @@ export const addDatabase = appCommand(
     // The row of an unfinished further database passes its id.
     const app = appOfDatabase(chosen.app);
     const name = furtherNameOf(chosen.app);
-    const found = { core, cluster, app, mayErase: askToErase(chosen) };
+    const found = { core, cluster, app };
     call.target = appTarget(cluster, { name: app });
     let plan = await readPlan(found, name === '' ? undefined : [name]);
     if (name === '' && plan.existing === 'attached') {
@@ -45,7 +46,10 @@ export const addDatabase = appCommand(
     const question = `Set up PostgreSQL on ${cluster.name}?`;
     if (plan.setup !== undefined && (await ask(services, plan, question, [ADD])) === undefined) return undefined;
     const wanted = plan.further.length === 0 ? [plan] : plan.further;
-    if (!(await confirmAndAdd(found, plan, wanted))) return undefined;
+    if (!(await confirmDatabases(found, plan, wanted))) return undefined;
+    await withDataGuard(call, found, `Adding a database to ${app}`, (context) =>
+      addWanted(core.databases, cluster.id, plan, wanted, context),
+    );
     const variables = joinNames(wanted.map(variableFor), Infinity);
     const when = wanted.every(({ existing }) => existing === 'attached') ? 'already' : 'now';
     void showInfo(
@@ -80,24 +84,6 @@ async function askForNames({ cluster, app }: FoundApp): Promise<string[] | undef
     validateInput: (given) => furtherNamesProblem(splitNames(given)),
   });
   return text === undefined ? undefined : splitNames(text);
-}
-
-/** Adds those of a deploy's plan that the app lacks. False: the user has cancelled. */
-export async function addPlannedDatabases(
-  found: GuardedApp,
-  { names, hasVector }: { readonly names: readonly string[]; readonly hasVector: boolean },
-): Promise<boolean> {
-  const { core, cluster, app } = found;
-  const plan = await readPlan(found, names.length === 0 ? undefined : names);
-  const wanted = [plan, ...plan.further.filter(({ hasOwnValue }) => !hasOwnValue)].filter(
-    ({ existing }) => existing !== 'attached',
-  );
-  if (wanted.length > 0 && !(await confirmAndAdd(found, plan, wanted))) return false;
-  if (hasVector)
-    await withProgress(`Turning on pgvector for ${app}`, (context) =>
-      core.ask(cluster.id, 'databases', 'enableVector', { app }, context),
-    );
-  return true;
 }
 
 const readPlan = ({ core, cluster, app }: FoundApp, names?: readonly string[]): Promise<DatabasePlan> =>
@@ -135,25 +121,16 @@ const describeSmallNodes = (nodeMb: number): string =>
   `A database needs nodes with ${formatMb(nodeMb)} of memory, and these nodes have less.`;
 
 /** False: the user has cancelled. */
-async function confirmAndAdd(
-  found: GuardedApp,
+export async function confirmDatabases(
+  found: FoundApp,
   plan: DatabasePlan,
   wanted: readonly AppBeforeDatabase[],
 ): Promise<boolean> {
-  const { core, cluster, app } = found;
   const kept = wanted.flatMap((each) => (each.existing === 'kept' ? each.app : []));
   const replaced = wanted.filter(({ hasOwnValue }) => hasOwnValue).map(variableFor);
-  const choices = { inherit: kept.length > 0, replace: replaced.length > 0 };
-  if (choices.inherit && !(await confirmInherit(found, kept))) return false;
-  if (choices.replace && !(await confirmReplace(found, replaced))) return false;
-  if (!(await resizeForDatabase(found, plan))) return false;
-  await withProgress(`Adding a database to ${app}`, async (progress) => {
-    const context = { ...progress, mayErase: found.mayErase };
-    const names = wanted.flatMap((each) => (each === plan ? [] : furtherNameOf(each.app)));
-    if (wanted.includes(plan)) await core.databases.add(cluster.id, app, context, choices);
-    if (names.length > 0) await core.databases.add(cluster.id, app, context, { ...choices, names });
-  });
-  return true;
+  if (kept.length > 0 && !(await confirmInherit(found, kept))) return false;
+  if (replaced.length > 0 && !(await confirmReplace(found, replaced))) return false;
+  return await resizeForDatabase(found, plan);
 }
 
 const confirmInherit = ({ cluster, app }: FoundApp, kept: readonly string[]): Promise<boolean> =>

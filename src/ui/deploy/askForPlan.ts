@@ -1,29 +1,19 @@
 /** Shows the plan, and lets the user change it until they confirm it. */
+import path from 'node:path';
 import * as vscode from 'vscode';
-import type { Facts } from '../../core/deploy/plan/readFacts';
+import type { Agreed, Proposal } from '../../core/deploy/flow/deployment';
 import { chosenLines, type Edit, type Edits, type Line, type Plan, type Situation } from '../../core/deploy/plan/plan';
 import type { AppRules } from '../../core/model/appRules';
 import { joinNames } from '../../core/model/format';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { askForAppName } from '../apps/askForAppName';
 import type { Services } from '../calls/services';
 import { choose } from '../dialogs';
+import { withProgress } from '../progress';
 import { count } from '../words';
+import { askForApp } from './askForSource';
 import { askForValue, changeLine, changeValue } from './changeLine';
 import { stateOf, describePlan } from './describePlan';
-
-export interface Agreed {
-  readonly plan: Plan;
-  readonly edits: Edits;
-}
-
-interface Question extends Situation {
-  readonly facts: Facts;
-  readonly rules: AppRules;
-  /** Its name. Absent: it is still to be created. */
-  readonly cluster: string | undefined;
-  /** Absent: the app keeps its name. */
-  readonly rename?:
-    ((app: string) => Promise<Pick<Situation, 'app' | 'existing' | 'keptData'> | undefined>) | undefined;
-}
 
 type Item = vscode.QuickPickItem & { readonly line?: Line; readonly deploysWith?: Edits; readonly cancels?: true };
 
@@ -88,13 +78,36 @@ async function askForMissing(plan: Plan, rules: AppRules, edits: Map<string, Edi
   return true;
 }
 
+/** Another name for the folder's own app, and what the cluster has under that name. Undefined: it keeps its name. */
+async function askForName(
+  services: Services,
+  cluster: ClusterSnapshot | undefined,
+  folder: string,
+  { app: suggested, existing }: Situation,
+): Promise<Partial<Situation> | undefined> {
+  const { plans } = await services.operator.get();
+  const { rules } = plans;
+  if (cluster === undefined) {
+    const app = await askForAppName({ rules, title: `Name of the App in ${path.basename(folder)}`, value: suggested });
+    return app === undefined ? undefined : { app };
+  }
+  const app = await askForApp({ rules, cluster, apps: [...existing.keys()], suggested, gone: undefined });
+  if (app === undefined) return undefined;
+  const apps = await withProgress(`Reading the apps of ${cluster.name}`, ({ signal }) =>
+    plans.readApps(cluster.id, app, signal),
+  );
+  return { app, ...apps };
+}
+
 /** A Dockerfile that is not chosen in the result is to be written, but not deployed yet. Undefined: cancelled. */
 export async function askForPlan(
   services: Services,
-  { facts, rules, cluster, rename, ...given }: Question,
+  { facts, ...given }: Proposal,
+  { cluster, canRename }: { readonly cluster: ClusterSnapshot | undefined; readonly canRename: boolean },
 ): Promise<Agreed | undefined> {
   const { plans } = await services.operator.get();
-  let situation = given;
+  const { rules } = plans;
+  let { situation } = given;
   let edits = new Map(given.edits);
   const make = (changed: Edits): Plan => plans.make(facts, { ...situation, edits: changed });
   for (;;) {
@@ -118,10 +131,10 @@ export async function askForPlan(
     ];
     const ask = () =>
       choose(items, {
-        title: `Deploy ${plan.app} to ${cluster ?? 'a new cluster'} with this plan?`,
+        title: `Deploy ${plan.app} to ${cluster?.name ?? 'a new cluster'} with this plan?`,
         placeHolder: `See the plan below${plan.leftOut.length === 0 ? '' : ', and what is left out'}`,
       });
-    const document = describePlan(plan, cluster);
+    const document = describePlan(plan, cluster?.name);
     const chosen = await services.documents.showWhile(`Plan for ${plan.app}`, document, ask, items.length);
     if (chosen === undefined || chosen.cancels === true) return undefined;
     const { line, deploysWith } = chosen;
@@ -129,7 +142,8 @@ export async function askForPlan(
       edits = new Map(deploysWith);
       if (await askForMissing(make(edits), rules, edits)) return { plan: make(edits), edits };
     } else if (line?.kind === 'app' && line.app === plan.app) {
-      situation = { ...situation, ...(await rename?.(plan.app)) };
+      if (canRename)
+        situation = { ...situation, ...(await askForName(services, cluster, given.source.folder, situation)) };
       if (make(edits).isReleased && !plan.isReleased) return { plan: make(edits), edits };
     } else if (line !== undefined) {
       const change = await changeLine(line, rules, edits.get(line.id));

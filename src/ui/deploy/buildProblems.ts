@@ -2,12 +2,11 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { linesOf, type BuildFailure, type DockerfileProblem } from '../../core/deploy/dockerfile/parse';
-import type { FolderFailure } from '../../core/deploy/folderDeploy';
+import type { FolderFailure } from '../../core/deploy/release/outcome';
 import { ClusterError } from '../../core/model/errors';
 import { decodeText } from '../../core/parse/lines';
-import type { DeploySource } from '../../core/ports/apps';
+import type { AppToDeploy, DeploySource } from '../../core/ports/apps';
 import type { Services } from '../calls/services';
-import type { AppSource } from './deployment';
 
 /** Created with the first problem. */
 let collection: vscode.DiagnosticCollection | undefined;
@@ -23,7 +22,7 @@ export async function findDockerfile({ operator }: Services, source: DeploySourc
 /** Clears the entries of the Dockerfiles in Problems. If `build` fails at the lines of one, they get new ones. */
 export async function withBuildProblems<T>(
   services: Services,
-  sources: readonly AppSource[],
+  sources: readonly AppToDeploy[],
   build: () => Promise<T>,
 ): Promise<T> {
   const files = [];

@@ -18,6 +18,9 @@ export interface DeployArguments {
 
 export const samplePath = ({ context }: Services): string => context.asAbsolutePath(path.join('media', 'sample'));
 
+export const isSample = (services: Services, source: DeploySource): boolean =>
+  source.kind !== 'image' && source.folder === samplePath(services);
+
 /** @throws ClusterError invalidInput */
 export function readDeployArguments(services: Services, args: Arguments): DeployArguments {
   args.allow('cluster', 'app', ...SOURCES, 'way', 'changes', 'port', 'login', 'context', 'dockerfile', 'plan');

@@ -1,23 +1,30 @@
 /** The app and the cluster to which a folder is deployed with one click. */
 import path from 'node:path';
+import type { Deployment } from '../../core/deploy/flow/deployment';
 import { ClusterError, isCancelled } from '../../core/model/errors';
 import { findLastDeploy, lastDeploys, rememberDeploy } from '../apps/lastDeploys';
 import type { Services } from '../calls/services';
 import { showInfo } from '../dialogs';
 import { samplePath } from './deployArguments';
-import type { DeployPlan } from './planDeploy';
+
+type Request = Deployment['request'];
 
 /** Whether this is the app that the folder is deployed to without a question. */
-function isUsual(services: Services, { cluster, app, source }: DeployPlan): boolean {
+function isUsual(services: Services, { cluster, app, source }: Request): boolean {
   const last = findLastDeploy(services, source);
   return last?.clusterId === cluster.id && last.app === app;
 }
 
 /** A first deploy is remembered even if it fails, so that the next try asks nothing. A cancelled one may have been a wrong choice. */
-export async function rememberingTarget<T>(services: Services, plan: DeployPlan, deploy: () => Promise<T>): Promise<T> {
-  const { cluster, app, source, setsTarget = false } = plan;
+export async function rememberingTarget<T>(
+  services: Services,
+  request: Request,
+  setsTarget: boolean,
+  deploy: () => Promise<T>,
+): Promise<T> {
+  const { cluster, app, source } = request;
   const isOwnFolder = source.kind !== 'image' && source.folder !== samplePath(services);
-  if (!isOwnFolder || !(setsTarget || isUsual(services, plan))) return await deploy();
+  if (!isOwnFolder || !(setsTarget || isUsual(services, request))) return await deploy();
   const before = findLastDeploy(services, source);
   const where = { clusterId: cluster.id, app };
   const wasReleased = lastDeploys(services).some(
@@ -37,9 +44,9 @@ export async function rememberingTarget<T>(services: Services, plan: DeployPlan,
 }
 
 /** Call it after a release. */
-export async function offerAsTarget(services: Services, plan: DeployPlan): Promise<void> {
-  const { cluster, app, source } = plan;
-  if (source.kind === 'image' || source.folder === samplePath(services) || isUsual(services, plan)) return;
+export async function offerAsTarget(services: Services, request: Request): Promise<void> {
+  const { cluster, app, source } = request;
+  if (source.kind === 'image' || source.folder === samplePath(services) || isUsual(services, request)) return;
   const last = findLastDeploy(services, source);
   const usual = last && services.operator.find(last.clusterId);
   const next = usual === undefined ? 'asks where to deploy' : `goes to ${last?.app ?? ''} on ${usual.name}, as before`;

@@ -1,7 +1,8 @@
-import { readdir, writeFile } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { hasCode, invalidInput, messageOf } from '../../core/model/errors';
+import { invalidInput } from '../../core/model/errors';
+import { writeDraft } from '../../core/deploy/source/writeDraft';
 import type { NewFiles } from '../../core/deploy/templates/drafts';
 import type { Services } from '../calls/services';
 import { choose } from '../dialogs';
@@ -58,7 +59,8 @@ export async function offerDockerfile(
       () => choose(items, { title: `${title}. Write one for ${shown.kind}?`, placeHolder: 'See it below' }),
     );
     if (chosen?.writes !== undefined) {
-      await writeAndShow(folder, shown);
+      await writeDraft(folder, shown);
+      await showDockerfile(folder);
       if (chosen.writes === 'andDeploy') return { kind: 'docker', folder };
     }
     if (chosen?.shows === undefined) return chosen?.way;
@@ -96,23 +98,7 @@ export function describeDockerfile({ kind, dockerfile, dockerignore, letIn, note
   ].join('\n\n');
 }
 
-/** The .dockerignore is written first: without it, a deploy of the new Dockerfile would send the secrets. */
-export async function writeFiles(folder: string, { dockerfile, dockerignore }: NewFiles): Promise<void> {
-  for (const [name, text] of Object.entries({ '.dockerignore': dockerignore, Dockerfile: dockerfile })) {
-    if (text === undefined) continue;
-    const file = path.join(folder, name);
-    await writeFile(file, text, { flag: 'wx' }).catch((error: unknown) => {
-      throw invalidInput(
-        hasCode(error, 'EEXIST')
-          ? `${file} already exists, and is not overwritten. Check it, then deploy again.`
-          : `Can't write ${file}: ${messageOf(error)}. Check the folder's permissions.`,
-      );
-    });
-  }
-}
-
-export async function writeAndShow(folder: string, files: NewFiles): Promise<void> {
-  await writeFiles(folder, files);
+export async function showDockerfile(folder: string): Promise<void> {
   const { tabGroups } = vscode.window;
   await tabGroups.close(
     tabGroups.all.flatMap(({ tabs }) => tabs.filter(({ label }) => label.endsWith('New Dockerfile.md'))),

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import type { Advice, Fix } from '../../core/deploy/diagnosis/rule';
-import type { FolderFailure } from '../../core/deploy/folderDeploy';
+import type { FolderFailure } from '../../core/deploy/release/outcome';
 import { splitCommand } from '../../core/model/appSettings';
 import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
@@ -8,7 +8,7 @@ import { showError, showInputBox } from '../dialogs';
 import { withProgress } from '../progress';
 import { reportError } from '../reportError';
 import type { Target } from '../target';
-import type { Again } from './deployment';
+import type { Again } from './reportDeploy';
 import { withDataGuard } from '../calls/keepData';
 
 export interface FailedDeploy {

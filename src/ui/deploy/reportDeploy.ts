@@ -1,17 +1,23 @@
 /** Tells a user how a deploy has ended, with buttons for what comes next. */
 import * as vscode from 'vscode';
-import { describeBadAnswer, describeRotation } from '../../core/deploy/deployNotes';
+import { describeBadAnswer, describeRotation } from '../../core/deploy/release/deployNotes';
 import type { Deployed } from '../../core/deploy/deployOperations';
-import type { DeployFailure } from '../../core/deploy/diagnosis/windowsScripts';
+import type { DeployFailure, WindowsScripts } from '../../core/deploy/diagnosis/windowsScripts';
+import type { Retry } from '../../core/deploy/flow/deployment';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import type { DeploySource } from '../../core/ports/apps';
+import type { DeploySource, FolderSource } from '../../core/ports/apps';
 import type { Services } from '../calls/services';
 import { showError, showInfo, showWarning } from '../dialogs';
 import type { Target } from '../target';
 import { findDockerfile } from './buildProblems';
 import { offerCluster } from './deployCluster';
-import type { Again } from './deployment';
 import { deployOutput } from './deployOutput';
+
+/** What another try does differently for the app that has failed. */
+export interface Again extends Omit<Retry, 'app'> {
+  readonly windowsScripts?: WindowsScripts | undefined;
+  readonly asksForSchema?: boolean;
+}
 
 /** The app that a message is about. */
 export interface Attempt {
@@ -59,14 +65,14 @@ export async function reportResult(
   const message = `${what} is released, but ${describeBadAnswer(errorStatus)} at ${address}. ${advice}.`;
   const chosen = await showWarning(message, logs, ...(isAsked ? [change] : []));
   if (chosen === logs) await vscode.commands.executeCommand('deis.app.showLogs', target);
-  if (chosen === change) await deployAgain({ port: true });
+  if (chosen === change) await deployAgain({ asksForPort: true });
 }
 
 /** Whether the Dockerfile leaves the port to the user. */
 async function hasOpenPort(
   { operator }: Services,
   { clusterId }: Target,
-  { folder, dockerfile }: Extract<DeploySource, { kind: 'docker' }>,
+  { folder, dockerfile }: FolderSource,
 ): Promise<boolean> {
   const { apps, deploys } = await operator.get();
   const ports = await deploys.readPorts(folder, apps.rulesOf(clusterId), dockerfile).catch(() => undefined);

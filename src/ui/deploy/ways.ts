@@ -1,13 +1,13 @@
 import { readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
 import * as vscode from 'vscode';
+import { recallInWorkspace } from '../../core/deploy/flow/keptPlans';
 import { invalidInput } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Services } from '../calls/services';
 import { choose } from '../dialogs';
 import { samplePath } from './deployArguments';
 import { lastDeploys, type LastDeploy } from '../apps/lastDeploys';
-import { recallInWorkspace } from './planMemory';
 import { pathOf } from '../localFiles';
 
 /** `bare`: the folder has no Dockerfile yet. */
@@ -19,9 +19,6 @@ export interface FolderWay {
   readonly isFile?: boolean | undefined;
   /** The deploy to repeat. */
   readonly last?: LastDeploy | undefined;
-  /** From a plan. */
-  readonly stage?: string;
-  readonly counts?: Readonly<Record<string, number>>;
 }
 
 /** What to deploy. */
@@ -61,7 +58,8 @@ export async function wayOf(services: Services, resource: vscode.Uri): Promise<F
 
 const isPossible = async (services: Services, { kind, folder, dockerfile, ...where }: LastDeploy): Promise<boolean> =>
   kind === 'git' ||
-  (dockerfile === undefined && recallInWorkspace(services, where.clusterId, where.app)?.isPlanned === true) ||
+  (dockerfile === undefined &&
+    recallInWorkspace(services.context.workspaceState, where.clusterId, where.app)?.isPlanned === true) ||
   (await (await services.operator.get()).deploys.locateDockerfile(folder, dockerfile).catch(() => undefined)) !==
     undefined;
 

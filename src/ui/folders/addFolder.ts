@@ -1,6 +1,6 @@
 import { invalidInput } from '../../core/model/errors';
 import { isOnComputer } from '../../core/model/providers';
-import { folderPathProblem, type SharedFolder } from '../../core/model/folders';
+import { describeExistingFiles, folderPathProblem, type SharedFolder } from '../../core/model/folders';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { AddedFolder, FolderRequest } from '../../core/ports/folders';
 import { appCommand } from '../calls/frames';
@@ -18,9 +18,6 @@ const KEY_ARGUMENTS = ['url', 'accessKeyId', 'secretAccessKey', 'region'];
 const TITLE = 'Add Shared Folder';
 const UNIQUE_NAMES =
   'Two uploads with the same name at the same moment become one file, even if the app checks that the name is free. Let the app give each upload a unique name, such as a UUID.';
-
-const describeExisting = (existing: string, app: string): string =>
-  `${existing} already has files of an app named ${app}${existing.includes('://') ? ', or another cluster has added it for such an app' : ''}.`;
 
 export const addFolder = appCommand(
   { verb: 'add a shared folder to', allow: ['path', 'useBackupKey', 'inherit', ...KEY_ARGUMENTS] },
@@ -40,7 +37,7 @@ export const addFolder = appCommand(
       storage: readStorage(args, found.cluster, folder),
     });
     if (existing !== undefined)
-      throw invalidInput(`${describeExisting(existing, found.app)} To use it, pass "inherit": true.`);
+      throw invalidInput(`${describeExistingFiles(existing, found.app)} To use it, pass "inherit": true.`);
     return { warnings: [...erased, ...warnings] };
   },
 );
@@ -65,11 +62,16 @@ async function add(
   const added = await withProgress(`Adding a shared folder to ${app}`, (context) =>
     core.apps.folders.add(cluster.id, { app, ...request }, { ...context, mayErase }),
   );
-  const isInBucket = request.storage.kind === 'bucket' || request.storage.kind === 'backups';
-  return isInBucket ? { ...added, warnings: [...added.warnings, UNIQUE_NAMES] } : added;
+  return { ...added, warnings: warningsOf(request.storage, added) };
 }
 
-async function askForStorage({ cluster }: FoundApp, folder: SharedFolder | undefined): Promise<Storage | undefined> {
+const warningsOf = ({ kind }: Storage, { warnings }: AddedFolder): readonly string[] =>
+  kind === 'bucket' || kind === 'backups' ? [...warnings, UNIQUE_NAMES] : warnings;
+
+export async function askForStorage(
+  { cluster }: FoundApp,
+  folder: SharedFolder | undefined,
+): Promise<Storage | undefined> {
   if (folder === undefined ? isOnComputer(cluster) : folder.location === undefined) return { kind: 'volume' };
   const backups = cluster.backups?.url;
   const items = [
@@ -98,16 +100,17 @@ async function askForStorage({ cluster }: FoundApp, folder: SharedFolder | undef
 async function addOrInherit(
   found: GuardedApp,
   request: Pick<FolderRequest, 'path' | 'storage'>,
-  canAsk = true,
 ): Promise<AddedFolder | undefined> {
-  const { cluster, app } = found;
   const added = await add(found, { ...request, inherit: false });
   if (added.existing === undefined) return added;
-  const earlier = describeExisting(added.existing, app);
-  if (!canAsk) throw invalidInput(`${earlier} To use it, run Add Shared Folder first.`);
-  const detail = `${earlier} If that app still runs on another cluster, both will change the same files.`;
-  const isWanted = await confirm(`Give ${app} on ${cluster.name} the existing files?`, detail, 'Use Existing Files');
-  return isWanted ? await add(found, { ...request, inherit: true }) : undefined;
+  return (await confirmExistingFiles(found, added.existing))
+    ? await add(found, { ...request, inherit: true })
+    : undefined;
+}
+
+export function confirmExistingFiles({ cluster, app }: FoundApp, location: string): Promise<boolean> {
+  const detail = `${describeExistingFiles(location, app)} If that app still runs on another cluster, both will change the same files.`;
+  return confirm(`Give ${app} on ${cluster.name} the existing files?`, detail, 'Use Existing Files');
 }
 
 /** `suggested` is a folder in which the nodes have found uploads. */
@@ -144,11 +147,8 @@ async function askAndAdd(
   else void showWarning([done, ...added.warnings].join(' '), 'OK');
 }
 
-/** For a deploy's plan. False: the user has cancelled. */
-export async function addPlannedFolder(found: GuardedApp, path: string, canAsk: boolean): Promise<boolean> {
-  const storage = await askForStorage(found, undefined);
-  const added = storage && (await addOrInherit(found, { path, storage }, canAsk));
-  if (canAsk && added !== undefined && added.warnings.length > 0)
-    void showWarning([`${found.app} has the shared folder ${path}.`, ...added.warnings].join(' '), 'OK');
-  return added !== undefined;
+/** For a deploy's plan. */
+export function warnAboutFolder({ app, path, storage }: Omit<FolderRequest, 'inherit'>, added: AddedFolder): void {
+  const warnings = warningsOf(storage, added);
+  if (warnings.length > 0) void showWarning([`${app} has the shared folder ${path}.`, ...warnings].join(' '), 'OK');
 }

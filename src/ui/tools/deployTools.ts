@@ -1,7 +1,7 @@
 /** The tools that plan and deploy a folder. */
 import { realpath } from 'node:fs/promises';
 import * as vscode from 'vscode';
-import { describeBadAnswer } from '../../core/deploy/deployNotes';
+import { describeBadAnswer } from '../../core/deploy/release/deployNotes';
 import type { Deployed } from '../../core/deploy/deployOperations';
 import { hideValues } from '../../core/tools/hideValues';
 import type { describeForProgram, Note } from '../../core/deploy/plan/plan';

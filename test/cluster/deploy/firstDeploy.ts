@@ -2,7 +2,10 @@ import { appendFileSync, cpSync, mkdtempSync, readFileSync, writeFileSync } from
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
-import { chosenLines, type Plan } from '../../../src/core/deploy/plan/plan';
+import type { Deployed } from '../../../src/core/deploy/deployOperations';
+import type { DeployDisplay, DeployQuestions } from '../../../src/core/deploy/flow/caller';
+import { programQuestions } from '../../../src/core/deploy/flow/programQuestions';
+import type { Plan } from '../../../src/core/deploy/plan/plan';
 import type { DeploySource } from '../../../src/core/ports/apps';
 import { deploy, visit } from '../apps/apps';
 import { serveNpmPackages } from '../rig/npmPackages';
@@ -70,50 +73,29 @@ export const release = (
 ): Promise<string> =>
   printingFailure(onOutput, async (write) => (await deploy(cluster, app, source, { write })).address);
 
-/** Carries out the plan as it is offered, or accepts the edits of a later deploy, in the steps of the window. */
-export async function deployPlan(
-  cluster: OpenCluster,
+/** Deploys a folder with its plan as a program does, but with these answers. */
+export function runPlan(
+  { operator, id }: OpenCluster,
   app: string,
   folder: string,
-  onOutput?: OnOutput,
-): Promise<string> {
-  const { operator, id } = cluster;
-  const { plans } = operator;
-  const { existing } = await plans.readApps(id, app, context.signal);
-  const plan = await planOf(cluster, app, folder);
-  assert.deepEqual([plan.refusals, chosenLines(plan, 'missing')], [[], []]);
-  for (const { drafts } of chosenLines(plan, 'dockerfile')) {
-    writeFileSync(`${folder}/Dockerfile`, drafts[0].dockerfile);
-    writeFileSync(`${folder}/.dockerignore`, drafts[0].dockerignore ?? '');
-  }
-  const apps = chosenLines(plan, 'app').reverse();
-  for (const line of apps) if (!line.exists) await operator.apps.create(id, line.app, context);
-  const agreed = plan.isReleased ? undefined : await plans.configure(id, plan, new Map(), context, true);
-  const facts = await plans.readFolder(folder);
-  const memory = await plans.recall(id, app, context);
-  const review = await plans.review(
-    id,
-    folder,
-    { facts, plan, memory, renamed: {}, existing, agreed, told: [] },
-    context,
+  rollout: DeployDisplay['rollout'],
+  answers: Partial<DeployQuestions>,
+): Promise<Deployed[]> {
+  const cluster = operator.snapshots().find((each) => each.id === id) ?? assert.fail(`There is no cluster ${id}.`);
+  const display: DeployDisplay = { step: (_title, work) => work(context), rollout };
+  const questions = { ...programQuestions(operator.databases, display), ...answers };
+  return operator.deploys.run(
+    { usesPlan: true, cluster, app, source: { kind: 'docker', folder } },
+    { display, questions },
   );
-  const { kept, changes } = review.conclude('accepted');
-  const deploys = apps.map((line) => ({
-    app: line.app,
-    source: line.deploys ?? assert.fail(),
-    planned: kept.apps[line.app],
-    changes: changes.get(line.app) ?? assert.fail(),
-  }));
-  async function beforeRelease(): Promise<string[]> {
-    for (const line of chosenLines(plan, 'database'))
-      if (!line.isDone) await operator.databases.add(id, line.app, context);
-    await plans.configure(id, plan, new Map(), context);
-    await plans.keep(id, kept, context);
-    return [];
-  }
-  return await printingFailure(onOutput, async (write) => {
-    const steps = { signal: context.signal, contextOf: () => ({ ...context, write }), beforeRelease };
-    return (await operator.deploys.deployFolder(id, deploys, steps)).at(-1)?.address ?? '';
+}
+
+/** Carries out the plan as it is offered, or accepts the edits of a later deploy. Gives the app's address. */
+export function deployPlan(cluster: OpenCluster, app: string, folder: string, onOutput?: OnOutput): Promise<string> {
+  return printingFailure(onOutput, async (write) => {
+    const answers = { confirmEdits: async () => 'accepted' as const };
+    const results = await runPlan(cluster, app, folder, (_deployment, work) => work({ ...context, write }), answers);
+    return results.at(-1)?.address ?? '';
   });
 }
 

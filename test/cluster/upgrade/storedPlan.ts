@@ -1,6 +1,9 @@
 /** An app whose plan version 0.5.0 has stored. It is deployed again before the update and after it. */
 import assert from 'node:assert/strict';
+import type { Deployment } from '../../../src/core/deploy/flow/deployment';
+import type { toKeptPlan } from '../../../src/core/deploy/merge/keptPlan';
 import { folderOf, deploy } from '../apps/apps';
+import { runPlan } from '../deploy/firstDeploy';
 import { context, type OpenCluster } from '../rig/window';
 
 const APP = 'planned';
@@ -22,12 +25,9 @@ async function readPlan({ operator: { plans }, id }: OpenCluster) {
 export async function storePlan(old: OpenCluster): Promise<void> {
   const { operator, id } = old;
   const { facts, plan } = await readPlan(old);
+  const { toKept } = operator.plans as unknown as { toKept: typeof toKeptPlan };
   await operator.apps.create(id, APP, context);
-  await operator.plans.keep(
-    id,
-    operator.plans.toKept(facts, plan, undefined, { isPlanned: true, isApplied: true }),
-    context,
-  );
+  await operator.plans.keep(id, toKept(facts, plan, undefined, { isPlanned: true, isApplied: true }), context);
   await operator.plans.configure(id, plan, new Map(), context);
   await deploy(old, APP, { kind: 'docker', folder, counts: { web: 0 } });
 }
@@ -35,12 +35,14 @@ export async function storePlan(old: OpenCluster): Promise<void> {
 /** The next deploy asks and says nothing. A program builds the plan's stage, because the last one would fail. */
 export async function assertPlanIsFollowed(cluster: OpenCluster): Promise<void> {
   const { operator, id } = cluster;
-  const memory = await operator.plans.recall(id, APP, context);
-  const state = { ...(await readPlan(cluster)), memory, renamed: {}, told: [] };
-  const review = await operator.plans.review(id, folder, state, context);
-  assert.deepEqual([memory?.app, review.sentences], [APP, []]);
-  const { notices } = review.conclude('postponed');
-  assert.deepEqual(notices, []);
+  assert.equal((await operator.plans.recall(id, APP, context))?.app, APP);
+  const stopBeforeBuild = async ({ notices }: Deployment) => {
+    assert.deepEqual(notices, []);
+    return [];
+  };
+  await runPlan(cluster, APP, folder, stopBeforeBuild, {
+    confirmEdits: (_app, { sentences }) => assert.fail(sentences.join()),
+  });
   await operator.apps.setConfig(id, APP, { CHANGED: String(Date.now()) }, context);
   await deploy(cluster, APP, { kind: 'docker', folder });
 }

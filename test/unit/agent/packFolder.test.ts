@@ -153,9 +153,10 @@ describe('A folder that is deployed', () => {
         deps: { deployTools: { folders: folderReader } },
         runner: { open: () => Promise.resolve({ platform, signal: context.signal }) },
         operations: { beside: (_id: string, signal: AbortSignal, work: (s: AbortSignal) => unknown) => work(signal) },
+        snapshotOf: (id: string) => ({ id }),
         changed: () => undefined,
       } as unknown as OperatorParts;
-      return createDeployOperations(parts).deploy('one', 'shop', { kind: 'docker', folder }, context);
+      return createDeployOperations(parts, {} as never).deploy('one', 'shop', { kind: 'docker', folder }, context);
     }
     await assert.rejects(deploy(new AgentFailure('unhealthy', 'It ended.')), {
       message: /^start\.sh, work\.py have Windows line endings.* It ended\.$/,

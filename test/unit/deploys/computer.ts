@@ -109,17 +109,20 @@ function createCore(cluster: MemoryCluster, storageFolder: string) {
   });
   const apps = createAppOperations(all);
   const ask = createAsk(all);
+  const areas = {
+    ask,
+    apps,
+    plans: createPlanOperations(all, apps, ask),
+    databases: store('database', 'postgres://own:password@database:5432/own'),
+    redis: store('redis', 'redis://:password@redis:6379'),
+  };
   const core = {
     /** The destroyed apps whose database the cluster has kept. */
     keptData: [] as string[],
     snapshot,
     runner,
-    ask,
-    apps,
-    deploys: createDeployOperations(all),
-    plans: createPlanOperations(all, apps, ask),
-    databases: store('database', 'postgres://own:password@database:5432/own'),
-    redis: store('redis', 'redis://:password@redis:6379'),
+    ...areas,
+    deploys: createDeployOperations(all, areas as never),
     refresh: async () => undefined,
     lessons: { reach: ignore },
   };

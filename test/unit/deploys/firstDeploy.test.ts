@@ -4,7 +4,7 @@ import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import type { describeForProgram } from '../../../src/core/deploy/plan/plan';
 import { deployApp } from '../../../src/ui/deploy/deploy';
-import { showPlan } from '../../../src/ui/deploy/planForProgram';
+import { showPlan } from '../../../src/ui/deploy/forProgram';
 import { answering, askedIn, Computer, CONTEXT, textOf, type Files, type Shown } from './computer';
 import { BROKEN, MemoryCluster } from './memoryCluster';
 

@@ -1,6 +1,6 @@
 /** The last part of an app's restore, once its rows are back: its configuration, and then its image. */
 import { Readable } from 'node:stream';
-import { describeBadAnswer, isGoodAnswer } from '../../../core/deploy/deployNotes';
+import { describeBadAnswer, isGoodAnswer } from '../../../core/deploy/release/deployNotes';
 import { furtherNameOf } from '../../../core/model/databaseNames';
 import { formatSize } from '../../../core/model/format';
 import { stepEvent, type Input, type Result } from '../../../protocol';

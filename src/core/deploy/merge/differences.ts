@@ -1,13 +1,14 @@
-/** Compares what the folder's files say with what an app runs with. It does no I/O, and writes no sentence. */
+/** Judges each field of an app by its desired, its last applied and its live text. It does no I/O, and writes no sentence. */
 import { DEFAULT_SETTINGS, splitCommand, type AppSettings } from '../../model/appSettings';
 import { currentBuild, type PlannedApp } from '../../model/keptPlan';
 import { describeOrigin, seenFrom, type Origin } from '../../model/origin';
 import { REDIS_VARIABLE } from '../../model/redis';
-import { refersToStore } from '../plan/plan';
-import { hashOf, keyOf, KINDS, Provenance, type Copy } from './copies';
+import { hasAddressMark, refersToStore } from '../plan/plan';
+import { hashOf, keyOf, KINDS, type Field } from './fields';
+import { LastApplied } from './lastApplied';
 
 /** What an app has now. */
-export interface Running {
+export interface LiveApp {
   readonly config: Readonly<Record<string, string>>;
   readonly settings: AppSettings;
   readonly origin?: Origin | undefined;
@@ -24,55 +25,58 @@ export interface Running {
  */
 export type Verdict = 'same' | 'offer' | 'own' | 'store' | 'removed';
 
-export interface Difference extends Omit<Copy, 'text'> {
+export interface Difference extends Omit<Field, 'text'> {
   /** As in the files. Undefined: they no longer have it. */
   readonly text: string | undefined;
   /** The same with its addresses filled in. */
-  readonly wanted: string | undefined;
-  readonly now: string | undefined;
-  readonly provenance: Provenance;
+  readonly desired: string | undefined;
+  readonly live: string | undefined;
+  readonly lastApplied: LastApplied;
   readonly verdict: Verdict;
 }
 
 /** Version 0.5.0 copied these values as they were written. That the plan now replaces them is no edit of the files. */
-const ONCE_COPIED = [{ name: 'SESSION_DRIVER', before: 'file', now: 'cookie' }];
+const ONCE_COPIED = [{ name: 'SESSION_DRIVER', before: 'file', after: 'cookie' }];
 
-function currentText({ kind, name }: Pick<Copy, 'kind' | 'name'>, { config, settings }: Running): string | undefined {
+function liveText({ kind, name }: Pick<Field, 'kind' | 'name'>, { config, settings }: LiveApp): string | undefined {
   if (kind === 'host') return settings.internalName ?? undefined;
   if (kind === 'health')
     return settings.healthCheck === DEFAULT_SETTINGS.healthCheck ? undefined : settings.healthCheck;
   return new Map(kind === 'value' ? Object.entries(config) : settings.commands.map(splitCommand)).get(name);
 }
 
-function leadsToStore({ kind, name, now }: Facts, { hasDatabase, hasRedis }: Running): boolean {
+function leadsToStore({ kind, name, live }: Versions, { hasDatabase, hasRedis }: LiveApp): boolean {
   const isProvided = (hasDatabase && name === 'DATABASE_URL') || (hasRedis && name === REDIS_VARIABLE);
-  return kind === 'value' && (isProvided || refersToStore(now ?? ''));
+  return kind === 'value' && (isProvided || refersToStore(live ?? ''));
 }
 
-type Facts = Omit<Difference, 'verdict'>;
+type Versions = Omit<Difference, 'verdict'>;
 
 /** The plan offers these as new needs, or has only offered them. */
-const isNotDue = ({ kind, name, now, isChosen }: Facts): boolean =>
-  now === undefined && (!isChosen || kind === 'host' || (kind === 'command' && name !== 'web'));
+const isNotDue = ({ kind, name, live, isChosen }: Versions): boolean =>
+  live === undefined && (!isChosen || kind === 'host' || (kind === 'command' && name !== 'web'));
 
 /** An address follows the app's domains and certificates, of which the files know nothing. */
-function isMovedAddress({ text = '', wanted, now, provenance }: Facts): boolean {
-  const isComparable = wanted !== text && provenance.hasGiven(now);
-  return text.includes('\0') && provenance.isLast(text) && !isComparable;
+function isMovedAddress({ text = '', desired, live, lastApplied }: Versions): boolean {
+  const isComparable = desired !== text && lastApplied.hasApplied(live);
+  return hasAddressMark(text) && lastApplied.isLast(text) && !isComparable;
 }
 
-const isOnceCopied = ({ name, text, now, provenance }: Facts): boolean =>
-  ONCE_COPIED.some((each) => each.name === name && each.now === text && each.before === now && provenance.isLast(now));
+const isOnceCopied = ({ name, text, live, lastApplied }: Versions): boolean =>
+  ONCE_COPIED.some(
+    (each) => each.name === name && each.after === text && each.before === live && lastApplied.isLast(live),
+  );
 
-function judge(facts: Facts, running: Running, app: string, hasPlan: boolean): Verdict {
-  const { kind, text, wanted, now, provenance, isChosen } = facts;
-  if (now === wanted || isNotDue(facts) || isMovedAddress(facts) || isOnceCopied(facts)) return 'same';
+function judge(versions: Versions, liveApp: LiveApp, app: string, hasPlan: boolean): Verdict {
+  const { kind, text, desired, live, lastApplied, isChosen } = versions;
+  if (live === desired || isNotDue(versions) || isMovedAddress(versions) || isOnceCopied(versions)) return 'same';
   // Version 0.5.0 kept no hash of an internal name, which is at the end of the app's own.
-  const isGiven = provenance.hasGiven(now) || (kind === 'host' && provenance.isNew && app.endsWith(`-${now ?? ''}`));
+  const isGiven =
+    lastApplied.hasApplied(live) || (kind === 'host' && lastApplied.isNew && app.endsWith(`-${live ?? ''}`));
   if (text === undefined) return kind === 'command' && isGiven ? 'offer' : 'removed';
-  if (leadsToStore(facts, running)) return 'store';
+  if (leadsToStore(versions, liveApp)) return 'store';
   // Without a plan, it is unknown who has made the difference, or what an address was.
-  if (!hasPlan) return text.includes('\0') ? 'same' : 'own';
+  if (!hasPlan) return hasAddressMark(text) ? 'same' : 'own';
   // On old agents, a new health path would first be tried on the release that still runs.
   return isGiven && isChosen && kind !== 'health' ? 'offer' : 'own';
 }
@@ -80,24 +84,29 @@ function judge(facts: Facts, running: Running, app: string, hasPlan: boolean): V
 /** It lists all that the files have or had. `fillIn` puts the addresses into a text. */
 export function findDifferences(
   app: string,
-  copies: readonly Copy[],
-  planned: PlannedApp | undefined,
-  running: Running,
+  fields: readonly Field[],
+  applied: PlannedApp | undefined,
+  liveApp: LiveApp,
   fillIn: (text: string) => string,
 ): Difference[] {
-  const hashes = planned?.hashes ?? {};
-  const keys = new Set(copies.map(keyOf));
+  const hashes = applied?.hashes ?? {};
+  const keys = new Set(fields.map(keyOf));
   const former = [...new Set(Object.keys(hashes).map((key) => key.replace(/^given\//, '')))].flatMap((key) => {
     const kind = KINDS.find((each) => key.startsWith(`${each}/`));
     return kind === undefined || keys.has(key)
       ? []
       : { kind, name: key.slice(kind.length + 1), text: undefined, source: '', isChosen: true };
   });
-  return [...copies, ...former].map((copy) => {
-    const provenance = Provenance.read(hashes, keyOf(copy));
-    const facts = { ...copy, wanted: copy.text && fillIn(copy.text), now: currentText(copy, running), provenance };
-    const isSettled = copy.text === undefined && (provenance.isNew || copy.kind === 'host');
-    return { ...facts, verdict: isSettled ? 'same' : judge(facts, running, app, planned !== undefined) };
+  return [...fields, ...former].map((field) => {
+    const lastApplied = LastApplied.read(hashes, keyOf(field));
+    const versions = {
+      ...field,
+      desired: field.text && fillIn(field.text),
+      live: liveText(field, liveApp),
+      lastApplied,
+    };
+    const isSettled = field.text === undefined && (lastApplied.isNew || field.kind === 'host');
+    return { ...versions, verdict: isSettled ? 'same' : judge(versions, liveApp, app, applied !== undefined) };
   });
 }
 
@@ -109,22 +118,31 @@ export const hashOfBuild = (build: PlannedApp['build']): string =>
 
 export interface BuildDifference {
   /** What the app is built from, seen from the folder. */
-  readonly old: PlannedApp['build'];
+  readonly live: PlannedApp['build'];
   /** The user has been asked, and neither side has changed since. */
   readonly isDeclined: boolean;
 }
 
+/** What the app is built from, seen from the folder at `top` of its repository. */
+export function liveBuild(
+  applied: PlannedApp | undefined,
+  origin: Origin | undefined,
+  top: string | undefined,
+): PlannedApp['build'] {
+  const current = currentBuild(applied, origin);
+  return current && seenFrom(current, top);
+}
+
 /** Undefined if the files build the same, or if nothing says what the app was built from. */
 export function findOtherBuild(
-  wanted: PlannedApp['build'],
+  desired: PlannedApp['build'],
   top: string | undefined,
-  planned: PlannedApp | undefined,
+  applied: PlannedApp | undefined,
   origin: Origin | undefined,
 ): BuildDifference | undefined {
-  if (planned === undefined && origin === undefined) return undefined;
-  const current = currentBuild(planned, origin);
-  const old = current && seenFrom(current, top);
-  if (describeOrigin(old) === describeOrigin(wanted && { ...wanted, top: old?.top })) return undefined;
-  const isAsPlanned = describeOrigin(current) === describeOrigin(planned?.build);
-  return { old, isDeclined: isAsPlanned && planned?.hashes[BUILD_KEY] === hashOfBuild(wanted) };
+  if (applied === undefined && origin === undefined) return undefined;
+  const live = liveBuild(applied, origin, top);
+  if (describeOrigin(live) === describeOrigin(desired && { ...desired, top: live?.top })) return undefined;
+  const isAsPlanned = describeOrigin(currentBuild(applied, origin)) === describeOrigin(applied?.build);
+  return { live, isDeclined: isAsPlanned && applied?.hashes[BUILD_KEY] === hashOfBuild(desired) };
 }

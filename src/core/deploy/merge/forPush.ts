@@ -2,10 +2,10 @@
 import { plannedApp, type KeptPlan, type PlannedApp } from '../../model/keptPlan';
 import { chosenLines } from '../plan/plan';
 import type { Facts } from '../plan/readFacts';
-import { buildOf } from './copies';
-import { findDifferences, findOtherBuild, type Running } from './differences';
+import { buildOf } from './fields';
+import { findDifferences, findOtherBuild, type LiveApp } from './differences';
 import { planOfFiles } from './keptPlan';
-import { listCopies } from './laterEdits';
+import { listFields } from './desired';
 import { findRenames } from './renames';
 import { titleOf } from './text';
 
@@ -18,16 +18,16 @@ export interface Edited {
   readonly isRemoved?: boolean;
 }
 
-export function listEdited(facts: Facts, kept: KeptPlan, app: string, running: Running): Edited {
-  const planned = plannedApp(kept, app);
+export function listEdited(facts: Facts, kept: KeptPlan, app: string, live: LiveApp): Edited {
+  const applied = plannedApp(kept, app);
   const { renamed, doubtful } = findRenames(facts, kept, { existing: new Set(Object.keys(kept.apps)) });
   const ofFiles = planOfFiles(facts, { ...kept, renamed: doubtful?.renamed ?? renamed });
   const line = chosenLines(ofFiles, 'app').find((each) => each.app === app);
   if (line === undefined) return { titles: [], isRemoved: true };
-  const edited = findDifferences(app, listCopies(ofFiles, app, new Map()), planned, running, (text) => text).filter(
-    ({ verdict, provenance }) => verdict === 'offer' || (verdict !== 'same' && !provenance.isKept),
+  const edited = findDifferences(app, listFields(ofFiles, app, new Map()), applied, live, (text) => text).filter(
+    ({ verdict, lastApplied }) => verdict === 'offer' || (verdict !== 'same' && !lastApplied.isKept),
   );
-  const other = findOtherBuild(buildOf(facts, line), facts.top, planned, running.origin);
+  const other = findOtherBuild(buildOf(facts, line), facts.top, applied, live.origin);
   const isCommandEdited = edited.some(({ kind, name }) => kind === 'command' && name === 'web');
   return {
     titles: [...(other === undefined || other.isDeclined ? [] : ['the build']), ...edited.map(titleOf)],

@@ -1,10 +1,10 @@
 /** Turns a plan into what the cluster keeps of it. */
 import { type PlannedApp, type KeptPlan, plannedApp } from '../../model/keptPlan';
 import type { Note } from '../frameworks/framework';
-import { buildOf, copiesOf, hashOf, keyOf } from './copies';
+import { buildOf, fieldsOf, hashOf, keyOf } from './fields';
 import { BUILD_KEY, hashOfBuild } from './differences';
 import { makePlan } from '../plan/makePlan';
-import { type Line, type Plan, chosenLines } from '../plan/plan';
+import { type Line, type Plan, chosenLines, hasAddressMark } from '../plan/plan';
 import type { Facts } from '../plan/readFacts';
 
 /** Older notes are forgotten, and may be shown again. */
@@ -22,9 +22,9 @@ function toPlannedApp(facts: Facts, own: Line & { kind: 'app' }, plan: Plan, old
   const lines = plan.lines.filter(({ app }) => app === own.app);
   const release = lines.find((line) => line.kind === 'release');
   const values = chosenLines({ lines }, 'values').flatMap((line) => [...line.values]);
-  const addresses = values.flatMap(([name, value]) => (typeof value === 'string' && value.includes('\0') ? name : []));
+  const addresses = values.flatMap(([name, value]) => (typeof value === 'string' && hasAddressMark(value) ? name : []));
   const build = buildOf(facts, own);
-  const copies = lines.flatMap((line) => (line.isChosen ? copiesOf(line) : []));
+  const fields = lines.flatMap((line) => (line.isChosen ? fieldsOf(line) : []));
   return {
     build,
     release: release?.command === undefined ? undefined : { command: release.command, isDeclared: release.isDeclared },
@@ -37,7 +37,7 @@ function toPlannedApp(facts: Facts, own: Line & { kind: 'app' }, plan: Plan, old
     addresses: [...new Set([...(old?.addresses ?? []), ...addresses])],
     hashes: {
       ...(build && { [BUILD_KEY]: hashOfBuild(build) }),
-      ...Object.fromEntries(copies.map((copy) => [keyOf(copy), hashOf(copy.text)])),
+      ...Object.fromEntries(fields.map((field) => [keyOf(field), hashOf(field.text)])),
     },
   };
 }

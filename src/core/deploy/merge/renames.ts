@@ -1,6 +1,6 @@
 /** A service that was renamed keeps its app, and with it its database and its address. */
 import { plannedApp, type KeptPlan } from '../../model/keptPlan';
-import { buildOf } from './copies';
+import { buildOf } from './fields';
 import { makePlan } from '../plan/makePlan';
 import type { Line } from '../plan/plan';
 import type { Facts } from '../plan/readFacts';

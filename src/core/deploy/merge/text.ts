@@ -1,6 +1,7 @@
 /** The text of each difference between the files and an app. */
 import { isSecretName } from '../../model/buildValues';
 import { describeOrigin, type Origin } from '../../model/origin';
+import { offersOf, type Comparison } from './compare';
 import type { Difference } from './differences';
 import { showCommand } from '../plan/text/lines';
 
@@ -16,28 +17,23 @@ function show({ kind, name }: Difference, text: string | undefined): string {
   return kind === 'value' && isSecretName(name) ? '***' : JSON.stringify(showCommand(text)).replaceAll(/\p{C}/gu, '?');
 }
 
-export function describeEdit(app: string, edit: Difference): string {
-  const { kind, name, now, wanted, source } = edit;
+function describeEdit(app: string, edit: Difference): string {
+  const { kind, name, live, desired, source } = edit;
   const subject = kind === 'value' ? name : titleOf(edit).replace(/^t/, 'T');
-  const stops = wanted === undefined && !['web', 'release'].includes(name);
+  const stops = desired === undefined && !['web', 'release'].includes(name);
   const effect = stops ? '. Its processes stop, unless the Procfile has them' : '';
-  return `${subject} of ${app}: ${show(edit, now)} → ${show(edit, wanted)}${inFile(source)}${effect}`;
+  return `${subject} of ${app}: ${show(edit, live)} → ${show(edit, desired)}${inFile(source)}${effect}`;
 }
 
 /** The file is left out where it is the Dockerfile itself. */
-export function describeBuildEdit(
-  app: string,
-  old: Origin | undefined,
-  wanted: Origin | undefined,
-  source: string,
-): string {
-  const file = inFile(source === wanted?.dockerfile ? '' : source);
-  return `The build of ${app}: ${describeOrigin(old)} → ${describeOrigin(wanted)}${file}`;
+function describeBuildEdit(app: string, live: Origin | undefined, desired: Origin | undefined, source: string): string {
+  const file = inFile(source === desired?.dockerfile ? '' : source);
+  return `The build of ${app}: ${describeOrigin(live)} → ${describeOrigin(desired)}${file}`;
 }
 
 /** It shows no value, because the app's own may be a secret. `isWritten`: the files still have the value. */
 export function describeKept(app: string, difference: Difference, isWritten: boolean): string {
-  const { kind, source, verdict, now } = difference;
+  const { kind, source, verdict, live } = difference;
   const title = titleOf(difference);
   const advice = `run ${kind === 'value' ? 'Set App Configuration' : 'App Settings'}`;
   if (verdict === 'removed')
@@ -46,6 +42,27 @@ export function describeKept(app: string, difference: Difference, isWritten: boo
       : `The files no longer set ${title}, but ${app} keeps it. To remove it, ${advice}.`;
   if (verdict === 'store')
     return `The files have another ${title}${inFile(source)}, but ${app} keeps its own, which leads to its data in the cluster. To change that, ${advice}.`;
-  const keeps = now === undefined ? 'stays without it' : 'keeps its own';
+  const keeps = live === undefined ? 'stays without it' : 'keeps its own';
   return `The files${inFile(source)} and ${app} differ in ${title}, and the app ${keeps}. To change that, ${advice}.`;
+}
+
+export interface OfferedEdits {
+  /** One for each change, with its old and new state and its file. */
+  readonly sentences: readonly string[];
+  /** One for each app that can no longer be built as before. With any, the changes can only be accepted. */
+  readonly lostBuilds: readonly string[];
+}
+
+export function describeOffers({ apps }: Comparison): OfferedEdits {
+  const sentences: string[] = [];
+  const lostBuilds: string[] = [];
+  for (const compared of apps) {
+    const { app, build, desired } = compared;
+    if (build?.isOffered === true)
+      sentences.push(describeBuildEdit(app, build.live, desired.planned.build, desired.line.source));
+    if (build?.isLost === true)
+      lostBuilds.push(`${app} is built from ${describeOrigin(build.live)}, which this folder lacks.`);
+    sentences.push(...offersOf(compared).map((edit) => describeEdit(app, edit)));
+  }
+  return { sentences, lostBuilds };
 }

@@ -119,6 +119,7 @@ export interface Situation {
 /** They stand in a value until the cluster exists. */
 export const hostMark = (app: string): string => `\0host ${app}\0`;
 export const addressMark = (app: string): string => `\0address ${app}\0`;
+export const hasAddressMark = (value: string): boolean => value.includes('\0');
 
 export const refersToStore = (value: string): boolean => /\$\{\{\s*(?:database|redis)\b/.test(value);
 

@@ -3,11 +3,9 @@ import { createHash } from 'node:crypto';
 import path from 'node:path';
 import type { PlannedApp } from '../../model/keptPlan';
 import { describeOrigin, MAX_ROOT_NAMES, seenFrom, type Origin, type RootSigns } from '../../model/origin';
-import type { DeploySource } from '../../ports/apps';
+import type { FolderSource } from '../../ports/apps';
 import type { FolderReader } from '../../ports/programs';
 import { hasStage } from '../dockerfile/stages';
-
-type FolderSource = Extract<DeploySource, { kind: 'docker' }>;
 
 /** A clone on Windows has other line endings. */
 export const hashDockerfile = (text: string): string =>
@@ -26,6 +24,14 @@ export async function canBuild(folders: FolderReader, top: string, origin: Origi
   const text = origin && (await readDockerfile(folders, top, origin));
   return text !== undefined && (origin?.stage === undefined || hasStage(text, origin.stage));
 }
+
+export const folderSource = ({
+  folder,
+  dockerfile,
+}: {
+  folder: string;
+  dockerfile?: string | undefined;
+}): FolderSource => (dockerfile === undefined ? { kind: 'docker', folder } : { kind: 'docker', folder, dockerfile });
 
 export const sourceOf = (top: string, { place, dockerfile, stage }: Origin): FolderSource => ({
   kind: 'docker',

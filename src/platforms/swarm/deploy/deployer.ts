@@ -1,4 +1,4 @@
-import { rotationOf } from '../../../core/deploy/deployNotes';
+import { rotationOf } from '../../../core/deploy/release/deployNotes';
 import { ClusterError, ignoreOldAgents } from '../../../core/model/errors';
 import { plannedApp } from '../../../core/model/keptPlan';
 import type { AppChanges, Deploy, Deployer, JointDeploy, Released } from '../../../core/ports/apps';

@@ -7,7 +7,7 @@ import { folderReader } from '../../../../src/adapters/folder/folderReader';
 import type { AppRecord, State } from '../../../../src/agent/cluster/records';
 import { AgentError } from '../../../../src/agent/errors';
 import { withAdvice } from '../../../../src/agent/git/pushAdvice';
-import { beginDeploy } from '../../../../src/core/deploy/appDeploy';
+import { beginDeploy } from '../../../../src/core/deploy/release/appDeploy';
 import { messageOf } from '../../../../src/core/model/errors';
 import type { OperatorParts } from '../../../../src/core/operations/operatorParts';
 import type { DeployContext, DeploySource } from '../../../../src/core/ports/apps';

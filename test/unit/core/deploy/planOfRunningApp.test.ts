@@ -2,9 +2,12 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { folderReader } from '../../../../src/adapters/folder/folderReader';
-import { hashOf } from '../../../../src/core/deploy/merge/copies';
+import { hashOf } from '../../../../src/core/deploy/merge/fields';
 import { listEdited } from '../../../../src/core/deploy/merge/forPush';
-import { reviewEdits } from '../../../../src/core/deploy/merge/laterEdits';
+import { compare } from '../../../../src/core/deploy/merge/compare';
+import { findDesired } from '../../../../src/core/deploy/merge/desired';
+import { toKeptPlan } from '../../../../src/core/deploy/merge/keptPlan';
+import { describeOffers } from '../../../../src/core/deploy/merge/text';
 import { makePlan } from '../../../../src/core/deploy/plan/makePlan';
 import { readFacts } from '../../../../src/core/deploy/plan/readFacts';
 import { DEFAULT_SETTINGS } from '../../../../src/core/model/appSettings';
@@ -26,10 +29,9 @@ async function findEdits(t: TestContext, files: Files, { apps, parts }: Pick<Kep
   const existing = new Map([['shop', { ...BARE, isReleased: true, configNames: Object.keys(config) }]]);
   const plan = makePlan(facts, { app: 'shop', existing, keptIds: Object.keys(parts) });
   const running = { config, settings: DEFAULT_SETTINGS, hasDatabase: false, hasRedis: false };
-  const review = await reviewEdits(
-    { facts, plan, memory: kept, renamed: {}, existing, told: [] },
-    { readRunning: async () => running, readAddresses: async () => (text) => text, canBuild: async () => true },
-  );
+  const desired = findDesired(facts, plan, toKeptPlan(facts, plan, kept, { isPlanned: true, isApplied: false }));
+  const live = { existing, apps: new Map([['shop', { ...running, isBuildable: true }]]), fillInAddresses: String };
+  const review = describeOffers(compare({ desired, lastApplied: kept, live }));
   return [...review.sentences, ...listEdited(facts, kept, 'shop', running).titles];
 }
 

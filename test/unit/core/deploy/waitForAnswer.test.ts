@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { waitForAnswer } from '../../../../src/core/deploy/waitForAnswer';
-import { isGoodAnswer } from '../../../../src/core/deploy/deployNotes';
+import { waitForAnswer } from '../../../../src/core/deploy/release/waitForAnswer';
+import { isGoodAnswer } from '../../../../src/core/deploy/release/deployNotes';
 import type { HttpRequest } from '../../../../src/core/ports/nodeConnection';
 import { runOnNodes } from '../../../nodesRun';
 import { FakeClock } from '../../fakes/fakeClock';

@@ -67,9 +67,10 @@ describe('A deploy', () => {
       deps: { observer: { refresh: () => Promise.resolve() }, deployTools },
       runner: { open: (_id: string, signal: AbortSignal) => Promise.resolve({ ...run, signal }) },
       operations: { beside: (_id: string, signal: AbortSignal, work: (s: AbortSignal) => unknown) => work(signal) },
+      snapshotOf: (id: string) => ({ id }),
       changed: () => undefined,
     } as unknown as OperatorParts;
-    return createDeployOperations(parts).deploy(run.clusterId, 'shop', source, {
+    return createDeployOperations(parts, {} as never).deploy(run.clusterId, 'shop', source, {
       signal: stop.signal,
       report: onMessage((message) => onReport(message)),
       write: () => undefined,

@@ -1,5 +1,5 @@
 /** What the window and git push say at the end of a deploy. */
-import type { Rotation } from '../ports/apps';
+import type { Rotation } from '../../ports/apps';
 
 /** How long an app may answer with 5xx before the deploy reports it. Some apps listen before they are ready. */
 export const STEADY_ERROR_MS = 8_000;

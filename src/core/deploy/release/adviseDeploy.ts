@@ -7,10 +7,10 @@ import { parseProcfile } from '../../parse/procfile';
 import type { DeploySource, Released, Visit } from '../../ports/apps';
 import type { PlatformRun } from '../../ports/platform';
 import type { FolderReader } from '../../ports/programs';
-import { isGoodAnswer } from '../deployNotes';
-import { describeDiagnosis, diagnose } from './diagnose';
-import { CAUSE_LINES } from './lastLines';
-import type { Advice, AppFacts, Diagnosis } from './rule';
+import { isGoodAnswer } from './deployNotes';
+import { describeDiagnosis, diagnose } from '../diagnosis/diagnose';
+import { CAUSE_LINES } from '../diagnosis/lastLines';
+import type { Advice, AppFacts, Diagnosis } from '../diagnosis/rule';
 
 export interface FailedDeploy {
   readonly run: PlatformRun;

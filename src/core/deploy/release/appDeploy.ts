@@ -1,26 +1,26 @@
 /** What the deploy of one app does before and after the platform's own work. */
-import { localAddressOf, publicAddressOf } from '../apps/appAddresses';
-import { checkRelease } from '../checks/checkRelease';
-import { refuse } from '../model/appRules';
-import type { AppWarning } from '../model/checks';
-import { ClusterError, invalidInput } from '../model/errors';
-import { currentBuild } from '../model/keptPlan';
-import { internalAddress } from '../model/names';
-import type { OperatorParts } from '../operations/operatorParts';
-import type { Deploy, DeployContext, DeploySource, KeptOrigin, PlannedDeploy, Released } from '../ports/apps';
-import type { PlatformRun } from '../ports/platform';
-import type { FolderReader } from '../ports/programs';
-import { readDomain } from '../ssh/readDomain';
-import { untilDestroyed } from '../steps/runningOperations';
-import { adviseOnAnswer, adviseOnError, type FailedDeploy } from './diagnosis/adviseDeploy';
-import { fromContext } from './source/buildContext';
+import { localAddressOf, publicAddressOf } from '../../apps/appAddresses';
+import { checkRelease } from '../../checks/checkRelease';
+import { refuse } from '../../model/appRules';
+import type { AppWarning } from '../../model/checks';
+import { ClusterError, invalidInput } from '../../model/errors';
+import { currentBuild } from '../../model/keptPlan';
+import { internalAddress } from '../../model/names';
+import type { OperatorParts } from '../../operations/operatorParts';
+import type { AppToDeploy, Deploy, DeployContext, FolderSource, KeptOrigin, Released } from '../../ports/apps';
+import type { PlatformRun } from '../../ports/platform';
+import type { FolderReader } from '../../ports/programs';
+import { readDomain } from '../../ssh/readDomain';
+import { untilDestroyed } from '../../steps/runningOperations';
+import { adviseOnAnswer, adviseOnError, type FailedDeploy } from './adviseDeploy';
+import { fromContext } from '../source/buildContext';
 import { isGoodAnswer } from './deployNotes';
-import { withoutUnknownCause } from './diagnosis/diagnose';
-import type { Advice } from './diagnosis/rule';
-import { completeOrigin, followOrigin, originOf, type FollowedOrigin } from './source/origin';
+import type { Advice } from '../diagnosis/rule';
+import { withoutUnknownCause } from '../diagnosis/diagnose';
+import { completeOrigin, followOrigin, originOf, type FollowedOrigin } from '../source/origin';
 import { waitForAnswer } from './waitForAnswer';
-import { describeWindowsScripts, findWindowsScripts } from './diagnosis/windowsScripts';
-import type { MayErase } from '../model/diskLoss';
+import { describeWindowsScripts, findWindowsScripts } from '../diagnosis/windowsScripts';
+import type { MayErase } from '../../model/diskLoss';
 
 /** It has `advice` if the app does not work and its output shows why. */
 export interface Deployed extends Released, Partial<Advice> {
@@ -43,10 +43,6 @@ export interface AppDeploy {
   /** Waits for the app's first answer. */
   readonly finish: (released: Released) => Promise<Deployed>;
 }
-
-export type Wanted = Pick<PlannedDeploy, 'app' | 'source'> & Partial<PlannedDeploy>;
-
-type FolderSource = Extract<DeploySource, { kind: 'docker' }>;
 
 async function followPlan(
   folders: FolderReader,
@@ -71,7 +67,7 @@ export const findBuild = async (
 async function settleOrigin(
   run: PlatformRun,
   folders: FolderReader,
-  { app, source, planned }: Wanted,
+  { app, source, planned }: AppToDeploy,
   context: DeployContext,
 ) {
   const { deployer } = run.platform;
@@ -94,7 +90,7 @@ async function settleOrigin(
 export async function beginDeploy(
   parts: OperatorParts,
   run: PlatformRun,
-  wanted: Wanted,
+  wanted: AppToDeploy,
   context: DeployContext,
 ): Promise<AppDeploy> {
   const { deployTools: tools, readOpenSshKey, observer } = parts.deps;

@@ -1,8 +1,9 @@
 import path from 'node:path';
+import { folderSource } from '../../core/deploy/source/origin';
 import type { AppRules } from '../../core/model/appRules';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
-import type { DeploySource, RegistryLogin } from '../../core/ports/apps';
+import type { DeploySource, FolderSource, RegistryLogin } from '../../core/ports/apps';
 import { askForAppName } from '../apps/askForAppName';
 import type { Services } from '../calls/services';
 import { choose, showInputBox } from '../dialogs';
@@ -60,33 +61,31 @@ async function settleContext(
 
 const MAX_NAMED = 5;
 
-/** Asks for the details that are still missing. `again` names the remembered answers to ask for again. Undefined: cancelled. */
+/** Asks for the port and the build context, if the Dockerfile leaves them open. `again` names the remembered answers to ask for again. Undefined: cancelled. */
+export async function completeSource(
+  services: Services,
+  rules: AppRules,
+  source: FolderSource,
+  again: { readonly port?: boolean; readonly context?: boolean },
+): Promise<FolderSource | undefined> {
+  const { folder, dockerfile, counts, stage } = source;
+  if (folder === samplePath(services)) return { kind: 'docker', folder };
+  const context = await settleContext(services, folder, dockerfile, again.context === true);
+  const port = context && (await settlePort(services, rules, folder, { dockerfile, asksAgain: again.port === true }));
+  return port && { ...folderSource(source), ...context, ...port, counts, stage };
+}
+
+/** Asks for the details that are still missing. Undefined: cancelled. */
 export async function askForSource(
   services: Services,
   rules: AppRules,
   way: Way,
-  again: { readonly port?: boolean; readonly context?: boolean } = {},
+  asksForContext: boolean,
 ): Promise<DeploySource | undefined> {
   switch (way.kind) {
     case 'bare':
-    case 'docker': {
-      const { folder, dockerfile, counts, stage } = way;
-      if (folder === samplePath(services)) return { kind: 'docker', folder };
-      const context = await settleContext(services, folder, dockerfile, again.context === true);
-      const port =
-        context && (await settlePort(services, rules, folder, { dockerfile, asksAgain: again.port === true }));
-      return (
-        port && {
-          kind: 'docker',
-          folder,
-          ...(dockerfile !== undefined && { dockerfile }),
-          ...context,
-          ...port,
-          ...(counts && { counts }),
-          ...(stage !== undefined && { stage }),
-        }
-      );
-    }
+    case 'docker':
+      return await completeSource(services, rules, folderSource(way), { context: asksForContext });
     case 'git':
       return await askForChanges(await services.operator.get(), way.folder);
     case 'image': {

@@ -1,4 +1,6 @@
 import path from 'node:path';
+import type { DeployRequest } from '../../core/deploy/flow/deployment';
+import { folderSource } from '../../core/deploy/source/origin';
 import { hasAbility } from '../../core/model/abilities';
 import { suggestAppName, type AppRules } from '../../core/model/appRules';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
@@ -8,17 +10,25 @@ import { withProgress } from '../progress';
 import type { Call } from '../target';
 import { samplePath } from './deployArguments';
 import { chooseCluster, offerCluster } from './deployCluster';
-import { askForApp, askForSource, nameOf } from './deployQuestions';
+import { askForApp, askForSource, nameOf } from './askForSource';
 import { findLastDeploy, type LastDeploy } from '../apps/lastDeploys';
 import { saveEditors } from '../localFiles';
 import { offerDockerfile } from './offerDockerfile';
-import type { Deployment } from './deployment';
-import { planFolder } from './planFolder';
-import { findPlannedWay, readFolder } from './readPlan';
-import { askForWay, wayOf, type Way } from './ways';
+import { askForWay, wayOf, type FolderWay, type Way } from './ways';
 
-export interface DeployPlan extends Deployment {
-  /** The folder has no target for its one-click deploy, or the target is gone, so this app becomes the target. */
+/** A deploy that a user has started. */
+export interface UserDeploy {
+  readonly request: DeployRequest;
+  /** For a request without an app. Undefined: cancelled. */
+  readonly nameApp?: (source: DeploySource) => Promise<string | undefined>;
+  /** Whether this app becomes the target of the folder's one-click deploy, because it has none, or that is gone. */
+  readonly setsTarget?: (app: string) => boolean;
+  /** The deploy offers to apply the schema, even if that seems to be the same. */
+  readonly asksForSchema?: boolean | undefined;
+}
+
+interface Named {
+  readonly app: string;
   readonly setsTarget?: boolean;
 }
 
@@ -26,11 +36,11 @@ export interface DeployPlan extends Deployment {
  * Asks what to deploy, where and as which app, as far as the call and the folder's last deploy don't say. `asksWhere`: the last deploy
  * does not count. Undefined: cancelled.
  */
-export async function planDeploy(
+export async function askForRequest(
   services: Services,
   call: Extract<Call, { by: 'user' }>,
   { asksWhere = false } = {},
-): Promise<DeployPlan | undefined> {
+): Promise<UserDeploy | undefined> {
   const core = await services.operator.get();
   const given = call.resource && (await wayOf(services, call.resource));
   const chosen = await chooseCluster(services, call, { last: asksWhere ? undefined : given?.last, asksWhere });
@@ -52,29 +62,8 @@ export async function planDeploy(
     way.kind !== 'image' &&
     way.folder !== samplePath(services) &&
     (existing === undefined || hasAbility(existing, 'databases'))
-  ) {
-    const meant = ofRow === undefined ? way : await findPlannedWay(services, existing, ofRow, way);
-    const folder = await readFolder(services, meant);
-    if (folder === undefined) return undefined;
-    // The plan shows the name, so it is only asked for if that could mean an app that exists.
-    const isFree = (name: string): boolean => last === undefined && !asksWhere && !apps.includes(name);
-    const named = await nameApp(services, existing, core.plans.rules, folder.origin, { ...naming, isFree });
-    const deployment =
-      named &&
-      (await planFolder(services, folder, {
-        cluster: existing,
-        app: named.app,
-        isNamed: ofRow !== undefined,
-        asksWhere,
-        isFile: way.isFile,
-      }));
-    return (
-      deployment && {
-        ...deployment,
-        setsTarget: named.setsTarget === true || (deployment.app !== named.app && !asksWhere),
-      }
-    );
-  }
+  )
+    return withPlan(services, existing, core.plans.rules, way, naming);
   // Before a cluster is created for a folder that can't be deployed.
   if (way.kind === 'bare') way = await offerDockerfile(services, way.folder, canPush);
   if (way === undefined) return undefined;
@@ -83,14 +72,44 @@ export async function planDeploy(
     existing ?? (await offerCluster(services, way.kind === 'image' ? 'the image' : path.basename(way.folder)));
   if (cluster === undefined) return undefined;
   const rules = core.apps.rulesOf(cluster.id);
-  const source = await askForSource(services, rules, way, { context: asksWhere });
+  const source = await askForSource(services, rules, way, asksWhere);
   if (source === undefined) return undefined;
   // The user may have left during the setup, and no app of a new cluster can be replaced by mistake.
   const named = await nameApp(services, cluster, rules, source, {
     ...naming,
     isFree: () => existing === undefined && !asksWhere,
   });
-  return named && { cluster, source, ...named };
+  if (named === undefined) return undefined;
+  return { request: { usesPlan: false, cluster, app: named.app, source }, setsTarget: () => named.setsTarget === true };
+}
+
+function withPlan(
+  services: Services,
+  cluster: ClusterSnapshot | undefined,
+  rules: AppRules,
+  way: FolderWay,
+  naming: Omit<Naming, 'isFree'>,
+): UserDeploy {
+  const { apps, ofRow, last, asksWhere } = naming;
+  // The plan shows the name, so it is only asked for if that could mean an app that exists.
+  const isFree = (name: string): boolean => last === undefined && !asksWhere && !apps.includes(name);
+  let named: Named | undefined;
+  return {
+    request: {
+      usesPlan: true,
+      cluster,
+      app: ofRow,
+      source: folderSource(way),
+      isFile: way.isFile,
+      asksForContext: asksWhere,
+    },
+    async nameApp(source) {
+      named = await nameApp(services, cluster, rules, source, { ...naming, isFree });
+      return named?.app;
+    },
+    // The user may have changed the name in the plan.
+    setsTarget: (app) => named !== undefined && (named.setsTarget === true || (app !== named.app && !asksWhere)),
+  };
 }
 
 interface Naming {
@@ -109,7 +128,7 @@ async function nameApp(
   rules: AppRules,
   source: DeploySource,
   { apps, ofRow, last, asksWhere, isFree }: Naming,
-): Promise<Pick<DeployPlan, 'app' | 'setsTarget'> | undefined> {
+): Promise<Named | undefined> {
   if (ofRow !== undefined) return { app: ofRow };
   const isSame = last !== undefined && last.clusterId === cluster?.id;
   if (isSame && (apps.includes(last.app) || !last.isReleased)) return { app: last.app };

@@ -1,0 +1,19 @@
+import type { AppBeforeDatabase } from '../model/database';
+import { furtherNameOf } from '../model/databaseNames';
+import type { OperationContext } from '../model/requests';
+import type { DatabaseOperations, DatabasePlan } from './databaseOperations';
+
+/** Adds these databases of `plan`. The user has agreed to the data that they inherit, and to the values that they replace. */
+export async function addWanted(
+  databases: DatabaseOperations,
+  clusterId: string,
+  plan: DatabasePlan,
+  wanted: readonly AppBeforeDatabase[],
+  context: OperationContext,
+): Promise<void> {
+  const inherit = wanted.some(({ existing }) => existing === 'kept');
+  const replace = wanted.some(({ hasOwnValue }) => hasOwnValue);
+  const names = wanted.filter((each) => each !== plan).map(({ app }) => furtherNameOf(app));
+  if (wanted.includes(plan)) await databases.add(clusterId, plan.app, context, { inherit, replace });
+  if (names.length > 0) await databases.add(clusterId, plan.app, context, { inherit, replace, names });
+}

@@ -1,0 +1,47 @@
+/** What a plan deploys, and what it has to leave for later. It does no I/O. */
+import type { AppToDeploy } from '../../ports/apps';
+import { chosenLines, type Line, type Plan } from '../plan/plan';
+import type { Deployment, PlanDecision, Proposal } from './deployment';
+
+function countsOf(plan: Plan, app: string): Record<string, number> {
+  const processes = plan.lines.flatMap((line) => (line.kind === 'process' && line.app === app ? line : []));
+  const counts = new Map<string, number>();
+  // The image of an app with only workers may name a port all the same.
+  if (app !== plan.app && !processes.some(({ type }) => type === 'web')) counts.set('web', 0);
+  for (const { type, count, isChosen } of processes) {
+    if (isChosen) counts.set(type, count);
+    else if (type !== 'web') counts.set(type, 0);
+  }
+  return Object.fromEntries(counts);
+}
+
+/** The folder's own app is last: it may need the others to start, and its release shows that the plan is complete. */
+export function sourcesOf({ plan, kind }: Pick<PlanDecision, 'plan' | 'kind'>): AppToDeploy[] {
+  const sources = chosenLines(plan, 'app').flatMap(({ app, deploys, isDone }) => {
+    if (deploys === undefined) return [];
+    if (kind === 'setUp') return { app, source: { ...deploys, counts: countsOf(plan, app) } };
+    return isDone ? { app, source: deploys } : [];
+  });
+  return sources.reverse();
+}
+
+/** Values that merely differ are no need. */
+const isNeed = (line: Line): boolean =>
+  !line.isDone && (line.kind !== 'values' || [...line.values.values()].some((value) => typeof value !== 'string'));
+
+export function findNewNeeds({ plan, edits, lastApplied }: Proposal): Deployment['newNeeds'] {
+  const lines = chosenLines(
+    plan,
+    'app',
+    'database',
+    'redis',
+    'folder',
+    'process',
+    'release',
+    'sticky',
+    'missing',
+    'values',
+  );
+  const texts = lines.filter(isNeed).map(({ text }) => text);
+  return lastApplied === undefined || texts.length === 0 ? undefined : { texts, edits };
+}

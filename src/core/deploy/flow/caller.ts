@@ -1,0 +1,84 @@
+/** What a deploy needs from whoever has started it. */
+import type { DatabasePlan } from '../../database/databaseOperations';
+import type { AppBeforeDatabase } from '../../model/database';
+import type { OperationContext } from '../../model/requests';
+import type { ClusterSnapshot } from '../../model/snapshot';
+import type { Built, DeployContext, FolderSource } from '../../ports/apps';
+import type { AddedFolder, FolderRequest } from '../../ports/folders';
+import type { Answer } from '../merge/merge';
+import type { OfferedEdits } from '../merge/text';
+import type { Plan } from '../plan/plan';
+import type { Facts } from '../plan/readFacts';
+import type { Deployed } from '../release/appDeploy';
+import type { Agreed, Deployment, Proposal } from './deployment';
+
+export interface AppInCluster {
+  readonly cluster: ClusterSnapshot;
+  readonly app: string;
+}
+
+/**
+ * In the order in which a deploy asks. The window answers with dialogs, and rejects as a cancel if the user closes one. A program answers
+ * as `programQuestions.ts` says, and rejects with `invalidInput` where only a user can decide.
+ */
+export interface DeployQuestions {
+  /** False: nobody can enter a bucket or read about new needs, so those are left for the next user. */
+  readonly hasUser: boolean;
+
+  /** The folder can't be built as it is. Resolves with what to read instead, if there is anything. */
+  chooseDockerfile(folder: string, facts: Facts): Promise<FolderSource | undefined>;
+  nameApp(source: FolderSource): Promise<string>;
+  /** The app's service has gone, and one with another build has come. */
+  isRenamed(app: string, service: string): Promise<boolean>;
+  /** For a running app without a plan, whose Compose file deploys more than its Dockerfile. */
+  followsCompose(plan: Plan): Promise<boolean>;
+  /** A Dockerfile that is not chosen in the result is to be written, but not deployed yet. */
+  confirmPlan(
+    proposal: Proposal,
+    options: { readonly cluster: ClusterSnapshot | undefined; readonly canRename: boolean },
+  ): Promise<Agreed>;
+  createCluster(plan: Plan): Promise<ClusterSnapshot>;
+  /** Resolves when the nodes are large enough for a database. */
+  resizeForDatabase(where: AppInCluster): Promise<void>;
+  confirmEdits(app: string, edits: OfferedEdits): Promise<Answer>;
+  /** False leaves it to the build, which warns of the change, or refuses one that the request has not named. */
+  acceptsOtherBuild(app: string, change: { readonly from: string; readonly to: string }): Promise<boolean>;
+  /** Adds the port and the build context that the Dockerfile leaves open. `again` names the remembered answers that do not count. */
+  completeSource(
+    cluster: ClusterSnapshot,
+    source: FolderSource,
+    again: { readonly port?: boolean; readonly context?: boolean },
+  ): Promise<FolderSource>;
+
+  /** What the build and the release of one app may ask. */
+  duringRollout(where: AppInCluster): Pick<DeployContext, 'askForLogin' | 'offerBuildValues' | 'mayErase'>;
+  /** They may have the data of an earlier app, or replace a value of the user's. */
+  confirmDatabases(where: AppInCluster, plan: DatabasePlan, wanted: readonly AppBeforeDatabase[]): Promise<void>;
+  confirmKeptRedis(where: AppInCluster): Promise<void>;
+  chooseStorage(where: AppInCluster): Promise<FolderRequest['storage']>;
+  confirmExistingFiles(where: AppInCluster, location: string): Promise<void>;
+  /** Resolves with the apps whose tables now follow the schema of their new image. */
+  applySchemas(deployment: Deployment, images: readonly Built[]): Promise<readonly string[]>;
+}
+
+export interface DeployDisplay {
+  /** Runs one step of the deploy, with a progress of its own. */
+  step<T>(title: string, work: (context: OperationContext) => Promise<T>): Promise<T>;
+  /** Runs all that follows the decisions, with its progress and its output. */
+  rollout(deployment: Deployment, work: (context: DeployContext) => Promise<Deployed[]>): Promise<Deployed[]>;
+  wroteDockerfile?(folder: string): Promise<void>;
+  addedFolder?(request: Omit<FolderRequest, 'inherit'>, added: AddedFolder): void;
+}
+
+/** What the caller stores between deploys. */
+export interface Workspace {
+  get(key: string): unknown;
+  update(key: string, value: unknown): PromiseLike<unknown>;
+}
+
+export interface DeployCaller {
+  readonly questions: DeployQuestions;
+  readonly display: DeployDisplay;
+  /** Absent: only the cluster remembers. */
+  readonly workspace?: Workspace | undefined;
+}

@@ -1,0 +1,46 @@
+/** Asks for what a Dockerfile leaves open: its port, and the folder that is sent. */
+import type { ClusterSnapshot } from '../../model/snapshot';
+import type { DeploySource } from '../../ports/apps';
+import type { Deployment, DeployRequest, Retry } from './deployment';
+import type { Flow } from './flow';
+
+/** For a source that a plan has made. Its Compose file may have named the port. */
+export async function completeIfOpen(
+  { questions }: Flow,
+  cluster: ClusterSnapshot,
+  source: DeploySource,
+  asksForContext = false,
+): Promise<DeploySource> {
+  const isOpen = source.kind === 'docker' && source.port === undefined && source.counts?.['web'] !== 0;
+  return isOpen ? await questions.completeSource(cluster, source, { context: asksForContext }) : source;
+}
+
+async function completeForRetry(
+  { questions }: Flow,
+  { cluster, usesPlan }: Deployment['request'],
+  before: DeploySource,
+  { counts, asksForPort = false }: Retry,
+): Promise<DeploySource> {
+  if (before.kind === 'git') return before;
+  const source = counts === undefined ? before : { ...before, counts };
+  if (source.kind === 'image') return source;
+  // Any other port was read from the Dockerfile, which may have been corrected since.
+  const isFromPlan = usesPlan || (source.stage !== undefined && source.port !== undefined);
+  return isFromPlan && !asksForPort ? source : await questions.completeSource(cluster, source, { port: asksForPort });
+}
+
+export async function completeSources(flow: Flow, deployment: Deployment, given: DeployRequest): Promise<Deployment> {
+  const { request, setUp } = deployment;
+  // `createApps` has just asked.
+  const asksForContext = given.usesPlan && given.asksForContext === true && setUp === undefined;
+  const apps = [];
+  for (const each of deployment.apps) {
+    let { source } = each;
+    if (request.usesPlan) source = await completeIfOpen(flow, request.cluster, source, asksForContext);
+    if (each.app === given.retry?.app) source = await completeForRetry(flow, request, source, given.retry);
+    apps.push({ ...each, source });
+  }
+  // Without a plan, only the request remembers the answers for the next try.
+  const repeated = request.usesPlan ? request : { ...request, source: apps[0]?.source ?? request.source };
+  return { ...deployment, request: repeated, apps };
+}

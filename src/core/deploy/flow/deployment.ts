@@ -1,0 +1,99 @@
+/** What a deploy is asked to do, and what it decides on the way. */
+import type { App } from '../../model/apps';
+import type { KeptPlan } from '../../model/keptPlan';
+import type { ClusterSnapshot } from '../../model/snapshot';
+import type { AppToDeploy, DeploySource, FolderSource } from '../../ports/apps';
+import type { Edits, Plan, Situation } from '../plan/plan';
+import type { Facts } from '../plan/readFacts';
+
+/** What another try does differently for the app that has failed. */
+export interface Retry {
+  readonly app: string;
+  readonly asksForPort?: boolean | undefined;
+  readonly counts?: App['structure'] | undefined;
+}
+
+/** One app, from exactly this source. */
+export interface SourceRequest {
+  readonly usesPlan: false;
+  readonly cluster: ClusterSnapshot;
+  readonly app: string;
+  readonly source: DeploySource;
+  readonly retry?: Retry;
+}
+
+/** The apps that the plan of a folder has. */
+export interface FolderRequest {
+  readonly usesPlan: true;
+  /** Absent: it is created once the plan is agreed. */
+  readonly cluster: ClusterSnapshot | undefined;
+  /** The folder's own app. Absent: it is asked for, and can still be changed in the plan. */
+  readonly app: string | undefined;
+  readonly source: FolderSource;
+  /** The user has pointed at the Dockerfile itself. */
+  readonly isFile?: boolean | undefined;
+  /** The remembered build context does not count. */
+  readonly asksForContext?: boolean;
+  /** The plan of a try that has failed. It is not shown again, unless it has grown. */
+  readonly agreed?: Agreed | undefined;
+  /** Shows the plan with these choices, even if the app has a release. */
+  readonly showsPlanWith?: Edits;
+  readonly retry?: Retry;
+}
+
+export type DeployRequest = SourceRequest | FolderRequest;
+
+export interface Folder {
+  /** Its own app. */
+  readonly app: string;
+  readonly source: FolderSource;
+  readonly facts: Facts;
+}
+
+/** A plan, and the user's changes that it was made with. */
+export interface Agreed {
+  readonly plan: Plan;
+  readonly edits: Edits;
+}
+
+/** The plan of a folder with the choices that are remembered, and what it was made from. */
+export interface Proposal extends Folder, Agreed {
+  readonly situation: Situation;
+  readonly lastApplied: KeptPlan | undefined;
+  /** The app belongs to the plan of another app. */
+  readonly isPart: boolean;
+}
+
+/** `setUp`: the apps get all that the plan has chosen. `update`: those that run get new code, and the edits of their files. */
+export interface PlanDecision extends Proposal {
+  readonly kind: 'setUp' | 'update';
+}
+
+/** A running app is built from one Dockerfile, without the rest of the plan. */
+export interface DockerfileDecision extends Proposal {
+  readonly kind: 'dockerfileAlone';
+  readonly cluster: ClusterSnapshot;
+}
+
+/** What the next deploy is compared with. */
+export interface PlanRecord {
+  readonly plan: KeptPlan;
+  /** Hashes of the notices about values that this workspace has shown. */
+  readonly shownHere: readonly string[];
+}
+
+/** What is built and released. */
+export interface Deployment {
+  /** Repeats this deploy with the same answers, from what the folder has by then. */
+  readonly request: DeployRequest & { readonly cluster: ClusterSnapshot; readonly app: string };
+  /** In the order of their releases. */
+  readonly apps: readonly AppToDeploy[];
+  /** The plan whose stores are added when the builds have passed. */
+  readonly setUp?: Agreed | undefined;
+  /** It is kept when the builds have passed. */
+  readonly record?: PlanRecord | undefined;
+  /** What differs from the files, and stays so. */
+  readonly notices: readonly string[];
+  /** What running apps have begun to need. A request gets them with these edits as its `showsPlanWith`. */
+  readonly newNeeds?: { readonly texts: readonly string[]; readonly edits: Edits } | undefined;
+}

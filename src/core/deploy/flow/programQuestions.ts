@@ -1,0 +1,84 @@
+/** How a program or a coding agent answers: with what its arguments say, with what changes least, or with a refusal. */
+import type { DatabaseOperations } from '../../database/databaseOperations';
+import { invalidInput } from '../../model/errors';
+import { describeExistingFiles } from '../../model/folders';
+import { joinNames } from '../../model/format';
+import { isBilled } from '../../model/providers';
+import type { ClusterSnapshot } from '../../model/snapshot';
+import { chosenLines, type Plan } from '../plan/plan';
+import type { AppInCluster, DeployDisplay, DeployQuestions } from './caller';
+
+const IN_WINDOW = 'or run Deploy This Folder in the window';
+
+const refusal = (message: string): Promise<never> => Promise.reject(invalidInput(message));
+
+const refuseKeptData = ({ cluster, app }: AppInCluster): Promise<never> =>
+  refusal(`${cluster.name} has kept the data of an earlier app named ${app}. Choose another name, ${IN_WINDOW}.`);
+
+function refuseIncomplete(plan: Plan): void {
+  if (plan.refusals.length > 0)
+    throw invalidInput(
+      `Nothing was created. ${plan.refusals.map(({ text }) => text).join(' ')} Correct that, ${IN_WINDOW}.`,
+    );
+  const missing = chosenLines(plan, 'missing').map(({ app, name }) => (app === plan.app ? name : `${name} of ${app}`));
+  if (missing.length > 0)
+    throw invalidInput(
+      `Nothing was created, because these required values are missing: ${joinNames(missing, Infinity)}. Create the app and set them, ${IN_WINDOW}.`,
+    );
+}
+
+export function programQuestions(databases: DatabaseOperations, display: Pick<DeployDisplay, 'step'>): DeployQuestions {
+  /** A user would be asked about these later. A program is refused before anything is created. */
+  async function refuseStores(cluster: ClusterSnapshot, plan: Plan): Promise<void> {
+    for (const { app } of chosenLines(plan, 'redis'))
+      if (cluster.redis?.some((each) => each.app === app && each.state === 'kept') === true)
+        await refuseKeptData({ cluster, app });
+    for (const { app, names } of chosenLines(plan, 'database')) {
+      const found = await display.step(`Checking ${cluster.name}`, ({ signal }) =>
+        databases.plan(cluster.id, app, signal, names.length === 0 ? undefined : names),
+      );
+      if ([found, ...found.further].some(({ existing }) => existing === 'kept')) await refuseKeptData({ cluster, app });
+      if (found.setup?.hasSmallNodes === true && isBilled(cluster))
+        throw invalidInput(
+          `The nodes of ${cluster.name} are too small for a database. Run Resize Nodes, ${IN_WINDOW}.`,
+        );
+    }
+  }
+
+  return {
+    hasUser: false,
+    chooseDockerfile: () => Promise.resolve(undefined),
+    nameApp: () => refusal('Pass "app".'),
+    isRenamed: () => Promise.resolve(false),
+    followsCompose: () => Promise.resolve(true),
+    async confirmPlan({ plan, edits }, { cluster }) {
+      refuseIncomplete(plan);
+      if (cluster !== undefined) await refuseStores(cluster, plan);
+      // A folder that only lacks its bucket is not remembered as declined.
+      const lines = plan.lines.filter(({ kind, isChosen }) => isChosen || kind !== 'folder');
+      return { plan: { ...plan, lines }, edits };
+    },
+    createCluster: () => refusal('Pass "cluster".'),
+    resizeForDatabase: () => Promise.resolve(),
+    confirmEdits: (_app, { lostBuilds }) =>
+      lostBuilds.length === 0
+        ? Promise.resolve('postponed')
+        : refusal(
+            `Nothing was deployed. ${lostBuilds.join(' ')} Bring that back, ${IN_WINDOW} to choose what is built from now on.`,
+          ),
+    acceptsOtherBuild: () => Promise.resolve(false),
+    completeSource: (_cluster, source) => Promise.resolve(source),
+    duringRollout: () => ({}),
+    async confirmDatabases(where, _plan, wanted) {
+      if (wanted.some(({ existing }) => existing === 'kept')) await refuseKeptData(where);
+      if (wanted.some(({ hasOwnValue }) => hasOwnValue))
+        throw invalidInput(`${where.app} has a database URL of its own. Remove that value, ${IN_WINDOW}.`);
+    },
+    confirmKeptRedis: refuseKeptData,
+    // Its plan has a shared folder only on this computer.
+    chooseStorage: () => Promise.resolve({ kind: 'volume' }),
+    confirmExistingFiles: ({ app }, location) =>
+      refusal(`${describeExistingFiles(location, app)} To use it, run Add Shared Folder first.`),
+    applySchemas: () => Promise.resolve([]),
+  };
+}

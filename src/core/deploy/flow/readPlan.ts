@@ -1,0 +1,99 @@
+/** Reads a folder and its apps, and makes their plan with the choices that are remembered. It changes nothing. */
+import type { KeptPlan } from '../../model/keptPlan';
+import { isOnComputer } from '../../model/providers';
+import type { ClusterSnapshot } from '../../model/snapshot';
+import type { FolderSource } from '../../ports/apps';
+import { findRenames } from '../merge/renames';
+import { makePlan } from '../plan/makePlan';
+import type { Edits, Line, Plan, Situation } from '../plan/plan';
+import { folderSource } from '../source/origin';
+import type { Folder, FolderRequest, Proposal } from './deployment';
+import type { Flow } from './flow';
+import { recallPlan } from './keptPlans';
+
+async function readFiles({ display, plans, questions }: Flow, given: FolderSource): Promise<Omit<Folder, 'app'>> {
+  for (let source = given; ;) {
+    const { folder, dockerfile } = source;
+    const facts = await display.step('Reading the folder', () => plans.readFolder(folder, dockerfile));
+    const { build } = facts.parts[0];
+    const other = build?.problem === undefined ? undefined : await questions.chooseDockerfile(build.folder, facts);
+    if (other === undefined) return { source, facts };
+    source = other;
+  }
+}
+
+/** Whoever points at a repository means the folder and the Dockerfile in it from which the app was deployed. */
+async function findSource(
+  { display, plans }: Flow,
+  { cluster, source, isFile }: FolderRequest,
+  app: string,
+): Promise<FolderSource> {
+  if (cluster === undefined || isFile === true) return source;
+  return folderSource(
+    await display.step(`Reading the plan of ${app}`, (context) =>
+      plans.findPlannedWay(cluster.id, app, source, context),
+    ),
+  );
+}
+
+export async function readFolder(flow: Flow, request: FolderRequest): Promise<Folder> {
+  if (request.app !== undefined)
+    return { app: request.app, ...(await readFiles(flow, await findSource(flow, request, request.app))) };
+  // A folder that can't be deployed is refused before its app gets a name.
+  const given = await readFiles(flow, request.source);
+  const app = await flow.questions.nameApp(given.source);
+  const meant = await findSource(flow, { ...request, source: given.source }, app);
+  const isSame = meant.folder === given.source.folder && meant.dockerfile === given.source.dockerfile;
+  return { app, ...(isSame ? given : await readFiles(flow, meant)) };
+}
+
+/** A plan of version 0.4.0 has no parts. */
+function keptIdsOf(lastApplied: KeptPlan | undefined): string[] {
+  const { parts = {}, choices = {} } = lastApplied ?? {};
+  return Object.keys('/app' in parts ? parts : choices);
+}
+
+/** What the user has left out stays out, and so does what a released app has lost since. */
+function recallEdits({ lines, isReleased }: Plan, lastApplied: KeptPlan | undefined): Edits {
+  const unfinished = lines.flatMap((line) => (line.kind === 'app' && line.exists && !line.isDone ? line.app : []));
+  const staysOut = ({ id, isDone, kind, app }: Line): boolean => {
+    const wasChosen = lastApplied?.choices[id];
+    if (isDone || kind === 'dockerfile' || wasChosen === undefined) return false;
+    return !wasChosen || (isReleased && !unfinished.includes(app));
+  };
+  return new Map(lines.filter(staysOut).map(({ id }) => [id, { isChosen: false }]));
+}
+
+/** What the cluster has of the folder. */
+async function readSituation(
+  flow: Flow,
+  cluster: ClusterSnapshot,
+  { app, facts }: Folder,
+  lastApplied: KeptPlan | undefined,
+): Promise<Situation> {
+  const { display, plans, questions } = flow;
+  const apps = await display.step(`Reading the apps of ${cluster.name}`, ({ signal }) =>
+    plans.readApps(cluster.id, app, signal),
+  );
+  const { renamed, doubtful } = findRenames(facts, lastApplied, apps);
+  const isRenamed = doubtful !== undefined && (await questions.isRenamed(doubtful.app, doubtful.service));
+  return {
+    app,
+    ...apps,
+    renamed: isRenamed ? doubtful.renamed : renamed,
+    keptIds: apps.existing.get(app)?.isReleased === true ? keptIdsOf(lastApplied) : [],
+    lacksBucket: !questions.hasUser && !isOnComputer(cluster),
+  };
+}
+
+export async function readPlan(flow: Flow, cluster: ClusterSnapshot | undefined, folder: Folder): Promise<Proposal> {
+  const { app, source, facts } = folder;
+  const kept = cluster && (await recallPlan(flow, cluster.id, app));
+  const isPart = kept !== undefined && kept.app !== app;
+  const lastApplied = isPart ? undefined : kept;
+  const situation: Situation = cluster
+    ? await readSituation(flow, cluster, folder, lastApplied)
+    : { app, existing: new Map(), renamed: {} };
+  const edits = recallEdits(makePlan(facts, situation), lastApplied);
+  return { app, source, facts, situation, lastApplied, isPart, edits, plan: makePlan(facts, { ...situation, edits }) };
+}

@@ -1,0 +1,60 @@
+import { ClusterError } from '../../model/errors';
+import type { OperatorParts } from '../../operations/operatorParts';
+import type { DeployContext } from '../../ports/apps';
+import { Rollout } from '../release/rollout';
+import type { DeployQuestions } from './caller';
+import type { Deployment } from './deployment';
+
+interface Running {
+  readonly clusterId: string;
+  readonly apps: readonly string[];
+  rollout?: Rollout;
+}
+
+/** The deploys of this window. Each app has one at a time, which runs beside other operations on its cluster. */
+export class RunningDeploys {
+  readonly #running = new Set<Running>();
+
+  constructor(private readonly parts: OperatorParts) {}
+
+  /** The apps that are not released yet. A new app may not exist in the cluster yet. */
+  building(clusterId: string): string[] {
+    return this.#on(clusterId).flatMap(({ apps, rollout }) => (rollout?.isReleased === true ? [] : apps));
+  }
+
+  /** @throws ClusterError locked */
+  async run<T>(
+    { request: { cluster }, apps }: Deployment,
+    questions: DeployQuestions,
+    context: DeployContext,
+    work: (rollout: Rollout) => Promise<T>,
+  ): Promise<T> {
+    const { parts } = this;
+    const running: Running = { clusterId: cluster.id, apps: apps.map(({ app }) => app) };
+    const busy = running.apps.find((app) => this.#on(cluster.id).some((other) => other.apps.includes(app)));
+    if (busy !== undefined)
+      throw new ClusterError(`${busy} is already being deployed. Wait until that deploy has ended, or cancel it.`, {
+        code: 'locked',
+      });
+    this.#running.add(running);
+    try {
+      parts.changed();
+      return await parts.operations.beside(cluster.id, context.signal, async (signal) => {
+        const run = await parts.runner.open(cluster.id, signal);
+        const questionsOf = (app: string) => questions.duringRollout({ cluster, app });
+        const rollout = await Rollout.begin({ parts, run, apps, context, questionsOf });
+        running.rollout = rollout;
+        return await work(rollout).catch(async (error: unknown) => {
+          throw await rollout.explain(error);
+        });
+      });
+    } finally {
+      this.#running.delete(running);
+      parts.changed();
+    }
+  }
+
+  #on(clusterId: string): Running[] {
+    return [...this.#running].filter((each) => each.clusterId === clusterId);
+  }
+}

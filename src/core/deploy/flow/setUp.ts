@@ -1,0 +1,115 @@
+/** Gives the apps of a plan what it lists. Each step skips what exists, so a plan can be applied again after a failure. */
+import { addWanted } from '../../database/addWanted';
+import type { MayErase } from '../../model/diskLoss';
+import type { ClusterSnapshot } from '../../model/snapshot';
+import type { AppChanges } from '../../ports/apps';
+import { chosenLines, type Line } from '../plan/plan';
+import type { Rollout } from '../release/rollout';
+import { sourcesOf } from './appsOfPlan';
+import type { AppInCluster } from './caller';
+import { completeIfOpen } from './completeSources';
+import type { Deployment, FolderRequest, PlanDecision } from './deployment';
+import type { Flow } from './flow';
+
+/**
+ * The part before the builds, which changes no running app. If the rest is cancelled, no private app is public, and no database is without
+ * the keys of its app. Resolves with what each app lacked, unless the deploy sets nothing up.
+ */
+export async function createApps(
+  flow: Flow,
+  request: FolderRequest,
+  cluster: ClusterSnapshot,
+  decision: PlanDecision,
+): Promise<ReadonlyMap<string, AppChanges> | undefined> {
+  if (decision.kind !== 'setUp') return undefined;
+  const { display, questions, apps, plans } = flow;
+  const { plan, edits } = decision;
+  // These questions come before anything is created. Their answers are remembered.
+  for (const { source } of sourcesOf(decision)) await completeIfOpen(flow, cluster, source, request.asksForContext);
+  for (const { app, exists } of chosenLines(plan, 'app'))
+    if (!exists) await display.step(`Creating ${app}`, (context) => apps.create(cluster.id, app, context));
+  const lacking = await display.step(`Configuring ${plan.app}`, (context) =>
+    plans.configure(cluster.id, plan, edits, context, true),
+  );
+  // The build may need the memory of the larger nodes too.
+  const database = chosenLines(plan, 'database').find(({ isDone }) => !isDone);
+  if (database !== undefined) await questions.resizeForDatabase({ cluster, app: database.app });
+  return lacking;
+}
+
+/** A store that is added to a running app makes a release of its own. */
+interface Owner extends AppInCluster {
+  readonly mayErase: MayErase;
+}
+
+/** The part after the builds. It asks only about data that exists, and about a bucket. */
+export async function addStores(
+  flow: Flow,
+  { request, setUp }: Deployment,
+  { mayErase, report }: Rollout,
+): Promise<void> {
+  if (request.usesPlan) report('Preparing the release');
+  if (setUp === undefined) return;
+  const { cluster } = request;
+  const { plan, edits } = setUp;
+  for (const line of chosenLines(plan, 'database', 'redis', 'folder')) {
+    const owner = { cluster, app: line.app, mayErase };
+    if (line.kind === 'database') await addDatabases(flow, owner, line);
+    if (line.kind === 'redis' && !line.isDone) await addRedis(flow, owner);
+    if (line.kind === 'folder' && !line.isDone) await addFolder(flow, owner, line.path);
+  }
+  await flow.display.step(`Configuring ${plan.app}`, (context) =>
+    flow.plans.configure(cluster.id, plan, edits, context),
+  );
+}
+
+async function addDatabases(
+  { display, questions, databases, ask }: Flow,
+  owner: Owner,
+  { names, hasVector }: Line & { kind: 'database' },
+): Promise<void> {
+  const { cluster, app, mayErase } = owner;
+  const plan = await display.step(`Checking ${cluster.name}`, ({ signal }) =>
+    databases.plan(cluster.id, app, signal, names.length === 0 ? undefined : names),
+  );
+  const further = plan.further.filter(({ hasOwnValue }) => !hasOwnValue);
+  const wanted = [plan, ...further].filter(({ existing }) => existing !== 'attached');
+  if (wanted.length > 0) {
+    await questions.confirmDatabases(owner, plan, wanted);
+    await display.step(`Adding a database to ${app}`, (context) =>
+      addWanted(databases, cluster.id, plan, wanted, { ...context, mayErase }),
+    );
+  }
+  if (hasVector)
+    await display.step(`Turning on pgvector for ${app}`, (context) =>
+      ask(cluster.id, 'databases', 'enableVector', { app }, context),
+    );
+}
+
+async function addRedis({ display, questions, redis }: Flow, owner: Owner): Promise<void> {
+  const { cluster, app, mayErase } = owner;
+  const { existing, hasOwnValue } = await display.step(`Checking ${cluster.name}`, ({ signal }) =>
+    redis.plan(cluster.id, app, signal),
+  );
+  const inherit = existing === 'kept';
+  if (inherit) await questions.confirmKeptRedis(owner);
+  // The line says that it takes the place of the user's own value, and only the user can have chosen it then.
+  await display.step(`Adding Redis to ${app}`, (context) =>
+    redis.add(cluster.id, app, { ...context, mayErase }, { inherit, replace: hasOwnValue }),
+  );
+}
+
+async function addFolder({ display, questions, apps }: Flow, owner: Owner, path: string): Promise<void> {
+  const { cluster, app, mayErase } = owner;
+  const request = { app, path, storage: await questions.chooseStorage(owner) };
+  const add = (inherit: boolean) =>
+    display.step(`Adding a shared folder to ${app}`, (context) =>
+      apps.folders.add(cluster.id, { ...request, inherit }, { ...context, mayErase }),
+    );
+  let added = await add(false);
+  if (added.existing !== undefined) {
+    await questions.confirmExistingFiles(owner, added.existing);
+    added = await add(true);
+  }
+  display.addedFolder?.(request, added);
+}

@@ -1,0 +1,132 @@
+/** The part of a deploy that the nodes do: first all builds, and then all releases, each with its new values. */
+import type { MayErase } from '../../model/diskLoss';
+import { failedInReleaseCommand, type ReleaseOptions } from '../../model/releaseCommands';
+import { guardData } from '../../operations/dataGuard';
+import type { OperatorParts } from '../../operations/operatorParts';
+import type { AppToDeploy, Built, Deploy, DeployContext, JointDeploy, Released } from '../../ports/apps';
+import type { PlatformRun } from '../../ports/platform';
+import { beginDeploy, type AppDeploy, type Deployed } from './appDeploy';
+import { withOutcome, type Progress } from './outcome';
+import { shareProgress } from './shareProgress';
+
+interface RolloutOptions {
+  readonly parts: OperatorParts;
+  readonly run: PlatformRun;
+  readonly apps: readonly AppToDeploy[];
+  readonly context: DeployContext;
+  readonly questionsOf: (app: string) => Partial<DeployContext>;
+}
+
+/** Resolves with whether the app has got new values. */
+async function applyChanges(run: PlatformRun, { app, changes }: Deploy): Promise<boolean> {
+  if (changes === undefined) return false;
+  const { values, settings } = changes;
+  const request = { title: `Configure ${app}`, signal: run.signal };
+  if (Object.keys(settings).length > 0) await run.platform.appSettings?.set(app, settings)(run, request);
+  const config = await run.platform.apps.readConfig(run, app);
+  if (Object.entries(values).every(([name, value]) => config[name] === value)) return false;
+  const set = (options?: ReleaseOptions) => run.platform.apps.setConfig(app, values, options)(run, request);
+  // The old code's release command must not block the deploy that follows, which runs its own.
+  await set().catch(async (error: unknown) => {
+    if (!failedInReleaseCommand(error)) throw error;
+    await set({ skipReleaseCommand: true });
+  });
+  return true;
+}
+
+export class Rollout {
+  readonly #deploys = new Map<string, AppDeploy>();
+  readonly #progress: Progress;
+  /** Undefined: Deis V1 and old agents can only build and release in one step. */
+  #joint: JointDeploy | undefined;
+
+  private constructor(private readonly options: RolloutOptions) {
+    this.#progress = { apps: options.apps.map(({ app }) => app), released: [] };
+  }
+
+  /** Refuses what can't be deployed, before anything is sent. */
+  static async begin(options: RolloutOptions): Promise<Rollout> {
+    const { run, apps } = options;
+    const rollout = new Rollout(options);
+    rollout.#joint = await run.platform.deployer.beginJointly?.(run, rollout.#progress.apps);
+    for (const app of apps) await rollout.#beginApp(app);
+    return rollout;
+  }
+
+  get isReleased(): boolean {
+    return this.#progress.released.length === this.#progress.apps.length;
+  }
+
+  readonly report = (step: string): void => this.options.context.report(step);
+
+  /** For each change of this deploy that replaces processes. */
+  readonly mayErase: MayErase = async (loss) => (await this.#deploys.get(loss.app)?.mayErase(loss)) === true;
+
+  /** Resolves with no images if the cluster can't build ahead. `release` builds them then. */
+  async build(): Promise<Built[]> {
+    const joint = this.#joint;
+    if (joint === undefined) return [];
+    const images = [];
+    for (const [app, { deploy }] of this.#deploys) {
+      this.#progress.current = app;
+      images.push(await joint.build(deploy));
+    }
+    this.#progress.current = undefined;
+    return images;
+  }
+
+  /** Asks first if that would erase data on the disks of the running processes. */
+  async release({ withoutReleaseCommand }: { readonly withoutReleaseCommand: readonly string[] }): Promise<Released[]> {
+    const { run } = this.options;
+    const progress = this.#progress;
+    for (const app of progress.apps) await guardData(run, app, this, { kind: 'deploy' });
+    if (this.#joint === undefined) return await this.#deployInTurn();
+    const onApp = (app: string): void => {
+      progress.current = app;
+      progress.released = progress.apps.slice(0, progress.apps.indexOf(app));
+    };
+    const releases = await this.#joint.release(onApp, withoutReleaseCommand);
+    progress.released = progress.apps;
+    return releases;
+  }
+
+  /** Waits for the first answer of each app, and for what the nodes see it do wrong. */
+  async look(releases: readonly Released[]): Promise<Deployed[]> {
+    const deployed = [];
+    for (const [index, { finish }] of [...this.#deploys.values()].entries())
+      deployed.push(await finish(releases[index] ?? {}));
+    return deployed;
+  }
+
+  /** Adds the cause, the app that has failed, and which apps run the new code. */
+  async explain(error: unknown): Promise<unknown> {
+    if (this.isReleased) return error;
+    const failed = this.#deploys.get(this.#progress.current ?? '');
+    const explained = await failed?.explain(error).catch((thrown: unknown) => thrown);
+    return withOutcome(explained ?? error, this.#progress);
+  }
+
+  async #beginApp(wanted: AppToDeploy): Promise<void> {
+    const { parts, run, context, questionsOf } = this.options;
+    const report = shareProgress(context.report, wanted.app, this.#progress.apps);
+    this.#deploys.set(
+      wanted.app,
+      await beginDeploy(parts, run, wanted, { ...context, ...questionsOf(wanted.app), report }),
+    );
+  }
+
+  /** The new values come first, because a build may need them. */
+  async #deployInTurn(): Promise<Released[]> {
+    const { run } = this.options;
+    const progress = this.#progress;
+    const releases = [];
+    for (const [app, { deploy }] of this.#deploys) {
+      progress.current = app;
+      progress.configured = (await applyChanges(run, deploy)) ? app : undefined;
+      releases.push(await run.platform.deployer.deploy(run, deploy));
+      progress.released = [...progress.released, app];
+      progress.configured = undefined;
+    }
+    return releases;
+  }
+}

@@ -1,0 +1,125 @@
+/** Runs a deploy for a user. The buttons of its last notification start another one. */
+import type { Deployed } from '../../core/deploy/deployOperations';
+import type { DeployDisplay } from '../../core/deploy/flow/caller';
+import type { Deployment } from '../../core/deploy/flow/deployment';
+import type { FolderFailure } from '../../core/deploy/release/outcome';
+import { ClusterError, isCancelled, notFound } from '../../core/model/errors';
+import { isSimulated } from '../../core/model/providers';
+import type { Operator } from '../../core/operator';
+import type { Services } from '../calls/services';
+import { reportFindings } from '../checks/showWarning';
+import { showInfo, showWarning } from '../dialogs';
+import { warnAboutFolder } from '../folders/addFolder';
+import { saveEditors } from '../localFiles';
+import { withProgress } from '../progress';
+import { reportError } from '../reportError';
+import { appTarget, type Target } from '../target';
+import { showNotices } from './askAboutEdits';
+import type { UserDeploy } from './askForRequest';
+import { isSample, requireTrust } from './deployArguments';
+import { deployOutput } from './deployOutput';
+import { offerAsTarget, rememberingTarget } from './deployTarget';
+import { showDockerfile } from './offerDockerfile';
+import { offerFix } from './offerFix';
+import { reportFailure, reportResult, type Again } from './reportDeploy';
+import { showRollout } from './showRollout';
+import { userQuestions } from './userQuestions';
+
+/** `onTarget` gets the app as soon as that is decided, for the buttons of an error message. */
+export async function deployForUser(
+  services: Services,
+  started: UserDeploy,
+  onTarget?: (target: Target) => void,
+): Promise<void> {
+  const core = await services.operator.get();
+  let decided: Deployment | undefined;
+  const display: DeployDisplay = {
+    step: withProgress,
+    wroteDockerfile: showDockerfile,
+    addedFolder: warnAboutFolder,
+    rollout(deployment, work) {
+      decided = deployment;
+      const { request, notices } = deployment;
+      onTarget?.(appTarget(request.cluster, { name: request.app }));
+      if (notices.length > 0) void showNotices(services, request.app, notices);
+      const setsTarget = started.setsTarget?.(request.app) === true;
+      return rememberingTarget(services, request, setsTarget, () => showRollout(services, deployment, work));
+    },
+  };
+  const caller = {
+    display,
+    questions: userQuestions(services, core, started),
+    workspace: services.context.workspaceState,
+  };
+  try {
+    const results = await core.deploys.run(started.request, caller);
+    if (decided !== undefined) showResults(services, core, decided, results);
+  } catch (error) {
+    if (decided === undefined || !showFailure(services, decided, error)) throw error;
+  } finally {
+    // The deploy may have failed for the lack of them.
+    if (decided !== undefined) void mentionNewNeeds(services, decided);
+  }
+}
+
+const attemptOf = (services: Services, { request, apps }: Deployment, app = request.app) => ({
+  source: apps.find((each) => each.app === app)?.source ?? request.source,
+  target: appTarget(request.cluster, { name: app }),
+  showOutput: () => deployOutput(services).show(),
+  deployAgain: (how: Again, cluster = request.cluster) => deployAgain(services, { ...request, cluster }, app, how),
+});
+
+/** It awaits no notification, because one may stay open for hours. */
+function showResults(services: Services, core: Operator, deployment: Deployment, results: readonly Deployed[]): void {
+  const { request } = deployment;
+  const { cluster } = request;
+  for (const result of results) {
+    const { app, isAnswering } = result;
+    const deployed = reportFindings({ core, cluster, app }, result, services.log);
+    if (isAnswering && !isSample(services, request.source) && !isSimulated(cluster)) core.lessons.reach('own');
+    const attempt = attemptOf(services, deployment, app);
+    if (offerFix(services, deployed, attempt)) continue;
+    if (app === request.app) void reportResult(services, deployed, attempt);
+    else if (deployed.warnings !== undefined) void showWarning(`${app}: ${deployed.warnings.join(' ')}`, 'OK');
+  }
+  void offerAsTarget(services, request);
+}
+
+/** False: the error needs no more than that of any other command. */
+function showFailure(services: Services, deployment: Deployment, error: unknown): boolean {
+  const { failedApp, outcome }: FolderFailure = typeof error === 'object' ? { ...error } : {};
+  const attempt = attemptOf(services, deployment, failedApp);
+  if (isCancelled(error) && outcome !== undefined) void showWarning(`The deploy was cancelled. ${outcome}`, 'OK');
+  if (offerFix(services, error, attempt)) return true;
+  if (!ClusterError.is(error)) return false;
+  if (error.code !== 'buildFailed' && !('windowsScripts' in error) && !('nextStep' in error)) return false;
+  reportFailure(services, error, attempt).catch((next: unknown) => reportError(next, services.log));
+  return true;
+}
+
+async function mentionNewNeeds(services: Services, { request, newNeeds }: Deployment): Promise<void> {
+  if (newNeeds === undefined || !request.usesPlan) return;
+  const message = `${request.app} seems to need something new. ${newNeeds.texts.join('. ')}.`;
+  if ((await showInfo(message, 'Show Plan…')) !== undefined)
+    await deployAgain(services, { ...request, showsPlanWith: newNeeds.edits }, request.app, {});
+}
+
+/** Repeats a deploy with the same answers. `app` is the one that has failed. */
+export async function deployAgain(
+  services: Services,
+  before: Deployment['request'],
+  app: string,
+  { windowsScripts, asksForSchema, ...retry }: Again,
+): Promise<void> {
+  try {
+    const { source } = before;
+    if (source.kind === 'git') requireTrust();
+    if (source.kind !== 'image') await saveEditors(source.folder);
+    if (windowsScripts !== undefined) await (await services.operator.get()).deploys.convertLineEnds(windowsScripts);
+    const cluster = services.operator.find(before.cluster.id);
+    if (cluster === undefined) throw notFound('The cluster no longer exists.');
+    await deployForUser(services, { request: { ...before, cluster, retry: { app, ...retry } }, asksForSchema });
+  } catch (error) {
+    void reportError(error, services.log, appTarget(before.cluster, { name: app }));
+  }
+}

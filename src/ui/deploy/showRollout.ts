@@ -1,0 +1,63 @@
+/** Shows the progress and the output of a deploy's builds and releases. */
+import * as vscode from 'vscode';
+import { describeBadAnswer, describeRotation } from '../../core/deploy/release/deployNotes';
+import type { Deployed } from '../../core/deploy/deployOperations';
+import type { Deployment } from '../../core/deploy/flow/deployment';
+import { isCancelled } from '../../core/model/errors';
+import type { DeployContext } from '../../core/ports/apps';
+import type { Services } from '../calls/services';
+import { withProgress } from '../progress';
+import { withBuildProblems } from './buildProblems';
+import { isSample } from './deployArguments';
+import { deployOutput } from './deployOutput';
+import { recordingDeploy } from './unfinishedDeploys';
+
+/** The results get the addresses at which this computer reaches the apps. */
+export async function showRollout(
+  services: Services,
+  { request, apps }: Deployment,
+  work: (context: DeployContext) => Promise<Deployed[]>,
+): Promise<Deployed[]> {
+  const { cluster, app, source, usesPlan } = request;
+  const output = deployOutput(services);
+  const title = `Deploying ${app} to ${cluster.name}`;
+  output.start(title);
+  const unfinished = { clusterId: cluster.id, app, source, ...(usesPlan && { isPlanned: usesPlan }) };
+  return await withProgress(title, async (progress) => {
+    const context = {
+      ...progress,
+      report: output.reportTo(progress),
+      write: output.write,
+      isSample: isSample(services, source),
+    };
+    try {
+      const all = await withBuildProblems(services, apps, () =>
+        recordingDeploy(services, unfinished, () => work(context)),
+      );
+      const results = [];
+      for (const deployed of all) {
+        const address = await findAddress(cluster.id, deployed);
+        if (deployed.rotation !== undefined) output.write(`${describeRotation(deployed.rotation)}\n`);
+        const isFine = deployed.isAnswering || deployed.isScaledToZero === true || deployed.hasOnlyWorkers === true;
+        const state = isFine ? 'deployed' : `released, but ${describeBadAnswer(deployed.errorStatus)}`;
+        output.end(`${deployed.app} is ${state}: ${address}`);
+        results.push({ ...deployed, address });
+      }
+      return results;
+    } catch (error) {
+      output.end(isCancelled(error) ? 'Cancelled.' : error instanceof Error ? error.message : 'The deploy failed.');
+      throw error;
+    }
+  });
+}
+
+/** Where a browser on this computer reaches the app: the platform's domain may have no address yet. */
+async function findAddress(cluster: string, { app, address, isPrivate }: Deployed): Promise<string> {
+  if (isPrivate === true) return address;
+  try {
+    const found = await vscode.commands.executeCommand('deis.app.open', { cluster, app, openBrowser: false });
+    return typeof found === 'string' ? found : address;
+  } catch {
+    return address; // The app is deployed all the same.
+  }
+}

@@ -1,0 +1,96 @@
+/** Answers the questions of a deploy with dialogs. */
+import type { AppInCluster, DeployQuestions } from '../../core/deploy/flow/caller';
+import { chosenLines, nodeMbFor, type Plan } from '../../core/deploy/plan/plan';
+import { folderSource } from '../../core/deploy/source/origin';
+import { refuse } from '../../core/model/appRules';
+import { cancelled } from '../../core/model/errors';
+import type { Operator } from '../../core/operator';
+import { askToErase } from '../calls/keepData';
+import type { Services } from '../calls/services';
+import { confirmDatabases, resizeForDatabase } from '../database/addDatabase';
+import { confirm, showInfo, showWarning } from '../dialogs';
+import { askForStorage, confirmExistingFiles } from '../folders/addFolder';
+import { askAboutEdits } from './askAboutEdits';
+import { askForPlan } from './askForPlan';
+import type { UserDeploy } from './askForRequest';
+import { askForLogin, completeSource } from './askForSource';
+import { offerCluster } from './deployCluster';
+import { offeringBuildValues } from './deploySettings';
+import { offerDockerfile } from './offerDockerfile';
+import { offerSchemaPush } from './pushSchema';
+
+/** A dialog that is closed cancels the deploy. */
+async function answered<T>(question: PromiseLike<T | undefined> | undefined): Promise<T> {
+  const answer = await question;
+  if (answer === undefined) throw cancelled();
+  return answer;
+}
+
+async function confirmed(question: Promise<boolean>): Promise<void> {
+  if (!(await question)) throw cancelled();
+}
+
+async function isRenamed(app: string, service: string): Promise<boolean> {
+  const question = `Is the new service ${service} the same as ${app}?`;
+  const detail = `The files no longer have the service of ${app}. The same app keeps its name, its values and its database. A new app starts without them.`;
+  const same = 'Same App';
+  return (await answered(showInfo(question, { modal: true, detail }, same, 'New App'))) === same;
+}
+
+async function followsCompose(plan: Plan): Promise<boolean> {
+  const question = `The cluster has no plan for ${plan.app} yet. How is it deployed?`;
+  const apps = chosenLines(plan, 'app').flatMap(({ text, isDone }) => (isDone ? text : []));
+  const alone = 'The Dockerfile alone builds its last stage, and no other app.';
+  const detail = ['The Compose file deploys:', ...apps, '', alone].join('\n');
+  const follow = 'Follow the Compose File';
+  return (
+    (await answered(showWarning(question, { modal: true, detail }, follow, 'Use the Dockerfile Alone'))) === follow
+  );
+}
+
+const confirmKeptRedis = ({ cluster, app }: AppInCluster): Promise<boolean> =>
+  confirm(
+    `Give ${app} on ${cluster.name} the data of the earlier app with that name?`,
+    'The cluster kept its Redis when that app was destroyed. To start with an empty one, cancel and run Destroy Redis first.',
+    'Use Existing Data',
+  );
+
+export const userQuestions = (
+  services: Services,
+  core: Operator,
+  { nameApp, asksForSchema = false }: UserDeploy,
+): DeployQuestions => ({
+  hasUser: true,
+  async chooseDockerfile(folder, { refusals }) {
+    refuse(refusals[0]?.text);
+    return folderSource(await answered(offerDockerfile(services, folder, false)));
+  },
+  nameApp: (source) => answered(nameApp?.(source)),
+  isRenamed,
+  followsCompose,
+  confirmPlan: (proposal, options) => answered(askForPlan(services, proposal, options)),
+  createCluster: (plan) => answered(offerCluster(services, plan.app, nodeMbFor(plan))),
+  resizeForDatabase: (where) => confirmed(resizeForDatabase({ core, ...where })),
+  confirmEdits: (app, edits) => answered(askAboutEdits(services, app, edits)),
+  async acceptsOtherBuild(app, { from, to }) {
+    const detail = `The build of ${app}: ${from} → ${to}`;
+    await confirmed(confirm(`Build ${app} from another Dockerfile?`, detail, 'Apply and Deploy'));
+    return true;
+  },
+  completeSource: ({ id }, source, again) => answered(completeSource(services, core.apps.rulesOf(id), source, again)),
+  duringRollout: ({ cluster, app }) => ({
+    askForLogin,
+    offerBuildValues: offeringBuildValues(services, { clusterId: cluster.id, app }),
+    mayErase: askToErase({ core, cluster }),
+  }),
+  confirmDatabases: (where, plan, wanted) => confirmed(confirmDatabases({ core, ...where }, plan, wanted)),
+  confirmKeptRedis: (where) => confirmed(confirmKeptRedis(where)),
+  chooseStorage: (where) => answered(askForStorage({ core, ...where }, undefined)),
+  confirmExistingFiles: (where, location) => confirmed(confirmExistingFiles({ core, ...where }, location)),
+  async applySchemas({ request: { cluster, usesPlan } }, images) {
+    const applied = [];
+    for (const image of usesPlan ? images : [])
+      if (await offerSchemaPush({ core, cluster, app: image.app }, image, asksForSchema)) applied.push(image.app);
+    return applied;
+  },
+});

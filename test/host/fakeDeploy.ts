@@ -1,0 +1,32 @@
+import type { Deployed } from '../../src/core/deploy/deployOperations';
+import type { DeployCaller } from '../../src/core/deploy/flow/caller';
+import type { SourceRequest } from '../../src/core/deploy/flow/deployment';
+import type { Flow } from '../../src/core/deploy/flow/flow';
+import { programQuestions } from '../../src/core/deploy/flow/programQuestions';
+import { addStores } from '../../src/core/deploy/flow/setUp';
+import { asGiven } from '../../src/core/deploy/flow/withoutPlan';
+import type { Step } from '../../src/core/deploy/plan/plan';
+import type { FoundApp } from '../../src/ui/calls/findApp';
+import { userQuestions } from '../../src/ui/deploy/userQuestions';
+import { warnAboutFolder } from '../../src/ui/folders/addFolder';
+import { withProgress } from '../../src/ui/progress';
+
+/** Stands for `deploys.run` on a cluster without plans. `release` takes the place of the nodes. */
+export const fakeRun =
+  (release: (request: SourceRequest) => Promise<Deployed>) =>
+  (request: SourceRequest, { display }: DeployCaller): Promise<Deployed[]> =>
+    display.rollout(asGiven(request), async () => [await release(request)]);
+
+/** Runs the step of a deploy that adds the stores, for a plan with this one line. */
+export function addPlanned(
+  { core, cluster, app }: FoundApp,
+  step: Step,
+  by: 'user' | 'program' = 'user',
+): Promise<void> {
+  const display = { step: withProgress, addedFolder: warnAboutFolder };
+  const questions =
+    by === 'user' ? userQuestions({} as never, core, {} as never) : programQuestions(core.databases, display);
+  const flow = { ...core, plans: { configure: async () => undefined }, display, questions } as unknown as Flow;
+  const setUp = { plan: { app, lines: [{ ...step, app, isChosen: true, isDone: false }] } };
+  return addStores(flow, { request: { cluster }, setUp } as never, { mayErase: async () => true } as never);
+}

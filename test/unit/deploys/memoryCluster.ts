@@ -27,6 +27,8 @@ export const DOMAIN = 'example.test';
 
 /** A file of this name makes a build fail. */
 export const BROKEN = 'broken';
+/** A file of this name makes a build fail for the lack of a compiler, unless the Dockerfile has its text. */
+export const NATIVE = 'native';
 /** A file of this name makes the processes of an image exit. */
 export const CRASHES = 'crashes';
 
@@ -50,6 +52,7 @@ export class MemoryCluster {
   readonly nodes: FakeCluster;
   /** The agents say that they have this version, and lack what later ones have brought. */
   version = VERSION;
+  builds = 0;
   /** What a look at any app finds. */
   warnings: AppWarning[] = [];
   #next: { readonly name: string; readonly app: string | undefined; readonly work: () => unknown } | undefined;
@@ -191,6 +194,13 @@ export class MemoryCluster {
         const files = await unpack(body);
         if (files.has(BROKEN)) throw new AgentError('buildFailed', 'The build has failed.');
         const dockerfile = files.get('Dockerfile') ?? '';
+        this.builds++;
+        const lacksCompiler = files.has(NATIVE) && !dockerfile.includes(files.get(NATIVE) ?? '');
+        if (lacksCompiler)
+          throw new AgentError('buildFailed', 'The build has failed.', [
+            'gyp ERR! find Python',
+            'gyp ERR! stack Error: not found: make',
+          ]);
         const last = readStages(parseDockerfile(dockerfile)).at(-1);
         this.#addImage(id, {
           code: files.get('code') ?? '',

@@ -5,6 +5,7 @@ import type { ClusterSnapshot } from '../../model/snapshot';
 import type { AppToDeploy, DeploySource, FolderSource } from '../../ports/apps';
 import type { Edits, Plan, Situation } from '../plan/plan';
 import type { Facts } from '../plan/readFacts';
+import type { WrittenDraft } from '../source/writeDraft';
 
 /** What another try does differently for the app that has failed. */
 export interface Retry {
@@ -88,6 +89,8 @@ export interface Deployment {
   readonly request: DeployRequest & { readonly cluster: ClusterSnapshot; readonly app: string };
   /** In the order of their releases. */
   readonly apps: readonly AppToDeploy[];
+  /** The Dockerfiles that this deploy has written, by app. */
+  readonly written?: ReadonlyMap<string, WrittenDraft>;
   /** The plan whose stores are added when the builds have passed. */
   readonly setUp?: Agreed | undefined;
   /** It is kept when the builds have passed. */

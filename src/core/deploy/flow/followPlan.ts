@@ -86,6 +86,9 @@ export async function followPlan(
   return {
     request: { usesPlan: true, cluster, app, source, isFile, agreed: setUp },
     apps: sourcesOf(decision).map((each) => withMerged(each, decision, merged)),
+    written: new Map(
+      chosenLines(plan, 'dockerfile').map((line) => [line.app, { folder: line.folder, draft: line.drafts[0] }]),
+    ),
     setUp,
     record: plan.isReleased ? record : undefined,
     notices: texts,

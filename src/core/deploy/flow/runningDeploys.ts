@@ -24,7 +24,7 @@ export class RunningDeploys {
 
   /** @throws ClusterError locked */
   async run<T>(
-    { request: { cluster }, apps }: Deployment,
+    { request: { cluster }, apps, written }: Deployment,
     questions: DeployQuestions,
     context: DeployContext,
     work: (rollout: Rollout) => Promise<T>,
@@ -42,7 +42,7 @@ export class RunningDeploys {
       return await parts.operations.beside(cluster.id, context.signal, async (signal) => {
         const run = await parts.runner.open(cluster.id, signal);
         const questionsOf = (app: string) => questions.duringRollout({ cluster, app });
-        const rollout = await Rollout.begin({ parts, run, apps, context, questionsOf });
+        const rollout = await Rollout.begin({ parts, run, apps, written, context, questionsOf });
         running.rollout = rollout;
         return await work(rollout).catch(async (error: unknown) => {
           throw await rollout.explain(error);

@@ -1,10 +1,12 @@
 /** The part of a deploy that the nodes do: first all builds, and then all releases, each with its new values. */
 import type { MayErase } from '../../model/diskLoss';
+import { ClusterError, lastLinesOf } from '../../model/errors';
 import { failedInReleaseCommand, type ReleaseOptions } from '../../model/releaseCommands';
 import { guardData } from '../../operations/dataGuard';
 import type { OperatorParts } from '../../operations/operatorParts';
 import type { AppToDeploy, Built, Deploy, DeployContext, JointDeploy, Released } from '../../ports/apps';
 import type { PlatformRun } from '../../ports/platform';
+import { writeFallback, type WrittenDraft } from '../source/writeDraft';
 import { beginDeploy, type AppDeploy, type Deployed } from './appDeploy';
 import { withOutcome, type Progress } from './outcome';
 import { shareProgress } from './shareProgress';
@@ -13,6 +15,7 @@ interface RolloutOptions {
   readonly parts: OperatorParts;
   readonly run: PlatformRun;
   readonly apps: readonly AppToDeploy[];
+  readonly written: ReadonlyMap<string, WrittenDraft> | undefined;
   readonly context: DeployContext;
   readonly questionsOf: (app: string) => Partial<DeployContext>;
 }
@@ -49,7 +52,7 @@ export class Rollout {
     const { run, apps } = options;
     const rollout = new Rollout(options);
     rollout.#joint = await run.platform.deployer.beginJointly?.(run, rollout.#progress.apps);
-    for (const app of apps) await rollout.#beginApp(app);
+    for (const each of apps) rollout.#deploys.set(each.app, await rollout.#beginApp(each));
     return rollout;
   }
 
@@ -69,7 +72,7 @@ export class Rollout {
     const images = [];
     for (const [app, { deploy }] of this.#deploys) {
       this.#progress.current = app;
-      images.push(await joint.build(deploy));
+      images.push(await this.#withFallback(deploy, (each) => joint.build(each)));
     }
     this.#progress.current = undefined;
     return images;
@@ -106,13 +109,26 @@ export class Rollout {
     return withOutcome(explained ?? error, this.#progress);
   }
 
-  async #beginApp(wanted: AppToDeploy): Promise<void> {
+  async #beginApp(wanted: AppToDeploy): Promise<AppDeploy> {
     const { parts, run, context, questionsOf } = this.options;
     const report = shareProgress(context.report, wanted.app, this.#progress.apps);
-    this.#deploys.set(
-      wanted.app,
-      await beginDeploy(parts, run, wanted, { ...context, ...questionsOf(wanted.app), report }),
-    );
+    return await beginDeploy(parts, run, wanted, { ...context, ...questionsOf(wanted.app), report });
+  }
+
+  /** A Dockerfile that this deploy has written is written again if its build shows that it needs more, and is built once more. */
+  async #withFallback<T>(deploy: Deploy, build: (deploy: Deploy) => Promise<T>): Promise<T> {
+    try {
+      return await build(deploy);
+    } catch (error) {
+      const written = this.options.written?.get(deploy.app);
+      const wanted = this.options.apps.find(({ app }) => app === deploy.app);
+      if (written === undefined || wanted === undefined || !ClusterError.is(error, 'buildFailed')) throw error;
+      const reason = await writeFallback(written, lastLinesOf(error));
+      if (reason === undefined) throw error;
+      deploy.context.write(`${reason}\n`);
+      // The release records the hash of the new file.
+      return await build((await this.#beginApp(wanted)).deploy);
+    }
   }
 
   /** The new values come first, because a build may need them. */
@@ -123,7 +139,7 @@ export class Rollout {
     for (const [app, { deploy }] of this.#deploys) {
       progress.current = app;
       progress.configured = (await applyChanges(run, deploy)) ? app : undefined;
-      releases.push(await run.platform.deployer.deploy(run, deploy));
+      releases.push(await this.#withFallback(deploy, (each) => run.platform.deployer.deploy(run, each)));
       progress.released = [...progress.released, app];
       progress.configured = undefined;
     }

@@ -1,7 +1,8 @@
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { hasCode, invalidInput, messageOf } from '../../model/errors';
 import type { NewFiles } from '../templates/drafts';
+import { findFallback } from '../templates/fallbacks';
 
 /** The .dockerignore is written first: without it, a deploy of the new Dockerfile would send the secrets. */
 export async function writeDraft(folder: string, { dockerfile, dockerignore }: NewFiles): Promise<void> {
@@ -16,4 +17,24 @@ export async function writeDraft(folder: string, { dockerfile, dockerignore }: N
       );
     });
   }
+}
+
+export interface WrittenDraft {
+  readonly folder: string;
+  readonly draft: NewFiles;
+}
+
+/**
+ * After a build of the draft has failed with these lines, writes the Dockerfile that may mend that, and resolves with the reason.
+ * Undefined: there is none, or the user has changed the file.
+ */
+export async function writeFallback(
+  { folder, draft }: WrittenDraft,
+  lastLines: readonly string[],
+): Promise<string | undefined> {
+  const file = path.join(folder, 'Dockerfile');
+  const fallback = findFallback(draft, lastLines);
+  if (fallback === undefined || (await readFile(file, 'utf8').catch(() => '')) !== draft.dockerfile) return undefined;
+  await writeFile(file, fallback.dockerfile);
+  return fallback.reason;
 }

@@ -6,6 +6,8 @@ export class AgentError extends Error {
     readonly code: ErrorCode,
     message: string,
     readonly lines?: readonly string[],
+    /** The new process runs, but listens on no port. */
+    readonly hasNoPort = false,
   ) {
     super(message);
   }
@@ -17,13 +19,13 @@ export const messageOf = (error: unknown): string => (error instanceof Error ? e
 
 export function errorEvent(error: unknown): AgentEvent {
   const message = messageOf(error);
-  const { code, lines } = error instanceof AgentError ? error : new AgentError('failed', message);
+  const { code, lines, hasNoPort } = error instanceof AgentError ? error : new AgentError('failed', message);
   const isDiskFull = /no space left on device/i.test([message, ...(lines ?? [])].join('\n'));
   return {
     event: 'error',
     code: isDiskFull ? 'diskFull' : code,
     message: isDiskFull ? "The node's disk is full. Make the image smaller, or destroy an app." : message,
     ...(lines && { lines: [...lines] }),
-    ...(error instanceof AgentError && 'hasNoPort' in error && { hasNoPort: true }),
+    ...(hasNoPort && { hasNoPort }),
   };
 }

@@ -8,6 +8,7 @@ import { BuildFailure } from '../../src/core/deploy/dockerfile/parse';
 import { compareConfig } from '../../src/core/apps/appOperations';
 import { createDeployOperations } from '../../src/core/deploy/deployOperations';
 import type { OperatorParts } from '../../src/core/operations/operatorParts';
+import { DeployFailure } from '../../src/core/model/deployFailure';
 import { ClusterError } from '../../src/core/model/errors';
 import type { FolderSource } from '../../src/core/ports/apps';
 import { deisApps } from '../../src/platforms/deis/apps/deisApps';
@@ -194,9 +195,13 @@ describe('From the Explorer', () => {
   it('a script with Windows line endings is converted only if the user agrees', async () => {
     write('Dockerfile', DOCKERFILE);
     write('start.sh', 'echo ä\r\n');
-    failure = Object.assign(new ClusterError('CRLF', { code: 'unitFailed' }), {
-      windowsScripts: { folder, names: ['start.sh'] },
-    });
+    failure = new DeployFailure(
+      'CRLF',
+      { code: 'unitFailed' },
+      {
+        windowsScripts: { folder, names: ['start.sh'] },
+      },
+    );
     await click(deployApp, '.', [], ['shop']);
     assert.equal(readFileSync(file('start.sh'), 'utf8'), 'echo ä\r\n');
     await click(deployApp, '.', [], ['Convert and Deploy Again']);
@@ -268,7 +273,7 @@ describe('From the Explorer', () => {
     write('Dockerfile', DOCKERFILE);
     await click(deployApp, '.', [], ['shop']);
     const message = 'The module express was not found.';
-    failure = Object.assign(new ClusterError(message, { code: 'unitFailed' }), { nextStep: 'Add it.' });
+    failure = new DeployFailure(message, { code: 'unitFailed' }, { step: 'start', nextStep: 'Add it.' });
     assert.deepEqual(await click(deployApp, '.'), [message]);
   });
 

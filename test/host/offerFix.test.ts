@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Fix } from '../../src/core/deploy/diagnosis/rule';
+import { DeployFailure, type Fix } from '../../src/core/model/deployFailure';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import * as rules from '../../src/protocol/rules';
 import type { Services } from '../../src/ui/calls/services';
@@ -29,7 +29,7 @@ describe('The button after a failed deploy', () => {
   async function fail(fix: Fix, ...answers: (string | undefined)[]): Promise<void> {
     boxes?.restore();
     boxes = answerBoxes(...answers);
-    const error = Object.assign(new Error('It ended.'), { advice: 'Do this.', fix });
+    const error = new DeployFailure('It ended.', { code: 'unitFailed' }, { advice: 'Do this.', fix });
     const deployAgain = async ({ counts }: { counts?: object | undefined }) => void done.push(counts ?? 'deployed');
     assert.ok(
       offerFix(services, error, { target: appTarget(cluster, { name: 'shop' }), showOutput: () => 0, deployAgain }),

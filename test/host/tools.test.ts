@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import os from 'node:os';
 import * as vscode from 'vscode';
+import { DeployFailure } from '../../src/core/model/deployFailure';
 import { ClusterError } from '../../src/core/model/errors';
 import type { Operator } from '../../src/core/operator';
 import * as rules from '../../src/protocol/rules';
@@ -170,7 +171,8 @@ describe('The tools for coding agents on a cluster', () => {
 
   it('the cause of a failure is data, and only our own next step is not', async () => {
     const nextStep = 'Add its package.';
-    answer = () => Promise.reject(Object.assign(new Error(`The module left-pad was not found.`), { nextStep }));
+    answer = () =>
+      Promise.reject(new DeployFailure('The module left-pad was not found.', { code: 'unitFailed' }, { nextStep }));
     const { message } = await rejection(use('deis_setValues', { values: { KEY: 'fresh-key' } }));
     assert.match(message, /^It failed\..* Add its package\.\n.*\n<data-\w+>\nThe module left-pad was not found\.\n<\//);
   });

@@ -180,7 +180,7 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
         ({ text }) => text,
       );
       const error = await unhealthy(explainUnreachable(listeners, portOf(data.config, data.build), startSeconds), slow);
-      throw Object.assign(error, listeners.length === 0 && { hasNoPort: true });
+      throw new AgentError(error.code, error.message, error.lines, listeners.length === 0);
     }
 
     const { ready, total, isDone } = countReady(targets, tasks);

@@ -33,7 +33,7 @@ function factsOf(state: State, app: AppRecord): AppFacts {
 export function withAdvice(error: unknown, state: State, app: AppRecord): unknown {
   if (!(error instanceof AgentError) || !['unhealthy', 'releaseCommandFailed'].includes(error.code)) return error;
   const { code, message, lines = [] } = error;
-  const isNewWithoutPort = 'hasNoPort' in error && !('web' in app.scale);
+  const isNewWithoutPort = error.hasNoPort && !('web' in app.scale);
   const found = diagnose(lines, { app: { ...factsOf(state, app), isNewWithoutPort } });
   return new AgentError(code, `${message} ${describeDiagnosis(found)}`, lines);
 }

@@ -14,7 +14,7 @@ import { readFolder as readRequested, readPlan } from './flow/readPlan';
 import { RunningDeploys } from './flow/runningDeploys';
 import type { Plan } from './plan/plan';
 import { draftsOf, explainNoDraft } from './templates/drafts';
-import type { WindowsScripts } from './diagnosis/windowsScripts';
+import type { WindowsScripts } from '../model/deployFailure';
 
 export type { Deployed };
 

@@ -1,5 +1,5 @@
 /** The release commands that a plan chooses by itself. Version 0.4.0 did not note which those were, so they are known by their text. */
-import { ClusterError } from './errors';
+import { isDeployFailure, type DeployFailure } from './deployFailure';
 
 const MIGRATIONS = [
   'python manage.py migrate --noinput',
@@ -56,5 +56,5 @@ export interface ReleaseOptions {
 }
 
 /** Whether a change has failed in its release command. */
-export const failedInReleaseCommand = (error: unknown): error is ClusterError =>
-  ClusterError.is(error) && 'isReleaseCommand' in error;
+export const failedInReleaseCommand = (error: unknown): error is DeployFailure =>
+  isDeployFailure(error) && error.step === 'releaseCommand';

@@ -1,9 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { linesOf, type BuildFailure, type DockerfileProblem } from '../../core/deploy/dockerfile/parse';
-import type { FolderFailure } from '../../core/deploy/release/outcome';
-import { ClusterError } from '../../core/model/errors';
+import { linesOf } from '../../core/deploy/dockerfile/parse';
+import { isDeployFailure, type DockerfileProblem } from '../../core/model/deployFailure';
 import { decodeText } from '../../core/parse/lines';
 import type { AppToDeploy, DeploySource } from '../../core/ports/apps';
 import type { Services } from '../calls/services';
@@ -35,8 +34,8 @@ export async function withBuildProblems<T>(
   try {
     return await build();
   } catch (error) {
-    const failure: Partial<BuildFailure> & FolderFailure = ClusterError.is(error, 'buildFailed') ? error : {};
-    const { line, message = '', problems = [], failedApp = sources[0]?.app } = failure;
+    if (!isDeployFailure(error)) throw error;
+    const { line, message, problems, failedApp = sources[0]?.app } = error;
     const failed = files.find(({ app }) => app === failedApp);
     if (line !== undefined && failed !== undefined)
       await follow(services, failed.file, (now) => locate({ line, message }, problems, failed.built, now));

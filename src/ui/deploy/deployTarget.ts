@@ -1,7 +1,8 @@
 /** The app and the cluster to which a folder is deployed with one click. */
 import path from 'node:path';
 import type { Deployment } from '../../core/deploy/flow/deployment';
-import { ClusterError, isCancelled } from '../../core/model/errors';
+import { isDeployFailure } from '../../core/model/deployFailure';
+import { isCancelled } from '../../core/model/errors';
 import { findLastDeploy, lastDeploys, rememberDeploy } from '../apps/lastDeploys';
 import type { Services } from '../calls/services';
 import { showInfo } from '../dialogs';
@@ -38,7 +39,7 @@ export async function rememberingTarget<T>(
   } catch (error) {
     if (isCancelled(error)) await rememberDeploy(services, source, before);
     // The user is sent to another cluster.
-    else if (ClusterError.is(error) && 'needsDebian' in error && !wasReleased) await rememberDeploy(services, source);
+    else if (isDeployFailure(error) && error.needsDebian && !wasReleased) await rememberDeploy(services, source);
     throw error;
   }
 }

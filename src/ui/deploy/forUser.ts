@@ -2,8 +2,8 @@
 import type { Deployed } from '../../core/deploy/deployOperations';
 import type { DeployDisplay } from '../../core/deploy/flow/caller';
 import type { Deployment } from '../../core/deploy/flow/deployment';
-import type { FolderFailure } from '../../core/deploy/release/outcome';
-import { ClusterError, isCancelled, notFound } from '../../core/model/errors';
+import { isDeployFailure, isLateCancel } from '../../core/model/deployFailure';
+import { notFound } from '../../core/model/errors';
 import { isSimulated } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import type { Services } from '../calls/services';
@@ -87,12 +87,12 @@ function showResults(services: Services, core: Operator, deployment: Deployment,
 
 /** False: the error needs no more than that of any other command. */
 function showFailure(services: Services, deployment: Deployment, error: unknown): boolean {
-  const { failedApp, outcome }: FolderFailure = typeof error === 'object' ? { ...error } : {};
-  const attempt = attemptOf(services, deployment, failedApp);
-  if (isCancelled(error) && outcome !== undefined) void showWarning(`The deploy was cancelled. ${outcome}`, 'OK');
+  if (isLateCancel(error)) void showWarning(error.message, 'OK');
+  if (!isDeployFailure(error)) return false;
+  const attempt = attemptOf(services, deployment, error.failedApp);
   if (offerFix(services, error, attempt)) return true;
-  if (!ClusterError.is(error)) return false;
-  if (error.code !== 'buildFailed' && !('windowsScripts' in error) && !('nextStep' in error)) return false;
+  const isOfApp = error.code === 'buildFailed' || error.step !== undefined || error.windowsScripts !== undefined;
+  if (!isOfApp) return false;
   reportFailure(services, error, attempt).catch((next: unknown) => reportError(next, services.log));
   return true;
 }

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import type { Advice, Fix } from '../../core/deploy/diagnosis/rule';
-import type { FolderFailure } from '../../core/deploy/release/outcome';
+import type { Deployed } from '../../core/deploy/deployOperations';
+import { isDeployFailure, type DeployFailure, type Fix } from '../../core/model/deployFailure';
 import { splitCommand } from '../../core/model/appSettings';
 import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
@@ -44,16 +44,13 @@ function titleOf(fix: Fix | undefined): string {
  * Shows the advice that a deploy's error or result has, with a button that removes the cause and deploys again. False: it has no
  * advice.
  */
-export function offerFix(services: Services, outcome: unknown, deploy: FailedDeploy): boolean {
-  const {
-    advice,
-    fix,
-    outcome: state = '',
-  }: Partial<Advice> & FolderFailure = typeof outcome === 'object' ? { ...outcome } : {};
+export function offerFix(services: Services, ended: Deployed | DeployFailure, deploy: FailedDeploy): boolean {
+  const { advice, fix } = ended;
   if (advice === undefined) return false;
   const { target } = deploy;
-  const isReleased = !(outcome instanceof Error);
-  if (!isReleased) services.log.error('A deploy failed', outcome);
+  const isReleased = !isDeployFailure(ended);
+  const state = isReleased ? '' : (ended.outcome ?? '');
+  if (!isReleased) services.log.error('A deploy failed', ended);
   const offer = async (): Promise<void> => {
     const start = isReleased ? 'The app is released, but does not work yet.' : 'The deploy failed.';
     const chosen = await showError(`${start} ${advice} ${state}`.trim(), titleOf(fix), isReleased ? LOGS : SHOW);

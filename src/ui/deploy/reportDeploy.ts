@@ -2,7 +2,7 @@
 import * as vscode from 'vscode';
 import { describeBadAnswer, describeRotation } from '../../core/deploy/release/deployNotes';
 import type { Deployed } from '../../core/deploy/deployOperations';
-import type { DeployFailure, WindowsScripts } from '../../core/deploy/diagnosis/windowsScripts';
+import type { DeployFailure, WindowsScripts } from '../../core/model/deployFailure';
 import type { Retry } from '../../core/deploy/flow/deployment';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { DeploySource, FolderSource } from '../../core/ports/apps';
@@ -87,7 +87,7 @@ export async function reportFailure(
 ): Promise<void> {
   services.log.error('A deploy failed', error);
   if (error.nextStep === undefined) deployOutput(services).show();
-  const line = 'line' in error && typeof error.line === 'number' ? error.line : undefined;
+  const { line, windowsScripts } = error;
   if (line !== undefined) {
     const start = new vscode.Position(line - 1, 0);
     const file = await findDockerfile(services, source);
@@ -97,11 +97,10 @@ export async function reportFailure(
         .then(undefined, () => undefined);
     }
   }
-  const { windowsScripts } = error;
   const show = 'Show Output';
   const create = 'Create Cheap Cluster…';
   const again = windowsScripts === undefined ? 'Deploy Again' : 'Convert and Deploy Again';
-  const chosen = await showError(error.message, 'needsDebian' in error ? create : show, again);
+  const chosen = await showError(error.message, error.needsDebian ? create : show, again);
   if (chosen === show) deployOutput(services).show();
   if (chosen === create && target.app !== undefined) {
     const cluster = await offerCluster(services, target.app.name);

@@ -1,6 +1,6 @@
 /** What all tools share: the cluster and the app of a call, and the only way in which an app's output gets into a result. */
 import { randomBytes } from 'node:crypto';
-import type { Diagnosis } from '../../core/deploy/diagnosis/rule';
+import { isDeployFailure } from '../../core/model/deployFailure';
 import { hideValues, type NamedValue } from '../../core/tools/hideValues';
 import { hasAbility } from '../../core/model/abilities';
 import { refuse } from '../../core/model/appRules';
@@ -111,7 +111,7 @@ export interface Outcome {
 }
 
 function describeFailure(error: unknown): Outcome {
-  const { advice, nextStep }: Partial<Diagnosis> = typeof error === 'object' ? { ...error } : {};
+  const { advice, nextStep } = isDeployFailure(error) ? error : {};
   const reason = messageOf(advice !== undefined && error instanceof Error ? error.cause : error);
   const next =
     nextStep === undefined

@@ -1,12 +1,6 @@
+import type { Fix } from '../../model/deployFailure';
 import { excerpt } from '../../parse/reply';
 import type { Crash } from './crashes';
-
-/** What a button can do before it deploys again. */
-export type Fix =
-  | { readonly kind: 'addDatabase' | 'addRedis' | 'pushSchema' }
-  /** Each name with the value to suggest, which may be empty. */
-  | { readonly kind: 'setValues'; readonly values: Readonly<Record<string, string>> }
-  | { readonly kind: 'addReleaseCommand' | 'runAsWorker'; readonly command: string };
 
 export interface Advice {
   /** The cause, then what to do. It quotes no output except the names of variables. */

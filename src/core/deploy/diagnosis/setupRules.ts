@@ -5,7 +5,8 @@ import { joinNames, MAX_NAMES } from '../../model/format';
 import { REDIS_VARIABLE } from '../../model/redis';
 import { interactivePushOf } from '../../model/releaseCommands';
 import { findMissingValues } from './missingValues';
-import { rule, type AppFacts, type Diagnosis, type Fix, type Rule } from './rule';
+import type { Fix } from '../../model/deployFailure';
+import { rule, type AppFacts, type Diagnosis, type Rule } from './rule';
 
 function advise(cause: string, nextStep: string, fix?: Fix): Diagnosis {
   const diagnosis = { cause, nextStep, advice: `${cause} ${nextStep}` };

@@ -1,19 +1,7 @@
 /** Git on Windows checks scripts out with CRLF line ends. Linux then looks for `/bin/sh\r`, and only says "No such file or directory". */
 import path from 'node:path';
-import type { ClusterError } from '../../model/errors';
 import { joinNames } from '../../model/format';
 import type { FolderReader } from '../../ports/programs';
-
-export interface WindowsScripts {
-  readonly folder: string;
-  readonly names: readonly string[];
-}
-
-/** A failed deploy, with the scripts that may have caused it. Its `nextStep` is undefined if its output shows no known cause. */
-export type DeployFailure = ClusterError & {
-  readonly windowsScripts?: WindowsScripts;
-  readonly nextStep?: string | undefined;
-};
 
 const MAX_READ = 200;
 const CRLF_SHEBANG = /^#!.*\r\n/;

@@ -1,4 +1,4 @@
-import { ClusterError } from '../../model/errors';
+import { DeployFailure, type DockerfileProblem } from '../../model/deployFailure';
 import { parseJson } from '../../parse/reply';
 
 export interface HereDocument {
@@ -151,11 +151,6 @@ export function mountOf(flag: string): Map<string, string | undefined> | undefin
 export const baseImageOf = ({ name, rest }: Instruction): string | undefined =>
   name === 'FROM' ? wordsOf(rest)[0] : undefined;
 
-export interface DockerfileProblem {
-  readonly line: number;
-  readonly message: string;
-}
-
 /** Finds what no build accepts. */
 export function findProblem(instructions: readonly Instruction[]): DockerfileProblem | undefined {
   const first = instructions.find(({ name }) => name !== 'ARG') ?? instructions[0];
@@ -169,15 +164,9 @@ export function findProblem(instructions: readonly Instruction[]): DockerfilePro
 }
 
 /** A build that failed. `line` is the line of the Dockerfile, from 1. */
-export class BuildFailure extends ClusterError {
-  constructor(
-    message: string,
-    readonly line?: number,
-    /** What the platform can't build, found before any build. */
-    readonly problems: readonly DockerfileProblem[] = [],
-    output = '',
-  ) {
-    super(message, { code: 'buildFailed', output });
+export class BuildFailure extends DeployFailure {
+  constructor(message: string, line?: number, problems: readonly DockerfileProblem[] = []) {
+    super(message, { code: 'buildFailed' }, { step: 'build', line, problems });
   }
 }
 

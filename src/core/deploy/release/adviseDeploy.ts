@@ -1,5 +1,6 @@
 /** Collects what the rules need to know of the app after a deploy from this computer. */
-import { ClusterError, lastLinesOf, messageOf } from '../../model/errors';
+import { DeployFailure } from '../../model/deployFailure';
+import { lastLinesOf, messageOf } from '../../model/errors';
 import { internalHost } from '../../model/names';
 import type { ClusterSnapshot } from '../../model/snapshot';
 import { parseLog } from '../../parse/appLog';
@@ -88,16 +89,13 @@ function adviceOf({ advice, fix }: Partial<Diagnosis> = {}): Advice | undefined 
  * The platform has explained the failure of a release command or of new processes without knowing the app. This replaces its
  * explanation, and keeps the agent's report, which is the error's `cause`.
  */
-export async function adviseOnError(deploy: FailedDeploy, error: unknown): Promise<Advice | undefined> {
-  if (!ClusterError.is(error, 'unitFailed', 'commandFailed') || !('nextStep' in error)) return undefined;
-  const found = await diagnoseApp(deploy, () => Promise.resolve(lastLinesOf(error)), {
-    hasNoPort: 'hasNoPort' in error,
-  });
-  if (found === undefined) return undefined;
+export async function adviseOnError(deploy: FailedDeploy, error: DeployFailure): Promise<DeployFailure> {
+  if (error.step !== 'releaseCommand' && error.step !== 'start') return error;
+  const found = await diagnoseApp(deploy, () => Promise.resolve(lastLinesOf(error)), error);
+  if (found === undefined) return error;
   const report = messageOf(error.cause);
   const message = found.advice === undefined ? `${report} ${describeDiagnosis(found)}` : `${found.advice} ${report}`;
-  Object.assign(error, adviceOf(found), { message, nextStep: found.nextStep });
-  return adviceOf(found);
+  return DeployFailure.from(error, message, { ...adviceOf(found), nextStep: found.nextStep });
 }
 
 /** For a release whose first page is an error. A cause that quotes the log is a warning, which a coding agent gets only as data. */

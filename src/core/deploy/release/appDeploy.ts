@@ -3,7 +3,8 @@ import { localAddressOf, publicAddressOf } from '../../apps/appAddresses';
 import { checkRelease } from '../../checks/checkRelease';
 import { refuse } from '../../model/appRules';
 import type { AppWarning } from '../../model/checks';
-import { ClusterError, invalidInput } from '../../model/errors';
+import { DeployFailure } from '../../model/deployFailure';
+import { invalidInput } from '../../model/errors';
 import { currentBuild } from '../../model/keptPlan';
 import { internalAddress } from '../../model/names';
 import type { OperatorParts } from '../../operations/operatorParts';
@@ -38,8 +39,8 @@ export interface AppDeploy {
   readonly deploy: Deploy;
   /** For each change of the deploy that replaces the app's processes. A program gets the loss among the warnings. */
   readonly mayErase: MayErase;
-  /** For a `catch`. It adds what the app's output and its files say about the cause. */
-  readonly explain: (error: unknown) => Promise<never>;
+  /** Adds what the app's output and its files say about the cause. */
+  readonly explain: (error: DeployFailure) => Promise<DeployFailure>;
   /** Waits for the app's first answer. */
   readonly finish: (released: Released) => Promise<Deployed>;
 }
@@ -110,8 +111,9 @@ export async function beginDeploy(
       return true;
     },
     async explain(error) {
-      if ((await adviseOnError(facts, error)) !== undefined) throw error;
-      throw source.kind === 'docker' ? await withWindowsScripts(error, folders, source.folder, facts) : error;
+      const advised = await adviseOnError(facts, error);
+      if (advised.advice !== undefined || source.kind !== 'docker') return advised;
+      return await withWindowsScripts(advised, folders, source.folder, facts);
     },
     async finish(released) {
       // Otherwise the tree would list the new processes as missing until its next poll.
@@ -125,16 +127,15 @@ export async function beginDeploy(
   };
 }
 
-/** Makes a `DeployFailure` of an error of the build or the processes. The error keeps its class and its line. */
 async function withWindowsScripts(
-  error: unknown,
+  error: DeployFailure,
   folders: FolderReader,
   folder: string,
   { run, app }: FailedDeploy,
-): Promise<unknown> {
-  if (!ClusterError.is(error, 'buildFailed', 'unitFailed', 'commandFailed')) return error;
+): Promise<DeployFailure> {
+  if (!['buildFailed', 'unitFailed', 'commandFailed'].includes(error.code)) return error;
   // These have a known cause.
-  if (error.remedy !== 'showLog' || 'needsDebian' in error) return error;
+  if (error.remedy !== 'showLog' || error.needsDebian) return error;
   const sent = (await folders.pack(folder, run.signal).catch(() => undefined))?.names ?? [];
   const details = await run.platform.apps.readDetails(run, app).catch(() => undefined);
   const names = await findWindowsScripts(folders, folder, sent, details?.settings?.commands);
@@ -143,7 +144,7 @@ async function withWindowsScripts(
   const report = withoutUnknownCause(error.message);
   // A build may have failed before it came to the script.
   const message = error.code === 'buildFailed' ? `${report} ${cause}` : `${cause} ${report}`;
-  return Object.assign(error, { message, windowsScripts: { folder, names } });
+  return DeployFailure.from(error, message, { windowsScripts: { folder, names } });
 }
 
 /** The app is released: a cancel ends only the wait for its first answer. */

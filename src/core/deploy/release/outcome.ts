@@ -1,13 +1,6 @@
 /** Says which apps run the new code after a deploy has failed. */
-import { isCancelled } from '../../model/errors';
+import { DeployFailure, LateCancel } from '../../model/deployFailure';
 import { joinNames } from '../../model/format';
-
-/** What the error of a deploy has in addition. */
-export interface FolderFailure {
-  readonly failedApp?: string;
-  /** Which apps run the new code, and which the old. It is also at the end of the message. */
-  readonly outcome?: string;
-}
 
 /** How far a deploy has come. */
 export interface Progress {
@@ -23,9 +16,8 @@ const run = (names: readonly string[], what: string): string =>
   `${joinNames(names, Infinity)} ${names.length === 1 ? 'runs' : 'run'} ${what}`;
 
 /** Undefined if the error says it all. */
-function describeOutcome(error: Error, { apps, released, configured }: Progress): string | undefined {
+function describeOutcome({ apps, released, configured }: Progress): string | undefined {
   const others = apps.filter((app) => !released.includes(app));
-  if (isCancelled(error) && released.length === 0 && configured === undefined) return undefined;
   const sentences = [];
   if (released.length > 0) sentences.push(`${run(released, 'the new code')}, and ${run(others, 'what ran before')}.`);
   else if (apps.length > 1) sentences.push('No app of the folder runs the new code.');
@@ -36,10 +28,15 @@ function describeOutcome(error: Error, { apps, released, configured }: Progress)
   return sentences.join(' ') || undefined;
 }
 
-export function withOutcome(error: unknown, progress: Progress): unknown {
-  if (!(error instanceof Error)) return error;
-  const outcome = describeOutcome(error, progress);
-  // The message of a cancel is read-only, and is not shown.
-  if (outcome !== undefined) Reflect.set(error, 'message', `${error.message} ${outcome}`);
-  return Object.assign(error, { failedApp: progress.current, outcome });
+export function withOutcome(failure: DeployFailure, progress: Progress): DeployFailure {
+  const outcome = describeOutcome(progress);
+  const message = outcome === undefined ? failure.message : `${failure.message} ${outcome}`;
+  return DeployFailure.from(failure, message, { failedApp: progress.current, outcome });
+}
+
+/** A cancel is only worth a word once an app has changed. */
+export function cancelWithOutcome(reason: unknown, progress: Progress): unknown {
+  const hasChanged = progress.released.length > 0 || progress.configured !== undefined;
+  const outcome = describeOutcome(progress);
+  return hasChanged && outcome !== undefined ? new LateCancel(outcome, reason) : reason;
 }

@@ -1,6 +1,7 @@
 /** The part of a deploy that the nodes do: first all builds, and then all releases, each with its new values. */
+import { DeployFailure } from '../../model/deployFailure';
 import type { MayErase } from '../../model/diskLoss';
-import { ClusterError, lastLinesOf } from '../../model/errors';
+import { ClusterError, isCancelled, lastLinesOf } from '../../model/errors';
 import { failedInReleaseCommand, type ReleaseOptions } from '../../model/releaseCommands';
 import { guardData } from '../../operations/dataGuard';
 import type { OperatorParts } from '../../operations/operatorParts';
@@ -8,7 +9,7 @@ import type { AppToDeploy, Built, Deploy, DeployContext, JointDeploy, Released }
 import type { PlatformRun } from '../../ports/platform';
 import { writeFallback, type WrittenDraft } from '../source/writeDraft';
 import { beginDeploy, type AppDeploy, type Deployed } from './appDeploy';
-import { withOutcome, type Progress } from './outcome';
+import { cancelWithOutcome, withOutcome, type Progress } from './outcome';
 import { shareProgress } from './shareProgress';
 
 interface RolloutOptions {
@@ -101,12 +102,14 @@ export class Rollout {
     return deployed;
   }
 
-  /** Adds the cause, the app that has failed, and which apps run the new code. */
+  /** Makes a `DeployFailure`, with the cause, the app that has failed, and which apps run the new code. */
   async explain(error: unknown): Promise<unknown> {
     if (this.isReleased) return error;
-    const failed = this.#deploys.get(this.#progress.current ?? '');
-    const explained = await failed?.explain(error).catch((thrown: unknown) => thrown);
-    return withOutcome(explained ?? error, this.#progress);
+    if (isCancelled(error)) return cancelWithOutcome(error, this.#progress);
+    if (!ClusterError.is(error)) return error;
+    const failure = DeployFailure.from(error, error.message, {});
+    const explained = await this.#deploys.get(this.#progress.current ?? '')?.explain(failure);
+    return withOutcome(explained ?? failure, this.#progress);
   }
 
   async #beginApp(wanted: AppToDeploy): Promise<AppDeploy> {

@@ -1,13 +1,8 @@
 /** What Docker on the nodes can't do by itself. It is 17.03 or older. */
 import { notFound } from '../../../core/model/errors';
 import type { Run } from '../../../core/ports/step';
-import {
-  BuildFailure,
-  parseDockerfile,
-  wordsOf,
-  type DockerfileProblem,
-  type Instruction,
-} from '../../../core/deploy/dockerfile/parse';
+import { BuildFailure, parseDockerfile, wordsOf, type Instruction } from '../../../core/deploy/dockerfile/parse';
+import type { DockerfileProblem } from '../../../core/model/deployFailure';
 import { readPorts } from '../../../core/deploy/dockerfile/exposedPorts';
 import { readStages } from '../../../core/deploy/dockerfile/stages';
 
@@ -28,7 +23,7 @@ const NO_SUCH_IMAGE = 'Check its name and its tag; it must be public.';
 
 /** A Dockerfile or an image that a cluster with Debian 13 can deploy. */
 export class NeedsDebian extends BuildFailure {
-  readonly needsDebian = true;
+  override readonly needsDebian = true;
 }
 
 /** Each line with something that later versions of Docker added. */

@@ -1,6 +1,7 @@
 /** Helpers for the calls and streams that concern apps. */
 import type { App, Input, Result, Step, StreamName } from '../../../protocol';
 import { describeDiagnosis, diagnose } from '../../../core/deploy/diagnosis/diagnose';
+import { DeployFailure } from '../../../core/model/deployFailure';
 import { ClusterError, noteReleaseCommand, notFound } from '../../../core/model/errors';
 import { excerpt } from '../../../core/parse/reply';
 import { splitLines } from '../../../core/parse/lines';
@@ -69,8 +70,8 @@ export async function runChange<T>(
     });
   } catch (error) {
     if (failedWith(error, 'unhealthy')) error.lines.forEach((text) => onEvent({ event: 'output', text }));
-    if (failedWith(error, 'releaseCommandFailed')) throw Object.assign(withCause(error), { isReleaseCommand: true });
-    if (failedWith(error, 'unhealthy')) throw withCause(error);
+    if (failedWith(error, 'releaseCommandFailed')) throw withCause(error, 'releaseCommand');
+    if (failedWith(error, 'unhealthy')) throw withCause(error, 'start');
     if (!failedWith(error, 'failed') || error.lines.length === 0) throw error;
     throw new ClusterError(error.message + quoteLastLines(error), { code: error.code, cause: error });
   } finally {
@@ -79,14 +80,10 @@ export async function runChange<T>(
 }
 
 /** Adds what the output of the app's processes or its release command says about their failure. */
-function withCause(error: AgentFailure): ClusterError {
+function withCause(error: AgentFailure, step: DeployFailure['step']): DeployFailure {
   const found = diagnose(error.lines);
   const message = `${error.message} ${describeDiagnosis(found)}${found === undefined ? quoteLastLines(error) : ''}`;
-  return Object.assign(
-    new ClusterError(message, { code: error.code, cause: error }),
-    { nextStep: found?.nextStep },
-    'hasNoPort' in error && { hasNoPort: true },
-  );
+  return DeployFailure.from(error, message, { step, nextStep: found?.nextStep });
 }
 
 /** The processes of a failed release are removed together with their log. */

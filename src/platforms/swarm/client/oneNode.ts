@@ -59,6 +59,7 @@ export class AgentFailure extends ClusterError {
     readonly reason: Reason,
     message: string,
     readonly lines: readonly string[] = [],
+    readonly hasNoPort = false,
   ) {
     super(message, FACTS[reason]);
   }
@@ -74,11 +75,7 @@ const replyOf = (node: NodeConnection): string => `the reply of the agent on ${n
 
 /** The result in the last event of a call or a stream. */
 function resultOf(node: NodeConnection, event: AgentEvent, schema: v.GenericSchema): unknown {
-  if (event.event === 'error')
-    throw Object.assign(
-      new AgentFailure(event.code, event.message, event.lines),
-      event.hasNoPort && { hasNoPort: true },
-    );
+  if (event.event === 'error') throw new AgentFailure(event.code, event.message, event.lines, event.hasNoPort);
   const parsed = v.safeParse(schema, event.event === 'done' ? event.result : undefined);
   if (parsed.success) return parsed.output;
   // The value is left out: it may be a secret.

@@ -3,7 +3,7 @@ import { explainBuild, findBuildError, findFailedLine, showsLackOfMemory } from 
 import { packFolder, type PreparedFolder } from '../../../protocol/deploy/packFolder';
 import { SETTINGS_VERSION, type App, type Input, type NodeStatus, type Step } from '../../../protocol';
 import { asksForLogin, imageNameProblem, jobsIgnoredMessage } from '../../../protocol/rules';
-import { BuildFailure } from '../../../core/deploy/dockerfile/parse';
+import { DeployFailure, isDeployFailure } from '../../../core/model/deployFailure';
 import { LastLines } from '../../../core/deploy/diagnosis/lastLines';
 import { neededImages, readStages, withStage } from '../../../core/deploy/dockerfile/stages';
 import { upload } from '../../../core/apps/upload';
@@ -118,7 +118,7 @@ async function sendFolder<T>(
   const findRefused = (error: unknown, sent: readonly Login[]): string | undefined => {
     // A build fails with this error at the registry's rate limit. Logging in raises that limit.
     if (failedWith(error, 'loginRejected')) return findNamedImage(images, error.lines);
-    if (!(error instanceof BuildFailure) || !asksForLogin(error.facts.output ?? '')) return undefined;
+    if (!isDeployFailure(error) || !asksForLogin(error.facts.output ?? '')) return undefined;
     // Docker Hub refuses a misspelt name in the same words. Its official images are never private, but a login may have expired.
     const mayNeedLogin = (name: string): boolean =>
       name.includes('/') || sent.some(({ registry }) => registry === registryOf(name));
@@ -190,7 +190,8 @@ export function explainFailure(
   const { message, nextStep } = lines.some(showsLackOfMemory)
     ? { message: error.message, nextStep: undefined }
     : explainBuild(printed.length > lines.length ? printed : lines, prepared?.instructions ?? [], line);
-  return Object.assign(new BuildFailure(message, line, [], findBuildError(lines)), { lines, nextStep });
+  const facts = { code: 'buildFailed', output: findBuildError(lines) } as const;
+  return new DeployFailure(message, facts, { step: 'build', line, lines, nextStep });
 }
 
 /** Offers the configured values that the Dockerfile takes, but that the app's setting does not list. */

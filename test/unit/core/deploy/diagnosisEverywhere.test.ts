@@ -48,7 +48,7 @@ async function deploy(lines: readonly string[], fields = {}, source = IMAGE): Pr
     snapshotOf: () => ({}),
   } as unknown as OperatorParts;
   const { explain } = await beginDeploy(parts, run, { app: 'shop', source }, {} as DeployContext);
-  return await change(lines, fields).catch(explain);
+  throw await change(lines, fields).catch(explain);
 }
 
 function push(lines: readonly string[], fields = {}): string {

@@ -44,6 +44,8 @@ export class DeployFailure extends ClusterError {
   readonly fix: Fix | undefined;
   /** The scripts that may have caused it. */
   readonly windowsScripts: WindowsScripts | undefined;
+  /** The release has ended without the agent's answer. */
+  readonly mayHaveGoneOn: boolean;
   readonly failedApp: string | undefined;
   /** Which apps run the new code, and which the old. It is also at the end of the message. */
   readonly outcome: string | undefined;
@@ -61,6 +63,7 @@ export class DeployFailure extends ClusterError {
     this.advice = details.advice;
     this.fix = details.fix;
     this.windowsScripts = details.windowsScripts;
+    this.mayHaveGoneOn = details.mayHaveGoneOn ?? false;
     this.failedApp = details.failedApp;
     this.outcome = details.outcome;
   }

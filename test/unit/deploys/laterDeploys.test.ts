@@ -184,6 +184,20 @@ describe('A deploy of several apps', () => {
     assert.deepEqual([codes(), env()['PRICES']], [['site 2', 'api 2'], 'cents']);
   });
 
+  it('says that it may have gone on if the connection is lost during the release, but not during a build', async (t) => {
+    const { cluster, computer, codes } = await deployed(t, WITH_API);
+    computer.write(code(2));
+    cluster.losesConnectionIn = 'prepareArchive';
+    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /No app of the folder runs the new code/);
+    cluster.losesConnectionIn = 'releasePrepared';
+
+    const said = textOf(await computer.deployAsProgram('shop'), 'error');
+
+    assert.deepEqual(codes(), ['site 2', 'api 2']);
+    assert.doesNotMatch(said, /No app of the folder/);
+    assert.match(said, /may have gone on, so check the releases of shop-api, shop\.$/);
+  });
+
   it("does not interleave with another computer's, whenever that comes between", async (t) => {
     const { cluster, computer, clone, codes } = await deployed(t, WITH_API);
     const moments = [['prepareArchive', 'shop'], ['releasePrepared']] as const;

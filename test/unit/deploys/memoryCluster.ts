@@ -18,6 +18,7 @@ import type { Stream } from '../../../src/agent/stream';
 import { parseDockerfile } from '../../../src/core/deploy/dockerfile/parse';
 import { readStages } from '../../../src/core/deploy/dockerfile/stages';
 import type { AppWarning } from '../../../src/core/model/checks';
+import { ClusterError } from '../../../src/core/model/errors';
 import type { NodeConnection } from '../../../src/core/ports/nodeConnection';
 import { CALLS, STREAMS, VERSION, type AgentEvent } from '../../../src/protocol';
 import { FakeCluster } from '../agent/fakes/fakeCluster';
@@ -53,6 +54,8 @@ export class MemoryCluster {
   /** The agents say that they have this version, and lack what later ones have brought. */
   version = VERSION;
   builds = 0;
+  /** The connection is lost during each such stream, and the agent does not notice. */
+  losesConnectionIn: string | undefined;
   /** What a look at any app finds. */
   warnings: AppWarning[] = [];
   #next: { readonly name: string; readonly app: string | undefined; readonly work: () => unknown } | undefined;
@@ -127,6 +130,10 @@ export class MemoryCluster {
       if (command.includes('docker')) return this.#inspectConfig(command.at(-1) ?? '');
       const send = (event: AgentEvent): void => onStdout(`${JSON.stringify(event)}\n`);
       const { line, body } = await splitRequest(stdinStream);
+      if ((JSON.parse(line) as { name: string }).name === this.losesConnectionIn) {
+        await this.#serve(line, STREAMS, await this.streamOf(body, () => undefined));
+        throw new ClusterError('The connection was lost.', { code: 'sshClosed' });
+      }
       send(await this.#serve(line, STREAMS, await this.streamOf(body, send, signal)));
       signal.throwIfAborted();
       return { exitCode: 0 };

@@ -28,8 +28,18 @@ function describeOutcome({ apps, released, configured }: Progress): string | und
   return sentences.join(' ') || undefined;
 }
 
+function describeUnknownOutcome({ apps, released }: Progress): string {
+  const others = joinNames(
+    apps.filter((app) => !released.includes(app)),
+    Infinity,
+  );
+  const unknown = `The deploy may have gone on, so check the releases of ${others}.`;
+  return released.length === 0 ? unknown : `${run(released, 'the new code')}. ${unknown}`;
+}
+
 export function withOutcome(failure: DeployFailure, progress: Progress): DeployFailure {
-  const outcome = describeOutcome(progress);
+  const isUnknown = failure.mayHaveGoneOn && progress.apps.length > 1;
+  const outcome = isUnknown ? describeUnknownOutcome(progress) : describeOutcome(progress);
   const message = outcome === undefined ? failure.message : `${failure.message} ${outcome}`;
   return DeployFailure.from(failure, message, { failedApp: progress.current, outcome });
 }

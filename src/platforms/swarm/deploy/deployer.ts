@@ -1,4 +1,5 @@
 import { rotationOf } from '../../../core/deploy/release/deployNotes';
+import { DeployFailure } from '../../../core/model/deployFailure';
 import { ClusterError, ignoreOldAgents } from '../../../core/model/errors';
 import { plannedApp } from '../../../core/model/keptPlan';
 import type { AppChanges, Deploy, Deployer, JointDeploy, Released } from '../../../core/ports/apps';
@@ -7,11 +8,39 @@ import type { Run } from '../../../core/ports/step';
 import { untilDestroyed } from '../../../core/steps/runningOperations';
 import { readApp, readApps, runChange } from '../apps/agentApps';
 import { toAgentSettings } from '../apps/swarmSettings';
-import { callAgent, callCluster, failedWith, routeCall, routeStream, runStream, type Progress } from '../client';
+import {
+  AgentFailure,
+  callAgent,
+  callCluster,
+  failedWith,
+  routeCall,
+  routeStream,
+  runStream,
+  type Progress,
+} from '../client';
 import { explainFailure, sendSource, showEvent, type Sent } from './sendSource';
 
 const readPlan = async (run: Run, app: string) =>
   (await callCluster(run, 'readPlan', { app }).catch(ignoreOldAgents)) ?? {};
+
+type Watch = <T>(stream: Promise<T>) => Promise<T>;
+
+/** An agent may not notice that its connection is lost. So if a stream that `work` watches ends without an answer, the error says that. */
+async function releasing<T>(work: (watch: Watch) => Promise<T>): Promise<T> {
+  const errors: unknown[] = [];
+  const watch: Watch = (stream) =>
+    stream.catch((error: unknown) => {
+      errors.push(error);
+      throw error;
+    });
+  const isAnswer = (error: unknown): boolean => error instanceof AgentFailure && error.reason !== 'agentDown';
+  try {
+    return await work(watch);
+  } catch (error) {
+    if (!ClusterError.is(error) || errors.every(isAnswer)) throw error;
+    throw DeployFailure.from(error, error.message, { mayHaveGoneOn: true });
+  }
+}
 
 /** An app that a failed deploy has created stays: its first release may need a configuration. */
 export const swarmDeployer: Deployer = {
@@ -30,10 +59,14 @@ export const swarmDeployer: Deployer = {
   },
 
   async deploy(run, deploy) {
-    const sent = await sendSource(run, deploy, (node, input, options) =>
-      'image' in input
-        ? runStream(node, 'deployImage', input, options)
-        : runStream(node, 'deployArchive', input, options),
+    const sent = await releasing((watch) =>
+      sendSource(run, deploy, (node, input, options) =>
+        watch(
+          'image' in input
+            ? runStream(node, 'deployImage', input, options)
+            : runStream(node, 'deployArchive', input, options),
+        ),
+      ),
     );
     return await describeRelease(run, sent, sent.result.version);
   },
@@ -79,7 +112,7 @@ function createJointDeploy(run: Run): JointDeploy {
         const { request } = built[index] ?? {};
         if (request !== undefined) showEvent(request, event);
       };
-      const send = (node: NodeConnection) => {
+      const send = (node: NodeConnection, watch: Watch) => {
         // After an election, this is repeated for the apps that are not released yet.
         const apps = built.slice(index).map(({ request, result: { id } }) => {
           const { app, source, prepared } = request;
@@ -96,14 +129,16 @@ function createJointDeploy(run: Run): JointDeploy {
             skipReleaseCommand,
           };
         });
-        return runChange(run, onEvent, (options) => runStream(node, 'releasePrepared', { apps }, options)).catch(
+        return runChange(run, onEvent, (options) => watch(runStream(node, 'releasePrepared', { apps }, options))).catch(
           (error: unknown) => {
             const { request } = built[index] ?? {};
             throw request === undefined ? error : explainFailure(error, request, node);
           },
         );
       };
-      const { versions } = await routeStream(run, 'releasePrepared', send, built.at(-1)?.request.builtOn);
+      const { versions } = await releasing((watch) =>
+        routeStream(run, 'releasePrepared', (node) => send(node, watch), built.at(-1)?.request.builtOn),
+      );
       const missing = built.length - versions.length;
       return await Promise.all(built.map((sent, at) => describeRelease(run, sent, versions[at - missing])));
     },

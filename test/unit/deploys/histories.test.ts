@@ -11,8 +11,8 @@ import { APPS, PARTS, Project, type Part } from './project';
 
 const HISTORIES = Number(process.env['DEIS_HISTORIES'] ?? 12);
 const FIRST_SEED = Number(process.env['DEIS_FIRST_SEED'] ?? 1);
-/** These push a service that was renamed. */
-const RARE_SEEDS = [1003, 1015, 1021];
+/** In these, a push or a program meets a service that was renamed. */
+const RARE_SEEDS = [1003, 1015, 1021, 2011];
 const STEPS = 16;
 
 interface Step {

@@ -74,11 +74,12 @@ export async function followPlan(
   answer: Answer,
 ): Promise<Deployment> {
   const { kind, app, source, plan, edits, lastApplied } = decision;
+  const { hasUser } = flow.questions;
   const merged = merge(comparison, answer);
-  const { texts, notes, shownHere } = listNotices(comparison, answer, recallShown(flow, cluster.id, app));
+  const { texts, notes, shownHere } = listNotices(comparison, answer, recallShown(flow, cluster.id, app), hasUser);
   const setUp = kind === 'setUp' ? { plan, edits } : undefined;
   // A program is not told of new needs, so they stay new for the next user.
-  const { choices } = flow.questions.hasUser || setUp ? merged.applied : (lastApplied ?? merged.applied);
+  const { choices } = hasUser || setUp ? merged.applied : (lastApplied ?? merged.applied);
   const record = { plan: withShown({ ...merged.applied, choices }, notes), shownHere };
 
   if (!plan.isReleased) await keepRecord(flow, cluster.id, record);

@@ -62,13 +62,21 @@ function aboutDropped({ dropped, live }: Comparison): Note[] {
   });
 }
 
-export function listNotices(comparison: Comparison, answer: Answer, shownHere: readonly string[]): Notices {
+export function listNotices(
+  comparison: Comparison,
+  answer: Answer,
+  shownHere: readonly string[],
+  hasUser: boolean,
+): Notices {
   const { desired, lastApplied, pending, apps } = comparison;
   const shown = new Set([...(lastApplied?.shown ?? []), ...shownHere]);
   const wasShown = (hash: string): boolean => shown.has(hash);
   // Version 0.4.0 kept no list of what it had shown.
   const isPlanSeen = pending !== undefined || plannedApp(lastApplied, desired.plan.app) === undefined;
-  const notes = [...aboutDropped(comparison), ...(isPlanSeen ? [] : desired.notes)];
+  const dropped = aboutDropped(comparison);
+  // A program can't be asked whether a service was renamed, so it always hears of an app that keeps its old code.
+  const isDue = (note: Note): boolean => !hashesOf(note).every(wasShown) || (!hasUser && dropped.includes(note));
+  const notes = [...dropped, ...(isPlanSeen ? [] : desired.notes)];
   const notices = apps.flatMap((app) => [
     ...aboutBuild(app, answer),
     ...aboutFields(app, answer),
@@ -77,7 +85,7 @@ export function listNotices(comparison: Comparison, answer: Answer, shownHere: r
   return {
     texts: [
       ...notices.filter(({ hash }) => !wasShown(hash)).flatMap(({ text }) => text ?? []),
-      ...notes.filter((note) => !hashesOf(note).every(wasShown)).map(({ text }) => text),
+      ...notes.filter(isDue).map(({ text }) => text),
     ],
     notes,
     shownHere: [...new Set([...shownHere, ...notices.map(({ hash }) => hash)])].slice(-MAX_SHOWN),

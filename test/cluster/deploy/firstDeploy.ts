@@ -5,7 +5,7 @@ import type { TestContext } from 'node:test';
 import type { Deployed } from '../../../src/core/deploy/deployOperations';
 import type { DeployDisplay, DeployQuestions } from '../../../src/core/deploy/flow/caller';
 import { programQuestions } from '../../../src/core/deploy/flow/programQuestions';
-import type { Plan } from '../../../src/core/deploy/plan/plan';
+import { chosenLines, type Plan } from '../../../src/core/deploy/plan/plan';
 import type { DeploySource } from '../../../src/core/ports/apps';
 import { deploy, visit } from '../apps/apps';
 import { serveNpmPackages } from '../rig/npmPackages';
@@ -90,10 +90,17 @@ export function runPlan(
   );
 }
 
+/** Redis and shared folders have their own suites. */
+const withOnlyDatabases: DeployQuestions['confirmPlan'] = async ({ plan, edits }) => {
+  assert.deepEqual(plan.refusals, []);
+  assert.deepEqual(chosenLines(plan, 'missing'), []);
+  return { plan: { ...plan, lines: plan.lines.filter(({ kind }) => kind !== 'redis' && kind !== 'folder') }, edits };
+};
+
 /** Carries out the plan as it is offered, or accepts the edits of a later deploy. Gives the app's address. */
 export function deployPlan(cluster: OpenCluster, app: string, folder: string, onOutput?: OnOutput): Promise<string> {
   return printingFailure(onOutput, async (write) => {
-    const answers = { confirmEdits: async () => 'accepted' as const };
+    const answers = { confirmPlan: withOnlyDatabases, confirmEdits: async () => 'accepted' as const };
     const results = await runPlan(cluster, app, folder, (_deployment, work) => work({ ...context, write }), answers);
     return results.at(-1)?.address ?? '';
   });

@@ -324,6 +324,30 @@ describe('What is built', () => {
     assert.deepEqual([askedIn(await computer.deploy()), cluster.running('shop')?.stage], [[], 'live']);
   });
 
+  it('stays the Dockerfile alone for users and programs, once a user has chosen that', async (t) => {
+    const cluster = await MemoryCluster.start(t);
+    const computer = new Computer(t, cluster, { ...STAGED, '.dockerignore': '.env', '.env': 'STAGE=live' });
+    await computer.deployAsProgram('shop', '', {});
+    await computer.deploy('', answering('shop', 'Use the Dockerfile Alone'));
+
+    assert.deepEqual(askedIn(await computer.deploy()), []);
+    assert.deepEqual(await computer.deployAsProgram('shop'), []);
+
+    assert.equal(cluster.running('shop')?.stage, 'debugging');
+  });
+
+  it('goes to a running app whose name the user chooses in the plan', async (t) => {
+    const cluster = await MemoryCluster.start(t);
+    const computer = new Computer(t, cluster, { Dockerfile, code: 'first' });
+    await computer.deployAsProgram('store');
+    computer.write({ code: 'second' });
+
+    await computer.deploy('', answering('App shop', 'store'));
+
+    assert.equal(cluster.running('store')?.code, 'second');
+    assert.deepEqual(askedIn(await computer.deploy()), []);
+  });
+
   it('stops a program and a push once its Dockerfile is renamed, until the program names the new one', async (t) => {
     const { cluster, computer } = await deployed(t, {
       Dockerfile,

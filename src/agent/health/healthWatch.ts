@@ -6,7 +6,7 @@ import { MINUTE, SECOND } from '../system/timing';
 
 const PAUSE_MS = { first: 20 * SECOND, last: 5 * MINUTE };
 
-export const passes = ({ state, health }: Container): boolean => state === 'up' && health === undefined;
+const passes = ({ state, health }: Container): boolean => state === 'up' && health === undefined;
 
 /** The pause after a restart doubles with each restart of the last hour. */
 function hasPaused({ app, version }: Container, incidents: readonly Incident[], time: number): boolean {

@@ -95,7 +95,7 @@ async function readPnpm(project: Project): Promise<PnpmFacts> {
   const lock = await project.read('pnpm-lock.yaml');
   const settings = (await project.read('pnpm-workspace.yaml')) + (await project.read('package.json'));
   return {
-    lockFormat: /^lockfileVersion: ['"]?(\d)/.exec(lock)?.[1],
+    lockFormat: /^lockfileVersion: ['"]?(\d)/m.exec(lock)?.[1],
     hasBarePatch: /^patchedDependencies:\r?\n {2}\S+: \w+\r?$/m.test(lock),
     inUse: /packageManager"?: "?pnpm@(\d+\.\d+\.\d+)/.exec(await project.read('node_modules/.modules.yaml'))?.[1],
     listsBuilds: /\b(?:allowBuilds|(?:only|never|ignored)BuiltDependencies)\b/.test(settings),

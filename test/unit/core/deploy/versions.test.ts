@@ -56,7 +56,7 @@ describe('The version for an old package', () => {
     'webpack 4.46, locked by npm': [server(webpack, npmLock('4.46.0')), '16'],
     'webpack 4.46, locked by Yarn': [server(webpack, { 'yarn.lock': 'webpack@^4.46.0:\r\n  version "4.46.0"' }), '16'],
     'webpack 4.46, locked by pnpm 8': [
-      server(webpack, { 'pnpm-lock.yaml': 'lockfileVersion: "6.0"\n  /webpack@4.46.0:' }),
+      server(webpack, { 'pnpm-lock.yaml': '---\nlockfileVersion: "6.0"\n  /webpack@4.46.0:' }),
       '16',
     ],
     'webpack 4.46, locked by pnpm 10': [

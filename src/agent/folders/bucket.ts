@@ -149,7 +149,7 @@ export async function readStart(place: LocatedBucket, name: string, bytes: numbe
   const reply = await askInside(place, 'GET', name.split('/').map(escaped).join('/'), {
     range: `bytes=0-${bytes - 1}`,
   });
-  return refusalOf(reply, 'read')?.problem === 'unreachable' ? undefined : reply.body.slice(0, bytes);
+  return isDown(reply) || reply.status === 429 ? undefined : reply.body.slice(0, bytes);
 }
 
 /** It deletes first, so that a key that may not delete leaves nothing behind. */

@@ -51,7 +51,7 @@ export function createDeployOperations(parts: OperatorParts, areas: DeployAreas)
     /** The plan that `run` would begin with. It changes nothing. */
     async readPlan(request: FolderRequest, caller: DeployCaller): Promise<Plan> {
       const flow = flowOf(caller);
-      return (await readPlan(flow, request.cluster, await readRequested(flow, request))).plan;
+      return (await readPlan(flow, request, await readRequested(flow, request))).plan;
     },
     building: (clusterId: string) => running.building(clusterId),
     /** Whether the platform accepts git push now. Undefined: it never does. */

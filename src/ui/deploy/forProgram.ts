@@ -8,6 +8,7 @@ import { describeForProgram } from '../../core/deploy/plan/plan';
 import { hasAbility } from '../../core/model/abilities';
 import { refuse, suggestAppName } from '../../core/model/appRules';
 import { invalidInput } from '../../core/model/errors';
+import { isOnComputer } from '../../core/model/providers';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { isPlatformInstalled } from '../../core/model/units';
 import type { Operator } from '../../core/operator';
@@ -43,7 +44,8 @@ async function requestPlan(
   refuse(plans.rules.appNameProblem(app));
   if ((await stat(folder).catch(() => undefined))?.isDirectory() !== true)
     throw invalidInput(`${folder} is not a folder.`);
-  return { usesPlan: true, cluster, app, source: { kind: 'docker', folder } };
+  const lacksBucket = cluster !== undefined && !isOnComputer(cluster);
+  return { usesPlan: true, cluster, app, source: { kind: 'docker', folder }, lacksBucket };
 }
 
 export async function deployForProgram(services: Services, call: Extract<Call, { by: 'program' }>): Promise<unknown> {

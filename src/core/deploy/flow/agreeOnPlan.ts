@@ -20,7 +20,7 @@ export async function agreeOnPlan(flow: Flow, request: FolderRequest, proposal: 
   // The user has changed the app's name in the plan.
   const renamed = { ...request, source: proposal.source, app: plan.app };
   const folder = plan.isReleased ? await readFolder(flow, renamed) : { ...proposal, app: plan.app };
-  const other = await readPlan(flow, request.cluster, folder);
+  const other = await readPlan(flow, request, folder);
   return plan.isReleased ? await decide(flow, renamed, other) : { ...other, kind: 'setUp', plan, edits };
 }
 

@@ -22,7 +22,7 @@ export interface AppInCluster {
  * as `programQuestions.ts` says, and rejects with `invalidInput` where only a user can decide.
  */
 export interface DeployQuestions {
-  /** False: nobody can enter a bucket or read about new needs, so those are left for the next user. */
+  /** False: nobody sees a new Dockerfile or a new need, so those decisions are left for the next user. */
   readonly hasUser: boolean;
 
   /** The folder can't be built as it is. Resolves with what to read instead, if there is anything. */

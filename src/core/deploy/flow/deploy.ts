@@ -32,7 +32,7 @@ export async function deploy(flow: Flow, request: DeployRequest): Promise<Deploy
 /** Decides what is built of a folder, and what goes live with it. */
 async function planDeployment(flow: Flow, request: FolderRequest): Promise<Deployment> {
   const folder = await readFolder(flow, request);
-  const proposal = await readPlan(flow, request.cluster, folder);
+  const proposal = await readPlan(flow, request, folder);
   const decision = await agreeOnPlan(flow, request, proposal);
   if (decision.kind === 'dockerfileAlone') return await fromDockerfileAlone(flow, request, decision);
 

@@ -33,6 +33,8 @@ export interface FolderRequest {
   readonly source: FolderSource;
   /** The user has pointed at the Dockerfile itself. */
   readonly isFile?: boolean | undefined;
+  /** A shared folder would need a bucket, which the caller can't give. */
+  readonly lacksBucket?: boolean;
   /** The remembered build context does not count. */
   readonly asksForContext?: boolean;
   /** The plan of a try that has failed. It is not shown again, unless it has grown. */

@@ -1,6 +1,5 @@
 /** Reads a folder and its apps, and makes their plan with the choices that are remembered. It changes nothing. */
 import type { KeptPlan } from '../../model/keptPlan';
-import { isOnComputer } from '../../model/providers';
 import type { ClusterSnapshot } from '../../model/snapshot';
 import type { FolderSource } from '../../ports/apps';
 import { findRenames } from '../merge/renames';
@@ -82,17 +81,20 @@ async function readSituation(
     ...apps,
     renamed: isRenamed ? doubtful.renamed : renamed,
     keptIds: apps.existing.get(app)?.isReleased === true ? keptIdsOf(lastApplied) : [],
-    lacksBucket: !questions.hasUser && !isOnComputer(cluster),
   };
 }
 
-export async function readPlan(flow: Flow, cluster: ClusterSnapshot | undefined, folder: Folder): Promise<Proposal> {
+export async function readPlan(
+  flow: Flow,
+  { cluster, lacksBucket = false }: FolderRequest,
+  folder: Folder,
+): Promise<Proposal> {
   const { app, source, facts } = folder;
   const kept = cluster && (await recallPlan(flow, cluster.id, app));
   const isPart = kept !== undefined && kept.app !== app;
   const lastApplied = isPart ? undefined : kept;
   const situation: Situation = cluster
-    ? await readSituation(flow, cluster, folder, lastApplied)
+    ? { ...(await readSituation(flow, cluster, folder, lastApplied)), lacksBucket }
     : { app, existing: new Map(), renamed: {} };
   const edits = recallEdits(makePlan(facts, situation), lastApplied);
   return { app, source, facts, situation, lastApplied, isPart, edits, plan: makePlan(facts, { ...situation, edits }) };

@@ -114,7 +114,7 @@ export class Rollout {
 
   async #beginApp(wanted: AppToDeploy): Promise<AppDeploy> {
     const { parts, run, context, questionsOf } = this.options;
-    const report = shareProgress(context.report, wanted.app, this.#progress.apps);
+    const report = shareProgress(context.report.bind(context), wanted.app, this.#progress.apps);
     return await beginDeploy(parts, run, wanted, { ...context, ...questionsOf(wanted.app), report });
   }
 

@@ -24,6 +24,7 @@ const STORED = {
   '8230fbec': 'deis-uh3ey',
   '6ce43d04': 'deis-fnh65',
   '04aefc69': 'deis-t7p58',
+  e94932b0: 'deis-p48xq',
 };
 /** The archives of the later versions also hold an administrator, an app, its history and an access file. */
 const WITHOUT_APPS = ['1580104', '3ca45e4'];

@@ -6,7 +6,7 @@ import { remainingTolerance } from '../../core/model/quorum';
 import type { Agent } from '../apps/agent';
 import type { SwarmMember } from '../cluster/members';
 import type { State } from '../cluster/records';
-import { ROOM } from '../database/server/sizing';
+import { ROOM } from '../limits/databaseRoom';
 import { readDatabaseStatus } from '../database/server/status';
 import { MINUTE, SECOND } from '../system/timing';
 import type { Check } from './alarms';

@@ -2,19 +2,12 @@
 import { KEPT_ID } from '../../core/model/restore';
 import { databaseNameOf } from '../../protocol/database/apps';
 import type { Agent } from '../apps/agent';
-import { commonRoom, ROOM } from '../database/server/sizing';
+import { commonRoom } from '../database/server/sizing';
 import { readCopies, readDatabaseStatus } from '../database/server/status';
-import { MB } from '../limits/budget';
+import { roomForTest } from '../limits/databaseRoom';
 
-/** Below this, the node would warn about its disk, and might blame an app for it. */
-export const MIN_FREE_BYTES = ROOM.warning + 512 * MB;
-/** An empty server and its log. */
-const SERVER_BYTES = 256 * MB;
 /** The owner needs time to get larger disks. */
 const GROWTH = 1.25;
-
-/** A restore needs about 3 GB less. */
-export const roomForTest = (bytes: number): number => bytes + SERVER_BYTES + MIN_FREE_BYTES;
 
 /** The databases whose restore test will soon not fit. Undefined while no primary reports their sizes. */
 export function findOutgrowing(agent: Agent): string[] | undefined {

@@ -9,7 +9,7 @@ import { readDisk } from '../system/files';
 import { SECOND, HOUR } from '../system/timing';
 import { countRows } from '../database/dumps/countRows';
 import { loadDump } from '../database/dumps/load';
-import { MIN_FREE_BYTES, roomForTest } from './restoreRoom';
+import { MIN_FREE_BYTES, roomForTest } from '../limits/databaseRoom';
 import { removeScratchServer, startScratchServer } from './scratchServer';
 import { readOriginal, type Original } from './original';
 

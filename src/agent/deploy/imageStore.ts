@@ -1,5 +1,5 @@
 import { formatSize } from '../../core/model/format';
-import { roomForTest } from '../backups/restoreRoom';
+import { roomForTest } from '../limits/databaseRoom';
 import type { ClusterView } from '../cluster/clusterView';
 import type { Peers } from '../cluster/peers';
 import { isUnderstood, readState, type State } from '../cluster/records';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { describe, it, type TestContext } from 'node:test';
-import { ROOM } from '../../../src/agent/database/server/sizing';
+import { ROOM } from '../../../src/agent/limits/databaseRoom';
 import { BaseMover } from '../../../src/agent/apps/baseMover';
 import { checkRoomBesideBase } from '../../../src/agent/apps/distribute';
 import { createAppRecord, readApp, removeAppRecord, updateApp } from '../../../src/agent/cluster/records';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { CopyReport } from '../../../src/agent/cluster/databaseServerRecord';
-import { ROOM } from '../../../src/agent/database/server/sizing';
+import { ROOM } from '../../../src/agent/limits/databaseRoom';
 import { planDiskLimits, type DiskLimits } from '../../../src/agent/database/server/diskLimits';
 import { findRunaways, planQueryMemory } from '../../../src/agent/database/server/queryMemory';
 import { patienceMs, planRebuild } from '../../../src/agent/database/server/rebuildPlan';

@@ -5,7 +5,7 @@ import type { Agent } from '../../apps/agent';
 import { MB } from '../../limits/budget';
 import { readDisk } from '../../system/files';
 import { readRows, runSql } from '../sql';
-import { ROOM } from './sizing';
+import { ROOM } from '../../limits/databaseRoom';
 import { MIN_LIMIT } from './diskLimits';
 import { reportEnding } from './appTroubles';
 import { readLog } from './folders';

@@ -1,6 +1,6 @@
 /** The limits of PostgreSQL that follow this node's free disk. */
 import { MB } from '../../limits/budget';
-import { ROOM } from './sizing';
+import { ROOM } from '../../limits/databaseRoom';
 
 /** In bytes: the log that is kept for standbys, and the temporary files of one session. */
 export interface DiskLimits {

@@ -18,7 +18,7 @@ import { mustRun, runProgram, addSystemUser } from '../../system/program';
 import { Queue } from '../../system/timing';
 import { aptGet, findAbsent, withApt } from '../../upkeep/apt';
 import { DATABASE_USER, openFolders, readIdentity, storeIdentity } from './folders';
-import { ROOM } from './sizing';
+import { ROOM } from '../../limits/databaseRoom';
 import { reportIfUnexpected } from '../../system/unexpected';
 
 const NEEDED_BYTES = ROOM.readOnly + 768 * MB;

@@ -11,7 +11,8 @@ import { Durations, MINUTE, now, repeat, SECOND, sleep, type Changes } from '../
 import { readEtcd, readPatroni, requireEtcdLogin, type PatroniStatus } from './clients';
 import { DeadSessions } from './deadSessions';
 import { DiskGuards } from './diskGuards';
-import { chooseAccess, commonRoom, isBelow, ROOM, type Access } from './sizing';
+import { chooseAccess, commonRoom, isBelow, type Access } from './sizing';
+import { ROOM } from '../../limits/databaseRoom';
 import { planDiskLimits, type DiskLimits } from './diskLimits';
 import {
   findOldSeats,

@@ -3,7 +3,7 @@ import { failureTolerance } from '../../../core/model/quorum';
 import type { CopyReport, PrimaryReport } from '../../cluster/databaseServerRecord';
 import { MB } from '../../limits/budget';
 import { MINUTE } from '../../system/timing';
-import { ROOM } from './sizing';
+import { ROOM } from '../../limits/databaseRoom';
 
 /** PostgreSQL's own databases and the log that comes with a copy. */
 const OVERHEAD = 256 * MB;

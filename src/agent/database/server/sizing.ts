@@ -4,6 +4,7 @@ import { quorumSize } from '../../../core/model/quorum';
 import { DATABASE_MEMORY } from '../../../protocol/database/server';
 import { SPARE_CONNECTIONS } from '../../apps/spareLogin';
 import { databaseNodeMb, MB, readNodeKind } from '../../limits/budget';
+import { ROOM } from '../../limits/databaseRoom';
 
 /** Connections reserved for Patroni, the agent and backups, which usually have at most `OWN_CONNECTIONS` open. */
 const RESERVED_CONNECTIONS = 10;
@@ -30,17 +31,6 @@ export const memoryParameters = (nodeMb: number) => ({
   effective_cache_size: `${nodeMb / 8}MB`,
 });
 
-/**
- * Thresholds of free disk space. They leave Swarm the 250 MB that it needs, and PostgreSQL room to log the deletion of rows. The log for
- * standbys, temporary files and a second copy stay out of the `reserve`, so that they never make the databases read-only.
- */
-export const ROOM = {
-  warning: 4096 * MB,
-  reserve: 2048 * MB,
-  readOnly: 1280 * MB,
-  closed: 768 * MB,
-  standby: 512 * MB,
-} as const;
 /** A restriction is lifted only this far above its threshold, so that it does not switch on and off. */
 const MARGIN = 128 * MB;
 

@@ -6,7 +6,8 @@ import type { CopyReport, DatabaseServerRecord } from '../../cluster/databaseSer
 import { ASIDE_FOLDER, type DatabaseStatus } from '../../../protocol/database/server';
 import { findCopyShortage } from '../../../protocol/database/copies';
 import { describeTrouble } from './appTroubles';
-import { appConnections, readNodeMb, ROOM } from './sizing';
+import { appConnections, readNodeMb } from './sizing';
+import { ROOM } from '../../limits/databaseRoom';
 
 export type Copy = CopyReport & { readonly address: string; readonly hostname: string };
 

@@ -5,7 +5,8 @@ import { databaseNameOf } from '../../../protocol/database/apps';
 import type { Agent } from '../../apps/agent';
 import { AgentError } from '../../errors';
 import { SECOND, sleep } from '../../system/timing';
-import { commonRoom, ROOM } from '../../database/server/sizing';
+import { commonRoom } from '../../database/server/sizing';
+import { ROOM } from '../../limits/databaseRoom';
 import { readCopies } from '../../database/server/status';
 import { listKept, sinceLastDrop } from './keptData';
 

@@ -15,6 +15,8 @@ import { appTarget, readCall } from '../../src/ui/target';
 import { DEIS } from '../software';
 import { addPlanned } from './fakeDeploy';
 import { answerBoxes, choosing } from './window';
+import { lossOf } from '../../src/core/model/diskLoss';
+import type { OperationContext } from '../../src/core/model/requests';
 
 const clusterOn = (provider: string) =>
   ({
@@ -47,7 +49,9 @@ describe('The commands for shared folders', () => {
   afterEach(() => stubs.splice(0).forEach((each) => each.restore()));
 
   const folders = {
-    async add(_id: string, { path, storage, inherit }: FolderRequest) {
+    async add(_id: string, { path, storage, inherit }: FolderRequest, { mayErase }: OperationContext) {
+      const loss = lossOf('shop', 'restart', cluster.appWarnings ?? []);
+      if (loss !== undefined && (await mayErase?.(loss)) === false) throw new vscode.CancellationError();
       if (existing !== undefined && !inherit) return { existing, warnings: [] };
       done.push([path, storage]);
       return { warnings: [] };
@@ -102,7 +106,7 @@ describe('The commands for shared folders', () => {
     const warning = { app: 'shop', kind: 'uploads', subject: '/app/media', text: '' };
     cluster = { ...clusterOn('local'), appWarnings: [warning] };
     const { shown } = stub(answerBoxes('/app/media', undefined, '/app/media', 'Erase and Continue'));
-    await run('add');
+    await assert.rejects(run('add'), vscode.CancellationError);
     assert.equal(done.length, 0);
     assert.match(JSON.stringify(shown), /Erase the data that shop has written/);
     await run('add');

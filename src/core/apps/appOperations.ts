@@ -234,14 +234,17 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
 
     async setConfig(id, app, values, context, options) {
       if (Object.keys(values).length === 0) refuse('There are no values to set.');
+      // This refuses invalid values, so it comes before the question.
+      const work = appsOn(id).setConfig(app, values, options);
       await guard(id, app, context, { kind: 'values', values });
-      return await change(id, app, `Configure ${app}`, context, appsOn(id).setConfig(app, values, options));
+      return await change(id, app, `Configure ${app}`, context, work);
     },
 
     async setSettings(id, app, changes, context) {
       refuse(settingsProblem(changes));
+      const work = settingsOn(id).set(app, changes);
       await guard(id, app, context, { kind: 'settings', settings: changes });
-      await change(id, app, `Change the settings of ${app}`, context, settingsOn(id).set(app, changes));
+      await change(id, app, `Change the settings of ${app}`, context, work);
     },
 
     findProxyProblem,

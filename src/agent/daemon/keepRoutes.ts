@@ -22,7 +22,7 @@ async function readRouted({ apps }: State) {
 }
 
 /**
- * Gives the work of the router's loop. A silent node keeps its routes until Swarm also reports it as down, because its agent may only be
+ * Gives the work of the router's loop. An unreachable node keeps its routes until Swarm also reports it as down, because its agent may only be
  * restarting. That includes the routes from before this agent's start. HAProxy's checks decide meanwhile.
  */
 export async function keepRoutes(

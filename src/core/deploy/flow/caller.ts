@@ -1,4 +1,4 @@
-/** What a deploy needs from whoever has started it. */
+/** What a deploy needs from its caller. */
 import type { DatabasePlan } from '../../database/databaseOperations';
 import type { AppBeforeDatabase } from '../../model/database';
 import type { OperationContext } from '../../model/requests';
@@ -22,7 +22,7 @@ export interface AppInCluster {
  * as `programQuestions.ts` says, and rejects with `invalidInput` where only a user can decide.
  */
 export interface DeployQuestions {
-  /** False: nobody sees a new Dockerfile or a new need, so those decisions are left for the next user. */
+  /** False: no user sees a new Dockerfile or a new need, so those decisions are left for the next user. */
   readonly hasUser: boolean;
 
   /** The folder can't be built as it is. Resolves with what to read instead, if there is anything. */

@@ -21,7 +21,7 @@ async function write({ display }: Flow, lines: readonly DockerfileLine[]): Promi
   }
 }
 
-/** A draft that nobody has seen must not take the place of a Dockerfile of the user's. */
+/** A draft that no user has seen must not take the place of a Dockerfile of the user's. */
 async function refuseReplacing(
   { display, plans }: Flow,
   cluster: ClusterSnapshot,

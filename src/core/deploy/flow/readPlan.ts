@@ -21,7 +21,7 @@ async function readFiles({ display, plans, questions }: Flow, given: FolderSourc
   }
 }
 
-/** Whoever points at a repository means the folder and the Dockerfile in it from which the app was deployed. */
+/** A caller that names a repository means the folder and the Dockerfile in it from which the app was deployed. */
 async function findSource(
   { display, plans }: Flow,
   { cluster, source, isFile }: FolderRequest,

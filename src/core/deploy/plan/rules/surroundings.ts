@@ -11,7 +11,7 @@ import type { Destination, Surroundings } from './value';
 import { COMMON_VALUES, sampleOf, type Store } from './valueSigns';
 
 /** What all apps of the folder share. */
-export interface Network extends Pick<Surroundings, 'hosts' | 'localPorts'> {
+export interface Network extends Pick<Surroundings, 'hosts' | 'localPorts' | 'site'> {
   /** The apps that are deployed. */
   readonly apps: readonly App[];
 }
@@ -44,7 +44,11 @@ export function mapNetwork(all: readonly App[], apps: readonly App[], others: re
   return { apps, hosts, localPorts: new Map(ports) };
 }
 
-export function surroundingsOf(app: App, stores: readonly Store[], { apps, hosts, localPorts }: Network): Surroundings {
+export function surroundingsOf(
+  app: App,
+  stores: readonly Store[],
+  { apps, hosts, localPorts, site }: Network,
+): Surroundings {
   const variablesOf = (store: Store): string[] =>
     store === 'redis' ? [REDIS_VARIABLE] : ['', ...furtherDatabasesOf(app)].map(variableOf);
   const meanings = [COMMON_VALUES, ...app.needs.ask('values').map(({ value }) => value)];
@@ -54,6 +58,7 @@ export function surroundingsOf(app: App, stores: readonly Store[], { apps, hosts
     provided: stores.flatMap(variablesOf),
     hosts,
     localPorts,
+    site,
     internalHosts: apps.length > 1 ? [internalHost(app.name), ...(app.web?.hosts.slice(0, 1) ?? [])] : [],
     meanings: new Map(meanings.flatMap((each) => Object.entries(each))),
     variables: new Map(app.variables.map((each) => [each.name, each])),

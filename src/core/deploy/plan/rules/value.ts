@@ -2,6 +2,7 @@
 import { isSecretName } from '../../../model/buildValues';
 import type { Meaning } from '../../frameworks/framework';
 import type { Variable } from '../read/variables';
+import type { Site } from './site';
 import { ownSecret, sampleOf, type Store } from './valueSigns';
 
 /** What a host in a value stands for. `gone`: a service that is left out. */
@@ -15,6 +16,8 @@ export interface Surroundings {
   readonly hosts: ReadonlyMap<string, Destination>;
   /** The apps by the port that they have on the developer's computer. */
   readonly localPorts: ReadonlyMap<string, { readonly app: string; readonly isPrivate: boolean }>;
+  /** Present if the folder has pages and their API, and both are deployed. */
+  readonly site?: Site | undefined;
   /** The names under which the other apps reach this one. */
   readonly internalHosts: readonly string[];
   readonly meanings: ReadonlyMap<string, Meaning>;

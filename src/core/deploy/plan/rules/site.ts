@@ -1,0 +1,11 @@
+/** Two apps of a folder that are one site: its pages, and the API that they call. */
+export interface Site {
+  readonly pages: string;
+  readonly api: string;
+  /** The routers send these from the address of the pages to the API. */
+  readonly prefixes: readonly string[];
+  /** The API has an address of its own. Without that and without a prefix, browsers can't reach it. */
+  readonly isApiPublic: boolean;
+  /** No server renders the pages. */
+  readonly isStatic: boolean;
+}

@@ -1,13 +1,17 @@
 import type { AppSettings } from '../core/model/appSettings';
 
 /** The first agent that knows private apps. */
-export const PRIVATE_VERSION = 3;
+const PRIVATE_VERSION = 3;
 
-/** Names a setting that older agents lack. */
-export function findNewSetting({ isPrivate, internalName, commands = [] }: Partial<AppSettings>): string | undefined {
-  if (isPrivate === true) return 'A private app';
-  if (typeof internalName === 'string') return 'An internal name';
-  return commands.length > 0 ? 'A command outside the Procfile' : undefined;
+export const PATHS = { feature: 'The setting Paths', version: 7 } as const;
+
+/** Names the newest of these settings that older agents lack, and the first agent that has it. */
+export function findNewSetting(settings: Partial<AppSettings>): { feature: string; version: number } | undefined {
+  const { isPrivate, internalName, commands = [], paths = [] } = settings;
+  if (paths.length > 0) return PATHS;
+  if (isPrivate === true) return { feature: 'A private app', version: PRIVATE_VERSION };
+  if (typeof internalName === 'string') return { feature: 'An internal name', version: PRIVATE_VERSION };
+  return commands.length > 0 ? { feature: 'A command outside the Procfile', version: PRIVATE_VERSION } : undefined;
 }
 
 /**

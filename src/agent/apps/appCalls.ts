@@ -17,6 +17,7 @@ import { defaultHost } from '../router/routes';
 import { waitForRouters } from '../router/waitForRouters';
 import { LIMITS } from '../../protocol/rules';
 import { withLock } from './change';
+import { removePathsTo, removeStalePaths } from './paths';
 import { removeServices } from './services';
 import { hasNoDomains } from './settings';
 
@@ -27,18 +28,20 @@ function ignoreMissingApp(error: unknown): void {
   if (!hasCode(error, 'notFound')) throw error;
 }
 
-export async function createApp({ peers }: Agent, app: string): Promise<void> {
+export async function createApp(agent: Agent, app: string, signal: AbortSignal): Promise<void> {
   const state = await readState();
   const host = defaultHost(state, app);
   const owner = state.domains.find(({ domain }) => domain === host);
   if (owner !== undefined) throw domainTaken(owner.domain, owner.app);
+  await removeStalePaths(agent, app, signal);
   if (!(await createAppRecord(app)))
     throw new AgentError('taken', `An app named ${app} already exists. Choose another name.`);
-  if (host !== undefined) await waitForRouters(peers, app, ({ hosts }) => hosts.includes(host));
+  if (host !== undefined) await waitForRouters(agent.peers, app, ({ hosts }) => hosts.includes(host));
 }
 
 export async function destroyApp(agent: Agent, app: string, signal: AbortSignal): Promise<void> {
   await withLock(agent, { app, what: 'destroy', signal }, async () => {
+    await removePathsTo(agent, app, signal);
     // If this is cut off, the leader starts the processes again, and the app can be destroyed once more.
     await removeServices(app);
     for (const { domain, app: owner } of (await readState()).domains)

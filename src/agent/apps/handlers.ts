@@ -14,7 +14,7 @@ import { readPlan, keepPlan } from './keptPlans';
 import { previewRollBack, rollBack } from './rollBack';
 
 export const APP_HANDLERS = {
-  createApp: (agent, _, { app }) => createApp(agent, app),
+  createApp: (agent, { signal }, { app }) => createApp(agent, app, signal),
   destroyApp: (agent, stream, { app }) => destroyApp(agent, app, stream.signal),
   config: async (_agent, _stream, { app }) => ({
     values: (await readRelease((await readApp(app)).releases[0])).config,

@@ -2,7 +2,7 @@
 import { joinNames } from '../../core/model/format';
 import type { Input, Result } from '../../protocol';
 import { PREPARE_VERSION } from '../../protocol/deploy/keptPlan';
-import { readRelease, settingsOf, storeRelease, updateApp, type AppRecord } from '../cluster/records';
+import { readRelease, settingsOf, storeRelease, updateApp, withSettings, type AppRecord } from '../cluster/records';
 import { requireAgents } from '../cluster/versions';
 import { patiently } from '../docker/api';
 import { AgentError, hasCode, messageOf } from '../errors';
@@ -17,17 +17,17 @@ import { announceJobs, withDeploy } from './deploy';
 import { readPlannedApp } from './keptPlans';
 import { keepFailure } from './keepFailure';
 import { findPush, warnOfOtherSteps } from './releaseCommand';
-import { checkInternalName } from './settings';
+import { checkSettings, requireAgentsFor } from './settings';
 
 /** The user may take long to answer a question between the builds and the release. */
 const KEPT_MS = 6 * HOUR;
 
 type Turn = Input<'releasePrepared'>['apps'][number];
 
-function withSettings(app: AppRecord, { settings }: Turn['changes']): AppRecord {
+function withChanges(app: AppRecord, { settings }: Turn['changes']): AppRecord {
   if (Object.keys(settings).length === 0) return app;
   const buildValues = [...new Set([...settingsOf(app).buildValues, ...(settings.buildValues ?? [])])].sort();
-  return { ...app, settings: { ...app.settings, ...settings, ...(buildValues.length > 0 && { buildValues }) } };
+  return withSettings(app, { ...settings, ...(buildValues.length > 0 && { buildValues }) });
 }
 
 export async function prepare(
@@ -37,11 +37,12 @@ export async function prepare(
 ): Promise<Result<'prepareArchive'>> {
   requireAgents(agent, PREPARE_VERSION, 'Building ahead of a release');
   const { app: name, changes } = input;
+  requireAgentsFor(agent, changes.settings);
   return await withLock(agent, { app: name, what: 'deploy', signal: stream.signal }, async (id, old) => {
     const change = await beginChange(id, old);
     const changed = {
       ...change,
-      old: withSettings(old, changes),
+      old: withChanges(old, changes),
       data: withValues(change.data, changes.values)?.data ?? change.data,
     };
     const planned = input.planned ?? (await readPlannedApp(name));
@@ -62,14 +63,14 @@ async function checkTurn(stream: Stream, { app, id, changes }: Turn, { old, data
   );
   if (changed.length > 0) throw outdated(`${joinNames(changed)} of ${app} was changed since this deploy began`);
   checkNewValues(stream, old, data, changes.values);
-  if (typeof changes.settings.internalName === 'string') await checkInternalName(app, changes.settings.internalName);
+  await checkSettings(app, changes.settings);
 }
 
 async function wantedBy(stream: Stream, turn: Turn, { id, old, data: before }: Change): Promise<Wanted> {
   const { build } = await patiently(() => readRelease(turn), stream.signal);
   const changed = withValues(before, turn.changes.values);
   const data = { ...(changed?.data ?? before), build };
-  const app = withDeploy(stream, { id, old: withSettings(old, turn.changes) }, data, {
+  const app = withDeploy(stream, { id, old: withChanges(old, turn.changes) }, data, {
     ...turn,
     values: changed?.summary,
   });

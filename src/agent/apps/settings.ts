@@ -1,14 +1,16 @@
+import type { AppSettings } from '../../core/model/appSettings';
 import { joinNames } from '../../core/model/format';
-import { readState, settingsOf, storeTrustedProxies } from '../cluster/records';
+import { readState, settingsOf, storeTrustedProxies, withSettings } from '../cluster/records';
 import { requireAgents } from '../cluster/versions';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { SETTINGS_VERSION, type Input } from '../../protocol';
-import { findNewSetting, PRIVATE_VERSION } from '../../protocol/router';
+import { findNewSetting } from '../../protocol/router';
 import { planRoutes } from '../router/routes';
 import { waitForRouters } from '../router/waitForRouters';
 import type { Agent } from './agent';
 import { changeApp } from './change';
+import { checkTargets } from './paths';
 import { withRestart } from './releases';
 
 export const hasNoDomains = (app: string): AgentError =>
@@ -24,23 +26,33 @@ async function checkPrimaryDomain(app: string, domain: string): Promise<void> {
     throw new AgentError('notFound', `${app} answers at ${joinNames(hosts)}, not at ${domain}. Run Add Domain first.`);
 }
 
-export async function checkInternalName(app: string, name: string): Promise<void> {
+async function checkInternalName(app: string, name: string): Promise<void> {
   const owner = (await readState()).apps.find((each) => each.name !== app && each.settings?.internalName === name);
   if (owner !== undefined)
     throw new AgentError('taken', `${name} is the internal name of ${owner.name}. Remove it there first.`);
+}
+
+/** An older agent would ignore a setting, and for example go on serving a private app to everyone. */
+export function requireAgentsFor(agent: Agent, changes: Partial<AppSettings>): void {
+  const setting = findNewSetting(changes);
+  if (setting !== undefined) requireAgents(agent, setting.version, setting.feature);
+}
+
+/** Refuses the settings that don't fit the cluster's other apps. */
+export async function checkSettings(app: string, changes: Partial<AppSettings>): Promise<void> {
+  if (typeof changes.internalName === 'string') await checkInternalName(app, changes.internalName);
+  if (changes.paths !== undefined) await checkTargets(app, changes.paths);
 }
 
 /** A new memory limit or health check replaces the processes. If they fail with it, the old settings stay. */
 export async function setSettings(agent: Agent, stream: Stream, input: Input<'setSettings'>): Promise<void> {
   requireAgents(agent, SETTINGS_VERSION, 'App Settings');
   const { settings: changes } = input;
-  // An older agent would ignore it, and for example go on serving a private app to everyone.
-  const feature = findNewSetting(changes);
-  if (feature !== undefined) requireAgents(agent, PRIVATE_VERSION, feature);
-  if (typeof changes.internalName === 'string') await checkInternalName(input.app, changes.internalName);
+  requireAgentsFor(agent, changes);
+  await checkSettings(input.app, changes);
   await changeApp(agent, stream, { ...input, what: 'settings' }, async ({ old, data }) => {
     if (typeof changes.primaryDomain === 'string') await checkPrimaryDomain(old.name, changes.primaryDomain);
-    const app = { ...old, settings: { ...old.settings, ...changes } };
+    const app = withSettings(old, changes);
     const differs = (name: keyof typeof changes): boolean => settingsOf(app)[name] !== settingsOf(old)[name];
     const replaced = Object.keys(old.scale).filter(
       (type) => differs('memoryMb') || (type === 'web' && differs('healthCheck')),

@@ -119,6 +119,13 @@ export type AppRecord = v.InferOutput<typeof AppRecord>;
 
 export const settingsOf = (app: Pick<AppRecord, 'settings'>): AppSettings => ({ ...DEFAULT_SETTINGS, ...app.settings });
 
+/** An empty list of paths is not stored, because an older agent would report it in its `routedSettings`. */
+export function withSettings(app: AppRecord, changes: v.InferOutput<typeof Settings>): AppRecord {
+  const settings = { ...app.settings, ...changes };
+  if (settings.paths?.length === 0) delete settings.paths;
+  return { ...app, settings };
+}
+
 /** It outlives its app. `lifetime` tells its backups from those of a destroyed database with the same name. */
 const DatabaseRecord = v.looseObject({
   kind: v.literal('database'),

@@ -18,6 +18,7 @@ import {
 } from './appBackends';
 import type { Route, Routing, ServedCertificate, Tls } from './routes';
 import { COUNTING_TABLE, COUNTING_RULES } from './counting';
+import { PATH_MAP, pathMap, pathRules } from './pathRules';
 
 export const HAPROXY_CONFIG = `${RUN_FOLDER}/haproxy.cfg`;
 const CERTIFICATE_LIST = `${RUN_FOLDER}/certificates.list`;
@@ -188,6 +189,7 @@ function haproxyConfig(address: string, { domain, routes, tls, trustedProxies = 
     ...forwardedRules(trustedProxies),
     ...routes.flatMap((route) => primaryDomainRules(route, tls)),
     ...(tls === undefined ? [] : tlsRules(tls)),
+    pathRules(routes),
     COUNTING_RULES,
     shareRules('var(txn.app)'),
     chooseProcess(routes),
@@ -206,6 +208,7 @@ export const haproxyFiles = (address: string, routing: Routing): Map<string, str
     [TRUSTED_LIST, table(routing.trustedProxies?.map((network) => [network]) ?? [])],
     [HOST_MAP, table(hostMap(routing))],
     [INTERNAL_MAP, table(internalMap(routing))],
+    [PATH_MAP, table(pathMap(routing.routes))],
     [PROCESS_MAP, table(processMap(routing))],
     [HAPROXY_CONFIG, haproxyConfig(address, routing)],
   ]);

@@ -1,6 +1,7 @@
 import type { Duplex } from 'node:stream';
 import { hasAbility, required } from '../model/abilities';
 import type { AppDetails } from '../model/apps';
+import { clusterTag } from '../model/cluster';
 import { addressOfHost } from '../model/https';
 import { ClusterError } from '../model/errors';
 import { nodesWithRouter } from '../model/router';
@@ -20,6 +21,8 @@ export interface AppAddresses {
   tunnelToRouter(clusterId: string, client: Duplex, signal: AbortSignal): Promise<void>;
   /** The lasting address of an app whose cluster runs on this computer. Undefined for other clusters. */
   findLocal(clusterId: string, app: string, signal: AbortSignal): Promise<string | undefined>;
+  /** The same with `https://`. Also undefined until Update Nodes has renewed the proxy of an older cluster. */
+  findLocalHttps(clusterId: string, app: string, signal: AbortSignal): Promise<string | undefined>;
   /** `http://HOST`, or `https://HOST` if this name of the app has a certificate. */
   findPublic(clusterId: string, app: string, host: string, signal: AbortSignal): Promise<string>;
 }
@@ -33,6 +36,11 @@ export function localPortOf({ provider, journal }: Run): number | undefined {
 export function localAddressOf(run: Run, app: string): string | undefined {
   const port = localPortOf(run);
   return port === undefined ? undefined : `http://${app}.${LOCAL_DOMAIN}:${port}`;
+}
+
+export async function localHttpsAddressOf(run: Run, app: string): Promise<string | undefined> {
+  const isServed = await run.provider.computer?.front.isCurrent(clusterTag(run.clusterId), run.signal);
+  return isServed === true ? localAddressOf(run, app)?.replace('http:', 'https:') : undefined;
 }
 
 const DETAILS_MS = 5_000;
@@ -59,6 +67,8 @@ export const createAppAddresses = (parts: OperatorParts): AppAddresses => ({
     await required(run.platform, 'appSettings').tunnel(run, client);
   },
   findLocal: async (clusterId, app, signal) => localAddressOf(await parts.runner.open(clusterId, signal), app),
+  findLocalHttps: async (clusterId, app, signal) =>
+    localHttpsAddressOf(await parts.runner.open(clusterId, signal), app),
   findPublic: async (clusterId, app, host, signal) =>
     publicAddressOf(await parts.runner.open(clusterId, signal), app, host),
   async connectToRouter(clusterId, signal) {

@@ -1,3 +1,5 @@
+import { pathsProblem, type AppPath } from './appPaths';
+
 /** What the owner has chosen for an app. Settings belong to the app, not to a release, so a rollback keeps them. */
 export interface AppSettings {
   /** The memory limit of each process. Null: only the limit that all apps of a node share. */
@@ -19,6 +21,8 @@ export interface AppSettings {
   readonly commands: readonly string[];
   /** A name without a dot, under which the other apps reach it too. */
   readonly internalName: string | null;
+  /** The paths that other apps answer, on all domains of this one. */
+  readonly paths: readonly AppPath[];
 }
 
 export const DEFAULT_SETTINGS: AppSettings = {
@@ -32,6 +36,7 @@ export const DEFAULT_SETTINGS: AppSettings = {
   isPrivate: false,
   commands: [],
   internalName: null,
+  paths: [],
 };
 
 /** In one of the `commands`, these words stand for those of the image. */
@@ -84,10 +89,12 @@ export const settingsProblem = ({
   buildValues = [],
   commands = [],
   internalName,
+  paths = [],
 }: Partial<AppSettings>): string | undefined =>
   (typeof memoryMb === 'number' ? memoryProblem(memoryMb) : undefined) ??
   healthCheckProblem(healthCheck) ??
   (typeof internalName === 'string' ? internalNameProblem(internalName) : undefined) ??
+  pathsProblem(paths) ??
   countProblem(commands, 'commands', SETTING_LIMITS.commands) ??
   countProblem(buildValues, 'build values', SETTING_LIMITS.buildValues);
 

@@ -1,3 +1,5 @@
+import { LOCAL_DOMAIN } from './names';
+
 /** What is known about the certificate of one domain. Times are in milliseconds since the epoch. */
 export interface Certificate {
   readonly domain: string;
@@ -25,3 +27,12 @@ export const SHARED_QUOTA =
 /** `https://shop.example.com` if the name has a certificate. */
 export const addressOfHost = (host: string, certificates: readonly Certificate[] = []): string =>
   `${certificates.some(({ domain, expiresAt }) => domain === host && expiresAt !== undefined) ? 'https' : 'http'}://${host}`;
+
+/** A cluster on this computer serves HTTPS on the port of HTTP. `domain` is the cluster's. */
+export const hasLocalHttps = (domain: string | undefined): boolean => domain === LOCAL_DOMAIN;
+
+/** There TLS ends at the proxy in front of the routers, which tells them so with this `Forwarded` header. */
+export const FORWARDED_BY_FRONT = 'by=_deis-front;proto=https';
+
+export const BROWSER_WILL_ASK =
+  'The cluster makes its own certificate, so the browser warns that the connection is not private. Choose Advanced, and continue to the site.';

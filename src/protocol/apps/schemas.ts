@@ -1,15 +1,18 @@
 /** The schemas of an app and its parts. */
 import * as v from 'valibot';
+import { PATH_LIMITS, prefixProblem } from '../../core/model/appPaths';
 import { healthCheckProblem, internalNameProblem, memoryProblem, SETTING_LIMITS } from '../../core/model/appSettings';
 import { AppWarning } from '../checks';
 import { Certificate } from '../https';
 import { JobStatus } from '../jobs';
 import { commandLineProblem, commandProblem, configKeyProblem, domainProblem, networkProblem } from '../rules';
-import { validatedText } from '../schemas';
+import { AppName, validatedText } from '../schemas';
 import { FolderStatus } from '../folders';
 
 export const Domain = validatedText(domainProblem);
 export const Command = validatedText(commandProblem);
+
+const AppPath = v.object({ prefix: validatedText(prefixProblem), app: AppName });
 
 /** Only the settings that the owner has chosen. `AppSettings` in core describes them. */
 export const Settings = v.object({
@@ -35,6 +38,7 @@ export const Settings = v.object({
   isPrivate: v.exactOptional(v.boolean()),
   commands: v.exactOptional(v.pipe(v.array(validatedText(commandLineProblem)), v.maxLength(SETTING_LIMITS.commands))),
   internalName: v.exactOptional(v.nullable(validatedText(internalNameProblem))),
+  paths: v.exactOptional(v.pipe(v.array(AppPath), v.maxLength(PATH_LIMITS.count))),
 });
 
 export const Networks = v.pipe(v.array(validatedText(networkProblem)), v.maxLength(SETTING_LIMITS.trustedProxies));

@@ -1,7 +1,9 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { AppPath } from '../../core/model/appPaths';
 import { cleanDomain } from '../../core/model/appRules';
 import { DEFAULT_SETTINGS, SETTING_LIMITS, type AppSettings } from '../../core/model/appSettings';
 import { invalidInput } from '../../core/model/errors';
-import type { Arguments } from '../arguments';
+import { Arguments } from '../arguments';
 import { appCommand } from '../calls/frames';
 import { showAppWarning } from '../checks/showWarning';
 import { describeAppSettings } from './describeAppSettings';
@@ -32,7 +34,7 @@ export const appSettings = appCommand(
     const name = call.target?.app?.setting ?? (await choose(describeAppSettings(current.settings), { title }))?.name;
     if (name === undefined) return undefined;
     const value = await SETTING_QUESTIONS[name](current);
-    if (value === undefined || String(value) === String(current.settings[name])) return undefined;
+    if (value === undefined || isDeepStrictEqual(value, current.settings[name])) return undefined;
     await change(call, found, { [name]: value });
     if (name === 'buildValues' || name === 'commands')
       void offerDeploy(
@@ -56,7 +58,20 @@ async function read({ core, cluster, app }: FoundApp): Promise<SettingsOfApp> {
   if (settings === undefined)
     throw invalidInput(`The apps of ${cluster.name} have no settings. Only Docker Swarm offers them.`);
   const hosts = [...domains, ...(cluster.domain === undefined ? [] : [`${app}.${cluster.domain}`])];
-  return { app, settings, hosts, configNames };
+  const listOtherApps = async (): Promise<string[]> => {
+    const apps = await withProgress('Reading the apps', ({ signal }) => core.apps.list(cluster.id, signal));
+    return apps.map(({ id }) => id).filter((id) => id !== app);
+  };
+  return { app, settings, hosts, configNames, listOtherApps };
+}
+
+function readPaths(list: unknown): AppPath[] {
+  if (!Array.isArray(list) || !list.every((each) => typeof each === 'object'))
+    throw invalidInput('"paths" must be a list such as [{ "prefix": "/api", "app": "shop-api" }].');
+  return list.map((each: object) => {
+    const path = new Arguments({ ...each }).allow('prefix', 'app');
+    return { prefix: path.string('prefix'), app: path.string('app') };
+  });
 }
 
 function readChanges(args: Arguments): Partial<AppSettings> {
@@ -72,6 +87,7 @@ function readChanges(args: Arguments): Partial<AppSettings> {
     isPrivate: (name) => args.boolean(name, false),
     commands: (name) => args.strings(name),
     internalName: (name) => args.string(name),
+    paths: (name) => readPaths(args.value(name)),
   };
   const names = (Object.keys(readers) as (keyof AppSettings)[]).filter((name) => args.has(name));
   return Object.fromEntries(

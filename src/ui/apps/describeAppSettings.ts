@@ -1,3 +1,4 @@
+import { describePaths } from '../../core/model/appPaths';
 import { DEFAULT_SETTINGS, splitCommand, type AppSettings } from '../../core/model/appSettings';
 
 export interface DescribedSetting {
@@ -52,6 +53,12 @@ export function describeAppSettings(settings: AppSettings): DescribedSetting[] {
       detail: "The app's other domains redirect to this one.",
     },
     {
+      name: 'paths',
+      label: 'Paths',
+      description: describePaths(settings.paths) || 'none',
+      detail: 'Another app answers a path such as /api, on all domains of this one.',
+    },
+    {
       name: 'refuseStalePushes',
       label: 'Refuse stale pushes',
       description: onOrOff(settings.refuseStalePushes),
@@ -61,7 +68,7 @@ export function describeAppSettings(settings: AppSettings): DescribedSetting[] {
       name: 'isPrivate',
       label: 'Visibility',
       description: settings.isPrivate ? 'private' : 'public',
-      detail: 'A private app answers only the other apps of its cluster.',
+      detail: 'A private app answers only the other apps of its cluster, and the paths that they send to it.',
     },
     {
       name: 'commands',

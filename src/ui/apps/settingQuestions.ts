@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import { healthCheckProblem, internalNameProblem, memoryProblem, type AppSettings } from '../../core/model/appSettings';
 import { internalAddress } from '../../core/model/names';
 import { choose, showInfo, showInputBox } from '../dialogs';
+import { askForPaths } from './askForPaths';
 
 export interface SettingsOfApp {
   readonly app: string;
@@ -9,6 +10,7 @@ export interface SettingsOfApp {
   /** All domains at which the app answers. */
   readonly hosts: readonly string[];
   readonly configNames: readonly string[];
+  readonly listOtherApps: () => Promise<string[]>;
 }
 
 type Choice<T> = vscode.QuickPickItem & { readonly value: T };
@@ -88,7 +90,7 @@ export const SETTING_QUESTIONS: {
       { label: 'Public', detail: 'Visitors reach it at its address and its domains.', value: false },
       {
         label: 'Private',
-        detail: `Only the apps of this cluster reach it, at ${internalAddress(app)}. Its domains stop answering.`,
+        detail: `Only the apps of this cluster reach it, at ${internalAddress(app)}. Its domains stop answering, but paths to it stay open.`,
         value: true,
       },
     ]),
@@ -113,6 +115,8 @@ export const SETTING_QUESTIONS: {
     });
     return answer?.trim() === '' ? null : answer?.trim();
   },
+
+  paths: async ({ app, settings, listOtherApps }) => askForPaths(app, settings.paths, await listOtherApps()),
 
   primaryDomain: ({ app, settings, hosts }) =>
     chooseValue(`To which domain should the other domains of ${app} redirect?`, settings.primaryDomain, [

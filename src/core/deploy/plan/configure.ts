@@ -1,5 +1,6 @@
 /** Gives the apps in a cluster the values and settings of a plan. */
 import { randomBytes } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import { localAddressOf } from '../../apps/appAddresses';
 import type { AppOperations } from '../../apps/appOperations';
 import { DEFAULT_SETTINGS, splitCommand, type AppSettings } from '../../model/appSettings';
@@ -67,7 +68,7 @@ function withLines(current: AppSettings, lines: readonly Line[]): AppSettings {
 
 function changedSettings(current: AppSettings, wanted: AppSettings): Partial<AppSettings> {
   const names = (Object.keys(wanted) as (keyof AppSettings)[]).filter(
-    (name) => String(wanted[name]) !== String(current[name]),
+    (name) => !isDeepStrictEqual(wanted[name], current[name]),
   );
   return Object.fromEntries(names.map((name) => [name, wanted[name]]));
 }

@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { rollBackSummary, terminalCommand, type App as AgentApp, type Input } from '../../../protocol';
 import { REFERENCES_VERSION } from '../../../protocol/database/apps';
-import { findNewSetting, PRIVATE_VERSION } from '../../../protocol/router';
+import { findNewSetting } from '../../../protocol/router';
 import { isTemplate } from '../../../protocol/database/references';
 import * as rules from '../../../protocol/rules';
 import { lostCommand, runInTerminal } from '../../../core/apps/runInTerminal';
 import { refuse, requireDomain } from '../../../core/model/appRules';
-import { DEFAULT_SETTINGS } from '../../../core/model/appSettings';
+import { DEFAULT_SETTINGS, type AppSettings } from '../../../core/model/appSettings';
 import type { App, AppDetails } from '../../../core/model/apps';
 import { ClusterError } from '../../../core/model/errors';
 import { formatLogLine } from '../../../core/parse/appLog';
@@ -166,6 +166,13 @@ const detailsOf = ({ processes, releases, domains, certificates, configNames, se
   settings: { ...DEFAULT_SETTINGS, ...settings },
 });
 
+/** An older agent would drop them from the request without a word. */
+export function refuseUnknownSettings(agent: { readonly version: number }, settings: Partial<AppSettings> = {}): void {
+  const setting = findNewSetting(settings);
+  if (setting !== undefined && agent.version < setting.version)
+    throw new AgentFailure('oldAgents', rules.oldAgentsMessage(setting.feature, 'every node'));
+}
+
 export async function changeApp<Name extends 'setSettings' | 'scale' | 'setConfig' | 'rollBack'>(
   run: Run,
   name: Name,
@@ -182,10 +189,9 @@ export async function changeApp<Name extends 'setSettings' | 'scale' | 'setConfi
     const need = (version: number, feature: string): void => {
       if (agent.version < version) throw new AgentFailure('oldAgents', rules.oldAgentsMessage(feature, 'every node'));
     };
-    // An older agent would store the reference as text, and ignore the setting.
+    // An older agent would store the reference as text.
     if (hasTemplate) need(REFERENCES_VERSION, 'A reference to a database');
-    const feature = 'settings' in input ? findNewSetting(input.settings) : undefined;
-    if (feature !== undefined) need(PRIVATE_VERSION, feature);
+    if ('settings' in input) refuseUnknownSettings(agent, input.settings);
     const isSkipped = 'skipReleaseCommand' in input && input.skipReleaseCommand === true;
     if (isSkipped) need(PLAN_VERSION, 'Skipping the release command');
     else if (name === 'setConfig' || name === 'rollBack') {

@@ -1,6 +1,12 @@
 import { PORTS } from '../../../protocol';
 import { INTERNAL_ROUTER } from '../../../protocol/router';
-import { commandLineProblem, configKeyProblem, domainProblem, networkProblem } from '../../../protocol/rules';
+import {
+  appNameProblem,
+  commandLineProblem,
+  configKeyProblem,
+  domainProblem,
+  networkProblem,
+} from '../../../protocol/rules';
 import { refuse } from '../../../core/model/appRules';
 import type { AppSettings } from '../../../core/model/appSettings';
 import type { AppSettingsSupport } from '../../../core/ports/apps';
@@ -8,14 +14,16 @@ import { callCluster, onOneAgent } from '../client';
 import { changeApp } from './swarmApps';
 
 /** @throws ClusterError invalidInput */
-export function toAgentSettings({ buildValues, commands, ...others }: Partial<AppSettings>) {
+export function toAgentSettings({ buildValues, commands, paths, ...others }: Partial<AppSettings>) {
   for (const line of commands ?? []) refuse(commandLineProblem(line));
   for (const name of buildValues ?? []) refuse(configKeyProblem(name));
+  for (const { app } of paths ?? []) refuse(appNameProblem(app));
   if (typeof others.primaryDomain === 'string') refuse(domainProblem(others.primaryDomain));
   return {
     ...others,
     ...(buildValues && { buildValues: [...new Set(buildValues)].sort() }),
     ...(commands && { commands: [...commands] }),
+    ...(paths && { paths: [...paths] }),
   };
 }
 

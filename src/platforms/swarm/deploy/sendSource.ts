@@ -27,6 +27,7 @@ import { findNamedImage, registryOf, withLogins, type Login } from './registryLo
 import { findUses, namesOf } from '../../../core/deploy/dockerfile/buildValues';
 import { isPublicName, mayReachBuild } from '../../../core/model/buildValues';
 import { joinNames } from '../../../core/model/format';
+import { refuseUnknownSettings } from '../apps/swarmApps';
 
 /** Where each step begins on the progress bar. */
 const FRACTIONS: Readonly<Record<Step, number>> = {
@@ -147,6 +148,7 @@ async function sendToNode<T>(
   const name = request.source.kind === 'image' ? 'deployImage' : 'deployArchive';
   const sendTo = async (node: NodeConnection, status: NodeStatus) => {
     try {
+      refuseUnknownSettings(status.agent, changes?.settings);
       const old = await ensureApp(node, app, run.signal);
       await refusePushByOldAgent(run, node, status, { app });
       if (prepared !== undefined) checkBuilder(status, old, prepared, (text) => warn(request, text));

@@ -1,0 +1,40 @@
+import { describePaths, pathsProblem, type AppPath } from '../../core/model/appPaths';
+import { choose, showInfo, showInputBox } from '../dialogs';
+
+/** Adds, changes or removes one path. Undefined: the user cancelled. */
+export async function askForPaths(
+  app: string,
+  paths: readonly AppPath[],
+  otherApps: readonly string[],
+): Promise<AppPath[] | undefined> {
+  if (otherApps.length === 0 && paths.length === 0) {
+    void showInfo(`A path leads to another app, but the cluster has only ${app}. Deploy the other app first.`);
+    return undefined;
+  }
+  const title = `Paths of ${app}`;
+  const add = { label: '$(add) Add a path…', prefix: '' };
+  const items = paths.map((path) => ({ label: describePaths([path]), prefix: path.prefix }));
+  const old = paths.length === 0 ? add : await choose([...items, add], { title });
+  if (old === undefined) return undefined;
+
+  const kept = paths.filter(({ prefix }) => prefix !== old.prefix);
+  const answer = await showInputBox({
+    title,
+    prompt: 'Enter the path that another app should answer, such as /api. Leave it empty to remove the path.',
+    value: old.prefix,
+    ignoreFocusOut: true,
+    validateInput: (text) => (text.trim() === '' ? undefined : pathsProblem([...kept, { prefix: text.trim(), app }])),
+  });
+  const prefix = answer?.trim();
+  if (prefix === undefined) return undefined;
+  if (prefix === '') return kept;
+
+  const target = await choose(
+    otherApps.map((label) => ({
+      label,
+      detail: `Every visitor of ${app} can then reach ${label}, even if it is private.`,
+    })),
+    { title: `Which app should answer ${prefix}?` },
+  );
+  return target && [...kept, { prefix, app: target.label }];
+}

@@ -72,6 +72,11 @@ function choicesFor(line: Line, rules: AppRules, old: Edit): Choice[] {
   const toggle = set(line.isChosen ? '$(circle-slash) Leave Out' : '$(check) Add', { isChosen: !line.isChosen });
   // The commands for these also ask what becomes of their data.
   const removable = line.isDone && line.isChosen ? [] : [toggle];
+  const oneProcess = {
+    ...set('$(server-process) Run One Process', { number: 1 }),
+    detail:
+      'Timers run once, and broadcasts reach all visitors. If its node dies, the app is down until another starts it.',
+  };
   switch (line.kind) {
     case 'app':
       return [
@@ -80,6 +85,7 @@ function choicesFor(line: Line, rules: AppRules, old: Edit): Choice[] {
       ];
     case 'process':
       return [
+        ...(line.type === 'web' && line.count > 1 ? [oneProcess] : []),
         type('number of processes', String(line.count), processCountProblem, 'number'),
         ...command,
         ...(command.length > 0 ? [toggle] : []),

@@ -115,10 +115,10 @@ function findUnread({ unreadable }: Project, wanted: readonly string[], texts: C
   return unread;
 }
 
-function withoutComments(file: string, text: string): string {
+export function withoutComments(file: string, text: string): string {
   if (/\.(?:json|toml)$|Pipfile$/.test(file)) return text;
   if (file.endsWith('go.mod')) return text.replaceAll(/\/\/(?! indirect).*/g, '');
-  const comments = /\.(?:[cm]?[jt]sx?|go|php|prisma|gradle|kts)$/.test(file)
+  const comments = /\.(?:[cm]?[jt]sx?|vue|svelte|astro|go|php|prisma|gradle|kts)$/.test(file)
     ? /(?<=^|\s)\/\/.*|^[ \t]{0,80}\/\*[^]*?(?:\*\/|$(?![^]))/gm
     : /(?<=^|\s)#.*|"""[^]*?(?:"""|$(?![^]))/gm;
   return text.replaceAll(comments, (comment) => comment.replaceAll(/.+/g, ''));

@@ -55,10 +55,30 @@ export const COMMAND_PLACES = Object.entries(FORMATS).map(([file, { release, onc
   paths: [release, once, processes].filter((path) => path !== undefined),
 }));
 
+/** Railway's number of processes, or that of Render's only web service that runs any. */
+function findWebCount(document: unknown): { count: number; key: string } | undefined {
+  const servers = valuesAt(document, 'services.*').filter((service) => {
+    const kinds = ['type', 'runtime', 'env'].flatMap((key) => textsAt(service, key));
+    return kinds.includes('web') && !kinds.includes('static');
+  });
+  const [ofRender] = servers.length === 1 ? valuesAt(servers[0], 'numInstances') : [];
+  if (Number.isInteger(ofRender)) return { count: Number(ofRender), key: 'services.numInstances' };
+  const [ofRailway] = valuesAt(document, 'deploy.numReplicas');
+  return Number.isInteger(ofRailway) ? { count: Number(ofRailway), key: 'deploy.numReplicas' } : undefined;
+}
+
+/** The names of the values that Render asks its user for, or generates. */
+const findAskedNames = (document: unknown): string[] =>
+  valuesAt(document, 'services.*.envVars.*')
+    .filter((each) => valuesAt(each, 'sync').includes(false) || valuesAt(each, 'generateValue').includes(true))
+    .flatMap((each) => textsAt(each, 'key'));
+
 /** For each kind of request, the files that make it. `sign` is empty unless the file has exactly one text for it. */
 export async function readOtherHosts(project: Pick<Project, 'read'>) {
   const found: Record<Kind | 'volumes', Sign[]> = { release: [], once: [], health: [], processes: [], volumes: [] };
   const leftOut: { text: string; source: string }[] = [];
+  const webCounts: { count: number; source: string }[] = [];
+  const askedNames: Sign[] = [];
   for (const [source, format] of Object.entries(FORMATS)) {
     const content = (await project.read(source)).replace(/^\uFEFF/, '');
     const document = parseDocument(source, content);
@@ -74,11 +94,17 @@ export async function readOtherHosts(project: Pick<Project, 'read'>) {
       if (/^.+$/.test(sign) || kind === 'once' || kind === 'processes') used.push(place);
     }
     found.volumes.push(...volumes.flatMap((place) => textsAt(document, place)).map((sign) => ({ sign, source })));
+    askedNames.push(...findAskedNames(document).map((sign) => ({ sign, source })));
+    const web = findWebCount(document);
+    if (web !== undefined) {
+      webCounts.push({ count: web.count, source });
+      used.push(web.key);
+    }
     const known = [...used.map((place) => place.replaceAll('.*', '')), ...harmless.split(' ')];
     leftOut.push(...noteUnusedKeys(findUnusedKeys(document, known), source));
     // `readAppJson` gives the cause for that file.
     if (document === undefined && content.trim() !== '' && source !== 'app.json')
       leftOut.push({ text: 'This file, which is not valid or is too large', source });
   }
-  return { ...found, leftOut };
+  return { ...found, webCounts, askedNames, leftOut };
 }

@@ -3,6 +3,7 @@ import { type PlannedApp, type KeptPlan, plannedApp } from '../../model/keptPlan
 import type { Note } from '../frameworks/framework';
 import { buildOf, fieldsOf, hashOf, keyOf } from './fields';
 import { BUILD_KEY, hashOfBuild } from './differences';
+import { RULES_MARK } from '../plan/earlierPlans';
 import { makePlan } from '../plan/makePlan';
 import { type Line, type Plan, chosenLines, hasAddressMark } from '../plan/plan';
 import type { Facts } from '../plan/readFacts';
@@ -102,6 +103,7 @@ export function toKeptPlan(
       .filter(({ kind }) => kind === 'app' || kind === 'database' || kind === 'redis')
       .map(({ id, isDone, isChosen }) => [id, isDone || (isApplied && isChosen)]),
   );
+  if (!plan.isReleased || old?.parts[RULES_MARK] === true) parts[RULES_MARK] = true;
   const ofFiles = planOfFiles(facts, { app: plan.app, parts, renamed });
   const apps = isPlanned ? chosenLines(ofFiles, 'app') : [];
   const kept = {

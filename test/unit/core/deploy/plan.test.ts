@@ -22,7 +22,7 @@ describe('A plan', () => {
     it(`does not wait for a service that it replaces, as in ${wait}`, async (t) => {
       const web = `web: { build: ., ports: [80], depends_on: [db], command: 'sh -c "${wait} serve"' }`;
       const { chosen } = await planOf(t, compose(web, 'db: { image: postgres }'));
-      assert.match(chosen, /^3 web processes: sh -c 'serve'$/m);
+      assert.match(chosen, /^3 web processes: sh -c 'serve'\. Timers/m);
     });
 
   for (const [source, text] of Object.entries({
@@ -113,7 +113,7 @@ describe('A plan', () => {
       'app.json': JSON.stringify(manifest),
       Procfile: 'worker: work',
     });
-    assert.match(chosen, /PostgreSQL[^]*Redis[^]*3 web processes\n2 worker processes/);
+    assert.match(chosen, /PostgreSQL[^]*Redis[^]*1 web process\. .*\n2 worker processes/);
     assert.deepEqual([values, missing], [{ A: 'a', SIGNER: { bytes: 32, encoding: 'hex' } }, ['TOKEN']]);
     assert.match(leftOut, /papertrail/);
   });

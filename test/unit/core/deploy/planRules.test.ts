@@ -347,7 +347,7 @@ describe('The plan says only what it has checked', () => {
       },
       WITH_ENV,
     );
-    assert.match(chosen, /: serve --port "\$\{PORT:-8000\}" --allow '\*' 'a b'$/m);
+    assert.match(chosen, /: serve --port "\$\{PORT:-8000\}" --allow '\*' 'a b'\. /m);
     assert.deepEqual(values, { A: '1', B: '${A}', C: '1$', D: '$A 1' });
   });
 

@@ -4,6 +4,7 @@ import { parseProcfile } from '../../../parse/procfile';
 import type { FolderReader } from '../../../ports/programs';
 import { NO_CODE, type Code } from '../../facts/code';
 import { readOtherHosts } from '../../facts/otherHosts';
+import { readPageTexts } from '../../facts/pageTexts';
 import { openProject } from '../../facts/project';
 import { findReads, type Read } from '../../facts/reads';
 import { ENV_FILES } from '../../source/publicValues';
@@ -12,6 +13,8 @@ import { EXAMPLE_FILE, exampleVariables, ownVariables, readAppJson, readValues, 
 
 export interface Contents {
   readonly code: Code;
+  /** Its scripts, with the components of a front end. */
+  readonly pageTexts: Code['texts'];
   readonly otherHosts?: Awaited<ReturnType<typeof readOtherHosts>>;
   readonly appJson?: ReturnType<typeof readAppJson> | undefined;
   readonly procfile: ReadonlyMap<string, string>;
@@ -26,6 +29,7 @@ export interface Contents {
 
 export const NO_CONTENTS: Contents = {
   code: NO_CODE,
+  pageTexts: new Map(),
   procfile: new Map(),
   ownVariables: [],
   examples: [],
@@ -82,6 +86,7 @@ export async function readContents(
     .withDockerfile(dockerfile)
     .selectSent(folder, envFiles)
     .catch(() => envFiles);
-  const reads = findReads(code);
-  return { code, otherHosts, appJson, procfile, ownVariables: own, examples, reads, sentEnvFiles, skipped };
+  const pageTexts = await readPageTexts(project, code);
+  const reads = findReads({ ...code, texts: new Map([...code.texts, ...pageTexts]) });
+  return { code, pageTexts, otherHosts, appJson, procfile, ownVariables: own, examples, reads, sentEnvFiles, skipped };
 }

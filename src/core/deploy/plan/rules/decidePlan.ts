@@ -49,7 +49,7 @@ function equipApp(app: App, stores: readonly Store[], network: Network, situatio
     ...leaveOutAddons(app),
     ...refuseOtherDatabase(app, hasDatabase),
     ...proposeSharedFolder(app, volumes.kept, situation.lacksBucket === true),
-    ...app.processes.types.map((process) => proposeProcess(app, process)),
+    ...app.processes.types.map((process) => proposeProcess(app, process, situation)),
     ...proposeRelease(app, hasDatabase),
     ...leaveOutRequestsToOtherHosts(app),
     ...refuseMigrationInBuild(app, hasDatabase),

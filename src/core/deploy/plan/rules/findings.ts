@@ -69,6 +69,7 @@ export type Reason =
       count: number;
       command: string | undefined;
       stopSeconds: number | undefined;
+      isStatic: boolean;
       doubt: Doubt | undefined;
       /** The Procfile's command takes the place of the Dockerfile's. */
       replacement: { command: string; replaced: string } | undefined;

@@ -3,17 +3,24 @@ import { FIRST_WEB_PROCESSES, MAX_PROCESSES } from '../../../model/appRules';
 import { splitCommand } from '../../../model/appSettings';
 import { findPackage, type Sign } from '../../facts/code';
 import { STICKY } from '../../frameworks/libraries';
+import { isEarlierPlan } from '../earlierPlans';
+import type { Situation } from '../plan';
 import { editOf, inFolder, propose, type App } from './app';
 import { leaveOut, type Finding } from './findings';
 import type { ProcessType } from './processes';
+import { isStatic } from './staticPages';
 
 /** The command that the app's settings have for a process type, or for `release`. */
 export const storedCommand = ({ found }: App, type: string): string | undefined =>
   new Map(found?.settings.commands.map(splitCommand)).get(type);
 
-function usualCount({ type, count }: ProcessType): number {
-  const wanted = type === 'web' ? Math.max(count ?? 0, FIRST_WEB_PROCESSES) : (count ?? 1);
-  return Math.max(0, Math.min(wanted, MAX_PROCESSES));
+/** The number of processes, with the file that asks for it. Up to version 0.6.0, a file could only raise that of `web`. */
+function findCount(app: App, { type, count, source }: ProcessType, situation: Situation) {
+  if (type !== 'web') return { count: count ?? 1, source };
+  if (isEarlierPlan(situation)) return { count: Math.max(count ?? 0, FIRST_WEB_PROCESSES), source };
+  const [ofOtherHost] = app.needs.otherHosts?.webCounts ?? [];
+  if (count !== undefined || ofOtherHost === undefined) return { count: count ?? FIRST_WEB_PROCESSES, source };
+  return { count: ofOtherHost.count, source: inFolder(app, ofOtherHost.source) };
 }
 
 /** A Procfile may be left over from another host, while the image's own command does more. A written Dockerfile runs the same. */
@@ -25,17 +32,19 @@ function findReplacement({ build, needs: { procfile, image } }: App) {
   return wordsOf(command) === wordsOf(replaced) ? undefined : { command, replaced };
 }
 
-export function proposeProcess(app: App, process: ProcessType): Finding {
-  const { type, source, stopSeconds } = process;
+export function proposeProcess(app: App, process: ProcessType, situation: Situation): Finding {
+  const { type, stopSeconds } = process;
+  const { count: wanted, source } = findCount(app, process, situation);
   const id = `process/${type}`;
   const edit = editOf(app, id);
   const stored = storedCommand(app, type);
   const command = app.needs.procfile.has(type) ? undefined : (edit.text ?? stored ?? process.command);
   const doubt = stored === undefined ? process.doubt : undefined;
-  const step = { kind: 'process', type, count: edit.number ?? usualCount(process), command, stopSeconds } as const;
+  const count = edit.number ?? Math.max(0, Math.min(wanted, MAX_PROCESSES));
+  const step = { kind: 'process', type, count, command, stopSeconds } as const;
   return propose(app, id, {
     step,
-    reason: { ...step, doubt, replacement: type === 'web' ? findReplacement(app) : undefined },
+    reason: { ...step, doubt, isStatic: isStatic(app), replacement: type === 'web' ? findReplacement(app) : undefined },
     source,
     isDone: app.found?.isReleased === true && (command === undefined || stored !== undefined),
     isChosen: doubt === undefined,

@@ -97,13 +97,21 @@ function describeFolder({ path, library, bucketClient, isOnlyOffered, lacksBucke
   );
 }
 
-function describeProcess({ type, count, command, stopSeconds, doubt, replacement }: Of<'process'>): string {
+function describeWebCount({ count, isStatic }: Of<'process'>): string | undefined {
+  if (count === 1) return 'If its node dies, the app is down until another node has started it';
+  if (count === 0 || isStatic) return undefined;
+  return 'Timers run in each process, and broadcasts stay in one. Choose this line to run only one';
+}
+
+function describeProcess(process: Of<'process'>): string {
+  const { type, count, command, stopSeconds, doubt, replacement } = process;
   const stop = stopSeconds === undefined ? '' : ` with ${stopSeconds} s to stop`;
   const runs = command === undefined ? '' : `: ${showCommand(command)}`;
   return sentences(
     `${count} ${type} ${count === 1 ? 'process' : 'processes'}${stop}${runs}`,
     replacement &&
       `The Procfile's "${showCommand(replacement.command)}" replaces the Dockerfile's "${showCommand(replacement.replaced)}"`,
+    type === 'web' && describeWebCount(process),
     describeDoubt(doubt, 'no background job runs'),
   );
 }

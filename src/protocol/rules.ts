@@ -47,6 +47,8 @@ export const LIMITS = {
   /** How long a new process may take to listen. START_SECONDS in the app's config sets it. */
   startSeconds: { default: 60, most: 300 },
   buildMinutes: 60,
+  /** How long a git push waits for other changes of its app. */
+  pushWaitMinutes: 30,
   releaseCommandMinutes: 30,
   /** A deploy must leave this much free on most nodes. */
   diskReserveBytes: 500 * 2 ** 20,

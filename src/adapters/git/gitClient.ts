@@ -6,12 +6,15 @@ import { checkVersion, readGitFolder, runGitOrThrow } from './repository';
 import { runGit, type GitResult, type GitRun } from './runGit';
 import { makeSnapshot } from './snapshot';
 import { HOST_ALIAS, writeSshFiles } from './sshFiles';
+import { readHistory } from './history';
 
 const BRANCH = 'refs/heads/master';
 
 /** `findProgram` resolves with the path of git, or with its name if it is on the PATH. */
 export const createGitClient = (findProgram: () => Promise<string>): GitClient => ({
   read: async (folder, signal) => await read({ program: await findProgram(), folder, signal }),
+  readHistory: async (folder, released, signal) =>
+    await readHistory(released, { program: await findProgram(), folder, signal }),
   push: async (request, signal, write) =>
     await push(request, { program: await findProgram(), folder: request.folder, signal, write }),
 });

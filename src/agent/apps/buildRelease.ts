@@ -15,6 +15,8 @@ import { configForBuild } from './databaseValues';
 import { checkRoom, checkRoomBesideBase, waitForCopies } from './distribute';
 import { isChosenCommand } from './releaseCommand';
 import { describeBuild, withCommands } from './releases';
+import { untilRolledBack } from './stopBuild';
+import { AgentError } from '../errors';
 
 export type BuildInput = Input<'deployArchive'> | Input<'deployImage'>;
 
@@ -41,7 +43,7 @@ async function makeImage(
 }
 
 /** `base` is the tag of the image's base, if the nodes have got that ahead of it. */
-export async function buildRelease(
+async function buildAndCopy(
   agent: Agent,
   stream: Stream,
   input: BuildInput,
@@ -70,7 +72,8 @@ export async function buildRelease(
 
     const isReleaseChosen =
       source.procfile?.has('release') !== true && isChosenCommand(build.releaseCommand ?? '', planned);
-    const ofFolder = 'image' in input ? {} : { schemaHash: input.schemaHash, origin: input.origin };
+    const ofFolder =
+      'image' in input ? {} : { schemaHash: input.schemaHash, origin: input.origin, commit: input.commit };
     return {
       data: { ...change.data, build: { ...build, ...ofFolder, isReleaseChosen, stopSeconds: planned?.stopSeconds } },
       base: base?.tag,
@@ -80,4 +83,21 @@ export async function buildRelease(
     // The builder removes it later if this fails.
     await untagImage(stagedName(id)).catch(reportIfUnexpected);
   }
+}
+
+export const overtaken = (app: string): AgentError =>
+  new AgentError('busy', `${app} has had another deploy or a rollback since this one began. Deploy again.`);
+
+export async function buildRelease(
+  agent: Agent,
+  stream: Stream,
+  input: BuildInput,
+  change: Change,
+  planned: PlannedApp | undefined,
+): ReturnType<typeof buildAndCopy> {
+  const { app, replacesImage } = input;
+  if (replacesImage !== undefined && replacesImage !== (change.old.releases[0]?.tag ?? '')) throw overtaken(app);
+  return await untilRolledBack(agent, { app, id: change.id, signal: stream.signal }, (signal) =>
+    buildAndCopy(agent, { ...stream, signal }, input, change, planned),
+  );
 }

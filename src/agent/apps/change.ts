@@ -31,6 +31,7 @@ import type { ChangeKind } from './changeKind';
 import { isReleaseCommandDue } from './releaseCommand';
 import { reportIfUnexpected } from '../system/unexpected';
 import { keepFailure } from './keepFailure';
+import { stoppedByRollBack, withLockTaken } from './stopBuild';
 
 /** Long enough for a cancelled change to give up its lock. */
 const LOCK_WAIT_MS = 3 * SECOND;
@@ -56,8 +57,8 @@ const lockLost = (app: string): AgentError =>
     `This node lost contact with the cluster, so the change to ${app} was undone. Try again.`,
   );
 
-function describeBusy(agent: Agent, { name, change }: AppRecord): string {
-  const busy = `Another change to ${name} is in progress (${change?.job ?? ''}).`;
+export function describeBusy(agent: Agent, { name, change }: AppRecord): string {
+  const busy = `Another change to ${name} is in progress (${change?.job ?? 'deploy'}).`;
   if (change?.container === undefined) return `${busy} Try again when it has finished.`;
   return `${busy} Its release command is still running, for at most ${LIMITS.releaseCommandMinutes} minutes. Try again when it has finished. If it hangs, run Stop Release Command in the editor, or ${describeKill(agent, change)}.`;
 }
@@ -70,7 +71,7 @@ async function lock(
 ): Promise<AppRecord> {
   const end = now() + LOCK_WAIT_MS;
   for (;;) {
-    const app = await updateApp(name, (record) => (record.change === undefined ? { ...record, change } : record));
+    const app = await updateApp(name, (record) => withLockTaken(record, change));
     if (app.change?.id === change.id) return app;
     if (now() > end) throw new AgentError('busy', describeBusy(agent, app));
     await sleep(250, signal);
@@ -83,19 +84,21 @@ interface Locking {
   readonly signal: AbortSignal;
   /** The work is about several apps, so it knows best in whose log a failure belongs. */
   readonly isShared?: boolean;
+  /** The work begins with a build. */
+  readonly isBuilding?: boolean;
 }
 
 /** Runs `work` while no other change of the app can. If this node dies, the leader takes the lock away. */
 export async function withLock<T>(
   agent: Agent,
-  { app, what, signal, isShared = false }: Locking,
+  { app, what, signal, isShared = false, isBuilding }: Locking,
   work: (id: string, old: AppRecord) => Promise<T>,
 ): Promise<T> {
   const id = newId();
   agent.changes.add(id);
   agent.news.announce();
   try {
-    const old = await lock(agent, app, { id, node: agent.address, job: what }, signal);
+    const old = await lock(agent, app, { id, node: agent.address, job: what, isBuilding }, signal);
     try {
       return await work(id, old);
     } catch (error) {
@@ -116,6 +119,7 @@ export async function withLock<T>(
 
 const editLocked = (name: string, id: string, edit: (app: AppRecord) => AppRecord): Promise<AppRecord> =>
   updateApp(name, (record) => {
+    if (record.stoppedBuild === id) throw stoppedByRollBack(name);
     if (record.change?.id !== id) throw lockLost(name);
     return edit(record);
   });
@@ -126,9 +130,7 @@ export async function beginChange(id: string, old: AppRecord): Promise<Change> {
   return { id, old, data: await patiently(() => readRelease(old.releases[0])), edit };
 }
 
-interface Request {
-  readonly app: string;
-  readonly what: ChangeKind;
+interface Request extends Pick<Locking, 'app' | 'what' | 'isBuilding'> {
   readonly startSeconds?: number | undefined;
 }
 

@@ -10,11 +10,12 @@ import { warnOfUploads, warnOfVolumes } from './folderMount';
 import { forAllAgents } from './healthOfRelease';
 import { readPlannedApp } from './keptPlans';
 import { warnOfTypes, withRelease } from './releases';
+import { describeCommit } from '../../core/model/commit';
 
 interface Push {
-  readonly commit?: string;
-  /** Runs once the app is locked, so that no other push can come between. Throws to refuse the push. */
-  readonly check?: (app: AppRecord) => void;
+  readonly commit: string;
+  /** Runs once the app is locked, so that no other push can come between. False leaves the app as it is. */
+  readonly mayBegin: (app: AppRecord) => boolean;
   /** Runs when the build has passed. */
   readonly beforeRelease: () => Promise<void>;
 }
@@ -25,12 +26,15 @@ interface Deployed extends Pick<Input<'deployArchive'>, 'source' | 'counts' | 'u
   readonly values?: string | undefined;
 }
 
+const describeSource = ({ build }: ReleaseData): string =>
+  build?.commit === undefined ? 'folder' : describeCommit(build.commit);
+
 /** The record of an app once `data` is deployed. It sends the warnings about that. */
 export function withDeploy(
   stream: Stream,
   { id, old }: Pick<Change, 'id' | 'old'>,
   data: ReleaseData,
-  { source = data.build?.tag.slice(0, 7) ?? '', counts, uploads, commit, values }: Deployed,
+  { source = describeSource(data), counts, uploads, commit, values }: Deployed,
 ): AppRecord {
   const summary = values === undefined ? `Deploy ${source}` : `Deploy ${source}; ${values}`;
   const before = { ...old, prepared: undefined, formerScale: { ...counts, ...old.formerScale } };
@@ -56,11 +60,12 @@ export async function deploy(
   push?: Push,
 ): Promise<Result<'deployArchive'>> {
   let app: AppRecord | undefined;
-  const released = await changeApp(agent, stream, { ...input, what: 'deploy' }, async (change) => {
-    push?.check?.(change.old);
+  const released = await changeApp(agent, stream, { ...input, what: 'deploy', isBuilding: true }, async (change) => {
+    if (push?.mayBegin(change.old) === false) return undefined;
     const planned = await readPlannedApp(input.app);
     const built = await buildRelease(agent, stream, input, change, planned);
     await push?.beforeRelease();
+    await change.edit((record) => ({ ...record, change: record.change && { ...record.change, isBuilding: false } }));
     const data = forAllAgents(agent, stream, built.data);
     const source = input.source ?? ('image' in input ? input.image : undefined);
     const old = { ...change.old, base: built.base };

@@ -10,7 +10,7 @@ import type { Stream } from '../stream';
 import { HOUR, log } from '../system/timing';
 import type { Agent } from './agent';
 import { checkNewValues } from './appStreams';
-import { buildRelease } from './buildRelease';
+import { buildRelease, overtaken } from './buildRelease';
 import { applyChange, beginChange, withLock, type Change, type Wanted } from './change';
 import { withValues } from './databaseValues';
 import { announceJobs, withDeploy } from './deploy';
@@ -38,7 +38,8 @@ export async function prepare(
   requireAgents(agent, PREPARE_VERSION, 'Building ahead of a release');
   const { app: name, changes } = input;
   requireAgentsFor(agent, changes.settings);
-  return await withLock(agent, { app: name, what: 'deploy', signal: stream.signal }, async (id, old) => {
+  const locking = { app: name, what: 'deploy', signal: stream.signal, isBuilding: true } as const;
+  return await withLock(agent, locking, async (id, old) => {
     const change = await beginChange(id, old);
     const changed = {
       ...change,
@@ -55,13 +56,13 @@ export async function prepare(
 
 /** @throws AgentError busy if the app is no longer as it was when the user agreed */
 async function checkTurn(stream: Stream, { app, id, changes }: Turn, { old, data }: Change): Promise<void> {
-  const outdated = (cause: string): AgentError => new AgentError('busy', `${cause}. Deploy again.`);
-  if (old.prepared?.id !== id) throw outdated(`${app} has had another deploy or a rollback since this one began`);
+  if (old.prepared?.id !== id) throw overtaken(app);
   const config = new Map(Object.entries(data.config));
   const changed = Object.entries(changes.replaces).flatMap(([name, value]) =>
     [value, changes.values[name]].includes(config.get(name) ?? null) ? [] : name,
   );
-  if (changed.length > 0) throw outdated(`${joinNames(changed)} of ${app} was changed since this deploy began`);
+  if (changed.length > 0)
+    throw new AgentError('busy', `${joinNames(changed)} of ${app} was changed since this deploy began. Deploy again.`);
   checkNewValues(stream, old, data, changes.values);
   await checkSettings(app, changes.settings);
 }

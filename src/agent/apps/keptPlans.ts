@@ -6,6 +6,7 @@ import { type State, readRelease, readState, updateApp } from '../cluster/record
 import { findOlderAgents, requireAgents } from '../cluster/versions';
 import { patiently } from '../docker/api';
 import type { Agent } from './agent';
+import { runningCommit } from './pushedCommits';
 
 export function findPlan({ apps }: Pick<State, 'apps'>, app: string): KeptPlan | undefined {
   const own = apps.find(({ name }) => name === app);
@@ -28,6 +29,8 @@ export async function readPlan(agent: Agent, app: string): Promise<Result<'readP
     plan: findPlan(state, app),
     builtOn: record?.builtOn,
     origin: (await readRelease(record?.releases[0])).build?.origin,
+    commit: record && runningCommit(record),
+    image: record?.releases[0]?.tag ?? '',
     canPrepare: findOlderAgents(agent, PREPARE_VERSION).length === 0,
   };
 }

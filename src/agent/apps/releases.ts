@@ -109,6 +109,7 @@ export function withRelease(
     createdAt: Date.now(),
     tag: build?.tag,
     push: push ?? pushOfImage(app, build?.tag),
+    commit: build?.commit,
     cron: build?.cron,
   };
   const releases = [added, ...app.releases.map((release) => ({ ...release, cron: undefined }))].slice(

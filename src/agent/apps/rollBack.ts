@@ -20,8 +20,10 @@ async function readEarlier(app: AppRecord, wanted: number): Promise<ReleaseData>
   throw new AgentError('notFound', `${app.name} has no image for v${wanted}. ${advice}`);
 }
 
-export const rollBack = (agent: Agent, stream: Stream, input: Input<'rollBack'>): Promise<Result<'rollBack'>> =>
-  changeApp(agent, stream, { ...input, what: 'rollback' }, async ({ id, old }) => {
+export async function rollBack(agent: Agent, stream: Stream, input: Input<'rollBack'>): Promise<Result<'rollBack'>> {
+  // A rollback that would be refused must not stop a build.
+  await readEarlier(await readApp(input.app), input.version);
+  return await changeApp(agent, stream, { ...input, what: 'rollback' }, async ({ id, old }) => {
     const stored = await readEarlier(old, input.version);
     for (const text of warnOfReplacedRedis(old, stored)) stream.send({ event: 'warning', text });
     const data = withoutReplacedValues(old, stored);
@@ -30,6 +32,7 @@ export const rollBack = (agent: Agent, stream: Stream, input: Input<'rollBack'>)
       stream.send({ event: 'warning', text });
     return { app, data, skipsReleaseCommand: input.skipReleaseCommand };
   });
+}
 
 function describeDifferences(things: string, current: object = {}, earlier: object = {}): string[] {
   const now = new Map<string, unknown>(Object.entries(current));
@@ -80,5 +83,6 @@ export async function previewRollBack({
     ...describeReleaseCommand(app, then.build),
     ...(others.length === 0 ? [] : [`The folder's other apps are not rolled back: ${joinNames(others, Infinity)}.`]),
   ];
+  if (app.change?.isBuilding === true) changes.push('The deploy that is being built is stopped.');
   return { changes };
 }

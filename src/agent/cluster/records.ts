@@ -21,6 +21,7 @@ import { AlertsRecord } from './alertsRecord';
 import { RebootsRecord } from './rebootsRecord';
 import { CronRecord, JobDefinition } from '../../protocol/jobs';
 import { KeptPlanSchema, OriginSchema } from '../../protocol/deploy/keptPlan';
+import { CommitSchema } from '../../protocol/deploy/commit';
 
 /** The label of releases, whose data is large and never changes. */
 const RELEASE = 'deis.release';
@@ -40,6 +41,8 @@ const ReleaseEntry = v.looseObject({
   tag: v.optional(v.string()),
   /** The push from which its image was built. */
   push: v.optional(Push),
+  /** A copy of the build's commit. */
+  commit: v.optional(v.looseObject(CommitSchema.entries)),
   /** A copy of the build's scheduled jobs, in the current release only. */
   cron: v.optional(v.array(JobDefinition)),
 });
@@ -81,6 +84,8 @@ const AppRecord = v.looseObject({
   prepared: v.optional(v.looseObject({ id: v.string(), tag: v.string(), at: v.number() })),
   /** The last git push that was released. */
   lastPush: v.optional(Push),
+  /** The id of the last change whose lock a rollback has taken. */
+  stoppedBuild: v.optional(v.string()),
   /** The backup from which the app comes. `stage` is `data` until its rows are back, then `start`, and then `done`. */
   restore: v.optional(
     v.looseObject({
@@ -106,6 +111,8 @@ const AppRecord = v.looseObject({
       node: v.string(),
       /** The kind of change, such as `deploy`. The field keeps its released name. */
       job: v.string(),
+      /** It has changed nothing that runs so far, so a rollback may take the lock. */
+      isBuilding: v.optional(v.boolean()),
       tag: v.optional(v.string()),
       container: v.optional(v.string()),
       /** The shared folder that the nodes must mount before the app gets it. */
@@ -206,6 +213,7 @@ export const State = v.object({
 export type State = v.InferOutput<typeof State>;
 const Build = v.object({
   tag: v.string(),
+  commit: v.optional(CommitSchema),
   /** PORT in the app's configuration overrides this. */
   port: v.number(),
   stopSignal: v.string(),

@@ -25,6 +25,8 @@ export interface FoundBuild {
   /** The Dockerfile's path in it. */
   readonly name: string;
   readonly text: string;
+  /** The commit has only the app's folder. */
+  readonly isSubtree: boolean;
   /** The folder from which the app's plan was made. Undefined: the commit has only the app's own. */
   readonly top: string | undefined;
   readonly origin: Origin;
@@ -70,6 +72,7 @@ export async function findBuild(pushed: Commit, origin: Origin = AT_ROOT): Promi
     folder: path.join(files, sent),
     name: place.slice(sent.length) + build.dockerfile,
     text,
+    isSubtree: isWhole,
     top: (await hasFolder(folderReader, files, top)) ? path.join(files, top) : undefined,
     origin: { ...origin, hash, root, isWritten: origin.hash === hash && origin.isWritten },
   };

@@ -1,14 +1,20 @@
 import * as v from 'valibot';
 import { runProgram } from '../system/program';
+import type { Commit } from '../../core/model/commit';
+import { parseCommit } from '../../core/parse/gitCommit';
+import { CommitId, CommitSchema } from '../../protocol/deploy/commit';
 
-export const CommitId = v.pipe(v.string(), v.regex(/^[\da-f]{7,64}$/));
+/** The header of a commit ends long before this. */
+const MAX_LINES = 100;
 
 /** What the hook knows of a push. */
 export const PushHistory = v.object({
-  commit: CommitId,
+  head: CommitSchema,
   /** Those of the expected commits that are in its history. */
   ancestors: v.array(CommitId),
   isShallow: v.boolean(),
+  /** It has only the app's folder, as with `git subtree push`, so its commits are not those of the repository. */
+  isSubtree: v.optional(v.boolean()),
   /** The push has `-o force`. */
   isForced: v.boolean(),
 });
@@ -19,15 +25,25 @@ export const isShallowPush = (): boolean => 'GIT_SHALLOW_FILE' in process.env;
 export const readPushOptions = (): string[] =>
   Object.entries(process.env).flatMap(([name, value = '']) => (/^GIT_PUSH_OPTION_\d/.test(name) ? value : []));
 
+async function readHead(repository: string, id: string): Promise<Commit> {
+  const lines: string[] = [];
+  const onLine = (line: string): void => {
+    if (lines.length < MAX_LINES) lines.push(line);
+  };
+  await runProgram(['git', `--git-dir=${repository}`, 'cat-file', 'commit', id], { onLine });
+  return parseCommit(id, lines.join('\n'));
+}
+
 /** Runs in the hook, whose environment has the push's options. */
 export async function readHistory(
   repository: string,
   commit: string,
-  expected: readonly string[],
+  expected: readonly Commit[],
 ): Promise<PushHistory> {
   const ancestors = [];
-  for (const other of new Set(expected))
+  for (const other of new Set(expected.map(({ id }) => id)))
     if ((await runProgram(['git', `--git-dir=${repository}`, 'merge-base', '--is-ancestor', other, commit])) === 0)
       ancestors.push(other);
-  return { commit, ancestors, isShallow: isShallowPush(), isForced: readPushOptions().includes('force') };
+  const head = await readHead(repository, commit);
+  return { head, ancestors, isShallow: isShallowPush(), isForced: readPushOptions().includes('force') };
 }

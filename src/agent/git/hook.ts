@@ -1,7 +1,7 @@
 /** git's pre-receive hook. It makes a folder of the commit and deploys that as the editor does. A failure rejects the push. */
 import path from 'node:path';
 import { createHash } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { text } from 'node:stream/consumers';
 import { folderReader } from '../../adapters/folder/folderReader';
 import { readPorts } from '../../core/deploy/dockerfile/exposedPorts';
@@ -24,6 +24,7 @@ import { compareWithFiles, describeOffer } from './printPlan';
 import { withStage } from '../../core/deploy/dockerfile/stages';
 import { currentBuild, plannedApp } from '../../core/model/keptPlan';
 import type { Origin } from '../../core/model/origin';
+import type { PushRequest } from './pushes';
 
 const APP_FAILURES = ['buildFailed', 'releaseCommandFailed', 'unhealthy'];
 
@@ -59,7 +60,7 @@ export async function packCommit(repository: string, commit: string, options: Pa
   const { freeBytes, warn, followsPush = false } = options;
   const files = filesOf(repository);
   const submodules = await checkOut(repository, commit, files, freeBytes);
-  const { folder, name, text, top, origin } = await findBuild(
+  const { folder, name, text, top, origin, isSubtree } = await findBuild(
     { repository, commit, files, followsPush },
     await options.findOrigin?.(files),
   );
@@ -81,7 +82,16 @@ export async function packCommit(repository: string, commit: string, options: Pa
   );
   for (const warning of warnings) warn(warning);
   const { exposed } = readPorts(dockerfile, true);
-  return { ...prepared, exposed, top, origin, folder, folders, open: () => prepared.packed.open(stage && dockerfile) };
+  return {
+    ...prepared,
+    exposed,
+    top,
+    origin,
+    isSubtree,
+    folder,
+    folders,
+    open: () => prepared.packed.open(stage && dockerfile),
+  };
 }
 
 export async function runHook(): Promise<number> {
@@ -92,36 +102,52 @@ export async function runHook(): Promise<number> {
   return 0;
 }
 
-export async function deployCommit(
-  { repository, commit }: { readonly repository: string; readonly commit: string },
-  request: { readonly app: string; readonly fingerprint: string },
-  io: { readonly askAgent: typeof askAgent; readonly say: typeof say },
-): Promise<void> {
+interface Pushed {
+  readonly repository: string;
+  readonly commit: string;
+}
+
+interface HookIo {
+  readonly askAgent: typeof askAgent;
+  readonly say: typeof say;
+}
+
+export async function deployCommit(pushed: Pushed, sender: PushRequest, io: HookIo): Promise<void> {
+  const { version = 0 } = await io.askAgent(sender);
+  const request = { ...sender, arrival: { at: Date.now(), version } };
+  while (!(await tryDeploy(pushed, request, io))) await rm(filesOf(pushed.repository), { recursive: true });
+}
+
+/** Waits until the app is free. False: another change has come first, which may have altered what the app is built from. */
+async function tryDeploy({ repository, commit }: Pushed, request: PushRequest, io: HookIo): Promise<boolean> {
   const warn = (warning: string): void => io.say(`Warning: ${warning}`);
-  const { expected = [], commands, plan, running, unreleased } = await io.askAgent(request);
+  const { expected = [], version, commands, plan, running, unreleased } = await io.askAgent(request);
   const history = await readHistory(repository, commit, expected);
+  const pushes = expected.filter(({ clone }) => clone === undefined);
+  const followsPush = pushes.some(({ id }) => history.ancestors.includes(id));
   const planned = plannedApp(plan, request.app);
   const build = currentBuild(planned, running?.origin);
   // Version 0.5.0 pushed to the app of an image without recording an origin.
-  const isImage = planned !== undefined && build === undefined && expected.length === 0;
+  const isImage = planned !== undefined && build === undefined && pushes.length === 0;
   const findOrigin = async (files: string) =>
     plan !== undefined && isImage ? await findSuccessorOfImage(files, plan, request.app) : build;
-  const options = { ...(await readDisk(repository)), warn, findOrigin, followsPush: history.ancestors.length > 0 };
+  const options = { ...(await readDisk(repository)), warn, findOrigin, followsPush };
   const prepared = await packCommit(repository, commit, options);
   const { packed, publicValues, appJson, stickyLibrary, uploads, schemaHash, origin, top } = prepared;
   const inFiles =
     plan && running && (await compareWithFiles(top, request.app, plan, isImage ? { ...running, origin } : running));
   const kept = build?.port && (running?.port ?? build.port);
   const port = choosePort(prepared, { named: inFiles?.port, kept }, warn);
-  const deploy = { source: commit.slice(0, 7), port, publicValues, appJson, uploads, schemaHash, origin };
+  const deploy = { port, publicValues, appJson, uploads, schemaHash, origin };
   if (unreleased !== undefined) {
     const found = { ...unreleased, isReleased: false, settings: { ...DEFAULT_SETTINGS, ...unreleased.settings } };
     // It is only advice, so it must not fail the push.
     for (const line of await describeOffer(top ?? filesOf(repository), request.app, found).catch(fallBackTo([])))
       io.say(line);
   }
-  const { lines } = await io
-    .askAgent({ ...request, deploy, history, stickyLibrary }, prepared.open())
+  const ofPush = { history: { ...history, isSubtree: prepared.isSubtree }, packedFor: version };
+  const { lines, isOvertaken } = await io
+    .askAgent({ ...request, ...ofPush, deploy, stickyLibrary }, prepared.open())
     .catch(async (error: unknown) => {
       if (!(error instanceof AgentError) || !APP_FAILURES.includes(error.code)) throw error;
       const scripts = await findWindowsScripts(prepared.folders, prepared.folder, packed.names, commands);
@@ -129,6 +155,8 @@ export async function deployCommit(
         ? error
         : new AgentError(error.code, `${withoutUnknownCause(error.message)} ${describeWindowsScripts(scripts)}`);
     });
+  if (isOvertaken === true) return false;
   for (const [index, line] of lines.entries()) io.say(index === 0 ? `-----> ${line}` : line);
   inFiles?.omissions.forEach(warn);
+  return true;
 }

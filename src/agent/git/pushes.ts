@@ -7,16 +7,16 @@ import { Settings, STREAMS } from '../../protocol';
 import { AppName } from '../../protocol/schemas';
 import type { Agent } from '../apps/agent';
 import { deploy as deployArchive } from '../apps/deploy';
-import { expectedPushes } from '../apps/pushedCommits';
+import { expectedCommits } from '../apps/pushedCommits';
 import { waitForVisit } from '../apps/visit';
 import { checkApp } from '../checks/checkApps';
 import { readRelease, readState, settingsOf, type AppRecord, type State } from '../cluster/records';
 import { patiently } from '../docker/api';
-import { AgentError } from '../errors';
+import { AgentError, hasCode } from '../errors';
 import { addressOf } from '../https/schedule';
 import { defaultHost } from '../router/routes';
 import type { Stream } from '../stream';
-import { CommitId, PushHistory } from './history';
+import { PushHistory } from './history';
 import { withAdvice, adviseOnRelease } from './pushAdvice';
 import { KeptPlanSchema } from '../../protocol/deploy/keptPlan';
 import { keyOf } from '../../core/deploy/merge/fields';
@@ -26,33 +26,22 @@ import { findPlan, otherAppsOf } from '../apps/keptPlans';
 import { fallBackTo } from '../system/unexpected';
 import { lossOf } from '../../core/model/diskLoss';
 import { warningsOf } from '../checks/warnings';
+import { CommitSchema } from '../../protocol/deploy/commit';
+import { checkPush, describeDoubt, refuseOvertaken } from './stalePush';
+import { awaitsRelease, waitForTurn } from './waitForTurn';
 
-/**
- * Each push goes into an empty repository, so git itself never refuses a stale branch. Returns the warning for such a push.
- * @throws AgentError invalidInput if the app's settings refuse it
- */
-export function checkPush(app: AppRecord, { ancestors, isShallow, isForced }: PushHistory): string | undefined {
-  const missing = expectedPushes(app).find(({ commit }) => !ancestors.includes(commit));
-  // A shallow clone can't show what its commit is based on.
-  if (missing === undefined || isShallow) return undefined;
-  const lacks = `This push does not contain commit ${missing.commit.slice(0, 7)}, which was pushed as v${missing.version}.`;
-  const current = `v${app.releases[0]?.version ?? missing.version}`;
-  if (settingsOf(app).refuseStalePushes && !isForced)
-    throw new AgentError(
-      'invalidInput',
-      `${lacks} Pull that commit from your shared repository, then push again. To replace ${current} of ${app.name} anyway, repeat the same command with -o force (the cluster can't see --force).`,
-    );
-  return `${lacks} It replaces ${current} of ${app.name}. To undo that, run Roll Back App in VS Code and choose ${current}.`;
-}
-
-const { source, port, publicValues, appJson, uploads, schemaHash, origin } = STREAMS.deployArchive.input.entries;
+const { port, publicValues, appJson, uploads, schemaHash, origin } = STREAMS.deployArchive.input.entries;
 
 /** One line. Without `deploy` it only asks whether the push may begin; with it, the archive follows. */
 export const PushRequest = v.object({
   app: AppName,
   fingerprint: v.pipe(v.string(), v.maxLength(100)),
-  deploy: v.optional(v.object({ source, port, publicValues, appJson, uploads, schemaHash, origin })),
+  deploy: v.optional(v.object({ port, publicValues, appJson, uploads, schemaHash, origin })),
   history: v.optional(PushHistory),
+  /** When the push arrived, and the app's version then. With it, a request without `deploy` waits until the app is free. */
+  arrival: v.optional(v.object({ at: v.number(), version: v.number() })),
+  /** The version of the app for which the commit was packed. */
+  packedFor: v.optional(v.number()),
   stickyLibrary: v.optional(v.pipe(v.string(), v.maxLength(100))),
 });
 export type PushRequest = v.InferOutput<typeof PushRequest>;
@@ -60,7 +49,10 @@ export type PushRequest = v.InferOutput<typeof PushRequest>;
 /** `lines` end the push. A request without `deploy` gets the commits that the push is `expected` to contain. */
 export const PushResult = v.object({
   lines: v.array(v.string()),
-  expected: v.optional(v.array(CommitId)),
+  expected: v.optional(v.array(CommitSchema)),
+  version: v.optional(v.number()),
+  /** Another change has come first, so the hook must wait and pack the commit again. */
+  isOvertaken: v.optional(v.boolean()),
   /** Those of the app's settings. */
   commands: v.optional(v.array(v.string())),
   plan: v.optional(KeptPlanSchema),
@@ -119,6 +111,8 @@ export function describeRelease(state: State, app: string, version: number, stat
   ];
 }
 
+const versionOf = ({ releases }: AppRecord): number => releases[0]?.version ?? 0;
+
 /** What the hook needs before it packs the commit. */
 async function describeApp(state: State, app: AppRecord): Promise<PushResult> {
   const { name, configNames, database, redis, folder, settings = {} } = app;
@@ -134,7 +128,8 @@ async function describeApp(state: State, app: AppRecord): Promise<PushResult> {
   const others = otherAppsOf(state, name);
   return {
     lines: [],
-    expected: expectedPushes(app).map(({ commit }) => commit),
+    expected: expectedCommits(app),
+    version: versionOf(app),
     commands: settings.commands,
     plan,
     running: { origin: build?.origin, port: build?.port, config: Object.fromEntries(copied), settings, ...has, others },
@@ -145,7 +140,7 @@ async function describeApp(state: State, app: AppRecord): Promise<PushResult> {
 export async function handlePush(
   agent: Agent,
   stream: Stream,
-  { app, fingerprint, deploy, history, stickyLibrary }: PushRequest,
+  { app, fingerprint, deploy, history, arrival, packedFor, stickyLibrary }: PushRequest,
 ): Promise<PushResult> {
   const state = await readCurrentState(agent, stream);
   // The sshd of a node that has just returned may still know a removed key, and a connection outlives its key.
@@ -155,17 +150,22 @@ export async function handlePush(
   const old = state.apps.find(({ name }) => name === app);
   if (old === undefined)
     throw new AgentError('notFound', `There is no app named ${app}. Check the remote's address, or run Create App.`);
-  if (deploy === undefined) return await describeApp(state, old);
-  let warning: string | undefined;
+  if (arrival === undefined) return await describeApp(state, old);
+  if (deploy === undefined || history === undefined) {
+    const free = await waitForTurn(agent, stream, app, arrival.at);
+    return await describeApp(free.state, free.app);
+  }
+  const progress: { hasBegun: boolean; warning?: string | undefined } = { hasBegun: false };
   const warn = (): void => {
-    if (warning !== undefined) stream.send({ event: 'warning', text: warning });
+    if (progress.warning !== undefined) stream.send({ event: 'warning', text: progress.warning });
   };
-  const push = history && {
-    commit: history.commit,
-    check(locked: AppRecord): void {
-      warning = checkPush(locked, history);
-      warn();
-    },
+  const mayBegin = (locked: AppRecord): boolean => {
+    if (versionOf(locked) !== packedFor || awaitsRelease(locked)) return false;
+    refuseOvertaken(locked, history, arrival.version);
+    progress.warning = checkPush(locked, history);
+    progress.hasBegun = true;
+    warn();
+    return true;
   };
   const beforeRelease = async (): Promise<void> => {
     const failed = [...warningsOf(old), unchecked('the cluster did not answer')];
@@ -177,13 +177,18 @@ export async function handlePush(
     if (loss !== undefined) stream.send({ event: 'warning', text: loss.text });
   };
   const named = { ...stream, by: `git key ${key.comment || fingerprint}` };
-  const { version } = await deployArchive(agent, named, { app, ...deploy }, { ...push, beforeRelease }).catch(
-    (error: unknown) => {
-      throw withAdvice(error, state, old);
-    },
-  );
+  const input = { app, ...deploy, commit: history.head };
+  const push = { commit: history.head.id, mayBegin, beforeRelease };
+  const released = await deployArchive(agent, named, input, push).catch((error: unknown) => {
+    if (progress.hasBegun || !hasCode(error, 'busy')) throw withAdvice(error, state, old);
+    return undefined;
+  });
+  if (released === undefined || !progress.hasBegun) return { lines: [], isOvertaken: true };
+  const { version } = released;
   // The build has scrolled the first warning out of sight.
   warn();
+  const doubt = describeDoubt(old, history);
+  if (doubt !== undefined) stream.send({ event: 'output', text: doubt });
   // The app is released: nothing may reject the push now.
   const current = await readState().catch(fallBackTo(agent.view.known.state));
   const processes = current.apps.find(({ name }) => name === app)?.scale['web'] ?? 0;

@@ -14,6 +14,7 @@ import type { JobResult } from '../model/jobs';
 import type { PlannedApp } from '../model/keptPlan';
 import type { Origin } from '../model/origin';
 import type { ReleaseOptions } from '../model/releaseCommands';
+import type { Commit, ReleasedCommit } from '../model/commit';
 
 /** The apps of a cluster. Calls reject with `notFound` for an unknown app, and with `loginRejected` if a login is missing. */
 export interface PlatformApps {
@@ -113,6 +114,8 @@ export interface DeployContext extends OperationContext {
   readonly isSample?: boolean;
   /** Asks the user when a registry refuses an image. Undefined: cancelled. */
   readonly askForLogin?: (registry: string, image: string) => Promise<RegistryLogin | undefined>;
+  /** Asks the user before a deploy undoes the commits that these sentences name. Rejects as a cancel if the user declines. */
+  readonly confirmUndo?: (sentences: readonly string[]) => Promise<void>;
   /** Lets the user add to the app's build values, `listed`, when the Dockerfile takes others from the configuration. */
   readonly offerBuildValues?: (uses: readonly ValueUse[], listed: readonly string[]) => Promise<void>;
 }
@@ -164,6 +167,9 @@ export interface AppToDeploy {
 export interface Deploy extends DeployTools, AppToDeploy {
   /** Its `port` counts if neither the source nor the Dockerfile has one. */
   readonly origin?: PlannedApp['build'];
+  readonly commit?: Commit | undefined;
+  /** The image whose commit was compared with the source. If the app runs another by now, nothing is built. */
+  readonly replacesImage?: string | undefined;
   readonly context: DeployContext;
   readonly readOpenSsh: ((key: string) => string) | undefined;
 }
@@ -217,6 +223,9 @@ export interface JointDeploy {
 
 /** What an app's current release was built from, and its part of a plan. */
 export interface KeptOrigin {
+  readonly commit?: ReleasedCommit | undefined;
+  /** The tag of its image, or an empty text before the first deploy. Absent at an old agent. */
+  readonly image?: string | undefined;
   readonly origin?: Origin | undefined;
   readonly planned?: PlannedApp | undefined;
 }

@@ -1,5 +1,6 @@
 import type { Duplex, Readable } from 'node:stream';
 import type { PublicKey } from '../model/publicKey';
+import type { History } from '../model/commit';
 
 /** A folder that is ready to be sent. */
 export interface PackedFolder {
@@ -71,6 +72,8 @@ export interface GitPush {
 /** The user's own git. Rejects with invalidInput if git is missing, too old, or can't read the folder. */
 export interface GitClient {
   read(folder: string, signal: AbortSignal): Promise<GitState>;
+  /** Looks for the commit `released`, which also counts if it was amended or rebased. Rejects if the folder has no commit. */
+  readHistory(folder: string, released: string | undefined, signal: AbortSignal): Promise<History>;
   /** Resolves with the exit code of `git push`. `write` receives its output. */
   push(push: GitPush, signal: AbortSignal, write: (text: string) => void): Promise<number>;
 }

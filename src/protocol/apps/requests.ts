@@ -7,6 +7,7 @@ import { OriginSchema, PlannedAppSchema } from '../deploy/keptPlan';
 import { ProductionStatus } from '../production';
 import { configKeyProblem, configValueProblem, imageNameProblem, LIMITS, processTypeProblem } from '../rules';
 import { AppName, Nothing, OfApp, validatedText, text, integer } from '../schemas';
+import { CommitSchema } from '../deploy/commit';
 
 const ProcessType = validatedText(processTypeProblem);
 
@@ -109,6 +110,8 @@ const skippable = { ...change, skipReleaseCommand: v.optional(v.boolean()) };
 const deploy = {
   ...change,
   source: v.optional(text(100)),
+  /** The `image` of `readPlan`. The request is refused if the app runs another by now. */
+  replacesImage: v.optional(text(100)),
   port: v.optional(integer(1, 65_535)),
   /** The numbers of processes for types that the app has never had. */
   counts: v.optional(v.record(validatedText(processTypeProblem), integer(0, LIMITS.processes))),
@@ -123,6 +126,7 @@ const uploads = v.optional(text(100));
 
 const ofArchive = {
   ...deploy,
+  commit: v.optional(CommitSchema),
   logins: v.optional(v.array(v.object({ ...login, registry: text(300) }))),
   /** From the folder's .env files, with their references to other values. */
   publicValues: v.optional(v.record(v.string(), text(LIMITS.configBytes))),

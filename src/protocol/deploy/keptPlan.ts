@@ -4,6 +4,7 @@ import { AppName, integer, Nothing, OfApp, text } from '../schemas';
 import { STOP_SECONDS } from '../../core/model/keptPlan';
 import { MAX_ROOT_NAMES } from '../../core/model/origin';
 import type { Calls } from '../declaration';
+import { CommitSchema } from './commit';
 
 /** The first agent that keeps plans, and that runs a release command only when it is due. */
 export const PLAN_VERSION = 5;
@@ -65,6 +66,9 @@ export const PLAN_CALLS = {
       builtOn: v.optional(v.string()),
       /** That of the current release. */
       origin: v.optional(OriginSchema),
+      commit: v.optional(v.object({ ...CommitSchema.entries, version: v.number() })),
+      /** The tag of its image, or an empty text before the first deploy. */
+      image: v.optional(v.string()),
       /** Every node has an agent of `PREPARE_VERSION`. */
       canPrepare: v.optional(v.boolean()),
     }),

@@ -55,6 +55,13 @@ const confirmKeptRedis = ({ cluster, app }: AppInCluster): Promise<boolean> =>
     'Use Existing Data',
   );
 
+const confirmUndo = (sentences: readonly string[]): Promise<boolean> =>
+  confirm(
+    'This deploy may undo changes that are live. Deploy anyway?',
+    [...sentences, '', 'To keep those changes, cancel and pull them first.'].join('\n'),
+    'Deploy Anyway',
+  );
+
 export const userQuestions = (
   services: Services,
   core: Operator,
@@ -79,6 +86,7 @@ export const userQuestions = (
   },
   completeSource: ({ id }, source, again) => answered(completeSource(services, core.apps.rulesOf(id), source, again)),
   duringRollout: ({ cluster, app }) => ({
+    confirmUndo: (sentences) => confirmed(confirmUndo(sentences)),
     askForLogin,
     offerBuildValues: offeringBuildValues(services, { clusterId: cluster.id, app }),
     mayErase: askToErase({ core, cluster }),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { withRelease } from '../../../src/agent/apps/releases';
 import type { AppRecord } from '../../../src/agent/cluster/records';
-import { checkPush } from '../../../src/agent/git/pushes';
+import { checkPush, describeDoubt, refuseOvertaken } from '../../../src/agent/git/stalePush';
 
 const A = 'a'.repeat(40);
 const B = 'b'.repeat(40);
@@ -16,7 +16,7 @@ const byOldAgent = (app: AppRecord, summary: string, tag: string): AppRecord => 
   releases: [{ id: '', version: app.releases.length + 1, summary, tag, createdAt: 0 }, ...app.releases],
 });
 const check = (app: AppRecord, ancestors: string[], more = {}): string =>
-  checkPush(app, { commit: '', ancestors, isShallow: false, isForced: false, ...more }) ?? 'fine';
+  checkPush(app, { head: { id: '' }, ancestors, isShallow: false, isForced: false, ...more }) ?? 'fine';
 
 describe('A push that lacks the last pushed commit', () => {
   it('is warned of, and with the setting needs -o force, unless it is shallow', () => {
@@ -48,5 +48,22 @@ describe('A push that lacks the last pushed commit', () => {
     const app = byOldAgent(byOldAgent(pushed(NEW, A), 'Deploy bbbbbbb', '0b'), 'Deploy 1234567', '12345678');
     assert.match(check(app, [A]), /does not contain commit bbbbbbb, which was pushed as v2/);
     assert.equal(check(app, ['bbbbbbb']), 'fine');
+  });
+});
+
+describe('A push from a shallow clone', () => {
+  const build = { tag: '0', port: 80, stopSignal: '', commands: {}, commit: { id: A, time: 100 } };
+  const app = withRelease(NEW, 'id', '', { config: {}, build }, A);
+  const shallow = (head: object) => ({ head: { id: B, ...head }, ancestors: [], isShallow: true, isForced: true });
+
+  it('is stale if its commit is older than the one that runs', () =>
+    assert.match(checkPush(app, shallow({ time: 99 })) ?? '', /does not contain commit aaaaaaa/));
+
+  it('is refused even with -o force if that commit was released while it waited', () =>
+    assert.throws(() => refuseOvertaken(app, shallow({ time: 99 }), 0), /newer commit aaaaaaa/));
+
+  it('is told that the cluster is not sure, unless its parent runs', () => {
+    assert.match(describeDoubt(app, shallow({ time: 101 })) ?? '', /can't tell whether it contains commit aaaaaaa/);
+    assert.equal(describeDoubt(app, shallow({ time: 101, firstParent: A })), undefined);
   });
 });

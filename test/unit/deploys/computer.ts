@@ -27,6 +27,7 @@ import type { Command, Services } from '../../../src/ui/calls/services';
 import { deployApp } from '../../../src/ui/deploy/deploy';
 import { readCall, Target } from '../../../src/ui/target';
 import { DOMAIN, GIT_KEY, type MemoryCluster } from './memoryCluster';
+import { createGitClient } from '../../../src/adapters/git/gitClient';
 
 export type Files = Record<string, string>;
 
@@ -83,7 +84,7 @@ function createCore(cluster: MemoryCluster, storageFolder: string) {
   const deps = {
     openProvider: async () => ({ clock, nodes: { connect: async () => cluster.connection } }),
     platformOf: () => swarmPlatform,
-    deployTools: { folders: folderReader },
+    deployTools: { folders: folderReader, git: createGitClient(async (): Promise<string> => core.gitProgram) },
     settings: () => ({}),
     storageFolder,
     secrets: { get: async (key: string) => (/login/i.test(key) ? undefined : 'key') },
@@ -119,6 +120,7 @@ function createCore(cluster: MemoryCluster, storageFolder: string) {
   const core = {
     /** The destroyed apps whose database the cluster has kept. */
     keptData: [] as string[],
+    gitProgram: 'git',
     snapshot,
     runner,
     ...areas,
@@ -232,17 +234,31 @@ export class Computer {
     });
   }
 
+  /** Writes these files, and commits all. Returns the commit's short id. */
+  commit(files: Files = {}, ...options: string[]): string {
+    this.write(files);
+    this.git('add', '--all');
+    this.git('commit', '--quiet', '--allow-empty', '--message=Change', ...options);
+    return this.git('rev-parse', '--short=7', 'HEAD');
+  }
+
   /** Commits all files and pushes them. `subtree` is a folder that is pushed as the top of the repository. */
   async push(app: string, subtree?: string): Promise<Shown[]> {
-    this.git('add', '--all');
-    this.git('commit', '--quiet', '--allow-empty', '--message=Change');
+    this.commit();
     const commit = this.git(...(subtree ? ['commit-tree', '-mPart', `HEAD:${subtree}`] : ['rev-parse', 'HEAD']));
+    return await this.pushCommit(app, commit);
+  }
+
+  /** `before` runs ahead of each request of the hook. */
+  async pushCommit(app: string, name: string, before: (request: PushRequest) => unknown = ignore): Promise<Shown[]> {
+    const commit = this.git('rev-parse', name);
     const repository = mkdtempSync(path.join(this.home, 'push-'));
     this.git('clone', '--quiet', '--bare', '--shared', '--template=', '.', repository);
     const say = (text: string): void => this.#note('output', text);
     const askAgent = async (given: PushRequest, archive: AsyncIterable<Buffer> | [] = []) => {
       const stream = await this.cluster.streamOf(archive, (event) => 'text' in event && say(event.text));
       const request = v.parse(PushRequest, JSON.parse(JSON.stringify(given)));
+      await before(request);
       return await this.cluster.onAgent((agent) => handlePush(agent, stream, request));
     };
     return await this.#watch(() =>

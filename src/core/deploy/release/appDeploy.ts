@@ -22,6 +22,7 @@ import { completeOrigin, followOrigin, originOf, type FollowedOrigin } from '../
 import { waitForAnswer } from './waitForAnswer';
 import { describeWindowsScripts, findWindowsScripts } from '../diagnosis/windowsScripts';
 import type { MayErase } from '../../model/diskLoss';
+import { compareCommits } from './compareCommits';
 
 /** It has `advice` if the app does not work and its output shows why. */
 export interface Deployed extends Released, Partial<Advice> {
@@ -37,6 +38,8 @@ export interface Deployed extends Released, Partial<Advice> {
 
 export interface AppDeploy {
   readonly deploy: Deploy;
+  /** Names the work that this deploy may undo. */
+  readonly undone: string | undefined;
   /** For each change of the deploy that replaces the app's processes. A program gets the loss among the warnings. */
   readonly mayErase: MayErase;
   /** Adds what the app's output and its files say about the cause. */
@@ -66,14 +69,12 @@ export const findBuild = async (
 
 /** @throws ClusterError invalidInput if the app would be built from something that the caller has not named */
 async function settleOrigin(
-  run: PlatformRun,
+  kept: KeptOrigin | undefined,
   folders: FolderReader,
   { app, source, planned }: AppToDeploy,
   context: DeployContext,
 ) {
-  const { deployer } = run.platform;
-  if (source.kind !== 'docker' || deployer.readOrigin === undefined || context.isSample === true) return { source };
-  const kept = await deployer.readOrigin(run, app);
+  if (source.kind !== 'docker' || kept === undefined || context.isSample === true) return { source };
   const found: FollowedOrigin =
     planned?.build === undefined ? await followPlan(folders, source, kept) : { source, origin: planned.build };
   const { change } = found;
@@ -97,13 +98,34 @@ export async function beginDeploy(
   const { deployTools: tools, readOpenSshKey, observer } = parts.deps;
   const { app } = wanted;
   refuse(run.platform.apps.rules.appNameProblem(app));
-  const { source: given, origin, warning } = await settleOrigin(run, tools.folders, wanted, context);
+  const kept = await run.platform.deployer.readOrigin?.(run, app);
+  const { source: given, origin, warning } = await settleOrigin(kept, tools.folders, wanted, context);
   const source = await fromContext(tools.folders, given);
   const folders = tools.folders.withDockerfile(source.kind === 'docker' ? source.dockerfile : undefined);
   const facts = { run, readCluster: () => parts.snapshotOf(run.clusterId), app, source: given, folders: tools.folders };
+  const { commit, replacesImage, undone, note } = await compareCommits(
+    tools,
+    { app, source: given },
+    kept ?? {},
+    run.signal,
+  );
+  if (note !== undefined) context.write(`${note}\n`);
   const losses: string[] = [];
+  if (undone !== undefined && context.confirmUndo === undefined)
+    losses.push(`${undone} To get that code back, roll ${app} back.`);
   return {
-    deploy: { ...tools, ...wanted, folders, readOpenSsh: readOpenSshKey, source, origin, context },
+    deploy: {
+      ...tools,
+      ...wanted,
+      folders,
+      readOpenSsh: readOpenSshKey,
+      source,
+      origin,
+      commit,
+      replacesImage,
+      context,
+    },
+    undone,
     async mayErase(loss) {
       if (context.mayErase === undefined) losses.push(loss.text);
       else if (!(await context.mayErase(loss))) return false;

@@ -54,6 +54,7 @@ export class Rollout {
     const rollout = new Rollout(options);
     rollout.#joint = await run.platform.deployer.beginJointly?.(run, rollout.#progress.apps);
     for (const each of apps) rollout.#deploys.set(each.app, await rollout.#beginApp(each));
+    await rollout.#confirmUndo();
     return rollout;
   }
 
@@ -112,6 +113,13 @@ export class Rollout {
     return withOutcome(explained ?? failure, this.#progress);
   }
 
+  /** One question covers all apps. */
+  async #confirmUndo(): Promise<void> {
+    const deploys = [...this.#deploys.values()];
+    const sentences = deploys.flatMap(({ undone }) => undone ?? []);
+    if (sentences.length > 0) await deploys[0]?.deploy.context.confirmUndo?.(sentences);
+  }
+
   async #beginApp(wanted: AppToDeploy): Promise<AppDeploy> {
     const { parts, run, context, questionsOf } = this.options;
     const report = shareProgress(context.report.bind(context), wanted.app, this.#progress.apps);
@@ -130,7 +138,8 @@ export class Rollout {
       if (reason === undefined) throw error;
       deploy.context.write(`${reason}\n`);
       // The release records the hash of the new file.
-      return await build((await this.#beginApp(wanted)).deploy);
+      const again = await this.#beginApp(wanted);
+      return await build({ ...again.deploy, replacesImage: deploy.replacesImage });
     }
   }
 

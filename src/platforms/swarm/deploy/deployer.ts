@@ -54,8 +54,8 @@ export const swarmDeployer: Deployer = {
     ),
 
   async readOrigin(run, app) {
-    const { plan, origin } = await readPlan(run, app);
-    return { origin, planned: plannedApp(plan, app) };
+    const { plan, origin, commit, image } = await readPlan(run, app);
+    return { origin, commit, image, planned: plannedApp(plan, app) };
   },
 
   async deploy(run, deploy) {

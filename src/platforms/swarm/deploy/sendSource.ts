@@ -79,13 +79,13 @@ export function showEvent(request: Request, event: Progress): void {
 
 export async function sendSource<T>(run: Run, deploy: Deploy, start: Start<T>): Promise<Sent<T>> {
   const request = { ...deploy, warnings: new Set<string>() };
-  const { app, source, context } = request;
+  const { app, source, context, replacesImage } = request;
   if (source.kind !== 'image') return await sendFolder(run, request, source, start);
   const image = source.image.trim();
   refuse(imageNameProblem(image));
   const findRefused = (error: unknown) => (failedWith(error, 'loginRejected') ? image : undefined);
   return await withLogins(run, { images: [image], login: source.login, findRefused }, context, ([login], onPulled) => {
-    const input = { app, image, login, port: source.port, counts: source.counts };
+    const input = { app, image, login, replacesImage, port: source.port, counts: source.counts };
     return sendToNode(run, request, (node, options) => start(node, input, options), onPulled);
   });
 }
@@ -96,7 +96,7 @@ async function sendFolder<T>(
   source: Exclude<DeploySource, { kind: 'image' }>,
   start: Start<T>,
 ): Promise<Sent<T>> {
-  const { app, context, folders, origin } = request;
+  const { app, context, folders, origin, commit, replacesImage } = request;
   const { folder } = source;
   const text = await folders.readText(folder, 'Dockerfile');
   if (text === undefined || source.kind !== 'docker') {
@@ -127,7 +127,11 @@ async function sendFolder<T>(
   };
   return await withLogins(run, { images, findRefused }, context, (logins, onPulled) => {
     const send = (node: NodeConnection, options: StreamOptions): Promise<T> =>
-      start(node, { ...input, logins }, { ...options, archive: upload(node, packed, context, stage && dockerfile) });
+      start(
+        node,
+        { ...input, commit, replacesImage, logins },
+        { ...options, archive: upload(node, packed, context, stage && dockerfile) },
+      );
     return sendToNode(run, { ...request, prepared, builtOn }, send, onPulled);
   });
 }

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { folderReader } from '../../adapters/folder/folderReader';
 import { findDesiredBuild } from '../../core/deploy/merge/forPush';
 import { readFacts } from '../../core/deploy/plan/readFacts';
+import { findMemberContext } from '../../core/deploy/source/memberContext';
 import { canBuild, hashDockerfile, hasFolder, isRoot, readDockerfile } from '../../core/deploy/source/origin';
 import type { KeptPlan } from '../../core/model/keptPlan';
 import { asPlace, describeOrigin, seenFrom, type Origin } from '../../core/model/origin';
@@ -62,7 +63,9 @@ export async function findBuild(pushed: Commit, origin: Origin = AT_ROOT): Promi
         : `The app is built from ${describeOrigin(origin)}, which the commit lacks. Commit that, or run Deploy App in VS Code once to choose what is built from now on.`,
     );
   const text = (await readDockerfile(folderReader, files, build)) ?? '';
-  const { place, context = place } = build;
+  const { place } = build;
+  const workspace = await findMemberContext(folderReader, path.resolve(files, place), build.dockerfile);
+  const context = build.context ?? (workspace === undefined ? place : asPlace(path.relative(files, workspace)));
   const sent = !isWhole && place.startsWith(context) ? context : place;
   const top = isWhole ? asPlace(path.posix.relative(`/${origin.place}`, '/')) : (origin.top ?? '');
   const hash = hashDockerfile(text);

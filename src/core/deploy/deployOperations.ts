@@ -3,6 +3,7 @@ import type { OperatorParts } from '../operations/operatorParts';
 import type { DeployContext, DeploySource } from '../ports/apps';
 import type { Deployed } from './release/appDeploy';
 import { findContext } from './source/buildContext';
+import { findMemberContext } from './source/memberContext';
 import { readPorts, type ExposedPorts } from './dockerfile/exposedPorts';
 import { readFolder, readSubfolders } from './facts/folder';
 import type { DeployCaller, DeployDisplay } from './flow/caller';
@@ -77,9 +78,11 @@ export function createDeployOperations(parts: OperatorParts, areas: DeployAreas)
       const dockerfile = await tools.folders.withDockerfile(name).readText(folder, 'Dockerfile');
       return dockerfile === undefined ? undefined : readPorts(dockerfile, rules.readsPortVariable);
     },
-    /** The folder above that the Dockerfile needs. `known` is one that was chosen earlier. */
-    findContext: (folder: string, name?: string, known?: string) =>
-      findContext(tools.folders.withDockerfile(name), folder, known),
+    /** The folder above that the Dockerfile needs, unless it is sent without a question. `known` is one that was chosen earlier. */
+    async findContext(folder: string, name?: string, known?: string) {
+      if ((await findMemberContext(tools.folders, folder, name)) !== undefined) return undefined;
+      return await findContext(tools.folders.withDockerfile(name), folder, known);
+    },
     async convertLineEnds({ folder, names }: WindowsScripts) {
       for (const name of names) await tools.folders.convertLineEnds(folder, name);
     },

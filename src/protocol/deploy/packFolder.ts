@@ -6,6 +6,7 @@ import { openProject, type Project } from '../../core/deploy/facts/project';
 import { recognize } from '../../core/deploy/frameworks/frameworks';
 import { findBucketClient, findStore, findUploads, STICKY } from '../../core/deploy/frameworks/libraries';
 import { findIgnoredRequests } from '../../core/deploy/source/ignoredRequests';
+import { refuseWithoutSiblings } from '../../core/deploy/source/memberContext';
 import { readPublicValues } from '../../core/deploy/source/publicValues';
 import { findUnfetchedFiles } from '../../core/deploy/source/unfetchedFiles';
 import { messageOf } from '../../core/model/errors';
@@ -68,6 +69,7 @@ export async function packFolder(
   const instructions = parseDockerfile(dockerfile);
   const problem = findProblem(instructions);
   if (problem !== undefined) throw lineFailure(problem);
+  await refuseWithoutSiblings(folders, folder, instructions);
   const packed = await folders.pack(folder, signal);
   if (
     !packed.names.includes('Procfile') &&

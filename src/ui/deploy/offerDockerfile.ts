@@ -85,7 +85,7 @@ function describeLetIn(names: readonly string[], mark = ''): string {
   return `Your .dockerignore lets ${list(names.length > MAX_NAMED ? [...named, 'more'] : named)} into the image.`;
 }
 
-export function describeDockerfile({ kind, dockerfile, dockerignore, letIn, notes }: NewFiles): string {
+export function describeDockerfile({ kind, dockerfile, dockerignore, ignoreFile, letIn, notes }: NewFiles): string {
   const fenced = (language: string, text: string): string => `\`\`\`${language}\n${text}\`\`\``;
   const advice =
     'Before you deploy, add patterns for the files that the app does not need, such as `**/.env*` and `**/node_modules`.';
@@ -94,7 +94,7 @@ export function describeDockerfile({ kind, dockerfile, dockerignore, letIn, note
     ...(letIn.length === 0 ? [] : [`**Warning:** ${describeLetIn(letIn, '`')} ${advice}`]),
     ...notes,
     fenced('dockerfile', dockerfile),
-    ...(dockerignore === undefined ? [] : ['## .dockerignore', ENV_NOTE, fenced('ignore', dockerignore)]),
+    ...(dockerignore === undefined ? [] : [`## ${ignoreFile}`, ENV_NOTE, fenced('ignore', dockerignore)]),
   ].join('\n\n');
 }
 

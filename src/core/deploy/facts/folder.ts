@@ -5,11 +5,13 @@ import type { FolderReader, GitIgnored } from '../../ports/programs';
 import { readWholeCode, type Code } from './code';
 import { readCommands } from './commands';
 import { readGo, type GoFacts } from './go';
+import { readMember, type MemberFacts } from './member';
 import { readNode, type NodeFacts } from './node';
-import { isPlain, openProject, type Project } from './project';
+import { isPlain, isPlainPath, openProject, type Project } from './project';
 import { PACKAGE_LISTS, readPython, type PythonFacts } from './python';
 import { withPackagesOf } from './pythonLists';
 import { readSites, type SiteFacts } from './sites';
+import { findWorkspaceRoot, listMembers } from './workspace';
 
 /** Enough to tell which kinds of app a folder is. */
 export interface Outline {
@@ -25,13 +27,22 @@ export interface Outline {
   readonly python: PythonFacts | undefined;
   readonly go: GoFacts | undefined;
   readonly sites: readonly SiteFacts[];
+  /** A workspace above it lists it. */
+  readonly isMember?: boolean;
+  /** What it is then built with. Only `readFolder` reads that. */
+  readonly member?: MemberFacts;
 }
 
-export interface Folder extends Outline {
-  readonly code: Code;
+/** What decides which files of a folder are sent. */
+interface Upload {
   readonly git: GitIgnored;
   /** The secrets, packages and files ignored by git that the folder's own .dockerignore lets in. Undefined: it has none. */
   readonly letIn: readonly string[] | undefined;
+}
+
+export interface Folder extends Outline, Upload {
+  readonly code: Code;
+  readonly member?: MemberFacts & Upload;
 }
 
 export interface Subfolder extends Outline {
@@ -40,9 +51,10 @@ export interface Subfolder extends Outline {
 }
 
 export const MAX_FOLDERS = 100;
+export const MEMBER_IGNORE_FILE = 'Dockerfile.dockerignore';
 const APP_FILES = ['Dockerfile', 'package.json', ...PACKAGE_LISTS, 'go.mod', 'manage.py'];
 
-async function readOutline(project: Project): Promise<Outline> {
+async function readOutline(project: Project): Promise<Omit<Outline, 'member'>> {
   const { names } = project;
   const inner = [...names].filter((name) => !/^(?:\.|node_modules$)/.test(name)).slice(0, MAX_FOLDERS);
   const below = await Promise.all(inner.map(async (name) => (await project.list(name)).map((one) => `${name}/${one}`)));
@@ -64,6 +76,16 @@ const listUnwanted = ({ paths }: Outline): string[] =>
       /(?:^|\/)(?:\.env[^/]*|[^/]*\.env|node_modules)$/.test(name) && !/\.(?:example|sample|template)$/.test(name),
   );
 
+/** The root is sent, with an ignore file that only this member's Dockerfile uses. */
+async function readUploadOfRoot(folders: FolderReader, outline: Outline, { root, own }: MemberFacts): Promise<Upload> {
+  const git = await folders.translateGitignore(root);
+  const unwanted = new Set(['.env', ...listUnwanted(outline).map((name) => `${own.folder}/${name}`), ...git.names]);
+  const letIn = outline.names.has(MEMBER_IGNORE_FILE)
+    ? await folders.withDockerfile(`${own.folder}/Dockerfile`).selectSent(root, [...unwanted])
+    : undefined;
+  return { git, letIn };
+}
+
 /** @throws ClusterError invalidInput */
 export async function readFolder(folders: FolderReader, folder: string): Promise<Folder> {
   const project = await openProject(folders, folder);
@@ -75,17 +97,23 @@ export async function readFolder(folders: FolderReader, folder: string): Promise
   const git = await folders.translateGitignore(folder);
   const hasList = ['.dockerignore', 'Dockerfile.dockerignore'].some((name) => project.names.has(name));
   const unwanted = new Set([...listUnwanted(outline), ...git.names]);
-  return { ...outline, code, git, letIn: hasList ? await folders.selectSent(folder, [...unwanted]) : undefined };
+  const own = { ...outline, code, git, letIn: hasList ? await folders.selectSent(folder, [...unwanted]) : undefined };
+  const member = await readMember(folders, folder, code);
+  if (member === undefined) return own;
+  return { ...own, isMember: true, member: { ...member, ...(await readUploadOfRoot(folders, outline, member)) } };
 }
 
-/** The subfolders, up to two levels down, that have a Dockerfile or a list of packages. */
+/** The subfolders, up to two levels down, that have a Dockerfile or a list of packages, and all members of its workspace. */
 export async function readSubfolders(folders: FolderReader, top: string, { paths }: Outline): Promise<Subfolder[]> {
-  const candidates = paths.filter((name) => isPlain(name) && !/\.|node_modules|vendor/.test(name));
+  const members = (await listMembers(await openProject(folders, top))).map(({ folder }) => folder).filter(isPlainPath);
+  const nearTop = paths.filter((name) => isPlain(name) && !/\.|node_modules|vendor/.test(name));
   const found = new Map<string, Subfolder>();
-  for (const name of candidates.slice(0, 3 * MAX_FOLDERS)) {
+  for (const name of new Set([...nearTop.slice(0, 3 * MAX_FOLDERS), ...members])) {
     const names = found.has(path.posix.dirname(name)) ? [] : await folders.list(top, name).catch((): string[] => []);
-    if (found.size < MAX_FOLDERS && APP_FILES.some((file) => names.includes(file)))
-      found.set(name, { name, ...(await readOutline(await openProject(folders, path.join(top, name)))) });
+    if (found.size >= MAX_FOLDERS || !APP_FILES.some((file) => names.includes(file))) continue;
+    const folder = path.join(top, name);
+    const isMember = (await findWorkspaceRoot(folders, folder)) !== undefined;
+    found.set(name, { name, isMember, ...(await readOutline(await openProject(folders, folder))) });
   }
   return [...found.values()];
 }

@@ -61,7 +61,9 @@ function inputsOf({ parent, instructions }: Stage, stages: readonly Stage[]): St
   return [parent, ...names.map((name) => findStage(stages, name))].filter((stage) => stage !== undefined);
 }
 
-export function openImage(dockerfile: string) {
+/** `inContext` is the path of the app's folder in the one that is sent. */
+export function openImage(dockerfile: string, inContext = '') {
+  const sent = (file: string): string => path.posix.join(inContext, file);
   const stages = readStages(parseDockerfile(dockerfile)).slice(-MAX_STAGES);
   const lineage = stages.slice(-1);
   for (const { parent } of lineage) if (parent !== undefined) lineage.push(parent);
@@ -70,7 +72,8 @@ export function openImage(dockerfile: string) {
   for (const stage of needed) for (const other of inputsOf(stage, stages)) needed.add(other);
   const { workDir } = follow(stages, '');
   /** The absolute paths at which the image has the file. */
-  const placesOf = (file: string, makes?: Makes): readonly string[] => follow(stages, file, makes).places;
+  const placesOf = (file: string, makes?: Makes): readonly string[] =>
+    follow(stages, makes ? file : sent(file), makes).places;
   return {
     text: dockerfile,
     workDir,
@@ -81,10 +84,10 @@ export function openImage(dockerfile: string) {
     sets: (name: string): boolean => lineage.some(({ environment }) => environment.has(name)),
     /** Whether any stage gets the file. */
     copies: (file: string): boolean =>
-      stages.some((_, index) => follow(stages.slice(0, index + 1), file).places.length > 0),
+      stages.some((_, index) => follow(stages.slice(0, index + 1), sent(file)).places.length > 0),
     /** Whether the last stage gets the file, or a stage that it starts or copies from. */
     isBuiltFrom: (file: string): boolean =>
-      [...needed].some((stage) => follow(stages.slice(0, stages.indexOf(stage) + 1), file).places.length > 0),
+      [...needed].some((stage) => follow(stages.slice(0, stages.indexOf(stage) + 1), sent(file)).places.length > 0),
     /** The arguments of the last such instruction of the image. */
     last: (name: string): string[] =>
       instructions

@@ -4,6 +4,7 @@ import type { Project } from './project';
 
 const Texts = v.fallback(v.record(v.string(), v.fallback(v.string(), '')), {});
 const Manifest = v.looseObject({
+  name: v.fallback(v.string(), ''),
   main: v.fallback(v.string(), ''),
   homepage: v.fallback(v.string(), ''),
   packageManager: v.fallback(v.string(), ''),
@@ -13,6 +14,7 @@ const Manifest = v.looseObject({
   engines: Texts,
   dependencies: Texts,
   devDependencies: Texts,
+  peerDependencies: v.optional(Texts),
 });
 /** A package.json. */
 export type Manifest = v.InferOutput<typeof Manifest>;

@@ -37,6 +37,9 @@ export async function openProject(folders: FolderReader, folder: string): Promis
 /** Only such names from the folder get into a Dockerfile or a command: they need no quotes. */
 export const isPlain = (name: string): boolean => /^\w[\w./-]*$/.test(name) && !name.includes('..');
 
+/** The same for a path in a workspace, which may lead to a sibling, as `../../packages/@shop/db` does. */
+export const isPlainPath = (name: string): boolean => isPlain(name.replace(/^(?:\.\.\/)+/, '').replaceAll('@', ''));
+
 /** The texts of those files that exist and have a plain name, in the given order. */
 export async function readAll(project: Project, files: Iterable<string>): Promise<ReadonlyMap<string, string>> {
   const texts = new Map<string, string>();

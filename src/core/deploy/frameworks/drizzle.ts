@@ -17,7 +17,7 @@ const pathOf = (config: string, option: string): string | undefined =>
   optionOf(config, option)?.replaceAll(/^\.\/|\/?\*.*|\/$/g, '');
 
 export const drizzle: Framework = {
-  sign: /^(?:[\w-]+\/)?(?:[\w-]+\/)?drizzle\.config\.[cm]?[jt]s$/,
+  sign: /^(?:\.\.\/)*(?:[\w-]+\/){0,2}drizzle\.config\.[cm]?[jt]s$/,
   newest: ['drizzle-kit', 1],
   schemaFiles({ source, root, files, texts }) {
     const named = pathOf(texts.get(source) ?? '', 'schema')?.replace(/\/index\.\w+$/, '');

@@ -1,5 +1,5 @@
 import { findPackage, type Code, doubtVersion } from '../facts/code';
-import { isPlain } from '../facts/project';
+import { isPlainPath } from '../facts/project';
 import { alembic } from './alembic';
 import { angular } from './angular';
 import { astro } from './astro';
@@ -88,7 +88,7 @@ export function recognize(code: Code, dockerfile = '') {
     const source =
       typeof sign === 'string'
         ? findPackage(code, sign, true)?.source
-        : code.files.find((file) => isPlain(file) && sign.test(file));
+        : code.files.find((file) => isPlainPath(file) && sign.test(file));
     if (source === undefined) return [];
     return { framework, code: { ...code, dockerfile, source, root: source.slice(0, source.lastIndexOf('/') + 1) } };
   });

@@ -1,7 +1,12 @@
 import type { Framework } from './framework';
 
 export const knex: Framework = {
-  sign: /^knexfile\.[cm]?js$/,
+  sign: /^(?:\.\.\/.*\/)?knexfile\.[cm]?js$/,
   newest: ['knex', 3],
-  migration: ({ source }) => ({ command: 'npx knex migrate:latest', files: [source], tool: { npm: 'knex' } }),
+  migration: ({ source, root }) => ({
+    command: 'npx knex migrate:latest',
+    root,
+    files: [source.slice(root.length)],
+    tool: { npm: 'knex' },
+  }),
 };

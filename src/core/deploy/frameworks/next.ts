@@ -51,15 +51,16 @@ export const next: Framework = {
     siteBuild: 'next build',
     generated: ['.next'],
     bundles: ['.next/server', '.next/static'],
-    forStart: (line) =>
-      line.includes('.next/standalone')
-        ? {
-            // Next.js leaves these files out of its standalone server.
-            afterBuild:
-              'mkdir -p public && cp -r public .next/standalone/ && cp -r .next/static .next/standalone/.next/',
-            running: 'ENV HOSTNAME=0.0.0.0',
-          }
-        : undefined,
+    forStart(line) {
+      if (!line.includes('.next/standalone')) return undefined;
+      // In a workspace, the server is in a folder such as apps/web below that one.
+      const server = /\.next\/standalone\/[\w/-]{1,100}\/(?=server\.js)/.exec(line)?.[0] ?? '.next/standalone/';
+      return {
+        // Next.js leaves these files out of its standalone server.
+        afterBuild: `mkdir -p public && cp -r public ${server} && cp -r .next/static ${server}.next/`,
+        running: 'ENV HOSTNAME=0.0.0.0',
+      };
+    },
     output(project, build) {
       const config = configOf(project, 'next');
       if (optionOf(config, 'output') === 'export' || build.includes('next export'))

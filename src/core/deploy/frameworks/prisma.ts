@@ -7,8 +7,10 @@ const PROVIDER = /provider\s*=\s*"(postgres(?:ql)?|sqlite|mysql|mongodb|sqlserve
 
 /** The paths start at `root`, which has the package.json. */
 function locate({ source, root: folder, files }: Found) {
-  const above = /^(.*\/)?prisma\//.exec(source)?.[1] ?? '';
-  const root = files.includes(`${above}package.json`) ? above : '';
+  const packages = files.flatMap((file) =>
+    file.endsWith('/package.json') ? file.slice(0, -'package.json'.length) : [],
+  );
+  const [root = ''] = packages.filter((each) => folder.startsWith(each)).sort((a, b) => b.length - a.length);
   const inRoot = files.flatMap((file) => (file.startsWith(root) ? file.slice(root.length) : []));
   const isSplit =
     folder !== root && files.filter((file) => file.startsWith(folder) && file.endsWith('.prisma')).length > 1;
@@ -25,6 +27,9 @@ function locate({ source, root: folder, files }: Found) {
 const doubtOf = (code: Code): string | undefined =>
   doubtVersion(code, 'prisma', 7) ??
   (findPackage(code, '@prisma/orm-postgres', true) && 'prisma 8 is newer than the versions that the extension knows');
+
+/** A written Dockerfile installs the app's packages and those of its siblings in a workspace, but not those of a subfolder. */
+const isInstalled = (manifest: string): boolean => manifest === 'package.json' || manifest.startsWith('../');
 
 export const prisma: Framework = {
   sign: SCHEMA,
@@ -48,17 +53,18 @@ export const prisma: Framework = {
       ? { ...common, command: `npx prisma migrate deploy${option}` }
       : { ...common, command: `npx prisma db push${option}`, note: PUSH_NOTE };
   },
-  build: (code) =>
-    code.packages.some(({ name, source }) => name === 'prisma' && source === 'package.json') && locate(code).root === ''
-      ? {
-          libraries: ['openssl'],
-          before:
-            doubtOf(code) === undefined
-              ? [`RUN npx prisma generate${locate(code).option}`]
-              : [
-                  "# If Prisma's generated files are not in the folder, turn the next line on.",
-                  '# RUN npx prisma contract emit',
-                ],
-        }
-      : undefined,
+  build(code) {
+    const { root, option } = locate(code);
+    const hasTool = code.packages.some(({ name, source }) => name === 'prisma' && isInstalled(source));
+    if (!hasTool || !isInstalled(`${root}package.json`)) return undefined;
+    const run = root === '' ? 'RUN' : `RUN cd ${root} &&`;
+    const before =
+      doubtOf(code) === undefined
+        ? [`${run} npx prisma generate${option}`]
+        : [
+            "# If Prisma's generated files are not in the folder, turn the next line on.",
+            `# ${run} npx prisma contract emit`,
+          ];
+    return { libraries: ['openssl'], before };
+  },
 };

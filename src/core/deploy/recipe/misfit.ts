@@ -13,6 +13,7 @@ export type Misfit =
 export type PlainMisfit =
   | 'invalidManifest'
   | 'outsidePackages'
+  | 'unusualMemberFolder'
   | 'devServerInProcfile'
   | 'workspaceRoot'
   | 'library'

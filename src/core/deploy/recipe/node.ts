@@ -42,8 +42,9 @@ export interface NodeServerRecipe {
   readonly usesExpress: boolean;
 }
 
-export function chooseNode(outline: Outline, code: Code): NodeServerRecipe | NodeSiteRecipe | Misfit | undefined {
-  const { node, names } = outline;
+export function chooseNode(outline: Outline, ownCode: Code): NodeServerRecipe | NodeSiteRecipe | Misfit | undefined {
+  const { node, names, member } = outline;
+  const code = member?.builtCode ?? ownCode;
   if (node === undefined) return names.has('package.json') ? { misfit: 'invalidManifest' } : undefined;
   const folder = { ...outline, node };
   const app = findNodeApp(folder);
@@ -64,18 +65,20 @@ const migrationScripts = ({ scripts }: Manifest): string[] =>
   Object.entries(scripts).flatMap(([name, line]) => (name.includes('migrat') ? line : []));
 
 function choosePackages(
-  { node: { manifest, isWorkspace }, web, commands }: NodeFolder,
+  { node: { manifest, isWorkspace }, web, commands, member }: NodeFolder,
   { manager }: NodeBuild,
   { file }: Start,
   ask: FrameworkLookup,
 ): NodeServerRecipe['packages'] {
-  if (Object.keys(packagesOf(manifest)).length === 0 && !isWorkspace) return 'none';
+  const listed = { ...(member && packagesOf(member.atRoot.node.manifest)), ...packagesOf(manifest) };
+  if (Object.keys(listed).length === 0 && !isWorkspace && !member?.siblings.length) return 'none';
   // Any other command may be a tool for development, such as tsx. So may the tool of the migration.
   if (file === undefined || commands.length + ask('migration').length + migrationScripts(manifest).length > 0)
     return 'all';
   // The Procfile's command replaces the image's, and may call the package manager.
   const isDirect = web === undefined || web.startsWith('node ');
   if (isDirect && listedForNode((node) => node.bundledServer).includes(path.posix.normalize(file))) return 'bundled';
+  if (member !== undefined) return 'all';
   return manager.name === 'npm' && Object.keys(manifest.devDependencies).length > 0 ? 'forProduction' : 'all';
 }
 

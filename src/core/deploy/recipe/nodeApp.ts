@@ -3,6 +3,7 @@ import path from 'node:path';
 import type { Outline } from '../facts/folder';
 import { expandScripts, packagesOf, type Manifest } from '../facts/manifest';
 import type { Entry, NodeFacts } from '../facts/node';
+import { isPlainPath } from '../facts/project';
 import { FRAMEWORKS } from '../frameworks/frameworks';
 import { lacksStart, type BuiltSite, type Output, type Server } from '../frameworks/outputs';
 import { buildsOneSite, isDevServer, onlyServesFiles, refusesSites, runsPython } from './commands';
@@ -34,7 +35,7 @@ export function findNodeApp(folder: NodeFolder): NodeApp | undefined {
   if (startsOtherLanguage(web)) return undefined;
   const start = web === undefined ? findStartScript(node.manifest) : { line: web };
   const line = expandScripts(start?.line ?? '', node.manifest);
-  const misfit = findOtherRuntime(line, node.manifest) ?? findOutsidePackages(node);
+  const misfit = findOtherRuntime(line, node.manifest) ?? findOutsidePackages(folder);
   if (misfit !== undefined) return misfit;
   const output = findOutput(node);
   if (web !== undefined) return canServe(line, output) ? start : { misfit: 'devServerInProcfile' };
@@ -52,7 +53,10 @@ function findOtherRuntime(line: string, { scripts }: Manifest): Misfit | undefin
   return what === undefined ? undefined : { misfit: 'noTemplate', what };
 }
 
-function findOutsidePackages({ manifest, isWorkspace }: NodeFacts): Misfit | undefined {
+function findOutsidePackages({ node: { manifest, isWorkspace }, isMember, member }: NodeFolder): Misfit | undefined {
+  const needed = member === undefined ? [] : [member.own, ...member.siblings];
+  if (needed.some(({ folder }) => !isPlainPath(folder))) return { misfit: 'unusualMemberFolder' };
+  if (isMember === true) return undefined;
   const isOutside = (from: string): boolean => /^(?:workspace:|catalog:|(?:file:|link:)?\.\.\/)/.test(from);
   return !isWorkspace && Object.values(packagesOf(manifest)).some(isOutside)
     ? { misfit: 'outsidePackages' }
@@ -89,10 +93,11 @@ function findWithoutStart(folder: NodeFolder, output: Output | undefined): NodeA
   return output !== undefined && buildsOneSite(manifest.scripts['build'] ?? '') ? output : { misfit: 'workspaceRoot' };
 }
 
-function isServerFile({ file, text }: Entry, { names, node }: NodeFolder, hasSite: boolean): boolean {
+function isServerFile({ file, text }: Entry, { names, node, isMember }: NodeFolder, hasSite: boolean): boolean {
   if (hasSite && path.posix.dirname(file) === 'src' && !IMPORTS_SERVER.test(text)) return false;
-  // Beside a page or a build, such a file may be for the browser.
-  const mustListen = 'build' in node.manifest.scripts || names.has('index.html') || isLibrary(node.manifest);
+  // Beside a page or a build, such a file may be for the browser. In a workspace, it may be a shared package.
+  const mustListen =
+    isMember === true || 'build' in node.manifest.scripts || names.has('index.html') || isLibrary(node.manifest);
   return LISTENS.test(text) || (!mustListen && !/^(?:export |module\.exports|exports\.)/m.test(text));
 }
 
@@ -103,11 +108,11 @@ function startOf({ file, text, hasOwnManifest }: Entry, { workspaces }: Manifest
 }
 
 /** For a project without a server and without a known framework. */
-function findPlainBuild({ names, node: { manifest, pages } }: NodeFolder): NodeApp | undefined {
+function findPlainBuild({ names, isMember, node: { manifest, pages } }: NodeFolder): NodeApp | undefined {
   if (SERVER_PACKAGES.some((name) => name in manifest.dependencies)) return lacksStart('a Node app');
   const uses = (...packages: string[]): boolean => packages.some((name) => name in packagesOf(manifest));
   const isBundled = uses('vite', 'parcel', 'html-webpack-plugin', '@rsbuild/core');
-  if (pages.size === 0 && isLibrary(manifest)) return { misfit: 'library' };
+  if (pages.size === 0 && (isLibrary(manifest) || (isMember === true && !isBundled))) return { misfit: 'library' };
   if (!('build' in manifest.scripts)) return isBundled ? { misfit: 'noBuildScript' } : undefined;
   if (pages.size === 0 && !uses('html-webpack-plugin', '@rsbuild/core')) return lacksStart('a Node project');
   // A build of styles or scripts alone leaves the page where it is.

@@ -5,6 +5,7 @@ import type { BuildWithoutPages, Cache } from '../frameworks/framework';
 import { FRAMEWORKS, type FrameworkLookup } from '../frameworks/frameworks';
 import { callsBun, leavesPackagesAlone } from './commands';
 import { chooseDebianForNode, type DebianPackages } from './debian';
+import { chooseListsOfRoot, chooseMemberBuild, withVersionsOfRoot, type MemberBuild } from './member';
 import type { NodeFolder } from './nodeApp';
 import { chooseLists, chooseManager, type Lists, type Manager } from './nodePackages';
 import { chooseNodeVersion } from './nodeVersion';
@@ -13,6 +14,8 @@ import type { ImageVersion } from './versions';
 
 export interface NodeBuild extends ImageVersion {
   readonly manager: Manager;
+  /** Present if it is built from the root of its workspace. */
+  readonly member: MemberBuild | undefined;
   /** A script calls Bun, which is not the package manager. */
   readonly needsBun: boolean;
   /** Absent: the installation needs the code. */
@@ -38,9 +41,27 @@ const chooseScript = ({ scripts }: Manifest, isSite: boolean): string | undefine
   (isSite ? ['build'] : ['heroku-postbuild', 'build']).find((name) => name in scripts);
 
 /** The texts of the scripts that run after the code is copied. */
-function listScripts({ scripts }: Manifest, lists: Lists | undefined, script: string | undefined): string[] {
-  const ofBuild = script === undefined ? [] : [`pre${script}`, script, `post${script}`];
-  return [...(lists?.hooks ?? []), ...ofBuild].flatMap((name) => scripts[name] ?? []);
+function listScripts({ node, member }: NodeFolder, lists: Lists | undefined, script: string | undefined): string[] {
+  const withHooks = (name: string): string[] => [`pre${name}`, name, `post${name}`];
+  const textsOf = ({ scripts }: Manifest, names: readonly string[]) => names.flatMap((name) => scripts[name] ?? []);
+  return [
+    ...textsOf((member?.atRoot.node ?? node).manifest, lists?.hooks ?? []),
+    ...(member?.siblings ?? []).flatMap(({ manifest }) => textsOf(manifest, withHooks('build'))),
+    ...textsOf(node.manifest, script === undefined ? [] : withHooks(script)),
+  ];
+}
+
+function chooseInstallation(folder: NodeFolder) {
+  const { node, member } = folder;
+  const manager = chooseManager(member?.atRoot ?? folder);
+  const image = chooseNodeVersion(member ? withVersionsOfRoot(node, member.atRoot.node) : node, manager);
+  if (member !== undefined) return { manager, image, lists: chooseListsOfRoot(member, manager, image.version) };
+  return { manager, image, lists: node.isWorkspace ? undefined : chooseLists(folder, image.version) };
+}
+
+/** A static site has nothing but its build, so a placeholder would be published. Only a sibling's tools may need a store's address. */
+function chooseSitePlaceholders({ member }: NodeFolder, all: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+  return new Map(member === undefined ? [] : [...all].filter(([name]) => isOfStore(name)));
 }
 
 function chooseCache(line: string, manifest: Manifest, ask: FrameworkLookup): Cache | undefined {
@@ -53,26 +74,27 @@ function chooseCache(line: string, manifest: Manifest, ask: FrameworkLookup): Ca
 
 export function chooseBuild(folder: NodeFolder, code: Code, ask: FrameworkLookup, isSite: boolean): NodeBuild {
   const { manifest } = folder.node;
-  const manager = chooseManager(folder);
-  const image = chooseNodeVersion(folder.node, manager);
-  const lists = chooseLists(folder, image.version);
+  const { member } = folder;
+  const { manager, image, lists } = chooseInstallation(folder);
+  const packages = [folder.node, ...(member?.siblings ?? [])].flatMap((each) => Object.keys(packagesOf(each.manifest)));
   const script = chooseScript(manifest, isSite);
-  const scripts = listScripts(manifest, lists, script);
+  const scripts = listScripts(folder, lists, script);
   const line = scripts.map((each) => expandScripts(each, manifest)).join(' && ');
   const steps = ask('build').map(({ value }) => value);
   const before = steps.flatMap((step) => step.before ?? []);
   const libraries = steps.flatMap((step) => step.libraries ?? []);
   const withoutPages = isSite ? undefined : steps.find((step) => step.withoutPages)?.withoutPages;
-  // A static site has nothing but its build, so a placeholder would be published.
-  const placeholders = isSite ? new Map<string, string>() : choosePlaceholders(code, ask);
+  const forServer = choosePlaceholders(code, ask);
+  const placeholders = isSite ? chooseSitePlaceholders(folder, forServer) : forServer;
   return {
     ...image,
     manager,
+    member: member && chooseMemberBuild(member, manager),
     needsBun: manager.name !== 'bun' && callsBun([line, ...scripts, ''].join(' ')),
     lists,
-    hasDevEngines: manifest.devEngines !== undefined,
+    hasDevEngines: (member?.atRoot ?? folder).node.manifest.devEngines !== undefined,
     placeholders,
-    debian: chooseDebianForNode(Object.keys(packagesOf(manifest)), libraries),
+    debian: chooseDebianForNode(packages, libraries),
     before,
     script,
     cache: chooseCache(line, manifest, ask),

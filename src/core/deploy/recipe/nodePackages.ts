@@ -1,6 +1,6 @@
 /** Decides how a Node project installs its packages. */
 import { textsAt, valuesAt } from '../facts/documents';
-import { packagesOf } from '../facts/manifest';
+import { packagesOf, type Manifest } from '../facts/manifest';
 import type { PnpmFacts } from '../facts/node';
 import type { NodeFolder } from './nodeApp';
 import { chooseVersion } from './versions';
@@ -17,7 +17,10 @@ const MANAGERS = Object.keys(LOCK_FILES) as ManagerName[];
 
 const SETTINGS_FILES = ['.npmrc', '.yarnrc', '.pnpmfile.cjs', 'pnpm-workspace.yaml', 'bunfig.toml'];
 /** The project's own scripts that run after its packages are installed, in their order. */
-const LATE_HOOKS = ['postinstall', 'prepare'];
+export const LATE_HOOKS = ['postinstall', 'prepare'];
+
+/** The folder in which the package manager runs. For a member of a workspace, that is the root. */
+type Installed = Pick<NodeFolder, 'names' | 'node'>;
 
 export type Manager = { readonly isLocked: boolean } & (
   | { readonly name: 'npm' }
@@ -52,17 +55,19 @@ function choosePnpm({ lockFormat = '', hasBarePatch, inUse = '', listsBuilds }: 
   return { version, runsAllScripts: mayBeFrom9 && Number(version) >= 10 };
 }
 
-export function chooseManager({ names, node }: NodeFolder): Manager {
+export function chooseManager({ names, node }: Installed): Manager {
   const { packageManager, devEngines, engines } = node.manifest;
   const hasLock = (manager: ManagerName): boolean => LOCK_FILES[manager].some((file) => names.has(file));
   const [, pinned, version] = /^(\w+)@(\d[\d.]*)/.exec(packageManager) ?? [];
   const [forDevelopment] = valuesAt(devEngines, 'packageManager').flat();
   const named = pinned ?? textsAt(forDevelopment, 'name')[0];
+  // No other manager finds the members that only pnpm-workspace.yaml lists.
+  const isPnpmWorkspace = node.isWorkspace && node.manifest.workspaces === undefined;
   const name =
     MANAGERS.find((each) => each === named) ??
-    MANAGERS.find(hasLock) ??
+    MANAGERS.find((each) => hasLock(each) && (each === 'pnpm' || !isPnpmWorkspace)) ??
     MANAGERS.find((each) => /\d/.test(engines[each] ?? '')) ??
-    'npm';
+    (isPnpmWorkspace ? 'pnpm' : 'npm');
   const isLocked = hasLock(name);
   const range = textsAt(forDevelopment, 'version')[0] ?? engines[name] ?? '';
   switch (name) {
@@ -77,18 +82,16 @@ export function chooseManager({ names, node }: NodeFolder): Manager {
   }
 }
 
-function installationNeedsCode({ names, node: { manifest, isWorkspace } }: NodeFolder): boolean {
-  const packages = packagesOf(manifest);
-  return (
-    isWorkspace ||
-    ['preinstall', 'install'].some((script) => script in manifest.scripts) ||
-    names.has('.yarnrc.yml') ||
-    (names.has('prisma') && !('prisma' in packages)) ||
-    Object.values(packages).some((from) => /^(?:file:|link:|\.)/.test(from))
-  );
-}
+export const manifestNeedsCode = (manifest: Manifest): boolean =>
+  ['preinstall', 'install'].some((script) => script in manifest.scripts) ||
+  Object.values(packagesOf(manifest)).some((from) => /^(?:file:|link:|\.)/.test(from));
 
-export function chooseLists(folder: NodeFolder, nodeVersion: string): Lists | undefined {
+const installationNeedsCode = ({ names, node: { manifest } }: Installed): boolean =>
+  manifestNeedsCode(manifest) ||
+  names.has('.yarnrc.yml') ||
+  (names.has('prisma') && !('prisma' in packagesOf(manifest)));
+
+export function chooseLists(folder: Installed, nodeVersion: string): Lists | undefined {
   if (installationNeedsCode(folder)) return undefined;
   const { names, node } = folder;
   const hooks = LATE_HOOKS.filter((script) => script in node.manifest.scripts);

@@ -44,6 +44,9 @@ function chooseByLanguage(folder: Outline, code: Code): (Recipe | Misfit)[] {
   return [chooseGo(folder), ...(isPython ? [python, node] : [node, python])].filter((one) => one !== undefined);
 }
 
+/** A member in another language, or one that is served as it is, needs nothing of its workspace. */
+export const isBuiltWithNode = ({ kind }: Recipe): boolean => kind === 'nodeServer' || kind === 'nodeSite';
+
 /** The likeliest first. The code changes how an app is built, but not whether it is one. */
 export function chooseRecipes(folder: Outline, code: Code): (Recipe | Misfit)[] {
   const found = chooseByLanguage(folder, code);
@@ -68,10 +71,12 @@ function isAppInOtherLanguage(folder: Outline): boolean {
 /** The subfolders that can be deployed by themselves. In an app in another language, a package.json only builds its pages. */
 export function findAppsAmong(top: Outline, subfolders: readonly Subfolder[]): string[] {
   if (isAppInOtherLanguage(top)) return subfolders.flatMap(({ name, names }) => (names.has('Dockerfile') ? name : []));
-  // In a workspace of npm or Yarn, a neighbour looks like a published package.
-  const neighbours = new Set(subfolders.map(({ node }) => node?.manifest['name']));
-  const needsNeighbour = ({ node }: Subfolder): boolean =>
-    node !== undefined && Object.keys(packagesOf(node.manifest)).some((name) => neighbours.has(name));
+  // Outside a workspace, a build would ask the registry for a neighbour.
+  const neighbours = new Set(subfolders.map(({ node }) => node?.manifest.name));
+  const needsNeighbour = ({ node, isMember }: Subfolder): boolean =>
+    node !== undefined &&
+    isMember !== true &&
+    Object.keys(packagesOf(node.manifest)).some((name) => neighbours.has(name));
   const isApp = (folder: Subfolder): boolean =>
     folder.names.has('Dockerfile') || (!needsNeighbour(folder) && chooseRecipes(folder, NO_CODE).some(isRecipe));
   return subfolders.filter(isApp).map(({ name }) => name);

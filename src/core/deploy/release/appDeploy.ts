@@ -18,6 +18,7 @@ import { fromContext } from '../source/buildContext';
 import { isGoodAnswer } from './deployNotes';
 import type { Advice } from '../diagnosis/rule';
 import { withoutUnknownCause } from '../diagnosis/diagnose';
+import { withMemberContext } from '../source/memberContext';
 import { completeOrigin, followOrigin, originOf, type FollowedOrigin } from '../source/origin';
 import { waitForAnswer } from './waitForAnswer';
 import { describeWindowsScripts, findWindowsScripts } from '../diagnosis/windowsScripts';
@@ -74,7 +75,8 @@ async function settleOrigin(
   { app, source, planned }: AppToDeploy,
   context: DeployContext,
 ) {
-  if (source.kind !== 'docker' || kept === undefined || context.isSample === true) return { source };
+  if (source.kind !== 'docker' || context.isSample === true) return { source };
+  if (kept === undefined) return { source: await withMemberContext(folders, source) };
   const found: FollowedOrigin =
     planned?.build === undefined ? await followPlan(folders, source, kept) : { source, origin: planned.build };
   const { change } = found;
@@ -82,9 +84,10 @@ async function settleOrigin(
     throw invalidInput(
       `${app} is built from ${change.from}, which this folder lacks, so nothing was deployed. Bring that back, name another Dockerfile with "dockerfile", or run Deploy This Folder in the window.`,
     );
+  const sent = await withMemberContext(folders, found.source);
   return {
-    source: found.source,
-    origin: await completeOrigin(folders, found.origin, found.source, kept.origin),
+    source: sent,
+    origin: await completeOrigin(folders, found.origin, sent, kept.origin),
     warning: change && `${app} was built from ${change.from}, and is now built from ${change.to}.`,
   };
 }

@@ -70,6 +70,13 @@ async function findUnmet(
   return undefined;
 }
 
+const readInstructions = async (folders: FolderReader, folder: string): Promise<readonly Instruction[]> =>
+  parseDockerfile((await folders.readText(folder, 'Dockerfile')) ?? '');
+
+/** Whether the folder has all that its Dockerfile copies. */
+export const hasAllSources = async (folders: FolderReader, folder: string): Promise<boolean> =>
+  (await findUnmet(folders, folder, await readInstructions(folders, folder))) === undefined;
+
 /**
  * The nearest folder above that has all that the Dockerfile copies, if the Dockerfile needs it or it is the `known` one. The search
  * ends at the top of the repository, and below the home folder.
@@ -79,7 +86,7 @@ export async function findContext(
   own: string,
   known?: string,
 ): Promise<NeededContext | undefined> {
-  const instructions = parseDockerfile((await folders.readText(own, 'Dockerfile')) ?? '');
+  const instructions = await readInstructions(folders, own);
   const unmet = await findUnmet(folders, own, instructions);
   let folder = own;
   let names = await folders.list(own, '.');

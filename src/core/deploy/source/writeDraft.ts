@@ -5,8 +5,8 @@ import type { NewFiles } from '../templates/drafts';
 import { findFallback } from '../templates/fallbacks';
 
 /** The .dockerignore is written first: without it, a deploy of the new Dockerfile would send the secrets. */
-export async function writeDraft(folder: string, { dockerfile, dockerignore }: NewFiles): Promise<void> {
-  for (const [name, text] of Object.entries({ '.dockerignore': dockerignore, Dockerfile: dockerfile })) {
+export async function writeDraft(folder: string, { dockerfile, dockerignore, ignoreFile }: NewFiles): Promise<void> {
+  for (const [name, text] of Object.entries({ [ignoreFile]: dockerignore, Dockerfile: dockerfile })) {
     if (text === undefined) continue;
     const file = path.join(folder, name);
     await writeFile(file, text, { flag: 'wx' }).catch((error: unknown) => {

@@ -1,10 +1,11 @@
 /** Writes the files that a folder without a Dockerfile lacks, or says why it can't. */
 import { joinNames } from '../../model/format';
-import { MAX_FOLDERS, type Folder, type Subfolder } from '../facts/folder';
-import { chooseRecipes, findAppsAmong, isRecipe, isStatic, type Recipe } from '../recipe/recipes';
+import { MAX_FOLDERS, MEMBER_IGNORE_FILE, type Folder, type Subfolder } from '../facts/folder';
+import { chooseRecipes, findAppsAmong, isBuiltWithNode, isRecipe, isStatic, type Recipe } from '../recipe/recipes';
 import type { Draft } from './draft';
 import { writeGo } from './go';
 import { ignoreList, isNeeded } from './ignoreList';
+import { ignoreListOfMember } from './member';
 import { explainMisfit } from './misfits';
 import { writeNodeServer, writeNodeSite } from './node';
 import { writePython } from './python';
@@ -14,6 +15,8 @@ import { warningsOf } from './warnings';
 export interface NewFiles extends Pick<Draft, 'kind' | 'source' | 'dockerfile' | 'packages' | 'fallbacks'> {
   /** Absent: the folder has one. */
   readonly dockerignore?: string;
+  /** The name of that file. */
+  readonly ignoreFile: string;
   /** What the folder's own .dockerignore lets into the image, but should not. */
   readonly letIn: readonly string[];
   /** What the user must see to, as markdown. */
@@ -25,7 +28,7 @@ export interface NewFiles extends Pick<Draft, 'kind' | 'source' | 'dockerfile' |
 /** How other hosts are told to serve a static site. */
 const SERVER_FILES = ['.htaccess', '_redirects', '_headers', 'netlify.toml', 'vercel.json', 'static.json'];
 
-function write(recipe: Recipe, { letIn = [] }: Folder): Draft {
+function write(recipe: Recipe, letIn: readonly string[] = []): Draft {
   switch (recipe.kind) {
     case 'go':
       return writeGo(recipe);
@@ -53,7 +56,10 @@ export const draftsOf = (folder: Folder): NewFiles[] =>
   chooseRecipes(folder, folder.code)
     .filter(isRecipe)
     .map((recipe) => {
-      const draft = write(recipe, folder);
+      const member = isBuiltWithNode(recipe) ? folder.member : undefined;
+      const { git, letIn } = member ?? folder;
+      const draft = write(recipe, letIn);
+      const dockerignore = member ? ignoreListOfMember(draft, git, member) : ignoreList(draft, git);
       return {
         kind: draft.kind,
         source: draft.source,
@@ -62,8 +68,9 @@ export const draftsOf = (folder: Folder): NewFiles[] =>
         dockerfile: `${draft.dockerfile}\n`,
         fallbacks: draft.fallbacks.map((fallback) => ({ ...fallback, dockerfile: `${fallback.dockerfile}\n` })),
         notes: [...draft.notes, isStatic(recipe) && serverFilesNote(folder)].filter((note) => note !== false),
-        letIn: folder.letIn?.filter((name) => !isNeeded(name, draft)) ?? [],
-        ...(folder.letIn === undefined && { dockerignore: ignoreList(draft, folder.git) }),
+        letIn: letIn?.filter((name) => !isNeeded(name, draft)) ?? [],
+        ignoreFile: member ? MEMBER_IGNORE_FILE : '.dockerignore',
+        ...(letIn === undefined && { dockerignore }),
       };
     });
 

@@ -7,7 +7,9 @@ const OWN_DOCKERFILE = 'Add a Dockerfile of your own.';
 const PLAIN: Readonly<Record<PlainMisfit, string>> = {
   invalidManifest: 'It is a Node project whose package.json is not valid. Correct that file.',
   outsidePackages:
-    "It is a package that depends on packages outside its folder. Deploy the workspace's root with a start script that runs this package, or add a Dockerfile that copies them too.",
+    'It is a package that depends on packages outside its folder. List them all in a workspace above it, or add a Dockerfile that copies them too.',
+  unusualMemberFolder:
+    'It is a member of a workspace that has a space or a special character in the name of a folder. Rename that folder, or add a Dockerfile.',
   devServerInProcfile:
     "It is an app whose Procfile starts a server that can't serve its build. Remove the web line, then deploy again.",
   workspaceRoot: "It is the root of a workspace. In the root's package.json, add a start script that runs one server.",

@@ -6,7 +6,17 @@ import type { Manager } from '../recipe/nodePackages';
 import { beginStage } from './debian';
 import { listenNote, routesNote, versionNote, type Draft } from './draft';
 import { NEEDS_TOOLS, type Fallback } from './fallbacks';
-import { buildSteps, COREPACK_HOME, firstStage, hasBuildSteps, imageOf, installBun, installManager } from './nodeBuild';
+import { memberNote } from './member';
+import {
+  buildSteps,
+  COREPACK_HOME,
+  firstStage,
+  folderOf,
+  hasBuildSteps,
+  imageOf,
+  installBun,
+  installManager,
+} from './nodeBuild';
 import { copyConfiguration, nginxStage } from './site';
 import { cmd, expose, HEADER_BYTES, lines } from './text';
 
@@ -28,6 +38,7 @@ const copy = (stage: string, folder: string): string => `COPY --from=${stage} --
 const buildServer = ({ build, afterBuild }: NodeServerRecipe): string[] => [
   buildSteps(build),
   ...afterBuild.map((command) => `RUN ${command}`),
+  ...(build.member === undefined ? [] : ['WORKDIR /app']),
 ];
 
 const withoutBuild = ({ build, packages }: NodeServerRecipe): Layout => ({
@@ -89,6 +100,7 @@ const keepYarn = (manager: Manager): string | false =>
 function serverDockerfile(app: NodeServerRecipe, upload: Upload): string {
   const { build } = app;
   const { stages, copies } = chooseLayout(app, upload);
+  const programs = [...new Set([folderOf(build), '/app'])].map((folder) => `${folder}/node_modules/.bin`);
   return lines`
     ${stages}
 
@@ -96,9 +108,9 @@ function serverDockerfile(app: NodeServerRecipe, upload: Upload): string {
     ${app.packages !== 'bundled' && [installManager(build), keepYarn(build.manager)]}
     ${app.needsBun && installBun(build)}
     ${copies}
-    WORKDIR /app
+    WORKDIR ${folderOf(build)}
     USER node
-    ENV NODE_ENV=production HOST=0.0.0.0 PATH=/app/node_modules/.bin:$PATH
+    ENV NODE_ENV=production HOST=0.0.0.0 PATH=${programs.join(':')}:$PATH
     ENV NODE_OPTIONS=--max-http-header-size=${HEADER_BYTES}
     ${app.running}
     ${expose(app.port)}
@@ -120,12 +132,24 @@ const siteDockerfile = (site: NodeSiteRecipe): string => lines`
 const LACKS_TOOLS =
   /gyp ERR|couldn't be built|\b(?:git|make|cc|gcc|g\+\+|python3?)"?:? (?:ENOENT|(?:command |executable file )?not found)|(?:spawn|find the binary|not found:) git\b|not a git repo|\bgit (?:rev-parse|clone|ls-remote|version)|x509: certificate/i;
 
+const LACKS_PACKAGE =
+  /Cannot find (?:module|package|type)|Can't resolve|(?:Could not|failed to) resolve (?:import )?"|: not found/;
+
+/** A member may use a package that only another member lists. */
+function withAllMembers(build: NodeBuild, write: (build: NodeBuild) => string): Fallback[] {
+  if (build.member?.installed === undefined) return [];
+  const whole = { ...build, member: { ...build.member, installed: undefined }, lists: undefined, keepsPackages: false };
+  const reason = 'The build lacks a package, so the Dockerfile now installs those of the whole workspace.';
+  return [{ sign: LACKS_PACKAGE, reason, dockerfile: write(whole) }];
+}
+
 function listFallbacks(build: NodeBuild, write: (build: NodeBuild) => string): Fallback[] {
   const debian = combine(build.debian, NODE_TOOLS);
   const withTools = { sign: LACKS_TOOLS, reason: NEEDS_TOOLS, dockerfile: write({ ...build, debian }) };
-  if (build.withoutPages === undefined) return [withTools];
+  const forPackages = [withTools, ...withAllMembers(build, write)];
+  if (build.withoutPages === undefined) return forPackages;
   const reason = 'A page could not be rendered during the build, so pages are now rendered when they are requested.';
-  return [{ sign: build.withoutPages.sign, reason, dockerfile: write({ ...build, skipsPages: true }) }, withTools];
+  return [{ sign: build.withoutPages.sign, reason, dockerfile: write({ ...build, skipsPages: true }) }, ...forPackages];
 }
 
 const COMMON = { source: 'package.json', ignored: listedForNode((node) => node.generated) };
@@ -138,6 +162,7 @@ export const writeNodeServer = (recipe: NodeServerRecipe, upload: Upload): Draft
   entry: recipe.entry,
   notes: [
     versionNote('Node', recipe.build),
+    recipe.build.member !== undefined && memberNote(recipe.build.member),
     listenNote(recipe.port),
     recipe.usesExpress && "Express recognizes HTTPS only with `app.set('trust proxy', 1)`.",
   ],
@@ -150,6 +175,7 @@ export const writeNodeSite = (recipe: NodeSiteRecipe): Draft => ({
   fallbacks: listFallbacks(recipe.build, (build) => siteDockerfile({ ...recipe, build })),
   notes: [
     versionNote('Node', recipe.build),
+    recipe.build.member !== undefined && memberNote(recipe.build.member),
     recipe.outputs.includes('.')
       ? 'Unless the build puts an `index.html` into a folder such as `dist`, every file that is sent becomes public.'
       : 'The build produces static files.',

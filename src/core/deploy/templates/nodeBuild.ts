@@ -3,9 +3,10 @@ import { BUILD_HEAP, PUBLIC_VALUE_LINES } from '../../model/buildValues';
 import type { Cache } from '../frameworks/framework';
 import { listedForNode } from '../frameworks/frameworks';
 import type { NodeBuild } from '../recipe/nodeBuild';
-import type { Lists, Manager } from '../recipe/nodePackages';
+import type { Lists } from '../recipe/nodePackages';
 import { MARK } from '../recipe/placeholders';
 import { beginStage } from './debian';
+import { copyOwnManifest, installOptionsOf, manifestsStage } from './member';
 import { env, lines } from './text';
 
 /** The newest Debian of the versions whose usual image has an older one. Some compiled modules need the C library of Debian 13. */
@@ -20,23 +21,31 @@ const DEBIANS: Readonly<Record<string, string>> = {
 
 export const imageOf = ({ version }: NodeBuild): string => `node:${version}${DEBIANS[version] ?? ''}-slim`;
 
+/** Where the image has the app. */
+export const folderOf = ({ member }: NodeBuild): string => (member === undefined ? '/app' : `/app/${member.folder}`);
+
 const hasTools = ({ debian }: NodeBuild): boolean => debian.tools.length > 0;
+
+const runsBuildScript = ({ script, member }: NodeBuild): boolean =>
+  script !== undefined || (member !== undefined && member.builtFirst.length > 0);
 
 /**
  * Begins the first stage. The default of the heap is for older agents and other builders. Without `nodedir`, node-gyp would download the
  * headers that the image has.
  */
 export const firstStage = (build: NodeBuild, name: string, installOptions = ''): string => lines`
+  ${build.member && build.lists && [manifestsStage(imageOf(build)), '']}
   ${beginStage(imageOf(build), [...build.debian.tools, ...build.debian.libraries], name)}
   ${hasTools(build) && 'ENV npm_config_nodedir=/usr/local'}
   ${installManager(build)}
   ${build.needsBun && installBun(build)}
-  ${build.script !== undefined && !hasTools(build) && ROOT_CERTIFICATES}
+  ${runsBuildScript(build) && !hasTools(build) && ROOT_CERTIFICATES}
   WORKDIR /app
   # The cluster sets this to the memory that a build may use.
   ARG ${BUILD_HEAP}=1536
   ENV NODE_OPTIONS=--max-old-space-size=$${BUILD_HEAP}
-  ${build.lists && [copyLists(build.lists), `RUN ${installPackages(build.manager)}${installOptions}`]}
+  ${build.member && [copyOwnManifest(build.member), build.lists && 'COPY --from=manifests /app .']}
+  ${build.lists && [copyLists(build.lists), `RUN ${installPackages(build)}${installOptions}`]}
 `;
 
 /** All that needs the project's code. */
@@ -44,16 +53,21 @@ export const buildSteps = (build: NodeBuild): string => lines`
   ${build.placeholders.size > 0 && '# A build has no configuration. The running app gets the real values.'}
   ${env([...build.placeholders].map(([name, value]) => `${name}=${value}`))}
   COPY . .
-  ${!build.lists && runHook(installPackages(build.manager), build)}
+  ${!build.lists && runHook(installPackages(build), build)}
   ${build.hasDevEngines && ALLOW_NPM}
   ${build.lists?.hooks.map((hook) => runHook(`${build.manager.name} run ${hook}`, build))}
+  ${build.member && `WORKDIR ${folderOf(build)}`}
   ${build.before}
-  ${build.script !== undefined && [PUBLIC_VALUE_LINES, runBuild(`${build.manager.name} run ${build.script}`, build)]}
+  ${runsBuildScript(build) && PUBLIC_VALUE_LINES}
+  ${build.member?.builtFirst.map((folder) => `RUN cd /app/${folder} && ${build.manager.name} run build`)}
+  ${build.script !== undefined && runBuild(`${build.manager.name} run ${build.script}`, build)}
   ${build.placeholders.size > 0 && REFUSE_PLACEHOLDERS}
 `;
 
-export const hasBuildSteps = ({ lists, hasDevEngines, before, script }: NodeBuild): boolean =>
-  lists === undefined || lists.hooks.length > 0 || hasDevEngines || before.length > 0 || script !== undefined;
+export function hasBuildSteps(build: NodeBuild): boolean {
+  const { lists, hasDevEngines, before } = build;
+  return lists === undefined || lists.hooks.length > 0 || hasDevEngines || before.length > 0 || runsBuildScript(build);
+}
 
 const ROOT_CERTIFICATES = lines`
   # Build tools other than Node need root certificates too.
@@ -106,13 +120,14 @@ export function installManager(build: NodeBuild): string[] {
       ];
 }
 
-function installPackages(manager: Manager): string {
-  if (manager.name === 'npm') return manager.isLocked ? 'npm ci' : 'npm install';
+function installPackages({ manager, member }: NodeBuild): string {
+  const ofMember = member === undefined ? [] : installOptionsOf(member, manager);
+  if (manager.name === 'npm') return [manager.isLocked ? 'npm ci' : 'npm install', ...ofMember].join(' ');
   const options = [
     manager.isLocked && (manager.name === 'yarn' && !manager.isClassic ? '--immutable' : '--frozen-lockfile'),
     manager.name === 'pnpm' && manager.runsAllScripts && '--config.dangerously-allow-all-builds=true',
   ];
-  return [manager.name, 'install', ...options].filter(Boolean).join(' ');
+  return [manager.name, 'install', ...options, ...ofMember].filter(Boolean).join(' ');
 }
 
 const ALLOW_NPM = lines`
@@ -120,20 +135,22 @@ const ALLOW_NPM = lines`
   RUN npm pkg delete devEngines --force
 `;
 
-const run = (cache: Cache | undefined, command: string): string =>
+const run = (cache: Cache | undefined, folder: string, command: string): string =>
   cache === undefined
     ? `RUN ${command}`
     : lines`
-        RUN --mount=type=cache,target=/app/${cache.folder} \
+        RUN --mount=type=cache,target=${folder}/${cache.folder} \
           ${cache.stale !== undefined && `rm -rf ${cache.folder}/${cache.stale};`} \
           ${command}
       `;
 
-function runBuild(command: string, { cache, withoutPages, skipsPages }: NodeBuild): string {
-  if (withoutPages === undefined || !skipsPages) return run(cache, command);
+function runBuild(command: string, build: NodeBuild): string {
+  const { cache, withoutPages, skipsPages } = build;
+  const folder = folderOf(build);
+  if (withoutPages === undefined || !skipsPages) return run(cache, folder, command);
   return lines`
     # A build has no database and no keys, so pages are rendered on request.
-    ${withoutPages.commands(command).map((each, index) => run(index === 0 ? cache : undefined, each))}
+    ${withoutPages.commands(command).map((each, index) => run(index === 0 ? cache : undefined, folder, each))}
   `;
 }
 

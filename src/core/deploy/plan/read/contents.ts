@@ -15,6 +15,8 @@ export interface Contents {
   readonly code: Code;
   /** Its scripts, with the components of a front end. */
   readonly pageTexts: Code['texts'];
+  /** For a member of a workspace: its path from the root, which is sent. */
+  readonly inContext?: string;
   readonly otherHosts?: Awaited<ReturnType<typeof readOtherHosts>>;
   readonly appJson?: ReturnType<typeof readAppJson> | undefined;
   readonly procfile: ReadonlyMap<string, string>;

@@ -6,7 +6,9 @@ import { readFolder, readSubfolders, type Folder, type Subfolder } from '../../f
 import { openProject } from '../../facts/project';
 import { readPython } from '../../facts/python';
 import { installsOnly, withPackagesOf } from '../../facts/pythonLists';
+import { findMemberContext } from '../../source/memberContext';
 import { placeOf, readContents, type Contents } from './contents';
+import { readMemberContents } from './memberContents';
 
 export interface Dockerfile {
   readonly name: string;
@@ -82,11 +84,18 @@ export class ContextReader {
     return once(this.#dockerfiles, [folder, name], async () => {
       const text = await this.#folders.readText(folder, name);
       if (text === undefined) return undefined;
+      const asMember = await this.#readAsMember(folder, name);
+      if (asMember !== undefined) return { name, text, contents: asMember };
       const whole = await this.#readCode(folder, placeOf(name));
       const list = (await readPython(await openProject(this.#folders, folder)))?.list;
       const code = list !== undefined && installsOnly(text, list) ? withPackagesOf(list, whole) : whole;
       return { name, text, contents: await readContents(this.#folders, folder, name, code) };
     });
+  }
+
+  async #readAsMember(folder: string, dockerfile: string): Promise<Contents | undefined> {
+    if ((await findMemberContext(this.#folders, folder, dockerfile)) === undefined) return undefined;
+    return await readMemberContents(this.#folders, folder, await readFolder(this.#folders, folder), dockerfile);
   }
 
   #readCode(folder: string, place: string): Promise<Code> {
@@ -100,7 +109,10 @@ export class ContextReader {
     return once(this.#projects, [folder], async () => {
       const project = await readFolder(this.#folders, folder);
       const subfolders = await readSubfolders(this.#folders, folder, project);
-      return { project, subfolders, contents: await readContents(this.#folders, folder, undefined, project.code) };
+      const contents =
+        (await readMemberContents(this.#folders, folder, project, undefined)) ??
+        (await readContents(this.#folders, folder, undefined, project.code));
+      return { project, subfolders, contents };
     });
   }
 }

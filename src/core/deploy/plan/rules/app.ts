@@ -1,3 +1,4 @@
+import path from 'node:path';
 import type { Edit, Edits, ExistingApp, Step } from '../plan';
 import type { Service } from '../read/service';
 import type { Variable } from '../read/variables';
@@ -29,7 +30,8 @@ export const editOf = ({ key, edits }: App, id: string): Edit => edits?.get(`${k
 export const sendsOwn = (app: App): boolean => editOf(app, 'own').isChosen === true;
 
 /** The path from the top of the open folder. */
-export const inFolder = ({ build }: Part, file: string): string => (build?.place ?? '') + file;
+export const inFolder = ({ build }: Part, file: string): string =>
+  file.startsWith('../') ? path.posix.join(build?.place ?? '', file) : (build?.place ?? '') + file;
 
 interface Proposed {
   readonly step: Step;

@@ -18,7 +18,7 @@ export interface Needs extends Contents {
 export function findNeeds(build: Build | undefined): Needs {
   const { contents = NO_CONTENTS, text = '' } = build ?? {};
   const ask = recognize(contents.code, text);
-  const image = openImage(text);
+  const image = openImage(text, contents.inContext);
   const variables = [
     ...(contents.appJson?.variables ?? []),
     ...contents.ownVariables,

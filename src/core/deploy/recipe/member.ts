@@ -1,0 +1,59 @@
+/** Decides what a member of a workspace installs and builds beside itself. */
+import { packagesOf } from '../facts/manifest';
+import type { MemberFacts } from '../facts/member';
+import type { NodeFacts } from '../facts/node';
+import { listedSiblings, type Member } from '../facts/workspace';
+import { leavesPackagesAlone } from './commands';
+import { chooseLists, LATE_HOOKS, manifestNeedsCode, type Lists, type Manager } from './nodePackages';
+
+/** The folders are paths from the root. */
+export interface MemberBuild {
+  readonly folder: string;
+  /** The members whose packages are installed. Absent: all. */
+  readonly installed: readonly string[] | undefined;
+  /** The siblings that have a build script, in their order. */
+  readonly builtFirst: readonly string[];
+  /** A sibling is listed with a plain version, which pnpm would look up in the registry. */
+  readonly hasPlainVersions: boolean;
+}
+
+/** Yarn can't both install a part of a workspace and check the lock file. A script of the root may need any member. */
+function chooseInstalled({ own, siblings, atRoot }: MemberFacts, manager: Manager): Member[] | undefined {
+  const hooks = LATE_HOOKS.flatMap((name) => atRoot.node.manifest.scripts[name] ?? []);
+  const canSelect = ['npm', 'pnpm'].includes(manager.name) && hooks.every(leavesPackagesAlone);
+  return canSelect ? [own, ...siblings] : undefined;
+}
+
+export function chooseMemberBuild(facts: MemberFacts, manager: Manager): MemberBuild {
+  const { own, siblings } = facts;
+  const versions = [own, ...siblings].flatMap((member) =>
+    listedSiblings(facts, member).flatMap(({ manifest }) => packagesOf(member.manifest)[manifest.name] ?? []),
+  );
+  return {
+    folder: own.folder,
+    installed: chooseInstalled(facts, manager)?.map(({ folder }) => folder),
+    builtFirst: siblings.filter(({ manifest }) => 'build' in manifest.scripts).map(({ folder }) => folder),
+    hasPlainVersions: versions.some((version) => !version.includes(':')),
+  };
+}
+
+/** A package manager runs the install scripts of members, and links their programs only if those exist. */
+const needsCode = ({ manifest }: Member): boolean =>
+  manifestNeedsCode(manifest) || 'bin' in manifest || LATE_HOOKS.some((name) => name in manifest.scripts);
+
+/** The root's files that the installation needs, beside the package.json of each member. */
+export function chooseListsOfRoot(facts: MemberFacts, manager: Manager, nodeVersion: string): Lists | undefined {
+  const installed = chooseInstalled(facts, manager) ?? [facts.own, ...facts.others];
+  return installed.some(needsCode) ? undefined : chooseLists(facts.atRoot, nodeVersion);
+}
+
+/** The root's lock file and package manager count, and so does its version of Node unless the member names one. */
+export function withVersionsOfRoot(own: NodeFacts, root: NodeFacts): NodeFacts {
+  const { packageManager, engines } = root.manifest;
+  return {
+    ...own,
+    pinned: own.pinned ?? root.pinned,
+    locked: root.locked,
+    manifest: { ...own.manifest, packageManager, engines: { ...engines, ...own.manifest.engines } },
+  };
+}

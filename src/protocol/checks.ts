@@ -5,13 +5,24 @@ import { AppName, Nothing, OfApp, text } from './schemas';
 
 /** The first agent that checks running apps. */
 export const CHECKS_VERSION = 6;
+/** The first agent whose router notes which paths work. */
+export const FAILING_PATHS_VERSION = 7;
 /** The longest path or address in a warning. */
 export const MAX_SUBJECT = 300;
 
-const Finding = v.object({ kind: v.string(), subject: v.string(), text: v.string(), folder: v.optional(v.string()) });
+const shown = {
+  kind: v.string(),
+  subject: v.string(),
+  text: v.string(),
+  folder: v.optional(v.string()),
+  at: v.optional(v.number()),
+};
+
+/** `requestKey` is the number by which the routers know a failing path. */
+const Finding = v.object({ ...shown, requestKey: v.optional(v.number()) });
 export type Finding = v.InferOutput<typeof Finding>;
 
-export const AppWarning = v.object({ ...Finding.entries, isDismissed: v.optional(v.boolean()) });
+export const AppWarning = v.object({ ...shown, isDismissed: v.optional(v.boolean()) });
 
 /** Without `subject`, it stands for all warnings of the kind. */
 const Dismissal = v.object({ kind: text(50), subject: v.optional(text(MAX_SUBJECT)) });

@@ -12,6 +12,9 @@ const MAX_DISMISSED = 50;
 /** Every node reads the record every few seconds. Warnings that are dismissed don't take these places. */
 const MAX_OF_KIND = 5;
 
+export const limitOfKind = ({ dismissed }: ChecksRecord, kind: string): number =>
+  MAX_OF_KIND + dismissed.filter((each) => each.kind === kind && each.subject !== undefined).length;
+
 /** What was found in an earlier release no longer counts. */
 export function checksOf(app: AppRecord): ChecksRecord {
   const { version } = releaseOf(app);
@@ -43,10 +46,9 @@ export const storeFindings = (
   updateApp(app.name, (record) => {
     if (record.releases[0]?.id !== app.releases[0]?.id) return record;
     const old = checksOf(record);
-    const limited = kinds.flatMap((kind) => {
-      const named = old.dismissed.filter((each) => each.kind === kind && each.subject !== undefined);
-      return found.filter((each) => each.kind === kind).slice(0, MAX_OF_KIND + named.length);
-    });
+    const limited = kinds.flatMap((kind) =>
+      found.filter((each) => each.kind === kind).slice(0, limitOfKind(old, kind)),
+    );
     const findings = [...old.findings.filter(({ kind }) => !kinds.includes(kind)), ...limited];
     const checks = { ...old, ...more, findings: findings.sort((a, b) => a.kind.localeCompare(b.kind)) };
     return isDeepStrictEqual(checks, old) ? record : { ...record, checks };

@@ -13,6 +13,8 @@ import { HOLD_MS, type Progress, type Report } from '../cluster/peers';
 import { inviteOldManager } from '../nodes/rejoin';
 import { findReach } from '../https/reach';
 import { Domain, VERSION } from '../../protocol';
+import { AppName } from '../../protocol/schemas';
+import { RequestKey } from '../router/goodAnswers';
 import { routedSettings } from '../router/routes';
 import { alignPause } from '../system/timing';
 import { LogSearch, TrafficQuery } from '../../protocol/traffic';
@@ -82,6 +84,10 @@ async function readProgress({ containers, images, router }: Agent, app: string):
   };
 }
 
+/** The router can't tell whether a good answer has followed a failure from before its last reload. */
+const listFailures = ({ traffic, router }: Agent, app: string) =>
+  traffic.find(app)?.failed.list.filter(({ endedAt }) => endedAt > router.reloadedAt) ?? [];
+
 /** For requests that have the cluster's secret. */
 async function answerTrusted(agent: Agent, { pathname, searchParams }: URL, reply: ServerResponse): Promise<void> {
   const { https } = agent.view.known.state;
@@ -98,6 +104,9 @@ async function answerTrusted(agent: Agent, { pathname, searchParams }: URL, repl
     );
   else if (pathname === '/traffic')
     reply.write(JSON.stringify(await readOwnTraffic(agent, v.parse(TrafficQuery, query))));
+  else if (pathname === '/failures') reply.write(JSON.stringify(listFailures(agent, v.parse(AppName, query))));
+  else if (pathname === '/goodAnswers')
+    reply.write(JSON.stringify(await agent.router.readGoodAnswers(v.parse(v.array(RequestKey), query))));
   else if (pathname === '/data') reply.write(JSON.stringify(await findOwnData(processes())));
   else if (pathname === '/copyData')
     await sendOwnData(processes(), (event) => {

@@ -43,10 +43,13 @@ function countRequests({ router, traffic }: Agent): () => Promise<void> {
 
   let problem = '';
   const socket = createSocket({ type: 'udp4', recvBufferSize: MB }, (message) => {
-    const { app = '', processId, counts, failure } = parseRouterLine(message.toString('latin1')) ?? {};
+    const { app = '', processId = '', counts, failure, failed } = parseRouterLine(message.toString('latin1')) ?? {};
     if (counts !== undefined) add(app, counts);
+    const version = router.versionOf(processId);
     try {
-      if (failure !== undefined) traffic.addRouterLine(app, failure, router.versionOf(processId));
+      if (failed !== undefined && version !== undefined)
+        traffic.find(app)?.failed.add({ ...failed, processId, version });
+      if (failure !== undefined) traffic.addRouterLine(app, failure, version);
     } catch (error) {
       if (problem !== messageOf(error)) log(`router's log: ${messageOf(error)}`);
       problem = messageOf(error);

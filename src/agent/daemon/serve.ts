@@ -13,6 +13,7 @@ import { Reconciler } from './reconcile';
 import { watchConnections } from '../database/apps/connections';
 import { noteFirstConnections } from '../database/apps/firstConnection';
 import { AppChecks } from '../checks/checkApps';
+import { FailureWatch } from '../checks/failureWatch';
 import { keepDatabase } from '../database/server/ownCopy';
 import { keepRedis } from '../redis/keepRedis';
 import { messageOf } from '../errors';
@@ -160,6 +161,8 @@ export async function serve(address: string, user: string): Promise<void> {
   repeat('first connections', 5 * SECOND, () => noteFirstConnections(agent));
   const checks = new AppChecks(agent);
   repeat('checks', 5 * SECOND, () => checks.run());
+  const failures = new FailureWatch(agent);
+  repeat('failing paths', 5 * SECOND, () => failures.run());
   repeat('backups', 15 * SECOND, () => backUpWhenDue(agent));
   repeat('restore test', 15 * SECOND, () => testRestoresWhenDue(agent));
   repeat('restores', 60 * SECOND, () => tidyAfterRestores(agent));

@@ -8,6 +8,7 @@
 import { SECOND } from '../system/timing';
 import { countersTable } from '../../adapters/net/haproxyLimits';
 import { PROBE_AGENT } from '../../core/model/traffic';
+import { NOTE_GOOD_ANSWER, REQUEST_KEY } from './goodAnswers';
 import { hideTokens } from './hideTokens';
 
 export const ROUTER_LOG = { address: '127.0.0.1', port: 5014 } as const;
@@ -30,22 +31,33 @@ export const COUNTING_TABLE = countersTable(`store gpc(4),gpc_rate(1,${FAILURE_L
 export const MARK_FAILURE = `  http-after-response set-header ${OWN_ERROR} 1 if { status ge 500 } !{ server_status ge 500 }
   http-after-response set-header ${PROCESS} %[srv_name] if { status ge 500 } !{ res.hdr(${PROCESS}) -m found }`;
 
-/** Timing can't tell a long poll from an API that hangs, so the request itself must say that it expects to wait. */
-const MARK_LONG_POLL = `  acl waits req.hdr(accept) -m beg text/event-stream
-  acl waits req.hdr(prefer) -i -m beg wait=
-  acl waits pathq -i -m reg long[_-]?poll [?&](wait|timeout|watch)=([1-9]|true)
-  # The last two are those of SockJS and CometD.
-  acl waits path_reg -i /(poll|polling|xhr|cometd/connect)/?$
+/**
+ * Timing can't tell a long poll from an API that hangs, so the request itself must say that it expects to wait. HAProxy judges only the
+ * query, which no line may have. `isLongPoll` judges the rest, because a rule would cost every request.
+ */
+const MARK_LONG_POLL = `  capture request header Accept len 64
+  capture request header Prefer len 32
+  acl waits query -i -m reg long[_-]?poll (^|&)(wait|timeout|watch)=([1-9]|true)
   # Socket.IO answers its handshake and its POSTs at once.
-  http-request set-var(txn.note) str(${NOTE.poll}) if METH_GET { url_param(transport) -m str polling } { url_param(sid) -m found }
-  http-request set-var(txn.note) str(${NOTE.poll}) if !{ req.fhdr(accept) -m beg text/html } waits`;
+  http-request set-var(txn.note) str(${NOTE.poll}) if waits || { url_param(transport) -m str polling } { url_param(sid) -m found } METH_GET`;
+
+/** The last two are those of SockJS and CometD. */
+const POLL_PATH = /long[_-]?poll|\/(?:poll|polling|xhr|cometd\/connect)\/?$/i;
+
+/** `headers` are the captured ones, in hex. */
+function isLongPoll(note: string | undefined, path: string, headers: string): boolean {
+  const [accept = '', prefer = ''] = headers.split('/').map((hex) => Buffer.from(hex, 'hex').toString());
+  if (accept.startsWith('text/html')) return false;
+  return note === NOTE.poll || POLL_PATH.test(path) || accept.includes('text/event-stream') || /\bwait=/i.test(prefer);
+}
 
 /** For the public frontend, just before `shareRules`, which choose the row of the table. */
-export const COUNTING_RULES = `  log ${ROUTER_LOG.address}:${ROUTER_LOG.port} len 500 format raw local0
+export const COUNTING_RULES = `  log ${ROUTER_LOG.address}:${ROUTER_LOG.port} len 700 format raw local0
   option dontlognull
-  log-format "request %[var(txn.app)] @%[var(txn.process)]/%s/%[var(txn.choices)] %[var(txn.start)] %[var(txn.ms)] %[var(txn.note)] %ST %Ta %ts %HM %HPO"
+  log-format "request %[var(txn.app)] @%[var(txn.process)]/%s/%[var(txn.choices)] =%[${REQUEST_KEY}]/%[capture.req.hdr(0),hex]/%[capture.req.hdr(1),hex] %[var(txn.start)] %[var(txn.ms)] %[var(txn.note)] %ST %Ta %ts %HM %HPO"
   http-request set-var(txn.start) date(0,ms) if { var(txn.app) -m found } !{ req.fhdr(user-agent) -m str ${PROBE_AGENT} }
 ${MARK_LONG_POLL}
+${NOTE_GOOD_ANSWER}
   # The router's own 400 and 408 go to a visitor who has left. Without txn.start, this sets nothing.
   http-after-response set-var(txn.ms) date(0,ms),sub(txn.start) unless { var(proc.replaced) -m found } || { status 400 408 } !{ server_status 400 408 }
   acl counted var(txn.ms) -m found
@@ -111,8 +123,9 @@ function describeCause(status: string, state: string, isOwnError: boolean): stri
   return status === '503' && state === 'PR' ? 'the app has too many open requests' : CAUSES[status];
 }
 
-/** A router of version 5 names no processes. It goes on writing lines after an update, until its last request has ended. */
-const LINE = /^request ([a-z\d-]+) (?:@(\S+) )?\d+ (\S+) (\S+) (-?\d+) (\d+) (\S\S) (\S+) ([^\s?#]*)/;
+/** A router of version 5 names no processes, and one of version 6 no key or headers. They write lines until their last request has ended. */
+const LINE =
+  /^request ([a-z\d-]+) (?:@(\S+) )?(?:=(\d+|-)\/(\S+) )?(\d+) (\S+) (\S+) (-?\d+) (\d+) (\S\S) (\S+) ([^\s?#]*)/;
 
 interface RouterLine {
   readonly app: string;
@@ -122,23 +135,59 @@ interface RouterLine {
   readonly counts?: RequestCounts;
   /** The text for the app's log. */
   readonly failure?: string;
+  /** Present if the request has failed, and its process may be the cause. */
+  readonly failed?: {
+    readonly key: number;
+    readonly method: string;
+    readonly path: string;
+    readonly outcome: Outcome;
+    readonly startedAt: number;
+    readonly endedAt: number;
+  };
+}
+
+type Outcome = number | 'closed' | 'unanswered';
+
+/** Undefined if no process has had the request. */
+function outcomeOf(status: string, isOwnError: boolean): Outcome | undefined {
+  if (!isOwnError) return Number(status);
+  if (status === '502') return 'closed';
+  return status === '504' ? 'unanswered' : undefined;
 }
 
 export function parseRouterLine(line: string): RouterLine | undefined {
-  const [, app, servers = '', countedMs, note, status = '', ms, state = '', method, path = ''] = LINE.exec(line) ?? [];
+  const [
+    ,
+    app,
+    servers = '',
+    key,
+    headers = '',
+    start,
+    countedMs,
+    note,
+    status = '',
+    ms,
+    state = '',
+    method = '',
+    path = '',
+  ] = LINE.exec(line) ?? [];
   if (app === undefined) return undefined;
   const totalMs = Number(ms);
   const hasLeft = /^C[QCH]/.test(state) && countedMs === '-';
   const isLogged = hasLeft ? totalMs >= PATIENCE_MS : Number(status) >= 500 && note !== NOTE.pause;
-  const hasLeftPoll = hasLeft && note === NOTE.poll;
+  const hasLeftPoll = hasLeft && isLongPoll(note, path, headers);
   const counts = { requests: 1, failed: Number(isLogged && !hasLeftPoll), totalMs };
   const cause = hasLeft ? 'the visitor gave up waiting' : describeCause(status, state, note === NOTE.ownError);
   const request = `${method} ${hideTokens(path)}`.replaceAll(/[^ -~]/g, '?');
   const failure = `${request} ${hasLeft ? 'no answer' : status} after ${totalMs} ms${cause === undefined ? '' : `: ${cause}`}`;
+  const outcome = hasLeft ? 'unanswered' : outcomeOf(status, note === NOTE.ownError);
+  const sent = { key: Number(key), method, path, startedAt: Number(start), endedAt: Number(start) + totalMs };
+  const isOfProcess = counts.failed > 0 && outcome !== undefined && Number.isInteger(sent.key);
   return {
     app,
     processId: /[\da-f]{12}/.exec(servers)?.[0],
     ...(countedMs === '-' && { counts }),
     ...(isLogged && { failure }),
+    ...(isOfProcess && { failed: { ...sent, outcome } }),
   };
 }

@@ -19,6 +19,7 @@ import {
 import type { Route, Routing, ServedCertificate, Tls } from './routes';
 import { COUNTING_TABLE, COUNTING_RULES } from './counting';
 import { PATH_MAP, pathMap, pathRules } from './pathRules';
+import { ANSWERS_TABLE } from './goodAnswers';
 
 export const HAPROXY_CONFIG = `${RUN_FOLDER}/haproxy.cfg`;
 const CERTIFICATE_LIST = `${RUN_FOLDER}/certificates.list`;
@@ -42,6 +43,7 @@ const fixedPart = (address: string): string => `global
   ${BUFFER_SIZE}
   tune.memory.hot-size 4194304  # the default keeps only 10 such buffers for reuse
   nbthread 1
+  tune.stick-counters 4
   httpclient.ssl.verify none    # that client is not used, and loading its CA bundle doubles the time of a reload
   tune.ssl.cachesize 1000       # the default takes 4 MB
   hard-stop-after 24h           # each reload leaves a process until its last WebSocket ends
@@ -88,6 +90,8 @@ backend unknown
   ${reply(404, 'No app has this address.')}
 
 ${COUNTING_TABLE}
+
+${ANSWERS_TABLE}
 
 ${INNER_PROXIES}
 

@@ -6,7 +6,7 @@ const LONG = 20;
 const SHORT = 8;
 
 /** Random letters and digits are mixed, or have capitals side by side. Words and numbers stay. */
-const isToken = (part: string): boolean =>
+export const isToken = (part: string): boolean =>
   part.length >= LONG || (part.length >= SHORT && /[a-z]/i.test(part) && /\d|[A-Z]{2}/.test(part));
 
 /** The link of a failed request, such as one that resets a password, is probably still valid. */

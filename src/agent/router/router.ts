@@ -10,6 +10,7 @@ import { haproxyFiles, MASTER_SOCKET, WORKER_SOCKET } from './haproxyConfig';
 import { allProcesses, type Routing } from './routes';
 import { Handover } from './handover';
 import { type RequestCounts, READ_COUNTERS, countsBetween, STOP_COUNTERS } from './counting';
+import { parseGoodAnswers, showGoodAnswers, type GoodAnswers } from './goodAnswers';
 import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
 
 /** HAProxy goes on counting while the agent restarts. */
@@ -52,6 +53,8 @@ export class Router {
   served: Routing | undefined;
   /** The starts of the nodes' Dockers that the running HAProxy has its ports from. */
   dockerStarts: string[] = [];
+  /** A reload empties the table of good answers. */
+  reloadedAt = 0;
   /** Gets the new requests to an app whenever the counters are read. */
   onCounts: (app: string, counts: RequestCounts) => void = () => undefined;
   readonly #counting = new Queue();
@@ -121,6 +124,10 @@ export class Router {
     });
   }
 
+  async readGoodAnswers(keys: readonly number[]): Promise<GoodAnswers[]> {
+    return parseGoodAnswers(await command(this.#haproxy.root + WORKER_SOCKET, showGoodAnswers(keys)));
+  }
+
   /** False if HAProxy refuses a command. */
   async #swap(old: Routing, routing: Routing): Promise<boolean> {
     const before = serversOf(old);
@@ -163,5 +170,6 @@ export class Router {
     if (answer === undefined) await this.#haproxy.restart();
     else if (!answer.startsWith('Success=1')) throw new Error(`HAProxy refused its configuration: ${answer}`);
     this.#retired.clear();
+    this.reloadedAt = Date.now();
   }
 }

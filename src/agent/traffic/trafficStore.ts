@@ -10,6 +10,7 @@ import { type AppRecord, isUnderstood } from '../cluster/records';
 import { ROUTER_PROCESS, TRAFFIC_KEPT_MS, type AppLogLine, type LogGap } from '../../core/model/traffic';
 import type { RecentSummary } from '../cluster/peers';
 import { type RequestCounts, FAILURE_LINES } from '../router/counting';
+import { FailedRequests } from './failedRequests';
 import { LogWriter, trimLog } from './logFiles';
 import { LogGaps } from './logGaps';
 import { REQUEST_TABLE } from './minuteTable';
@@ -33,6 +34,7 @@ interface OpenApp {
   readonly log: LogWriter;
   readonly gaps: LogGaps;
   readonly recent: RecentRequests;
+  readonly failed: FailedRequests;
   /** The last lines from the router, and the monotonic times of somewhat more. */
   readonly routerLines: AppLogLine[];
   readonly lineTimes: number[];
@@ -65,7 +67,15 @@ export class TrafficStore {
     if (open === undefined) {
       const gaps = new LogGaps(folder);
       const log = new LogWriter(folder, () => this.#logShare(), gaps);
-      open = { folder, log, gaps, recent: new RecentRequests(), routerLines: [], lineTimes: [] };
+      open = {
+        folder,
+        log,
+        gaps,
+        recent: new RecentRequests(),
+        failed: new FailedRequests(),
+        routerLines: [],
+        lineTimes: [],
+      };
       this.#open.set(folder, open);
     }
     return open;

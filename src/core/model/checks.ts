@@ -3,14 +3,19 @@
 /** How long a change waits for the nodes to look at an app. */
 export const LOOK_MS = 15_000;
 
+export const FAILING_PATH = 'failingPath';
+
 /** The words of the tree for each kind. */
 const WARNING_LABELS = {
+  [FAILING_PATH]: 'Request fails',
   sqlite: 'SQLite data at risk',
   uploads: 'Uploads at risk',
   unchecked: 'Files not checked',
   debug: 'Development mode',
   missingFile: 'Missing script or style',
   localhost: 'Sends visitors to localhost',
+  needsHttps: 'Needs HTTPS',
+  redirectLoop: 'Endless redirect',
   unusedDatabase: 'Database never used',
 } as const;
 type WarningKind = keyof typeof WARNING_LABELS;
@@ -18,12 +23,14 @@ type WarningKind = keyof typeof WARNING_LABELS;
 export interface AppWarning {
   /** A `WarningKind`, or a kind that only a newer agent knows. */
   readonly kind: string;
-  /** The file, folder, framework, address or variable, which comes from the app. For `unchecked`, the reason. */
+  /** The file, folder, framework, address, request or variable, which comes from the app. For `unchecked`, the reason. */
   readonly subject: string;
   /** Whole sentences, with what to do. */
   readonly text: string;
   /** Present if a shared folder at this path would keep the files. */
   readonly folder?: string | undefined;
+  /** For a request: when it has failed. */
+  readonly at?: number | undefined;
   readonly isDismissed?: boolean | undefined;
 }
 

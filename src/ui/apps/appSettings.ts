@@ -5,7 +5,7 @@ import { DEFAULT_SETTINGS, SETTING_LIMITS, type AppSettings } from '../../core/m
 import { invalidInput } from '../../core/model/errors';
 import { Arguments } from '../arguments';
 import { appCommand } from '../calls/frames';
-import { showAppWarning } from '../checks/showWarning';
+import { openWarning } from '../checks/showWarning';
 import { describeAppSettings } from './describeAppSettings';
 import { choose, tell } from '../dialogs';
 import { withProgress } from '../progress';
@@ -25,7 +25,7 @@ export const appSettings = appCommand(
     }
     const warning = call.target?.app?.warning;
     if (warning !== undefined) {
-      await showAppWarning(found, warning, 'dialog');
+      await openWarning(found, warning);
       return undefined;
     }
     const { cluster, app } = found;

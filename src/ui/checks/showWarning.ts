@@ -14,7 +14,9 @@ const COPY = 'Copy to This Computer…';
 const DISMISS = 'Dismiss…';
 const BRING_BACK = 'Bring Back';
 
-function remedyOf({ cluster, app }: FoundApp, { kind, folder }: AppWarning) {
+function remedyOf({ cluster, app }: FoundApp, { kind, folder, at }: AppWarning) {
+  if (at !== undefined) return { title: 'Show Log at That Moment', command: 'deis.app.searchLogs' };
+  if (kind === 'needsHttps') return { title: 'Enable HTTPS…', command: 'deis.https.enable' };
   const hasDatabase = cluster.database?.databases.some((each) => each.app === app && each.state === 'attached');
   if (kind === 'sqlite' && hasDatabase !== true) return { title: 'Add Database…', command: 'deis.database.add' };
   if (folder !== undefined) return { title: 'Add Shared Folder…', command: 'deis.folder.add' };
@@ -43,7 +45,17 @@ async function dismiss(found: FoundApp, warning: AppWarning): Promise<void> {
   if (chosen !== undefined) await setDismissed(found, chosen.what, true);
 }
 
-/** A click on its row opens a dialog. After a deploy, it is a notification. */
+/** A click on its row opens a dialog. For a request it opens the log, and a notification, which does not cover that. */
+export async function openWarning(found: FoundApp, warning: AppWarning): Promise<void> {
+  if (warning.at === undefined || warning.isDismissed === true) {
+    await showAppWarning(found, warning, 'dialog');
+    return;
+  }
+  await vscode.commands.executeCommand('deis.app.searchLogs', appTarget(found.cluster, { name: found.app, warning }));
+  // Without the time, it has no button for the log.
+  await showAppWarning(found, { ...warning, at: undefined }, 'notification');
+}
+
 export async function showAppWarning(found: FoundApp, warning: AppWarning, as: 'dialog' | 'notification') {
   const { cluster, app } = found;
   const remedy = remedyOf(found, warning);

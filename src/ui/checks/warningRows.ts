@@ -26,7 +26,8 @@ export function warningRows(cluster: ClusterSnapshot, { id: app, warnings = [] }
       .map((warning) => {
         const label = labelOfWarning(warning);
         const target = appTarget(cluster, { name: app, warning });
-        const hint = isDismissed ? 'Click to bring it back.' : 'Click to act on it, or to dismiss it.';
+        const action = warning.at === undefined ? 'act on it' : 'see the log at that moment';
+        const hint = isDismissed ? 'Click to bring it back.' : `Click to ${action}, or to dismiss it.`;
         return new Row({
           id: `${id}/${isDismissed}/${warning.kind}/${warning.subject}`,
           label,

@@ -7,6 +7,7 @@ import { notFound } from '../../core/model/errors';
 import { isSimulated } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import type { Services } from '../calls/services';
+import { watchForFirstError } from '../checks/firstError';
 import { reportFindings } from '../checks/showWarning';
 import { showInfo, showWarning } from '../dialogs';
 import { warnAboutFolder } from '../folders/addFolder';
@@ -82,6 +83,7 @@ function showResults(services: Services, core: Operator, deployment: Deployment,
     if (app === request.app) void reportResult(services, deployed, attempt);
     else if (deployed.warnings !== undefined) void showWarning(`${app}: ${deployed.warnings.join(' ')}`, 'OK');
   }
+  watchForFirstError(services, { core, cluster }, results);
   void offerAsTarget(services, request);
 }
 

@@ -7,6 +7,7 @@ import { choose, showInputBox } from '../dialogs';
 import { LOG_LINES } from '../apps/logTerminal';
 import { count } from '../words';
 import { hasAbility, missingAbility } from '../../core/model/abilities';
+import type { AppWarning } from '../../core/model/checks';
 import { joinNames } from '../../core/model/format';
 import {
   countMatches,
@@ -79,6 +80,15 @@ function describeSearch(
 
 const isFailure = ({ process }: AppLogLine): boolean => process === ROUTER_PROCESS;
 
+const periodAround = (at: number | undefined): LogPeriod | undefined =>
+  at === undefined ? undefined : { since: at - MINUTE, until: at + 5 * SECOND };
+
+/** The index of the line to show first: the request of the warning, or else the first that has failed. */
+function findFailure(lines: readonly AppLogLine[], warning: AppWarning | undefined): number {
+  if (warning === undefined) return lines.findIndex(isFailure);
+  return lines.findLastIndex((line) => isFailure(line) && line.text.startsWith(`${warning.subject} `));
+}
+
 /** If the later lines of a busy app would push out all failures, the period ends after the last of them. */
 async function searchForFailures({ core, cluster, app }: FoundApp, asked: LogFilter, context: OperationContext) {
   const search = async (filter: LogFilter) => ({
@@ -110,7 +120,7 @@ export const searchAppLogs = appCommand(
       });
     }
 
-    const period = call.target?.app?.period;
+    const { warning, period = periodAround(warning?.at) } = call.target?.app ?? {};
     const asked = period === undefined ? await askForFilter(app) : { ...period, text: '', lines: DOCUMENT_LINES };
     if (asked === undefined) return undefined;
     const { filter, result } = await withProgress(title, async (context) =>
@@ -120,8 +130,8 @@ export const searchAppLogs = appCommand(
     );
     const notes = describeSearch(found, filter, result);
     const text = [...notes, ...result.lines.map(formatLogLine)].map(withoutControls).join('\n');
-    const firstFailure = result.lines.findIndex(isFailure);
-    await logFiles.show(`${cluster.name}/${randomUUID().slice(0, 8)}`, `${app}.log`, text, notes.length + firstFailure);
+    const failure = findFailure(result.lines, warning);
+    await logFiles.show(`${cluster.name}/${randomUUID().slice(0, 8)}`, `${app}.log`, text, notes.length + failure);
     return undefined;
   },
 );

@@ -63,6 +63,25 @@ describe('A router counts', { timeout: 300_000 }, () => {
     await soon(() => assert.ok(raw.length >= FAILURE_LINES.max && raw.length < 200, `${raw.length} lines`));
   });
 
+  it('the good answers of each method and path, under the key that its failures have', async (t) => {
+    const { visit, raw, failures, router, serve } = await startCounting(t);
+    const processes = await startProcesses(t, 1, ({ url = '' }, reply) => reply.writeHead(Number(url.slice(-3))).end());
+    await serve([routeOf('shop', processes), routeOf('blog', processes)]);
+    const start = Date.now();
+    for (const status of [200, 302, 404, 500]) await visit(`shop.test/signup?${status}`);
+    for (const status of [400, 500]) await visit(`shop.test/signup?${status}`, { method: 'POST' });
+    await visit('blog.test/signup?500');
+    await soon(() => assert.equal(failures.length, 3));
+
+    const keys = raw.flatMap((line) => parseRouterLine(line)?.failed?.key ?? []);
+    const answers = await router.readGoodAnswers(keys);
+    assert.deepEqual(
+      answers.map(({ key, count }) => [key, count]),
+      [[keys[0], 3]],
+    );
+    assert.ok(answers.every(({ lastAt }) => lastAt >= start && lastAt <= Date.now()));
+  });
+
   it('through reloads, also a request that an old process ends', async (t) => {
     const { visit, hasCounted, serve, routes, held, worker, total } = await startCounting(t);
     const slow = visit('shop.test/hang');

@@ -137,6 +137,8 @@ export class Computer {
   readonly folder = path.join(this.home, 'shop');
   readonly core: ReturnType<typeof createCore>;
   readonly workspace = new Map<string, unknown>();
+  /** The listeners for which the window polls the clusters. */
+  readonly watchers = new Set<() => void>();
   readonly #services: Services;
   #shown: Shown[] = [];
   #user: User = ignore;
@@ -155,7 +157,15 @@ export class Computer {
     this.write(files);
     const showDocument = (text: string) => this.#show({ kind: 'document', text, choices: [] });
     this.#services = {
-      operator: { get: async () => core, find: core.snapshot, snapshots: () => [core.snapshot()] },
+      operator: {
+        get: async () => core,
+        find: core.snapshot,
+        snapshots: () => [core.snapshot()],
+        onDidChangeWatched: (listener: () => void) => {
+          this.watchers.add(listener);
+          return { dispose: () => this.watchers.delete(listener) };
+        },
+      },
       documents: {
         show: async (_: string, text: string) => showDocument(text),
         showWhile: (_: string, text: string, ask: () => unknown) => (showDocument(text), ask()),

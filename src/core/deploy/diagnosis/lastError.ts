@@ -32,8 +32,8 @@ function findErrorLine(text: string, end: string): string | undefined {
   );
 }
 
-export const lastError: Rule = ({ text, end, crash }) => {
-  const error = crash?.error ?? findErrorLine(text, end);
+export const lastError: Rule = ({ text, end, crash, isRequest }) => {
+  const error = crash?.error ?? (isRequest ? undefined : findErrorLine(text, end));
   if (error === undefined || (crash === undefined && CONSEQUENCE.test(error))) return undefined;
   return { cause: `The output reports ${quote(error)}${at(crash?.place)}.`, nextStep: CORRECT };
 };

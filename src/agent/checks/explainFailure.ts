@@ -1,0 +1,74 @@
+/** Writes the warning about a failed request, with the cause that its process has logged at that moment. */
+import { diagnoseRequest, showsLostConnection } from '../../core/deploy/diagnosis/failedRequest';
+import { CAUSE_LINES } from '../../core/deploy/diagnosis/lastLines';
+import type { Diagnosis } from '../../core/deploy/diagnosis/rule';
+import { FAILING_PATH } from '../../core/model/checks';
+import { hideValues, type NamedValue } from '../../core/tools/hideValues';
+import type { Finding } from '../../protocol/checks';
+import type { Agent } from '../apps/agent';
+import { readLastLines } from '../apps/logs';
+import { withDatabase } from '../apps/databaseValues';
+import { readRelease, type AppRecord } from '../cluster/records';
+import { isToken } from '../router/hideTokens';
+import type { FailedRequest } from '../traffic/failedRequests';
+import { factsOf } from './appFacts';
+import { nameRequest } from './failingPaths';
+
+/** How far from its request a line may be. The wide margin is for loggers that buffer, and for clocks that differ. */
+const MARGIN_MS = { narrow: 250, wide: 2_000 } as const;
+
+const NOTHING_LOGGED =
+  'The log shows no error at that moment. Make the app print its errors, or read the answer in the network tab of your browser.';
+
+function describeOutcome({ outcome }: FailedRequest): string {
+  if (outcome === 'closed') return 'fails with error 502';
+  return outcome === 'unanswered' ? 'gets no answer' : `fails with error ${outcome}`;
+}
+
+/** A warning is stored and shown in more places than the log, so its quote has no values, tokens or queries. */
+async function describeCause(app: AppRecord, { path }: FailedRequest, found: Diagnosis | undefined): Promise<string> {
+  if (found === undefined) return NOTHING_LOGGED;
+  if (found.advice !== undefined) return found.advice;
+  const { config } = withDatabase(app, await readRelease(app.releases[0]));
+  const tokens = path.split('/').filter(isToken);
+  const values = [...Object.entries(config), ...tokens.map((token): NamedValue => ['', token])];
+  return `${hideValues(found.cause.replaceAll(/\?[\w%.-]{1,80}=[^\s"']*/g, ''), values)} ${found.nextStep}`;
+}
+
+interface Circumstances {
+  /** All recent failures of the app. */
+  readonly failures: readonly FailedRequest[];
+  /** The cluster has had an outage since the release. */
+  readonly hadOutage: boolean;
+}
+
+/** Undefined if the failure may be no fault of the app. */
+export async function explainFailure(
+  agent: Agent,
+  app: AppRecord,
+  request: FailedRequest,
+  { failures, hadOutage }: Circumstances,
+): Promise<Finding | undefined> {
+  const { key, processId, startedAt, endedAt, outcome } = request;
+  const log = await readLastLines(agent, { app: app.name, id: processId }, CAUSE_LINES);
+  const isWithin = (marginMs: number, time: number) => time >= startedAt - marginMs && time <= endedAt + marginMs;
+  const linesWithin = (marginMs: number): string[] =>
+    log.filter(({ time }) => isWithin(marginMs, Date.parse(time))).map(({ text }) => text);
+  const others = failures.filter((each) => each.processId === processId && each.key !== key);
+  const isAloneWithin = (marginMs: number): boolean => !others.some((each) => isWithin(marginMs, each.endedAt));
+
+  // A pool notices that a failover has closed a connection only when it uses that again, which may be hours later.
+  if (hadOutage && showsLostConnection(linesWithin(MARGIN_MS.wide))) return undefined;
+  const facts = factsOf(agent.view.known.state, app);
+  let found = diagnoseRequest(linesWithin(MARGIN_MS.narrow), facts);
+  if (isAloneWithin(MARGIN_MS.wide)) found ??= diagnoseRequest(linesWithin(MARGIN_MS.wide), facts);
+  // The process may have been stopped, and the visitor may have been impatient.
+  if (outcome === 'closed' && found === undefined) return undefined;
+  if (outcome === 'unanswered' && found?.advice === undefined) return undefined;
+
+  const subject = nameRequest(request);
+  const sentences = [`${subject} ${describeOutcome(request)}.`, await describeCause(app, request, found)];
+  if (found !== undefined && !isAloneWithin(MARGIN_MS.narrow))
+    sentences.push('Another path failed at the same moment, so this cause may belong to that one.');
+  return { kind: FAILING_PATH, subject, text: sentences.join(' '), at: endedAt, requestKey: key };
+}

@@ -21,7 +21,7 @@ import type { Stream } from '../stream';
 import { log, now, SECOND, sleep } from '../system/timing';
 import type { Agent } from './agent';
 import { warnOfLostDatabases } from './databaseValues';
-import { runReleaseCommand } from './oneOff';
+import { runReleaseCommand, type ReleaseWatch } from './oneOff';
 import { rollOutInTurn, tasksOf } from './rollOut';
 import { applyServices, removeServices, serviceTargets } from './services';
 import { checkOf, startSecondsOf } from './serviceSpec';
@@ -32,6 +32,8 @@ import { isReleaseCommandDue } from './releaseCommand';
 import { reportIfUnexpected } from '../system/unexpected';
 import { keepFailure } from './keepFailure';
 import { stoppedByRollBack, withLockTaken } from './stopBuild';
+import { createTables } from './createTables';
+import type { Tables } from '../../core/model/tables';
 
 /** Long enough for a cancelled change to give up its lock. */
 const LOCK_WAIT_MS = 3 * SECOND;
@@ -49,6 +51,8 @@ export interface Wanted {
   readonly app: AppRecord;
   readonly data: ReleaseData;
   readonly skipsReleaseCommand?: boolean | undefined;
+  /** Only a deploy has them. */
+  readonly tables?: Tables | undefined;
 }
 
 const lockLost = (app: string): AgentError =>
@@ -159,26 +163,38 @@ export async function applyChange(
   const { app: name, what } = request;
   const releases = wanted.app.releases.map((release) => (release.id === id ? { ...release, by: stream.by } : release));
   const app = withCurrentCheck(agent, old, { ...wanted.app, releases });
-  const { data } = wanted;
+  const { data, tables } = wanted;
+  const tableHashes = tables?.hashes ?? app.tableHashes;
   const startSeconds = request.startSeconds ?? startSecondsOf(data.config, checkOf(app, data));
   const checkLock = () => editLocked(name, id, (record) => record);
   if (app.releases[0]?.id === id) {
     for (const text of warnOfLostDatabases(app, data)) stream.send({ event: 'warning', text });
+    const watch: ReleaseWatch = {
+      noteContainer: (container) =>
+        edit((record) => ({ ...record, change: record.change && { ...record.change, container } })),
+      isStopRequested: () => isStopRequested(agent, id),
+      keepOutput: (lines) =>
+        agent.traffic.addLines(app, { process: 'release', version: app.releases[0]?.version ?? 0 }, lines),
+    };
+    // The tables stay, even if this release does not start.
+    if (tables !== undefined && (await createTables(agent, stream, { app, data, tables }, watch)))
+      await edit((record) => ({ ...record, tableHashes }));
     if (wanted.skipsReleaseCommand !== true && (await isReleaseCommandDue(stream, what, wanted, before.build)))
-      await runReleaseCommand(stream, app, data, {
-        noteContainer: (container) =>
-          edit((record) => ({ ...record, change: record.change && { ...record.change, container } })),
-        isStopRequested: () => isStopRequested(agent, id),
-        keepOutput: (lines) =>
-          agent.traffic.addLines(app, { process: 'release', version: app.releases[0]?.version ?? 0 }, lines),
-      });
+      await runReleaseCommand(stream, app, data, watch);
     await patiently(() => storeRelease(name, id, data), stream.signal);
   }
   try {
     const running = await rollOutInTurn(agent, stream, { old, app, data, startSeconds, checkLock });
     stream.signal.throwIfAborted();
     // The lock stays in the record, so this write can be repeated if its reply is lost.
-    await edit(({ change, plan = running.plan, builtOn, checks }) => ({ ...running, change, plan, builtOn, checks }));
+    await edit(({ change, plan = running.plan, builtOn, checks }) => ({
+      ...running,
+      tableHashes,
+      change,
+      plan,
+      builtOn,
+      checks,
+    }));
   } catch (error) {
     await undo(stream, name, id).catch((cause: unknown) => log(`The leader will restore ${name}: ${messageOf(cause)}`));
     throw error;

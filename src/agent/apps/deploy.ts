@@ -70,7 +70,7 @@ export async function deploy(
     const source = input.source ?? ('image' in input ? input.image : undefined);
     const old = { ...change.old, base: built.base };
     app = withDeploy(stream, { ...change, old }, data, { ...input, source, commit: push?.commit });
-    return { app, data };
+    return { app, data, tables: input.tables };
   });
   if (app !== undefined) announceJobs(stream, app);
   return released;

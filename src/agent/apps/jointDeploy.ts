@@ -76,7 +76,7 @@ async function wantedBy(stream: Stream, turn: Turn, { id, old, data: before }: C
     values: changed?.summary,
   });
   if (turn.skipReleaseCommand === true && build !== undefined) warnOfOtherSteps(stream, build);
-  return { app, data, skipsReleaseCommand: turn.skipReleaseCommand };
+  return { app, data, skipsReleaseCommand: turn.skipReleaseCommand, tables: turn.tables };
 }
 
 type Locked = readonly { readonly turn: Turn; readonly change: Change }[];

@@ -129,7 +129,7 @@ function detach(stream: Stream): Stream {
   };
 }
 
-interface ReleaseWatch {
+export interface ReleaseWatch {
   /** Gets the container's id before the start, and undefined after a success. */
   readonly noteContainer: (id: string | undefined) => Promise<unknown>;
   readonly isStopRequested: () => boolean;
@@ -138,7 +138,7 @@ interface ReleaseWatch {
 }
 
 /**
- * Runs the Procfile's `release`, if there is one. A migration that is killed halfway can damage the database, so a cancelled stream ends
+ * Runs the Procfile's `release`, or the given command. A migration that is killed halfway can damage the database, so a cancelled stream ends
  * only after the command, unless the user stops it. PostgreSQL then finds its connections closed, also while a statement waits for a lock.
  */
 export async function runReleaseCommand(
@@ -146,24 +146,24 @@ export async function runReleaseCommand(
   app: AppRecord,
   data: ReleaseData,
   { noteContainer, isStopRequested, keepOutput }: ReleaseWatch,
+  { command, title } = { command: data.build?.releaseCommand, title: 'release command' },
 ): Promise<void> {
-  const command = data.build?.releaseCommand;
   if (command === undefined) return;
-  stream.send({ event: 'step', step: 'releaseCommand', text: 'Running the release command' });
+  stream.send({ event: 'step', step: 'releaseCommand', text: `Running the ${title}` });
   stream.send({
     event: 'output',
-    text: 'The release command runs to completion, even if you cancel or lose the connection. To end it, run Stop Release Command.',
+    text: `The ${title} runs to completion, even if you cancel or lose the connection. To end it, run Stop Release Command.`,
   });
   const linked = await withLogins(app);
   if (linked !== app)
     stream.send({
       event: 'warning',
-      text: `${app.name} has few or no free database connections, so the release command uses a spare login. If the new processes can't connect, scale the app down first.`,
+      text: `${app.name} has few or no free database connections, so the ${title} uses a spare login. If the new processes can't connect, scale the app down first.`,
     });
   const detached = detach(stream);
   const { last, onLine } = outputTo(detached);
   const failed = (how: string) =>
-    new AgentError('releaseCommandFailed', `The release command ${how}. Nothing was released.`, last);
+    new AgentError('releaseCommandFailed', `The ${title} ${how}. Nothing was released.`, last);
   const minutes = LIMITS.releaseCommandMinutes;
   const stopped = new AbortController();
   const limit = { ms: minutes * MINUTE, late: failed(`took more than ${minutes} minutes`), signal: stopped.signal };
@@ -181,7 +181,7 @@ export async function runReleaseCommand(
       keepOutput(last);
     });
   });
-  if (code === 0) keepOutput(['[deis] The release command has succeeded.']);
+  if (code === 0) keepOutput([`[deis] The ${title} has succeeded.`]);
   if (stream.signal.aborted)
     log(`A release command ${describeEnd(code)} after its client had disconnected. Nothing was released.`);
   if (code !== 0) throw failed(describeEnd(code));

@@ -1,22 +1,12 @@
 /** Decides whether a release runs its release command. A command that a plan has chosen must never change existing data unasked. */
 import { splitCommand } from '../../core/model/appSettings';
 import { plannedApp, type PlannedApp } from '../../core/model/keptPlan';
-import { SECOND } from '../../core/model/measures';
 import { DRIZZLE_PUSH, interactivePushOf, isKnownMigration, isPlannedPush } from '../../core/model/releaseCommands';
-import { POSTGRES_PROGRAMS, DATABASE_PROXY } from '../../protocol/database/server';
 import { urlsOf } from '../cluster/databaseLinks';
 import { type AppRecord, type Build, settingsOf, type ReleaseData } from '../cluster/records';
-import { AgentError } from '../errors';
 import type { Stream } from '../stream';
-import { runProgram } from '../system/program';
 import type { ChangeKind } from './changeKind';
-import { withDatabase } from './databaseValues';
-import { withLogins } from './oneOff';
-import { reportIfUnexpected } from '../system/unexpected';
-
-const CHECK_MS = 20 * SECOND;
-const COUNT_RELATIONS = `SELECT count(*) FROM pg_catalog.pg_class JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace
-  WHERE nspname <> 'information_schema' AND nspname !~ '^pg_'`;
+import { hasOnlyEmptyDatabases } from './emptyDatabase';
 
 /** For a command that is in the app's settings, and not in its Procfile. */
 export function isChosenCommand(command: string, planned: PlannedApp | undefined): boolean {
@@ -42,35 +32,6 @@ export function findPush({ releaseCommand = '', isReleaseChosen, schemaHash }: B
 }
 
 export const runsInRollBack = (app: AppRecord, build: Build): boolean => !isChosen(app, build);
-
-async function isEmpty(text: string): Promise<boolean> {
-  const { hostname, port, pathname, username, password } = new URL(text);
-  const lines: string[] = [];
-  const code = await runProgram([`${POSTGRES_PROGRAMS}/psql`, '-XqAtw', '-c', COUNT_RELATIONS], {
-    env: { PGHOST: hostname, PGPORT: port, PGDATABASE: pathname.slice(1), PGUSER: username, PGPASSWORD: password },
-    signal: AbortSignal.timeout(CHECK_MS),
-    onLine: (line) => void lines.push(line),
-  }).catch(reportIfUnexpected);
-  if (code === 0) return lines.at(-1) === '0';
-  throw new AgentError(
-    'failed',
-    "The app's database could not be asked whether it is empty, so nothing was released. Check the nodes, then try again.",
-    lines,
-  );
-}
-
-/** The command may use such a value in place of DATABASE_URL. */
-function namesOtherDatabase([name, value]: [string, string]): boolean {
-  const isAddress =
-    /^(?:postgres|prisma)[\w+]{0,20}:\/\//.test(value) || /(?:DB|PG|POSTGRES|DATABASE)_?HOST$/.test(name);
-  return isAddress && !value.includes(DATABASE_PROXY.host);
-}
-
-async function hasOnlyEmptyDatabases(app: AppRecord, data: ReleaseData): Promise<boolean> {
-  if (urlsOf(app).size === 0 || Object.entries(withDatabase(app, data).config).some(namesOtherDatabase)) return false;
-  const urls = urlsOf(await withLogins(app));
-  return (await Promise.all([...urls.values()].map(isEmpty))).every(Boolean);
-}
 
 /** For a release command with a `push` that is left out, or that the user has run alone in a terminal. */
 export function warnOfOtherSteps(stream: Stream, { releaseCommand = '' }: Build): void {

@@ -14,6 +14,7 @@ import { ReleaseData } from '../cluster/records';
 import { AgentError } from '../errors';
 import { REGISTRY_FOLDER } from '../deploy/registry';
 import { KeptPlanSchema } from '../../protocol/deploy/keptPlan';
+import { TableHashes } from '../../protocol/deploy/tables';
 
 /** The paths on the node are also those in the snapshot. The file has secrets, so it is written only to memory. */
 export const CONTENTS_FILE = '/run/deis/backup/cluster.json';
@@ -33,6 +34,7 @@ const SavedApp = v.object({
   scale: v.record(validatedText(processTypeProblem), integer(0, LIMITS.processes)),
   settings: Settings,
   plan: v.optional(KeptPlanSchema),
+  tableHashes: v.optional(TableHashes),
   domains: v.pipe(v.array(Domain), v.maxLength(LIMITS.domainsOfApp)),
   databases: v.array(v.object({ id: DatabaseId, lifetime: v.optional(v.string()), scheme: v.picklist(URL_SCHEMES) })),
   redis: v.optional(

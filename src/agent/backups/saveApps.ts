@@ -56,6 +56,7 @@ async function describeApp(state: State, app: AppRecord): Promise<SavedApp> {
     scale: scaleWithoutPause(app),
     settings: app.settings ?? {},
     plan: app.plan,
+    tableHashes: app.tableHashes,
     domains: state.domains.flatMap((each) => (each.app === name ? each.domain : [])),
     databases: [...urlsOf(app)].map(([further, url]) => {
       const id = databaseIdOf(name, further);

@@ -22,6 +22,7 @@ import { RebootsRecord } from './rebootsRecord';
 import { CronRecord, JobDefinition } from '../../protocol/jobs';
 import { KeptPlanSchema, OriginSchema } from '../../protocol/deploy/keptPlan';
 import { CommitSchema } from '../../protocol/deploy/commit';
+import { TableHashes } from '../../protocol/deploy/tables';
 
 /** The label of releases, whose data is large and never changes. */
 const RELEASE = 'deis.release';
@@ -78,6 +79,8 @@ const AppRecord = v.looseObject({
   plan: v.optional(KeptPlanSchema),
   builtOn: v.optional(v.string()),
   checks: v.optional(ChecksRecord),
+  /** Of the files that create its tables, as they were when a deploy last ran or named them. */
+  tableHashes: v.optional(TableHashes),
   /** The tag of the base image of the last build, also of one that is running or has failed. Nodes need not have it. */
   base: v.optional(v.string()),
   /** An image that is built, and waits for its release. `id` is that of its stored data. */

@@ -55,6 +55,7 @@ import { recordTraffic } from './recordTraffic';
 import { readUpdateFailure } from '../upkeep/upkeepStatus';
 import { TrafficStore } from '../traffic/trafficStore';
 import { reportIfUnexpected } from '../system/unexpected';
+import { applySchema } from '../database/dumps/applySchema';
 
 /** The agent's service. Each loop reads all that it needs anew, so a missed event only delays it. */
 export async function serve(address: string, user: string): Promise<void> {
@@ -92,6 +93,7 @@ export async function serve(address: string, user: string): Promise<void> {
     traffic: new TrafficStore(view),
     images,
     builder,
+    applySchema,
     changes,
     news,
     database: {},

@@ -1,4 +1,5 @@
 import { POSTGRES_PROGRAMS } from '../../protocol/database/server';
+import { randomBytes } from 'node:crypto';
 import { runProgram, type RunOptions } from '../system/program';
 
 /** Children inherit the agent's high priority. A backup or a restore must give way to the database instead. */
@@ -13,6 +14,17 @@ export const unprivileged = (program: string): string[] => [
   '--clear-groups',
   '--no-new-privs',
   `${POSTGRES_PROGRAMS}/${program}`,
+];
+
+/** Runs a user's SQL from its input, up to the first error. */
+export const restrictedPsql = (): string[] => [
+  ...unprivileged('psql'),
+  '-Xqw',
+  '--output=/dev/null',
+  '--set=ON_ERROR_STOP=1',
+  // From here on psql refuses its own commands, such as \! and \copy.
+  `--command=\\restrict ${randomBytes(12).toString('hex')}`,
+  '--file=-',
 ];
 
 /** Dumps the database that PGDATABASE names. */

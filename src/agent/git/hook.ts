@@ -138,12 +138,12 @@ async function tryDeploy({ repository, commit }: Pushed, request: PushRequest, i
     plan && running && (await compareWithFiles(top, request.app, plan, isImage ? { ...running, origin } : running));
   const kept = build?.port && (running?.port ?? build.port);
   const port = choosePort(prepared, { named: inFiles?.port, kept }, warn);
-  const deploy = { port, publicValues, appJson, uploads, schemaHash, origin };
+  const deploy = { port, publicValues, appJson, uploads, schemaHash, origin, tables: inFiles?.tables };
   if (unreleased !== undefined) {
     const found = { ...unreleased, isReleased: false, settings: { ...DEFAULT_SETTINGS, ...unreleased.settings } };
+    const offer = describeOffer(top ?? filesOf(repository), request.app, found, deploy.tables !== undefined);
     // It is only advice, so it must not fail the push.
-    for (const line of await describeOffer(top ?? filesOf(repository), request.app, found).catch(fallBackTo([])))
-      io.say(line);
+    for (const line of await offer.catch(fallBackTo([]))) io.say(line);
   }
   const ofPush = { history: { ...history, isSubtree: prepared.isSubtree }, packedFor: version };
   const { lines, isOvertaken } = await io

@@ -13,7 +13,12 @@ const indented = ({ text, source }: Note): string =>
   `  - ${text}${source === '' ? '' : ` (${source})`}`.replaceAll(/\p{Cc}/gu, ' ');
 
 /** What the editor would offer before the app's first release, beyond what the push does itself. */
-export async function describeOffer(folder: string, app: string, found: ExistingApp): Promise<string[]> {
+export async function describeOffer(
+  folder: string,
+  app: string,
+  found: ExistingApp,
+  hasTables = false,
+): Promise<string[]> {
   const { lines, refusals } = makePlan(await readFacts(folderReader, folder, 'Dockerfile'), {
     app,
     existing: new Map([[app, found]]),
@@ -21,7 +26,8 @@ export async function describeOffer(folder: string, app: string, found: Existing
   const offered = lines.filter((line) => {
     const isInProcfile =
       'command' in line && line.command === undefined && (line.kind === 'release' || line.type === 'web');
-    return line.isChosen && !line.isDone && !isInProcfile;
+    const isSent = hasTables && (line.kind === 'tables' || line.kind === 'whichTables');
+    return line.isChosen && !line.isDone && !isInProcfile && !isSent;
   });
   return [
     ...(offered.length === 0
@@ -48,7 +54,7 @@ export async function compareWithFiles(
   };
   // It is only advice, so it must not fail the push.
   const edited = top === undefined ? undefined : await compare(top).catch(reportIfUnexpected);
-  const { titles = [], port, isRemoved = false } = edited ?? {};
+  const { titles = [], port, tables, isRemoved = false } = edited ?? {};
   const advice = 'Run Deploy This Folder in VS Code for that.';
   const omissions: string[] = [];
   if (others.length > 0)
@@ -58,5 +64,5 @@ export async function compareWithFiles(
       `The files and ${app} differ in ${joinNames(titles, Infinity)}, which a push does not change. ${advice}`,
     );
   if (isRemoved) omissions.push(`The files no longer have the service of ${app}, so it keeps its values and commands.`);
-  return { omissions, port };
+  return { omissions, tables, port };
 }

@@ -24,7 +24,7 @@ export interface KeptPlan {
   readonly usesCompose: boolean;
   /** Whether each line was chosen, by its id. */
   readonly choices: Record<string, boolean>;
-  /** Whether the cluster has each app, database and Redis of the plan, by the id of its line. */
+  /** Whether the cluster has each app, database and Redis of the plan, and which tables are agreed, by the id of its line. */
   readonly parts: Record<string, boolean>;
   /** It includes the apps that the files no longer have, as long as they exist. */
   readonly apps: Record<string, PlannedApp>;

@@ -15,6 +15,7 @@ import type { PlannedApp } from '../model/keptPlan';
 import type { Origin } from '../model/origin';
 import type { ReleaseOptions } from '../model/releaseCommands';
 import type { Commit, ReleasedCommit } from '../model/commit';
+import type { Tables } from '../model/tables';
 
 /** The apps of a cluster. Calls reject with `notFound` for an unknown app, and with `loginRejected` if a login is missing. */
 export interface PlatformApps {
@@ -162,6 +163,7 @@ export interface AppToDeploy {
   readonly source: DeploySource;
   readonly planned?: PlannedApp | undefined;
   readonly changes?: AppChanges | undefined;
+  readonly tables?: Tables | undefined;
 }
 
 export interface Deploy extends DeployTools, AppToDeploy {

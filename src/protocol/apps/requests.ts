@@ -8,6 +8,7 @@ import { ProductionStatus } from '../production';
 import { configKeyProblem, configValueProblem, imageNameProblem, LIMITS, processTypeProblem } from '../rules';
 import { AppName, Nothing, OfApp, validatedText, text, integer } from '../schemas';
 import { CommitSchema } from '../deploy/commit';
+import { TablesSchema } from '../deploy/tables';
 
 const ProcessType = validatedText(processTypeProblem);
 
@@ -115,6 +116,7 @@ const deploy = {
   port: v.optional(integer(1, 65_535)),
   /** The numbers of processes for types that the app has never had. */
   counts: v.optional(v.record(validatedText(processTypeProblem), integer(0, LIMITS.processes))),
+  tables: v.optional(TablesSchema),
 };
 /** Used for one deploy, and not stored. */
 const login = { username: text(1_000), password: text(16_384) };
@@ -179,6 +181,7 @@ export const APP_STREAMS = {
             id: text(100),
             source: v.optional(text(1_000)),
             counts: deploy.counts,
+            tables: deploy.tables,
             uploads,
             changes: Changes,
           }),

@@ -14,6 +14,7 @@ import { count } from '../words';
 import { askForApp } from './askForSource';
 import { askForValue, changeLine, changeValue } from './changeLine';
 import { stateOf, describePlan } from './describePlan';
+import { askForTables } from './askForTables';
 
 type Item = vscode.QuickPickItem & { readonly line?: Line; readonly deploysWith?: Edits; readonly cancels?: true };
 
@@ -24,7 +25,7 @@ const withIcon = (icon: string, text: string): string => `$(${icon}) ${text.repl
 function iconOf(line: Line): string {
   if (!line.isChosen) return 'circle-slash';
   if (line.kind === 'app' && line.hasTakenName) return 'warning';
-  return line.kind === 'missing' ? 'question' : 'check';
+  return line.kind === 'missing' || line.kind === 'whichTables' ? 'question' : 'check';
 }
 
 /** The values of `.env` get a choice of their own, so that sending them is one click, and never happens unasked. */
@@ -68,6 +69,11 @@ function deployItems(plan: Plan, edits: Edits, make: (edits: Edits) => Plan): It
 
 /** False: the user has cancelled. */
 async function askForMissing(plan: Plan, rules: AppRules, edits: Map<string, Edit>): Promise<boolean> {
+  for (const line of chosenLines(plan, 'whichTables')) {
+    const change = await askForTables(plan, line);
+    if (change === undefined) return false;
+    edits.set(...change);
+  }
   const answers = new Map<string, string>();
   for (const line of chosenLines(plan, 'missing')) {
     const text = answers.get(line.name) ?? (await askForValue(rules, line, line.name));
@@ -146,7 +152,10 @@ export async function askForPlan(
         situation = { ...situation, ...(await askForName(services, cluster, given.source.folder, situation)) };
       if (make(edits).isReleased && !plan.isReleased) return { plan: make(edits), edits };
     } else if (line !== undefined) {
-      const change = await changeLine(line, rules, edits.get(line.id));
+      const change =
+        line.kind === 'whichTables'
+          ? await askForTables(plan, line)
+          : await changeLine(line, rules, edits.get(line.id));
       if (change !== undefined) edits.set(...change);
     }
   }

@@ -109,6 +109,8 @@ function choicesFor(line: Line, rules: AppRules, old: Edit): Choice[] {
       return [toggle, ...[...line.values.keys()].map(value)];
     case 'missing':
       return [value(line.name), toggle];
+    case 'tables':
+    case 'whichTables':
     case 'sticky':
       return [toggle];
     case 'database':

@@ -20,7 +20,7 @@ import { POLICY_OF_API, Supabase } from './supabase';
 const extension = (names: string): string => `CREATE EXTENSION (?:IF NOT EXISTS )?"?(?:${names})\\b`;
 
 /** Owners, rights and places of the old server, and what every new database has. */
-const OF_OLD_SERVER = starting(
+export const OF_OLD_SERVER = starting(
   // In RENAME COLUMN owner TO author, "owner" is a name.
   `ALTER .*\\s(?<!\\s(?:RENAME|COLUMN|CONSTRAINT|ATTRIBUTE) )OWNER TO ${NAME}\\s*;$`,
   '(?:GRANT|REVOKE|ALTER DEFAULT PRIVILEGES) ',
@@ -31,13 +31,13 @@ const OF_OLD_SERVER = starting(
   'CREATE SCHEMA "?public"?[\\s;]',
 );
 /** What --clean puts first. It fails in an empty database. */
-const CLEANING = starting(
+export const CLEANING = starting(
   'DROP ',
   'ALTER .*\\sDROP ',
   'CREATE OR REPLACE VIEW .*\\sSELECT NULL::',
   'SELECT pg_catalog.lo_unlink',
 );
-const LEFT_OUT: readonly (readonly [RegExp, string])[] = [
+export const LEFT_OUT: readonly (readonly [RegExp, string])[] = [
   [
     starting('ALTER DATABASE '),
     "The dump's ALTER DATABASE settings were left out. Set them in psql if the app needs them.",
@@ -72,7 +72,7 @@ const LEFT_OUT: readonly (readonly [RegExp, string])[] = [
 ];
 /** pg_dump puts it before the rows, which only a superuser could then load. */
 const FORCED_POLICIES = starting('ALTER TABLE ONLY .*\\sFORCE ROW LEVEL SECURITY;$');
-const CREATING_SCHEMA = starting(`CREATE SCHEMA (?:IF NOT EXISTS )?(${NAME})(?: AUTHORIZATION ${NAME})?\\s*;$`);
+export const CREATING_SCHEMA = starting(`CREATE SCHEMA (?:IF NOT EXISTS )?(${NAME})(?: AUTHORIZATION ${NAME})?\\s*;$`);
 const SETTING = starting(
   '(?:SET|RESET|BEGIN|START|COMMIT|END|ROLLBACK|ABORT)\\b',
   String.raw`SELECT pg_catalog\.set_config\(`,
@@ -92,12 +92,12 @@ const WITHOUT_ROWS = starting(
   '(?:COMMENT|REFRESH|SECURITY LABEL) ',
 );
 /** A procedure can't run it, and no other session uses the database yet. */
-const CONCURRENTLY = /^(CREATE\s+(?:UNIQUE\s+)?INDEX\s+)CONCURRENTLY\s/i;
+export const CONCURRENTLY = /^(CREATE\s+(?:UNIQUE\s+)?INDEX\s+)CONCURRENTLY\s/i;
 
 const JOIN_FILES =
   'If the schema is in another file, as with Supabase, join the two with the schema first, and restore the result: "cat schema.sql data.sql > all.sql", or on Windows "cmd /c copy /b schema.sql+data.sql all.sql".';
 
-function countLineBreaks(text: string): number {
+export function countLineBreaks(text: string): number {
   let count = 0;
   for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) count += 1;
   return count;

@@ -1,10 +1,9 @@
 /** Loads a dump into a new database, with the rights of the app that will own it. */
-import { newId } from '../../cluster/records';
 import { AgentError } from '../../errors';
 import { MINUTE } from '../../system/timing';
 import { chooseLogin } from '../../apps/spareLogin';
 import { ADD_LOCALE_NAMES, databaseOptions } from '../collation';
-import { runInBackground, unprivileged } from '../programs';
+import { restrictedPsql, runInBackground } from '../programs';
 import { quoteName, runSql, SOCKET_ENV } from '../sql';
 import { Adapter } from './adaptSql';
 import { listTables } from './countRows';
@@ -62,14 +61,8 @@ async function runPsql(
   signal: AbortSignal,
 ): Promise<void> {
   const command = [
-    ...unprivileged('psql'),
-    '-Xqw',
-    '--output=/dev/null',
-    '--set=ON_ERROR_STOP=1',
+    ...restrictedPsql(),
     '--set=VERBOSITY=terse',
-    // From here on psql refuses its own commands, such as \! and \copy.
-    `--command=\\restrict ${newId()}`,
-    '--file=-',
     // This fails if the file has left a transaction open, which would be rolled back unnoticed.
     '--command=DISCARD ALL',
     // The last commit waits until all earlier ones are on the disks.

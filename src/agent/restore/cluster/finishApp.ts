@@ -49,6 +49,7 @@ export function withConfiguration(state: State, { id, old, data: own }: Change, 
   let app: AppRecord = {
     ...old,
     plan: saved.plan,
+    tableHashes: saved.tableHashes,
     settings: { ...saved.settings, primaryDomain, ...taken, ...old.settings },
   };
   for (const { id: database, scheme } of saved.databases) {

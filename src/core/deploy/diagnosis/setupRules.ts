@@ -105,6 +105,10 @@ const MIGRATIONS = [
   [/SQLSTATE\[42P01\].*\(Connection: pgsql/, 'php artisan migrate --force'],
 ] as const;
 
+/** A project's own script often begins with DROP TABLE, so it must not become the release command. */
+const CREATE_TABLES =
+  "While the database is empty, Deploy This Folder offers to run the project's SQL file or script. Otherwise add the table with Open psql or Run Command in App.";
+
 const noTable = rule([NO_TABLE], (_, { text, app }) => {
   if (app === undefined) return undefined;
   const cause = `A table that ${app.name} needs does not exist.`;
@@ -114,16 +118,19 @@ const noTable = rule([NO_TABLE], (_, { text, app }) => {
       'Its schema is pushed by itself only to an empty database. Deploy the folder from the window, and apply the schema from the new image when the deploy offers it.',
       { kind: 'pushSchema' },
     );
-  const addCommand = (command: string | undefined, where = 'the Procfile or in App Settings'): Diagnosis =>
+  const addCommand = (command: string, where = 'the Procfile or in App Settings'): Diagnosis =>
     advise(
       cause,
-      `Create the tables in the app's release command, with a line such as "release: ${command ?? 'COMMAND'}" in ${where}. Then deploy again.`,
-      app.commands.has('release') ? undefined : { kind: 'addReleaseCommand', command: command ?? '' },
+      `Create the tables in the app's release command, with a line such as "release: ${command}" in ${where}. Then deploy again.`,
+      app.commands.has('release') ? undefined : { kind: 'addReleaseCommand', command },
     );
   const migrate = MIGRATIONS.find(([message]) => message.test(text))?.[1];
-  if (!migrate?.includes('prisma') || app.hasMigrationFiles) return addCommand(migrate);
+  if (migrate === undefined) return advise(cause, CREATE_TABLES);
+  if (!migrate.includes('prisma') || app.hasMigrationFiles) return addCommand(migrate);
   // In the Procfile, a push would run at every release.
-  return app.hasMigrationFiles === false ? addCommand('npx prisma db push', 'App Settings') : addCommand(undefined);
+  return app.hasMigrationFiles === false
+    ? addCommand('npx prisma db push', 'App Settings')
+    : advise(cause, CREATE_TABLES);
 });
 
 /** Miniflux migrates its database itself, but only on request. */

@@ -1,10 +1,13 @@
 import { isPlain, type Project } from './project';
+import type { SqlFile } from './sqlFile';
+import { readTableFiles } from './tableFiles';
 
 export interface GoFacts {
   /** The text of go.mod. */
   readonly module: string;
   /** The usual folders that have a package `main`, with the texts of its files. */
   readonly programs: readonly { readonly folder: string; readonly texts: readonly string[] }[];
+  readonly sql: readonly SqlFile[];
 }
 
 const MAX_FILES = 50;
@@ -20,5 +23,5 @@ export async function readGo(project: Project): Promise<GoFacts | undefined> {
     const texts = all.filter((text) => /^package main\b/m.test(text) && !/^\/\/go:build (?:ignore|tools)/m.test(text));
     if (texts.length > 0) programs.push({ folder, texts });
   }
-  return { module, programs };
+  return { module, programs, sql: (await readTableFiles(project)).sql };
 }

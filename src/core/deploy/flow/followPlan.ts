@@ -14,6 +14,7 @@ import { findNewNeeds, sourcesOf } from './appsOfPlan';
 import type { Deployment, FolderRequest, PlanDecision } from './deployment';
 import type { Flow } from './flow';
 import { keepPlan, keepRecord, recallShown } from './keptPlans';
+import { agreedTables } from '../merge/tables';
 
 export async function compareWithCluster(
   { display, plans }: Flow,
@@ -86,7 +87,10 @@ export async function followPlan(
   else if (setUp && lastApplied) await keepPlan(flow, cluster.id, withOpenNeeds(lastApplied, plan));
   return {
     request: { usesPlan: true, cluster, app, source, isFile, agreed: setUp },
-    apps: sourcesOf(decision).map((each) => withMerged(each, decision, merged)),
+    apps: sourcesOf(decision).map((each) => ({
+      ...withMerged(each, decision, merged),
+      tables: agreedTables(plan, merged.applied, each.app),
+    })),
     written: new Map(
       chosenLines(plan, 'dockerfile').map((line) => [line.app, { folder: line.folder, draft: line.drafts[0] }]),
     ),

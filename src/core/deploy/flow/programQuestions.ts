@@ -20,6 +20,11 @@ function refuseIncomplete(plan: Plan): void {
     throw invalidInput(
       `Nothing was created. ${plan.refusals.map(({ text }) => text).join(' ')} Correct that, ${IN_WINDOW}.`,
     );
+  const [open] = chosenLines(plan, 'whichTables');
+  if (open !== undefined)
+    throw invalidInput(
+      `Nothing was created, because each of these may create the tables: ${joinNames(open.sources)}. Remove those that are out of date, ${IN_WINDOW}.`,
+    );
   const missing = chosenLines(plan, 'missing').map(({ app, name }) => (app === plan.app ? name : `${name} of ${app}`));
   if (missing.length > 0)
     throw invalidInput(

@@ -80,6 +80,7 @@ async function readSituation(
     app,
     ...apps,
     renamed: isRenamed ? doubtful.renamed : renamed,
+    agreedIds: Object.entries(lastApplied?.parts ?? {}).flatMap(([id, isAgreed]) => (isAgreed ? id : [])),
     keptIds: apps.existing.get(app)?.isReleased === true ? keptIdsOf(lastApplied) : [],
   };
 }

@@ -8,6 +8,8 @@ import { planOfFiles } from './keptPlan';
 import { listFields } from './desired';
 import { findRenames } from './renames';
 import { titleOf } from './text';
+import { agreedTables } from './tables';
+import type { Tables } from '../../model/tables';
 
 export interface Edited {
   /** What differs, except for what the user has decided to keep. */
@@ -16,6 +18,7 @@ export interface Edited {
   readonly port?: number | undefined;
   /** The files no longer have the app's service. */
   readonly isRemoved?: boolean;
+  readonly tables?: Tables | undefined;
 }
 
 export function listEdited(facts: Facts, kept: KeptPlan, app: string, live: LiveApp): Edited {
@@ -31,6 +34,7 @@ export function listEdited(facts: Facts, kept: KeptPlan, app: string, live: Live
   const isCommandEdited = edited.some(({ kind, name }) => kind === 'command' && name === 'web');
   return {
     titles: [...(other === undefined || other.isDeclined ? [] : ['the build']), ...edited.map(titleOf)],
+    tables: agreedTables(ofFiles, kept, app),
     port: other === undefined && !isCommandEdited ? line.port : undefined,
   };
 }

@@ -100,7 +100,7 @@ export function toKeptPlan(
 ): KeptPlan {
   const parts = Object.fromEntries(
     plan.lines
-      .filter(({ kind }) => kind === 'app' || kind === 'database' || kind === 'redis')
+      .filter(({ kind }) => kind === 'app' || kind === 'database' || kind === 'redis' || kind === 'tables')
       .map(({ id, isDone, isChosen }) => [id, isDone || (isApplied && isChosen)]),
   );
   if (!plan.isReleased || old?.parts[RULES_MARK] === true) parts[RULES_MARK] = true;

@@ -4,6 +4,7 @@ import { DATABASE_NODE_MB } from '../../model/database';
 import type { DeploySource } from '../../ports/apps';
 import type { Note, Secret } from '../frameworks/framework';
 import type { NewFiles } from '../templates/drafts';
+import type { SqlText } from '../../model/tables';
 
 export type { Note };
 
@@ -40,6 +41,15 @@ export type Step =
       readonly stopSeconds?: number | undefined;
     }
   | { readonly kind: 'release'; readonly command: string | undefined; readonly isDeclared: boolean }
+  | {
+      readonly kind: 'tables';
+      readonly sql: readonly SqlText[];
+      /** A command that runs only while the database is empty, and never goes into the settings. */
+      readonly script: string | undefined;
+      /** The texts of the files whose later changes are named. */
+      readonly watched: ReadonlyMap<string, string>;
+    }
+  | { readonly kind: 'whichTables'; readonly sources: readonly string[] }
   | {
       readonly kind: 'values' | 'envFile';
       readonly values: Values;
@@ -110,6 +120,8 @@ export interface Situation {
   readonly edits?: Edits;
   /** The ids of the lines in the kept plan of an app that runs. */
   readonly keptIds?: readonly string[];
+  /** The ids of the parts that the user has agreed to in an earlier deploy. */
+  readonly agreedIds?: readonly string[];
   /** The name that each renamed service had when its app was made. */
   readonly renamed?: Readonly<Record<string, string>> | undefined;
   /** A shared folder needs a bucket, and there is no user to ask for it. */

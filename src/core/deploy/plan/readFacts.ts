@@ -1,11 +1,14 @@
 import type { FolderReader } from '../../ports/programs';
 import type { Note } from './plan';
 import { readFiles } from './read/files';
-import { divideIntoParts, type Layout } from './rules/parts';
+import { divideIntoParts } from './rules/parts';
 import { describeObstacle } from './text/refusals';
+import { openProject } from '../facts/project';
+import { readTableFiles } from '../facts/tableFiles';
+import type { LayoutWithTables } from './rules/tables';
 
 /** What follows from a folder alone, whatever the cluster has and the user changes. */
-export interface Facts extends Layout {
+export interface Facts extends LayoutWithTables {
   /** Why its Compose file is not used. */
   readonly refusals: readonly Note[];
   /** Where the folder is in its repository. */
@@ -19,5 +22,6 @@ export async function readFacts(folders: FolderReader, folder: string, dockerfil
   const files = await readFiles(folders, folder, dockerfile);
   const layout = divideIntoParts(files);
   const top = await folders.placeInRepository(folder);
-  return { ...layout, refusals: layout.obstacles.map(describeObstacle), top, dockerfile };
+  const tableFiles = await readTableFiles(await openProject(folders, folder));
+  return { ...layout, tableFiles, refusals: layout.obstacles.map(describeObstacle), top, dockerfile };
 }

@@ -1,6 +1,10 @@
 import type { Outline } from '../facts/folder';
 import type { GoFacts } from '../facts/go';
 import { findPort } from './ports';
+import type { Code } from '../facts/code';
+import { recognize } from '../frameworks/frameworks';
+import { findStore } from '../frameworks/libraries';
+import { findGoMigrations, type GoMigrations } from './goMigrations';
 
 export interface GoRecipe {
   readonly kind: 'go';
@@ -14,6 +18,7 @@ export interface GoRecipe {
   readonly downloadsFirst: boolean;
   readonly hasCCode: boolean;
   readonly port: number;
+  readonly migrations: GoMigrations | undefined;
 }
 
 /** These also build without a C compiler, and then fail when the app calls them. */
@@ -35,7 +40,7 @@ function chooseGoVersion({ module }: GoFacts): string {
   return `1.${Math.max(minorAfter('toolchain'), minorAfter('go'), OLDEST_MINOR)}`;
 }
 
-export function chooseGo({ go, names, web }: Outline): GoRecipe | undefined {
+export function chooseGo({ go, names, web }: Outline, code: Code): GoRecipe | undefined {
   const main = go && chooseProgram(go);
   if (go === undefined || main === undefined) return undefined;
   const hasLocalModules = names.has('vendor') || /=>\s*\./.test(go.module);
@@ -47,5 +52,6 @@ export function chooseGo({ go, names, web }: Outline): GoRecipe | undefined {
     downloadsFirst: names.has('go.sum') && !hasLocalModules,
     hasCCode: NEEDS_C.test(go.module) || main.texts.some((text) => text.includes('import "C"')),
     port: findPort([web ?? '', ...main.texts], 8080),
+    migrations: findStore(code, recognize(code))?.kind === 'postgres' ? findGoMigrations(go.sql, code) : undefined,
   };
 }

@@ -14,6 +14,7 @@ import { findNodeApp, type NodeFolder } from './nodeApp';
 import { chooseBuild, type NodeBuild } from './nodeBuild';
 import { chooseStart, type Start } from './nodeStart';
 import { findPort } from './ports';
+import { isSetupName } from '../facts/tableFiles';
 
 export interface NodeSiteRecipe extends Site {
   readonly kind: 'nodeSite';
@@ -62,7 +63,9 @@ function listOutputs({ outputs }: BuiltSite): string[] {
 }
 
 const migrationScripts = ({ scripts }: Manifest): string[] =>
-  Object.entries(scripts).flatMap(([name, line]) => (name.includes('migrat') ? line : []));
+  Object.entries(scripts).flatMap(([name, line]) =>
+    name.includes('migrat') || (isSetupName(name) && /^(?:npx )?(?:tsx|ts-node) /.test(line)) ? line : [],
+  );
 
 function choosePackages(
   { node: { manifest, isWorkspace }, web, commands, member }: NodeFolder,

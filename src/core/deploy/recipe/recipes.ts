@@ -41,7 +41,7 @@ function chooseByLanguage(folder: Outline, code: Code): (Recipe | Misfit)[] {
   const node = chooseNode(folder, code);
   const python = choosePython(folder, code);
   const isPython = folder.python?.list !== undefined || PACKAGE_LISTS.some((name) => folder.names.has(name));
-  return [chooseGo(folder), ...(isPython ? [python, node] : [node, python])].filter((one) => one !== undefined);
+  return [chooseGo(folder, code), ...(isPython ? [python, node] : [node, python])].filter((one) => one !== undefined);
 }
 
 /** A member in another language, or one that is served as it is, needs nothing of its workspace. */

@@ -2,17 +2,25 @@ import type { GoRecipe } from '../recipe/go';
 import { listenNote, type Draft } from './draft';
 import { NEEDS_TOOLS } from './fallbacks';
 import { cmd, expose, lines } from './text';
+import type { GoMigrations } from '../recipe/goMigrations';
 
 const BUILD = 'CGO_ENABLED=0 go build -tags timetzdata';
 const BUILD_WITH_C = "CGO_ENABLED=1 go build -tags timetzdata,netgo,osusergo -ldflags '-extldflags -static'";
 /** Without a compiler, Go leaves out the files that have C code. */
 const LACKS_TOOLS = /build constraints exclude all Go files|: undefined: |"git": executable file not found/;
 
+const installTool = ({ tool, folder }: GoMigrations): string[] => [
+  `# The release command applies the migrations in ${folder} with this tool.`,
+  'RUN --mount=type=cache,target=/root/.cache/go-build \\',
+  `  CGO_ENABLED=0 GOBIN=/usr/local/bin go install -ldflags '-s -w' -tags ${tool.tags} ${tool.module}`,
+];
+
 /** Go's image on Debian has a C compiler and git. Some C code does not compile with Alpine's library. */
-const dockerfile = ({ version, main, web, downloadsFirst, hasCCode, port }: GoRecipe): string => lines`
+const dockerfile = ({ version, main, web, downloadsFirst, hasCCode, port, migrations }: GoRecipe): string => lines`
   FROM golang:${version}${hasCCode ? '' : '-alpine'} AS build
   # If go.mod asks for a later Go, the build downloads it.
   ENV GOTOOLCHAIN=auto
+  ${migrations && installTool(migrations)}
   WORKDIR /app
   ${downloadsFirst && ['COPY go.mod go.sum ./', 'RUN go mod download']}
   COPY . .
@@ -20,6 +28,7 @@ const dockerfile = ({ version, main, web, downloadsFirst, hasCCode, port }: GoRe
     ${hasCCode ? BUILD_WITH_C : BUILD} -o ${web === undefined ? `bin/server ${main}` : 'bin/ ./...'}
 
   FROM alpine:3
+  ${migrations && `COPY --from=build ${migrations.tool.program} ${migrations.tool.program}`}
   # The source files are copied too, because the app may read templates or pages.
   COPY --from=build --chown=65534:65534 /app /app
   WORKDIR /app

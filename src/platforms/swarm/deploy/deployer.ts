@@ -18,7 +18,8 @@ import {
   runStream,
   type Progress,
 } from '../client';
-import { explainFailure, sendSource, showEvent, type Sent } from './sendSource';
+import { explainFailure, sendSource, showEvent, warnOfIgnoredTables, type Sent } from './sendSource';
+import type { NodeStatus } from '../../../protocol';
 
 const readPlan = async (run: Run, app: string) =>
   (await callCluster(run, 'readPlan', { app }).catch(ignoreOldAgents)) ?? {};
@@ -63,8 +64,8 @@ export const swarmDeployer: Deployer = {
       sendSource(run, deploy, (node, input, options) =>
         watch(
           'image' in input
-            ? runStream(node, 'deployImage', input, options)
-            : runStream(node, 'deployArchive', input, options),
+            ? runStream(node, 'deployImage', { ...input, tables: deploy.tables }, options)
+            : runStream(node, 'deployArchive', { ...input, tables: deploy.tables }, options),
         ),
       ),
     );
@@ -112,7 +113,8 @@ function createJointDeploy(run: Run): JointDeploy {
         const { request } = built[index] ?? {};
         if (request !== undefined) showEvent(request, event);
       };
-      const send = (node: NodeConnection, watch: Watch) => {
+      const send = (node: NodeConnection, status: NodeStatus, watch: Watch) => {
+        for (const { request } of built) warnOfIgnoredTables(request, status);
         // After an election, this is repeated for the apps that are not released yet.
         const apps = built.slice(index).map(({ request, result: { id } }) => {
           const { app, source, prepared } = request;
@@ -127,6 +129,7 @@ function createJointDeploy(run: Run): JointDeploy {
             uploads: prepared?.uploads,
             changes: changesOf(request),
             skipReleaseCommand,
+            tables: request.tables,
           };
         });
         return runChange(run, onEvent, (options) => watch(runStream(node, 'releasePrepared', { apps }, options))).catch(
@@ -137,7 +140,7 @@ function createJointDeploy(run: Run): JointDeploy {
         );
       };
       const { versions } = await releasing((watch) =>
-        routeStream(run, 'releasePrepared', (node) => send(node, watch), built.at(-1)?.request.builtOn),
+        routeStream(run, 'releasePrepared', (node, status) => send(node, status, watch), built.at(-1)?.request.builtOn),
       );
       const missing = built.length - versions.length;
       return await Promise.all(built.map((sent, at) => describeRelease(run, sent, versions[at - missing])));

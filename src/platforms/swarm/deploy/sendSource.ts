@@ -28,6 +28,7 @@ import { findUses, namesOf } from '../../../core/deploy/dockerfile/buildValues';
 import { isPublicName, mayReachBuild } from '../../../core/model/buildValues';
 import { joinNames } from '../../../core/model/format';
 import { refuseUnknownSettings } from '../apps/swarmApps';
+import { TABLES_VERSION } from '../../../protocol/deploy/tables';
 
 /** Where each step begins on the progress bar. */
 const FRACTIONS: Readonly<Record<Step, number>> = {
@@ -66,6 +67,14 @@ export interface Sent<T> {
 function warn({ warnings, context }: Request, text: string): void {
   if (!warnings.has(text)) context.write(`Warning: ${text}\n`);
   warnings.add(text);
+}
+
+export function warnOfIgnoredTables(request: Request, { agent }: NodeStatus): void {
+  if (request.tables !== undefined && agent.version < TABLES_VERSION)
+    warn(
+      request,
+      `The cluster's agents are too old to create the tables of ${request.app}. If its database is still empty, run Update Nodes, then deploy again.`,
+    );
 }
 
 export function showEvent(request: Request, event: Progress): void {
@@ -155,6 +164,7 @@ async function sendToNode<T>(
       refuseUnknownSettings(status.agent, changes?.settings);
       const old = await ensureApp(node, app, run.signal);
       await refusePushByOldAgent(run, node, status, { app });
+      warnOfIgnoredTables(request, status);
       if (prepared !== undefined) checkBuilder(status, old, prepared, (text) => warn(request, text));
       if (prepared !== undefined && old !== undefined) await offerUnlisted(old, prepared, context, changes);
       return { request, old, result: await runChange(run, onEvent, (options) => send(node, options)) };

@@ -135,12 +135,17 @@ describe('The advice after a failed deploy', () => {
       'ActiveRecord::StatementInvalid (PG::UndefinedTable: ERROR:  relation "orders" does not exist':
         'bin/rails db:migrate',
       'The table `public.User` does not exist in the current database.': 'npx prisma migrate deploy',
-      '{"level":"error","msg":"pq: relation \\"users\\" does not exist"}': '',
     };
     for (const [output, command] of Object.entries(commands))
       assert.deepEqual(fixFor(output, { hasMigrationFiles: true }), { kind: 'addReleaseCommand', command });
     const miniflux = 'the database schema is not up to date: current=v0 expected=v100';
     assert.deepEqual(fixFor(miniflux), { kind: 'setValues', values: { RUN_MIGRATIONS: '1' } });
+  });
+
+  it('leads no unknown script into the release command, where it could drop the tables at every deploy', () => {
+    const output = '{"level":"error","msg":"pq: relation \\"users\\" does not exist"}';
+    assert.equal(fixFor(output), undefined);
+    assert.match(adviceFor(output) ?? '', /While the database is empty/);
   });
 
   it('names no migration files that the project lacks', () => {
@@ -149,11 +154,7 @@ describe('The advice after a failed deploy', () => {
 
     assert.deepEqual(
       cases.map((facts) => fixFor(output, facts)),
-      [
-        { kind: 'addReleaseCommand', command: '' },
-        { kind: 'addReleaseCommand', command: 'npx prisma db push' },
-        { kind: 'pushSchema' },
-      ],
+      [undefined, { kind: 'addReleaseCommand', command: 'npx prisma db push' }, { kind: 'pushSchema' }],
     );
     for (const facts of cases) assert.doesNotMatch(adviceFor(output, facts) ?? '', /migrat/);
   });

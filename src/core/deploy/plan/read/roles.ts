@@ -8,6 +8,7 @@ const MAIL_CATCHER = /mailhog|mailpit|maildev|mailcatcher|mailcrab|inbucket|smtp
 /** Patterns for a part of an image's name. */
 const TOOLS = [
   'adminer|pgadmin|pgweb|phpmyadmin|mongo-express|redis-?(?:commander|insight)|flower',
+  '^(?:migrate|goose|goose-docker|dbmate)$',
   'selenium|playwright|cypress',
   'localstack|ngrok|stripe-cli|fake|mock|^mc$',
   'watchtower|portainer|dozzle|certbot|backup|exporter',

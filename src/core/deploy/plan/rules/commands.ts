@@ -7,12 +7,17 @@ import type { Command } from '../../frameworks/framework';
 import type { Stage } from '../../dockerfile/stages';
 import type { Doubt } from './findings';
 import type { Needs } from './needs';
+import type { App } from './app';
+import type { TableFiles } from '../../facts/tableFiles';
+import { findGoMigrations } from '../../recipe/goMigrations';
 
 export interface Offer {
   readonly command: string;
   readonly source: string;
   readonly note?: Command['note'];
   readonly doubt?: Doubt | undefined;
+  /** Only its name says that it migrates. */
+  readonly isScript?: boolean;
 }
 
 export const MIGRATES =
@@ -67,11 +72,9 @@ function runIn(folder: string, command: string, { image }: Needs): string {
   return folder === workDir || !isPlain(way.replace(/^\//, '')) ? command : `cd ${way} && ${command}`;
 }
 
-/** The command of the first framework that has one, checked against the image. */
-function offerOfFramework(needs: Needs, subject: 'worker' | 'migration'): Offer | undefined {
-  const [found] = needs.ask(subject);
-  if (found === undefined) return undefined;
-  const { value: given, doubt: text = given.doubt } = found;
+/** Finds the folder of the image in which a command runs, and what it would lack there. */
+export function fitToImage(needs: Needs, given: Command): Offer {
+  const text = given.doubt;
   const { workDir } = needs.image;
   const folders = foldersWith(needs, given, given.files[0]);
   const folder = folders.includes(workDir) ? workDir : (folders[0] ?? workDir);
@@ -84,16 +87,42 @@ function offerOfFramework(needs: Needs, subject: 'worker' | 'migration'): Offer 
   };
 }
 
+/** The command of the first framework that has one. */
+function offerOfFramework(needs: Needs, subject: 'worker' | 'migration'): Offer | undefined {
+  const [found] = needs.ask(subject);
+  return found && fitToImage(needs, { ...found.value, doubt: found.doubt ?? found.value.doubt ?? false });
+}
+
 export const findWorker = (needs: Needs): Offer | undefined => offerOfFramework(needs, 'worker');
+
+function offerOfGoTool({ build, needs }: App, { sql }: TableFiles): Offer | undefined {
+  const place = build?.place ?? '';
+  const own = sql.flatMap((file) =>
+    file.name.startsWith(place) ? { ...file, name: file.name.slice(place.length) } : [],
+  );
+  const found = findGoMigrations(own, needs.code);
+  if (found === undefined) return undefined;
+  const { tool, folder } = found;
+  if (!needs.image.text.slice(needs.image.text.lastIndexOf('\nFROM ') + 1).includes(tool.program)) return undefined;
+  const offer = fitToImage(needs, { command: `${tool.program} ${tool.argumentsFor(folder)}`, files: [folder] });
+  return offer.doubt === undefined ? offer : undefined;
+}
 
 function offerOfScript({ code }: Needs): Offer | undefined {
   const script = ['db:migrate', 'migrate'].find((name) => name in code.scripts);
   if (script === undefined) return undefined;
-  return { command: `npm run ${script}`, source: 'package.json', doubt: { kind: 'mayBeForDevelopment' } };
+  return {
+    command: `npm run ${script}`,
+    source: 'package.json',
+    isScript: true,
+    doubt: { kind: 'mayBeForDevelopment' },
+  };
 }
 
 /** The start command, with the text of the scripts that it calls. */
-function expandStart({ code, image }: Needs, start: string | undefined): string {
+export function expandStart({ needs: { code, image, procfile }, processes }: App): string {
+  const web = procfile.get('web') ?? processes.types.find(({ type }) => type === 'web')?.command;
+  const start = web?.includes('$') === true ? undefined : web;
   const line = expandScripts(start ?? [...image.last('ENTRYPOINT'), ...image.last('CMD')].join(' '), code);
   const scripts = [...code.texts].flatMap(([file, text]) =>
     /\.sh$|entrypoint$/.test(file) && line.includes(path.posix.basename(file)) ? text : [],
@@ -101,10 +130,10 @@ function expandStart({ code, image }: Needs, start: string | undefined): string 
   return [line, ...scripts].join('\n');
 }
 
-/** `start` is the command of the web process, if it is not the image's. */
-export function findMigration(needs: Needs, start: string | undefined): Offer | undefined {
-  const offer = offerOfFramework(needs, 'migration') ?? offerOfScript(needs);
-  const atStart = expandStart(needs, start);
+export function findMigration(app: App, files: TableFiles): Offer | undefined {
+  const { needs } = app;
+  const offer = offerOfFramework(needs, 'migration') ?? offerOfGoTool(app, files) ?? offerOfScript(needs);
+  const atStart = expandStart(app);
   if (offer === undefined || !MIGRATES.test(atStart)) return offer;
   // A script may migrate only under a condition, and a second migration does no harm.
   const isHarmless = /\bif\b/.test(atStart) && offer.doubt === undefined;

@@ -5,8 +5,7 @@ import { chooseApp, keepPublicApp, nameApps, refuseOtherPorts } from './apps';
 import { leaveOut, type Finding, type Obstacle, type Omission, type Proposal } from './findings';
 import { leaveOutAddons, refuseOtherDatabase } from './otherDatabases';
 import { judgeOtherServices } from './otherServices';
-import type { Layout } from './parts';
-import { proposeRelease, refuseMigrationInBuild } from './release';
+import { refuseMigrationInBuild } from './release';
 import { leaveOutRequestsToOtherHosts, proposeHealthCheck, proposeProcess, proposeStickySessions } from './running';
 import { proposeSharedFolder } from './sharedFolder';
 import { assignStore } from './stores';
@@ -14,6 +13,7 @@ import { mapNetwork, surroundingsOf, type Network } from './surroundings';
 import { proposeValues } from './valueGroups';
 import type { Store } from './valueSigns';
 import { judgeVolumes, refuseAccessToNode } from './volumes';
+import { leaveOutInitScripts, proposeTables, type LayoutWithTables } from './tables';
 
 interface Decisions {
   readonly proposals: readonly Proposal[];
@@ -37,7 +37,13 @@ const leaveOutLostCharacters = ({ variables }: App): Finding[] =>
     return damaged === undefined ? [] : leaveOut({ kind: 'otherEncoding', name, source: damaged.source });
   });
 
-function equipApp(app: App, stores: readonly Store[], network: Network, situation: Situation): Finding[] {
+function equipApp(
+  app: App,
+  stores: readonly Store[],
+  network: Network,
+  situation: Situation,
+  tables: readonly Finding[],
+): Finding[] {
   const hasDatabase = stores.includes('database');
   const volumes = judgeVolumes(app, hasDatabase);
   return [
@@ -50,7 +56,7 @@ function equipApp(app: App, stores: readonly Store[], network: Network, situatio
     ...refuseOtherDatabase(app, hasDatabase),
     ...proposeSharedFolder(app, volumes.kept, situation.lacksBucket === true),
     ...app.processes.types.map((process) => proposeProcess(app, process, situation)),
-    ...proposeRelease(app, hasDatabase),
+    ...tables,
     ...leaveOutRequestsToOtherHosts(app),
     ...refuseMigrationInBuild(app, hasDatabase),
     ...proposeHealthCheck(app),
@@ -60,19 +66,22 @@ function equipApp(app: App, stores: readonly Store[], network: Network, situatio
   ];
 }
 
-function applyRules(layout: Layout, situation: Situation): Decisions {
+function applyRules(layout: LayoutWithTables, situation: Situation): Decisions {
   const all = nameApps(layout, situation);
   const choices = all.map((app) => chooseApp(app, all, situation));
   const apps = choices.filter(({ isChosen }) => isChosen).map(({ app }) => app);
   const stores = [assignStore('database', apps, layout), assignStore('redis', apps, layout)];
   const storesOf = (app: App): Store[] => stores.filter(({ owners }) => owners.includes(app)).map(({ store }) => store);
   const network = mapNetwork(all, apps, layout.others);
+  const withDatabase = apps.filter((app) => storesOf(app).includes('database'));
+  const tablesOf = (app: App): Finding[] => proposeTables(app, withDatabase, layout, situation);
   const findings = [
     ...choices.flatMap((choice) => choice.findings),
     ...stores.flatMap((store) => store.findings),
-    ...apps.flatMap((app) => equipApp(app, storesOf(app), network, situation)),
+    ...apps.flatMap((app) => equipApp(app, storesOf(app), network, situation, tablesOf(app))),
     ...judgeOtherServices(layout.others, apps),
   ];
+  findings.push(...leaveOutInitScripts(layout, findings));
   const order = all.map(({ name }) => name);
   return {
     proposals: findings
@@ -85,8 +94,8 @@ function applyRules(layout: Layout, situation: Situation): Decisions {
 }
 
 /** Another app that can't work is not chosen, so that it does not keep the folder's own app from being deployed. */
-export function decidePlan(given: Layout, situation: Situation): Decisions {
-  const layout = keepPublicApp(given, situation);
+export function decidePlan(given: LayoutWithTables, situation: Situation): Decisions {
+  const layout = { ...given, ...keepPublicApp(given, situation) };
   const first = applyRules(layout, situation);
   const isNew = (id: string): boolean => first.proposals.some((line) => line.id === id && !line.isDone);
   const dropped = first.blocked.filter((id) => id !== '/app' && isNew(id));

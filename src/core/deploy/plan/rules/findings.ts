@@ -11,6 +11,12 @@ export type Doubt =
   | { kind: 'notOnPath'; tool: string }
   | { kind: 'mayBeForDevelopment' }
   | { kind: 'migratesAtStart' }
+  | { kind: 'createsAtStart'; place: string }
+  | { kind: 'mayNameOtherDatabase'; file: string }
+  | { kind: 'callsPsql' }
+  | { kind: 'mayErase' }
+  | { kind: 'forSupabase' }
+  | { kind: 'isBackup' }
   | { kind: 'mayDoMore'; service: string };
 
 /** The values that share a line. `own` are those of `.env`, and `typed` those that the user has entered. */
@@ -75,6 +81,15 @@ export type Reason =
       replacement: { command: string; replaced: string } | undefined;
     }
   | { kind: 'release'; command: string; note?: string | false | undefined; doubt?: Doubt | undefined }
+  | {
+      kind: 'tables';
+      files: readonly string[];
+      script: string | undefined;
+      isSample: boolean;
+      hasRows: boolean;
+      doubt: Doubt | undefined;
+    }
+  | { kind: 'whichTables'; sources: readonly string[] }
   | { kind: 'health'; path: string }
   | { kind: 'sticky'; library: string }
   | {
@@ -101,6 +116,8 @@ export type Omission =
       | { kind: 'longStop'; service: string; stopSeconds: number }
       | { kind: 'runsOnce'; service: string | undefined }
       | { kind: 'noMigration' }
+      | { kind: 'largeSql' }
+      | { kind: 'initPrograms'; service: string }
       | { kind: 'postdeploy' }
       | { kind: 'processesOfOtherHost' }
       | { kind: 'extension'; name: string }

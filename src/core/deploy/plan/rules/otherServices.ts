@@ -25,13 +25,9 @@ function judgeOtherStore(store: ActiveService, apps: readonly App[], hasPostgres
 }
 
 /** The cluster's PostgreSQL and Redis have their own configuration. */
-function leaveOutSetup({ name: service, source, fields, volumes }: ActiveService): Finding[] {
+function leaveOutSetup({ name: service, source, fields }: ActiveService): Finding[] {
   const keys = fields.filter((key) => key === 'command' || key === 'build');
-  const hasScripts = volumes.some(({ target }) => target.includes('initdb'));
-  return [
-    leaveOut({ kind: 'unusedKeys', source, service, keys }),
-    ...(hasScripts ? [leaveOut({ kind: 'initScripts', source, service })] : []),
-  ];
+  return [leaveOut({ kind: 'unusedKeys', source, service, keys })];
 }
 
 export function judgeOtherServices(others: readonly ActiveService[], apps: readonly App[]): Finding[] {

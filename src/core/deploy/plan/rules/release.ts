@@ -5,6 +5,9 @@ import { editOf, inFolder, propose, refuse, type App } from './app';
 import { findMigration, MIGRATES, type Offer } from './commands';
 import { leaveOut, type Finding } from './findings';
 import { storedCommand } from './running';
+import { mayErase } from './tableScripts';
+import type { TableFiles } from '../../facts/tableFiles';
+import type { Situation } from '../plan';
 
 const proposeOfProcfile = (app: App, command: string): Finding =>
   propose(app, 'release', {
@@ -19,16 +22,18 @@ function offerOfOtherHost({ needs }: App): Offer | undefined {
   return found && { command: found.sign, source: found.source };
 }
 
-function offerOfMigration({ needs, processes }: App): Offer | undefined {
-  const start = needs.procfile.get('web') ?? processes.types.find(({ type }) => type === 'web')?.command;
-  return findMigration(needs, start?.includes('$') === true ? undefined : start);
+/** A script that may erase data is no release command. Version 0.6.0 offered it, so an app that runs may have it. */
+function offerOfMigration(app: App, files: TableFiles, { keptIds = [] }: Situation): Offer | undefined {
+  const offer = findMigration(app, files);
+  if (offer?.isScript !== true || !mayErase(app, files, offer.command)) return offer;
+  return keptIds.length === 0 ? undefined : { ...offer, doubt: { kind: 'mayErase' } };
 }
 
 /** A service that runs once comes first, then another host's file, and last the framework. One without a doubt wins. */
-function chooseOffer(app: App, hasDatabase: boolean): { offer: Offer | undefined; isDeclared: boolean } {
+function chooseOffer(app: App, migration: Offer | undefined): { offer: Offer | undefined; isDeclared: boolean } {
   const ofServices = app.processes.release;
   const declared = offerOfOtherHost(app);
-  const found = declared ?? (hasDatabase ? offerOfMigration(app) : undefined);
+  const found = declared ?? migration;
   const offers = [ofServices, found && { ...found, source: inFolder(app, found.source) }].filter(
     (each) => each !== undefined,
   );
@@ -53,13 +58,12 @@ function proposeCommand(app: App, offer: Offer | undefined, isDeclared: boolean)
   });
 }
 
-export function proposeRelease(app: App, hasDatabase: boolean): Finding[] {
+export function proposeRelease(app: App, hasDatabase: boolean, files: TableFiles, situation: Situation): Finding[] {
   const listed = app.needs.procfile.get('release');
   if (listed !== undefined) return [proposeOfProcfile(app, listed)];
-  const { offer, isDeclared } = chooseOffer(app, hasDatabase);
+  const { offer, isDeclared } = chooseOffer(app, hasDatabase ? offerOfMigration(app, files, situation) : undefined);
   const line = proposeCommand(app, offer, isDeclared);
-  if (line === undefined)
-    return hasDatabase && app.build !== undefined ? [leaveOut({ kind: 'noMigration', source: '' })] : [];
+  if (line === undefined) return [];
   const ofServices = app.processes.release;
   if (ofServices === undefined || ofServices === offer) return [line];
   return [leaveOut({ kind: 'runsOnce', source: ofServices.source, service: undefined }), line];

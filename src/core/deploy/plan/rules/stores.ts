@@ -7,9 +7,10 @@ import type { Service } from '../read/service';
 import type { Variable } from '../read/variables';
 import { editOf, inFolder, propose, refuse, sendsOwn, type App } from './app';
 import { leaveOut, type Finding, type Proposal } from './findings';
-import { uses, type Layout } from './parts';
+import { uses } from './parts';
 import { writtenOf } from './value';
 import { findHost, hostOf, isAbout, isRemote, sampleOf, type Store } from './valueSigns';
+import type { LayoutWithTables } from './tables';
 
 export const STORES = {
   database: { role: 'postgres', variable: DATABASE_VARIABLE, addon: /postgres/ },
@@ -101,7 +102,7 @@ function findOwnStore({ app, store }: Need): string | undefined {
 
 export const furtherDatabasesOf = ({ needs }: App): readonly string[] => needs.ask('furtherDatabases')[0]?.value ?? [];
 
-function proposeStore(need: Need): { readonly proposal: Proposal } {
+function proposeStore(need: Need, hasVectorInSql: boolean): { readonly proposal: Proposal } {
   const { app, store, service, library, source } = need;
   const isDatabase = store === 'database';
   const isDone = hasStore(app, store);
@@ -109,7 +110,10 @@ function proposeStore(need: Need): { readonly proposal: Proposal } {
   const isLikely = isLikelyUsed(need);
   const furtherNames = isDatabase ? furtherDatabasesOf(app) : [];
   const hasVector =
-    isDatabase && (service?.image.includes('vector') === true || findPackage(app.needs.code, 'pgvector') !== undefined);
+    isDatabase &&
+    (hasVectorInSql ||
+      service?.image.includes('vector') === true ||
+      findPackage(app.needs.code, 'pgvector') !== undefined);
   return propose(app, STORES[store].role, {
     step: isDatabase ? { kind: 'database', names: furtherNames, hasVector } : { kind: 'redis' },
     reason: {
@@ -155,7 +159,7 @@ const refuseSecondServices = ({ app, store, service, source }: Need, services: r
     .map(({ name }) => refuse(app, { kind: 'secondStore', source, store, service: name, app: app.name }));
 
 /** `owners` are the apps that have the store afterwards. A service goes to the first app that needs it. */
-export function assignStore(store: Store, apps: readonly App[], { others, parts }: Layout) {
+export function assignStore(store: Store, apps: readonly App[], { others, parts, tableFiles }: LayoutWithTables) {
   const services = others.filter(({ role }) => role === STORES[store].role);
   const owners: App[] = [];
   const findings: Finding[] = [];
@@ -166,7 +170,10 @@ export function assignStore(store: Store, apps: readonly App[], { others, parts 
       findings.push(refuse(app, { kind: 'sharedStore', source, store, service: service.name, app: app.name, owner }));
       continue;
     }
-    const line = proposeStore(need);
+    const line = proposeStore(
+      need,
+      tableFiles.sql.some(({ hasVector }) => hasVector),
+    );
     findings.push(line);
     if (!line.proposal.isChosen && !line.proposal.isDone) continue;
     owners.push(app);

@@ -3,6 +3,8 @@ import { noteUnusedKeys } from '../../facts/unusedKeys';
 import type { Note } from '../plan';
 import type { NoProcess, Omission, Unset } from '../rules/findings';
 import { listValues, say, type Wording } from './wording';
+import { formatSize } from '../../../model/format';
+import { TABLE_LIMITS } from '../../../model/tables';
 
 const NO_PROCESS: Readonly<Record<NoProcess, string>> = {
   procfileHasWorkers: 'the Procfile lists the workers',
@@ -49,13 +51,21 @@ const OMISSIONS: Wording<Omission, string | readonly Omit<Note, 'source'>[]> = {
     `The service ${service === undefined ? 'that' : `${service}, which`} runs once. If the app needs it, use Run Command in App`,
   postdeploy: () => 'The "postdeploy" script, which Heroku runs only once. If the app needs it, use Run Command in App',
   processesOfOtherHost: () => 'The processes that this file lists. Put the ones that the app needs into a Procfile',
-  noMigration: () =>
-    'Migrations, because none were found. Unless the app creates its tables itself, add a release command in App Settings',
+  noMigration: () => [
+    {
+      text: 'Migrations, because none were found. Unless the app creates its tables itself, put them into a SQL file, or add a release command that keeps existing data',
+      subjects: [],
+    },
+  ],
 
   extension: ({ name }) =>
     `The extension ${name}, which the cluster's PostgreSQL lacks. A migration that needs it fails`,
   initScripts: ({ service }) =>
     `The scripts that the service ${service} runs at its first start. If they create tables, run them with Open psql`,
+  initPrograms: ({ service }) =>
+    `The shell scripts and compressed files that the service ${service} runs at its first start. Only its SQL files are applied`,
+  largeSql: ({ source }) =>
+    `The SQL in ${source}, because it can't be read, or exceeds the ${formatSize(TABLE_LIMITS.sqlBytes)} that a deploy sends. To fill an empty database with it, run Restore Database`,
   addon: ({ name }) => `The add-on ${name}, which only Heroku has`,
   mount: ({ path }) =>
     `The mount at ${path}. The app sees what its image has there, and files that it writes there are lost at each deploy`,

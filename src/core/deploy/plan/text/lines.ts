@@ -25,6 +25,12 @@ const DOUBTS: Wording<Doubt> = {
   notOnPath: ({ tool }) => `${tool} is in an environment that may not be on the image's PATH`,
   mayBeForDevelopment: () => 'the script may be for development',
   migratesAtStart: () => "the app's start command has a migration of its own",
+  createsAtStart: ({ place }) => `the app creates its tables itself, in ${place}`,
+  mayNameOtherDatabase: ({ file }) => `${file} may lead the script to another database, which may have data`,
+  mayErase: () => 'the script may drop tables, and would do that at every deploy',
+  callsPsql: () => 'the script calls psql, which the image may lack',
+  forSupabase: () => "it needs Supabase's own schemas",
+  isBackup: () => 'it looks like a backup',
   mayDoMore: ({ service }) => `the service ${service} may do more than migrate, and would run at every release`,
 };
 
@@ -116,6 +122,15 @@ function describeProcess(process: Of<'process'>): string {
   );
 }
 
+function describeTables({ files, script, isSample, hasRows, doubt }: Of<'tables'>): string {
+  const how = script === undefined ? `from ${joinNames(files)}` : `with ${showCommand(script)}`;
+  return sentences(
+    `${isSample ? 'Insert the sample data' : 'Create the tables'} ${how}, only while the database is empty`,
+    hasRows && !isSample && 'That also inserts rows',
+    doubt && `It is only offered, because ${say(DOUBTS, doubt)}`,
+  );
+}
+
 const LINES: Wording<Reason> = {
   app: describeApp,
   dockerfile: ({ language, hasIgnoreFile, list, warnings }) =>
@@ -132,6 +147,8 @@ const LINES: Wording<Reason> = {
       note,
       describeDoubt(doubt, 'no migration runs before a release'),
     ),
+  tables: describeTables,
+  whichTables: ({ sources }) => `Ask which of these creates the tables: ${joinNames(sources)}`,
   health: ({ path }) => `Health check: ${path}`,
   sticky: ({ library }) => `Sticky sessions, for ${library}`,
   values: ({ group, names, gaps, forDevelopment }) =>

@@ -1,0 +1,76 @@
+/** Runs the SQL and the scripts that a deploy brings, if the database is empty. Otherwise it only names the files that have changed. */
+import { joinNames } from '../../core/model/format';
+import type { Tables } from '../../core/model/tables';
+import { urlsOf } from '../cluster/databaseLinks';
+import type { AppRecord, ReleaseData } from '../cluster/records';
+import { AgentError } from '../errors';
+import type { Stream } from '../stream';
+import { fallBackTo } from '../system/unexpected';
+import type { Agent } from './agent';
+import { connectionOf, hasOnlyEmptyDatabases, usesOnlyOwnDatabases } from './emptyDatabase';
+import { runReleaseCommand, withLogins, type ReleaseWatch } from './oneOff';
+
+interface Release {
+  readonly app: AppRecord;
+  readonly data: ReleaseData;
+  readonly tables: Tables;
+}
+
+const BY_HAND = 'Make the changes that the tables need with Open psql.';
+
+function describeSkipped({ app, data, tables: { hashes } }: Release): string | undefined {
+  const changed = Object.keys(hashes).filter((file) => hashes[file] !== app.tableHashes?.[file]);
+  if (changed.length === 0) return undefined;
+  const files = joinNames(changed);
+  if (!usesOnlyOwnDatabases(app, data))
+    return `The deploy has not run ${files}, because ${app.name} has no database in the cluster, or one of its values names another.`;
+  if (app.tableHashes === undefined)
+    return `The deploy has not run ${files}, because the database already has tables. ${BY_HAND}`;
+  return `${files} ${changed.length === 1 ? 'has' : 'have'} changed, but the tables were left alone, because the database is not empty. ${BY_HAND}`;
+}
+
+/** A script has no transaction around it, and nothing here drops a table. */
+async function runScript(stream: Stream, { app, data }: Release, command: string, watch: ReleaseWatch): Promise<void> {
+  try {
+    await runReleaseCommand(stream, app, data, watch, { command, title: `script "${command}"` });
+  } catch (error) {
+    const hasFailed = error instanceof AgentError && error.code === 'releaseCommandFailed';
+    if (!hasFailed || (await hasOnlyEmptyDatabases(app, data).catch(fallBackTo(true)))) throw error;
+    const effect = 'The database now has tables, so the script runs again only if you drop them with Open psql.';
+    throw new AgentError(error.code, `${error.message} ${effect}`, error.lines);
+  }
+}
+
+/** Resolves with whether it has run them. Call it with the app's lock. */
+export async function createTables(
+  agent: Agent,
+  stream: Stream,
+  release: Release,
+  watch: ReleaseWatch,
+): Promise<boolean> {
+  const { app, data, tables } = release;
+  const warn = (text: string): void => stream.send({ event: 'warning', text });
+  const isEmpty = await hasOnlyEmptyDatabases(app, data).catch((error: unknown) => {
+    // A database that is down must not keep new code from an app that has got its tables.
+    if (app.tableHashes === undefined) throw error;
+    return false;
+  });
+  const url = isEmpty ? urlsOf(await withLogins(app)).get('') : undefined;
+  if (url === undefined) {
+    const skipped = describeSkipped(release);
+    if (skipped !== undefined) warn(skipped);
+    return false;
+  }
+
+  if (tables.sql.length > 0) {
+    stream.send({ event: 'step', step: 'releaseCommand', text: 'Creating the tables' });
+    const notes = await agent.applySchema(connectionOf(url), tables.sql, stream.signal);
+    const files = joinNames([...new Set(tables.sql.map(({ file }) => file))]);
+    for (const text of [`Applied ${files} to the empty database.`, ...notes]) stream.send({ event: 'output', text });
+  }
+  for (const command of tables.scripts) await runScript(stream, release, command, watch);
+  // Many scripts print their error, and exit with 0.
+  if (tables.sql.length === 0 && (await hasOnlyEmptyDatabases(app, data)))
+    warn(`The database is still empty after "${tables.scripts.join('", "')}". The deploy's output may show why.`);
+  return true;
+}

@@ -1,0 +1,147 @@
+/**
+ * Fits a project's SQL files to one transaction in the app's own database. As with a dump, what passes here still runs with the app's
+ * rights only, in a psql that refuses its own commands.
+ */
+import { Readable } from 'node:stream';
+import type { SqlText } from '../../../core/model/tables';
+import { AgentError } from '../../errors';
+import { quoteName } from '../sql';
+import { CLEANING, CONCURRENTLY, countLineBreaks, CREATING_SCHEMA, LEFT_OUT, OF_OLD_SERVER } from './adaptSql';
+import { NAME, starting } from './names';
+import { blankOut, splitSql, type Piece } from './splitSql';
+
+export interface Place {
+  readonly file: string;
+  readonly line: number;
+}
+
+export interface Statement extends Place {
+  /** One character for each byte. That of a COPY includes its rows. */
+  text: string;
+}
+
+export const failureAt = ({ file, line }: Place, cause: string): AgentError =>
+  new AgentError(
+    'failed',
+    `Line ${line} of ${file} failed: ${cause}. The database is still empty, and nothing was released. Correct the file, then deploy again.`,
+  );
+
+/** The files get one transaction together, and arrive as UTF-8. */
+const UNNECESSARY = starting(
+  String.raw`(?:BEGIN|START|COMMIT|END|VACUUM)\b`,
+  String.raw`SET (?:client_encoding|NAMES|TRANSACTION)\b`,
+  String.raw`SELECT pg_terminate_backend\b`,
+  ';',
+);
+const UNDOING = starting(String.raw`(?:ROLLBACK|ABORT)\b(?!.*\sTO\s)`, 'PREPARE TRANSACTION');
+/** A file that its author has run many times may drop what only an earlier run has created. */
+const DROPPING = starting(
+  String.raw`DROP (?:TABLE|(?:MATERIALIZED )?VIEW|SEQUENCE|TYPE|INDEX|SCHEMA|FUNCTION|TRIGGER) (?!\s|IF\s)`,
+);
+const CREATING_EXTENSION = starting(String.raw`CREATE EXTENSION (?!\s|IF\s)`);
+const SETTING_OF_DATABASE = starting(String.raw`ALTER DATABASE ${NAME} (SET "?(?:search_path|time\s*zone)\b.*)`);
+/** The usual way to create a database unless it exists. It has no semicolon. */
+const CREATING_DATABASE_IF_MISSING = /\bSELECT\s{1,80}'CREATE DATABASE [^;\\]{1,500}\\gexec/gi;
+/** These only print, or set what does not matter here. */
+const HARMLESS_COMMAND = /^\\(?:(?:un)?restrict|encoding|q?echo|timing|pset|set|x|l|list|d[a-zA-Z]{0,3})\+?[\s;]/;
+
+/** The usual way to create a role unless it exists. */
+const isBlockForRoles = (text: string): boolean =>
+  /^DO\b/i.test(text) &&
+  /\bCREATE\s+(?:ROLE|USER|DATABASE)\s/i.test(text) &&
+  !/\b(?:CREATE|ALTER|INSERT)\s+(?!\s|ROLE|USER|DATABASE)/i.test(text);
+
+/** psql would read past the end of such a statement, or change its text. */
+function findDamage(text: string, bare: string): string | undefined {
+  if (bare.split('(').length !== bare.split(')').length) return 'the parentheses of this statement do not match';
+  if (bare.includes('\\')) return 'this statement lacks its semicolon, or has a command of psql';
+  if (/\0|\xef\xbf\xbd/.test(text.replaceAll(/--.*/g, ''))) return 'its text is not saved as UTF-8';
+  return undefined;
+}
+
+/** One for all files of an app. */
+export class SchemaAdapter {
+  readonly statements: Statement[] = [];
+  /** What the user may miss. */
+  readonly notes = new Set<string>();
+  private hasCreated = false;
+  private connectedTo: string | undefined;
+  /** Each file expects a session of its own, and pg_dump's leaves the search path empty. */
+  private newSession = 'RESET search_path;';
+
+  constructor(private readonly database: string) {}
+
+  /** @throws AgentError failed */
+  async add({ file, firstLine, text }: SqlText): Promise<void> {
+    const plain = text.replaceAll(CREATING_DATABASE_IF_MISSING, (found) => found.replaceAll(/.+/g, ''));
+    // The last statement needs no semicolon.
+    const script = Buffer.from(`${plain}\n;`).toString('latin1');
+    const pieces: Piece[] = [];
+    let isComplete = true;
+    try {
+      for await (const batch of splitSql(Readable.from([script]))) for (const piece of batch) pieces.push(piece);
+    } catch (error) {
+      if (!(error instanceof AgentError)) throw error;
+      isComplete = false;
+    }
+
+    let line = firstLine;
+    if (line === 1) this.statements.push({ file, line, text: this.newSession });
+    for (const piece of pieces) {
+      if (piece.kind === 'command' && /^\\q(?:uit)?\b/.test(piece.text)) return;
+      this.addPiece(piece, { file, line });
+      line += countLineBreaks(piece.text);
+    }
+    if (!isComplete) throw failureAt({ file, line }, 'a quote, a comment or a list of rows is never closed');
+  }
+
+  private addPiece({ kind, text }: Piece, place: Place): void {
+    const last = this.statements.at(-1);
+    if (kind === 'rows' && last !== undefined) last.text += text;
+    if (kind === 'command') this.checkCommand(text, place);
+    const adapted = kind === 'statement' ? this.adaptStatement(text, place) : undefined;
+    if (adapted !== undefined) this.statements.push({ ...place, text: adapted });
+  }
+
+  private checkCommand(text: string, place: Place): void {
+    if (HARMLESS_COMMAND.test(text)) return;
+    const [name = '', database] = text.split(/[\s;"']+/);
+    if (/^\\(?:ir?|include\w*)$/.test(name)) throw failureAt(place, 'the file that it includes was not found');
+    if (name !== '\\c' && name !== '\\connect')
+      throw failureAt(place, `${name.slice(0, 20)} is a command of psql, and only SQL is run`);
+    if (this.hasCreated && database !== (this.connectedTo ?? database))
+      throw failureAt(place, 'it connects to a second database, and the app has one');
+    this.connectedTo = database;
+  }
+
+  /** Undefined: it is left out. */
+  private adaptStatement(text: string, place: Place): string | undefined {
+    const bare = blankOut(text, '_');
+    const problem = UNDOING.test(bare) ? 'it ends the transaction without committing it' : findDamage(text, bare);
+    if (problem !== undefined) throw failureAt(place, problem);
+    // Such a statement is never left out, even if it has run into the one before it for lack of a semicolon.
+    if (/\bCREATE\s+(?:UNLOGGED\s+)?TABLE\s/i.test(bare)) {
+      this.hasCreated = true;
+      return text;
+    }
+
+    const schema = CREATING_SCHEMA.exec(text)?.[1];
+    if (schema !== undefined) return `CREATE SCHEMA IF NOT EXISTS ${schema};`;
+    const setting = SETTING_OF_DATABASE.exec(text)?.[1];
+    if (setting !== undefined) {
+      if (/search_path/i.test(setting)) this.newSession = setting;
+      return `ALTER DATABASE ${quoteName(this.database)} ${setting} ${setting}`;
+    }
+    if (UNNECESSARY.test(bare) || OF_OLD_SERVER.test(bare) || isBlockForRoles(text)) return undefined;
+    if (!this.hasCreated && CLEANING.test(bare)) return undefined;
+    const [, note] = LEFT_OUT.find(([pattern]) => pattern.test(text)) ?? [];
+    if (note !== undefined) {
+      this.notes.add(note);
+      return undefined;
+    }
+    return text
+      .replace(CONCURRENTLY, '$1')
+      .replace(DROPPING, '$&IF EXISTS ')
+      .replace(CREATING_EXTENSION, '$&IF NOT EXISTS ');
+  }
+}

@@ -1,0 +1,93 @@
+/** What a SQL file does, judged by its content. */
+
+export interface SqlFile {
+  readonly name: string;
+  /** Without the part that undoes a migration. */
+  readonly text: string;
+  /**
+   * - `tables` creates some, `changes` creates or alters other things, and `rows` only writes rows.
+   * - `unfit` is for another database, undoes a migration, or has queries with parameters.
+   * - `unread` is too large, or can't be read.
+   */
+  readonly kind: 'tables' | 'changes' | 'rows' | 'other' | 'unfit' | 'unread';
+  readonly tables: readonly string[];
+  /** Its tables, types, functions and indexes, and its columns as `table.column`. */
+  readonly defines: readonly string[];
+  /** The tables that it alters, fills or refers to without creating them. */
+  readonly needs: readonly string[];
+  readonly hasRows: boolean;
+  readonly hasVector: boolean;
+  /** It uses Supabase's own schemas. */
+  readonly isForSupabase: boolean;
+}
+
+/** Of goose, sql-migrate, dbmate, node-pg-migrate and tern. */
+const DOWN_PART =
+  /^--[ \t]*(?:\+(?:goose|migrate) down|migrate:down|down(?: migration)?[ \t]*$|-- create above \/ drop below)/im;
+const DOWN_FILE = /(?:^|[/._-])(?:down|undo|rollback|revert)(?:\.p?g?sql$|\/)|\.undo\.|(?:^|\/)U\d+__/i;
+/** Comments, strings, the rows of COPY and the bodies of functions. */
+const NO_STATEMENT =
+  /--.*|\/\*[^]*?(?:\*\/|$)|'[^']*(?:'|$)|(?<=\bfrom stdin;)[^]*?(?:\n\\\.|$)|\bas\s{1,80}(\$\w{0,40}\$)[^]*?(?:\1|$)/g;
+const OTHER_DIALECT =
+  /`|\bauto_?increment\b|\) ?engine ?=|(?:^|;) ?(?:pragma|use) |[(,] ?\w+ (?:datetime2?|tinyint|longtext|blob|nvarchar|varchar2)\b(?=[,)(]| (?:not|null|default)\b)|\bidentity ?\(\d|\[dbo\]/;
+const QUERY_OF_SQLC = /^-- name: \w+ :\w/m;
+const PARAMETER = /[=(,] ?(?:\$[\d{]|%s|%\(|\?)/;
+
+const NAME = String.raw`(?:if (?:not )?exists )?(?:only )?(?:[\p{L}\w]+\.)?([\p{L}\w]+)`;
+const naming = (start: string): RegExp => new RegExp(String.raw`\b(?:${start}) ${NAME}`, 'gu');
+const CREATED_TABLE = naming('create (?:unlogged )?table');
+const ALTERED_TABLE = naming('alter table');
+const CREATED_OTHER = naming(
+  'create (?:or replace )?(?:unique |materialized )?(?:type|domain|function|procedure|trigger|index(?! on )|view|sequence|schema|extension)|constraint',
+);
+const USED_TABLE = naming('references|alter table(?! if)|insert into');
+const ADDED_COLUMN = naming('add(?: column)?(?! (?:constraint|primary|foreign|unique|check)\\b)');
+const LISTED_COLUMN = /[(,] ?([\p{L}\w]+) /gu;
+
+const namesIn = (text: string, pattern: RegExp): string[] => [...text.matchAll(pattern)].map(([, name = '']) => name);
+
+const normalize = (text: string): string => text.replaceAll('"', '').replaceAll(/\s+/g, ' ');
+
+/** For SQL within source code. */
+export const findCreatedTables = (code: string): string[] =>
+  /create\s+table/i.test(code)
+    ? namesIn(normalize(code.toLowerCase()), new RegExp(`${CREATED_TABLE.source} ?\\(`, 'gu'))
+    : [];
+
+function columnsOf(statement: string): string[] {
+  const [created] = namesIn(statement, CREATED_TABLE);
+  const table = created ?? namesIn(statement, ALTERED_TABLE)[0];
+  if (table === undefined) return [];
+  return namesIn(statement, created === undefined ? ADDED_COLUMN : LISTED_COLUMN).map((column) => `${table}.${column}`);
+}
+
+/** `content` is undefined if the file could not be read. */
+export function describeSql(name: string, content: string | undefined): SqlFile {
+  const [text = ''] = (content ?? '').replaceAll('\r\n', '\n').split(DOWN_PART, 1);
+  const bare = normalize(text.toLowerCase().replaceAll(NO_STATEMENT, ' '));
+  const tables = [...new Set(namesIn(bare, CREATED_TABLE))];
+  const others = namesIn(bare, CREATED_OTHER);
+  const hasRows = /\binsert into |\bfrom stdin;/.test(bare);
+  const own = new Set(tables);
+
+  function judge(): SqlFile['kind'] {
+    if (DOWN_FILE.test(name) || QUERY_OF_SQLC.test(text) || OTHER_DIALECT.test(bare)) return 'unfit';
+    if (content === undefined) return 'unread';
+    if (tables.length > 0) return 'tables';
+    if (PARAMETER.test(bare)) return 'unfit';
+    const isChange = /\bcreate (?!extension|temp|database|user|role)|\b(?:add|alter|drop|rename) (?:column|constraint)/;
+    if (hasRows && !isChange.test(bare)) return 'rows';
+    return others.length > 0 || /\balter (?:table|type) /.test(bare) ? 'changes' : 'other';
+  }
+  return {
+    name,
+    text,
+    kind: judge(),
+    tables,
+    defines: [...tables, ...others, ...bare.split(';').flatMap(columnsOf)],
+    needs: [...new Set(namesIn(bare, USED_TABLE))].filter((table) => !own.has(table)),
+    hasRows,
+    hasVector: /\bcreate extension (?:if not exists )?vector\b/.test(bare),
+    isForSupabase: /\bauth\.(?:users|uid)\b|\bstorage\.buckets\b/.test(bare) && !others.includes('auth'),
+  };
+}

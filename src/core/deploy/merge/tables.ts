@@ -1,0 +1,16 @@
+import type { KeptPlan } from '../../model/keptPlan';
+import type { Tables } from '../../model/tables';
+import { chosenLines, type Plan } from '../plan/plan';
+import { hashOf } from './fields';
+
+/** What a deploy sends for the tables of an app. A line counts only if the user has once agreed to a plan that had it. */
+export function agreedTables(plan: Plan, { parts }: KeptPlan, app: string): Tables | undefined {
+  const lines = chosenLines(plan, 'tables').filter((line) => line.app === app && parts[line.id] === true);
+  if (lines.length === 0) return undefined;
+  const watched = lines.flatMap((line) => [...line.watched]);
+  return {
+    sql: lines.flatMap(({ sql }) => sql),
+    scripts: lines.flatMap(({ script }) => script ?? []),
+    hashes: Object.fromEntries(watched.map(([file, text]) => [file, hashOf(text.trim())])),
+  };
+}

@@ -1,0 +1,168 @@
+/** Which SQL files belong together, and in which order they run. */
+import path from 'node:path';
+import type { SqlText } from '../../../model/tables';
+import type { SqlFile } from '../../facts/sqlFile';
+
+export interface SqlGroup {
+  /** Its main file, or its folder with a slash at the end. */
+  readonly source: string;
+  readonly files: readonly SqlFile[];
+}
+
+const { basename, dirname, join } = path.posix;
+
+const SAMPLE_NAME = /seed|sample|demo|dummy|mock|fake|fixture|test/i;
+/** Such a file undoes or repeats what the others do. */
+const UPKEEP_NAME = /drop|reset|clean|clear|delete|truncate|quer(?:y|ies)|(?<![a-z])(?:test|old)/i;
+const INCLUDE = /^[ \t]*\\(?:ir?|include(?:_relative)?)[ \t]+['"]?([^\s'";]+)/;
+/** Sorting takes cubic time. */
+const MAX_SORTED = 100;
+
+export const tablesIn = (files: readonly SqlFile[]): string[] => files.flatMap(({ tables }) => tables);
+
+/** Whether the files create every table that they use. */
+export function isComplete(files: readonly SqlFile[]): boolean {
+  const known = new Set(tablesIn(files));
+  for (const { text } of files)
+    for (const [, name = ''] of text.matchAll(/\bRENAME TO "?(\w+)/gi)) known.add(name.toLowerCase());
+  return known.size > 0 && files.every(({ needs }) => needs.every((table) => known.has(table)));
+}
+
+/** The folder of a file such as `001_users.sql`, `V1__users.sql` or `001_users/up.sql`. */
+export function numberedFolderOf({ name }: SqlFile): string | undefined {
+  const step = /\/(?:up|migration)\.sql$/.test(name) ? dirname(name) : name;
+  return /^v?\d/i.test(basename(step)) ? `${dirname(step)}/` : undefined;
+}
+
+/** A migration may insert rows that the app needs. */
+export const isSampleData = (file: SqlFile): boolean =>
+  file.kind === 'rows' && (numberedFolderOf(file) === undefined || SAMPLE_NAME.test(file.name));
+
+/** psql looks in the folder in which it was started, which is not known. */
+function findIncluded(line: string, from: SqlFile, all: readonly SqlFile[]): SqlFile | undefined {
+  const given = INCLUDE.exec(line)?.[1]?.replace('/docker-entrypoint-initdb.d/', '');
+  if (given === undefined) return undefined;
+  const beside = join(dirname(from.name), given);
+  const ending = join('/', given);
+  const found = all.find(({ name }) => name === beside) ?? all.find(({ name }) => `/${name}`.endsWith(ending));
+  return found?.kind === 'unread' ? undefined : found;
+}
+
+/** The texts of the files, with those that `\i` includes in their places. Each file runs once, and included sample data not at all. */
+export function expandIncludes(files: readonly SqlFile[], all: readonly SqlFile[]): SqlText[] {
+  const seen = new Set<SqlFile>();
+  function expand(file: SqlFile): SqlText[] {
+    if (seen.has(file)) return [];
+    seen.add(file);
+    const lines = file.text.split('\n');
+    const texts: SqlText[] = [];
+    let start = 0;
+    const upTo = (end: number) => ({ file: file.name, firstLine: start + 1, text: lines.slice(start, end).join('\n') });
+    for (const [index, line] of lines.entries()) {
+      const included = findIncluded(line, file, all);
+      if (included === undefined) continue;
+      texts.push(upTo(index), ...(isSampleData(included) ? [] : expand(included)));
+      start = index + 1;
+    }
+    return [...texts, upTo(lines.length)];
+  }
+  return files.flatMap(expand);
+}
+
+export function withIncluded(files: readonly SqlFile[], all: readonly SqlFile[]): SqlFile[] {
+  const names = new Set(expandIncludes(files, all).map(({ file }) => file));
+  return [...new Set([...files, ...all.filter(({ name }) => names.has(name))])];
+}
+
+/** Extensions come first. Otherwise a file follows those whose tables, types or functions it names. */
+function sortByNeeds(files: readonly SqlFile[]): SqlFile[] {
+  if (files.length > MAX_SORTED) return [...files];
+  const words = new Map(files.map((file) => [file, new Set(file.text.toLowerCase().match(/\w+/g))]));
+  const needsTable = (file: SqlFile, other: SqlFile): boolean => other.tables.some((name) => file.needs.includes(name));
+  const names = (file: SqlFile, other: SqlFile): boolean => other.defines.some((name) => words.get(file)?.has(name));
+  const rank = ({ text, kind }: SqlFile): number =>
+    (/^CREATE EXTENSION/im.test(text) ? 0 : 2) + Number(kind !== 'tables');
+  const waiting = files.toSorted((a, b) => rank(a) - rank(b));
+  const firstWithout = (follows: typeof names): number =>
+    waiting.findIndex((file) => waiting.every((other) => other === file || !follows(file, other)));
+  const sorted: SqlFile[] = [];
+  while (waiting.length > 0) {
+    const next = [firstWithout(names), firstWithout(needsTable)].find((index) => index >= 0);
+    sorted.push(...waiting.splice(next ?? 0, 1));
+  }
+  return sorted;
+}
+
+/** Rows follow those of the tables that were created before theirs, to which they may refer. */
+export function sortSamples(samples: readonly SqlFile[], tables: readonly string[]): SqlFile[] {
+  const rank = ({ needs }: SqlFile): number => tables.findIndex((table) => needs.includes(table));
+  return samples.some(numberedFolderOf) ? [...samples] : samples.toSorted((a, b) => rank(a) - rank(b));
+}
+
+/** The files that define something which `base` lacks, and that can run after it. A schema often has the migrations beside it already. */
+export function findAdditions(base: readonly SqlFile[], others: readonly SqlFile[]): SqlFile[] {
+  const known = new Set(base.flatMap(({ defines }) => defines));
+  const added: SqlFile[] = [];
+  const ordered = [
+    ...others.filter(numberedFolderOf),
+    ...sortByNeeds(others.filter((file) => !numberedFolderOf(file))),
+  ];
+  for (const file of ordered) {
+    const { name, text, tables, defines, needs } = file;
+    const repeated = defines.filter((each) => known.has(each));
+    const mayRepeat = /IF NOT EXISTS|OR REPLACE/i.test(text) && !tables.some((table) => known.has(table));
+    const isNews = repeated.length < defines.length && (repeated.length === 0 || mayRepeat);
+    // Such as one that renames a column.
+    const isLaterStep = defines.length === 0 && numberedFolderOf(file) !== undefined && added.length > 0;
+    const isUpkeep = numberedFolderOf(file) === undefined && tables.length === 0 && UPKEEP_NAME.test(basename(name));
+    if (isUpkeep || !(isNews || isLaterStep) || !needs.every((table) => known.has(table))) continue;
+    added.push(file);
+    for (const each of defines) known.add(each);
+  }
+  return added;
+}
+
+export function groupBy(files: readonly SqlFile[], sourceOf: (file: SqlFile) => string | undefined): SqlGroup[] {
+  const groups = new Map<string, SqlFile[]>();
+  for (const file of files) {
+    const source = sourceOf(file);
+    if (source !== undefined) groups.set(source, [...(groups.get(source) ?? []), file]);
+  }
+  return [...groups].map(([source, members]) => ({ source, files: members }));
+}
+
+/** One that asks a question, or also sets up a database for tests, is for a developer's terminal. */
+const includesOthers = ({ text }: SqlFile): boolean =>
+  /^[ \t]*\\i/m.test(text) && !/^\\prompt|^\\c(?:onnect)? \S{0,80}test/m.test(text);
+
+/** Whether `file` is in the folder of `source`, or below it. */
+const isNear = (source: string, file: SqlFile): boolean =>
+  dirname(source) === dirname(file.name) || file.name.startsWith(join(dirname(source), '/'));
+
+/** Each group can create the tables by itself. The one with the most tables is first. */
+export function groupSql(all: readonly SqlFile[]): SqlGroup[] {
+  const usable = all.filter((file) => file.kind !== 'unfit' && !isSampleData(file));
+  const definitions = usable.filter(({ kind }) => kind === 'tables' || kind === 'changes');
+  const numbered = groupBy(usable, numberedFolderOf);
+  const loose = usable.filter((file) => !numberedFolderOf(file) && (file.kind === 'tables' || includesOthers(file)));
+  const starts = [...numbered, ...loose.map((file) => ({ source: file.name, files: withIncluded([file], all) }))]
+    .filter(({ files }) => tablesIn(files).length > 0)
+    .sort((a, b) => tablesIn(b.files).length - tablesIn(a.files).length || b.files.length - a.files.length);
+  const complete = starts.filter(({ files }) => isComplete(files));
+
+  const groups: SqlGroup[] = [];
+  for (const start of (complete.length > 0 ? complete : starts).slice(0, MAX_SORTED)) {
+    const { source, files } = start;
+    if (groups.some((group) => files.some((file) => group.files.includes(file)))) continue;
+    if (numbered.includes(start) || files.length > 1) {
+      groups.push(start);
+      continue;
+    }
+    const others = definitions.filter((file) => isNear(source, file) || /migrat/i.test(file.name));
+    const added = findAdditions(files, others);
+    const steps = added.filter(numberedFolderOf);
+    const rest = added.filter((file) => !steps.includes(file));
+    groups.push({ source, files: steps.length > 0 ? [...files, ...added] : sortByNeeds([...files, ...rest]) });
+  }
+  return groups;
+}

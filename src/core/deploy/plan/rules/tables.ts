@@ -1,0 +1,118 @@
+/** What creates the tables of an app: its release command, or else its own SQL or script. */
+import { TABLE_LIMITS } from '../../../model/tables';
+import type { TableFiles } from '../../facts/tableFiles';
+import type { Situation } from '../plan';
+import { editOf, propose, type App } from './app';
+import { leaveOut, type Finding } from './findings';
+import { findInitScripts } from './initScripts';
+import type { Layout } from './parts';
+import { proposeRelease } from './release';
+import { findCandidates, type Candidate } from './tableCandidates';
+
+export interface LayoutWithTables extends Layout {
+  readonly tableFiles: TableFiles;
+}
+
+const MAX_LINES = 8;
+
+const idOf = ({ source }: Candidate): string => `tables/${source}`;
+
+/** The SQL in its own folder. The first app with a database also gets what is in no app's folder. */
+function filesOf(app: App, isFirst: boolean, { parts, tableFiles }: LayoutWithTables): TableFiles {
+  const places = parts.flatMap(({ build }) => build?.place ?? []).sort((a, b) => b.length - a.length);
+  const isOwn = (name: string): boolean => {
+    const place = places.find((each) => name.startsWith(each)) ?? '';
+    return place === '' ? isFirst || app.build?.place === '' : place === app.build?.place;
+  };
+  return { ...tableFiles, sql: tableFiles.sql.filter(({ name }) => app.build !== undefined && isOwn(name)) };
+}
+
+function fitsInRequest(candidates: readonly Candidate[]): boolean {
+  const isRead = candidates.every(({ files }) => files.every(({ kind }) => kind !== 'unread'));
+  return isRead && Buffer.byteLength(JSON.stringify(candidates.map(({ sql }) => sql))) <= TABLE_LIMITS.sqlBytes;
+}
+
+function proposeCandidates(
+  app: App,
+  { all, likely, samples }: ReturnType<typeof findCandidates>,
+  agreed: readonly string[],
+): Finding[] {
+  const isAgreed = (candidate: Candidate): boolean => agreed.includes(`${app.key}/${idOf(candidate)}`);
+  const answerTo = (candidate: Candidate) => editOf(app, idOf(candidate)).isChosen;
+  const taken = all.filter((each) => answerTo(each) ?? isAgreed(each));
+  const byDefault = likely.length === 1 ? likely.filter((each) => answerTo(each) !== false) : [];
+  const chosen = taken.length > 0 ? taken : byDefault;
+  const sent: Candidate[] = [];
+
+  function toFinding(candidate: Candidate): Finding {
+    const { source, files, sql, script, watched, doubt } = candidate;
+    const isSample = samples.includes(candidate);
+    const isChosen = isSample ? (answerTo(candidate) ?? isAgreed(candidate)) : chosen.includes(candidate);
+    if (!fitsInRequest([...(isChosen ? sent : []), candidate])) return leaveOut({ kind: 'largeSql', source });
+    if (isChosen) sent.push(candidate);
+    return propose(app, idOf(candidate), {
+      step: { kind: 'tables', sql, script: script?.command, watched: isSample ? new Map() : watched },
+      reason: {
+        kind: 'tables',
+        files: files.map(({ name }) => name),
+        script: script?.command,
+        isSample,
+        hasRows:
+          files.some(({ hasRows }) => hasRows) ||
+          (script?.kind === 'creates' && /\binsert\s+into\b/i.test(script.text)),
+        doubt,
+      },
+      source,
+      isChosen,
+      isDone: isAgreed(candidate) && app.found?.isReleased === true,
+    });
+  }
+
+  const listed = [...new Set([...likely, ...all])].filter((each, index) => index < MAX_LINES || chosen.includes(each));
+  // SQL runs before the scripts, so its rows can't go into their tables.
+  const canFollow = ({ script }: Candidate): boolean =>
+    chosen.some((each) => script !== undefined || each.script === undefined);
+  const lines = [...listed, ...samples.filter(canFollow).slice(0, MAX_LINES)].map(toFinding);
+  if (chosen.length > 0 || likely.length < 2) return lines;
+  const sources = likely.slice(0, MAX_LINES).map(({ source }) => source);
+  const question = { kind: 'whichTables', sources } as const;
+  return [propose(app, 'whichTables', { step: question, reason: question, source: '' }), ...lines];
+}
+
+/** `owners` are the apps that have a database in the cluster. */
+export function proposeTables(
+  app: App,
+  owners: readonly App[],
+  layout: LayoutWithTables,
+  situation: Situation,
+): Finding[] {
+  const hasDatabase = owners.includes(app);
+  const release = proposeRelease(app, hasDatabase, layout.tableFiles, situation);
+  const isMigrated = app.needs.ask('migration').length > 0 || release.some(({ proposal }) => proposal?.isChosen);
+  if (!hasDatabase || isMigrated) return release;
+
+  const isFirst = app === owners[0];
+  const mounted = isFirst ? (findInitScripts(layout.others, layout.tableFiles)?.sql ?? []) : [];
+  const own = filesOf(app, isFirst, layout);
+  const files = { ...own, sql: [...new Set([...mounted, ...own.sql])] };
+  const found = [...proposeCandidates(app, findCandidates(app, files, mounted), situation.agreedIds ?? []), ...release];
+  if (found.length > 0 || app.build === undefined) return found;
+  const unread = files.sql.find(({ kind }) => kind === 'unread');
+  return [
+    leaveOut(unread === undefined ? { kind: 'noMigration', source: '' } : { kind: 'largeSql', source: unread.name }),
+  ];
+}
+
+/** What PostgreSQL runs under Compose, but no line of the plan does. */
+export function leaveOutInitScripts({ others, tableFiles }: LayoutWithTables, findings: readonly Finding[]): Finding[] {
+  const init = findInitScripts(others, tableFiles);
+  if (init === undefined) return [];
+  const { service, sql, hasOthers } = init;
+  const isPlanned = findings.some(
+    ({ proposal }) => proposal?.kind === 'tables' && sql.some(({ name }) => proposal.watched.has(name)),
+  );
+  if (isPlanned && !hasOthers) return [];
+  return [
+    leaveOut({ kind: isPlanned ? 'initPrograms' : 'initScripts', source: service.source, service: service.name }),
+  ];
+}

@@ -1,0 +1,173 @@
+/** What the plan takes to create the tables of a project without a framework's migrations. */
+import assert from 'node:assert/strict';
+import { describe, it, type TestContext } from 'node:test';
+import { chosenLines } from '../../../../src/core/deploy/plan/plan';
+import { compose, dependencies, draftPlanOf, planOf, type Files } from './plans';
+
+const USERS = 'CREATE TABLE users (id serial PRIMARY KEY, name text);\n';
+const NOTES = 'CREATE TABLE notes (id serial, author int REFERENCES users);\n';
+const ROWS = "INSERT INTO users (name) VALUES ('Ada');\n";
+const SCRIPT = `const pool = require('./pool');\npool.query(\`DROP TABLE IF EXISTS users; ${USERS}\`);\n`;
+const APPLYING = "pool.query(fs.readFileSync('schema.sql', 'utf8'));\n";
+const INIT_DB = "def init_db():\n    run(open('schema.sql').read())\n\n";
+const scripts = (all: Files): Files => ({
+  'package.json': JSON.stringify({ dependencies: { pg: '8' }, scripts: all }),
+});
+const mounting = (...volumes: string[]): Files =>
+  compose('web: { build: ., ports: [80] }', `db: { image: postgres, volumes: ${JSON.stringify(volumes)} }`);
+
+async function tablesOf(t: TestContext, files: Files) {
+  const made = await planOf(t, { ...dependencies('pg'), ...files });
+  const lines = chosenLines(made.plan, 'tables');
+  const sql = lines.flatMap((line) => line.sql).filter(({ text }) => text.trim() !== '');
+  return { ...made, sql, run: [...sql.map(({ file }) => file), ...lines.flatMap(({ script }) => script ?? [])] };
+}
+
+const CASES: Record<string, [files: Files, run: string[]]> = {
+  'a file of any name': [{ 'docs/My Shop.sql': USERS }, ['docs/My Shop.sql']],
+  'a file outside the build': [
+    {
+      ...compose('web: { build: ., ports: [80] }', 'api: { build: server, expose: [80] }'),
+      'package.json': '{}',
+      'server/package.json': '{ "dependencies": { "pg": "8" } }',
+      'server/Dockerfile': 'FROM base\nCMD ["serve"]',
+      'database/schema.sql': USERS,
+    },
+    ['database/schema.sql'],
+  ],
+  'files in the order of their references': [
+    { 'db/notes.sql': NOTES, 'db/users.sql': USERS },
+    ['db/users.sql', 'db/notes.sql'],
+  ],
+  'numbered files by their numbers, without those that undo them': [
+    { 'm/2_a.up.sql': USERS, 'm/10_b.up.sql': NOTES, 'm/10_b.down.sql': USERS, 'm/11_seed.sql': ROWS },
+    ['m/2_a.up.sql', 'm/10_b.up.sql'],
+  ],
+  'a schema, and only the migrations that it lacks': [
+    {
+      'schema.sql': USERS,
+      'seed.sql': ROWS,
+      'migrations/1.sql': 'ALTER TABLE users ADD COLUMN name text;',
+      'migrations/2.sql': 'ALTER TABLE users ADD COLUMN age int;',
+    },
+    ['schema.sql', 'migrations/2.sql'],
+  ],
+  'included files in their places': [
+    {
+      'db/all.sql': '\\i db/z.sql\n\\ir a.sql\n\\i seed.sql\n',
+      'db/z.sql': USERS,
+      'db/a.sql': NOTES,
+      'db/seed.sql': ROWS,
+    },
+    ['db/z.sql', 'db/a.sql'],
+  ],
+  'what Compose mounts, by the names in the container': [
+    {
+      ...mounting('./a.sql:/docker-entrypoint-initdb.d/2.sql', './b.sql:/docker-entrypoint-initdb.d/1.sql'),
+      'a.sql': NOTES,
+      'b.sql': USERS,
+      'schema.sql': USERS + NOTES,
+    },
+    ['b.sql', 'a.sql'],
+  ],
+  'the file that a script gives to psql': [
+    { ...scripts({ 'db:init': 'psql -f b.sql' }), 'a.sql': USERS, 'b.sql': USERS },
+    ['b.sql'],
+  ],
+  'the file that a script only reads': [{ 'scripts/init.js': APPLYING, 'schema.sql': USERS }, ['schema.sql']],
+  'a file that Python applies only in its main block': [
+    { 'app.py': `${INIT_DB}if __name__ == '__main__':\n    init_db()\n`, 'schema.sql': USERS },
+    ['schema.sql'],
+  ],
+  'a script of package.json': [
+    { ...scripts({ 'db:init': 'node --env-file=.env scripts/setup.js' }), 'scripts/setup.js': SCRIPT },
+    ['node scripts/setup.js'],
+  ],
+  'a script that takes the address': [
+    { 'db/populatedb.js': `new Client({ connectionString: process.argv[2] });\n${SCRIPT}` },
+    ['node db/populatedb.js "$DATABASE_URL"'],
+  ],
+  'a script in Python': [{ 'init_db.py': `cursor.execute("""\n${USERS}""")\n` }, ['python init_db.py']],
+  'the script that keeps track of the files': [
+    { 'migrate.js': "run('CREATE TABLE migrations (name text)');", 'migrations/1.sql': USERS },
+    ['node migrate.js'],
+  ],
+  'nothing of MySQL': [{ 'schema.sql': 'CREATE TABLE a (id int AUTO_INCREMENT);' }, []],
+  'nothing of SQLite': [{ 'schema.sql': 'CREATE TABLE a (id INTEGER PRIMARY KEY AUTOINCREMENT);' }, []],
+  'no query of sqlc': [{ 'query.sql': `-- name: Prepare :exec\n${USERS}` }, []],
+  'no table in a comment': [{ 'schema.sql': `-- ${USERS}/* ${NOTES} */` }, []],
+  'nothing of tests': [{ 'test/schema.sql': USERS }, []],
+  'nothing beside a framework': [{ 'knexfile.js': '', 'schema.sql': USERS }, []],
+  'nothing beside a release command': [{ Procfile: 'release: ./migrate', 'schema.sql': USERS }, []],
+  'no file that the app applies': [{ 'server.js': "require('./init');", 'init.js': APPLYING, 'schema.sql': USERS }, []],
+  'no file that Python applies at its start': [{ 'app.py': `${INIT_DB}init_db()\n`, 'schema.sql': USERS }, []],
+  'no script whose code names a server outside': [
+    { 'init.js': SCRIPT, 'pool.js': "new Pool({ connectionString: 'postgres://a:b@db.example.test/shop' });" },
+    [],
+  ],
+  'no folder of which a file is too large': [{ 'm/1.sql': USERS, 'm/2.sql': ROWS.repeat(30_000) }, []],
+};
+
+describe('For an empty database, the plan chooses', () => {
+  for (const [title, [files, run]] of Object.entries(CASES))
+    it(title, async (t) => assert.deepEqual((await tablesOf(t, files)).run, run));
+});
+
+describe('The plan of the tables', () => {
+  it('asks if a schema and the migrations can each create them', async (t) => {
+    const { run, chosen } = await tablesOf(t, { 'schema.sql': USERS, 'migrations/1.sql': USERS });
+    assert.deepEqual(run, []);
+    assert.match(chosen, /Ask which of these creates the tables: migrations\/, schema.sql/);
+  });
+
+  it('only offers sample data, also if Compose mounts it', async (t) => {
+    const files = { 'db/1.sql': USERS, 'db/2.sql': ROWS, 'db/3.sh': '' };
+    const { offered, leftOut } = await tablesOf(t, { ...mounting('./db:/docker-entrypoint-initdb.d:ro'), ...files });
+    assert.match(offered, /Insert the sample data from db\/2.sql/);
+    assert.match(leftOut, /The shell scripts .* Only its SQL files are applied/);
+  });
+
+  it('reads a file from Windows, up to the part that undoes it', async (t) => {
+    const saved = Buffer.from(`\uFEFF${USERS}-- migrate:down\nDROP TABLE users;`.replaceAll('\n', '\r\n'), 'utf16le');
+    assert.equal((await tablesOf(t, { 'schema.sql': saved as never })).sql[0]?.text, USERS);
+  });
+
+  it('offers no release command that drops tables', async (t) => {
+    const files = { 'migrate.js': APPLYING, 'schema.sql': `DROP TABLE users;${USERS}` };
+    const { offered } = await tablesOf(t, { ...scripts({ migrate: 'node migrate.js' }), ...files });
+    assert.doesNotMatch(offered, /Release command/);
+  });
+
+  it('turns on pgvector for a file that needs it', async (t) => {
+    assert.match((await tablesOf(t, { 'a.sql': `CREATE EXTENSION vector;${USERS}` })).chosen, /with pgvector/);
+  });
+});
+
+describe('A Go project', () => {
+  const GO = { 'go.mod': 'module shop\nrequire github.com/lib/pq v1.10.9\n', 'main.go': 'package main\n' };
+  const GOOSE = { 'sql/001_users.sql': `-- +goose Up\n${USERS}` };
+
+  it('gets goose for its files', async (t) => {
+    assert.match((await draftPlanOf(t, { ...GO, ...GOOSE })).chosen, /Release command: \S+goose -dir sql postgres/);
+  });
+
+  it('gets golang-migrate for its files', async (t) => {
+    assert.match(
+      (await draftPlanOf(t, { ...GO, 'db/1_a.up.sql': USERS })).chosen,
+      /Release command: \S+migrate -path db/,
+    );
+  });
+
+  it('gets nothing if it runs the tool itself', async (t) => {
+    const { chosen, dockerfile } = await draftPlanOf(t, {
+      ...GO,
+      ...GOOSE,
+      'db.go': 'import "github.com/pressly/goose/v3"',
+    });
+    assert.doesNotMatch(chosen + dockerfile, /goose|Create the tables/);
+  });
+
+  it('gets its files once if its own Dockerfile lacks the tool', async (t) => {
+    assert.match((await planOf(t, { ...GO, ...GOOSE })).chosen, /Create the tables from sql\/001_users.sql/);
+  });
+});

@@ -1,0 +1,132 @@
+/** When a project's SQL reaches its database. What PostgreSQL makes of it is tested with the restores. */
+import assert from 'node:assert/strict';
+import { describe, it, type TestContext } from 'node:test';
+import { AgentError } from '../../../src/agent/errors';
+import type { SqlText } from '../../../src/core/model/tables';
+import { DATABASE_PROXY } from '../../../src/protocol/database/server';
+import { updateApp } from '../../../src/agent/cluster/records';
+import { answering, askedIn, Computer, textOf, type Files } from './computer';
+import { CRASHES, MemoryCluster } from './memoryCluster';
+
+const APP = {
+  Dockerfile: 'FROM base\nCOPY . .\nEXPOSE 80\nCMD ["serve"]\n',
+  'package.json': '{ "dependencies": { "pg": "8" } }',
+};
+const NOTES = 'DROP TABLE notes;\nCREATE TABLE notes (id int);\n';
+const SCHEMA = { 'schema.sql': NOTES };
+const EDITED = { 'schema.sql': NOTES.replace('int', 'bigint') };
+
+async function start(t: TestContext, files: Files = SCHEMA) {
+  const cluster = await MemoryCluster.start(t);
+  const computer = new Computer(t, cluster, { ...APP, ...files });
+  const url = `postgres://own:password@${DATABASE_PROXY.host}:5432/own`;
+  computer.core.databases.add = (_, app) =>
+    cluster.onAgent(() => updateApp(app, (old) => ({ ...old, database: { url } })));
+  /** psql prints the number of tables. */
+  const psql = { output: '0', code: 0 };
+  const applied: string[] = [];
+  async function applySchema(_: unknown, sql: SqlText[]): Promise<string[]> {
+    if (sql.some(({ text }) => text.includes('typo'))) throw new AgentError('failed', 'Line 3 of schema.sql failed.');
+    applied.push(...sql.map(({ file }) => file));
+    psql.output = '1';
+    return [];
+  }
+  for (const node of cluster.nodes.nodes) {
+    Object.assign(node, { program: psql });
+    Object.assign(node.agent, { applySchema });
+  }
+  return { cluster, computer, psql, applied };
+}
+
+async function deployed(t: TestContext, files?: Files) {
+  const started = await start(t, files);
+  return { ...started, shown: await started.computer.deploy('', answering('Deploy')) };
+}
+
+describe("A project's SQL file", () => {
+  it('is applied once, and later deploys say nothing about it', async (t) => {
+    const { computer, applied } = await deployed(t);
+    assert.doesNotMatch(textOf(await computer.deploy()), /schema/);
+    assert.deepEqual(applied, ['schema.sql']);
+  });
+
+  for (const way of ['deploy', 'push'] as const)
+    it(`is named by a ${way} after a change, and not applied`, async (t) => {
+      const { computer, applied } = await deployed(t);
+      computer.write(EDITED);
+      assert.match(
+        textOf(await (way === 'push' ? computer.push('shop') : computer.deploy())),
+        /schema.sql has changed/,
+      );
+      assert.deepEqual(applied, ['schema.sql']);
+    });
+
+  it('has not changed in a clone with the line ends of Windows', async (t) => {
+    const { cluster } = await deployed(t);
+    const clone = new Computer(t, cluster, { ...APP, 'schema.sql': NOTES.replaceAll('\n', '\r\n') });
+    assert.doesNotMatch(textOf(await clone.deploy()), /schema/);
+  });
+
+  it('stops the release if it fails, and a push can repeat it', async (t) => {
+    const { cluster, computer, applied, shown } = await deployed(t, { 'schema.sql': `${NOTES}typo` });
+    assert.match(textOf(shown, 'error'), /Line 3 of schema.sql failed/);
+    assert.equal(cluster.running('shop'), undefined);
+    computer.write(SCHEMA);
+    assert.doesNotMatch(textOf(await computer.push('shop')), /would offer/);
+    assert.deepEqual(applied, ['schema.sql']);
+  });
+
+  it('gets no warning after a first release that did not start', async (t) => {
+    const { computer } = await deployed(t, { ...SCHEMA, [CRASHES]: '' });
+    computer.remove(CRASHES);
+    assert.doesNotMatch(textOf(await computer.deploy('', answering('Deploy')), 'notification'), /schema/);
+  });
+
+  it('is not applied to a database that has tables before the first release', async (t) => {
+    const { computer, psql, applied } = await start(t);
+    psql.output = '4';
+    assert.match(
+      textOf(await computer.deploy('', answering('Deploy'))),
+      /not run schema.sql, because the database already/,
+    );
+    assert.deepEqual(applied, []);
+  });
+
+  it('runs in no change of values and no rollback, nor beside a database outside', async (t) => {
+    const { cluster, computer, psql, applied } = await deployed(t);
+    const version = cluster.records[0]?.releases[0]?.version ?? 0;
+    psql.output = '0';
+    await computer.setConfig('shop', { COLOR: 'red' });
+    await computer.rollBack('shop', version);
+    await computer.setConfig('shop', { DB_HOST: 'db.example.test' });
+    await computer.deploy();
+    assert.deepEqual(applied, ['schema.sql']);
+  });
+
+  it('does not block a later deploy while the database is down', async (t) => {
+    const { computer, psql } = await deployed(t);
+    psql.code = 2;
+    assert.match(textOf(await computer.deploy()), /is running/);
+  });
+
+  it('is only offered to an app that already runs', async (t) => {
+    const { computer, applied } = await deployed(t, {});
+    computer.write(SCHEMA);
+    await computer.push('shop');
+    assert.match(textOf(await computer.deploy()), /Create the tables from schema.sql/);
+    assert.deepEqual(applied, []);
+  });
+
+  it('is the one that the user has chosen among several, also later', async (t) => {
+    const { computer, applied } = await start(t, { ...SCHEMA, 'other.sql': NOTES });
+    await computer.deploy('', answering('Deploy', 'schema.sql'));
+    assert.deepEqual(applied, ['schema.sql']);
+    assert.deepEqual(askedIn(await computer.deploy()), []);
+  });
+
+  it('needs newer agents, and the deploy says so', async (t) => {
+    const { cluster, computer } = await start(t);
+    cluster.version = 6;
+    assert.match(textOf(await computer.deploy('', answering('Deploy'))), /too old to create the tables/);
+  });
+});

@@ -3,6 +3,7 @@ import { get as getPlain, type IncomingMessage } from 'node:http';
 import { get as getSecure } from 'node:https';
 import { finished } from 'node:stream/promises';
 import { isGoodAnswer, STEADY_ERROR_MS } from '../../core/deploy/release/deployNotes';
+import { FORWARDED_BY_FRONT, hasLocalHttps } from '../../core/model/https';
 import { internalHost, LOCAL_DOMAIN } from '../../core/model/names';
 import type { Visit } from '../../core/ports/apps';
 import { PORTS } from '../../protocol';
@@ -10,6 +11,7 @@ import { INTERNAL_ROUTER } from '../../protocol/router';
 import { planRoutes } from '../router/routes';
 import { every, SECOND } from '../system/timing';
 import type { Agent } from './agent';
+import { judgeRedirect } from './redirects';
 import { PROBE_AGENT } from '../../core/model/traffic';
 import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
 
@@ -19,13 +21,16 @@ const REFUSAL_LENGTH = 2_000;
 
 /** Asks the first of the routers that runs. */
 function ask([router, ...others]: readonly string[], url: URL, signal: AbortSignal): Promise<IncomingMessage> {
-  const headers = { host: url.host, 'user-agent': PROBE_AGENT };
+  const headers: Record<string, string> = { host: url.host, 'user-agent': PROBE_AGENT };
+  // On the user's computer, TLS ends in front of the routers.
+  const isForwarded = url.protocol === 'https:' && url.hostname.endsWith(`.${LOCAL_DOMAIN}`);
+  if (isForwarded) headers['forwarded'] = FORWARDED_BY_FRONT;
   const options = { host: router, path: url.pathname + url.search, headers, agent: false, signal };
   // The peer is a node of the cluster, and the certificate may come from a staging authority.
   const tls = { port: PORTS.https, servername: url.host, rejectUnauthorized: false };
   return new Promise((resolve, reject) => {
     const sent =
-      url.protocol === 'https:'
+      url.protocol === 'https:' && !isForwarded
         ? getSecure({ ...options, ...tls }, resolve)
         : getPlain({ ...options, port: PORTS.router }, resolve);
     sent.on('error', (error: NodeJS.ErrnoException) => {
@@ -51,13 +56,15 @@ async function readStart(reply: IncomingMessage): Promise<string> {
 
 /** Redirects are followed while they lead to the same app. */
 export async function visitApp({ address, router, peers, view }: Agent, app: string): Promise<Visit> {
-  const { routes, tls } = router.served ?? planRoutes(view.known.state, []);
+  const routing = router.served ?? planRoutes(view.known.state, []);
+  const { routes, tls, domain } = routing;
   const route = routes.find((each) => each.app === app);
   if (route === undefined) return {};
   const { isPrivate } = route.settings;
   const hosts = isPrivate ? [internalHost(app)] : route.hosts;
   const routers = isPrivate ? [INTERNAL_ROUTER.forNode] : [address, ...peers.living];
   const secure = hosts.filter((host) => tls?.certificates.some((certificate) => certificate.host === host));
+  if (hasLocalHttps(domain) && !isPrivate) secure.push(`${app}.${LOCAL_DOMAIN}`);
   const origins = [...hosts.map((host) => `http://${host}`), ...secure.map((host) => `https://${host}`)];
   const signal = AbortSignal.timeout(VISIT_MS);
 
@@ -69,9 +76,9 @@ export async function visitApp({ address, router, peers, view }: Agent, app: str
     const isRedirect = statusCode >= 300 && statusCode < 400 && redirects < MAX_REDIRECTS;
     const { location = '' } = headers;
     const next = isRedirect && URL.canParse(location, url.href) ? new URL(location, url) : undefined;
-    return next !== undefined && origins.includes(next.origin)
-      ? await follow(next, redirects + 1)
-      : { status: statusCode };
+    if (next === undefined) return { status: statusCode };
+    const last = origins.includes(next.origin) ? await follow(next, redirects + 1) : { status: statusCode };
+    return { ...judgeRedirect(routing, url, next), ...last };
   }
 
   const visit = (host: string): Promise<Visit> => follow(new URL(`http://${host}`), 0).catch(fallBackTo({}));

@@ -6,9 +6,11 @@ import { joinNames } from '../../core/model/format';
 import { PROBE_AGENT } from '../../core/model/traffic';
 import { PORTS } from '../../protocol';
 import { MAX_SUBJECT, type Finding } from '../../protocol/checks';
+import type { HttpsOffer } from '../router/httpsOffer';
 import { open, type Target } from '../system/http';
 import { SECOND } from '../system/timing';
 import { findDebugModes, PROBED_PATHS, type Answer } from './debugSigns';
+import { findHttpsNeed, findRedirectLoop, setsSecureCookie } from './httpsSigns';
 import { readLinks, resolveLink } from './pageLinks';
 import { reportIfUnexpected } from '../system/unexpected';
 
@@ -29,6 +31,10 @@ export interface Site {
   readonly process: Target;
   /** Where visitors reach the app, the most usual first. */
   readonly origins: readonly URL[];
+  /** Absent if no visitor reaches the app. */
+  readonly https?: HttpsOffer | undefined;
+  /** The paths that the routers send to other apps. */
+  readonly foreignPrefixes?: readonly string[];
 }
 
 /** Undefined if the process does not answer. Of a page that is too long or too slow, it gives the start. */
@@ -59,8 +65,10 @@ async function get({ process }: Site, url: URL, kind: 'page' | 'file'): Promise<
   return { url, status: reply.statusCode ?? 0, headers: reply.headers, body, ...links };
 }
 
-const isOwn = ({ origins }: Site, url: URL): boolean =>
-  /^https?:$/.test(url.protocol) && origins.some(({ hostname }) => hostname === url.hostname);
+const isOwn = ({ origins, foreignPrefixes = [] }: Site, url: URL): boolean =>
+  /^https?:$/.test(url.protocol) &&
+  origins.some(({ hostname }) => hostname === url.hostname) &&
+  !foreignPrefixes.some((prefix) => `${url.pathname}/`.startsWith(`${prefix}/`));
 
 const redirectOf = ({ status, headers, url }: Answer): URL | undefined =>
   status >= 300 && status < 400 ? resolveLink(headers.location, url) : undefined;
@@ -109,6 +117,14 @@ async function findMissingFiles(site: Site, page: Answer): Promise<Finding[]> {
   return [{ kind: 'missingFile', subject, text }];
 }
 
+/** An app may set its cookie only over HTTPS. So a probe claims that first, and is repeated as a visitor's only if it gets one. */
+async function probe(site: Site, url: URL): Promise<(Answer | undefined)[]> {
+  if (url.protocol === 'https:' || site.https === undefined || site.https === 'on')
+    return [await get(site, url, 'page')];
+  const answer = await get(site, new URL(url.href.replace('http:', 'https:')), 'page');
+  return answer !== undefined && setsSecureCookie(answer) ? [answer, await get(site, url, 'page')] : [answer];
+}
+
 /** `isComplete` is false if the app has not shown its first page. */
 export async function checkFirstPage(site: Site): Promise<{ findings: Finding[]; isComplete: boolean }> {
   const seen: Answer[] = [];
@@ -122,11 +138,15 @@ export async function checkFirstPage(site: Site): Promise<{ findings: Finding[];
   }
   if (page === undefined) return { findings: [], isComplete: false };
   const { url } = page;
-  const [missing, ...probes] = await Promise.all([
+  const [missing, ...probed] = await Promise.all([
     findMissingFiles(site, page),
-    ...PROBED_PATHS.map((path) => get(site, new URL(path, url), 'page')),
+    ...PROBED_PATHS.map((path) => probe(site, new URL(path, url))),
   ]);
-  const debug = findDebugModes([...seen, ...probes.flatMap((answer) => answer ?? [])]);
+  const probes = probed.flat();
+  seen.push(...probes.filter((answer) => answer !== undefined));
   const isComplete = page.status < 500 && !probes.includes(undefined);
-  return { findings: [...debug, ...missing, ...findLocalhost(page)], isComplete };
+  const findings = [...findDebugModes(seen), ...missing, ...findLocalhost(page)];
+  if (site.https !== undefined && isComplete)
+    findings.push(...findHttpsNeed(site.https, page, seen), ...findRedirectLoop(page, redirectOf(page)));
+  return { findings, isComplete };
 }

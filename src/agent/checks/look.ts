@@ -6,15 +6,16 @@ import { CHECKS_VERSION } from '../../protocol/checks';
 import type { Agent } from '../apps/agent';
 import { readTraffic } from '../apps/trafficQueries';
 import { urlsOf } from '../cluster/databaseLinks';
-import type { AppRecord } from '../cluster/records';
+import { settingsOf, type AppRecord } from '../cluster/records';
 import { findOlderAgents } from '../cluster/versions';
+import { httpsOfferOf, type HttpsOffer } from '../router/httpsOffer';
 import { planRoutes } from '../router/routes';
 import { DAY, MINUTE } from '../system/timing';
 import { checkFirstPage } from './firstPage';
 import { processesOn } from './processes';
 import { checksOf, storeFindings } from './warnings';
 
-export const PAGE_KINDS = ['debug', 'missingFile', 'localhost'];
+export const PAGE_KINDS = ['debug', 'missingFile', 'localhost', 'needsHttps', 'redirectLoop'];
 /** An app may connect only when a page needs its database. */
 const REQUESTS_WITHOUT_DATABASE = 10;
 
@@ -28,12 +29,27 @@ function originsOf({ view, router }: Agent, app: AppRecord): URL[] {
   );
 }
 
+/** Visitors also reach a private app through the paths of a public one. */
+function httpsOfferFor({ view, router }: Agent, app: AppRecord): HttpsOffer | undefined {
+  const isReached =
+    !settingsOf(app).isPrivate ||
+    view.known.state.apps
+      .map(settingsOf)
+      .some(({ isPrivate, paths }) => !isPrivate && paths.some((path) => path.app === app.name));
+  return isReached && router.served !== undefined ? httpsOfferOf(router.served) : undefined;
+}
+
 export async function lookAtPage(agent: Agent, app: AppRecord): Promise<void> {
   const [process] = agent.peers.living.flatMap((host) =>
     processesOn(agent, host, app).flatMap(({ port, health }) => (port === undefined || health ? [] : { host, port })),
   );
   if (process === undefined) return;
-  const { findings, isComplete } = await checkFirstPage({ process, origins: originsOf(agent, app) });
+  const { findings, isComplete } = await checkFirstPage({
+    process,
+    origins: originsOf(agent, app),
+    https: httpsOfferFor(agent, app),
+    foreignPrefixes: settingsOf(app).paths.map(({ prefix }) => prefix),
+  });
   // An app that is down for a moment has not lost its faults.
   if (isComplete || findings.length > 0)
     await storeFindings(app, PAGE_KINDS, findings, { isPageSettled: findings.length === 0 });

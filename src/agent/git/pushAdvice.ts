@@ -1,7 +1,9 @@
 /** What a push says when the app's output shows why it does not work. */
 import { describeDiagnosis, diagnose } from '../../core/deploy/diagnosis/diagnose';
 import { CAUSE_LINES } from '../../core/deploy/diagnosis/lastLines';
-import { isGoodAnswer } from '../../core/deploy/release/deployNotes';
+import { describeFirstPage, isGoodAnswer } from '../../core/deploy/release/deployNotes';
+import { hasLocalHttps } from '../../core/model/https';
+import { LOCAL_DOMAIN } from '../../core/model/names';
 import type { Visit } from '../../core/ports/apps';
 import type { Agent } from '../apps/agent';
 import { readLastLines } from '../apps/logs';
@@ -17,14 +19,21 @@ export function withAdvice(error: unknown, state: State, app: AppRecord): unknow
   return new AgentError(code, `${message} ${describeDiagnosis(found)}`, lines);
 }
 
-/** The lines to print after a release. There are none unless its first page is an error. */
+function noteFirstPage({ cluster, git }: State, { name, settings }: AppRecord, visit: Visit): string[] {
+  const port = hasLocalHttps(cluster?.domain) ? git?.appPort : undefined;
+  const note = describeFirstPage(visit, port === undefined ? undefined : `https://${name}.${LOCAL_DOMAIN}:${port}`);
+  return note === undefined || settings?.isPrivate === true ? [] : [note];
+}
+
+/** The lines to print after a release. There are none if it shows its first page. */
 export async function adviseOnRelease(
   agent: Agent,
   state: State,
   app: AppRecord,
-  { version, status, refusal }: Visit & { readonly version: number },
+  { version, ...visit }: Visit & { readonly version: number },
 ): Promise<string[]> {
-  if (isGoodAnswer(status) && refusal === undefined) return [];
+  const { status, refusal } = visit;
+  if (isGoodAnswer(status) && refusal === undefined) return noteFirstPage(state, app, visit);
   const log = await readLastLines(agent, { app: app.name }, CAUSE_LINES);
   const lines = log.flatMap((line) => (line.version === version ? line.text : []));
   const facts = { ...factsOf(state, app), isAnswering: isGoodAnswer(status) };

@@ -203,6 +203,10 @@ export interface Visit {
   readonly status?: number | undefined;
   /** The start of the page, if the app answers with 400 or 403 at all its own names. */
   readonly refusal?: string | undefined;
+  /** The origin to which the page redirects, if the cluster does not serve it and it is no outside login. */
+  readonly leadsTo?: string | undefined;
+  /** The page redirects to HTTPS, but the app's address is one of HTTP. */
+  readonly needsHttps?: boolean | undefined;
 }
 
 /** An image that is on the nodes, but not released. */

@@ -72,7 +72,12 @@ export const APP_CALLS = {
   visitApp: {
     to: 'anyNode',
     input: OfApp,
-    result: v.object({ status: v.optional(v.number()), refusal: v.optional(v.string()) }),
+    result: v.object({
+      status: v.optional(v.number()),
+      refusal: v.optional(v.string()),
+      leadsTo: v.optional(v.string()),
+      needsHttps: v.optional(v.boolean()),
+    }),
   },
   /** These three end when the reachable routers have the change. */
   addDomain: {

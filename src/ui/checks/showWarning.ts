@@ -2,6 +2,7 @@
 import * as vscode from 'vscode';
 import type { Deployed } from '../../core/deploy/deployOperations';
 import { isAboutData, labelOfWarning, type AppWarning } from '../../core/model/checks';
+import { isOnComputer } from '../../core/model/providers';
 import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
 import { choose, showWarning } from '../dialogs';
@@ -16,7 +17,8 @@ const BRING_BACK = 'Bring Back';
 
 function remedyOf({ cluster, app }: FoundApp, { kind, folder, at }: AppWarning) {
   if (at !== undefined) return { title: 'Show Log at That Moment', command: 'deis.app.searchLogs' };
-  if (kind === 'needsHttps') return { title: 'Enable HTTPS…', command: 'deis.https.enable' };
+  if (kind === 'needsHttps')
+    return { title: isOnComputer(cluster) ? 'Show HTTPS Address' : 'Enable HTTPS…', command: 'deis.https.enable' };
   const hasDatabase = cluster.database?.databases.some((each) => each.app === app && each.state === 'attached');
   if (kind === 'sqlite' && hasDatabase !== true) return { title: 'Add Database…', command: 'deis.database.add' };
   if (folder !== undefined) return { title: 'Add Shared Folder…', command: 'deis.folder.add' };

@@ -49,8 +49,9 @@ export async function reportResult(
   }
   if (isAnswering) {
     const open = 'Open in Browser';
-    const note = rotation === undefined ? '' : ` · ${describeRotation({ processes: rotation.processes })}`;
-    if ((await showInfo(`${what} is running at ${address}${note}`, open)) === open) {
+    const note = deployed.firstPage ?? (rotation && describeRotation({ processes: rotation.processes }));
+    const message = [`${what} is running at ${address}`, note ?? []].flat().join(' · ');
+    if ((await showInfo(message, open)) === open) {
       await vscode.commands.executeCommand('deis.app.open', target);
     }
     return;

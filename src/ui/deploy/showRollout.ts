@@ -38,6 +38,7 @@ export async function showRollout(
       for (const deployed of all) {
         const address = await findAddress(cluster.id, deployed);
         if (deployed.rotation !== undefined) output.write(`${describeRotation(deployed.rotation)}\n`);
+        if (deployed.firstPage !== undefined) output.write(`${deployed.app}: ${deployed.firstPage}\n`);
         const isFine = deployed.isAnswering || deployed.isScaledToZero === true || deployed.hasOnlyWorkers === true;
         const state = isFine ? 'deployed' : `released, but ${describeBadAnswer(deployed.errorStatus)}`;
         output.end(`${deployed.app} is ${state}: ${address}`);

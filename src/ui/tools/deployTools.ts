@@ -127,7 +127,7 @@ export const deploy: Tool = async (call) => {
     return {
       said: describeDeployed(deployed),
       advice: deployed.advice,
-      output: () => [...dropped, ...(deployed.warnings ?? [])].join('\n'),
+      output: () => [dropped, deployed.firstPage ?? [], deployed.warnings ?? []].flat().join('\n'),
     };
   };
   const steps = made.lines

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { deploy, visit } from '../apps/apps';
 import { context } from '../rig/window';
+import { sendFormWithoutTable } from './failingForm';
 import { checkedCluster, fixture, waitForWarnings } from './warnings';
 
 it('An app that gets requests is warned until it connects, however briefly', { timeout: 900_000 }, async (t) => {
@@ -18,4 +19,8 @@ it('An app that gets requests is warned until it connects, however briefly', { t
 
   assert.equal(await visit(`${address}/count`), '200 0');
   await waitForWarnings(cluster, 'orders', []);
+
+  await t.test('One form that fails is named with its cause, until it works', async (step) => {
+    step.diagnostic(`The warning took ${await sendFormWithoutTable(cluster, 'orders', address)} ms.`);
+  });
 });

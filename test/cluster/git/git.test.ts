@@ -49,7 +49,7 @@ it('git push to Docker Swarm', async (story) => {
     const output = await git('push', remoteAt(first), 'main');
     assert.match(output, /COPY index\.html[^]*Released v2 of pushed\.[^]*exit 0$/);
     assert.match(output, /would offer:[^]*- Sticky sessions, for streamlit \(requirements\.txt\)/);
-    assert.match(output, /Warning: SQLite[^]* config file \*\*\*[^]*Requests rotate.*streamlit/);
+    assert.match(output, /Warning: SQLite[^]* config file \*\*\*[^]*share no memory.*streamlit/);
     assert.match(output, /Warning: app\.json, line 3: [^]*Scheduled job cron\.1 .* runs next at .* UTC/);
     assert.equal([...output.matchAll(/^remote: (.*)/gm)].at(-1)?.[1]?.trim(), address);
     assert.equal(await visit(address), '200 one');

@@ -343,7 +343,7 @@ describe('A cluster on this computer, through the window', { timeout: 25 * MINUT
     await ui.question(page, 'Line 2 of the Dockerfile needs files outside chat');
     await picture('monorepo');
     await ui.pick(page, 'Send shop');
-    assert.doesNotMatch(await (await ui.notification(page, 'chat v1 is running')).innerText(), /Requests rotate/);
+    assert.doesNotMatch(await (await ui.notification(page, 'chat v1 is running')).innerText(), /share no memory/);
 
     await explorerRow('chat').click();
     await ui.chooseFromContextMenu(page, explorerRow('.env.chat'), 'Set App Configuration…');

@@ -1,5 +1,5 @@
 /** What the deploy of one app does before and after the platform's own work. */
-import { localAddressOf, publicAddressOf } from '../../apps/appAddresses';
+import { localAddressOf, localHttpsAddressOf, publicAddressOf } from '../../apps/appAddresses';
 import { checkRelease } from '../../checks/checkRelease';
 import { refuse } from '../../model/appRules';
 import type { AppWarning } from '../../model/checks';
@@ -15,7 +15,7 @@ import { readDomain } from '../../ssh/readDomain';
 import { untilDestroyed } from '../../steps/runningOperations';
 import { adviseOnAnswer, adviseOnError, type FailedDeploy } from './adviseDeploy';
 import { fromContext } from '../source/buildContext';
-import { isGoodAnswer } from './deployNotes';
+import { describeFirstPage, isGoodAnswer } from './deployNotes';
 import type { Advice } from '../diagnosis/rule';
 import { withoutUnknownCause } from '../diagnosis/diagnose';
 import { withMemberContext } from '../source/memberContext';
@@ -33,6 +33,8 @@ export interface Deployed extends Released, Partial<Advice> {
   readonly isAnswering: boolean;
   /** The status of that page, if it is 5xx. */
   readonly errorStatus?: number;
+  /** Whole sentences, if that page is 404 or leads to another address. */
+  readonly firstPage?: string;
   /** What the checks have found in the new release so far. `warnings` has their texts too. */
   readonly findings?: readonly AppWarning[];
 }
@@ -179,7 +181,11 @@ async function findAnswer(facts: FailedDeploy, released: Released, context: Depl
   const isServed = released.isScaledToZero !== true && released.hasOnlyWorkers !== true;
   if (isServed) context.report('Waiting for the first answer', 0.9);
   const { deployer } = run.platform;
-  const { status, refusal } = isServed ? await waitForAnswer(run, host, deployer.visit?.bind(deployer, run, app)) : {};
+  const visit = isServed ? await waitForAnswer(run, host, deployer.visit?.bind(deployer, run, app)) : {};
+  const { status, refusal } = visit;
+  const httpsAddress =
+    visit.needsHttps === true ? await localHttpsAddressOf(run, app).catch(() => undefined) : undefined;
+  const firstPage = released.isPrivate === true ? undefined : describeFirstPage(visit, httpsAddress);
   const isAnswering = isGoodAnswer(status);
   const mayShowCause = isServed && (!isAnswering || refusal !== undefined);
   return {
@@ -190,6 +196,7 @@ async function findAnswer(facts: FailedDeploy, released: Released, context: Depl
         : (localAddressOf(run, app) ?? (await publicAddressOf(run, app, host))),
     isAnswering,
     ...(!isAnswering && status !== undefined && { errorStatus: status }),
+    ...(firstPage !== undefined && { firstPage }),
     ...released,
     ...(mayShowCause && (await adviseOnAnswer(facts, released, { status, refusal }))),
   };

@@ -1,5 +1,6 @@
 /** What the window and git push say at the end of a deploy. */
-import type { Rotation } from '../../ports/apps';
+import { BROWSER_WILL_ASK } from '../../model/https';
+import type { Rotation, Visit } from '../../ports/apps';
 
 /** How long an app may answer with 5xx before the deploy reports it. Some apps listen before they are ready. */
 export const STEADY_ERROR_MS = 8_000;
@@ -11,10 +12,28 @@ export const isGoodAnswer = (status: number | undefined): boolean => status !== 
 export const describeBadAnswer = (status: number | undefined): string =>
   status === undefined ? 'does not answer yet' : `answers with error ${status}`;
 
+/**
+ * What a visitor gets in place of a public app's first page. It is no warning, because an API or a redirect may be meant so.
+ * `httpsAddress` is the app's, if it has one on this computer.
+ */
+export function describeFirstPage({ status, leadsTo, needsHttps }: Visit, httpsAddress?: string): string | undefined {
+  if (leadsTo !== undefined) return `Its first page leads to ${leadsTo}, which this cluster does not serve.`;
+  const notes = [];
+  if (needsHttps === true)
+    notes.push(
+      httpsAddress === undefined
+        ? 'Its first page leads to HTTPS, which this cluster does not serve yet. Run Enable HTTPS.'
+        : `Its first page leads to ${httpsAddress}. ${BROWSER_WILL_ASK}`,
+    );
+  if (status === 404)
+    notes.push('Its first page is 404 (not found). An API may have none, but a site lacks its pages.');
+  return notes.join(' ') || undefined;
+}
+
 /** Undefined if each visitor stays with one process. */
 export const rotationOf = (processes: number, isSticky: boolean, library: string | undefined): Rotation | undefined =>
   processes < 2 || isSticky ? undefined : { processes, ...(library !== undefined && { library }) };
 
 export const describeRotation = ({ processes, library }: Rotation): string =>
-  `Requests rotate between ${processes} processes, which share no memory, and files only through a shared folder.` +
+  `The app runs in ${processes} processes, which share no memory, and files only through a shared folder.` +
   (library === undefined ? '' : ` The app uses ${library}, which needs sticky sessions. Turn them on in App Settings.`);

@@ -20,10 +20,11 @@ type Visitor = () => Promise<Visit | undefined>;
 /** The last answer of the app's first page. A cancel ends the wait, but Destroy Cluster rejects. */
 export async function waitForAnswer(run: Run, host: string, visit?: Visitor): Promise<Visit> {
   let status: number | undefined;
-  let refusal: string | undefined;
+  let last: Visit = {};
   const failing = new Stopwatch(run.provider.clock);
   const isSettled = async (): Promise<boolean> => {
-    ({ status, refusal } = (await visit?.()) ?? { status: await askRouters(run, host) });
+    last = (await visit?.()) ?? { status: await askRouters(run, host) };
+    ({ status } = last);
     // A router itself answers with 502 to 504 until it knows a process of the app.
     if (visit === undefined && status !== undefined && status >= 502 && status <= 504) status = undefined;
     if (status === undefined) failing.reset();
@@ -35,7 +36,7 @@ export async function waitForAnswer(run: Run, host: string, visit?: Visitor): Pr
     const isGivenUp = run.signal.aborted && !isCancelledByDestroy(run.signal.reason);
     if (!isGivenUp && !ClusterError.is(error, 'timedOut')) throw error;
   }
-  return { status, refusal };
+  return { ...last, status };
 }
 
 async function askRouters(run: Run, host: string): Promise<number | undefined> {

@@ -3,12 +3,16 @@ import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { describe, it } from 'node:test';
-import { checkFirstPage } from '../../../../src/agent/checks/firstPage';
+import { checkFirstPage, type Site } from '../../../../src/agent/checks/firstPage';
 import { readLinks } from '../../../../src/agent/checks/pageLinks';
 
 type Reply = readonly [status: number, body: string, headers?: Record<string, string>];
 
-async function check(listener: RequestListener, names = ['shop.example.test', 'shop.localhost']) {
+async function check(
+  listener: RequestListener,
+  names = ['shop.example.test', 'shop.localhost'],
+  more: Partial<Site> = {},
+) {
   const asked: string[] = [];
   const server = createServer((request, reply) => {
     asked.push(`${request.method} ${request.headers.host}${request.url}`);
@@ -17,7 +21,7 @@ async function check(listener: RequestListener, names = ['shop.example.test', 's
   await once(server.listen(0, '127.0.0.1'), 'listening');
   try {
     const process = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
-    const result = await checkFirstPage({ process, origins: names.map((name) => new URL(`http://${name}`)) });
+    const result = await checkFirstPage({ process, origins: names.map((name) => new URL(`http://${name}`)), ...more });
     return { ...result, asked, found: result.findings.map(({ kind, subject }) => `${kind} ${subject}`) };
   } finally {
     server.closeAllConnections();
@@ -127,5 +131,44 @@ describe('The first page of an app', () => {
   it('Broken markup gives no link', () => {
     for (const part of ['<a ', '<a "', '<!--', '<script>', '<script src="/a.js" ', '<link &#x110000;'])
       assert.deepEqual(readLinks(part.repeat(100_000), new URL('http://a.test')).files, []);
+  });
+});
+
+it("The files and pages below another app's path are not asked of this one", async () => {
+  const page = site({ '/': [200, '<script src="/api/a.js"></script><script src="/apiary.js"></script>'] });
+  assert.deepEqual((await check(page, undefined, { foreignPrefixes: ['/api'] })).found, ['missingFile /apiary.js']);
+});
+
+describe('The need for HTTPS', () => {
+  const PAGE: Reply = [200, ''];
+  const REDIRECT = to('https://shop.example.test/');
+  const cookie = (flags: string): Reply => [200, '', { 'set-cookie': `id=1; ${flags}` }];
+  const SECURE = cookie('HttpOnly; Secure');
+  const cases: [name: string, overHttp: Reply, overHttps: Reply, warnedIf: string[]][] = [
+    ['a redirect', REDIRECT, PAGE, ['off']],
+    ['a secure cookie', SECURE, SECURE, ['off']],
+    ['a cookie that is set only over HTTPS', PAGE, SECURE, ['off', 'local']],
+    ['a cookie that follows the protocol', cookie('HttpOnly'), SECURE, []],
+    ['a secure cookie for scripts', cookie('Secure'), cookie('Secure'), []],
+    ['an outside login', to('https://login.example.test/'), PAGE, []],
+  ];
+  for (const [name, overHttp, overHttps, warnedIf] of cases)
+    it(`is judged for ${name}`, async () => {
+      const app: RequestListener = (request, reply) =>
+        site({ '*': request.headers['x-forwarded-proto'] === 'https' ? overHttps : overHttp })(request, reply);
+      for (const https of ['on', 'off', 'local'] as const) {
+        const { findings } = await check(app, undefined, { https });
+        assert.deepEqual(
+          findings.map(({ kind }) => kind),
+          warnedIf.includes(https) ? ['needsHttps'] : [],
+          https,
+        );
+      }
+    });
+
+  it('is an endless redirect if the app does not notice HTTPS', async () => {
+    assert.deepEqual((await check(site({ '*': REDIRECT }), undefined, { https: 'local' })).found, [
+      'redirectLoop HTTPS',
+    ]);
   });
 });

@@ -1,0 +1,19 @@
+/** Judges where an app's first page sends its visitors. */
+import { LOCAL_DOMAIN } from '../../core/model/names';
+import type { Visit } from '../../core/ports/apps';
+import { MAX_SUBJECT } from '../../protocol/checks';
+import { httpsOfferOf } from '../router/httpsOffer';
+import type { Routing } from '../router/routes';
+
+/** An outside login is told who asks, or where the visitor returns to. */
+const isLogin = ({ searchParams, search }: URL, from: URL): boolean =>
+  searchParams.has('client_id') || searchParams.has('SAMLRequest') || search.includes(from.hostname);
+
+/** Empty if the redirect needs no word. The result has no path or query, which may be secret. */
+export function judgeRedirect(routing: Routing, from: URL, to: URL): Pick<Visit, 'leadsTo' | 'needsHttps'> {
+  const hosts = routing.routes.flatMap(({ app, hosts: own }) => [...own, `${app}.${LOCAL_DOMAIN}`]);
+  // The nodes don't know the port on the user's computer.
+  const isServed = hosts.includes(to.hostname) && (to.port === '' || to.hostname.endsWith(`.${LOCAL_DOMAIN}`));
+  if (!isServed) return isLogin(to, from) ? {} : { leadsTo: `${to.protocol}//${to.host}`.slice(0, MAX_SUBJECT) };
+  return to.protocol === 'https:' && httpsOfferOf(routing) !== 'on' ? { needsHttps: true } : {};
+}

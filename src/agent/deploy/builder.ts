@@ -26,6 +26,7 @@ import { explainMemory } from './explainMemory';
 import { readAppJson } from '../../protocol/deploy/packFolder';
 import { folderReader } from '../../adapters/folder/folderReader';
 import { fallBackTo } from '../system/unexpected';
+import { withSourceVersion } from './sourceVersion';
 
 /** Not in /tmp, which is memory on Debian 13. */
 const FOLDER = `${STATE_FOLDER}/builds`;
@@ -83,7 +84,7 @@ export class Builder {
   async build(
     stream: Stream,
     id: string,
-    { app, logins = [], appJson }: Input<'deployArchive'>,
+    { app, logins = [], appJson, commit }: Input<'deployArchive'>,
     values: AppValues,
     onBase: (digest: string) => void,
   ): Promise<Source> {
@@ -97,7 +98,8 @@ export class Builder {
       if (dockerfile === undefined) throw new AgentError('invalidInput', 'The folder has no Dockerfile. Add one.');
       const procfile = parseProcfile(await readUnpacked(context, 'Procfile'));
       const { proxy } = parseNodeNetwork(await readIfPresent(NODE_NETWORK_FILE));
-      const inputs = withProxy(planBuildInputs(withoutSyntaxDownload(dockerfile), values), proxy);
+      const planned = planBuildInputs(withoutSyntaxDownload(dockerfile), values);
+      const inputs = await withSourceVersion(withProxy(planned, proxy), commit, context, stream.signal);
       for (const text of inputs.notes) stream.send({ event: 'output', text });
       const warn = (text: string): void => stream.send({ event: 'warning', text });
       inputs.warnings.forEach(warn);

@@ -13,6 +13,7 @@ import { commit, folder, git, run } from '../git/userGit';
 import { eventually } from '../rig/eventually';
 import { containers } from '../rig/nodes';
 import { context, openCluster, openOperator, swarmSpec } from '../rig/window';
+import { testChangesDuringBuild } from '../git/duringBuild';
 
 it('Releases that go wrong', { timeout: 900_000 }, async (t) => {
   const operator = await openOperator('releases');
@@ -103,6 +104,8 @@ it('Releases that go wrong', { timeout: 900_000 }, async (t) => {
     await deploy(cluster, 'shop', { kind: 'docker', folder });
     assert.equal(await visit(address), '200 four');
   });
+
+  await testChangesDuringBuild(t, cluster, 'shop');
 
   await t.test('a build that fails leaves its base on the other nodes, and the next one runs on it', async () => {
     // Unlike the rig's own images, one that Docker pushes has compressed layers.

@@ -7,6 +7,7 @@ import { lastError } from './lastError';
 import { NATIVE_RULES } from './nativeRules';
 import type { Diagnosis, Rule, Source } from './rule';
 import { mayBeWorker, refusedHost, SETUP_RULES } from './setupRules';
+import { lacksGitHistory } from './gitHistory';
 
 const atRunTime =
   (rule: Rule): Rule =>
@@ -23,6 +24,7 @@ const asEarlierError =
 const RULES = [
   ...SETUP_RULES.map(atRunTime),
   ...INSTALL_RULES,
+  lacksGitHistory,
   ...NATIVE_RULES,
   ...CODE_RULES,
   ...SETUP_RULES.map(asEarlierError),

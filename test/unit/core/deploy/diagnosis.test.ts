@@ -48,6 +48,18 @@ describe('The message of a failed deploy', () => {
     assert.deepEqual(Object.fromEntries(messages), JSON.parse(readFileSync(file, 'utf8')));
   });
 
+  for (const reason of [
+    '/bin/sh: 1: git: not found',
+    'fatal: not a git repository (or any of the parent directories): .git',
+  ])
+    it(`names SOURCE_VERSION if the build asks git for its commit, and gets "${reason}"`, () => {
+      const printed = [reason, 'error during build:', 'Error: Command failed: git rev-parse --short HEAD', reason];
+      assert.match(
+        ofStep([...printed, '    at execSync (node:child_process:963:15)']),
+        /no git history.*SOURCE_VERSION/,
+      );
+    });
+
   it('says how this Dockerfile gets a missing tool', () => {
     const printed = read('steps/npm-gyp-make');
 

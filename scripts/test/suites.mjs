@@ -259,7 +259,7 @@ export const SUITES = [
     { name: 'reboots', files: 'reboots/reboots',
       covers: 'src/agent/reboots src/agent/upkeep' },
     { name: 'releases', mayRetry: true, files: 'deploy/releases',
-      covers: 'src/agent/apps src/agent/deploy' },
+      covers: 'src/agent/apps src/agent/deploy src/agent/git' },
     { name: 'scheduled-jobs', files: 'jobs/scheduledJobs',
       covers: 'src/agent/jobs' },
     { name: 'security-updates', mayRetry: true, files: 'upkeep/securityUpdates',

@@ -183,8 +183,9 @@ export async function applyChange(
       await runReleaseCommand(stream, app, data, watch);
     await patiently(() => storeRelease(name, id, data), stream.signal);
   }
+  let running: AppRecord;
   try {
-    const running = await rollOutInTurn(agent, stream, { old, app, data, startSeconds, checkLock });
+    running = await rollOutInTurn(agent, stream, { old, app, data, startSeconds, checkLock });
     stream.signal.throwIfAborted();
     // The lock stays in the record, so this write can be repeated if its reply is lost.
     await edit(({ change, plan = running.plan, builtOn, checks }) => ({
@@ -199,9 +200,9 @@ export async function applyChange(
     await undo(stream, name, id).catch((cause: unknown) => log(`The leader will restore ${name}: ${messageOf(cause)}`));
     throw error;
   }
-  await tidy(app).catch((error: unknown) => log(`The leader will clean up ${name}: ${messageOf(error)}`));
-  await waitUntilRouted(agent, stream, app);
-  return app;
+  await tidy(running).catch((error: unknown) => log(`The leader will clean up ${name}: ${messageOf(error)}`));
+  await waitUntilRouted(agent, stream, running);
+  return running;
 }
 
 async function tidy(app: AppRecord): Promise<void> {

@@ -19,6 +19,7 @@ import { withDatabase } from './databaseValues';
 import { explainMissingFolder, folderLabel, folderMounts, withFolder, type RunData } from './folderMount';
 import { environment, shellCommand } from './serviceSpec';
 import { reportIfUnexpected } from '../system/unexpected';
+import { isStartFailure } from './secondTries';
 
 const STALLED_MS = 5 * SECOND;
 const describeEnd = (code: number): string =>
@@ -176,7 +177,12 @@ export async function runReleaseCommand(
       stopped.abort(failed('was stopped'));
     };
     watch().catch(reportIfUnexpected);
-    return await within(limit, (signal) => runAttached(id, { ...detached, signal }, onLine)).finally(() => {
+    const run = async (signal: AbortSignal): Promise<number> => {
+      const start = () => runAttached(id, { ...detached, signal }, onLine);
+      const exitCode = await start();
+      return exitCode !== 0 && isStartFailure(last[0] ?? '') ? await start() : exitCode;
+    };
+    return await within(limit, run).finally(() => {
       ended.abort();
       keepOutput(last);
     });

@@ -14,6 +14,8 @@ import { watchLostTasks } from './lostTasks';
 import { withRestart } from './releases';
 import { checkOf, portOf, type ServiceTarget } from './serviceSpec';
 import { applyServices, listTasks, serviceTargets, type Task } from './services';
+import { describeGuess, warnOfLeftOutWorker } from './guessedWorker';
+import { isStartFailure, SecondTries } from './secondTries';
 
 /** How much is read of a health check's output and of the list of ports. */
 const LAST_LINES = 100;
@@ -35,10 +37,10 @@ const hasEnded = ({ state }: Task): boolean => ['failed', 'complete', 'rejected'
 const addressOf = ({ view }: Agent, { nodeId }: Task): string | undefined =>
   view.known.members.find(({ id }) => id === nodeId)?.address;
 
-/** Returns a function that finds a task that ended through the release's fault. Call it with each list. Swarm replaces the other tasks. */
+/** Returns a function that finds a task that ended through the release's fault. Call it with each list. It finds each task once. */
 function watchFailures(agent: Agent, earlier: readonly Task[]): (tasks: readonly Task[]) => Promise<Task | undefined> {
   const madeAfter = new Map<string, number>();
-  const excused = new Set(earlier.filter(hasEnded).map(({ id }) => id));
+  const seen = new Set(earlier.filter(hasEnded).map(({ id }) => id));
   let listedAt = now();
   let replaced = 0;
   let unmounted = 0;
@@ -61,9 +63,9 @@ function watchFailures(agent: Agent, earlier: readonly Task[]): (tasks: readonly
   return async (tasks) => {
     for (const { id } of tasks) if (!madeAfter.has(id)) madeAfter.set(id, listedAt);
     listedAt = now();
-    for (const task of tasks.filter((each) => hasEnded(each) && !excused.has(each.id))) {
+    for (const task of tasks.filter((each) => hasEnded(each) && !seen.has(each.id))) {
+      seen.add(task.id);
       if (!(await isClusterFault(task))) return task;
-      excused.add(task.id);
     }
     return undefined;
   };
@@ -97,6 +99,7 @@ export function countReady(targets: readonly ServiceTarget[], tasks: readonly Ta
 function explainEnd({ type = '', state, error, exitCode }: Task): string {
   if (isMissingFolder(error))
     return `A new ${type} process could not start, because its shared folder is not mounted. The Shared folder row has the cause.`;
+  if (isStartFailure(error)) return `Docker could not start a new ${type} process: "${error}".`;
   if (state === 'complete' || exitCode !== 0) return `A new ${type} process exited with code ${exitCode}.`;
   return `A new ${type} process could not start: ${error}.`;
 }
@@ -114,7 +117,7 @@ export interface RollOut {
 
 /**
  * Starts the processes that `app` asks for, and waits until they are healthy. An old process stops only when its successor is healthy.
- * Resolves with the record that now runs. It differs from `app` if a lost task had to be replaced.
+ * Resolves with the record that now runs. It differs from `app` if a lost task had to be replaced, or a guessed worker is left out.
  * @throws AgentError unhealthy
  */
 export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, restartsLeft = 2): Promise<AppRecord> {
@@ -143,6 +146,8 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
 
   const findFailure = watchFailures(agent, await patiently(() => earlierTasks(running), signal));
   const findLost = watchLostTasks(agent);
+  const isFirstRelease = old.releases.every(({ tag }) => tag === undefined);
+  const secondTries = new SecondTries(isFirstRelease);
   await apply();
   const starting = new Durations();
   let shown = -1;
@@ -159,7 +164,19 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
     if (now() - askedAt > ELECTION_MS) changedAt += now() - askedAt;
     const fresh = tasks.filter((task) => targets.some((target) => belongsTo(task, target)));
     const failed = await findFailure(fresh);
-    if (failed !== undefined) throw await unhealthy(explainEnd(failed), failed);
+    if (failed !== undefined && secondTries.grant(failed)) {
+      stream.send({ event: 'output', text: `${explainEnd(failed)} It is started once more.` });
+      continue;
+    }
+    if (failed !== undefined) {
+      const guess = await describeGuess(app.name, data, failed.type);
+      const error = await unhealthy(`${explainEnd(failed)} ${guess ?? ''}`.trim(), failed);
+      if (guess === undefined || !isFirstRelease) throw error;
+      const withoutWorker = { ...app, scale: { ...app.scale, worker: 0 } };
+      const started = await rollOut(agent, stream, { ...wanted, app: withoutWorker }, restartsLeft);
+      stream.send({ event: 'warning', text: warnOfLeftOutWorker(guess, error.lines) });
+      return started;
+    }
     const lost = findLost(fresh).flatMap(({ type }) => type ?? []);
     if (lost.length > 0 && restartsLeft > 0)
       return await rollOut(agent, stream, { ...wanted, app: withRestart(app, lost) }, restartsLeft - 1);
@@ -188,7 +205,7 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
       stream.send(stepEvent('start', 'Starting processes', `${ready} of ${total}`));
       [shown, changedAt] = [ready, now()];
     }
-    if (isDone) break;
+    if (isDone && !secondTries.isWatching) break;
     if (now() - changedAt > startSeconds * SECOND + 5 * MINUTE)
       throw await unhealthy(
         `Only ${ready} of ${total} processes started. ${fresh.find(({ error }) => error !== '')?.error ?? ''}`.trim(),

@@ -35,6 +35,7 @@ const Task = v.pipe(
     ID: v.string(),
     ServiceID: v.string(),
     NodeID: v.optional(v.string()),
+    Slot: v.optional(v.number(), 0),
     DesiredState: v.string(),
     Spec: v.object({ ContainerSpec: v.optional(v.object({ Labels }), {}) }),
     Status: v.object({
@@ -46,10 +47,12 @@ const Task = v.pipe(
       ),
     }),
   }),
-  v.transform(({ ID, ServiceID, NodeID, DesiredState, Spec, Status }) => ({
+  v.transform(({ ID, ServiceID, NodeID, Slot, DesiredState, Spec, Status }) => ({
     id: ID,
     serviceId: ServiceID,
     nodeId: NodeID,
+    /** A task that replaces another has the same slot. */
+    slot: Slot,
     type: Spec.ContainerSpec.Labels[LABEL.type],
     generation: Spec.ContainerSpec.Labels[LABEL.generation],
     isWanted: DesiredState === 'running' || DesiredState === 'ready',

@@ -38,6 +38,7 @@ export const OriginSchema = v.object({
 export const PlannedAppSchema = v.object({
   build: v.optional(v.object({ ...OriginSchema.entries, port: v.optional(integer(1, 65_535)) })),
   release: v.optional(v.object({ command: v.string(), isDeclared: v.boolean() })),
+  guessedWorker: v.optional(v.string()),
   stopSeconds: v.record(v.string(), integer(1, STOP_SECONDS.max)),
   addresses: v.array(v.string()),
   hashes: v.record(v.string(), v.string()),

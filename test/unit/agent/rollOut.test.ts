@@ -40,7 +40,7 @@ async function start(test: TestContext, state: string, circumstances: Circumstan
     });
   };
   const wanted = {
-    old,
+    old: withRelease(old, 'before', '', data),
     app: withRelease(old, 'r', '', data),
     data,
     startSeconds: 0,
@@ -70,9 +70,10 @@ describe('The start of a release', () => {
       const wanted = { old: empty, app, data, startSeconds: 0, checkLock: () => Promise.resolve() };
       const deploy = () => cluster.run((agent) => rollOutInTurn(agent, UNREAD_STREAM, wanted));
 
+      cluster.swarm.restartsTasks = true;
       cluster.swarm.onTask = (task) => (task.Status = { State: 'failed' });
       await assert.rejects(deploy(), /Nothing was released/);
-      assert.equal(cluster.swarm.tasks.length, started);
+      assert.equal(cluster.swarm.tasks.filter(({ DesiredState }) => DesiredState === 'running').length, started);
 
       cluster.swarm.tasks = [];
       cluster.swarm.onTask = () => undefined;

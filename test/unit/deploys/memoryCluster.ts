@@ -230,6 +230,7 @@ export class MemoryCluster {
         return { tags: [...this.#images.keys()], routed };
       };
     }
+    swarm.restartsTasks = true;
     swarm.onTask = (task) => {
       const { Image: name } = task.Spec.ContainerSpec as never as { Image: string };
       if (this.#imageNamed(name).crashes === true)

@@ -29,6 +29,7 @@ function toPlannedApp(facts: Facts, own: Line & { kind: 'app' }, plan: Plan, old
   return {
     build,
     release: release?.command === undefined ? undefined : { command: release.command, isDeclared: release.isDeclared },
+    guessedWorker: lines.filter((line) => line.kind === 'process').find(({ isGuess }) => isGuess)?.command,
     stopSeconds: Object.fromEntries(
       chosenLines({ lines }, 'process').flatMap(({ type, stopSeconds }) =>
         stopSeconds === undefined ? [] : [[type, stopSeconds]],

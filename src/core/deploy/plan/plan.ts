@@ -39,6 +39,7 @@ export type Step =
       readonly count: number;
       readonly command: string | undefined;
       readonly stopSeconds?: number | undefined;
+      readonly isGuess?: boolean | undefined;
     }
   | { readonly kind: 'release'; readonly command: string | undefined; readonly isDeclared: boolean }
   | {

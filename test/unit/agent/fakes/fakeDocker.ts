@@ -18,7 +18,8 @@ export interface Task {
   readonly ID: string;
   readonly ServiceID: string;
   NodeID: string;
-  readonly DesiredState: 'running';
+  readonly Slot?: number;
+  DesiredState: 'running' | 'shutdown';
   readonly Spec: ServiceSpec['TaskTemplate'];
   Status: { State: string; Err?: string; ContainerStatus?: { ContainerID: string; ExitCode: number } };
 }
@@ -102,6 +103,8 @@ export class FakeSwarm {
   tasks: Task[] = [];
   /** A new task is running, unless this function changes it. */
   onTask: (task: Task) => unknown = () => undefined;
+  /** A task that has failed gets a successor whenever the tasks are listed. */
+  restartsTasks = false;
 
   /** `reachable` has the ids of the managers that the leader reaches, and begins with the leader. */
   answer(call: Call, reachable: readonly string[]): unknown {
@@ -112,6 +115,7 @@ export class FakeSwarm {
       return { Version: { Index: 1 }, Spec };
     }
     if (kind === 'tasks') {
+      if (this.restartsTasks) this.#restart();
       const ids = filterOf(call, 'service')?.map((name) => this.services.find(name).ID);
       return this.tasks.filter(({ ServiceID }) => ids?.includes(ServiceID) ?? true);
     }
@@ -134,18 +138,41 @@ export class FakeSwarm {
     return Array.isArray(reply) ? reply.map(describe) : describe(reply);
   }
 
+  #restart(): void {
+    const failed = this.tasks.filter(
+      ({ DesiredState, Status }) => DesiredState === 'running' && Status.State === 'failed',
+    );
+    for (const task of failed) {
+      const next: Task = { ...task, ID: newId(), Status: { State: 'running' } };
+      task.DesiredState = 'shutdown';
+      this.onTask(next);
+      this.tasks.push(next);
+    }
+  }
+
   /** Swarm never moves a task. It adds one on the emptiest node, and removes one from the fullest. */
   #schedule(reachable: readonly string[]): void {
     const active = reachable.filter((id) => this.nodes.find(id).Spec['Availability'] === 'active');
     this.tasks = this.services.rows.flatMap(({ ID: ServiceID, Spec: { Mode, TaskTemplate } }) => {
       const own = this.tasks.filter(
-        (task) => task.ServiceID === ServiceID && JSON.stringify(task.Spec) === JSON.stringify(TaskTemplate),
+        (task) =>
+          task.DesiredState === 'running' &&
+          task.ServiceID === ServiceID &&
+          JSON.stringify(task.Spec) === JSON.stringify(TaskTemplate),
       );
       const load = (node: string): number => own.filter(({ NodeID }) => NodeID === node).length;
       while (own.length < Mode.Replicated.Replicas) {
         const [NodeID = ''] = active.toSorted((a, b) => load(a) - load(b));
         const Status = { State: 'running' };
-        const task: Task = { ID: newId(), ServiceID, NodeID, DesiredState: 'running', Spec: TaskTemplate, Status };
+        const task: Task = {
+          ID: newId(),
+          ServiceID,
+          NodeID,
+          Slot: own.length + 1,
+          DesiredState: 'running',
+          Spec: TaskTemplate,
+          Status,
+        };
         this.onTask(task);
         own.push(task);
       }

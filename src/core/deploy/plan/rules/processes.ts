@@ -15,6 +15,8 @@ export interface ProcessType {
   readonly count?: number | undefined;
   readonly source: string;
   readonly doubt?: Doubt | undefined;
+  /** No file of the project declares it. */
+  readonly isGuess?: boolean;
   /** Absent: the usual time. */
   readonly stopSeconds?: number | undefined;
 }
@@ -118,7 +120,7 @@ function grantStopTimes(given: readonly ProcessType[], team: Team): Types {
 /** A framework's worker is added only to an app that declares none. */
 function guessWorker(declared: readonly ProcessType[], { needs }: Part): ProcessType[] {
   const worker = declared.length === 1 && declared[0]?.type === 'web' ? findWorker(needs) : undefined;
-  return worker === undefined ? [] : [{ ...worker, type: 'worker' }];
+  return worker === undefined ? [] : [{ ...worker, type: 'worker', isGuess: true }];
 }
 
 /** Another service may seed or reset data, which must not happen at every release. */

@@ -33,7 +33,7 @@ function findReplacement({ build, needs: { procfile, image } }: App) {
 }
 
 export function proposeProcess(app: App, process: ProcessType, situation: Situation): Finding {
-  const { type, stopSeconds } = process;
+  const { type, stopSeconds, isGuess } = process;
   const { count: wanted, source } = findCount(app, process, situation);
   const id = `process/${type}`;
   const edit = editOf(app, id);
@@ -41,7 +41,7 @@ export function proposeProcess(app: App, process: ProcessType, situation: Situat
   const command = app.needs.procfile.has(type) ? undefined : (edit.text ?? stored ?? process.command);
   const doubt = stored === undefined ? process.doubt : undefined;
   const count = edit.number ?? Math.max(0, Math.min(wanted, MAX_PROCESSES));
-  const step = { kind: 'process', type, count, command, stopSeconds } as const;
+  const step = { kind: 'process', type, count, command, stopSeconds, isGuess } as const;
   return propose(app, id, {
     step,
     reason: { ...step, doubt, isStatic: isStatic(app), replacement: type === 'web' ? findReplacement(app) : undefined },

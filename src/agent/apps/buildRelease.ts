@@ -1,10 +1,12 @@
 /** Makes the image of a release, and copies it to the nodes. It changes nothing that runs. */
+import { joinPublicFiles } from '../../core/deploy/source/publicValues';
 import { mayReachBuild } from '../../core/model/buildValues';
 import { joinNames } from '../../core/model/format';
 import type { PlannedApp } from '../../core/model/keptPlan';
 import type { Input } from '../../protocol';
 import { settingsOf, type Build, type ReleaseData } from '../cluster/records';
 import { stagedName, type Source } from '../deploy/builder';
+import { completePublicFiles } from '../deploy/keptPublicValues';
 import { inspectImage, untagImage } from '../docker/images';
 import type { Stream } from '../stream';
 import { reportIfUnexpected } from '../system/unexpected';
@@ -27,7 +29,7 @@ async function makeImage(
   input: BuildInput,
   { id, old, data, edit }: Change,
   onBase: (digest: string) => void,
-): Promise<Source> {
+): Promise<Source & Pick<Build, 'publicFiles'>> {
   if ('image' in input) return await agent.builder.pull(stream, id, input);
   if (old.builtOn !== agent.address) await edit((app) => ({ ...app, builtOn: agent.address }));
   const listed = settingsOf(old).buildValues;
@@ -38,8 +40,12 @@ async function makeImage(
       event: 'warning',
       text: `The build does not get ${joinNames(missed)}, because references to a database are resolved only when the app runs.`,
     });
-  const values = { config, listed, fromFiles: input.publicValues ?? {} };
-  return await agent.builder.build(stream, id, input, values, onBase);
+  // Version 0.6.0 of the extension sends only the joined values.
+  const sent = input.publicFiles ?? { '.env': input.publicValues ?? {} };
+  const { files, notes } = completePublicFiles(sent, data.build?.publicFiles);
+  for (const text of notes) stream.send({ event: 'output', text });
+  const values = { config, listed, fromFiles: joinPublicFiles(files), publicHashes: data.build?.publicHashes };
+  return { ...(await agent.builder.build(stream, id, input, values, onBase)), publicFiles: files };
 }
 
 /** `base` is the tag of the image's base, if the nodes have got that ahead of it. */
@@ -72,8 +78,11 @@ async function buildAndCopy(
 
     const isReleaseChosen =
       source.procfile?.has('release') !== true && isChosenCommand(build.releaseCommand ?? '', planned);
+    const { publicFiles, publicHashes } = source;
     const ofFolder =
-      'image' in input ? {} : { schemaHash: input.schemaHash, origin: input.origin, commit: input.commit };
+      'image' in input
+        ? {}
+        : { schemaHash: input.schemaHash, origin: input.origin, publicFiles, publicHashes, commit: input.commit };
     return {
       data: { ...change.data, build: { ...build, ...ofFolder, isReleaseChosen, stopSeconds: planned?.stopSeconds } },
       base: base?.tag,

@@ -226,6 +226,9 @@ const Build = v.object({
   /** A plan has chosen that command, and no file of the project declares it. Releases before version 5 lack it. */
   isReleaseChosen: v.optional(v.boolean()),
   schemaHash: v.optional(v.string()),
+  /** The public values of its .env files by path, and a hash of each public value that it has got. Releases before version 7 lack both. */
+  publicFiles: v.optional(v.record(v.string(), v.record(v.string(), v.string()))),
+  publicHashes: v.optional(v.record(v.string(), v.string())),
   origin: v.optional(OriginSchema),
   /** By process type. */
   stopSeconds: v.optional(v.record(v.string(), v.number())),

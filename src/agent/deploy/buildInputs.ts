@@ -2,12 +2,14 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import { unescape } from 'node:querystring';
 import { resolvePublicValues } from '../../core/deploy/source/publicValues';
-import { findUses, namesOf, secretsOf } from '../../core/deploy/dockerfile/buildValues';
+import { findUses, namesOf, namesWithDefault, secretsOf } from '../../core/deploy/dockerfile/buildValues';
 import { ALL_PUBLIC, isPublicName, mayReachBuild, type ValueUse } from '../../core/model/buildValues';
 import { parseDockerfile, type Instruction } from '../../core/deploy/dockerfile/parse';
 import { joinNames } from '../../core/model/format';
 import { AgentError } from '../errors';
 import { LIMITS } from '../../protocol/rules';
+import { comparePublicValues } from './keptPublicValues';
+import { buildsPage, withAddresses } from './undeclaredAddresses';
 
 type Values = Readonly<Record<string, string>>;
 
@@ -16,6 +18,8 @@ export interface AppValues {
   /** The app's setting. */
   readonly listed: readonly string[];
   readonly fromFiles: Values;
+  /** Those of the last build. */
+  readonly publicHashes?: Values | undefined;
 }
 
 export interface BuildInputs {
@@ -23,6 +27,7 @@ export interface BuildInputs {
   readonly dockerfile: string;
   readonly flags: readonly string[];
   readonly env: Values;
+  readonly publicHashes: Values;
   /** For the build's output. They show no value. */
   readonly notes: readonly string[];
   readonly warnings: readonly string[];
@@ -50,11 +55,12 @@ export function planBuildInputs(dockerfile: string, app: AppValues): BuildInputs
       .concat(listed)
       .sort(),
   );
-  // A file may be meant for the developer's computer, so it does not replace the default of an ARG.
-  const withDefault = namesOf(all.filter(({ name, hasDefault }) => hasDefault === true && !isConfigured(name)));
+  const withDefault = namesWithDefault(all).filter((name) => !isConfigured(name));
   const allowed = all.filter(({ name }) => mayReachBuild(name, listed) && !withDefault.includes(name));
   const uses = allowed.filter(({ name }) => Object.hasOwn(values, name));
-  const passed = namesOf(uses);
+  const undeclared = Object.entries(config).filter(([name]) => listed.includes(name) && !namesOf(all).includes(name));
+  const completed = withAddresses(dockerfile, instructions, undeclared);
+  const passed = [...namesOf(uses), ...completed.names];
 
   const env: Record<string, string> = {};
   const flags = uses.map(({ name, by, id }) => {
@@ -68,17 +74,17 @@ export function planBuildInputs(dockerfile: string, app: AppValues): BuildInputs
     return by === 'secret' ? `--secret=id=${id},env=${variable}` : `--build-arg=${name}`;
   });
 
+  const lacking = namesOf(allowed).filter((name) => !passed.includes(name));
+  const { notes, warnings } = describe(instructions, app, all, passed, lacking);
+  const inPages = Object.fromEntries(passed.filter(isPublicName).map((name) => [name, values[name] ?? '']));
+  const compared = comparePublicValues(inPages, app.publicHashes);
   return {
-    dockerfile: withUses(dockerfile, uses, values),
+    dockerfile: withUses(completed.dockerfile, uses, values),
     flags: [...new Set(flags)],
     env,
-    ...describe(
-      instructions,
-      app,
-      all,
-      passed,
-      namesOf(allowed).filter((name) => !passed.includes(name)),
-    ),
+    publicHashes: compared.hashes,
+    notes,
+    warnings: [...warnings, ...compared.warnings],
     redact: redacting(passed.flatMap((name) => (isPublicName(name) ? [] : (values[name] ?? [])))),
   };
 }
@@ -105,14 +111,14 @@ function describe(
 ): Pick<BuildInputs, 'notes' | 'warnings'> {
   const about = (names: readonly string[], start: string, advice = ''): string[] =>
     names.length === 0 ? [] : [`${start} ${joinNames([...new Set(names)])}. ${advice}`.trim()];
-  const taken = namesOf(all);
+  const taken = [...namesOf(all), ...passed];
   const configured = passed.filter((name) => Object.hasOwn(config, name));
   const read = passed.filter((name) => !configured.includes(name));
   const unlisted = taken.filter((name) => !mayReachBuild(name, listed));
   const unknown = instructions.flatMap(secretsOf).flatMap(({ id }) => (all.some((use) => use.id === id) ? [] : id));
-  const buildsPage = instructions.some(({ name, rest }) => name === 'RUN' && /\b(?:build|generate)(?!-)\b/.test(rest));
+  const hasPage = instructions.some(buildsPage);
   const undeclared = Object.keys({ ...fromFiles, ...config }).filter(
-    (name) => buildsPage && isPublicName(name) && !taken.includes(name),
+    (name) => hasPage && isPublicName(name) && !taken.includes(name),
   );
   // The build may read the files itself, and servers read names such as PUBLIC_URL when they run.
   const lost = undeclared.filter((name) => Object.hasOwn(config, name) && !name.startsWith('PUBLIC_'));

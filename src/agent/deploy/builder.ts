@@ -42,6 +42,7 @@ export interface Source {
   readonly procfile: Procfile | undefined;
   readonly appJson?: string;
   readonly exposedPort?: number | undefined;
+  readonly publicHashes?: BuildInputs['publicHashes'];
 }
 
 /** Makes images on this node, under `stagedName(id)`. */
@@ -116,6 +117,7 @@ export class Builder {
         procfile,
         appJson: appJson ?? (await readAppJson(folderReader, context, '', warn)),
         exposedPort: lastExposedPort(dockerfile),
+        publicHashes: inputs.publicHashes,
       };
     } finally {
       await rm(folder, { recursive: true, force: true });

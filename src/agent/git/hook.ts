@@ -133,12 +133,12 @@ async function tryDeploy({ repository, commit }: Pushed, request: PushRequest, i
     plan !== undefined && isImage ? await findSuccessorOfImage(files, plan, request.app) : build;
   const options = { ...(await readDisk(repository)), warn, findOrigin, followsPush };
   const prepared = await packCommit(repository, commit, options);
-  const { packed, publicValues, appJson, stickyLibrary, uploads, schemaHash, origin, top } = prepared;
+  const { packed, publicValues, publicFiles, appJson, stickyLibrary, uploads, schemaHash, origin, top } = prepared;
   const inFiles =
     plan && running && (await compareWithFiles(top, request.app, plan, isImage ? { ...running, origin } : running));
   const kept = build?.port && (running?.port ?? build.port);
   const port = choosePort(prepared, { named: inFiles?.port, kept }, warn);
-  const deploy = { port, publicValues, appJson, uploads, schemaHash, origin, tables: inFiles?.tables };
+  const deploy = { port, publicValues, publicFiles, appJson, uploads, schemaHash, origin, tables: inFiles?.tables };
   if (unreleased !== undefined) {
     const found = { ...unreleased, isReleased: false, settings: { ...DEFAULT_SETTINGS, ...unreleased.settings } };
     const offer = describeOffer(top ?? filesOf(repository), request.app, found, deploy.tables !== undefined);

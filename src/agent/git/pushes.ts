@@ -30,13 +30,14 @@ import { CommitSchema } from '../../protocol/deploy/commit';
 import { checkPush, describeDoubt, refuseOvertaken } from './stalePush';
 import { awaitsRelease, waitForTurn } from './waitForTurn';
 
-const { port, publicValues, appJson, uploads, schemaHash, tables, origin } = STREAMS.deployArchive.input.entries;
+const { port, publicValues, publicFiles, appJson, uploads, schemaHash, tables, origin } =
+  STREAMS.deployArchive.input.entries;
 
 /** One line. Without `deploy` it only asks whether the push may begin; with it, the archive follows. */
 export const PushRequest = v.object({
   app: AppName,
   fingerprint: v.pipe(v.string(), v.maxLength(100)),
-  deploy: v.optional(v.object({ port, publicValues, appJson, uploads, schemaHash, tables, origin })),
+  deploy: v.optional(v.object({ port, publicValues, publicFiles, appJson, uploads, schemaHash, tables, origin })),
   history: v.optional(PushHistory),
   /** When the push arrived, and the app's version then. With it, a request without `deploy` waits until the app is free. */
   arrival: v.optional(v.object({ at: v.number(), version: v.number() })),

@@ -1,9 +1,12 @@
 /** Which values of an app may reach its build. */
 
 /** Frameworks copy the values with these prefixes into the page, where every visitor can read them. */
-const PUBLIC_NAME = /^(?:VITE|GATSBY|STORYBOOK|PUBLIC|(?:NEXT|NUXT|EXPO)_PUBLIC|(?:REACT|VUE|NG|PREACT)_APP)_\w+$/;
+const PUBLIC_PREFIX =
+  /^(?:VITE|GATSBY|STORYBOOK|PUBLIC|(?:NEXT|NUXT|EXPO)_PUBLIC|(?:REACT|VUE|NG|PREACT)_APP)_(?=\w+$)/;
 
-export const isPublicName = (name: string): boolean => PUBLIC_NAME.test(name);
+export const isPublicName = (name: string): boolean => PUBLIC_PREFIX.test(name);
+
+export const withoutPublicPrefix = (name: string): string => name.replace(PUBLIC_PREFIX, '');
 
 /** An ARG of this name stands for an ARG of every public name. Any other builder takes it for an unused ARG. */
 export const ALL_PUBLIC = 'DEIS_PUBLIC_VALUES';

@@ -137,6 +137,13 @@ const ofArchive = {
   logins: v.optional(v.array(v.object({ ...login, registry: text(300) }))),
   /** From the folder's .env files, with their references to other values. */
   publicValues: v.optional(v.record(v.string(), text(LIMITS.configBytes))),
+  /** The same by file, with null for one that the folder lacks. Agents before version 7 ignore it. */
+  publicFiles: v.optional(
+    v.pipe(
+      v.record(v.string(), v.nullable(v.record(v.string(), text(LIMITS.configBytes)))),
+      v.check((files) => JSON.stringify(files).length <= LIMITS.configBytes, 'The public values are too large.'),
+    ),
+  ),
   /** The text of app.json, or an empty text if the app has none. Absent: it is read from the archive. */
   appJson: v.optional(text(LIMITS.textFileBytes)),
   uploads,

@@ -7,7 +7,7 @@ import { recognize } from '../../core/deploy/frameworks/frameworks';
 import { findBucketClient, findStore, findUploads, STICKY } from '../../core/deploy/frameworks/libraries';
 import { findIgnoredRequests } from '../../core/deploy/source/ignoredRequests';
 import { refuseWithoutSiblings } from '../../core/deploy/source/memberContext';
-import { readPublicValues } from '../../core/deploy/source/publicValues';
+import { joinPublicFiles, readPublicFiles, type PublicFiles } from '../../core/deploy/source/publicValues';
 import { findUnfetchedFiles } from '../../core/deploy/source/unfetchedFiles';
 import { messageOf } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
@@ -19,6 +19,7 @@ export interface PreparedFolder {
   readonly port: number | undefined;
   readonly instructions: readonly Instruction[];
   readonly publicValues: Readonly<Record<string, string>>;
+  readonly publicFiles: PublicFiles;
   readonly appJson: string;
   readonly stickyLibrary: string | undefined;
   readonly uploads?: string | undefined;
@@ -84,12 +85,12 @@ export async function packFolder(
     warn(
       `SQLite data is sent with the app: ${joinNames(databases, 3)}. Each process writes to its own copy, which is lost at the next deploy or restart. For data that changes, run Add Database to get PostgreSQL.`,
     );
-  let publicValues = await readPublicValues(folders, folder, [...new Set(['', place])], warn);
-  if (Buffer.byteLength(JSON.stringify(publicValues)) > LIMITS.configBytes) {
+  let publicFiles = await readPublicFiles(folders, folder, [...new Set(['', place])], warn);
+  if (Buffer.byteLength(JSON.stringify(publicFiles)) > LIMITS.configBytes) {
     warn(
       `The public values in the .env files exceed ${LIMITS.configBytes} bytes, so none of them is passed to the build.`,
     );
-    publicValues = {};
+    publicFiles = {};
   }
   const ownNames = packed.names.filter((name) => name.startsWith(place) || !name.includes('/'));
   const project = await openProject(folders, folder);
@@ -107,7 +108,8 @@ export async function packFolder(
   return {
     packed,
     instructions,
-    publicValues,
+    publicValues: joinPublicFiles(publicFiles),
+    publicFiles,
     appJson,
     stickyLibrary,
     uploads,

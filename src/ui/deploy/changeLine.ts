@@ -3,6 +3,7 @@ import type * as vscode from 'vscode';
 import { valueId, type Edit, type Line } from '../../core/deploy/plan/plan';
 import { processCountProblem, type AppRules } from '../../core/model/appRules';
 import { healthCheckProblem } from '../../core/model/appSettings';
+import { isPublicName } from '../../core/model/buildValues';
 import { folderPathProblem } from '../../core/model/folders';
 import { choose, showInputBox } from '../dialogs';
 
@@ -19,6 +20,7 @@ async function askForText(
 }
 
 function describeEmptyAnswer(line: Line): string {
+  if (line.kind === 'missing' && isPublicName(line.name)) return 'keep what the files or the code have';
   if (line.kind === 'missing' && line.canGenerate)
     return "generate a new one, which can't read what the old one has encrypted";
   if (line.kind === 'missing' && line.hasDefault === true)
@@ -30,15 +32,15 @@ export const askForValue = (rules: AppRules, line: Line, name: string): Thenable
   showInputBox({
     title: `${name} for ${line.app}`,
     prompt: `${line.source === '' ? '' : `The name is from ${line.source}. `}Enter the value, or leave it empty to ${describeEmptyAnswer(line)}.`,
-    password: true,
+    password: !isPublicName(name),
     ignoreFocusOut: true,
     validateInput: (text) => (text === '' ? undefined : rules.configValueProblem(text, name)),
   });
 
-/** An empty answer leaves the value out. */
-export const changeValue = ({ id }: Line, name: string, text: string): Change => [
+/** An empty answer leaves the value out. The build would take a public one from its file, so that is set to be empty. */
+export const changeValue = ({ id, kind }: Line, name: string, text: string): Change => [
   valueId(id, name),
-  text === '' ? { isChosen: false } : { text },
+  text === '' && kind !== 'publicValues' ? { isChosen: false } : { text },
 ];
 
 function choicesFor(line: Line, rules: AppRules, old: Edit): Choice[] {
@@ -107,6 +109,8 @@ function choicesFor(line: Line, rules: AppRules, old: Edit): Choice[] {
     case 'values':
     case 'envFile':
       return [toggle, ...[...line.values.keys()].map(value)];
+    case 'publicValues':
+      return [...line.values.keys()].map(value);
     case 'missing':
       return [value(line.name), toggle];
     case 'tables':

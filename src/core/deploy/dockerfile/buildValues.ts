@@ -34,3 +34,7 @@ function findSecretUses(step: Instruction, names: readonly string[]): ValueUse[]
 }
 
 export const namesOf = (uses: readonly ValueUse[]): string[] => [...new Set(uses.map(({ name }) => name))];
+
+/** An .env file may be meant for the developer's computer, so it does not replace the default of an ARG. */
+export const namesWithDefault = (uses: readonly ValueUse[]): string[] =>
+  namesOf(uses.filter(({ hasDefault }) => hasDefault === true));

@@ -78,7 +78,7 @@ export async function readOtherHosts(project: Pick<Project, 'read'>) {
   const found: Record<Kind | 'volumes', Sign[]> = { release: [], once: [], health: [], processes: [], volumes: [] };
   const leftOut: { text: string; source: string }[] = [];
   const webCounts: { count: number; source: string }[] = [];
-  const askedNames: Sign[] = [];
+  const askedNames: string[] = [];
   for (const [source, format] of Object.entries(FORMATS)) {
     const content = (await project.read(source)).replace(/^\uFEFF/, '');
     const document = parseDocument(source, content);
@@ -94,7 +94,7 @@ export async function readOtherHosts(project: Pick<Project, 'read'>) {
       if (/^.+$/.test(sign) || kind === 'once' || kind === 'processes') used.push(place);
     }
     found.volumes.push(...volumes.flatMap((place) => textsAt(document, place)).map((sign) => ({ sign, source })));
-    askedNames.push(...findAskedNames(document).map((sign) => ({ sign, source })));
+    askedNames.push(...findAskedNames(document));
     const web = findWebCount(document);
     if (web !== undefined) {
       webCounts.push({ count: web.count, source });

@@ -1,5 +1,8 @@
 /** The configuration values that code reads. */
+import { isPublicName } from '../../model/buildValues';
 import { CONFIGURATION, type Code } from './code';
+import { findConnectionReads } from './connectionReads';
+import { findHelperReads, findLaterDefaults } from './indirectReads';
 
 export interface Read {
   readonly name: string;
@@ -13,6 +16,10 @@ export interface Read {
   readonly offWord?: string | undefined;
   /** The code splits it at spaces. */
   readonly isSpaced?: boolean | undefined;
+  /** The code parses it as a list in JSON. */
+  readonly isJson?: boolean | undefined;
+  /** The code hands it to a database client as what is usually named so, such as `DB_HOST`. */
+  readonly usedAs?: string | undefined;
 }
 
 const NAME = String.raw`([A-Z][A-Z\d_]{2,80})\b`;
@@ -21,10 +28,14 @@ const MAX_READS = 1000;
 /** `os.environ["A"]`, `os.getenv("A")`, `env.int("A", 1)`, `config("A", cast=bool)`: the reader, the name and the rest of the line. */
 const IN_PYTHON =
   /\b(environ\[|environ\.get\(|getenv\(|(?:\w{0,9}env\w{0,12}|env\.\w+|config)\()\s*["']([A-Z][A-Z\d_]*)["'](?=((?:,\s{1,40})?.{0,500}))/g;
-/** The name, what introduces its default, and the default if that is a text. Vite fills in `import.meta.env` when it builds. */
-const READER = String.raw`\b(?:env|ENV|[Gg]et[Ee]nv\w{0,12}|LookupEnv|get_env|ENV\.fetch|get(?:OrThrow)?(?:<\w+>)?)[[(]["']`;
-const DEFAULT = String.raw`(["'], ?|["']\) ?\{ ?|(?:["'][\])])?\s{0,20}(?:\|\||\?\?)\s{0,20})(?:["'\x60]([^"'\x60\n]{0,200})["'\x60])?`;
+/** What may stand between a value and its default: a cast, or a call such as `?.trim()`. */
+const TRIMMED = String.raw`(?: as [\w |]{1,30}\)?)?(?:\?\.(?:trim|replace|split)\([^()\n]{0,30}\)){0,2}`;
+/** The name, what introduces its default, and the default if that is a text. */
+const READER = String.raw`\b(?:env|ENV|[Gg]et[Ee]nv\w{0,12}|LookupEnv|get_env|ENV\.fetch|get(?:OrThrow)?(?:<[^()\n]{1,80}>)?)[[(]\s{0,40}["']`;
+const DEFAULT = String.raw`(["'],\s{0,40}(?![\s)])|["']\) ?\{ ?|(?:["'],?\s{0,40}[\])])?${TRIMMED}\s{0,20}(?:\|\||\?\?)\s{0,20})(?:["'\x60]([^"'\x60\n]{0,200})["'\x60])?`;
 const IN_OTHERS = new RegExp(String.raw`(?:(?<!meta\.)\benv\.|${READER})${NAME}(?:${DEFAULT})?`, 'g');
+const IN_PAGES = new RegExp(String.raw`\bmeta(?: as any\))?\??\.env\??\.${NAME}(?:${DEFAULT})?`, 'g');
+const IN_LOWERCASE = new RegExp(String.raw`\bprocess\.env\.(?!npm_)([a-z]\w{2,80})\b(?!\()(?:${DEFAULT})?`, 'g');
 /** The same for the fields in `const { A, B = 'b' } = process.env`, and for a default of zod or Joi. */
 const UNPACKED = /\{[^{}]{1,2000}\} ?= ?process\.env\b(?![.[])/g;
 const IN_UNPACKED = new RegExp(String.raw`[{,]\s{0,40}${NAME}(?:( ?= ?)(?:["']([^"'\n]{0,200})["'])?)?`, 'g');
@@ -39,7 +50,7 @@ const SAME_FIELD = String.raw`(?:(?!\n(?:\s{0,40}\w{1,80}:|\}|(?!\k<indent>|\n))
 const REQUIRED = [
   String.raw`${FIELD}(?:z\s{0,40}\.(?!${SAME_FIELD}(?:optional|default|nullish|catch|preprocess))|Joi\.${SAME_FIELD}required\()`,
   String.raw`^if \(!(?:process\.)?env\.${NAME}\)\s{1,20}\{?\s{0,20}throw`,
-  String.raw`(?:getOrThrow(?:<\w+>)?|fetch_env!)\(["']${NAME}`,
+  String.raw`(?:getOrThrow(?:<[^()\n]{1,80}>)?|fetch_env!)\(\s{0,40}["']${NAME}`,
 ].map((source) => new RegExp(source, 'gm'));
 
 /** `fallback` is the first word of a default. */
@@ -62,13 +73,15 @@ function inSettingsClass(source: string, text: string): Read[] {
   const body = text
     .split(/^(?=\w)/m)
     .filter((block) => /^class \w+\((?:\w+\.)?BaseSettings\):/.test(block))
-    .join('');
+    .join('')
+    .replaceAll(/ = (?:Field)?\(\s{0,40}(?:default=)?(?=["'])/g, ' = ');
   const prefix = /env_prefix ?= ?["'](\w+)/.exec(body)?.[1] ?? '';
   return [...body.matchAll(/^ {4}([a-z]\w*): ([^=\n]{1,100}?)(?: = ["']?([^"'\n]*).*)?$/gim)].map(
     ([, field = '', type = '', fallback]) => ({
       name: (prefix + field).toUpperCase(),
       source,
       fallback,
+      isJson: (/^(?:Optional\[)?(?:list|set|tuple)\b/i.test(type) && !/\| ?str\b/.test(type)) || undefined,
       isRequired: (fallback === undefined && !/None|Optional|[[(]/.test(type)) || undefined,
     }),
   );
@@ -109,14 +122,32 @@ function inFile(source: string, text: string): Read[] {
     ...REQUIRED.flatMap(all).map((each) => ({ ...each, isRequired: true })),
     ...withDefaults(IN_SCHEMA),
     ...withDefaults(IN_OTHERS),
+    ...withDefaults(IN_LOWERCASE),
+    // The other names there, such as MODE, are Vite's own.
+    ...withDefaults(IN_PAGES).filter(({ name }) => isPublicName(name)),
     ...withDefaults(IN_UNPACKED, text.match(UNPACKED)?.join() ?? ''),
   ];
+}
+
+/** Adds what only the code around a read shows. */
+function withContext(source: string, text: string): Read[] {
+  const direct = inFile(source, text);
+  if (!/\.(?:py|[cm]?[jt]s|go)$/.test(source)) return direct;
+  const connections = findConnectionReads(text);
+  const defaults = findLaterDefaults(text);
+  const known = new Set(direct.map(({ name }) => name));
+  const indirect = [...findHelperReads(text), ...[...connections.keys()].map((name) => ({ name }))];
+  return [...direct, ...indirect.filter(({ name }) => !known.has(name))].map((read) => {
+    const used = { ...read, source, usedAs: connections.get(read.name) };
+    const fallback = defaults.get(read.name);
+    return fallback === undefined ? used : { ...used, fallback, lacksDefault: false };
+  });
 }
 
 /** Another file than the configuration may never be loaded, so it requires nothing. */
 export const findReads = ({ texts }: Code): Read[] =>
   [...texts].flatMap(([source, text]) =>
-    inFile(source, text)
+    withContext(source, text)
       .slice(0, MAX_READS)
       .map((read) => (CONFIGURATION.test(source) ? read : { ...read, isRequired: undefined })),
   );

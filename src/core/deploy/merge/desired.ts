@@ -42,7 +42,9 @@ export function findDesired(facts: Facts, plan: Plan, kept: KeptPlan): Desired {
     const planned = plannedApp(kept, line.app);
     if (planned === undefined) return [];
     const sources = readSources(facts, kept, line.app);
-    const envFiles = ofFiles.lines.flatMap((each) => (each.kind === 'envFile' && each.app === line.app ? each : []));
+    const envFiles = ofFiles.lines.flatMap((each) =>
+      (each.kind === 'envFile' || each.kind === 'publicValues') && each.app === line.app ? each : [],
+    );
     return { line, planned, fields: listFields(ofFiles, line.app, sources), sources, envFiles };
   });
   return { plan: kept, top: facts.top, apps, notes: listNotes(facts, plan, ofFiles) };

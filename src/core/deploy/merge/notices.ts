@@ -46,8 +46,16 @@ function aboutFields({ app, differences, isNew, desired }: AppComparison, answer
 
 /** The hashes have the form that version 0.5.0 kept in the cluster. */
 function aboutEnvFiles({ app, desired, live }: AppComparison, isKnown: (hash: string) => boolean): Notice[] {
-  return desired.envFiles.flatMap(({ values, source }) => {
-    const all = [...values].map(([name, value]) => ({ name, value, hash: hashOf(`${name} ${JSON.stringify(value)}`) }));
+  const builtIn = new Set(
+    desired.envFiles.flatMap(({ kind, values }) => (kind === 'publicValues' ? [...values.keys()] : [])),
+  );
+  return desired.envFiles.flatMap(({ kind, values, source }) => {
+    // The build follows the file's public values, unless the configuration has them.
+    const staysBehind = (name: string): boolean =>
+      kind === 'publicValues' ? Object.hasOwn(live.config, name) : !builtIn.has(name);
+    const all = [...values]
+      .filter(([name]) => staysBehind(name))
+      .map(([name, value]) => ({ name, value, hash: hashOf(`${name} ${JSON.stringify(value)}`) }));
     const news = all.filter(({ name, value, hash }) => !isKnown(hash) && value !== live.config[name]);
     const names = joinNames(news.map(({ name }) => name));
     const text = `${source} and ${app} differ in ${names}. Only Set App Configuration sends values from that file.`;

@@ -28,7 +28,7 @@ function generate({ bytes, encoding, prefix = '', count = 1 }: Secret): string {
   return prefix + Array.from({ length: count }, one).join(',');
 }
 
-/** Puts in the marks of `hostMark` and `addressMark`. */
+/** Puts in the marks of `hostMark`, `addressMark` and `socketMark`. */
 export async function readAddresses(
   { run, domain: known }: OpenCluster,
   main: string,
@@ -37,9 +37,11 @@ export async function readAddresses(
   const { certificates = [] } = await run.platform.apps.readDetails(run, main);
   const scheme = certificates.some(({ state }) => state === 'issued' || state === 'ordering') ? 'https' : 'http';
   return (value) =>
-    value.replaceAll(/\0(host|address) ([\w-]+)\0/g, (_, kind: string, app: string) =>
-      kind === 'host' ? `${app}.${domain}` : (localAddressOf(run, app) ?? `${scheme}://${app}.${domain}`),
-    );
+    value.replaceAll(/\0(host|address|socket) ([\w-]+)\0/g, (_, kind: string, app: string) => {
+      if (kind === 'host') return `${app}.${domain}`;
+      const address = localAddressOf(run, app) ?? `${scheme}://${app}.${domain}`;
+      return kind === 'socket' ? address.replace('http', 'ws') : address;
+    });
 }
 
 /** A line shows the current setting unless the user has changed it, so applying it again changes nothing. */

@@ -12,7 +12,7 @@ export interface AddressChange {
 }
 
 /** An item of a list in JSON, or with commas or spaces: its scheme, its host and the rest. */
-const ITEM = /(?<![^\s,"[])(https?:\/\/)?([\w.-]+)((?::\d+)?(?:\/[^\s,"\]]*)?)(?![^\s,"\]])/g;
+const ITEM = /(?<![^\s,"[])((?:http|ws)s?:\/\/)?([\w.-]+)((?::\d+)?(?:\/[^\s,"\]]*)?)(?![^\s,"\]])/g;
 
 /** A list gains the new domain, so that the old address keeps working. A single value moves to it. */
 export function withNewAddress(
@@ -26,7 +26,9 @@ export function withNewAddress(
   let lacking = hosts.includes(newDomain) ? undefined : newDomain;
   return value.replaceAll(ITEM, (_, scheme: string | undefined, host: string, rest: string) => {
     const at = (other: string): string =>
-      (scheme !== undefined && secureHosts.includes(other) ? 'https://' : (scheme ?? '')) + other + rest;
+      (scheme !== undefined && secureHosts.includes(other) ? scheme.replace(/s?:/, 's:') : (scheme ?? '')) +
+      other +
+      rest;
     if (lacking === undefined || !defaultHosts.includes(host)) return at(host);
     const moved = at(lacking);
     lacking = undefined;

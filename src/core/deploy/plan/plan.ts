@@ -58,6 +58,8 @@ export type Step =
       /** The names that have their value in a file that is shared, such as a Compose file. */
       readonly declared: readonly string[];
     }
+  /** The build takes them from the .env files by itself. */
+  | { readonly kind: 'publicValues'; readonly values: Values }
   | {
       readonly kind: 'missing';
       readonly name: string;
@@ -132,6 +134,7 @@ export interface Situation {
 /** They stand in a value until the cluster exists. */
 export const hostMark = (app: string): string => `\0host ${app}\0`;
 export const addressMark = (app: string): string => `\0address ${app}\0`;
+export const socketMark = (app: string): string => `\0socket ${app}\0`;
 export const hasAddressMark = (value: string): boolean => value.includes('\0');
 
 export const refersToStore = (value: string): boolean => /\$\{\{\s*(?:database|redis)\b/.test(value);

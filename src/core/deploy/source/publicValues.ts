@@ -1,41 +1,55 @@
 /** The public values in a folder's .env files, which frameworks read for a production build. */
 import { isPublicName } from '../../model/buildValues';
-import { ClusterError } from '../../model/errors';
+import { ClusterError, invalidInput } from '../../model/errors';
 import { parseEnvFile } from '../../parse/envFile';
 import type { FolderReader } from '../../ports/programs';
 
 type Values = Readonly<Record<string, string>>;
+
+/** The public values of each .env file by its path, in the order in which they apply. Null: the folder lacks that file. */
+export type PublicFiles = Readonly<Record<string, Values | null>>;
 
 /** A later file wins. */
 export const ENV_FILES = ['.env', '.env.local', '.env.production', '.env.production.local'];
 /** `\$`, `$NAME`, `${NAME}` or `${NAME:-default}`. */
 const REFERENCE = /\\\$|\$([A-Za-z_]\w*)|\$\{(\w+)(?::?-([^}]*))?\}/g;
 
+/** @throws ClusterError invalidInput */
+function parsePublicValues(text: string): Values {
+  if (!text.split(/\W+/).some(isPublicName)) return {};
+  // The parser would remove the backslash that makes a dollar sign plain text.
+  const parsed = parseEnvFile(text.replaceAll('\\$', '\0'), { skipsBareNames: true });
+  if ('problem' in parsed) throw invalidInput(parsed.problem);
+  const values = [...parsed.values].filter(([name]) => isPublicName(name));
+  return Object.fromEntries(
+    values.map(([name, value]) => [name, value.replace(/^`(.*)`$/, '$1').replaceAll('\0', () => '\\$')]),
+  );
+}
+
 /** Also reads files that .dockerignore excludes. References stay as they are. `places` are paths in the folder that end with a slash. */
-export async function readPublicValues(
+export async function readPublicFiles(
   folders: FolderReader,
   folder: string,
   places: readonly string[],
   warn: (text: string) => void,
-): Promise<Values> {
-  const values: Record<string, string> = {};
+): Promise<PublicFiles> {
+  const files: Record<string, Values | null> = {};
   for (const file of places.flatMap((place) => ENV_FILES.map((name) => place + name))) {
-    const parsed = await folders.readText(folder, file).then(
-      // The parser would remove the backslash that makes a dollar sign plain text.
-      (text = '') =>
-        text.split(/\W+/).some(isPublicName)
-          ? parseEnvFile(text.replaceAll('\\$', '\0'), { skipsBareNames: true })
-          : undefined,
-      (error: unknown) => ({ problem: ClusterError.is(error) ? error.message : "It can't be read." }),
-    );
-    if (parsed === undefined) continue;
-    if ('problem' in parsed) warn(`The values in ${file} are not passed to the build. ${parsed.problem}`);
-    else
-      for (const [name, value] of parsed.values)
-        if (isPublicName(name)) values[name] = value.replace(/^`(.*)`$/, '$1').replaceAll('\0', () => '\\$');
+    try {
+      const text = await folders.readText(folder, file);
+      files[file] = text === undefined ? null : parsePublicValues(text);
+    } catch (error) {
+      warn(
+        `The values in ${file} are not passed to the build. ${ClusterError.is(error) ? error.message : "It can't be read."}`,
+      );
+      files[file] = null;
+    }
   }
-  return values;
+  return files;
 }
+
+export const joinPublicFiles = (files: PublicFiles): Values =>
+  Object.fromEntries(Object.values(files).flatMap((values) => Object.entries(values ?? {})));
 
 /**
  * Fills in the references of the values from files, and adds the configuration's public values, which win. A value is left out if it

@@ -71,9 +71,10 @@ describe('The values of a plan', () => {
 
   it('name what the code reads without any default', async (t) => {
     const code =
-      'use(process.env.STORE_SERVICE_KEY, process.env.LIMIT || 5, process.env.COLOUR, process.env.VERCEL_URL);';
-    const { leftOut } = await planOf(t, { 'lib/store.ts': code, Dockerfile: `${Dockerfile}ENV COLOUR=red` });
-    assert.match(leftOut, /^Names that have no value.*: STORE_SERVICE_KEY$/);
+      'use(process.env.STORE_SERVICE_KEY, process.env.REGION, process.env.LIMIT || 5, process.env.COLOUR, process.env.VERCEL_URL);';
+    const { leftOut, offered } = await planOf(t, { 'lib/store.ts': code, Dockerfile: `${Dockerfile}ENV COLOUR=red` });
+    assert.match(leftOut, /^Names that have no value.*: REGION$/);
+    assert.match(offered, /^Ask for STORE_SERVICE_KEY, a secret/);
   });
 });
 

@@ -6,25 +6,36 @@ import { pointTo, redisNumberOf } from './references';
 import { writtenOf, type Surroundings, type Value } from './value';
 import { findHost, hostIn, isAbout, isLocal, isRemote, sampleOf, type Store } from './valueSigns';
 
-const itemsOf = ({ sample }: Value): string[] => sample.split(/[\s,"[\]]+/).filter(Boolean);
+export const itemsOf = ({ sample }: Value): string[] => sample.split(/[\s,"[\]]+/).filter(Boolean);
 
 /** It means the developer's computer. */
-const isNear = (item: string): boolean => isLocal(findHost('HOST', item)?.[1]) || /^(?:0\.0\.0\.0|::1)$/.test(item);
+export const isNear = (item: string): boolean =>
+  isLocal(findHost('HOST', item)?.[1]) || /^(?:0\.0\.0\.0|::1)$/.test(item);
 
 /** The items that the user has listed for other computers. */
-const keptItemsOf = (value: Value): string[] =>
+export const keptItemsOf = (value: Value): string[] =>
   value.written === undefined ? [] : itemsOf(value).filter((item) => !isNear(item));
 
 /** Keeps the form of the sample: a JSON list, or words with spaces or commas between them. */
-function listLike({ sample, isSpaced = /^[^,]+ [^,]+$/.test(sample) }: Value, items: readonly string[]): string {
-  return sample.startsWith('["') ? `["${items.join('","')}"]` : items.join(isSpaced ? ' ' : ',');
+export function listLike(
+  { sample, written, isJson, isSpaced = /^[^,]+ [^,]+$/.test(sample) }: Value,
+  items: readonly string[],
+): string {
+  const asJson = sample.startsWith('["') || (isJson === true && written === undefined);
+  return asJson ? `["${items.join('","')}"]` : items.join(isSpaced ? ' ' : ',');
 }
 
 /** Undefined: the list allows every host already. */
-function listAllowedHosts(value: Value, { app, internalHosts }: Surroundings): string | undefined {
+function listAllowedHosts(value: Value, { app, internalHosts, site }: Surroundings): string | undefined {
   const kept = keptItemsOf(value);
   if (kept.includes('*')) return undefined;
-  return listLike(value, [...kept, hostMark(app), `${app}.${LOCAL_DOMAIN}`, ...internalHosts]);
+  // A request that a path sends to the API keeps the host of the pages.
+  const apps = site?.api === app ? [app, site.pages] : [app];
+  return listLike(value, [
+    ...kept,
+    ...apps.flatMap((each) => [hostMark(each), `${each}.${LOCAL_DOMAIN}`]),
+    ...internalHosts,
+  ]);
 }
 
 /** A default in the code may be the address of another service, and a path is no address. */

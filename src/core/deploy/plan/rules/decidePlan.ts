@@ -62,7 +62,7 @@ function equipApp(
     ...proposeHealthCheck(app),
     ...proposeStickySessions(app),
     ...refuseOtherPorts(app, network.apps),
-    ...proposeValues(app, surroundingsOf(app, stores, network), situation),
+    ...proposeValues(app, surroundingsOf(app, stores, network, situation), situation),
   ];
 }
 

@@ -20,10 +20,31 @@ export type Doubt =
   | { kind: 'mayDoMore'; service: string };
 
 /** The values that share a line. `own` are those of `.env`, and `typed` those that the user has entered. */
-export type Group = Store | 'address' | 'production' | 'file' | 'secret' | 'example' | 'options' | 'own' | 'typed';
+export type Group =
+  | Store
+  | 'api'
+  | 'origin'
+  | 'public'
+  | 'address'
+  | 'production'
+  | 'file'
+  | 'secret'
+  | 'example'
+  | 'options'
+  | 'own'
+  | 'typed';
 
 /** Why the user is asked for a value. */
-export type Question = 'noValue' | 'defaultInCode' | 'inRepository' | 'keyOfData' | 'engine';
+export type Question =
+  | 'noValue'
+  | 'defaultInCode'
+  | 'inRepository'
+  | 'keyOfData'
+  | 'engine'
+  | 'apiAddress'
+  | 'localhost'
+  | 'guardsLogin'
+  | 'optionalSecret';
 
 /** Why a value stays unset. */
 export type Unset = 'unreachable' | 'forDevelopment' | 'invalidName' | 'empty';

@@ -1,14 +1,20 @@
 /** What the values of an app can point to, once the apps and their stores are chosen. */
+import { isPublicName } from '../../../model/buildValues';
 import { variableOf } from '../../../model/databaseNames';
 import { internalHost } from '../../../model/names';
 import { REDIS_VARIABLE } from '../../../model/redis';
+import { findUses, namesWithDefault } from '../../dockerfile/buildValues';
 import { readPorts } from '../../dockerfile/exposedPorts';
+import { parseDockerfile } from '../../dockerfile/parse';
+import { ENV_FILES } from '../../source/publicValues';
+import { isEarlierPlan } from '../earlierPlans';
+import type { Situation } from '../plan';
 import type { ActiveService } from '../read/files';
-import { sendsOwn, type App } from './app';
+import { editOf, sendsOwn, type App } from './app';
 import { isPrivateApp } from './apps';
-import { furtherDatabasesOf } from './stores';
+import { findOwnServer, furtherDatabasesOf } from './stores';
 import type { Destination, Surroundings } from './value';
-import { COMMON_VALUES, sampleOf, type Store } from './valueSigns';
+import { COMMON_VALUES, isAbout, sampleOf, type Store } from './valueSigns';
 
 /** What all apps of the folder share. */
 export interface Network extends Pick<Surroundings, 'hosts' | 'localPorts' | 'site'> {
@@ -44,16 +50,36 @@ export function mapNetwork(all: readonly App[], apps: readonly App[], others: re
   return { apps, hosts, localPorts: new Map(ports) };
 }
 
+function findBuiltIn({ needs: { ownVariables, image, copiedFiles } }: App): Set<string> {
+  const inFiles = ownVariables.filter(({ name, source }) => isPublicName(name) && ENV_FILES.includes(source));
+  const uses = findUses(
+    parseDockerfile(image.text),
+    inFiles.map(({ name }) => name),
+  );
+  const copied = inFiles.filter(({ source }) => copiedFiles.includes(source));
+  const withDefault = namesWithDefault(uses);
+  return new Set([...uses, ...copied].map(({ name }) => name).filter((name) => !withDefault.includes(name)));
+}
+
 export function surroundingsOf(
   app: App,
   stores: readonly Store[],
   { apps, hosts, localPorts, site }: Network,
+  situation: Situation,
 ): Surroundings {
   const variablesOf = (store: Store): string[] =>
     store === 'redis' ? [REDIS_VARIABLE] : ['', ...furtherDatabasesOf(app)].map(variableOf);
   const meanings = [COMMON_VALUES, ...app.needs.ask('values').map(({ value }) => value)];
+  const isFirstPlan = (situation.keptIds ?? []).length === 0;
+  const ownServer = findOwnServer(app, (name, text) => isAbout('database', name, text));
   return {
     app: app.name,
+    needs: app.needs,
+    apiNeeds: apps.find(({ name }) => name === site?.api)?.needs,
+    builtIn: findBuiltIn(app),
+    port: app.processes.port ?? readPorts(app.needs.image.text, true).port,
+    isEarlierPlan: isEarlierPlan(situation),
+    replacesOwnServer: isFirstPlan && ownServer !== undefined && editOf(app, 'postgres').isChosen === true,
     stores,
     provided: stores.flatMap(variablesOf),
     hosts,

@@ -2,6 +2,7 @@
 import { isSecretName } from '../../../model/buildValues';
 import type { Meaning } from '../../frameworks/framework';
 import type { Variable } from '../read/variables';
+import type { Needs } from './needs';
 import type { Site } from './site';
 import { ownSecret, sampleOf, type Store } from './valueSigns';
 
@@ -10,6 +11,16 @@ export type Destination = Store | 'gone' | { readonly app: string };
 
 export interface Surroundings {
   readonly app: string;
+  readonly needs: Needs;
+  /** Those of the site's API. */
+  readonly apiNeeds: Needs | undefined;
+  /** The public values that the build takes from the .env files, unless the app's configuration has them. */
+  readonly builtIn: ReadonlySet<string>;
+  /** The port on which its web process has to listen. */
+  readonly port: number | undefined;
+  readonly isEarlierPlan: boolean;
+  /** The user has added the database in place of the server that the files name. */
+  readonly replacesOwnServer: boolean;
   readonly stores: readonly Store[];
   /** The variables that the cluster sets itself. */
   readonly provided: readonly string[];

@@ -2,7 +2,10 @@
 import { isPublicName } from '../../../model/buildValues';
 import { DATABASE_VARIABLE } from '../../../model/database';
 import { joinNames } from '../../../model/format';
-import { MAX_NAMED_VALUES, type Situation } from '../plan';
+import { findUses } from '../../dockerfile/buildValues';
+import { parseDockerfile } from '../../dockerfile/parse';
+import { MAX_NAMED_VALUES, type Situation, type Step } from '../plan';
+import { isInConfiguration } from './apiCalls';
 import { editOf, propose, type App } from './app';
 import { leaveOut, type Finding, type Group, type Question, type Unset } from './findings';
 import { referenceTo } from './references';
@@ -12,7 +15,19 @@ import { decideValues, type Decision } from './values';
 import { choosesDevelopment, isAbout } from './valueSigns';
 
 /** In the order of their lines. Those of `.env` and the typed ones follow. */
-const GROUPS = ['database', 'redis', 'address', 'production', 'file', 'secret', 'example', 'options'] as const;
+const GROUPS = [
+  'database',
+  'redis',
+  'api',
+  'origin',
+  'address',
+  'public',
+  'production',
+  'file',
+  'secret',
+  'example',
+  'options',
+] as const;
 const UNSET: readonly Unset[] = ['unreachable', 'forDevelopment', 'invalidName', 'empty'];
 
 const namesOf = (decisions: readonly Decision[]): string[] => decisions.map(({ name }) => name);
@@ -78,21 +93,34 @@ function idOf(group: Group, names: readonly string[]): string {
 
 function sourceOf(group: Group, decisions: readonly Decision[]): string {
   if (group === 'typed') return '';
-  return sourcesOf(group === 'own' ? decisions.map((each) => each.own ?? each) : decisions);
+  return sourcesOf(group === 'own' || group === 'public' ? decisions.map((each) => each.own ?? each) : decisions);
+}
+
+/** A public value needs no entry in the build values, except for the API's address if the Dockerfile has no ARG for it. */
+function needsListing({ needs }: App, { name, isForBuild, set, ask }: Decision): boolean {
+  const isApiAddress = set?.group === 'api' || ask === 'apiAddress' || ask === 'localhost';
+  if (!isPublicName(name)) return isForBuild === true || (isApiAddress && isInConfiguration(name, needs.pageTexts));
+  return isApiAddress && findUses(parseDockerfile(needs.image.text), [name]).length === 0;
+}
+
+function stepOf(app: App, group: Group, decisions: readonly Decision[]): Step {
+  const values = new Map(decisions.map((each) => [each.name, typedFor(app, each) ?? each.set?.value ?? '']));
+  if (group === 'public') return { kind: 'publicValues', values };
+  const declared = new Set(app.variables.flatMap(({ name, value }) => (value ? name : [])));
+  return {
+    kind: group === 'own' ? 'envFile' : 'values',
+    values,
+    forBuild: namesOf(decisions.filter((each) => needsListing(app, each))),
+    declared: namesOf(decisions).filter((name) => declared.has(name)),
+  };
 }
 
 /** The values of `.env` and the doubtful ones of an example are only offered. */
 function proposeGroup(app: App, group: Group, decisions: readonly Decision[]): Finding[] {
   if (decisions.length === 0) return [];
   const names = namesOf(decisions);
-  const declared = new Set(app.variables.flatMap(({ name, value }) => (value ? name : [])));
   const line = propose(app, idOf(group, names), {
-    step: {
-      kind: group === 'own' ? 'envFile' : 'values',
-      values: new Map(decisions.map((each) => [each.name, typedFor(app, each) ?? each.set?.value ?? ''])),
-      forBuild: namesOf(decisions.filter(({ name, isForBuild }) => isForBuild === true && !isPublicName(name))),
-      declared: names.filter((name) => declared.has(name)),
-    },
+    step: stepOf(app, group, decisions),
     reason: {
       kind: 'values',
       group,
@@ -116,6 +144,7 @@ const proposeQuestion = (app: App, { name, source }: Decision, why: Question): F
     },
     reason: { kind: 'question', name, why },
     source,
+    isChosen: why !== 'optionalSecret',
   });
 
 function leaveOutUnset(why: Unset, open: readonly Decision[]): Finding[] {

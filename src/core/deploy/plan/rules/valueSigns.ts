@@ -73,6 +73,12 @@ export const ownSecret = (name: string): Meaning | undefined =>
     ? KEY
     : undefined;
 
+/** `someThing`, `SOME_THING` and `SOMETHING` all consist of the words `SOME THING`. */
+export function consistsOf(name: string, words: string): boolean {
+  const longestFirst = words.split(' ').sort((a, b) => b.length - a.length);
+  return name.toUpperCase().replaceAll(new RegExp(`${longestFirst.join('|')}|_`, 'g'), '') === '';
+}
+
 export type Store = 'database' | 'redis';
 
 /** How a value shows that it is about a store: by its scheme, by its whole name, or by its name before a field such as HOST. */
@@ -91,7 +97,7 @@ export const SIGNS = {
   },
 } as const;
 /** Tests and Prisma's shadow database erase what they point to. */
-const OF_ANOTHER = /MONGO|MYSQL|MARIA|MSSQL|ORACLE|INFLUX|CLICKHOUSE|TLS|SENTINEL|(?:^|_)(?:TEST|SHADOW)/;
+export const OF_ANOTHER = /MONGO|MYSQL|MARIA|MSSQL|ORACLE|INFLUX|CLICKHOUSE|TLS|SENTINEL|(?:^|_)(?:TEST|SHADOW)/;
 
 /** `namesService`: its host is the service that the store replaces. */
 export function isAbout(store: Store, given: string, sample: string, namesService = false): boolean {

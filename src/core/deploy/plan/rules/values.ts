@@ -1,12 +1,17 @@
 /** Decides where each configuration value of an app comes from. What the user wrote wins, unless it can't be right in the cluster. */
-import { isSecretName } from '../../../model/buildValues';
+import { isPublicName, isSecretName, withoutPublicPrefix } from '../../../model/buildValues';
 import { checkConfigKey } from '../../../model/nameRules';
-import type { Secret } from '../../frameworks/framework';
+import { KEY, type Secret } from '../../frameworks/framework';
+import { addressMark } from '../plan';
 import type { Variable } from '../read/variables';
 import { findAddress, findReference, followService } from './addresses';
+import { findDatabaseValue } from './databaseValues';
 import type { Group, Question, Unset } from './findings';
+import { guardsLogin, isLoginOption, isSigningKey, looksSecret } from './secretNames';
+import { findApiAddress, findOwnAddress, findPagesAddress, isForApi, namesApi } from './siteValues';
+import { isStatic } from './staticPages';
 import { examine, filled, ownValueOf, type Surroundings, type Value } from './value';
-import { findHost, isPlaceholder, isRemote } from './valueSigns';
+import { findHost, hostIn, isLocal, isPlaceholder, isRemote } from './valueSigns';
 
 /** With none of these, the plan passes over the value in silence. */
 interface Outcome {
@@ -23,29 +28,57 @@ type Rule = (value: Value, around: Surroundings) => Outcome | undefined;
 /** The first that applies decides. */
 const RULES: readonly Rule[] = [
   dropInvalidName,
+  pointToDatabase,
   leaveToCluster,
   pointToStore,
   choosePostgres,
   leavePortToImage,
+  fillInPort,
   switchToProduction,
   replaceUnfitChoice,
+  pointToApi,
+  pointToPages,
+  askForApiOfPages,
   fillInAddress,
+  replaceLocalhostInPages,
+  leaveToBuild,
   generateAppSecret,
+  generateSigningKey,
   askInsteadOfSecretInRepository,
   dropUnreachable,
   sendOwnValueOrSecret,
   setSharedValue,
   leaveEmptyValueAlone,
+  nameSecretThatIsRead,
+  completeLoginOption,
   listNameWithoutValue,
   setSafeExample,
   offerExample,
 ];
 
-export const decideValues = (around: Surroundings): Decision[] =>
-  [...around.variables.values()].map((variable) => ({ ...variable, ...decide(examine(variable, around), around) }));
+/** Version 0.6.0 lacked these, so they don't apply to the folders that it has released. */
+const LATER_RULES: readonly Rule[] = [
+  pointToDatabase,
+  fillInPort,
+  pointToApi,
+  pointToPages,
+  askForApiOfPages,
+  replaceLocalhostInPages,
+  generateSigningKey,
+  nameSecretThatIsRead,
+  completeLoginOption,
+];
 
-function decide(value: Value, around: Surroundings): Outcome {
-  for (const rule of RULES) {
+export function decideValues(around: Surroundings): Decision[] {
+  const rules = around.isEarlierPlan ? RULES.filter((rule) => !LATER_RULES.includes(rule)) : RULES;
+  return [...around.variables.values()].map((variable) => ({
+    ...variable,
+    ...decide(rules, examine(variable, around), around),
+  }));
+}
+
+function decide(rules: readonly Rule[], value: Value, around: Surroundings): Outcome {
+  for (const rule of rules) {
     const outcome = rule(value, around);
     if (outcome !== undefined) return outcome;
   }
@@ -83,6 +116,11 @@ function dropInvalidName({ name }: Value): Outcome | undefined {
   return checkConfigKey(name, NAME_LENGTH) === undefined ? undefined : { unset: 'invalidName' };
 }
 
+function pointToDatabase(value: Value, around: Surroundings): Outcome | undefined {
+  const text = findDatabaseValue(value, around);
+  return text === undefined ? undefined : set('database', text);
+}
+
 /** A driver in the scheme, as in postgresql+asyncpg, is the only reason to compose one of the cluster's own URLs. */
 function leaveToCluster(value: Value, around: Surroundings): Outcome | undefined {
   if (!around.provided.includes(value.name)) return undefined;
@@ -110,6 +148,16 @@ function leavePortToImage({ name, value, own }: Value): Outcome | undefined {
   return name === 'PORT' && value === undefined ? { unset: own && 'forDevelopment' } : undefined;
 }
 
+/** Without it, the server would listen on a random port. */
+function fillInPort(value: Value, { port, variables, site, app }: Surroundings): Outcome | undefined {
+  const { name, isRead, lacksDefault, fallback } = value;
+  if (!/^(?:APP|API|SERVER|BACKEND|HTTP|WEB|LISTEN)_(?:CONTAINER_)?PORT$/.test(name) || port === undefined)
+    return undefined;
+  const isOpen = isRead === true && lacksDefault !== false && (value.value ?? fallback) === undefined;
+  const isOwnPort = site?.pages !== app && variables.get('PORT')?.isRead !== true;
+  return isOpen && isOwnPort ? set('production', String(port)) : undefined;
+}
+
 function switchToProduction(value: Value): Outcome | undefined {
   const { meaning, written } = value;
   if (typeof meaning !== 'object' || !('switchTo' in meaning)) return undefined;
@@ -133,6 +181,53 @@ function replaceUnfitChoice({ meaning, written, example }: Value): Outcome | und
   return choices.includes(meaning.unfit) ? set('production', meaning.fit) : undefined;
 }
 
+function pointToApi(value: Value, around: Surroundings): Outcome | undefined {
+  const { site, app } = around;
+  if (site?.pages !== app || !isForApi(value, site, around)) return undefined;
+  const address = findApiAddress(value, site, around);
+  return address === undefined ? { ask: 'apiAddress' } : set('api', address);
+}
+
+function pointToPages(value: Value, around: Surroundings): Outcome | undefined {
+  const { site, app } = around;
+  if (site?.api !== app) return undefined;
+  const origin = findPagesAddress(value, site);
+  if (origin !== undefined) return set('origin', origin);
+  const own = findOwnAddress(value, site, around);
+  return own === undefined ? undefined : set('address', own);
+}
+
+/** What the pages get if the plan sets nothing. */
+const textInPages = ({ name, written, own, fallback }: Value, { builtIn }: Surroundings): string | undefined =>
+  written ?? filled(builtIn.has(name) ? own?.value : undefined) ?? fallback;
+
+/** Static pages that are deployed alone are not their own API, even if they have its port. */
+function askForApiOfPages(value: Value, around: Surroundings): Outcome | undefined {
+  const { name, lacksDefault } = value;
+  if (!isPublicName(name) || !namesApi(name) || !isStatic(around) || around.internalHosts.length > 0) return undefined;
+  const text = textInPages(value, around);
+  if (text === undefined) return lacksDefault === true ? { ask: 'apiAddress' } : undefined;
+  return isLocal(hostIn(name, text)) ? { ask: 'localhost' } : undefined;
+}
+
+/** In a page, localhost is the visitor's computer. */
+function replaceLocalhostInPages(value: Value, around: Surroundings): Outcome | undefined {
+  const { name } = value;
+  const buildsPages = /\b(?:node|npm|pnpm|yarn|bun)\b/.test(around.needs.image.text);
+  if (!isPublicName(name) || !buildsPages || !isLocal(hostIn(name, textInPages(value, around) ?? ''))) return undefined;
+  const isOwnAddress = /^(?:APP|SITE|FRONTEND|CLIENT)_URL$/.test(withoutPublicPrefix(name));
+  return isOwnAddress ? set('address', addressMark(around.app)) : { ask: 'localhost' };
+}
+
+/** A server may read a public value when it runs too, so it gets that with the rest of `.env`. */
+function leaveToBuild(value: Value, around: Surroundings): Outcome | undefined {
+  const { name, own, isOwn } = value;
+  if (!around.builtIn.has(name) || filled(own?.value) === undefined || filled(value.value) !== undefined)
+    return undefined;
+  const isSent = isOwn && !isStatic(around) && textInCluster(value, around) !== undefined;
+  return isSent ? undefined : set('public', own?.value ?? '');
+}
+
 function fillInAddress(value: Value, around: Surroundings): Outcome | undefined {
   const address = findAddress(value, around);
   return address === undefined ? undefined : set('address', address);
@@ -141,6 +236,10 @@ function fillInAddress(value: Value, around: Surroundings): Outcome | undefined 
 /** Only the app has to know such a secret, so any random one will do. */
 function generateAppSecret({ isOwn, meaning }: Value): Outcome | undefined {
   return !isOwn && typeof meaning === 'object' && 'bytes' in meaning ? set('secret', meaning) : undefined;
+}
+
+function generateSigningKey({ name, isOwn }: Value): Outcome | undefined {
+  return !isOwn && isSigningKey(name) ? set('secret', KEY) : undefined;
 }
 
 /** A secret in the repository is not secret, so the plan never sets it. */
@@ -170,6 +269,23 @@ function setSharedValue(value: Value, around: Surroundings): Outcome | undefined
 
 function leaveEmptyValueAlone({ value }: Value): Outcome | undefined {
   return value === '' ? {} : undefined;
+}
+
+/** The code may have a default that the plan can't see, so each has a line of its own. */
+function nameSecretThatIsRead(value: Value, { needs }: Surroundings): Outcome | undefined {
+  const { name, isRead, isRequired, fallback = '', sample } = value;
+  if (isRead !== true || !looksSecret(name) || /^(?:true|false)$/i.test(sample) || OF_RUNTIME.test(name))
+    return undefined;
+  if (!/^(?:None)?$/.test(fallback)) return { ask: 'defaultInCode' };
+  if (isRequired === true || needs.otherHosts?.askedNames.includes(name) === true) return { ask: 'noValue' };
+  return { ask: guardsLogin(name) ? 'guardsLogin' : 'optionalSecret' };
+}
+
+function completeLoginOption({ name, lacksDefault, fallback, example = '', source }: Value): Outcome | undefined {
+  if (!isLoginOption(name) || fallback !== undefined) return undefined;
+  if (/^(?:\d[\w ]{0,20}|HS\d+)$/.test(example)) return set('example', example);
+  // Go has no operator for a default, so the plan often misses one there.
+  return lacksDefault === true && !source.endsWith('.go') ? { ask: 'noValue' } : undefined;
 }
 
 /** A placeholder is no value, and neither is the example of a secret. */

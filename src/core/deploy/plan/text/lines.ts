@@ -40,6 +40,10 @@ const describeDoubt = (doubt: Doubt | undefined, otherwise: string): string | un
 const GROUPS: Readonly<Record<Group, (names: string) => string>> = {
   database: (names) => `Point ${names} to the database`,
   redis: (names) => `Point ${names} to Redis`,
+  api: (names) => `Point ${names} to the API`,
+  origin: (names) => `Put the address of the pages in ${names}`,
+  public: (names) =>
+    `Build with the public ${names}, which every visitor can read. A push or a clone without that file gets the same`,
   address: (names) => `Put the app's address in ${names}`,
   production: (names) => `Set ${names} for production`,
   file: (names) => `Set ${names}`,
@@ -55,6 +59,10 @@ const QUESTIONS: Readonly<Record<Question, string>> = {
   defaultInCode: 'because otherwise the default in the code goes live, which everyone who can read the code knows',
   inRepository: 'because its value is in the repository, and so is no secret',
   keyOfData: 'because data that exists may need the key that it was written with',
+  apiAddress: 'which is the address at which the pages call their API',
+  localhost: "because otherwise the pages call localhost, which is each visitor's own computer",
+  guardsLogin: 'because without it the app may accept a default or an empty one',
+  optionalSecret: 'a secret that the code reads. It is only offered. Without it, what uses it fails or takes a default',
   engine: "because without the app's word for PostgreSQL it chooses another database",
 };
 

@@ -1,0 +1,37 @@
+/** The values that code hands to a client of PostgreSQL, whatever their names. */
+import { ASSIGNMENT, READ } from './indirectReads';
+
+const TAKES_URL = [
+  String.raw`\bpgx(?:pool)?\.(?:Connect|New)\([\w.()]{1,40},`,
+  String.raw`\.(?:Open|Connect|MustConnect)\("(?:postgres|pgx)",`,
+  String.raw`\b(?:postgres\.Open|pgx(?:pool)?\.ParseConfig|create_(?:async_)?engine|(?:psycopg2?|asyncpg)\.(?:connect|create_pool)|postgres|pgp)\(`,
+  String.raw`\bnew Sequelize\((?=[^,)]{1,100}(?:\)|,\s{0,40}\{))`,
+  String.raw`\bconnectionString:`,
+];
+/** The name of a value that is read in place, or else a variable. */
+const ARGUMENT = String.raw`\s{0,40}(?:${READ}|(?:\w{1,30}\.)?(\w{1,60}))`;
+const AS_URL = new RegExp(`(?:${TAKES_URL.join('|')})${ARGUMENT}`, 'g');
+const OPTIONS =
+  /\bnew (?:pg\.)?(?:Pool|Client)\(\{[^{}]{1,800}|\b(?:psycopg2?|asyncpg)\.connect\((?:[^()]|\([^()]{0,100}\)){1,800}/g;
+const OPTION = new RegExp(
+  String.raw`\b(host|port|user|password|database|dbname) ?[:=] ?(?:Number\(|parseInt\(|int\()?${ARGUMENT}`,
+  'g',
+);
+/** node-postgres reads these if it gets no options. */
+const IMPLICIT = ['HOST', 'PORT', 'USER', 'PASSWORD', 'DATABASE'];
+
+/** The usual name of each, such as `DB_URL` for `DSN`. */
+export function findConnectionReads(text: string): Map<string, string> {
+  const assigned = new Map([...text.matchAll(ASSIGNMENT)].map(([, variable, name]) => [variable, name]));
+  const found = new Map<string, string>();
+  const add = (name: string | undefined, field: string): void => {
+    // The app listens on PORT.
+    if (name !== undefined && name !== 'PORT') found.set(name, `DB_${field.toUpperCase()}`);
+  };
+  for (const [, name, variable] of text.matchAll(AS_URL)) add(name ?? assigned.get(variable), 'URL');
+  for (const options of (text.match(OPTIONS) ?? []).filter((each) => /\b(?:database|dbname)\b/.test(each)))
+    for (const [, field = '', name, variable] of options.matchAll(OPTION)) add(name ?? assigned.get(variable), field);
+  if (/\bnew (?:pg\.)?(?:Pool|Client)\(\)/.test(text) && /["']pg["']/.test(text))
+    for (const field of IMPLICIT) add(`PG${field}`, field);
+  return found;
+}

@@ -1,0 +1,122 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { compose, dependencies, draftPlanOf, planOf, WITH_ENV, type Files } from './plans';
+
+const go = (code: string): Files => ({
+  'go.mod': 'module shop\nrequire github.com/jackc/pgx/v5 v5.0.0\n',
+  'main.go': `package main\n${code}\n`,
+});
+const node = (code: string): Files => ({ ...dependencies('pg'), 'db.js': code });
+const python = (code: string): Files => ({ 'requirements.txt': 'sqlalchemy\nasyncpg', 'db.py': code });
+/** `<host>` stands for the reference to the database's host. */
+const withReferences = (text: string): string => text.replaceAll(/<(\w+)>/g, '$${{database.$1}}');
+
+describe('A value for the database, without an example file', () => {
+  const cases: [Files, string, string][] = [
+    [
+      go('conf.Text("STORE", "host=localhost dbname=shop")'),
+      'STORE',
+      'host=<host> user=<user> password=<password> dbname=<name> port=<port>',
+    ],
+    [go('pgx.Connect(ctx, os.Getenv("DSN"))'), 'DSN', '<url>'],
+    [go('where := os.Getenv("PLACE")\nsql.Open("pgx", where)'), 'PLACE', '<url>'],
+    [go('type C struct { Source string `mapstructure:"DB_SOURCE"` }'), 'DB_SOURCE', '<url>'],
+    [go('func must(k string) { os.Getenv(k) }\nvar a = must("PG_DBNAME")'), 'PG_DBNAME', '<name>'],
+    [go('os.Getenv("DB_SSLMODE")'), 'DB_SSLMODE', 'disable'],
+    [node('new Pool({ user: process.env.ROLE, database: process.env.DATABASE })'), 'ROLE', '<user>'],
+    [node('const { Pool } = require("pg"); new Pool()'), 'PGPASSWORD', '<password>'],
+    [node('process.env.DB_SSL ?? "true"'), 'DB_SSL', 'false'],
+    [python('os.getenv("DB_URI") or "sqlite:///a.db"'), 'DB_URI', '<url>'],
+    [
+      python('create_async_engine(os.getenv("DATABASE_URL"))'),
+      'DATABASE_URL',
+      'postgresql+asyncpg://<user>:<password>@<host>:<port>/<name>',
+    ],
+  ];
+  for (const [files, name, expected] of cases)
+    it(`is found in ${name}`, async (t) => {
+      assert.equal((await planOf(t, files)).values[name], withReferences(expected));
+    });
+
+  it('is not that of another service, or of tests', async (t) => {
+    const files = go('os.Getenv("SENTRY_DSN")\npgx.Connect(ctx, os.Getenv("TEST_DSN"))');
+    assert.deepEqual((await planOf(t, files)).values, {});
+  });
+
+  it('replaces a server outside only if the user adds the database', async (t) => {
+    const files = { ...node(''), ...compose('web: { build: ., environment: { DB_HOST: db.shop.org } }') };
+    assert.equal((await planOf(t, files)).values['DB_HOST'], 'db.shop.org');
+    const edits = new Map([['/postgres', { isChosen: true }]]);
+    assert.equal((await planOf(t, files, { edits })).values['DB_HOST'], withReferences('<host>'));
+  });
+
+  it('stays as version 0.6.0 has set it', async (t) => {
+    const files = { ...node(''), ...compose('web: { build: ., environment: { PSQL_USER: me, JWT_KEY: a } }') };
+    assert.deepEqual((await planOf(t, files, { keptIds: ['/app'] })).values, { PSQL_USER: 'me' });
+  });
+});
+
+describe('A secret that the code reads', () => {
+  const defaults = [
+    go('word := os.Getenv("SHOP_PASSWORD")\nif word == "" {\n\tword = "letmein"\n}'),
+    go('word := cmp.Or(os.Getenv("SHOP_PASSWORD"), "letmein")'),
+    go('type C struct { Word string `env:"SHOP_PASSWORD" envDefault:"letmein"` }'),
+    node('let word = process.env.SHOP_PASSWORD;\nif (!word) word = "letmein";'),
+  ];
+  for (const [index, files] of defaults.entries())
+    it(`is asked for if it has a default, in form ${index + 1}`, async (t) => {
+      assert.match((await planOf(t, files)).chosen, /Ask for SHOP_PASSWORD, because otherwise the default/);
+    });
+
+  it('is asked for if it guards a login, or if Render would ask', async (t) => {
+    const render = { 'render.yaml': 'services: [{ envVars: [{ key: MAIL_KEY, sync: false }] }]' };
+    const { missing } = await planOf(t, { ...node('process.env.ADMIN_CODE, process.env.MAIL_KEY'), ...render });
+    assert.deepEqual(missing, ['ADMIN_CODE', 'MAIL_KEY']);
+  });
+
+  it('is generated only if no other service has to know it', async (t) => {
+    const { chosen } = await planOf(
+      t,
+      node('process.env.JWT_KEY, process.env.SUPABASE_JWT_SECRET, process.env.jwtSecret'),
+    );
+    assert.match(chosen, /^Generate JWT_KEY, jwtSecret$/m);
+  });
+});
+
+describe('A value without a default', () => {
+  it('is asked for if a login needs it, however the read is laid out', async (t) => {
+    const code = "config.get<string>(\n  'TOKEN_LIFE',\n);\nconfig.get<string | number>('JWT_EXPIRES_IN')";
+    assert.deepEqual((await planOf(t, node(code))).missing, ['TOKEN_LIFE', 'JWT_EXPIRES_IN']);
+  });
+
+  it('gets the port of the image if the server listens on it', async (t) => {
+    assert.equal((await planOf(t, node('app.listen(process.env.APP_PORT)'))).values['APP_PORT'], '8000');
+  });
+});
+
+describe('The public values of pages', () => {
+  const vite = {
+    'package.json': '{ "scripts": { "build": "vite build" }, "devDependencies": { "vite": "6" } }',
+    'index.html': '<p>',
+  };
+
+  it('are shown as the build takes them from .env', async (t) => {
+    const made = await draftPlanOf(t, {
+      ...vite,
+      '.env': 'VITE_API_URL=http://localhost:4000\nVITE_LOGIN=https://a.org',
+    });
+    assert.match(made.chosen, /^Build with the public VITE_LOGIN,/m);
+    assert.deepEqual(made.missing, ['VITE_API_URL']);
+    assert.doesNotMatch(made.offered + made.leftOut, /VITE_/);
+  });
+
+  it('are asked for if a component would call localhost', async (t) => {
+    const component = { 'src/components/List.vue': "fetch(import.meta.env.VITE_API || 'http://localhost:8080')" };
+    assert.deepEqual((await draftPlanOf(t, { ...vite, ...component })).missing, ['VITE_API']);
+  });
+
+  it('also reach a running server with the rest of .env', async (t) => {
+    const files = { Dockerfile: 'FROM node\nARG DEIS_PUBLIC_VALUES', '.env': 'PUBLIC_NAME=shop' };
+    assert.deepEqual((await planOf(t, files, WITH_ENV)).values, { PUBLIC_NAME: 'shop' });
+  });
+});

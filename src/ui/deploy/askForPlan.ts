@@ -2,7 +2,15 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
 import type { Agreed, Proposal } from '../../core/deploy/flow/deployment';
-import { chosenLines, type Edit, type Edits, type Line, type Plan, type Situation } from '../../core/deploy/plan/plan';
+import {
+  chooseFolders,
+  chosenLines,
+  type Edit,
+  type Edits,
+  type Line,
+  type Plan,
+  type Situation,
+} from '../../core/deploy/plan/plan';
 import type { AppRules } from '../../core/model/appRules';
 import { joinNames } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
@@ -105,6 +113,18 @@ async function askForName(
   return { app, ...apps };
 }
 
+/** Undefined: cancelled. */
+async function askForFolders(folder: string, options: NonNullable<Plan['options']>) {
+  const top = path.basename(folder);
+  const items = options.map((names) => ({
+    label: withIcon('folder', names.map((name) => (name === '.' ? top : name)).join(' with ')),
+    description: names.length > 1 ? 'pages and their API' : '',
+    names,
+  }));
+  const title = `${top} has several apps. Which do you want to deploy?`;
+  return (await choose(items, { title, placeHolder: 'You see the plan next' }))?.names;
+}
+
 /** A Dockerfile that is not chosen in the result is to be written, but not deployed yet. Undefined: cancelled. */
 export async function askForPlan(
   services: Services,
@@ -118,6 +138,12 @@ export async function askForPlan(
   const make = (changed: Edits): Plan => plans.make(facts, { ...situation, edits: changed });
   for (;;) {
     const plan = make(edits);
+    if (plan.options !== undefined) {
+      const names = await askForFolders(given.source.folder, plan.options);
+      if (names === undefined) return undefined;
+      edits.set(...chooseFolders(names));
+      continue;
+    }
     if (plan.lines.some(({ kind, isChosen }) => kind === 'dockerfile' && !isChosen)) return { plan, edits };
     const items: Item[] = [
       ...deployItems(plan, edits, make),

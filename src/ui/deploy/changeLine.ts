@@ -1,6 +1,7 @@
 /** The questions with which the user changes one line of a plan. */
 import type * as vscode from 'vscode';
-import { valueId, type Edit, type Line } from '../../core/deploy/plan/plan';
+import { splitPrefixes, valueId, type Edit, type Line } from '../../core/deploy/plan/plan';
+import { pathsProblem } from '../../core/model/appPaths';
 import { processCountProblem, type AppRules } from '../../core/model/appRules';
 import { healthCheckProblem } from '../../core/model/appSettings';
 import { isPublicName } from '../../core/model/buildValues';
@@ -42,6 +43,11 @@ export const changeValue = ({ id, kind }: Line, name: string, text: string): Cha
   valueId(id, name),
   text === '' && kind !== 'publicValues' ? { isChosen: false } : { text },
 ];
+
+function prefixesProblem(text: string, app: string): string | undefined {
+  const paths = splitPrefixes(text).map((prefix) => ({ prefix, app }));
+  return paths.length === 0 ? 'Enter paths with spaces between them, such as /api /uploads.' : pathsProblem(paths);
+}
 
 function choicesFor(line: Line, rules: AppRules, old: Edit): Choice[] {
   const set = (label: string, edit: Edit): Choice => ({
@@ -99,6 +105,8 @@ function choicesFor(line: Line, rules: AppRules, old: Edit): Choice[] {
         set('$(edit) Write and Edit', { isChosen: false }),
         ...line.drafts.slice(1).map(({ kind }) => set(`$(arrow-swap) Take the one for ${kind}`, { text: kind })),
       ];
+    case 'paths':
+      return [toggle, type('paths', line.prefixes.join(' '), (text) => prefixesProblem(text, line.target))];
     case 'health':
       return [toggle, type('path', line.path, healthCheckProblem)];
     case 'folder':

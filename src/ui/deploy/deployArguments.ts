@@ -23,7 +23,21 @@ export const isSample = (services: Services, source: DeploySource): boolean =>
 
 /** @throws ClusterError invalidInput */
 export function readDeployArguments(services: Services, args: Arguments): DeployArguments {
-  args.allow('cluster', 'app', ...SOURCES, 'way', 'changes', 'port', 'login', 'context', 'dockerfile', 'plan');
+  args.allow(
+    'cluster',
+    'app',
+    ...SOURCES,
+    'way',
+    'changes',
+    'port',
+    'login',
+    'context',
+    'dockerfile',
+    'plan',
+    'subfolders',
+  );
+  if (args.has('subfolders') && !args.boolean('plan', false))
+    throw invalidInput('"subfolders" can only be used with "plan".');
   const app = args.string('app');
   const given = SOURCES.filter((name) => args.has(name) && args.value(name) !== false);
   if (given.length !== 1) throw invalidInput('Pass exactly one of "folder", "image" and "sample".');

@@ -13,6 +13,7 @@ import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { isPlatformInstalled } from '../../core/model/units';
 import type { Operator } from '../../core/operator';
 import { findLastDeploy } from '../apps/lastDeploys';
+import type { Arguments } from '../arguments';
 import type { Command, Services } from '../calls/services';
 import { withProgress } from '../progress';
 import type { Call } from '../target';
@@ -38,6 +39,7 @@ async function requestPlan(
   folder: string,
   cluster: ClusterSnapshot | undefined,
   app: string,
+  args: Arguments,
 ): Promise<FolderRequest> {
   if (cluster !== undefined && !hasAbility(cluster, 'databases'))
     throw invalidInput(`${cluster.name} does not run Docker Swarm, so it has no plans. Deploy without "plan".`);
@@ -45,7 +47,8 @@ async function requestPlan(
   if ((await stat(folder).catch(() => undefined))?.isDirectory() !== true)
     throw invalidInput(`${folder} is not a folder.`);
   const lacksBucket = cluster !== undefined && !isOnComputer(cluster);
-  return { usesPlan: true, cluster, app, source: { kind: 'docker', folder }, lacksBucket };
+  const subfolders = args.has('subfolders') ? args.strings('subfolders') : undefined;
+  return { usesPlan: true, cluster, app, source: { kind: 'docker', folder }, subfolders, lacksBucket };
 }
 
 export async function deployForProgram(services: Services, call: Extract<Call, { by: 'program' }>): Promise<unknown> {
@@ -57,7 +60,7 @@ export async function deployForProgram(services: Services, call: Extract<Call, {
   const request: DeployRequest =
     planned === undefined
       ? { usesPlan: false, cluster, app, source: await given.source() }
-      : await requestPlan(core, planned, cluster, app);
+      : await requestPlan(core, planned, cluster, app, call.args);
   const warnings: string[] = [];
   const results = await core.deploys.run(request, callerOf(services, core, warnings));
   for (const result of results)
@@ -69,7 +72,7 @@ export async function deployForProgram(services: Services, call: Extract<Call, {
 export const showPlan: Command = async (services, call) => {
   if (call.by === 'user')
     throw invalidInput('This command is for programs. Run Deploy This Folder, which shows the plan first.');
-  const args = call.args.allow('folder', 'cluster', 'app');
+  const args = call.args.allow('folder', 'cluster', 'app', 'subfolders');
   const folder = args.absolutePath('folder');
   const core = await services.operator.get();
   const [only, ...more] = services.operator.snapshots();
@@ -79,6 +82,6 @@ export const showPlan: Command = async (services, call) => {
   const usual =
     findLastDeploy(services, { kind: 'docker', folder })?.app ??
     suggestAppName(core.plans.rules, path.basename(folder));
-  const request = await requestPlan(core, folder, cluster, args.string('app', usual ?? 'app'));
+  const request = await requestPlan(core, folder, cluster, args.string('app', usual ?? 'app'), args);
   return describeForProgram(await core.deploys.readPlan(request, callerOf(services, core)));
 };

@@ -90,12 +90,13 @@ export const plan: Tool = (call) =>
   Promise.resolve({
     async run() {
       const { core, args, signal } = call;
-      args.allow('cluster', 'app', 'folder');
+      args.allow('cluster', 'app', 'folder', 'subfolders');
       const cluster = args.has('cluster') || clustersOf(core).length > 0 ? findCluster(call) : undefined;
       const made = await readPlan(call, {
         folder: await findFolder(call),
         cluster: cluster?.id,
         app: args.value('app'),
+        subfolders: args.value('subfolders'),
       });
       const next = cluster === undefined ? NO_CLUSTER : (findObstacle(made) ?? 'Call deis_deploy to carry it out.');
       const said = `This is the plan for ${made.app}. Nothing was changed. ${next}`;
@@ -116,8 +117,13 @@ function describeDeployed(deployed: Deployed): string {
 }
 
 export const deploy: Tool = async (call) => {
-  const found = findApp(call, 'folder');
-  const where = { folder: await findFolder(call), cluster: found.cluster.id, app: found.app };
+  const found = findApp(call, 'folder', 'subfolders');
+  const where = {
+    folder: await findFolder(call),
+    cluster: found.cluster.id,
+    app: found.app,
+    subfolders: call.args.value('subfolders'),
+  };
   const made = await readPlan(call, where);
   const obstacle = findObstacle(made);
   if (obstacle !== undefined) throw invalidInput(`Nothing was changed. ${obstacle} deis_plan shows the plan.`);

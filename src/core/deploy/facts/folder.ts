@@ -54,7 +54,7 @@ export const MAX_FOLDERS = 100;
 export const MEMBER_IGNORE_FILE = 'Dockerfile.dockerignore';
 const APP_FILES = ['Dockerfile', 'package.json', ...PACKAGE_LISTS, 'go.mod', 'manage.py'];
 
-async function readOutline(project: Project): Promise<Omit<Outline, 'member'>> {
+export async function readOutline(project: Project): Promise<Omit<Outline, 'member'>> {
   const { names } = project;
   const inner = [...names].filter((name) => !/^(?:\.|node_modules$)/.test(name)).slice(0, MAX_FOLDERS);
   const below = await Promise.all(inner.map(async (name) => (await project.list(name)).map((one) => `${name}/${one}`)));

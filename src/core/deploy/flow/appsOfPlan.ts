@@ -41,6 +41,7 @@ export function findNewNeeds({ plan, edits, lastApplied }: Proposal): Deployment
     'tables',
     'whichTables',
     'sticky',
+    'paths',
     'missing',
     'values',
   );

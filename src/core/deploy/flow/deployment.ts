@@ -33,6 +33,8 @@ export interface FolderRequest {
   readonly source: FolderSource;
   /** The user has pointed at the Dockerfile itself. */
   readonly isFile?: boolean | undefined;
+  /** One of the plan's `options`, for a caller that can't be asked. */
+  readonly subfolders?: readonly string[] | undefined;
   /** A shared folder would need a bucket, which the caller can't give. */
   readonly lacksBucket?: boolean;
   /** The remembered build context does not count. */

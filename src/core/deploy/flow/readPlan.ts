@@ -4,7 +4,9 @@ import type { ClusterSnapshot } from '../../model/snapshot';
 import type { FolderSource } from '../../ports/apps';
 import { findRenames } from '../merge/renames';
 import { makePlan } from '../plan/makePlan';
-import type { Edits, Line, Plan, Situation } from '../plan/plan';
+import { chooseFolders, type Edits, type Line, type Plan, type Situation } from '../plan/plan';
+import { arrange } from '../plan/rules/arrange';
+import { describeObstacle } from '../plan/text/refusals';
 import { folderSource } from '../source/origin';
 import type { Folder, FolderRequest, Proposal } from './deployment';
 import type { Flow } from './flow';
@@ -14,8 +16,11 @@ async function readFiles({ display, plans, questions }: Flow, given: FolderSourc
   for (let source = given; ;) {
     const { folder, dockerfile } = source;
     const facts = await display.step('Reading the folder', () => plans.readFolder(folder, dockerfile));
-    const { build } = facts.parts[0];
-    const other = build?.problem === undefined ? undefined : await questions.chooseDockerfile(build.folder, facts);
+    const { parts, obstacles } = arrange(facts, { app: '', existing: new Map() });
+    const { build } = parts[0];
+    const refusals = obstacles.map(describeObstacle);
+    const other =
+      build?.problem === undefined ? undefined : await questions.chooseDockerfile(build.folder, { ...facts, refusals });
     if (other === undefined) return { source, facts };
     source = other;
   }
@@ -87,7 +92,7 @@ async function readSituation(
 
 export async function readPlan(
   flow: Flow,
-  { cluster, lacksBucket = false }: FolderRequest,
+  { cluster, subfolders, lacksBucket = false }: FolderRequest,
   folder: Folder,
 ): Promise<Proposal> {
   const { app, source, facts } = folder;
@@ -97,6 +102,7 @@ export async function readPlan(
   const situation: Situation = cluster
     ? { ...(await readSituation(flow, cluster, folder, lastApplied)), lacksBucket }
     : { app, existing: new Map(), renamed: {} };
-  const edits = recallEdits(makePlan(facts, situation), lastApplied);
+  const given = new Map(subfolders && [chooseFolders(subfolders)]);
+  const edits = new Map([...given, ...recallEdits(makePlan(facts, { ...situation, edits: given }), lastApplied)]);
   return { app, source, facts, situation, lastApplied, isPart, edits, plan: makePlan(facts, { ...situation, edits }) };
 }

@@ -2,7 +2,8 @@
 import { plannedApp, type KeptPlan, type PlannedApp } from '../../model/keptPlan';
 import { chosenLines, type Line, type Note, type Plan } from '../plan/plan';
 import type { Facts } from '../plan/readFacts';
-import { keepPublicApp, nameApps } from '../plan/rules/apps';
+import { nameApps } from '../plan/rules/apps';
+import { arrange } from '../plan/rules/arrange';
 import { fieldsOf, type Field } from './fields';
 import { listNotes, planOfFiles } from './keptPlan';
 
@@ -28,7 +29,7 @@ export interface Desired {
 
 function readSources(facts: Facts, { app, renamed, parts }: KeptPlan, owner: string): Map<string, string> {
   const situation = { app, existing: new Map(), renamed, keptIds: Object.keys(parts) };
-  const found = nameApps(keepPublicApp(facts, situation), situation).find(({ name }) => name === owner);
+  const found = nameApps(arrange(facts, situation), situation).find(({ name }) => name === owner);
   return new Map(found?.variables.flatMap(({ name, value, source }) => (value ? [[name, source] as const] : [])));
 }
 

@@ -5,8 +5,9 @@ import { buildOf, fieldsOf, hashOf, keyOf } from './fields';
 import { BUILD_KEY, hashOfBuild } from './differences';
 import { RULES_MARK } from '../plan/earlierPlans';
 import { makePlan } from '../plan/makePlan';
-import { type Line, type Plan, chosenLines, hasAddressMark } from '../plan/plan';
+import { type Line, type Plan, chosenLines, hasAddressMark, keptIdOfFolders } from '../plan/plan';
 import type { Facts } from '../plan/readFacts';
+import { arrange } from '../plan/rules/arrange';
 
 /** Older notes are forgotten, and may be shown again. */
 export const MAX_SHOWN = 3_000;
@@ -72,7 +73,9 @@ export function listNotes(facts: Facts, plan: Plan, ofFiles: Plan): Note[] {
       { text: `The files ask for ${line.type}=${line.count} in ${app}. Only Scale App changes that number.`, source },
     ];
   };
-  const startScripts = facts.parts.flatMap(({ build, needs: { code, image, procfile } }) => {
+  const keptIds = plan.chosen === undefined ? ['/app'] : [keptIdOfFolders(plan.chosen)];
+  const { parts } = arrange(facts, { app: plan.app, existing: new Map(), keptIds });
+  const startScripts = parts.flatMap(({ build, needs: { code, image, procfile } }) => {
     const script = code.scripts['start:prod'] ?? code.scripts['start'];
     const command = procfile.get('web') ?? image.last('CMD').join(' ');
     if (script === undefined || /\b(?:npm|pnpm|yarn)\b/.test(command)) return [];
@@ -101,10 +104,11 @@ export function toKeptPlan(
 ): KeptPlan {
   const parts = Object.fromEntries(
     plan.lines
-      .filter(({ kind }) => kind === 'app' || kind === 'database' || kind === 'redis' || kind === 'tables')
+      .filter(({ kind }) => ['app', 'database', 'redis', 'tables', 'paths'].includes(kind))
       .map(({ id, isDone, isChosen }) => [id, isDone || (isApplied && isChosen)]),
   );
   if (!plan.isReleased || old?.parts[RULES_MARK] === true) parts[RULES_MARK] = true;
+  if (plan.chosen !== undefined) parts[keptIdOfFolders(plan.chosen)] = true;
   const ofFiles = planOfFiles(facts, { app: plan.app, parts, renamed });
   const apps = isPlanned ? chosenLines(ofFiles, 'app') : [];
   const kept = {

@@ -44,6 +44,14 @@ export async function readAddresses(
     });
 }
 
+/** The paths that lead to other apps are the user's own, and stay. */
+function withPaths(current: AppSettings['paths'], { prefixes, target, isChosen }: Line & { kind: 'paths' }) {
+  const wanted = isChosen ? prefixes : [];
+  const kept = current.filter(({ prefix, app }) => app !== target || wanted.includes(prefix));
+  const added = wanted.filter((prefix) => !kept.some((each) => each.prefix === prefix));
+  return [...kept, ...added.map((prefix) => ({ prefix, app: target }))];
+}
+
 /** A line shows the current setting unless the user has changed it, so applying it again changes nothing. */
 function withLines(current: AppSettings, lines: readonly Line[]): AppSettings {
   const wanted = { ...current };
@@ -55,6 +63,7 @@ function withLines(current: AppSettings, lines: readonly Line[]): AppSettings {
         internalName: current.internalName ?? line.internalName ?? null,
       });
     if (line.kind === 'sticky') wanted.stickySessions = line.isChosen;
+    if (line.kind === 'paths') wanted.paths = withPaths(current.paths, line);
     if (line.kind === 'health') wanted.healthCheck = line.isChosen ? line.path : DEFAULT_SETTINGS.healthCheck;
     if ('forBuild' in line && line.isChosen)
       wanted.buildValues = [...new Set([...wanted.buildValues, ...line.forBuild])];

@@ -1,5 +1,6 @@
 import type { Note, Plan, Situation } from './plan';
 import type { Facts } from './readFacts';
+import { arrange } from './rules/arrange';
 import { decidePlan } from './rules/decidePlan';
 import { describeOmission } from './text/leftOut';
 import { describeProposal } from './text/lines';
@@ -11,10 +12,13 @@ const withoutRepeats = (notes: readonly Note[]): Note[] => [
 
 /** Makes the plan from what the folder says, what the cluster has and what the user has changed. It does no I/O. */
 export function makePlan(facts: Facts, situation: Situation): Plan {
-  const { proposals, omissions, obstacles } = decidePlan(facts, situation);
+  const layout = { ...facts, ...arrange(facts, situation) };
+  const { proposals, omissions, obstacles } = decidePlan(layout, situation);
   return {
     app: situation.app,
     isReleased: situation.existing.get(situation.app)?.isReleased === true,
+    chosen: layout.chosen,
+    options: layout.options,
     lines: proposals.map(describeProposal),
     leftOut: withoutRepeats(omissions.flatMap(describeOmission)),
     refusals: withoutRepeats(obstacles.map(describeObstacle)),

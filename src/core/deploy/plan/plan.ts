@@ -32,6 +32,7 @@ export type Step =
   | { readonly kind: 'dockerfile'; readonly folder: string; readonly drafts: readonly [NewFiles, ...NewFiles[]] }
   | { readonly kind: 'database'; readonly names: readonly string[]; readonly hasVector: boolean }
   | { readonly kind: 'redis' | 'sticky' }
+  | { readonly kind: 'paths'; readonly prefixes: readonly string[]; readonly target: string }
   | { readonly kind: 'folder' | 'health'; readonly path: string }
   | {
       readonly kind: 'process';
@@ -81,6 +82,10 @@ export type Line = Step &
 export interface Plan {
   readonly app: string;
   readonly isReleased: boolean;
+  /** The subfolders or services that are the folder's own app and its API. Later deploys keep to them. */
+  readonly chosen?: readonly string[] | undefined;
+  /** Present until the user has chosen one of these. The plan is made for the first. */
+  readonly options?: readonly (readonly string[])[] | undefined;
   readonly lines: readonly Line[];
   readonly leftOut: readonly Note[];
   /** What the cluster can't run, or can't keep when nodes fail. */
@@ -99,6 +104,23 @@ export interface Edit {
 
 /** By the id of the line, or by `valueId`. */
 export type Edits = ReadonlyMap<string, Edit>;
+
+export const PATHS_ID = '/paths';
+export const splitPrefixes = (text: string): string[] => [...new Set(text.split(/[\s,]+/).filter(Boolean))];
+
+/** The edit that takes one of a plan's `options`. */
+export const FOLDERS_ID = '/folders';
+export const chooseFolders = (names: readonly string[]): [string, Edit] => [FOLDERS_ID, { text: names.join() }];
+
+/** A kept plan has that choice among the ids of its parts, because older agents would drop a new field. */
+const KEPT_FOLDERS = 'folders:';
+export const keptIdOfFolders = (names: readonly string[]): string => KEPT_FOLDERS + names.join();
+export const keptFoldersOf = (keptIds: readonly string[]): string[] | undefined =>
+  keptIds
+    .find((id) => id.startsWith(KEPT_FOLDERS))
+    ?.slice(KEPT_FOLDERS.length)
+    .split(',')
+    .filter(Boolean);
 
 /** A line names no more values than this. The id of a line of secrets has the same names. */
 export const MAX_NAMED_VALUES = 50;

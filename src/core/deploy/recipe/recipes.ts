@@ -63,7 +63,7 @@ export function chooseRecipes(folder: Outline, code: Code): (Recipe | Misfit)[] 
 }
 
 /** PHP in another subfolder than the usual one for pages may be just one of several apps. */
-function isAppInOtherLanguage(folder: Outline): boolean {
+export function isAppInOtherLanguage(folder: Outline): boolean {
   const paths = folder.paths.filter((name) => /^(?:public\/)?[^/]+$/.test(name));
   return findOtherApp({ ...folder, paths }) !== undefined;
 }

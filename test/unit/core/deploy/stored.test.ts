@@ -34,7 +34,12 @@ function parseSituation(text = '{}'): Situation {
   return {
     app: 'shop',
     ...given,
-    existing: new Map(Object.entries(given.existing ?? {}).map(([name, app]) => [name, { ...BARE, ...app }])),
+    existing: new Map(
+      Object.entries(given.existing ?? {}).map(([name, app]) => [
+        name,
+        { ...BARE, ...app, settings: { ...BARE.settings, ...app.settings } },
+      ]),
+    ),
     edits: new Map(Object.entries(given.edits ?? {})),
   };
 }

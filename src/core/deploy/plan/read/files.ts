@@ -3,8 +3,11 @@ import path from 'node:path';
 import { ClusterError, invalidInput } from '../../../model/errors';
 import type { FolderReader } from '../../../ports/programs';
 import { baseImageOf, parseDockerfile } from '../../dockerfile/parse';
+import { openProject } from '../../facts/project';
+import { NO_APP_FOLDERS, readAppFolders, type AppFolders } from './appFolders';
 import { isComposeFile, readCompose } from './compose';
 import { ContextReader, type Context } from './contexts';
+import { readProxyFiles } from './proxies';
 import { roleOf, type Role } from './roles';
 import type { Service } from './service';
 import type { Skipped } from './skipped';
@@ -13,6 +16,8 @@ export interface ActiveService extends Service {
   readonly role: Role;
   /** The folder of its build. That of a store or a tool is not read. */
   readonly context?: Context;
+  /** The texts of a proxy's configuration. */
+  readonly proxyFiles?: readonly string[];
 }
 
 interface ComposeFacts {
@@ -26,6 +31,7 @@ export interface Files {
   /** The open folder, as it is without its Compose file. */
   readonly own: Context;
   readonly isDockerfileChosen: boolean;
+  readonly appFolders: AppFolders;
   /** Empty if there is none. */
   readonly composeFile: string;
   readonly compose: ComposeFacts | { readonly problem: string };
@@ -37,7 +43,9 @@ async function withRole(folders: FolderReader, top: string, service: Service): P
   const { build } = service;
   const text = build && (await folders.readText(top, path.posix.join(build.context, build.dockerfile)));
   const bases = parseDockerfile(text ?? '').flatMap((instruction) => baseImageOf(instruction) ?? []);
-  return { ...service, role: roleOf(service, bases) };
+  const role = roleOf(service, bases);
+  if (role !== 'proxy') return { ...service, role };
+  return { ...service, role, proxyFiles: await readProxyFiles(await openProject(folders, top), service) };
 }
 
 async function withContexts(contexts: ContextReader, services: readonly ActiveService[]): Promise<ActiveService[]> {
@@ -61,7 +69,8 @@ export async function readFiles(folders: FolderReader, top: string, dockerfile?:
   const contexts = new ContextReader(folders, top);
   const own = await contexts.read('.', dockerfile ?? 'Dockerfile', isDockerfileChosen);
   const names = await folders.list(top, '.');
-  const files = { own, isDockerfileChosen, composeFile: names.find(isComposeFile) ?? '' };
+  const appFolders = isDockerfileChosen ? NO_APP_FOLDERS : await readAppFolders(folders, contexts, own);
+  const files = { own, appFolders, isDockerfileChosen, composeFile: names.find(isComposeFile) ?? '' };
   try {
     const { services, skipped } = await readCompose((file) => folders.readText(top, file), names);
     const active: ActiveService[] = [];

@@ -37,6 +37,8 @@ export interface Service {
   readonly replicas: number | undefined;
   /** A label asks a proxy to send visitors to it. */
   readonly isRouted: boolean;
+  /** The names of the labels with which it asks a proxy for paths, passwords and the like. */
+  readonly proxyLabels: readonly string[];
   /** The fields that it sets. */
   readonly fields: readonly string[];
   readonly unusedKeys: readonly string[];
@@ -140,6 +142,13 @@ function hasActiveProfile(values: ComposeValues, fields: Fields): boolean {
   return profiles.length === 0 || profiles.some((profile) => active.includes(values.fill(profile)));
 }
 
+function listProxyLabels(labels: Fields): string[] {
+  const isRule = ([name, value]: [unknown, unknown]): boolean =>
+    /^(?:traefik|caddy)/.test(textOf(name)) &&
+    /Path|_path|auth|(?:allow|white)list/.test(`${textOf(name)} ${textOf(value)}`);
+  return [...labels].filter(isRule).map(([name]) => textOf(name));
+}
+
 function listSetFields(values: ComposeValues, fields: Fields): string[] {
   const isSet = ([key, value]: [unknown, unknown]): boolean =>
     key === 'network_mode' ? values.fill(value) === 'host' : value !== false && value !== null;
@@ -184,6 +193,7 @@ export function parseService(
       .join(' '),
     replicas: /^\d+$/.test(replicas) ? Number(replicas) : undefined,
     isRouted: [...mapping('labels').keys()].some((label) => /^traefik\.http\.routers\.|^caddy$/.test(textOf(label))),
+    proxyLabels: listProxyLabels(mapping('labels')),
     fields: listSetFields(values, fields),
     unusedKeys: findUnusedKeys(new Map([...fields].filter(([, value]) => value !== false)), KNOWN_KEYS),
     stopSeconds: toSeconds(values.fill(fields.get('stop_grace_period'))),

@@ -9,7 +9,7 @@ import type { Service } from '../read/service';
 import type { Variable } from '../read/variables';
 import { editOf, inFolder, isMain, propose, refuse, type App } from './app';
 import type { Finding, Proposal, Reason } from './findings';
-import { isForeignWithVolume, uses, type Layout, type Part } from './parts';
+import { hostsOf, isForeignWithVolume, uses, type Layout, type Part } from './parts';
 import { findProcesses, toName } from './processes';
 import { findTeam, sharedVariablesOf } from './services';
 import { merge } from './value';
@@ -40,9 +40,10 @@ export function nameApps({ parts, others }: Layout, { app: main, existing, edits
   const services = parts.flatMap((part) => part.services);
   const allHosts = new Set([...services, ...others].flatMap(({ hosts }) => hosts));
   const teams = parts.map((part, index) => {
-    const isCalled = index === 0 || part.services.some((service) => uses(services, service));
+    const isCalled = index === 0 || part.isCalled === true || part.services.some((service) => uses(services, service));
     const team = findTeam(part, services, isCalled);
-    return { part, team, own: index === 0 ? '' : keyOf(team.web ?? part.services[0]) || `${index}` };
+    const withoutService = part.isApi === true && !allHosts.has('api') ? 'api' : `${index}`;
+    return { part, team, own: index === 0 ? '' : keyOf(team.web ?? part.services[0]) || withoutService };
   });
   const taken = new Set(teams.map(({ own }) => own));
   return teams.map(({ part, team, own }) => {
@@ -67,7 +68,8 @@ const chooseDraft = (app: App): NewFiles | undefined =>
 /** The file that shows that there is such an app. */
 function sourceOf(app: App): string {
   const draft = chooseDraft(app);
-  return serviceOf(app)?.source ?? app.build?.dockerfile ?? (draft === undefined ? '' : inFolder(app, draft.source));
+  const file = app.build?.dockerfile ?? draft?.source;
+  return serviceOf(app)?.source ?? (file === undefined ? '' : inFolder(app, file));
 }
 
 function deploySourceOf({ build, services, processes: { port } }: App): DeploySource | undefined {
@@ -95,7 +97,7 @@ interface Naming {
 }
 
 function claimInternalName(app: App, hasNeighbours: boolean, { existing }: Situation): Naming {
-  const wanted = hasNeighbours ? serviceOf(app)?.hosts[0] : undefined;
+  const wanted = hasNeighbours ? (app.calledAs ?? serviceOf(app)?.hosts[0]) : undefined;
   if (wanted === undefined) return { wanted, owner: undefined, isGranted: false };
   const owner = [...existing].find(([name, { settings }]) => name !== app.name && settings.internalName === wanted);
   return { wanted, owner: owner?.[0], isGranted: owner === undefined && internalNameProblem(wanted) === undefined };
@@ -112,7 +114,7 @@ function wouldReplaceUnrelatedApp(app: App, { wanted }: Naming, { renamed = {} }
   const { name, key, found } = app;
   const host = found?.settings.internalName ?? '';
   const asKey = toName(host, APP_NAME_LENGTH / 2);
-  const isOwn = [wanted, name].includes(host) || asKey === key || renamed[asKey] === key;
+  const isOwn = [wanted, name, ...hostsOf(app)].includes(host) || asKey === key || renamed[asKey] === key;
   return !isMain(app) && found?.isReleased === true && !isOwn;
 }
 
@@ -120,9 +122,10 @@ function wouldReplaceUnrelatedApp(app: App, { wanted }: Naming, { renamed = {} }
 const isFinished = (app: App): boolean =>
   app.found !== undefined && (isMain(app) || app.found.settings.internalName !== null);
 
-/** Only the folder's own app is public, unless the user has decided otherwise. */
+/** Only the folder's own app is public, and an API that browsers can reach in no other way, unless the user has decided otherwise. */
 export const isPrivateApp = (app: App): boolean =>
-  editOf(app, 'app').isPrivate ?? (isFinished(app) ? app.found?.settings.isPrivate === true : !isMain(app));
+  editOf(app, 'app').isPrivate ??
+  (isFinished(app) ? app.found?.settings.isPrivate === true : !isMain(app) && app.hasOwnAddress !== true);
 
 /** Another image, or what may be a store, is only offered. */
 const isWanted = (app: App): boolean =>
@@ -139,6 +142,7 @@ function reasonOf(app: App, { wanted, owner, isGranted }: Naming): Reason {
       : { image: serviceOf(app)?.image ?? '' },
     host: web !== undefined && isGranted ? wanted : undefined,
     taken: owner === undefined ? undefined : { host: wanted ?? '', owner },
+    isApi: app.isApi === true,
     isPublished: web !== undefined && (web.isRouted || web.ports.some(({ published }) => published !== '')),
     isOnlyOffered: !isWanted(app),
     copiedFiles: needs.copiedFiles,
@@ -209,7 +213,7 @@ interface AppChoice {
 export function chooseApp(app: App, all: readonly App[], situation: Situation): AppChoice {
   const naming = claimInternalName(app, all.length > 1, situation);
   if (wouldReplaceUnrelatedApp(app, naming, situation)) {
-    const service = serviceOf(app)?.name ?? '';
+    const service = serviceOf(app)?.name ?? app.key;
     const refusal = refuse(app, { kind: 'replacesApp', source: sourceOf(app), service, app: app.name });
     return { app, isChosen: false, findings: [refusal] };
   }

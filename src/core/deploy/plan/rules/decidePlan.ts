@@ -1,10 +1,12 @@
 /** Applies the rules in their order: first the apps, then their stores, and then all that depends on those. */
 import type { Situation } from '../plan';
 import { inFolder, type App } from './app';
-import { chooseApp, keepPublicApp, nameApps, refuseOtherPorts } from './apps';
+import { chooseApp, nameApps, refuseOtherPorts } from './apps';
+import type { Arrangement } from './arrange';
 import { leaveOut, type Finding, type Obstacle, type Omission, type Proposal } from './findings';
 import { leaveOutAddons, refuseOtherDatabase } from './otherDatabases';
-import { judgeOtherServices } from './otherServices';
+import { judgeLabels, judgeOtherServices } from './otherServices';
+import { connectSite } from './paths';
 import { refuseMigrationInBuild } from './release';
 import { leaveOutRequestsToOtherHosts, proposeHealthCheck, proposeProcess, proposeStickySessions } from './running';
 import { proposeSharedFolder } from './sharedFolder';
@@ -66,19 +68,22 @@ function equipApp(
   ];
 }
 
-function applyRules(layout: LayoutWithTables, situation: Situation): Decisions {
+function applyRules(layout: Arrangement & LayoutWithTables, situation: Situation): Decisions {
   const all = nameApps(layout, situation);
   const choices = all.map((app) => chooseApp(app, all, situation));
   const apps = choices.filter(({ isChosen }) => isChosen).map(({ app }) => app);
   const stores = [assignStore('database', apps, layout), assignStore('redis', apps, layout)];
   const storesOf = (app: App): Store[] => stores.filter(({ owners }) => owners.includes(app)).map(({ store }) => store);
-  const network = mapNetwork(all, apps, layout.others);
+  const { site, findings: ofSite } = connectSite(layout, all, apps);
+  const network = { ...mapNetwork(all, apps, layout.others), site };
   const withDatabase = apps.filter((app) => storesOf(app).includes('database'));
   const tablesOf = (app: App): Finding[] => proposeTables(app, withDatabase, layout, situation);
   const findings = [
     ...choices.flatMap((choice) => choice.findings),
+    ...ofSite,
     ...stores.flatMap((store) => store.findings),
     ...apps.flatMap((app) => equipApp(app, storesOf(app), network, situation, tablesOf(app))),
+    ...judgeLabels(layout.others, apps),
     ...judgeOtherServices(layout.others, apps),
   ];
   findings.push(...leaveOutInitScripts(layout, findings));
@@ -94,11 +99,13 @@ function applyRules(layout: LayoutWithTables, situation: Situation): Decisions {
 }
 
 /** Another app that can't work is not chosen, so that it does not keep the folder's own app from being deployed. */
-export function decidePlan(given: LayoutWithTables, situation: Situation): Decisions {
-  const layout = { ...given, ...keepPublicApp(given, situation) };
+export function decidePlan(layout: Arrangement & LayoutWithTables, situation: Situation): Decisions {
   const first = applyRules(layout, situation);
   const isNew = (id: string): boolean => first.proposals.some((line) => line.id === id && !line.isDone);
-  const dropped = first.blocked.filter((id) => id !== '/app' && isNew(id));
+  // Pages are of no use without their API.
+  const api = first.proposals.find((line) => line.kind === 'paths')?.target;
+  const isApi = (id: string): boolean => first.proposals.some((line) => line.id === id && line.app === api);
+  const dropped = first.blocked.filter((id) => id !== '/app' && isNew(id) && !isApi(id));
   if (dropped.length === 0) return first;
   const edits = new Map(situation.edits);
   for (const id of dropped) edits.set(id, { isChosen: false, ...edits.get(id) });

@@ -19,6 +19,9 @@ export type Doubt =
   | { kind: 'isBackup' }
   | { kind: 'mayDoMore'; service: string };
 
+/** Why the pages of a site send no path to their API unasked. */
+export type PathDoubt = 'guarded' | 'ownApi' | 'noCalls' | 'noPrefix';
+
 /** The values that share a line. `own` are those of `.env`, and `typed` those that the user has entered. */
 export type Group =
   | Store
@@ -63,6 +66,7 @@ export type Reason =
       host: string | undefined;
       /** The name of its service leads to the app `owner` of another folder. */
       taken: { host: string; owner: string } | undefined;
+      isApi: boolean;
       /** The Compose file lets browsers reach it. */
       isPublished: boolean;
       isOnlyOffered: boolean;
@@ -111,6 +115,7 @@ export type Reason =
       doubt: Doubt | undefined;
     }
   | { kind: 'whichTables'; sources: readonly string[] }
+  | { kind: 'paths'; prefixes: readonly string[]; target: string; doubt: PathDoubt | undefined }
   | { kind: 'health'; path: string }
   | { kind: 'sticky'; library: string }
   | {
@@ -149,6 +154,8 @@ export type Omission =
       | { kind: 'keptValues'; app: string; names: readonly string[] }
       | { kind: 'tool'; service: string }
       | { kind: 'proxy'; service: string; servesFiles: boolean }
+      | { kind: 'devProxy'; prefix: string }
+      | { kind: 'otherFolder' }
       | { kind: 'unusedStore'; service: string }
       | { kind: 'initScripts'; service: string }
     ));
@@ -177,6 +184,14 @@ export type Obstacle = { source: string } & (
   | { kind: 'secondFolder'; path: string }
   | { kind: 'volumeWithoutFolder'; path: string; app: string }
   | { kind: 'dividingProxy'; service: string }
+  | { kind: 'configuredProxy'; service: string | undefined; isDividing: boolean }
+  | { kind: 'openChoice'; options: readonly (readonly string[])[] }
+  | { kind: 'withoutApi'; api: string }
+  | { kind: 'lostCalls'; prefix: string; api: string }
+  | { kind: 'visitorsHost'; host: string }
+  | { kind: 'fixedAddress' }
+  | { kind: 'filesOutside'; folder: string }
+  | { kind: 'storeOfApi'; store: Store; app: string; owner: string }
   | { kind: 'otherStore'; service: string; image: string }
 );
 

@@ -6,12 +6,25 @@ import { leaveOut, type Finding } from './findings';
 import { uses } from './parts';
 import { hostOf } from './valueSigns';
 
-/** The routers take its place, unless it divides the requests by a file. Traefik does that by labels. */
-function judgeProxy({ name: service, source, image, volumes }: ActiveService, apps: readonly App[]): Finding {
+/** The routers take its place, but not its configuration. Traefik divides the requests by labels. */
+function judgeProxy(proxy: ActiveService, apps: readonly App[]): Finding[] {
+  const { name: service, source, image, volumes, fields, proxyFiles = [] } = proxy;
   const isDividing = apps.filter(({ web }) => web !== undefined).length > 1 && !image.includes('traefik');
-  if (isDividing) return { obstacle: { kind: 'dividingProxy', source, service } };
   const servesFiles = volumes.some(({ target }) => /static|media|public/.test(target));
-  return leaveOut({ kind: 'proxy', source, service, servesFiles });
+  const omission = leaveOut({ kind: 'proxy', source, service, servesFiles });
+  if (proxyFiles.length > 0 || fields.includes('configs') || findLabelled(apps) !== undefined)
+    return [omission, { obstacle: { kind: 'configuredProxy', source, service, isDividing } }];
+  return [isDividing ? { obstacle: { kind: 'dividingProxy', source, service } } : omission];
+}
+
+const findLabelled = (apps: readonly App[]) =>
+  apps.flatMap(({ services }) => services).find(({ proxyLabels }) => proxyLabels.length > 0);
+
+/** The proxy that reads the labels may run outside the Compose file. */
+export function judgeLabels(others: readonly ActiveService[], apps: readonly App[]): Finding[] {
+  const source = findLabelled(apps)?.source;
+  if (source === undefined || others.some(({ role }) => role === 'proxy')) return [];
+  return [{ obstacle: { kind: 'configuredProxy', source, service: undefined, isDividing: false } }];
 }
 
 /** Beside PostgreSQL, a store that no app names is only an option. */

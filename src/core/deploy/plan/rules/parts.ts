@@ -1,5 +1,6 @@
 /** Divides a folder into the apps that it will be, and finds its own among them. */
 import path from 'node:path';
+import type { AppFolders } from '../read/appFolders';
 import { MAX_APPS, type ActiveService, type Files } from '../read/files';
 import { shortName } from '../read/roles';
 import type { Service } from '../read/service';
@@ -23,6 +24,16 @@ interface Group {
 /** One app. */
 export interface Part extends Group {
   readonly needs: Needs;
+  /** It has the pages of a site, and no server renders them. */
+  readonly isStatic?: boolean;
+  /** It is the API of a site. */
+  readonly isApi?: boolean;
+  /** Browsers can't reach it through the address of its pages. */
+  readonly hasOwnAddress?: boolean;
+  /** Pages or a proxy send requests to it, even if its service has no port. */
+  readonly isCalled?: boolean;
+  /** The name that another app's web server has for it. */
+  readonly calledAs?: string | undefined;
 }
 
 export interface Layout {
@@ -30,12 +41,14 @@ export interface Layout {
   readonly parts: readonly [Part, ...Part[]];
   /** The services that are no app. */
   readonly others: readonly ActiveService[];
+  readonly folders: AppFolders;
   readonly omissions: readonly Omission[];
   readonly obstacles: readonly Obstacle[];
 }
 
 /** Such an image runs the code that a Compose file mounts into it. */
-const isRuntime = (image: string): boolean => /^(?:node|python|golang|ruby|php|bun|deno)$/.test(shortName(image));
+export const isRuntime = (image: string): boolean =>
+  /^(?:node|python|golang|ruby|php|bun|deno)$/.test(shortName(image));
 
 /** Whether one of the services depends on `other`, or has a value that points to it. */
 export const uses = (services: readonly Service[], other: Service): boolean =>
@@ -43,6 +56,12 @@ export const uses = (services: readonly Service[], other: Service): boolean =>
     ({ dependsOn, variables }) =>
       dependsOn.includes(other.name) || variables.some((each) => other.hosts.includes(hostOf(each) ?? '')),
   );
+
+/** The names by which others may call it: those of its services, or that of its folder. */
+export const hostsOf = ({ services, build }: Group): string[] =>
+  services.length > 0
+    ? services.flatMap(({ hosts }) => hosts)
+    : [path.posix.basename(build?.place ?? '').toLowerCase()].filter(Boolean);
 
 /** It may be a data store that the plan does not know. A Dockerfile without a command of its own only configures another's program. */
 export const isForeignWithVolume = ({ build, services }: Group): boolean =>
@@ -138,16 +157,17 @@ function withMainFirst(
   return isPublished ? first(itself) : first(itself, own);
 }
 
-function toPart(group: Group): Part {
+export function toPart(group: Group): Part {
   const build = group.build && withTarget(group.build, group.services);
   return { ...group, build, needs: findNeeds(build) };
 }
 
-export function divideIntoParts({ own, isDockerfileChosen, composeFile, compose }: Files): Layout {
+export function divideIntoParts({ own, appFolders: folders, isDockerfileChosen, composeFile, compose }: Files): Layout {
   const build = chooseBuild(own);
   const withoutCompose = (obstacle: Obstacle): Layout => ({
     parts: [toPart({ build, services: [] })],
     others: [],
+    folders,
     omissions: [],
     obstacles: [obstacle],
   });
@@ -170,6 +190,7 @@ export function divideIntoParts({ own, isDockerfileChosen, composeFile, compose 
   return {
     parts: [toPart(main), ...rest.map(toPart)],
     others,
+    folders,
     omissions: [...compose.skipped, ...inactive],
     obstacles: [],
   };

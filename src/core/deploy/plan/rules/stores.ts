@@ -5,7 +5,7 @@ import { CONFIGURATION, findPackage, findText, type Code, type Sign } from '../.
 import { findHostedDriver, findStore, QUEUES, REDIS } from '../../frameworks/libraries';
 import type { Service } from '../read/service';
 import type { Variable } from '../read/variables';
-import { editOf, inFolder, propose, refuse, sendsOwn, type App } from './app';
+import { editOf, inFolder, isMain, propose, refuse, sendsOwn, type App } from './app';
 import { leaveOut, type Finding, type Proposal } from './findings';
 import { uses } from './parts';
 import { writtenOf } from './value';
@@ -80,9 +80,10 @@ function listNeeds(store: Store, apps: readonly App[], services: readonly Servic
   });
   const isAnySure = signs.some(({ isSure }) => isSure);
   return signs.flatMap(({ app, named, library, isSure }) => {
-    const isUser = isAnySure ? isSure : named !== undefined || isAlone;
+    const isOnlyServer = isAlone || (app.isApi === true && app.services.length === 0);
+    const isUser = isAnySure ? isSure : named !== undefined || isOnlyServer;
     const service = isUser ? (named ?? services[0]) : undefined;
-    const url = isAlone ? findUrl(app, store) : undefined;
+    const url = isOnlyServer ? findUrl(app, store) : undefined;
     const source = service?.source ?? (library && inFolder(app, library.source)) ?? url?.source;
     return source === undefined ? [] : { app, store, service, library, url, source };
   });
@@ -163,7 +164,11 @@ export function assignStore(store: Store, apps: readonly App[], { others, parts,
   const services = others.filter(({ role }) => role === STORES[store].role);
   const owners: App[] = [];
   const findings: Finding[] = [];
-  for (const need of listNeeds(store, apps, services, parts.length === 1)) {
+  // A site's data belongs to its API, whatever packages its pages list.
+  const servers = apps
+    .filter((app) => app.isStatic !== true)
+    .sort((a, b) => Number(b.isApi ?? false) - Number(a.isApi ?? false));
+  for (const need of listNeeds(store, servers, services, parts.length === 1)) {
     const { app, service, source } = need;
     const owner = owners[0]?.name;
     if (service !== undefined && owner !== undefined) {
@@ -176,6 +181,8 @@ export function assignStore(store: Store, apps: readonly App[], { others, parts,
     );
     findings.push(line);
     if (!line.proposal.isChosen && !line.proposal.isDone) continue;
+    if (owner !== undefined && owners[0]?.isApi === true && isMain(app))
+      findings.push(refuse(app, { kind: 'storeOfApi', source, store, app: app.name, owner }));
     owners.push(app);
     findings.push(...refuseHostInCode(need), ...leaveOutExtension(need), ...refuseSecondServices(need, services));
   }

@@ -41,6 +41,14 @@ const OMISSIONS: Wording<Omission, string | readonly Omit<Note, 'source'>[]> = {
   tool: ({ service }) => `The service ${service}, which is a tool for development or upkeep`,
   proxy: ({ service, servesFiles }) =>
     `The proxy ${service}, because the cluster has routers${servesFiles ? '. The app has to serve its static files itself' : ''}`,
+  devProxy: ({ prefix }) => [
+    {
+      text: `The development proxy${prefix && ` for ${prefix}`}, which the built site lacks. To send such calls to another app, set Paths in App Settings`,
+      subjects: [],
+    },
+  ],
+  otherFolder: ({ source }) =>
+    `The folder ${source}. If it has an app that you need, right-click it and choose Deploy App`,
   unusedStore: ({ service }) => `The service ${service}, which no app names`,
 
   commandForDevelopment: ({ service }) => `The command of ${service}, which is for development`,

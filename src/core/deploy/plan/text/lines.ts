@@ -3,7 +3,7 @@ import { joinNames } from '../../../model/format';
 import { internalHost } from '../../../model/names';
 import { shortenDrizzlePush } from '../../frameworks/drizzle';
 import type { Line } from '../plan';
-import type { Doubt, Group, Proposal, Question, Reason } from '../rules/findings';
+import type { Doubt, Group, PathDoubt, Proposal, Question, Reason } from '../rules/findings';
 import { listValues, say, STORE_WORDS, type Wording } from './wording';
 
 type Of<Kind extends Reason['kind']> = Reason & { readonly kind: Kind };
@@ -66,6 +66,13 @@ const QUESTIONS: Readonly<Record<Question, string>> = {
   engine: "because without the app's word for PostgreSQL it chooses another database",
 };
 
+const PATH_DOUBTS: Readonly<Record<PathDoubt, string>> = {
+  guarded: "a proxy's password may have protected that API",
+  ownApi: 'the front end has routes of its own below /api',
+  noCalls: 'nothing shows that browsers call it',
+  noPrefix: 'that API seems to have no common prefix',
+};
+
 function describeOrigin(from: Of<'app'>['from']): string {
   if ('image' in from) return `the image ${from.image}`;
   const { place, dockerfile, stage } = from;
@@ -74,13 +81,14 @@ function describeOrigin(from: Of<'app'>['from']): string {
 }
 
 function describeApp(app: Of<'app'>): string {
-  const { name, isPrivate, from, host, taken, isPublished, isOnlyOffered, copiedFiles } = app;
+  const { name, isPrivate, from, host, taken, isApi, isPublished, isOnlyOffered, copiedFiles } = app;
   const address = isPrivate && host !== undefined ? `, at http://${host}` : '';
   return sentences(
     `${isPrivate ? 'Private app' : 'App'} ${name}, from ${describeOrigin(from)}${address}`,
     taken &&
       `Warning: code that calls http://${taken.host} reaches the app ${taken.owner} and its data. Values follow, but code has to use ${internalHost(name)}`,
-    isPrivate && isPublished && 'Browsers reach it only if you make it public',
+    isApi && !isPrivate && 'It gets an address of its own, which makes this API public',
+    !isApi && isPrivate && isPublished && 'Browsers reach it only if you make it public',
     isOnlyOffered && 'It is only offered. Without it, calls to it fail',
     copiedFiles.length > 0 &&
       `The build gets ${joinNames(copiedFiles)} with every secret in it, unless you add it to .dockerignore`,
@@ -157,6 +165,11 @@ const LINES: Wording<Reason> = {
     ),
   tables: describeTables,
   whichTables: ({ sources }) => `Ask which of these creates the tables: ${joinNames(sources)}`,
+  paths: ({ prefixes, target, doubt }) =>
+    sentences(
+      `Send ${joinNames(prefixes, Infinity)} to ${target}. This makes that API public`,
+      doubt && `It is only offered, because ${PATH_DOUBTS[doubt]}`,
+    ),
   health: ({ path }) => `Health check: ${path}`,
   sticky: ({ library }) => `Sticky sessions, for ${library}`,
   values: ({ group, names, gaps, forDevelopment }) =>

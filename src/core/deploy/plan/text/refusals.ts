@@ -19,7 +19,22 @@ const OBSTACLES: Wording<Obstacle> = {
     `${name} of ${app} points to a worker or to a second port, but only the web port of an app can be reached.`,
   dividingProxy: ({ service }) =>
     `The proxy ${service} divides the requests between several apps by a file that nodes don't have. Copy that file in with a Dockerfile.`,
+  configuredProxy: ({ service = 'that the labels configure', isDividing }) =>
+    `The proxy ${service} is left out, so its paths and passwords no longer apply. What they have protected becomes public, unless the app protects it.${isDividing ? ' To keep the proxy, copy its configuration in with a Dockerfile.' : ''}`,
+  openChoice: ({ options }) =>
+    `The folder can be deployed in these ways, and none was chosen. Pass one as "subfolders": ${options.map((names) => JSON.stringify(names)).join(', ')}.`,
+  withoutApi: ({ api }) => `The pages would go live without their API, ${api}, so their calls to it would fail.`,
+  lostCalls: ({ prefix, api }) =>
+    `The pages reach ${prefix || 'their API'} only through a development proxy, which the built site lacks. Send those paths to ${api}, which has to answer them unchanged.`,
+  visitorsHost: ({ host }) =>
+    `nginx passes the visitor's Host header on to ${host}, so the routers can't tell which app is meant. Remove the line "proxy_set_header Host".`,
+  filesOutside: ({ folder }) =>
+    `The server reads files of ${folder}/, but its image has only its own folder. Move them into that folder, or add a Dockerfile above both.`,
+  fixedAddress: () =>
+    "The pages call localhost, which is each visitor's own computer. Call a path without a host, or take the address from a public value such as VITE_API_URL.",
 
+  storeOfApi: ({ store, app, owner }) =>
+    `${app} and ${owner} both use a ${STORE_WORDS[store].title}, but each gets its own. If they need the same data, build both from one Dockerfile.`,
   migratesInBuild: () =>
     'The build script runs a migration, but a build has no database. Take it out of the script, and use a release command.',
   sharedStore: ({ store, service, app, owner }) =>

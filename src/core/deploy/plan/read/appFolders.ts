@@ -1,0 +1,93 @@
+/** Finds the folders that may be the pages or the API of a site. */
+import path from 'node:path';
+import { ClusterError } from '../../../model/errors';
+import type { FolderReader } from '../../../ports/programs';
+import { MAX_FOLDERS, readOutline, readSubfolders, type Outline, type Subfolder } from '../../facts/folder';
+import { packagesOf } from '../../facts/manifest';
+import { isPlain, openProject } from '../../facts/project';
+import { isStatic } from '../../recipe/recipes';
+import type { Context, ContextReader } from './contexts';
+import { readRoutes, type Routes } from './routes';
+import { isBesideTheSite, OTHER_SERVER, recipeOf, sideByName, sideOf, type Side } from './sides';
+
+export interface AppFolder {
+  /** Its path in the open folder, which is itself `TOP`. */
+  readonly name: string;
+  readonly outline: Outline;
+  readonly side: Side | undefined;
+  readonly isStatic: boolean;
+  readonly routes: Routes;
+  readonly context: Context;
+}
+
+export interface AppFolders {
+  /** The open folder is the first. */
+  readonly read: readonly AppFolder[];
+  /** The names of all subfolders that have a project, except for the packages that those share. */
+  readonly projects: readonly string[];
+}
+
+export const TOP = '.';
+export const NO_APP_FOLDERS: AppFolders = { read: [], projects: [] };
+const MAX_READ = 10;
+
+/** Plain pages and servers in other languages have none of the files by which `readSubfolders` goes. */
+async function readFurtherFolders(folders: FolderReader, top: string, { paths }: Outline, known: readonly Subfolder[]) {
+  const found: Subfolder[] = [];
+  const possible = paths.filter((name) => isPlain(name) && !/\.[a-z]|node_modules|vendor/.test(name));
+  for (const name of possible.slice(0, 3 * MAX_FOLDERS)) {
+    const overlaps = (other: Subfolder) => `${name}/`.startsWith(`${other.name}/`) || other.name.startsWith(`${name}/`);
+    if ([...known, ...found].some(overlaps)) continue;
+    const names = await folders.list(top, name).catch((): string[] => []);
+    const hasPages = sideByName(name) === 'pages' && names.some((file) => /^(?:index\.html|pubspec\.yaml)$/.test(file));
+    const hasServer =
+      sideByName(name) === 'server' && names.some((file) => /^(?:app|main|index)\.(?:py|php)$/.test(file));
+    const isOfTop = paths.some((file) => /^(?:requirements\.txt|pyproject\.toml|Pipfile|composer\.json)$/.test(file));
+    if (hasPages || (hasServer && !isOfTop) || names.some((file) => OTHER_SERVER.test(file)))
+      found.push({ name, ...(await readOutline(await openProject(folders, path.join(top, name)))) });
+  }
+  return found;
+}
+
+/** Pages may depend on their API for its types, so a package with a start script is still an app. */
+function isSharedPackage({ name, node }: Subfolder, all: readonly Subfolder[]): boolean {
+  if (node === undefined || 'start' in node.manifest.scripts || node.pages.size > 0) return false;
+  const isUsed = all.some((other) => other.node && String(node.manifest['name']) in packagesOf(other.node.manifest));
+  return isUsed && !name.startsWith('apps/');
+}
+
+/** The server file of a subfolder with its own package.json is not that of the folder. */
+export const withoutOtherServers = <T extends Outline>(outline: T): T => ({
+  ...outline,
+  node: outline.node && { ...outline.node, entries: outline.node.entries.filter((each) => !each.hasOwnManifest) },
+});
+
+async function readAll(folders: FolderReader, contexts: ContextReader, own: Context): Promise<AppFolders> {
+  const top = own.folder;
+  const outline = own.dockerfile === undefined ? own.project : await readOutline(await openProject(folders, top));
+  const listed = own.dockerfile === undefined ? own.subfolders : await readSubfolders(folders, top, outline);
+  const all = [...listed, ...(await readFurtherFolders(folders, top, outline, listed))];
+  const projects = all.filter((each) => !isSharedPackage(each, all));
+  const wanted = projects
+    .filter((each) => !isBesideTheSite(each.name) && (each.names.has('Dockerfile') || sideOf(each.name, each)))
+    .sort((a, b) => Number(sideByName(a.name) === undefined) - Number(sideByName(b.name) === undefined));
+  const names = projects.map(({ name }) => name);
+  if (wanted.length === 0 && sideOf(TOP, outline) !== 'pages') return NO_APP_FOLDERS;
+  const read: AppFolder[] = [];
+  for (const each of [{ ...withoutOtherServers(outline), name: TOP }, ...wanted.slice(0, MAX_READ)]) {
+    const { name } = each;
+    const recipe = recipeOf(each);
+    const context = name === TOP ? own : await contexts.read(name, 'Dockerfile');
+    const routes = await readRoutes(await openProject(folders, context.folder), name === TOP ? names : []);
+    const side = sideOf(name, each);
+    read.push({ name, outline: each, side, isStatic: recipe !== undefined && isStatic(recipe), routes, context });
+  }
+  return { read, projects: names };
+}
+
+/** A subfolder that can't be read does not keep the open folder's own app from being deployed. */
+export const readAppFolders = (folders: FolderReader, contexts: ContextReader, own: Context): Promise<AppFolders> =>
+  readAll(folders, contexts, own).catch((error: unknown) => {
+    if (!ClusterError.is(error)) throw error;
+    return NO_APP_FOLDERS;
+  });

@@ -1,0 +1,146 @@
+/** The paths that the code of a folder calls and answers. Each is a first segment, such as `/api`, with the file that has it. */
+import type { Project } from '../../facts/project';
+import { GUARD, readProxyRules, WEB_SERVER_FILE, withoutHashComments, type ProxyRule } from './proxies';
+
+type Found = ReadonlyMap<string, string>;
+
+export interface Routes {
+  /** Behind a base address. */
+  readonly based: Found;
+  /** The routes of the pages themselves. */
+  readonly shown: Found;
+  /** The pages write `/api` in their calls, so their base address has no path. */
+  readonly spellsPrefix: boolean;
+  /** At the start of any text, or behind a base address. */
+  readonly named: Found;
+  /** In a request or a form, without a host. */
+  readonly requested: Found;
+  /** At the start of a text, as a route on any level has it. */
+  readonly declared: Found;
+  /** On the server's top level. */
+  readonly mounted: Found;
+  readonly proxies: readonly ProxyRule[];
+  /** The folders whose files it may serve, such as `client` for `../client/dist`. */
+  readonly servedFolders: Found;
+  /** The file of a route that the front end's own server has below `/api`. */
+  readonly ownApi: string | undefined;
+  /** The file in which pages take the address of an API from a public value. */
+  readonly addressValue: string | undefined;
+  /** The line with an address on localhost that no value overrides. */
+  readonly fixedAddress: string | undefined;
+  /** The configuration in which its own web server asks for a password. */
+  readonly guard: string | undefined;
+}
+
+const SOURCE =
+  /\.(?:[cm]?[jt]sx?|vue|svelte|astro|html|py|go|java|kt|cs|rb|php|rs|ex|properties)$|^(?:package|vercel|proxy\.conf(?:ig)?)\.json$/;
+const SKIPPED =
+  /^\.|\.(?:test|spec|min|d|stories|cy)\.|_test\.|^(?:node_modules|vendor|venv|env|site-packages|dist|build|out|target|coverage|(?:__)?(?:tests?|mocks?|pycache)(?:__)?|e2e|cypress|docs?|migrations|generated)$/;
+const LIKELIEST = /api|config|\.conf|proxy|package|rout|urls|controller|service|(?:app|main|server)\.\w+$/i;
+const LIMITS = { folders: 300, files: 400, characters: 4_000_000 } as const;
+
+const SEGMENT = String.raw`([A-Za-z][\w-]{0,40})(?=[/?"'\x60$])`;
+const QUOTE = String.raw`["'\x60]`;
+const pattern = (...starts: string[]): RegExp => new RegExp(`(?:${starts.join('|')})${SEGMENT}`, 'g');
+
+/** Go names the method before the path. */
+const PATH = `${QUOTE}(?:[A-Z]{3,6} )?/`;
+/** Django, NestJS, Spring and .NET need no slash. */
+const WITHOUT_SLASH = String.raw`(?:path|Prefix|Controller|Mapping|Route)\(\s{0,20}r?["']\^?/?`;
+const NAMED = pattern(`${QUOTE}/`, String.raw`\}/`, String.raw`(?:localhost|127\.0\.0\.1):\d{2,5}/`);
+const BASED = pattern(
+  String.raw`\x60\$\{[^}]{1,80}\}/`,
+  String.raw`\+ ?${QUOTE}/`,
+  String.raw`(?:localhost|127\.0\.0\.1):\d{2,5}/`,
+);
+const SHOWN = pattern(String.raw`\bpath ?[=:] ?["']/?`);
+const WHOLE_API_PATH = /["'`}\d]\/api\/(?:v\d\/)?[a-z]{2}/;
+/** A server may have these below `/api`, and its routes elsewhere. */
+const NO_ROUTE = /\/api\/(?:v\d\/)?(?:docs?|redoc|openapi|swagger|health|uploads)\b/g;
+const REQUESTED = pattern(
+  String.raw`(?:[fF]etch|[rR]equest|axios|api|\.(?:get|post|put|patch|delete))(?:<[^\n(]{1,80}>)?\(\s{0,40}${QUOTE}/`,
+  String.raw`(?:action=|(?:URL|[uU]rl|BASE|API) ?[:=] ?)${QUOTE}/`,
+);
+const DECLARED = pattern(PATH, WITHOUT_SLASH, 'context-path=/', String.raw`(?:PREFIX|[pP]refix)\b[^\n]{1,60}?["']`);
+const MOUNTED = pattern(
+  String.raw`\b(?:app|server|fastify|mux|http)\.\w{1,20}\(\s{0,40}${PATH}`,
+  String.raw`\bapp\.(?:include_router|register(?:_blueprint)?)\([^()]{1,100}prefix ?[:=] ?${QUOTE}/`,
+  String.raw`(?:\.Static|MEDIA_URL|serveRoot|setGlobalPrefix)[ (:=]{1,3}["']/?`,
+);
+const SERVED =
+  /(?:static|sendFile|join|resolve|Path|Dir|DIR|embed|folder|directory)[^\n]{0,80}?["'/ ]((?:front-?end|client|web|ui)[\w-]{0,20})["'/]/g;
+const OWN_API = /^(?:src\/)?(?:app\/api\/(?:.*\/)?route\.|(?:pages|server)\/api\/|(?:app\/)?routes\/api[./])/;
+const ADDRESS_VALUE =
+  /\b(?:VITE|PUBLIC|NEXT_PUBLIC|NUXT_PUBLIC|GATSBY|REACT_APP|VUE_APP|NG_APP)_(?:\w{1,40}_)?(?:API|BACK|SERVER|BASE|GRAPHQL|ENDPOINT|HOST|URL\b(?<=(?:VITE|APP)_URL))(?!\w{0,20}(?:KEY|TOKEN|PATH))/;
+/** The ports that are excepted are those of the pages themselves. */
+const LOCAL_ADDRESS = /["'`](?:http|ws):\/\/(?:localhost|127\.0\.0\.1):(?!5173|4200)\d/;
+const MAY_OVERRIDE = /\benv\b|location\.(?:host|origin|port|protocol)|isDev|isProd/;
+const NOT_FOR_BROWSERS = /^[^/]*\.config\.|proxy|environment|\.json$|^scripts\/|setup/i;
+
+async function listSources(project: Project, without: readonly string[]): Promise<string[]> {
+  const files: string[] = [];
+  const waiting = [''];
+  for (const parent of waiting)
+    for (const name of await project.list(parent)) {
+      if (SKIPPED.test(name) || without.includes(parent + name)) continue;
+      const mayBeFolder = !/\.[a-z\d]{2,6}$/.test(name);
+      if (SOURCE.test(name) || WEB_SERVER_FILE.test(name)) files.push(parent + name);
+      else if (mayBeFolder && waiting.length < LIMITS.folders) waiting.push(`${parent}${name}/`);
+    }
+  return files.sort((a, b) => Number(LIKELIEST.test(b)) - Number(LIKELIEST.test(a))).slice(0, LIMITS.files);
+}
+
+type Texts = readonly (readonly [file: string, text: string])[];
+
+async function readTexts(project: Project, without: readonly string[]): Promise<Texts> {
+  const texts: [string, string][] = [];
+  let characters = 0;
+  for (const file of await listSources(project, without)) {
+    const text = await project.read(file);
+    characters += text.length;
+    if (characters > LIMITS.characters) break;
+    const comments = /^[ \t]{0,80}(?:\/\/(?!go:)|#|\/?\*).*/gm;
+    texts.push([file, WEB_SERVER_FILE.test(file) ? withoutHashComments(text) : text.replaceAll(comments, '')]);
+  }
+  return texts;
+}
+
+function findAll(texts: Texts, wanted: RegExp, start = '/'): Found {
+  const found = new Map<string, string>();
+  for (const [file, text] of texts)
+    for (const [, name = ''] of text.matchAll(wanted)) if (!found.has(start + name)) found.set(start + name, file);
+  return found;
+}
+
+function findFixedAddress(texts: Texts): string | undefined {
+  for (const [file, text] of texts) {
+    const index = NOT_FOR_BROWSERS.test(file) || MAY_OVERRIDE.test(text) ? -1 : text.search(LOCAL_ADDRESS);
+    if (index >= 0) return `${file}:${text.slice(0, index).split('\n').length}`;
+  }
+  return undefined;
+}
+
+function findRoutes(texts: Texts): Routes {
+  const routes = texts.map(([file, text]) => [file, text.replaceAll(NO_ROUTE, '')] as const);
+  return {
+    based: findAll(texts, BASED),
+    shown: findAll(texts, SHOWN),
+    spellsPrefix: texts.some(([, text]) => WHOLE_API_PATH.test(text)),
+    named: findAll(texts, NAMED),
+    requested: findAll(texts, REQUESTED),
+    declared: findAll(routes, DECLARED),
+    mounted: findAll(routes, MOUNTED),
+    proxies: texts.flatMap(([file, text]) => readProxyRules(file, text)),
+    servedFolders: findAll(texts, SERVED, ''),
+    ownApi: texts.find(([file]) => OWN_API.test(file) && !file.includes('/api/hello.'))?.[0],
+    addressValue: texts.find(([file, text]) => !file.startsWith('vite.config') && ADDRESS_VALUE.test(text))?.[0],
+    fixedAddress: findFixedAddress(texts),
+    guard: texts.find(([file, text]) => WEB_SERVER_FILE.test(file) && GUARD.test(text))?.[0],
+  };
+}
+
+export const NO_ROUTES = findRoutes([]);
+
+/** `without` are the subfolders that have other apps. */
+export const readRoutes = async (project: Project, without: readonly string[]): Promise<Routes> =>
+  findRoutes(await readTexts(project, without));

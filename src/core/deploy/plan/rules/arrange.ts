@@ -1,0 +1,142 @@
+/** Chooses the folder's own app among the candidates, and its API if it has only the pages. */
+import { FOLDERS_ID, keptFoldersOf, PATHS_ID, type Situation } from '../plan';
+import { keepPublicApp } from './apps';
+import { folderOfPart, isMountedCode, listCandidates, type Candidate } from './candidates';
+import type { Obstacle, Omission } from './findings';
+import { findLink, type Link } from './link';
+import { hostsOf, uses, type Layout, type Part } from './parts';
+
+interface Choice {
+  readonly main: Candidate;
+  readonly api?: Candidate | undefined;
+}
+
+export interface Arrangement extends Layout {
+  /** The names of the chosen candidates. Undefined: the layout is that of an earlier version, or has one plain app. */
+  readonly chosen?: readonly string[];
+  /** What the user has to choose from, the likeliest first. */
+  readonly options?: readonly (readonly string[])[] | undefined;
+  /** Present if the first part has pages, and the second their API. */
+  readonly link?: Link;
+}
+
+const namesOf = ({ main, api }: Choice): string[] => (api === undefined ? [main.name] : [main.name, api.name]);
+const canBuild = ({ part }: Candidate): boolean => part.build?.problem === undefined;
+
+/** A server that can't be built still counts as an API, so that its pages don't go live without a word. */
+function listChoices(candidates: readonly Candidate[]): Choice[] {
+  const pages = candidates.filter((each) => each.side === 'pages' && canBuild(each));
+  const servers = candidates
+    .filter(({ side }) => side === 'server')
+    .sort((a, b) => Number(canBuild(b)) - Number(canBuild(a)));
+  if (pages.length === 0) return servers.filter(canBuild).map((main) => ({ main }));
+  return pages.flatMap((main): Choice[] => (servers.length === 0 ? [{ main }] : servers.map((api) => ({ main, api }))));
+}
+
+/** The folder's own app stays the same when candidates are added. One that has gone was probably renamed. */
+function recallChoice(
+  [mainName, apiName]: readonly string[],
+  candidates: readonly Candidate[],
+  layout: Layout,
+): Choice | undefined {
+  const find = (wanted?: string) =>
+    candidates.find(({ name, folder }) => wanted !== undefined && [name, folder?.name].includes(wanted));
+  const asWritten = apiName === undefined ? candidates.find(({ part }) => part === layout.parts[0]) : undefined;
+  if (mainName === undefined) return undefined;
+  const main = find(mainName) ?? asWritten ?? listChoices(candidates)[0]?.main;
+  if (main?.side !== 'pages') return main && { main };
+  const servers = candidates.filter(({ side }) => side === 'server');
+  return { main, api: find(apiName) ?? (servers.length === 1 ? servers[0] : undefined) };
+}
+
+/** Marks the apps to which a proxy sends requests, and the names by which they are called. */
+function withCallers(layout: Layout): Layout {
+  const proxies = layout.others.filter(({ role }) => role === 'proxy');
+  const inProxies = new Set(proxies.flatMap(({ proxyFiles = [] }) => proxyFiles.join().split(/[^\w-]+/)));
+  const called = layout.folders.read.flatMap(({ routes }) => routes.proxies.map(({ host }) => host));
+  const mark = (part: Part): Part => {
+    const calledAs = hostsOf(part).find((host) => called.includes(host));
+    const isBehindProxy = part.services.some((each) => uses(proxies, each) || inProxies.has(each.name));
+    return { ...part, calledAs, isCalled: part.isCalled === true || isBehindProxy || calledAs !== undefined };
+  };
+  const [main, ...rest] = layout.parts;
+  return { ...layout, parts: [mark(main), ...rest.map(mark)] };
+}
+
+function nameOtherFolders(layout: Layout, parts: readonly Part[], { main, api }: Choice): Omission[] {
+  if ([main, api].every((each) => each === undefined || each.part.services.length > 0)) return [];
+  const deployed = [main.folder, api?.folder, ...parts.map((part) => folderOfPart(part, layout.folders.read))];
+  return layout.folders.projects
+    .filter((name) => !deployed.some((folder) => folder?.name === name) && !main.pages?.includes(name))
+    .map((name) => ({ kind: 'otherFolder', source: `${name}/` }));
+}
+
+const refuseUnbuilt = (candidates: readonly Candidate[]): Obstacle[] =>
+  candidates.flatMap(({ part: { build } }) =>
+    build?.problem !== undefined ? { kind: 'noDockerfile', source: '', place: build.place, ...build.problem } : [],
+  );
+
+/** The image of a subfolder has nothing of the folders beside it. */
+function refuseFilesOutside({ folders }: Layout, { main: { folder, part, pages = [] }, api }: Choice): Obstacle[] {
+  if (folder === undefined || api !== undefined || pages.length + part.services.length > 0) return [];
+  return [...folder.routes.servedFolders]
+    .filter(
+      ([name]) =>
+        folders.read[0]?.outline.names.has(name) === true &&
+        !folder.outline.names.has(name) &&
+        !folder.name.startsWith(name),
+    )
+    .map(([name, file]) => ({ kind: 'filesOutside', source: `${folder.name}/${file}`, folder: name }));
+}
+
+function applyChoice(layout: Layout, choice: Choice, { edits }: Situation): Arrangement {
+  const { main, api } = choice;
+  const isReplaced = (part: Part, index: number): boolean =>
+    (index === 0 && part.services.every(({ build }) => build === undefined)) ||
+    [main, api].some(
+      (each) => each?.part === part || (part.isDoubtful === true && each?.part.build?.place === part.build?.place),
+    );
+  const mounted = main.part.services.length === 0 ? layout.parts.filter(isMountedCode) : [];
+  const rest = layout.parts.filter((part, index) => !isReplaced(part, index) && !mounted.includes(part));
+  const dropped = mounted.flatMap(({ services }) => services.map((each) => ({ ...each, role: 'tool' as const })));
+  const common = {
+    ...layout,
+    chosen: namesOf(choice),
+    others: [...layout.others, ...dropped],
+    omissions: [...layout.omissions, ...nameOtherFolders(layout, rest, choice)],
+  };
+  if (api === undefined) return { ...common, parts: [main.part, ...rest] };
+  const link = findLink(main, api, layout.others);
+  const hasOwnAddress = link.way === 'address' && link.doubt === undefined && edits?.get(PATHS_ID)?.isChosen !== true;
+  const pages = { ...main.part, isStatic: link.isStatic };
+  return { ...common, link, parts: [pages, { ...api.part, isApi: true, isCalled: true, hasOwnAddress }, ...rest] };
+}
+
+/** An app that was released without such a choice keeps its layout, as long as that can be built. */
+export function arrange(layout: Layout, situation: Situation): Arrangement {
+  const { app, existing, edits, keptIds = [] } = situation;
+  const kept = keptFoldersOf(keptIds);
+  const isReleased = keptIds.length > 0 || existing.get(app)?.isReleased === true;
+  const [own] = layout.parts;
+  const hasNoApp = own.build?.problem !== undefined && own.services.length === 0 && layout.obstacles.length === 0;
+  if (kept === undefined && isReleased && !hasNoApp) return keepPublicApp(layout, situation);
+
+  const candidates = listCandidates(layout);
+  const choices = listChoices(candidates);
+  const wanted = edits?.get(FOLDERS_ID)?.text;
+  const picked = choices.find((each) => namesOf(each).join() === wanted);
+  const choice = kept === undefined ? (picked ?? choices[0]) : recallChoice(kept, candidates, layout);
+  if (choice === undefined) {
+    const unbuilt = refuseUnbuilt(candidates.filter(({ part }) => part.services.length === 0));
+    const asWritten = { ...layout, obstacles: [...layout.obstacles, ...unbuilt] };
+    return layout.parts.length === 1 ? asWritten : { ...withCallers(asWritten), chosen: [] };
+  }
+
+  const arranged = applyChoice(layout, choice, situation);
+  const isOpen = kept === undefined && picked === undefined && (choices.length > 1 || wanted !== undefined);
+  const options = isOpen ? choices.map(namesOf) : undefined;
+  const lostPages = candidates.filter(({ side }) => side === 'pages' && choice.main.side === 'server');
+  const obstacles = [...layout.obstacles, ...refuseUnbuilt(lostPages), ...refuseFilesOutside(layout, choice)];
+  if (options !== undefined) obstacles.push({ kind: 'openChoice', source: '', options });
+  return { ...arranged, ...withCallers(arranged), options, obstacles };
+}

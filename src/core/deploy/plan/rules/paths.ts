@@ -1,0 +1,78 @@
+/** Connects the pages of a site with their API, and names the calls that will not arrive. */
+import path from 'node:path';
+import { splitPrefixes } from '../plan';
+import type { ProxyRule } from '../read/proxies';
+import { editOf, propose, type App } from './app';
+import { isPrivateApp } from './apps';
+import type { Arrangement } from './arrange';
+import { folderOfPart } from './candidates';
+import { leaveOut, type Finding, type PathDoubt } from './findings';
+import type { Link } from './link';
+import type { Site } from './site';
+
+function doubtOf({ way, doubt, ownsApi }: Link): PathDoubt | undefined {
+  if (doubt !== undefined || way === 'paths') return doubt;
+  return ownsApi ? 'ownApi' : 'noPrefix';
+}
+
+/** The line shows the paths that the app has, so a later deploy keeps the user's own. */
+function proposePaths(pages: App, api: App, link: Link) {
+  const current = pages.found?.settings.paths.filter(({ app }) => app === api.name).map(({ prefix }) => prefix) ?? [];
+  const { text, isChosen } = editOf(pages, 'paths');
+  const isDone = current.length > 0;
+  const usual = isDone ? current : link.prefixes;
+  const step = { kind: 'paths', target: api.name, prefixes: text === undefined ? usual : splitPrefixes(text) } as const;
+  const doubt = isDone || isChosen === true ? undefined : doubtOf(link);
+  const line = propose(pages, 'paths', {
+    step,
+    reason: { ...step, doubt },
+    source: link.source,
+    isDone,
+    isChosen: doubt === undefined,
+  });
+  return { line, prefixes: line.proposal.isChosen ? step.prefixes : [] };
+}
+
+/** `site` is present if the app has its pages. */
+function judgeCalls(app: App, { folders }: Arrangement, site: Site | undefined): Finding[] {
+  const folder = folderOfPart(app, folders.read);
+  if (folder === undefined) return [];
+  const { proxies, fixedAddress } = folder.routes;
+  const from = (file: string): string => path.posix.join(folder.name, file);
+  const sent = [...(site?.prefixes ?? []), ...(app.found?.settings.paths.map(({ prefix }) => prefix) ?? [])];
+  const isSent = ({ prefix }: ProxyRule): boolean => sent.some((each) => each.startsWith(prefix));
+  const open = site?.isApiPublic === true ? [] : proxies.filter((rule) => !isSent(rule));
+  const inImage = open.filter(({ host }) => app.build?.dockerfile !== undefined && app.allHosts.has(host ?? ''));
+  const gone = open.filter(
+    (rule) => folder.isStatic && rule.isForDevelopment && !inImage.some(({ prefix }) => prefix === rule.prefix),
+  );
+  const findings = gone.map(({ prefix, source }): Finding => {
+    const isNeeded = site !== undefined && (sent.length === 0 || prefix === '/api');
+    const found = { source: from(source), prefix };
+    return isNeeded
+      ? { obstacle: { kind: 'lostCalls', ...found, api: site.api } }
+      : leaveOut({ kind: 'devProxy', ...found });
+  });
+  if (site === undefined) return findings;
+  for (const { source, host = '', keepsHost } of inImage)
+    if (keepsHost === true) findings.push({ obstacle: { kind: 'visitorsHost', source: from(source), host } });
+  if (fixedAddress !== undefined) findings.push({ obstacle: { kind: 'fixedAddress', source: from(fixedAddress) } });
+  return findings;
+}
+
+/** `apps` are those of `all` that are deployed. */
+export function connectSite(
+  layout: Arrangement,
+  all: readonly App[],
+  apps: readonly App[],
+): { site?: Site; findings: Finding[] } {
+  const [pages, api] = all;
+  const { link } = layout;
+  if (pages === undefined) return { findings: [] };
+  if (link === undefined || api === undefined) return { findings: judgeCalls(pages, layout, undefined) };
+  if (!apps.includes(api) || api.build?.problem !== undefined)
+    return { findings: [{ obstacle: { kind: 'withoutApi', source: api.build?.place ?? '', api: api.name } }] };
+  const { line, prefixes } = proposePaths(pages, api, link);
+  const site = { pages: pages.name, api: api.name, prefixes, isApiPublic: !isPrivateApp(api), isStatic: link.isStatic };
+  return { site, findings: [line, ...judgeCalls(pages, layout, site)] };
+}

@@ -1,0 +1,258 @@
+/** The plan of a repository that has a front end and an API. */
+import assert from 'node:assert/strict';
+import { describe, it, type TestContext } from 'node:test';
+import { chooseFolders, chosenLines, type Situation } from '../../../../src/core/deploy/plan/plan';
+import { BARE, compose, Dockerfile, folderOf, planIn, type Files } from './plans';
+import { express, inside, manifest, site, vite } from './sites';
+
+async function planOf(t: TestContext, files: Files, situation?: Partial<Situation>) {
+  const made = await planIn(await folderOf(t, files), situation);
+  return {
+    ...made,
+    apps: chosenLines(made.plan, 'app')
+      .map(({ place, isPrivate }) => `${isPrivate ? 'private ' : ''}${place || '.'}`)
+      .join(', '),
+    paths: chosenLines(made.plan, 'paths')
+      .flatMap(({ prefixes }) => prefixes)
+      .join(' '),
+  };
+}
+
+const BOTH = 'client/, private server/';
+const DOCKERFILES = { 'client/Dockerfile': Dockerfile, 'server/Dockerfile': Dockerfile };
+const SERVING = express("app.use('/api', routes)\napp.use(express.static('../client/dist'))");
+const WITHOUT_PREFIX = express("app.use('/notes', notes)\napp.get('/api/health', check)");
+const WORKSPACE = { workspaces: ['client', 'server'] };
+const RELEASED = { existing: new Map([['shop', { ...BARE, isReleased: true }]]), keptIds: ['/app'] };
+
+describe('The apps of a repository with', () => {
+  const cases: Record<string, [Files, string]> = {
+    'two subfolders': [site(), BOTH],
+    'a Dockerfile in each': [{ ...site(), ...DOCKERFILES }, BOTH],
+    'plain pages': [site({ 'index.html': '<form action="/api/notes">' }), BOTH],
+    'scripts that start both': [{ ...site(), ...manifest({ start: 'concurrently "npm:a" "npm:b"' }) }, BOTH],
+    'a script that starts only the server': [{ ...site(), ...manifest({ start: 'cd server && npm start' }) }, BOTH],
+    'a server that serves pages which nothing builds': [site(vite(), SERVING), BOTH],
+    'a manual, a mobile app and tests beside them': [
+      { ...site(), 'docs/index.html': '', ...inside('mobile', vite()), ...inside('e2e', express()) },
+      BOTH,
+    ],
+    'a Compose file that has only the server': [
+      { ...site(), ...compose('server: { build: server, ports: [4000] }') },
+      BOTH,
+    ],
+    'a Compose file that mounts the code': [
+      { ...site(), ...compose('api: { image: node, volumes: ["./server:/app"] }') },
+      BOTH,
+    ],
+    'a workspace': [{ ...site(), ...manifest({ start: 'npm start -w server' }, '', WORKSPACE) }, BOTH],
+    'a workspace whose server serves the pages': [
+      { ...site(vite(), SERVING), ...manifest({}, '', WORKSPACE) },
+      'server/',
+    ],
+    'one app in a subfolder': [inside('shop', express()), 'shop/'],
+    'the server at the top': [{ ...express(), ...inside('client', vite()) }, 'client/, private .'],
+    'the pages at the top': [{ ...vite(), ...inside('server', express()) }, '., private server/'],
+    'a Dockerfile that joins both': [{ ...site(), Dockerfile: `${Dockerfile}COPY client/ a\nCOPY server/ b` }, '.'],
+    'scripts that join both': [
+      {
+        ...site(vite(), SERVING),
+        ...manifest({ build: 'npm i --prefix server && cd client && npm i && vite build', start: 'node server' }),
+      },
+      '.',
+    ],
+    'a server at the top that serves plain pages': [
+      { ...express("app.use(express.static('client'))"), 'client/index.html': '' },
+      '.',
+    ],
+    'a server at the top that has templates': [
+      { ...express(), ...inside('views', { 'a.ejs': '', 'b.ejs': '', 'c.ejs': '' }), ...inside('frontend', vite()) },
+      '.',
+    ],
+  };
+  for (const [title, [files, apps]] of Object.entries(cases))
+    it(title, async (t) => {
+      const made = await planOf(t, files);
+      assert.equal(made.apps, apps);
+      assert.equal(made.refusals, '');
+    });
+});
+
+describe('The plan of subfolders', () => {
+  it("gives the server the top's example, its database and Render's health path", async (t) => {
+    const { chosen } = await planOf(t, {
+      ...site(),
+      ...compose('db: { image: postgres }'),
+      '.env.example': 'DB_HOST=localhost',
+      'render.yaml': 'services: [{ rootDir: server, healthCheckPath: /up }]',
+    });
+    const ofApi = chosen.slice(chosen.indexOf('Private app'));
+    assert.match(ofApi, /in place of the service db/);
+    assert.match(ofApi, /Point DB_HOST/);
+    assert.match(ofApi, /Health check: \/up/);
+  });
+
+  it('gives static pages no database', async (t) => {
+    const { plan } = await planOf(t, site({ ...vite(), ...manifest({ build: 'vite build' }, 'vite pg') }));
+    assert.deepEqual(
+      chosenLines(plan, 'database').map(({ app }) => app),
+      ['shop-api'],
+    );
+  });
+
+  it("does not publish the server's code with plain pages at the top", async (t) => {
+    const { plan } = await planOf(t, { 'index.html': '', ...inside('api', express()) });
+    assert.match(chosenLines(plan, 'dockerfile')[0]?.drafts[0].dockerignore ?? '', /^api$/m);
+  });
+
+  it('takes the chosen candidates, and names the other', async (t) => {
+    const edits = new Map([chooseFolders(['admin', 'server'])]);
+    const { apps, leftOut } = await planOf(t, { ...site(), ...inside('admin', vite()) }, { edits });
+    assert.equal(apps, 'admin/, private server/');
+    assert.match(leftOut, /The folder client\//);
+  });
+
+  it('keeps an API that has a refusal with its pages', async (t) => {
+    assert.equal((await planOf(t, site(vite(), express(undefined, 'mongoose')))).apps, BOTH);
+  });
+
+  it('warns if the user leaves out the API', async (t) => {
+    const edits = new Map([['api/app', { isChosen: false }]]);
+    assert.match((await planOf(t, site(), { edits })).refusals, /without their API/);
+  });
+
+  const refused: Record<string, [Files, RegExp]> = {
+    'a server in Java': [site(vite(), { 'pom.xml': '' }), /server\/ has no Dockerfile.*Java.*\n.*without their API/],
+    'pages in Flutter': [site({ 'pubspec.yaml': '' }), /client\/ has no Dockerfile.*Flutter/],
+    'a fixed address': [site(vite("fetch('http://localhost:4000/api/notes')")), /pages call localhost/],
+    'templates beside the server': [
+      site({ 'home.ejs': '' }, express("app.set('views', join('../client'))")),
+      /reads files of client\//,
+    ],
+  };
+  for (const [title, [files, text]] of Object.entries(refused))
+    it(`names ${title}`, async (t) => assert.match((await planOf(t, files)).refusals, text));
+});
+
+describe('The paths of a site', () => {
+  const proxy = (more = ''): Files => ({
+    'vite.config.js': `export default { server: { proxy: { '/api': { ${more} } } } }`,
+  });
+  const next = (code: string): Files => ({ ...manifest({ build: 'next build' }, 'next'), 'app/page.js': code });
+
+  it('are a line which says that the API becomes public', async (t) => {
+    assert.match((await planOf(t, site())).chosen, /^Send \/api to shop-api\. This makes that API public$/m);
+  });
+
+  const cases: Record<string, [Files, string]> = {
+    'have sockets and uploads': [
+      site(vite(), express("app.use('/api', a)\napp.use('/uploads', b)", 'socket.io')),
+      '/api /socket.io /uploads',
+    ],
+    'are those that the pages call, if the API has no prefix': [
+      site(vite("fetch('/notes')"), WITHOUT_PREFIX),
+      '/notes',
+    ],
+    'have no route that lies below the prefix': [
+      site(
+        vite("create({ baseURL: '/api' }).post('/login')"),
+        express("root.route('/api', app)\napp.post('/login', a)"),
+      ),
+      '/api',
+    ],
+    'never have one that the routers need': [
+      site(vite("fetch('/a'); fetch('/health-check')"), express("app.get('/a'); app.get('/health-check')")),
+      '/a',
+    ],
+  };
+  for (const [title, [files, paths]] of Object.entries(cases))
+    it(title, async (t) => assert.equal((await planOf(t, files)).paths, paths));
+
+  it("are only offered if just the front end's server calls the API", async (t) => {
+    const { offered } = await planOf(t, site(next('fetch(`${process.env.API}/api/notes`)')));
+    assert.match(offered, /Send \/api.*nothing shows that browsers call it/);
+  });
+
+  it('are only offered if the front end owns /api', async (t) => {
+    const { offered } = await planOf(t, site({ ...next("fetch('/api/notes')"), 'app/api/notes/route.js': '' }));
+    assert.match(offered, /Send \/api.*routes of its own/);
+  });
+
+  it("give way to the API's own address if it has no prefix", async (t) => {
+    const made = await planOf(t, site(vite('fetch(`${import.meta.env.VITE_API_URL}/notes`)'), WITHOUT_PREFIX));
+    assert.equal(made.paths, '');
+    assert.match(made.chosen, /^App shop-api.*address of its own, which makes this API public/m);
+  });
+
+  it("can't replace a development proxy that removes the prefix", async (t) => {
+    const pages = { ...vite(), ...proxy(String.raw`rewrite: (p) => p.replace(/^\/api/, '')`) };
+    assert.match((await planOf(t, site(pages, WITHOUT_PREFIX))).refusals, /only through a development proxy/);
+  });
+
+  it('are advised for pages alone that have a development proxy', async (t) => {
+    assert.match((await planOf(t, { ...vite(), ...proxy() })).leftOut, /development proxy for \/api.*Paths/);
+  });
+});
+
+describe('A site in a Compose file', () => {
+  const SERVICES = ['frontend: { build: client }', 'backend: { build: server, expose: [4000], container_name: rest }'];
+  const behind = (image: string, configuration: string): Files => ({
+    ...DOCKERFILES,
+    'proxy.conf': configuration,
+    ...compose(
+      ...SERVICES,
+      `edge: { image: ${image}, depends_on: [frontend, backend], volumes: ["./proxy.conf:/etc/${image}/a"] }`,
+    ),
+  });
+  const withNginx = (rule: string, api = express()): Files => ({
+    ...site({ ...vite(), 'nginx.conf': `location /api/ { ${rule}; proxy_set_header Host $host; }` }, api),
+    ...DOCKERFILES,
+    ...compose(...SERVICES),
+  });
+  const API_AT_TOP = {
+    ...express(),
+    Dockerfile,
+    ...inside('client', vite()),
+    ...compose('api: { build: ., ports: [4000] }', 'web: { build: client, ports: [80] }'),
+  };
+  const PASSES = 'location /api/ { proxy_pass http://backend:4000; }';
+
+  for (const [image, guard] of Object.entries({ nginx: 'auth_basic on;', caddy: 'basic_auth {}' }))
+    it(`keeps its API private if ${image} had a password`, async (t) => {
+      const { apps, paths, refusals } = await planOf(t, behind(image, guard + PASSES));
+      assert.equal(apps, BOTH);
+      assert.equal(paths, '');
+      assert.match(refusals, /proxy edge is left out, so its paths and passwords no longer apply/);
+    });
+
+  it('takes the path of a proxy without a password', async (t) => {
+    assert.equal((await planOf(t, behind('nginx', PASSES))).paths, '/api');
+  });
+
+  it("names the password in Traefik's labels", async (t) => {
+    const files = compose('web: { build: ., labels: [traefik.http.middlewares.a.basicauth.users=x] }');
+    assert.match((await planOf(t, { Dockerfile, ...files })).refusals, /passwords no longer apply/);
+  });
+
+  it('sends /api past the nginx of its pages, which still finds the name of the container', async (t) => {
+    const { paths, chosen } = await planOf(t, withNginx('proxy_pass http://rest:4000'));
+    assert.equal(paths, '/api');
+    assert.match(chosen, /at http:\/\/rest/);
+  });
+
+  it('does not send /api past a password in that nginx', async (t) => {
+    assert.equal((await planOf(t, withNginx('auth_basic on; proxy_pass http://backend'))).paths, '');
+  });
+
+  it('names the Host header of an nginx that has to stay', async (t) => {
+    assert.match((await planOf(t, withNginx('proxy_pass http://backend/', WITHOUT_PREFIX))).refusals, /Host header/);
+  });
+
+  it('has public pages, even if the API is built at the top', async (t) => {
+    assert.equal((await planOf(t, API_AT_TOP)).apps, 'client/, private .');
+  });
+
+  it('keeps the public app that an earlier version has released', async (t) => {
+    assert.equal((await planOf(t, API_AT_TOP, RELEASED)).apps, '., private client/');
+  });
+});

@@ -1,0 +1,131 @@
+/** The life of a site whose pages and API are in subfolders. */
+import assert from 'node:assert/strict';
+import { describe, it, type TestContext } from 'node:test';
+import { express, inside, site, vite } from '../core/deploy/sites';
+import { answering, askedIn, Computer, textOf, type Files } from './computer';
+import { MemoryCluster } from './memoryCluster';
+
+const code = (revision: number): Files => ({ 'client/code': `pages ${revision}`, 'server/code': `api ${revision}` });
+const SITE = { ...site(), ...code(1) };
+const ADMIN = inside('admin', { ...vite(), code: 'admin' });
+const PATHS = [{ prefix: '/api', app: 'shop-api' }];
+
+async function open(t: TestContext, files: Files) {
+  const cluster = await MemoryCluster.start(t);
+  return {
+    cluster,
+    computer: new Computer(t, cluster, files),
+    running: () => ['shop', 'shop-api'].map((app) => cluster.running(app)?.code),
+    paths: () => cluster.record('shop').settings?.paths,
+  };
+}
+
+async function deployed(t: TestContext, files: Files = SITE, ...answers: string[]) {
+  const opened = await open(t, files);
+  assert.match(textOf(await opened.computer.deploy('', answering(...answers, 'Deploy'))), /is running/);
+  return opened;
+}
+
+describe('A site in subfolders', () => {
+  it('gets public pages, and a private API with the database behind /api', async (t) => {
+    const { cluster, running, paths } = await deployed(t);
+
+    assert.deepEqual(running(), ['pages 1', 'api 1']);
+    assert.deepEqual(paths(), PATHS);
+    assert.equal(cluster.record('shop-api').settings?.isPrivate, true);
+    assert.ok(cluster.running('shop-api')?.env['DATABASE_URL']);
+  });
+
+  it('keeps the paths that the user has entered, and asks nothing at the next deploy', async (t) => {
+    const { computer, running, paths } = await deployed(t, SITE, 'Send /api', 'Change the paths', '/rest');
+    computer.write(code(2));
+
+    assert.deepEqual(askedIn(await computer.deploy()), []);
+    assert.deepEqual(running(), ['pages 2', 'api 2']);
+    assert.deepEqual(paths(), [{ prefix: '/rest', app: 'shop-api' }]);
+  });
+
+  it('keeps its API closed if the user has left out the paths', async (t) => {
+    const { computer, paths } = await deployed(t, SITE, 'Send /api', 'Leave Out');
+
+    assert.deepEqual(askedIn(await computer.deploy()), []);
+    assert.deepEqual(paths() ?? [], []);
+  });
+
+  it('is deployed with the same choice from a second clone, which lacks the Dockerfiles', async (t) => {
+    const { cluster, running } = await deployed(t, { ...SITE, ...ADMIN }, 'admin with server');
+    const second = new Computer(t, cluster, { ...SITE, ...ADMIN, ...code(2) });
+
+    await second.deploy('', answering('shop', 'Deploy'));
+
+    assert.deepEqual(running(), ['admin', 'api 2']);
+  });
+
+  it('gets each of its apps by a push, which names the other', async (t) => {
+    const { computer, running } = await deployed(t);
+    computer.write(code(2));
+
+    assert.match(textOf(await computer.push('shop')), /has not deployed shop-api/);
+    assert.doesNotMatch(textOf(await computer.push('shop-api')), /differ|no longer/);
+    assert.deepEqual(running(), ['pages 2', 'api 2']);
+  });
+
+  it('keeps its API and its paths in a rollback of the pages', async (t) => {
+    const { cluster, computer, running, paths } = await deployed(t);
+    const first = cluster.record('shop').releases.at(-1)?.version ?? 0;
+    computer.write(code(2));
+    await computer.deploy();
+
+    assert.match(textOf(await computer.rollBack('shop', first)), /shop-api/);
+    assert.deepEqual(running(), ['pages 1', 'api 2']);
+    assert.deepEqual(paths(), PATHS);
+  });
+
+  it('keeps the app of its API when that folder is renamed', async (t) => {
+    const { computer, running } = await deployed(t);
+    computer.write(code(2));
+    computer.git('add', '--all');
+    computer.git('mv', 'server', 'backend');
+
+    await computer.deploy('', answering('Apply'));
+
+    assert.deepEqual(running(), ['pages 2', 'api 2']);
+  });
+
+  const atTop = {
+    server: { ...express(), ...inside('client', vite()) },
+    pages: { ...vite(), ...inside('server', express()) },
+  };
+  for (const [half, files] of Object.entries(atTop))
+    it(`stays the same once the Dockerfile for the ${half} at the top is written`, async (t) => {
+      const { computer } = await deployed(t, files);
+
+      assert.deepEqual(askedIn(await computer.deploy()), []);
+    });
+
+  it('does not take the place of a server that runs already', async (t) => {
+    const { computer, running } = await deployed(t, { ...express(), code: 'server' });
+    computer.write(inside('client', vite()));
+
+    assert.deepEqual(askedIn(await computer.deploy()), []);
+    assert.deepEqual(running(), ['server', undefined]);
+  });
+});
+
+describe('A program that deploys subfolders', () => {
+  it('is told its choices, and gets the one that it passes', async (t) => {
+    const { computer, running } = await open(t, { ...SITE, ...ADMIN });
+
+    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /"subfolders".*\["admin","server"\]/);
+    await computer.deployAsProgram('shop', '', { plan: true, subfolders: ['admin', 'server'] });
+
+    assert.deepEqual(running(), ['admin', 'api 1']);
+  });
+
+  it("releases no pages whose API can't be built", async (t) => {
+    const { cluster, computer } = await open(t, site(vite(), { 'pom.xml': '' }));
+
+    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /without their API/);
+    assert.deepEqual(cluster.records, []);
+  });
+});

@@ -41,12 +41,15 @@ export const ASSIGNMENT = new RegExp(
   'g',
 );
 const FIRST_OF = new RegExp(String.raw`\bOr\(${READ}"\), "([^"\n]{1,200})"`, 'g');
+/** As in django-environ's `DEBUG=(bool, True)`. */
+const IN_SCHEME = /\b([A-Z][A-Z\d_]{2,80})=\((?:bool|str|int), ?["']?([^"'()\n]{1,200})/g;
 const MAX_ASSIGNMENTS = 300;
 const REACH = 1500;
 
 /** By name, as in `if word == "" { word = "letmein" }`. */
 export function findLaterDefaults(text: string): Map<string, string> {
-  const defaults = new Map([...text.matchAll(FIRST_OF)].map(([, name = '', fallback = '']) => [name, fallback]));
+  const inPlace = [...text.matchAll(FIRST_OF), ...text.matchAll(IN_SCHEME)];
+  const defaults = new Map(inPlace.map(([, name = '', fallback = '']) => [name, fallback]));
   for (const found of [...text.matchAll(ASSIGNMENT)].slice(0, MAX_ASSIGNMENTS)) {
     const [whole, variable = '', name = ''] = found;
     const isEmpty = String.raw`(?:\b${variable}\)? (?:===? (?:""|''|0)|is None)|(?:!|not )(?:${variable}|ok|exists|found)\b)`;

@@ -20,6 +20,8 @@ export interface Read {
   readonly isJson?: boolean | undefined;
   /** The code hands it to a database client as what is usually named so, such as `DB_HOST`. */
   readonly usedAs?: string | undefined;
+  /** What only the code around it shows. Version 0.6.0 did not see that. */
+  readonly inferred?: 'read' | 'default' | undefined;
 }
 
 const NAME = String.raw`([A-Z][A-Z\d_]{2,80})\b`;
@@ -137,10 +139,11 @@ function withContext(source: string, text: string): Read[] {
   const defaults = findLaterDefaults(text);
   const known = new Set(direct.map(({ name }) => name));
   const indirect = [...findHelperReads(text), ...[...connections.keys()].map((name) => ({ name }))];
-  return [...direct, ...indirect.filter(({ name }) => !known.has(name))].map((read) => {
-    const used = { ...read, source, usedAs: connections.get(read.name) };
+  return [...direct, ...indirect.filter(({ name }) => !known.has(name))].map((read): Read => {
+    const inferred = known.has(read.name) ? undefined : 'read';
+    const used: Read = { ...read, source, inferred, usedAs: connections.get(read.name) };
     const fallback = defaults.get(read.name);
-    return fallback === undefined ? used : { ...used, fallback, lacksDefault: false };
+    return fallback === undefined ? used : { ...used, fallback, lacksDefault: false, inferred: inferred ?? 'default' };
   });
 }
 

@@ -83,6 +83,19 @@ describe('A secret that the code reads', () => {
   });
 });
 
+describe('A debug mode that the scheme of django-environ turns on', () => {
+  const files = { 'settings.py': "env = Env(DEBUG=(bool, True))\nDEBUG = env('DEBUG')" };
+
+  it('is turned off', async (t) => {
+    assert.deepEqual((await planOf(t, files)).values, { DEBUG: 'False' });
+  });
+
+  it('is no edit of a Compose file that version 0.6.0 has deployed', async (t) => {
+    const declared = compose('web: { build: ., environment: [DEBUG=1] }');
+    assert.deepEqual((await planOf(t, { ...files, ...declared }, { keptIds: ['/app'] })).values, {});
+  });
+});
+
 describe('A value without a default', () => {
   it('is asked for if a login needs it, however the read is laid out', async (t) => {
     const code = "config.get<string>(\n  'TOKEN_LIFE',\n);\nconfig.get<string | number>('JWT_EXPIRES_IN')";

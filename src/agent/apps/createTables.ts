@@ -16,7 +16,7 @@ interface Release {
   readonly tables: Tables;
 }
 
-const BY_HAND = 'Make the changes that the tables need with Open psql.';
+const BY_HAND = 'Make the changes that the tables need with Open psql or Run Command in App.';
 
 function describeSkipped({ app, data, tables: { hashes } }: Release): string | undefined {
   const changed = Object.keys(hashes).filter((file) => hashes[file] !== app.tableHashes?.[file]);
@@ -49,7 +49,6 @@ export async function createTables(
   watch: ReleaseWatch,
 ): Promise<boolean> {
   const { app, data, tables } = release;
-  const warn = (text: string): void => stream.send({ event: 'warning', text });
   const isEmpty = await hasOnlyEmptyDatabases(app, data).catch((error: unknown) => {
     // A database that is down must not keep new code from an app that has got its tables.
     if (app.tableHashes === undefined) throw error;
@@ -58,7 +57,7 @@ export async function createTables(
   const url = isEmpty ? urlsOf(await withLogins(app)).get('') : undefined;
   if (url === undefined) {
     const skipped = describeSkipped(release);
-    if (skipped !== undefined) warn(skipped);
+    if (skipped !== undefined) stream.send({ event: 'warning', text: skipped });
     return false;
   }
 
@@ -69,8 +68,11 @@ export async function createTables(
     for (const text of [`Applied ${files} to the empty database.`, ...notes]) stream.send({ event: 'output', text });
   }
   for (const command of tables.scripts) await runScript(stream, release, command, watch);
-  // Many scripts print their error, and exit with 0.
+  // Many scripts print their error, and exit with 0. One that reaches another database must not run with every later deploy.
   if (tables.sql.length === 0 && (await hasOnlyEmptyDatabases(app, data)))
-    warn(`The database is still empty after "${tables.scripts.join('", "')}". The deploy's output may show why.`);
+    throw new AgentError(
+      'failed',
+      `The database is still empty after "${tables.scripts.join('", "')}", so nothing was released. The script's output may show why. Check which database it connects to, or create the tables with Open psql, then deploy again.`,
+    );
   return true;
 }

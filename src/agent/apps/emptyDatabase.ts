@@ -39,7 +39,7 @@ async function isEmpty(url: string): Promise<boolean> {
 /** The command may use such a value in place of DATABASE_URL. */
 function namesOtherDatabase([name, value]: [string, string]): boolean {
   const isAddress =
-    /^(?:postgres|prisma)[\w+]{0,20}:\/\//.test(value) || /(?:DB|PG|POSTGRES|DATABASE)_?HOST$/.test(name);
+    /^(?:postgres|prisma)[\w+]{0,20}:\/\/|\bdbname=/.test(value) || /(?:DB|PG|POSTGRES|DATABASE)_?HOST$/.test(name);
   return isAddress && !value.includes(DATABASE_PROXY.host);
 }
 

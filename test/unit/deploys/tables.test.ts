@@ -61,6 +61,12 @@ describe("A project's SQL file", () => {
       assert.deepEqual(applied, ['schema.sql']);
     });
 
+  it('is followed by a migration, which is named too', async (t) => {
+    const { computer } = await deployed(t);
+    computer.write({ 'migrations/2.sql': 'ALTER TABLE notes RENAME COLUMN id TO number;' });
+    assert.match(textOf(await computer.deploy()), /migrations\/2.sql has changed/);
+  });
+
   it('has not changed in a clone with the line ends of Windows', async (t) => {
     const { cluster } = await deployed(t);
     const clone = new Computer(t, cluster, { ...APP, 'schema.sql': NOTES.replaceAll('\n', '\r\n') });

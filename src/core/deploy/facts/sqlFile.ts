@@ -29,8 +29,9 @@ const DOWN_FILE = /(?:^|[/._-])(?:down|undo|rollback|revert)(?:\.p?g?sql$|\/)|\.
 const NO_STATEMENT =
   /--.*|\/\*[^]*?(?:\*\/|$)|'[^']*(?:'|$)|(?<=\bfrom stdin;)[^]*?(?:\n\\\.|$)|\bas\s{1,80}(\$\w{0,40}\$)[^]*?(?:\1|$)/g;
 const OTHER_DIALECT =
-  /`|\bauto_?increment\b|\) ?engine ?=|(?:^|;) ?(?:pragma|use) |[(,] ?\w+ (?:datetime2?|tinyint|longtext|blob|nvarchar|varchar2)\b(?=[,)(]| (?:not|null|default)\b)|\bidentity ?\(\d|\[dbo\]/;
+  /`|\bauto_?increment\b|\) ?engine ?=|(?:^|;) ?(?:pragma|use) |[(,] ?(?!select |distinct )\w+ (?:datetime2?|tinyint|longtext|blob|nvarchar|varchar2)\b(?=[,)(]| (?:not|null|default)\b)|\bidentity ?\(\d|\[dbo\]/;
 const QUERY_OF_SQLC = /^-- name: \w+ :\w/m;
+const CHANGE = /\bcreate (?!extension|temp|database|user|role)|\b(?:add|alter|drop|rename) (?:column|constraint)/;
 const PARAMETER = /[=(,] ?(?:\$[\d{]|%s|%\(|\?)/;
 
 const NAME = String.raw`(?:if (?:not )?exists )?(?:only )?(?:[\p{L}\w]+\.)?([\p{L}\w]+)`;
@@ -74,9 +75,9 @@ export function describeSql(name: string, content: string | undefined): SqlFile 
     if (DOWN_FILE.test(name) || QUERY_OF_SQLC.test(text) || OTHER_DIALECT.test(bare)) return 'unfit';
     if (content === undefined) return 'unread';
     if (tables.length > 0) return 'tables';
+    if (CHANGE.test(bare)) return 'changes';
     if (PARAMETER.test(bare)) return 'unfit';
-    const isChange = /\bcreate (?!extension|temp|database|user|role)|\b(?:add|alter|drop|rename) (?:column|constraint)/;
-    if (hasRows && !isChange.test(bare)) return 'rows';
+    if (hasRows) return 'rows';
     return others.length > 0 || /\balter (?:table|type) /.test(bare) ? 'changes' : 'other';
   }
   return {

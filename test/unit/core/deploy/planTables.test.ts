@@ -92,6 +92,34 @@ const CASES: Record<string, [files: Files, run: string[]]> = {
     { 'migrate.js': "run('CREATE TABLE migrations (name text)');", 'migrations/1.sql': USERS },
     ['node migrate.js'],
   ],
+  'the call in a main block that the server does not run': [
+    { 'app.py': "if __name__ == '__main__':\n    with app.app_context():\n        db.create_all()\n    app.run()\n" },
+    ["python -c 'from app import *; app.app_context().push(); db.create_all()'"],
+  ],
+  'a command of Flask': [
+    { Procfile: 'web: gunicorn app:app', 'app.py': "@app.cli.command('init-db')\ndef init():\n    db.create_all()\n" },
+    ['FLASK_APP=app:app flask init-db'],
+  ],
+  'a file whose tables the app creates only on request': [
+    { 'app.py': `@app.route('/setup')\ndef setup():\n    run('${USERS}')\n`, 'schema.sql': USERS },
+    ['schema.sql'],
+  ],
+  'a script that imports its SQL': [
+    { 'db/init.js': "pool.query(require('./schema'));", 'db/schema.js': `module.exports = \`${USERS}\`;` },
+    ['node db/init.js'],
+  ],
+  'a schema without what is left of Supabase': [
+    { 'schema.sql': USERS, 'supabase/migrations/1.sql': 'CREATE VIEW own AS SELECT auth.uid();' },
+    ['schema.sql'],
+  ],
+  'types before the schema, and migrations after it': [
+    {
+      'schema.sql': 'CREATE TABLE users (a mood);',
+      'types.sql': 'CREATE TYPE mood AS ENUM ();',
+      'migrations/1.sql': NOTES,
+    },
+    ['types.sql', 'schema.sql', 'migrations/1.sql'],
+  ],
   'nothing of MySQL': [{ 'schema.sql': 'CREATE TABLE a (id int AUTO_INCREMENT);' }, []],
   'nothing of SQLite': [{ 'schema.sql': 'CREATE TABLE a (id INTEGER PRIMARY KEY AUTOINCREMENT);' }, []],
   'no query of sqlc': [{ 'query.sql': `-- name: Prepare :exec\n${USERS}` }, []],

@@ -15,13 +15,14 @@ const SAMPLE_NAME = /seed|sample|demo|dummy|mock|fake|fixture|test/i;
 /** Such a file undoes or repeats what the others do. */
 const UPKEEP_NAME = /drop|reset|clean|clear|delete|truncate|quer(?:y|ies)|(?<![a-z])(?:test|old)/i;
 const INCLUDE = /^[ \t]*\\(?:ir?|include(?:_relative)?)[ \t]+['"]?([^\s'";]+)/;
-/** Sorting takes cubic time. */
-const MAX_SORTED = 100;
+/** Sorting compares each file with every other. */
+const MAX_SORTED = 200;
+const MAX_GROUPS = 10;
 
 export const tablesIn = (files: readonly SqlFile[]): string[] => files.flatMap(({ tables }) => tables);
 
 /** Whether the files create every table that they use. */
-export function isComplete(files: readonly SqlFile[]): boolean {
+function isComplete(files: readonly SqlFile[]): boolean {
   const known = new Set(tablesIn(files));
   for (const { text } of files)
     for (const [, name = ''] of text.matchAll(/\bRENAME TO "?(\w+)/gi)) known.add(name.toLowerCase());
@@ -33,6 +34,10 @@ export function numberedFolderOf({ name }: SqlFile): string | undefined {
   const step = /\/(?:up|migration)\.sql$/.test(name) ? dirname(name) : name;
   return /^v?\d/i.test(basename(step)) ? `${dirname(step)}/` : undefined;
 }
+
+export const isMigration = (file: SqlFile): boolean =>
+  (file.kind === 'tables' || file.kind === 'changes') &&
+  (numberedFolderOf(file) !== undefined || /migrat/i.test(file.name));
 
 /** A migration may insert rows that the app needs. */
 export const isSampleData = (file: SqlFile): boolean =>
@@ -77,20 +82,26 @@ export function withIncluded(files: readonly SqlFile[], all: readonly SqlFile[])
 /** Extensions come first. Otherwise a file follows those whose tables, types or functions it names. */
 function sortByNeeds(files: readonly SqlFile[]): SqlFile[] {
   if (files.length > MAX_SORTED) return [...files];
-  const words = new Map(files.map((file) => [file, new Set(file.text.toLowerCase().match(/\w+/g))]));
-  const needsTable = (file: SqlFile, other: SqlFile): boolean => other.tables.some((name) => file.needs.includes(name));
-  const names = (file: SqlFile, other: SqlFile): boolean => other.defines.some((name) => words.get(file)?.has(name));
   const rank = ({ text, kind }: SqlFile): number =>
     (/^CREATE EXTENSION/im.test(text) ? 0 : 2) + Number(kind !== 'tables');
-  const waiting = files.toSorted((a, b) => rank(a) - rank(b));
-  const firstWithout = (follows: typeof names): number =>
-    waiting.findIndex((file) => waiting.every((other) => other === file || !follows(file, other)));
-  const sorted: SqlFile[] = [];
-  while (waiting.length > 0) {
-    const next = [firstWithout(names), firstWithout(needsTable)].find((index) => index >= 0);
-    sorted.push(...waiting.splice(next ?? 0, 1));
+  const waiting = files
+    .toSorted((a, b) => rank(a) - rank(b))
+    .map((file) => {
+      const words = new Set(file.text.toLowerCase().match(/\w+/g));
+      const needs = new Set(file.needs);
+      const named = files.filter((other) => other !== file && other.defines.some((name) => words.has(name)));
+      return { file, named, needed: files.filter(({ tables }) => tables.some((name) => needs.has(name))) };
+    });
+  const sorted = new Set<SqlFile>();
+  const isSorted = (file: SqlFile): boolean => sorted.has(file);
+  for (;;) {
+    const left = waiting.filter(({ file }) => !isSorted(file));
+    // Two files may name each other, for example in comments.
+    const next =
+      left.find(({ named }) => named.every(isSorted)) ?? left.find(({ needed }) => needed.every(isSorted)) ?? left[0];
+    if (next === undefined) return [...sorted];
+    sorted.add(next.file);
   }
-  return sorted;
 }
 
 /** Rows follow those of the tables that were created before theirs, to which they may refer. */
@@ -100,14 +111,10 @@ export function sortSamples(samples: readonly SqlFile[], tables: readonly string
 }
 
 /** The files that define something which `base` lacks, and that can run after it. A schema often has the migrations beside it already. */
-export function findAdditions(base: readonly SqlFile[], others: readonly SqlFile[]): SqlFile[] {
+function findAdditions(base: readonly SqlFile[], others: readonly SqlFile[]): SqlFile[] {
   const known = new Set(base.flatMap(({ defines }) => defines));
   const added: SqlFile[] = [];
-  const ordered = [
-    ...others.filter(numberedFolderOf),
-    ...sortByNeeds(others.filter((file) => !numberedFolderOf(file))),
-  ];
-  for (const file of ordered) {
+  for (const file of others) {
     const { name, text, tables, defines, needs } = file;
     const repeated = defines.filter((each) => known.has(each));
     const mayRepeat = /IF NOT EXISTS|OR REPLACE/i.test(text) && !tables.some((table) => known.has(table));
@@ -142,7 +149,9 @@ const isNear = (source: string, file: SqlFile): boolean =>
 /** Each group can create the tables by itself. The one with the most tables is first. */
 export function groupSql(all: readonly SqlFile[]): SqlGroup[] {
   const usable = all.filter((file) => file.kind !== 'unfit' && !isSampleData(file));
-  const definitions = usable.filter(({ kind }) => kind === 'tables' || kind === 'changes');
+  const definitions = usable.filter(
+    ({ kind, name }) => (kind === 'tables' || kind === 'changes') && !/supabase/i.test(name),
+  );
   const numbered = groupBy(usable, numberedFolderOf);
   const loose = usable.filter((file) => !numberedFolderOf(file) && (file.kind === 'tables' || includesOthers(file)));
   const starts = [...numbered, ...loose.map((file) => ({ source: file.name, files: withIncluded([file], all) }))]
@@ -150,19 +159,21 @@ export function groupSql(all: readonly SqlFile[]): SqlGroup[] {
     .sort((a, b) => tablesIn(b.files).length - tablesIn(a.files).length || b.files.length - a.files.length);
   const complete = starts.filter(({ files }) => isComplete(files));
 
+  const unnumbered = sortByNeeds(definitions.filter((file) => !numberedFolderOf(file)));
+  const migrations = [...definitions.filter(numberedFolderOf), ...unnumbered.filter(isMigration)];
+
   const groups: SqlGroup[] = [];
-  for (const start of (complete.length > 0 ? complete : starts).slice(0, MAX_SORTED)) {
+  for (const start of complete.length > 0 ? complete : starts) {
+    if (groups.length === MAX_GROUPS) break;
     const { source, files } = start;
     if (groups.some((group) => files.some((file) => group.files.includes(file)))) continue;
     if (numbered.includes(start) || files.length > 1) {
       groups.push(start);
       continue;
     }
-    const others = definitions.filter((file) => isNear(source, file) || /migrat/i.test(file.name));
-    const added = findAdditions(files, others);
-    const steps = added.filter(numberedFolderOf);
-    const rest = added.filter((file) => !steps.includes(file));
-    groups.push({ source, files: steps.length > 0 ? [...files, ...added] : sortByNeeds([...files, ...rest]) });
+    const beside = unnumbered.filter((file) => isNear(source, file) && !isMigration(file));
+    const base = sortByNeeds([...files, ...findAdditions(files, beside)]);
+    groups.push({ source, files: [...base, ...findAdditions(base, migrations)] });
   }
   return groups;
 }

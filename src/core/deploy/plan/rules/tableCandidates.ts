@@ -9,6 +9,7 @@ import {
   expandIncludes,
   groupBy,
   groupSql,
+  isMigration,
   isSampleData,
   numberedFolderOf,
   sortSamples,
@@ -29,7 +30,7 @@ export interface Candidate extends SqlGroup {
   readonly doubt: Doubt | undefined;
 }
 
-interface Candidates {
+export interface Candidates {
   readonly all: readonly Candidate[];
   /** If there are several, the user is asked. */
   readonly likely: readonly Candidate[];
@@ -45,7 +46,7 @@ function doubtSql(files: readonly SqlFile[]): Doubt | undefined {
 
 function ofSql({ source, files: given }: SqlGroup, all: readonly SqlFile[]): Candidate {
   const files = withIncluded(given, all);
-  const watched = new Map(textsOf(files));
+  const watched = new Map(textsOf([...files, ...all.filter(isMigration)]));
   return { source, files, sql: expandIncludes(given, all), watched, tables: tablesIn(files), doubt: doubtSql(files) };
 }
 
@@ -86,6 +87,7 @@ function narrow(all: readonly Candidate[], commands: string): readonly Candidate
     ({ script }) => script?.kind !== 'appliesFiles',
     (candidate) => !isAppliedByScript(candidate),
     ({ source }) => !/reset|(?<![a-z])test/i.test(source),
+    ({ source }) => !/seed/i.test(source),
     ({ source, files }) =>
       files.some((file) => isNamedIn(commands, file)) ||
       (!source.endsWith('/') && commands.includes(path.posix.basename(source))),

@@ -9,6 +9,7 @@ import { inFolder, type App } from './app';
 import { expandStart, fitToImage, type Offer } from './commands';
 import type { Doubt } from './findings';
 import { GO_SETUP_PROGRAM } from '../../recipe/goMigrations';
+import { findPythonSetups } from './pythonSetup';
 
 export interface TableScript extends Offer {
   /** `migrates`: it notes in the database what it has applied. `appliesFiles`: its tables are all in SQL files. */
@@ -22,8 +23,9 @@ type Sources = ReadonlyMap<string, string>;
 
 export const CREATES_FROM_MODELS =
   /\.create_all\b|\b(?:sequelize|db|conn)\s{0,20}\.sync\(|\.AutoMigrate\(|\bsynchronize: true|\.create_tables\(|generate_schemas/;
-export const READS_SQL = /\.sql["'`]|["'`/]migrations\/?["'`]/;
+const READS_SQL = /\.sql["'`]|["'`/]migrations\/?["'`]/;
 export const READS_FILES = /read_?(?:file|dir|text)|\bopen(?:_resource)?\(|listdir|glob\(|QueryFile|\.file\(|"embed"/i;
+export const INSERTS_ROWS = /\binsert\s+into\b|\bsession\.add|\.bulkCreate\(/i;
 const MAY_ERASE = /\b(?:drop\s+(?:table|schema|database)|truncate)\b|\bdrop_?(?:all|db)\b|\bforce: true/i;
 const TOOL =
   /\b(node-pg-migrate|db-migrate|dbmate)\b[^&;]{0,200} up\b|\b(sequelize)(?:-cli)? db:migrate(?!:)|\b(knex)\b[^&;]{0,200} migrate:latest/;
@@ -76,7 +78,7 @@ function judge(text: string): TableScript['kind'] | undefined {
   if (tables.some((table) => /migration|schema_version/.test(table))) return 'migrates';
   if (tables.length > 0 || CREATES_FROM_MODELS.test(text)) return 'creates';
   if (READS_SQL.test(text) && READS_FILES.test(text)) return 'appliesFiles';
-  return /\binsert\s+into\b/i.test(text) ? 'rows' : undefined;
+  return INSERTS_ROWS.test(text) ? 'rows' : undefined;
 }
 
 /** The source file that a line of package.json runs, also if it names the compiled one. */
@@ -132,10 +134,21 @@ export function findTableScripts(app: App, sources: Sources): TableScript[] {
   const ofFiles = [...sources].flatMap(([file, text]) => {
     const isRunByHand = standalone.has(file) && isSetupName(stemOf(file)) && CALLS_AT_TOP.test(text);
     const isScript = /^\w[\w./-]*(?<!\.go)$/.test(file) && (lines.has(file) || isRunByHand);
-    const kind = isScript ? judge(text) : undefined;
-    return kind === undefined ? [] : toScript(kind, text, commandFor(file, text, lines.get(file)));
+    if (!isScript) return [];
+    const imports = importsOf(file, text);
+    const imported = [...standalone].filter((other) => other !== file && imports.includes(stemOf(other)));
+    const whole = [text, ...imported.map((other) => sources.get(other))].join('\n');
+    const kind = judge(whole);
+    return kind === undefined ? [] : toScript(kind, whole, commandFor(file, text, lines.get(file)));
   });
-  return [...ofTools.slice(0, 1), ...ofFiles];
+  const found = [...ofTools.slice(0, 1), ...ofFiles];
+  if (found.some(({ kind, source }) => kind !== 'rows' && !/seed/i.test(source))) return found;
+
+  const ofApp = [...sources].filter(([file]) => !standalone.has(file));
+  const [setup] = findPythonSetups(ofApp, expandStart(app), (code) => judge(code) === 'creates');
+  if (setup === undefined) return found;
+  const { file, text, command } = setup;
+  return [toScript('creates', text, { command, files: [file], tool: { python: 'python' } }), ...found];
 }
 
 /** Whether a command, the files that it runs, or the SQL that those read may erase data. */

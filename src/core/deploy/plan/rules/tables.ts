@@ -7,7 +7,8 @@ import { leaveOut, type Finding } from './findings';
 import { findInitScripts } from './initScripts';
 import type { Layout } from './parts';
 import { proposeRelease } from './release';
-import { findCandidates, type Candidate } from './tableCandidates';
+import { findCandidates, type Candidate, type Candidates } from './tableCandidates';
+import { INSERTS_ROWS } from './tableScripts';
 
 export interface LayoutWithTables extends Layout {
   readonly tableFiles: TableFiles;
@@ -32,11 +33,7 @@ function fitsInRequest(candidates: readonly Candidate[]): boolean {
   return isRead && Buffer.byteLength(JSON.stringify(candidates.map(({ sql }) => sql))) <= TABLE_LIMITS.sqlBytes;
 }
 
-function proposeCandidates(
-  app: App,
-  { all, likely, samples }: ReturnType<typeof findCandidates>,
-  agreed: readonly string[],
-): Finding[] {
+function proposeCandidates(app: App, { all, likely, samples }: Candidates, agreed: readonly string[]): Finding[] {
   const isAgreed = (candidate: Candidate): boolean => agreed.includes(`${app.key}/${idOf(candidate)}`);
   const answerTo = (candidate: Candidate) => editOf(app, idOf(candidate)).isChosen;
   const taken = all.filter((each) => answerTo(each) ?? isAgreed(each));
@@ -57,14 +54,12 @@ function proposeCandidates(
         files: files.map(({ name }) => name),
         script: script?.command,
         isSample,
-        hasRows:
-          files.some(({ hasRows }) => hasRows) ||
-          (script?.kind === 'creates' && /\binsert\s+into\b/i.test(script.text)),
+        hasRows: files.some(({ hasRows }) => hasRows) || (script?.kind === 'creates' && INSERTS_ROWS.test(script.text)),
         doubt,
       },
       source,
       isChosen,
-      isDone: isAgreed(candidate) && app.found?.isReleased === true,
+      isDone: isChosen && isAgreed(candidate) && app.found?.isReleased === true,
     });
   }
 

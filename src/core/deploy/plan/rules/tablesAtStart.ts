@@ -5,28 +5,10 @@ import { inFolder, type App } from './app';
 import { expandStart, MIGRATES } from './commands';
 import { numberedFolderOf } from './sqlGroups';
 import { CREATES_FROM_MODELS, listStandalone, READS_FILES } from './tableScripts';
+import { withoutUnusedPython } from './pythonSetup';
 
 const MIGRATION_LIBRARY =
   /["'/](?:pressly\/goose|golang-migrate\/migrate|rubenv\/sql-migrate|jackc\/tern|node-pg-migrate|postgres-migrations|postgrator|umzug)["'/]|\byoyo import/;
-
-/** Under a server such as gunicorn, Python runs neither its main block nor the commands of Flask, nor the functions that only these call. */
-function withoutUnusedPython(sources: readonly (readonly [string, string])[], start: string) {
-  const files = sources.map(([file, text]) => {
-    const blocks = file.endsWith('.py')
-      ? text.split(/^(?=(?:async )?def |class |if |with |@|[a-z_][\w.]{0,80}(?:\(| =))(?<!^@.{0,200}\n)/m)
-      : [text];
-    const isRun = (block: string): boolean =>
-      block.startsWith('if __name__') ? start.includes(path.posix.basename(file)) : !/^@[\w.]+\.command\b/.test(block);
-    return { file, blocks: blocks.filter(isRun) };
-  });
-  const code = files.flatMap(({ file, blocks }) => (file.endsWith('.py') ? blocks : [])).join('\n');
-  const used = new Set(code.replaceAll(/\bdef \w+|\bimport .*/g, '').match(/\w+/g));
-  const isUsed = (block: string): boolean => {
-    const name = /^(?:async )?def (\w+)/.exec(block)?.[1];
-    return name === undefined || used.has(name) || start.includes(name) || name === 'create_app';
-  };
-  return files.map(({ file, blocks }) => [file, blocks.filter(isUsed).join('')] as const);
-}
 
 /** The file in which it does. `tables` are those that it needs. */
 export function findCreationAtStart(

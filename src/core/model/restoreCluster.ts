@@ -32,6 +32,8 @@ export interface FoundApp {
   readonly redis?: { readonly memoryMb: number; readonly isCache: boolean } | undefined;
   /** Whose kept databases or Redis it takes over: its own, or those of another destroyed app. Agents of version 3 don't say. */
   readonly inherits?: 'nothing' | 'own' | 'foreign' | undefined;
+  /** The apps that share an address with it through Paths, and that the cluster lacks. */
+  readonly partners?: readonly string[] | undefined;
   /** Why it is left as it is, and what to run. */
   readonly refusal?: string | undefined;
   /** Why it gets its configuration and data, but can't be started. */

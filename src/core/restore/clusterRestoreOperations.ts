@@ -63,6 +63,15 @@ function skip(app: FoundApp): RestoredApp {
   return { name, outcome: 'skipped', notes: [refusal] };
 }
 
+function noteMissingPartners(app: FoundApp, restored: readonly FoundApp[]): FoundApp {
+  const missing = app.partners?.filter((partner) => restored.every(({ name }) => name !== partner)) ?? [];
+  const notes = missing.map(
+    (partner) =>
+      `${app.name} and ${partner} are one site, but ${partner} is not restored. Run Restore Cluster for it, which also brings back their paths.`,
+  );
+  return { ...app, notes: [...app.notes, ...notes] };
+}
+
 export function createClusterRestoreOperations(parts: OperatorParts, services: Services) {
   const use = <T>(id: string, context: OperationContext, work: (backups: Backups, run: Run) => Promise<T>) =>
     parts.runner.use(id, 'databases', context, ({ backups }, run) => work(backups, run));
@@ -160,7 +169,8 @@ export function createClusterRestoreOperations(parts: OperatorParts, services: S
     for (const app of chosen) {
       const report: OperationContext['report'] = (step, _fraction, progress = {}) =>
         context.report(`${app.name}: ${describeProgress(step, progress)}`, apps.length / chosen.length);
-      apps.push(isWanted(app) ? await restoreApp(id, source, app, { ...context, report }) : skip(app));
+      const noted = noteMissingPartners(app, chosen.filter(isWanted));
+      apps.push(isWanted(app) ? await restoreApp(id, source, noted, { ...context, report }) : skip(app));
     }
     // A run that was cancelled has shown no records for the apps that it finished.
     const moved = found.apps.filter((app) => app.state === 'restored' || (chosen.includes(app) && isWanted(app)));

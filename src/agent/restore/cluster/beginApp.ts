@@ -6,6 +6,8 @@ import type { Input, Result } from '../../../protocol';
 import { CLUSTER_RESTORE_FEATURE, CLUSTER_RESTORE_VERSION } from '../../../protocol/restore/cluster';
 import type { Agent } from '../../apps/agent';
 import { addDomain } from '../../apps/appCalls';
+import { removeStalePaths } from '../../apps/paths';
+import { requireAgentsFor } from '../../apps/settings';
 import { createAppRecord, readApp, readState, storeTrustedProxies, updateApp, type State } from '../../cluster/records';
 import { requireAgents } from '../../cluster/versions';
 import { openRepository } from '../../backups/backupStreams';
@@ -20,6 +22,7 @@ import { idOf, storeAccount, storePem, updateCertificate } from '../../https/sto
 import { defaultHost, planRoutes } from '../../router/routes';
 import type { Stream } from '../../stream';
 import { describeRefusal, domainsOf, findBackup, findKept, isOwnBackup, readContents, stateOf } from './findApps';
+import { listSavedPaths, restorePaths } from './restorePaths';
 
 export function savedAppOf({ apps }: Contents, name: string): SavedApp {
   const app = apps.find((each) => each.name === name);
@@ -60,6 +63,18 @@ export async function claimApp(state: State, contents: Contents, app: SavedApp, 
     const folder = (record.restore?.backup ?? backup.id) === backup.id ? record.folder : undefined;
     return { ...record, ...marks, folder };
   });
+}
+
+export async function claimWithPaths(
+  agent: Agent,
+  { state, contents, app, backup }: { state: State; contents: Contents; app: SavedApp; backup: ClusterBackup },
+  signal: AbortSignal,
+): Promise<void> {
+  const paths = listSavedPaths(contents, app.name);
+  requireAgentsFor(agent, { paths });
+  await removeStalePaths(agent, app.name, signal);
+  await claimApp(state, contents, app, backup);
+  await restorePaths(agent, paths, backup, signal);
 }
 
 /** Once the user has changed the cluster's keys, one that it lacks may have been removed on purpose. */
@@ -133,7 +148,7 @@ export async function beginAppRestore(
   const contents = await readContents(repository, backup.id);
   const state = await readState();
   const app = savedAppOf(contents, name);
-  await claimApp(state, contents, app, backup);
+  await claimWithPaths(agent, { state, contents, app, backup }, stream.signal);
 
   const notes: string[] = [];
   for (const domain of domainsOf(state, contents, app))

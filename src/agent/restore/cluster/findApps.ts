@@ -14,6 +14,7 @@ import { canBeCertified, hasSharedQuota } from '../../https/schedule';
 import { defaultHost } from '../../router/routes';
 import type { Stream } from '../../stream';
 import { DAY } from '../../system/timing';
+import { describeSavedPaths, listSavedPaths } from './restorePaths';
 
 /** In Docker's words. */
 const ARCHITECTURE = process.arch === 'x64' ? 'amd64' : process.arch;
@@ -172,6 +173,7 @@ export function describeApp(
     backup || own.includes(id) || found === 'needsStart' ? [] : id,
   );
   const isForeign = (id: string): boolean => (id === REDIS ? !isOwnBackup(state, backup) : !own.includes(id));
+  const { partners, notes } = describeSavedPaths(state, listSavedPaths(contents, app.name), backup);
   return {
     name: app.name,
     state: found,
@@ -182,7 +184,8 @@ export function describeApp(
     obstacle: findObstacle(app, lacking),
     inherits: kept.length === 0 ? 'nothing' : kept.some(isForeign) ? 'foreign' : 'own',
     refusal: isRestorable({ state: found }) ? undefined : describeRefusal(state, app.name),
-    notes: listNotes(state, app, kept, own),
+    partners,
+    notes: [...listNotes(state, app, kept, own), ...notes],
   };
 }
 

@@ -12,7 +12,7 @@ import { withoutWorkers } from '../../apps/pause';
 import { withRelease } from '../../apps/releases';
 import { waitForVisit } from '../../apps/visit';
 import { linkOf, withLink } from '../../cluster/databaseLinks';
-import { readState, type AppRecord, type State } from '../../cluster/records';
+import { readState, withSettings, type AppRecord, type State } from '../../cluster/records';
 import { openRepository } from '../../backups/backupStreams';
 import { blobFile, type SavedApp } from '../../backups/contents';
 import type { Repository } from '../../backups/repository';
@@ -46,12 +46,9 @@ export function withConfiguration(state: State, { id, old, data: own }: Change, 
   const hosts = planRoutes(state, []).routes.find((route) => route.app === old.name)?.hosts ?? [];
   const primaryDomain = hosts.find((host) => host === saved.settings.primaryDomain) ?? null;
   const taken = findNameOwner(state, saved) === undefined ? {} : { internalName: null };
-  let app: AppRecord = {
-    ...old,
-    plan: saved.plan,
-    tableHashes: saved.tableHashes,
-    settings: { ...saved.settings, primaryDomain, ...taken, ...old.settings },
-  };
+  // The record already has those of its paths whose targets are here.
+  const settings = { ...saved.settings, primaryDomain, paths: [], ...taken, ...old.settings };
+  let app = withSettings({ ...old, plan: saved.plan, tableHashes: saved.tableHashes }, settings);
   for (const { id: database, scheme } of saved.databases) {
     const name = furtherNameOf(database);
     const url = linkOf(old, name)?.url;

@@ -2,13 +2,14 @@ import type { AppSettings } from '../core/model/appSettings';
 
 /** The first agent that knows private apps. */
 const PRIVATE_VERSION = 3;
-
-export const PATHS = { feature: 'The setting Paths', version: 7 } as const;
+const PATHS_VERSION = 7;
+const STICKY_ON_COOKIE_VERSION = 7;
 
 /** Names the newest of these settings that older agents lack, and the first agent that has it. */
 export function findNewSetting(settings: Partial<AppSettings>): { feature: string; version: number } | undefined {
-  const { isPrivate, internalName, commands = [], paths = [] } = settings;
-  if (paths.length > 0) return PATHS;
+  const { isPrivate, internalName, stickyOnCookie, commands = [], paths = [] } = settings;
+  if (paths.length > 0) return { feature: 'The setting Paths', version: PATHS_VERSION };
+  if (stickyOnCookie === true) return { feature: 'The choice Automatic', version: STICKY_ON_COOKIE_VERSION };
   if (isPrivate === true) return { feature: 'A private app', version: PRIVATE_VERSION };
   if (typeof internalName === 'string') return { feature: 'An internal name', version: PRIVATE_VERSION };
   return commands.length > 0 ? { feature: 'A command outside the Procfile', version: PRIVATE_VERSION } : undefined;

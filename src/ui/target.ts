@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import type { Ability } from '../core/model/abilities';
-import type { AppSettings } from '../core/model/appSettings';
+import type { SettingName } from '../core/model/appSettings';
 import type { AppWarning } from '../core/model/checks';
 import { ClusterError, invalidInput, notFound } from '../core/model/errors';
 import { joinNames, capitalize } from '../core/model/format';
@@ -24,7 +24,7 @@ export interface AppTarget {
   readonly configName?: string;
   readonly job?: string;
   readonly period?: LogPeriod | undefined;
-  readonly setting?: keyof AppSettings;
+  readonly setting?: SettingName;
   readonly warning?: AppWarning;
 }
 

@@ -34,7 +34,7 @@ export async function createApp(agent: Agent, app: string, signal: AbortSignal):
   const owner = state.domains.find(({ domain }) => domain === host);
   if (owner !== undefined) throw domainTaken(owner.domain, owner.app);
   await removeStalePaths(agent, app, signal);
-  if (!(await createAppRecord(app)))
+  if (!(await createAppRecord(app, { settings: { stickyOnCookie: true } })))
     throw new AgentError('taken', `An app named ${app} already exists. Choose another name.`);
   if (host !== undefined) await waitForRouters(agent.peers, app, ({ hosts }) => hosts.includes(host));
 }

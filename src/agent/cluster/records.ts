@@ -396,7 +396,10 @@ const explainMissing =
     throw noSuchApp(app);
   };
 
-export const createAppRecord = (name: string, marks: Pick<AppRecord, 'restore' | 'pause'> = {}): Promise<boolean> =>
+export const createAppRecord = (
+  name: string,
+  marks: Pick<AppRecord, 'restore' | 'pause' | 'settings'> = {},
+): Promise<boolean> =>
   createRecord(appName(name), {
     kind: 'app',
     name,

@@ -2,7 +2,8 @@ import type { Agent } from '../apps/agent';
 import { addressesOf } from '../cluster/clusterView';
 import type { State } from '../cluster/records';
 import type { OwnCertificates } from '../https/ownCertificates';
-import { parseRotation, PROCESS_MAP } from '../router/appBackends';
+import { readNodeKind } from '../limits/budget';
+import { parseRotation, PROCESS_MAP } from '../router/processMap';
 import { allHosts, planRoutes } from '../router/routes';
 import { readIfPresent } from '../system/files';
 
@@ -29,6 +30,7 @@ export async function keepRoutes(
   { view, peers, router, news }: Agent,
   certificates: Pick<OwnCertificates, 'plan'>,
 ): Promise<() => Promise<void>> {
+  const hasFront = readNodeKind() === 'local';
   let inherited = await readRouted(view.known.state);
   return async () => {
     if (router.served === undefined && !peers.hasAskedAll) return;
@@ -42,7 +44,7 @@ export async function keepRoutes(
       containers: peers.lastReport(address)?.containers ?? inherited.filter((each) => each.address === address),
     }));
     const dockerStarts = nodes.flatMap(({ address }) => peers.lastReport(address)?.dockerStart ?? []);
-    await router.serve({ ...planRoutes(state, nodes), tls: certificates.plan(allHosts(state)) });
+    await router.serve({ ...planRoutes(state, nodes), hasFront, tls: certificates.plan(allHosts(state)) });
     if (dockerStarts.join() === router.dockerStarts.join()) return;
     router.dockerStarts = dockerStarts;
     news.announce();

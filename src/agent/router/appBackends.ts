@@ -8,19 +8,14 @@
 import { MAX_CONNECTIONS } from '../../adapters/net/haproxyLimits';
 import { internalHosts } from '../../core/model/names';
 import { RUN_FOLDER } from '../system/files';
-import { allProcesses, type Route, type Routing, type Server } from './routes';
+import { allProcesses, type Route, type Routing } from './routes';
 import { MARK_FAILURE } from './counting';
+import { CHOICES, field, ID_LENGTH, MAX_RELEASES, PROCESS_MAP, TO_CHOICES, TO_OFFSET } from './processMap';
+import { addressRules, cookieOf, readCookie, writeCookie } from './stickyRules';
 
 export const HOST_MAP = `${RUN_FOLDER}/hosts.map`;
 export const INTERNAL_MAP = `${RUN_FOLDER}/internal.map`;
-export const PROCESS_MAP = `${RUN_FOLDER}/processes.map`;
 
-const COOKIE = 'deis-process';
-const ID_LENGTH = 12;
-/** A request goes to the first of this many processes that is up. */
-const CHOICES = 3;
-/** Deploys in quick succession leave more than two releases running. */
-const MAX_RELEASES = 4;
 /** The limit applies to each app. HAProxy needs a whole buffer for the copy of a GET that it may have to repeat. */
 const MAX_REPEATABLE = 500;
 /** GETs a second. Below this, reuse gains nothing, and an idle connection would block a server that handles one at a time. */
@@ -46,7 +41,6 @@ const times = (count: number, line: (index: number) => string): string =>
   Array.from({ length: count }, (_, index) => line(index)).join('\n');
 
 const idAt = (index: number): string => `bytes(${index * ID_LENGTH},${ID_LENGTH})`;
-const idsOf = (servers: readonly Server[]): string => servers.map(({ id }) => id).join('');
 
 /** APP.localhost is for a tunnel to the routers, while the cluster's domain has no address. */
 export function hostMap({ routes }: Routing): Map<string, string> {
@@ -63,65 +57,13 @@ export const internalMap = ({ routes }: Routing): Map<string, string> =>
     ),
   );
 
-/** The fields of an app's entry in `PROCESS_MAP`. Ids are joined without a separator. */
-const FIELDS = ['count', 'ring', 'releases', 'sticky'] as const;
-const field = (name: (typeof FIELDS)[number]): string => `var(txn.entry),field(${FIELDS.indexOf(name) + 1},/)`;
-
-function describeProcesses({ servers, spares, settings }: Route): string {
-  const releases = [...new Map([...spares, ...servers].map((server) => [server.version, server])).values()];
-  const upcoming = spares.filter((spare) => servers.every(({ version }) => version < spare.version));
-  const fields = {
-    count: `${servers.length}`,
-    // The rotation, continued so that the choices can be read from any place in it.
-    ring: idsOf(servers)
-      .repeat(CHOICES + 1)
-      .slice(0, (servers.length + CHOICES) * ID_LENGTH),
-    // One process of each release. The newest is asked last, so its answer stands if no release has the file.
-    releases: releases.length > 1 ? idsOf(releases.sort((a, b) => a.version - b.version).slice(-MAX_RELEASES)) : '',
-    // The processes that a cookie may name. Another router may already use an upcoming one.
-    sticky: settings.stickySessions ? idsOf([...servers, ...upcoming]) : '',
-  };
-  return FIELDS.map((name) => fields[name]).join('/');
-}
-
-/** The address of each process by `@ID`, and then the entry of each app. */
-export const processMap = ({ routes }: Routing): Map<string, string> =>
-  new Map([
-    ...routes.flatMap(allProcesses).map(({ id, address, port }) => [`@${id}`, `${address}:${port}`] as const),
-    ...routes.map((route) => [route.app, describeProcesses(route)] as const),
-  ]);
-
-/** Reads an app's rotation back from the text of `PROCESS_MAP`. */
-export function parseRotation(text: string, app: string): Omit<Server, 'version'>[] {
-  const entry = text.split('\n').find((line) => line.startsWith(`${app} `));
-  const ring = entry?.split('/')[FIELDS.indexOf('ring')] ?? '';
-  return [...text.matchAll(/^@(\w+) (\S+):(\d+)$/gm)]
-    .map(([, id = '', address = '', port]) => ({ id, address, port: Number(port) }))
-    .filter(({ id }) => ring.includes(id));
-}
-
-/** Turns a number into a place in the ring. */
-const TO_OFFSET = `mod(txn.count),mul(${ID_LENGTH})`;
-
-const STICKY_ADDRESS = `  acl sticky ${field('sticky')} -m len gt 0
-  # Socket.IO outside a browser, and scripts of other sites, keep no cookies. Their address chooses the process.
-  http-request set-var(txn.offset) req.hdr(x-forwarded-for),crc32(1),${TO_OFFSET} if { url_param(EIO) -m found } sticky || { req.hdr(origin) -m found } sticky`;
-
-const STICKY_COOKIE = `  http-request set-var(txn.cookie) req.cook(${COOKIE}) if { req.cook(${COOKIE}) -m len ${ID_LENGTH} }
-  acl listed ${field('sticky')},concat(/,txn.cookie) -m reg '^(.{${ID_LENGTH}})*(?<id>\\w{${ID_LENGTH}})\\w*/\\k<id>$'
-  http-request set-var-fmt(txn.choices) %[var(txn.cookie)]%[var(txn.choices)] if { var(txn.cookie) -m found } listed`;
-
-const ifAnySticky = (routes: readonly Route[], rules: string): string =>
-  routes.some(({ settings }) => settings.stickySessions) ? rules : '';
-
 /** The end of the public frontend. It sets `txn.choices` to the ids of the processes that the request should try. */
 export const chooseProcess = (routes: readonly Route[]): string => `
   http-request set-var(txn.entry) var(txn.app),map(${PROCESS_MAP})
   http-request set-var(txn.count) ${field('count')}
   http-request set-var(txn.offset) sc0_http_req_cnt,${TO_OFFSET}
-${ifAnySticky(routes, STICKY_ADDRESS)}
-  http-request set-var(txn.choices) ${field('ring')},bytes(txn.offset,${(CHOICES + 1) * ID_LENGTH})
-${ifAnySticky(routes, STICKY_COOKIE)}
+${addressRules(routes)}
+  http-request set-var(txn.choices) ${field('ring')},${TO_CHOICES}
 
   acl streams req.hdr(upgrade) -m found
   acl streams req.hdr(accept) -m beg text/event-stream
@@ -134,9 +76,17 @@ ${ifAnySticky(routes, STICKY_COOKIE)}
   use_backend app.%[var(txn.app)]
   default_backend unknown`;
 
+/** An expression, or several whose results are joined. */
+type Value = string | readonly string[];
+const toFormat = (value: Value): string =>
+  [value]
+    .flat()
+    .map((expression) => `%[${expression}]`)
+    .join('');
+
 /** The values travel in the PROXY protocol, which visitors and apps never see. */
-const toInner = (name: string, ...values: string[]): string =>
-  `${RUN_FOLDER}/${name}.sock pool-max-conn 0 send-proxy-v2 set-proxy-v2-tlv-fmt(0xE0) ${['var(txn.app)', ...values].map((value) => `%[${value}]`).join('/')}`;
+const toInner = (name: string, ...values: Value[]): string =>
+  `${RUN_FOLDER}/${name}.sock pool-max-conn 0 send-proxy-v2 set-proxy-v2-tlv-fmt(0xE0) ${['var(txn.app)', ...values].map(toFormat).join('/')}`;
 
 const innerFrontend = (name: string, variables: readonly string[], ...options: string[]): string =>
   [
@@ -191,17 +141,17 @@ export const backendServers = (route: Route) =>
     weight: route.servers.includes(server) ? 1 : 0,
   }));
 
-/** `id` is an expression for the process that has answered, if `condition` holds. */
-const cookieRules = (id: string, condition: string): string => `  http-request set-var(txn.cookie) str(none)
-  http-request set-var(txn.cookie) req.cook(${COOKIE}) if { req.cook(${COOKIE}) -m len ${ID_LENGTH} }
-  http-response add-header Set-Cookie "${COOKIE}=%[${id}]; Path=/; HttpOnly; SameSite=Lax" if ${condition} !{ ${id},strcmp(txn.cookie) eq 0 }`;
+/** A request from an inner frontend has no entry, and brings its final choices. */
+const IS_FROM_VISITOR = '{ var(txn.entry) -m found }';
 
-export function appBackends(route: Route): string {
+export function appBackends(route: Route, routes: readonly Route[]): string {
   const { stickySessions, compression } = route.settings;
   const name = backendName(route.app);
+  const cookie = cookieOf(route, routes);
   const compress = compression ? `  compression algo gzip\n  compression type ${TEXT_TYPES.join(' ')}` : '';
   // A sticky visitor's process is tried again, because only the connection may have been lost.
-  const next = stickySessions ? 'var(txn.choices)' : `var(txn.choices),bytes(${ID_LENGTH})`;
+  const others = `var(txn.choices),bytes(${ID_LENGTH})`;
+  const next = stickySessions ? 'var(txn.choices)' : ['var(txn.kept)', others];
   const servers = backendServers(route).map(
     ({ id, settings, weight }) => `  server ${id} ${settings} weight ${weight}`,
   );
@@ -209,7 +159,8 @@ export function appBackends(route: Route): string {
   option http-server-close
   ${reply(503, 'The app has no running process.')} if { nbsrv(${name}) eq 0 }
 ${compress}
-${stickySessions ? cookieRules('srv_name', '!{ var(txn.try) -m int gt 0 }') : ''}
+${readCookie(cookie, IS_FROM_VISITOR)}
+${writeCookie(cookie, 'srv_name', '!{ var(txn.try) -m int gt 0 }')}
 ${times(CHOICES, (index) => `  use-server %[var(txn.choices),${idAt(index)}] if TRUE`)}
 ${servers.join('\n')}
 
@@ -219,12 +170,13 @@ backend get.${route.app}
   retry-on conn-failure empty-response ${AGAIN}
   srvtcpka-idle 1s
   http-request set-header Connection close if { be_sess_rate lt ${BUSY_RATE} }
+${readCookie(cookie)}
   http-request set-var(txn.id) var(txn.choices),${idAt(0)}
   http-request set-var(txn.target) str(@),concat(,txn.id),map(${PROCESS_MAP}) if { nbsrv(${name}),sub(txn.count) ge 0 }
   http-request set-dst var(txn.target),host_only
   http-request set-dst-port var(txn.target),port_only
 ${compress}
-${stickySessions ? cookieRules('var(txn.id)', '{ srv_name -m str direct }') : ''}
+${writeCookie(cookie, 'var(txn.id)', '{ srv_name -m str direct }')}
   use-server direct if { var(txn.target) -m found }
   use-server first if TRUE
   # tcp-ut gives up a reused connection to a dead node. A server that is added at run time can't have it, so this one stands for all.

@@ -1,4 +1,5 @@
 import { BUFFER_SIZE, MAX_CONNECTIONS, shareRules } from '../../adapters/net/haproxyLimits';
+import { FORWARDED_BY_FRONT } from '../../core/model/https';
 import { JOINED_PATH } from '../../core/model/router';
 import { OWN_REGISTRY } from '../deploy/registry';
 import { HEALTH_PATH, PORTS } from '../../protocol';
@@ -12,14 +13,13 @@ import {
   INNER_PROXIES,
   INTERNAL_MAP,
   internalMap,
-  PROCESS_MAP,
-  processMap,
   reply,
 } from './appBackends';
 import type { Route, Routing, ServedCertificate, Tls } from './routes';
 import { COUNTING_TABLE, COUNTING_RULES } from './counting';
 import { PATH_MAP, pathMap, pathRules } from './pathRules';
 import { ANSWERS_TABLE } from './goodAnswers';
+import { PROCESS_MAP, processMap } from './processMap';
 
 export const HAPROXY_CONFIG = `${RUN_FOLDER}/haproxy.cfg`;
 const CERTIFICATE_LIST = `${RUN_FOLDER}/certificates.list`;
@@ -120,12 +120,15 @@ ${PROXY_HEADERS.map((name) => `  acl proxied req.hdr(${name}) -m found`).join('\
  * Starts from what the router sees, and replaces it with what a trusted proxy or a caller inside the cluster says. `set-var` does nothing
  * when a header is missing.
  */
-const forwardedRules = (networks: readonly string[]): string[] => [
+const forwardedRules = (networks: readonly string[], hasFront: boolean): string[] => [
   '  acl trusted var(sess.inside) -m found',
   ...(networks.length === 0 ? [] : [`  acl trusted var(txn.forwardedFor) -m ip -f ${TRUSTED_LIST}`]),
   ...[
     'set-var(txn.forwardedFor) src',
     'set-var(txn.forwardedProto) ssl_fc,iif(https,http)',
+    ...(hasFront
+      ? [`set-var(txn.forwardedProto) str(https) if { req.fhdr(forwarded) -m str ${FORWARDED_BY_FRONT} }`]
+      : []),
     'set-var(txn.forwardedProto) req.hdr(x-forwarded-proto,1),lower if trusted { req.hdr(x-forwarded-proto,1) -i -m str http https }',
     'set-var(txn.forwardedHost) req.hdr(host)',
     'set-var(txn.forwardedHost) req.hdr(x-forwarded-host) if trusted',
@@ -186,11 +189,14 @@ frontend check
 `;
 
 /** Names, hosts and ids have passed the protocol's schemas, which allow no character with a meaning here. */
-function haproxyConfig(address: string, { domain, routes, tls, trustedProxies = [] }: Routing): string {
+function haproxyConfig(
+  address: string,
+  { domain, routes, tls, trustedProxies = [], hasFront = false }: Routing,
+): string {
   return [
     fixedPart(address),
     ...(domain === undefined ? [`  ${reply(503, 'This node has not joined.')} if { path ${JOINED_PATH} }`] : []),
-    ...forwardedRules(trustedProxies),
+    ...forwardedRules(trustedProxies, hasFront),
     ...routes.flatMap((route) => primaryDomainRules(route, tls)),
     ...(tls === undefined ? [] : tlsRules(tls)),
     pathRules(routes),
@@ -198,7 +204,7 @@ function haproxyConfig(address: string, { domain, routes, tls, trustedProxies = 
     shareRules('var(txn.app)'),
     chooseProcess(routes),
     '',
-    ...routes.map(appBackends),
+    ...routes.map((route) => appBackends(route, routes)),
     '',
   ].join('\n');
 }

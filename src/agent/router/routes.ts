@@ -56,6 +56,8 @@ export interface Routing {
   readonly domain: string | undefined;
   readonly routes: readonly Route[];
   readonly trustedProxies?: readonly string[] | undefined;
+  /** The cluster is on the user's computer, where a proxy takes the requests and says which came over HTTPS. */
+  readonly hasFront?: boolean;
   /** Absent: HTTPS is off. */
   readonly tls?: Tls | undefined;
 }

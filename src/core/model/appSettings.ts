@@ -8,7 +8,10 @@ export interface AppSettings {
   readonly healthCheck: string;
   /** The names of the configuration values that a build may read, beside those that are public by design. */
   readonly buildValues: readonly string[];
+  /** Every visitor stays with one process. */
   readonly stickySessions: boolean;
+  /** A visitor does so once the app has set a cookie. An app is created with it, so those of earlier versions lack it. */
+  readonly stickyOnCookie?: boolean;
   /** Whether routers compress text. */
   readonly compression: boolean;
   /** The domain to which the app's other domains redirect. */
@@ -37,6 +40,22 @@ export const DEFAULT_SETTINGS: AppSettings = {
   commands: [],
   internalName: null,
   paths: [],
+};
+
+/** The settings as the user sees them. Sticky sessions are one setting, with three choices. */
+export type SettingName = Exclude<keyof AppSettings, 'stickyOnCookie'>;
+
+export type StickyMode = 'automatic' | 'on' | 'off';
+
+export function stickyModeOf({ stickySessions, stickyOnCookie }: AppSettings): StickyMode {
+  if (stickySessions) return 'on';
+  return stickyOnCookie === true ? 'automatic' : 'off';
+}
+
+export const STICKY_CHANGES: Readonly<Record<StickyMode, Partial<AppSettings>>> = {
+  automatic: { stickySessions: false, stickyOnCookie: true },
+  on: { stickySessions: true },
+  off: { stickySessions: false, stickyOnCookie: false },
 };
 
 /** In one of the `commands`, these words stand for those of the image. */

@@ -32,6 +32,7 @@ export const Settings = v.object({
     v.pipe(v.array(validatedText(configKeyProblem)), v.maxLength(SETTING_LIMITS.buildValues)),
   ),
   stickySessions: v.exactOptional(v.boolean()),
+  stickyOnCookie: v.exactOptional(v.boolean()),
   compression: v.exactOptional(v.boolean()),
   primaryDomain: v.exactOptional(v.nullable(Domain)),
   refuseStalePushes: v.exactOptional(v.boolean()),

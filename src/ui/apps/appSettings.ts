@@ -1,7 +1,12 @@
-import { isDeepStrictEqual } from 'node:util';
 import type { AppPath } from '../../core/model/appPaths';
 import { cleanDomain } from '../../core/model/appRules';
-import { DEFAULT_SETTINGS, SETTING_LIMITS, type AppSettings } from '../../core/model/appSettings';
+import {
+  DEFAULT_SETTINGS,
+  SETTING_LIMITS,
+  STICKY_CHANGES,
+  type AppSettings,
+  type SettingName,
+} from '../../core/model/appSettings';
 import { invalidInput } from '../../core/model/errors';
 import { Arguments } from '../arguments';
 import { appCommand } from '../calls/frames';
@@ -11,12 +16,12 @@ import { choose, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { appTarget, type Call } from '../target';
 import { offerDeploy, type FoundApp } from '../calls/findApp';
-import { SETTING_QUESTIONS, type SettingsOfApp } from './settingQuestions';
+import { askForChange, type SettingsOfApp } from './settingQuestions';
 import { withDataGuard } from '../calls/keepData';
 
 /** A user changes one setting at a time. A program changes any number, and gets all settings back. */
 export const appSettings = appCommand(
-  { verb: 'change the settings of', allow: Object.keys(DEFAULT_SETTINGS) },
+  { verb: 'change the settings of', allow: [...Object.keys(DEFAULT_SETTINGS), 'stickyOnCookie'] },
   async (found, call) => {
     if (call.by === 'program') {
       const changes = readChanges(call.args);
@@ -33,9 +38,9 @@ export const appSettings = appCommand(
     const title = `Settings of ${app} on ${cluster.name}`;
     const name = call.target?.app?.setting ?? (await choose(describeAppSettings(current.settings), { title }))?.name;
     if (name === undefined) return undefined;
-    const value = await SETTING_QUESTIONS[name](current);
-    if (value === undefined || isDeepStrictEqual(value, current.settings[name])) return undefined;
-    await change(call, found, { [name]: value });
+    const changes = await askForChange(name, current);
+    if (changes === undefined) return undefined;
+    await change(call, found, changes);
     if (name === 'buildValues' || name === 'commands')
       void offerDeploy(
         `The ${name === 'commands' ? name : 'build values'} of ${app} take effect with a new deploy.`,
@@ -76,7 +81,7 @@ function readPaths(list: unknown): AppPath[] {
 
 function readChanges(args: Arguments): Partial<AppSettings> {
   const { least: min, most: max } = SETTING_LIMITS.memoryMb;
-  const readers: { [Name in keyof AppSettings]: (name: string) => AppSettings[Name] } = {
+  const readers: { [Name in SettingName]: (name: string) => AppSettings[Name] } = {
     memoryMb: (name) => args.integer(name, { min, max, fallback: min }),
     healthCheck: (name) => args.string(name),
     buildValues: (name) => args.strings(name),
@@ -89,8 +94,11 @@ function readChanges(args: Arguments): Partial<AppSettings> {
     internalName: (name) => args.string(name),
     paths: (name) => readPaths(args.value(name)),
   };
-  const names = (Object.keys(readers) as (keyof AppSettings)[]).filter((name) => args.has(name));
-  return Object.fromEntries(
+  const names = (Object.keys(readers) as SettingName[]).filter((name) => args.has(name));
+  const changes = Object.fromEntries(
     names.map((name) => [name, args.value(name) === null ? DEFAULT_SETTINGS[name] : readers[name](name)]),
   );
+  if (args.has('stickyOnCookie')) return { ...changes, stickyOnCookie: args.boolean('stickyOnCookie', true) };
+  // On its own, this argument has always meant that all requests rotate.
+  return args.value('stickySessions') === false ? { ...changes, ...STICKY_CHANGES.off } : changes;
 }

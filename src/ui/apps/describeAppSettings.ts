@@ -1,8 +1,15 @@
+import { isDeepStrictEqual } from 'node:util';
 import { describePaths } from '../../core/model/appPaths';
-import { DEFAULT_SETTINGS, splitCommand, type AppSettings } from '../../core/model/appSettings';
+import {
+  DEFAULT_SETTINGS,
+  splitCommand,
+  stickyModeOf,
+  type AppSettings,
+  type SettingName,
+} from '../../core/model/appSettings';
 
 export interface DescribedSetting {
-  readonly name: keyof AppSettings;
+  readonly name: SettingName;
   readonly label: string;
   /** The current value. */
   readonly description: string;
@@ -12,9 +19,14 @@ export interface DescribedSetting {
 
 const onOrOff = (isOn: boolean): string => (isOn ? 'on' : 'off');
 
+function isDefault(settings: AppSettings, name: SettingName): boolean {
+  if (name === 'stickySessions' && settings.stickyOnCookie === false) return false;
+  return isDeepStrictEqual(settings[name], DEFAULT_SETTINGS[name]);
+}
+
 /** The words for an app's settings, in the tree and in App Settings. */
 export function describeAppSettings(settings: AppSettings): DescribedSetting[] {
-  const { memoryMb, healthCheck, buildValues, stickySessions, compression, primaryDomain } = settings;
+  const { memoryMb, healthCheck, buildValues, compression, primaryDomain } = settings;
   const all: Omit<DescribedSetting, 'isDefault'>[] = [
     {
       name: 'memoryMb',
@@ -37,8 +49,8 @@ export function describeAppSettings(settings: AppSettings): DescribedSetting[] {
     {
       name: 'stickySessions',
       label: 'Sticky sessions',
-      description: onOrOff(stickySessions),
-      detail: 'A cookie keeps each visitor on one process, as Socket.IO requires.',
+      description: stickyModeOf(settings),
+      detail: 'Keeps a visitor on one process, as logins in memory and Socket.IO require.',
     },
     {
       name: 'compression',
@@ -85,6 +97,6 @@ export function describeAppSettings(settings: AppSettings): DescribedSetting[] {
   ];
   return all.map((each) => ({
     ...each,
-    isDefault: String(settings[each.name]) === String(DEFAULT_SETTINGS[each.name]),
+    isDefault: isDefault(settings, each.name),
   }));
 }

@@ -1,5 +1,15 @@
+import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
-import { healthCheckProblem, internalNameProblem, memoryProblem, type AppSettings } from '../../core/model/appSettings';
+import {
+  healthCheckProblem,
+  internalNameProblem,
+  memoryProblem,
+  STICKY_CHANGES,
+  stickyModeOf,
+  type AppSettings,
+  type SettingName,
+  type StickyMode,
+} from '../../core/model/appSettings';
 import { internalAddress } from '../../core/model/names';
 import { choose, showInfo, showInputBox } from '../dialogs';
 import { askForPaths } from './askForPaths';
@@ -26,8 +36,10 @@ const ON_OR_OFF = [
 ];
 
 /** Each asks for the new value of one setting. Undefined: the user cancelled. */
-export const SETTING_QUESTIONS: {
-  readonly [Name in keyof AppSettings]: (current: SettingsOfApp) => Promise<AppSettings[Name] | undefined>;
+const SETTING_QUESTIONS: {
+  readonly [Name in Exclude<SettingName, 'stickySessions'>]: (
+    current: SettingsOfApp,
+  ) => Promise<AppSettings[Name] | undefined>;
 } = {
   async memoryMb({ app, settings }) {
     const megabytes = (text: string): number => Number(text.replace(/MB?\s*$/i, ''));
@@ -80,7 +92,6 @@ export const SETTING_QUESTIONS: {
     return chosen?.map(({ label }) => label);
   },
 
-  stickySessions: ({ app, settings }) => chooseValue(`Sticky Sessions for ${app}`, settings.stickySessions, ON_OR_OFF),
   compression: ({ app, settings }) => chooseValue(`Compression for ${app}`, settings.compression, ON_OR_OFF),
   refuseStalePushes: ({ app, settings }) =>
     chooseValue(`Refuse Stale Pushes to ${app}`, settings.refuseStalePushes, ON_OR_OFF),
@@ -124,3 +135,23 @@ export const SETTING_QUESTIONS: {
       { label: 'No redirect', value: null },
     ]),
 };
+
+async function askForStickyMode({ app, settings }: SettingsOfApp): Promise<Partial<AppSettings> | undefined> {
+  const current = stickyModeOf(settings);
+  const mode = await chooseValue<StickyMode>(`Sticky Sessions for ${app}`, current, [
+    { label: 'On', detail: 'Every visitor stays with one process, as Socket.IO requires.', value: 'on' },
+    { label: 'Automatic', detail: 'A visitor stays with the process that has set a cookie.', value: 'automatic' },
+    { label: 'Off', detail: 'All requests rotate between the processes.', value: 'off' },
+  ]);
+  return mode === undefined || mode === current ? undefined : STICKY_CHANGES[mode];
+}
+
+/** Undefined: the user cancelled, or left the setting as it is. */
+export async function askForChange(
+  name: SettingName,
+  current: SettingsOfApp,
+): Promise<Partial<AppSettings> | undefined> {
+  if (name === 'stickySessions') return await askForStickyMode(current);
+  const value = await SETTING_QUESTIONS[name](current);
+  return value === undefined || isDeepStrictEqual(value, current.settings[name]) ? undefined : { [name]: value };
+}

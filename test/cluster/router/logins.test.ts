@@ -1,0 +1,108 @@
+import assert from 'node:assert/strict';
+import { describe, it, type TestContext } from 'node:test';
+import type { AppSettings } from '../../../src/core/model/appSettings';
+import { CookieJar } from './cookieJar';
+import { repeatedly, routeOf, startProcesses, startRouter } from './lab';
+
+const NEW_APP = { stickyOnCookie: true };
+const COOKIES: Record<string, string> = {
+  '/login': 'session=1; Max-Age=86400',
+  '/embedded': 'session=1; Expires=Fri, 01 Jan 2100 00:00:00 GMT; SameSite=None; Secure',
+};
+
+async function setUp(t: TestContext, settings: Partial<AppSettings> = NEW_APP) {
+  const router = await startRouter(t);
+  const other = await startRouter(t);
+  let hasDropped = false;
+  const start = (version: number) =>
+    startProcesses(
+      t,
+      3,
+      ({ url = '', socket }, reply, { server }) => {
+        if (url === '/drop' && !hasDropped) socket.destroy();
+        hasDropped ||= url === '/drop';
+        reply.setHeader('set-cookie', COOKIES[url] ?? []).end(server.id);
+      },
+      version,
+    );
+  const shop = await start(1);
+  async function serve(processes = shop, spares: typeof shop = []): Promise<void> {
+    const route = { ...routeOf('shop', processes, settings), spares: spares.map(({ server }) => server) };
+    for (const each of [router, other]) await each.serve([route]);
+  }
+  await serve();
+  const browser = new CookieJar();
+  const visit = (path: string, method?: string) => browser.visit(router, `shop.test${path}`, method);
+  /** The processes that answer GETs and POSTs at both routers. */
+  async function reached(): Promise<string[]> {
+    const pages = await repeatedly(12, (index) =>
+      browser.visit(index < 6 ? router : other, 'shop.test/page', index % 2 === 0 ? 'GET' : 'POST'),
+    );
+    for (const { status } of pages) assert.equal(status, 200);
+    return [...new Set(pages.map(({ text }) => text))];
+  }
+  return { router, shop, start, serve, browser, visit, reached };
+}
+
+describe('A visitor of a new app', { timeout: 120_000 }, () => {
+  it('gets a cookie of the router only with one of the app', async (t) => {
+    const { router, visit, reached } = await setUp(t);
+    assert.equal((await reached()).length, 3);
+    const calls = await repeatedly(3, () => router.visit('shop.test', { headers: { origin: 'http://blog.test' } }));
+    assert.equal(new Set(calls.map(({ text }) => text)).size, 3);
+    for (const method of ['GET', 'POST']) {
+      assert.equal((await visit('/page', method)).headers['set-cookie'], undefined);
+      assert.equal((await visit('/login', method)).headers['set-cookie']?.length, 2);
+    }
+    assert.match((await visit('/embedded')).headers['set-cookie']?.[1] ?? '', /SameSite=None; Secure$/);
+  });
+
+  for (const stickySessions of [false, true])
+    it(`stays with the process of the login after a restart of the browser, with stickySessions ${stickySessions}`, async (t) => {
+      const { browser, visit, reached } = await setUp(t, { ...NEW_APP, stickySessions });
+      assert.equal((await reached()).length, 3);
+      assert.equal((await reached()).length, stickySessions ? 1 : 3);
+      const login = await visit('/login', 'POST');
+      browser.restartBrowser();
+      assert.deepEqual(await reached(), [login.text]);
+      assert.equal((await visit('/drop')).text, login.text);
+    });
+
+  it('moves on when that process dies, and can log in again', async (t) => {
+    const { shop, visit, reached } = await setUp(t);
+    const first = await visit('/login');
+    shop.find(({ server }) => server.id === first.text)?.crash();
+    assert.ok(!(await reached()).includes(first.text));
+    const second = await visit('/login');
+    assert.equal(second.headers['set-cookie']?.length, 2);
+    assert.deepEqual(await reached(), [second.text]);
+  });
+
+  it('stays with one new process during and after a deploy, even if the app sets no new cookie', async (t) => {
+    const { shop, start, serve, visit, reached } = await setUp(t);
+    await visit('/login');
+    const next = await start(2);
+    await serve(next, shop);
+    const successors = await reached();
+    assert.equal(successors.length, 1);
+    await serve(next);
+    assert.deepEqual(await reached(), successors);
+  });
+
+  it("can't name the process of another app", async (t) => {
+    const { router, shop, start } = await setUp(t);
+    const api = await start(1);
+    await router.serve([routeOf('shop', shop, NEW_APP), routeOf('api', api, NEW_APP)]);
+    const id = api[0]?.server.id;
+    for (const value of ['', id, `@${id}`, `${id}/api`, 'x'.repeat(30_000)]) {
+      const { text } = await router.visit('shop.test', { headers: { cookie: `deis-process-shop=${value}` } });
+      assert.ok(shop.some(({ server }) => server.id === text));
+    }
+  });
+});
+
+it('An app of an earlier version keeps rotating after a login', async (t) => {
+  const { visit, reached } = await setUp(t, {});
+  assert.deepEqual((await visit('/login')).headers['set-cookie'], [COOKIES['/login']]);
+  assert.equal((await reached()).length, 3);
+});

@@ -1,0 +1,87 @@
+import assert from 'node:assert/strict';
+import { describe, it, type TestContext } from 'node:test';
+import type { Routing } from '../../../src/agent/router/routes';
+import type { AppSettings } from '../../../src/core/model/appSettings';
+import { CookieJar } from './cookieJar';
+import { routeOf, startProcesses, startRouter, tlsFor } from './lab';
+import { echoWebSockets, sendOverWebSocket, UPGRADE } from './webSocket';
+
+const paths = [
+  { prefix: '/api', app: 'api' },
+  { prefix: '/api/v2', app: 'next' },
+];
+
+/** Each app answers with its name, and with the host and the path that it has seen. */
+async function startSite(t: TestContext, settings: Partial<AppSettings> = {}, more: Partial<Routing> = {}) {
+  const router = await startRouter(t);
+  const start = (app: string) =>
+    startProcesses(t, 1, ({ headers, url }, reply) => reply.end(`${app} ${headers.host}${url}`));
+  const api = await start('api');
+  echoWebSockets(api);
+  const routes = [
+    routeOf('shop', await start('shop'), { paths, ...settings }),
+    { ...routeOf('api', api, { isPrivate: true, paths: [{ prefix: '/api/back', app: 'shop' }] }), hosts: [] },
+    routeOf('next', await start('next')),
+  ];
+  await router.serve(routes, more);
+  return router;
+}
+
+describe('A path', { timeout: 120_000 }, () => {
+  it('leads to another app on all domains, by whole segments, with the same host and path', async (t) => {
+    const router = await startSite(t);
+    const expected = {
+      'shop.test/api': 'api',
+      'shop.test/api?a=/b': 'api',
+      'www.shop.test/api/a%20b': 'api',
+      'shop.localhost:20000/api/': 'api',
+      'shop.test/api/v2/notes': 'next',
+      'shop.test/api/v20': 'api',
+      'shop.test/api/back': 'api',
+      'shop.test/apiary': 'shop',
+      'shop.test/docs/api': 'shop',
+      'shop.test/': 'shop',
+      'next.test/api': 'next',
+    };
+    for (const [url, app] of Object.entries(expected))
+      for (const method of ['GET', 'POST']) assert.equal((await router.visit(url, { method })).text, `${app} ${url}`);
+    assert.equal(await sendOverWebSocket(router.send('shop.test/api/live', UPGRADE), 'ping'), 'ping');
+  });
+
+  it('does not hide the rest of a private app, but gives it no domain', async (t) => {
+    const router = await startSite(t);
+    assert.equal((await router.visit('shop.test', { path: '/api/../admin' })).text, 'api shop.test/api/../admin');
+    assert.equal((await router.visit('api.localhost/api')).status, 404);
+  });
+
+  it('follows the redirects to the primary domain and to HTTPS', async (t) => {
+    const router = await startSite(t, { primaryDomain: 'shop.test' }, { tls: tlsFor('shop.test') });
+    for (const host of ['www.shop.test', 'shop.test'])
+      assert.equal((await router.visit(`${host}/api/a`)).headers.location, 'https://shop.test/api/a');
+  });
+
+  it('counts for the app that answers', async (t) => {
+    const { router, visit } = await startSite(t);
+    const counted: string[] = [];
+    router.onCounts = (app) => void counted.push(app);
+    await visit('shop.test/api');
+    await router.readCounters();
+    assert.deepEqual(counted, ['api']);
+  });
+
+  for (const setting of ['stickySessions', 'stickyOnCookie'])
+    it(`keeps a visitor on one process of each app with ${setting}`, async (t) => {
+      const router = await startRouter(t);
+      const start = () =>
+        startProcesses(t, 3, (_, reply, { server }) => reply.setHeader('set-cookie', 'seen=1').end(server.id));
+      await router.serve([
+        routeOf('shop', await start(), { paths, [setting]: true }),
+        routeOf('api', await start(), { [setting]: true }),
+      ]);
+      const browser = new CookieJar();
+      const reached = new Set<string>();
+      for (let round = 0; round < 3; round++)
+        for (const url of ['shop.test', 'shop.test/api']) reached.add((await browser.visit(router, url)).text);
+      assert.equal(reached.size, 2);
+    });
+});

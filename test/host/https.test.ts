@@ -48,6 +48,7 @@ describe('HTTPS in the window', () => {
   async function run(id: string, argument?: unknown): Promise<unknown> {
     const https: Operator['apps']['https'] = {
       findProblem: () => undefined,
+      isOnInternet: () => true,
       readTerms: () => Promise.resolve(TERMS),
       enable: (_id, authority) =>
         hasCertificates && authority.replaceCertificates !== true

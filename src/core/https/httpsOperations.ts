@@ -3,6 +3,7 @@ import { required } from '../model/abilities';
 import { isPortOpen } from '../provision/portCheck';
 import { refuse } from '../model/appRules';
 import { invalidInput } from '../model/errors';
+import { hasLocalHttps } from '../model/https';
 import { HTTPS_PORT } from '../model/network';
 import { isPublic, hasHostFirewall } from '../model/providers';
 import type { Authority, Https } from '../ports/apps';
@@ -19,8 +20,10 @@ export function createHttpsOperations(parts: OperatorParts, onChange: (clusterId
     const https = httpsOf(id);
     refuse(https.findProblem(authority));
     const cluster = parts.snapshotOf(id);
-    if (!isPublic(cluster) && https.isOnInternet(authority.directory))
-      refuse(`${cluster.name} can't be reached from the Internet, so it can't get certificates.`);
+    if (!isPublic(cluster) && https.isOnInternet(authority.directory)) {
+      const own = hasLocalHttps(cluster.domain) ? ' It makes its own, for https://APP.localhost:PORT.' : '';
+      refuse(`${cluster.name} can't be reached from the Internet, so it can't get certificates.${own}`);
+    }
     const isClosed = (): boolean => parts.snapshotOf(id).exposure?.publicPorts?.includes(HTTPS_PORT) === false;
     if (isClosed()) await parts.deps.observer.refresh(id);
     if (isClosed())
@@ -42,6 +45,7 @@ export function createHttpsOperations(parts: OperatorParts, onChange: (clusterId
 
   return {
     findProblem: (id: string, authority: Authority) => httpsOf(id).findProblem(authority),
+    isOnInternet: (id: string, directory: string) => URL.canParse(directory) && httpsOf(id).isOnInternet(directory),
     async readTerms(id: string, directory: string, signal: AbortSignal): Promise<string | undefined> {
       await ensurePossible(id, { directory }, signal);
       return await httpsOf(id).readTerms(await parts.runner.open(id, signal), directory);

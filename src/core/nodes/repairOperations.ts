@@ -194,7 +194,7 @@ const toStep = (part: Part, isSkipped: (part: Part) => boolean): Step => {
   };
 };
 
-/** On this computer, a proxy stands in front of the routers. One that an earlier version made lacks today's limits. */
+/** On this computer, a proxy stands in front of the routers. One that an earlier version made lacks HTTPS or today's limits. */
 export const frontPart: Part = {
   id: 'front',
   title: 'Renew the proxy for apps',

@@ -1,60 +1,14 @@
 import * as v from 'valibot';
-import { BUFFER_SIZE, countersTable, MAX_CONNECTIONS, shareRules } from '../../adapters/net/haproxyLimits';
 import { notFound } from '../../core/model/errors';
-import { HTTP_PORT } from '../../core/model/network';
-import { JOINED_PATH } from '../../core/model/router';
-import { appPortOf, blockOf, gitPortOf, LOOPBACK, MAX_NODES } from './addresses';
+import { appPortOf, blockOf, gitPortOf, LOOPBACK } from './addresses';
+import certificates from './certificates.sh';
 import { ignoring, type Docker } from './docker';
-import { label, nameOf, withLabel } from './labels';
+import { APPS_CONFIG, FRONT_PORT, gitConfig } from './frontConfig';
+import { label, LABELS, nameOf, withLabel } from './labels';
 import { ensureNetwork } from './network';
 
-/** Every node has this name in the cluster's network. Docker resolves it to those that run. */
-export const NODES_NAME = 'nodes.invalid';
-
-const PORT = 8080;
-
-/** The routers decide when long requests and WebSockets time out. */
-const COMMON = `global
-  maxconn ${MAX_CONNECTIONS}
-  ${BUFFER_SIZE}
-  nbthread 1
-resolvers docker
-  nameserver docker 127.0.0.11:53
-  accepted_payload_size 8192
-  hold nx 1s
-  hold other 1s
-  hold refused 1s
-  hold timeout 5s
-listen front
-  bind :${PORT}
-  timeout connect 500ms
-  timeout client 1d
-  timeout server 1d
-  retries 8
-  option redispatch 1
-`;
-
-const nodesAt = (port: number): string =>
-  `server-template node ${MAX_NODES} ${NODES_NAME}:${port} resolvers docker resolve-prefer ipv4 init-addr none`;
-
-/** A new node would answer 404 for every app until it has joined. */
-export const APPS_CONFIG = `${COMMON}  mode http
-  option httpchk GET ${JOINED_PATH}
-  http-check expect ! status 503
-  option abortonclose
-  option http-no-delay
-${shareRules('req.hdr(host),host_only')}
-  retry-on conn-failure empty-response
-  http-request disable-l7-retry unless METH_GET
-  ${nodesAt(HTTP_PORT)} check inter 1s fall 2 rise 1
-${countersTable('expire 1h')}
-`;
-
-/** No checks: each would start a process of sshd. Pushes go to the first node that answers, so they find their build cache. */
-const gitConfig = (port: number): string => `${COMMON}  mode tcp
-  balance first
-  ${nodesAt(port)}
-`;
+/** A volume takes the permissions of the folder that it covers, and any user may write to this one. */
+const CERTIFICATE_FOLDER = '/var/tmp';
 
 /** The values of the label `front`. */
 const APPS = '1';
@@ -115,22 +69,26 @@ async function ensure(docker: Docker, front: Front, signal?: AbortSignal): Promi
     label('cluster', tag),
     label('front', kind),
     `--network=${nameOf(tag)}`,
-    `--publish=${LOOPBACK}:${published}:${PORT}`,
+    `--publish=${LOOPBACK}:${published}:${FRONT_PORT}`,
     '--restart=unless-stopped',
     '--user=haproxy',
     '--cap-drop=ALL',
     '--read-only',
     '--tmpfs=/tmp',
+    // The volume has a name, so a renewed proxy keeps its certificate authority.
+    `--mount=type=volume,source=${name},destination=${CERTIFICATE_FOLDER},volume-label=${LABELS.cluster}=${tag}`,
+    `--workdir=${CERTIFICATE_FOLDER}`,
     '--stop-signal=SIGTERM',
     '--env=CONFIG',
+    '--env=PREPARE',
     '--log-opt=max-size=1m',
     '--log-driver=local',
     image,
     'sh',
     '-c',
-    'printenv CONFIG > /tmp/front.cfg && exec haproxy -db -f /tmp/front.cfg',
+    'printenv PREPARE | sh && printenv CONFIG > /tmp/front.cfg && exec haproxy -db -f /tmp/front.cfg',
   ];
-  await docker(run, { signal, environment: { CONFIG: config } });
+  await docker(run, { signal, environment: { CONFIG: config, PREPARE: kind === APPS ? certificates : 'true' } });
 }
 
 async function find(

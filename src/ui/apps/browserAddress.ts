@@ -32,7 +32,8 @@ export async function findBrowserAddress(
   around: Surroundings = { env: vscode.env, platform: process.platform, hasAddress },
 ): Promise<string> {
   const app = new URL(address);
-  if (!app.hostname.endsWith('.localhost') || !(await needsRelay(app, around))) return address;
+  const canBeRelayed = app.protocol === 'http:' && app.hostname.endsWith('.localhost');
+  if (!canBeRelayed || !(await needsRelay(app, around))) return address;
   const relay = relays.get(app.origin) ?? openRelay(app, context, around);
   relays.set(app.origin, relay);
   relay.catch(() => relays.delete(app.origin));

@@ -19,8 +19,10 @@ export function createHostRelay(app: URL, isOwnName: (name: string) => boolean):
     const passed = request(options, (answer) => {
       const { headers, statusCode = 502 } = answer;
       const path = pathAt(app.host, headers.location);
+      // The relay speaks only HTTP, so here a redirect to HTTPS would never end.
+      const leadsToHttps = headers.location?.startsWith('https:') === true;
       // A browser would take the start of such a path for a host.
-      if (path?.startsWith('//') === false) headers.location = path;
+      if (!leadsToHttps && path?.startsWith('//') === false) headers.location = path;
       reply.writeHead(statusCode, headers).flushHeaders();
       pipeline(answer, reply, ignore);
     });

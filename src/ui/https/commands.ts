@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import { hasPlatform } from '../../core/model/apps';
 import { isStaging, LETS_ENCRYPT_HOST, SHARED_QUOTA } from '../../core/model/https';
 import { ClusterError, invalidInput } from '../../core/model/errors';
+import { isOnComputer } from '../../core/model/providers';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
 import type { Authority } from '../../core/ports/apps';
@@ -14,11 +15,12 @@ import { withProgress } from '../progress';
 import { readSetting } from '../settings';
 import { resolveTarget } from '../target';
 import { offerNewAddresses } from '../calls/newAddresses';
+import { showLocalHttps } from './showLocalHttps';
 
 const CHOICE = {
   cluster: hasPlatform,
   needs: 'https' as const,
-  none: 'HTTPS needs a Docker Swarm cluster that can be reached from the Internet.',
+  none: 'HTTPS needs a Docker Swarm cluster.',
 };
 
 const STAGING =
@@ -33,6 +35,11 @@ export const enableHttps: Command = async (services, call) => {
   const { id, name } = found.cluster;
   const core = await operator.get();
   const directory = given?.directory ?? readSetting('https.directoryUrl').trim();
+  // An authority in the user's own network may be able to reach this computer.
+  if (call.by === 'user' && isOnComputer(found.cluster) && core.apps.https.isOnInternet(id, directory)) {
+    await showLocalHttps(services, call, found.cluster);
+    return undefined;
+  }
   const termsUrl = await withProgress('Asking the certificate authority for its terms', ({ signal }) =>
     core.apps.https.readTerms(id, directory, signal),
   );

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { constants, type ClientHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
@@ -8,13 +8,11 @@ import { describe, it, type TestContext } from 'node:test';
 import { PORTS } from '../../../src/protocol';
 import { HAPROXY_CONFIG } from '../../../src/agent/router/haproxyConfig';
 import { routerAnswers } from '../../../src/agent/upkeep/turn';
-import { APPS_CONFIG } from '../../../src/providers/local/front';
 import { repeatedly, routeOf, soon, startProcesses, startRouter, tlsFor, type Process, type TestRouter } from './lab';
+import { startFront } from './localFront';
+import { UPGRADE } from './webSocket';
 
 const POST = { method: 'POST' };
-const UPGRADE = {
-  headers: { connection: 'upgrade', upgrade: 'websocket', 'sec-websocket-key': btoa('sixteen letters.') },
-};
 const ignore = (): void => undefined;
 const requestsOf = (processes: readonly Process[]): IncomingMessage[] => processes.flatMap(({ requests }) => requests);
 const statusesOf = (pages: readonly { status: number | undefined }[]) => [
@@ -228,8 +226,7 @@ describe('A router with hanging apps', () => {
   it('serves the others behind the front of a local cluster too', async (t) => {
     const { router, fill, checkOthers, allClosed } = await setUp(t);
     const port = 8080;
-    writeFileSync(`${router.root}/run/front.cfg`, APPS_CONFIG.replace(/server-template.*/, 'server node 127.0.0.1:80'));
-    router.start('haproxy', '-f', '/run/front.cfg');
+    await startFront(router, ['127.0.0.1:80']);
     await soon(async () =>
       assert.equal((await router.visit('shop.test', { port, headers: { cookie: 'c'.repeat(32_700) } })).status, 200),
     );

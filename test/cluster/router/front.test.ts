@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { get } from 'node:http';
 import { it } from 'node:test';
 import { clusterTag } from '../../../src/core/model/cluster';
 import { isFrontCurrent, renewFront } from '../../../src/providers/local/front';
-import { label, withLabel } from '../../../src/providers/local/labels';
+import { label, nameOf, withLabel } from '../../../src/providers/local/labels';
 import { containers, docker, image } from '../rig/nodes';
 import { soon } from './lab';
 
@@ -18,7 +20,12 @@ it('The front that an earlier version made for a local cluster is renewed', asyn
   assert.deepEqual(others, []);
   const [address] = await docker(['port', front, '8080']);
   // It has no node to pass the request to.
-  await soon(async () =>
-    assert.equal((await fetch(`http://${address}`, { headers: { large: 'x'.repeat(32_000) } })).status, 503),
-  );
+  await soon(async () => {
+    const [reply] = await once(get(`http://${address}`, { headers: { large: 'x'.repeat(32_000) } }), 'response');
+    assert.equal(reply.resume().statusCode, 503);
+  });
+  const readAuthority = () => docker(['exec', `${nameOf(tag)}-front`, 'cat', '/var/tmp/authority.crt']);
+  const authority = await readAuthority();
+  await renewFront(docker, tag);
+  assert.deepEqual(await readAuthority(), authority);
 });

@@ -13,8 +13,8 @@ it('The relay for a browser that cannot use APP.localhost', async (story) => {
     return (server.address() as AddressInfo).port;
   }
   const router = createServer((asked, reply) => {
-    const { host = '', origin = '' } = asked.headers;
-    asked.pipe(reply.writeHead(303, { location: `http://${host}/done?a=1`, 'x-seen': `${host} ${origin}` }));
+    const { host = '', origin = '', scheme = 'http' } = asked.headers;
+    asked.pipe(reply.writeHead(303, { location: `${scheme}://${host}/done?a=1`, 'x-seen': `${host} ${origin}` }));
   }).on('upgrade', ({ headers: { host = '' } }, socket) => {
     socket.write(`HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nX-Seen: ${host}\r\n\r\n`);
     socket.pipe(socket);
@@ -31,6 +31,10 @@ it('The relay for a browser that cannot use APP.localhost', async (story) => {
       [reply.headers['x-seen'], reply.headers.location, await text(reply)],
       [`${app.host} ${app.origin}`, '/done?a=1', 'form'],
     );
+  });
+
+  await story.test('lets a redirect to HTTPS leave the relay', async () => {
+    assert.equal((await post({ scheme: 'https' })).resume().headers.location, `https://${app.host}/done?a=1`);
   });
 
   await story.test('does not vouch for another site', async () => {

@@ -1,0 +1,24 @@
+import { invalidInput } from '../../core/model/errors';
+import { BROWSER_WILL_ASK } from '../../core/model/https';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import { offerNewAddresses } from '../calls/newAddresses';
+import type { Services } from '../calls/services';
+import { showInfo } from '../dialogs';
+import { withProgress } from '../progress';
+import type { Call } from '../target';
+
+/** Enable HTTPS for a cluster on this computer, which has nothing to turn on. */
+export async function showLocalHttps(services: Services, call: Call, cluster: ClusterSnapshot): Promise<void> {
+  const { apps } = await services.operator.get();
+  const app = call.by === 'user' ? call.target?.app?.name : undefined;
+  const address = await withProgress(`Checking ${cluster.name}`, ({ signal }) =>
+    apps.addresses.findLocalHttps(cluster.id, app ?? 'APP', signal),
+  );
+  if (address === undefined)
+    throw invalidInput(
+      `The proxy of ${cluster.name} is from an earlier version, which has no HTTPS. Run Update Nodes.`,
+      'updateNodes',
+    );
+  void showInfo(`${cluster.name} already serves HTTPS, at ${address}. ${BROWSER_WILL_ASK}`);
+  offerNewAddresses(services, call, cluster);
+}

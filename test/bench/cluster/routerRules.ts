@@ -10,6 +10,7 @@ import type { TestContext } from 'node:test';
 import { COUNTING_RULES } from '../../../src/agent/router/counting';
 import { HAPROXY_CONFIG } from '../../../src/agent/router/haproxyConfig';
 import type { Routing } from '../../../src/agent/router/routes';
+import type { AppPath } from '../../../src/core/model/appPaths';
 import { eventually } from '../../cluster/rig/eventually';
 import { DEBIAN, repeatedly, routeOf, startProcesses, startRouter, tlsFor } from '../../cluster/router/lab';
 import { plainConfig } from './rate';
@@ -24,6 +25,7 @@ const RULES = {
   'the copy of a GET for a retry': / empty-response \d+$/gm,
 };
 const EXTRAS = {
+  'a cluster on this computer': { hasFront: true },
   'HTTPS, with 10 certificates': { tls: tlsFor(...Array.from({ length: 10 }, (_, index) => `app${index}.test`)) },
   'a trusted proxy with 22 networks': {
     trustedProxies: Array.from({ length: 22 }, (_, index) => `10.${index}.0.0/16`),
@@ -51,8 +53,8 @@ const addresses = processes.map(({ server }) => `${server.address}:${server.port
 const plain = plainConfig(addresses).replace('global', 'global\n  nbthread 1');
 
 /** Without the ports that the lab's own router has. Even a slow run must reuse its connections, as a busy router does. */
-async function configOf(routing: Partial<Routing>): Promise<string> {
-  await router.serve([routeOf('shop', processes)], routing);
+async function configOf(routing: Partial<Routing>, paths: AppPath[] = []): Promise<string> {
+  await router.serve([routeOf('shop', processes, { stickyOnCookie: true, paths })], routing);
   return readFileSync(router.root + HAPROXY_CONFIG, 'utf8')
     .replace(/^listen images[^]*?(?=^backend unknown)/m, '')
     .replace(/^ +bind .* ssl .*$/m, '')
@@ -60,9 +62,10 @@ async function configOf(routing: Partial<Routing>): Promise<string> {
 }
 
 /** Sends GETs over one new connection, one after the other. */
-async function visit(port: number, requests: number): Promise<void> {
+async function visit(port: number, requests: number, headers = ''): Promise<void> {
   const socket = connect(port, router.address).setEncoding('latin1');
-  const send = () => socket.write('GET / HTTP/1.1\r\nHost: shop.test\r\nUser-Agent: bench\r\nAccept: */*\r\n\r\n');
+  const send = () =>
+    socket.write(`GET / HTTP/1.1\r\nHost: shop.test\r\nUser-Agent: bench\r\nAccept: */*\r\n${headers}\r\n`);
   let answered = 0;
   let reply = '';
   send();
@@ -93,9 +96,9 @@ async function start(config: string, launcher: (port: number) => string[] = () =
   return { port, child };
 }
 
-async function countInstructions(config: string): Promise<number> {
+async function countInstructions(config: string, headers = ''): Promise<number> {
   const { port, child } = await start(config, (name) => [...VALGRIND, `--callgrind-out-file=/run/counts/${name}`]);
-  await visit(port, COUNTED_REQUESTS);
+  await visit(port, COUNTED_REQUESTS, headers);
   await visit(port, 1);
   child.kill('SIGKILL');
   const dumps = readdirSync(`${router.root}/run/counts`).filter((name) => name.startsWith(`${port}.`));
@@ -143,6 +146,11 @@ rows.push({
 
 for (const [name, routing] of Object.entries(EXTRAS))
   rows.push({ name, value: (await countInstructions(await configOf(routing))) - all, unit: 'instructions more' });
+
+const withPath = await countInstructions(await configOf({}, [{ prefix: '/api', app: 'api' }]));
+rows.push({ name: 'a cluster with a path', value: withPath - all, unit: 'instructions more' });
+const loggedIn = await countInstructions(ours, `Cookie: deis-process-shop=${processes[0]?.server.id}\r\n`);
+rows.push({ name: "the router's cookie", value: loggedIn - all, unit: 'instructions more' });
 
 // The routers end with the rig.
 process.stdout.write(JSON.stringify(rows), () => process.exit());

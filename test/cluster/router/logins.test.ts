@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
+import { connect } from 'node:net';
+import { text as readText } from 'node:stream/consumers';
 import { describe, it, type TestContext } from 'node:test';
+import { WORKER_SOCKET } from '../../../src/agent/router/haproxyConfig';
 import type { AppSettings } from '../../../src/core/model/appSettings';
 import { CookieJar } from './cookieJar';
 import { repeatedly, routeOf, startProcesses, startRouter } from './lab';
@@ -67,6 +70,12 @@ describe('A visitor of a new app', { timeout: 120_000 }, () => {
       assert.deepEqual(await reached(), [login.text]);
       assert.equal((await visit('/drop')).text, login.text);
     });
+
+  it('counts as served, although the rules for cookies end early', async (t) => {
+    const { router, visit } = await setUp(t);
+    await visit('/page');
+    assert.match(await readText(connect(router.root + WORKER_SOCKET).end('show table answers\n')), /http_req_cnt=1/);
+  });
 
   it('moves on when that process dies, and can log in again', async (t) => {
     const { shop, visit, reached } = await setUp(t);

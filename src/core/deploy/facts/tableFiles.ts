@@ -1,7 +1,7 @@
 /** Reads the files that may create tables. They are often outside the folder of the app that is built. */
 import { TABLE_LIMITS } from '../../model/tables';
 import { withoutComments } from './code';
-import { isPlain, type Project } from './project';
+import { isPlainPath, type Project } from './project';
 import { describeSql, type SqlFile } from './sqlFile';
 
 export interface TableFiles {
@@ -15,7 +15,7 @@ export interface TableFiles {
 
 const SQL = /\.(?:p|pg)?sql$/i;
 const SOURCE = /(?<!\.test|\.spec|\.d)\.(?:py|[cm]?[jt]s)$/;
-const USUAL_MODULE = /^(?:app|main|server|models|db|database|__init__)\.py$/;
+const USUAL_FILE = /^(?:app|main|server|models|db|database|__init__)\.py$|^(?:config|database)\.json$/;
 const NOT_FOR_PRODUCTION =
   /^\.(?!docker$)|.\.(?!d$)|^(?:node_modules|site-packages|vendor|venv|__pycache__|tests?|__tests__|testdata|spec|e2e|fixtures|examples?|dist|build|target|tmp|public|static|components|archived?|old|legacy)$/i;
 const LIMITS = { folders: 1_000, depth: 7, sources: 150, characters: 8_000_000 } as const;
@@ -28,7 +28,7 @@ const byNumbers = new Intl.Collator('en', { numeric: true }).compare;
 
 function maySetUp(file: string): boolean {
   const name = file.slice(file.lastIndexOf('/') + 1);
-  return isPlain(file) && SOURCE.test(name) && (isSetupName(name) || USUAL_MODULE.test(name));
+  return isPlainPath(file) && (USUAL_FILE.test(name) || (SOURCE.test(name) && isSetupName(name)));
 }
 
 async function listFiles(project: Project): Promise<string[]> {
@@ -43,8 +43,9 @@ async function listFiles(project: Project): Promise<string[]> {
   return files;
 }
 
-export async function readTableFiles(project: Project): Promise<TableFiles> {
-  const files = await listFiles(project);
+/** `ofSiblings` are the files of the packages that a member of a workspace uses. */
+export async function readTableFiles(project: Project, ofSiblings: readonly string[] = []): Promise<TableFiles> {
+  const files = [...(await listFiles(project)), ...ofSiblings];
   let characters = 0;
   async function read(file: string): Promise<string | undefined> {
     if (characters > LIMITS.characters) return undefined;

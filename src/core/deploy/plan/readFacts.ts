@@ -1,11 +1,12 @@
 import type { FolderReader } from '../../ports/programs';
 import type { Note } from './plan';
 import { readFiles } from './read/files';
-import { divideIntoParts } from './rules/parts';
+import { divideIntoParts, type Part } from './rules/parts';
 import { describeObstacle } from './text/refusals';
 import { openProject } from '../facts/project';
-import { readTableFiles } from '../facts/tableFiles';
+import { readTableFiles, type TableFiles } from '../facts/tableFiles';
 import type { LayoutWithTables } from './rules/tables';
+import { readerOfWorkspace, readWorkspace } from '../facts/workspace';
 
 /** What follows from a folder alone, whatever the cluster has and the user changes. */
 export interface Facts extends LayoutWithTables {
@@ -17,11 +18,18 @@ export interface Facts extends LayoutWithTables {
   readonly dockerfile: string | undefined;
 }
 
+async function readWithSiblings(folders: FolderReader, folder: string, { needs }: Part): Promise<TableFiles> {
+  const workspace = await readWorkspace(folders, folder);
+  if (workspace === undefined) return await readTableFiles(await openProject(folders, folder));
+  const ofSiblings = needs.code.files.filter((file) => file.startsWith('../'));
+  return await readTableFiles(await openProject(readerOfWorkspace(folders, workspace), folder), ofSiblings);
+}
+
 /** `dockerfile` is one that the user has chosen. @throws ClusterError invalidInput */
 export async function readFacts(folders: FolderReader, folder: string, dockerfile?: string): Promise<Facts> {
   const files = await readFiles(folders, folder, dockerfile);
   const layout = divideIntoParts(files);
   const top = await folders.placeInRepository(folder);
-  const tableFiles = await readTableFiles(await openProject(folders, folder));
+  const tableFiles = await readWithSiblings(folders, folder, layout.parts[0]);
   return { ...layout, tableFiles, refusals: layout.obstacles.map(describeObstacle), top, dockerfile };
 }

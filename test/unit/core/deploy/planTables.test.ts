@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { chosenLines } from '../../../../src/core/deploy/plan/plan';
-import { compose, dependencies, draftPlanOf, planOf, type Files } from './plans';
+import { compose, dependencies, draftPlanOf, folderOf, planIn, planOf, type Files } from './plans';
 
 const USERS = 'CREATE TABLE users (id serial PRIMARY KEY, name text);\n';
 const NOTES = 'CREATE TABLE notes (id serial, author int REFERENCES users);\n';
@@ -133,6 +133,10 @@ const CASES: Record<string, [files: Files, run: string[]]> = {
     { 'init.js': SCRIPT, 'pool.js': "new Pool({ connectionString: 'postgres://a:b@db.example.test/shop' });" },
     [],
   ],
+  'no script whose configuration names one': [
+    { 'init.js': SCRIPT, 'config/config.json': '{ "dialect": "postgres", "host": "db.example.test" }' },
+    [],
+  ],
   'no folder of which a file is too large': [{ 'm/1.sql': USERS, 'm/2.sql': ROWS.repeat(30_000) }, []],
 };
 
@@ -168,6 +172,25 @@ describe('The plan of the tables', () => {
 
   it('turns on pgvector for a file that needs it', async (t) => {
     assert.match((await tablesOf(t, { 'a.sql': `CREATE EXTENSION vector;${USERS}` })).chosen, /with pgvector/);
+  });
+});
+
+describe('A member of a workspace that is deployed alone', () => {
+  const WORKSPACE = {
+    'package.json': '{ "workspaces": ["*"] }',
+    'api/package.json': '{ "name": "api", "scripts": { "start": "node a.js" }, "dependencies": { "db": "*" } }',
+    'api/a.js': 'app.listen(80);',
+    'db/package.json': '{ "name": "db", "dependencies": { "pg": "8" } }',
+  };
+  const chosenWith = async (t: TestContext, files: Files) =>
+    (await planIn(`${await folderOf(t, { ...WORKSPACE, ...files })}/api`)).chosen;
+
+  it("gets its sibling's SQL", async (t) => {
+    assert.match(await chosenWith(t, { 'db/schema.sql': USERS }), /Create the tables from ..\/db\/schema.sql/);
+  });
+
+  it("gets its sibling's script", async (t) => {
+    assert.match(await chosenWith(t, { 'db/scripts/init.js': SCRIPT }), /with cd \/app\/db && node scripts\/init.js/);
   });
 });
 

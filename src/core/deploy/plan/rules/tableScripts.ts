@@ -10,6 +10,8 @@ import { expandStart, fitToImage, type Offer } from './commands';
 import type { Doubt } from './findings';
 import { GO_SETUP_PROGRAM } from '../../recipe/goMigrations';
 import { findPythonSetups } from './pythonSetup';
+import type { Code } from '../../facts/code';
+import { isPlainPath } from '../../facts/project';
 
 export interface TableScript extends Offer {
   /** `migrates`: it notes in the database what it has applied. `appliesFiles`: its tables are all in SQL files. */
@@ -39,12 +41,20 @@ const CALLS_AT_TOP =
 
 const stemOf = (file: string): string => path.posix.parse(file).name;
 
-export function sourcesOf({ build, needs }: App, { sources }: TableFiles): Sources {
-  const place = build?.place ?? '';
-  const own = [...sources].flatMap(([file, text]) =>
-    file.startsWith(place) ? [[file.slice(place.length), text] as const] : [],
-  );
-  return new Map([...needs.code.texts, ...own].filter(([file]) => /\.(?:py|go|[cm]?[jt]s)$/.test(file)));
+export function sourcesOf(app: App, { sources }: TableFiles): Sources {
+  const { files, texts } = app.needs.code;
+  const own = new Map([...texts].filter(([file]) => /\.(?:py|go|[cm]?[jt]s)$/.test(file)));
+  for (const file of files) {
+    const text = sources.get(inFolder(app, file));
+    if (text !== undefined) own.set(file, text);
+  }
+  return own;
+}
+
+/** The folder of the workspace's other member that has this file. Empty for a file of the app itself. */
+function siblingOf(file: string, { files }: Code): string {
+  const folders = files.flatMap((each) => /^(\.\.\/.*)package\.json$/.exec(each)?.[1] ?? []);
+  return folders.find((folder) => file.startsWith(folder)) ?? '';
 }
 
 /** The last parts of the names of the modules that a file imports. */
@@ -133,13 +143,15 @@ export function findTableScripts(app: App, sources: Sources): TableScript[] {
   const standalone = new Set(listStandalone(app, sources));
   const ofFiles = [...sources].flatMap(([file, text]) => {
     const isRunByHand = standalone.has(file) && isSetupName(stemOf(file)) && CALLS_AT_TOP.test(text);
-    const isScript = /^\w[\w./-]*(?<!\.go)$/.test(file) && (lines.has(file) || isRunByHand);
+    const isScript = isPlainPath(file) && !file.endsWith('.go') && (lines.has(file) || isRunByHand);
     if (!isScript) return [];
     const imports = importsOf(file, text);
     const imported = [...standalone].filter((other) => other !== file && imports.includes(stemOf(other)));
     const whole = [text, ...imported.map((other) => sources.get(other))].join('\n');
     const kind = judge(whole);
-    return kind === undefined ? [] : toScript(kind, whole, commandFor(file, text, lines.get(file)));
+    const root = siblingOf(file, code);
+    const command = { ...commandFor(file.slice(root.length), text, root === '' ? lines.get(file) : undefined), root };
+    return kind === undefined ? [] : toScript(kind, whole, command);
   });
   const found = [...ofTools.slice(0, 1), ...ofFiles];
   if (found.some(({ kind, source }) => kind !== 'rows' && !/seed/i.test(source))) return found;

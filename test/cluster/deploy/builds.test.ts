@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { it } from 'node:test';
 import { context, sharedCluster } from '../rig/window';
@@ -61,7 +62,10 @@ it('Builds on Docker Swarm', async (story) => {
     await operator.apps.scale(id, 'built', { web: 1 }, context);
     const told = await operator.apps.setConfig(id, 'built', { MY_TOKEN: SECOND, VITE_NEW: 'new', OTHER: '2' }, context);
     assert.match(told ?? '', /of MY_TOKEN, VITE_NEW, so a new deploy is needed/);
-    await deploy(cluster, 'built', source, { write });
+    // Another clone lacks this file.
+    rmSync(path.join(source.folder, '.env.production'));
+    const second = await deploy(cluster, 'built', source, { write });
+    assert.match(second.warnings?.join() ?? '', /differ from the last build's: VITE_NEW is new\./);
     assert.equal(await visit(first.address), `200 ${SECOND.length}\n${page.replace('VITE_URL', 'VITE_NEW=new\n$&')}`);
     assert.match(output, /COPY shared \/shared\n#\d+ CACHED/);
     assert.match(output, /^#\d+ [\d.]+ \*\*\*$/m);

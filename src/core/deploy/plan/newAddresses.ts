@@ -26,7 +26,7 @@ export function withNewAddress(
   let lacking = hosts.includes(newDomain) ? undefined : newDomain;
   return value.replaceAll(ITEM, (_, scheme: string | undefined, host: string, rest: string) => {
     const at = (other: string): string =>
-      (scheme !== undefined && secureHosts.includes(other) ? scheme.replace(/s?:/, 's:') : (scheme ?? '')) +
+      (scheme !== undefined && secureHosts.includes(other) ? scheme.replace(/^(http|ws):/, '$1s:') : (scheme ?? '')) +
       other +
       rest;
     if (lacking === undefined || !defaultHosts.includes(host)) return at(host);

@@ -37,6 +37,21 @@ export function isOnlyInConfiguration(name: string, texts: Texts): boolean {
   return files.length > 0 && files.every(isOfTool);
 }
 
+/** The code adds the scheme or the port itself. */
+export function isPartOfAddress(name: string, texts: Texts): boolean {
+  const { names, lines } = findUses(name, texts);
+  const part = new RegExp(String.raw`://\$\{[\w.]{0,30}${names}|${names}\}:[$\d]`);
+  return lines.some((line) => part.test(line));
+}
+
+/** It says where the pages themselves are served. */
+export const isBaseOfPages = (name: string, texts: Texts): boolean =>
+  isOnlyInConfiguration(name, texts) || findUses(name, texts).lines.some((line) => /basename|History\(/.test(line));
+
+/** No path in the code has this segment, and no other value may bring it. */
+export const lacksApiSegment = (texts: Texts): boolean =>
+  ![...texts].some(([file, text]) => !isOfTool(file) && /["'`}]\/?api\b|API_(?:PREFIX|PATH|VERSION)/.test(text));
+
 export const needsWholeAddress = (name: string, texts: Texts): boolean =>
   [...texts.values()].some((text) => NEEDS_HOST.test(text)) ||
   findUses(name, texts).lines.some((line) => PARSES_ADDRESS.test(line));
@@ -68,8 +83,6 @@ export function findPathByUse(name: string, pages: Texts, api: Code): string | u
     (line) => /[?:] ?["']http:\/\/localhost:\d+([\w/-]*)["']/.exec(line)?.[1] ?? [],
   );
   if (forDevelopment !== undefined) return forDevelopment;
-  // The value is only a host.
-  if (lines.some((line) => line.includes('://${'))) return undefined;
   const base = findBase(api);
   const calls = findCalledPaths(name, pages);
   if (calls.length === 0) return base.length === 0 ? '' : undefined;

@@ -4,7 +4,14 @@ import { internalHost } from '../../../model/names';
 import { NO_CODE } from '../../facts/code';
 import { addressMark, socketMark } from '../plan';
 import { isNear, itemsOf, keptItemsOf, listLike } from './addresses';
-import { findPathByUse, isOnlyInConfiguration, needsWholeAddress } from './apiCalls';
+import {
+  findPathByUse,
+  isBaseOfPages,
+  isOnlyInConfiguration,
+  isPartOfAddress,
+  lacksApiSegment,
+  needsWholeAddress,
+} from './apiCalls';
 import type { Site } from './site';
 import { examine, type Surroundings, type Value } from './value';
 import { consistsOf, isLocal, isPlaceholder, sampleOf } from './valueSigns';
@@ -37,7 +44,8 @@ function pointsToApi({ name, sample }: Value, site: Site, { hosts, localPorts, a
   if (!isLocal(host) && host !== '0.0.0.0') return false;
   const owner = localPorts.get(port)?.app;
   if (owner !== undefined && owner !== site.api && owner !== site.pages) return false;
-  if (owner === site.pages && !site.isStatic) return namesApi(name) && port !== '3000';
+  // The server of the pages may have routes of its own, and pass the calls on.
+  if (owner === site.pages && !site.isStatic) return namesApi(name) && (site.isApiPublic || site.prefixes.length > 0);
   const apiPorts = apiNeeds?.variables.filter((each) => /^(?:APP_|API_|SERVER_)?PORT$/.test(each.name)).map(sampleOf);
   return namesApi(name) || owner === site.api || (port !== '' && apiPorts?.includes(port) === true);
 }
@@ -47,7 +55,11 @@ export function isForApi(value: Value, site: Site, around: Surroundings): boolea
   if (!/^\w+$/.test(name) || (site.isStatic && !isPublicName(name))) return false;
   // A server gets a bare host through the name of its service.
   if (pointsToApi(value, site, around)) return isPublicName(name) || sample.includes('://');
-  const isBase = site.isStatic && /^(?:APP_)?(?:BASE_?)?URL$/.test(withoutPublicPrefix(name)) && name !== 'PUBLIC_URL';
+  const isBase =
+    site.isStatic &&
+    /^(?:APP_)?(?:BASE_?)?URL$/.test(withoutPublicPrefix(name)) &&
+    name !== 'PUBLIC_URL' &&
+    !isBaseOfPages(name, around.needs.pageTexts);
   if ((!namesApi(name) && !isBase) || written !== undefined) return false;
   if (namesApi(name) && (isPlaceholder(sample) || sample.startsWith('/'))) return true;
   const address = parseAddress(sample);
@@ -58,10 +70,14 @@ export function isForApi(value: Value, site: Site, around: Surroundings): boolea
   return !others.some((each) => (isBase && namesApi(each.name)) || pointsToApi(examine(each, around), site, around));
 }
 
-function findPath({ name, sample, fallback = '' }: Value, { needs, apiNeeds }: Surroundings): string | undefined {
+function findPath({ name, sample, fallback = '' }: Value, { needs, apiNeeds, site }: Surroundings): string | undefined {
   const pathOf = (text: string) => (/^\/[\w./-]*$/.test(text) ? text : parseAddress(text)?.path);
   const shown = pathOf(sample) ?? pathOf(fallback);
-  if (shown !== undefined) return shown;
+  if (isPartOfAddress(name, needs.pageTexts)) return undefined;
+  // Only /api reaches the API, so a sample with which no call would go there is outdated.
+  const isOutdated =
+    shown === '' && name.includes('API') && site?.prefixes.join() === '/api' && lacksApiSegment(needs.pageTexts);
+  if (shown !== undefined && !isOutdated) return shown;
   if (/(?:WS|WEBSOCKET|GRAPHQL)(?:_|$)/.test(name)) return undefined;
   if (name.includes('SOCKET') || isOnlyInConfiguration(name, needs.pageTexts)) return '';
   return findPathByUse(name, needs.pageTexts, apiNeeds?.code ?? NO_CODE);
@@ -74,7 +90,7 @@ export function findApiAddress(value: Value, site: Site, around: Surroundings): 
   const path = findPath(value, around);
   if (path === undefined) return undefined;
   const scheme = parseAddress(sample)?.scheme ?? 'http';
-  if (!isPublicName(name) || isOnlyInConfiguration(name, pageTexts))
+  if (!isPublicName(name) || (!site.isStatic && isOnlyInConfiguration(name, pageTexts)))
     return `${scheme}://${internalHost(site.api)}${path}`;
 
   const folder = path.endsWith('/') ? path : `${path}/`;

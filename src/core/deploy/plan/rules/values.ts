@@ -185,7 +185,9 @@ function pointToApi(value: Value, around: Surroundings): Outcome | undefined {
   const { site, app } = around;
   if (site?.pages !== app || !isForApi(value, site, around)) return undefined;
   const address = findApiAddress(value, site, around);
-  return address === undefined ? { ask: 'apiAddress' } : set('api', address);
+  if (address !== undefined) return set('api', address);
+  // With an empty default, the pages call their own address.
+  return value.sample === '' && value.fallback === '' ? undefined : { ask: 'apiAddress' };
 }
 
 function pointToPages(value: Value, around: Surroundings): Outcome | undefined {
@@ -198,8 +200,10 @@ function pointToPages(value: Value, around: Surroundings): Outcome | undefined {
 }
 
 /** What the pages get if the plan sets nothing. */
-const textInPages = ({ name, written, own, fallback }: Value, { builtIn }: Surroundings): string | undefined =>
-  written ?? filled(builtIn.has(name) ? own?.value : undefined) ?? fallback;
+function textInPages({ name, written, own, fallback }: Value, { builtIn, needs }: Surroundings): string | undefined {
+  const inDockerfile = new RegExp(String.raw`\s${name}=["']?([^\s"'$]+)`).exec(needs.image.text)?.[1];
+  return written ?? inDockerfile ?? filled(builtIn.has(name) ? own?.value : undefined) ?? fallback;
+}
 
 /** Static pages that are deployed alone are not their own API, even if they have its port. */
 function askForApiOfPages(value: Value, around: Surroundings): Outcome | undefined {
@@ -281,8 +285,15 @@ function nameSecretThatIsRead(value: Value, { needs }: Surroundings): Outcome | 
   return { ask: guardsLogin(name) ? 'guardsLogin' : 'optionalSecret' };
 }
 
-function completeLoginOption({ name, lacksDefault, fallback, example = '', source }: Value): Outcome | undefined {
-  if (!isLoginOption(name) || fallback !== undefined) return undefined;
+function completeLoginOption({
+  name,
+  isRead,
+  lacksDefault,
+  fallback,
+  example = '',
+  source,
+}: Value): Outcome | undefined {
+  if (!isLoginOption(name) || isRead !== true || lacksDefault === false || fallback !== undefined) return undefined;
   if (/^(?:\d[\w ]{0,20}|HS\d+)$/.test(example)) return set('example', example);
   // Go has no operator for a default, so the plan often misses one there.
   return lacksDefault === true && !source.endsWith('.go') ? { ask: 'noValue' } : undefined;

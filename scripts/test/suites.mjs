@@ -140,7 +140,7 @@ export const SUITES = [
       covers: 'src/agent/traffic src/agent/router/counting.ts src/ui/dashboard src/pages/dashboard src/ui/traffic' },
     { name: 'generators', needs: 't3 next nest', files: 'deploy/generators',
       covers: 'src/core/deploy scripts/cluster/generators.mjs test/fixtures/generated' },
-    { name: 'real-builds', list: 'release', needs: 'node:24-trixie-slim python:3.13-slim golang:1.23-alpine', files: 'builds/selection',
+    { name: 'real-builds', list: 'release', needs: 'browser node:24-trixie-slim python:3.13-slim golang:1.23-alpine', files: 'builds/selection',
       covers: `${BUILDS} src/agent/deploy` },
     { name: 'real-python', needs: 'python:3.13-slim python:3.11-slim', takesOver: 'real-builds', files: 'builds/python',
       covers: BUILDS },

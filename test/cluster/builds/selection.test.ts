@@ -4,6 +4,7 @@ import { visit } from '../apps/apps';
 import { stage } from '../rig/stage';
 import { context } from '../rig/window';
 import { LOCKS } from './locks';
+import { logsInToDjango, logsInToExpress } from './logins';
 import { answers, describeProjects, inProcess, readsRow, type Check } from './projects';
 import { hasPlainImage } from './pythonImage';
 
@@ -42,5 +43,7 @@ describeProjects('With real packages', [
       hasPlainImage,
     ],
   },
+  { name: 'express-login', shows: 'keeps a login in memory, with a secure cookie', checks: [logsInToExpress] },
+  { name: 'django-login', shows: 'redirects to HTTPS, and keeps a login', checks: [logsInToDjango] },
   { name: 'go-modules', shows: 'reads a row', lock: LOCKS.go, checks: [readsRow()] },
 ]);

@@ -136,6 +136,10 @@ export async function upgradeFrom(release: string, story: TestContext, services?
     await assertUpkeep(cluster, () => undefined);
   });
 
+  await story.test('has an HTTPS address afterwards', async () => {
+    assert.ok(await operator.apps.addresses.findLocalHttps(id, 'site', context.signal));
+  });
+
   await story.test('has answered every visit during the update', async (test) => {
     test.diagnostic(`${await visits} visits`);
   });

@@ -172,6 +172,7 @@ describe('"Restored" means the chosen backup', () => {
   const REFUSED = /^skipped.*nothing was loaded, and it stays paused.*Destroy App/;
   const CASES: [string, FoundApp, RegExp, named?: string[]][] = [
     ['in an empty cluster', find({}), LOADED],
+    ['without the other app of its site', { ...find({}), partners: ['api'] }, /one site, but api is not restored/],
     ['after a rehearsal', over(earlier('done'), newer), REFUSED],
     ['after a rehearsal of the same backup', over(earlier('done')), REFUSED],
     ['after a rehearsal by the last release', over(earlier('done', {}), newer), REFUSED],

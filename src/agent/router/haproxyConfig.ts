@@ -86,6 +86,7 @@ listen docker
   server own ${OWN_REGISTRY.host}:${OWN_REGISTRY.port}
 
 backend unknown
+  ${reply(404, 'No app has this internal address. The Host header must be APP.internal.')} if { var(sess.inside) -m found }
   ${reply(200, 'OK')} if { path_beg ${HEALTH_PATH} }
   ${reply(404, 'No app has this address.')}
 
@@ -102,16 +103,9 @@ frontend apps
   # After a redirect of the firewall, dst is still the address that the client has asked for.
   tcp-request session set-var(sess.inside) bool(1) if { dst ${INTERNAL_ROUTER.forApps} } || { dst ${INTERNAL_ROUTER.forNode} } { src 127.0.0.0/8 }
   http-request set-var(txn.host) req.hdr(host),host_only,rtrim(.)
-  ${reply(421, 'This connection is for another address.')} if { ssl_fc } !{ ssl_fc_sni,lower,strcmp(txn.host) eq 0 }
   acl inside var(sess.inside) -m found
   http-request set-var(txn.app) var(txn.host),map(${HOST_MAP}) if !inside
   http-request set-var(txn.app) var(txn.host),map(${INTERNAL_MAP}) if inside
-  ${reply(404, 'No app has this internal address. The Host header must be APP.internal.')} if inside !{ var(txn.app) -m found }
-  acl https req.hdr(x-forwarded-proto) -m str https
-  # Behind a proxy that forwards HTTPS as HTTP, a redirect would never end, whether or not the proxy is trusted.
-${PROXY_HEADERS.map((name) => `  acl proxied req.hdr(${name}) -m found`).join('\n')}
-  http-request set-var(txn.proxyProto) req.hdr(x-forwarded-proto,1),lower if { req.hdr(x-forwarded-proto) -m found } proxied
-  acl https var(txn.proxyProto) -m str https
   acl plain path_beg ${CHALLENGE_PATH} ${HEALTH_PATH}/
   acl plain path ${HEALTH_PATH}
   acl plain var(sess.inside) -m found`;
@@ -121,20 +115,18 @@ ${PROXY_HEADERS.map((name) => `  acl proxied req.hdr(${name}) -m found`).join('\
  * when a header is missing.
  */
 const forwardedRules = (networks: readonly string[], hasFront: boolean): string[] => [
+  '  acl encrypted ssl_fc',
+  ...(hasFront ? [`  acl encrypted req.fhdr(forwarded) -m str ${FORWARDED_BY_FRONT}`] : []),
   '  acl trusted var(sess.inside) -m found',
   ...(networks.length === 0 ? [] : [`  acl trusted var(txn.forwardedFor) -m ip -f ${TRUSTED_LIST}`]),
   ...[
     'set-var(txn.forwardedFor) src',
-    'set-var(txn.forwardedProto) ssl_fc,iif(https,http)',
-    ...(hasFront
-      ? [`set-var(txn.forwardedProto) str(https) if { req.fhdr(forwarded) -m str ${FORWARDED_BY_FRONT} }`]
-      : []),
+    'set-var(txn.forwardedProto) str(https) if encrypted',
     'set-var(txn.forwardedProto) req.hdr(x-forwarded-proto,1),lower if trusted { req.hdr(x-forwarded-proto,1) -i -m str http https }',
     'set-var(txn.forwardedHost) req.hdr(host)',
-    'set-var(txn.forwardedHost) req.hdr(x-forwarded-host) if trusted',
+    ...(networks.length === 0 ? [] : ['set-var(txn.forwardedHost) req.hdr(x-forwarded-host) if trusted']),
     // An app that passes a request on may append to what the router has told it.
     'set-var(txn.forwardedHost) req.hdr(x-forwarded-host,1) if inside',
-    `set-var(txn.forwardedPort) int(${PORTS.router})`,
     `set-var(txn.forwardedPort) int(${PORTS.https}) if { var(txn.forwardedProto) -m str https }`,
     'set-var(txn.forwardedPort) var(txn.forwardedHost),port_only if { var(txn.forwardedHost),port_only gt 0 }',
     'set-var(txn.forwardedPort) req.hdr_val(x-forwarded-port,1) if trusted { req.hdr_val(x-forwarded-port,1) 1:65535 }',
@@ -142,9 +134,10 @@ const forwardedRules = (networks: readonly string[], hasFront: boolean): string[
     ...[1, 2, 3, 4].map((hop) => `set-var(txn.forwardedFor) req.hdr_ip(x-forwarded-for,-${hop}) if trusted`),
   ].map((rule) => `  http-request ${rule}`),
   '  http-request del-header Forwarded if !inside',
-  ...['For', 'Proto', 'Host', 'Port'].map(
-    (name) => `  http-request set-header X-Forwarded-${name} %[var(txn.forwarded${name})]`,
-  ),
+  '  http-request set-header X-Forwarded-For %[var(txn.forwardedFor)]',
+  '  http-request set-header X-Forwarded-Proto %[var(txn.forwardedProto,http)]',
+  '  http-request set-header X-Forwarded-Host %[var(txn.forwardedHost)]',
+  `  http-request set-header X-Forwarded-Port %[var(txn.forwardedPort,${PORTS.router})]`,
 ];
 
 const seconds = (time: number): number => Math.floor(time / 1_000);
@@ -154,6 +147,14 @@ const whileValid = ({ redirectFrom, expiresAt }: ServedCertificate): string =>
 /** 308 keeps the method. It is not cached, so that the setting can be changed. The extension knows it by `x-redirect-by`. */
 const redirect = (origin: string, condition: string): string =>
   `  http-request return status 308 hdr location "${origin}%[pathq]" hdr cache-control no-store hdr x-redirect-by deis if ${condition} !plain`;
+
+/** These come before any redirect, and read the headers before `forwardedRules` replace them. */
+const EARLY_TLS_RULES = `  ${reply(421, 'This connection is for another address.')} if { ssl_fc } !{ ssl_fc_sni,lower,strcmp(txn.host) eq 0 }
+  acl https req.hdr(x-forwarded-proto) -m str https
+  # Behind a proxy that forwards HTTPS as HTTP, a redirect would never end, whether or not the proxy is trusted.
+${PROXY_HEADERS.map((name) => `  acl proxied req.hdr(${name}) -m found`).join('\n')}
+  http-request set-var(txn.proxyProto) req.hdr(x-forwarded-proto,1),lower if { req.hdr(x-forwarded-proto) -m found } proxied
+  acl https var(txn.proxyProto) -m str https`;
 
 const tlsRules = ({ thumbprint, certificates }: Tls): string[] => [
   `  http-request return status 200 content-type text/plain lf-string "%[path,field(-1,/)].${thumbprint}" if { path_beg ${CHALLENGE_PATH} } { path_reg ^${CHALLENGE_PATH.replace('.', '[.]')}[-_a-zA-Z0-9]+$ }`,
@@ -196,6 +197,7 @@ function haproxyConfig(
   return [
     fixedPart(address),
     ...(domain === undefined ? [`  ${reply(503, 'This node has not joined.')} if { path ${JOINED_PATH} }`] : []),
+    ...(tls === undefined ? [] : [EARLY_TLS_RULES]),
     ...forwardedRules(trustedProxies, hasFront),
     ...routes.flatMap((route) => primaryDomainRules(route, tls)),
     ...(tls === undefined ? [] : tlsRules(tls)),

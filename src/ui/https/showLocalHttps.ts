@@ -1,3 +1,4 @@
+import * as vscode from 'vscode';
 import { invalidInput } from '../../core/model/errors';
 import { BROWSER_WILL_ASK } from '../../core/model/https';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
@@ -6,6 +7,11 @@ import type { Services } from '../calls/services';
 import { showInfo } from '../dialogs';
 import { withProgress } from '../progress';
 import type { Call } from '../target';
+
+async function offerToOpen(message: string, address: string): Promise<void> {
+  const button = 'Open in Browser';
+  if ((await showInfo(message, button)) === button) await vscode.env.openExternal(vscode.Uri.parse(address));
+}
 
 /** Enable HTTPS for a cluster on this computer, which has nothing to turn on. */
 export async function showLocalHttps(services: Services, call: Call, cluster: ClusterSnapshot): Promise<void> {
@@ -19,6 +25,8 @@ export async function showLocalHttps(services: Services, call: Call, cluster: Cl
       `The proxy of ${cluster.name} is from an earlier version, which has no HTTPS. Run Update Nodes.`,
       'updateNodes',
     );
-  void showInfo(`${cluster.name} already serves HTTPS, at ${address}. ${BROWSER_WILL_ASK}`);
-  offerNewAddresses(services, call, cluster);
+  const message = `${cluster.name} already serves HTTPS, at ${address}. ${BROWSER_WILL_ASK}`;
+  if (app === undefined) void showInfo(message);
+  else void offerToOpen(message, address);
+  offerNewAddresses(services, call, cluster, app === undefined ? undefined : { app });
 }

@@ -1,4 +1,5 @@
 /** How the hosts and addresses that a plan has filled in follow a new domain, and HTTPS. */
+import { hasLocalHttps } from '../../model/https';
 import { plannedApp, type KeptPlan } from '../../model/keptPlan';
 import { LOCAL_DOMAIN } from '../../model/names';
 import type { OpenCluster } from './configure';
@@ -44,12 +45,15 @@ export async function findNewAddresses(
   kept: KeptPlan | undefined,
 ): Promise<Map<string, Record<string, string>>> {
   const { certificates = [] } = await apps.readDetails(id, app, context.signal);
+  const secureHosts = certificates.flatMap(({ domain, state }) =>
+    ['issued', 'ordering', 'unresolved'].includes(state) ? domain : [],
+  );
+  // HTTP keeps working on this computer, so only Enable HTTPS moves values there.
+  if (hasLocalHttps(known) && newDomain === undefined) secureHosts.push(`${app}.${LOCAL_DOMAIN}`);
   const change = {
     defaultHosts: [known ?? LOCAL_DOMAIN, LOCAL_DOMAIN].map((domain) => `${app}.${domain}`),
     newDomain,
-    secureHosts: certificates.flatMap(({ domain, state }) =>
-      ['issued', 'ordering', 'unresolved'].includes(state) ? domain : [],
-    ),
+    secureHosts,
   };
   const found = new Map<string, Record<string, string>>();
   for (const { id: owner } of await apps.list(id, context.signal)) {

@@ -3,7 +3,7 @@ import { diagnoseRequest, showsLostConnection } from '../../core/deploy/diagnosi
 import { CAUSE_LINES } from '../../core/deploy/diagnosis/lastLines';
 import type { Diagnosis } from '../../core/deploy/diagnosis/rule';
 import { FAILING_PATH } from '../../core/model/checks';
-import { hideValues, type NamedValue } from '../../core/tools/hideValues';
+import { hideGivenValues, type NamedValue } from '../../core/tools/hideValues';
 import type { Finding } from '../../protocol/checks';
 import type { Agent } from '../apps/agent';
 import { readLastLines } from '../apps/logs';
@@ -32,7 +32,7 @@ async function describeCause(app: AppRecord, { path }: FailedRequest, found: Dia
   const { config } = withDatabase(app, await readRelease(app.releases[0]));
   const tokens = path.split('/').filter(isToken);
   const values = [...Object.entries(config), ...tokens.map((token): NamedValue => ['', token])];
-  return `${hideValues(found.cause.replaceAll(/\?[\w%.-]{1,80}=[^\s"']*/g, ''), values)} ${found.nextStep}`;
+  return `${hideGivenValues(found.cause.replaceAll(/\?[\w%.-]{1,80}=[^\s"']*/g, ''), values)} ${found.nextStep}`;
 }
 
 interface Circumstances {

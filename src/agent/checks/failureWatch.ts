@@ -7,10 +7,9 @@ import type { Agent } from '../apps/agent';
 import { askPeer } from '../cluster/peers';
 import type { AppRecord } from '../cluster/records';
 import { findOlderAgents } from '../cluster/versions';
-import { messageOf } from '../errors';
 import { ANSWERS_KEPT_MS, GoodAnswers } from '../router/goodAnswers';
 import { readJson } from '../system/http';
-import { log, SECOND } from '../system/timing';
+import { SECOND } from '../system/timing';
 import { FailedRequest } from '../traffic/failedRequests';
 import { explainFailure } from './explainFailure';
 import { findFailingPaths, lastGoodAnswer, nameRequest, routeOf } from './failingPaths';
@@ -38,7 +37,7 @@ async function askRouters<T>({ peers, view }: Agent, path: string, query: unknow
 const stillHolds = ({ requestKey, at = 0 }: Finding, answers: readonly GoodAnswers[]): boolean =>
   requestKey !== undefined && lastGoodAnswer(answers, requestKey) < at && Date.now() - at < ANSWERS_KEPT_MS;
 
-/** A path that seems to keep failing, and has no warning. */
+/** A path that seems to keep failing. */
 interface Suspect {
   readonly since: number;
   /** The time of the last failure whose log was read. */
@@ -61,8 +60,9 @@ export class FailureWatch {
     for (const [name, at] of this.#changedAt) if (Date.now() - at > FAILURE_WINDOW_MS) this.#changedAt.delete(name);
     for (const { name, change } of apps) if (change !== undefined) this.#changedAt.set(name, Date.now() - VIEW_LAG_MS);
     if (!agent.view.isLeader || findOlderAgents(agent, FAILING_PATHS_VERSION).length > 0) return;
-    for (const app of apps)
-      await this.#check(app).catch((error: unknown) => log(`failures of ${app.name}: ${messageOf(error)}`));
+    const errors: unknown[] = [];
+    for (const app of apps) await this.#check(app).catch((error: unknown) => errors.push(error));
+    if (errors.length > 0) throw errors[0];
   }
 
   async #check(app: AppRecord): Promise<void> {

@@ -110,7 +110,8 @@ function findShort(text: string, values: readonly NamedValue[], hide: (start: nu
     if (texts.has(line)) hide(index, index + line.length);
 }
 
-export function hideValues(output: string, values: readonly NamedValue[]): string {
+/** For the nodes, which lack the providers' patterns for tokens. */
+export function hideGivenValues(output: string, values: readonly NamedValue[]): string {
   // The first characters after a cut may be the end of a value, and too few to be recognized. So may those before an ellipsis.
   const text = clean(output.length > MAX_TEXT ? output.slice(-MAX_TEXT) : output);
   const isHidden = new Uint8Array(text.length).fill(1, 0, output.length > MAX_TEXT ? PART : 0);
@@ -123,9 +124,12 @@ export function hideValues(output: string, values: readonly NamedValue[]): strin
     findForms(view.text, forms, hide);
     findShort(view.text, values, hide);
   }
-  const shown = text.replaceAll(/./g, (char, at: number) => {
+  return text.replaceAll(/./g, (char, at: number) => {
     if (isHidden[at] === 0) return char;
     return isHidden[at - 1] === 1 && text[at - 1] !== '\n' ? '' : HIDDEN;
   });
-  return new Redactor().redact(shown);
 }
+
+/** It also hides what looks like a secret. */
+export const hideValues = (output: string, values: readonly NamedValue[]): string =>
+  new Redactor().redact(hideGivenValues(output, values));

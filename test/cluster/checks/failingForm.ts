@@ -23,6 +23,8 @@ export async function sendFormWithoutTable(cluster: OpenCluster, app: string, ad
 
   await visit(`${address}/setup`);
   assert.equal(await send(), '200 Done');
-  await waitForWarnings(cluster, app, []);
+  await visit(`${address}/pay`, undefined, 'POST');
+  const [quoted] = await waitForWarnings(cluster, app, ['failingPath POST /pay']);
+  assert.match(quoted?.text ?? '', /"ValueError: No prices in \*+" at app\.py:\d+/);
   return tookMs;
 }

@@ -1,8 +1,11 @@
 import { createHash } from 'node:crypto';
+import path from 'node:path';
 import { lineFailure, findProblem, parseDockerfile, type Instruction } from '../../core/deploy/dockerfile/parse';
 import { readPorts } from '../../core/deploy/dockerfile/exposedPorts';
-import { findPackage, readCode } from '../../core/deploy/facts/code';
+import { findPackage, readCode, readWholeCode, type Code } from '../../core/deploy/facts/code';
+import { readMember } from '../../core/deploy/facts/member';
 import { openProject, type Project } from '../../core/deploy/facts/project';
+import { findWorkspaceRoot, readerOfWorkspace } from '../../core/deploy/facts/workspace';
 import { recognize } from '../../core/deploy/frameworks/frameworks';
 import { findBucketClient, findStore, findUploads, STICKY } from '../../core/deploy/frameworks/libraries';
 import { findIgnoredRequests } from '../../core/deploy/source/ignoredRequests';
@@ -53,11 +56,20 @@ export async function readAppJson(
   return '';
 }
 
-async function hashFiles(project: Project, files: readonly string[]): Promise<string | undefined> {
+async function hashSchema(project: Project, code: Code): Promise<string | undefined> {
+  const files = recognize(code)('schemaFiles').flatMap(({ value }) => value);
   const hash = createHash('sha256');
   // A clone on Windows has other line endings.
   for (const file of files.toSorted()) hash.update((await project.read(file)).replaceAll('\r', ''));
   return files.length === 0 ? undefined : hash.digest('hex');
+}
+
+/** The schema of a workspace's member may be in a shared package. */
+async function hashSharedSchema(folders: FolderReader, root: string, place: string): Promise<string | undefined> {
+  const folder = path.join(root, place);
+  if (place === '' || (await findWorkspaceRoot(folders, folder)) === undefined) return undefined;
+  const member = await readMember(folders, folder, await readWholeCode(await openProject(folders, folder)));
+  return member && (await hashSchema(await openProject(readerOfWorkspace(folders, member), folder), member.loadedCode));
 }
 
 /** Makes a folder ready for `deployArchive`: in the editor, and on a node after a git push. */
@@ -113,10 +125,7 @@ export async function packFolder(
     appJson,
     stickyLibrary,
     uploads,
-    schemaHash: await hashFiles(
-      project,
-      ask('schemaFiles').flatMap(({ value }) => value),
-    ),
+    schemaHash: (await hashSchema(project, code)) ?? (await hashSharedSchema(folders, folder, place)),
     port: readPorts(dockerfile, true).port,
   };
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { MB } from '../../../src/core/model/measures';
 import { stage } from '../rig/stage';
 import { LOCKS } from './locks';
-import { answers, atProcess, describeProjects, type Check } from './projects';
+import { answers, atProcess, describeProjects, readsRow, type Check } from './projects';
 
 const LIST_LAYERS = `docker history --human=false --format '{{.Size}}' "$(docker inspect --format '{{.Image}}' "$id")"`;
 
@@ -24,6 +24,12 @@ describeProjects('With real Node packages', [
     shows: "runs a package's install script, and pnpm as its release command",
     lock: LOCKS.pnpm9,
     checks: [answers, ({ output }) => assert.match(output, /Migrated 42 tables/)],
+  },
+  {
+    name: 'workspace-npm',
+    shows: 'gets its own shared packages, and their database',
+    lock: LOCKS.npm,
+    checks: [answers, readsRow()],
   },
   { name: 'sveltekit-npm', shows: 'renders its page', lock: LOCKS.npm, checks: [answers] },
   { name: 'react-router-npm', shows: 'renders its page', lock: LOCKS.npm, checks: [answers] },

@@ -2,19 +2,19 @@
 import { packagesOf } from '../facts/manifest';
 import type { MemberFacts } from '../facts/member';
 import type { NodeFacts } from '../facts/node';
-import { listedSiblings, type Member } from '../facts/workspace';
+import { listedSiblings, withDependencies, type Member } from '../facts/workspace';
 import { leavesPackagesAlone } from './commands';
 import { chooseLists, LATE_HOOKS, manifestNeedsCode, type Lists, type Manager } from './nodePackages';
 
 /** The folders are paths from the root. */
 export interface MemberBuild {
   readonly folder: string;
-  /** The members whose packages are installed. Absent: all. */
+  /** The members whose packages are installed, with those of the siblings that they list. Absent: all. */
   readonly installed: readonly string[] | undefined;
   /** The siblings that have a build script, in their order. */
   readonly builtFirst: readonly string[];
-  /** A sibling is listed with a plain version, which pnpm would look up in the registry. */
-  readonly hasPlainVersions: boolean;
+  /** The siblings that the registry could replace, because they are listed with a plain version and there is no lock file. */
+  readonly unlocked: readonly string[];
 }
 
 /** Yarn can't both install a part of a workspace and check the lock file. A script of the root may need any member. */
@@ -26,14 +26,17 @@ function chooseInstalled({ own, siblings, atRoot }: MemberFacts, manager: Manage
 
 export function chooseMemberBuild(facts: MemberFacts, manager: Manager): MemberBuild {
   const { own, siblings } = facts;
-  const versions = [own, ...siblings].flatMap((member) =>
-    listedSiblings(facts, member).flatMap(({ manifest }) => packagesOf(member.manifest)[manifest.name] ?? []),
-  );
+  const packages = [own, ...siblings].flatMap(({ manifest }) => Object.entries(packagesOf(manifest)));
+  const hasPlainVersion = ({ manifest }: Member): boolean =>
+    packages.some(([name, version]) => name === manifest.name && !version.includes(':'));
+  const listed = withDependencies(facts, listedSiblings(facts, own));
   return {
     folder: own.folder,
-    installed: chooseInstalled(facts, manager)?.map(({ folder }) => folder),
+    installed: chooseInstalled(facts, manager)
+      ?.filter((member) => !listed.includes(member))
+      .map(({ folder }) => folder),
     builtFirst: siblings.filter(({ manifest }) => 'build' in manifest.scripts).map(({ folder }) => folder),
-    hasPlainVersions: versions.some((version) => !version.includes(':')),
+    unlocked: manager.isLocked ? [] : siblings.filter(hasPlainVersion).map(({ folder }) => folder),
   };
 }
 

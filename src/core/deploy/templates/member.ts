@@ -16,15 +16,15 @@ export const manifestsStage = (image: string): string => lines`
   RUN find /app ! -type d ! -name package.json -delete && find /app -type d -empty -delete
 `;
 
-/** By this path, a deploy sees that it has to send the root. A build of only the member's folder fails here. */
-export const copyOwnManifest = ({ folder }: MemberBuild): string => lines`
+/** By these paths, a deploy sees that it has to send the root. A build that lacks one fails before it asks the registry. */
+export const copyNeededManifests = ({ folder, unlocked }: MemberBuild): string => lines`
   # Paths start at the root of the workspace.
-  COPY ${folder}/package.json ${folder}/
+  ${[folder, ...unlocked].map((each) => `COPY ${each}/package.json ${each}/`)}
 `;
 
 /** The root's packages are installed too, because members use its tools. */
-export function installOptionsOf({ installed, hasPlainVersions }: MemberBuild, { name, isLocked }: Manager): string[] {
-  const linking = name === 'pnpm' && hasPlainVersions && !isLocked ? ['--config.link-workspace-packages=true'] : [];
+export function installOptionsOf({ installed, unlocked }: MemberBuild, { name }: Manager): string[] {
+  const linking = name === 'pnpm' && unlocked.length > 0 ? ['--config.link-workspace-packages=true'] : [];
   if (installed === undefined) return linking;
   return name === 'npm'
     ? ['--include-workspace-root', ...installed.map((folder) => `-w ./${folder}`)]

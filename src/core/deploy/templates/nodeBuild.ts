@@ -6,7 +6,7 @@ import type { NodeBuild } from '../recipe/nodeBuild';
 import type { Lists } from '../recipe/nodePackages';
 import { MARK } from '../recipe/placeholders';
 import { beginStage } from './debian';
-import { copyOwnManifest, installOptionsOf, manifestsStage } from './member';
+import { copyNeededManifests, installOptionsOf, manifestsStage } from './member';
 import { env, lines } from './text';
 
 /** The newest Debian of the versions whose usual image has an older one. Some compiled modules need the C library of Debian 13. */
@@ -44,7 +44,7 @@ export const firstStage = (build: NodeBuild, name: string, installOptions = ''):
   # The cluster sets this to the memory that a build may use.
   ARG ${BUILD_HEAP}=1536
   ENV NODE_OPTIONS=--max-old-space-size=$${BUILD_HEAP}
-  ${build.member && [copyOwnManifest(build.member), build.lists && 'COPY --from=manifests /app .']}
+  ${build.member && [copyNeededManifests(build.member), build.lists && 'COPY --from=manifests /app .']}
   ${build.lists && [copyLists(build.lists), `RUN ${installPackages(build)}${installOptions}`]}
 `;
 

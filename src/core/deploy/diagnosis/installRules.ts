@@ -11,7 +11,7 @@ const LOCK_FILES = [
   ['poetry.lock', 'poetry lock', /pyproject\.toml changed significantly since poetry\.lock/],
   ['Pipfile.lock', 'pipenv lock', /Your Pipfile\.lock \(?\w{0,80}\)? ?is out of date/],
   ['go.sum', 'go mod tidy', /missing go\.sum entry/],
-  ['go.mod', 'go mod tidy', /updates to go\.mod needed|no required module provides package/],
+  ['go.mod', 'go mod tidy', /updates to go\.mod needed/],
 ] as const;
 
 /** `pip freeze` lists these on Windows or on a Mac. No message of pip says that they are for one system. */
@@ -91,6 +91,9 @@ function explainVersion({ name, detail }: Found, { text }: Output): Diagnosis {
   };
 }
 
+const BRING_GO_FILES =
+  'generate its files in the Dockerfile, or check that neither .dockerignore nor git leaves them out.';
+
 export const RAISE_PIN = 'Raise its pinned version, or change the FROM line to the version that you use yourself.';
 
 export const INSTALL_RULES: readonly Rule[] = [
@@ -110,6 +113,15 @@ export const INSTALL_RULES: readonly Rule[] = [
   rule([/ERR_PNPM_LOCKFILE_(?:CONFIG_MISMATCH|BREAKING_CHANGE)/], () => ({
     cause: 'The file pnpm-lock.yaml was written with other settings or another version of pnpm.',
     nextStep: 'Run "pnpm install" in the project, and name your version of pnpm in the Dockerfile.',
+  })),
+  // Go's words are the same for a package of another module and for one of the project's own that has no files.
+  rule([/no required module provides package (?<name>[\w./~-]{1,200})/], ({ name }) => ({
+    cause: `The build lacks the Go package ${name}.`,
+    nextStep: `If it is a folder of this project, ${BRING_GO_FILES} If it is of another module, run "go mod tidy".`,
+  })),
+  rule([/package (?<name>[\w./~-]{1,200}) is not in (?:std|GOROOT)/], ({ name }) => ({
+    cause: `The build lacks the Go package ${name}.`,
+    nextStep: `If it is a folder of this project, ${BRING_GO_FILES} If it is part of a later Go, change the FROM line.`,
   })),
   otherPlatform,
   rule([/Unsupported platform for (?<name>[\w@/.-]{1,200}): wanted/], ({ name }) => ({
@@ -170,6 +182,7 @@ export const INSTALL_RULES: readonly Rule[] = [
       /No matching version found for (?<name>[\w@/.^~<>=*-]{0,200}[\w*])/,
       /^404 {1,2}(?:The requested resource )?'(?<name>[\w@/.^~*-]{1,200})' (?:is not in|could not be found)/m,
       /^(?<name>[\w@/.-]{1,200}) is not in the npm registry/m,
+      /ERR_PNPM_FETCH_404\W{1,9}GET \S{1,300}?\/(?<name>(?:@[\w.-]{1,100}\/)?[\w.-]{1,100})\/-\//,
       /Couldn't find any versions for "(?<name>[\w@/.-]{1,200})"/,
       /YN00(?:35|82): . (?<name>[\w@/.:^~-]{1,200}): (?:Package not found|No candidates found)/,
       /No version matching "[^"]{1,60}" found for specifier "(?<name>[\w@/.-]{1,200})"/,

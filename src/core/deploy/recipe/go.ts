@@ -17,6 +17,8 @@ export interface GoRecipe {
   /** The modules can be downloaded before the code is copied, so that the next build keeps them. */
   readonly downloadsFirst: boolean;
   readonly hasCCode: boolean;
+  /** Its pages are compiled to Go files, which git usually ignores. */
+  readonly usesTempl: boolean;
   readonly port: number;
   readonly migrations: GoMigrations | undefined;
 }
@@ -51,6 +53,7 @@ export function chooseGo({ go, names, web }: Outline, code: Code): GoRecipe | un
     web,
     downloadsFirst: names.has('go.sum') && !hasLocalModules,
     hasCCode: NEEDS_C.test(go.module) || main.texts.some((text) => text.includes('import "C"')),
+    usesTempl: /^[ \t]*(?:require )?github\.com\/a-h\/templ v/m.test(go.module),
     port: findPort([web ?? '', ...main.texts], 8080),
     migrations: findStore(code, recognize(code))?.kind === 'postgres' ? findGoMigrations(go.sql, code) : undefined,
   };

@@ -15,15 +15,31 @@ const installTool = ({ tool, folder }: GoMigrations): string[] => [
   `  CGO_ENABLED=0 GOBIN=/usr/local/bin go install -ldflags '-s -w' -tags ${tool.tags} ${tool.module}`,
 ];
 
+/** The generated code must fit the version of templ's library in go.mod. */
+const INSTALL_TEMPL = lines`
+  RUN --mount=type=cache,target=/root/.cache/go-build \
+    CGO_ENABLED=0 go install github.com/a-h/templ/cmd/templ@$(go list -m -f '{{.Version}}' github.com/a-h/templ)
+`;
+
 /** Go's image on Debian has a C compiler and git. Some C code does not compile with Alpine's library. */
-const dockerfile = ({ version, main, web, downloadsFirst, hasCCode, port, migrations }: GoRecipe): string => lines`
+const dockerfile = ({
+  version,
+  main,
+  web,
+  downloadsFirst,
+  hasCCode,
+  usesTempl,
+  port,
+  migrations,
+}: GoRecipe): string => lines`
   FROM golang:${version}${hasCCode ? '' : '-alpine'} AS build
   # If go.mod asks for a later Go, the build downloads it.
   ENV GOTOOLCHAIN=auto
   ${migrations && installTool(migrations)}
   WORKDIR /app
-  ${downloadsFirst && ['COPY go.mod go.sum ./', 'RUN go mod download']}
+  ${downloadsFirst && ['COPY go.mod go.sum ./', 'RUN go mod download', usesTempl && INSTALL_TEMPL]}
   COPY . .
+  ${usesTempl && [!downloadsFirst && INSTALL_TEMPL, 'RUN templ generate']}
   RUN --mount=type=cache,target=/root/.cache/go-build \
     ${hasCCode ? BUILD_WITH_C : BUILD} -o ${web === undefined ? `bin/server ${main}` : 'bin/ ./...'}
 

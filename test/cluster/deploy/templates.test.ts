@@ -148,6 +148,7 @@ describe('A folder without a Dockerfile', { concurrency: true }, () => {
     for (const [name, type] of Object.entries(TYPES)) assert.equal((await headersOf(name))['content-type'], type);
     assert.equal((await headersOf('guide')).location, '/guide/');
     assert.equal((await headersOf(''))['cache-control'], 'no-cache');
+    assert.equal((await headersOf('.well-known/a.txt'))['cache-control'], 'no-cache');
     assert.equal(await text(await open(address, { cookie: `a=${'b'.repeat(32_000)}` })), 'static 42');
   });
 });

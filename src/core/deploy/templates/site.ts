@@ -25,8 +25,10 @@ const configuration = ({ isSinglePage, base }: Site): string => lines`
       model/gltf-binary glb; model/gltf+json gltf; image/apng apng;
     }
     access_log /dev/stdout; sendfile on; absolute_redirect off; large_client_header_buffers 4 64k;
-    # A cached page would ask for the files of an earlier release.
-    map $sent_http_content_type $expires { default off; ~text/html epoch; }
+    # Browsers ask again for pages and for files without a hash in their name, which a release may change.
+    map "$sent_http_content_type $uri" $expires {
+      default epoch; ~^text/html epoch; "~/_next/static/|[.-](?=[a-z_]*[0-9A-Z])[A-Za-z0-9_]{8,32}[.]" off;
+    }
     server {
       listen PORT; root /www; expires $expires; error_page 404 @not_found;
       ${base !== undefined && `rewrite ^(/|${base})$ ${base}/ redirect; rewrite ^${base}(/.*) $1;`}

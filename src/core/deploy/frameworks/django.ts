@@ -74,14 +74,31 @@ const usesChannels = (settings: string): boolean =>
   settings.includes('ASGI_APPLICATION') && /["'](?:channels|daphne)["']/.test(settings);
 
 const HOSTS_NOTE = "Django answers only for the names in `ALLOWED_HOSTS`: add the app's address.";
-const STATIC_NOTE = 'Django serves no static files in production: use WhiteNoise, and set `STATIC_ROOT`.';
+
+/** With the second line, WhiteNoise needs no `collectstatic`, so the Dockerfile can stay as it is. */
+const WHITENOISE_LINES = [
+  'MIDDLEWARE.insert(1, "whitenoise.middleware.WhiteNoiseMiddleware")',
+  'WHITENOISE_USE_FINDERS = True',
+];
+const STATIC_NOTE = `Django serves no static files in production. List the package \`whitenoise\`, and end the settings with \`${WHITENOISE_LINES.join('` and `')}\`.`;
+const HAS_FILE_SERVER =
+  /whitenoise|servestatic|dj_static|django_(?:on_)?heroku|StaticFilesHandler|views\.static|^[ \t]{0,20}STATIC_URL ?= ?f?["']http/im;
+
+function adviseOnStyles(code: Found): Note[] {
+  if (findText(code, /\.py$/, HAS_FILE_SERVER).length > 0 || /nginx|caddy|static-map/.test(code.dockerfile)) return [];
+  const text = `The styles and scripts of the admin and of your pages, because Django serves no static files in production. List the package whitenoise, and end the settings with these two lines: ${WHITENOISE_LINES.join(' and ')}`;
+  return findText(code, SETTINGS, /django\.contrib\.staticfiles/)
+    .slice(0, 1)
+    .map(({ source }) => ({ text, source }));
+}
 
 function serve({ manage, folder, module, settings, text }: DjangoFacts, web: string | undefined): PythonServer {
   const program = usesChannels(text)
     ? uvicorn(folder, `${module}.asgi:application`)
     : gunicorn(folder, `${module}.wsgi`);
   const server = { name: 'Django', ...program, notes: [HOSTS_NOTE] };
-  if (!servesStaticFiles(text)) return { ...server, notes: [HOSTS_NOTE, STATIC_NOTE] };
+  if (!servesStaticFiles(text))
+    return text.includes('WHITENOISE_USE_FINDERS') ? server : { ...server, notes: [HOSTS_NOTE, STATIC_NOTE] };
   if (web?.includes('collectstatic') === true) return server;
   const collect = `python ${manage} collectstatic --noinput`;
   const collectAtStart = {
@@ -154,13 +171,15 @@ export const django: Framework = {
     ),
     ...findSqlite(code),
   ],
-  advice: (code) =>
-    findLiteral(
+  advice: (code) => [
+    ...findLiteral(
       code,
       'SECRET_KEY',
       `["']`,
       'A new SECRET_KEY, because the code has one. Anyone with access to the code can forge logins. Write SECRET_KEY = os.environ["SECRET_KEY"], and the plan generates one',
     ),
+    ...adviseOnStyles(code),
+  ],
   build: (code) => ({ packages: ['django', ...(findPostgres(code) ? ['dj-database-url', 'psycopg2-binary'] : [])] }),
   python: { serveProject: (project, web) => project.django && serve(project.django, web) },
 };

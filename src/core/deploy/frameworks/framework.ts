@@ -93,8 +93,8 @@ export interface Knowledge {
   /** The files that describe the tables. */
   readonly schemaFiles: readonly string[];
   readonly worker: Command;
-  /** `path` is absolute, or starts at the top of the folder. */
-  readonly uploads: Sign & { readonly path: string };
+  /** `path` is absolute, or starts at the top of the folder. Undefined: the code does not show it. */
+  readonly uploads: Sign & { readonly path: string | undefined };
   readonly health: string;
   /** The lines that the user has to edit before the app can run. */
   readonly edits: readonly Note[];

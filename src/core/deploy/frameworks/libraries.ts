@@ -1,5 +1,6 @@
 /** Libraries of which only one thing matters. The lists have spaces between their names. */
-import { findPackage, type Code, type Sign } from '../facts/code';
+import { findPackage, findText, type Code, type Sign } from '../facts/code';
+import { findUploadFolders } from '../facts/uploadFolders';
 import type { Knowledge } from './framework';
 import type { FrameworkLookup } from './frameworks';
 
@@ -29,10 +30,30 @@ export function findStore(code: Code, ask: FrameworkLookup): Knowledge['store'] 
 
 export const findBucketClient = (code: Code): Sign | undefined => findPackage(code, BUCKETS);
 
+function commonFolderOf(folders: readonly string[]): string {
+  const names = folders[0]?.split('/') ?? [];
+  const differing = names.findIndex((name, index) => folders.some((folder) => folder.split('/')[index] !== name));
+  return (differing < 0 ? names : names.slice(0, differing)).join('/');
+}
+
+/** A shared folder hides the image's files at its path, and these folders usually have some. */
+const HAS_OWN_FILES = /^[./]*$|(?:^|\/)(?:src|dist|public|static|assets)(?:\/(?:images?|imgs?))?$/;
+
+/** Undefined: the user has to name it. */
+function chooseUploadFolder(code: Code): string | undefined {
+  const folders = findUploadFolders(code);
+  const mentions = (pattern: RegExp): boolean => findText(code, /\.[cm]?[jt]s$/, pattern).length > 0;
+  if (folders.length === 0)
+    return mentions(/\bmemoryStorage\(|\bmulter\(\)/) && !mentions(/["'`/]uploads\b/) ? undefined : 'uploads';
+  const folder = commonFolderOf(folders.filter((each) => !/^\/?te?mp\b/.test(each)));
+  const hasCode = [...code.texts.keys()].some((file) => file.startsWith(`${folder}/`));
+  return hasCode || HAS_OWN_FILES.test(folder) ? undefined : folder;
+}
+
 /** Where the app keeps uploads on its own disk, unless it sends them to a bucket. */
 export function findUploads(code: Code, ask: FrameworkLookup): Knowledge['uploads'] | undefined {
   const library = findPackage(code, UPLOADS);
-  return ask('uploads')[0]?.value ?? (library && { ...library, path: 'uploads' });
+  return ask('uploads')[0]?.value ?? (library && { ...library, path: chooseUploadFolder(code) });
 }
 
 const HOSTED_DRIVERS = '@neondatabase/serverless @vercel/postgres @netlify/neon @prisma/adapter-neon';

@@ -28,10 +28,15 @@ export const PYTHON_TOOLS = combine(POSTGRES, MYSQL, {
 /** These are published only as source code, or depend on a package that is. */
 const COMPILED_FOR_PYTHON = { psycopg2: POSTGRES, 'django-heroku': POSTGRES, mysqlclient: MYSQL, uwsgi: COMPILERS };
 
+/** WeasyPrint loads these only when it is imported, so no build fails without them. */
+const PANGO = ['libpango-1.0-0', 'libpangoft2-1.0-0', 'libharfbuzz-subset0'];
+
 export function chooseDebianForPython(ranges: Ranges): DebianPackages {
   const compiled = Object.entries(COMPILED_FOR_PYTHON).flatMap(([name, needed]) => (ranges.has(name) ? needed : []));
   const loadsLibpq = ranges.has('psycopg') && !ranges.has('psycopg-binary') && !ranges.has('psycopg[binary]');
-  return combine(...compiled, { tools: [], libraries: loadsLibpq ? POSTGRES.libraries : [] });
+  const loadsPango = ['weasyprint', 'django-weasyprint', 'flask-weasyprint'].some((name) => ranges.has(name));
+  const libraries = [loadsLibpq ? POSTGRES.libraries : [], loadsPango ? PANGO : []].flat();
+  return combine(...compiled, { tools: [], libraries });
 }
 
 /** `libraries` are those that the app's frameworks load. */

@@ -11,13 +11,14 @@ import type { KeptVolume } from './volumes';
 /** `path` is where the files go in the container, if that is known. */
 type Uploads = Sign & { readonly path: string | undefined; readonly bucketClient?: string | undefined };
 
-function findFolderOfLibrary({ code, ask, image }: Needs): (Uploads & { readonly path: string }) | undefined {
+function findFolderOfLibrary({ code, ask, image }: Needs): Uploads | undefined {
   const library = findUploads(code, ask);
   if (library === undefined) return undefined;
   const { sign, source } = library;
   const inImage = image.placesOf(source).find((place) => place.endsWith(`/${source}`));
   const top = inImage?.slice(0, -source.length) ?? image.workDir;
-  return { sign, source, path: path.posix.resolve(top, library.path), bucketClient: findBucketClient(code)?.sign };
+  const place = library.path === undefined ? undefined : path.posix.resolve(top, library.path);
+  return { sign, source, path: place, bucketClient: findBucketClient(code)?.sign };
 }
 
 /** A VOLUME, or the folder of a library. */
@@ -27,10 +28,10 @@ function findUploadFolder(needs: Needs): Uploads | undefined {
   if (findStore(code, ask)?.kind === 'sqlite') return undefined;
   const library = findFolderOfLibrary(needs);
   const [volume] = image.last('VOLUME').map((each) => path.posix.resolve(image.workDir, each));
-  const isSure = library !== undefined && library.bucketClient === undefined;
+  const isSure = library?.path !== undefined && library.bucketClient === undefined;
   const isOfLibrary = volume === undefined || (isSure && volume.startsWith(`${library.path}/`));
   const found = isOfLibrary ? library : { sign: 'a VOLUME', source: 'Dockerfile', path: volume };
-  if (found === undefined) return undefined;
+  if (found?.path === undefined) return found;
   const isValid = !found.path.includes('$') && image.isKnown(found.path) && folderPathProblem(found.path) === undefined;
   return isValid ? found : { ...found, path: undefined };
 }

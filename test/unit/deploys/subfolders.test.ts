@@ -1,7 +1,8 @@
 /** The life of a site whose pages and API are in subfolders. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { express, inside, site, vite } from '../core/deploy/sites';
+import { Dockerfile } from '../core/deploy/plans';
+import { express, inside, manifest, site, vite } from '../core/deploy/sites';
 import { answering, askedIn, Computer, textOf, type Files } from './computer';
 import { MemoryCluster } from './memoryCluster';
 
@@ -88,6 +89,18 @@ describe('A site in subfolders', () => {
     computer.git('mv', 'server', 'backend');
 
     await computer.deploy('', answering('Apply'));
+
+    assert.deepEqual(running(), ['pages 2', 'api 2']);
+  });
+
+  it('is a site again after a deploy of a branch with another layout', async (t) => {
+    const { computer, running } = await deployed(t);
+    computer.write({ Dockerfile });
+    await computer.deployAsProgram('shop');
+    computer.remove('Dockerfile');
+    computer.write({ ...code(2), ...manifest({ start: 'concurrently a b' }) });
+
+    await computer.deployAsProgram('shop');
 
     assert.deepEqual(running(), ['pages 2', 'api 2']);
   });

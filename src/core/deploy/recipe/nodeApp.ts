@@ -15,7 +15,7 @@ type NodeApp = Server | BuiltSite | Misfit;
 const LISTENS = /\.listen\(|\bcreateServer\(|\bserve\(/;
 /** Code for the browser listens too, as in `history.listen()`, but it imports none of these. */
 const IMPORTS_SERVER = /["'](?:node:\w+|https?|express|fastify|koa|hono)["']/;
-const SERVER_PACKAGES = ['express', 'fastify', 'koa', 'hono', '@hapi/hapi', '@nestjs/core'];
+export const SERVER_PACKAGES = ['express', 'fastify', 'koa', 'hono', '@hapi/hapi', '@nestjs/core'];
 const LIBRARY_FIELDS = ['exports', 'types', 'files', 'bin', 'peerDependencies'];
 
 /** By the command that starts or builds them. */

@@ -53,6 +53,19 @@ describe('The apps of a repository with', () => {
     'one app in a subfolder': [inside('shop', express()), 'shop/'],
     'the server at the top': [{ ...express(), ...inside('client', vite()) }, 'client/, private .'],
     'the pages at the top': [{ ...vite(), ...inside('server', express()) }, '., private server/'],
+    'the pages at the top, and a script that starts the server': [
+      {
+        ...vite(),
+        ...manifest({ build: 'vite build', start: 'node server/index.js' }, 'vite'),
+        ...inside('server', express()),
+      },
+      '., private server/',
+    ],
+    'a server at the top, and its command-line client': [
+      { ...express(), ...inside('client', manifest({ start: 'node a.js' })) },
+      '.',
+    ],
+    'one service that builds both': [{ ...site(), Dockerfile, ...compose('web: { build: ., ports: [80] }') }, '.'],
     'a Dockerfile that joins both': [{ ...site(), Dockerfile: `${Dockerfile}COPY client/ a\nCOPY server/ b` }, '.'],
     'scripts that join both': [
       {
@@ -123,6 +136,19 @@ describe('The plan of subfolders', () => {
 
   const refused: Record<string, [Files, RegExp]> = {
     'a server in Java': [site(vite(), { 'pom.xml': '' }), /server\/ has no Dockerfile.*Java.*\n.*without their API/],
+    'a server at the top that has no start script': [
+      { ...manifest({}, 'express'), ...inside('client', vite()) },
+      /without their API/,
+    ],
+    'a server without a list of packages': [site(vite(), { 'routes.js': '' }), /without their API/],
+    "pages at the top that can't be built": [
+      { ...vite(), Procfile: 'web: vite', ...inside('server', express()) },
+      /Remove the web line/,
+    ],
+    'the address of an earlier host': [
+      site(vite("const API = 'https://shop.onrender.com/api'")),
+      /pages call shop.onrender.com/,
+    ],
     'pages in Flutter': [site({ 'pubspec.yaml': '' }), /client\/ has no Dockerfile.*Flutter/],
     'a fixed address': [site(vite("fetch('http://localhost:4000/api/notes')")), /pages call localhost/],
     'templates beside the server': [
@@ -246,6 +272,38 @@ describe('A site in a Compose file', () => {
 
   it('names the Host header of an nginx that has to stay', async (t) => {
     assert.match((await planOf(t, withNginx('proxy_pass http://backend/', WITHOUT_PREFIX))).refusals, /Host header/);
+  });
+
+  it('names the Host header of a proxy that is built', async (t) => {
+    const edge = {
+      Dockerfile: 'FROM nginx',
+      'a.conf': 'upstream up { server rest:1; } location / { proxy_pass http://up; proxy_set_header Host $host; }',
+    };
+    const files = compose(...SERVICES, 'nginx: { build: edge, ports: [80], depends_on: [frontend, backend] }');
+    assert.match(
+      (await planOf(t, { ...DOCKERFILES, ...inside('edge', edge), ...files })).refusals,
+      /Host header on to rest/,
+    );
+  });
+
+  it('finds the code of two Dockerfiles at the top', async (t) => {
+    const files = compose(
+      'web: { build: { dockerfile: Dockerfile.web } }',
+      'api: { build: { dockerfile: Dockerfile.api } }',
+    );
+    assert.equal(
+      (await planOf(t, { ...site(), 'Dockerfile.web': Dockerfile, 'Dockerfile.api': Dockerfile, ...files })).paths,
+      '/api',
+    );
+  });
+
+  it('warns of a Dockerfile that starts a development server', async (t) => {
+    const files = {
+      ...site(),
+      'client/Dockerfile': 'FROM node\nCMD ["npx", "vite", "--host"]',
+      ...compose(...SERVICES),
+    };
+    assert.match((await planOf(t, files)).chosen, /starts a development server/);
   });
 
   it('has public pages, even if the API is built at the top', async (t) => {

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { ClusterError } from '../../../model/errors';
 import type { FolderReader } from '../../../ports/programs';
 import { MAX_FOLDERS, readOutline, readSubfolders, type Outline, type Subfolder } from '../../facts/folder';
-import { packagesOf } from '../../facts/manifest';
+import { expandScripts, packagesOf } from '../../facts/manifest';
 import { isPlain, openProject } from '../../facts/project';
 import { isStatic } from '../../recipe/recipes';
 import type { Context, ContextReader } from './contexts';
@@ -31,6 +31,23 @@ export const TOP = '.';
 export const NO_APP_FOLDERS: AppFolders = { read: [], projects: [] };
 const MAX_READ = 10;
 
+/** Such code belongs to the open folder's app if that has the list of packages for it. */
+const LANGUAGES = [
+  { source: /\.py$/, list: /^(?:requirements\.txt|pyproject\.toml|Pipfile|setup\.py)$/ },
+  { source: /\.[jt]s$/, list: /^package\.json$/ },
+  { source: /\.php$/, list: /^composer\.json$/ },
+];
+
+function hasApp(folder: string, names: readonly string[], atTop: readonly string[]): boolean {
+  const has = (files: readonly string[], pattern: RegExp): boolean => files.some((file) => pattern.test(file));
+  if (has(names, OTHER_SERVER)) return true;
+  if (sideByName(folder) === 'pages') return has(names, /\.html$|^pubspec\.yaml$/);
+  return (
+    /^(?:back-?end|server)$/i.test(folder) &&
+    LANGUAGES.some(({ source, list }) => has(names, source) && !has(atTop, list))
+  );
+}
+
 /** Plain pages and servers in other languages have none of the files by which `readSubfolders` goes. */
 async function readFurtherFolders(folders: FolderReader, top: string, { paths }: Outline, known: readonly Subfolder[]) {
   const found: Subfolder[] = [];
@@ -39,11 +56,7 @@ async function readFurtherFolders(folders: FolderReader, top: string, { paths }:
     const overlaps = (other: Subfolder) => `${name}/`.startsWith(`${other.name}/`) || other.name.startsWith(`${name}/`);
     if ([...known, ...found].some(overlaps)) continue;
     const names = await folders.list(top, name).catch((): string[] => []);
-    const hasPages = sideByName(name) === 'pages' && names.some((file) => /^(?:index\.html|pubspec\.yaml)$/.test(file));
-    const hasServer =
-      sideByName(name) === 'server' && names.some((file) => /^(?:app|main|index)\.(?:py|php)$/.test(file));
-    const isOfTop = paths.some((file) => /^(?:requirements\.txt|pyproject\.toml|Pipfile|composer\.json)$/.test(file));
-    if (hasPages || (hasServer && !isOfTop) || names.some((file) => OTHER_SERVER.test(file)))
+    if (hasApp(name, names, paths))
       found.push({ name, ...(await readOutline(await openProject(folders, path.join(top, name)))) });
   }
   return found;
@@ -53,14 +66,33 @@ async function readFurtherFolders(folders: FolderReader, top: string, { paths }:
 function isSharedPackage({ name, node }: Subfolder, all: readonly Subfolder[]): boolean {
   if (node === undefined || 'start' in node.manifest.scripts || node.pages.size > 0) return false;
   const isUsed = all.some((other) => other.node && String(node.manifest['name']) in packagesOf(other.node.manifest));
-  return isUsed && !name.startsWith('apps/');
+  return isUsed && !/^apps\/|(?:server|backend)$/.test(name);
 }
 
-/** The server file of a subfolder with its own package.json is not that of the folder. */
-export const withoutOtherServers = <T extends Outline>(outline: T): T => ({
-  ...outline,
-  node: outline.node && { ...outline.node, entries: outline.node.entries.filter((each) => !each.hasOwnManifest) },
-});
+/** Pages at the top may have a start script for a server below them, whose packages no script installs. */
+function startsOtherServer({ node, paths }: Outline): boolean {
+  if (node === undefined || node.isWorkspace || node.pages.size === 0) return false;
+  const { start = '', build = '', postinstall = '' } = node.manifest.scripts;
+  const foldersIn = (line: string): string[] =>
+    expandScripts(line, node.manifest)
+      .split(/[^\w.-]+/)
+      .filter((word) => paths.includes(`${word}/package.json`));
+  return foldersIn(start).length > 0 && foldersIn(`${build} ${postinstall}`).length === 0;
+}
+
+/** The server of a subfolder with its own package.json is not that of the folder. */
+export function withoutOtherServers<T extends Outline>(outline: T): T {
+  const { node } = outline;
+  if (node === undefined) return outline;
+  const entries = node.entries.filter((each) => !each.hasOwnManifest);
+  const scripts = Object.entries(node.manifest.scripts).filter(
+    ([name]) => name !== 'start' || !startsOtherServer(outline),
+  );
+  return {
+    ...outline,
+    node: { ...node, entries, manifest: { ...node.manifest, scripts: Object.fromEntries(scripts) } },
+  };
+}
 
 async function readAll(folders: FolderReader, contexts: ContextReader, own: Context): Promise<AppFolders> {
   const top = own.folder;

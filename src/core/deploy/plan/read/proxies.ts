@@ -21,15 +21,18 @@ const OF_DEV_SERVER =
 const WITH_REWRITES = /^(?:next\.config\.\w+|vercel\.json)$/;
 /** As in `path.replace(/^\/api/, '')` or `'^/api': ''`. */
 const STRIPS = /\^\\?(\/[\w-]{1,50})[\\/"']{1,4}[,:] ?["']\/?["']/g;
+const UPSTREAM = /\bupstream ([\w-]{1,63})\s{0,20}\{[^}]{0,200}?\bserver ([\w.-]+)/g;
 const MAX_MOUNTED = 20;
 
 /** A password, or a limit to some addresses, in the words of nginx, Caddy, Traefik and HAProxy. */
 export const GUARD = /auth_basic|auth_request|(?:basic|forward|digest|http)_?auth|ip(?:allow|white)list|\ballow \d/i;
 
-export function readNginx(source: string, text: string): ProxyRule[] {
+function readNginx(source: string, text: string): ProxyRule[] {
+  const upstreams = new Map([...text.matchAll(UPSTREAM)].map(([, name = '', server]) => [name.toLowerCase(), server]));
   return text.split(/\blocation\b/).flatMap((block) => {
-    const host = /\bproxy_pass\s{1,20}(?:https?:\/\/)?([\w.${}-]+)/.exec(block)?.[1]?.toLowerCase();
-    if (host === undefined) return [];
+    const name = /\bproxy_pass\s{1,20}(?:https?:\/\/)?([\w.${}-]+)/.exec(block)?.[1]?.toLowerCase();
+    if (name === undefined) return [];
+    const host = upstreams.get(name) ?? name;
     const prefix = /^[\s^~=*]{1,20}(\/[\w.-]+)/.exec(block)?.[1] ?? '';
     const isStripped = /\bproxy_pass\s{1,20}https?:\/\/[^\s/;]{1,200}\/;|\brewrite [^;]{1,100} \/\$\d/.test(block);
     return {
@@ -42,6 +45,11 @@ export function readNginx(source: string, text: string): ProxyRule[] {
     };
   });
 }
+
+export const rulesOfProxy = ({
+  source,
+  proxyFiles = [],
+}: Service & { readonly proxyFiles?: readonly string[] }): ProxyRule[] => readNginx(source, proxyFiles.join('\n'));
 
 export function readProxyRules(source: string, text: string): ProxyRule[] {
   const stripped = new Set(/proxy/i.test(source + text) ? [...text.matchAll(STRIPS)].map(([, prefix]) => prefix) : []);

@@ -26,8 +26,10 @@ export interface Routes {
   readonly ownApi: string | undefined;
   /** The file in which pages take the address of an API from a public value. */
   readonly addressValue: string | undefined;
-  /** The line with an address on localhost that no value overrides. */
-  readonly fixedAddress: string | undefined;
+  /** The names without a dot that it calls, such as those of containers. */
+  readonly hosts: Found;
+  /** The line with the address of an API that no value overrides. */
+  readonly fixedAddress: { readonly host: string; readonly source: string } | undefined;
   /** The configuration in which its own web server asks for a password. */
   readonly guard: string | undefined;
 }
@@ -73,7 +75,9 @@ const OWN_API = /^(?:src\/)?(?:app\/api\/(?:.*\/)?route\.|(?:pages|server)\/api\
 const ADDRESS_VALUE =
   /\b(?:VITE|PUBLIC|NEXT_PUBLIC|NUXT_PUBLIC|GATSBY|REACT_APP|VUE_APP|NG_APP)_(?:\w{1,40}_)?(?:API|BACK|SERVER|BASE|GRAPHQL|ENDPOINT|HOST|URL\b(?<=(?:VITE|APP)_URL))(?!\w{0,20}(?:KEY|TOKEN|PATH))/;
 /** The ports that are excepted are those of the pages themselves. */
-const LOCAL_ADDRESS = /["'`](?:http|ws):\/\/(?:localhost|127\.0\.0\.1):(?!5173|4200)\d/;
+const LOCAL_ADDRESS = /["'`](?:http|ws):\/\/(localhost|127\.0\.0\.1):(?!5173|4200)\d/;
+const AT_OTHER_HOST = /["'`]https:\/\/([\w-]{1,63}\.(?:onrender\.com|up\.railway\.app|herokuapp\.com|fly\.dev))\/api\b/;
+const PLAIN_HOST = /\bhttp:\/\/([a-z][\w-]{0,62})[:/]/g;
 const MAY_OVERRIDE = /\benv\b|location\.(?:host|origin|port|protocol)|isDev|isProd/;
 const NOT_FOR_BROWSERS = /^[^/]*\.config\.|proxy|environment|\.json$|^scripts\/|setup/i;
 
@@ -112,10 +116,12 @@ function findAll(texts: Texts, wanted: RegExp, start = '/'): Found {
   return found;
 }
 
-function findFixedAddress(texts: Texts): string | undefined {
+function findFixedAddress(texts: Texts): Routes['fixedAddress'] {
   for (const [file, text] of texts) {
-    const index = NOT_FOR_BROWSERS.test(file) || MAY_OVERRIDE.test(text) ? -1 : text.search(LOCAL_ADDRESS);
-    if (index >= 0) return `${file}:${text.slice(0, index).split('\n').length}`;
+    if (NOT_FOR_BROWSERS.test(file) || MAY_OVERRIDE.test(text)) continue;
+    const found = LOCAL_ADDRESS.exec(text) ?? AT_OTHER_HOST.exec(text);
+    if (found !== null)
+      return { host: found[1] ?? '', source: `${file}:${text.slice(0, found.index).split('\n').length}` };
   }
   return undefined;
 }
@@ -131,6 +137,7 @@ function findRoutes(texts: Texts): Routes {
     declared: findAll(routes, DECLARED),
     mounted: findAll(routes, MOUNTED),
     proxies: texts.flatMap(([file, text]) => readProxyRules(file, text)),
+    hosts: findAll(texts, PLAIN_HOST, ''),
     servedFolders: findAll(texts, SERVED, ''),
     ownApi: texts.find(([file]) => OWN_API.test(file) && !file.includes('/api/hello.'))?.[0],
     addressValue: texts.find(([file, text]) => !file.startsWith('vite.config') && ADDRESS_VALUE.test(text))?.[0],

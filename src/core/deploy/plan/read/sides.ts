@@ -36,6 +36,9 @@ export function sideByName(name: string): Side | undefined {
 
 export const recipeOf = (outline: Outline): Recipe | undefined => chooseRecipes(outline, NO_CODE).find(isRecipe);
 
+export const rendersPages = ({ node }: Outline): boolean =>
+  node !== undefined && RENDERS_PAGES.some((each) => each in packagesOf(node.manifest));
+
 /** Undefined: it is a library, or nothing shows what it is. */
 export function sideOf(name: string, outline: Outline): Side | undefined {
   const [found] = chooseRecipes(outline, NO_CODE);
@@ -45,6 +48,5 @@ export function sideOf(name: string, outline: Outline): Side | undefined {
   if (named !== undefined) return named;
   if ([...outline.names].some((file) => OTHER_SERVER.test(file))) return 'server';
   if (found === undefined || !isRecipe(found)) return undefined;
-  const packages = found.kind === 'nodeServer' && outline.node ? packagesOf(outline.node.manifest) : {};
-  return RENDERS_PAGES.some((each) => each in packages) ? 'pages' : 'server';
+  return found.kind === 'nodeServer' && rendersPages(outline) ? 'pages' : 'server';
 }

@@ -142,6 +142,7 @@ function reasonOf(app: App, { wanted, owner, isGranted }: Naming): Reason {
       : { image: serviceOf(app)?.image ?? '' },
     host: web !== undefined && isGranted ? wanted : undefined,
     taken: owner === undefined ? undefined : { host: wanted ?? '', owner },
+    startsDevServer: app.startsDevServer === true,
     isApi: app.isApi === true,
     isPublished: web !== undefined && (web.isRouted || web.ports.some(({ published }) => published !== '')),
     isOnlyOffered: !isWanted(app),

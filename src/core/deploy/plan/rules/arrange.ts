@@ -1,5 +1,8 @@
 /** Chooses the folder's own app among the candidates, and its API if it has only the pages. */
+import { expandScripts } from '../../facts/manifest';
+import { isDevServer } from '../../recipe/commands';
 import { FOLDERS_ID, keptFoldersOf, PATHS_ID, type Situation } from '../plan';
+import { rulesOfProxy } from '../read/proxies';
 import { keepPublicApp } from './apps';
 import { folderOfPart, isMountedCode, listCandidates, type Candidate } from './candidates';
 import type { Obstacle, Omission } from './findings';
@@ -53,9 +56,14 @@ function recallChoice(
 function withCallers(layout: Layout): Layout {
   const proxies = layout.others.filter(({ role }) => role === 'proxy');
   const inProxies = new Set(proxies.flatMap(({ proxyFiles = [] }) => proxyFiles.join().split(/[^\w-]+/)));
-  const called = layout.folders.read.flatMap(({ routes }) => routes.proxies.map(({ host }) => host));
+  const routes = layout.folders.read.map((folder) => folder.routes);
+  const rules = [
+    ...layout.parts.flatMap(({ services }) => services.flatMap(rulesOfProxy)),
+    ...routes.flatMap((each) => each.proxies),
+  ];
+  const called = [...rules.flatMap(({ host }) => host ?? []), ...routes.flatMap(({ hosts }) => [...hosts.keys()])];
   const mark = (part: Part): Part => {
-    const calledAs = hostsOf(part).find((host) => called.includes(host));
+    const calledAs = called.find((host) => hostsOf(part).includes(host));
     const isBehindProxy = part.services.some((each) => uses(proxies, each) || inProxies.has(each.name));
     return { ...part, calledAs, isCalled: part.isCalled === true || isBehindProxy || calledAs !== undefined };
   };
@@ -89,6 +97,11 @@ function refuseFilesOutside({ folders }: Layout, { main: { folder, part, pages =
     .map(([name, file]) => ({ kind: 'filesOutside', source: `${folder.name}/${file}`, folder: name }));
 }
 
+function startsDevServer({ needs: { image, code } }: Part): boolean {
+  const command = [...image.last('ENTRYPOINT'), ...image.last('CMD')].join(' ');
+  return isDevServer(expandScripts(command, code));
+}
+
 function applyChoice(layout: Layout, choice: Choice, { edits }: Situation): Arrangement {
   const { main, api } = choice;
   const isReplaced = (part: Part, index: number): boolean =>
@@ -101,14 +114,13 @@ function applyChoice(layout: Layout, choice: Choice, { edits }: Situation): Arra
   const dropped = mounted.flatMap(({ services }) => services.map((each) => ({ ...each, role: 'tool' as const })));
   const common = {
     ...layout,
-    chosen: namesOf(choice),
     others: [...layout.others, ...dropped],
     omissions: [...layout.omissions, ...nameOtherFolders(layout, rest, choice)],
   };
   if (api === undefined) return { ...common, parts: [main.part, ...rest] };
   const link = findLink(main, api, layout.others);
   const hasOwnAddress = link.way === 'address' && link.doubt === undefined && edits?.get(PATHS_ID)?.isChosen !== true;
-  const pages = { ...main.part, isStatic: link.isStatic };
+  const pages = { ...main.part, isStatic: link.isStatic, startsDevServer: link.isStatic && startsDevServer(main.part) };
   return { ...common, link, parts: [pages, { ...api.part, isApi: true, isCalled: true, hasOwnAddress }, ...rest] };
 }
 
@@ -129,7 +141,8 @@ export function arrange(layout: Layout, situation: Situation): Arrangement {
   if (choice === undefined) {
     const unbuilt = refuseUnbuilt(candidates.filter(({ part }) => part.services.length === 0));
     const asWritten = { ...layout, obstacles: [...layout.obstacles, ...unbuilt] };
-    return layout.parts.length === 1 ? asWritten : { ...withCallers(asWritten), chosen: [] };
+    const isPlain = layout.parts.length === 1 && kept === undefined;
+    return isPlain ? asWritten : { ...withCallers(asWritten), chosen: kept ?? [] };
   }
 
   const arranged = applyChoice(layout, choice, situation);
@@ -138,5 +151,7 @@ export function arrange(layout: Layout, situation: Situation): Arrangement {
   const lostPages = candidates.filter(({ side }) => side === 'pages' && choice.main.side === 'server');
   const obstacles = [...layout.obstacles, ...refuseUnbuilt(lostPages), ...refuseFilesOutside(layout, choice)];
   if (options !== undefined) obstacles.push({ kind: 'openChoice', source: '', options });
-  return { ...arranged, ...withCallers(arranged), options, obstacles };
+  // A half may be missing only on this branch.
+  const chosen = kept?.length === 2 && choice.api === undefined ? kept : namesOf(choice);
+  return { ...arranged, ...withCallers(arranged), chosen, options, obstacles };
 }

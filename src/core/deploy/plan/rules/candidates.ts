@@ -3,11 +3,11 @@ import path from 'node:path';
 import { isAppInOtherLanguage } from '../../recipe/recipes';
 import { TOP, type AppFolder } from '../read/appFolders';
 import { placeOf } from '../read/contents';
-import { sideByName, type Side } from '../read/sides';
+import { rendersPages, sideByName, type Side } from '../read/sides';
 import { buildOfTop, partOfSubfolder } from './folderParts';
 import { isRuntime, toPart, uses, type Layout, type Part } from './parts';
 import { mayBeServer } from './serviceNames';
-import { hasTemplates, isBuiltInto, isIncluded, onlyLeadsToSubfolders } from './topFolder';
+import { findUnbuiltSide, hasTemplates, isBuiltInto, isIncluded, onlyLeadsToSubfolders } from './topFolder';
 
 export interface Candidate {
   /** Its folder, or its service. */
@@ -20,14 +20,16 @@ export interface Candidate {
   readonly pages?: readonly string[];
 }
 
-/** A build of the open folder may have its code beside its Dockerfile, or in a folder that is named like its service. */
+/** A build of the open folder may have its code beside its Dockerfile, or in a folder that is named like its service or its Dockerfile. */
 export function folderOfPart({ build, services }: Part, folders: readonly AppFolder[]): AppFolder | undefined {
   if (build === undefined) return undefined;
   const at = (place: string) => folders.find(({ name }) => `${name}/` === place);
-  const ofService = folders.find(({ name }) => services.some((each) => each.name === path.posix.basename(name)));
-  return (
-    at(build.place + placeOf(build.dockerfile)) ?? (build.place === '' ? (ofService ?? folders[0]) : at(build.place))
-  );
+  const beside = at(build.place + placeOf(build.dockerfile)) ?? at(build.place);
+  if (beside !== undefined || build.place !== '') return beside;
+  if ((build.dockerfile ?? 'Dockerfile') === 'Dockerfile') return folders[0];
+  const named = folders.find(({ name }) => services.some((each) => each.name === path.posix.basename(name)));
+  const side = sideByName(build.dockerfile?.replace(/[./]Dockerfile$/i, '') ?? '');
+  return named ?? folders.find((each) => side !== undefined && each.side === side) ?? folders[0];
 }
 
 function listServices({ parts, folders }: Layout): Candidate[] {
@@ -57,8 +59,9 @@ function isOtherHalf({ name, side, folder }: Candidate, app: Candidate): boolean
 function listOtherHalves(app: Candidate, top: AppFolder, subfolders: readonly AppFolder[]): Candidate[] {
   const { build } = app.part;
   const isInImage = (each: AppFolder) => build?.place === '' && isIncluded(each, top, build, [top, ...subfolders]);
-  if (subfolders.some((each) => each.side !== app.side && isInImage(each))) return [];
+  if (app.folder?.side === undefined || subfolders.some((each) => each.side !== app.side && isInImage(each))) return [];
   return subfolders
+    .filter((each) => each.side === 'server' || each.isStatic || rendersPages(each.outline))
     .map((each) => toCandidate(each, top))
     .filter((each) => isOtherHalf(each, app) && (each.side === 'server' || each.part.build?.problem === undefined));
 }
@@ -87,13 +90,8 @@ function listWithTop(own: Part, top: AppFolder, subfolders: readonly AppFolder[]
   const app = { name: TOP, side: folder.side, part: own, folder };
   const halves = listOtherHalves(app, top, subfolders);
   if (halves.length === 0) return [];
-  const part = toPart({
-    ...own,
-    build: buildOfTop(
-      top,
-      halves.flatMap((each) => each.folder ?? []),
-    ),
-  });
+  const others = halves.flatMap((each) => each.folder ?? []);
+  const part = toPart({ ...own, build: buildOfTop(top, others) });
   return [{ ...app, part }, ...halves];
 }
 
@@ -125,8 +123,11 @@ export function listCandidates(layout: Layout): Candidate[] {
   const build = buildOfTop(top, []);
   const isApp =
     build.dockerfile !== undefined || (build.problem === undefined && !onlyLeadsToSubfolders(top, subfolders));
-  if (isApp) return listWithTop(main, top, subfolders);
+  if (isApp) return listWithTop({ ...main, build }, top, subfolders);
   // There, a package.json only builds a part of the pages.
   if (isAppInOtherLanguage(top.outline) && !subfolders.some(({ name }) => sideByName(name) === 'server')) return [];
-  return listSubfolders(top, subfolders);
+  const below = listSubfolders(top, subfolders);
+  const side = build.problem && findUnbuiltSide(top);
+  if (side === undefined || below.some((each) => each.side === side)) return below;
+  return [...below, { name: TOP, side, part: main, folder: top }];
 }

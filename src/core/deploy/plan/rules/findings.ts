@@ -67,6 +67,7 @@ export type Reason =
       /** The name of its service leads to the app `owner` of another folder. */
       taken: { host: string; owner: string } | undefined;
       isApi: boolean;
+      startsDevServer: boolean;
       /** The Compose file lets browsers reach it. */
       isPublished: boolean;
       isOnlyOffered: boolean;
@@ -189,7 +190,7 @@ export type Obstacle = { source: string } & (
   | { kind: 'withoutApi'; api: string }
   | { kind: 'lostCalls'; prefix: string; api: string }
   | { kind: 'visitorsHost'; host: string }
-  | { kind: 'fixedAddress' }
+  | { kind: 'fixedAddress'; host: string }
   | { kind: 'filesOutside'; folder: string }
   | { kind: 'storeOfApi'; store: Store; app: string; owner: string }
   | { kind: 'otherStore'; service: string; image: string }

@@ -38,7 +38,7 @@ function withFilesOfTop(own: Contents, folder: AppFolder, top: AppFolder, isAlon
     ...own.otherHosts,
     release: [...own.otherHosts.release, ...commands.map(moved)],
     webCounts: [...own.otherHosts.webCounts, ...ofTop.webCounts.map(moved)],
-    askedNames: [...own.otherHosts.askedNames, ...ofTop.askedNames.map(moved)],
+    askedNames: [...own.otherHosts.askedNames, ...ofTop.askedNames],
     health: [...own.otherHosts.health, ...ofTop.health.map(moved)],
     volumes: [...own.otherHosts.volumes, ...ofTop.volumes.map(moved)],
     processes: [...own.otherHosts.processes, ...ofTop.processes.map(moved)],

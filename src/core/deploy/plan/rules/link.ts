@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { isPublicName } from '../../../model/buildValues';
 import type { ActiveService } from '../read/files';
-import { GUARD, readNginx } from '../read/proxies';
+import { GUARD, rulesOfProxy } from '../read/proxies';
 import { NO_ROUTES, type Routes } from '../read/routes';
 import type { Candidate } from './candidates';
 import type { PathDoubt } from './findings';
@@ -61,9 +61,9 @@ function findCalledPrefixes(pages: Routes, api: Routes, hasCommon: boolean): str
 /** What a proxy of the Compose file has passed on counts like the rules of the pages' own. */
 function withDroppedProxies({ folder }: Candidate, others: readonly ActiveService[]): Routes {
   const { routes = NO_ROUTES, name = '' } = folder ?? {};
-  const rules = others.flatMap(({ source, proxyFiles = [] }) =>
-    readNginx(path.posix.relative(`/${name}`, `/${source}`), proxyFiles.join('\n')),
-  );
+  const rules = others
+    .flatMap(rulesOfProxy)
+    .map((rule) => ({ ...rule, source: path.posix.relative(`/${name}`, `/${rule.source}`) }));
   return { ...routes, proxies: [...routes.proxies, ...rules] };
 }
 

@@ -12,7 +12,7 @@ import { hostOf } from './valueSigns';
 
 /** The services of one build or image. */
 interface Group {
-  readonly services: readonly Service[];
+  readonly services: readonly ActiveService[];
   /** Absent: the image of its services is deployed. */
   readonly build: Build | undefined;
   /** The folder's own Dockerfile probably includes it. */
@@ -26,13 +26,15 @@ export interface Part extends Group {
   readonly needs: Needs;
   /** It has the pages of a site, and no server renders them. */
   readonly isStatic?: boolean;
+  /** Its Dockerfile does not serve a build of those pages. */
+  readonly startsDevServer?: boolean;
   /** It is the API of a site. */
   readonly isApi?: boolean;
   /** Browsers can't reach it through the address of its pages. */
   readonly hasOwnAddress?: boolean;
   /** Pages or a proxy send requests to it, even if its service has no port. */
   readonly isCalled?: boolean;
-  /** The name that another app's web server has for it. */
+  /** The name that another app's code or web server has for it. */
   readonly calledAs?: string | undefined;
 }
 

@@ -1,7 +1,7 @@
 /** Connects the pages of a site with their API, and names the calls that will not arrive. */
 import path from 'node:path';
 import { splitPrefixes } from '../plan';
-import type { ProxyRule } from '../read/proxies';
+import { rulesOfProxy, type ProxyRule } from '../read/proxies';
 import { editOf, propose, type App } from './app';
 import { isPrivateApp } from './apps';
 import type { Arrangement } from './arrange';
@@ -33,6 +33,11 @@ function proposePaths(pages: App, api: App, link: Link) {
   return { line, prefixes: line.proposal.isChosen ? step.prefixes : [] };
 }
 
+const refuseHostHeader = (rules: readonly ProxyRule[]): Finding[] =>
+  rules
+    .filter(({ keepsHost }) => keepsHost)
+    .map(({ source, host = '' }) => ({ obstacle: { kind: 'visitorsHost', source, host } }));
+
 /** `site` is present if the app has its pages. */
 function judgeCalls(app: App, { folders }: Arrangement, site: Site | undefined): Finding[] {
   const folder = folderOfPart(app, folders.read);
@@ -43,8 +48,9 @@ function judgeCalls(app: App, { folders }: Arrangement, site: Site | undefined):
   const isSent = ({ prefix }: ProxyRule): boolean => sent.some((each) => each.startsWith(prefix));
   const open = site?.isApiPublic === true ? [] : proxies.filter((rule) => !isSent(rule));
   const inImage = open.filter(({ host }) => app.build?.dockerfile !== undefined && app.allHosts.has(host ?? ''));
+  const isBuilt = folder.isStatic && app.startsDevServer !== true;
   const gone = open.filter(
-    (rule) => folder.isStatic && rule.isForDevelopment && !inImage.some(({ prefix }) => prefix === rule.prefix),
+    (rule) => isBuilt && rule.isForDevelopment && !inImage.some(({ prefix }) => prefix === rule.prefix),
   );
   const findings = gone.map(({ prefix, source }): Finding => {
     const isNeeded = site !== undefined && (sent.length === 0 || prefix === '/api');
@@ -54,9 +60,9 @@ function judgeCalls(app: App, { folders }: Arrangement, site: Site | undefined):
       : leaveOut({ kind: 'devProxy', ...found });
   });
   if (site === undefined) return findings;
-  for (const { source, host = '', keepsHost } of inImage)
-    if (keepsHost === true) findings.push({ obstacle: { kind: 'visitorsHost', source: from(source), host } });
-  if (fixedAddress !== undefined) findings.push({ obstacle: { kind: 'fixedAddress', source: from(fixedAddress) } });
+  findings.push(...refuseHostHeader(inImage.map((rule) => ({ ...rule, source: from(rule.source) }))));
+  if (fixedAddress !== undefined)
+    findings.push({ obstacle: { kind: 'fixedAddress', host: fixedAddress.host, source: from(fixedAddress.source) } });
   return findings;
 }
 
@@ -69,7 +75,10 @@ export function connectSite(
   const [pages, api] = all;
   const { link } = layout;
   if (pages === undefined) return { findings: [] };
-  if (link === undefined || api === undefined) return { findings: judgeCalls(pages, layout, undefined) };
+  if (link === undefined || api === undefined)
+    return {
+      findings: [...judgeCalls(pages, layout, undefined), ...refuseHostHeader(pages.services.flatMap(rulesOfProxy))],
+    };
   if (!apps.includes(api) || api.build?.problem !== undefined)
     return { findings: [{ obstacle: { kind: 'withoutApi', source: api.build?.place ?? '', api: api.name } }] };
   const { line, prefixes } = proposePaths(pages, api, link);

@@ -2,8 +2,9 @@
 import path from 'node:path';
 import { parseDockerfile, type Instruction } from '../../dockerfile/parse';
 import { expandScripts } from '../../facts/manifest';
+import { SERVER_PACKAGES } from '../../recipe/nodeApp';
 import type { AppFolder } from '../read/appFolders';
-import { recipeOf, sideByName } from '../read/sides';
+import { recipeOf, sideByName, type Side } from '../read/sides';
 import type { Build } from './builds';
 
 const RUNS_SEVERAL =
@@ -37,7 +38,8 @@ export const hasTemplates = ({ outline }: AppFolder): boolean =>
 /** The arguments of the instructions that name the folders of a build. */
 function stepsOf(dockerfile: string): string {
   const namesFolder = ({ name, rest, flags }: Instruction): boolean =>
-    (/^(?:COPY|ADD|WORKDIR)$/.test(name) && !flags.join().includes('--from')) || /\bcd |--(?:prefix|cwd)\b/.test(rest);
+    (/^(?:COPY|ADD|WORKDIR|CMD|ENTRYPOINT)$/.test(name) && !flags.join().includes('--from')) ||
+    /\bcd |--(?:prefix|cwd)\b/.test(rest);
   return parseDockerfile(dockerfile)
     .filter(namesFolder)
     .map(({ rest }) => rest)
@@ -72,8 +74,16 @@ export function onlyLeadsToSubfolders(top: AppFolder, subfolders: readonly AppFo
   if (recipe?.kind === 'site') return named.includes('server') && (recipe.root === 'docs' || named.includes('pages'));
   if (recipe?.kind !== 'nodeServer') return false;
   const start = `${top.outline.web ?? ''} ${scriptsOf(top, 'start:prod', 'start')}`;
-  const hasOwnCode = (top.outline.node?.entries.length ?? 0) > 0;
+  const { entries = [], pages = new Set() } = top.outline.node ?? {};
+  const hasOwnCode = entries.length + pages.size > 0;
   if (RUNS_SEVERAL.test(start) && subfolders.length > 1) return !hasOwnCode;
   const startsSubfolder = RUNS_MEMBER.test(start) || subfolders.some((each) => mentions(start, each));
   return startsSubfolder && !hasOwnCode && !joinsSubfolders(top, subfolders);
+}
+
+/** What the open folder has, although no Dockerfile can be written for it. */
+export function findUnbuiltSide({ outline: { node, python, go } }: AppFolder): Side | undefined {
+  if (node !== undefined && node.pages.size > 0) return 'pages';
+  const hasServer = node !== undefined && SERVER_PACKAGES.some((name) => name in node.manifest.dependencies);
+  return hasServer || (python?.list ?? go) !== undefined ? 'server' : undefined;
 }

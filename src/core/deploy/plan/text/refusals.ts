@@ -30,8 +30,8 @@ const OBSTACLES: Wording<Obstacle> = {
     `nginx passes the visitor's Host header on to ${host}, so the routers can't tell which app is meant. Remove the line "proxy_set_header Host".`,
   filesOutside: ({ folder }) =>
     `The server reads files of ${folder}/, but its image has only its own folder. Move them into that folder, or add a Dockerfile above both.`,
-  fixedAddress: () =>
-    "The pages call localhost, which is each visitor's own computer. Call a path without a host, or take the address from a public value such as VITE_API_URL.",
+  fixedAddress: ({ host }) =>
+    `The pages call ${host}, which is not their API in the cluster. Call a path without a host, or take the address from a public value such as VITE_API_URL.`,
 
   storeOfApi: ({ store, app, owner }) =>
     `${app} and ${owner} both use a ${STORE_WORDS[store].title}, but each gets its own. If they need the same data, build both from one Dockerfile.`,

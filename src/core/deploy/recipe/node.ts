@@ -4,7 +4,7 @@ import type { Code } from '../facts/code';
 import type { Outline } from '../facts/folder';
 import { expandScripts, packagesOf, type Manifest } from '../facts/manifest';
 import { fileRunBy } from '../facts/node';
-import { isPlain } from '../facts/project';
+import { isPlain, isPlainPath } from '../facts/project';
 import { BUILT_ROOTS } from '../facts/sites';
 import { listedForNode, recognize, type FrameworkLookup } from '../frameworks/frameworks';
 import type { BuiltSite, Server, Site } from '../frameworks/outputs';
@@ -52,13 +52,14 @@ export function chooseNode(outline: Outline, ownCode: Code): NodeServerRecipe | 
   if (app === undefined || 'misfit' in app) return app;
   if ('line' in app) return chooseServer(folder, code, app);
   const build = chooseBuild(folder, code, recognize(code), true);
-  return { ...app, kind: 'nodeSite', build, outputs: listOutputs(app) };
+  return { ...app, kind: 'nodeSite', build, outputs: listOutputs(app, build) };
 }
 
-function listOutputs({ outputs }: BuiltSite): string[] {
-  const named = outputs
-    .map((folder) => path.posix.normalize(folder ?? '.'))
-    .filter((folder) => isPlain(folder.replace(/^\./, '')));
+function listOutputs({ outputs }: BuiltSite, { member }: NodeBuild): string[] {
+  // A member may build into another folder of its workspace.
+  const isUsable = (folder: string): boolean =>
+    isPlain(folder.replace(/^\./, '')) || (member !== undefined && isPlainPath(folder));
+  const named = outputs.map((folder) => path.posix.normalize(folder ?? '.')).filter(isUsable);
   return [...new Set([...named, 'dist/*/browser', ...BUILT_ROOTS, 'public', outputs.includes('.') ? '.' : 'dist/*'])];
 }
 

@@ -70,6 +70,10 @@ describe("A member's Dockerfile", () => {
       { 'packages/db/package.json': manifest('db', {}, 'prisma'), 'packages/db/prisma/schema.prisma': '' },
       /packages\/db\/ && npx prisma generate\n/,
     ],
+    'serves pages that are built into another folder': [
+      { 'apps/api/package.json': manifest('web', { build: 'vite build --outDir ../../dist/web' }) },
+      /for site in \.\.\/\.\.\/dist\/web /,
+    ],
     "copies the code before a sibling's install script": [
       { 'packages/db/package.json': manifest('db', { postinstall: 'tsc' }) },
       /COPY \. \.\nRUN npm install/,

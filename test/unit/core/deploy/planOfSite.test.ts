@@ -105,6 +105,10 @@ describe('The plan of subfolders', () => {
     assert.match(ofApi, /Health check: \/up/);
   });
 
+  it('says that the server no longer serves the pages', async (t) => {
+    assert.match((await planOf(t, site(vite(), SERVING))).leftOut, /has to start without/);
+  });
+
   it('gives static pages no database', async (t) => {
     const { plan } = await planOf(t, site({ ...vite(), ...manifest({ build: 'vite build' }, 'vite pg') }));
     assert.deepEqual(
@@ -197,6 +201,11 @@ describe('The paths of a site', () => {
   it("are only offered if just the front end's server calls the API", async (t) => {
     const { offered } = await planOf(t, site(next('fetch(`${process.env.API}/api/notes`)')));
     assert.match(offered, /Send \/api.*nothing shows that browsers call it/);
+  });
+
+  it('warn of a page that has the same path', async (t) => {
+    const pages = vite(`fetch('/notes'); <Route path="/notes" />`);
+    assert.match((await planOf(t, site(pages, WITHOUT_PREFIX))).chosen, /reload of the page \/notes/);
   });
 
   it('are only offered if the front end owns /api', async (t) => {

@@ -116,7 +116,13 @@ export type Reason =
       doubt: Doubt | undefined;
     }
   | { kind: 'whichTables'; sources: readonly string[] }
-  | { kind: 'paths'; prefixes: readonly string[]; target: string; doubt: PathDoubt | undefined }
+  | {
+      kind: 'paths';
+      prefixes: readonly string[];
+      target: string;
+      doubt: PathDoubt | undefined;
+      hiddenPages: readonly string[];
+    }
   | { kind: 'health'; path: string }
   | { kind: 'sticky'; library: string }
   | {
@@ -157,6 +163,7 @@ export type Omission =
       | { kind: 'proxy'; service: string; servesFiles: boolean }
       | { kind: 'devProxy'; prefix: string }
       | { kind: 'otherFolder' }
+      | { kind: 'servedPages'; place: string }
       | { kind: 'unusedStore'; service: string }
       | { kind: 'initScripts'; service: string }
     ));

@@ -19,6 +19,7 @@ export interface Link {
   readonly isStatic: boolean;
   /** The front end's own server answers `/api`. */
   readonly ownsApi: boolean;
+  readonly pageRoutes: Routes['shown'];
 }
 
 /** An API that has one of these has its routes below it. */
@@ -113,5 +114,13 @@ export function findLink(pages: Candidate, api: Candidate, others: readonly Acti
     evidence === undefined && 'noCalls',
   ];
   const doubt = doubts.find((each) => each !== false);
-  return { way, prefixes: prefixes.slice(0, MAX_PREFIXES), doubt, source: evidence ?? '', isStatic, ownsApi };
+  return {
+    way,
+    prefixes: prefixes.slice(0, MAX_PREFIXES),
+    doubt,
+    source: evidence ?? '',
+    isStatic,
+    ownsApi,
+    pageRoutes: calls.shown,
+  };
 }

@@ -25,7 +25,7 @@ function proposePaths(pages: App, api: App, link: Link) {
   const doubt = isDone || isChosen === true ? undefined : doubtOf(link);
   const line = propose(pages, 'paths', {
     step,
-    reason: { ...step, doubt },
+    reason: { ...step, doubt, hiddenPages: step.prefixes.filter((prefix) => link.pageRoutes.has(prefix)) },
     source: link.source,
     isDone,
     isChosen: doubt === undefined,
@@ -66,6 +66,14 @@ function judgeCalls(app: App, { folders }: Arrangement, site: Site | undefined):
   return findings;
 }
 
+function leaveOutServedPages(pages: App, api: App, { folders }: Arrangement): Finding[] {
+  const server = folderOfPart(api, folders.read);
+  const place = pages.build?.place ?? '';
+  const file = server?.routes.servedFolders.get(path.posix.basename(place));
+  if (server === undefined || file === undefined) return [];
+  return [leaveOut({ kind: 'servedPages', source: path.posix.join(server.name, file), place })];
+}
+
 /** `apps` are those of `all` that are deployed. */
 export function connectSite(
   layout: Arrangement,
@@ -83,5 +91,5 @@ export function connectSite(
     return { findings: [{ obstacle: { kind: 'withoutApi', source: api.build?.place ?? '', api: api.name } }] };
   const { line, prefixes } = proposePaths(pages, api, link);
   const site = { pages: pages.name, api: api.name, prefixes, isApiPublic: !isPrivateApp(api), isStatic: link.isStatic };
-  return { site, findings: [line, ...judgeCalls(pages, layout, site)] };
+  return { site, findings: [line, ...leaveOutServedPages(pages, api, layout), ...judgeCalls(pages, layout, site)] };
 }

@@ -167,9 +167,10 @@ const LINES: Wording<Reason> = {
     ),
   tables: describeTables,
   whichTables: ({ sources }) => `Ask which of these creates the tables: ${joinNames(sources)}`,
-  paths: ({ prefixes, target, doubt }) =>
+  paths: ({ prefixes, target, doubt, hiddenPages }) =>
     sentences(
       `Send ${joinNames(prefixes, Infinity)} to ${target}. This makes that API public`,
+      hiddenPages.length > 0 && `Warning: a reload of the page ${hiddenPages.join(' or ')} then shows the API's answer`,
       doubt && `It is only offered, because ${PATH_DOUBTS[doubt]}`,
     ),
   health: ({ path }) => `Health check: ${path}`,

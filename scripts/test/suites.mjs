@@ -136,6 +136,8 @@ export const SUITES = [
       covers: 'src/core/deploy src/ui/deploy src/agent/apps' },
     { name: 'real-django', needs: 'browser python:3.13-slim', files: 'window/realDjango',
       covers: 'src/core/deploy src/ui/deploy src/agent/deploy' },
+    { name: 'real-site', needs: 'browser node:24-trixie-slim', files: 'window/realSite',
+      covers: 'src/core/deploy src/ui/deploy src/ui/checks src/agent/checks src/agent/router' },
     { name: 'last-night', list: 'release', needs: 'browser', files: 'window/lastNight',
       covers: 'src/agent/traffic src/agent/router/counting.ts src/ui/dashboard src/pages/dashboard src/ui/traffic' },
     { name: 'generators', needs: 't3 next nest', files: 'deploy/generators',

@@ -62,3 +62,14 @@ export async function openLocalWindow(story, name, options) {
     },
   };
 }
+
+/** Answers the questions of a deploy that has no cluster yet, so that it gets three nodes. */
+export async function createSmallCluster(page) {
+  await ui.pick(page, 'Choose where');
+  await ui.pick(page, /This computer, free/);
+  await ui.changeAnswer(page, 'Nodes');
+  await ui.pick(page, '3 nodes');
+  await ui.acceptDefault(page, ui.ANSWERS);
+  await ui.question(page, 'Create 3 privileged containers?');
+  await ui.pick(page, 'Create Cluster');
+}

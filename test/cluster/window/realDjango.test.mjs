@@ -9,7 +9,7 @@ import { saveWindow } from '../../ui/guidePictures.mjs';
 import * as ui from '../../ui/recipes.mjs';
 import { storySteps } from '../../ui/storySteps.mjs';
 import { copyGuestbook, findEntryOnPage, signGuestbook, waitForDatabase } from './guestbook.mjs';
-import { makeHome, openLocalWindow } from './localWindow.mjs';
+import { createSmallCluster, makeHome, openLocalWindow } from './localWindow.mjs';
 
 const { openRegistries } = await importTypeScript('test/cluster/rig/registries.ts');
 const { publishReplica } = await importTypeScript('test/cluster/rig/replicas.ts');
@@ -38,13 +38,7 @@ describe('A Django app with real packages', { timeout: 30 * MINUTE }, () => {
     await page.getByRole('button', { name: 'Deploy This Folder' }).click();
     await ui.question(page, 'with this plan?');
     await ui.pick(page, ui.DEPLOY);
-    await ui.pick(page, 'Choose where');
-    await ui.pick(page, /This computer, free/);
-    await ui.changeAnswer(page, 'Nodes');
-    await ui.pick(page, '3 nodes');
-    await ui.acceptDefault(page, ui.ANSWERS);
-    await ui.question(page, 'Create 3 privileged containers?');
-    await ui.pick(page, 'Create Cluster');
+    await createSmallCluster(page);
     failure = await ui.notification(page, 'The build failed', 15 * MINUTE);
     await saveWindow(window, 'real-django-error');
     assert.match(await failure.innerText(), /pywin32 exists only for Windows.*sys_platform == "win32"/s);

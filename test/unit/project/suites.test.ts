@@ -224,7 +224,16 @@ describe('The plan of a run', () => {
   });
 
   it('of test:all has every suite whose programs Debian has, also when it is divided', () => {
-    const others = ['clients', 'windows', 'outages', 'real-builds', 'real-python', 'real-node', 'real-django'];
+    const others = [
+      'clients',
+      'windows',
+      'outages',
+      'real-builds',
+      'real-python',
+      'real-node',
+      'real-django',
+      'real-site',
+    ];
     const all = SUITES.flatMap(({ name }) => (others.includes(name) ? [] : name)).sort();
 
     assert.deepEqual(namesOf(['all']), all);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { compose, dependencies, draftPlanOf, planOf, WITH_ENV, type Files } from './plans';
+import { BARE, compose, dependencies, draftPlanOf, planOf, WITH_ENV, type Files } from './plans';
 
 const go = (code: string): Files => ({
   'go.mod': 'module shop\nrequire github.com/jackc/pgx/v5 v5.0.0\n',
@@ -126,6 +126,20 @@ describe('The public values of pages', () => {
   it('are asked for if a component would call localhost', async (t) => {
     const component = { 'src/components/List.vue': "fetch(import.meta.env.VITE_API || 'http://localhost:8080')" };
     assert.deepEqual((await draftPlanOf(t, { ...vite, ...component })).missing, ['VITE_API']);
+  });
+
+  it('are no new need in a clone without .env', async (t) => {
+    const files = { Dockerfile: 'FROM node', 'api.js': "import.meta.env.VITE_API || 'http://localhost:4000'" };
+    const existing = new Map([['shop', { ...BARE, isReleased: true }]]);
+    assert.doesNotMatch((await planOf(t, files, { existing })).chosen, /Ask for/);
+  });
+
+  it('point to the server that serves the pages itself', async (t) => {
+    const files = {
+      'server.js': "app.use('/api', routes);\napp.use(express.static('client/dist'));",
+      'client/api.js': "fetch(import.meta.env.VITE_API_URL + '/notes')",
+    };
+    assert.deepEqual((await planOf(t, files)).values, { VITE_API_URL: '/api' });
   });
 
   it('also reach a running server with the rest of .env', async (t) => {

@@ -1,7 +1,7 @@
 /** The values by which the two apps of a site know each other: the pages' for their API, and the API's for its allowed origin. */
 import { isPublicName, withoutPublicPrefix } from '../../../model/buildValues';
 import { internalHost } from '../../../model/names';
-import { NO_CODE } from '../../facts/code';
+import { findText } from '../../facts/code';
 import { addressMark, socketMark } from '../plan';
 import { isNear, itemsOf, keptItemsOf, listLike } from './addresses';
 import {
@@ -23,6 +23,7 @@ const OF_PAGES = `${OF_ADDRESS} CORS ALLOW ALLOWED TRUSTED WHITELIST ORIGINS URL
 const PAGE_PORTS = ['5173', '5174', '4173', '4200', '4321'];
 /** Browsers take `/./users` for `/users`. An empty value would give way to the default after `||`, and `//users` is a host. */
 const SAME_ORIGIN = '/.';
+const SERVES_FILES = /express\.static\(|@fastify\/static|[sS]erveStatic|StaticFiles\(|http\.FileServer/;
 
 function parseAddress(text: string) {
   const [, scheme, host = '', port = '', path = ''] =
@@ -80,7 +81,7 @@ function findPath({ name, sample, fallback = '' }: Value, { needs, apiNeeds, sit
   if (shown !== undefined && !isOutdated) return shown;
   if (/(?:WS|WEBSOCKET|GRAPHQL)(?:_|$)/.test(name)) return undefined;
   if (name.includes('SOCKET') || isOnlyInConfiguration(name, needs.pageTexts)) return '';
-  return findPathByUse(name, needs.pageTexts, apiNeeds?.code ?? NO_CODE);
+  return findPathByUse(name, needs.pageTexts, (apiNeeds ?? needs).code);
 }
 
 /** Undefined: nothing shows the path, or browsers can't reach the API there. */
@@ -102,6 +103,13 @@ export function findApiAddress(value: Value, site: Site, around: Surroundings): 
   // A bare path also fits every later domain, and HTTPS.
   if (site.isStatic && scheme === 'http' && !needsWholeAddress(name, pageTexts)) return path || SAME_ORIGIN;
   return mark(site.pages) + path;
+}
+
+/** For the built pages of a server that serves them itself. */
+export function findAddressInOneApp(value: Value, around: Surroundings): string | undefined {
+  const { app, needs } = around;
+  if (findText(needs.code, /./, SERVES_FILES).length === 0) return undefined;
+  return findApiAddress(value, { pages: app, api: app, prefixes: [''], isApiPublic: true, isStatic: true }, around);
 }
 
 /** For a value of the API that allows the pages' origin, or links to them. */

@@ -63,6 +63,8 @@ function withAnswer(decision: Decision, app: App, hasData: boolean): Decision[] 
   const { set, ask, ...rest } = decision;
   if (hasData && set?.group === 'secret') return [isDeclined(app, decision) ? decision : { ...rest, ask: 'keyOfData' }];
   if (isDeclined(app, decision)) return [];
+  // The release may keep the value from an .env file that this clone lacks.
+  if (app.found?.isReleased === true && (ask === 'localhost' || ask === 'apiAddress')) return [];
   const takesExample = ask !== undefined && set !== undefined && editOf(app, 'options').isChosen === true;
   return [takesExample ? { ...rest, set } : decision];
 }

@@ -8,7 +8,14 @@ import { findAddress, findReference, followService } from './addresses';
 import { findDatabaseValue } from './databaseValues';
 import type { Group, Question, Unset } from './findings';
 import { guardsLogin, isLoginOption, isSigningKey, looksSecret } from './secretNames';
-import { findApiAddress, findOwnAddress, findPagesAddress, isForApi, namesApi } from './siteValues';
+import {
+  findAddressInOneApp,
+  findApiAddress,
+  findOwnAddress,
+  findPagesAddress,
+  isForApi,
+  namesApi,
+} from './siteValues';
 import { isStatic } from './staticPages';
 import { examine, filled, ownValueOf, type Surroundings, type Value } from './value';
 import { findHost, hostIn, isLocal, isPlaceholder, isRemote } from './valueSigns';
@@ -38,7 +45,7 @@ const RULES: readonly Rule[] = [
   replaceUnfitChoice,
   pointToApi,
   pointToPages,
-  askForApiOfPages,
+  findApiOfSingleApp,
   fillInAddress,
   replaceLocalhostInPages,
   leaveToBuild,
@@ -62,7 +69,7 @@ const LATER_RULES: readonly Rule[] = [
   fillInPort,
   pointToApi,
   pointToPages,
-  askForApiOfPages,
+  findApiOfSingleApp,
   replaceLocalhostInPages,
   generateSigningKey,
   nameSecretThatIsRead,
@@ -205,13 +212,16 @@ function textInPages({ name, written, own, fallback }: Value, { builtIn, needs }
   return written ?? inDockerfile ?? filled(builtIn.has(name) ? own?.value : undefined) ?? fallback;
 }
 
-/** Static pages that are deployed alone are not their own API, even if they have its port. */
-function askForApiOfPages(value: Value, around: Surroundings): Outcome | undefined {
+/** For the only app of a folder. Static pages are not their own API, even if they have its port. */
+function findApiOfSingleApp(value: Value, around: Surroundings): Outcome | undefined {
   const { name, lacksDefault } = value;
-  if (!isPublicName(name) || !namesApi(name) || !isStatic(around) || around.internalHosts.length > 0) return undefined;
+  if (!isPublicName(name) || !namesApi(name) || around.internalHosts.length > 0) return undefined;
   const text = textInPages(value, around);
-  if (text === undefined) return lacksDefault === true ? { ask: 'apiAddress' } : undefined;
-  return isLocal(hostIn(name, text)) ? { ask: 'localhost' } : undefined;
+  const lacksAddress = text === undefined ? lacksDefault === true : isLocal(hostIn(name, text));
+  if (!lacksAddress) return undefined;
+  if (isStatic(around)) return { ask: text === undefined ? 'apiAddress' : 'localhost' };
+  const address = findAddressInOneApp(value, around);
+  return address === undefined ? undefined : set('api', address);
 }
 
 /** In a page, localhost is the visitor's computer. */

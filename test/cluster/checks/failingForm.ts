@@ -25,6 +25,6 @@ export async function sendFormWithoutTable(cluster: OpenCluster, app: string, ad
   assert.equal(await send(), '200 Done');
   await visit(`${address}/pay`, undefined, 'POST');
   const [quoted] = await waitForWarnings(cluster, app, ['failingPath POST /pay']);
-  assert.match(quoted?.text ?? '', /"ValueError: No prices in \*+" at app\.py:\d+/);
+  assert.match(quoted?.text ?? '', /"ValueError: No prices in \[hidden\]" at app\.py:\d+/);
   return tookMs;
 }

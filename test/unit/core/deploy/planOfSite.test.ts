@@ -1,7 +1,7 @@
 /** The plan of a repository that has a front end and an API. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { chooseFolders, chosenLines, type Situation } from '../../../../src/core/deploy/plan/plan';
+import { chooseFolders, chosenLines, hostMark, type Situation } from '../../../../src/core/deploy/plan/plan';
 import { BARE, compose, Dockerfile, folderOf, planIn, type Files } from './plans';
 import { express, inside, manifest, site, vite } from './sites';
 
@@ -44,6 +44,10 @@ describe('The apps of a repository with', () => {
     'a Compose file that mounts the code': [
       { ...site(), ...compose('api: { image: node, volumes: ["./server:/app"] }') },
       BOTH,
+    ],
+    'a Compose file that lacks the pages in a folder of any name': [
+      { ...inside('server', express()), ...inside('board', vite()), ...compose('server: { build: server }') },
+      'board/, private server/',
     ],
     'a workspace': [{ ...site(), ...manifest({ start: 'npm start -w server' }, '', WORKSPACE) }, BOTH],
     'a workspace whose server serves the pages': [
@@ -107,6 +111,19 @@ describe('The plan of subfolders', () => {
 
   it('says that the server no longer serves the pages', async (t) => {
     assert.match((await planOf(t, site(vite(), SERVING))).leftOut, /has to start without/);
+  });
+
+  it("lets Django accept the pages' host, and names its admin", async (t) => {
+    const django = {
+      'manage.py': '',
+      'requirements.txt': 'django',
+      'config/wsgi.py': 'application = get_wsgi_application()',
+      'config/settings.py': 'ALLOWED_HOSTS = os.environ["ALLOWED_HOSTS"].split(",")',
+      'config/urls.py': 'urlpatterns = [path("admin/", admin.site.urls), path("api/", include("notes.urls"))]',
+    };
+    const { values, leftOut } = await planOf(t, site(vite(), django));
+    assert.ok(String(values['ALLOWED_HOSTS']).includes(hostMark('shop')));
+    assert.match(leftOut, /Django's admin/);
   });
 
   it('gives static pages no database', async (t) => {

@@ -37,7 +37,8 @@ function listServices({ parts, folders }: Layout): Candidate[] {
     const service = part.services.find(mayBeServer);
     if (service === undefined || part.build === undefined) return [];
     const folder = folderOfPart(part, folders.read);
-    const side = folder?.side ?? sideByName(service.name);
+    // Any server may be named `web`.
+    const side = folder?.side ?? (service.name === 'web' ? undefined : sideByName(service.name));
     return side === undefined ? [] : { name: service.name, side, part, folder };
   });
 }
@@ -51,7 +52,9 @@ const toCandidate = (folder: AppFolder, top: AppFolder, isAlone = false): Candid
 
 /** Beside an app that can be deployed as it is, only a telling name shows its other half. */
 function isOtherHalf({ name, side, folder }: Candidate, app: Candidate): boolean {
-  if (side === app.side || ![name, folder?.name ?? ''].map(sideByName).includes(side)) return false;
+  const isNamed = [name, folder?.name ?? ''].map(sideByName).includes(side);
+  const isBesideServer = folder?.isStatic === true && sideByName(app.folder?.name ?? '') === 'server';
+  if (side === app.side || !(isNamed || isBesideServer)) return false;
   return side === 'server' || app.folder === undefined || !hasTemplates(app.folder);
 }
 

@@ -163,6 +163,7 @@ export type Omission =
       | { kind: 'proxy'; service: string; servesFiles: boolean }
       | { kind: 'devProxy'; prefix: string }
       | { kind: 'otherFolder' }
+      | { kind: 'closedAdmin'; prefix: string }
       | { kind: 'servedPages'; place: string }
       | { kind: 'unusedStore'; service: string }
       | { kind: 'initScripts'; service: string }

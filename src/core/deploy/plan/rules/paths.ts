@@ -1,8 +1,9 @@
 /** Connects the pages of a site with their API, and names the calls that will not arrive. */
 import path from 'node:path';
+import { findText } from '../../facts/code';
 import { splitPrefixes } from '../plan';
 import { rulesOfProxy, type ProxyRule } from '../read/proxies';
-import { editOf, propose, type App } from './app';
+import { editOf, inFolder, propose, type App } from './app';
 import { isPrivateApp } from './apps';
 import type { Arrangement } from './arrange';
 import { folderOfPart } from './candidates';
@@ -74,6 +75,13 @@ function leaveOutServedPages(pages: App, api: App, { folders }: Arrangement): Fi
   return [leaveOut({ kind: 'servedPages', source: path.posix.join(server.name, file), place })];
 }
 
+/** The pages don't call it, so it is not made public unasked. */
+function leaveOutAdmin(api: App, { prefixes, isApiPublic }: Site): Finding[] {
+  const [admin] = findText(api.needs.code, /urls\.py$/, /["']\^?([\w-]{1,50})\/["'], ?admin\.site\.urls/);
+  if (admin === undefined || isApiPublic || prefixes.includes(`/${admin.sign}`)) return [];
+  return [leaveOut({ kind: 'closedAdmin', source: inFolder(api, admin.source), prefix: `/${admin.sign}` })];
+}
+
 /** `apps` are those of `all` that are deployed. */
 export function connectSite(
   layout: Arrangement,
@@ -91,5 +99,13 @@ export function connectSite(
     return { findings: [{ obstacle: { kind: 'withoutApi', source: api.build?.place ?? '', api: api.name } }] };
   const { line, prefixes } = proposePaths(pages, api, link);
   const site = { pages: pages.name, api: api.name, prefixes, isApiPublic: !isPrivateApp(api), isStatic: link.isStatic };
-  return { site, findings: [line, ...leaveOutServedPages(pages, api, layout), ...judgeCalls(pages, layout, site)] };
+  return {
+    site,
+    findings: [
+      line,
+      ...leaveOutServedPages(pages, api, layout),
+      ...leaveOutAdmin(api, site),
+      ...judgeCalls(pages, layout, site),
+    ],
+  };
 }

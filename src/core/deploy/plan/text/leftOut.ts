@@ -49,6 +49,8 @@ const OMISSIONS: Wording<Omission, string | readonly Omit<Note, 'source'>[]> = {
   ],
   servedPages: ({ place }) =>
     `The server's copy of the pages in ${place}, which are an app of their own. The server has to start without those files`,
+  closedAdmin: ({ prefix }) =>
+    `Django's admin, which browsers can't reach. To open it, add ${prefix} and /static/admin to the paths`,
   otherFolder: ({ source }) =>
     `The folder ${source}. If it has an app that you need, right-click it and choose Deploy App`,
   unusedStore: ({ service }) => `The service ${service}, which no app names`,

@@ -10,6 +10,13 @@ import { ensureNetwork } from './network';
 /** A volume takes the permissions of the folder that it covers, and any user may write to this one. */
 const CERTIFICATE_FOLDER = '/var/tmp';
 
+/** The volume has a name, so a renewed proxy keeps its certificate authority. */
+const certificateOptions = (tag: string): string[] => [
+  `--mount=type=volume,source=${nameOf(tag)}-front,destination=${CERTIFICATE_FOLDER},volume-label=${LABELS.cluster}=${tag}`,
+  `--workdir=${CERTIFICATE_FOLDER}`,
+  '--env=PREPARE',
+];
+
 /** The values of the label `front`. */
 const APPS = '1';
 const GIT = 'git';
@@ -75,12 +82,9 @@ async function ensure(docker: Docker, front: Front, signal?: AbortSignal): Promi
     '--cap-drop=ALL',
     '--read-only',
     '--tmpfs=/tmp',
-    // The volume has a name, so a renewed proxy keeps its certificate authority.
-    `--mount=type=volume,source=${name},destination=${CERTIFICATE_FOLDER},volume-label=${LABELS.cluster}=${tag}`,
-    `--workdir=${CERTIFICATE_FOLDER}`,
+    ...(kind === APPS ? certificateOptions(tag) : []),
     '--stop-signal=SIGTERM',
     '--env=CONFIG',
-    '--env=PREPARE',
     '--log-opt=max-size=1m',
     '--log-driver=local',
     image,
@@ -88,7 +92,7 @@ async function ensure(docker: Docker, front: Front, signal?: AbortSignal): Promi
     '-c',
     'printenv PREPARE | sh && printenv CONFIG > /tmp/front.cfg && exec haproxy -db -f /tmp/front.cfg',
   ];
-  await docker(run, { signal, environment: { CONFIG: config, PREPARE: kind === APPS ? certificates : 'true' } });
+  await docker(run, { signal, environment: { CONFIG: config, PREPARE: certificates } });
 }
 
 async function find(

@@ -3,6 +3,7 @@ import type { Agent } from './agent';
 import {
   claimDomain,
   createAppRecord,
+  ignoreMissingApp,
   noSuchApp,
   readState,
   releaseDomain,
@@ -11,7 +12,7 @@ import {
   storeClusterDomain,
   updateApp,
 } from '../cluster/records';
-import { AgentError, hasCode } from '../errors';
+import { AgentError } from '../errors';
 import type { Input } from '../../protocol';
 import { defaultHost } from '../router/routes';
 import { waitForRouters } from '../router/waitForRouters';
@@ -23,10 +24,6 @@ import { hasNoDomains } from './settings';
 
 const domainTaken = (domain: string, owner: string): AgentError =>
   new AgentError('taken', `${domain} belongs to the app ${owner}. Remove it there first.`);
-
-function ignoreMissingApp(error: unknown): void {
-  if (!hasCode(error, 'notFound')) throw error;
-}
 
 export async function createApp(agent: Agent, app: string, signal: AbortSignal): Promise<void> {
   const state = await readState();

@@ -1,6 +1,6 @@
 /** A path makes its target public. So it may lead only to an app that exists, and never to a later app of the same name. */
 import type { AppPath } from '../../core/model/appPaths';
-import { noSuchApp, readState, settingsOf, updateApp, withSettings } from '../cluster/records';
+import { ignoreMissingApp, noSuchApp, readState, settingsOf, updateApp, withSettings } from '../cluster/records';
 import { AgentError } from '../errors';
 import type { Agent } from './agent';
 import { withLock } from './change';
@@ -29,7 +29,7 @@ export async function editPaths(
 export async function removePathsTo(agent: Agent, target: string, signal: AbortSignal): Promise<void> {
   const owners = (await readState()).apps.filter((each) => settingsOf(each).paths.some(({ app }) => app === target));
   for (const { name } of owners)
-    await editPaths(agent, name, (paths) => paths.filter(({ app }) => app !== target), signal);
+    await editPaths(agent, name, (paths) => paths.filter(({ app }) => app !== target), signal).catch(ignoreMissingApp);
 }
 
 /** Call it before an app is created. A path outlives its target if it was set while that was being destroyed. */

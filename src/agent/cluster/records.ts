@@ -4,7 +4,7 @@ import { RedisRecord } from './redisRecord';
 import * as v from 'valibot';
 import { DEFAULT_SETTINGS, type AppSettings } from '../../core/model/appSettings';
 import { ignoreMissing, readDocker, removeFromDocker } from '../docker/api';
-import { AgentError } from '../errors';
+import { AgentError, hasCode } from '../errors';
 import { CALLS, Domain, Networks, Settings } from '../../protocol';
 import { AppName } from '../../protocol/schemas';
 import { DatabaseServerRecord } from './databaseServerRecord';
@@ -388,6 +388,10 @@ export const removeMover = (): Promise<void> => removeFromDocker(`/configs/${MOV
 
 export const noSuchApp = (app: string): AgentError =>
   new AgentError('notFound', `There is no app named ${app}. Create it first.`);
+
+export function ignoreMissingApp(error: unknown): void {
+  if (!hasCode(error, 'notFound')) throw error;
+}
 
 const explainMissing =
   (app: string) =>

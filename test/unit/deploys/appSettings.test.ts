@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
+import { destroyApp } from '../../../src/agent/apps/appCalls';
 import { settingsOf, updateApp } from '../../../src/agent/cluster/records';
 import { routedSettings } from '../../../src/agent/router/routes';
 import { stickyModeOf } from '../../../src/core/model/appSettings';
@@ -89,6 +90,13 @@ describe('The setting Paths', () => {
     await destroy('blog');
     await assert.rejects(create('api'), /already exists/);
     assert.deepEqual(settings().paths, paths);
+  });
+
+  it('lets the target be destroyed while the other app is, too', async (t) => {
+    const { cluster, set } = await open(t);
+    await set({ paths });
+    await cluster.onAgent((agent) => Promise.all(['shop', 'api'].map((app) => destroyApp(agent, app, CONTEXT.signal))));
+    assert.deepEqual(cluster.records, []);
   });
 
   it('does not expose a new app through a path that has outlived its namesake', async (t) => {

@@ -115,7 +115,7 @@ describe('The plan of subfolders', () => {
 
   it("lets Django accept the pages' host, and names its admin", async (t) => {
     const django = {
-      'manage.py': '',
+      'manage.py': 'os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings")',
       'requirements.txt': 'django',
       'config/wsgi.py': 'application = get_wsgi_application()',
       'config/settings.py': 'ALLOWED_HOSTS = os.environ["ALLOWED_HOSTS"].split(",")',

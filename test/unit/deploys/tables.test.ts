@@ -109,6 +109,24 @@ describe("A project's SQL file", () => {
     assert.deepEqual(applied, ['schema.sql']);
   });
 
+  for (const counts of [
+    ['0', '3'],
+    ['3', '0'],
+  ])
+    it(`is not applied to an app whose two databases have ${counts.join(' and ')} tables`, async (t) => {
+      const { cluster, computer, applied } = await deployed(t);
+      const furtherDatabases = [{ name: 'queue', url: `postgres://queue:password@${DATABASE_PROXY.host}:5432/queue` }];
+      await cluster.onAgent(() => updateApp('shop', (old) => ({ ...old, furtherDatabases })));
+      const answers = [...counts];
+      for (const node of cluster.nodes.nodes) {
+        const answer = () => (node.commands.at(-1)?.includes('pg_class') ? answers.shift() : '9');
+        Object.assign(node, { program: Object.defineProperty({ code: 0 }, 'output', { get: answer }) });
+      }
+      await computer.deploy();
+      assert.deepEqual(answers, []);
+      assert.deepEqual(applied, ['schema.sql']);
+    });
+
   it('does not block a later deploy while the database is down', async (t) => {
     const { computer, psql } = await deployed(t);
     psql.code = 2;

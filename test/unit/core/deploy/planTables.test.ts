@@ -129,20 +129,35 @@ const CASES: Record<string, [files: Files, run: string[]]> = {
   'nothing beside a release command': [{ Procfile: 'release: ./migrate', 'schema.sql': USERS }, []],
   'no file that the app applies': [{ 'server.js': "require('./init');", 'init.js': APPLYING, 'schema.sql': USERS }, []],
   'no file that Python applies at its start': [{ 'app.py': `${INIT_DB}init_db()\n`, 'schema.sql': USERS }, []],
-  'no script whose code names a server outside': [
-    { 'init.js': SCRIPT, 'pool.js': "new Pool({ connectionString: 'postgres://a:b@db.example.test/shop' });" },
-    [],
-  ],
-  'no script whose configuration names one': [
-    { 'init.js': SCRIPT, 'config/config.json': '{ "dialect": "postgres", "host": "db.example.test" }' },
-    [],
-  ],
   'no folder of which a file is too large': [{ 'm/1.sql': USERS, 'm/2.sql': ROWS.repeat(30_000) }, []],
 };
 
 describe('For an empty database, the plan chooses', () => {
   for (const [title, [files, run]] of Object.entries(CASES))
     it(title, async (t) => assert.deepEqual((await tablesOf(t, files)).run, run));
+});
+
+describe('A script is only offered if a database outside may be named', () => {
+  const URL = 'postgres://a:b@db.example.test/shop';
+  const PLACES: Record<string, Files> = {
+    'in the script': { 'init.js': `connect('postgres://db.example.test/shop');${SCRIPT}` },
+    'in a module': { 'pool.js': `new Pool({ connectionString: '${URL}' });` },
+    'by a host in a module without a driver': {
+      'config.js': "exports.all = { host: 'db.example.test', database: 'a' };",
+    },
+    'by keywords': { 'pool.js': "connect('host=db.example.test dbname=shop');" },
+    'in JSON': { 'config/config.json': '{ "dialect": "postgres", "host": "db.example.test" }' },
+    'in a command of package.json': scripts({ 'db:init': `node init.js ${URL}` }),
+    'in the Dockerfile': { Dockerfile: `FROM base\nENV LIVE=${URL}\nCOPY . .\nCMD ["serve"]` },
+    'in a .env that the image gets': { '.env': `LIVE=${URL}` },
+  };
+  for (const [title, files] of Object.entries(PLACES))
+    it(title, async (t) => {
+      assert.match(
+        (await tablesOf(t, { 'init.js': SCRIPT, ...files })).offered,
+        /may lead the script to another database/,
+      );
+    });
 });
 
 describe('The plan of the tables', () => {
@@ -168,6 +183,18 @@ describe('The plan of the tables', () => {
     const files = { 'migrate.js': APPLYING, 'schema.sql': `DROP TABLE users;${USERS}` };
     const { offered } = await tablesOf(t, { ...scripts({ migrate: 'node migrate.js' }), ...files });
     assert.doesNotMatch(offered, /Release command/);
+  });
+
+  it('takes the placeholder of a written Dockerfile for no database outside', async (t) => {
+    const server = 'new Pool({ connectionString: process.env.DATABASE_URL }); app.listen(80);';
+    const files = {
+      ...scripts({ build: 'node a.js', start: 'node server.js' }),
+      'server.js': server,
+      'init.js': SCRIPT,
+    };
+    const { chosen, dockerfile } = await draftPlanOf(t, files);
+    assert.match(dockerfile, /postgres\S+\.invalid/);
+    assert.match(chosen, /Create the tables with node init.js/);
   });
 
   it('turns on pgvector for a file that needs it', async (t) => {

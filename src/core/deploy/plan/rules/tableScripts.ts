@@ -32,10 +32,13 @@ const MAY_ERASE = /\b(?:drop\s+(?:table|schema|database)|truncate)\b|\bdrop_?(?:
 const TOOL =
   /\b(node-pg-migrate|db-migrate|dbmate)\b[^&;]{0,200} up\b|\b(sequelize)(?:-cli)? db:migrate(?!:)|\b(knex)\b[^&;]{0,200} migrate:latest/;
 const RUNS_FILE = /^(?:npx )?(node|tsx|ts-node|bun|babel-node)\b[^&;|]{0,200}? (?:\.\/)?([\w/.-]+)(?: up)?$/;
-/** The database that was found empty is not the one that such a script would change. */
-const NAMES_SERVER =
-  /postgres(?:ql)?(?:\+\w+)?:\/\/[^\s"'`@]{1,200}@(?!127\.)[\w-]+\.[\w.-]+|host["']?\s{0,3}(?:[:=]|\|\||,)\s{0,3}["'](?!127\.|0\.0\.|smtp)[\w-]+\.[\w.-]+["']/i;
-const CONNECTS = /\bnew (?:pg\.)?(?:Pool|Client|Sequelize)\(|psycopg|asyncpg|postgres/;
+/** The database that was found empty is not the one that such a script would change. A build's placeholder ends in `.invalid`. */
+const NAMES_SERVER = [
+  /postgres[\w+]{0,20}:\/\/(?:[^\s"'`@]{1,200}@)?(?!127\.)[\w-]{1,63}\.(?!invalid)\w/,
+  /host["']?\s{0,3}(?:[:=]|\|\||,)\s{0,3}["'](?!127\.|0\.0\.|smtp)[\w-]{1,63}\.\w/i,
+  /["'](?:\w{1,20}=[^\s"']{1,100} ){0,5}host=(?!127\.)[\w-]{1,63}\.\w/,
+];
+const ABOUT_DATABASE = /\b(?:Pool|Client|Sequelize)\(|psycopg|asyncpg|postgres|database|\bdb_?(?:name|host)/i;
 const CALLS_AT_TOP =
   /^(?:(?:await |void )?[\w.]+(?:\(|$)|\(async|try\b|with |if __name__|if ?\(.{0,200}(?:\.main|argv))/m;
 
@@ -119,7 +122,12 @@ function commandFor(file: string, text: string, line: string | undefined): Comma
 }
 
 function doubtDatabase({ needs }: App, sources: Sources, text: string): Doubt | undefined {
-  const [naming] = [...sources].find(([, each]) => CONNECTS.test(each) && NAMES_SERVER.test(each)) ?? [];
+  const texts = new Map(sources)
+    .set('package.json', Object.values(needs.code.scripts).join('\n'))
+    .set('the Dockerfile', needs.image.text);
+  const namesServer = (each: string): boolean =>
+    ABOUT_DATABASE.test(each) && NAMES_SERVER.some((form) => form.test(each));
+  const [naming] = [...texts].find(([, each]) => namesServer(each)) ?? [];
   const file = naming ?? needs.copiedFiles[0];
   if (file !== undefined) return { kind: 'mayNameOtherDatabase', file };
   return /["'`]psql\b/.test(text) ? { kind: 'callsPsql' } : undefined;

@@ -6,12 +6,12 @@ import { deletingData } from '../rig/database';
 import { eventually } from '../rig/eventually';
 import { mountBackupPrograms, startS3Server } from '../rig/s3Server';
 import { startServer, testLogins } from '../rig/servers';
-import { visitRouter } from '../rig/visitRouter';
+import { visitNode, visitRouter } from '../rig/visitRouter';
 import { context, openOperator, swarmSpec } from '../rig/window';
 
 const DOMAIN = 'www.site.test';
 
-it("An app moves from this computer to the user's servers", { timeout: 900_000 }, async (test) => {
+it("A site of two apps moves from this computer to the user's servers", { timeout: 900_000 }, async (test) => {
   const [operator, s3] = await Promise.all([openOperator('mover'), mountBackupPrograms().then(startS3Server)]);
   test.after(() => (operator.dispose(), testLogins.dispose(), s3.stop()));
   const { apps, clusters, clusterRestores } = operator;
@@ -21,6 +21,9 @@ it("An app moves from this computer to the user's servers", { timeout: 900_000 }
     await deploy({ operator, id: local.id }, 'site', siteOf('moved'));
     await apps.setConfig(local.id, 'site', { KEY: 'secret' }, context);
     await apps.addDomain(local.id, 'site', DOMAIN, context);
+    await deploy({ operator, id: local.id }, 'api', siteOf('api', { build: 'cp /www/index.html /www/api' }));
+    await apps.setSettings(local.id, 'api', { isPrivate: true }, context);
+    await apps.setSettings(local.id, 'site', { paths: [{ prefix: '/api', app: 'api' }] }, context);
     await operator.backups.setUp(local.id, bucket, context);
   } finally {
     await clusters.destroy(local.id, deletingData);
@@ -36,12 +39,14 @@ it("An app moves from this computer to the user's servers", { timeout: 900_000 }
 
   const addresses = machines.map(({ publicAddress }) => publicAddress);
   assert.deepEqual(result, {
-    apps: [{ name: 'site', outcome: 'restored', status: 200, notes: [] }],
+    apps: ['api', 'site'].map((name) => ({ name, outcome: 'restored', status: 200, notes: [] })),
     records: [{ name: DOMAIN, addresses }],
   });
   for (const address of addresses)
-    for (const host of [DOMAIN, 'site.example.com'])
+    for (const host of [DOMAIN, 'site.example.com']) {
       await eventually(async () => assert.equal(await visitRouter(address, host), 'moved'));
+      await eventually(async () => assert.equal(await visitNode(address, host, '/api'), 'api'));
+    }
   assert.equal((await apps.run(id, 'site', 'echo $KEY', context)).output.trim(), 'secret');
   assert.equal((await apps.list(id, context.signal))[0]?.isPaused, undefined);
 });

@@ -124,6 +124,12 @@ describe('A router counts', { timeout: 300_000 }, () => {
 
     await soon(() => assert.deepEqual(failures.toSorted(), expected.toSorted(), raw.join('\n')));
     await hasCounted(9, 9);
+    const posts = raw.flatMap((line) => parseRouterLine(line)?.failed ?? []).filter(({ method }) => method === 'POST');
+    assert.deepEqual(
+      posts.map(({ outcome }) => outcome),
+      [503, 'closed', 'unanswered'],
+      raw.join('\n'),
+    );
   });
 
   it('no failure for a visitor who leaves a long poll, but one for requests that only resemble it', async (t) => {

@@ -7,7 +7,7 @@ import type { Journal } from '../model/journal';
 import { describeMisfits, type Misfit } from '../model/misfits';
 import { describeProgress, type OperationContext } from '../model/requests';
 import type { ClusterSnapshot, NodeUpkeep } from '../model/snapshot';
-import { hasHostFirewall, needsDns } from '../model/providers';
+import { hasHostFirewall } from '../model/providers';
 import { nodeNamed } from '../ssh/nodes';
 import { waitFor } from '../steps/poll';
 import { runPlan, type PlanOptions } from '../steps/runPlan';
@@ -18,7 +18,6 @@ import { record, unverified, type Run, type Step } from '../ports/step';
 import { hostFirewallStep } from '../servers/hostFirewall';
 import { moveAway } from '../reservedIp/moveReservedIp';
 import { checkUpdate, orderNodes, ensureSpare } from '../nodes/rollingChange';
-import { frontPart } from '../nodes/repairOperations';
 
 /** An update that was interrupted longer ago begins anew. */
 const RESUME_MS = 24 * 3_600_000;
@@ -76,7 +75,6 @@ export function createUpdateOperations(parts: OperatorParts) {
               beginStep(updates, context),
               ...(hasHostFirewall(journal.data.spec) ? [hostFirewallStep] : []),
               ...steps,
-              ...(nodeName === undefined && !needsDns(journal.data.spec) ? [frontStep] : []),
               finishStep(nodeName),
             ];
           },
@@ -162,14 +160,6 @@ const nodeStep = (
   },
   verify: unverified, // `apply` has waited for the node's return.
 });
-
-/** It follows the nodes, because an older router would tell an app that a request over HTTPS came over HTTP. */
-const frontStep: Step = {
-  id: 'update.front',
-  title: frontPart.title,
-  observe: async (run) => (await frontPart.find(run)).missing.length === 0,
-  apply: (run) => frontPart.restore(run),
-};
 
 /** The update of one node leaves an interrupted update of all as it is. */
 const finishStep = (nodeName: string | undefined): Step => ({

@@ -22,8 +22,8 @@ export async function showLocalHttps(services: Services, call: Call, cluster: Cl
   );
   if (address === undefined)
     throw invalidInput(
-      `The proxy of ${cluster.name} is from an earlier version, which has no HTTPS. Run Update Nodes.`,
-      'updateNodes',
+      `The proxy of ${cluster.name} is from an earlier version, which has no HTTPS. Run Repair Cluster.`,
+      'repairCluster',
     );
   const message = `${cluster.name} already serves HTTPS, at ${address}. ${BROWSER_WILL_ASK}`;
   if (app === undefined) void showInfo(message);

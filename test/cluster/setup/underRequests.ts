@@ -5,11 +5,10 @@ import { onMessage } from '../../onMessage';
 import { visit } from '../apps/apps';
 import { visitNode } from '../rig/visitRouter';
 import { context, type OpenCluster } from '../rig/window';
-import { frontPart } from '../../../src/core/nodes/repairOperations';
 
 /**
  * Asks for the app `site` ten times a second until `work` ends, and fails if a request does. It asks each router that is not being
- * rebooted, and the address of a local cluster unless its proxy is being renewed. Gives the number of requests.
+ * rebooted, and the address of a local cluster all the time. Gives the number of requests.
  */
 export async function underRequests(
   cluster: OpenCluster,
@@ -24,10 +23,7 @@ export async function underRequests(
   let sent = 0;
 
   async function keepAsking(name: string, answers: () => Promise<boolean>): Promise<void> {
-    const mayBeDown = (): boolean =>
-      name === local
-        ? progress.startsWith(frontPart.title)
-        : new RegExp(`^Update ${name}: (Reboot|Wait for)`).test(progress);
+    const mayBeDown = (): boolean => new RegExp(`^Update ${name}: (Reboot|Wait for)`).test(progress);
     while (!ended.signal.aborted) {
       if (!mayBeDown()) {
         sent += 1;

@@ -136,10 +136,6 @@ export async function upgradeFrom(release: string, story: TestContext, services?
     await assertUpkeep(cluster, () => undefined);
   });
 
-  await story.test('has an HTTPS address afterwards', async () => {
-    assert.ok(await operator.apps.addresses.findLocalHttps(id, 'site', context.signal));
-  });
-
   await story.test('has answered every visit during the update', async (test) => {
     test.diagnostic(`${await visits} visits`);
   });
@@ -206,5 +202,10 @@ export async function upgradeFrom(release: string, story: TestContext, services?
     assert.deepEqual(restored.apps, [{ name: APP, outcome: 'restored', status: 200, notes: [] }]);
     assert.match(await psql(operator, id, 'TABLE notes'), /in the backup/);
     assert.equal((await apps.run(id, APP, 'echo $MENDED; cat /www/index.html', context)).output.trim(), 'yes\nhello');
+  });
+
+  await story.test('gets an HTTPS address from Repair Cluster', async () => {
+    await operator.repairs.restore(id, context);
+    assert.ok(await operator.apps.addresses.findLocalHttps(id, 'site', context.signal));
   });
 }

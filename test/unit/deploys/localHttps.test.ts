@@ -33,9 +33,9 @@ describe('Enable HTTPS on this computer', () => {
     assert.match(textOf(await enable()), /https:\/\/shop\.localhost:20000.*not private.*Advanced/);
   });
 
-  it('asks for Update Nodes on an older cluster', async (t) => {
+  it('asks for Repair Cluster on an older cluster', async (t) => {
     const { enable } = await open(t);
-    assert.match(textOf(await enable(), 'error'), /Run Update Nodes/);
+    assert.match(textOf(await enable(), 'error'), /Run Repair Cluster/);
   });
 
   it("moves the app's address in its values, with the same port", async (t) => {

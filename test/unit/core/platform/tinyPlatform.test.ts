@@ -104,14 +104,6 @@ it('Core runs a cluster of a platform that it has never heard of', async (story)
     assert.deepEqual(installed.splice(0), [...order, ...order]);
   });
 
-  await story.test('renews an older proxy once, after all nodes', async (test) => {
-    const { front } = world.provider.computer ?? assert.fail();
-    test.mock.method(front, 'isCurrent', async () => installed.includes('proxy'));
-    test.mock.method(front, 'renew', async () => void installed.push('proxy'));
-    for (let round = 0; round < 2; round++) await operator.updates.update(id, context);
-    assert.equal(installed.splice(0).lastIndexOf('proxy'), 5);
-  });
-
   await story.test('updates only with consent if an app would not fit afterwards', async () => {
     const answering = (answer: boolean) => ({ ...context, confirmMisfits: () => Promise.resolve(answer) });
     misfits = [{ app: 'shop', node: 'tiny-4', usedMb: 900, limitMb: 500 }];

@@ -1,15 +1,11 @@
-/** Finds the release command and the worker. One that the project does not declare is chosen only if its image can run it. */
+/** A command that the project does not declare is chosen only if its image can run it. */
 import path from 'node:path';
 import { findPackage } from '../../facts/code';
-import { expandScripts } from '../../facts/manifest';
 import { isPlain } from '../../facts/project';
 import type { Command } from '../../frameworks/framework';
 import type { Stage } from '../../dockerfile/stages';
 import type { Doubt } from './findings';
 import type { Needs } from './needs';
-import type { App } from './app';
-import type { TableFiles } from '../../facts/tableFiles';
-import { findGoMigrations } from '../../recipe/goMigrations';
 
 export interface Offer {
   readonly command: string;
@@ -20,8 +16,6 @@ export interface Offer {
   readonly isScript?: boolean;
 }
 
-export const MIGRATES =
-  /\bmigrate\b|migration:(?:run|up)|db:(?:prepare|push)|\bdb (?:push|upgrade)|kit push|upgrade head/;
 const INSTALLS =
   /\b(?:npm|pnpm) (?:ci|i|install|prune)\b[^&;]*|\byarn(?: install| workspaces focus| -|\s*$|\s*&)[^&;]*/g;
 const OMITS_TOOLS = /--omit[= ]dev|--prod\b|--production(?!=false)|--only=prod/;
@@ -88,54 +82,9 @@ export function fitToImage(needs: Needs, given: Command): Offer {
 }
 
 /** The command of the first framework that has one. */
-function offerOfFramework(needs: Needs, subject: 'worker' | 'migration'): Offer | undefined {
+export function offerOfFramework(needs: Needs, subject: 'worker' | 'migration'): Offer | undefined {
   const [found] = needs.ask(subject);
   return found && fitToImage(needs, { ...found.value, doubt: found.doubt ?? found.value.doubt ?? false });
 }
 
 export const findWorker = (needs: Needs): Offer | undefined => offerOfFramework(needs, 'worker');
-
-function offerOfGoTool({ build, needs }: App, { sql }: TableFiles): Offer | undefined {
-  const place = build?.place ?? '';
-  const own = sql.flatMap((file) =>
-    file.name.startsWith(place) ? { ...file, name: file.name.slice(place.length) } : [],
-  );
-  const found = findGoMigrations(own, needs.code);
-  if (found === undefined) return undefined;
-  const { tool, folder } = found;
-  if (!needs.image.text.slice(needs.image.text.lastIndexOf('\nFROM ') + 1).includes(tool.program)) return undefined;
-  const offer = fitToImage(needs, { command: `${tool.program} ${tool.argumentsFor(folder)}`, files: [folder] });
-  return offer.doubt === undefined ? offer : undefined;
-}
-
-function offerOfScript({ code }: Needs): Offer | undefined {
-  const script = ['db:migrate', 'migrate'].find((name) => name in code.scripts);
-  if (script === undefined) return undefined;
-  return {
-    command: `npm run ${script}`,
-    source: 'package.json',
-    isScript: true,
-    doubt: { kind: 'mayBeForDevelopment' },
-  };
-}
-
-/** The start command, with the text of the scripts that it calls. */
-export function expandStart({ needs: { code, image, procfile }, processes }: App): string {
-  const web = procfile.get('web') ?? processes.types.find(({ type }) => type === 'web')?.command;
-  const start = web?.includes('$') === true ? undefined : web;
-  const line = expandScripts(start ?? [...image.last('ENTRYPOINT'), ...image.last('CMD')].join(' '), code);
-  const scripts = [...code.texts].flatMap(([file, text]) =>
-    /\.sh$|entrypoint$/.test(file) && line.includes(path.posix.basename(file)) ? text : [],
-  );
-  return [line, ...scripts].join('\n');
-}
-
-export function findMigration(app: App, files: TableFiles): Offer | undefined {
-  const { needs } = app;
-  const offer = offerOfFramework(needs, 'migration') ?? offerOfGoTool(app, files) ?? offerOfScript(needs);
-  const atStart = expandStart(app);
-  if (offer === undefined || !MIGRATES.test(atStart)) return offer;
-  // A script may migrate only under a condition, and a second migration does no harm.
-  const isHarmless = /\bif\b/.test(atStart) && offer.doubt === undefined;
-  return isHarmless ? offer : { ...offer, doubt: { kind: 'migratesAtStart' } };
-}

@@ -2,7 +2,8 @@
 import { interactivePushOf, PUSH_NOTE } from '../../../model/releaseCommands';
 import { expandScripts } from '../../facts/manifest';
 import { editOf, inFolder, propose, refuse, type App } from './app';
-import { findMigration, MIGRATES, type Offer } from './commands';
+import type { Offer } from './commands';
+import { findMigration, MIGRATES } from './migrations';
 import { leaveOut, type Finding } from './findings';
 import { storedCommand } from './running';
 import { mayErase } from './tableScripts';

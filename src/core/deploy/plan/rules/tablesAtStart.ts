@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { findCreatedTables, type SqlFile } from '../../facts/sqlFile';
 import { inFolder, type App } from './app';
-import { expandStart, MIGRATES } from './commands';
+import { expandStart, MIGRATES } from './migrations';
 import { numberedFolderOf } from './sqlGroups';
 import { CREATES_FROM_MODELS, listStandalone, READS_FILES } from './tableScripts';
 import { withoutUnusedPython } from './pythonSetup';

@@ -56,7 +56,10 @@ describe("The plan before an app's first release", () => {
     const shop = cluster.record('shop');
     const api = cluster.record('shop-api');
     assert.deepEqual([shop.settings?.commands, shop.scale], [['jobs: work hard'], { web: 3, jobs: 1 }]);
-    assert.deepEqual([api.settings, api.database], [{ isPrivate: true, internalName: 'api' }, undefined]);
+    assert.deepEqual(
+      [api.settings, api.database],
+      [{ isPrivate: true, internalName: 'api', stickyOnCookie: true }, undefined],
+    );
     assert.deepEqual(cluster.running('shop-api')?.env, { SECRET_KEY, PORT: '3000' });
     assert.match(cluster.running('shop')?.env['DB_URL'] ?? '', /^postgres:\/\/own/);
     assert.deepEqual(askedIn(await computer.deploy()), []);

@@ -42,7 +42,7 @@ export const ASSIGNMENT = new RegExp(
 );
 const FIRST_OF = new RegExp(String.raw`\bOr\(${READ}"\), "([^"\n]{1,200})"`, 'g');
 /** As in django-environ's `DEBUG=(bool, True)`. */
-const IN_SCHEME = /\b([A-Z][A-Z\d_]{2,80})=\((?:bool|str|int), ?["']?([^"'()\n]{1,200})/g;
+const IN_SCHEME = /\b([A-Z][A-Z\d_]{2,80})=\((?:bool|str|int), ?["']?([^"'()\n]{0,200})/g;
 const MAX_ASSIGNMENTS = 300;
 const REACH = 1500;
 

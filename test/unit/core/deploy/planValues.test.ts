@@ -83,6 +83,11 @@ describe('A secret that the code reads', () => {
   });
 });
 
+it('A secret with an empty default in the scheme of django-environ is not asked for', async (t) => {
+  const { chosen } = await planOf(t, { 'settings.py': "env = Env(MAIL_TOKEN=(str, ''))\nTOKEN = env('MAIL_TOKEN')" });
+  assert.doesNotMatch(chosen, /MAIL_TOKEN/);
+});
+
 describe('A debug mode that the scheme of django-environ turns on', () => {
   const files = { 'settings.py': "env = Env(DEBUG=(bool, True))\nDEBUG = env('DEBUG')" };
 

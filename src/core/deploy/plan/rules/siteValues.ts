@@ -54,7 +54,8 @@ function pointsToApi({ name, sample }: Value, site: Site, { hosts, localPorts, a
 export function isForApi(value: Value, site: Site, around: Surroundings): boolean {
   const { name, sample, written } = value;
   if (!/^\w+$/.test(name) || (site.isStatic && !isPublicName(name))) return false;
-  // A server gets a bare host through the name of its service.
+  // What the user has written for a server only follows its service, so that later deploys see its edits.
+  if (!isPublicName(name) && around.hosts.has(parseAddress(written ?? '')?.host ?? '')) return false;
   if (pointsToApi(value, site, around)) return isPublicName(name) || sample.includes('://');
   const isBase =
     site.isStatic &&

@@ -10,8 +10,8 @@ import { stage } from '../rig/stage';
 export const RELEASE = '2216bb0e';
 export const VERSION_0_3 = '10f31178';
 export const VERSION_0_4 = '6ce43d04';
-/** Version 0.5.0. Change this after every release. */
-export const LAST_RELEASE = '04aefc69';
+/** Version 0.6.0. Change this after every release. */
+export const LAST_RELEASE = 'e94932b0';
 
 /** Why the release can't be built here, or false. */
 export const whyNoRelease = (commit = RELEASE): string | false =>

@@ -1,4 +1,4 @@
-/** An app whose plan version 0.5.0 has stored. It is deployed again before the update and after it. */
+/** An app whose plan the last release has stored. It is deployed again before the update and after it. */
 import assert from 'node:assert/strict';
 import type { Deployment } from '../../../src/core/deploy/flow/deployment';
 import type { toKeptPlan } from '../../../src/core/deploy/merge/keptPlan';

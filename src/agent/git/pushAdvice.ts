@@ -1,5 +1,5 @@
 /** What a push says when the app's output shows why it does not work. */
-import { describeDiagnosis, diagnose } from '../../core/deploy/diagnosis/diagnose';
+import { describeDiagnosis, diagnose, withDiagnosis } from '../../core/deploy/diagnosis/diagnose';
 import { CAUSE_LINES } from '../../core/deploy/diagnosis/lastLines';
 import { describeFirstPage, isGoodAnswer } from '../../core/deploy/release/deployNotes';
 import { hasLocalHttps } from '../../core/model/https';
@@ -16,7 +16,7 @@ export function withAdvice(error: unknown, state: State, app: AppRecord): unknow
   const { code, message, lines = [] } = error;
   const isNewWithoutPort = error.hasNoPort && !('web' in app.scale);
   const found = diagnose(lines, { app: { ...factsOf(state, app), isNewWithoutPort } });
-  return new AgentError(code, `${message} ${describeDiagnosis(found)}`, lines);
+  return new AgentError(code, withDiagnosis(message, lines, found), lines);
 }
 
 function noteFirstPage({ cluster, git }: State, { name, settings }: AppRecord, visit: Visit): string[] {

@@ -60,6 +60,13 @@ describe('A container that Docker fails to create', () => {
     assert.match(textOf(await deploy(), 'error'), /could not start.*runc create failed: EOF/);
   });
 
+  it('is not said to have failed without a known error', async (t) => {
+    const { computer, deploy, fail } = await shop(t);
+    fail('web', Infinity, NO_CONTAINER);
+    assert.match(textOf(await deploy(), 'error'), /EOF"\. Nothing was released\.$/);
+    assert.match(textOf(await computer.push('shop'), 'error'), /EOF"\. Nothing was released\.$/);
+  });
+
   it('is tried again for a release command, unlike a command that has failed', async (t) => {
     const { cluster, deploy } = await shop(t, { Procfile: 'release: migrate' });
     const [node] = cluster.nodes.nodes;

@@ -66,6 +66,10 @@ export function diagnose(printed: readonly string[], source: Source = {}): Diagn
 export const describeDiagnosis = (found: Diagnosis | undefined): string =>
   found === undefined ? NO_KNOWN_ERROR : `${found.cause} ${found.nextStep}`;
 
+/** Adds the cause to an agent's report. A container that Docker could not start has no output, and the report quotes Docker. */
+export const withDiagnosis = (report: string, output: readonly string[], found: Diagnosis | undefined): string =>
+  found === undefined && output.length === 0 ? report : `${report} ${describeDiagnosis(found)}`;
+
 /** For a cause that was found in the app's files: the message up to where it says that none is known. */
 export const withoutUnknownCause = (message: string): string =>
   // eslint-disable-next-line local/no-reading-messages -- git's hook gets the agent's explanation only as text

@@ -1,6 +1,6 @@
 /** Helpers for the calls and streams that concern apps. */
 import type { App, Input, Result, Step, StreamName } from '../../../protocol';
-import { describeDiagnosis, diagnose } from '../../../core/deploy/diagnosis/diagnose';
+import { diagnose, withDiagnosis } from '../../../core/deploy/diagnosis/diagnose';
 import { DeployFailure } from '../../../core/model/deployFailure';
 import { ClusterError, noteReleaseCommand, notFound } from '../../../core/model/errors';
 import { excerpt } from '../../../core/parse/reply';
@@ -82,7 +82,7 @@ export async function runChange<T>(
 /** Adds what the output of the app's processes or its release command says about their failure. */
 function withCause(error: AgentFailure, step: DeployFailure['step']): DeployFailure {
   const found = diagnose(error.lines);
-  const message = `${error.message} ${describeDiagnosis(found)}${found === undefined ? quoteLastLines(error) : ''}`;
+  const message = withDiagnosis(error.message, error.lines, found) + (found === undefined ? quoteLastLines(error) : '');
   return DeployFailure.from(error, message, { step, nextStep: found?.nextStep });
 }
 

@@ -90,5 +90,8 @@ it('Windows line endings take the place of "no known error"', async (test) => {
   writeFileSync(path.join(folder, 'Dockerfile'), 'CMD ./start.sh');
   writeFileSync(path.join(folder, 'start.sh'), 'httpd\r\n');
 
-  await assert.rejects(deploy([], {}, { kind: 'docker', folder }), /line endings to LF\. Nothing was released\.$/);
+  await assert.rejects(
+    deploy(['closed today'], {}, { kind: 'docker', folder }),
+    /line endings to LF\. Nothing was released\.$/,
+  );
 });

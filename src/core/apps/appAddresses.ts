@@ -21,7 +21,7 @@ export interface AppAddresses {
   tunnelToRouter(clusterId: string, client: Duplex, signal: AbortSignal): Promise<void>;
   /** The lasting address of an app whose cluster runs on this computer. Undefined for other clusters. */
   findLocal(clusterId: string, app: string, signal: AbortSignal): Promise<string | undefined>;
-  /** The same with `https://`. Also undefined until Update Nodes has renewed the proxy of an older cluster. */
+  /** The same with `https://`. Also undefined until Repair Cluster has renewed the proxy of an older cluster. */
   findLocalHttps(clusterId: string, app: string, signal: AbortSignal): Promise<string | undefined>;
   /** `http://HOST`, or `https://HOST` if this name of the app has a certificate. */
   findPublic(clusterId: string, app: string, host: string, signal: AbortSignal): Promise<string>;

@@ -47,6 +47,8 @@ export interface Agent {
   updatesFailSince?: number | undefined;
   /** The ids of the changes of apps that this node is working on. */
   readonly changes: Set<string>;
+  /** The pushes on this node that wait for another change. */
+  readonly waitingPushes: Set<Stream>;
   /** Announce here when the report for other nodes has changed. */
   readonly news: Changes;
 }

@@ -95,6 +95,7 @@ export async function serve(address: string, user: string): Promise<void> {
     builder,
     applySchema,
     changes,
+    waitingPushes: new Set(),
     news,
     database: {},
     alerts: { coversQuorum: false },

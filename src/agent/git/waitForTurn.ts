@@ -1,4 +1,5 @@
 /** A push waits for the other changes of its app, because CI can't try again as a user does. */
+import { totalmem } from 'node:os';
 import { LIMITS } from '../../protocol/rules';
 import type { Agent } from '../apps/agent';
 import { describeBusy } from '../apps/change';
@@ -12,6 +13,9 @@ import { MINUTE, SECOND, sleep } from '../system/timing';
 /** A deploy from the window has no lock between its builds and its release. After this time, it counts as abandoned. */
 const PAUSE_MS = 2 * MINUTE;
 
+/** Each takes 60 MB. All pushes share half of the node's memory, and beyond that the kernel may end the one that is being deployed. */
+export const MAX_WAITING = Math.min(10, Math.floor(totalmem() / (200 * 2 ** 20)));
+
 export const awaitsRelease = ({ prepared }: AppRecord): boolean =>
   prepared !== undefined && Date.now() - prepared.at < PAUSE_MS;
 
@@ -22,13 +26,19 @@ function isBusy(state: State, app: AppRecord): boolean {
   return state.apps.some((each) => ofFolder.includes(each.name) && (each.change !== undefined || awaitsRelease(each)));
 }
 
-/** Resolves when the app is free. It takes no lock, so another push may still come first. @throws AgentError busy */
-export async function waitForTurn(agent: Agent, stream: Stream, name: string, arrivedAt: number) {
+function joinWaiting(agent: Agent, stream: Stream, app: AppRecord): void {
+  if (!agent.waitingPushes.has(stream) && agent.waitingPushes.size >= MAX_WAITING)
+    throw new AgentError('busy', `Too many pushes are already waiting on this node. ${describeBusy(agent, app)}`);
+  agent.waitingPushes.add(stream);
+}
+
+async function waitUntilFree(agent: Agent, stream: Stream, name: string, arrivedAt: number) {
   for (;;) {
     const state = await patiently(readState, stream.signal);
     const app = state.apps.find((each) => each.name === name);
     if (app === undefined) throw noSuchApp(name);
     if (!isBusy(state, app)) return { state, app };
+    joinWaiting(agent, stream, app);
     const minutes = Math.ceil(LIMITS.pushWaitMinutes - (Date.now() - arrivedAt) / MINUTE);
     if (minutes <= 0)
       throw new AgentError(
@@ -42,3 +52,7 @@ export async function waitForTurn(agent: Agent, stream: Stream, name: string, ar
     await sleep(2 * SECOND, stream.signal);
   }
 }
+
+/** Resolves when the app is free. It takes no lock, so another push may still come first. @throws AgentError busy */
+export const waitForTurn = (agent: Agent, stream: Stream, name: string, arrivedAt: number) =>
+  waitUntilFree(agent, stream, name, arrivedAt).finally(() => agent.waitingPushes.delete(stream));

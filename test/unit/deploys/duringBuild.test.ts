@@ -6,6 +6,7 @@ import { deploy } from '../../../src/agent/apps/deploy';
 import { prepare, releasePrepared } from '../../../src/agent/apps/jointDeploy';
 import { updateApp } from '../../../src/agent/cluster/records';
 import { messageOf } from '../../../src/agent/errors';
+import { MAX_WAITING, waitForTurn } from '../../../src/agent/git/waitForTurn';
 import { SECOND, sleep } from '../../../src/agent/system/timing';
 import { LIMITS } from '../../../src/protocol/rules';
 import { UNREAD_STREAM } from '../agent/fakes/fakeCluster';
@@ -85,4 +86,18 @@ it('A push gives up when its time is over', async (t) => {
     if (arrival !== undefined) arrival.at -= (LIMITS.pushWaitMinutes * 60 - 5) * SECOND;
   });
   assert.match(textOf(shown, 'error'), /has waited 30 minutes.*in progress \(restore\)/);
+});
+
+it('A push is refused while too many others wait on its node, and may wait once they have left', async (t) => {
+  const { cluster, computer } = await building(t, DEPLOYS['in one step']);
+  const [receiver, builder] = cluster.nodes.nodes;
+  for (let count = 0; count < MAX_WAITING; count++)
+    void cluster.nodes.on(receiver, (agent) => waitForTurn(agent, { ...UNREAD_STREAM }, 'shop', Date.now()));
+  await cluster.nodes.pass(1);
+  assert.match(textOf(await computer.push('shop'), 'error'), /Too many pushes are already waiting/);
+
+  await cluster.nodes.pass(90);
+  void cluster.nodes.on(builder, DEPLOYS['in one step']);
+  await cluster.nodes.pass(1);
+  assert.match(textOf(await computer.pushCommit('shop', 'HEAD')), /Waiting for another change[^]*Released v5/);
 });

@@ -72,7 +72,13 @@ export class FakeNode implements Machine {
       images: new ImageStore(view, peers),
       news: new Changes(),
     };
-    this.agent = { ...parts, changes: new Set(), database: {}, alerts: { coversQuorum: false } } as Agent;
+    this.agent = {
+      ...parts,
+      changes: new Set(),
+      waitingPushes: new Set(),
+      database: {},
+      alerts: { coversQuorum: false },
+    } as Agent;
   }
 }
 

@@ -19,8 +19,8 @@ const MESSAGES = ['err(?:or)?', 'message', 'msg'].map(
 
 /** The fields before the message would fill the quote. */
 function shorten(line: string): string {
-  const message = MESSAGES.map((field) => field.exec(line)?.[1]).find((found) => found !== undefined);
-  return line.startsWith('{') && message !== undefined ? message.replaceAll('\\"', '"') : line;
+  const logged = MESSAGES.map((field) => field.exec(line)?.[1]).find((found) => found !== undefined);
+  return line.startsWith('{') && logged !== undefined ? logged.replaceAll('\\"', '"') : line;
 }
 
 function isError(line: string): boolean {

@@ -65,7 +65,7 @@ async function readFurtherFolders(folders: FolderReader, top: string, { paths }:
 /** Pages may depend on their API for its types, so a package with a start script is still an app. */
 function isSharedPackage({ name, node }: Subfolder, all: readonly Subfolder[]): boolean {
   if (node === undefined || 'start' in node.manifest.scripts || node.pages.size > 0) return false;
-  const isUsed = all.some((other) => other.node && String(node.manifest['name']) in packagesOf(other.node.manifest));
+  const isUsed = all.some((other) => other.node && node.manifest.name in packagesOf(other.node.manifest));
   return isUsed && !/^apps\/|(?:server|backend)$/.test(name);
 }
 

@@ -10,8 +10,7 @@ import { toPart, type Part } from './parts';
 
 type OtherHosts = NonNullable<Contents['otherHosts']>;
 
-const contentsOf = ({ context }: AppFolder): Contents =>
-  (context.dockerfile === undefined ? context : context.dockerfile).contents;
+const contentsOf = ({ context }: AppFolder): Contents => (context.dockerfile ?? context).contents;
 
 /** The subfolder's own files come first. The pages get only the values that they can use, and the server all but theirs. */
 function withFilesOfTop(own: Contents, folder: AppFolder, top: AppFolder, isAlone: boolean): Contents {

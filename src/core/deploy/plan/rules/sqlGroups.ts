@@ -1,5 +1,5 @@
 /** Which SQL files belong together, and in which order they run. */
-import path from 'node:path';
+import { basename, dirname, join } from 'node:path/posix';
 import type { SqlText } from '../../../model/tables';
 import type { SqlFile } from '../../facts/sqlFile';
 
@@ -8,8 +8,6 @@ export interface SqlGroup {
   readonly source: string;
   readonly files: readonly SqlFile[];
 }
-
-const { basename, dirname, join } = path.posix;
 
 const SAMPLE_NAME = /seed|sample|demo|dummy|mock|fake|fixture|test/i;
 /** Such a file undoes or repeats what the others do. */

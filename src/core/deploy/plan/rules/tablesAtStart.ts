@@ -43,6 +43,6 @@ export function findCreationAtStart(
   const created = running.flatMap(([file, text]) => findCreatedTables(text).map((table) => ({ file, table })));
   const own = new Set(created.map(({ table }) => table));
   const hasAll = tables.size > 0 && [...tables].every((table) => own.has(table));
-  const first = created.find(({ table }) => hasAll || /migration/.test(table));
+  const first = created.find(({ table }) => hasAll || table.includes('migration'));
   return first && inFolder(app, first.file);
 }

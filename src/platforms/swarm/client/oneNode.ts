@@ -18,6 +18,7 @@ import {
 } from '../../../protocol';
 import { CALL_MS, type CallDeclaration } from '../../../protocol/declaration';
 import { ClusterError, type ErrorFacts } from '../../../core/model/errors';
+import { Redactor } from '../../../core/model/redact';
 import { exitFailure } from '../../../core/ssh/command';
 import { badReply, parseReply } from '../../../core/parse/reply';
 import { addSlowToRecover } from '../../../core/steps/retry';
@@ -55,13 +56,17 @@ const FACTS: Readonly<Record<Reason, ErrorFacts>> = {
 
 /** `lines` are the last output lines of the build, the command or the processes that failed. */
 export class AgentFailure extends ClusterError {
+  /** Messages quote them, and an app may print its database's URL. So they are redacted. */
+  readonly lines: readonly string[];
+
   constructor(
     readonly reason: Reason,
     message: string,
-    readonly lines: readonly string[] = [],
+    lines: readonly string[] = [],
     readonly hasNoPort = false,
   ) {
     super(message, FACTS[reason]);
+    this.lines = lines.length === 0 ? [] : new Redactor().redact(lines.join('\n')).split('\n');
   }
 }
 

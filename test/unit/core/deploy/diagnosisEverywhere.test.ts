@@ -95,3 +95,9 @@ it('Windows line endings take the place of "no known error"', async (test) => {
     /line endings to LF\. Nothing was released\.$/,
   );
 });
+
+for (const start of ['Using database', 'Error: no luck with'])
+  it(`A failure that quotes "${start}" hides the database's password`, async () => {
+    const line = `${start} postgresql://app_shop:${'5e'.repeat(24)}@db/app_shop`;
+    await assert.rejects(deploy([line]), /app_shop:\[hidden\]@db/);
+  });

@@ -1,4 +1,4 @@
-/** The values that code hands to a client of PostgreSQL, whatever their names. */
+/** The values that code hands to a client of PostgreSQL or to a library for sessions, whatever their names. */
 import { ASSIGNMENT, READ } from './indirectReads';
 
 const TAKES_URL = [
@@ -20,9 +20,25 @@ const OPTION = new RegExp(
 /** node-postgres reads these if it gets no options. */
 const IMPLICIT = ['HOST', 'PORT', 'USER', 'PASSWORD', 'DATABASE'];
 
+const TAKES_SESSION_KEY = [
+  String.raw`\bapp\.(?:secret_key|config\[["']SECRET_KEY["']\]) ?=`,
+  String.raw`\b(?:session|expressSession|cookieSession)\(\{(?:(?!\}\))[^;]){0,500}?\bsecret:`,
+  String.raw`\bSessionMiddleware,\s{0,40}secret_key=`,
+  String.raw`\bNewCookieStore\(\[\]byte\(`,
+];
+const AS_SESSION_KEY = new RegExp(`(?:${TAKES_SESSION_KEY.join('|')})${ARGUMENT}`, 'g');
+
+const findAssigned = (text: string) =>
+  new Map([...text.matchAll(ASSIGNMENT)].map(([, variable, name]) => [variable, name]));
+
+export function findSessionKeys(text: string): string[] {
+  const assigned = findAssigned(text);
+  return [...text.matchAll(AS_SESSION_KEY)].flatMap(([, name, variable]) => name ?? assigned.get(variable) ?? []);
+}
+
 /** The usual name of each, such as `DB_URL` for `DSN`. */
 export function findConnectionReads(text: string): Map<string, string> {
-  const assigned = new Map([...text.matchAll(ASSIGNMENT)].map(([, variable, name]) => [variable, name]));
+  const assigned = findAssigned(text);
   const found = new Map<string, string>();
   const add = (name: string | undefined, field: string): void => {
     // The app listens on PORT.

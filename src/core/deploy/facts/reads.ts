@@ -1,7 +1,7 @@
 /** The configuration values that code reads. */
 import { isPublicName } from '../../model/buildValues';
 import { CONFIGURATION, type Code } from './code';
-import { findConnectionReads } from './connectionReads';
+import { findConnectionReads, findSessionKeys } from './connectionReads';
 import { findHelperReads, findLaterDefaults } from './indirectReads';
 
 export interface Read {
@@ -20,6 +20,8 @@ export interface Read {
   readonly isJson?: boolean | undefined;
   /** The code hands it to a database client as what is usually named so, such as `DB_HOST`. */
   readonly usedAs?: string | undefined;
+  /** The code signs its sessions with it. */
+  readonly isSessionKey?: boolean | undefined;
   /** What only the code around it shows. Version 0.6.0 did not see that. */
   readonly inferred?: 'read' | 'default' | undefined;
 }
@@ -136,12 +138,14 @@ function withContext(source: string, text: string): Read[] {
   const direct = inFile(source, text);
   if (!/\.(?:py|[cm]?[jt]s|go)$/.test(source)) return direct;
   const connections = findConnectionReads(text);
+  const sessionKeys = new Set(findSessionKeys(text));
   const defaults = findLaterDefaults(text);
   const known = new Set(direct.map(({ name }) => name));
   const indirect = [...findHelperReads(text), ...[...connections.keys()].map((name) => ({ name }))];
   return [...direct, ...indirect.filter(({ name }) => !known.has(name))].map((read): Read => {
     const inferred = known.has(read.name) ? undefined : 'read';
-    const used: Read = { ...read, source, inferred, usedAs: connections.get(read.name) };
+    const isSessionKey = sessionKeys.has(read.name) || undefined;
+    const used: Read = { ...read, source, inferred, isSessionKey, usedAs: connections.get(read.name) };
     const fallback = defaults.get(read.name);
     return fallback === undefined ? used : { ...used, fallback, lacksDefault: false, inferred: inferred ?? 'default' };
   });

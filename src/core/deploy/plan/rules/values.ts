@@ -252,8 +252,8 @@ function generateAppSecret({ isOwn, meaning }: Value): Outcome | undefined {
   return !isOwn && typeof meaning === 'object' && 'bytes' in meaning ? set('secret', meaning) : undefined;
 }
 
-function generateSigningKey({ name, isOwn }: Value): Outcome | undefined {
-  return !isOwn && isSigningKey(name) ? set('secret', KEY) : undefined;
+function generateSigningKey({ name, isOwn, isSessionKey }: Value): Outcome | undefined {
+  return !isOwn && (isSessionKey === true || isSigningKey(name)) ? set('secret', KEY) : undefined;
 }
 
 /** A secret in the repository is not secret, so the plan never sets it. */

@@ -19,6 +19,7 @@ export interface GoRecipe {
   readonly hasCCode: boolean;
   /** Its pages are compiled to Go files, which git usually ignores. */
   readonly usesTempl: boolean;
+  readonly loadsEnvFile: boolean;
   readonly port: number;
   readonly migrations: GoMigrations | undefined;
 }
@@ -54,6 +55,7 @@ export function chooseGo({ go, names, web }: Outline, code: Code): GoRecipe | un
     downloadsFirst: names.has('go.sum') && !hasLocalModules,
     hasCCode: NEEDS_C.test(go.module) || main.texts.some((text) => text.includes('import "C"')),
     usesTempl: /^[ \t]*(?:require )?github\.com\/a-h\/templ v/m.test(go.module),
+    loadsEnvFile: go.module.includes('/godotenv '),
     port: findPort([web ?? '', ...main.texts], 8080),
     migrations: findStore(code, recognize(code))?.kind === 'postgres' ? findGoMigrations(go.sql, code) : undefined,
   };

@@ -29,6 +29,7 @@ const dockerfile = ({
   downloadsFirst,
   hasCCode,
   usesTempl,
+  loadsEnvFile,
   port,
   migrations,
 }: GoRecipe): string => lines`
@@ -39,6 +40,7 @@ const dockerfile = ({
   WORKDIR /app
   ${downloadsFirst && ['COPY go.mod go.sum ./', 'RUN go mod download', usesTempl && INSTALL_TEMPL]}
   COPY . .
+  ${loadsEnvFile && ['# godotenv fails without this file. The values come from the environment.', 'RUN touch .env']}
   ${usesTempl && [!downloadsFirst && INSTALL_TEMPL, 'RUN templ generate']}
   RUN --mount=type=cache,target=/root/.cache/go-build \
     ${hasCCode ? BUILD_WITH_C : BUILD} -o ${web === undefined ? `bin/server ${main}` : 'bin/ ./...'}

@@ -66,3 +66,8 @@ describe('A written Dockerfile', () => {
     assert.match((await draftPlanOf(t, files)).dockerfile, /templ generate[^]*go build/);
   });
 });
+
+it('A Go app that loads .env gets an empty one', async (t) => {
+  const files = { 'go.mod': 'require github.com/joho/godotenv v1.5.1', 'main.go': 'package main\nfunc main() {}' };
+  assert.match((await draftPlanOf(t, files)).dockerfile, /COPY \. \.\n#.*\nRUN touch \.env\n/);
+});

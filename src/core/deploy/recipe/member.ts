@@ -5,6 +5,7 @@ import type { NodeFacts } from '../facts/node';
 import { listedSiblings, withDependencies, type Member } from '../facts/workspace';
 import { leavesPackagesAlone } from './commands';
 import { chooseLists, LATE_HOOKS, manifestNeedsCode, type Lists, type Manager } from './nodePackages';
+import { satisfies } from './versions';
 
 /** The folders are paths from the root. */
 export interface MemberBuild {
@@ -15,6 +16,8 @@ export interface MemberBuild {
   readonly builtFirst: readonly string[];
   /** The siblings that the registry could replace, because they are listed with a plain version and there is no lock file. */
   readonly unlocked: readonly string[];
+  /** The siblings whose version is outside the range with which they are listed. */
+  readonly outOfRange: readonly string[];
 }
 
 /** Yarn can't both install a part of a workspace and check the lock file. A script of the root may need any member. */
@@ -27,8 +30,13 @@ function chooseInstalled({ own, siblings, atRoot }: MemberFacts, manager: Manage
 export function chooseMemberBuild(facts: MemberFacts, manager: Manager): MemberBuild {
   const { own, siblings } = facts;
   const packages = [own, ...siblings].flatMap(({ manifest }) => Object.entries(packagesOf(manifest)));
-  const hasPlainVersion = ({ manifest }: Member): boolean =>
-    packages.some(([name, version]) => name === manifest.name && !version.includes(':'));
+  const plainRangesOf = ({ manifest }: Member): string[] =>
+    packages.flatMap(([name, range]) => (name === manifest.name && !range.includes(':') ? range : []));
+  const hasPlainVersion = (sibling: Member): boolean => plainRangesOf(sibling).length > 0;
+  function isOutOfRange(sibling: Member): boolean {
+    const version = String(sibling.manifest['version']);
+    return /^[\d.]+$/.test(version) && plainRangesOf(sibling).some((range) => !satisfies(range, version));
+  }
   const listed = withDependencies(facts, listedSiblings(facts, own));
   return {
     folder: own.folder,
@@ -36,6 +44,7 @@ export function chooseMemberBuild(facts: MemberFacts, manager: Manager): MemberB
       ?.filter((member) => !listed.includes(member))
       .map(({ folder }) => folder),
     builtFirst: siblings.filter(({ manifest }) => 'build' in manifest.scripts).map(({ folder }) => folder),
+    outOfRange: siblings.filter(isOutOfRange).map(({ folder }) => folder),
     unlocked: manager.isLocked ? [] : siblings.filter(hasPlainVersion).map(({ folder }) => folder),
   };
 }

@@ -52,6 +52,11 @@ export function reaches(range: string, release: string): boolean {
   return !/^[\s\d.,|<>=!~^*x]*$/.test(range) || choices.some((choice) => [...choice.matchAll(TERM)].every(allowsLater));
 }
 
+/** Whether a range of npm allows exactly this release. A range such as `1.2` means `1.2.x`. */
+export const satisfies = (range: string, release: string): boolean =>
+  reaches(range.replace(/^\d+(?:\.\d+)?$/, '$&.x'), release) &&
+  chooseVersion([release], range.slice(0, MAX_RANGE).replaceAll(/[~^]/g, '>=')) !== undefined;
+
 /** The version in the tag of a language's image. */
 export interface ImageVersion {
   readonly version: string;

@@ -21,8 +21,12 @@ function aboutVersion(language: Language, image: ImageVersion): string[] {
   return warnings;
 }
 
+const aboutRange = (folder: string): string =>
+  `Warning: ${folder} is listed with a range that excludes its version, so the build takes the registry's package of that name. Correct that range`;
+
 export function warningsOf(recipe: Recipe): string[] {
-  if (recipe.kind === 'nodeServer' || recipe.kind === 'nodeSite') return aboutVersion('Node', recipe.build);
+  if (recipe.kind === 'nodeServer' || recipe.kind === 'nodeSite')
+    return [...(recipe.build.member?.outOfRange ?? []).map(aboutRange), ...aboutVersion('Node', recipe.build)];
   if (recipe.kind !== 'python') return [];
   return [
     ...recipe.passedOver.map((file) => `The packages that are only in ${file} are not installed`),

@@ -143,3 +143,15 @@ describe("A member's plan", () => {
     assert.doesNotMatch((await planOfMember(t, files, 'apps/web')).chosen, /PostgreSQL/);
   });
 });
+
+describe('A sibling of version 1.2.3', () => {
+  const fits = { '^2.0.0': false, '~1.1.0': false, '1.0.0': false, '~1.2.0': true, '1': true, 'workspace:^2': true };
+  for (const [range, isLinked] of Object.entries(fits))
+    it(`gets ${isLinked ? 'no' : 'a'} warning if it is listed as ${range}`, async (t) => {
+      const { chosen } = await planOfMember(t, {
+        'apps/api/package.json': JSON.stringify({ scripts: START, dependencies: { db: range } }),
+        'packages/db/package.json': '{"name":"db","version":"1.2.3"}',
+      });
+      assert.equal(chosen.includes("registry's package"), !isLinked);
+    });
+});

@@ -7,7 +7,7 @@ export const lacksGitHistory = rule(
     step && {
       cause: 'The build asks git about the project, but a build has no git history.',
       nextStep:
-        'Read the commit from the environment variable SOURCE_VERSION instead. A Dockerfile of your own needs "ARG SOURCE_VERSION" before that step.',
+        'Read the commit from the environment variable SOURCE_VERSION instead. Unless it was generated for Node, the Dockerfile needs "ARG SOURCE_VERSION" before that step.',
     },
   'end',
 );

@@ -25,6 +25,11 @@ const IN_COMMAND = /(?:--port|[\s"]-p)[=", ]+(\d+)|(?:0\.0\.0\.0|[\s"=*+]):(\d+)
 const toPort = (word: string | undefined): number | undefined =>
   word !== undefined && portProblem(word) === undefined ? Number(word) : undefined;
 
+export function portInCommand(command: string): number | undefined {
+  const [, byOption, byAddress] = IN_COMMAND.exec(command) ?? [];
+  return toPort(byOption ?? byAddress);
+}
+
 /** `readsPortVariable`: see `AppRules`. */
 export function readPorts(dockerfile: string, readsPortVariable = false): ExposedPorts {
   const stage = readStages(parseDockerfile(dockerfile)).at(-1);
@@ -33,8 +38,8 @@ export function readPorts(dockerfile: string, readsPortVariable = false): Expose
   const port = named ?? (exposed.length === 1 ? toPort(exposed[0]) : undefined);
   if (port !== undefined) return { exposed, port };
   const commands = (stage?.instructions ?? []).filter(({ name }) => name === 'CMD' || name === 'ENTRYPOINT');
-  const [, byOption, byAddress] = IN_COMMAND.exec(commands.map(({ text }) => text).join(' ')) ?? [];
-  const likely = [byOption, byAddress, stage?.environment.get('PORT'), ...exposed].map(toPort).find(Boolean);
+  const inCommand = portInCommand(commands.map(({ text }) => text).join(' '));
+  const likely = inCommand ?? [stage?.environment.get('PORT'), ...exposed].map(toPort).find(Boolean);
   return { exposed, ...(likely === undefined ? {} : { likely }) };
 }
 

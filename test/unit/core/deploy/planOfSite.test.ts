@@ -22,6 +22,8 @@ const BOTH = 'client/, private server/';
 const DOCKERFILES = { 'client/Dockerfile': Dockerfile, 'server/Dockerfile': Dockerfile };
 const SERVING = express("app.use('/api', routes)\napp.use(express.static('../client/dist'))");
 const WITHOUT_PREFIX = express("app.use('/notes', notes)\napp.get('/api/health', check)");
+const CALLS_BY_VALUE = vite("fetch(import.meta.env.VITE_API_URL + '/notes')");
+const FIXED_ORIGIN = "const origins = ['http://localhost:5173']\napp.use('/notes', notes)";
 const WORKSPACE = { workspaces: ['client', 'server'] };
 const RELEASED = { existing: new Map([['shop', { ...BARE, isReleased: true }]]), keptIds: ['/app'] };
 
@@ -172,6 +174,25 @@ describe('The plan of subfolders', () => {
     ],
     'pages in Flutter': [site({ 'pubspec.yaml': '' }), /client\/ has no Dockerfile.*Flutter/],
     'a fixed address': [site(vite("fetch('http://localhost:4000/api/notes')")), /pages call localhost/],
+    'a fixed address beside a public key': [
+      site(vite("fetch('http://localhost:4000/api/notes', import.meta.env.VITE_MAP_KEY)")),
+      /pages call localhost/,
+    ],
+    'a fixed origin in an API that has its own address': [
+      site(CALLS_BY_VALUE, express(FIXED_ORIGIN)),
+      /allows only the origins/,
+    ],
+    'two servers in the stages of one Dockerfile': [
+      {
+        Dockerfile: 'FROM node AS api\nFROM node AS web',
+        ...compose(
+          'web: { build: { target: web }, ports: [80], depends_on: [api] }',
+          'api: { build: { target: api }, ports: [4000] }',
+        ),
+      },
+      /Give api a Dockerfile of its own/,
+    ],
+    'one subfolder, which has no template': [{ 'backend/pom.xml': '' }, /^backend\/ has no Dockerfile.*$/],
     'templates beside the server': [
       site({ 'home.ejs': '' }, express("app.set('views', join('../client'))")),
       /reads files of client\//,
@@ -332,6 +353,19 @@ describe('A site in a Compose file', () => {
     assert.match((await planOf(t, files)).chosen, /starts a development server/);
   });
 
+  it("warns of a development server in the service's command", async (t) => {
+    const files = compose('frontend: { build: client, command: react-scripts start }', 'backend: { build: server }');
+    assert.match((await planOf(t, { ...site(), ...DOCKERFILES, ...files })).chosen, /starts a development server/);
+  });
+
+  it('takes the port on which the service and the command agree, and not an outdated EXPOSE', async (t) => {
+    const { plan } = await planOf(t, {
+      Dockerfile: 'FROM base\nEXPOSE 5000\nCMD ["serve", "--bind", "0.0.0.0:5002"]',
+      ...compose('web: { build: ., ports: ["80:5002"] }'),
+    });
+    assert.equal(chosenLines(plan, 'app')[0]?.port, 5002);
+  });
+
   it('has public pages, even if the API is built at the top', async (t) => {
     assert.equal((await planOf(t, API_AT_TOP)).apps, 'client/, private .');
   });
@@ -339,4 +373,19 @@ describe('A site in a Compose file', () => {
   it('keeps the public app that an earlier version has released', async (t) => {
     assert.equal((await planOf(t, API_AT_TOP, RELEASED)).apps, '., private client/');
   });
+});
+
+describe('Nothing is refused for', () => {
+  const cases: Record<string, Files> = {
+    'localhost as a default': site(vite("fetch(client.base || 'http://localhost:4000/api')")),
+    'a fixed origin behind the address of the pages': site(vite(), express(`${FIXED_ORIGIN}\napp.use('/api', all)`)),
+    'origins that a value adds to': site(
+      CALLS_BY_VALUE,
+      express(`${FIXED_ORIGIN}\norigins.push(process.env.CLIENT_URL)`),
+    ),
+  };
+  for (const [name, files] of Object.entries(cases))
+    it(name, async (t) => {
+      assert.equal((await planOf(t, files)).refusals, '');
+    });
 });

@@ -74,11 +74,11 @@ const SERVED =
 const OWN_API = /^(?:src\/)?(?:app\/api\/(?:.*\/)?route\.|(?:pages|server)\/api\/|(?:app\/)?routes\/api[./])/;
 const ADDRESS_VALUE =
   /\b(?:VITE|PUBLIC|NEXT_PUBLIC|NUXT_PUBLIC|GATSBY|REACT_APP|VUE_APP|NG_APP)_(?:\w{1,40}_)?(?:API|BACK|SERVER|BASE|GRAPHQL|ENDPOINT|HOST|URL\b(?<=(?:VITE|APP)_URL))(?!\w{0,20}(?:KEY|TOKEN|PATH))/;
-/** The ports that are excepted are those of the pages themselves. */
-const LOCAL_ADDRESS = /["'`](?:http|ws):\/\/(localhost|127\.0\.0\.1):(?!5173|4200)\d/;
+/** A default does not count. The ports that are excepted are those of the pages themselves. */
+const LOCAL_ADDRESS = /(?<![|?]{2} ?)["'`](?:http|ws):\/\/(localhost|127\.0\.0\.1):(?!5173|4200)\d/;
 const AT_OTHER_HOST = /["'`]https:\/\/([\w-]{1,63}\.(?:onrender\.com|up\.railway\.app|herokuapp\.com|fly\.dev))\/api\b/;
 const PLAIN_HOST = /\bhttp:\/\/([a-z][\w-]{0,62})[:/]/g;
-const MAY_OVERRIDE = /\benv\b|location\.(?:host|origin|port|protocol)|isDev|isProd/;
+const MAY_OVERRIDE = /\benv\b(?!\.\w{1,80}_(?:KEY|TOKEN|ID)\b)|location\.(?:host|origin|port|protocol)|isDev|isProd/;
 const NOT_FOR_BROWSERS = /^[^/]*\.config\.|proxy|environment|\.json$|^scripts\/|setup/i;
 
 async function listSources(project: Project, without: readonly string[]): Promise<string[]> {

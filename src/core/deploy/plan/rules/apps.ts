@@ -3,14 +3,18 @@ import { APP_NAME_LENGTH } from '../../../model/appRules';
 import { internalNameProblem } from '../../../model/appSettings';
 import type { DeploySource } from '../../../ports/apps';
 import { readPorts } from '../../dockerfile/exposedPorts';
+import { isDevServer } from '../../recipe/commands';
 import type { NewFiles } from '../../templates/drafts';
 import type { Situation } from '../plan';
+import { isNamedForDevelopment } from '../read/contexts';
 import type { Service } from '../read/service';
 import type { Variable } from '../read/variables';
 import { editOf, inFolder, isMain, propose, refuse, type App } from './app';
 import type { Finding, Proposal, Reason } from './findings';
+import { expandStart } from './migrations';
 import { hostsOf, isForeignWithVolume, uses, type Layout, type Part } from './parts';
 import { findProcesses, toName } from './processes';
+import { isNamedAsWorker } from './serviceNames';
 import { findTeam, sharedVariablesOf } from './services';
 import { merge } from './value';
 import { hostOf, sampleOf } from './valueSigns';
@@ -131,6 +135,8 @@ export const isPrivateApp = (app: App): boolean =>
 const isWanted = (app: App): boolean =>
   isMain(app) || isFinished(app) || (app.build !== undefined && app.isDoubtful !== true && !isForeignWithVolume(app));
 
+export const startsDevServer = (app: App): boolean => app.isStatic === true && isDevServer(expandStart(app));
+
 function reasonOf(app: App, { wanted, owner, isGranted }: Naming): Reason {
   const { name, build, web, needs } = app;
   return {
@@ -142,7 +148,7 @@ function reasonOf(app: App, { wanted, owner, isGranted }: Naming): Reason {
       : { image: serviceOf(app)?.image ?? '' },
     host: web !== undefined && isGranted ? wanted : undefined,
     taken: owner === undefined ? undefined : { host: wanted ?? '', owner },
-    startsDevServer: app.startsDevServer === true,
+    startsDevServer: startsDevServer(app),
     isApi: app.isApi === true,
     isPublished: web !== undefined && (web.isRouted || web.ports.some(({ published }) => published !== '')),
     isOnlyOffered: !isWanted(app),
@@ -155,6 +161,16 @@ function refuseBuild(app: App): Finding[] {
   if (problem !== undefined) return [refuse(app, { kind: 'noDockerfile', source: '', place, ...problem })];
   const hasOnlyFpm = /^FROM \S{0,100}php:\S{0,40}fpm/im.test(text) && !/nginx|apache|caddy|supervisor/i.test(text);
   return hasOnlyFpm ? [refuse(app, { kind: 'phpFpm', source: sourceOf(app) })] : [];
+}
+
+/** A server in another stage is left out, although it calls the web process or is called by it. */
+function refuseOtherStages({ web, services }: App): Finding[] {
+  if (web?.build === undefined) return [];
+  const { target } = web.build;
+  return services
+    .filter(({ build }) => build !== undefined && build.target !== target && !isNamedForDevelopment(build.target))
+    .filter((each) => each.ports.length > 0 && !isNamedAsWorker(each) && (uses([web], each) || uses([each], web)))
+    .map(({ name, source }) => ({ obstacle: { kind: 'serverInOtherStage', source, service: name } }));
 }
 
 const refuseLinesToEdit = (app: App): Finding[] =>
@@ -220,7 +236,7 @@ export function chooseApp(app: App, all: readonly App[], situation: Situation): 
   }
   const line = proposeApp(app, naming);
   const { isChosen } = line.proposal;
-  const ifChosen = isChosen ? [...refuseLinesToEdit(app), ...proposeDockerfile(app)] : [];
+  const ifChosen = isChosen ? [...refuseOtherStages(app), ...refuseLinesToEdit(app), ...proposeDockerfile(app)] : [];
   return { app, isChosen, findings: [...refuseBuild(app), line, ...ifChosen] };
 }
 

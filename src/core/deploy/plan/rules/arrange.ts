@@ -1,6 +1,4 @@
 /** Chooses the folder's own app among the candidates, and its API if it has only the pages. */
-import { expandScripts } from '../../facts/manifest';
-import { isDevServer } from '../../recipe/commands';
 import { FOLDERS_ID, keptFoldersOf, PATHS_ID, type Situation } from '../plan';
 import { rulesOfProxy } from '../read/proxies';
 import { keepPublicApp } from './apps';
@@ -97,11 +95,6 @@ function refuseFilesOutside({ folders }: Layout, { main: { folder, part, pages =
     .map(([name, file]) => ({ kind: 'filesOutside', source: `${folder.name}/${file}`, folder: name }));
 }
 
-function startsDevServer({ needs: { image, code } }: Part): boolean {
-  const command = [...image.last('ENTRYPOINT'), ...image.last('CMD')].join(' ');
-  return isDevServer(expandScripts(command, code));
-}
-
 function applyChoice(layout: Layout, choice: Choice, { edits }: Situation): Arrangement {
   const { main, api } = choice;
   const isReplaced = (part: Part, index: number): boolean =>
@@ -120,7 +113,7 @@ function applyChoice(layout: Layout, choice: Choice, { edits }: Situation): Arra
   if (api === undefined) return { ...common, parts: [main.part, ...rest] };
   const link = findLink(main, api, layout.others);
   const hasOwnAddress = link.way === 'address' && link.doubt === undefined && edits?.get(PATHS_ID)?.isChosen !== true;
-  const pages = { ...main.part, isStatic: link.isStatic, startsDevServer: link.isStatic && startsDevServer(main.part) };
+  const pages = { ...main.part, isStatic: link.isStatic };
   return { ...common, link, parts: [pages, { ...api.part, isApi: true, isCalled: true, hasOwnAddress }, ...rest] };
 }
 

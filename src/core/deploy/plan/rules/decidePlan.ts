@@ -68,6 +68,13 @@ function equipApp(
   ];
 }
 
+/** If the layout has said why the apps in the subfolders can't be built, advice for the folder around them would mislead. */
+function joinObstacles(ofLayout: readonly Obstacle[], findings: readonly Finding[]): Obstacle[] {
+  const isExplained = ofLayout.some(({ kind }) => kind === 'noDockerfile');
+  const isNeedless = (each: Obstacle): boolean => isExplained && each.kind === 'noDockerfile' && each.place === '';
+  return [...ofLayout, ...findings.flatMap(({ obstacle }) => obstacle ?? []).filter((each) => !isNeedless(each))];
+}
+
 function applyRules(layout: Arrangement & LayoutWithTables, situation: Situation): Decisions {
   const all = nameApps(layout, situation);
   const choices = all.map((app) => chooseApp(app, all, situation));
@@ -93,7 +100,7 @@ function applyRules(layout: Arrangement & LayoutWithTables, situation: Situation
       .flatMap(({ proposal }) => proposal ?? [])
       .sort((a, b) => order.indexOf(a.app) - order.indexOf(b.app)),
     omissions: [...layout.omissions, ...findings.flatMap(({ omission }) => omission ?? [])],
-    obstacles: [...layout.obstacles, ...findings.flatMap(({ obstacle }) => obstacle ?? [])],
+    obstacles: joinObstacles(layout.obstacles, findings),
     blocked: findings.flatMap(({ blocks }) => blocks ?? []),
   };
 }

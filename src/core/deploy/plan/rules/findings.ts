@@ -199,6 +199,8 @@ export type Obstacle = { source: string } & (
   | { kind: 'lostCalls'; prefix: string; api: string }
   | { kind: 'visitorsHost'; host: string }
   | { kind: 'fixedAddress'; host: string }
+  | { kind: 'fixedOrigins' }
+  | { kind: 'serverInOtherStage'; service: string }
   | { kind: 'filesOutside'; folder: string }
   | { kind: 'storeOfApi'; store: Store; app: string; owner: string }
   | { kind: 'otherStore'; service: string; image: string }

@@ -26,8 +26,6 @@ export interface Part extends Group {
   readonly needs: Needs;
   /** It has the pages of a site, and no server renders them. */
   readonly isStatic?: boolean;
-  /** Its Dockerfile does not serve a build of those pages. */
-  readonly startsDevServer?: boolean;
   /** It is the API of a site. */
   readonly isApi?: boolean;
   /** Browsers can't reach it through the address of its pages. */

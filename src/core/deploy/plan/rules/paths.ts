@@ -4,12 +4,17 @@ import { findText } from '../../facts/code';
 import { splitPrefixes } from '../plan';
 import { rulesOfProxy, type ProxyRule } from '../read/proxies';
 import { editOf, inFolder, propose, type App } from './app';
-import { isPrivateApp } from './apps';
+import { isPrivateApp, startsDevServer } from './apps';
 import type { Arrangement } from './arrange';
 import { folderOfPart } from './candidates';
 import { leaveOut, type Finding, type PathDoubt } from './findings';
 import type { Link } from './link';
 import type { Site } from './site';
+
+const OF_ORIGIN = /CORS|ORIGIN|FRONT|(?:CLIENT|APP|WEB|SITE|UI|FE)\w{0,20}(?:UR[LI]|HOST)/i;
+/** An option or a header that is set to an address, or to a list that starts with one. */
+const FIXED_ORIGINS = /origins?["']? ?[:=,](?:\[\]string\{|[\s[]){0,40}["']https?:/i;
+const ANY_ORIGIN = /origin[^\]})]{0,300}["']\*["']|\bcors\(\)|origin: true|allow_?all|origin_?(?:regex|func)|:\/\/\*/i;
 
 function doubtOf({ way, doubt, ownsApi }: Link): PathDoubt | undefined {
   if (doubt !== undefined || way === 'paths') return doubt;
@@ -49,7 +54,7 @@ function judgeCalls(app: App, { folders }: Arrangement, site: Site | undefined):
   const isSent = ({ prefix }: ProxyRule): boolean => sent.some((each) => each.startsWith(prefix));
   const open = site?.isApiPublic === true ? [] : proxies.filter((rule) => !isSent(rule));
   const inImage = open.filter(({ host }) => app.build?.dockerfile !== undefined && app.allHosts.has(host ?? ''));
-  const isBuilt = folder.isStatic && app.startsDevServer !== true;
+  const isBuilt = folder.isStatic && !startsDevServer(app);
   const gone = open.filter(
     (rule) => isBuilt && rule.isForDevelopment && !inImage.some(({ prefix }) => prefix === rule.prefix),
   );
@@ -73,6 +78,16 @@ function leaveOutServedPages(pages: App, api: App, { folders }: Arrangement): Fi
   const file = server?.routes.servedFolders.get(path.posix.basename(place));
   if (server === undefined || file === undefined) return [];
   return [leaveOut({ kind: 'servedPages', source: path.posix.join(server.name, file), place })];
+}
+
+/** At an address of its own, the API has to allow the origin of the pages. */
+function refuseFixedOrigins(api: App, { prefixes, isApiPublic }: Site): Finding[] {
+  const { code } = api.needs;
+  const isReadFromValue = api.variables.some(({ name, isRead }) => isRead === true && OF_ORIGIN.test(name));
+  if (!isApiPublic || prefixes.length > 0 || isReadFromValue || findText(code, /./, ANY_ORIGIN).length > 0) return [];
+  return findText(code, /\.(?:py|go|[cm]?[jt]s)$/, FIXED_ORIGINS)
+    .slice(0, 1)
+    .map(({ place }) => ({ obstacle: { kind: 'fixedOrigins', source: inFolder(api, place) } }));
 }
 
 /** The pages don't call it, so it is not made public unasked. */
@@ -105,6 +120,7 @@ export function connectSite(
       line,
       ...leaveOutServedPages(pages, api, layout),
       ...leaveOutAdmin(api, site),
+      ...refuseFixedOrigins(api, site),
       ...judgeCalls(pages, layout, site),
     ],
   };

@@ -1,6 +1,6 @@
 /** Turns the Procfile and the services of one app into process types. */
 import { STOP_SECONDS } from '../../../model/keptPlan';
-import { readPorts } from '../../dockerfile/exposedPorts';
+import { portInCommand, readPorts } from '../../dockerfile/exposedPorts';
 import type { Service } from '../read/service';
 import { findWorker, type Offer } from './commands';
 import type { Doubt, NoProcess, Omission } from './findings';
@@ -149,10 +149,12 @@ function findReleaseOfServices(team: Team): Pick<Processes, 'release' | 'omissio
   };
 }
 
-/** The Dockerfile's port holds for the image's own command. Another command may listen elsewhere. */
-function findPort({ build }: Part, { web }: Team, webCommand: string | undefined): number | undefined {
+/** The Dockerfile's port holds for the image's own command, unless that names the service's port instead. Another command may listen elsewhere. */
+function findPort({ build, needs }: Part, { web }: Team, webCommand: string | undefined): number | undefined {
   const { port } = readPorts(build?.text ?? '', true);
-  if (webCommand === undefined && port !== undefined) return undefined;
+  const inCommand = portInCommand(needs.image.last('CMD').join(' '));
+  const isOutdated = web?.ports.every(({ target }) => target !== port && target === inCommand) === true;
+  if (webCommand === undefined && port !== undefined && !isOutdated) return undefined;
   return (web?.ports.find(({ target }) => target === port) ?? web?.ports[0])?.target;
 }
 

@@ -88,7 +88,7 @@ function describeApp(app: Of<'app'>): string {
     taken &&
       `Warning: code that calls http://${taken.host} reaches the app ${taken.owner} and its data. Values follow, but code has to use ${internalHost(name)}`,
     app.startsDevServer &&
-      "Warning: that file starts a development server, which needs much memory and may refuse the site's host name. If you rename it to Dockerfile.dev, the plan writes one for production",
+      "Warning: it starts a development server, which needs much memory and may refuse the site's host name. If you rename that file to Dockerfile.dev, also in a Compose file, the plan writes one for production",
     isApi && !isPrivate && 'It gets an address of its own, which makes this API public',
     !isApi && isPrivate && isPublished && 'Browsers reach it only if you make it public',
     isOnlyOffered && 'It is only offered. Without it, calls to it fail',

@@ -32,6 +32,10 @@ const OBSTACLES: Wording<Obstacle> = {
     `The server reads files of ${folder}/, but its image has only its own folder. Move them into that folder, or add a Dockerfile above both.`,
   fixedAddress: ({ host }) =>
     `The pages call ${host}, which is not their API in the cluster. Call a path without a host, or take the address from a public value such as VITE_API_URL.`,
+  fixedOrigins: () =>
+    'The API allows only the origins in its code, so browsers would block the calls of the pages. Read the origin from a value such as CORS_ORIGIN, which the plan fills in.',
+  serverInOtherStage: ({ service }) =>
+    `The site needs the service ${service}, but only one stage of a Dockerfile is deployed. Give ${service} a Dockerfile of its own.`,
 
   storeOfApi: ({ store, app, owner }) =>
     `${app} and ${owner} both use a ${STORE_WORDS[store].title}, but each gets its own. If they need the same data, build both from one Dockerfile.`,

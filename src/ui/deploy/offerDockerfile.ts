@@ -60,7 +60,7 @@ export async function offerDockerfile(
     );
     if (chosen?.writes !== undefined) {
       await writeDraft(folder, shown);
-      await showDockerfile(folder);
+      await showDockerfile(folder, shown.file);
       if (chosen.writes === 'andDeploy') return { kind: 'docker', folder };
     }
     if (chosen?.shows === undefined) return chosen?.way;
@@ -98,10 +98,10 @@ export function describeDockerfile({ kind, dockerfile, dockerignore, ignoreFile,
   ].join('\n\n');
 }
 
-export async function showDockerfile(folder: string): Promise<void> {
+export async function showDockerfile(folder: string, file: string): Promise<void> {
   const { tabGroups } = vscode.window;
   await tabGroups.close(
     tabGroups.all.flatMap(({ tabs }) => tabs.filter(({ label }) => label.endsWith('New Dockerfile.md'))),
   );
-  await vscode.window.showTextDocument(vscode.Uri.file(path.join(folder, 'Dockerfile')), { preview: false });
+  await vscode.window.showTextDocument(vscode.Uri.file(path.join(folder, file)), { preview: false });
 }

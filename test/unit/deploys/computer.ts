@@ -59,7 +59,7 @@ export const textOf = (shown: readonly Shown[], ...kinds: Shown['kind'][]): stri
   shown.flatMap(({ kind, text }) => (kinds.length === 0 || kinds.includes(kind) ? text : [])).join('\n');
 
 export const CONTEXT = { signal: new AbortController().signal, report: () => undefined };
-const CLUSTER = 'one';
+export const CLUSTER = 'one';
 const ignore = (): undefined => undefined;
 const LOG = { debug: ignore, info: ignore, warn: ignore, error: ignore };
 

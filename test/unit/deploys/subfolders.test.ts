@@ -1,7 +1,7 @@
 /** The life of a site whose pages and API are in subfolders. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { Dockerfile } from '../core/deploy/plans';
+import { compose, Dockerfile } from '../core/deploy/plans';
 import { express, inside, manifest, site, vite } from '../core/deploy/sites';
 import { answering, askedIn, Computer, textOf, type Files } from './computer';
 import { MemoryCluster } from './memoryCluster';
@@ -122,6 +122,45 @@ describe('A site in subfolders', () => {
 
     assert.deepEqual(askedIn(await computer.deploy()), []);
     assert.deepEqual(running(), ['server', undefined]);
+  });
+});
+
+describe('Pages whose Dockerfile starts a development server', () => {
+  const FILES = {
+    ...SITE,
+    'client/Dockerfile': 'FROM node\nCOPY . .\nEXPOSE 5173\nCMD npx vite',
+    ...compose(
+      'web: { build: client, ports: [5173], command: npx vite, environment: [PORT=5173] }',
+      'api: { build: server }',
+    ),
+  };
+
+  it('run on the port of a second Dockerfile, in later deploys and pushes too', async (t) => {
+    const { cluster, computer, running } = await deployed(t, FILES);
+    assert.equal(cluster.running('shop')?.env['PORT'], '80');
+    const again = await computer.deploy();
+    assert.deepEqual(askedIn(again), []);
+    assert.doesNotMatch(textOf(again), /Left out|differ|seems to need/);
+    computer.write(code(2));
+
+    assert.doesNotMatch(textOf(await computer.push('shop')), /differ/);
+    assert.deepEqual(running(), ['pages 2', 'api 1']);
+    assert.equal(cluster.running('shop')?.env['PORT'], '80');
+  });
+
+  it('get that file again in a second clone', async (t) => {
+    const { cluster, running } = await deployed(t, FILES);
+
+    await new Computer(t, cluster, { ...FILES, ...code(2) }).deployAsProgram('shop');
+
+    assert.deepEqual(running(), ['pages 2', 'api 2']);
+    assert.equal(cluster.running('shop')?.env['PORT'], '80');
+  });
+
+  it('send nothing that their .dockerignore excludes', async (t) => {
+    const { running } = await deployed(t, { ...FILES, 'client/.dockerignore': 'code' });
+
+    assert.notEqual(running()[0], 'pages 1');
   });
 });
 

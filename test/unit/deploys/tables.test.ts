@@ -5,7 +5,7 @@ import { AgentError } from '../../../src/agent/errors';
 import type { SqlText } from '../../../src/core/model/tables';
 import { DATABASE_PROXY } from '../../../src/protocol/database/server';
 import { updateApp } from '../../../src/agent/cluster/records';
-import { answering, askedIn, Computer, textOf, type Files } from './computer';
+import { answering, askedIn, CLUSTER, Computer, textOf, type Files } from './computer';
 import { CRASHES, MemoryCluster } from './memoryCluster';
 
 const APP = {
@@ -152,5 +152,33 @@ describe("A project's SQL file", () => {
     const { cluster, computer } = await start(t);
     cluster.version = 6;
     assert.match(textOf(await computer.deploy('', answering('Deploy'))), /too old to create the tables/);
+  });
+});
+
+describe('An app that version 0.6.0 has deployed', () => {
+  /** That version found nothing in these files. */
+  async function upgraded(t: TestContext, files: Files) {
+    const { computer } = await deployed(t, {});
+    const { plans } = computer.core;
+    const context = { signal: t.signal, report: () => undefined };
+    const kept = await plans.recall(CLUSTER, 'shop', context);
+    assert.ok(kept);
+    await plans.keep(CLUSTER, { ...kept, parts: { '/app': true, '/postgres': true } }, context);
+    computer.write(files);
+    return computer;
+  }
+
+  for (const files of [SCHEMA, { ...SCHEMA, 'other.sql': NOTES }])
+    it(`hears nothing of ${Object.keys(files).join(' and ')}`, async (t) => {
+      const computer = await upgraded(t, files);
+      const shown = [await computer.push('shop'), await computer.deploy(), await computer.deploy()];
+      assert.doesNotMatch(textOf(shown.flat()), /seems to need|\.sql/);
+    });
+
+  it('hears only of the unset names that come after its next deploy', async (t) => {
+    const computer = await upgraded(t, { '.env.example': 'COLOR=' });
+    assert.doesNotMatch(textOf([...(await computer.deploy()), ...(await computer.deploy())]), /stay unset/);
+    computer.write({ '.env.example': 'COLOR=\nSIZE=' });
+    assert.match(textOf(await computer.deploy()), /stay unset.*SIZE/);
   });
 });

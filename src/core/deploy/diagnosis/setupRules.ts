@@ -107,7 +107,7 @@ const MIGRATIONS = [
 
 /** A project's own script often begins with DROP TABLE, so it must not become the release command. */
 const CREATE_TABLES =
-  'While the database is empty, a deploy of the folder offers a SQL file or script that you add to it. Otherwise create the table with Open psql or Run Command in App.';
+  'While the database is empty, a deploy of the folder offers a SQL file or script that you add to it. If it offers none, create the table with Open psql or Run Command in App.';
 
 const noTable = rule([NO_TABLE], (_, { text, app }) => {
   if (app === undefined) return undefined;

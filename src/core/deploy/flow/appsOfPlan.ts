@@ -45,8 +45,6 @@ export function findNewNeeds({ plan, edits, lastApplied }: Proposal): Deployment
     'missing',
     'values',
   );
-  // An app that was released without a plan has what its owner gave it, but only a plan can give it its tables.
-  const due = lastApplied === undefined ? chosenLines(plan, 'tables', 'whichTables') : lines;
-  const texts = due.filter(isNeed).map(({ text }) => text);
-  return texts.length === 0 ? undefined : { texts, edits };
+  const texts = lines.filter(isNeed).map(({ text }) => text);
+  return lastApplied === undefined || texts.length === 0 ? undefined : { texts, edits };
 }

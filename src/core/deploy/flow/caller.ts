@@ -68,7 +68,7 @@ export interface DeployDisplay {
   step<T>(title: string, work: (context: OperationContext) => Promise<T>): Promise<T>;
   /** Runs all that follows the decisions, with its progress and its output. */
   rollout(deployment: Deployment, work: (context: DeployContext) => Promise<Deployed[]>): Promise<Deployed[]>;
-  wroteDockerfile?(folder: string): Promise<void>;
+  wroteDockerfile?(folder: string, file: string): Promise<void>;
   addedFolder?(request: Omit<FolderRequest, 'inherit'>, added: AddedFolder): void;
 }
 

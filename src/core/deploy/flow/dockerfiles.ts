@@ -17,7 +17,7 @@ export const hasDockerfile = async ({ parts }: Flow, { folder, dockerfile }: Fol
 async function write({ display }: Flow, lines: readonly DockerfileLine[]): Promise<void> {
   for (const { folder, drafts } of lines) {
     await writeDraft(folder, drafts[0]);
-    await display.wroteDockerfile?.(folder);
+    await display.wroteDockerfile?.(folder, drafts[0].file);
   }
 }
 

@@ -33,6 +33,8 @@ export interface Note {
   readonly source: string;
   /** The things that it lists. A later deploy shows it again only if there is a new one. */
   readonly subjects?: readonly string[] | undefined;
+  /** Version 0.6.0 found less of this in the same files, so it is no news at the first deploy after that version. */
+  readonly isOfNewRule?: boolean;
 }
 
 export interface Command {

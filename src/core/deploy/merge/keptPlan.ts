@@ -3,7 +3,7 @@ import { type PlannedApp, type KeptPlan, plannedApp } from '../../model/keptPlan
 import type { Note } from '../frameworks/framework';
 import { buildOf, fieldsOf, hashOf, keyOf } from './fields';
 import { BUILD_KEY, hashOfBuild } from './differences';
-import { RULES_MARK } from '../plan/earlierPlans';
+import { REREAD_MARK, RULES_MARK } from '../plan/earlierPlans';
 import { makePlan } from '../plan/makePlan';
 import { type Line, type Plan, chosenLines, hasAddressMark, keptIdOfFolders } from '../plan/plan';
 import type { Facts } from '../plan/readFacts';
@@ -108,6 +108,7 @@ export function toKeptPlan(
       .map(({ id, isDone, isChosen }) => [id, isDone || (isApplied && isChosen)]),
   );
   if (!plan.isReleased || old?.parts[RULES_MARK] === true) parts[RULES_MARK] = true;
+  else parts[REREAD_MARK] = true;
   if (plan.chosen !== undefined) parts[keptIdOfFolders(plan.chosen)] = true;
   const ofFiles = planOfFiles(facts, { app: plan.app, parts, renamed });
   const apps = isPlanned ? chosenLines(ofFiles, 'app') : [];

@@ -2,6 +2,7 @@
 import { joinNames } from '../../model/format';
 import { plannedApp } from '../../model/keptPlan';
 import { describeOrigin } from '../../model/origin';
+import { REREAD_MARK, RULES_MARK } from '../plan/earlierPlans';
 import type { Note } from '../plan/plan';
 import type { AppComparison, Comparison } from './compare';
 import { hashOf, keyOf } from './fields';
@@ -84,7 +85,9 @@ export function listNotices(
   const dropped = aboutDropped(comparison);
   // A program can't be asked whether a service was renamed, so it always hears of an app that keeps its old code.
   const isDue = (note: Note): boolean => !hashesOf(note).every(wasShown) || (!hasUser && dropped.includes(note));
-  const notes = [...dropped, ...(isPlanSeen ? [] : desired.notes)];
+  const hasSameRules = [RULES_MARK, REREAD_MARK].some((mark) => lastApplied?.parts[mark] === true);
+  const ofFiles = desired.notes.filter(({ isOfNewRule }) => hasSameRules || isOfNewRule !== true);
+  const notes = [...dropped, ...(isPlanSeen ? [] : ofFiles)];
   const notices = apps.flatMap((app) => [
     ...aboutBuild(app, answer),
     ...aboutFields(app, answer),

@@ -16,8 +16,6 @@ export interface MemberBuild {
   readonly builtFirst: readonly string[];
   /** The siblings that the registry could replace, because they are listed with a plain version and there is no lock file. */
   readonly unlocked: readonly string[];
-  /** The siblings whose version is outside the range with which they are listed. */
-  readonly outOfRange: readonly string[];
 }
 
 /** Yarn can't both install a part of a workspace and check the lock file. A script of the root may need any member. */
@@ -27,16 +25,23 @@ function chooseInstalled({ own, siblings, atRoot }: MemberFacts, manager: Manage
   return canSelect ? [own, ...siblings] : undefined;
 }
 
-export function chooseMemberBuild(facts: MemberFacts, manager: Manager): MemberBuild {
-  const { own, siblings } = facts;
-  const packages = [own, ...siblings].flatMap(({ manifest }) => Object.entries(packagesOf(manifest)));
-  const plainRangesOf = ({ manifest }: Member): string[] =>
-    packages.flatMap(([name, range]) => (name === manifest.name && !range.includes(':') ? range : []));
-  const hasPlainVersion = (sibling: Member): boolean => plainRangesOf(sibling).length > 0;
+/** The ranges without a protocol such as `workspace:` with which the build's members list this sibling. */
+const plainRangesOf = ({ manifest }: Member, { own, siblings }: MemberFacts): string[] =>
+  [own, ...siblings]
+    .flatMap((each) => Object.entries(packagesOf(each.manifest)))
+    .flatMap(([name, range]) => (name === manifest.name && !range.includes(':') ? range : []));
+
+export function findOutOfRange(facts: MemberFacts): string[] {
   function isOutOfRange(sibling: Member): boolean {
     const version = String(sibling.manifest['version']);
-    return /^[\d.]+$/.test(version) && plainRangesOf(sibling).some((range) => !satisfies(range, version));
+    return /^[\d.]+$/.test(version) && plainRangesOf(sibling, facts).some((range) => !satisfies(range, version));
   }
+  return facts.siblings.filter(isOutOfRange).map(({ folder }) => folder);
+}
+
+export function chooseMemberBuild(facts: MemberFacts, manager: Manager): MemberBuild {
+  const { own, siblings } = facts;
+  const hasPlainVersion = (sibling: Member): boolean => plainRangesOf(sibling, facts).length > 0;
   const listed = withDependencies(facts, listedSiblings(facts, own));
   return {
     folder: own.folder,
@@ -44,7 +49,6 @@ export function chooseMemberBuild(facts: MemberFacts, manager: Manager): MemberB
       ?.filter((member) => !listed.includes(member))
       .map(({ folder }) => folder),
     builtFirst: siblings.filter(({ manifest }) => 'build' in manifest.scripts).map(({ folder }) => folder),
-    outOfRange: siblings.filter(isOutOfRange).map(({ folder }) => folder),
     unlocked: manager.isLocked ? [] : siblings.filter(hasPlainVersion).map(({ folder }) => folder),
   };
 }

@@ -5,8 +5,9 @@ import type { NewFiles } from '../templates/drafts';
 import { findFallback } from '../templates/fallbacks';
 
 /** The .dockerignore is written first: without it, a deploy of the new Dockerfile would send the secrets. */
-export async function writeDraft(folder: string, { dockerfile, dockerignore, ignoreFile }: NewFiles): Promise<void> {
-  for (const [name, text] of Object.entries({ [ignoreFile]: dockerignore, Dockerfile: dockerfile })) {
+export async function writeDraft(folder: string, draft: NewFiles): Promise<void> {
+  const texts = { [draft.ignoreFile]: draft.dockerignore, [draft.file]: draft.dockerfile };
+  for (const [name, text] of Object.entries(texts)) {
     if (text === undefined) continue;
     const file = path.join(folder, name);
     await writeFile(file, text, { flag: 'wx' }).catch((error: unknown) => {
@@ -32,7 +33,7 @@ export async function writeFallback(
   { folder, draft }: WrittenDraft,
   lastLines: readonly string[],
 ): Promise<string | undefined> {
-  const file = path.join(folder, 'Dockerfile');
+  const file = path.join(folder, draft.file);
   const fallback = findFallback(draft, lastLines);
   if (fallback === undefined || (await readFile(file, 'utf8').catch(() => '')) !== draft.dockerfile) return undefined;
   await writeFile(file, fallback.dockerfile);

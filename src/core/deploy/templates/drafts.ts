@@ -10,9 +10,11 @@ import { explainMisfit } from './misfits';
 import { writeNodeServer, writeNodeSite } from './node';
 import { writePython } from './python';
 import { writeSite } from './site';
-import { warningsOf } from './warnings';
+import { warningsOf, warnOfPages } from './warnings';
 
 export interface NewFiles extends Pick<Draft, 'kind' | 'source' | 'dockerfile' | 'packages' | 'fallbacks'> {
+  /** The name of the Dockerfile. */
+  readonly file: string;
   /** Absent: the folder has one. */
   readonly dockerignore?: string;
   /** The name of that file. */
@@ -61,10 +63,11 @@ export const draftsOf = (folder: Folder): NewFiles[] =>
       const draft = write(recipe, letIn);
       const dockerignore = member ? ignoreListOfMember(draft, git, member) : ignoreList(draft, git);
       return {
+        file: 'Dockerfile',
         kind: draft.kind,
         source: draft.source,
         packages: draft.packages,
-        warnings: warningsOf(recipe),
+        warnings: [...warnOfPages(recipe, folder), ...warningsOf(recipe)],
         dockerfile: `${draft.dockerfile}\n`,
         fallbacks: draft.fallbacks.map((fallback) => ({ ...fallback, dockerfile: `${fallback.dockerfile}\n` })),
         notes: [...draft.notes, isStatic(recipe) && serverFilesNote(folder)].filter((note) => note !== false),

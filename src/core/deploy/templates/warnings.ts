@@ -1,4 +1,5 @@
 /** What the plan says beside a generated Dockerfile. The sentences have no full stop at their end. */
+import type { Outline } from '../facts/folder';
 import type { Recipe } from '../recipe/recipes';
 import { isMaintained, type ImageVersion, type Language } from '../recipe/versions';
 import { isOnArchivedDebian } from './debian';
@@ -21,12 +22,15 @@ function aboutVersion(language: Language, image: ImageVersion): string[] {
   return warnings;
 }
 
-const aboutRange = (folder: string): string =>
-  `Warning: ${folder} is listed with a range that excludes its version, so the build takes the registry's package of that name. Correct that range`;
+export function warnOfPages({ kind }: Recipe, { node }: Outline): string[] {
+  if ((kind !== 'go' && kind !== 'python') || node?.manifest.scripts['build'] === undefined) return [];
+  return [
+    'Warning: the build script of package.json is not run, so the pages or styles that it makes may be missing. Add that step, or move a front end into a folder such as frontend/',
+  ];
+}
 
 export function warningsOf(recipe: Recipe): string[] {
-  if (recipe.kind === 'nodeServer' || recipe.kind === 'nodeSite')
-    return [...(recipe.build.member?.outOfRange ?? []).map(aboutRange), ...aboutVersion('Node', recipe.build)];
+  if (recipe.kind === 'nodeServer' || recipe.kind === 'nodeSite') return aboutVersion('Node', recipe.build);
   if (recipe.kind !== 'python') return [];
   return [
     ...recipe.passedOver.map((file) => `The packages that are only in ${file} are not installed`),

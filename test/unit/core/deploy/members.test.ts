@@ -147,11 +147,13 @@ describe("A member's plan", () => {
 describe('A sibling of version 1.2.3', () => {
   const fits = { '^2.0.0': false, '~1.1.0': false, '1.0.0': false, '~1.2.0': true, '1': true, 'workspace:^2': true };
   for (const [range, isLinked] of Object.entries(fits))
-    it(`gets ${isLinked ? 'no' : 'a'} warning if it is listed as ${range}`, async (t) => {
-      const { chosen } = await planOfMember(t, {
+    it(`gets ${isLinked ? 'no' : 'a'} refusal if it is listed as ${range}`, async (t) => {
+      const { refusals, folder, draft } = await planOfMember(t, {
         'apps/api/package.json': JSON.stringify({ scripts: START, dependencies: { db: range } }),
         'packages/db/package.json': '{"name":"db","version":"1.2.3"}',
       });
-      assert.equal(chosen.includes("registry's package"), !isLinked);
+      assert.equal(refusals.includes("registry's package"), !isLinked);
+      await writeDraft(folder, draft);
+      assert.equal((await planIn(folder)).refusals, refusals);
     });
 });

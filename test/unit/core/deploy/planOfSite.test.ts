@@ -1,7 +1,13 @@
 /** The plan of a repository that has a front end and an API. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { chooseFolders, chosenLines, hostMark, type Situation } from '../../../../src/core/deploy/plan/plan';
+import {
+  addressMark,
+  chooseFolders,
+  chosenLines,
+  hostMark,
+  type Situation,
+} from '../../../../src/core/deploy/plan/plan';
 import { BARE, compose, Dockerfile, folderOf, planIn, type Files } from './plans';
 import { express, inside, manifest, site, vite } from './sites';
 
@@ -24,6 +30,11 @@ const SERVING = express("app.use('/api', routes)\napp.use(express.static('../cli
 const WITHOUT_PREFIX = express("app.use('/notes', notes)\napp.get('/api/health', check)");
 const CALLS_BY_VALUE = vite("fetch(import.meta.env.VITE_API_URL + '/notes')");
 const FIXED_ORIGIN = "const origins = ['http://localhost:5173']\napp.use('/notes', notes)";
+const PRISMA = {
+  ...express(),
+  ...manifest({ start: 'prisma migrate deploy && node index.js' }, 'express prisma'),
+  'prisma/schema.prisma': 'provider = "postgresql"',
+};
 const WORKSPACE = { workspaces: ['client', 'server'] };
 const RELEASED = { existing: new Map([['shop', { ...BARE, isReleased: true }]]), keptIds: ['/app'] };
 
@@ -157,6 +168,26 @@ describe('The plan of subfolders', () => {
     assert.match((await planOf(t, site(), { edits })).refusals, /without their API/);
   });
 
+  const shared = {
+    'a library': [manifest({ build: 'tsc' }, '', { name: 'shared', types: 'index.d.ts' }), ''],
+    'a package that the API imports': [manifest({ start: 'tsc -w' }, '', { name: 'shared' }), "require('shared')"],
+  } as const;
+  for (const [title, [files, code]] of Object.entries(shared))
+    it(`does not list ${title} as left out`, async (t) => {
+      const root = manifest({}, '', { workspaces: ['*'] });
+      const { leftOut } = await planOf(t, { ...site(vite(), express(code)), ...root, ...inside('shared', files) });
+      assert.doesNotMatch(leftOut, /The folder/);
+    });
+
+  const servers = {
+    Go: { 'go.mod': 'module shop', 'main.go': 'package main\nfunc main() {}' },
+    Python: { 'requirements.txt': 'flask', 'app.py': 'from flask import Flask\napp = Flask(__name__)' },
+  };
+  for (const [language, files] of Object.entries(servers))
+    it(`warns of pages in the folder of a server in ${language}`, async (t) => {
+      assert.match((await planOf(t, { ...vite(), ...files })).chosen, /build script of package.json is not run/);
+    });
+
   const refused: Record<string, [Files, RegExp]> = {
     'a server in Java': [site(vite(), { 'pom.xml': '' }), /server\/ has no Dockerfile.*Java.*\n.*without their API/],
     'a server at the top that has no start script': [
@@ -172,6 +203,7 @@ describe('The plan of subfolders', () => {
       site(vite("const API = 'https://shop.onrender.com/api'")),
       /pages call shop.onrender.com/,
     ],
+    "Prisma's migration without its files": [site(vite(), PRISMA), /no migration files/],
     'pages in Flutter': [site({ 'pubspec.yaml': '' }), /client\/ has no Dockerfile.*Flutter/],
     'a fixed address': [site(vite("fetch('http://localhost:4000/api/notes')")), /pages call localhost/],
     'a fixed address beside a public key': [
@@ -244,6 +276,26 @@ describe('The paths of a site', () => {
   it('warn of a page that has the same path', async (t) => {
     const pages = vite(`fetch('/notes'); <Route path="/notes" />`);
     assert.match((await planOf(t, site(pages, WITHOUT_PREFIX))).chosen, /reload of the page \/notes/);
+  });
+
+  const fileRoutes = {
+    next: 'src/app/(shop)/notes/[id]/page.tsx',
+    nuxt: 'pages/notes.vue',
+    '@sveltejs/kit': 'src/routes/notes/+page.svelte',
+  };
+  for (const [name, file] of Object.entries(fileRoutes))
+    it(`warn of the page in ${file}`, async (t) => {
+      const pages = { ...manifest({ start: 'node build' }, name), [file]: "fetch('/notes')" };
+      assert.match((await planOf(t, site(pages, WITHOUT_PREFIX))).chosen, /reload of the page \/notes/);
+    });
+
+  it("are not in the API's own address if the development proxy removes them", async (t) => {
+    const pages = {
+      ...CALLS_BY_VALUE,
+      ...proxy(String.raw`rewrite: (p) => p.replace(/^\/api/, '')`),
+      '.env.example': 'VITE_API_URL=/api',
+    };
+    assert.equal((await planOf(t, site(pages, WITHOUT_PREFIX))).values['VITE_API_URL'], addressMark('shop-api'));
   });
 
   it('are only offered if the front end owns /api', async (t) => {
@@ -344,18 +396,37 @@ describe('A site in a Compose file', () => {
     );
   });
 
-  it('warns of a Dockerfile that starts a development server', async (t) => {
+  it('gets a second Dockerfile if its own starts a development server', async (t) => {
     const files = {
       ...site(),
       'client/Dockerfile': 'FROM node\nCMD ["npx", "vite", "--host"]',
       ...compose(...SERVICES),
     };
-    assert.match((await planOf(t, files)).chosen, /starts a development server/);
+    assert.match((await planOf(t, files)).chosen, /Write Dockerfile.production.*starts a development server/);
   });
 
-  it("warns of a development server in the service's command", async (t) => {
+  it("leaves out a development server in the service's command", async (t) => {
     const files = compose('frontend: { build: client, command: react-scripts start }', 'backend: { build: server }');
-    assert.match((await planOf(t, { ...site(), ...DOCKERFILES, ...files })).chosen, /starts a development server/);
+    assert.match(
+      (await planOf(t, { ...site(), ...DOCKERFILES, ...files })).leftOut,
+      /command of frontend, which is for development/,
+    );
+  });
+
+  const FOR_DEVELOPMENT = { ...site(), 'client/Dockerfile': 'FROM node\nCMD npx vite', ...compose(...SERVICES) };
+
+  it("takes the user's Dockerfile for production in place of a development server", async (t) => {
+    const { chosen } = await planOf(t, { ...FOR_DEVELOPMENT, 'client/Dockerfile.prod': Dockerfile });
+    assert.match(chosen, /from client\/Dockerfile.prod$/m);
+  });
+
+  it('keeps the development server that an earlier version has released', async (t) => {
+    assert.doesNotMatch((await planOf(t, FOR_DEVELOPMENT, RELEASED)).chosen, /Dockerfile.production/);
+  });
+
+  it('warns of a development server at the top', async (t) => {
+    const files = { ...vite(), Dockerfile: 'FROM node\nCMD npx vite', ...inside('server', express()) };
+    assert.match((await planOf(t, files)).chosen, /Warning: it starts a development server/);
   });
 
   it('takes the port on which the service and the command agree, and not an outdated EXPOSE', async (t) => {
@@ -377,6 +448,7 @@ describe('A site in a Compose file', () => {
 
 describe('Nothing is refused for', () => {
   const cases: Record<string, Files> = {
+    "Prisma's migration with its files": site(vite(), { ...PRISMA, 'prisma/migrations/1/migration.sql': '' }),
     'localhost as a default': site(vite("fetch(client.base || 'http://localhost:4000/api')")),
     'a fixed origin behind the address of the pages': site(vite(), express(`${FIXED_ORIGIN}\napp.use('/api', all)`)),
     'origins that a value adds to': site(

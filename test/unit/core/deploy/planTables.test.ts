@@ -249,3 +249,12 @@ describe('A Go project', () => {
     assert.match((await planOf(t, { ...GO, ...GOOSE })).chosen, /Create the tables from sql\/001_users.sql/);
   });
 });
+
+describe('The line of many SQL files', () => {
+  it('names their folder and their number', async (t) => {
+    const files = [1, 2, 3, 4, 5, 6].map(
+      (step) => [`db/00${step}_add.sql`, `CREATE TABLE t${step} (id int);`] as const,
+    );
+    assert.match((await tablesOf(t, Object.fromEntries(files))).chosen, /from 6 SQL files in db\/, only/);
+  });
+});

@@ -6,7 +6,7 @@ import { MAX_FOLDERS, readOutline, readSubfolders, type Outline, type Subfolder 
 import { expandScripts, packagesOf } from '../../facts/manifest';
 import { isPlain, openProject } from '../../facts/project';
 import { isStatic } from '../../recipe/recipes';
-import type { Context, ContextReader } from './contexts';
+import type { Alternative, Context, ContextReader } from './contexts';
 import { readRoutes, type Routes } from './routes';
 import { isBesideTheSite, OTHER_SERVER, recipeOf, sideByName, sideOf, type Side } from './sides';
 
@@ -18,6 +18,8 @@ export interface AppFolder {
   readonly isStatic: boolean;
   readonly routes: Routes;
   readonly context: Context;
+  /** It is read only for static pages in a subfolder. */
+  readonly alternative: Alternative | undefined;
 }
 
 export interface AppFolders {
@@ -66,7 +68,8 @@ async function readFurtherFolders(folders: FolderReader, top: string, { paths }:
 function isSharedPackage({ name, node }: Subfolder, all: readonly Subfolder[]): boolean {
   if (node === undefined || 'start' in node.manifest.scripts || node.pages.size > 0) return false;
   const isUsed = all.some((other) => other.node && node.manifest.name in packagesOf(other.node.manifest));
-  return isUsed && !/^apps\/|(?:server|backend)$/.test(name);
+  const isLibrary = node.manifest['types'] !== undefined && isBesideTheSite(name);
+  return (isUsed || isLibrary) && !/^apps\/|(?:server|backend)$/.test(name);
 }
 
 /** Pages at the top may have a start script for a server below them, whose packages no script installs. */
@@ -112,7 +115,9 @@ async function readAll(folders: FolderReader, contexts: ContextReader, own: Cont
     const context = name === TOP ? own : await contexts.read(name, 'Dockerfile');
     const routes = await readRoutes(await openProject(folders, context.folder), name === TOP ? names : []);
     const side = sideOf(name, each);
-    read.push({ name, outline: each, side, isStatic: recipe !== undefined && isStatic(recipe), routes, context });
+    const hasStaticPages = recipe !== undefined && isStatic(recipe);
+    const alternative = hasStaticPages && name !== TOP ? await contexts.readAlternative(context) : undefined;
+    read.push({ name, outline: each, side, isStatic: hasStaticPages, routes, context, alternative });
   }
   return { read, projects: names };
 }

@@ -17,6 +17,10 @@ export interface Contents {
   readonly pageTexts: Code['texts'];
   /** For a member of a workspace: its path from the root, which is sent. */
   readonly inContext?: string;
+  /** The folders of the members that it is built with. */
+  readonly siblings?: readonly string[];
+  /** Those whose version is outside a range with which they are listed. */
+  readonly outOfRange?: readonly string[];
   readonly otherHosts?: Awaited<ReturnType<typeof readOtherHosts>>;
   readonly appJson?: ReturnType<typeof readAppJson> | undefined;
   readonly procfile: ReadonlyMap<string, string>;

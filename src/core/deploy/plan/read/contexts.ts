@@ -33,10 +33,16 @@ interface BareContext extends Place {
 
 export type Context = BareContext | (Place & { readonly dockerfile: Dockerfile });
 
+/** The name of a Dockerfile that is written beside the user's. */
+export const SECOND_DOCKERFILE = 'Dockerfile.production';
+
+/** What a folder can be built from without its usual Dockerfile: another one, or a draft. `ignored` is the text of its ignore file. */
+export type Alternative = Dockerfile | { readonly project: Folder; readonly ignored: string };
+
 const FOR_PRODUCTION = [
   'Dockerfile',
   'Dockerfile.prod',
-  'Dockerfile.production',
+  SECOND_DOCKERFILE,
   'prod.Dockerfile',
   'Containerfile',
   'docker/Dockerfile',
@@ -78,6 +84,17 @@ export class ContextReader {
     const project = await this.#readProject(folder);
     const forDevelopment = await this.#readDockerfile(folder, named);
     return { folder, place, dockerfile: undefined, forDevelopment, ...project };
+  }
+
+  async readAlternative({ folder, dockerfile }: Context): Promise<Alternative | undefined> {
+    if (dockerfile?.name !== 'Dockerfile') return undefined;
+    for (const name of FOR_PRODUCTION.filter((each) => each.includes('prod'))) {
+      const other = await this.#readDockerfile(folder, name);
+      if (other !== undefined) return other;
+    }
+    const read = (name: string) => this.#folders.readText(folder, name);
+    const ignored = (await read('Dockerfile.dockerignore')) ?? (await read('.dockerignore')) ?? '';
+    return { project: await readFolder(this.#folders, folder), ignored };
   }
 
   #readDockerfile(folder: string, name: string): Promise<Dockerfile | undefined> {

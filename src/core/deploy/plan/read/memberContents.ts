@@ -4,6 +4,7 @@ import type { FolderReader } from '../../../ports/programs';
 import { NO_CODE, type Code } from '../../facts/code';
 import type { Folder } from '../../facts/folder';
 import { readerOfWorkspace } from '../../facts/workspace';
+import { findOutOfRange } from '../../recipe/member';
 import { chooseRecipes, isBuiltWithNode, isRecipe, isStatic } from '../../recipe/recipes';
 import { readContents, type Contents } from './contents';
 
@@ -32,5 +33,11 @@ export async function readMemberContents(
   const contents = await readContents(readerOfWorkspace(folders, member), folder, dockerfile, code);
   // The ignore file that is written with the Dockerfile excludes them.
   const sentEnvFiles = dockerfile === undefined ? [] : contents.sentEnvFiles;
-  return { ...contents, sentEnvFiles, inContext: member.own.folder };
+  return {
+    ...contents,
+    sentEnvFiles,
+    inContext: member.own.folder,
+    siblings: member.siblings.map((each) => each.folder),
+    outOfRange: findOutOfRange(member),
+  };
 }

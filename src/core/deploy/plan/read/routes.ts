@@ -9,6 +9,8 @@ export interface Routes {
   readonly based: Found;
   /** The routes of the pages themselves. */
   readonly shown: Found;
+  /** Those that Next.js, Nuxt or SvelteKit takes from the names of files. */
+  readonly fileRoutes: Found;
   /** The pages write `/api` in their calls, so their base address has no path. */
   readonly spellsPrefix: boolean;
   /** At the start of any text, or behind a base address. */
@@ -72,6 +74,8 @@ const MOUNTED = pattern(
 const SERVED =
   /(?:static|sendFile|join|resolve|Path|Dir|DIR|embed|folder|directory)[^\n]{0,80}?["'/ ]((?:front-?end|client|web|ui)[\w-]{0,20})["'/]/g;
 const OWN_API = /^(?:src\/)?(?:app\/api\/(?:.*\/)?route\.|(?:pages|server)\/api\/|(?:app\/)?routes\/api[./])/;
+const FILE_ROUTE =
+  /^(?:src\/)?(?:(?:app\/)?pages\/|(?:app|routes)\/(?=.*\/\+?page\.))(?:\([^/]*\)\/)*(?!api\/)([\w-]+)/g;
 const ADDRESS_VALUE =
   /\b(?:VITE|PUBLIC|NEXT_PUBLIC|NUXT_PUBLIC|GATSBY|REACT_APP|VUE_APP|NG_APP)_(?:\w{1,40}_)?(?:API|BACK|SERVER|BASE|GRAPHQL|ENDPOINT|HOST|URL\b(?<=(?:VITE|APP)_URL))(?!\w{0,20}(?:KEY|TOKEN|PATH))/;
 /** A default does not count. The ports that are excepted are those of the pages themselves. */
@@ -126,11 +130,19 @@ function findFixedAddress(texts: Texts): Routes['fixedAddress'] {
   return undefined;
 }
 
+function findFileRoutes(texts: Texts): Found {
+  const hasRouter = texts.some(
+    ([file, text]) => file === 'package.json' && /"(?:next|nuxt|@sveltejs\/kit)":/.test(text),
+  );
+  return findAll(hasRouter ? texts.map(([file]) => [file, file] as const) : [], FILE_ROUTE);
+}
+
 function findRoutes(texts: Texts): Routes {
   const routes = texts.map(([file, text]) => [file, text.replaceAll(NO_ROUTE, '')] as const);
   return {
     based: findAll(texts, BASED),
     shown: findAll(texts, SHOWN),
+    fileRoutes: findFileRoutes(texts),
     spellsPrefix: texts.some(([, text]) => WHOLE_API_PATH.test(text)),
     named: findAll(texts, NAMED),
     requested: findAll(texts, REQUESTED),

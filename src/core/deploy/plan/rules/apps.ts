@@ -79,7 +79,7 @@ function sourceOf(app: App): string {
 function deploySourceOf({ build, services, processes: { port } }: App): DeploySource | undefined {
   if (build === undefined)
     return { kind: 'image', image: services[0]?.image ?? '', ...(port !== undefined && { port }) };
-  const { folder, dockerfile = 'Dockerfile', stage, problem } = build;
+  const { folder, drafts, dockerfile = drafts[0]?.file ?? 'Dockerfile', stage, problem } = build;
   if (problem !== undefined) return undefined;
   // A later question about the port would look at the last stage.
   const known = port ?? (stage === undefined ? undefined : readPorts(build.text, true).port);
@@ -179,6 +179,11 @@ const refuseLinesToEdit = (app: App): Finding[] =>
     .flatMap(({ value }) => value)
     .map(({ text, source }) => refuse(app, { kind: 'ofFramework', source: inFolder(app, source), text }));
 
+const refuseRanges = (app: App): Finding[] =>
+  (app.needs.outOfRange ?? []).map((folder) =>
+    refuse(app, { kind: 'siblingOutOfRange', source: `${folder}/package.json`, folder }),
+  );
+
 function proposeDockerfile(app: App): Finding[] {
   const { build } = app;
   const draft = chooseDraft(app);
@@ -192,6 +197,7 @@ function proposeDockerfile(app: App): Finding[] {
       step: { kind: 'dockerfile', folder: build.folder, drafts },
       reason: {
         kind: 'dockerfile',
+        file: draft.file,
         language: draft.kind,
         hasIgnoreFile: draft.dockerignore !== undefined,
         list,
@@ -236,7 +242,9 @@ export function chooseApp(app: App, all: readonly App[], situation: Situation): 
   }
   const line = proposeApp(app, naming);
   const { isChosen } = line.proposal;
-  const ifChosen = isChosen ? [...refuseOtherStages(app), ...refuseLinesToEdit(app), ...proposeDockerfile(app)] : [];
+  const ifChosen = isChosen
+    ? [...refuseOtherStages(app), ...refuseLinesToEdit(app), ...refuseRanges(app), ...proposeDockerfile(app)]
+    : [];
   return { app, isChosen, findings: [...refuseBuild(app), line, ...ifChosen] };
 }
 

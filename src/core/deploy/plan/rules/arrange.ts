@@ -1,8 +1,10 @@
 /** Chooses the folder's own app among the candidates, and its API if it has only the pages. */
+import { isEarlierPlan } from '../earlierPlans';
 import { FOLDERS_ID, keptFoldersOf, PATHS_ID, type Situation } from '../plan';
 import { rulesOfProxy } from '../read/proxies';
 import { keepPublicApp } from './apps';
 import { folderOfPart, isMountedCode, listCandidates, type Candidate } from './candidates';
+import { withoutDevServer } from './devServer';
 import type { Obstacle, Omission } from './findings';
 import { findLink, type Link } from './link';
 import { hostsOf, uses, type Layout, type Part } from './parts';
@@ -72,8 +74,9 @@ function withCallers(layout: Layout): Layout {
 function nameOtherFolders(layout: Layout, parts: readonly Part[], { main, api }: Choice): Omission[] {
   if ([main, api].every((each) => each === undefined || each.part.services.length > 0)) return [];
   const deployed = [main.folder, api?.folder, ...parts.map((part) => folderOfPart(part, layout.folders.read))];
+  const built = [main, api].flatMap((each) => [...(each?.pages ?? []), ...(each?.part.needs.siblings ?? [])]);
   return layout.folders.projects
-    .filter((name) => !deployed.some((folder) => folder?.name === name) && !main.pages?.includes(name))
+    .filter((name) => !deployed.some((folder) => folder?.name === name) && !built.includes(name))
     .map((name) => ({ kind: 'otherFolder', source: `${name}/` }));
 }
 
@@ -95,7 +98,8 @@ function refuseFilesOutside({ folders }: Layout, { main: { folder, part, pages =
     .map(([name, file]) => ({ kind: 'filesOutside', source: `${folder.name}/${file}`, folder: name }));
 }
 
-function applyChoice(layout: Layout, choice: Choice, { edits }: Situation): Arrangement {
+function applyChoice(layout: Layout, choice: Choice, situation: Situation): Arrangement {
+  const { edits } = situation;
   const { main, api } = choice;
   const isReplaced = (part: Part, index: number): boolean =>
     (index === 0 && part.services.every(({ build }) => build === undefined)) ||
@@ -113,7 +117,7 @@ function applyChoice(layout: Layout, choice: Choice, { edits }: Situation): Arra
   if (api === undefined) return { ...common, parts: [main.part, ...rest] };
   const link = findLink(main, api, layout.others);
   const hasOwnAddress = link.way === 'address' && link.doubt === undefined && edits?.get(PATHS_ID)?.isChosen !== true;
-  const pages = { ...main.part, isStatic: link.isStatic };
+  const pages = { ...(isEarlierPlan(situation) ? main.part : withoutDevServer(main)), isStatic: link.isStatic };
   return { ...common, link, parts: [pages, { ...api.part, isApi: true, isCalled: true, hasOwnAddress }, ...rest] };
 }
 

@@ -7,7 +7,7 @@ import { leaveOut, type Finding, type Obstacle, type Omission, type Proposal } f
 import { leaveOutAddons, refuseOtherDatabase } from './otherDatabases';
 import { judgeLabels, judgeOtherServices } from './otherServices';
 import { connectSite } from './paths';
-import { refuseMigrationInBuild } from './release';
+import { refuseMigrationInBuild, refuseMigrationWithoutFiles } from './release';
 import { leaveOutRequestsToOtherHosts, proposeHealthCheck, proposeProcess, proposeStickySessions } from './running';
 import { proposeSharedFolder } from './sharedFolder';
 import { assignStore } from './stores';
@@ -61,6 +61,7 @@ function equipApp(
     ...tables,
     ...leaveOutRequestsToOtherHosts(app),
     ...refuseMigrationInBuild(app, hasDatabase),
+    ...refuseMigrationWithoutFiles(app, hasDatabase),
     ...proposeHealthCheck(app),
     ...proposeStickySessions(app),
     ...refuseOtherPorts(app, network.apps),

@@ -73,7 +73,14 @@ export type Reason =
       isOnlyOffered: boolean;
       copiedFiles: readonly string[];
     }
-  | { kind: 'dockerfile'; language: string; hasIgnoreFile: boolean; list: string; warnings: readonly string[] }
+  | {
+      kind: 'dockerfile';
+      file: string;
+      language: string;
+      hasIgnoreFile: boolean;
+      list: string;
+      warnings: readonly string[];
+    }
   | {
       kind: 'store';
       store: Store;
@@ -180,6 +187,8 @@ export type Obstacle = { source: string } & (
   | { kind: 'ofFramework'; text: string }
   | { kind: 'otherPort'; name: string; app: string }
   | { kind: 'migratesInBuild' }
+  | { kind: 'noMigrationFiles' }
+  | { kind: 'siblingOutOfRange'; folder: string }
   | { kind: 'sharedStore'; store: Store; service: string; app: string; owner: string }
   | { kind: 'secondStore'; store: Store; service: string; app: string }
   | { kind: 'hostInCode'; store: Store }

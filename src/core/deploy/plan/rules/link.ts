@@ -20,6 +20,8 @@ export interface Link {
   /** The front end's own server answers `/api`. */
   readonly ownsApi: boolean;
   readonly pageRoutes: Routes['shown'];
+  /** The prefixes that a proxy of the pages removes, and that the API lacks. */
+  readonly stripped: readonly string[];
 }
 
 /** An API that has one of these has its routes below it. */
@@ -121,6 +123,7 @@ export function findLink(pages: Candidate, api: Candidate, others: readonly Acti
     source: evidence ?? '',
     isStatic,
     ownsApi,
-    pageRoutes: calls.shown,
+    pageRoutes: new Map([...calls.shown, ...calls.fileRoutes]),
+    stripped: calls.proxies.flatMap(({ prefix, isStripped }) => (isStripped && !common.includes(prefix) ? prefix : [])),
   };
 }

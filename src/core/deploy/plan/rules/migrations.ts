@@ -35,7 +35,7 @@ function offerOfScript({ code }: Needs): Offer | undefined {
 }
 
 /** The start command, with the text of the scripts that it calls. */
-export function expandStart({ needs: { code, image, procfile }, processes }: App): string {
+export function expandStart({ needs: { code, image, procfile }, processes }: Pick<App, 'needs' | 'processes'>): string {
   const web = procfile.get('web') ?? processes.types.find(({ type }) => type === 'web')?.command;
   const start = web?.includes('$') === true ? undefined : web;
   const line = expandScripts(start ?? [...image.last('ENTRYPOINT'), ...image.last('CMD')].join(' '), code);

@@ -113,7 +113,14 @@ export function connectSite(
   if (!apps.includes(api) || api.build?.problem !== undefined)
     return { findings: [{ obstacle: { kind: 'withoutApi', source: api.build?.place ?? '', api: api.name } }] };
   const { line, prefixes } = proposePaths(pages, api, link);
-  const site = { pages: pages.name, api: api.name, prefixes, isApiPublic: !isPrivateApp(api), isStatic: link.isStatic };
+  const site = {
+    pages: pages.name,
+    api: api.name,
+    prefixes,
+    isApiPublic: !isPrivateApp(api),
+    isStatic: link.isStatic,
+    stripped: link.stripped,
+  };
   return {
     site,
     findings: [

@@ -3,7 +3,7 @@ import { interactivePushOf, PUSH_NOTE } from '../../../model/releaseCommands';
 import { expandScripts } from '../../facts/manifest';
 import { editOf, inFolder, propose, refuse, type App } from './app';
 import type { Offer } from './commands';
-import { findMigration, MIGRATES } from './migrations';
+import { expandStart, findMigration, MIGRATES } from './migrations';
 import { leaveOut, type Finding } from './findings';
 import { storedCommand } from './running';
 import { mayErase } from './tableScripts';
@@ -68,6 +68,17 @@ export function proposeRelease(app: App, hasDatabase: boolean, files: TableFiles
   const ofServices = app.processes.release;
   if (ofServices === undefined || ofServices === offer) return [line];
   return [leaveOut({ kind: 'runsOnce', source: ofServices.source, service: undefined }), line];
+}
+
+/** A `push` before it is no remedy, because Prisma refuses to migrate a database that got its tables otherwise. */
+export function refuseMigrationWithoutFiles(app: App, hasDatabase: boolean): Finding[] {
+  const { files } = app.needs.code;
+  const schema = files.find((file) => file.endsWith('.prisma'));
+  if (!hasDatabase || schema === undefined || app.found?.isReleased === true) return [];
+  const start = expandStart(app);
+  const needsFiles = start.includes('prisma migrate deploy') && !/db push|migrate dev/.test(start);
+  if (!needsFiles || files.some((file) => file.split('/').includes('migrations'))) return [];
+  return [refuse(app, { kind: 'noMigrationFiles', source: inFolder(app, schema) })];
 }
 
 /** A build has no database. */

@@ -8,4 +8,6 @@ export interface Site {
   readonly isApiPublic: boolean;
   /** No server renders the pages. */
   readonly isStatic: boolean;
+  /** The prefixes that a proxy of the pages removes, and that the API lacks. */
+  readonly stripped?: readonly string[];
 }

@@ -100,7 +100,8 @@ export function findApiAddress(value: Value, site: Site, around: Surroundings): 
   // The server of the pages may pass such a path on.
   if (sample.startsWith('/') && (isRouted || !site.isStatic || !site.isApiPublic)) return path;
   const mark = scheme === 'ws' ? socketMark : addressMark;
-  if (!isRouted) return site.isApiPublic ? mark(site.api) + path : undefined;
+  const stripped = site.stripped?.find((prefix) => folder.startsWith(`${prefix}/`)) ?? '';
+  if (!isRouted) return site.isApiPublic ? mark(site.api) + path.slice(stripped.length) : undefined;
   // A bare path also fits every later domain, and HTTPS.
   if (site.isStatic && scheme === 'http' && !needsWholeAddress(name, pageTexts)) return path || SAME_ORIGIN;
   return mark(site.pages) + path;

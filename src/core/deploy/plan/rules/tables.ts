@@ -1,6 +1,7 @@
 /** What creates the tables of an app: its release command, or else its own SQL or script. */
 import { TABLE_LIMITS } from '../../../model/tables';
 import type { TableFiles } from '../../facts/tableFiles';
+import { isEarlierPlan } from '../earlierPlans';
 import type { Situation } from '../plan';
 import { editOf, propose, type App } from './app';
 import { leaveOut, type Finding } from './findings';
@@ -90,7 +91,10 @@ export function proposeTables(
   const mounted = isFirst ? (findInitScripts(layout.others, layout.tableFiles)?.sql ?? []) : [];
   const own = filesOf(app, isFirst, layout);
   const files = { ...own, sql: [...new Set([...mounted, ...own.sql])] };
-  const found = [...proposeCandidates(app, findCandidates(app, files, mounted), situation.agreedIds ?? []), ...release];
+  const candidates = findCandidates(app, files, mounted);
+  // An app that was released without these rules has got its tables from its owner, so all are only offered.
+  const likely = app.found?.isReleased === true && isEarlierPlan(situation) ? [] : candidates.likely;
+  const found = [...proposeCandidates(app, { ...candidates, likely }, situation.agreedIds ?? []), ...release];
   if (found.length > 0 || app.build === undefined) return found;
   const unread = files.sql.find(({ kind }) => kind === 'unread');
   return [

@@ -25,6 +25,8 @@ const beyondLimit = (what: string) => [
   { text: `${what}. It is deployed, but the plan has not read which values it needs`, subjects: [] },
 ];
 
+const ofNewRule = (text: string) => [{ text, isOfNewRule: true }];
+
 const OMISSIONS: Wording<Omission, string | readonly Omit<Note, 'source'>[]> = {
   note: ({ text, subjects }) => [{ text, ...(subjects && { subjects }) }],
   unreadableFile: ({ problem }) => `This file: ${problem}`,
@@ -75,16 +77,22 @@ const OMISSIONS: Wording<Omission, string | readonly Omit<Note, 'source'>[]> = {
   initScripts: ({ service }) =>
     `The scripts that the service ${service} runs at its first start. If they create tables, run them with Open psql`,
   initPrograms: ({ service }) =>
-    `The shell scripts and compressed files that the service ${service} runs at its first start. Only its SQL files are applied`,
+    ofNewRule(
+      `The shell scripts and compressed files that the service ${service} runs at its first start. Only its SQL files are applied`,
+    ),
   largeSql: ({ source }) =>
-    `The SQL in ${source}, because it can't be read, or exceeds the ${formatSize(TABLE_LIMITS.sqlBytes)} that a deploy sends. To fill an empty database with it, run Restore Database`,
+    ofNewRule(
+      `The SQL in ${source}, because it can't be read, or exceeds the ${formatSize(TABLE_LIMITS.sqlBytes)} that a deploy sends. To fill an empty database with it, run Restore Database`,
+    ),
   addon: ({ name }) => `The add-on ${name}, which only Heroku has`,
   mount: ({ path }) =>
     `The mount at ${path}. The app sees what its image has there, and files that it writes there are lost at each deploy`,
 
   otherEncoding: ({ name }) =>
     `Some characters of ${name}, because its file has another encoding. Save it as UTF-8, or the app gets a wrong value`,
-  unsetValues: ({ why, names }) => [{ text: `${UNSET[why]}: ${listValues(names)}`, subjects: names }],
+  unsetValues: ({ why, names }) => [
+    { text: `${UNSET[why]}: ${listValues(names)}`, subjects: names, isOfNewRule: true },
+  ],
   keptValues: ({ app, names }) => [
     { text: `Values that ${app} already has, and keeps: ${listValues(names)}`, subjects: [] },
   ],

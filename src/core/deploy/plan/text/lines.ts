@@ -140,8 +140,18 @@ function describeProcess(process: Of<'process'>): string {
   );
 }
 
+const MAX_NAMED_FILES = 5;
+
+function nameSqlFiles(files: readonly string[]): string {
+  if (files.length <= MAX_NAMED_FILES) return joinNames(files);
+  const segments = files[0]?.split('/') ?? [];
+  const folders = segments.map((_, index) => `${segments.slice(0, index + 1).join('/')}/`);
+  const common = folders.findLast((folder) => files.every((file) => file.startsWith(folder)));
+  return `${files.length} SQL files in ${common ?? 'this folder'}`;
+}
+
 function describeTables({ files, script, isSample, hasRows, doubt }: Of<'tables'>): string {
-  const how = script === undefined ? `from ${joinNames(files)}` : `with ${showCommand(script)}`;
+  const how = script === undefined ? `from ${nameSqlFiles(files)}` : `with ${showCommand(script)}`;
   return sentences(
     `${isSample ? 'Insert the sample data' : 'Create the tables'} ${how}, only while the database is empty`,
     hasRows && !isSample && 'That also inserts rows',
@@ -151,9 +161,10 @@ function describeTables({ files, script, isSample, hasRows, doubt }: Of<'tables'
 
 const LINES: Wording<Reason> = {
   app: describeApp,
-  dockerfile: ({ language, hasIgnoreFile, list, warnings }) =>
+  dockerfile: ({ file, language, hasIgnoreFile, list, warnings }) =>
     sentences(
-      `Write ${hasIgnoreFile ? 'a Dockerfile and a .dockerignore' : 'a Dockerfile'} for ${language}${list && `, from the packages in ${list}`}`,
+      `Write ${file === 'Dockerfile' ? 'a Dockerfile' : file}${hasIgnoreFile ? ' and a .dockerignore' : ''} for ${language}${list && `, from the packages in ${list}`}`,
+      file !== 'Dockerfile' && 'Your own Dockerfile is not used, because it or its service starts a development server',
       ...warnings,
     ),
   store: describeStore,

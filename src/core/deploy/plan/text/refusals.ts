@@ -13,6 +13,8 @@ const OBSTACLES: Wording<Obstacle> = {
     `${place || 'The folder'} has no Dockerfile, and none can be written for it. ${explanation}`,
   missingPackage: ({ name, list }) =>
     `The app imports ${name}, which is not among the packages that the Dockerfile installs. Add it to ${list || 'a new requirements.txt'}.`,
+  siblingOutOfRange: ({ folder }) =>
+    `${folder} is listed with a range that excludes its version, so the build would install the registry's package of that name, which may be a stranger's. Correct that range, and update the lock file.`,
   phpFpm: () => 'The image runs PHP-FPM, but the routers speak only HTTP. Use an image with a web server.',
   ofFramework: ({ text }) => text,
   otherPort: ({ name, app }) =>
@@ -41,6 +43,8 @@ const OBSTACLES: Wording<Obstacle> = {
     `${app} and ${owner} both use a ${STORE_WORDS[store].title}, but each gets its own. If they need the same data, build both from one Dockerfile.`,
   migratesInBuild: () =>
     'The build script runs a migration, but a build has no database. Take it out of the script, and use a release command.',
+  noMigrationFiles: () =>
+    'The app starts with "prisma migrate deploy", but has no migration files, so it gets no tables. Create them with "prisma migrate dev", or remove that step, and the plan applies the schema.',
   sharedStore: ({ store, service, app, owner }) =>
     `${app} and ${owner} share the service ${service}, but a ${STORE_WORDS[store].title} belongs to one app. Build both from one Dockerfile.`,
   secondStore: ({ store, service, app }) =>

@@ -23,6 +23,12 @@ describe('The number of web processes', () => {
     assert.match((await draftPlanOf(t, { 'index.html': '<p>' })).chosen, /^3 web processes$/m);
   });
 
+  for (const [command, count] of Object.entries({ 'vite --host': 1, 'next dev': 1, 'vite preview': 3 }))
+    it(`is ${count} for ${command}`, async (t) => {
+      const { chosen } = await planOf(t, { Dockerfile: `FROM node\nEXPOSE 80\nCMD npx ${command}` });
+      assert.match(chosen, new RegExp(`^${count} web process`, 'm'));
+    });
+
   it('stays as version 0.6.0 has planned it', async (t) => {
     assert.match((await planOf(t, inCompose, { keptIds: ['/app'] })).chosen, /^3 web processes/m);
   });

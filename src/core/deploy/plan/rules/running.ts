@@ -3,10 +3,12 @@ import { FIRST_WEB_PROCESSES, MAX_PROCESSES } from '../../../model/appRules';
 import { splitCommand } from '../../../model/appSettings';
 import { findPackage, type Sign } from '../../facts/code';
 import { STICKY } from '../../frameworks/libraries';
+import { isDevServer } from '../../recipe/commands';
 import { isEarlierPlan } from '../earlierPlans';
 import type { Situation } from '../plan';
 import { editOf, inFolder, propose, type App } from './app';
 import { leaveOut, type Finding } from './findings';
+import { expandStart } from './migrations';
 import type { ProcessType } from './processes';
 import { isStatic } from './staticPages';
 
@@ -14,10 +16,17 @@ import { isStatic } from './staticPages';
 export const storedCommand = ({ found }: App, type: string): string | undefined =>
   new Map(found?.settings.commands.map(splitCommand)).get(type);
 
+/** Each process of a development server gives the scripts other names. A preview serves built files, and a script may choose by a condition. */
+function buildsOnRequest(app: App): boolean {
+  const start = expandStart(app);
+  return isDevServer(start) && !/\b(?:preview|gatsby serve|if|case)\b/.test(start);
+}
+
 /** The number of processes, with the file that asks for it. Up to version 0.6.0, a file could only raise that of `web`. */
 function findCount(app: App, { type, count, source }: ProcessType, situation: Situation) {
   if (type !== 'web') return { count: count ?? 1, source };
   if (isEarlierPlan(situation)) return { count: Math.max(count ?? 0, FIRST_WEB_PROCESSES), source };
+  if (count === undefined && buildsOnRequest(app)) return { count: 1, source };
   const [ofOtherHost] = app.needs.otherHosts?.webCounts ?? [];
   if (count !== undefined || ofOtherHost === undefined) return { count: count ?? FIRST_WEB_PROCESSES, source };
   return { count: ofOtherHost.count, source: inFolder(app, ofOtherHost.source) };

@@ -4,6 +4,7 @@ interface Found {
   readonly name: string;
   readonly fallback?: string | undefined;
   readonly lacksDefault?: boolean;
+  readonly isRequired?: boolean;
 }
 
 /** The function, the name, the sign that follows it, and a text as the second argument. */
@@ -24,10 +25,13 @@ function findInTags(tags: string): Found[] {
 
 export function findHelperReads(text: string): Found[] {
   const hasHelper = HAS_HELPER.test(text);
-  const calls = [...text.matchAll(CALL)].flatMap(([, callee = '', name = '', sign, fallback]) => {
+  const calls = [...text.matchAll(CALL)].flatMap<Found>(([, callee = '', name = '', sign, fallback]) => {
     const isOwnHelper = hasHelper && name.includes('_') && /^[a-z_]\w*$/.test(callee);
     const isRead = isOwnHelper || OF_CONFIGURATION.test(callee) || OF_POSTGRES.test(fallback ?? '');
-    return isRead ? { name, fallback, lacksDefault: sign === ')' } : [];
+    if (!isRead) return [];
+    // The second argument of such a helper is a message.
+    if (/^_?(?:require|must)/i.test(callee)) return { name, lacksDefault: true, isRequired: true };
+    return { name, fallback, lacksDefault: sign === ')' };
   });
   const constants = hasHelper ? [...text.matchAll(/= "([A-Z]{2,20}_[A-Z\d_]{2,60})"$/gm)] : [];
   return [...calls, ...(text.match(TAGS) ?? []).flatMap(findInTags), ...constants.map(([, name = '']) => ({ name }))];

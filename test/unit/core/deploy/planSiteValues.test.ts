@@ -27,6 +27,11 @@ describe("The pages' value for their API", () => {
       '/api',
     ],
     ['lacks the prefix that the calls have', `const API = ${VALUE};\nfetch(API + '/api/notes')`, '/.'],
+    [
+      'lacks the prefix that follows its default',
+      `const api = axios.create({ baseURL: \`\${${VALUE} || ""}/api\` });\napi.get('/notes')`,
+      '/.',
+    ],
     ["replaces the author's server", `fetch((${VALUE} || 'https://old.onrender.com/api') + '/notes')`, '/api'],
     ['is a whole address for a socket', `const API = ${VALUE};\nio(API);\nfetch(API + '/api/notes')`, PAGES],
     [
@@ -37,6 +42,12 @@ describe("The pages' value for their API", () => {
   ] as const;
   for (const [title, client, expected] of cases)
     it(title, async (t) => assert.equal((await draftPlanOf(t, site(client))).values['VITE_API_URL'], expected));
+
+  it('is the path that the code has as its default, whatever the example says', async (t) => {
+    const example = { 'client/.env.example': 'VITE_API_URL=http://localhost:4000' };
+    const { values } = await draftPlanOf(t, { ...site(`fetch((${VALUE} || '/api') + '/notes')`), ...example });
+    assert.equal(values['VITE_API_URL'], '/api');
+  });
 
   it('is asked for if the code adds a port', async (t) => {
     assert.deepEqual((await draftPlanOf(t, site(`fetch(\`\${${VALUE}}:4000/api/notes\`)`))).missing, ['VITE_API_URL']);

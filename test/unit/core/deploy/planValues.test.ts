@@ -152,3 +152,36 @@ describe('The public values of pages', () => {
     assert.deepEqual((await planOf(t, files, WITH_ENV)).values, { PUBLIC_NAME: 'shop' });
   });
 });
+
+describe("SQLAlchemy's URL in a project that has psycopg2", () => {
+  const files = {
+    'requirements.txt': 'sqlalchemy\npsycopg2-binary',
+    'db.py': 'create_engine(os.getenv("DATABASE_URL", "postgresql://localhost/shop"))',
+  };
+
+  it('names that driver, which is no longer the default', async (t) => {
+    assert.match(String((await planOf(t, files)).values['DATABASE_URL']), /^postgresql\+psycopg2:/);
+  });
+
+  it('stays plain if the driver itself gets it too', async (t) => {
+    assert.deepEqual((await planOf(t, { ...files, 'report.py': 'psycopg2.connect(url)' })).values, {});
+  });
+});
+
+describe("The name of a login's cookie", () => {
+  const files = go('cookie := os.Getenv("SESSION_COOKIE")');
+
+  it('is taken from the example', async (t) => {
+    const { values } = await planOf(t, { ...files, '.env.example': 'SESSION_COOKIE=visit' });
+    assert.deepEqual(values, { SESSION_COOKIE: 'visit' });
+  });
+
+  it('is asked for if the example is empty', async (t) => {
+    assert.deepEqual((await planOf(t, { ...files, '.env.example': 'SESSION_COOKIE=' })).missing, ['SESSION_COOKIE']);
+  });
+});
+
+it('The message that a helper has for a required value is not its default', async (t) => {
+  const code = "const required = (name) => process.env[name];\nrequired('MAIL_API_KEY', 'Ask your provider')";
+  assert.match((await planOf(t, { 'config.js': code })).chosen, /Ask for MAIL_API_KEY, which has no value/);
+});

@@ -59,7 +59,7 @@ export const needsWholeAddress = (name: string, texts: Texts): boolean =>
 /** What the code appends to the value, or else the paths that it gives to a client. */
 function findCalledPaths(name: string, texts: Texts): string[] {
   const { names, lines } = findUses(name, texts);
-  const appended = new RegExp(String.raw`${names}(?:\}| ?\+ ?["'\x60])([\w/-]+)`);
+  const appended = new RegExp(String.raw`${names}(?: ?[|?]{2} ?["'][^"']*["']\)?)?(?:\}| ?\+ ?["'\x60])([\w/-]+)`);
   const paths = lines.flatMap((line) => appended.exec(line)?.[1] ?? []);
   if (paths.length > 0) return paths;
   return [...texts.values()].flatMap((text) => [...text.matchAll(CALL)].map(([, path = '']) => path));

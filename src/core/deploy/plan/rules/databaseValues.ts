@@ -32,20 +32,22 @@ const hasOwnServer = ({ variables, sendsOwn, hosts }: Surroundings): boolean =>
     (each) => /HOST|SERVER|URL/.test(usualNameOf(each) ?? '') && isRemote('HOST', writtenOf(each, sendsOwn), hosts),
   );
 
-/** SQLAlchemy takes psycopg2 unless the URL names another driver. Code that names one adapts the URL itself. */
+/** SQLAlchemy's default driver is psycopg2 up to version 2.0, and psycopg from 2.1 on. Code that names a driver adapts the URL itself. */
 function findDriver(code: Code): string | undefined {
   const has = (pattern: RegExp): boolean => findText(code, /\.py$/, pattern).length > 0;
   if (has(/postgresql\+\w/)) return undefined;
   if (has(/\bcreate_async_engine\(/)) return findPackage(code, 'asyncpg psycopg')?.name;
-  const lacksUsual = has(/\bcreate_engine\(/) && findPackage(code, 'psycopg2 psycopg2-binary') === undefined;
-  return lacksUsual ? findPackage(code, 'psycopg')?.name : undefined;
+  // Other clients refuse a URL that names a driver.
+  const hasOtherClient = has(/\b(?:psycopg2?|asyncpg)\.(?:connect|pool|create_pool)\b|\bdjango\b/);
+  if (!has(/\b(?:create_engine|SQLAlchemy)\(/) || hasOtherClient) return undefined;
+  return findPackage(code, 'psycopg2 psycopg2-binary') === undefined ? findPackage(code, 'psycopg')?.name : 'psycopg2';
 }
 
 function pointUrl({ name, sample, written }: Value, { needs, provided }: Surroundings): string | undefined {
   // A default of SQLite is for a computer without a database.
   const form = written === undefined && sample.startsWith('sqlite:') ? '' : sample;
   if (!isAbout('database', 'DB_URL', form)) return undefined;
-  const driver = form.includes('://') ? undefined : findDriver(needs.code);
+  const driver = /^\w+\+/.test(form) ? undefined : findDriver(needs.code);
   if (driver !== undefined) return pointTo('database', 'DB_URL', `postgresql+${driver}://localhost`, 0);
   return provided.includes(name) ? undefined : pointTo('database', 'DB_URL', form, 0);
 }

@@ -24,10 +24,10 @@ export const looksSecret = (name: string): boolean =>
   guardsLogin(name) ||
   (/(?:SECRETKEY|PASSPHRASE|PEPPER|PASSWORD_HASH)$/i.test(name) && !isPublicName(name));
 
-/** Libraries refuse to make a token or a hash if such an option is there but has no value. */
+/** Libraries refuse to make a token, a cookie or a hash if such an option is there but has no value. */
 export const isLoginOption = (name: string): boolean =>
-  /EXPIR|LIFE|TTL|ALGORITHM|ROUNDS/.test(name) &&
+  /EXPIR|LIFE|TTL|ALGORITHM|ROUNDS|COOKIE(?:_NAME)?$/.test(name) &&
   consistsOf(
     name,
-    'JWT ACCESS REFRESH TOKEN COOKIE EXPIRE EXPIRES EXPIRY EXPIRATION IN LIFE TIME TTL SECONDS MINUTES HOURS DAYS ALGORITHM BCRYPT SALT ROUNDS',
+    'JWT ACCESS REFRESH TOKEN SESSION COOKIE NAME EXPIRE EXPIRES EXPIRY EXPIRATION IN LIFE TIME TTL SECONDS MINUTES HOURS DAYS ALGORITHM BCRYPT SALT ROUNDS',
   );

@@ -74,7 +74,8 @@ export function isForApi(value: Value, site: Site, around: Surroundings): boolea
 
 function findPath({ name, sample, fallback = '' }: Value, { needs, apiNeeds, site }: Surroundings): string | undefined {
   const pathOf = (text: string) => (/^\/[\w./-]*$/.test(text) ? text : parseAddress(text)?.path);
-  const shown = pathOf(sample) ?? pathOf(fallback);
+  // The calls are written for a path that the code has as its default, whatever an example says.
+  const shown = (fallback.startsWith('/') ? pathOf(fallback) : undefined) ?? pathOf(sample) ?? pathOf(fallback);
   if (isPartOfAddress(name, needs.pageTexts)) return undefined;
   // Only /api reaches the API, so a sample with which no call would go there is outdated.
   const isOutdated =

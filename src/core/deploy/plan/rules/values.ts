@@ -217,6 +217,8 @@ function findApiOfSingleApp(value: Value, around: Surroundings): Outcome | undef
   const { name, lacksDefault } = value;
   if (!isPublicName(name) || !namesApi(name) || around.internalHosts.length > 0) return undefined;
   const text = textInPages(value, around);
+  // With a path as their default, the pages call their own address already.
+  if (value.fallback?.startsWith('/') === true && text === value.fallback && value.written === undefined) return {};
   const lacksAddress = text === undefined ? lacksDefault === true : isLocal(hostIn(name, text));
   if (!lacksAddress) return undefined;
   if (isStatic(around)) return { ask: text === undefined ? 'apiAddress' : 'localhost' };
@@ -295,18 +297,12 @@ function nameSecretThatIsRead(value: Value, { needs }: Surroundings): Outcome | 
   return { ask: guardsLogin(name) ? 'guardsLogin' : 'optionalSecret' };
 }
 
-function completeLoginOption({
-  name,
-  isRead,
-  lacksDefault,
-  fallback,
-  example = '',
-  source,
-}: Value): Outcome | undefined {
+function completeLoginOption({ name, isRead, lacksDefault, fallback, example, source }: Value): Outcome | undefined {
   if (!isLoginOption(name) || isRead !== true || lacksDefault === false || fallback !== undefined) return undefined;
-  if (/^(?:\d[\w ]{0,20}|HS\d+)$/.test(example)) return set('example', example);
-  // Go has no operator for a default, so the plan often misses one there.
-  return lacksDefault === true && !source.endsWith('.go') ? { ask: 'noValue' } : undefined;
+  const usable = /(?:COOKIE|NAME)$/.test(name) ? /^[\w.-]{1,50}$/ : /^(?:\d[\w ]{0,20}|HS\d+)$/;
+  if (example !== undefined && usable.test(example)) return set('example', example);
+  // Go has no operator for a default, so the plan often misses one there. But an example that lists the name expects a value.
+  return lacksDefault === true && (!source.endsWith('.go') || example !== undefined) ? { ask: 'noValue' } : undefined;
 }
 
 /** A placeholder is no value, and neither is the example of a secret. */

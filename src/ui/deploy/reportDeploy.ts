@@ -49,11 +49,13 @@ export async function reportResult(
   }
   if (isAnswering) {
     const open = 'Open in Browser';
-    const note = deployed.firstPage ?? (rotation && describeRotation({ processes: rotation.processes }));
+    const secure = 'Enable HTTPS…';
+    const { firstPage, httpsNote } = deployed;
+    const note = firstPage ?? httpsNote ?? (rotation && describeRotation({ processes: rotation.processes }));
     const message = [`${what} is running at ${address}`, note ?? []].flat().join(' · ');
-    if ((await showInfo(message, open)) === open) {
-      await vscode.commands.executeCommand('deis.app.open', target);
-    }
+    const chosen = await showInfo(message, open, ...(httpsNote === undefined ? [] : [secure]));
+    if (chosen === open) await vscode.commands.executeCommand('deis.app.open', target);
+    if (chosen === secure) await vscode.commands.executeCommand('deis.https.enable', target);
     return;
   }
   const logs = 'Show Logs';

@@ -133,7 +133,8 @@ export const deploy: Tool = async (call) => {
     return {
       said: describeDeployed(deployed),
       advice: deployed.advice,
-      output: () => [dropped, deployed.firstPage ?? [], deployed.warnings ?? []].flat().join('\n'),
+      output: () =>
+        [dropped, deployed.firstPage ?? deployed.httpsNote ?? [], deployed.warnings ?? []].flat().join('\n'),
     };
   };
   const steps = made.lines

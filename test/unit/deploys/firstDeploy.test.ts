@@ -199,3 +199,21 @@ describe("The plan before an app's first release", () => {
     );
   });
 });
+
+describe('A first deploy over HTTP', () => {
+  const withCookie = (secure: string) => ({ Dockerfile, 'app.js': `session({ cookie: { secure: ${secure} } });` });
+
+  it('names a cookie that is secure in production, and offers HTTPS', async (t) => {
+    const { computer } = await open(t, withCookie("process.env.NODE_ENV === 'production'"));
+    const shown = await computer.deploy('', answering('Deploy'));
+    assert.match(textOf(shown), /is running at .* app\.js:1 asks for a secure cookie/);
+    assert.match(choicesIn(shown), /Enable HTTPS…/);
+  });
+
+  it('says nothing about a cookie that is not secure', async (t) => {
+    const { computer } = await open(t, withCookie('false'));
+    const shown = await computer.deploy('', answering('Deploy'));
+    assert.match(textOf(shown), /is running at/);
+    assert.doesNotMatch(textOf(shown), /HTTPS/);
+  });
+});

@@ -8,6 +8,7 @@ import type { Flow } from './flow';
 import { askAboutEdits, compareWithCluster, followPlan } from './followPlan';
 import { keepPlanAfterBuilds } from './keptPlans';
 import { readFolder, readPlan } from './readPlan';
+import { noteSecureCookie } from './secureCookie';
 import { addStores, createApps } from './setUp';
 import { asGiven, fromDockerfileAlone, onPlatformWithoutPlans } from './withoutPlan';
 
@@ -25,7 +26,7 @@ export async function deploy(flow: Flow, request: DeployRequest): Promise<Deploy
     await keepPlanAfterBuilds(flow, deployment);
     const migrated = await flow.questions.applySchemas(deployment, images);
     const releases = await rollout.release({ withoutReleaseCommand: migrated });
-    return await rollout.look(releases);
+    return noteSecureCookie(deployment, await rollout.look(releases));
   });
 }
 

@@ -28,6 +28,8 @@ export type Step =
       readonly exists: boolean;
       /** The .env files that reach its build as files. */
       readonly copiedFiles: readonly string[];
+      /** The file and line at which its code asks for a secure cookie. */
+      readonly secureCookie?: string | undefined;
     }
   | { readonly kind: 'dockerfile'; readonly folder: string; readonly drafts: readonly [NewFiles, ...NewFiles[]] }
   | { readonly kind: 'database'; readonly names: readonly string[]; readonly hasVector: boolean }

@@ -35,6 +35,8 @@ export interface Deployed extends Released, Partial<Advice> {
   readonly errorStatus?: number;
   /** Whole sentences, if that page is 404 or leads to another address. */
   readonly firstPage?: string;
+  /** Whole sentences, if the app is offered over HTTP although its logins may need HTTPS. */
+  readonly httpsNote?: string;
   /** What the checks have found in the new release so far. `warnings` has their texts too. */
   readonly findings?: readonly AppWarning[];
 }

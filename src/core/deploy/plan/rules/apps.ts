@@ -18,6 +18,7 @@ import { isNamedAsWorker } from './serviceNames';
 import { findTeam, sharedVariablesOf } from './services';
 import { merge } from './value';
 import { hostOf, sampleOf } from './valueSigns';
+import { findSecureCookie } from './cookies';
 
 const withPathsFromTop = ({ own, ...variable }: Variable, part: Part): Variable => ({
   ...variable,
@@ -220,6 +221,7 @@ const proposeApp = (app: App, naming: Naming): { readonly proposal: Proposal } =
       exists: app.found !== undefined,
       hasTakenName: naming.owner !== undefined,
       copiedFiles: app.needs.copiedFiles,
+      secureCookie: findSecureCookie(app),
     },
     reason: reasonOf(app, naming),
     source: sourceOf(app),

@@ -32,14 +32,18 @@ const hasOwnServer = ({ variables, sendsOwn, hosts }: Surroundings): boolean =>
     (each) => /HOST|SERVER|URL/.test(usualNameOf(each) ?? '') && isRemote('HOST', writtenOf(each, sendsOwn), hosts),
   );
 
+/** Other clients refuse a URL that names a driver, and a test of its scheme would fail. */
+const NEEDS_PLAIN_URL =
+  /\b(?:psycopg2?|asyncpg)\.(?:connect|pool|create_pool)\b|\b(?:django|psql|pg_isready)\b|startswith\([^)]{0,40}postgresql:/;
+
 /** SQLAlchemy's default driver is psycopg2 up to version 2.0, and psycopg from 2.1 on. Code that names a driver adapts the URL itself. */
-function findDriver(code: Code): string | undefined {
-  const has = (pattern: RegExp): boolean => findText(code, /\.py$/, pattern).length > 0;
-  if (has(/postgresql\+\w/)) return undefined;
-  if (has(/\bcreate_async_engine\(/)) return findPackage(code, 'asyncpg psycopg')?.name;
-  // Other clients refuse a URL that names a driver.
-  const hasOtherClient = has(/\b(?:psycopg2?|asyncpg)\.(?:connect|pool|create_pool)\b|\bdjango\b/);
-  if (!has(/\b(?:create_engine|SQLAlchemy)\(/) || hasOtherClient) return undefined;
+function findDriver(code: Code, sample: string): string | undefined {
+  const has = (pattern: RegExp): boolean => findText(code, /\.(?:py|sh)$/, pattern).length > 0;
+  if (/^\w+\+/.test(sample) || has(/postgresql\+\w/)) return undefined;
+  // There, a plain sample is meant for another engine.
+  if (has(/\bcreate_async_engine\(/))
+    return sample.includes('://') ? undefined : findPackage(code, 'asyncpg psycopg')?.name;
+  if (!has(/\b(?:create_engine|SQLAlchemy)\(/) || has(NEEDS_PLAIN_URL)) return undefined;
   return findPackage(code, 'psycopg2 psycopg2-binary') === undefined ? findPackage(code, 'psycopg')?.name : 'psycopg2';
 }
 
@@ -47,7 +51,7 @@ function pointUrl({ name, sample, written }: Value, { needs, provided }: Surroun
   // A default of SQLite is for a computer without a database.
   const form = written === undefined && sample.startsWith('sqlite:') ? '' : sample;
   if (!isAbout('database', 'DB_URL', form)) return undefined;
-  const driver = /^\w+\+/.test(form) ? undefined : findDriver(needs.code);
+  const driver = findDriver(needs.code, form);
   if (driver !== undefined) return pointTo('database', 'DB_URL', `postgresql+${driver}://localhost`, 0);
   return provided.includes(name) ? undefined : pointTo('database', 'DB_URL', form, 0);
 }

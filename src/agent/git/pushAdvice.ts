@@ -2,8 +2,7 @@
 import { describeDiagnosis, diagnose, withDiagnosis } from '../../core/deploy/diagnosis/diagnose';
 import { CAUSE_LINES } from '../../core/deploy/diagnosis/lastLines';
 import { describeFirstPage, isGoodAnswer } from '../../core/deploy/release/deployNotes';
-import { hasLocalHttps } from '../../core/model/https';
-import { LOCAL_DOMAIN } from '../../core/model/names';
+import { hasLocalHttps, LOCAL_DOMAIN } from '../../core/model/names';
 import type { Visit } from '../../core/ports/apps';
 import type { Agent } from '../apps/agent';
 import { readLastLines } from '../apps/logs';

@@ -1,4 +1,4 @@
-import { hasLocalHttps } from '../../core/model/https';
+import { hasLocalHttps } from '../../core/model/names';
 import type { Routing } from './routes';
 
 /** `local`: beside HTTP, and only for a visitor who asks for it. */

@@ -3,7 +3,7 @@ import { required } from '../model/abilities';
 import { isPortOpen } from '../provision/portCheck';
 import { refuse } from '../model/appRules';
 import { invalidInput } from '../model/errors';
-import { hasLocalHttps } from '../model/https';
+import { hasLocalHttps } from '../model/names';
 import { HTTPS_PORT } from '../model/network';
 import { isPublic, hasHostFirewall } from '../model/providers';
 import type { Authority, Https } from '../ports/apps';

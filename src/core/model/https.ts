@@ -1,5 +1,3 @@
-import { LOCAL_DOMAIN } from './names';
-
 /** What is known about the certificate of one domain. Times are in milliseconds since the epoch. */
 export interface Certificate {
   readonly domain: string;
@@ -28,10 +26,7 @@ export const SHARED_QUOTA =
 export const addressOfHost = (host: string, certificates: readonly Certificate[] = []): string =>
   `${certificates.some(({ domain, expiresAt }) => domain === host && expiresAt !== undefined) ? 'https' : 'http'}://${host}`;
 
-/** A cluster on this computer serves HTTPS on the port of HTTP. `domain` is the cluster's. */
-export const hasLocalHttps = (domain: string | undefined): boolean => domain === LOCAL_DOMAIN;
-
-/** There TLS ends at the proxy in front of the routers, which tells them so with this `Forwarded` header. */
+/** On this computer, TLS ends at the proxy in front of the routers, which tells them so with this `Forwarded` header. */
 export const FORWARDED_BY_FRONT = 'by=_deis-front;proto=https';
 
 export const BROWSER_WILL_ASK =

@@ -52,6 +52,9 @@ export const wildcardDomain = (publicAddress: string): string => `${publicAddres
 /** The domain of a cluster on this computer. Browsers resolve every name below it to 127.0.0.1. */
 export const LOCAL_DOMAIN = 'localhost';
 
+/** A cluster on this computer serves HTTPS on the port of HTTP. `domain` is the cluster's. */
+export const hasLocalHttps = (domain: string | undefined): boolean => domain === LOCAL_DOMAIN;
+
 /** The first of `deis`, `deis2`, `deis3` … that is not the prefix of an existing machine. */
 export function freePrefix(wanted: string, machineNames: readonly string[]): string {
   const taken = new Set(machineNames.map(prefixOf));

@@ -1,7 +1,6 @@
 /** How the hosts and addresses that a plan has filled in follow a new domain, and HTTPS. */
-import { hasLocalHttps } from '../../model/https';
 import { plannedApp, type KeptPlan } from '../../model/keptPlan';
-import { LOCAL_DOMAIN } from '../../model/names';
+import { hasLocalHttps, LOCAL_DOMAIN } from '../../model/names';
 import type { OpenCluster } from './configure';
 
 export interface AddressChange {

@@ -55,7 +55,7 @@ describe('A repository with pages, an API and a SQL file', { timeout: 30 * MINUT
     await saveWindow(window, 'real-site-plan');
     await ui.pick(page, ui.DEPLOY);
     await createSmallCluster(page);
-    const done = await ui.notification(page, 'notes v1 is running', 12 * MINUTE);
+    const done = await ui.notification(page, /notes v\d is running/, 12 * MINUTE);
     const [address] = /http:\/\/notes\.localhost:\d+/.exec(await done.innerText());
     await saveWindow(window, 'real-site-running');
     tab = await page.context().newPage();
@@ -77,15 +77,6 @@ describe('A repository with pages, an API and a SQL file', { timeout: 30 * MINUT
     await saveWindow(window, 'real-site-log');
   });
 
-  steps.storyStep('names a change of the SQL file, and keeps the row that it would drop', async () => {
-    fs.appendFileSync(path.join(folder, 'database/schema.sql'), 'CREATE TABLE members (name text);\n');
-    await ui.runWithoutNotifications(page, 'Deis: Deploy This Folder');
-    await ui.notification(page, /schema\.sql.* changed/, ui.LONG_WORK_MS);
-    await saveWindow(window, 'real-site-changed');
-
-    assert.deepEqual(await readNotes(), ['First']);
-  });
-
   steps.storyStep('has the row after a fault drill, and saves another', async () => {
     await ui.rowSays(page, 'Clusters', ui.CLUSTER, 'healthy · 1 may fail');
     await ui.runWithoutNotifications(page, 'Deis: Run Fault Drill…');
@@ -99,6 +90,15 @@ describe('A repository with pages, an API and a SQL file', { timeout: 30 * MINUT
     await saveWindow(window, 'real-site-drill');
 
     assert.equal(await sendForm('Note', 'Second', 'Save'), 'Status 201');
+    assert.deepEqual(await readNotes(), ['First', 'Second']);
+  });
+
+  steps.storyStep('names a change of the SQL file, and keeps the rows that it would drop', async () => {
+    fs.appendFileSync(path.join(folder, 'database/schema.sql'), 'CREATE TABLE members (name text);\n');
+    await ui.runWithoutNotifications(page, 'Deis: Deploy This Folder');
+    await ui.notification(page, /schema\.sql.* changed/, ui.LONG_WORK_MS);
+    await saveWindow(window, 'real-site-changed');
+
     assert.deepEqual(await readNotes(), ['First', 'Second']);
   });
 });

@@ -32,12 +32,15 @@ export async function storePlan(old: OpenCluster): Promise<void> {
   await deploy(old, APP, { kind: 'docker', folder, counts: { web: 0 } });
 }
 
-/** The next deploy asks and says nothing. A program builds the plan's stage, because the last one would fail. */
+/** The next deploy asks nothing. A program builds the plan's stage, because the last one would fail. */
 export async function assertPlanIsFollowed(cluster: OpenCluster): Promise<void> {
   const { operator, id } = cluster;
   assert.equal((await operator.plans.recall(id, APP, context))?.app, APP);
   const stopBeforeBuild = async ({ notices }: Deployment) => {
-    assert.deepEqual(notices, []);
+    // Only a workspace remembers that a value of .env was not sent, and this test has none.
+    assert.deepEqual(notices, [
+      '.env and planned differ in PIN. Only Set App Configuration sends values from that file.',
+    ]);
     return [];
   };
   await runPlan(cluster, APP, folder, stopBeforeBuild, {

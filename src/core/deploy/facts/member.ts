@@ -85,7 +85,7 @@ async function withCodeOfRoot(root: Project, own: Member, code: Code): Promise<C
 
 const hasLockFile = ({ names }: Project): boolean => [...names].some((name) => LOCK_FILE.test(name));
 
-/** `code` is the folder's own. Undefined: it is no member, or it has the only lock file and needs no sibling. */
+/** `code` is the folder's own. Undefined: it is not a member, or it has the only lock file and needs no sibling. */
 export async function readMember(folders: FolderReader, folder: string, code: Code): Promise<MemberFacts | undefined> {
   const workspace = await readWorkspace(folders, folder);
   if (workspace === undefined) return undefined;

@@ -100,7 +100,7 @@ export async function findWorkspaceRoot(folders: FolderReader, member: string): 
   return undefined;
 }
 
-/** Undefined if the folder is no member of one. */
+/** Undefined if the folder is not a member of one. */
 export async function readWorkspace(folders: FolderReader, member: string): Promise<Workspace | undefined> {
   const root = await findWorkspaceRoot(folders, member);
   if (root === undefined) return undefined;

@@ -106,18 +106,18 @@ export const openCluster = (operator: Operator, id: string): OpenCluster => ({
 });
 
 /**
- * The cluster that test files share: `shared-1` to `shared-5`, all on and with this build's agent. The first file creates it. Destroy
- * your apps afterwards, and dispose the operator.
+ * A cluster that test files share, with all nodes on and this build's agent. The first file creates it from `swarmSpec(name, changes)`.
+ * It belongs to the user of the same name. Dispose the operator.
  */
-export async function sharedCluster(): Promise<OpenCluster> {
-  const operator = await openOperator('shared');
+export async function sharedCluster(name = 'shared', changes: Partial<ClusterSpec> = {}): Promise<OpenCluster> {
+  const operator = await openOperator(name);
   try {
     const [known] = operator.snapshots();
     if (known === undefined)
-      return openCluster(operator, (await operator.clusters.create(swarmSpec('shared'), context)).id);
+      return openCluster(operator, (await operator.clusters.create(swarmSpec(name, changes), context)).id);
     const cluster = openCluster(operator, known.id);
     const off = (await cluster.look()).nodes.filter(({ state }) => state === 'off');
-    await Promise.all(off.map(({ name }) => operator.nodes.power(known.id, name, 'power_on', context)));
+    await Promise.all(off.map((node) => operator.nodes.power(known.id, node.name, 'power_on', context)));
     await operator.clusters.resume(known.id, context);
     return cluster;
   } catch (error) {

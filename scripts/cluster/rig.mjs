@@ -8,7 +8,6 @@ import { CACHE } from '../base/cache.mjs';
 import { contained } from '../base/contained.mjs';
 import { makeGroups, removeLeftovers, runName } from '../base/leftovers.mjs';
 import { buildModule } from '../build/build.mjs';
-import { runToEnd } from '../shared/child.mjs';
 import { inGroup, secondsOf } from '../shared/meter.mjs';
 import { ROOT } from '../shared/root.mjs';
 import { prepareBackupLayers } from './backupLayer.mjs';
@@ -118,16 +117,6 @@ export const enter = ({ pid, stage }) => [
   `PATH=/run/rig/bin:${process.env.PATH}:/usr/sbin`,
   `DEIS_TEST_CLUSTER=${JSON.stringify(stage)}`,
 ];
-
-/** Argument: the folder with the storage of the tests' windows. */
-const REMOVE_CLUSTERS = `docker ps --all --quiet | xargs -r docker rm --force --volumes
-docker network prune --force; docker volume prune --all --force; rm -rf "$1"`;
-
-/** Removes the local clusters that tests have left, such as the shared one. Droplets and servers end with the process of their test. */
-export async function removeClusters(rig) {
-  const [program, ...args] = [...enter(rig), 'sh', '-c', REMOVE_CLUSTERS, 'sh', path.join(rig.stage.folder, 'users')];
-  await runToEnd(program, args, { stdio: ['ignore', 'ignore', 'inherit'] });
-}
 
 const readNodePackages = async () => (await load('src/platforms/swarm/setup/nodePackages.ts')).NODE_PACKAGES;
 

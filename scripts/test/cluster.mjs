@@ -16,17 +16,15 @@ export async function prepareClusterTests(needs) {
   return [];
 }
 
-/**
- * All files run in one rig, one after the other. The files of a suite may share a cluster, and each suite starts without any. In a
- * lab they use its rig, and its clusters stay.
- */
-export async function runClusterTests(part, { needs, ...options }) {
+/** The files run in one rig, and may share a cluster. In a lab they use its rig, and its clusters stay. */
+export async function runClusterTests(part, { needs, isShort, ...options }) {
   const reason = whyNoMachines();
   if (reason !== undefined) return skipped(`${reason}.`);
   const { runNodeTests } = await import('./node.mjs');
-  const { enter, removeClusters, withRig } = await import('../cluster/rig.mjs');
-  const run = (more) => runNodeTests('cluster', part, { ...options, ...more, lanes: 1 });
+  const { enter, withRig } = await import('../cluster/rig.mjs');
+  const env = { DEIS_TEST_SHORT: isShort ? '1' : process.env.DEIS_TEST_SHORT };
+  const run = (more) => runNodeTests('cluster', part, { ...options, ...more, env });
   console.log(PARTS);
   if (isInLab) return await run({});
-  return await withRig((rig) => run({ within: enter(rig), betweenSuites: () => removeClusters(rig) }), needs);
+  return await withRig((rig) => run({ within: enter(rig) }), needs);
 }

@@ -5,7 +5,7 @@
  *   --short       a few of each kind, in about half a minute
  *   --only TEXT   only what has this text in its name, such as "destroy" or "POST /v2/droplets / 500"; repeatable
  *   --only cluster   instead: breaks a Swarm cluster of real nodes for 30 minutes, or twice with --short; needs root
- *   --only drills    instead: the suites that suites.mjs marks as drills
+ *   --only drills    instead: the suites outages, nodes and data
  *   --seed N      other random moments (default 1)
  *   --lanes N     how many run at once (default: one more than there are cores)
  *   --table FILE  write the result there, as Markdown

@@ -13,7 +13,7 @@ import { runToEnd } from '../shared/child.mjs';
 import { globSync } from '../shared/files.mjs';
 import { measure } from '../shared/meter.mjs';
 import { addUp, FAILED, inLanes } from './results.mjs';
-import { suiteOf, SUITES, turnOf } from './suites.mjs';
+import { turnOf } from './suites.mjs';
 import { ROOT, relativePath } from '../shared/root.mjs';
 
 // Only now are its packages installed.
@@ -25,7 +25,6 @@ const UNIT_SHARDS = 4;
 /**
  * Resolves with the results (results.mjs). `within` is a command that starts the runner, `env` what it finds in its environment,
  * `isWanted` selects files by path, `lanes` is how many files run at once; with `isBuilt` the bundles in dist/ are up to date.
- * With one lane, `onSuiteEnd` gets each suite's name and results, and `betweenSuites` is called before the next one.
  */
 export async function runNodeTests(kind, part = '', { isWanted = () => true, isBuilt = false, ...options } = {}) {
   if (!isBuilt && kind !== 'unit' && kind !== 'base') await buildExtension();
@@ -41,29 +40,16 @@ export async function runNodeTests(kind, part = '', { isWanted = () => true, isB
     return [{ ...counts, times: timesInShard(seconds) }];
   }
 
-  // A window needs both cores.
-  const lanes = kind === 'ui' ? 1 : (options.lanes ?? 2);
+  const { lanes = kind === 'ui' ? 1 : 2 } = options;
   // Each file has a runner of its own, so that a failure outside any test has a file too.
   const results = [];
   // Large files tend to take long. Started last, one of them would run alone at the end.
   const sizeOf = ({ source, bundle }) => statSync(source ?? bundle).size;
   const bySize = tests.toSorted((a, b) => sizeOf(b) - sizeOf(a));
   const fileOf = ({ source, bundle }) => relativePath(source ?? bundle);
-  const placeOf = (test) => SUITES.indexOf(suiteOf(fileOf(test)));
-  const bySuite = tests.toSorted((a, b) => placeOf(a) - placeOf(b) || turnOf(fileOf(a)) - turnOf(fileOf(b)));
-  let last;
-  await inLanes(lanes === 1 ? bySuite : bySize, lanes, async (test) => {
-    const before = last && suiteOf(fileOf(last));
-    const suite = suiteOf(fileOf(test));
-    const isTakenOver = suite?.takesOver !== undefined && suite.takesOver === before?.name;
-    if (last !== undefined && before !== suite && !isTakenOver) await options.betweenSuites?.();
-    last = test;
+  const inOrder = tests.toSorted((a, b) => turnOf(fileOf(a)) - turnOf(fileOf(b)));
+  await inLanes(lanes === 1 ? inOrder : bySize, lanes, async (test) => {
     results.push(await runFile(test, { ...options, isLive: lanes === 1 || tests.length === 1 }));
-    if (test === bySuite.findLast((each) => placeOf(each) === placeOf(test)))
-      options.onSuiteEnd?.(
-        suite?.name,
-        results.filter(({ files }) => suiteOf(files[0]) === suite),
-      );
   });
   return results;
 }

@@ -6,19 +6,18 @@ import { machineSeconds } from '../base/leftovers.mjs';
 import { findBrowser, NO_BROWSER } from '../serve/browser.mjs';
 import { runToEnd } from '../shared/child.mjs';
 import { measure } from '../shared/meter.mjs';
-import { noteOutcome, outcomeOf } from './passed.mjs';
 import { addUp, FAILED, skipped } from './results.mjs';
-import { suiteOf } from './suites.mjs';
+import { stageOf } from './suites.mjs';
 import { relativePath, ROOT } from '../shared/root.mjs';
 import { checkShellScripts } from './shellCheck.mjs';
 
 const [name, json] = process.argv.slice(2);
-const { selection = '', lanes, needs, parts, suites, files, hashes } = JSON.parse(json);
+const { selection = '', lanes, needs, parts, stage, files, isShort } = JSON.parse(json);
 
-/** A step names its `suites`, or its `files` for a second try. With neither, it runs the whole part. */
+/** A step names its `stage`, or its `files` for a second try. With neither, it runs the whole part. */
 function isWanted(fullPath) {
   const file = relativePath(fullPath);
-  return files?.includes(file) ?? suites?.includes(suiteOf(file)?.name) ?? true;
+  return files?.includes(file) ?? (stage === undefined || stageOf(file)?.name === stage);
 }
 
 /** One check that passes or fails as a whole. */
@@ -34,11 +33,6 @@ async function check(program, ...args) {
 async function runNode(kind) {
   const { runNodeTests } = await import('./node.mjs');
   return await runNodeTests(kind, selection, { isWanted, lanes, isBuilt: true });
-}
-
-/** Only a step that names its suites runs them whole. */
-function onSuiteEnd(suite, results) {
-  if (suites !== undefined) noteOutcome(hashes, suite, outcomeOf(results));
 }
 
 const inWindow = (run) => (findBrowser() === undefined ? skipped(NO_BROWSER) : run());
@@ -83,7 +77,7 @@ const PARTS = {
   ui: () => inWindow(() => runNode('ui')),
   base: async () => (await import('./base.mjs')).runBaseTests(files?.[0] ?? selection),
   cluster: async () =>
-    (await import('./cluster.mjs')).runClusterTests(selection, { needs, isWanted, onSuiteEnd, isBuilt: true }),
+    (await import('./cluster.mjs')).runClusterTests(selection, { needs, isWanted, lanes, isShort, isBuilt: true }),
   kernel: async () => (await import('./kernel.mjs')).runKernelTests(selection, { isBuilt: true }),
   'cluster-faults': async () =>
     (await import('./faults.mjs')).runFaults({ only: ['cluster'], short: true, isBuilt: true }),

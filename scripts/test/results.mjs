@@ -2,7 +2,7 @@
  * The results of a test run, one for each thing that can run alone: {passed, failed, skipped, failures?, files?, times?}. `files`
  * names the test files, relative to the checkout, with which it can run again. times.mjs describes `times`.
  */
-import { suiteOf } from './suites.mjs';
+import { stageOf } from './suites.mjs';
 
 const MAX_FAILURE_LENGTH = 1000;
 
@@ -20,21 +20,21 @@ export function addUp(results) {
 }
 
 /** One line for each failed test. */
-export function describeFailures({ part, files, failed, failures = [] }) {
+export function describeFailures({ step, files, failed, failures = [] }) {
   if (failed === 0) return [];
-  if (failures.length === 0) return [[part, ...(files ?? [])].join(' ')];
-  return failures.map((text) => `${part}: ${text.replace(/\s+/g, ' ').slice(0, MAX_FAILURE_LENGTH)}`);
+  if (failures.length === 0) return [[step, ...(files ?? [])].join(' ')];
+  return failures.map((text) => `${step}: ${text.replace(/\s+/g, ' ').slice(0, MAX_FAILURE_LENGTH)}`);
 }
 
 /**
- * Runs each failed file once more if its suite allows that, one after the other. `run` resolves with the new results. Returns the results
+ * Runs each failed file once more if its stage allows that, one after the other. `run` resolves with the new results. Returns the results
  * that count, and the first results of the files that passed at the second try.
  */
 export async function retryFailed(first, run) {
   const results = [];
   const flaky = [];
   for (const result of first) {
-    const isRetried = result.failed > 0 && result.files?.every((file) => suiteOf(file)?.mayRetry);
+    const isRetried = result.failed > 0 && result.files?.every((file) => stageOf(file)?.mayRetry);
     const last = isRetried ? await run(result) : [result];
     results.push(...last);
     if (isRetried && addUp(last).failed === 0) flaky.push(result);

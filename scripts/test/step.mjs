@@ -10,7 +10,7 @@ const PART = fileURLToPath(new URL('part.mjs', import.meta.url));
 const running = new Set();
 
 /** A step that takes longer hangs. The virtual machines of `kernel` are emulated. */
-const maxMinutesOf = ({ part, suites }) => (part === 'kernel' ? 240 : 30 + 30 * suites.length);
+const maxMinutesOf = ({ part }) => (part === 'kernel' ? 240 : 90);
 
 /** A part ends its own children when it gets the signal. */
 function end(child, signal = 'SIGTERM') {
@@ -22,12 +22,12 @@ export const endSteps = (signal) => running.forEach((child) => end(child, signal
 
 /** Resolves with {results, time}. A step that ends without results has failed. Without `isLive` its output comes when it has ended. */
 export async function runStep(step, isLive) {
-  const { name, part } = step;
+  const { name } = step;
   const { value, wall, cpu } = await measure((within) => runProcess(within, step, isLive));
   const counts = addUp(value.results);
   console.log(`== ${name}: ${counts.passed} passed, ${counts.failed} failed in ${wall.toFixed(1)} s`);
   return {
-    results: value.results.map((result) => ({ ...result, part })),
+    results: value.results.map((result) => ({ ...result, step: name })),
     time: { name, wall, cpu: cpu && cpu + value.machineSeconds },
   };
 }

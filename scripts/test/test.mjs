@@ -1,25 +1,21 @@
 #!/usr/bin/env node
 /**
  * Runs suites of suites.mjs, and ends with the line `N passed, N failed`, whatever happens.
- *   npm test                        the quick suites
- *   npm run test:rest               the other suites of every run
- *   npm test -- ci                  both
- *   npm test -- release             those and the release list, without what has passed with the same code and tests
- *   npm test -- drills              the long drills
- *   npm run test:all                all suites whose programs Debian has, without those that have passed
- *   npm run test:suite -- NAME…     these suites
- *   npm run test:changed -- A..B    all suites that cover the changes of these commits
+ *   npm test                        the quick tests that run on any system
+ *   npm test -- ci                  the list of every run
+ *   npm test -- release             the release list. Of what has passed, it repeats only the list of every run.
+ *   npm run test:suite -- NAME…     these suites or stages
  *   npm run test:unit -- parse      one part; a last word selects files (tests by name in `host`)
  * Options:
  *   --list        shows the plan, and runs nothing
- *   --retry       a failed file runs once more, alone, if its suite allows that
- *   --shard=K/N   runs the Kth of N shares of the suites
+ *   --retry       a failed file runs once more, alone, if its stage allows that
+ *   --shard=K/N   runs the Kth of N shares of the stages
  */
-import { findPassed, hashSuites, noteOutcome, outcomeOf } from './passed.mjs';
-import { makePlan, makeStep } from './plan.mjs';
+import { findPassed, noteOutcome, outcomeOf, readCheckout } from './passed.mjs';
+import { makePlan } from './plan.mjs';
 import { addUp, describeFailures, inLanes, retryFailed } from './results.mjs';
 import { endSteps, runStep } from './step.mjs';
-import { suiteOf } from './suites.mjs';
+import { stageOf } from './suites.mjs';
 import { reportTimes } from './times.mjs';
 
 /** These parts don't run the bundles in dist/. */
@@ -29,7 +25,10 @@ const STEPS_AT_ONCE = 2;
 /** How many files of `integration` or `practice` run at once: when the step runs alone, and beside others. */
 const FILES_AT_ONCE = { alone: 3, beside: 2 };
 
-let hashes = {};
+/** With one of these variables, a test runs only a part of itself. */
+const SELECTORS = ['DEIS_TEST_STEP', 'DEIS_TEST_OUTAGE', 'DEIS_TEST_PROJECTS', 'DEIS_TEST_SHORT'];
+
+const checkout = readCheckout();
 let results = [];
 let flaky = [];
 const fileTimes = [];
@@ -49,40 +48,47 @@ function printSummary(code) {
   );
 }
 
+function usualLanes(part, isAlone) {
+  // A window or a cluster needs both cores.
+  if (part === 'ui' || part === 'cluster') return 1;
+  return isAlone ? FILES_AT_ONCE.alone : FILES_AT_ONCE.beside;
+}
+
 /** Resolves with the step's results. Only a step that runs alone shows its output at once. */
 async function run(step, { isAlone, isLive = isAlone }) {
   if (isStopped) return [];
-  const lanes = isAlone ? FILES_AT_ONCE.alone : FILES_AT_ONCE.beside;
-  const outcome = await runStep({ ...step, options: { lanes, hashes, ...step.options } }, isLive);
+  const lanes = step.lanes ?? usualLanes(step.part, isAlone);
+  const outcome = await runStep({ ...step, options: { lanes, ...step.options } }, isLive);
   stepTimes.push(outcome.time);
   fileTimes.push(...outcome.results.flatMap(({ times = [] }) => times));
   return outcome.results;
 }
 
+/** Only a stage that has run whole counts for a release. */
+function note({ options: { stage, selection, isShort } }, outcome) {
+  const isPartial = isStopped || selection || isShort || SELECTORS.some((name) => process.env[name]);
+  if (stage !== undefined && !isPartial) noteOutcome(checkout, stage, outcome);
+}
+
 async function runAndCount(step, how) {
   const ofStep = await run(step, how);
   results.push(...ofStep);
-  // The suites of `cluster` are one step of several hours, which notes each suite when it ends.
-  if (step.options.suites !== undefined && step.part !== 'cluster' && !isStopped)
-    noteOutcome(hashes, step.name, outcomeOf(ofStep));
+  note(step, outcomeOf(ofStep));
   return ofStep;
 }
 
-/** A suite has passed at the second try if all its files have, unless its step has also failed outside any file. */
 function noteSecondTries() {
-  for (const suite of new Set(flaky.map(({ files }) => suiteOf(files[0])))) {
-    const own = results.filter(({ part, files }) =>
-      files === undefined ? part === suite.part : suiteOf(files[0]) === suite,
-    );
-    const isWhole = plan.steps.some(({ options }) => options.suites?.includes(suite.name));
-    if (isWhole && !isStopped && outcomeOf(own) === 'passed') noteOutcome(hashes, suite.name, 'flaky');
+  for (const step of plan.steps) {
+    const isOwn = (result) => result.step === step.name;
+    if (flaky.some(isOwn) && outcomeOf(results.filter(isOwn)) === 'passed') note(step, 'flaky');
   }
 }
 
 async function runAgain(result) {
   if (isStopped) return [result];
-  const { files } = result;
-  return await run(makeStep(`second try of ${files.join(' ')}`, files.map(suiteOf), { files }), { isAlone: true });
+  const { step, files } = result;
+  console.log(`\nSecond try of ${files.join(' ')}`);
+  return await run({ ...stageOf(files[0]), name: step, options: { files } }, { isAlone: true });
 }
 
 /** Runs a step that makes what `users` need. It does nothing if there are none. */
@@ -90,7 +96,7 @@ async function prepare(part, users, isLive = false) {
   if (users.length === 0) return [];
   const needs = users.flatMap((step) => step.needs);
   const options = { parts: users.map((step) => step.part) };
-  return await runAndCount({ name: part, part, suites: [], needs, options }, { isAlone: false, isLive });
+  return await runAndCount({ name: part, part, needs, options }, { isAlone: false, isLive });
 }
 
 /** The rig's images, VS Code and the shared steps keep both cores busy at the start. Then the long steps take turns. */
@@ -138,7 +144,6 @@ try {
 console.log(plan.notes.join('\n'));
 
 if (!isListing) {
-  hashes = hashSuites(plan.steps.flatMap(({ options }) => options.suites ?? []));
   for (const signal of ['SIGINT', 'SIGTERM']) {
     process.on(signal, () => {
       isStopped = true;

@@ -1,47 +1,36 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, appendFileSync, mkdirSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync, mkdirSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { pathToFileURL } from 'node:url';
 
-interface Suite {
+interface Stage {
   readonly name: string;
+  readonly suite: string;
   readonly part: string;
-  readonly list: string;
   readonly files: readonly string[];
-  readonly covers: readonly string[];
   readonly needs: readonly string[];
+  readonly isShared?: boolean;
 }
 interface Plan {
-  readonly steps: readonly {
-    part: string;
-    suites: Suite[];
-    needs: string[];
-    options: object;
-    isShared: boolean;
-  }[];
-  readonly notes: readonly string[];
+  readonly steps: readonly (Stage & { options: { isShort?: boolean } })[];
 }
 
 const script = (name: string): Promise<unknown> => import(pathToFileURL(path.resolve('scripts', name)).href);
-const { SUITES, suiteOf, isCovered } = (await script('test/suites.mjs')) as {
-  SUITES: Suite[];
-  suiteOf: (file: string) => Suite | undefined;
-  isCovered: (suite: Suite, file: string) => boolean;
-};
-const { listChanged } = (await script('test/history.mjs')) as {
-  listChanged: (range: string, folder: string) => string[];
+const { STAGES, stageOf } = (await script('test/suites.mjs')) as {
+  STAGES: Stage[];
+  stageOf: (file: string) => Stage | undefined;
 };
 const { makePlan } = (await script('test/plan.mjs')) as {
   makePlan: (words: string[], shard?: string, findPassed?: () => string[]) => Plan;
 };
-const { findPassed, hashSuites, noteOutcome, outcomeOf } = (await script('test/passed.mjs')) as {
-  findPassed: (names: string[], folder: string) => string[];
-  hashSuites: (names: string[], folder: string) => object;
-  noteOutcome: (hashes: object, suite: string, outcome: string, folder: string) => void;
+const { findPassed, noteOutcome, outcomeOf, readCheckout } = (await script('test/passed.mjs')) as {
+  findPassed: (checkout: object) => string[];
+  noteOutcome: (checkout: object, stage: string, outcome: string) => void;
   outcomeOf: (results: object[]) => string;
+  readCheckout: (folder: string) => object;
 };
 const { globSync } = (await script('shared/files.mjs')) as {
   globSync: (folder: string, wanted: (file: string) => boolean) => string[];
@@ -54,33 +43,29 @@ const TEST_FILES = filesIn('test', 'practice/test').filter(
 );
 
 describe('The table of suites', () => {
-  it('has every test file in exactly one suite, of the part that runs its folder', () => {
+  it('has every test file in exactly one stage, of the part that runs its folder', () => {
     const partOf = (file: string) =>
       file.startsWith('practice/')
         ? file.includes('/clients/') && !file.includes('/integration/')
           ? 'clients'
           : 'practice'
         : file.split('/')[1];
-    const places = SUITES.flatMap(({ files }) => files);
+    const places = STAGES.flatMap(({ files }) => files);
 
     assert.deepEqual(
-      TEST_FILES.filter((file) => suiteOf(file)?.part !== partOf(file)),
+      TEST_FILES.filter((file) => stageOf(file)?.part !== partOf(file)),
       [],
     );
     assert.deepEqual(places, [...new Set(places)]);
-    assert.equal(new Set(SUITES.map(({ name }) => name)).size, SUITES.length);
+    assert.equal(new Set(STAGES.map(({ name }) => name)).size, STAGES.length);
   });
 
-  it('lists no path that is without a test file, and covers nothing that does not exist', () => {
-    const isEmpty = (suite: Suite, place: string) =>
-      !TEST_FILES.some((file) => file.startsWith(place) && suiteOf(file) === suite);
+  it('lists no path that is without a test file', () => {
+    const isEmpty = (stage: Stage, place: string) =>
+      !TEST_FILES.some((file) => file.startsWith(place) && stageOf(file) === stage);
 
     assert.deepEqual(
-      SUITES.flatMap((suite) => suite.files.filter((place) => isEmpty(suite, place))),
-      [],
-    );
-    assert.deepEqual(
-      SUITES.flatMap(({ covers }) => covers.filter((place) => !existsSync(place))),
+      STAGES.flatMap((stage) => stage.files.filter((place) => isEmpty(stage, place))),
       [],
     );
   });
@@ -95,100 +80,55 @@ describe('The table of suites', () => {
 
     for (const file of TEST_FILES.filter((each) => each.startsWith('test/cluster/')))
       for (const [need, sign] of Object.entries(signs))
-        if (sign.test(readFileSync(file, 'utf8'))) assert.ok(suiteOf(file)?.needs.includes(need), `${file}: ${need}`);
-  });
-});
-
-function makeRepository(t: TestContext) {
-  const folder = mkdtempSync(path.join(os.tmpdir(), 'deis-repository-'));
-  t.after(() => rmSync(folder, { recursive: true, force: true }));
-  const git = (words: string) => execFileSync('git', words.split(' '), { cwd: folder, stdio: 'pipe' });
-  git('init');
-  return {
-    folder,
-    commit: () => ['add .', '-c user.name=A -c user.email=a@example.com commit -m a'].map(git),
-    append(file: string, text = '\n'): void {
-      mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
-      appendFileSync(path.join(folder, file), text);
-    },
-  };
-}
-
-describe('test:changed', () => {
-  it("counts a change of a suite's own test file", () => {
-    const file = 'test/cluster/health/health.test.ts';
-
-    assert.deepEqual(
-      SUITES.filter((suite) => suite.list === 'extended' && isCovered(suite, file)),
-      [suiteOf(file)],
-    );
-  });
-
-  it('finds the files of a range of commits, and refuses anything else', (t) => {
-    const { folder, commit, append } = makeRepository(t);
-    for (const number of [1, 2, 3, 4]) {
-      append(`ä ${number}.ts`);
-      commit();
-    }
-
-    assert.deepEqual(listChanged('HEAD~3..HEAD~1', folder), ['ä 2.ts', 'ä 3.ts']);
-    assert.throws(() => listChanged('HEAD', folder), /not a range/);
-    assert.throws(() => listChanged('lost..HEAD', folder), /can't list the commits of lost\.\.HEAD/);
+        if (sign.test(readFileSync(file, 'utf8'))) assert.ok(stageOf(file)?.needs.includes(need), `${file}: ${need}`);
   });
 });
 
 describe('The noted outcomes', () => {
-  const NAMES = ['format', 'router', 'https', 'limits'];
-
-  it('stay valid until the shipped code or the tests of that suite change', (t) => {
-    const { folder, commit, append } = makeRepository(t);
-    append('test/cluster/router/a.test.ts', "import '../rig/first';");
-    append('test/cluster/rig/first.ts', "import './second';");
-    append('test/cluster/limits/limits.test.ts', "read('test/fixtures/app');");
-    function repeatedAfter(change: () => unknown): string[] {
-      const hashes = hashSuites(NAMES, folder);
-      for (const name of NAMES) noteOutcome(hashes, name, 'passed', folder);
-      change();
-      const passed = findPassed(NAMES, folder);
-      return NAMES.filter((name) => !passed.includes(name));
+  function makeRepository(t: TestContext) {
+    const folder = mkdtempSync(path.join(os.tmpdir(), 'deis-repository-'));
+    t.after(() => rmSync(folder, { recursive: true, force: true }));
+    const git = (words: string) => execFileSync('git', words.split(' '), { cwd: folder, stdio: 'pipe' });
+    function commit(file: string, text: string): void {
+      mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
+      writeFileSync(path.join(folder, file), text);
+      git(`add ${file}`);
+      git('-c user.name=A -c user.email=a@example.com commit -m a');
     }
+    git('init');
+    commit('package.json', '{"version":"1.0.0"}');
+    const note = (stage: string, outcome: string) => noteOutcome(readCheckout(folder), stage, outcome);
+    note('apps', 'passed');
+    return { commit, note, passed: () => findPassed(readCheckout(folder)) };
+  }
 
-    assert.deepEqual(repeatedAfter(commit), []);
-    for (const [file, repeated] of Object.entries({
-      'docs/apps.md': ['format'],
-      'test/cluster/https/https.test.ts': ['format', 'https'],
-      'test/cluster/rig/second.ts': ['format', 'router'],
-      'test/fixtures/app/index.js': ['format', 'limits'],
-      'src/ui/a.ts': NAMES,
-      'package-lock.json': NAMES,
-    }))
-      assert.deepEqual(
-        repeatedAfter(() => append(file)),
-        repeated,
-        file,
-      );
+  it('outlast a mend and any change of the manual, but not a large change of the shipped code', (t) => {
+    const { commit, passed } = makeRepository(t);
+
+    commit('src/mend.ts', 'line\n'.repeat(600));
+    commit('docs/apps.md', 'line\n'.repeat(5000));
+    assert.deepEqual(passed(), ['apps']);
+    commit('src/feature.ts', 'line\n'.repeat(600));
+    assert.deepEqual(passed(), []);
   });
 
-  it('are decided by the last run, and a run during which the code has changed does not count', (t) => {
-    const { folder, append } = makeRepository(t);
-    append('src/a.ts');
-    const hashes = hashSuites(NAMES, folder);
-    for (const line of [
-      'format passed',
-      'router failed',
-      'router flaky',
-      'https passed',
-      'https failed',
-      'limits skipped',
-    ]) {
-      const [suite = '', outcome = ''] = line.split(' ');
-      noteOutcome(hashes, suite, outcome, folder);
-    }
-    append('src/b.ts');
-    noteOutcome(hashes, 'limits', 'passed', folder);
-    rmSync(path.join(folder, 'src/b.ts'));
+  it('count for one release only', (t) => {
+    const { commit, passed } = makeRepository(t);
 
-    assert.deepEqual(findPassed(NAMES, folder), ['format', 'router']);
+    commit('package.json', '{"version":"1.0.1"}');
+
+    assert.deepEqual(passed(), []);
+  });
+
+  it('are decided by the last run', (t) => {
+    const { note, passed } = makeRepository(t);
+
+    note('apps', 'failed');
+    note('guide', 'failed');
+    note('guide', 'flaky');
+    note('data', 'skipped');
+
+    assert.deepEqual(passed(), ['guide']);
   });
 
   it('are "passed" only if tests have run and none has failed', () => {
@@ -201,64 +141,65 @@ describe('The noted outcomes', () => {
 describe('The plan of a run', () => {
   const namesOf = (words: string[], shard?: string, passed: string[] = []): string[] =>
     makePlan(words, shard, () => passed)
-      .steps.flatMap(({ suites }) => suites.map(({ name }) => name))
+      .steps.map(({ name }) => name)
       .sort();
 
   it('of CI is npm test and test:rest, and checks the promises about data', () => {
     const planned = namesOf(['ci']);
 
     assert.deepEqual(planned, [...namesOf([]), ...namesOf(['rest'])].sort());
-    for (const name of ['unit', 'host', 'create', 'types', 'lint', 'format', 'compat', 'guide', 'outages', 'upgrade'])
-      assert.ok(planned.includes(name), name);
-  });
-
-  it('of a release has all of CI, with the long outages, but not what has passed', () => {
-    const planned = namesOf(['release'], undefined, ['upgrade']);
-
-    assert.deepEqual(
-      namesOf(['ci']).filter((name) => !planned.includes(name)),
-      ['outages', 'upgrade'],
-    );
-    for (const name of ['long-outages', 'backup-lab', 'swarm-story', 'first-deploy', 'windows', 'laptop'])
-      assert.ok(planned.includes(name), name);
-  });
-
-  it('of test:all has every suite whose programs Debian has, also when it is divided', () => {
-    const others = [
-      'clients',
-      'windows',
+    for (const name of [
+      'unit',
+      'host',
+      'create',
+      'types',
+      'lint',
+      'format',
+      'compat',
+      'guide',
       'outages',
-      'real-builds',
-      'real-python',
-      'real-node',
-      'real-django',
-      'real-site',
-    ];
-    const all = SUITES.flatMap(({ name }) => (others.includes(name) ? [] : name)).sort();
-
-    assert.deepEqual(namesOf(['all']), all);
-    assert.deepEqual(['1/3', '2/3', '3/3'].flatMap((shard) => namesOf(['all'], shard)).sort(), all);
+      'last-release',
+    ])
+      assert.ok(planned.includes(name), name);
   });
 
-  it('of test:all leaves out what has passed, without moving a suite to another shard', () => {
-    const passed = ['unit', 'outages', 'kernel'];
+  it('of a release has every test file but those of kernel and clients', () => {
+    const planned = namesOf(['release']);
+    const left = TEST_FILES.map((file) => stageOf(file)?.name ?? file).filter((name) => !planned.includes(name));
 
-    for (const shard of [undefined, '1/3', '2/3'])
-      assert.deepEqual(
-        namesOf(['all'], shard, passed),
-        namesOf(['all'], shard).filter((name) => !passed.includes(name)),
-      );
-    assert.deepEqual(namesOf(['ci'], undefined, passed), namesOf(['ci']));
-    assert.deepEqual(namesOf(['suite', 'unit'], undefined, passed), ['unit']);
+    assert.deepEqual(new Set(left), new Set(['kernel', 'clients']));
   });
 
-  it('runs nothing beside real machines, and all clusters in one rig', () => {
-    const { steps } = makePlan(['all']);
+  it('of a release has only CI and the stage that found a fault, once the others have passed', () => {
+    const passed = namesOf(['release']).filter((name) => name !== 'windows');
 
-    assert.ok(
-      steps.every(({ isShared, suites }) => !isShared || !suites.some(({ needs }) => needs.includes('machines'))),
+    assert.deepEqual(namesOf(['release'], undefined, passed), [...namesOf(['ci']), 'windows'].sort());
+  });
+
+  it('has the short outages in CI, and the long ones until they have passed for a release', () => {
+    const isShort = (list: string, passed: string[]) =>
+      makePlan([list], undefined, () => passed).steps.find(({ name }) => name === 'outages')?.options.isShort;
+
+    assert.equal(isShort('ci', []), true);
+    assert.equal(isShort('release', []), false);
+    assert.equal(isShort('release', ['outages']), true);
+  });
+
+  it('loses no stage when it is divided', () => {
+    assert.deepEqual(['1/3', '2/3', '3/3'].flatMap((shard) => namesOf(['all'], shard)).sort(), namesOf(['all']));
+  });
+
+  it('takes the name of every suite that was released', () => {
+    for (const name of readFileSync('test/fixtures/releasedSuites.txt', 'utf8').trim().split(/\s+/))
+      assert.notDeepEqual(namesOf(['suite', name]), [], name);
+    assert.deepEqual(namesOf(['suite', 'git-push', 'kept-log']), namesOf(['suite', 'apps']));
+  });
+
+  it('runs nothing beside real machines', () => {
+    assert.deepEqual(
+      STAGES.filter(({ isShared, needs }) => isShared === true && needs.includes('machines')),
+      [],
     );
-    assert.equal(steps.filter(({ part }) => part === 'cluster').length, 1);
   });
 
   it('takes a word after a part as a selection of files, even the name of a suite', () => {
@@ -272,7 +213,7 @@ describe('The plan of a run', () => {
   it('prepares only what the selected files of test/cluster need', () => {
     const needsOf = (word: string) => makePlan(['cluster', word]).steps.flatMap(({ needs }) => needs);
 
-    assert.deepEqual([needsOf('router'), needsOf('templates')], [['machines'], ['machines', 'go']]);
+    assert.deepEqual(needsOf('fromLastRelease'), ['machines', 'history']);
   });
 
   it('is refused for words that make no sense', () => {

@@ -34,7 +34,6 @@ describe('The second try of a test file', () => {
     host: 'test/host/a.test.ts',
     ui: 'test/ui/tree.test.mjs',
     base: 'test/base/a.test.ts',
-    cluster: 'test/cluster/router/a.test.ts',
   })) {
     it(`a file of ${suite} that passes at the second try is flaky, and does not fail the run`, async () => {
       const first = [result(file, 1), result('test/host/b.test.ts', 0)];

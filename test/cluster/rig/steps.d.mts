@@ -1,0 +1,6 @@
+import type { TestContext } from 'node:test';
+
+export function runSteps(
+  story: TestContext,
+  steps: Readonly<Record<string, { readonly title: string; readonly run: (t: TestContext) => unknown }>>,
+): Promise<void>;

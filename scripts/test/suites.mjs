@@ -81,8 +81,7 @@ const RELEASE = {
   ],
 
   servers: [
-    onNodes({ name: 'servers', needs: 'servers history',
-      files: 'servers/firewalls servers/oneServer servers/servers servers/guardedServers database/databaseServers servers/servicesOnServers servers/olderServer restore/moveApps' }),
+    onNodes({ name: 'servers', needs: 'servers history', lanes: 2, files: 'servers/servers servers/firewalls servers/oneServer servers/olderServer' }),
   ],
 
   window: [

@@ -95,11 +95,15 @@ export const describeServer = (server: TestServer): Promise<string> =>
     find /etc/ssh /root/.ssh /home -type f -exec sha256sum {} + | sort
     find /etc /opt /root /usr/local /var/lib /var/backups -xdev | grep -E 'deis|docker|containerd|haproxy|policy-rc' | sort; true`);
 
-export async function assertAsBefore(server: TestServer, before: string): Promise<void> {
+/** The lines of `describeServer` that differ. */
+export async function findChanges(server: TestServer, before: string): Promise<{ added: string[]; lost: string[] }> {
   const old = before.split('\n');
   const now = (await describeServer(server)).split('\n');
-  const changes = { added: now.filter((line) => !old.includes(line)), lost: old.filter((line) => !now.includes(line)) };
-  assert.equal(JSON.stringify(changes), '{"added":[],"lost":[]}');
+  return { added: now.filter((line) => !old.includes(line)), lost: old.filter((line) => !now.includes(line)) };
+}
+
+export async function assertAsBefore(server: TestServer, before: string): Promise<void> {
+  assert.equal(JSON.stringify(await findChanges(server, before)), '{"added":[],"lost":[]}');
 }
 
 /** Those of the ports that answer `from` over the private network. */

@@ -9,13 +9,13 @@ import today from '../../../src/providers/servers/server.sh';
 import { createServers } from '../../../src/providers/servers/servers';
 import { FROM_STDIN, renderTool } from '../../../src/providers/servers/tool';
 import { run } from '../../base/program';
-import { buildRelease, RELEASE, whyNoRelease } from '../upgrade/builds';
+import { buildRelease, needsRelease, RELEASE } from '../upgrade/builds';
 import { startServer, testLogins } from '../rig/servers';
 import { context, storageOf } from '../rig/window';
 
 const { signal } = context;
 
-it('A server that the last release has set up', { skip: whyNoRelease() }, async (story) => {
+it('A server that version 0.2.0 has set up', needsRelease(RELEASE), async (story) => {
   const web = await startServer(24, { isBare: true });
   const { login, privateAddress: own } = web;
   const node = await testLogins.connect(login, signal);

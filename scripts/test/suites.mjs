@@ -51,7 +51,9 @@ const RELEASE = {
   ],
 
   labs: [
-    onNodes({ name: 'labs', files: 'backups/lab router setup/machines limits/fullDisk limits/limits' }),
+    onNodes({ name: 'backup-labs', lanes: 2, files: 'backups/lab' }),
+    // One at a time, because the routers have fixed addresses, and one file stops the rig's Docker.
+    onNodes({ name: 'node-labs', files: 'router setup/machines limits/fullDisk limits/limits' }),
   ],
 
   outages: [

@@ -4,3 +4,5 @@ export function runSteps(
   story: TestContext,
   steps: Readonly<Record<string, { readonly title: string; readonly run: (t: TestContext) => unknown }>>,
 ): Promise<void>;
+
+export type Steps = Parameters<typeof runSteps>[1];

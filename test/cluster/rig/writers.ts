@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
 import { APPS_ROLE, DATABASE_PROXY } from '../../../src/protocol/database/server';
 import { findRivals, longestPause, type Commit } from '../../faults/cluster/commits';
 import { sqlOn, waitForDatabase } from './database';
@@ -12,7 +13,7 @@ import type { OpenCluster } from './window';
 export const WRITER_URL = `postgres://writer:secret@${DATABASE_PROXY.host}:${DATABASE_PROXY.port}/writer`;
 
 /** Patroni has brought Python and its client. It ends when its input is closed, or after two hours. */
-const CLIENT = `import json, os, psycopg2, random, sys, threading, time
+export const WRITER_CLIENT = `import json, os, psycopg2, random, sys, threading, time
 threading.Thread(target=lambda: (sys.stdin.read(), os._exit(0)), daemon=True).start()
 link, row, end = None, random.randrange(2**30) * 2**20, time.time() + 7200
 while time.time() < end:
@@ -40,30 +41,9 @@ export async function addWriterDatabase(cluster: OpenCluster): Promise<void> {
 
 export type Writers = Awaited<ReturnType<typeof startWriters>>;
 
-export async function startWriters(cluster: OpenCluster) {
-  await addWriterDatabase(cluster);
+/** Collects what the clients print, and checks it against the database. */
+export function watchCommits(cluster: OpenCluster) {
   const commits: Commit[] = [];
-  const running = new Map<string, ChildProcess>();
-  let isStopped = false;
-  async function startMissing(): Promise<void> {
-    for (const { container, status } of await nodesOf(cluster.id)) {
-      if (isStopped || status === 'off' || running.has(container)) continue;
-      const child = spawn('docker', ['exec', '-i', container, 'python3', '-c', CLIENT], {
-        stdio: ['pipe', 'pipe', 'ignore'],
-      });
-      running.set(
-        container,
-        child.on('close', () => running.delete(container)),
-      );
-      child.stdin.on('error', () => undefined);
-      createInterface(child.stdout).on(
-        'line',
-        (line) => /^\{.*\}$/.test(line) && commits.push(JSON.parse(line) as Commit),
-      );
-    }
-  }
-  await startMissing();
-  const timer = setInterval(() => void startMissing().catch(() => undefined), 5_000);
 
   /** With `servers`, only a commit by a primary at one of those addresses counts. */
   async function waitForCommit(servers?: readonly string[]): Promise<void> {
@@ -71,7 +51,6 @@ export async function startWriters(cluster: OpenCluster) {
     const counts = ({ sentAt, server }: Commit): boolean => sentAt > since && (servers?.includes(server) ?? true);
     await eventually(() => Promise.resolve(assert.ok(commits.some(counts), 'No write is acknowledged.')));
   }
-  await waitForCommit();
 
   /** How many of the commits so far are missing on this node, which must be the primary. */
   async function countLost(primary: string): Promise<number> {
@@ -82,6 +61,11 @@ export async function startWriters(cluster: OpenCluster) {
 
   return {
     commits,
+    readFrom(output: Readable): void {
+      createInterface(output)
+        .on('line', (line) => /^\{.*\}$/.test(line) && commits.push(JSON.parse(line) as Commit))
+        .on('error', () => undefined);
+    },
     waitForCommit,
     countLost,
     /** In seconds. */
@@ -93,6 +77,35 @@ export async function startWriters(cluster: OpenCluster) {
       assert.equal(lost, 0, `${lost} of ${commits.length} acknowledged rows are lost.`);
       assert.deepEqual(findRivals(commits), [], 'Two primaries have acknowledged commits.');
     },
+  };
+}
+
+/** For a cluster on this computer. */
+export async function startWriters(cluster: OpenCluster) {
+  await addWriterDatabase(cluster);
+  const watched = watchCommits(cluster);
+  const running = new Map<string, ChildProcess>();
+  let isStopped = false;
+  async function startMissing(): Promise<void> {
+    for (const { container, status } of await nodesOf(cluster.id)) {
+      if (isStopped || status === 'off' || running.has(container)) continue;
+      const child = spawn('docker', ['exec', '-i', container, 'python3', '-c', WRITER_CLIENT], {
+        stdio: ['pipe', 'pipe', 'ignore'],
+      });
+      running.set(
+        container,
+        child.on('close', () => running.delete(container)),
+      );
+      child.stdin.on('error', () => undefined);
+      watched.readFrom(child.stdout);
+    }
+  }
+  await startMissing();
+  const timer = setInterval(() => void startMissing().catch(() => undefined), 5_000);
+  await watched.waitForCommit();
+
+  return {
+    ...watched,
     stop(): void {
       isStopped = true;
       clearInterval(timer);

@@ -5,6 +5,7 @@ import { accessSteps } from './steps/access';
 import { createSteps } from './steps/create';
 import { databaseSteps } from './steps/database';
 import { destroySteps } from './steps/destroy';
+import { drillSteps } from './steps/drill';
 import { firewallSteps } from './steps/firewall';
 import { memberSteps } from './steps/members';
 import { restoreSteps } from './steps/restore';
@@ -20,6 +21,7 @@ it("A cluster on the user's servers", async (story) => {
     ...accessSteps(servers),
     ...restoreSteps(servers),
     ...serviceSteps(servers),
+    ...drillSteps(servers),
     ...databaseSteps(servers),
     ...destroySteps(servers),
   });

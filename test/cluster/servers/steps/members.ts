@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { onMessage } from '../../../onMessage';
 import { eventually } from '../../rig/eventually';
 import { assertAsBefore, findOpen } from '../../rig/servers';
 import type { Steps } from '../../rig/steps.mjs';
@@ -41,25 +40,6 @@ export function memberSteps(servers: UserServers): Steps {
   const { operator, bare, busy, ufw, spare, lastNodes, stateBefore } = servers;
 
   return {
-    drill: {
-      title: 'powers no server off, and stops only its services for a drill',
-      async run() {
-        const cluster = await ensureSite(servers);
-        const { id } = cluster;
-        await assert.rejects(operator.nodes.power(id, 'own-2', 'power_off', context), /can't be powered on from here/);
-        let meanwhile: Promise<string> | undefined;
-        const report = onMessage((message) => {
-          if (!/^(?:Waiting for|Everything answers)/.test(message)) return;
-          meanwhile ??= ufw.sh('systemctl is-active docker haproxy deis-agent deis-drill.timer | xargs');
-        });
-        const drill = await operator.drills.run(id, { nodes: ['own-3'] }, { ...context, report });
-        assert.equal(await meanwhile, 'inactive inactive inactive active');
-        assert.doesNotMatch(drill.markdown, /droplet|power|DigitalOcean/i);
-        assert.equal(ufw.machine.boots, 1);
-        await assertHealthy(cluster, [bare, busy, ufw]);
-      },
-    },
-
     replace: {
       title: 'replaces a node by another server, shuts the old one out, and leaves it and its ufw as they were',
       async run() {

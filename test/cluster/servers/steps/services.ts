@@ -2,9 +2,8 @@ import assert from 'node:assert/strict';
 import { listObjects } from '../../../../src/agent/folders/bucket';
 import { REDIS_PORTS } from '../../../../src/protocol/redis';
 import { deploy, siteOf } from '../../apps/apps';
-import { eventually } from '../../rig/eventually';
 import { serveWithTls } from '../../rig/httpsStandIns';
-import { valkeyCli, waitForRedis } from '../../rig/redis';
+import { waitForRedis } from '../../rig/redis';
 import { mountBackupPrograms, startS3Server } from '../../rig/s3Server';
 import { findOpen } from '../../rig/servers';
 import type { Steps } from '../../rig/steps.mjs';
@@ -14,7 +13,7 @@ import { ensureLastNodes } from './members';
 import { once } from './once';
 import type { UserServers } from './userServers';
 
-const PRIVATE_APP = 'inner';
+export const PRIVATE_APP = 'inner';
 const PING_REDIS = `rest=\${REDIS_URL#redis://:}; at=\${rest#*@}; port=\${at#*:}
   (echo "AUTH \${rest%@*}"; echo PING; sleep 2) | nc -w 3 \${at%:*} \${port%%/*}`;
 
@@ -44,7 +43,7 @@ const ensureEmptyApp = once(async (servers) => {
 
 /** Runs the script in the app's process on each server. */
 const inEachProcess = ({ lastNodes }: UserServers, script: string) =>
-  Promise.lastNodes(
+  Promise.all(
     lastNodes.map((server) =>
       server.sh(
         `docker exec -i $(docker ps -q --filter label=deis.app=${PRIVATE_APP} | head -1) sh << 'END'\n${script}\nEND`,
@@ -102,22 +101,6 @@ export function serviceSteps(servers: UserServers): Steps {
         await waitForRedis(cluster, PRIVATE_APP);
         for (const answer of await inEachProcess(servers, PING_REDIS)) assert.match(answer, /\+PONG/);
         assert.equal(await findOpen(bare, spare, ['22', ...Object.values(REDIS_PORTS).map(String)]), '22');
-      },
-    },
-
-    redisFailover: {
-      title: 'keeps the data of Redis when its primary stops',
-      async run() {
-        const { cluster } = await ensurePrivateApp(servers);
-        assert.equal(await valkeyCli(cluster, PRIVATE_APP, 'SET kept yes'), 'OK');
-        const { primary } = await waitForRedis(cluster, PRIVATE_APP);
-        const units = '$(cd /run/systemd/system; echo deis-redis-*.service) deis-agent';
-        await cluster.onNode(primary, 'sudo', 'sh', '-c', `systemctl stop ${units}`);
-        await eventually(
-          async () => assert.equal(await valkeyCli(cluster, PRIVATE_APP, 'APPEND kept ""'), '3'),
-          60_000,
-          1_000,
-        ).finally(() => cluster.onNode(primary, 'sudo', 'systemctl', 'start', 'deis-agent'));
       },
     },
   };

@@ -136,7 +136,7 @@ it('The agent on real nodes', { timeout: 900_000 }, async (t) => {
     'ADD downloads from the private network, but not from the platform or the metadata service',
     async () => {
       const add = async (url: string) => deploy(node, await archive('add', `ARG URL=${url}\nADD $URL /got\nRUN false`));
-      await assert.rejects(add(`http://${database}/hostname`), /"\/bin\/sh -c false" did not complete/);
+      await assert.rejects(add(`http://${database}/hostname`), /The build failed with exit code 1/);
       const refused = [metadata, joining, `${other.address}:${PORTS.images}`, `127.0.0.2:${PORTS.registry}`];
       for (const target of refused)
         await assert.rejects(add(`http://${target}/hostname`), /connection refused/, target);

@@ -64,7 +64,7 @@ const RELEASE = {
   upgrade: [
     onNodes({ name: 'last-release', inCi: true, needs: 'history', files: 'upgrade/fromLastRelease' }),
     onNodes({ name: 'older-releases', needs: 'history',
-      files: 'upgrade/upgrade upgrade/fromVersion03 upgrade/fromVersion04 upgrade/accessKeys redis/redisUpgrade folders/folderUpgrade setup/companyNetwork' }),
+      files: 'upgrade/chain upgrade/fromFirstRelease upgrade/companyNetwork' }),
   ],
 
   nodes: [

@@ -1,16 +1,18 @@
-/** Checks of which agent runs on a cluster's nodes. */
+/** Updates a cluster's nodes, and checks which agent runs on them. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import type { NodeUpkeep } from '../../../src/core/model/snapshot';
+import type { UpdateResult } from '../../../src/core/upkeep/updateOperations';
 import { askAgent } from '../rig/database';
-import { eventually } from '../rig/eventually';
-import type { OpenCluster } from '../rig/window';
+import { eventuallyInCloud } from '../rig/eventually';
+import { context, type OpenCluster } from '../rig/window';
+import { underRequests } from '../setup/underRequests';
 
 export const SETTLE_MS = 60_000;
 
 /** Waits until the Clusters view would show these notes, such as "old agent", on the nodes. */
 export const assertUpkeep = (cluster: OpenCluster, expected: (name: string) => NodeUpkeep | undefined): Promise<void> =>
-  eventually(async () => {
+  eventuallyInCloud(async () => {
     for (const { name, upkeep } of (await cluster.look()).nodes) assert.deepEqual(upkeep, expected(name), name);
   }, SETTLE_MS);
 
@@ -19,4 +21,15 @@ export async function assertRunsAgent(cluster: OpenCluster, name: string, progra
   const status = await askAgent(cluster, name, 'status', {});
   assert.equal(status.agent.sha256, createHash('sha256').update(program).digest('hex'), `${name} runs another agent.`);
   return status;
+}
+
+/** Runs Update Nodes for all nodes or for one, while visitors use the site. A failed visit rejects only `visits`. */
+export async function updateUnderRequests(cluster: OpenCluster, name?: string) {
+  let update: Promise<UpdateResult> | undefined;
+  const visits = underRequests(cluster, (report) => {
+    update = cluster.operator.updates.update(cluster.id, { ...context, report }, name);
+    return update;
+  });
+  await Promise.allSettled([visits]);
+  return { updated: (await update)?.updated, visits };
 }

@@ -9,8 +9,11 @@ import { stage } from '../rig/stage';
 /** Version 0.2.0, the first with Docker Swarm. */
 export const RELEASE = '2216bb0e';
 export const VERSION_0_3 = '10f31178';
+/** A later release of version 0.3.0, and the first with Redis, shared folders and access keys. */
+export const FIRST_WITH_REDIS = '8230fbec';
 export const VERSION_0_4 = '6ce43d04';
-/** Version 0.6.0. Change this after every release. */
+export const VERSION_0_5 = '04aefc69';
+/** Version 0.6.0. Change this after every release, and give the former one a place in chain.test.ts. */
 export const LAST_RELEASE = 'e94932b0';
 
 /** Why the release can't be built here, or false. */

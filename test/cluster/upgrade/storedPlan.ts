@@ -1,51 +1,98 @@
-/** An app whose plan the last release has stored. It is deployed again before the update and after it. */
+/** Apps whose plans the last release has stored. Their builds put a public value into a page. */
 import assert from 'node:assert/strict';
-import type { Deployment } from '../../../src/core/deploy/flow/deployment';
+import type { DeployDisplay } from '../../../src/core/deploy/flow/caller';
 import type { toKeptPlan } from '../../../src/core/deploy/merge/keptPlan';
-import { folderOf, deploy } from '../apps/apps';
+import type { PublicKey } from '../../../src/core/model/publicKey';
+import { deploy } from '../apps/apps';
 import { runPlan } from '../deploy/firstDeploy';
 import { context, type OpenCluster } from '../rig/window';
+import { createRepository } from './repository';
 
-const APP = 'planned';
-const { folder } = folderOf({
-  Dockerfile: 'FROM httpd AS live\nEXPOSE 80\nFROM live AS debugging\nRUN false\n',
+/** A build that ignores the plan's stage fails. */
+const FILES = {
+  Dockerfile: `FROM httpd AS live
+COPY title.txt /
+ARG DEIS_PUBLIC_VALUES
+RUN echo "$(cat /title.txt) in $VITE_COLOR" > /www/index.html
+EXPOSE 80
+FROM live AS debugging
+RUN false
+`,
+  'title.txt': 'first',
   '.dockerignore': '.env',
-  '.env': 'PIN=1234',
+  '.env': 'PIN=1234\nVITE_COLOR=green\n',
   'compose.yaml': `services:
     web: { build: { target: live }, ports: ['8000:80'], environment: { SIGNUPS: open, SITE_URL: 'http://localhost:8000' } }`,
-});
+};
 
-async function readPlan({ operator: { plans }, id }: OpenCluster) {
-  const facts = await plans.readFolder(folder);
-  const apps = await plans.readApps(id, APP, context.signal);
-  return { facts, ...apps, plan: plans.make(facts, { app: APP, ...apps }) };
-}
-
-/** `old` runs the code of the release. */
-export async function storePlan(old: OpenCluster): Promise<void> {
+/** `old` runs the code of the release. The app gets no processes, which would only make the update slower. */
+async function storePlan(old: OpenCluster, app: string, key: PublicKey, gitignore: string) {
   const { operator, id } = old;
-  const { facts, plan } = await readPlan(old);
-  const { toKept } = operator.plans as unknown as { toKept: typeof toKeptPlan };
-  await operator.apps.create(id, APP, context);
-  await operator.plans.keep(id, toKept(facts, plan, undefined, { isPlanned: true, isApplied: true }), context);
-  await operator.plans.configure(id, plan, new Map(), context);
-  await deploy(old, APP, { kind: 'docker', folder, counts: { web: 0 } });
+  const { plans } = operator;
+  const repository = await createRepository({ ...FILES, '.gitignore': gitignore });
+  const facts = await plans.readFolder(repository.source.folder);
+  const plan = plans.make(facts, { app, ...(await plans.readApps(id, app, context.signal)) });
+  const { toKept } = plans as unknown as { toKept: typeof toKeptPlan };
+  await operator.apps.create(id, app, context);
+  await plans.keep(id, toKept(facts, plan, undefined, { isPlanned: true, isApplied: true }), context);
+  await plans.configure(id, plan, new Map(), context);
+  await deploy(old, app, { ...repository.source, counts: { web: 0 } });
+  await repository.addRemote(old, app, key);
+  return { app, ...repository };
 }
 
-/** The next deploy asks nothing. A program builds the plan's stage, because the last one would fail. */
-export async function assertPlanIsFollowed(cluster: OpenCluster): Promise<void> {
-  const { operator, id } = cluster;
-  assert.equal((await operator.plans.recall(id, APP, context))?.app, APP);
-  const stopBeforeBuild = async ({ notices }: Deployment) => {
-    // Only a workspace remembers that a value of .env was not sent, and this test has none.
-    assert.deepEqual(notices, [
-      '.env and planned differ in PIN. Only Set App Configuration sends values from that file.',
-    ]);
-    return [];
+type PlannedApp = Awaited<ReturnType<typeof storePlan>>;
+
+export async function storePlans(old: OpenCluster) {
+  const key = await old.operator.git.ownKeys.createKey();
+  return {
+    withIgnoredEnv: await storePlan(old, 'planned', key, '.env'),
+    withCommittedEnv: await storePlan(old, 'pushed', key, ''),
   };
-  await runPlan(cluster, APP, folder, stopBeforeBuild, {
+}
+
+async function assertBuilt({ operator, id }: OpenCluster, app: string, title: string): Promise<void> {
+  const { output } = await operator.apps.run(id, app, 'cat /www/index.html', context);
+  assert.equal(output.trim(), `${title} in green`);
+}
+
+async function runWithoutQuestion(
+  cluster: OpenCluster,
+  { app, source }: PlannedApp,
+  rollout: DeployDisplay['rollout'],
+) {
+  const afterNotices: DeployDisplay['rollout'] = (deployment, work) => {
+    // Only a workspace remembers that a value of .env was not sent, and this test has none.
+    assert.deepEqual(deployment.notices, [
+      `.env and ${app} differ in PIN. Only Set App Configuration sends values from that file.`,
+    ]);
+    return rollout(deployment, work);
+  };
+  await runPlan(cluster, app, source.folder, afterNotices, {
+    confirmPlan: () => assert.fail('The plan is offered again.'),
     confirmEdits: (_app, { sentences }) => assert.fail(sentences.join()),
   });
-  await operator.apps.setConfig(id, APP, { CHANGED: String(Date.now()) }, context);
-  await deploy(cluster, APP, { kind: 'docker', folder });
+}
+
+/** It leaves the stored plan as the release has written it. */
+export async function assertOldAgentsFollowPlan(cluster: OpenCluster, planned: PlannedApp): Promise<void> {
+  await runWithoutQuestion(cluster, planned, () => Promise.resolve([]));
+  await cluster.operator.apps.setConfig(cluster.id, planned.app, { ADDED: 'by hand' }, context);
+  await deploy(cluster, planned.app, planned.source);
+  await assertBuilt(cluster, planned.app, 'first');
+}
+
+export async function assertDeployFollowsPlan(cluster: OpenCluster, planned: PlannedApp): Promise<void> {
+  await planned.commit('title.txt', 'deployed');
+  let output = '';
+  const write = (text: string): void => void (output += text);
+  await runWithoutQuestion(cluster, planned, (_deployment, work) => work({ ...context, write }));
+  assert.doesNotMatch(output, /public values differ/);
+  await assertBuilt(cluster, planned.app, 'deployed');
+}
+
+export async function assertPushFollowsPlan(cluster: OpenCluster, planned: PlannedApp): Promise<void> {
+  await planned.commit('title.txt', 'pushed');
+  assert.doesNotMatch(await planned.push(), /\bdiffer\b|Deploy This Folder/);
+  await assertBuilt(cluster, planned.app, 'pushed');
 }

@@ -1,7 +1,5 @@
 /** A cluster of release 0.2.0 is updated step by step, so that agents of different versions work side by side. */
 import assert from 'node:assert/strict';
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import path from 'node:path';
 import { it } from 'node:test';
 import { LABEL } from '../../../src/agent/docker/containers';
 import { APPS_SLICE } from '../../../src/agent/limits/groups';
@@ -10,16 +8,15 @@ import { AGENT_PATH, UNITS, VERSION } from '../../../src/protocol';
 import { runCommand } from '../../../src/core/ssh/command';
 import type { NodeConnection } from '../../../src/core/ports/nodeConnection';
 import { callAgent, readStatus, readStatusInQuorum, runStream } from '../../../src/platforms/swarm/client';
-import { run } from '../../base/program';
 import { assertCertificatesLast } from '../setup/certificates';
 import { underRequests } from '../setup/underRequests';
 import { deploy } from '../apps/apps';
 import { eventually } from '../rig/eventually';
-import { stage } from '../rig/stage';
 import { visitNode } from '../rig/visitRouter';
 import { context, openCluster, openOperator, swarmSpec } from '../rig/window';
 import { assertRunsAgent, assertUpkeep, SETTLE_MS } from './agents';
 import { buildNextAgent, buildRelease, needsRelease, readAgent, RELEASE } from './builds';
+import { createRepository } from './repository';
 
 const { signal } = context;
 const DOMAIN = 'www.site.example';
@@ -34,20 +31,8 @@ CMD printf '${page} %s' "$GREETING" > /www/index.html; exec httpd -f -p 8080 -h 
 const TAKE_MEMORY = `{ dd if=/dev/zero bs=2000M count=1 | { head -c 1 > /tmp/taken; sleep 300; }; } > /dev/null 2>&1 &
 until test -s /tmp/taken; do sleep 0.2; done`;
 
-const home = mkdtempSync(path.join(stage.folder, 'home-'));
-const folder = path.join(home, 'site');
-Object.assign(process.env, { HOME: home, SSH_AUTH_SOCK: path.join(home, 'no-agent') });
-
-const SSH = `ssh -F /dev/null -i ${home}/.ssh/id_ed25519 -o BatchMode=yes -o UserKnownHostsFile=${home}/.ssh/known_hosts`;
-const GIT_SETTINGS = ['user.name=Ann', 'user.email=ann@example.com', `core.sshCommand=${SSH}`];
-const git = (...words: string[]): Promise<string> =>
-  run('git', '-C', folder, ...GIT_SETTINGS.flatMap((setting) => ['-c', setting]), ...words);
-
-async function commit(page: string): Promise<void> {
-  writeFileSync(path.join(folder, 'Dockerfile'), dockerfileOf(page));
-  await git('add', '--all');
-  await git('commit', '--message', page);
-}
+const repository = await createRepository({ Dockerfile: dockerfileOf('one') });
+const commit = (page: string): Promise<void> => repository.commit('Dockerfile', dockerfileOf(page));
 
 /** Gives the id of a cluster whose app `site` says `one hello` in its second release. */
 async function createWithRelease(dist: string): Promise<string> {
@@ -56,12 +41,9 @@ async function createWithRelease(dist: string): Promise<string> {
     const { id } = await operator.clusters.create(swarmSpec('old', { instances: 3 }), context);
     await operator.apps.create(id, 'site', context);
     await operator.apps.setConfig(id, 'site', { GREETING: 'hello' }, context);
-    await run('git', 'init', '--initial-branch=main', folder);
-    await commit('one');
-    await deploy({ operator, id }, 'site', { kind: 'docker', folder });
+    await deploy({ operator, id }, 'site', repository.source);
     await operator.apps.addDomain(id, 'site', DOMAIN, context);
-    const plan = await operator.git.planRemote(id, { app: 'site', folder, name: 'deis' }, signal);
-    await operator.git.addRemote(id, plan, await operator.git.ownKeys.createKey(), context);
+    await repository.addRemote(openCluster(operator, id), 'site', await operator.git.ownKeys.createKey());
     return id;
   } finally {
     operator.dispose();
@@ -142,7 +124,7 @@ it(`A cluster of release ${RELEASE}`, needsRelease(RELEASE), async (story) => {
 
   await story.test('takes a git push at the new agent, and the old leader removes nothing', async () => {
     await commit('two');
-    await git('push', `ssh://deis-git@${first.publicAddress ?? ''}:2222/site.git`, 'main');
+    await repository.push(`ssh://deis-git@${first.publicAddress ?? ''}:2222/site.git`);
     await waitForOldLeader();
     await assertServes('two hello');
   });
@@ -209,7 +191,7 @@ it(`A cluster of release ${RELEASE}`, needsRelease(RELEASE), async (story) => {
       await operator.apps.rollBack(id, 'site', 2, context);
       await assertServes('one hello');
       await commit('three');
-      await deploy(cluster, 'site', { kind: 'docker', folder });
+      await deploy(cluster, 'site', repository.source);
       await assertServes('three hello');
     });
   });

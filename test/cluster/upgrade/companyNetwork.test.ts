@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import path from 'node:path';
 import { it } from 'node:test';
 import { run } from '../../base/program';
-import { buildRelease, RELEASE, whyNoRelease } from '../upgrade/builds';
+import { buildRelease, needsRelease, RELEASE } from './builds';
 import { deploy } from '../apps/apps';
 import { COMPUTER, MIRROR, startCompanyProxy } from '../rig/companyProxy';
 import { stage } from '../rig/stage';
@@ -24,7 +24,7 @@ async function restartEngine(): Promise<void> {
   await run('engine', 'start');
 }
 
-it(`A local cluster of release ${RELEASE} in a company's network`, { skip: whyNoRelease() }, async (story) => {
+it(`A local cluster of release ${RELEASE} in a company's network`, needsRelease(RELEASE), async (story) => {
   const proxy = await startCompanyProxy();
   const settings = { caFile: '' };
   writeFileSync(ENGINE_FILE, JSON.stringify({ mtu: 1300, 'registry-mirrors': [`https://${MIRROR}`] }));

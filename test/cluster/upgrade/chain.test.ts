@@ -105,10 +105,11 @@ it('A cluster that has lived through every older release', needsRelease(RELEASE)
   }
 
   const withDatabase = await moveTo(VERSION_0_3);
+  // The agents need a moment to learn each other's new version.
+  await eventuallyInCloud(() => withDatabase.operator.databases.add(id, SITE, context), 20_000);
   // The first release has ignored the app's job.
   await deploy(withDatabase, SITE, siteWith());
   const alert = await raiseAlert(withDatabase, story);
-  await withDatabase.operator.databases.add(id, SITE, context);
   const backup = await backUpNotes(withDatabase, bucket);
   await alert.waitUntilSent();
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import type { DeployContext } from '../../../src/core/ports/apps';
 import { deploy, folderOf } from '../apps/apps';
 import { GALLERY } from '../observers/uploads';
-import { sqlAsApp } from '../rig/database';
+import { askAgent, sqlAsApp } from '../rig/database';
 import { eventually } from '../rig/eventually';
 import { nodesOf } from '../rig/nodes';
 import { valkeyCli, waitForRedis } from '../rig/redis';
@@ -45,9 +45,10 @@ export async function setUpPrivateApp(old: OpenCluster): Promise<void> {
   await sqlAsApp(old, INNER, 'CREATE TABLE prices AS SELECT 1.25 AS amount');
 }
 
-export const assertWarningIsDismissed = ({ operator, id }: OpenCluster): Promise<void> =>
+export const assertWarningIsDismissed = (cluster: OpenCluster): Promise<void> =>
   eventually(async () => {
-    const { warnings } = await operator.ask(id, 'checks', 'checkApp', { app: INNER, moment: 'beforeDeploy' }, context);
+    const [{ name } = assert.fail()] = await nodesOf(cluster.id);
+    const { warnings } = await askAgent(cluster, name, 'checkApp', { app: INNER, moment: 'beforeDeploy' });
     const { kind, subject, isDismissed } = warnings.find((each) => each.kind === DISMISSAL.kind) ?? {};
     assert.deepEqual({ kind, subject, isDismissed }, DISMISSAL);
   }, 30_000);

@@ -42,8 +42,8 @@ export function createReport(
     notMoved: [...measured.notMoved, ...stopping.filter((name) => !moved.some(({ unit }) => unit === name))],
     notBack: measured.notBack,
     ...(measured.data === undefined ? {} : { data: measured.data }),
-    ...(measured.database && { database: measured.database }),
-    ...(measured.redis && { redis: measured.redis }),
+    ...(measured.database && { database: measured.database.report }),
+    ...(measured.redis && { redis: measured.redis.report }),
     ...(measured.reservedIp && { reservedIp: measured.reservedIp }),
   };
   const markdown = renderReport({
@@ -111,7 +111,7 @@ function summarize({ plan, visited }: DrillMeasurement, web: Availability, words
 
 function summarizeRows({ database }: DrillMeasurement): string {
   if (database === undefined) return '';
-  const { rowsLost, rowsAcknowledged, secondsWithoutWrites: gap } = database;
+  const { rowsLost, rowsAcknowledged, secondsWithoutWrites: gap } = database.report;
   const writes = gap === 0 ? 'kept taking writes' : `took no writes for ${inSeconds(gap * 1000)}`;
   const rows =
     rowsLost === null ? 'could not be checked for lost rows' : `lost ${rowsLost} of ${rowsAcknowledged} rows`;

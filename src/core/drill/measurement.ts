@@ -1,9 +1,18 @@
 import type { ReservedIpReport, DatabaseReport, DataReport } from './drillReport';
 import type { MovedUnit } from './monitor';
 import type { PreparedDrill } from './prepareDrill';
-import type { Sample } from './samples';
+import type { Sample, Span } from './samples';
 import type { NameChange } from './visitor';
 import type { DrillSupport } from '../ports/platform';
+
+/** The drill's writes to the database or a Redis. */
+export interface MeasuredWrites {
+  readonly report: DatabaseReport;
+  /** When writes failed, or waited for a failed node. */
+  readonly gaps: readonly Span[];
+  /** When this computer was asleep or did not reach the node. */
+  readonly unmeasured: readonly Span[];
+}
 
 /** Everything that a drill has measured. Times are the provider's milliseconds since the epoch. */
 export interface DrillMeasurement extends Pick<PreparedDrill, 'plan' | 'placement' | 'target' | 'visited'> {
@@ -24,7 +33,7 @@ export interface DrillMeasurement extends Pick<PreparedDrill, 'plan' | 'placemen
   /** What ran before and did not run at the end. */
   readonly notBack: readonly string[];
   readonly data?: DataReport;
-  readonly database?: DatabaseReport;
-  readonly redis?: DatabaseReport;
+  readonly database?: MeasuredWrites;
+  readonly redis?: MeasuredWrites;
   readonly reservedIp?: ReservedIpReport;
 }

@@ -5,7 +5,8 @@ import type { Run } from '../ports/step';
 import { withNode } from '../ssh/nodes';
 import { Stopwatch } from '../steps/stopwatch';
 import { untilDestroyed } from '../steps/runningOperations';
-import type { DatabaseReport } from './drillReport';
+import type { MeasuredWrites } from './measurement';
+import type { Span } from './samples';
 
 const PAUSE_MS = 200;
 /** An acknowledged write that took longer has waited for a failed node. */
@@ -21,12 +22,19 @@ interface Store extends Pick<Databases, 'drillRows'> {
   ): Promise<{ database?: { primary?: string | undefined; copies: readonly string[] } | undefined } | undefined>;
 }
 
+/** A span that begins at the end of the last one extends it. */
+function addSpan(spans: Span[], from: number, to: number): void {
+  const adjoining = spans.at(-1)?.to === from ? spans.pop() : undefined;
+  spans.push({ from: adjoining?.from ?? from, to });
+}
+
 /** Writes numbered rows throughout a drill, and then looks for each one whose commit was acknowledged. */
 export class RowWriter {
   readonly #acknowledged: number[] = [];
   readonly #end = new AbortController();
   #writing = Promise.resolve();
-  #withoutWritesMs = 0;
+  #gaps: Span[] = [];
+  readonly #unmeasured: Span[] = [];
   /** Whether the last write was acknowledged. */
   isWriting = false;
 
@@ -52,11 +60,11 @@ export class RowWriter {
         );
       await provider.clock.sleep(PAUSE_MS, signal);
     }
-    this.#withoutWritesMs = 0;
+    this.#gaps = [];
   }
 
   /** Waits until the database has `copies` again. The drill is complete by then, so a cancel only ends the wait. */
-  async finish(copies: number, report: (message: string) => void): Promise<DatabaseReport> {
+  async finish(copies: number, report: (message: string) => void): Promise<MeasuredWrites> {
     const { databases, run } = this;
     const lasting = untilDestroyed(run);
     const stopwatch = new Stopwatch(run.provider.clock);
@@ -68,12 +76,17 @@ export class RowWriter {
     }
     await this.#stop();
     const found = await databases.drillRows.read(lasting).then((numbers) => new Set(numbers), this.#warn);
+    const withoutWritesMs = this.#gaps.reduce((sum, { from, to }) => sum + to - from, 0);
     return {
-      rowsAcknowledged: this.#acknowledged.length,
-      rowsLost: found === undefined ? null : this.#acknowledged.filter((number) => !found.has(number)).length,
-      secondsWithoutWrites: Math.ceil(this.#withoutWritesMs / 1000),
-      primary: after?.primary ?? null,
-      copies: after?.copies.length ?? 0,
+      report: {
+        rowsAcknowledged: this.#acknowledged.length,
+        rowsLost: found === undefined ? null : this.#acknowledged.filter((number) => !found.has(number)).length,
+        secondsWithoutWrites: Math.ceil(withoutWritesMs / 1000),
+        primary: after?.primary ?? null,
+        copies: after?.copies.length ?? 0,
+      },
+      gaps: this.#gaps,
+      unmeasured: this.#unmeasured,
     };
   }
 
@@ -91,18 +104,20 @@ export class RowWriter {
   async #write(): Promise<void> {
     const run = { ...this.run, signal: this.#end.signal };
     const { clock } = run.provider;
+    let endedAt = clock.now();
     for (let number = 1; !run.signal.aborted; number++) {
-      const sentAt = clock.now();
+      const sentAt = endedAt;
       const isAcknowledged = await withNode(run, this.through[number % this.through.length] ?? '', (node) =>
         this.databases.drillRows.write(run, node, number),
       ).catch(() => undefined);
       await clock.sleep(PAUSE_MS, run.signal).catch(() => undefined);
+      endedAt = clock.now();
+      this.isWriting = isAcknowledged ?? this.isWriting;
+      if (isAcknowledged === true) this.#acknowledged.push(number);
+      const tookMs = endedAt - sentAt;
       // A node that this computer can't reach says nothing about the database.
-      if (isAcknowledged === undefined) continue;
-      this.isWriting = isAcknowledged;
-      if (isAcknowledged) this.#acknowledged.push(number);
-      const tookMs = clock.now() - sentAt;
-      if ((!isAcknowledged || tookMs > SLOW_MS) && tookMs < ASLEEP_MS) this.#withoutWritesMs += tookMs;
+      if (isAcknowledged === undefined || tookMs >= ASLEEP_MS) addSpan(this.#unmeasured, sentAt, endedAt);
+      else if (!isAcknowledged || tookMs > SLOW_MS) addSpan(this.#gaps, sentAt, endedAt);
     }
   }
 

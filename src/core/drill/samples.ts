@@ -21,7 +21,7 @@ export interface Outage {
   readonly to?: number;
 }
 
-interface Span {
+export interface Span {
   readonly from: number;
   readonly to: number;
 }

@@ -1,20 +1,18 @@
 import type { OutageWords } from '../model/outage';
-import type { DrillMeasurement } from './measurement';
-import { partsOf, type Availability } from './samples';
+import type { DrillMeasurement, MeasuredWrites } from './measurement';
+import { partsOf, type Availability, type Span } from './samples';
 import type { DrillReport } from './drillReport';
 import { formatDuration } from '../model/format';
 import { withoutSuffix } from '../model/units';
 
 interface Input {
   readonly facts: Pick<DrillReport, 'app' | 'moved' | 'nodes' | 'offSeconds'>;
-  readonly measured: Pick<DrillMeasurement, 'startedAt' | 'offAt' | 'onAt' | 'endedAt' | 'support'>;
+  readonly measured: Pick<
+    DrillMeasurement,
+    'startedAt' | 'offAt' | 'onAt' | 'endedAt' | 'support' | 'database' | 'redis'
+  >;
   readonly availability: (part: string) => Availability;
   readonly words: OutageWords;
-}
-
-interface Span {
-  readonly from: number;
-  readonly to: number;
 }
 
 interface Lane {
@@ -33,8 +31,8 @@ const LANE = 24;
 const MAX_UNITS = 12;
 
 /**
- * The drill as an SVG image with a lane for each part and each unit that moved. An image can't use the colors of the editor, so it has
- * its own background.
+ * The drill as an SVG image with a lane for each part, the database, Redis and each unit that moved. An image can't use the colors of
+ * the editor, so it has its own background.
  */
 export function drawTimeline({ facts, measured, availability, words }: Input): string {
   const { startedAt, offAt, onAt, endedAt } = measured;
@@ -50,6 +48,8 @@ export function drawTimeline({ facts, measured, availability, words }: Input): s
       ];
       return { label: title, gaps, unmeasured, note: describeFailures(availability(id)) };
     }),
+    ...laneOfWrites('Writes to the database', measured.database),
+    ...laneOfWrites('Writes to Redis', measured.redis),
     ...facts.moved.slice(0, MAX_UNITS).map(({ unit, to, afterSeconds }): Lane => ({
       label: withoutSuffix(unit),
       gaps: [{ from: offAt, to: offAt + afterSeconds * 1000 }],
@@ -74,7 +74,9 @@ export function drawTimeline({ facts, measured, availability, words }: Input): s
         text(12, y + 10, shorten(label)),
         bar(startedAt, endedAt, y, '#2da44e'),
         ...gaps.map(({ from, to }) => bar(from, to, y, '#cf222e')),
-        ...unmeasured.map(({ from, to }) => bar(from, to, y, '#8c959f')),
+        ...unmeasured
+          .filter(({ from, to }) => to > startedAt && from < endedAt)
+          .map(({ from, to }) => bar(from, to, y, '#8c959f')),
         text(WIDTH - RIGHT + 8, y + 10, note),
       ];
     }),
@@ -84,6 +86,13 @@ export function drawTimeline({ facts, measured, availability, words }: Input): s
     text(WIDTH - RIGHT + 8, foot, formatDuration(endedAt - offAt)),
     '</svg>',
   ].join('');
+}
+
+function laneOfWrites(label: string, writes: MeasuredWrites | undefined): Lane[] {
+  if (writes === undefined) return [];
+  const { report, gaps, unmeasured } = writes;
+  const seconds = report.secondsWithoutWrites;
+  return [{ label, gaps, unmeasured, note: seconds === 0 ? 'no failure' : `failed for ${seconds} s` }];
 }
 
 function describeFailures({ sent, failed, before }: Availability): string {

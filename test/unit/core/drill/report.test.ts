@@ -70,6 +70,21 @@ function measure(web: Sample[], app?: string): DrillMeasurement {
 }
 
 describe('The report of a fault drill', () => {
+  for (const [store, label] of [
+    ['database', 'Writes to the database'],
+    ['redis', 'Writes to Redis'],
+  ] as const)
+    it(`The timeline has the line "${label}", which is red while writes failed`, () => {
+      const report = { rowsAcknowledged: 9, rowsLost: 0, secondsWithoutWrites: 34, primary: 'deis-3', copies: 5 };
+      const writes = { report, gaps: [{ from: OFF_AT, to: OFF_AT + 34_000 }], unmeasured: [] };
+      const created = createReport({ ...measure(probe(() => true)), [store]: writes }, 'deis', SPEC);
+      const timeline = Buffer.from(/base64,([^)]+)/.exec(created.markdown)?.[1] ?? '', 'base64').toString();
+      const line = new RegExp(`>${label}<(.*?)>failed for 34 s<`).exec(timeline)?.[1];
+
+      assert.match(line ?? '', /<rect x="350" y="\d+" width="54\.4" height="12" fill="#cf222e"/);
+      assert.deepEqual(created[store], report);
+    });
+
   it('On own servers it says that services were stopped, also in the timeline', () => {
     const measured = measure(probe((second) => second < 150));
     const { summary, markdown } = createReport(measured, 'deis', { ...SPEC, provider: 'servers' });

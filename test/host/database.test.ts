@@ -1,11 +1,16 @@
 import assert from 'node:assert/strict';
 import type { DatabasePlan } from '../../src/core/database/databaseOperations';
+import type { AppDatabase } from '../../src/core/model/database';
 import { noteReleaseCommand } from '../../src/core/model/errors';
 import type { ClusterSnapshot } from '../../src/core/model/snapshot';
 import type { Operator } from '../../src/core/operator';
+import { describeSoftware } from '../../src/core/watch/describe';
+import { swarmPlatform } from '../../src/platforms/swarm/platform';
 import { destroyApp } from '../../src/ui/apps/commands';
+import { configRow } from '../../src/ui/apps/configRow';
 import type { Services } from '../../src/ui/calls/services';
 import { databaseCommands } from '../../src/ui/database/commands';
+import { appDatabaseRows } from '../../src/ui/database/databaseRows';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { reportError } from '../../src/ui/reportError';
 import { appTarget, readCall } from '../../src/ui/target';
@@ -139,6 +144,37 @@ describe('The commands for databases', () => {
     stub({ restore: () => Object.assign(cluster, { database: undefined }) });
     await destroyApp(services, readCall(appTarget(cluster, { name: 'shop' })));
     assert.match(shown[0]?.text ?? '', /database is kept.*needs its keys/);
+  });
+
+  const withDatabases = (...databases: AppDatabase[]): ClusterSnapshot =>
+    ({
+      ...cluster,
+      software: describeSoftware(swarmPlatform),
+      database: { databases, connections: 50 },
+    }) as unknown as ClusterSnapshot;
+
+  it('the row of a database without tables says so instead of a size', () => {
+    const shop = { app: 'shop', state: 'attached', sizeBytes: 2 ** 23 } as const;
+    const operator = { databases: { localPortOf: () => undefined } } as unknown as Operator;
+    const rows = appDatabaseRows(withDatabases(shop, { ...shop, app: 'shop.cache', isEmpty: true }), operator, 'shop');
+    assert.deepEqual(
+      rows.map(({ facts }) => facts.description),
+      ['8 MB', 'no tables'],
+    );
+  });
+
+  it('Configuration lists the variables that the cluster sets, and each name once', () => {
+    const shown = withDatabases(
+      { app: 'shop', state: 'attached' },
+      { app: 'shop.cache', state: 'unfinished' },
+      { app: 'blog.queue', state: 'attached' },
+    );
+    const listWith = (...configNames: string[]): string[] =>
+      configRow(shown, 'shop', { processes: [], releases: [], withImage: [], domains: [], configNames })
+        .children()
+        .map(({ facts }) => [facts.label, facts.description].join(' '));
+    assert.deepEqual(listWith(), ['DATABASE_URL automatic', 'PORT automatic']);
+    assert.deepEqual(listWith('PORT'), ['DATABASE_URL automatic', 'PORT ••••••']);
   });
 
   it('Destroy Database needs the name from a user, and "confirmed" from a program', async () => {

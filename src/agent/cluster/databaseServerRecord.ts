@@ -36,6 +36,7 @@ export const PrimaryReport = v.object({
   /** For all apps together. */
   connections: v.number(),
   sizes: v.record(v.string(), v.number()),
+  withoutTables: v.optional(v.array(v.string())),
   isReadOnly: v.boolean(),
 });
 export type PrimaryReport = v.InferOutput<typeof PrimaryReport>;

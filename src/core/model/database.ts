@@ -25,6 +25,8 @@ export interface AppDatabase {
   readonly scheme?: UrlScheme;
   /** Absent while there is no primary. */
   readonly sizeBytes?: number;
+  /** It has no table, so its size is that of PostgreSQL's catalogs. Absent: it has tables, or that is not known. */
+  readonly isEmpty?: true;
 }
 
 /** Part of the public automation API. */

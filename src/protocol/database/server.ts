@@ -50,6 +50,8 @@ export const DatabaseStatus = v.object({
   connections: v.number(),
   /** In bytes, by PostgreSQL's name of the database. Empty without a primary. */
   sizes: v.record(v.string(), v.number()),
+  /** The names of the databases that have no table. Absent without a primary, and before version 7. */
+  withoutTables: v.optional(v.array(v.string())),
   /** The disks are nearly full, so apps can't write. */
   isReadOnly: v.boolean(),
   /** Sentences for the user, about the disks and about nodes that can't run their copy. */

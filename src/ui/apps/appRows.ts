@@ -8,11 +8,12 @@ import type { Operator } from '../../core/operator';
 import { menuSuffix } from '../needs';
 import { platformWords } from '../platformWords';
 import { appTarget, Target } from '../target';
-import { age, count, lastSeen, READING } from '../words';
+import { age, lastSeen, READING } from '../words';
 import { appsToShow, healthsOf, processesOf, type ShownProcess } from './appProcesses';
 import { describeIncidents, healthsOfIncidents, incidentRows, failedRequestRows } from '../health/incidentRows';
 import { describeWarnings, healthsOfWarnings, warningRows } from '../checks/warningRows';
 import { appSettingsRows } from './appSettingsRows';
+import { configRow } from './configRow';
 import { domainsRow } from '../router/domainsRow';
 import { describeFolderTrouble, folderRows, healthsOfFolder } from '../folders/folderRows';
 import { groupIcon, UNIT_ICONS } from '../rows/icons';
@@ -252,34 +253,5 @@ function releaseRow(
       ],
       summary,
     ),
-  });
-}
-
-function configRow(cluster: ClusterSnapshot, app: string, details: AppDetails | undefined): Row {
-  const names = details?.configNames ?? [];
-  return new Row({
-    id: `${cluster.id}/app/${app}/config`,
-    label: 'Configuration',
-    description: details === undefined ? READING : names.length === 0 ? 'empty' : count(names.length, 'value'),
-    icon: new vscode.ThemeIcon('settings-gear'),
-    context: 'appConfig',
-    target: appTarget(cluster, { name: app }),
-    tooltip: 'The environment variables of the app. The values are not shown.',
-    ...(names.length === 0 ? {} : { children: () => names.map((name) => configNameRow(cluster, app, name)) }),
-  });
-}
-
-function configNameRow(cluster: ClusterSnapshot, app: string, name: string): Row {
-  const target = appTarget(cluster, { name: app, configName: name });
-  return new Row({
-    id: `${cluster.id}/app/${app}/config/${name}`,
-    label: name,
-    description: '••••••',
-    icon: new vscode.ThemeIcon('symbol-variable'),
-    context: 'appConfigName',
-    target,
-    tooltip: 'Click to change or remove the value.',
-    screenReaderText: 'Value hidden',
-    command: { command: 'deis.app.setConfig', title: 'Set App Configuration', arguments: [target] },
   });
 }

@@ -89,7 +89,7 @@ const STATES: Record<AppDatabase['state'], { readonly note?: string; readonly hi
 function databaseFacts(
   cluster: ClusterSnapshot,
   server: DatabaseSnapshot,
-  { app, state, scheme, sizeBytes }: AppDatabase,
+  { app, state, scheme, sizeBytes, isEmpty }: AppDatabase,
   operator: Operator,
 ): RowFacts {
   const target = appTarget(cluster, { name: app });
@@ -99,7 +99,7 @@ function databaseFacts(
   return {
     id: `${cluster.id}/database/${app}`,
     label: app,
-    description: [note, size, port && `port ${port}`].filter(Boolean).join(' · '),
+    description: [note, isEmpty ? 'no tables' : size, port && `port ${port}`].filter(Boolean).join(' · '),
     icon: groupIcon('database', server.isCurrent && state === 'attached' ? 'running' : 'stale'),
     context: port === undefined ? 'database' : 'database.connected',
     target,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { DatabaseServerRecord } from '../../../src/agent/cluster/databaseServerRecord';
+import * as v from 'valibot';
+import { PrimaryReport, type DatabaseServerRecord } from '../../../src/agent/cluster/databaseServerRecord';
 import { parseRequest } from '../../../src/agent/daemon/requests';
 import { planMembers } from '../../../src/agent/database/server/members';
 import { peerUrl } from '../../../src/agent/database/server/settings';
@@ -8,6 +9,7 @@ import { chooseAccess, commonRoom } from '../../../src/agent/database/server/siz
 import { describeServer, lacksOnlyAbsent, type Copy } from '../../../src/agent/database/server/status';
 import { findCopyShortage } from '../../../src/protocol/database/copies';
 import { MB, planBudget } from '../../../src/agent/limits/budget';
+import { describeDatabase } from '../../../src/platforms/swarm/database/describeDatabase';
 import { CALLS, encodeRequest } from '../../../src/protocol';
 import { findRivals } from '../../faults/cluster/commits';
 
@@ -57,6 +59,20 @@ describe('The database server', () => {
       cases.map((copies) => describeServer(five, copies).mayFail),
       [2, 1, 1, 0, 0],
     );
+  });
+
+  it('tells the extension which databases have no tables, unless the primary has an older agent', () => {
+    const describeWith = (added: object) => {
+      const copies = copiesOf('abcde').map((copy) => ({
+        ...copy,
+        primary: copy.primary && v.parse(PrimaryReport, { ...copy.primary, ...added }),
+      }));
+      const appDatabases = ['blog', 'shop'].map((app) => ({ app, state: 'attached' as const }));
+      const seen = { address: 'a', database: describeServer(five, copies), appDatabases };
+      return describeDatabase([seen], [])?.databases.map(({ isEmpty }) => isEmpty);
+    };
+    assert.deepEqual(describeWith({ withoutTables: ['app_shop'] }), [undefined, true]);
+    assert.deepEqual(describeWith({}), [undefined, undefined]);
   });
 
   it('does not believe a primary from before a recovery', () => {

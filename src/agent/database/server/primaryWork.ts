@@ -24,7 +24,14 @@ const REPLICATION = String.raw`SELECT
     ORDER BY application_name) AS standbys
   FROM current_setting('synchronous_standby_names') names`;
 
-const SIZES = `SELECT datname AS name, coalesce(pg_database_size(oid), 0) AS bytes FROM pg_database WHERE NOT datistemplate AND datname <> 'postgres'`;
+/**
+ * The files tell whether a database has tables, because a session in it would count as its app's first connection. PostgreSQL's own files
+ * have numbers below 16384. The file of a dropped table stays until the next checkpoint.
+ */
+const DATABASES = String.raw`SELECT datname AS name, coalesce(pg_database_size(oid), 0) AS bytes,
+  (SELECT max(substring(file FROM '^\d+')::bigint) < 16384 FROM pg_ls_dir('base/' || oid, true, false) file) IS TRUE AS "isEmpty"
+  FROM pg_database WHERE NOT datistemplate AND datname <> 'postgres'`;
+const Database = v.object({ name: v.string(), bytes: v.number(), isEmpty: v.boolean() });
 
 const LOST_SLOTS = 'SELECT slot_name FROM pg_replication_slots WHERE invalidation_reason IS NOT NULL';
 
@@ -45,7 +52,7 @@ const CANCEL_CHECKPOINT = `SELECT pg_cancel_backend(pid) FROM pg_stat_activity
   WHERE usename = 'postgres' AND application_name = 'Patroni' AND query = 'CHECKPOINT' AND query_start < now() - interval '10 s'`;
 
 export class PrimaryWork {
-  #sizes: PrimaryReport['sizes'] = {};
+  #measured: Pick<PrimaryReport, 'sizes' | 'withoutTables'> = { sizes: {} };
   #measuredAt = -Infinity;
   #renewedAt = -Infinity;
   #switchedAt = -Infinity;
@@ -56,12 +63,15 @@ export class PrimaryWork {
   async read(access: Access): Promise<PrimaryReport | undefined> {
     if (now() - this.#measuredAt > 10 * SECOND) {
       this.#measuredAt = now();
-      const rows = await pollRows(v.object({ name: v.string(), bytes: v.number() }), SIZES);
-      this.#sizes = Object.fromEntries(rows.map(({ name, bytes }) => [name, bytes]));
+      const rows = await pollRows(Database, DATABASES);
+      this.#measured = {
+        sizes: Object.fromEntries(rows.map(({ name, bytes }) => [name, bytes])),
+        withoutTables: rows.filter(({ isEmpty }) => isEmpty).map(({ name }) => name),
+      };
     }
     const [row] = await pollRows(v.omit(PrimaryReport, ['connections', 'sizes', 'isReadOnly']), REPLICATION);
     return (
-      row && { ...row, connections: appConnections(readNodeMb()), sizes: this.#sizes, isReadOnly: access !== 'open' }
+      row && { ...row, connections: appConnections(readNodeMb()), ...this.#measured, isReadOnly: access !== 'open' }
     );
   }
 

@@ -66,7 +66,7 @@ export function describeServer(server: DatabaseServerRecord, all: readonly Copy[
     ({ name }) => all.find((copy) => copy.name === name && copy.generation === server.generation) ?? [],
   );
   const leader = findPrimary(server, present);
-  const { standbys = [], awaited = 0, sizes = {}, isReadOnly = false } = leader?.primary ?? {};
+  const { standbys = [], awaited = 0, sizes = {}, withoutTables, isReadOnly = false } = leader?.primary ?? {};
   const current = present.filter((copy) => copy === leader || standbys.includes(copy.name ?? ''));
   const behind = present.filter(
     (copy) =>
@@ -86,6 +86,7 @@ export function describeServer(server: DatabaseServerRecord, all: readonly Copy[
     mayFail: Math.max(0, Math.min(spareVotes, awaited, current.length - 2)),
     connections: leader?.primary?.connections ?? appConnections(readNodeMb()),
     sizes,
+    withoutTables,
     isReadOnly,
     warnings: [
       ...(server.isSetUp && leader !== undefined ? warnOfWrites(current.length - 1, awaited, behind, areAllUp) : []),

@@ -48,8 +48,10 @@ export function describeDatabase(
     warnings,
     ...(backups !== undefined && { backups }),
     databases: ungroup(appDatabases).map((each) => {
-      const sizeBytes = database.sizes[databaseNameOf(each.app)];
-      return { ...each, ...(sizeBytes !== undefined && { sizeBytes }) };
+      const name = databaseNameOf(each.app);
+      const sizeBytes = database.sizes[name];
+      const isEmpty = database.withoutTables?.includes(name) === true;
+      return { ...each, ...(sizeBytes !== undefined && { sizeBytes }), ...(isEmpty && { isEmpty }) };
     }),
   };
 }

@@ -14,7 +14,8 @@ import { askForApp, askForSource, nameOf } from './askForSource';
 import { findLastDeploy, type LastDeploy } from '../apps/lastDeploys';
 import { saveEditors } from '../localFiles';
 import { offerDockerfile } from './offerDockerfile';
-import { askForWay, wayOf, type FolderWay, type Way } from './ways';
+import { offerGuestbook } from './offerGuestbook';
+import { askForWay, isEmpty, wayOf, type FolderWay, type Way } from './ways';
 
 /** A deploy that a user has started. */
 export interface UserDeploy {
@@ -62,8 +63,11 @@ export async function askForRequest(
     way.kind !== 'image' &&
     way.folder !== samplePath(services) &&
     (existing === undefined || hasAbility(existing, 'databases'))
-  )
+  ) {
+    const needsApp = way.kind === 'bare' && ofRow === undefined && (await isEmpty(way.folder));
+    if (needsApp && !(await offerGuestbook(services, way.folder))) return undefined;
     return withPlan(services, existing, core.plans.rules, way, naming);
+  }
   // Before a cluster is created for a folder that can't be deployed.
   if (way.kind === 'bare') way = await offerDockerfile(services, way.folder, canPush);
   if (way === undefined) return undefined;

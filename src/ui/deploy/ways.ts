@@ -76,7 +76,7 @@ interface Question {
 const NOT_OF_AN_APP = /^(?:readme|licen[cs]e)?(?:\.|$)/i;
 
 /** A folder that can't be read counts as filled, so that its deploy names the cause. */
-const isEmpty = (folder: string): Promise<boolean> =>
+export const isEmpty = (folder: string): Promise<boolean> =>
   readdir(folder).then(
     (names) => names.every((name) => NOT_OF_AN_APP.test(name)),
     () => false,

@@ -76,7 +76,7 @@ describe('Backups through the window', { timeout: 25 * MINUTE }, () => {
     bucket = s3.bucket('backups');
     bucket.url = await serveWithTls(story, bucket.url);
     const folder = path.join(home, 'guestbook');
-    fs.cpSync(path.join(ROOT, 'test/fixtures/frameworks/guestbook'), folder, { recursive: true });
+    fs.cpSync(path.join(ROOT, 'media/guestbook'), folder, { recursive: true });
     window = await launch({
       extension: ROOT,
       folder,

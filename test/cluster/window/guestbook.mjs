@@ -13,7 +13,7 @@ const databaseRow = (page) => ui.treeRow(page, VIEW, /^guestbook\s*\d+ MB/);
 let tab;
 
 export const copyGuestbook = (folder) =>
-  fs.cpSync(path.join(ROOT, 'test/fixtures/frameworks/guestbook'), folder, { recursive: true });
+  fs.cpSync(path.join(ROOT, 'media/guestbook'), folder, { recursive: true });
 
 /** Deploys the app from a subfolder of the open folder, to a cluster that exists. */
 export async function deployGuestbook(page, { folder, explorerRow, picture }) {

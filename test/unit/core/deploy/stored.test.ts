@@ -96,6 +96,9 @@ describe('The stored Dockerfile and plan', () => {
       it(project, async () => compare(project, await show(path.resolve(project), parseSituation())));
     }
 
+  it("the tutorial's guestbook", async () =>
+    compare(path.join(FIXTURES, 'guestbook'), await show(path.resolve('media/guestbook'), parseSituation())));
+
   const texts = readdirSync(OF_TEXTS, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.txt'));
   for (const file of texts.map((name) => path.join(OF_TEXTS, name)))
     it(file, async (t) => {

@@ -78,8 +78,10 @@ const RELEASE = {
   ],
 
   apps: [
-    onNodes({ name: 'apps', needs: 'browser go',
-      files: 'apps/apps deploy/builds deploy/killedWindow git/git deploy/failures setup/shared apps/agent router/stalePorts router/private deploy/laterDeploys deploy/releases health/health checks/window checks/guard checks/apps checks/database traffic/keptLog https/https https/certificates limits/unrulyApp watch/starvedNodes' }),
+    onNodes({ name: 'app-cluster', folder: 'test/cluster/apps',
+      files: 'setup sideBySide killedWindow releaseCommand agent lostNode stalePorts private unrulyApp starvedNodes' }),
+    onNodes({ name: 'https', files: 'https' }),
+    onNodes({ name: 'handed-over', needs: 'browser', files: 'checks/window checks/database' }),
   ],
 
   servers: [

@@ -7,7 +7,9 @@ import type { DeployContext, DeploySource } from '../../../src/core/ports/apps';
 import { stage } from '../rig/stage';
 import { context, type OpenCluster } from '../rig/window';
 
-export function folderOf(files: Readonly<Record<string, string>>): Extract<DeploySource, { kind: 'docker' }> {
+export type DockerSource = Extract<DeploySource, { kind: 'docker' }>;
+
+export function folderOf(files: Readonly<Record<string, string>>): DockerSource {
   const folder = mkdtempSync(path.join(stage.folder, 'app-'));
   for (const [name, content] of Object.entries(files)) {
     mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
@@ -17,7 +19,7 @@ export function folderOf(files: Readonly<Record<string, string>>): Extract<Deplo
 }
 
 /** A static page. `first` runs in each process before it listens. */
-export const siteOf = (page: string, { first = 'true', build = 'true' } = {}): DeploySource =>
+export const siteOf = (page: string, { first = 'true', build = 'true' } = {}): DockerSource =>
   folderOf({
     'index.html': page,
     Dockerfile: `FROM busybox\nCOPY index.html /www/\nRUN ${build}\nEXPOSE 8080\nCMD ${first}; exec httpd -f -p 8080 -h /www\n`,

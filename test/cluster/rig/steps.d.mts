@@ -6,3 +6,5 @@ export function runSteps(
 ): Promise<void>;
 
 export type Steps = Parameters<typeof runSteps>[1];
+
+export function runStepsTogether(story: TestContext, steps: Steps): Promise<void>;

@@ -7,8 +7,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { onMessage } from '../../onMessage';
 import { whenFree } from '../rig/eventually';
-import { context, openOperator, sharedCluster } from '../rig/window';
-import { deploy, destroyApps, siteOf, visit } from '../apps/apps';
+import { context, openOperator } from '../rig/window';
+import { deploy, siteOf, visit } from './apps';
+import { CLUSTER, emptyCluster, withOneProcess } from './cluster';
 
 const APP = 'killed';
 const SEED = process.env['SEED'] ?? String(randomInt(1e6));
@@ -25,7 +26,7 @@ const fraction = (index: number): number =>
 
 /** Its release would need half a minute to listen, so the kill always comes first. */
 async function beWindow(id: string, message: string, delayMs: number): Promise<void> {
-  const operator = await openOperator('shared');
+  const operator = await openOperator(CLUSTER);
   const report = onMessage((text) => {
     if (text.startsWith(message)) setTimeout(() => process.kill(process.pid, 'SIGKILL'), delayMs);
   });
@@ -41,11 +42,9 @@ if (role === 'window') {
   await beWindow(clusterId, message, Number(delayMs));
 } else {
   it(`A deploy whose window is killed leaves the old release running, and the next one works (SEED=${SEED})`, async (test) => {
-    const cluster = await sharedCluster();
+    const cluster = await emptyCluster(test);
     const { operator, id } = cluster;
-    test.after(() => destroyApps(cluster, APP));
-    const { address } = await deploy(cluster, APP, siteOf('old'));
-    await operator.apps.scale(id, APP, { web: 1 }, context);
+    const { address } = await deploy(cluster, APP, withOneProcess(siteOf('old')));
 
     const answers = new Set<string>();
     for (const [index, [at, maxMs]] of KILLS.entries()) {

@@ -1,35 +1,25 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { nodesOf } from '../../../src/core/dashboard/sampler';
-import { clusterTag } from '../../../src/core/model/cluster';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import { healthOf } from '../../../src/core/model/units';
 import { describeHistory } from '../../../src/ui/dashboard/data';
 import { describeQuorum } from '../../../src/ui/quorum/describeQuorum';
 import { describeState } from '../../../src/ui/words';
 import { eventually } from '../rig/eventually';
-import { containers, docker } from '../rig/nodes';
-import { context, openCluster, openOperator, swarmSpec } from '../rig/window';
+import { docker } from '../rig/nodes';
+import { emptyCluster } from './cluster';
 
 const dashboardOf = (cluster: ClusterSnapshot) =>
   describeHistory(cluster, [], nodesOf(cluster, Date.now()), Date.now());
 
 /** A quota on each node's cgroup starves it without loading this computer. The engine polls as it does for the tree. */
 it('Nodes that are starved of processor time', async (story) => {
-  const operator = await openOperator('starved');
-  const { id } = await operator.clusters.create(swarmSpec('slow', { instances: 3 }), context);
-  const cluster = openCluster(operator, id);
-  const nodes = await containers.list(clusterTag(id));
+  const { operator, nodes, onAll } = await emptyCluster(story);
   /** Microseconds of processor time per period. A quota of -1 lifts the limit. */
   const limit = (quota: number, period = 100_000) =>
     docker(['update', `--cpu-period=${period}`, `--cpu-quota=${quota}`, ...nodes.map(({ container }) => container)]);
-  const onAll = (...command: string[]) =>
-    Promise.all(nodes.map(({ name }) => cluster.onNode(name, 'sudo', ...command)));
-  story.after(() =>
-    limit(-1)
-      .finally(() => operator.clusters.destroy(id, context))
-      .finally(() => operator.dispose()),
-  );
+  story.after(() => limit(-1));
 
   const now = (): ClusterSnapshot => operator.snapshots()[0] ?? assert.fail();
   const until = (check: (snapshot: ClusterSnapshot) => void) =>
@@ -45,9 +35,9 @@ it('Nodes that are starved of processor time', async (story) => {
 
   await story.test('the dashboard warns while they still answer', async () => {
     await limit(10_000);
-    await onAll('systemd-run', '--unit=busy', '--property=RuntimeMaxSec=400', 'sh', '-c', 'while :; do :; done');
+    await onAll("systemd-run --unit=busy --property=RuntimeMaxSec=400 sh -c 'while :; do :; done'");
     await until((snapshot) =>
-      assert.match(dashboardOf(snapshot).closest?.text ?? '', /slow-1.*slow-2.*slow-3 are overloaded.*CPU quota/),
+      assert.match(dashboardOf(snapshot).closest?.text ?? '', /apps-1.*apps-2.*apps-3 are overloaded.*CPU quota/),
     );
   });
 
@@ -67,7 +57,7 @@ it('Nodes that are starved of processor time', async (story) => {
 
   await story.test('the cluster is healthy again without a repair', async () => {
     await limit(-1);
-    await eventually(() => onAll('sh', '-c', '! systemctl is-active busy || systemctl stop busy'));
+    await eventually(() => onAll('! systemctl is-active busy || systemctl stop busy'));
     await until(({ summary, problem }) =>
       assert.deepEqual([summary, problem], ['3 of 3 Swarm members are up; 1 may fail', undefined]),
     );

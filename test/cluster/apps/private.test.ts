@@ -1,37 +1,33 @@
 import assert from 'node:assert/strict';
-import { after, it } from 'node:test';
+import { it } from 'node:test';
 import { listenOnLoopback } from '../../../src/adapters/net/listenOnLoopback';
 import { eventually } from '../rig/eventually';
-import { context, sharedCluster } from '../rig/window';
-import { deploy, destroyApps, folderOf, siteOf, visit } from '../apps/apps';
-
-const cluster = await sharedCluster();
-const { id, operator } = cluster;
-const { apps } = operator;
-after(() => destroyApps(cluster, 'caller', 'inner', 'eager', 'echo'));
+import { context } from '../rig/window';
+import { deploy, folderOf, siteOf, visit } from './apps';
+import { emptyCluster, withOneProcess } from './cluster';
 
 const UNKNOWN = '404 No app has this address.\n';
-const nodes = (await cluster.look()).nodes.map(({ name }) => name);
-const onAllNodes = async (script: string) =>
-  (await Promise.all(nodes.map((node) => cluster.onNode(node, 'sh', '-c', script)))).join('\n').match(/.+/g) ?? [];
-const inCallers = (command: string) =>
-  onAllNodes(`for id in $(docker ps -q --filter label=deis.app=caller); do docker exec $id ${command}; echo; done`);
 
-const { address } = await deploy(cluster, 'caller', siteOf('caller'));
-const fromOutside = (host: string) => visit(address, host);
+it('An app that is private from its first release', { timeout: 600_000 }, async (t) => {
+  const cluster = await emptyCluster(t);
+  const { id, operator, apps, onAll } = cluster;
+  const inCallers = (command: string) =>
+    onAll(`for id in $(docker ps -q --filter label=deis.app=caller); do docker exec $id ${command}; echo; done`);
 
-it('An app that is private from its first release', async (t) => {
-  const processes = await onAllNodes('docker ps -q --filter label=deis.app=caller');
+  const { address } = await deploy(cluster, 'caller', siteOf('caller'));
+  const fromOutside = (host: string) => visit(address, host);
+
+  const processes = await onAll('docker ps -q --filter label=deis.app=caller');
   await apps.create(id, 'inner', context);
   await apps.addDomain(id, 'inner', 'inner.example.com', context);
   await apps.setSettings(id, 'inner', { isPrivate: true, primaryDomain: 'inner.example.com' }, context);
-  const deployed = await deploy(cluster, 'inner', siteOf('secret'));
+  const deployed = await deploy(cluster, 'inner', withOneProcess(siteOf('secret')));
   assert.deepEqual([deployed.address, deployed.isAnswering], ['http://inner.internal', true]);
 
   await t.test('answers the processes that ran before it existed, and commands', async () => {
     for (const url of ['http://inner.internal', 'http://inner.internal:3000/'])
       assert.deepEqual(await inCallers(`wget -T 10 -qO- ${url}`), ['secret', 'secret', 'secret']);
-    assert.deepEqual(await onAllNodes('docker ps -q --filter label=deis.app=caller'), processes);
+    assert.deepEqual(await onAll('docker ps -q --filter label=deis.app=caller'), processes);
     const { output } = await apps.run(id, 'inner', 'wget -qO- http://caller.internal; hostname -i', context);
     assert.match(output, /^caller[\d.]+\n/);
   });
@@ -46,7 +42,7 @@ it('An app that is private from its first release', async (t) => {
     });
     await apps.create(id, 'echo', context);
     await apps.setSettings(id, 'echo', { isPrivate: true }, context);
-    await deploy(cluster, 'echo', echo);
+    await deploy(cluster, 'echo', withOneProcess(echo));
     const headers = ['For: 198.51.100.7', 'Proto: https', 'Host: shop.example.com'].map(
       (each) => `--header 'X-Forwarded-${each}'`,
     );
@@ -60,9 +56,9 @@ it('An app that is private from its first release', async (t) => {
 CMD mkdir /page && wget -T 10 -qO /page/index.html http://inner.internal && exec httpd -f -h /page\n`,
     });
     assert.equal(await visit((await deploy(cluster, 'eager', eager)).address), '200 secret');
-    const asked = await onAllNodes(`sudo kill -STOP $(systemctl show --value -p MainPID deis-agent)
+    const asked = await onAll(`kill -STOP $(systemctl show --value -p MainPID deis-agent)
       for id in $(docker ps -q --filter label=deis.app=eager); do docker exec $id wget -T 10 -qO- http://inner.internal; echo; done
-      sudo kill -CONT $(systemctl show --value -p MainPID deis-agent)`);
+      kill -CONT $(systemctl show --value -p MainPID deis-agent)`);
     assert.deepEqual(asked, ['secret', 'secret', 'secret']);
   });
 
@@ -84,8 +80,11 @@ CMD mkdir /page && wget -T 10 -qO /page/index.html http://inner.internal && exec
     assert.equal(await visit(`http://inner.localhost:${port}`), '200 secret');
   });
 
-  await t.test('keeps working when a firewall is reloaded', async () => {
-    await onAllNodes('sudo iptables -t nat -F; sudo iptables -t mangle -F');
+  await t.test('keeps working when a firewall is reloaded', async (each) => {
+    // Nodes on this computer resolve names through rules that their Docker has made.
+    await onAll('iptables-save -t nat > /run/nat.rules');
+    each.after(() => onAll('iptables-restore --wait < /run/nat.rules'));
+    await onAll('iptables -t nat -F; iptables -t mangle -F');
     await eventually(async () =>
       assert.deepEqual(await inCallers('wget -T 2 -qO- http://inner.internal'), ['secret', 'secret', 'secret']),
     );

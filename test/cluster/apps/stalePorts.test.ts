@@ -1,29 +1,25 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { UNITS } from '../../../src/protocol';
-import { deploy, destroyApps, siteOf } from '../apps/apps';
 import { eventually } from '../rig/eventually';
 import { visitNode } from '../rig/visitRouter';
-import { context, sharedCluster } from '../rig/window';
+import { deploy, siteOf } from './apps';
+import { emptyCluster, findLeader } from './cluster';
 
 it("A router that has missed a restart of Docker does not reach the next owner of a process's port", async (t) => {
-  const cluster = await sharedCluster();
-  const shell = (node: { name: string }, script: string) => cluster.onNode(node.name, 'sudo', 'sh', '-c', script);
-  const undo = [() => destroyApps(cluster, 'first') as Promise<unknown>];
+  const undo: (() => Promise<unknown>)[] = [];
+  // This hook comes first, because it needs the cluster open.
   t.after(async () => {
     for (const step of undo) await step();
   });
-  await cluster.operator.apps.create(cluster.id, 'first', context);
+  const cluster = await emptyCluster(t);
+  const shell = (node: { name: string }, script: string) => cluster.onNode(node.name, 'sudo', 'sh', '-c', script);
   await deploy(cluster, 'first', siteOf('first'));
 
-  const followers = (await cluster.look()).nodes.filter(({ vote }) => vote !== 'leader');
-  const listed = await Promise.all(
-    followers.map((node) => shell(node, 'docker ps --filter name=first --format "{{.Image}} {{.Ports}}"')),
-  );
-  const place = listed.findIndex((line) => line !== '');
-  const [, image, target] = /^(\S+) .*?([\d.]+:\d+)->/.exec(listed[place] ?? '') ?? assert.fail(listed.join());
-  const restarted = followers[place] ?? assert.fail();
-  const [outdated = assert.fail(), current = assert.fail()] = followers.filter((node) => node !== restarted);
+  const { leader: current, followers } = await findLeader(cluster);
+  const [restarted = assert.fail(), outdated = assert.fail()] = followers;
+  const listed = await shell(restarted, 'docker ps --filter name=first --format "{{.Image}} {{.Ports}}"');
+  const [, image, target] = /^(\S+) .*?([\d.]+:\d+)->/.exec(listed) ?? assert.fail(listed);
   const fetchFrom = (node: { name: string }) => shell(node, `timeout 3 busybox wget -qO- http://${target}/ || true`);
 
   // Without its agent, the router keeps its ports for as long as the test needs.
@@ -39,8 +35,7 @@ it("A router that has missed a restart of Docker does not reach the next owner o
 
   await eventually(async () => assert.equal(await fetchFrom(current), 'second'));
   assert.equal(await fetchFrom(outdated), '');
-  for (let count = 0; count < 12; count++)
-    assert.equal(await visitNode(outdated.publicAddress ?? '', 'first.localhost'), 'first');
+  for (let count = 0; count < 12; count++) assert.equal(await visitNode(outdated.address, 'first.localhost'), 'first');
 
   await shell(outdated, `systemctl start ${UNITS.agent}`);
   await eventually(async () => assert.equal(await fetchFrom(outdated), 'second'));

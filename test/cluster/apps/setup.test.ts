@@ -1,45 +1,43 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { after, before, describe, it } from 'node:test';
+import { it } from 'node:test';
 import { AGENT_PATH, UNITS } from '../../../src/protocol';
 import { run } from '../../base/program';
 import { eventually } from '../rig/eventually';
-import { context, sharedCluster, storageOf, type OpenCluster } from '../rig/window';
-import { assertFormed, namesOf } from './formed';
+import { context, storageOf } from '../rig/window';
+import { assertFormed, namesOf } from '../setup/formed';
+import { CLUSTER, emptyCluster } from './cluster';
 
-const NAMES = namesOf('shared', 5);
+const NAMES = namesOf(CLUSTER, 3);
 
-describe('A Swarm cluster on this computer', () => {
-  let cluster: OpenCluster;
-  before(async () => (cluster = await sharedCluster()));
-  after(() => cluster.operator.dispose());
+it('A Swarm cluster on this computer', { timeout: 600_000 }, async (t) => {
+  const cluster = await emptyCluster(t);
+  const [founder = '', first = '', second = ''] = NAMES;
 
   const readPids = (...units: string[]): Promise<string[]> =>
     Promise.all(NAMES.map((name) => cluster.onNode(name, 'systemctl', 'show', '-p', 'MainPID', ...units)));
 
-  it('has five managers and the domain localhost', async () => {
+  await t.test('has three managers and the domain localhost', async () => {
     await eventually(() => assertFormed(cluster, NAMES), 30_000);
     assert.equal((await cluster.look()).domain, 'localhost');
   });
 
-  it('keeps the join token out of its files and of the logs of the nodes', async () => {
-    const token = await cluster.onNode('shared-1', 'docker', 'swarm', 'join-token', '--quiet', 'manager');
+  await t.test('keeps the join token out of its files and of the logs of the nodes', async () => {
+    const token = await cluster.onNode(founder, 'docker', 'swarm', 'join-token', '--quiet', 'manager');
     assert.match(token, /^SWMTKN-/);
-    const files = await run('sh', '-c', 'find "$1" -type f -exec cat {} +', 'sh', storageOf('shared'));
+    const files = await run('sh', '-c', 'find "$1" -type f -exec cat {} +', 'sh', storageOf(CLUSTER));
     assert.match(files, /Form the swarm/);
     assert.ok(!files.includes(token));
-    assert.ok(!(await cluster.onNode('shared-2', 'sudo', 'journalctl', '--no-pager')).includes(token));
+    assert.ok(!(await cluster.onNode(first, 'sudo', 'journalctl', '--no-pager')).includes(token));
   });
 
-  it('restarts nothing when the setup is resumed', async () => {
+  await t.test('restarts nothing when the setup is resumed', async () => {
     const pids = await readPids(...Object.values(UNITS));
     await cluster.operator.clusters.resume(cluster.id, context);
     assert.deepEqual(await readPids(...Object.values(UNITS)), pids);
   });
 
-  it('gets a new agent one node at a time, while Docker and the routers go on', async () => {
-    const first = 'shared-2';
-    const second = 'shared-4';
+  await t.test('gets a new agent one node at a time, while Docker and the routers go on', async () => {
     const pids = await readPids(UNITS.docker, UNITS.router);
     for (const name of [first, second])
       await cluster.onNode(

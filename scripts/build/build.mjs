@@ -87,7 +87,7 @@ const onlyUsedTools = {
   name: 'only-used-tools',
   setup(build) {
     const chunks = new RegExp(
-      `^\\./(chunks/)?(${LEFT_OUT.join('|')})-[A-Z0-9]{8}\\.js$|^node-liblzma$|^@mongodb-js/zstd$`,
+      `^\\./(chunks/)?(${LEFT_OUT.join('|')})-[A-Z0-9]{8}\\.js$|^guarded-fetch$|^node-liblzma$|^@mongodb-js/zstd$`,
     );
     build.onResolve({ filter: chunks }, ({ path: name, kind, importer }) =>
       kind === 'dynamic-import' && importer.includes('just-bash') ? { path: name, namespace: 'absent' } : undefined,

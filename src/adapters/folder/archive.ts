@@ -1,6 +1,6 @@
 import { open, stat } from 'node:fs/promises';
 import { Readable } from 'node:stream';
-import { pack, type Headers, type Pack } from 'tar-stream';
+import { pack, type Pack } from 'tar-stream';
 import { type ClusterError, invalidInput } from '../../core/model/errors';
 
 export interface ArchiveEntry {
@@ -39,7 +39,7 @@ async function add(archive: Pack, { name, type, file, target, content }: Archive
   const { mode, mtime } = await stat(file).catch(() => {
     throw changed(name);
   });
-  const header: Headers = { name, type, mtime, mode: process.platform === 'win32' ? WINDOWS_MODE : mode & 0o7777 };
+  const header = { name, type, mtime, mode: process.platform === 'win32' ? WINDOWS_MODE : mode & 0o7777 };
   if (type === 'directory') {
     archive.entry(header);
     return;
@@ -59,7 +59,7 @@ async function add(archive: Pack, { name, type, file, target, content }: Archive
         else reject(changed(name));
       });
       if (size === 0) {
-        sink.end();
+        sink.end(undefined);
         return;
       }
       // Only as much as the header says, even if the file grows meanwhile. A shorter file is an error of the sink.

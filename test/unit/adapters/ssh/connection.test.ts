@@ -175,6 +175,30 @@ describe('Running a command on a node', () => {
     await withNode(behaviour, test, { clock });
   });
 
+  // ssh2 2.0.0 fails here, because it closes a channel only after all input has been sent.
+  it('an aborted command is stopped although it has not read its input', async () => {
+    let wasClosed = false;
+    let first: ServerChannel | undefined;
+    const onExec: Behaviour['onExec'] = (channel) => {
+      if (first === undefined) {
+        first = channel;
+        channel.write('working\n');
+      } else {
+        wasClosed = (first.incoming as { state: string }).state === 'closed';
+        finish(channel, 0);
+      }
+    };
+    await withNode({ onExec }, async ({ node }) => {
+      const stop = new AbortController();
+      const options = { stdin: 'x'.repeat(8_000_000), signal: stop.signal, onStdout: () => stop.abort() };
+
+      await assert.rejects(node.exec(['import'], options), { name: 'AbortError' });
+      await node.exec(['true']);
+
+      assert.equal(wasClosed, true);
+    });
+  });
+
   it('at most eight commands share a connection, and others wait', async () => {
     let most = 0;
     const open: ServerChannel[] = [];

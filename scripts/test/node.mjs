@@ -48,7 +48,7 @@ export async function runNodeTests(kind, part = '', { isWanted = () => true, isB
   const bySize = tests.toSorted((a, b) => sizeOf(b) - sizeOf(a));
   const fileOf = ({ source, bundle }) => relativePath(source ?? bundle);
   const inOrder = tests.toSorted((a, b) => turnOf(fileOf(a)) - turnOf(fileOf(b)));
-  await inLanes(lanes === 1 ? inOrder : bySize, lanes, async (test) => {
+  await inLanes(lanes === 1 || kind === 'cluster' ? inOrder : bySize, lanes, async (test) => {
     results.push(await runFile(test, { ...options, isLive: lanes === 1 || tests.length === 1 }));
   });
   return results;

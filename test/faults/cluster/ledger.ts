@@ -3,19 +3,34 @@ import assert from 'node:assert/strict';
 import { messageOf } from '../../../src/core/model/errors';
 import type { OperationContext } from '../../../src/core/model/requests';
 import { deploy, folderOf } from '../../cluster/apps/apps';
+import { runPlan } from '../../cluster/deploy/firstDeploy';
 import { readNodePage, visitRouter } from '../../cluster/rig/visitRouter';
 import { context as quiet, type OpenCluster } from '../../cluster/rig/window';
 import { onMessage } from '../../onMessage';
 
-export const APPS = ['red', 'green', 'blue'];
+/** One folder deploys this app and its API. */
+const SITE = 'blue';
+/** A private app, which visitors reach below /api of the site. */
+const API = `${SITE}-api`;
+export const APPS = ['red', 'green', SITE, API];
+
+export const pathOf = (app: string): string => (app === API ? '/api/' : '/');
+/** The app that has the folder and the domains. */
+const ownerOf = (app: string): string => (app === API ? SITE : app);
 
 /** The page has the app's name, the number of its build, and its values: `red 7 K3=3 K9=9`. It is in memory: the disk may be full. */
-const sourceOf = (app: string, build: number, command: string) =>
-  folderOf({
-    ...(app === APPS[0] && { 'app.json': JSON.stringify({ cron: [{ command, schedule: '* * * * *' }] }) }),
-    page: `${app} ${build}`,
-    Dockerfile: `FROM busybox\nCOPY page /\nCMD echo $(cat /page; echo; env | grep ^K) > /dev/shm/index.html; exec httpd -f -h /dev/shm\n`,
-  });
+const filesOf = (app: string, build: number, folder = '.') => ({
+  [`${folder}/page`]: `${app} ${build}`,
+  [`${folder}/Dockerfile`]: `FROM busybox
+COPY page /
+EXPOSE 80
+CMD mkdir /dev/shm/api; echo $(cat /page; echo; env | grep ^K) > /dev/shm${pathOf(app)}index.html; exec httpd -f -h /dev/shm
+`,
+});
+
+const COMPOSE = `services:
+  web: { build: ., ports: ['8000:80'], deploy: { replicas: 3 } }
+  api: { build: api, expose: [80], deploy: { replicas: 3 } }`;
 
 /** A change that takes longer hangs. */
 const CHANGE_MS = 3 * 60_000;
@@ -44,12 +59,36 @@ export class Ledger {
 
   #of = (app: string): Acknowledged => this.#apps.get(app) ?? assert.fail();
 
-  hostsOf = (app: string): string[] => [`${app}.localhost`, ...this.#of(app).domains];
+  hostsOf = (app: string): string[] => [`${ownerOf(app)}.localhost`, ...this.#of(ownerOf(app)).domains];
 
-  async deploy(app: string, context = quiet): Promise<void> {
-    const known = this.#of(app);
+  async setUp(): Promise<void> {
+    const { operator, id } = this.#cluster;
+    for (const app of new Set(APPS.map(ownerOf))) await this.#deploy(app, quiet);
+    await operator.apps.setSettings(id, SITE, { paths: [{ prefix: '/api', app: API }] }, quiet);
+  }
+
+  async #deploy(app: string, context: OperationContext): Promise<void> {
     const build = ++this.#number;
-    const { release = 0 } = await deploy(this.#cluster, app, sourceOf(app, build, this.#jobCommand), context);
+    if (app === SITE) {
+      const { folder } = folderOf({ 'compose.yaml': COMPOSE, ...filesOf(SITE, build), ...filesOf(API, build, 'api') });
+      const [api, pages] = await runPlan(
+        this.#cluster,
+        SITE,
+        folder,
+        (_, work) => work({ ...context, write: () => undefined }),
+        {},
+      );
+      this.#acknowledge(API, build, api?.release);
+      this.#acknowledge(SITE, build, pages?.release);
+    } else {
+      const cron = app === APPS[0] ? [{ command: this.#jobCommand, schedule: '* * * * *' }] : [];
+      const source = folderOf({ ...filesOf(app, build), 'app.json': JSON.stringify({ cron }) });
+      this.#acknowledge(app, build, (await deploy(this.#cluster, app, source, context)).release);
+    }
+  }
+
+  #acknowledge(app: string, build: number, release = 0): void {
+    const known = this.#of(app);
     assert.ok(release > known.release, `${app} got v${release} after v${known.release}.`);
     Object.assign(known, { build, release });
     this.counts.releases += 1;
@@ -65,15 +104,15 @@ export class Ledger {
       report: onMessage((text) => (step = text)),
     };
     try {
-      if (kind === 'deploy') await this.deploy(app, context);
+      if (kind === 'deploy') await this.#deploy(ownerOf(app), context);
       if (kind === 'config') {
         await operator.apps.setConfig(id, app, { [`K${number}`]: `${number}` }, context);
         this.#of(app).values.push(`K${number}=${number}`);
         this.counts.values += 1;
       }
       if (kind === 'domain') {
-        await operator.apps.addDomain(id, app, `d${number}.test`, context);
-        this.#of(app).domains.push(`d${number}.test`);
+        await operator.apps.addDomain(id, ownerOf(app), `d${number}.test`, context);
+        this.#of(ownerOf(app)).domains.push(`d${number}.test`);
         this.counts.domains += 1;
       }
     } catch (error) {
@@ -88,7 +127,9 @@ export class Ledger {
   async countLost(router: string): Promise<{ lost: number; of: number }> {
     let lost = 0;
     for (const [app, { build, values, domains }] of this.#apps) {
-      const [, served, ...set] = (await readNodePage(router, `${app}.localhost`)).trim().split(' ');
+      const [, served, ...set] = (await readNodePage(router, `${ownerOf(app)}.localhost`, pathOf(app)))
+        .trim()
+        .split(' ');
       if (!(Number(served) >= build)) lost += 1;
       lost += values.filter((value) => !set.includes(value)).length;
       for (const domain of domains) if ((await visitRouter(router, domain))?.startsWith(`${app} `) !== true) lost += 1;
@@ -102,10 +143,11 @@ export class Ledger {
     for (const [app, { build, release, values }] of this.#apps) {
       const { releases } = await operator.apps.readDetails(id, app, quiet.signal);
       assert.ok((releases[0]?.version ?? 0) >= release, `${app} has lost v${release}.`);
-      const hosts = this.hostsOf(app);
+      const [own = '', ...domains] = this.hostsOf(app);
       for (const router of routers)
-        for (const host of [...hosts, `${app}.localhost`, `${app}.localhost`]) {
-          const [name, served, ...set] = (await visitRouter(router, host))?.trim().split(' ') ?? [];
+        for (const host of [own, own, own, ...domains]) {
+          const [name, served, ...set] =
+            (await visitRouter(router, host, undefined, pathOf(app)))?.trim().split(' ') ?? [];
           const where = `${host} at ${router}`;
           assert.equal(name, app, `${where} does not answer as ${app}.`);
           assert.ok(Number(served) >= build, `${where} serves build ${served}, not ${build}.`);

@@ -7,6 +7,7 @@ const EVERY_MS = 100;
 interface Sites {
   readonly apps: readonly string[];
   readonly hostsOf: (app: string) => string[];
+  readonly pathOf?: (app: string) => string;
 }
 
 export interface Failure {
@@ -26,14 +27,14 @@ export class Load {
   readonly #open = new Set<Promise<void>>();
   readonly #timer: NodeJS.Timeout;
 
-  constructor(routers: readonly string[], { apps, hostsOf }: Sites) {
+  constructor(routers: readonly string[], { apps, hostsOf, pathOf }: Sites) {
     let turn = 0;
     this.#timer = setInterval(() => {
       const app = apps[++turn % apps.length] ?? '';
       const hosts = hostsOf(app);
       const host = hosts[Math.floor(turn / apps.length) % hosts.length] ?? '';
       for (const router of routers) {
-        const request = this.#ask(router, host, app).finally(() => this.#open.delete(request));
+        const request = this.#ask(router, host, app, pathOf?.(app)).finally(() => this.#open.delete(request));
         this.#open.add(request);
       }
     }, EVERY_MS);
@@ -44,12 +45,12 @@ export class Load {
     return { sent: this.#sent, failed: this.failures.length };
   }
 
-  async #ask(router: string, host: string, app: string): Promise<void> {
+  async #ask(router: string, host: string, app: string, path = '/'): Promise<void> {
     const wasBroken = this.broken.has(router);
     const sentAt = Date.now();
     let cause: string | undefined;
     try {
-      const page = await readNodePage(router, host);
+      const page = await readNodePage(router, host, path);
       if (!page.startsWith(`${app} `)) this.wrong.push(`${host} at ${router} gave "${page}"`);
     } catch (error) {
       cause = messageOf(error);

@@ -19,7 +19,7 @@ import { onMessage } from '../../onMessage';
 import { createRandom, seedOf } from '../random.mjs';
 import { begin, giveSmallDisks, KINDS, type Fault, type Kind } from './breakage';
 import { checkHealth } from './health';
-import { APPS, Ledger } from './ledger';
+import { APPS, Ledger, pathOf } from './ledger';
 import { type Failure, Load } from './load';
 import { countLosses } from './losses';
 import { startServices } from './services';
@@ -177,13 +177,13 @@ let leader = await eventually(() => checkHealth(cluster, nodes), HEAL_MS);
 // Every fifth run lasts beyond the next due time, so that it would overlap if nothing prevented that.
 const witness = await startJobWitness(nodes, ({ due }) => (new Date(due).getUTCMinutes() % 5 === 0 ? 70 : 20));
 const ledger = new Ledger(cluster, witness.command);
-for (const app of APPS) await ledger.deploy(app);
+await ledger.setUp();
 const scheduledAt = Date.now();
 
 const services = minutes === 0 ? undefined : await startServices(cluster, routers);
 const writers = await startDatabase();
 let primary = writers && (await waitForFullTolerance(cluster)).primary;
-const load = new Load(routers, { apps: APPS, hostsOf: ledger.hostsOf });
+const load = new Load(routers, { apps: APPS, hostsOf: ledger.hostsOf, pathOf });
 const rounds: {
   name: string;
   kinds: readonly string[];

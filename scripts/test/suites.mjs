@@ -58,7 +58,6 @@ const RELEASE = {
 
   outages: [
     onNodes({ name: 'outages', inCi: true, files: 'outages' }),
-    onNodes({ name: 'long-outages', files: 'outages/longOutages watch/faults alerts/lostQuorumAlerts jobs/scheduledJobs redis/redis' }),
   ],
 
   upgrade: [

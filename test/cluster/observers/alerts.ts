@@ -20,12 +20,14 @@ function topicsOf({ kind, lost, others, hasQuorum }: Outage): { nodes: string[];
   return { nodes: lost.map(({ name }) => `node ${name}`), quorum: minority.map(({ name }) => `quorum ${name}`) };
 }
 
-/** The engine does not watch the cluster in these tests, so all messages come from the nodes. */
 export async function observeAlerts(cluster: OpenCluster, story: TestContext): Promise<Observer> {
   const { operator, id } = cluster;
   const webhook = await startReceiver(story, INTERNET);
   const heartbeat = await startReceiver(story, INTERNET);
   const urls = { url: `${webhook.origin}/${SECRET}`, heartbeatUrl: `${heartbeat.origin}/${SECRET}` };
+  const wrong = await startReceiver(story, INTERNET, (reply) => reply.writeHead(404).end());
+  await assert.rejects(operator.alerts.setUp(id, { url: wrong.origin, format: 'json' }, context), /status 404/);
+  assert.equal((await cluster.look()).alerts, undefined);
   await operator.alerts.setUp(id, { ...urls, format: 'json' }, context);
 
   const messages = (): Message[] => webhook.requests.map(({ body }) => JSON.parse(body) as Message);
@@ -67,6 +69,8 @@ export async function observeAlerts(cluster: OpenCluster, story: TestContext): P
       // An outage may interrupt the job, and leave the database without a primary for long. The nodes share this computer's disk,
       // which may really be nearly full, and Debian 13 will grow old.
       const possible = ['job', 'database', 'requests', 'disk', 'restoreRoom', 'oldSystem'];
+      // After a power cut, everything starts at once on the same two cores.
+      if (outage.kind === 'powerCut') possible.push('app', 'redis', 'folder');
       const rest = newMessages().filter(({ kind }) => !possible.includes(kind));
       const falseAlarms = rest.filter((message) => !justified.includes(topicOf(message)));
       assert.deepEqual(falseAlarms, []);

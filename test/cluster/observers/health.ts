@@ -7,9 +7,9 @@ import type { OpenCluster } from '../rig/window';
 import type { Observer } from './observer';
 
 /** The leader spreads the processes of one app at a time. */
-const HEAL_MS = 480_000;
+export const HEAL_MS = 480_000;
 /** A look at the cluster logs in to every node. */
-const LOOK_MS = 3_000;
+export const LOOK_MS = 3_000;
 
 /** Waits until all nodes vote, and each app runs on three of them. Gives the leader. */
 export const waitForHealth = (cluster: OpenCluster) =>
@@ -18,11 +18,12 @@ export const waitForHealth = (cluster: OpenCluster) =>
 export const observeHealth = (cluster: OpenCluster): Observer => ({
   promise: 'the tree shows the outage, and the cluster becomes whole again',
 
-  during: ({ others, hasQuorum }) =>
+  during: ({ kind, others, hasQuorum }) =>
     eventually(
       async () => {
         const { state, quorum, summary } = await cluster.look();
-        assert.deepEqual([state, quorum?.up], [hasQuorum ? 'atRisk' : 'noQuorum', others.length], summary);
+        assert.equal(state, hasQuorum ? 'atRisk' : 'noQuorum', summary);
+        if (kind !== 'powerCut') assert.equal(quorum?.up, others.length, summary);
       },
       HEAL_MS,
       LOOK_MS,

@@ -3,7 +3,8 @@ import type { Container } from '../../../src/providers/local/containers';
 
 /** What has happened to the cluster. */
 export interface Outage {
-  readonly kind: 'kill' | 'split';
+  /** In a power cut, the others have lost their power too, and boot at once. */
+  readonly kind: 'kill' | 'split' | 'powerCut';
   /** When it began, in milliseconds since the epoch. */
   readonly since: number;
   /** When all of its nodes were lost, which takes a moment. */
@@ -23,7 +24,7 @@ export interface Observer {
   /** The title of its tests. */
   readonly promise: string;
   /** Is called just before the nodes are lost. */
-  before?(outage: Omit<Outage, 'completeAt'>): void;
+  before?(outage: Omit<Outage, 'since' | 'completeAt'>): void;
   /** The nodes stay lost until this check of every observer has ended. */
   during?(outage: Outage, t: TestContext): Promise<void>;
   /** Runs when the nodes have been powered on, reconnected or replaced. They may still be starting. */

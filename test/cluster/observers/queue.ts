@@ -31,6 +31,8 @@ export async function deployQueue(cluster: OpenCluster): Promise<void> {
   await deployWritten(cluster, QUEUE, { fixture: 'queue', files }).finally(() => npm.close());
 }
 
+export type QueueObserver = Awaited<ReturnType<typeof observeQueue>>;
+
 /** The app must be running. */
 export async function observeQueue(cluster: OpenCluster) {
   const addresses = (await nodesOf(cluster.id)).map(({ address }) => address);
@@ -50,7 +52,8 @@ export async function observeQueue(cluster: OpenCluster) {
     }
   })();
 
-  const ask = (path: string): Promise<string> => Promise.any(addresses.map((each) => request(each, path)));
+  const ask = (path: string, through = addresses): Promise<string> =>
+    Promise.any(through.map((each) => request(each, path)));
 
   /** Waits for a new job. Gives the longest pause between two jobs since then, in seconds. */
   async function waitForJob(since: number, through = addresses): Promise<number> {
@@ -61,8 +64,8 @@ export async function observeQueue(cluster: OpenCluster) {
     return Math.round(Math.max(...times.map((at, index) => at - (times[index - 1] ?? at))) / 100) / 10;
   }
 
-  async function findAbsent(expected: typeof jobs): Promise<typeof jobs> {
-    const done = new Set((await ask('/done')).split(','));
+  async function findAbsent(expected: typeof jobs, through = addresses): Promise<typeof jobs> {
+    const done = new Set((await ask('/done', through)).split(','));
     return expected.filter(({ number }) => !done.has(number));
   }
 
@@ -74,18 +77,18 @@ export async function observeQueue(cluster: OpenCluster) {
   }
 
   /** Only jobs from around the given outage may be lost. */
-  async function check(outage?: { since: number; completeAt: number }, timeoutMs = 90_000): Promise<string> {
+  async function check(outage?: { since: number; completeAt: number }, through = addresses): Promise<string> {
     await waitForJob(Date.now());
     const expected = [...jobs];
     const isAtRisk = ({ sentAt, at }: { sentAt: number; at: number }): boolean =>
       outage !== undefined && at > outage.since - AT_RISK_MS.before && sentAt < outage.completeAt + AT_RISK_MS.after;
     const missing = await eventually(
       async () => {
-        const absent = await findAbsent(expected);
+        const absent = await findAbsent(expected, through);
         assert.deepEqual(absent.filter((job) => !isAtRisk(job)).slice(0, 5), [], 'Acknowledged jobs are lost.');
         return absent;
       },
-      timeoutMs,
+      90_000,
       1_000,
     );
     jobs = jobs.filter((job) => !missing.includes(job));

@@ -1,24 +1,28 @@
+/** What scheduled jobs promise while no node fails. observers/jobRuns.ts has the rest. */
 import assert from 'node:assert/strict';
-import { it } from 'node:test';
-import { begin } from '../../faults/cluster/breakage';
+import type { TestContext } from 'node:test';
 import type { SeenRun } from '../../faults/cluster/jobRuns';
-import { deploy, destroyApps, folderOf } from '../apps/apps';
+import { deploy, folderOf } from '../apps/apps';
 import { eventually } from '../rig/eventually';
 import { startJobWitness } from '../rig/jobWitness';
 import { docker, nodesOf } from '../rig/nodes';
 import { recordChange } from '../rig/records';
-import { context, sharedCluster } from '../rig/window';
+import { context, type OpenCluster } from '../rig/window';
+import { assertFormed } from '../setup/formed';
 
 const APP = 'timed';
 
 /** Moves the time limit of a job's run into the past. */
 const END_TIME_LIMIT = `(text) => text.replace(/"stopAtUptime":[0-9]+/, '"stopAtUptime":0')`;
 
-it('Scheduled jobs on five nodes', async (story) => {
-  const cluster = await sharedCluster();
+/** One run must last over two minutes. `meanwhile` uses that time. */
+export async function checkJobs(
+  story: TestContext,
+  cluster: OpenCluster,
+  meanwhile: () => Promise<void>,
+): Promise<void> {
   const { id, operator } = cluster;
   const { apps } = operator;
-  story.after(() => destroyApps(cluster, APP));
   const nodes = await nodesOf(id);
   const ended = new Set<SeenRun>();
   const witness = await startJobWitness(nodes, (run) => (ended.has(run) ? 0 : Infinity));
@@ -46,75 +50,48 @@ it('Scheduled jobs on five nodes', async (story) => {
   );
   const since = Date.now();
 
-  await story.test("have the app's memory limit", async () => {
+  await story.test("jobs have the app's memory limit", async () => {
     await apps.setSettings(id, APP, { memoryMb: 64 }, context);
     const { outcome, exitCode } = await apps.runJob(id, APP, 'cron.3', context);
     assert.deepEqual([outcome, exitCode], ['failed', 137]);
   });
 
-  await story.test('start on time, and refuse Run Scheduled Job Now meanwhile', async () => {
+  await story.test('jobs start on time, and refuse Run Scheduled Job Now meanwhile', async () => {
     const { due, firstAt } = await witness.waitForRun(0);
     story.diagnostic(`The first run started ${firstAt - Date.parse(due)} ms after its due time.`);
     assert.ok(firstAt >= Date.parse(due));
     await assert.rejects(apps.runJob(id, APP, 'cron.1', context), /already running/);
   });
 
-  await story.test('run a Procfile entry in the current release of an app that is scaled to 0', async () => {
+  await story.test('jobs run a Procfile entry in the current release of an app that is scaled to 0', async () => {
     await apps.scale(id, APP, { web: 0 }, context);
     await apps.setConfig(id, APP, { MOTTO: 'cheap' }, context);
     assert.equal((await apps.runJob(id, APP, 'cron.2', context)).exitCode, 3);
     assert.match(await readLog(), /cron\.2 v2: motto cheap/);
   });
 
-  await story.test('outlast a release, a restart of the agent and the first lease', async () => {
-    await onRunner('systemctl', 'restart', 'deis-agent');
-    await eventually(() => Promise.resolve(assert.ok(current().lastAt - current().firstAt > 70_000)));
-    assert.equal(witness.runs().length, 1);
-    const next = witness.waitForRun(Date.now());
-    ended.add(current());
-    await waitForOutcome('succeeded');
-    await next;
-  });
+  const restartedAt = Date.now();
+  await onRunner('systemctl', 'restart', 'deis-agent');
+  await eventually(() => assertFormed(cluster, nodes.map(({ name }) => name).sort()));
+  await meanwhile();
 
-  await story.test('end on a node that is cut off and has no agent, then run with two nodes lost', async () => {
-    const cutOff = runner();
-    const run = current();
-    const start = Date.now();
-    const others = (await cluster.look()).nodes.filter(({ name }) => name !== cutOff.name);
-    const victim = others.find(({ vote }) => vote === 'leader') ?? others[0];
-    const killed = nodes.find(({ name }) => name === victim?.name) ?? assert.fail();
-    await onRunner('systemctl', 'stop', 'deis-agent');
-    const heal = await begin(
-      [
-        { kind: 'split', node: cutOff },
-        { kind: 'kill', node: killed },
-      ],
-      nodes,
-    );
-    try {
-      const next = await witness.waitForRun(start);
-      story.diagnostic(
-        `The run ended after ${run.lastAt - start} ms, and the next began after ${next.firstAt - start} ms.`,
-      );
-      assert.ok(run.lastAt - start > 20_000, 'The witness did not hear the node that was cut off.');
-      await waitForOutcome('interrupted');
-    } finally {
-      await heal();
-      await docker(['exec', cutOff.container, 'systemctl', 'start', 'deis-agent']);
-    }
-    await eventually(async () => assert.match(await readLog(), /lost contact with the cluster/));
-  });
-
-  // The returning nodes cause elections, which can outlast the lease of the current run. Then the next run takes two more minutes.
-  await story.test('show a run as missed while the previous one goes on', () =>
+  await story.test('jobs show a run as missed while the previous one goes on', () =>
     eventually(async () => {
       const missedAt = (await readJob())?.missed?.lastAt ?? 0;
       const { due, lastAt } = current();
       assert.ok(missedAt > Date.parse(due) && lastAt > missedAt + 60_000, JSON.stringify(witness.runs()));
-    }, 300_000),
+    }),
   );
 
-  await story.test('get SIGTERM at the time limit', async () => {
+  await story.test('jobs outlast a release, a restart of the agent and their lease', async () => {
+    await eventually(async () => assert.ok(current().lastAt - restartedAt > 70_000));
+    assert.equal(witness.runs().length, 1);
+    const next = witness.waitForRun(Date.now());
+    ended.add(current());
+    await Promise.all([waitForOutcome('succeeded'), next]);
+  });
+
+  await story.test('jobs get SIGTERM at the time limit', async () => {
     const next = witness.waitForRun(Date.now());
     const [record = ''] = await onRunner(
       'docker',
@@ -128,16 +105,16 @@ it('Scheduled jobs on five nodes', async (story) => {
     await next;
   });
 
-  await story.test('never ran twice or overlapped, and count the missed runs', async () => {
+  await story.test('jobs never ran twice or overlapped, and count the missed runs', async () => {
     witness.check();
     story.diagnostic(JSON.stringify(witness.count(since)));
     assert.equal((await readJob())?.missed?.count, witness.count(since).missed);
   });
 
-  await story.test('leave no container after Destroy App', async () => {
+  await story.test('jobs leave no container after Destroy App', async () => {
     await apps.destroy(id, APP, context);
     const list = ['docker', 'ps', '-aq', `--filter=label=deis.app=${APP}`, '--filter=label=deis.job'];
     for (const { container } of nodes)
       await eventually(async () => assert.deepEqual(await docker(['exec', container, ...list]), []));
   });
-});
+}

@@ -73,14 +73,14 @@ const RELEASE = {
 
   data: [
     onNodes({ name: 'data', needs: 'programs',
-      files: 'database/appDatabases folders/sharedFolders backups/backups backups/restoreTest restore/restoreCluster restore/newCluster restore/doneBefore database/realPrograms ageing database/databaseLoad database/largeDatabase' }),
+      files: 'data/stores data/clients data/backups data/restore' }),
   ],
 
   apps: [
     onNodes({ name: 'app-cluster', folder: 'test/cluster/apps',
       files: 'setup sideBySide killedWindow releaseCommand agent lostNode stalePorts private unrulyApp starvedNodes' }),
     onNodes({ name: 'https', files: 'https' }),
-    onNodes({ name: 'handed-over', needs: 'browser', files: 'checks/window checks/database' }),
+    onNodes({ name: 'handed-over', needs: 'browser', files: 'checks/window ' }),
   ],
 
   servers: [

@@ -1,18 +1,19 @@
 /** Debian's programs, unchanged, as the clients of a database. The table of frameworks in docs/database.md has their values. */
 import assert from 'node:assert/strict';
-import { copyFileSync } from 'node:fs';
 import { once } from 'node:events';
+import { copyFileSync, mkdtempSync } from 'node:fs';
 import { request, type IncomingMessage } from 'node:http';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
-import { it } from 'node:test';
-import { POSTGRES_PROGRAMS } from '../../../src/protocol/database/server';
-import { run } from '../../base/program';
-import { deploy } from '../apps/apps';
-import { databaseCluster } from '../rig/database';
-import { eventually } from '../rig/eventually';
-import { mountBackupPrograms, startS3Server } from '../rig/s3Server';
-import { context } from '../rig/window';
+import type { TestContext } from 'node:test';
+import { POSTGRES_PROGRAMS } from '../../../../src/protocol/database/server';
+import { run } from '../../../base/program';
+import { deploy } from '../../apps/apps';
+import { eventually } from '../../rig/eventually';
+import { mountBackupPrograms } from '../../rig/s3Server';
+import { stage } from '../../rig/stage';
+import { context, type OpenCluster } from '../../rig/window';
+import { runInApp, subtestsOf } from '../cluster';
 
 const fixture = (name: string): string => path.resolve('test/fixtures/programs', name);
 
@@ -50,16 +51,10 @@ async function ask(url: string, json?: object): Promise<string> {
 /** A restore closes the app's connections, so the first visits afterwards may fail. */
 const serves = (url: string, page: RegExp) => eventually(async () => assert.match(await ask(url), page));
 
-it('Real programs', { timeout: 1_200_000 }, async (t) => {
-  const root = await mountBackupPrograms();
-  const [s3, foreignDump, cluster] = await Promise.all([
-    startS3Server(root),
-    dumpAtFormerHost(root),
-    databaseCluster('programs', 3),
-  ]);
+export async function testRealClients(t: TestContext, cluster: OpenCluster) {
   const { id, operator } = cluster;
-  t.after(() => s3.stop());
-  t.after(() => operator.dispose());
+  const step = subtestsOf(t, cluster);
+  const foreignDump = await dumpAtFormerHost(await mountBackupPrograms());
   const { apps, backups, databases } = operator;
   const addresses = { miniflux: '', flask: '', rails: '' };
 
@@ -68,15 +63,16 @@ it('Real programs', { timeout: 1_200_000 }, async (t) => {
     await databases.add(id, app, context);
     if (app === 'rails') await databases.add(id, app, context, { names: ['cache', 'queue', 'cable'] });
     await apps.setConfig(id, app, values, context);
+    const source = { kind: 'docker', folder: fixture(app), counts: { web: 1 } } as const;
     let output = '';
     const write = (more: string) => void (output += more);
-    const { address } = await deploy(cluster, app, { kind: 'docker', folder: fixture(app) }, { write }).catch(
-      (error: unknown) => assert.fail(`${String(error)}\n${output}`),
+    const { address } = await deploy(cluster, app, source, { write }).catch((error: unknown) =>
+      assert.fail(`${String(error)}\n${output}`),
     );
     addresses[app] = new URL(address).origin;
   }
 
-  await t.test('Miniflux migrates its database, and stores a category', async () => {
+  await step('Miniflux migrates its database, and stores a category', async () => {
     await create('miniflux', {
       RUN_MIGRATIONS: '1',
       LISTEN_ADDR: '0.0.0.0:8080',
@@ -88,7 +84,7 @@ it('Real programs', { timeout: 1_200_000 }, async (t) => {
     assert.match(await ask(`${addresses.miniflux}/v1/categories`, { title: 'Before' }), /^201/);
   });
 
-  await t.test("Flask with SQLAlchemy serves a dump from Heroku, in its order and with citext's rules", async () => {
+  await step("Flask with SQLAlchemy serves a dump from Heroku, in its order and with citext's rules", async () => {
     await create('flask', {
       DB_CONNECTION: 'pgsql',
       DB_HOST: '${{database.host}}',
@@ -105,22 +101,25 @@ it('Real programs', { timeout: 1_200_000 }, async (t) => {
     await serves(`${addresses.flask}/of/farm@example.COM`, /^200 fig$/);
   });
 
-  await t.test("Laravel's database layer and the JDBC driver log in with separate values", async () => {
-    const inFlask = async (command: string) => (await apps.run(id, 'flask', command, context)).output.trim();
+  await step("Laravel's database layer and the JDBC driver log in with separate values", async () => {
+    const inFlask = (command: string) => runInApp(cluster, 'flask', command);
     assert.equal(await inFlask('php laravel.php'), '5');
     const java = 'java -Xmx32m -Duser.timezone=Asia/Calcutta -cp /usr/share/java/postgresql.jar Jdbc.java';
     assert.equal(await inFlask(java), '5 Asia/Calcutta');
   });
 
-  await t.test('a new Rails app prepares its four databases, and stores a note', async () => {
+  await step('a new Rails app prepares its four databases, and stores a note', async () => {
     await create('rails', { RAILS_MAX_THREADS: '2' });
     assert.match(await ask(`${addresses.rails}/notes`, { note: { body: 'Before' } }), /^201/);
     for (const name of ['cache', 'queue', 'cable'])
       assert.equal((await databases.runPsql(id, `rails.${name}`, `TABLE ${name}_rows`, context)).output.trim(), 'id');
   });
 
-  await t.test('all three serve the same data again after a restore of their backups', async () => {
-    await backups.setUp(id, s3.bucket('backups'), context);
+  await step('all three serve the same data again after a restore of their backups', async () => {
+    // A backup to a bucket would also upload their large image.
+    const folder = mkdtempSync(`${stage.folder}/dumps-`);
+    const saved = ['miniflux', 'flask', 'rails', 'rails.queue'];
+    for (const app of saved) await backups.download(id, app, `${folder}/${app}`, context);
     const pages = [`${addresses.miniflux}/v1/categories`, addresses.flask, `${addresses.rails}/notes`];
     const read = () => Promise.all(pages.map((url) => ask(url)));
     const before = await read();
@@ -130,12 +129,10 @@ it('Real programs', { timeout: 1_200_000 }, async (t) => {
     await ask(`${addresses.rails}/notes`, { note: { body: 'After' } });
     for (const url of pages) await serves(url, /^200 .*After/);
 
-    const stored = await backups.list(id, context);
-    assert.equal(stored.length, 6);
-    for (const backup of stored) await backups.restore(id, backup.app, { kind: 'backup', id: backup.id }, context);
+    for (const app of saved) await backups.restore(id, app, { kind: 'file', path: `${folder}/${app}` }, context);
 
     await eventually(async () => assert.deepEqual(await read(), before));
     await serves(`${addresses.flask}/of/FARM@example.com`, /^200 fig$/);
     assert.match(await ask(`${addresses.miniflux}/v1/categories`, { title: 'Later' }), /^201/);
   });
-});
+}

@@ -1,17 +1,17 @@
 /** The apps of the cluster that ages, and a round of their work. */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { deploy, folderOf, siteOf } from '../apps/apps';
-import { sqlAsApp } from '../rig/database';
-import { whenFree } from '../rig/eventually';
-import { context, type OpenCluster } from '../rig/window';
+import { deploy, folderOf, siteOf } from '../../../cluster/apps/apps';
+import { sqlAsApp } from '../../../cluster/rig/database';
+import { whenFree } from '../../../cluster/rig/eventually';
+import { context, type OpenCluster } from '../../../cluster/rig/window';
 
 /** It has a database, uploads, a secret and a job, and is deployed again and again. */
-export const SHOP = 'shop';
+const SHOP = 'shop';
 /** It has a health path, and is never deployed again. */
 export const FORGOTTEN = 'forgotten';
-export const APP_KEY = `base64:${randomBytes(32).toString('base64')}`;
-export const ORDERS = 20_000;
+const APP_KEY = `base64:${randomBytes(32).toString('base64')}`;
+const ORDERS = 20_000;
 const KEPT_RELEASES = 20;
 
 const deployShop = (cluster: OpenCluster) =>
@@ -46,7 +46,7 @@ export async function openShop(cluster: OpenCluster): Promise<void> {
   await deployShop(cluster);
 }
 
-export const backUp = ({ operator, id }: OpenCluster) => operator.ask(id, 'databases', 'backUpNow', {}, context);
+const backUp = ({ operator, id }: OpenCluster) => operator.ask(id, 'databases', 'backUpNow', {}, context);
 
 /** Docker runs a health check as it runs `docker exec`, which is not bound to the interval. */
 const CHECK = `id=$(docker ps -q --filter label=deis.app=${FORGOTTEN} | head -n 1); [ -z "$id" ] || for n in $(seq $1); do docker exec $id true; done`;

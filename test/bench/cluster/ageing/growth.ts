@@ -1,7 +1,7 @@
 /** Measures what the nodes hold after equal rounds of work, and scales its growth to a year. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import type { OpenCluster } from '../rig/window';
+import type { OpenCluster } from '../../../cluster/rig/window';
 
 /** Six hours of a busy cluster. The checks go to one process of each node, and are only a sample of that time's. */
 export const ROUND = { deploys: 1, backups: 6, jobs: 12, checks: 200 } as const;
@@ -50,7 +50,7 @@ const FIGURES: Readonly<Record<string, Figure>> = {
 type Sample = ReadonlyMap<string, number>;
 
 async function measureNode(cluster: OpenCluster, node: string, app: string): Promise<Sample> {
-  const script = readFileSync('test/cluster/ageing/measure.sh', 'utf8');
+  const script = readFileSync('test/bench/cluster/ageing/measure.sh', 'utf8');
   const lowest = new Map<string, number>();
   for (let sample = 0; sample < SAMPLES; sample++)
     for (const line of (await cluster.onNode(node, 'sudo', 'sh', '-c', script, 'sh', app)).split('\n')) {
@@ -80,9 +80,14 @@ export function extrapolate(before: Sample[], between: Sample[], after: Sample[]
       .filter((each) => !Number.isNaN(each.steady))
       .sort((a, b) => b.steady - a.steady);
     const scaled = Math.max(0, steady - noise) * rounds;
-    const cells = [start, first, second, noise, scaled, budget].map((value) =>
-      isSize === true ? `${value.toFixed(1)} MB` : `${value}`,
-    );
-    return { row: `| ${[title, ...cells].join(' | ')} |`, isWithinBudget: scaled <= budget };
+    const note = `at first ${start.toFixed(1)}; the rounds add ${first.toFixed(1)} and ${second.toFixed(1)}; noise ${noise}`;
+    return {
+      name: `growth in a year: ${title}`,
+      value: scaled,
+      outOf: start,
+      unit: isSize === true ? 'MB' : '',
+      limit: budget,
+      note,
+    };
   });
 }

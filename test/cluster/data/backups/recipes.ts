@@ -1,12 +1,11 @@
 /** Runs the recipes of docs/restore.md as they are written. */
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync } from 'node:fs';
-import type { Bucket } from '../../../src/core/model/backups';
-import { POSTGRES_PROGRAMS } from '../../../src/protocol/database/server';
-import { run } from '../../base/program';
-import { restic } from '../rig/oldBackups';
-import { stage } from '../rig/stage';
-import { context, type OpenCluster } from '../rig/window';
+import { readFileSync } from 'node:fs';
+import type { Bucket } from '../../../../src/core/model/backups';
+import { POSTGRES_PROGRAMS } from '../../../../src/protocol/database/server';
+import { run } from '../../../base/program';
+import { restic } from '../../rig/oldBackups';
+import { context, type OpenCluster } from '../../rig/window';
 
 /** The block of code that contains `text`. */
 export function recipeWith(text: string): string {
@@ -31,13 +30,6 @@ export async function moveRows({ operator, id }: OpenCluster, root: string, quer
   await run('chroot', root, 'chown', '-R', 'daemon', '/srv/host');
   const words = ['sh', '-ec', OTHER_HOST, 'sh', recipeWith('pg_restore --no-owner'), query];
   return (await run('chroot', '--userspec=daemon:daemon', root, ...words)).trim();
-}
-
-export async function copyUpload({ operator, id }: OpenCluster, app: string, name: string): Promise<string> {
-  const into = mkdtempSync(`${stage.folder}/uploads-`);
-  const request = { app, sources: [''], into, mayReplace: () => Promise.resolve(false) };
-  await operator.apps.folders.copy(id, 'out', request, context);
-  return readFileSync(`${into}/${name}`, 'utf8');
 }
 
 /** As if the cluster were gone. */

@@ -80,7 +80,7 @@ const RELEASE = {
     onNodes({ name: 'app-cluster', folder: 'test/cluster/apps',
       files: 'setup sideBySide killedWindow releaseCommand agent lostNode stalePorts private unrulyApp starvedNodes' }),
     onNodes({ name: 'https', files: 'https' }),
-    onNodes({ name: 'handed-over', needs: 'browser', files: 'checks/window ' }),
+    onNodes({ name: 'handed-over', needs: 'browser', files: 'checks/window' }),
   ],
 
   servers: [

@@ -4,18 +4,10 @@ import type { AppWarning } from '../../../src/core/model/checks';
 import type { DeploySource } from '../../../src/core/ports/apps';
 import { askAgent } from '../rig/database';
 import { eventually } from '../rig/eventually';
-import { context, openCluster, openOperator, swarmSpec, type OpenCluster } from '../rig/window';
+import { context, type OpenCluster } from '../rig/window';
 
 /** The leader looks at an app at least every five minutes. */
 const ROUND_MS = 360_000;
-
-/** Three nodes, which the files of this suite share. Dispose the operator. */
-export async function checkedCluster(): Promise<OpenCluster> {
-  const operator = await openOperator('checked');
-  const { id } =
-    operator.snapshots()[0] ?? (await operator.clusters.create(swarmSpec('checked', { instances: 3 }), context));
-  return openCluster(operator, id);
-}
 
 export const fixture = (name: string, web = 1): DeploySource => ({
   kind: 'docker',

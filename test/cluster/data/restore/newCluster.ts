@@ -42,11 +42,7 @@ export async function createNewCluster(story: TestContext) {
   return { cluster, routers, openWindowOf };
 }
 
-export async function testSharedBucket(
-  t: TestContext,
-  { root, uncountedBucket: bucket }: OldCluster,
-  { cluster }: NewCluster,
-) {
+export async function testSharedBucket(t: TestContext, { root, bucket }: OldCluster, { cluster }: NewCluster) {
   const { operator, id } = cluster;
   const listSnapshots = async () => (await restic(root, bucket, 'list', 'snapshots', '--no-lock')).trim().split('\n');
   const before = await listSnapshots();

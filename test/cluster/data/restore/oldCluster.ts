@@ -20,17 +20,17 @@ import { DOMAIN, SITE, siteOn } from './site';
 
 export type OldCluster = Awaited<ReturnType<typeof backUpOldCluster>>;
 
-/** What outlives the cluster. `requests` are those to `bucket`, and `uncountedBucket` has the same objects. */
+/** What outlives the cluster. The new cluster restores from `countedBucket`, which has the same objects and notes its `requests`. */
 async function startServices(story: TestContext) {
   const root = await mountBackupPrograms();
   const s3 = await startS3Server(root);
   story.after(() => s3.stop());
-  const uncountedBucket = s3.bucket('backups');
-  const { bucket, requests, stop } = await countRequests(uncountedBucket);
+  const bucket = s3.bucket('backups');
+  const { bucket: countedBucket, requests, stop } = await countRequests(bucket);
   story.after(stop);
   const pebble = await startPebble(86_400);
   story.after(() => pebble.close());
-  return { root, bucket, uncountedBucket, requests, pebble, receiver: await startReceiver(story, INTERNET) };
+  return { root, bucket, countedBucket, requests, pebble, receiver: await startReceiver(story, INTERNET) };
 }
 
 /** The site has the row 1 in the backup `older`, and the rows 1 and 2 in `newer`. */

@@ -24,7 +24,7 @@ async function visitSecurely(host: string, { root: ca }: Pebble): Promise<string
 }
 
 async function testNamesake(t: TestContext, old: OldCluster, { cluster }: NewCluster) {
-  const { bucket, newer } = old;
+  const { countedBucket: bucket, newer } = old;
   const { operator, id } = cluster;
   const { rows, key, shell, addFolder, restoreRows } = siteOn(cluster, bucket);
 
@@ -50,7 +50,7 @@ async function testNamesake(t: TestContext, old: OldCluster, { cluster }: NewClu
 }
 
 async function testPause(t: TestContext, old: OldCluster, { cluster, routers }: NewCluster) {
-  const { bucket, older, newer, pebble, receiver, requests } = old;
+  const { countedBucket: bucket, older, newer, pebble, receiver, requests } = old;
   const { operator, id } = cluster;
   const { rows, shell, isPaused, restoreApp } = siteOn(cluster, bucket);
   const countOrders = () => pebble.log().split('Added order').length - 1;
@@ -104,7 +104,7 @@ async function testPause(t: TestContext, old: OldCluster, { cluster, routers }: 
 
 async function testEndOfPause(
   t: TestContext,
-  { bucket, newer, receiver }: OldCluster,
+  { countedBucket: bucket, newer, receiver }: OldCluster,
   { cluster, routers }: NewCluster,
 ) {
   const { operator, id } = cluster;
@@ -140,8 +140,9 @@ async function testEndOfPause(
   });
 }
 
-/** The shop must be restored, and still paused. */
+/** The shop must be restored, and still paused. The old cluster must be gone. */
 export async function testRehearsal(t: TestContext, old: OldCluster, next: NewCluster) {
+  old.receiver.requests.length = 0;
   await testNamesake(t, old, next);
   await testPause(t, old, next);
   await testEndOfPause(t, old, next);

@@ -11,7 +11,7 @@ import type { OldCluster } from './oldCluster';
 import { cancelAt } from './site';
 
 export async function restoreShop(t: TestContext, old: OldCluster, { cluster, routers }: NewCluster) {
-  const { bucket, newer, gitKey } = old;
+  const { countedBucket: bucket, newer, gitKey } = old;
   const { operator, id } = cluster;
   const { clusterRestores } = operator;
   const { signal } = context;

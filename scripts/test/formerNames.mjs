@@ -6,7 +6,7 @@ const FORMER_NAMES = {
   labs: `backup-lab app-backups retention router machines limits`,
   outages: `long-outages watch quorum-alerts scheduled-jobs redis cluster-faults`,
   upgrade: `old-upgrade upgrade-03 upgrade-04 upgrade-keys redis-upgrade folder-upgrade company-network`,
-  nodes: `droplets killed-setup members database-nodes redis-nodes redis-log reboots security-updates
+  nodes: `killed-setup members database-nodes redis-nodes redis-log reboots security-updates
     two-computers droplet-folders swarm-recovery`,
   data: `app-databases shared-folders backups restore-test restore-cluster new-cluster done-before real-programs
     ageing database-load large-database`,

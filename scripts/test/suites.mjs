@@ -67,8 +67,9 @@ const RELEASE = {
   ],
 
   nodes: [
-    onNodes({ name: 'nodes', needs: 'history',
-      files: 'setup/digitalOcean setup/killedWindow nodes/members database/databaseNodes redis/redisNodes redis/damagedLog reboots/reboots upkeep/securityUpdates access/twoComputers folders/foldersOnDroplets nodes/swarmRecovery' }),
+    onNodes({ name: 'droplets', files: 'nodes/droplets' }),
+    onNodes({ name: 'local-nodes', folder: 'test/cluster/nodes/local',
+      files: 'killedSetup securityUpdates repair deploys interrupted destroy' }),
   ],
 
   data: [

@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as v from 'valibot';
 import { PrimaryReport, type DatabaseServerRecord } from '../../../src/agent/cluster/databaseServerRecord';
+import { createRecord } from '../../../src/agent/cluster/recordStore';
 import { parseRequest } from '../../../src/agent/daemon/requests';
+import { dropDatabaseMember } from '../../../src/agent/database/server/calls';
 import { planMembers } from '../../../src/agent/database/server/members';
-import { peerUrl } from '../../../src/agent/database/server/settings';
+import { peerUrl, sharedSettings } from '../../../src/agent/database/server/settings';
 import { chooseAccess, commonRoom } from '../../../src/agent/database/server/sizing';
 import { describeServer, lacksOnlyAbsent, type Copy } from '../../../src/agent/database/server/status';
 import { findCopyShortage } from '../../../src/protocol/database/copies';
@@ -12,6 +14,7 @@ import { MB, planBudget } from '../../../src/agent/limits/budget';
 import { describeDatabase } from '../../../src/platforms/swarm/database/describeDatabase';
 import { CALLS, encodeRequest } from '../../../src/protocol';
 import { findRivals } from '../../faults/cluster/commits';
+import { FakeCluster } from './fakes/fakeCluster';
 
 /** Each letter is a node, and serves as its name and its address. */
 const lettersOf = (nodes: string): string[] => nodes.split('');
@@ -73,6 +76,19 @@ describe('The database server', () => {
     };
     assert.deepEqual(describeWith({ withoutTables: ['app_shop'] }), [undefined, true]);
     assert.deepEqual(describeWith({}), [undefined, undefined]);
+  });
+
+  it('lets a commit wait for two standbys of five nodes, and for one after Remove Node', async (test) => {
+    const cluster = new FakeCluster(test);
+    const members = [1, 2, 3, 4, 5].map((n) => ({ name: `n${n}`, address: `10.0.0.${n}`, seat: `n${n}` }));
+    const server = { ...serverOf('abcde'), members };
+    await cluster.run(() => createRecord('deis.databaseServer', server));
+    assert.equal(sharedSettings(server).synchronous_node_count, 2);
+
+    await cluster.run((agent) => dropDatabaseMember(agent, { address: '10.0.0.5', nodes: 4 }));
+
+    const { databaseServer = assert.fail() } = cluster.nodes[0].agent.view.known.state;
+    assert.equal(sharedSettings(databaseServer).synchronous_node_count, 1);
   });
 
   it('does not believe a primary from before a recovery', () => {

@@ -6,7 +6,7 @@ import { readState, storeMover } from '../../../src/agent/cluster/records';
 import { createRecord, RECORD } from '../../../src/agent/cluster/recordStore';
 import { Reconciler } from '../../../src/agent/daemon/reconcile';
 import { startRebootRounds } from '../../../src/agent/reboots/rounds';
-import { scheduleReboots } from '../../../src/agent/reboots/window';
+import { describeReboots, scheduleReboots } from '../../../src/agent/reboots/window';
 import { LABEL } from '../../../src/agent/docker/containers';
 import { reservedIpApi } from '../../../src/agent/reservedIp/reservedIpApi';
 import { repeat, SECOND } from '../../../src/agent/system/timing';
@@ -113,6 +113,8 @@ describe('Weekly reboots', () => {
     assert.deepEqual(problems(), []);
     await assertNoReboot(40);
     assert.deepEqual(problems(), [`reboot ${node.address}`]);
+    const { state, members } = cluster.nodes[0].agent.view.known;
+    assert.equal(describeReboots(state, members).lateNode, node.address);
     assert.equal((await cluster.run(() => readState())).turn?.address, undefined);
     boot(node);
     await assertNoReboot();

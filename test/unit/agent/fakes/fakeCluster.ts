@@ -88,7 +88,7 @@ type Interceptor = (send: () => unknown, node: FakeNode) => unknown;
 export class FakeCluster {
   readonly swarm = new FakeSwarm();
   /** The first node of the majority leads. */
-  readonly nodes = [new FakeNode('node-1'), new FakeNode('node-2'), new FakeNode('node-3')] as const;
+  readonly nodes: readonly [FakeNode, FakeNode, FakeNode];
   /** The nodes that reach no other node. */
   cutOff: readonly FakeNode[] = [];
   /** A leader that has lost its majority answers reads for about 19 seconds more. Its writes hang. */
@@ -98,7 +98,9 @@ export class FakeCluster {
   readonly #system: FakeSystem<FakeNode>;
   readonly #interceptors = new Map<RegExp, Interceptor>();
 
-  constructor(test: TestContext) {
+  /** The addresses of the nodes are `prefix` and a digit. */
+  constructor(test: TestContext, prefix = 'node-') {
+    this.nodes = [new FakeNode(`${prefix}1`), new FakeNode(`${prefix}2`), new FakeNode(`${prefix}3`)];
     this.#system = new FakeSystem(test);
     this.#system.replace(transport, 'send', (node, target: Target, path: string, options: RequestOptions) =>
       this.#send(node, target, path, options),
@@ -232,7 +234,7 @@ export class FakeCluster {
     if (line === 'GET /data') return peer.writtenData;
     if (line === 'GET /progress')
       return typeof peer.progress === 'function' ? peer.progress(query.get('app') ?? '') : peer.progress;
-    if (line === `GET ${HEALTH_PATH}`) return {};
+    if (line.startsWith(`GET ${HEALTH_PATH}`)) return {};
     if (line !== 'GET /report') refuse(404, 'Not found');
     const { changes, alerts, rebootDueSince } = peer.agent;
     const disk = { freeBytes: peer.freeBytes, totalBytes: 1e10, missingImages: 0 };

@@ -104,6 +104,13 @@ it('Core runs a cluster of a platform that it has never heard of', async (story)
     assert.deepEqual(installed.splice(0), [...order, ...order]);
   });
 
+  await story.test('updates the others while a node is off', async () => {
+    await operator.nodes.power(id, 'tiny-3', 'power_off', context);
+    assert.deepEqual((await operator.updates.update(id, context)).skipped, ['tiny-3']);
+    assert.deepEqual(installed.splice(0), ['tiny-2', 'tiny-4', 'tiny-5', 'tiny-1']);
+    await operator.nodes.power(id, 'tiny-3', 'power_on', context);
+  });
+
   await story.test('updates only with consent if an app would not fit afterwards', async () => {
     const answering = (answer: boolean) => ({ ...context, confirmMisfits: () => Promise.resolve(answer) });
     misfits = [{ app: 'shop', node: 'tiny-4', usedMb: 900, limitMb: 500 }];

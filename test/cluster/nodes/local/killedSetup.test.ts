@@ -1,15 +1,17 @@
+/** Creates the cluster of this folder, so the rig must not have it yet. */
 import assert from 'node:assert/strict';
 import { fork } from 'node:child_process';
 import { createHash, randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { run } from '../../base/program';
-import { eventually } from '../rig/eventually';
-import { context, openCluster, openOperator, swarmSpec } from '../rig/window';
-import { assertFormed, namesOf } from './formed';
+import { eventually } from '../../rig/eventually';
+import { nodesOf } from '../../rig/nodes';
+import { context, openCluster, openOperator, swarmSpec } from '../../rig/window';
+import { assertCertificatesLast } from '../../setup/certificates';
+import { assertFormed, namesOf } from '../../setup/formed';
+import { CLUSTER, SIZE } from './cluster';
 
-const USER = 'killed';
 const SEED = process.env['SEED'] ?? String(randomInt(1e6));
 /** Each window is killed in one of these steps, up to so many milliseconds after it has begun. */
 const KILLS = [
@@ -27,14 +29,14 @@ const fraction = (index: number): number =>
 
 /** Creates the cluster or resumes its setup, and kills this process during `step`. */
 async function beWindow(step: string, delayMs: number): Promise<void> {
-  const operator = await openOperator(USER);
+  const operator = await openOperator(CLUSTER);
   operator.onDidChange(() => {
     if (operator.snapshots()[0]?.steps.some(({ id, state }) => id === step && state === 'running') === true)
       setTimeout(() => process.kill(process.pid, 'SIGKILL'), delayMs);
   });
   const [known] = operator.snapshots();
   await (known === undefined
-    ? operator.clusters.create(swarmSpec(USER, { instances: 3 }), context)
+    ? operator.clusters.create(swarmSpec(CLUSTER, SIZE), context)
     : operator.clusters.resume(known.id, context));
   process.exit(0);
 }
@@ -54,24 +56,15 @@ if (role === 'window') {
     }
     assert.ok(kills >= 3, `Only ${kills} windows were killed.`);
 
-    const operator = await openOperator(USER);
+    const operator = await openOperator(CLUSTER);
     test.after(() => operator.dispose());
     const [{ id } = assert.fail('There is no cluster.'), ...others] = operator.snapshots();
     assert.deepEqual(others, []);
-    const count = async (...listing: string[]): Promise<number> =>
-      (await run('docker', ...listing, '--quiet', `--filter=label=deis.cluster=deis-cluster:${id}`))
-        .split('\n')
-        .filter(Boolean).length;
-    try {
-      await operator.clusters.resume(id, context);
-      await eventually(() => assertFormed(openCluster(operator, id), namesOf(USER, 3)), 30_000);
-      assert.equal(await count('ps', '--all', '--filter=label=deis.node'), 3);
-    } finally {
-      await operator.clusters.destroy(id, context);
-    }
-    assert.deepEqual(
-      [await count('ps', '--all'), await count('volume', 'ls'), await count('network', 'ls')],
-      [0, 0, 0],
-    );
+    await operator.clusters.resume(id, context);
+
+    const cluster = openCluster(operator, id);
+    await eventually(() => assertFormed(cluster, namesOf(CLUSTER, SIZE.instances)), 30_000);
+    assert.equal((await nodesOf(id)).length, SIZE.instances);
+    await assertCertificatesLast(cluster);
   });
 }

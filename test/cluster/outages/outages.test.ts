@@ -144,6 +144,16 @@ async function runOutage(
   }
 }
 
+async function checkServices(t: TestContext, cluster: OpenCluster): Promise<void> {
+  const { operator, id } = cluster;
+  try {
+    await checkJobs(t, cluster, () => t.test('The Redis of an app', (each) => checkRedis(each, cluster)));
+  } finally {
+    // Each outage waits until every app runs on three nodes.
+    for (const app of await operator.apps.list(id, context.signal)) await operator.apps.destroy(id, app.id, context);
+  }
+}
+
 async function checkAtEnd(t: TestContext, cluster: OpenCluster, { observers, queue }: Started): Promise<void> {
   if (IS_LONG)
     await t.test('Redis keeps its data when the primary restarts at once without its files', () =>
@@ -167,8 +177,7 @@ it('A cluster with a database, Redis, uploads, backups and a job', { timeout: 3_
 
   const services = {
     title: 'Scheduled jobs and Redis, while all nodes are up',
-    run: (t: TestContext) =>
-      checkJobs(t, cluster, () => t.test('The Redis of an app', (each) => checkRedis(each, cluster))),
+    run: (t: TestContext) => checkServices(t, cluster),
   };
   const outages = Object.entries(OUTAGES).map(([name, { title, plan }]) => {
     const run = async (t: TestContext): Promise<void> => {

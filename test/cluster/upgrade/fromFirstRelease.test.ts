@@ -11,12 +11,12 @@ import { callAgent, readStatus, readStatusInQuorum, runStream } from '../../../s
 import { assertCertificatesLast } from '../setup/certificates';
 import { underRequests } from '../setup/underRequests';
 import { deploy } from '../apps/apps';
+import { createRepository, remoteAt } from '../git/userGit';
 import { eventually } from '../rig/eventually';
 import { visitNode } from '../rig/visitRouter';
 import { context, openCluster, openOperator, swarmSpec } from '../rig/window';
 import { assertRunsAgent, assertUpkeep, SETTLE_MS } from './agents';
 import { buildNextAgent, buildRelease, needsRelease, readAgent, RELEASE } from './builds';
-import { createRepository } from './repository';
 
 const { signal } = context;
 const DOMAIN = 'www.site.example';
@@ -31,20 +31,19 @@ CMD printf '${page} %s' "$GREETING" > /www/index.html; exec httpd -f -p 8080 -h 
 const TAKE_MEMORY = `{ dd if=/dev/zero bs=2000M count=1 | { head -c 1 > /tmp/taken; sleep 300; }; } > /dev/null 2>&1 &
 until test -s /tmp/taken; do sleep 0.2; done`;
 
-const repository = await createRepository({ Dockerfile: dockerfileOf('one') });
-const commit = (page: string): Promise<void> => repository.commit('Dockerfile', dockerfileOf(page));
-
-/** Gives the id of a cluster whose app `site` says `one hello` in its second release. */
-async function createWithRelease(dist: string): Promise<string> {
+/** Creates a cluster whose app `site` says `one hello` in its second release. */
+async function createWithRelease(dist: string) {
   const operator = await openOperator('upgrade', undefined, dist);
   try {
     const { id } = await operator.clusters.create(swarmSpec('old', { instances: 3 }), context);
     await operator.apps.create(id, 'site', context);
     await operator.apps.setConfig(id, 'site', { GREETING: 'hello' }, context);
-    await deploy({ operator, id }, 'site', repository.source);
+    const repository = await createRepository(openCluster(operator, id), 'site');
+    await repository.commitFiles({ Dockerfile: dockerfileOf('one') });
+    await deploy({ operator, id }, 'site', { kind: 'docker', folder: repository.folder });
     await operator.apps.addDomain(id, 'site', DOMAIN, context);
-    await repository.addRemote(openCluster(operator, id), 'site', await operator.git.ownKeys.createKey());
-    return id;
+    await repository.addRemote();
+    return { id, repository };
   } finally {
     operator.dispose();
   }
@@ -52,7 +51,8 @@ async function createWithRelease(dist: string): Promise<string> {
 
 it(`A cluster of release ${RELEASE}`, needsRelease(RELEASE), async (story) => {
   const dist = await buildRelease(RELEASE);
-  const id = await createWithRelease(dist);
+  const { id, repository } = await createWithRelease(dist);
+  const commit = (page: string) => repository.commitFiles({ Dockerfile: dockerfileOf(page) });
   const operator = await openOperator('upgrade');
   story.after(() => operator.clusters.destroy(id, context).finally(() => operator.dispose()));
   const cluster = openCluster(operator, id);
@@ -124,7 +124,8 @@ it(`A cluster of release ${RELEASE}`, needsRelease(RELEASE), async (story) => {
 
   await story.test('takes a git push at the new agent, and the old leader removes nothing', async () => {
     await commit('two');
-    await repository.push(`ssh://deis-git@${first.publicAddress ?? ''}:2222/site.git`);
+    const remote = remoteAt({ address: first.publicAddress ?? '' }, 'site');
+    assert.match(await repository.git('push', remote, 'main'), /exit 0$/);
     await waitForOldLeader();
     await assertServes('two hello');
   });
@@ -191,7 +192,7 @@ it(`A cluster of release ${RELEASE}`, needsRelease(RELEASE), async (story) => {
       await operator.apps.rollBack(id, 'site', 2, context);
       await assertServes('one hello');
       await commit('three');
-      await deploy(cluster, 'site', repository.source);
+      await deploy(cluster, 'site', { kind: 'docker', folder: repository.folder });
       await assertServes('three hello');
     });
   });

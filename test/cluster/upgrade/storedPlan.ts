@@ -2,11 +2,10 @@
 import assert from 'node:assert/strict';
 import type { DeployDisplay } from '../../../src/core/deploy/flow/caller';
 import type { toKeptPlan } from '../../../src/core/deploy/merge/keptPlan';
-import type { PublicKey } from '../../../src/core/model/publicKey';
 import { deploy } from '../apps/apps';
 import { runPlan } from '../deploy/firstDeploy';
+import { createRepository } from '../git/userGit';
 import { context, type OpenCluster } from '../rig/window';
-import { createRepository } from './repository';
 
 /** A build that ignores the plan's stage fails. */
 const FILES = {
@@ -26,28 +25,29 @@ RUN false
 };
 
 /** `old` runs the code of the release. The app gets no processes, which would only make the update slower. */
-async function storePlan(old: OpenCluster, app: string, key: PublicKey, gitignore: string) {
+async function storePlan(old: OpenCluster, app: string, gitignore: string) {
   const { operator, id } = old;
   const { plans } = operator;
-  const repository = await createRepository({ ...FILES, '.gitignore': gitignore });
-  const facts = await plans.readFolder(repository.source.folder);
+  const repository = await createRepository(old, app);
+  await repository.commitFiles({ ...FILES, '.gitignore': gitignore });
+  const source = { kind: 'docker', folder: repository.folder } as const;
+  const facts = await plans.readFolder(source.folder);
   const plan = plans.make(facts, { app, ...(await plans.readApps(id, app, context.signal)) });
   const { toKept } = plans as unknown as { toKept: typeof toKeptPlan };
   await operator.apps.create(id, app, context);
   await plans.keep(id, toKept(facts, plan, undefined, { isPlanned: true, isApplied: true }), context);
   await plans.configure(id, plan, new Map(), context);
-  await deploy(old, app, { ...repository.source, counts: { web: 0 } });
-  await repository.addRemote(old, app, key);
-  return { app, ...repository };
+  await deploy(old, app, { ...source, counts: { web: 0 } });
+  await repository.addRemote();
+  return { app, source, ...repository };
 }
 
 type PlannedApp = Awaited<ReturnType<typeof storePlan>>;
 
 export async function storePlans(old: OpenCluster) {
-  const key = await old.operator.git.ownKeys.createKey();
   return {
-    withIgnoredEnv: await storePlan(old, 'planned', key, '.env'),
-    withCommittedEnv: await storePlan(old, 'pushed', key, ''),
+    withIgnoredEnv: await storePlan(old, 'planned', '.env'),
+    withCommittedEnv: await storePlan(old, 'pushed', ''),
   };
 }
 
@@ -83,7 +83,7 @@ export async function assertOldAgentsFollowPlan(cluster: OpenCluster, planned: P
 }
 
 export async function assertDeployFollowsPlan(cluster: OpenCluster, planned: PlannedApp): Promise<void> {
-  await planned.commit('title.txt', 'deployed');
+  await planned.commitFiles({ 'title.txt': 'deployed' });
   let output = '';
   const write = (text: string): void => void (output += text);
   await runWithoutQuestion(cluster, planned, (_deployment, work) => work({ ...context, write }));
@@ -92,7 +92,9 @@ export async function assertDeployFollowsPlan(cluster: OpenCluster, planned: Pla
 }
 
 export async function assertPushFollowsPlan(cluster: OpenCluster, planned: PlannedApp): Promise<void> {
-  await planned.commit('title.txt', 'pushed');
-  assert.doesNotMatch(await planned.push(), /\bdiffer\b|Deploy This Folder/);
+  await planned.commitFiles({ 'title.txt': 'pushed' });
+  const output = await planned.git('push', 'deis', 'main');
+  assert.match(output, /exit 0$/);
+  assert.doesNotMatch(output, /\bdiffer\b|Deploy This Folder/);
   await assertBuilt(cluster, planned.app, 'pushed');
 }

@@ -52,7 +52,7 @@ export class LogGaps {
     if (text === this.#saved) return;
     try {
       mkdirSync(this.folder, { recursive: true });
-      writeFileSync(`${this.#file}.next`, text);
+      writeFileSync(`${this.#file}.next`, text, { flush: true });
       renameSync(`${this.#file}.next`, this.#file);
       this.#saved = text;
     } catch (error) {

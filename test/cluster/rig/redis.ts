@@ -1,13 +1,9 @@
-/** Clusters with a Redis, and the steps of its drills. */
+/** Clusters with a Redis. */
 import assert from 'node:assert/strict';
-import type { TestContext } from 'node:test';
-import { clusterTag } from '../../../src/core/model/cluster';
 import { REDIS_HOST } from '../../../src/protocol/redis';
 import { askAgent } from './database';
 import { eventually } from './eventually';
-import { readJournals } from './journals';
-import { containers, faults, nodesOf } from './nodes';
-import { context, openCluster, openOperator, swarmSpec, type OpenCluster } from './window';
+import { context, type OpenCluster } from './window';
 
 export const valkeyCli = async ({ operator, id }: OpenCluster, app: string, commands: string): Promise<string> =>
   (await operator.redis.runCli(id, app, `${commands}\n`, context)).output.trim();
@@ -32,21 +28,3 @@ export const waitForRedis = (cluster: OpenCluster, app: string, copies?: number,
     timeoutMs,
     1_000,
   );
-
-/** Nodes that end with the test. After a step that has failed, all are on and connected again. */
-export async function startDrill(t: TestContext, prefix: string, instances = 5) {
-  const operator = await openOperator(prefix);
-  t.after(() => operator.dispose());
-  const { id } = await operator.clusters.create(swarmSpec(prefix, { instances }), context);
-  t.after(() => containers.destroy(clusterTag(id)));
-  const step = (title: string, work: (t: TestContext) => Promise<void>) =>
-    t.test(title, (each) =>
-      work(each).catch(async (error: unknown) => {
-        each.diagnostic(await readJournals(await nodesOf(id), 40));
-        await faults.remove(undefined);
-        for (const node of await nodesOf(id)) if (node.status === 'off') await containers.power(node.id, 'power_on');
-        throw error;
-      }),
-    );
-  return { cluster: openCluster(operator, id), step };
-}

@@ -4,7 +4,7 @@ import type { Disposable } from '../ports/host';
 import type { PlatformRun } from '../ports/platform';
 import { SharedReads } from '../watch/sharedReads';
 import { addLines, describeChange, findQuorumLoss, type Line } from './lines';
-import { findTrueCondition, readMoment, type Moment } from './moments';
+import { findTrueCondition, readMoment, type Moment, type TimelineState } from './moments';
 import { toScene, type Scene } from './scene';
 import { compareScenes, type Change } from './changes';
 import type { QuorumRecord, QuorumFiles } from './quorumFiles';
@@ -70,6 +70,8 @@ export class Recorder implements Disposable {
   }
 }
 
+type Dated = readonly [Change, Moment];
+
 interface Comparison {
   readonly before: QuorumRecord;
   readonly after: Scene;
@@ -77,30 +79,43 @@ interface Comparison {
 }
 
 /** Reads the moments of all changes and writes their lines. */
-async function describeChanges(
+export async function describeChanges(
   run: PlatformRun,
   { before, after, changes }: Comparison,
 ): Promise<Pick<QuorumRecord, 'scene' | 'lines'>> {
   const state = { scene: after, comparedAt: before.comparedAt };
   const dated = await Promise.all(
-    changes.map(async (change): Promise<readonly [Change, Moment]> => {
+    changes.map(async (change): Promise<Dated> => {
       const condition = await findTrueCondition(run, change, after).catch(() => undefined);
       const actual = condition === undefined || change.kind !== 'node' ? change : { ...change, to: condition };
       return [actual, await readMoment(run, actual, state)];
     }),
   );
   const scene = withLosses(after, dated);
+  const known = withLosses(scene, await readUnseenLosses(run, changes, state));
   const words = { consensus: run.platform.consensus, machine: machineWord(run.journal.data.spec) };
   const firstId = Math.max(0, ...before.lines.map(({ id }) => id)) + 1;
   const lines = dated.map(([change, noticed], i): Line => {
     const moment = (change.kind === 'quorum' && !change.isHeld ? findQuorumLoss(scene) : undefined) ?? noticed;
-    return { id: firstId + i, ...moment, text: describeChange(change, moment, scene, words) };
+    return { id: firstId + i, ...moment, text: describeChange(change, moment, known, words) };
   });
   return { scene, lines: addLines(before.lines, lines) };
 }
 
+/** A move can be seen while the check of the unit's old node still waits for an answer. The provider knows if that node is off. */
+async function readUnseenLosses(run: PlatformRun, changes: readonly Change[], state: TimelineState): Promise<Dated[]> {
+  const left = new Set(changes.flatMap((change) => (change.kind === 'unit' ? change.from : [])));
+  const losses = [...left]
+    .filter((node) => state.scene.nodes[node]?.condition === 'up')
+    .map(async (node): Promise<Dated> => {
+      const loss: Change = { kind: 'node', node, from: 'up', to: 'off' };
+      return [loss, await readMoment(run, loss, state)];
+    });
+  return (await Promise.all(losses)).filter(([, { isExact }]) => isExact);
+}
+
 /** Notes since when nodes no longer vote. */
-function withLosses(scene: Scene, dated: readonly (readonly [Change, Moment])[]): Scene {
+function withLosses(scene: Scene, dated: readonly Dated[]): Scene {
   const nodes = { ...scene.nodes };
   for (const [change, { at, isExact }] of dated) {
     const node = change.kind === 'node' ? nodes[change.node] : undefined;

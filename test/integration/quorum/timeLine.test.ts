@@ -107,7 +107,8 @@ describe('The timeline of a practice cluster', SUITE_LIMIT, () => {
     const offAt = await readActionEnd(home);
     assertSame(off, offAt);
     const moved = await lineThat(/^database moved to/);
-    const [, node = '', duration = ''] = /^database moved to (\S+) after (.*)$/.exec(moved.text) ?? [];
+    const [, node = '', duration = ''] =
+      /^database moved to (\S+) after (.*)$/.exec(moved.text) ?? assert.fail(moved.text);
     const startedAt = await readJournal(node, 'deis-database.service', /Started deis-database/);
     assertSame(moved, startedAt);
     const near = [-1_000, 0, 1_000].map((ms) => formatDuration(startedAt - offAt + ms));

@@ -3,9 +3,11 @@ import { describe, it } from 'node:test';
 import type { Fault } from '../../../../practice/src/protocol';
 import type { MachineAction } from '../../../../src/core/model/cloud';
 import { readMoment, type Moment } from '../../../../src/core/quorum/moments';
+import { describeChanges } from '../../../../src/core/quorum/recorder';
 import { toScene } from '../../../../src/core/quorum/scene';
 import { FakeTime } from '../watch/fakeTime';
 import { clusterOf, OFF } from './cluster';
+import { SPEC } from '../../../samples';
 import type { PlatformRun } from '../../../../src/core/ports/platform';
 
 const MINUTE = 60_000;
@@ -41,6 +43,24 @@ describe('The time of a line in the timeline', () => {
     const off = { id: 3, type: 'power_off', status: 'completed', instanceId: 2, completedAt: NOW - 2_000 } as const;
 
     assert.deepEqual(await readOff({ actions: [off] }), { at: NOW - 2_000, isExact: true });
+  });
+
+  it('A move that is seen before the power-off of its node tells how long it took', async () => {
+    const off = { id: 3, type: 'power_off', status: 'completed', instanceId: 2, completedAt: NOW - 30_000 };
+    const run = {
+      provider: { clock, cloud: { listActions: () => Promise.resolve([off]) } },
+      platform: { consensus: 'etcd' },
+      journal: { data: { spec: SPEC, nodes: [] } },
+      signal: new AbortController().signal,
+      log: { debug: () => undefined },
+    } as unknown as PlatformRun;
+    const scene = toScene(clusterOf()) ?? assert.fail();
+    const before = { scene, lines: [], comparedAt: NOW - MINUTE };
+    const move = { kind: 'unit', name: 'database', unit: 'a.service', from: 'deis-2', to: 'deis-3' } as const;
+
+    const { lines } = await describeChanges(run, { before, after: scene, changes: [move] });
+
+    assert.equal(lines[0]?.text, 'database moved to deis-3 after about 30 s');
   });
 
   it('A node that crashes does not get the time of its earlier power-off', async () => {

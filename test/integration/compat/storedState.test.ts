@@ -42,7 +42,7 @@ const Secrets = v.array(v.tuple([v.string(), v.string()]));
 /** The content of expected.json, which the version wrote beside its storage folder. */
 const Expected = v.object({
   app: v.object({ name: v.string(), config: v.record(v.string(), v.string()), domain: v.string() }),
-  samples: v.array(v.unknown()),
+  samples: v.array(v.looseObject({ at: v.number() })),
   access: v.object({ cluster: v.string(), passphrase: v.string() }),
 });
 
@@ -57,6 +57,7 @@ for (const [version, clusterId] of Object.entries(STORED)) {
     const computer = new Computer();
     let operator: Operator;
     const read = (name: string): string => readFileSync(path.join(computer.folder, name), 'utf8');
+    const expected = () => v.parse(Expected, JSON.parse(read('expected.json')));
     const cluster = (): ClusterSnapshot => {
       const [only] = operator.snapshots();
       assert.ok(only !== undefined);
@@ -70,6 +71,16 @@ for (const [version, clusterId] of Object.entries(STORED)) {
       operator = await computer.open();
     });
     after(() => computer.dispose());
+
+    // This comes first, because a new sample removes those that are older than 30 days.
+    if (!WITHOUT_APPS.includes(version)) {
+      it(`The history of version ${version} is whole on the day on which it was stored`, async (test) => {
+        const { samples } = expected();
+        test.mock.method(Date, 'now', () => Math.max(...samples.map(({ at }) => at)), { times: 1 });
+
+        assert.deepEqual((await operator.history.read(clusterId)).slice(0, samples.length), samples);
+      });
+    }
 
     if (!WITH_OLD_CACHE.includes(version)) {
       it(`The state that version ${version} last saw is shown before the first refresh`, async () => {
@@ -109,8 +120,6 @@ for (const [version, clusterId] of Object.entries(STORED)) {
     });
 
     if (!WITHOUT_APPS.includes(version)) {
-      const expected = () => v.parse(Expected, JSON.parse(read('expected.json')));
-
       it(`What version ${version} knew about security is shown, and its administrator can still log in`, async (test) => {
         const stored = v.parse(Security, JSON.parse(read(`security/${clusterId}.json`)));
         const shown = await new Promise<SecuritySeen>((resolve) => {
@@ -128,13 +137,12 @@ for (const [version, clusterId] of Object.entries(STORED)) {
         await operator.admin.logIn(clusterId, login, context());
       });
 
-      it(`The app of version ${version} has its values, its domain and its history`, async () => {
-        const { app, samples } = expected();
+      it(`The app of version ${version} has its values and its domain`, async () => {
+        const { app } = expected();
         const { signal } = context();
         const { added, changed } = await operator.apps.compareConfig(clusterId, app.name, app.config, signal);
         assert.deepEqual([added, changed], [[], []]);
         assert.ok((await operator.apps.readDetails(clusterId, app.name, signal)).domains.includes(app.domain));
-        assert.deepEqual((await operator.history.read(clusterId)).slice(0, samples.length), samples);
       });
 
       it(`An access file of version ${version} opens its cluster on another computer`, async (test) => {

@@ -14,6 +14,18 @@ import { Computer, context } from './core/window';
 /** Of each kind of cluster one is created for a build, and saved here. */
 const FOLDER = 'dist/test/ready';
 
+/** The guide's five nodes without the platform. */
+export const BARE: ClusterSpec = { ...PRACTICE_SPEC, installPlatform: false, openPorts: false };
+
+/** The guide's cluster from today's catalogue. */
+export const DEBIAN: ClusterSpec = {
+  ...PRACTICE_SPEC,
+  provider: 'practice-today',
+  image: 'debian-13-x64',
+  sizeSlug: 's-1vcpu-1gb',
+  bootstrap: 'static',
+};
+
 interface Opened {
   readonly operator: Operator;
   readonly id: string;

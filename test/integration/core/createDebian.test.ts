@@ -1,28 +1,20 @@
 import assert from 'node:assert/strict';
-import { after, describe, it } from 'node:test';
-import { Computer, context } from './window';
-import type { ClusterSpec } from '../../../src/core/model/cluster';
-import { PRACTICE_SPEC } from '../../samples';
+import { describe, it } from 'node:test';
 import { SUITE_LIMIT } from '../../suiteLimit';
-import { openReadyCluster } from '../readyCluster';
-
-const DEBIAN = {
-  ...PRACTICE_SPEC,
-  provider: 'practice-today',
-  image: 'debian-13-x64',
-  sizeSlug: 's-1vcpu-1gb',
-  installPlatform: false,
-  openPorts: false,
-} as const;
+import { SMALL } from '../faults/world';
+import { DEBIAN, openReadyCluster } from '../readyCluster';
+import { context } from './window';
 
 describe("Debian 13 on the practice cloud with today's catalogue", SUITE_LIMIT, () => {
-  const computer = new Computer();
-  after(() => computer.dispose());
+  it('Debian 13 nodes form a cluster by a discovery URL and have all that Deis needs after a reboot, beside a cluster of 2016', async (t) => {
+    const { operator, id: oldId, computer } = await openReadyCluster(SMALL);
+    t.after(() => computer.dispose());
+    const { provider } = DEBIAN;
+    const { chosen, baseTitle } = operator.clusters.suggest(provider, await operator.clusters.choices(provider), {});
+    assert.equal(baseTitle, 'Debian 13');
 
-  it('Debian 13 nodes form a cluster by a discovery URL, and have all that Deis needs after a reboot', async () => {
-    const operator = await computer.open();
-
-    const cluster = await operator.clusters.create({ ...DEBIAN, bootstrap: 'discovery' }, context());
+    const spec = { ...SMALL, ...chosen, provider, prefix: 'deis', bootstrap: 'discovery' } as const;
+    const cluster = await operator.clusters.create(spec, context());
     assert.deepEqual([cluster.state, cluster.problem], ['healthy', undefined]);
 
     await operator.nodes.power(cluster.id, 'deis-2', 'reboot', context());
@@ -31,27 +23,22 @@ describe("Debian 13 on the practice cloud with today's catalogue", SUITE_LIMIT, 
       'cat /proc/sys/vm/swappiness; /run/deis/bin/get_image /deis/router; fleetctl list-machines --no-legend | wc -l';
     const { stdout } = await node.exec(['sh', '-c', look]);
     node.dispose();
-    assert.deepEqual(stdout.trim().split(/\s+/), ['10', 'deis/router:v1.13.4', '5']);
+    assert.deepEqual(stdout.trim().split(/\s+/), ['10', 'deis/router:v1.13.4', '3']);
     await operator.clusters.destroy(cluster.id, context());
+    assert.deepEqual(await operator.account.listBilled(provider), []);
+    await operator.refresh(oldId);
+    assert.deepEqual(
+      operator.snapshots().map(({ id, state }) => [id, state]),
+      [[oldId, 'healthy']],
+    );
   });
-});
 
-describe('Replace Node on Debian 13', SUITE_LIMIT, () => {
-  it('Replace Node works for a serving node with Debian 13 and the platform', async () => {
-    const spec: ClusterSpec = {
-      ...DEBIAN,
-      instances: 3,
-      routerMeshSize: 3,
-      installPlatform: true,
-      bootstrap: 'static',
-    };
-    const { operator, id, computer } = await openReadyCluster(spec);
-    try {
-      const { cluster } = await operator.members.replace(id, 'deis-2', context());
+  it('Replace Node works for a serving node with Debian 13 and the platform', async (t) => {
+    const { operator, id, computer } = await openReadyCluster(DEBIAN);
+    t.after(() => computer.dispose());
 
-      assert.equal(cluster.state, 'healthy', cluster.summary);
-    } finally {
-      await computer.dispose();
-    }
+    const { cluster } = await operator.members.replace(id, 'deis-2', context());
+
+    assert.equal(cluster.state, 'healthy', cluster.summary);
   });
 });

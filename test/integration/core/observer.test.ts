@@ -1,22 +1,19 @@
 import assert from 'node:assert/strict';
-import { createRequire } from 'node:module';
-import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createFleetApi } from '../../../src/platforms/deis/clients/fleetClient';
 import type { ClusterSnapshot, NodeSnapshot } from '../../../src/core/model/snapshot';
-import type { CreateEngine, Operator } from '../../../src/core/operator';
+import type { Operator } from '../../../src/core/operator';
 import { MAX_WAIT_MS } from '../../../practice/test/integration/support';
-import { PRACTICE_SPEC, SETTINGS } from '../../samples';
 import { SUITE_LIMIT } from '../../suiteLimit';
-import { memorySecrets, newFolder, windowOptions } from '../adapters/window';
-import { removeFolder } from '../removeFolder';
+import { BARE, openReadyCluster } from '../readyCluster';
+import type { Computer } from './window';
 
 /** How many times faster the practice cloud's time runs. */
 const SPEED = 20;
 
 describe('a real cluster of the practice cloud, observed', SUITE_LIMIT, () => {
-  let storagePath: string;
+  let computer: Computer;
   let operator: Operator;
   let id: string;
   const context = { signal: new AbortController().signal, report: () => undefined };
@@ -51,24 +48,11 @@ describe('a real cluster of the practice cloud, observed', SUITE_LIMIT, () => {
   }
 
   before(async () => {
-    storagePath = newFolder();
-    const { createEngine } = createRequire(path.resolve('package.json'))('./dist/engine.js') as {
-      createEngine: CreateEngine; // What src/engine.ts exports.
-    };
-    const options = windowOptions(storagePath, memorySecrets());
-    operator = await createEngine({ ...options, settings: () => ({ ...SETTINGS, practiceSpeed: SPEED }) });
-    const created = await operator.clusters.create(
-      { ...PRACTICE_SPEC, installPlatform: false, openPorts: false },
-      context,
-    );
-    id = created.id;
+    ({ computer, operator, id } = await openReadyCluster(BARE, { practiceSpeed: SPEED }));
     operator.watch();
   });
 
-  after(async () => {
-    operator.dispose();
-    await removeFolder(storagePath);
-  });
+  after(() => computer.dispose());
 
   it('The snapshot of a healthy cluster has memory, swap and disk of every node', () => {
     assert.equal(cluster().state, 'healthy');

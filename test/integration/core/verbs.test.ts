@@ -5,11 +5,9 @@ import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import type { Operator } from '../../../src/core/operator';
 import { onMessage } from '../../onMessage';
 import { Computer, context, slowDownBeforeStart } from './window';
-import { fileSecrets, openReadyClusterOn } from '../readyCluster';
+import { BARE, fileSecrets, openReadyClusterOn } from '../readyCluster';
 import { PRACTICE_SPEC } from '../../samples';
 import { SUITE_LIMIT } from '../../suiteLimit';
-
-const BARE = { ...PRACTICE_SPEC, installPlatform: false, openPorts: false };
 
 /** Rows of the platform that run, as the window shows them. */
 const running = ({ units }: ClusterSnapshot): number =>

@@ -11,15 +11,7 @@ import { onMessage } from '../../onMessage';
 import { PRACTICE_SPEC } from '../../samples';
 import { SUITE_LIMIT } from '../../suiteLimit';
 import { context } from '../core/window';
-import { openReadyCluster, type ReadyCluster } from '../readyCluster';
-
-const DEBIAN: ClusterSpec = {
-  ...PRACTICE_SPEC,
-  provider: 'practice-today',
-  image: 'debian-13-x64',
-  sizeSlug: 's-1vcpu-1gb',
-  bootstrap: 'static',
-};
+import { DEBIAN, openReadyCluster, type ReadyCluster } from '../readyCluster';
 
 interface TestContext extends DeployContext {
   readonly reports: readonly string[];

@@ -3,7 +3,7 @@ import { after, afterEach, before, describe, it } from 'node:test';
 import type { ClusterSnapshot, NodeSnapshot } from '../../../src/core/model/snapshot';
 import type { Operator } from '../../../src/core/operator';
 import { context } from '../core/window';
-import { failure, fails, NOTHING, one, SMALL, World } from './world';
+import { failure, fails, one, SMALL, World } from './world';
 import { MAX_WAIT_MS } from '../../../practice/test/integration/support';
 import { SUITE_LIMIT } from '../../suiteLimit';
 
@@ -142,17 +142,18 @@ describe('a running cluster with a node that is broken on purpose', SUITE_LIMIT,
       /Only practice clouds can simulate failures/,
     );
   });
+});
 
-  it('a cluster is destroyed completely while lists leave out its droplets', async () => {
-    const [cluster] = operator.snapshots();
-    await operator.clusters.create({ ...SMALL, prefix: 'later' }, context());
-    await operator.faults.start('practice', { kind: 'api-lies', lie: 'forgets-droplets' });
-    await operator.clusters.destroy(cluster?.id ?? '', context());
-    await operator.faults.end('practice');
-    assert.deepEqual((await world.holdings()).droplets, one({ ...SMALL, prefix: 'later' }).droplets);
-    id = operator.snapshots()[0]?.id ?? '';
-    await operator.clusters.destroy(id, context());
-    assert.deepEqual(await world.holdings(), NOTHING);
-    ({ id } = await operator.clusters.create(SMALL, context()));
-  });
+it('a cluster is destroyed completely while lists leave out its droplets', SUITE_LIMIT, async (t) => {
+  const world = new World();
+  t.after(() => world.dispose());
+  const { operator, id } = await world.openReady(SMALL);
+  const later = { ...SMALL, prefix: 'later' };
+  await operator.clusters.create(later, context());
+  await operator.faults.start('practice', { kind: 'api-lies', lie: 'forgets-droplets' });
+
+  await operator.clusters.destroy(id, context());
+
+  await operator.faults.end('practice');
+  assert.deepEqual(await world.holdings(), one(later));
 });

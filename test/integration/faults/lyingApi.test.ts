@@ -39,15 +39,11 @@ describe('an API whose answers look right and are not', SUITE_LIMIT, () => {
     await holdsOne();
   });
 
-  it('a create waits for droplets that the API calls active before they are', async () => {
+  it('a create waits for droplets that the API calls active before they are, and a power-off that it denies is reported', async () => {
     await lies('says-active');
-    assert.equal((await operator.clusters.create(SMALL, context())).state, 'healthy');
-    await holdsOne();
-  });
+    const { id, state } = await operator.clusters.create(SMALL, context());
+    assert.equal(state, 'healthy');
 
-  it('a node that the API calls active but is off is shown as both', async () => {
-    const { id } = await operator.clusters.create(SMALL, context());
-    await lies('says-active');
     const words = /asked to power off small-2, but a minute later its status is still "active"/;
     await fails(operator.nodes.power(id, 'small-2', 'power_off', context()), 'timedOut', words);
 
@@ -58,15 +54,11 @@ describe('an API whose answers look right and are not', SUITE_LIMIT, () => {
     await holdsOne();
   });
 
-  it('after an unreadable reply to the creation of droplets, they are found and not created again', async () => {
+  it('after an unreadable reply, a read is repeated, and new droplets are found and not created again', async () => {
+    await lies('garbles', { method: 'GET', path: '/v2/account', times: 2 });
     await lies('garbles', { method: 'POST', path: '/v2/droplets', times: 1 });
     assert.equal((await operator.clusters.create(SMALL, context())).state, 'healthy');
     await holdsOne();
-  });
-
-  it('a call whose connection breaks once is repeated', async () => {
-    await lies('garbles', { method: 'GET', path: '/v2/account', times: 2 });
-    assert.equal((await operator.clusters.create(SMALL, context())).state, 'healthy');
   });
 
   it('when all calls break during a create, one sentence says so, and the setup continues later', async () => {

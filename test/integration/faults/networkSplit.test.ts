@@ -3,20 +3,20 @@ import { after, before, describe, it } from 'node:test';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import type { Operator } from '../../../src/core/operator';
 import { context } from '../core/window';
-import { failure, NOTHING, one, SMALL, World } from './world';
+import { failure, NOTHING, one, World } from './world';
+import { BARE } from '../readyCluster';
 import { MAX_WAIT_MS } from '../../../practice/test/integration/support';
 import { SUITE_LIMIT } from '../../suiteLimit';
 
-const FIVE = { ...SMALL, prefix: 'split', instances: 5, routerMeshSize: 5 };
-const MAJORITY = ['split-1', 'split-2', 'split-3'];
-const MINORITY = ['split-4', 'split-5'];
+const MAJORITY = ['deis-1', 'deis-2', 'deis-3'];
+const MINORITY = ['deis-4', 'deis-5'];
 
 describe('a network that splits five nodes into three and two', SUITE_LIMIT, () => {
   const world = new World();
   let operator: Operator;
   let id: string;
   before(async () => {
-    ({ operator, id } = await world.openReady(FIVE, { practiceSpeed: 60 }));
+    ({ operator, id } = await world.openReady(BARE, { practiceSpeed: 60 }));
     const idsOf = async (names: readonly string[]): Promise<number[]> =>
       await Promise.all(names.map(async (name) => await world.dropletId(name)));
     const groups = [await idsOf(MAJORITY), await idsOf(MINORITY)];
@@ -63,20 +63,20 @@ describe('a network that splits five nodes into three and two', SUITE_LIMIT, () 
   });
 
   it('in a split network a command for all five nodes names the two that are cut off', async () => {
-    await says('split-2', 'fleetctl list-machines --no-legend | wc -l', /^3$/);
+    await says('deis-2', 'fleetctl list-machines --no-legend | wc -l', /^3$/);
     const { code, message } = await failure(operator.installation.registerSwap(id, context()));
 
     assert.equal(code, 'timedOut');
-    assert.match(message, /split-4, split-5.*Run Register swapon\.service/);
+    assert.match(message, /deis-4, deis-5.*Run Register swapon\.service/);
   });
 
   it('after the repair of a split network the cluster is healthy, and the command works', async () => {
     await operator.faults.end('practice');
     await until(({ state }) => state === 'healthy');
 
-    await says('split-5', 'fleetctl list-machines --no-legend | wc -l', /^5$/);
+    await says('deis-5', 'fleetctl list-machines --no-legend | wc -l', /^5$/);
     await operator.installation.registerSwap(id, context());
-    assert.deepEqual(await world.holdings(), one(FIVE));
+    assert.deepEqual(await world.holdings(), one(BARE));
     await operator.clusters.destroy(id, context());
     assert.deepEqual(await world.holdings(), NOTHING);
   });

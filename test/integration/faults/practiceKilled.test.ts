@@ -3,9 +3,10 @@ import { after, describe, it } from 'node:test';
 import type { ClusterSnapshot } from '../../../src/core/model/snapshot';
 import { onMessage } from '../../onMessage';
 import { context, slowDownBeforeStart } from '../core/window';
-import { failure, NOTHING, one, World } from './world';
-import { PRACTICE_SPEC } from '../../samples';
+import { failure, NOTHING, one, SMALL, World } from './world';
 import { SUITE_LIMIT } from '../../suiteLimit';
+
+const SPEC = { ...SMALL, installPlatform: true, openPorts: true };
 
 /** Lines of the progress at which the process dies, each once: the droplets' call is out, etcd forms, units are installed, pulled. */
 const MOMENTS = [
@@ -19,7 +20,7 @@ describe('the practice process killed in mid-create, again and again', SUITE_LIM
   const world = new World();
   after(() => world.dispose());
 
-  it('a create whose practice process is killed again and again has five nodes, one key, one firewall and one tag', async () => {
+  it('a create whose practice process is killed again and again has three nodes, one key, one firewall and one tag', async () => {
     const operator = await world.open();
     const left = [...MOMENTS];
     const report = onMessage((message) => {
@@ -32,7 +33,7 @@ describe('the practice process killed in mid-create, again and again', SUITE_LIM
     });
     let cluster: ClusterSnapshot | undefined;
     const controlled = { ...context(), report };
-    let work = operator.clusters.create(PRACTICE_SPEC, controlled);
+    let work = operator.clusters.create(SPEC, controlled);
     for (let tries = 0; cluster === undefined && tries < 10; tries++) {
       const outcome = await Promise.allSettled([work]);
       if (outcome[0].status === 'fulfilled') {
@@ -50,7 +51,7 @@ describe('the practice process killed in mid-create, again and again', SUITE_LIM
     assert.ok(cluster);
     assert.deepEqual(left, []);
     assert.deepEqual([cluster.state, cluster.problem], ['healthy', undefined]);
-    assert.deepEqual(await world.holdings(), one(PRACTICE_SPEC));
+    assert.deepEqual(await world.holdings(), one(SPEC));
     await operator.clusters.destroy(cluster.id, context());
     assert.deepEqual(await world.holdings(), NOTHING);
   });

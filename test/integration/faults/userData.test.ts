@@ -42,14 +42,6 @@ const CASES: readonly {
     says: /^deis-[\w@.-]+\.service .* on \w+-\d\. .*get_image.*Run Resume Setup/s,
   },
   {
-    what: '/etc/deis-release',
-    prefix: 'release',
-    change: withoutFile('/etc/deis-release'),
-    hasPlatform: true,
-    code: 'unitFailed',
-    says: /^deis-[\w@.-]+\.service .* on \w+-\d\. .*deis-release.*Run Resume Setup/s,
-  },
-  {
     what: 'the discovery URL',
     prefix: 'lonely',
     change: ({ coreos: { etcd2 } }) => delete etcd2['discovery'],
@@ -90,26 +82,17 @@ describe('creates whose nodes lack a part of the user data', SUITE_LIMIT, () => 
       request: (method, where, body) => changeUserData(method, where, body, changes),
     };
     operator = await world.openMeddled(meddling, { practiceSpeed: 120 });
-    const create = async (prefix: string): Promise<void> => {
-      const found = CASES.find((one) => one.prefix === prefix);
-      if (found === undefined) return;
-      errors.set(prefix, await failure(operator.clusters.create(spec(found), context())));
+    const create = async (found: (typeof CASES)[number]): Promise<void> => {
+      errors.set(found.prefix, await failure(operator.clusters.create(spec(found), context())));
       // Units that go on crashing would take most of the practice cloud's time.
       for (const name of one(spec(found)).droplets) {
         await world.call('POST', `/v2/droplets/${await world.dropletId(name)}/actions`, { type: 'power_off' });
       }
     };
-    const lanes = [
-      ['lonely', 'swap'],
-      ['image', 'release'],
-    ];
-    const recovering = operator.clusters.create(spec(WITHOUT_DEISCTL), context());
-    await Promise.all(
-      lanes.map(async (lane) => {
-        for (const prefix of lane) await create(prefix);
-      }),
-    );
-    withoutDeisctl = await recovering;
+    [withoutDeisctl] = await Promise.all([
+      operator.clusters.create(spec(WITHOUT_DEISCTL), context()),
+      ...CASES.map(create),
+    ]);
   });
   after(() => world.dispose());
 

@@ -1,36 +1,18 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, describe, it } from 'node:test';
 import type { ClusterSpec } from '../../../src/core/model/cluster';
 import type { Operator } from '../../../src/core/operator';
-import type { SecretStore } from '../../../src/core/ports/host';
 import { context, slowDownBeforeStart } from '../core/window';
 import { NOTHING, one, SMALL, World } from './world';
 import { PRACTICE_SPEC, SETTINGS } from '../../samples';
 import { SUITE_LIMIT } from '../../suiteLimit';
 
-/** The secrets of `window.mjs`, for the windows of this process. */
-function fileSecrets(folder: string): SecretStore {
-  const file = path.join(folder, 'secrets.json');
-  const all = (): Record<string, string> =>
-    existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Record<string, string>) : {};
-  const write = (entries: Record<string, string>): Promise<void> => {
-    writeFileSync(file, JSON.stringify(entries));
-    return Promise.resolve();
-  };
-  return {
-    get: (key) => Promise.resolve(all()[key]),
-    store: (key, value) => write({ ...all(), [key]: value }),
-    delete: (key) => write(Object.fromEntries(Object.entries(all()).filter(([other]) => other !== key))),
-  };
-}
-
 describe('a window killed in the middle', SUITE_LIMIT, () => {
-  const world = new World(fileSecrets);
+  const world = new World();
   after(() => world.dispose());
 
   /**

@@ -10,13 +10,11 @@ import { isRunning } from '../../../src/core/model/units';
 import type { Operator } from '../../../src/core/operator';
 import type { OperationContext } from '../../../src/core/model/requests';
 import { onMessage } from '../../onMessage';
-import { PRACTICE_SPEC } from '../../samples';
+import { BARE } from '../readyCluster';
 import { context } from '../core/window';
 import { fails, one, SMALL, World } from '../faults/world';
 import { at, listAt, MAX_WAIT_MS } from '../../../practice/test/integration/support';
 import { SUITE_LIMIT } from '../../suiteLimit';
-
-const BARE = { ...PRACTICE_SPEC, installPlatform: false, openPorts: false };
 
 /** Each node's part in etcd, by its name. */
 const members = ({ nodes }: ClusterSnapshot): string[] =>

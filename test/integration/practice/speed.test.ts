@@ -8,7 +8,7 @@ import type { Speed } from '../../../src/core/ports/provider';
 import { SUITE_LIMIT } from '../../suiteLimit';
 import { context } from '../core/window';
 import { openReadyCluster, type ReadyCluster } from '../readyCluster';
-import { PRACTICE_SPEC } from '../../samples';
+import { SMALL } from '../faults/world';
 
 /** Longer than the limits of calls, heartbeats and keepalives. */
 const PAUSE_MS = 11_000;
@@ -96,8 +96,7 @@ describe('the speed of the practice cloud in several windows', SUITE_LIMIT, () =
     const report = (): void => {
       void ready.operator.speeds.change('practice', speeds[changes++ % speeds.length]);
     };
-    const spec = { ...PRACTICE_SPEC, prefix: 'swift', installPlatform: false, openPorts: false };
-    const cluster = await ready.operator.clusters.create(spec, { signal, report });
+    const cluster = await ready.operator.clusters.create(SMALL, { signal, report });
 
     assert.ok(changes > speeds.length);
     assert.equal(cluster.state, 'healthy');

@@ -1,91 +1,32 @@
-/** The dashboard in a real VS Code window, with 30 days of a cluster whose droplets no longer answer. */
-import assert from 'node:assert/strict';
+/** One window with 30 days of a cluster whose droplets no longer answer. */
 import fs from 'node:fs';
-import os from 'node:os';
-import path from 'node:path';
-import { after, before, describe, it } from 'node:test';
+import { it } from 'node:test';
+import { temporaryFolder } from '../../scripts/serve/vscode.mjs';
 import { launch } from '../../scripts/serve/window.mjs';
 import { ROOT } from '../../scripts/shared/root.mjs';
-import * as ui from './recipes.mjs';
-import { removeFolder } from './removeFolder.mjs';
 import { writeSavedCluster } from './savedCluster.mjs';
+import { MARKUP, readDashboard } from './steps/dashboard.mjs';
+import { watchFromGuide } from './steps/guideWatches.mjs';
+import { runInWindow } from './windowSteps.mjs';
 
 const ID = 'deis-saved';
-const MARKUP = '</script><img src=x onerror=alert(1)>';
 
-describe('The dashboard', { timeout: 900_000 }, () => {
-  let home;
-  let window;
-  let page;
-  const dashboard = () => ui.webview(page);
+const STEPS = {
+  // It comes first, because the dashboard starts the checks too.
+  guide: { title: 'The guide without the Clusters view', run: watchFromGuide },
+  dashboard: { title: 'The dashboard', run: readDashboard },
+};
 
-  before(async () => {
-    home = fs.mkdtempSync(path.join(os.tmpdir(), 'deis-dashboard-'));
-    const history = await writeSavedCluster(home, ID, { hasNights: true });
-    const now = Math.floor(Date.now() / 1000);
-    fs.appendFileSync(history, `\n${JSON.stringify([now, 60, {}, [`app/${MARKUP}`], []])}\n[${now},60,{"deis-`);
-    window = await launch({ extension: ROOT, home, viewport: { width: 1280, height: 1400 } });
-    ({ page } = window);
-    await page.locator('.statusbar').getByText(ID).waitFor();
-    await ui.runCommand(page, 'Deis: Show Dashboard');
-  });
-  after(async () => {
-    await window?.close();
-    if (home !== undefined) await removeFolder(home);
-  });
-
-  it('The dashboard shows the nodes over time and the availability of each router and app', async () => {
-    await dashboard().getByLabel('30 days').check();
-    assert.equal(await dashboard().locator('.uplot').count(), 4);
-    await dashboard()
-      .getByRole('img', { name: /^Disk of 5 nodes\. .*deis-3: .*highest \d\d%/ })
-      .waitFor();
-    const shop = dashboard().getByRole('row', { name: /^App shop 100%/ });
-    await shop.waitFor();
-    const router = dashboard().getByRole('row', { name: /^Router 3 \d\d\.\d\d%/ });
-    await router.getByRole('img', { name: /^\d+ outages?$/ }).waitFor();
-    await dashboard().getByText('Nothing is measured while VS Code is closed').waitFor();
-  });
-
-  it('The dashboard names the node that is closest to a limit once, with a remedy', async () => {
-    await dashboard().getByText('The node closest to a limit is deis-3: disk').waitFor();
-    assert.equal(await dashboard().getByRole('button', { name: 'Open SSH Terminal' }).count(), 1);
-  });
-
-  it('The dashboard shows text from users and nodes as text', async () => {
-    await dashboard().getByText(MARKUP).waitFor();
-    assert.equal(await dashboard().locator('img').count(), 0);
-  });
-
-  it('The dashboard shows the values of any time by keyboard', async () => {
-    await dashboard().getByLabel('Values at').focus();
-    await page.keyboard.press('Home');
-    await dashboard()
-      .getByText(/^(Values|Not measured), \d+ \w+, \d\d:\d\d$/) // At night, nothing is measured.
-      .waitFor();
-    await page.keyboard.press('End');
-    await dashboard()
-      .getByText(/^Last values, /)
-      .waitFor();
-  });
-
-  it('The dashboard has a button that asks where to export the history', async () => {
-    await dashboard().getByRole('button', { name: 'Export as CSV…' }).click();
-    await ui.question(page, 'Export History');
-    await page.locator('.quick-input-box input').press('Escape');
-  });
-
-  for (const theme of Object.keys(ui.THEMES)) {
-    it(`The dashboard has no accessibility violations in the theme "${ui.THEMES[theme][0]}"`, async () => {
-      await ui.setTheme(page, theme);
-      assert.deepEqual(await ui.accessibilityViolations(page), []);
-    });
+it('A window with an unreachable cluster', { timeout: 900_000 }, async (t) => {
+  const home = temporaryFolder();
+  const history = await writeSavedCluster(home, ID, { hasNights: true });
+  const now = Math.floor(Date.now() / 1000);
+  fs.appendFileSync(history, `\n${JSON.stringify([now, 60, {}, [`app/${MARKUP}`], []])}\n[${now},60,{"deis-`);
+  const window = await launch({ extension: ROOT, home, viewport: { width: 1280, height: 1400 } });
+  try {
+    await window.page.locator('.statusbar').getByText(ID).waitFor();
+    await runInWindow(t, window, STEPS);
+  } finally {
+    await window.close();
   }
-
-  it('The dashboard keeps the time shown and the hidden nodes while its tab is hidden and after a reload', async () => {
-    await dashboard().getByRole('checkbox', { name: 'deis-2' }).uncheck();
-    await ui.reloadWindow(page);
-    await dashboard().getByRole('checkbox', { name: 'deis-2', checked: false }).waitFor();
-    assert.ok(await dashboard().getByLabel('30 days').isChecked());
-  });
 });

@@ -213,9 +213,10 @@ describe('The lesson of the guide, by keyboard only', { timeout: 40 * MINUTE }, 
     },
   );
 
-  storyStep('Start Over creates a cluster without a question', async () => {
+  // test/integration/lesson follows it to its end.
+  storyStep('Start Over begins a cluster of five nodes without a question', async () => {
     await command(page, 'Practice: Start Over');
-    await ui.notification(page, 'is up', ui.LONG_WORK_MS);
-    await rowSays('Nodes', '5 of 5 ready');
+    await rowSays('Setup', 'steps done');
+    await rowSays('deis-5', /./);
   });
 });

@@ -6,6 +6,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { ROOT } from '../../scripts/shared/root.mjs';
+import * as ui from './recipes.mjs';
 import { removeFolder } from './removeFolder.mjs';
 
 export const TOKEN = 'dop_v1_of_the_test';
@@ -25,13 +26,11 @@ export async function startLocalAccount() {
   fs.writeFileSync(path.join(home, 'data', 'Machine', 'settings.json'), JSON.stringify(settings));
   return {
     home,
-    api,
-    /** Creates a droplet that does not belong to a cluster. */
-    async createDroplet(name) {
+    async call(method, where, body) {
       const headers = { authorization: `Bearer ${TOKEN}`, 'content-type': 'application/json' };
-      const body = JSON.stringify({ name, region: 'nyc3', size: 's-1vcpu-1gb', image: 'debian-13-x64' });
-      const reply = await fetch(`${api}/v2/droplets`, { method: 'POST', headers, body });
-      if (!reply.ok) throw new Error(`Could not create the droplet: ${await reply.text()}`);
+      const reply = await fetch(`${api}${where}`, { method, headers, body: JSON.stringify(body) });
+      if (!reply.ok) throw new Error(`${method} ${where} failed: ${await reply.text()}`);
+      return reply;
     },
     async end() {
       const ended = once(child, 'exit');
@@ -40,4 +39,10 @@ export async function startLocalAccount() {
       await removeFolder(home);
     },
   };
+}
+
+export async function storeToken(page) {
+  await ui.runCommand(page, 'Deis: Set DigitalOcean Token');
+  await ui.answer(page, TOKEN);
+  await ui.notification(page, 'Token stored');
 }

@@ -194,6 +194,14 @@ export async function startCreate(page, where, platform) {
   await question(page, ANSWERS);
 }
 
+/** Destroys the window's only cluster. */
+export async function destroyCluster(page) {
+  await runWithoutNotifications(page, 'Deis: Destroy Cluster');
+  const title = quickInput(page).locator('.quick-input-title').filter({ hasText: 'Destroy Cluster' });
+  await answer(page, (await title.innerText()).replace('Destroy Cluster ', '').trim());
+  await notification(page, 'is destroyed');
+}
+
 /** Opens the question for an entry in the list of answers, such as 'Size'. */
 export async function changeAnswer(page, label) {
   await question(page, ANSWERS);

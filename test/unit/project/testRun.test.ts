@@ -32,7 +32,7 @@ describe('The second try of a test file', () => {
   for (const [suite, file] of Object.entries({
     integration: 'test/integration/core/a.test.ts',
     host: 'test/host/a.test.ts',
-    ui: 'test/ui/tree.test.mjs',
+    ui: 'test/ui/cluster.test.mjs',
     base: 'test/base/a.test.ts',
   })) {
     it(`a file of ${suite} that passes at the second try is flaky, and does not fail the run`, async () => {
@@ -50,7 +50,7 @@ describe('The second try of a test file', () => {
   }
 
   it('a second failure fails the run', async () => {
-    const file = 'test/ui/tree.test.mjs';
+    const file = 'test/ui/cluster.test.mjs';
 
     const outcome = await retryFailed([result(file, 1)], () => Promise.resolve([result(file, 2)]));
 

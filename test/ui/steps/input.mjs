@@ -3,16 +3,10 @@ import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
-import { after, before, describe, it } from 'node:test';
-import { launch } from '../../scripts/serve/window.mjs';
-import { ROOT } from '../../scripts/shared/root.mjs';
-import { startLocalAccount, TOKEN } from './localAccount.mjs';
-import * as ui from './recipes.mjs';
+import { TOKEN } from '../localAccount.mjs';
+import * as ui from '../recipes.mjs';
 
-describe('Input validation', { timeout: 900_000 }, () => {
-  let account;
-  let window;
-  let page;
+export async function enterOddInput(t, { page, account }) {
   const question = (title) =>
     page.locator('.quick-input-widget .quick-input-title').filter({ hasText: title }).waitFor();
 
@@ -30,26 +24,17 @@ describe('Input validation', { timeout: 900_000 }, () => {
     await input.press('Enter');
   }
 
-  before(async () => {
-    account = await startLocalAccount();
-    window = await launch({ extension: ROOT, home: account.home, viewport: { width: 1280, height: 900 } });
-    ({ page } = window);
-    await ui.openContainer(page, 'Deis');
-    await page.getByText('No cluster yet.').waitFor();
-  });
-  after(async () => {
-    await window?.close();
-    await account?.end();
-  });
+  const taken = { name: 'deis-1', region: 'nyc3', size: 's-1vcpu-1gb', image: 'debian-13-x64' };
+  const { droplet } = await (await account.call('POST', '/v2/droplets', taken)).json();
+  t.after(() => account.call('DELETE', `/v2/droplets/${droplet.id}`));
 
-  it('a token can be pasted as a line of a shell script', async () => {
+  await t.test('a token can be pasted as a line of a shell script', async () => {
     await ui.runCommand(page, 'Deis: Set DigitalOcean Token');
     await ui.answer(page, `export DIGITALOCEAN_TOKEN="${TOKEN}"`);
     await ui.notification(page, 'Token stored');
   });
 
-  it('a taken name is replaced by a free one, and can be changed in the list of answers', async () => {
-    await account.createDroplet('deis-1');
+  await t.test('a taken name is replaced by a free one, and can be changed in the list of answers', async () => {
     await ui.startCreate(page, 'DigitalOcean');
     await question('"deis2" on Debian 13');
     await ui.changeAnswer(page, 'Name');
@@ -59,7 +44,7 @@ describe('Input validation', { timeout: 900_000 }, () => {
     await question('"shop" on Debian 13');
   });
 
-  it('Back keeps the answers for the same place, and only the name for another', async () => {
+  await t.test('Back keeps the answers for the same place, and only the name for another', async () => {
     const widget = page.locator('.quick-input-widget');
     const goBack = () => widget.getByRole('button', { name: /^Back/ }).click();
     const chooseAgain = async (platform) => {
@@ -82,7 +67,7 @@ describe('Input validation', { timeout: 900_000 }, () => {
     await chooseAgain('Deis V1');
   });
 
-  it('a key file and its passphrase are checked immediately', async () => {
+  await t.test('a key file and its passphrase are checked immediately', async () => {
     const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
     const lock = { type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase: ' x ' };
     fs.writeFileSync(path.join(account.home, 'key.pub'), publicKey.export({ type: 'spki', format: 'pem' }));
@@ -102,4 +87,4 @@ describe('Input validation', { timeout: 900_000 }, () => {
     await question('Create 5 droplets');
     await ui.pick(page, 'Cancel');
   });
-});
+}

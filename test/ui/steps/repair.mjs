@@ -1,24 +1,14 @@
 /** Replaces a lost node and inspects a unit with context menus. */
 import assert from 'node:assert/strict';
-import { after, before, describe, it } from 'node:test';
-import * as ui from './recipes.mjs';
-import { launchWithCluster } from './savedCluster.mjs';
+import * as ui from '../recipes.mjs';
 
 const VIEW = 'Clusters';
 
-describe('Context menus of a running cluster', { timeout: 900_000 }, () => {
-  let window;
-  let page;
+export async function repairCluster(t, { page }) {
   const row = (label) => ui.treeRow(page, VIEW, label);
   const rowSays = (label, pattern) => ui.rowSays(page, VIEW, label, pattern);
 
-  before(async () => {
-    window = await launchWithCluster({ viewport: { width: 1360, height: 900 } });
-    ({ page } = window);
-  });
-  after(() => window?.close());
-
-  it('Replace Node replaces a powered-off node, and the cluster is healthy again', async () => {
+  await t.test('Replace Node replaces a powered-off node, and the cluster is healthy again', async () => {
     await ui.chooseFromContextMenu(page, row('deis-3'), 'Power off node', ui.dialog(page));
     await ui.answerDialog(page, 'Power Off');
     await rowSays('deis-3', 'powered off');
@@ -31,7 +21,7 @@ describe('Context menus of a running cluster', { timeout: 900_000 }, () => {
     await rowSays(ui.CLUSTER, 'healthy · 2 may fail');
   });
 
-  it('A destroyed last router is missed; Repair Cluster restores it, or keeps four routers', async () => {
+  await t.test('A destroyed last router is missed; Repair Cluster restores it, or keeps four routers', async () => {
     const screen = page.locator('.terminal-wrapper.active .xterm-rows');
     await ui.chooseFromContextMenu(page, row('deis-1'), 'Open SSH Terminal', screen.filter({ hasText: 'core@deis-1' }));
     for (const [button, message, units] of [
@@ -50,7 +40,7 @@ describe('Context menus of a running cluster', { timeout: 900_000 }, () => {
     }
   });
 
-  it('Show Unit File and Show Journal open the file and the journal of a unit', async () => {
+  await t.test('Show Unit File and Show Journal open the file and the journal of a unit', async () => {
     await ui.expand(page, VIEW, 'Platform');
     await ui.expand(page, VIEW, 'Control plane');
     const file = page.locator('.monaco-editor .view-line').filter({ hasText: 'Description' }).first();
@@ -60,4 +50,4 @@ describe('Context menus of a running cluster', { timeout: 900_000 }, () => {
     const journal = terminal.filter({ hasText: 'deis-controller running' });
     await ui.chooseFromContextMenu(page, row('deis-controller'), 'Show Journal', journal);
   });
-});
+}

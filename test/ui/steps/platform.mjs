@@ -1,20 +1,13 @@
 /** The platform's users, and a build that fails, in a real VS Code window. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import os from 'node:os';
 import path from 'node:path';
-import { after, before, describe, it } from 'node:test';
-import * as ui from './recipes.mjs';
-import { removeFolder } from './removeFolder.mjs';
-import { launchWithCluster } from './savedCluster.mjs';
+import * as ui from '../recipes.mjs';
 
 const VIEW = 'Clusters';
 const MINUTE = 60_000;
 
-describe('The platform of a cluster', { timeout: 15 * MINUTE }, () => {
-  let folder;
-  let window;
-  let page;
+export async function usePlatform(t, { page, folder }) {
   const clipboard = () => page.evaluate('navigator.clipboard.readText()');
   const run = (title) => ui.runWithoutNotifications(page, title);
   /** The next question has the same box, so its number shows that it is there. */
@@ -23,18 +16,7 @@ describe('The platform of a cluster', { timeout: 15 * MINUTE }, () => {
     return await ui.answer(page, text);
   };
 
-  before(async () => {
-    folder = fs.mkdtempSync(path.join(os.tmpdir(), 'deis-shop-'));
-    fs.writeFileSync(path.join(folder, 'Dockerfile'), 'FROM alpine:3.4\n\nCOPY missing.txt /\nEXPOSE 80\n');
-    window = await launchWithCluster({ folder, viewport: { width: 1360, height: 900 } });
-    ({ page } = window);
-  });
-  after(async () => {
-    await window?.close();
-    await removeFolder(folder);
-  });
-
-  it('Add User gives a colleague a login to copy', async () => {
+  await t.test('Add User gives a colleague a login to copy', async () => {
     await run('Deis: Add User…');
     await answer('(1/3)', 'ann');
     await answer('(2/3)', 'ann@example.com');
@@ -43,7 +25,7 @@ describe('The platform of a cluster', { timeout: 15 * MINUTE }, () => {
     await assertEventually(async () => /Username: ann\nPassword: \w{20}\n/.test(await clipboard()));
   });
 
-  it('Log In refuses a wrong password and accepts the one that Copy Admin Password copies', async () => {
+  await t.test('Log In refuses a wrong password and accepts the one that Copy Admin Password copies', async () => {
     await run('Deis: Copy Admin Password');
     await ui.notification(page, 'Copied the password of "admin"');
     const password = await clipboard();
@@ -58,7 +40,8 @@ describe('The platform of a cluster', { timeout: 15 * MINUTE }, () => {
     }
   });
 
-  it('a failed build opens the Dockerfile at the line that failed', async () => {
+  await t.test('a failed build opens the Dockerfile at the line that failed', async () => {
+    fs.writeFileSync(path.join(folder, 'Dockerfile'), 'FROM alpine:3.4\n\nCOPY missing.txt /\nEXPOSE 80\n');
     await run('Deis: Deploy App…');
     await ui.acceptDefault(page, 'What do you want to deploy?'); // The open folder with its Dockerfile is the first choice.
     await page.locator('.quick-input-widget .quick-input-title').filter({ hasText: 'New App' }).waitFor();
@@ -68,7 +51,7 @@ describe('The platform of a cluster', { timeout: 15 * MINUTE }, () => {
     await page.getByRole('button', { name: 'Ln 3, Col 1' }).waitFor();
     await ui.rowSays(page, VIEW, 'Apps', 'none');
   });
-});
+}
 
 /** Copying has no event that the page tells. */
 async function assertEventually(isTrue, timeout = MINUTE) {

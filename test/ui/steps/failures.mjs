@@ -1,18 +1,10 @@
 /** Simulated failures in the practice cloud, started and ended by palette and tree. */
 import assert from 'node:assert/strict';
-import fs from 'node:fs';
-import path from 'node:path';
-import { after, before, describe, it } from 'node:test';
-import { ROOT } from '../../scripts/shared/root.mjs';
-import * as ui from './recipes.mjs';
-import { launchWithCluster } from './savedCluster.mjs';
+import * as ui from '../recipes.mjs';
 
 const VIEW = 'Clusters';
-const PICTURES = path.join(ROOT, process.env.DEIS_KEEP_SCREENSHOTS ? 'media/screenshots' : 'test-results/screenshots');
 
-describe('Simulated failures', { timeout: 900_000 }, () => {
-  let window;
-  let page;
+export async function simulateFailures(t, { page }) {
   const row = (label) => ui.treeRow(page, VIEW, label);
   const rows = (label, pattern) =>
     page
@@ -21,22 +13,12 @@ describe('Simulated failures', { timeout: 900_000 }, () => {
       .filter({ hasText: label })
       .filter({ hasText: pattern });
   const rowSays = (label, pattern) => rows(label, pattern).first().waitFor();
-  const picture = (name) => page.screenshot({ path: path.join(PICTURES, `${name}.png`), animations: 'disabled' });
   const question = (title) =>
     page.locator('.quick-input-widget .quick-input-title').filter({ hasText: title }).waitFor();
 
-  before(async () => {
-    fs.mkdirSync(PICTURES, { recursive: true });
-    const settings = { 'workbench.colorTheme': 'Default Dark Modern' };
-    window = await launchWithCluster({ settings, viewport: { width: 1360, height: 900 } });
-    ({ page } = window);
-  });
-  after(() => window?.close());
-
-  it('a node that hangs is shown in the tree, and one more may fail', async () => {
+  await t.test('a node that hangs is shown in the tree, and one more may fail', async () => {
     await ui.runCommand(page, 'Practice: Simulate a Failure');
     await question('Simulate a Failure');
-    await picture('break-something');
     await ui.pick(page, 'Node hangs');
     await question('Which node do you want to break?');
     await ui.pick(page, 'deis-3');
@@ -48,13 +30,9 @@ describe('Simulated failures', { timeout: 900_000 }, () => {
     await rowSays('deis-3 hangs', 'unresponsive');
     await rowSays('deis-3', 'unreachable');
     await rowSays(ui.CLUSTER, '4 of 5 up · 1 more may fail');
-    for (const theme of ['light', 'contrast', 'dark']) {
-      await ui.setTheme(page, theme);
-      await picture(`broken-${theme}`);
-    }
   });
 
-  it('the button of its row ends a simulated failure', async () => {
+  await t.test('the button of its row ends a simulated failure', async () => {
     const fault = row('deis-3 hangs');
     await fault.hover();
     await fault.getByRole('button', { name: 'End Simulated Failure' }).click();
@@ -64,7 +42,7 @@ describe('Simulated failures', { timeout: 900_000 }, () => {
     await rowSays(ui.CLUSTER, 'healthy · 2 may fail');
   });
 
-  it('a missing image can be simulated and ended', async () => {
+  await t.test('a missing image can be simulated and ended', async () => {
     await ui.runCommand(page, 'Practice: Simulate a Failure');
     await question('Simulate a Failure');
     await page.locator('.quick-input-widget input[type=text]').fill('Image is missing');
@@ -82,7 +60,7 @@ describe('Simulated failures', { timeout: 900_000 }, () => {
     await rows('Simulated failures', '').first().waitFor({ state: 'detached' });
   });
 
-  it('the menu of a node offers only node failures, and the palette ends all failures', async () => {
+  await t.test('the menu of a node offers only node failures, and the palette ends all failures', async () => {
     await rowSays(ui.CLUSTER, 'healthy · 2 may fail');
     // While VS Code refreshes the tree, the menu does not pass its row.
     await ui.retry(page, 'The menu of deis-2 does not offer its failures', async () => {
@@ -123,4 +101,4 @@ describe('Simulated failures', { timeout: 900_000 }, () => {
     await rows('Simulated failures', '').first().waitFor({ state: 'detached' });
     await rowSays('Nodes', '5 of 5 ready');
   });
-});
+}

@@ -1,14 +1,8 @@
-/** What the tree shows in a narrow sidebar, its colours in every theme, and what closes with a cluster. */
+/** What the tree shows in a narrow sidebar, and its colours in every theme. */
 import assert from 'node:assert/strict';
-import fs from 'node:fs';
-import path from 'node:path';
-import { after, before, describe, it } from 'node:test';
-import { ROOT } from '../../scripts/shared/root.mjs';
-import * as ui from './recipes.mjs';
-import { launchWithCluster } from './savedCluster.mjs';
+import * as ui from '../recipes.mjs';
 
 const VIEW = 'Clusters';
-const PICTURES = path.join(ROOT, 'test-results/screenshots');
 
 /** In every list and tree, whatever an extension puts there. For example, it has no space between label and description. */
 const RULES_THAT_VSCODE_BREAKS = [
@@ -75,26 +69,15 @@ function lowestContrast(tree) {
     .reduce((lowest, each) => (each.contrast < lowest.contrast ? each : lowest));
 }
 
-describe('The tree of a running cluster', { timeout: 900_000 }, () => {
-  let window;
-  let page;
+export async function readTree(t, { page }) {
   const row = (label) => ui.treeRow(page, VIEW, label);
   const rowSays = (label, pattern) => ui.rowSays(page, VIEW, label, pattern, 240_000);
-  const picture = (name) => page.screenshot({ path: path.join(PICTURES, `${name}.png`), animations: 'disabled' });
-
-  before(async () => {
-    fs.mkdirSync(PICTURES, { recursive: true });
-    window = await launchWithCluster({ viewport: { width: 1280, height: 900 } });
-    ({ page } = window);
-    const prompt = page.locator('.terminal-wrapper.active .xterm-rows').filter({ hasText: 'core@deis-1' });
-    await ui.chooseFromContextMenu(page, row('deis-1'), 'Open SSH Terminal', prompt);
-  });
-  after(() => window?.close());
 
   const widget = () => page.locator('.quick-input-widget');
   const menuItems = () => page.locator('.monaco-menu').getByRole('menuitem');
   const openMenu = (label) =>
     ui.retry(page, `The row "${label}" has no menu`, async (timeout) => {
+      if (await menuItems().first().isVisible()) return;
       await row(label).click({ button: 'right', timeout });
       await menuItems().first().waitFor({ timeout });
     });
@@ -111,76 +94,68 @@ describe('The tree of a running cluster', { timeout: 900_000 }, () => {
       .locator('.monaco-icon-label-container')
       .evaluateAll((all) => all.filter((text) => text.scrollWidth > text.clientWidth).map((text) => text.textContent));
 
-  it('every row of a healthy cluster fits the default sidebar', async () => {
+  await t.test('every row of a healthy cluster fits the default sidebar', async () => {
     await rowSays('Security', 'no problems');
     await rowSays('Deploy your first app', /./);
 
     assert.deepEqual(await cutRows(), []);
   });
 
-  for (const theme of ['light', 'contrast', 'dark']) {
-    it(`the menu of the cluster is short, and the wizard asks one question before its list, in the theme "${ui.THEMES[theme][0]}"`, async () => {
-      await ui.setTheme(page, theme);
-      await openMenu(ui.CLUSTER);
-      const entries = await menuItems().allInnerTexts();
-      assert.ok(entries.length <= 10 && entries[0] === 'Deploy App…', entries.join(', '));
-      await page.getByRole('menuitem', { name: 'Manage' }).hover();
-      await page.getByRole('menuitem', { name: 'Repair Cluster' }).waitFor();
-      await picture(`menu-${theme}`);
-      await page.keyboard.press('Escape');
-      await page.keyboard.press('Escape');
+  await t.test('the menu of the cluster is short, and the wizard asks one question before its list', async () => {
+    await ui.setTheme(page, 'dark');
+    await openMenu(ui.CLUSTER);
+    const entries = await menuItems().allInnerTexts();
+    assert.ok(entries.length <= 10 && entries[0] === 'Deploy App…', entries.join(', '));
+    await page.getByRole('menuitem', { name: 'Manage' }).hover();
+    await page.getByRole('menuitem', { name: 'Repair Cluster' }).waitFor();
+    await page.keyboard.press('Escape');
+    await page.keyboard.press('Escape');
 
-      await ui.runCommand(page, 'Deis: Create Cheap Cluster');
-      await ui.question(page, ui.WHERE);
-      await picture(`wizard-where-${theme}`);
-      await ui.acceptDefault(page, ui.WHERE);
-      await ui.question(page, '"deis2" on CoreOS');
-      await picture(`wizard-answers-${theme}`);
-      if (theme === 'dark') assert.deepEqual(await ownViolations(), []);
-      await widget().locator('input[type=text]').press('Escape');
-    });
-  }
-
-  it('a narrow sidebar shows how many nodes are up and which one leads, a wider one how many more may fail', async () => {
-    await rowSays(ui.CLUSTER, 'healthy · 2 may fail');
-    await ui.runCommand(page, 'Deis: Power off node');
-    await ui.question(page, 'Which node');
-    await ui.pick(page, 'deis-5');
-    await ui.answerDialog(page, 'Power Off');
-    await rowSays(ui.CLUSTER, '4 of 5 up · 1 more may fail');
-    await page.locator('.statusbar').filter({ hasText: '4 of 5 up · 1 more may fail' }).waitFor();
-    await page
-      .locator('.activitybar')
-      .getByRole('tab', { name: /^Deis - \d+ problems?: deis-5: powered off/ })
-      .waitFor();
-    assert.deepEqual(await cutRows(), [], 'every row of a degraded cluster fits the default sidebar');
-    await resizeSidebar(page, 250);
-
-    assert.match(await row('1 more may fail').evaluate(visibleText), /^4 of 5 up/);
-    assert.match(await row('leader').evaluate(visibleText), /^leader · /);
-    await resizeSidebar(page, 400);
-    assert.match(await row('1 more may fail').evaluate(visibleText), /^4 of 5 up · 1 more may fail/);
+    await ui.runCommand(page, 'Deis: Create Cheap Cluster');
+    await ui.question(page, ui.WHERE);
+    await ui.acceptDefault(page, ui.WHERE);
+    await ui.question(page, '"deis2" on CoreOS');
+    assert.deepEqual(await ownViolations(), []);
+    await widget().locator('input[type=text]').press('Escape');
   });
 
+  await t.test(
+    'a narrow sidebar shows how many nodes are up and which one leads, a wider one how many more may fail',
+    async () => {
+      await rowSays(ui.CLUSTER, 'healthy · 2 may fail');
+      await ui.runCommand(page, 'Deis: Power off node');
+      await ui.question(page, 'Which node');
+      await ui.pick(page, 'deis-5');
+      await ui.answerDialog(page, 'Power Off');
+      await rowSays(ui.CLUSTER, '4 of 5 up · 1 more may fail');
+      await page.locator('.statusbar').filter({ hasText: '4 of 5 up · 1 more may fail' }).waitFor();
+      await page
+        .locator('.activitybar')
+        .getByRole('tab', { name: /^Deis - \d+ problems?: deis-5: powered off/ })
+        .waitFor();
+      assert.deepEqual(await cutRows(), [], 'every row of a degraded cluster fits the default sidebar');
+      await resizeSidebar(page, 250);
+
+      assert.match(await row('1 more may fail').evaluate(visibleText), /^4 of 5 up/);
+      assert.match(await row('leader').evaluate(visibleText), /^leader · /);
+      await resizeSidebar(page, 400);
+      assert.match(await row('1 more may fail').evaluate(visibleText), /^4 of 5 up · 1 more may fail/);
+    },
+  );
+
   for (const [theme, [name]] of Object.entries(ui.THEMES)) {
-    it(`icons and texts reach a contrast of 3:1 in the theme "${name}"`, async () => {
+    await t.test(`icons and texts reach a contrast of 3:1 in the theme "${name}"`, async () => {
       await ui.setTheme(page, theme);
-      for (const width of [250, 300, 400]) {
-        await resizeSidebar(page, width);
-        await picture(`tree-${theme}-${width}`);
-      }
       const lowest = await page.getByRole('tree', { name: VIEW }).evaluate(lowestContrast);
       assert.ok(lowest.contrast >= 3, JSON.stringify(lowest));
     });
   }
 
-  it('the terminals of a cluster close when it is destroyed', async () => {
-    const terminal = page.locator('.terminal-wrapper');
-    await terminal.first().waitFor();
-    await ui.runCommand(page, 'Deis: Destroy Cluster');
-    const title = page.locator('.quick-input-widget .quick-input-title').filter({ hasText: 'Destroy Cluster' });
-    await ui.answer(page, (await title.innerText()).replace('Destroy Cluster ', '').trim());
-    await ui.notification(page, 'is destroyed');
-    await terminal.first().waitFor({ state: 'detached' });
+  await t.test('the node returns with Power on node', async () => {
+    await resizeSidebar(page, 300);
+    await ui.runCommand(page, 'Deis: Power on node');
+    await ui.question(page, 'Which node');
+    await ui.pick(page, 'deis-5');
+    await rowSays('Nodes', '5 of 5 ready');
   });
-});
+}

@@ -1,34 +1,17 @@
 /** Cancels and resumes a setup with DNS records and closed ports, then opens the same cluster in a second window. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import os from 'node:os';
 import path from 'node:path';
-import { after, before, describe, it } from 'node:test';
-import { launch } from '../../scripts/serve/window.mjs';
-import { ROOT } from '../../scripts/shared/root.mjs';
-import * as ui from './recipes.mjs';
-import { removeFolder } from './removeFolder.mjs';
-import { storageOf } from './savedCluster.mjs';
+import * as ui from '../recipes.mjs';
+import { storageOf } from '../savedCluster.mjs';
 
 const VIEW = 'Clusters';
 
-/** Waits until a row's text matches. */
-const rowSays = (page, label, pattern) =>
-  page
-    .getByRole('tree', { name: VIEW })
-    .getByRole('treeitem')
-    .filter({ hasText: label })
-    .filter({ hasText: pattern })
-    .first()
-    .waitFor();
+const rowSays = (page, label, pattern) => ui.rowSays(page, VIEW, label, pattern);
 
-describe('Cancelling and resuming a setup', { timeout: 900_000 }, () => {
-  let home;
-  let window;
-  let page;
-
+export async function resumeSetup(t, { page, context, server }) {
   const practicePid = () =>
-    JSON.parse(fs.readFileSync(path.join(storageOf(home), 'practice', 'process.json'), 'utf8')).pid;
+    JSON.parse(fs.readFileSync(path.join(storageOf(server.home), 'practice', 'process.json'), 'utf8')).pid;
   const addresses = async (of) => {
     const rows = await ui.treeRows(of, VIEW);
     return rows
@@ -36,20 +19,10 @@ describe('Cancelling and resuming a setup', { timeout: 900_000 }, () => {
       .map(({ label, description }) => [label, /\d+(\.\d+){3}/.exec(description)?.[0]]);
   };
 
-  before(async () => {
-    home = fs.mkdtempSync(path.join(os.tmpdir(), 'deis-resume-'));
-    window = await launch({ extension: ROOT, home, viewport: { width: 1280, height: 900 } });
-    ({ page } = window);
-    await ui.openContainer(page, 'Deis');
-    await page.getByText('No cluster yet.').waitFor();
-  });
-  after(async () => {
-    await window?.close();
-    if (home !== undefined) await removeFolder(home);
-  });
+  t.after(() => ui.destroyCluster(page));
 
-  it('the tree shows the step at which a setup was cancelled', async () => {
-    await ui.startCreate(page);
+  await t.test('the tree shows the step at which a setup was cancelled', async () => {
+    await ui.startCreate(page, /^[a-z -]*Practice cloud/);
     await ui.changeAnswer(page, 'Domain');
     await ui.pick(page, 'DNS records at DigitalOcean…');
     await ui.pick(page, 'practice.example');
@@ -70,7 +43,7 @@ describe('Cancelling and resuming a setup', { timeout: 900_000 }, () => {
     await rowSays(page, 'Setup stopped at', `"${label}"`);
   });
 
-  it('Resume Setup finishes the setup with the existing droplets', async () => {
+  await t.test('Resume Setup finishes the setup with the existing droplets', async () => {
     const known = (await addresses(page)).map(([name]) => name);
     const cluster = page.getByRole('tree', { name: VIEW }).getByRole('treeitem').first();
     await ui.chooseFromContextMenu(page, cluster, 'Resume Setup');
@@ -86,7 +59,7 @@ describe('Cancelling and resuming a setup', { timeout: 900_000 }, () => {
     );
   });
 
-  it('Open Router Ports asks, opens the ports, and Check DNS then reaches every router', async () => {
+  await t.test('Open Router Ports asks, opens the ports, and Check DNS then reaches every router', async () => {
     await ui.runWithoutNotifications(page, 'Deis: Open Router Ports');
     assert.match(await ui.answerDialog(page, 'Open Ports'), /Open ports 80, 443 and 2222/);
     await ui.notification(page, 'Ports 80, 443 and 2222');
@@ -97,9 +70,9 @@ describe('Cancelling and resuming a setup', { timeout: 900_000 }, () => {
     });
   });
 
-  it('a second window shows the same cluster and uses the same practice cloud', async () => {
+  await t.test('a second window shows the same cluster and uses the same practice cloud', async () => {
     const pid = practicePid();
-    const second = await window.context.newPage();
+    const second = await context.newPage();
     await second.goto(page.url());
     await second.locator('.activitybar').getByRole('tab', { name: 'Deis' }).waitFor();
     await ui.openContainer(second, 'Deis');
@@ -113,4 +86,4 @@ describe('Cancelling and resuming a setup', { timeout: 900_000 }, () => {
     await rowSays(page, 'Nodes', '5 of 5 ready');
     assert.equal(practicePid(), pid, 'the practice cloud keeps running after the second window is closed');
   });
-});
+}

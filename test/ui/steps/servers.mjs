@@ -2,44 +2,25 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { after, before, describe, it } from 'node:test';
-import { launch } from '../../scripts/serve/window.mjs';
-import { ROOT } from '../../scripts/shared/root.mjs';
-import { importTypeScript } from '../importTypeScript.mjs';
-import * as ui from './recipes.mjs';
+import { importTypeScript } from '../../importTypeScript.mjs';
+import * as ui from '../recipes.mjs';
 
 const { startOpenSsh, whyNot } = await importTypeScript('test/integration/adapters/openssh.ts');
-const { SshHome } = await importTypeScript('test/integration/adapters/sshHome.ts');
 
 const SERVERS = 'Create Cheap Cluster: Servers';
 
-describe('My own servers', { timeout: 600_000, skip: whyNot() ?? false }, () => {
-  let user;
-  let server;
-  let jump;
-  let window;
-  let page;
+export async function chooseServers(t, { page, user }) {
   const box = () => page.locator('.quick-input-widget');
 
-  before(async () => {
-    user = new SshHome();
-    const key = user.makeKey('id_ed25519', 'ed25519', 'open sesame');
-    [server, jump] = await Promise.all([1, 2].map(() => startOpenSsh(key, 'ForceCommand false')));
-    user.write('known_hosts', `[127.0.0.1]:${server.port} ${server.hostKeys.ed25519}\n`);
-    user.write('hosts', `Host web2\n  ProxyJump 127.0.0.1:${jump.port}\nHost cloud\n  ProxyCommand tunnel %h\n`);
-    user.write('config', `Include hosts\nHost web1 web2\n  HostName 127.0.0.1\n  Port ${server.port}\n`);
-    window = await launch({ extension: ROOT, env: { HOME: user.home, SSH_AUTH_SOCK: '' } });
-    ({ page } = window);
-    await ui.openContainer(page, 'Deis');
-    await page.getByText('No cluster yet.').waitFor();
-  });
-  after(async () => {
-    await window?.close();
-    await Promise.all([server?.stop(), jump?.stop()]);
-    user?.remove();
-  });
+  if (whyNot() !== undefined) return t.skip(whyNot());
+  const key = user.makeKey('id_ed25519', 'ed25519', 'open sesame');
+  const [server, jump] = await Promise.all([1, 2].map(() => startOpenSsh(key, 'ForceCommand false')));
+  user.write('known_hosts', `[127.0.0.1]:${server.port} ${server.hostKeys.ed25519}\n`);
+  user.write('hosts', `Host web2\n  ProxyJump 127.0.0.1:${jump.port}\nHost cloud\n  ProxyCommand tunnel %h\n`);
+  user.write('config', `Include hosts\nHost web1 web2\n  HostName 127.0.0.1\n  Port ${server.port}\n`);
+  t.after(() => Promise.all([server.stop(), jump.stop()]));
 
-  it('servers are picked and typed, and a host key and a passphrase are asked once', async () => {
+  await t.test('servers are picked and typed, and a host key and a passphrase are asked once', async () => {
     await ui.runCommand(page, 'Deis: Create Cheap Cluster');
     await ui.question(page, ui.WHERE);
     await ui.pick(page, 'My own servers');
@@ -72,4 +53,4 @@ describe('My own servers', { timeout: 600_000, skip: whyNot() ?? false }, () => 
       .waitFor();
     assert.doesNotMatch(fs.readFileSync(user.file('known_hosts'), 'utf8'), new RegExp(`:${jump.port} `));
   });
-});
+}

@@ -3,88 +3,51 @@
  * account is simulated by a practice cloud with today's catalogue.
  */
 import assert from 'node:assert/strict';
-import fs from 'node:fs';
-import path from 'node:path';
-import { after, before, describe } from 'node:test';
-import { launch } from '../../scripts/serve/window.mjs';
-import { ROOT } from '../../scripts/shared/root.mjs';
-import { startLocalAccount, TOKEN } from './localAccount.mjs';
-import * as ui from './recipes.mjs';
-import { storySteps } from './storySteps.mjs';
+import { storeToken } from '../localAccount.mjs';
+import * as ui from '../recipes.mjs';
 
 const VIEW = 'Clusters';
 const MINUTE = 60_000;
 const PRICE = '$0.045 an hour ($30 a month)';
-const PICTURES = path.join(ROOT, 'test-results', 'screenshots');
 
-let account;
-let window;
-let page;
-const row = (label) => ui.treeRow(page, VIEW, label);
-const rowSays = (label, pattern, timeout) => ui.rowSays(page, VIEW, label, pattern, timeout);
-const question = (title) => ui.question(page, title);
+export async function runDroplets(t, { page }) {
+  const row = (label) => ui.treeRow(page, VIEW, label);
+  const rowSays = (label, pattern, timeout) => ui.rowSays(page, VIEW, label, pattern, timeout);
+  const question = (title) => ui.question(page, title);
 
-/** Waits for text in the visible terminal. */
-const screenSays = (text) =>
-  page
-    .locator('.terminal-wrapper.active .xterm-rows')
-    .filter({ hasText: text })
-    .waitFor({ timeout: 2 * MINUTE });
+  /** Waits for text in the visible terminal. */
+  const screenSays = (text) =>
+    page
+      .locator('.terminal-wrapper.active .xterm-rows')
+      .filter({ hasText: text })
+      .waitFor({ timeout: 2 * MINUTE });
 
-const steps = storySteps();
-const { storyStep } = steps;
-
-async function picture(name) {
-  fs.mkdirSync(PICTURES, { recursive: true });
-  await page.screenshot({ path: path.join(PICTURES, `${name}.png`), animations: 'disabled' });
-}
-
-describe('A cluster at DigitalOcean from create to destroy', { timeout: 20 * MINUTE }, () => {
-  before(async () => {
-    account = await startLocalAccount();
-    const settings = { 'workbench.colorTheme': 'Default Dark Modern' };
-    window = await launch({ extension: ROOT, home: account.home, settings, viewport: { width: 1360, height: 900 } });
-    ({ page } = window);
-  });
-  after(async () => {
-    if (steps.hasFailed && page !== undefined) {
-      await ui.runCommand(page, 'Deis: Show Log');
-      await picture('failed');
-    }
-    await window?.close();
-    await account?.end();
-  });
-
-  storyStep('the empty Clusters view offers Create Cheap Cluster', async () => {
+  await t.test('the empty Clusters view offers Create Cheap Cluster', async () => {
     await ui.openContainer(page, 'Deis');
     await page.getByText('No cluster yet.').waitFor();
     assert.equal(await page.getByRole('button', { name: 'Create Cheap Cluster' }).count(), 2);
   });
 
-  storyStep(
+  await t.test(
     'Create Cheap Cluster asks where and for the platform, then shows the answers, the plan and its price',
     async () => {
-      await ui.runCommand(page, 'Deis: Set DigitalOcean Token');
-      await ui.answer(page, TOKEN);
-      await ui.notification(page, 'Token stored');
+      await storeToken(page);
       await ui.startCreate(page, 'DigitalOcean');
       await ui.acceptDefault(page, '"deis" on Debian 13');
       await question(`Create 5 droplets for ${PRICE}?`);
       const plan = ui.webview(page);
       await plan.getByRole('heading', { name: 'Fault tolerance' }).waitFor();
-      await picture('plan');
       await ui.pick(page, 'Create Cluster');
     },
   );
 
-  storyStep('the tree shows the progress of the setup', async () => {
+  await t.test('the tree shows the progress of the setup', async () => {
     await rowSays('Setup', 'steps done');
     await rowSays('deis-5', /(member|leader) · \d{1,3}(\.\d{1,3}){3}/);
-    await picture('setup');
     await ui.notification(page, 'is up', ui.LONG_WORK_MS);
   });
 
-  storyStep('Open SSH Terminal opens a shell on a node', async () => {
+  await t.test('Open SSH Terminal opens a shell on a node', async () => {
     await ui.notificationButton(page, 'is up', 'Open SSH Terminal');
     await screenSays('core@deis-1');
     await ui.typeInTerminal(page, 'fleetctl list-machines\r');
@@ -94,7 +57,7 @@ describe('A cluster at DigitalOcean from create to destroy', { timeout: 20 * MIN
     assert.equal(table.filter((line) => /^[0-9a-f]{8}\.\.\.\s+10\./.test(line)).length, 5, lines.join('\n'));
   });
 
-  storyStep('the tree shows that nodes, platform and swap of the new cluster are up', async () => {
+  await t.test('the tree shows that nodes, platform and swap of the new cluster are up', async () => {
     await rowSays('Nodes', '5 of 5 ready');
     await rowSays('Platform', '41 of 41 running');
     await rowSays('Other units', 'swapon.service 5/5');
@@ -102,17 +65,7 @@ describe('A cluster at DigitalOcean from create to destroy', { timeout: 20 * MIN
     await rowSays('moves only while VS Code is open', /./);
   });
 
-  storyStep('take a screenshot of the cluster in every theme', async () => {
-    await ui.expand(page, VIEW, 'Platform');
-    await ui.expand(page, VIEW, 'Control plane');
-    await row('Nodes').hover();
-    for (const theme of ['light', 'contrast', 'dark']) {
-      await ui.setTheme(page, theme);
-      await picture(`cluster-${theme}`);
-    }
-  });
-
-  storyStep('cluster and price are shown again after reloading the window', async () => {
+  await t.test('cluster and price are shown again after reloading the window', async () => {
     await ui.runCommand(page, 'View: Hide Panel'); // In a restored panel, VS Code opens a shell. Its focus would close a menu.
     await ui.reloadWindow(page);
     await page.locator('.statusbar').filter({ hasText: PRICE }).waitFor();
@@ -121,7 +74,7 @@ describe('A cluster at DigitalOcean from create to destroy', { timeout: 20 * MIN
     await rowSays('Platform', '41 of 41 running');
   });
 
-  storyStep('Power off node shows the effect on quorum, and the units move to other nodes', async () => {
+  await t.test('Power off node shows the effect on quorum, and the units move to other nodes', async () => {
     await ui.expand(page, VIEW, 'Platform');
     await ui.expand(page, VIEW, 'Control plane');
     await rowSays('deis-controller', /deis-\d · running/);
@@ -131,7 +84,6 @@ describe('A cluster at DigitalOcean from create to destroy', { timeout: 20 * MIN
     await ui.chooseFromContextMenu(page, row(node), 'Open SSH Terminal', prompt);
 
     await ui.chooseFromContextMenu(page, row(node), 'Power off node', ui.dialog(page));
-    await picture('power-off');
     const asked = await ui.answerDialog(page, 'Power Off');
     assert.match(asked, /After this 4 of 5 etcd members are up; 1 more may fail/i);
 
@@ -140,7 +92,6 @@ describe('A cluster at DigitalOcean from create to destroy', { timeout: 20 * MIN
     await screenSays(`Connection to ${node} lost`);
     await ui.typeInTerminal(page, '\r');
     await screenSays(/does not answer/);
-    await picture('powered-off');
 
     await row(node).hover();
     await row(node).getByRole('button', { name: 'Power on node' }).click();
@@ -154,7 +105,7 @@ describe('A cluster at DigitalOcean from create to destroy', { timeout: 20 * MIN
     await screenSays(new RegExp(`does not answer[\\s\\S]*core@${node}`));
   });
 
-  storyStep('Destroy Cluster needs the name of the cluster', async () => {
+  await t.test('Destroy Cluster needs the name of the cluster', async () => {
     await ui.runCommand(page, 'Deis: Destroy Cluster');
     const title = page.locator('.quick-input-widget .quick-input-title');
     await title.filter({ hasText: 'Destroy Cluster' }).waitFor();
@@ -166,4 +117,4 @@ describe('A cluster at DigitalOcean from create to destroy', { timeout: 20 * MIN
     await ui.notification(page, 'is destroyed');
     await page.getByText('No cluster yet.').waitFor();
   });
-});
+}

@@ -1,23 +1,16 @@
 /** The keys of computers and access files in a real VS Code window. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
-import { after, before, describe, it } from 'node:test';
-import { ROOT } from '../../scripts/shared/root.mjs';
-import { saveWindow } from './guidePictures.mjs';
-import * as ui from './recipes.mjs';
-import { launchWithCluster } from './standInWindow.mjs';
+import { ROOT } from '../../../scripts/shared/root.mjs';
+import { saveWindow } from '../guidePictures.mjs';
+import * as ui from '../recipes.mjs';
 
 const VIEW = 'Clusters';
-let window, page;
 
-describe('Access keys', () => {
-  before(async () => {
-    window = await launchWithCluster();
-    ({ page } = window);
-  });
-  after(() => window?.close());
+export async function manageKeys(t, window) {
+  const { page } = window;
 
-  it('Import Access asks for the name of this computer, and the Security row lists its key', async () => {
+  await t.test('Import Access asks for the name of this computer, and the Security row lists its key', async () => {
     await ui.runCommand(page, 'Deis: Import Access…');
     await ui.chooseFile(page, 'Import Access', path.join(ROOT, 'package.json'));
     await ui.inputMessage(page, 'Enter the passphrase');
@@ -31,7 +24,7 @@ describe('Access keys', () => {
     await saveWindow(window, 'access-keys');
   });
 
-  it('Revoke Access says what stays valid, what the person may know, and which node is down', async () => {
+  await t.test('Revoke Access says what stays valid, what the person may know, and which node is down', async () => {
     const row = ui.treeRow(page, VIEW, 'Access file from');
     await ui.chooseFromContextMenu(page, row, 'Revoke Access…', ui.dialog(page));
     await saveWindow(window, 'access-revoke');
@@ -39,4 +32,4 @@ describe('Access keys', () => {
     await ui.notification(page, 'deis-3 did not answer');
     await ui.rowSays(page, VIEW, 'Access keys', '2 keys');
   });
-});
+}

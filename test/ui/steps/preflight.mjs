@@ -1,47 +1,20 @@
 /** Plan, price and problems before a create with a DigitalOcean account, which a practice cloud simulates. */
 import assert from 'node:assert/strict';
-import { after, before, describe, it } from 'node:test';
-import { launch } from '../../scripts/serve/window.mjs';
-import { ROOT } from '../../scripts/shared/root.mjs';
-import { startLocalAccount, TOKEN } from './localAccount.mjs';
-import * as ui from './recipes.mjs';
+import { storeToken } from '../localAccount.mjs';
+import * as ui from '../recipes.mjs';
 
-describe('Plan of a cluster at DigitalOcean', { timeout: 900_000 }, () => {
-  let account;
-  let window;
-  let page;
-
-  before(async () => {
-    account = await startLocalAccount();
-    window = await launch({ extension: ROOT, home: account.home, viewport: { width: 1280, height: 900 } });
-    ({ page } = window);
-    // VS Code closes the text behind a preview after three minutes. This reduces the delay to one second.
-    await page.evaluate(() => {
-      const { setTimeout } = window;
-      window.closedTexts = 0;
-      window.setTimeout = (run, ms, ...args) =>
-        ms === 180_000 ? setTimeout(() => (run(), window.closedTexts++), 1000) : setTimeout(run, ms, ...args);
-    });
-    await ui.openContainer(page, 'Deis');
-    await page.getByText('No cluster yet.').waitFor();
-    await ui.runCommand(page, 'Deis: Set DigitalOcean Token');
-    await ui.answer(page, TOKEN);
-    await page.getByText('A DigitalOcean token is stored').waitFor();
+export async function readPlans(t, { page, account }) {
+  // VS Code closes the text behind a preview after three minutes. This reduces the delay to one second.
+  await page.evaluate(() => {
+    const { setTimeout } = window;
+    window.closedTexts = 0;
+    window.setTimeout = (run, ms, ...args) =>
+      ms === 180_000 ? setTimeout(() => (run(), window.closedTexts++), 1000) : setTimeout(run, ms, ...args);
   });
-  after(async () => {
-    await window?.close();
-    await account?.end();
-  });
+  await storeToken(page);
 
-  const startFault = async (fault) => {
-    const headers = { authorization: `Bearer ${TOKEN}`, 'content-type': 'application/json' };
-    const reply = await fetch(`${account.api}/practice/faults`, {
-      method: 'POST',
-      headers,
-      body: JSON.stringify(fault),
-    });
-    assert.ok(reply.ok, await reply.text());
-  };
+  const startFault = (fault) => account.call('POST', '/practice/faults', fault);
+  t.after(() => account.call('DELETE', '/practice/faults'));
 
   /** Accepts the preselected answers, except for those in `answers`, by their labels. */
   async function answerWithDefaults(answers = {}) {
@@ -54,7 +27,7 @@ describe('Plan of a cluster at DigitalOcean', { timeout: 900_000 }, () => {
     return page.locator('.quick-input-widget .quick-input-title');
   }
 
-  it('the confirmation shows the price and the warnings', async () => {
+  await t.test('the confirmation shows the price and the warnings', async () => {
     await startFault({ kind: 'image-missing', image: 'heroku/cedar:14' });
     const title = await answerWithDefaults();
     await title.filter({ hasText: 'Create 5 droplets for $0.045 an hour ($30 a month)?' }).waitFor();
@@ -64,7 +37,7 @@ describe('Plan of a cluster at DigitalOcean', { timeout: 900_000 }, () => {
     await ui.pick(page, 'Cancel');
   });
 
-  it('plan and confirmation show the same price, even if an older plan is open', async () => {
+  await t.test('plan and confirmation show the same price, even if an older plan is open', async () => {
     const plan = ui.webview(page);
     let title = await answerWithDefaults();
     await title.filter({ hasText: '$30 a month' }).waitFor();
@@ -79,7 +52,7 @@ describe('Plan of a cluster at DigitalOcean', { timeout: 900_000 }, () => {
     await ui.pick(page, 'Cancel');
   });
 
-  it('a missing image prevents the create, and the dialog offers the practice cloud', async () => {
+  await t.test('a missing image prevents the create, and the dialog offers the practice cloud', async () => {
     await startFault({ kind: 'image-missing', image: 'deis/router' });
     await answerWithDefaults();
     const text = await ui.answerDialog(page, 'Try the Practice Cloud');
@@ -89,7 +62,7 @@ describe('Plan of a cluster at DigitalOcean', { timeout: 900_000 }, () => {
     await page.keyboard.press('Escape');
   });
 
-  it('the same dialog offers Docker Swarm, whose plan needs none of the images', async () => {
+  await t.test('the same dialog offers Docker Swarm, whose plan needs none of the images', async () => {
     await answerWithDefaults();
     await ui.answerDialog(page, 'Use Docker Swarm');
     await ui.acceptDefault(page, ui.ANSWERS);
@@ -97,4 +70,4 @@ describe('Plan of a cluster at DigitalOcean', { timeout: 900_000 }, () => {
     await ui.webview(page).getByText('Docker Swarm, HAProxy and a registry').waitFor();
     await ui.pick(page, 'Cancel');
   });
-});
+}

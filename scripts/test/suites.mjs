@@ -94,8 +94,9 @@ const RELEASE = {
   ],
 
   builds: [
-    onNodes({ name: 'builds', needs: 'browser node:24-trixie-slim python:3.13-slim golang:1.23-alpine python:3.11-slim svelte t3 next nest go',
-      files: 'builds/selection builds/python builds/node deploy/svelteKit deploy/generators deploy/templates limits/laptop' }),
+    onNodes({ name: 'projects', needs: 'browser node:24-trixie-slim python:3.13-slim golang:1.23-alpine python:3.11-slim svelte next',
+      files: 'builds/packageManagers builds/templates builds/generators builds/languages' }),
+    onNodes({ name: 'laptop', files: 'limits/laptop' }),
   ],
 };
 

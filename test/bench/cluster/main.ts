@@ -90,7 +90,7 @@ const rows = [
   ...costs('create on this computer', runs, ({ create }) => create, { limit: 1.15 }),
   ...costs('first deploy', firstDeploys, ({ whole }) => whole, { limit: 0.7 }),
   ...costs('first deploy, from its build to an answer', firstDeploys, ({ afterBuild }) => afterBuild),
-  ...costs('deploy after one changed file', runs, ({ deploy }) => deploy, { limit: 0.6 }),
+  ...costs('deploy after one changed file', runs, ({ deploy }) => deploy, { limit: 0.5 }),
   ...ratio('GETs a second through a router', rates, { limit: 0.8, isMinimum: true }, whole),
   ...failures('deploys', ({ deploy }) => deploy.visits),
   ...failures('a config change', ({ config }) => config),

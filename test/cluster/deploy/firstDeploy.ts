@@ -7,7 +7,7 @@ import type { DeployDisplay, DeployQuestions } from '../../../src/core/deploy/fl
 import { programQuestions } from '../../../src/core/deploy/flow/programQuestions';
 import { chosenLines, type Plan } from '../../../src/core/deploy/plan/plan';
 import type { DeploySource } from '../../../src/core/ports/apps';
-import { deploy, visit } from '../apps/apps';
+import { deploy } from '../apps/apps';
 import { serveNpmPackages } from '../rig/npmPackages';
 import { stage } from '../rig/stage';
 import { context, type OpenCluster } from '../rig/window';
@@ -141,19 +141,4 @@ export async function assertSmallChange(cluster: OpenCluster, app: string, folde
   );
   assert.doesNotMatch(running.join('\n'), /^npm/m);
   return output;
-}
-
-/** One line for each container: the RSS of all its programs, and the anonymous part of that, in MB. */
-const PRINT_MEMORY = `for id in $(docker ps --quiet --filter "name=^$0_web"); do
-  docker top "$id" -o pid | sed '1d; s|[0-9]*|/proc/&/status|' | xargs cat |
-    awk '/^VmRSS/ { all += $2 } /^RssAnon/ { own += $2 } END { print int(all / 1024), int(own / 1024) }'
-done`;
-
-/** Prints the figures of docs/account.md: what the processes of an app hold after 300 requests for a page. */
-export async function printMemory(cluster: OpenCluster, app: string, page: string): Promise<void> {
-  for (let count = 0; count < 300; count++) assert.match(await visit(page), /^200 /);
-  const lines = await Promise.all(
-    (await nodesOf(cluster.id)).map(({ name }) => cluster.onNode(name, 'sh', '-c', PRINT_MEMORY, app)),
-  );
-  process.stderr.write(`${app}: RSS and anonymous MB of each process: ${lines.filter(Boolean).join(', ')}\n`);
 }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { Group, IS_V2 } from '../../../src/agent/limits/groups';
 import { MB } from '../../../src/core/model/measures';
 
@@ -36,7 +36,8 @@ export function useLaptopDocker(): () => void {
   setLimit(TOTAL_BYTES - OWN_BYTES);
   assert.equal(containers.memoryLimit(), TOTAL_BYTES - OWN_BYTES);
   mkdirSync(FOLDER, { recursive: true });
-  update('w');
+  // The nodes of an earlier test file may be reading it.
+  update(existsSync(`${FOLDER}/meminfo`) ? 'r+' : 'w');
   writeFileSync(`${FOLDER}/docker`, DOCKER, { mode: 0o755 });
   process.env['PATH'] = `${FOLDER}:${process.env['PATH']}`;
   const timer = setInterval(update, 50).unref();

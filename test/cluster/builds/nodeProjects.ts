@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { MB } from '../../../src/core/model/measures';
 import { stage } from '../rig/stage';
 import { LOCKS } from './locks';
-import { answers, atProcess, describeProjects, readsRow, type Check } from './projects';
+import { answers, atProcess, readsRow, type Check, type Project } from './projects';
 
 const LIST_LAYERS = `docker history --human=false --format '{{.Size}}' "$(docker inspect --format '{{.Image}}' "$id")"`;
 
@@ -14,7 +14,7 @@ const addsAtMost100Mb: Check = async (project) => {
   assert.ok(added > 0 && added <= 100, `The image is ${added} MB above its base.`);
 };
 
-describeProjects('With real Node packages', [
+export const NODE_PROJECTS: readonly Project[] = [
   { name: 'hono-bun', shows: 'serves with Bun', lock: LOCKS.bun, checks: [answers] },
   { name: 'vite-pnpm', shows: 'is served by nginx', lock: LOCKS.pnpm10, checks: [answers] },
   { name: 'lefthook-npm', shows: 'builds, although its prepare script needs git', lock: LOCKS.npm, checks: [answers] },
@@ -42,4 +42,4 @@ describeProjects('With real Node packages', [
   },
   { name: 'next-npm', shows: 'renders its page', lock: LOCKS.npm, checks: [answers] },
   { name: 'angular-npm', shows: 'renders its page', lock: LOCKS.npm, checks: [answers] },
-]);
+];

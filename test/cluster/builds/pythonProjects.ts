@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { get, type IncomingMessage } from 'node:http';
 import { visit } from '../apps/apps';
 import { LOCKS } from './locks';
-import { answers, describeProjects, readsRow, type Check } from './projects';
+import { answers, readsRow, type Check, type Project } from './projects';
 import { hasPlainImage } from './pythonImage';
 
 const acceptsWebSocket =
@@ -25,7 +25,7 @@ const acceptsWebSocket =
     assert.equal(reply.statusCode, 101);
   };
 
-describeProjects('With real Python packages', [
+export const PYTHON_PROJECTS: readonly Project[] = [
   {
     name: 'channels-pip',
     shows: 'accepts a WebSocket',
@@ -65,4 +65,4 @@ describeProjects('With real Python packages', [
     shows: 'compiles the psycopg2 of an included list, and reads a row',
     checks: [readsRow(), hasPlainImage],
   },
-]);
+];

@@ -1,4 +1,4 @@
-/** The Dockerfiles that Deploy App writes. Django and FastAPI are in https.test.ts. */
+/** The Dockerfiles that Deploy App writes. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { Agent, request, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
@@ -6,11 +6,14 @@ import { createRequire } from 'node:module';
 import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { runInNewContext } from 'node:vm';
+import { chosenLines } from '../../../src/core/deploy/plan/plan';
 import { eventually } from '../rig/eventually';
 import { NPM_PACKAGES, serveNpmPackages } from '../rig/npmPackages';
-import { context, sharedCluster, type OpenCluster } from '../rig/window';
-import { destroyApps, visit } from '../apps/apps';
-import { deployWritten, fixturePath } from './written';
+import { context, type OpenCluster } from '../rig/window';
+import { deploy, destroyApps, folderOf, visit } from '../apps/apps';
+import { deployPlan, planOf } from '../deploy/firstDeploy';
+import { deployWritten, fixturePath } from '../deploy/written';
+import { openBuildCluster } from './cluster';
 
 const SECRETS = {
   '.env': 'TOKEN=secret',
@@ -24,16 +27,6 @@ const FLASK = {
   'app.py': `import os, flask
 app = flask.Flask(__name__)
 app.route("/")(lambda: "flask %d %s" % (6 * 7, os.path.exists(".env")))
-`,
-};
-
-const GO = {
-  'go.mod': 'module example.com/shop\n\ngo 1.22\n',
-  'cmd/shop/main.go': `package main
-import ("fmt"; "net/http")
-func main() {
-  http.ListenAndServe(":9090", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "go ", 6*7) }))
-}
 `,
 };
 
@@ -71,11 +64,11 @@ describe('A folder without a Dockerfile', { concurrency: true }, () => {
   let npm: Awaited<ReturnType<typeof serveNpmPackages>>;
   before(async () => {
     npm = await serveNpmPackages();
-    cluster = await sharedCluster();
+    cluster = await openBuildCluster();
   });
   after(() => {
     npm.close();
-    return destroyApps(cluster, 'flask', 'gopher', 'pages', 'vite', 'chat');
+    return destroyApps(cluster, 'flask', 'bot', 'pages', 'vite', 'chat');
   });
 
   const withPackages = (fixture: string, files: Readonly<Record<string, string>>) => ({
@@ -132,8 +125,20 @@ describe('A folder without a Dockerfile', { concurrency: true }, () => {
     assert.equal(await visit(address), '200 flask 42 False');
   });
 
-  it('Go answers', async () =>
-    assert.equal(await visit(await deployWritten(cluster, 'gopher', { files: GO })), '200 go 42'));
+  it('a program without a port is offered to run as a worker', async () => {
+    const { operator, id } = cluster;
+    const { folder } = folderOf({
+      'package.json': '{"scripts":{"start":"node bot.js"}}',
+      'bot.js': 'setInterval(() => {}, 1000)',
+      'app.json': '{"env":{"START_SECONDS":"10"}}',
+    });
+    const fix = { kind: 'runAsWorker', command: '$ENTRYPOINT $CMD' };
+    await assert.rejects(deployPlan(cluster, 'bot', folder), { fix });
+    await operator.apps.setSettings(id, 'bot', { commands: [`worker: ${fix.command}`] }, context);
+    assert.ok((await deploy(cluster, 'bot', { kind: 'docker', folder, counts: { web: 0, worker: 1 } })).hasOnlyWorkers);
+    const [{ deploys } = assert.fail()] = chosenLines(await planOf(cluster, 'bot', folder), 'app');
+    assert.ok((await deploy(cluster, 'bot', deploys ?? assert.fail())).hasOnlyWorkers);
+  });
 
   it('static files are served with their types on any PORT, but not the Dockerfile, .env or .git', async () => {
     const address = await deployWritten(cluster, 'pages', {

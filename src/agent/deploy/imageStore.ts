@@ -36,11 +36,13 @@ export function wantedTags({ apps }: State): { kept: string[]; current: string[]
 }
 
 /**
- * The images of deploys that replace running processes. Those are replaced a few at a time, and the later ones start sooner if their nodes
- * have unpacked the image meanwhile.
+ * The images of deploys whose processes start in turns, because they replace others or share a database. The later ones start sooner if
+ * their nodes have unpacked the image meanwhile.
  */
-const replacingTags = ({ apps }: State): string[] =>
-  apps.flatMap(({ releases, change }) => (releases[0]?.tag === undefined ? [] : (change?.tag ?? [])));
+const tagsStartedInTurns = ({ apps }: State): string[] =>
+  apps
+    .filter(({ releases, database }) => releases[0]?.tag !== undefined || database !== undefined)
+    .flatMap(({ change }) => change?.tag ?? []);
 
 /** Keeps every kept release's image in this node's registry, and the current ones unpacked, so that a fail-over is quick. */
 export class ImageStore {
@@ -130,7 +132,7 @@ export class ImageStore {
         await this.#copyMissing(kept);
         await this.#copyBases(bases);
         const ahead = bases.filter((tag) => this.stored.has(tag) && !this.#isBuiltHere(state, tag));
-        this.#due = { wanted, tags: new Set([...current, ...replacingTags(state), ...ahead]) };
+        this.#due = { wanted, tags: new Set([...current, ...tagsStartedInTurns(state), ...ahead]) };
         this.copies.announce();
         this.#synced = { wanted, at: now() };
       } catch (error) {

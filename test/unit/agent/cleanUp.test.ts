@@ -50,6 +50,13 @@ describe('The clean-up of images', () => {
     assert.deepEqual(await cleanUp(), ['current', 'next']);
   });
 
+  it("unpacks an app's first image ahead if the app has a database, because its first process starts alone", async (test) => {
+    const { cluster, node, cleanUp } = await withImages(test);
+    await cluster.run(() => updateApp('shop', (app) => ({ ...app, releases: [], database: {} })));
+    node.docker.images = [];
+    assert.deepEqual(await cleanUp(), ['next']);
+  });
+
   it('syncs the disk once the images are unpacked, and not again while they stay the same', async (test) => {
     const { cluster, node, cleanUp } = await withImages(test);
     await cluster.pass(3);

@@ -193,16 +193,19 @@ export function keepDatabase(agent: Agent, hints: Changes, applyFirewall: () => 
       throw error;
     });
   };
-  repeat('database', 2 * SECOND, withServer(follow), hints);
-  repeat('database report', 2 * SECOND, () => copy.observe(view.known.state.databaseServer));
+  // The setup is a long chain in which each of these loops waits for another, and the user waits for all of it.
+  const shorterInSetup = (pauseMs: number) => (): number =>
+    view.known.state.databaseServer?.isSetUp === false ? pauseMs / 4 : pauseMs;
+  repeat('database', shorterInSetup(2 * SECOND), withServer(follow), hints);
+  repeat('database report', shorterInSetup(2 * SECOND), () => copy.observe(view.known.state.databaseServer));
   repeat(
     'database members',
-    SECOND,
+    shorterInSetup(SECOND),
     withServer((server) => copy.leadEtcd(server)),
   );
   repeat(
     'database primary',
-    SECOND,
+    shorterInSetup(SECOND),
     withServer((server) => copy.leadPostgres(server)),
   );
   // Each guard has a loop of its own, so that none waits for a slow answer to another.

@@ -81,7 +81,6 @@ const RELEASE = {
     onNodes({ name: 'app-cluster', folder: 'test/cluster/apps',
       files: 'setup sideBySide killedWindow releaseCommand agent lostNode stalePorts private unrulyApp starvedNodes' }),
     onNodes({ name: 'https', files: 'https' }),
-    onNodes({ name: 'handed-over', needs: 'browser', files: 'checks/window' }),
   ],
 
   servers: [
@@ -89,8 +88,7 @@ const RELEASE = {
   ],
 
   window: [
-    onNodes({ name: 'window', needs: 'browser newest svelte python:3.13-slim node:24-trixie-slim programs',
-      files: 'window/story window/window window/month window/lastNight window/realDjango window/realSite backups/backupsWindow window/servicesWindow deploy/planDjango deploy/planMiniflux tools/agentTools window/readmePicture' }),
+    onNodes({ name: 'window', needs: 'browser python:3.13-slim node:24-trixie-slim', files: 'window/tutorial' }),
   ],
 
   builds: [

@@ -6,7 +6,9 @@ import { appSettings } from '../../../src/ui/apps/appSettings';
 import { rollBack } from '../../../src/ui/apps/rollBack';
 import { scaleApp } from '../../../src/ui/apps/scale';
 import { setConfig } from '../../../src/ui/apps/setConfig';
-import { answering, Computer, textOf, type Files } from './computer';
+import { Target } from '../../../src/ui/target';
+import { updateNodes } from '../../../src/ui/upkeep/updateNodes';
+import { answering, CLUSTER, Computer, textOf, type Files } from './computer';
 import { BROKEN, MemoryCluster } from './memoryCluster';
 
 const Dockerfile = 'FROM base\nCOPY . .\nEXPOSE 80\nCMD ["serve"]';
@@ -51,6 +53,38 @@ describe('The data on the disks of processes', () => {
     const shown = await computer.deploy('', answering('Copy'));
     assert.equal(shown.filter(({ text }) => ERASES.test(text)).length, 2);
     assert.equal(code(), 'old');
+  });
+
+  it('is copied by Copy and Deploy while the old processes still run', async (t) => {
+    const { computer, code } = await withData(t);
+    Object.assign(vscode.window, { showOpenDialog: async () => [vscode.Uri.file(computer.home)] });
+    t.after(() => Reflect.deleteProperty(vscode.window, 'showOpenDialog'));
+    const copiedFrom: unknown[] = [];
+    t.mock.method(computer.core.apps, 'saveData', async () => {
+      copiedFrom.push(code());
+      return { folder: computer.home, files: 1, warnings: [] };
+    });
+    await computer.deploy('', answering('Copy and Deploy'));
+    assert.deepEqual(copiedFrom, ['old']);
+    assert.equal(code(), 'new');
+  });
+
+  it('is named by Update Nodes', async (t) => {
+    const computer = new Computer(t, await MemoryCluster.start(t));
+    const snapshot = { ...computer.core.snapshot(), appWarnings: [{ ...DATABASE, app: 'shop' }] };
+    t.mock.method(computer.core, 'snapshot', () => snapshot);
+    assert.match(textOf(await computer.run(updateNodes, undefined, answering())), /shop keeps an SQLite database/);
+  });
+
+  it('has a warning whose dialog offers a copy, and dismisses it', async (t) => {
+    const { computer } = await withData(t);
+    const ask = t.mock.method(computer.core, 'ask');
+    const row = new Target(CLUSTER, undefined, undefined, { name: 'shop', warning: DATABASE });
+    const [dialog] = await computer.run(appSettings, row, answering('Dismiss…', 'Only This Warning'));
+    assert.equal(dialog?.text, 'shop: SQLite data at risk');
+    assert.deepEqual(dialog.choices, ['Add Database…', 'Copy to This Computer…', 'Dismiss…']);
+    const { kind, subject } = DATABASE;
+    assert.deepEqual(ask.mock.calls[0]?.arguments[3], { app: 'shop', kind, subject, isDismissed: true });
   });
 
   it('can be kept without losing the edits of that deploy', async (t) => {

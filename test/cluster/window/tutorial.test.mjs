@@ -7,7 +7,7 @@ import { it } from 'node:test';
 import { importTypeScript } from '../../importTypeScript.mjs';
 import { runSteps } from '../rig/steps.mjs';
 import { alerts } from './steps/alerts.mjs';
-import { backups } from './steps/backups.mjs';
+import { backups, destroyedApp, lossyDump } from './steps/backups.mjs';
 import { dashboard, failedBuild, rollBack } from './steps/badRelease.mjs';
 import { destroy, gitKey, split } from './steps/cluster.mjs';
 import { drill } from './steps/drill.mjs';
@@ -29,11 +29,13 @@ const STEPS = {
   drill,
   psql,
   backups,
+  lossyDump,
   failedBuild,
   dashboard,
   rollBack,
   tools,
   gitKey,
+  destroyedApp,
   compose,
   sharedFolder,
   redis,

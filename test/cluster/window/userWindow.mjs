@@ -63,7 +63,7 @@ export class UserWindow {
 
   /** Whether a command asks for its app depends on the steps that have run before. */
   async #answerWhichApp() {
-    const question = this.quickInput.locator('.quick-input-title', { hasText: /^Which (app|database)/ });
+    const question = this.quickInput.locator('.quick-input-title', { hasText: /^Which (app|database) do you/ });
     await this.page.addLocatorHandler(question, () => ui.pick(this.page, new RegExp(`^${this.#app}(,|$)`)));
   }
 

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { importTypeScript } from '../../../importTypeScript.mjs';
 import * as ui from '../../../ui/recipes.mjs';
+import { MINUTE } from '../userWindow.mjs';
 import { DATABASE_ROW, openGuestbook, readEntries, sign } from './guestbook.mjs';
 
 const { serveWithTls } = await importTypeScript('test/cluster/rig/httpsStandIns.ts');
 const { mountBackupPrograms, startS3Server } = await importTypeScript('test/cluster/rig/s3Server.ts');
 
 async function enterBucket(window, { url, accessKeyId, secretAccessKey }) {
-  await ui.clickRow(window.page, window.row('No backups'), 'Set Up Backups');
   await window.answer('S3-compatible bucket', url);
   await window.answer('access key ID', accessKeyId);
   assert.equal(await window.answer('secret key', secretAccessKey), 'password');
@@ -20,10 +20,11 @@ async function setUpBackups(window) {
   story.after(s3.stop);
   const bucket = s3.bucket('backups');
   bucket.url = await serveWithTls(story, bucket.url);
+  await ui.clickRow(page, window.row('No backups'), 'Set Up Backups');
   await enterBucket(window, { ...bucket, secretAccessKey: 'wrong' });
   await window.notified(/signature.*Check the address, the key/);
 
-  await ui.runCommand(page, 'Notifications: Clear All Notifications');
+  await window.run('Set Up Backups…');
   await enterBucket(window, bucket);
   const shown = await ui.answerDialog(page, 'Save to a File…');
   const file = window.file('passphrase.txt');
@@ -32,7 +33,10 @@ async function setUpBackups(window) {
   await window.rowSays(/^Backups/, /just now|ago/);
   assert.ok(shown.includes(/Passphrase: (.+)/.exec(fs.readFileSync(file, 'utf8'))[1]));
   assert.equal(fs.statSync(file).mode & 0o077, 0, 'Only the user can read the passphrase.');
+  return bucket;
 }
+
+const ensureBackups = (window) => window.once('backups', () => setUpBackups(window));
 
 /** Gives the text of the confirmation. */
 async function restore(window, way, choose) {
@@ -50,7 +54,7 @@ export const backups = {
     const { page } = window;
     const tab = await window.openTab((await openGuestbook(window)).address);
     const saved = await readEntries(tab);
-    await setUpBackups(window);
+    await ensureBackups(window);
     await sign(tab, 'After the backup');
     const dump = window.file('guestbook.dump');
     await window.chooseInRow(DATABASE_ROW, 'Download Backup…');
@@ -69,5 +73,66 @@ export const backups = {
       ui.pick(page, new RegExp(`in use until.*2 tables, ${saved.length + 1} rows`)),
     );
     assert.deepEqual(await readEntries(tab), saved);
+  },
+};
+
+export const lossyDump = {
+  title: 'a dump that loses rows and a constraint is shown in full, can wait, and can be deleted',
+  async run(window) {
+    const { page, quickInput } = window;
+    const tab = await window.openTab((await openGuestbook(window)).address);
+    const entries = await readEntries(tab);
+    const tables = Array.from({ length: 9 }, (_, index) => `CREATE TABLE public.extra${index} (n int);`);
+    const expired = `CREATE TABLE public.sessions AS SELECT '2001-01-01'::date AS expires;
+ALTER TABLE ONLY public.sessions ADD CONSTRAINT is_valid CHECK (expires > now());`;
+    fs.writeFileSync(window.file('lossy.sql'), [...tables, expired].join('\n'));
+
+    await window.run('Restore Database…');
+    await ui.pick(page, 'From a File…');
+    await ui.chooseFile(page, 'Choose a Dump', window.file('lossy.sql'));
+    assert.match(await ui.answerDialog(page, 'Show Details'), /rows → no table[^]*could not be restored[^]*is_valid/);
+    await ui.webview(page).getByText('extra8').waitFor();
+    await ui.pick(page, /Decide Later/);
+    await window.notified(/is kept for 24 hours/);
+    assert.deepEqual(await readEntries(tab), entries);
+
+    await window.chooseInRow(DATABASE_ROW, 'Show Data Kept by Restores');
+    await quickInput
+      .getByText(/guestbook · loaded/)
+      .first()
+      .click();
+    await quickInput.getByRole('button', { name: 'OK' }).click();
+    assert.match(await ui.answerDialog(page, 'Delete'), /delete 1 kept database on deis[^]*loaded/);
+  },
+};
+
+export const destroyedApp = {
+  title: 'Restore Cluster brings back an app that was destroyed with its database, without a pause',
+  async run(window) {
+    const { page } = window;
+    const tab = await window.openTab((await openGuestbook(window)).address);
+    const entries = await readEntries(tab);
+    const bucket = await ensureBackups(window);
+    await window.run('Back Up Databases Now');
+    await window.notified(/are backed up/);
+    for (const command of ['Destroy App', 'Destroy Database']) {
+      await window.run(command);
+      await window.answer('Type guestbook', 'guestbook');
+      await window.notified(/is destroyed/);
+    }
+
+    await window.run('Restore Cluster…');
+    await enterBucket(window, bucket);
+    await ui.acceptDefault(page, 'Which backup do you want to restore into deis?');
+    await ui.question(page, 'Which apps of');
+    await window.quickInput.getByRole('button', { name: 'OK' }).click();
+    await ui.answerDialog(page, 'Restore');
+    await ui
+      .webview(page)
+      .getByText('guestbook is restored, and answers with status 200')
+      .waitFor({ timeout: 4 * MINUTE });
+    assert.deepEqual(await readEntries(tab), entries);
+    await window.rowSays(/^guestbook/, /3 running/);
+    assert.equal(await window.row(/paused/i).count(), 0);
   },
 };

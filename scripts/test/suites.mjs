@@ -84,7 +84,7 @@ const RELEASE = {
   ],
 
   servers: [
-    onNodes({ name: 'servers', needs: 'servers history', lanes: 2, files: 'servers/servers servers/firewalls servers/oneServer servers/olderServer' }),
+    onNodes({ name: 'servers', needs: 'servers history', files: 'servers/servers servers/firewalls servers/oneServer servers/olderServer' }),
   ],
 
   window: [

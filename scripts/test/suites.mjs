@@ -51,7 +51,7 @@ const RELEASE = {
   ],
 
   labs: [
-    onNodes({ name: 'backup-labs', lanes: 2, files: 'backups/lab' }),
+    onNodes({ name: 'backup-labs', lanes: 2, files: 'backups/lab/retention backups/lab/schedule backups/lab/apps backups/lab' }),
     // One at a time, because the routers have fixed addresses, and one file stops the rig's Docker.
     onNodes({ name: 'node-labs', files: 'router setup/machines limits/fullDisk limits/limits' }),
   ],

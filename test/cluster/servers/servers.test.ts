@@ -8,13 +8,14 @@ import { destroySteps } from './steps/destroy';
 import { drillSteps } from './steps/drill';
 import { firewallSteps } from './steps/firewall';
 import { memberSteps } from './steps/members';
-import { restoreSteps } from './steps/restore';
+import { backupSteps, restoreSteps } from './steps/restore';
 import { serviceSteps } from './steps/services';
 import { startUserServers } from './steps/userServers';
 
 it("A cluster on the user's servers", async (story) => {
   const servers = await startUserServers(story);
   await runSteps(story, {
+    ...backupSteps(servers),
     ...createSteps(servers),
     ...firewallSteps(servers),
     ...memberSteps(servers),

@@ -8,6 +8,7 @@ import type { Steps } from '../../rig/steps.mjs';
 import { visitNode, visitRouter } from '../../rig/visitRouter';
 import { context, openOperator, swarmSpec } from '../../rig/window';
 import { ensureLastNodes } from './members';
+import { once } from './once';
 import type { UserServers } from './userServers';
 
 const DOMAIN = 'www.blog.test';
@@ -30,18 +31,31 @@ async function backUpLocalSite(bucket: Bucket): Promise<void> {
   }
 }
 
+const ensureBackup = once(async ({ story, operator }) => {
+  assert.equal(operator.snapshots().length, 0, 'Only one cluster may run at a time, so also choose the step "backup".');
+  const s3 = await startS3Server(await mountBackupPrograms());
+  story.after(() => s3.stop());
+  const bucket = s3.bucket('backups');
+  await backUpLocalSite(bucket);
+  return bucket;
+});
+
+export const backupSteps = (servers: UserServers): Steps => ({
+  backup: {
+    title: 'is preceded by a cluster on this computer, which backs up a site',
+    run: () => ensureBackup(servers),
+  },
+});
+
 export function restoreSteps(servers: UserServers): Steps {
-  const { story, operator, lastNodes } = servers;
+  const { operator, lastNodes } = servers;
   const { apps, clusterRestores } = operator;
   return {
     restore: {
       title: 'gets a site of two apps from the backup of a cluster on this computer',
       async run() {
+        const bucket = await ensureBackup(servers);
         const { id } = await ensureLastNodes(servers);
-        const s3 = await startS3Server(await mountBackupPrograms());
-        story.after(() => s3.stop());
-        const bucket = s3.bucket('backups');
-        await backUpLocalSite(bucket);
 
         const [backup = assert.fail()] = await clusterRestores.list(id, bucket, context);
         const result = await clusterRestores.restore(id, { bucket, id: backup.id, isOldClusterGone: true }, context);

@@ -16,7 +16,7 @@ describe('the bundles', () => {
       bundle: true,
       platform: 'node',
       external: ['vscode', './engine.js', 'cpu-features', '*.node'],
-      loader: { '.sh': 'text' },
+      loader: { '.sh': 'text', '.pl': 'text' },
       logLevel: 'silent',
     });
     const inputs = Object.keys(metafile.inputs);

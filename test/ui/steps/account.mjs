@@ -25,6 +25,8 @@ export async function useAccount(t, { page, account }) {
     // Version 0.1.0 saved the setting as a number.
     const file = path.join(account.home, 'data/User/settings.json');
     fs.writeFileSync(file, JSON.stringify({ ...JSON.parse(fs.readFileSync(file, 'utf8')), 'deis.image': 4711 }));
+    await ui.reloadWindow(page); // VS Code does not watch that file.
+    await page.getByText('A DigitalOcean token is stored').waitFor();
     await ui.runCommand(page, 'Preferences: Open Settings (UI)');
     await editor.locator('.search-container .inputarea, .search-container textarea').first().focus();
     await page.keyboard.insertText('@id:deis.image');

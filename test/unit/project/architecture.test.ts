@@ -29,10 +29,6 @@ describe('The table of features in docs/architecture.md', () => {
   });
 
   it('leaves out no folder of a layer, unless the page lists it as one that serves all features', () => {
-    // These suites take a cluster through all features.
-    const ofTests = ['ageing', 'observers', 'outages', 'rig', 'upgrade', 'window'].map(
-      (name) => `test/cluster/${name}`,
-    );
     const unknown = LAYERS.flatMap((layer) =>
       readdirSync(pathOf(layer), { withFileTypes: true })
         .filter((entry) => entry.isDirectory() && !NAMES.includes(entry.name))
@@ -42,7 +38,7 @@ describe('The table of features in docs/architecture.md', () => {
     const shared = /^The other folders[^]*?^## /m.exec(PAGE)?.[0] ?? '';
     assert.deepEqual(
       unknown.filter((folder) => !shared.includes(`\`${folder}\``)),
-      ofTests,
+      [],
     );
   });
 });

@@ -156,6 +156,12 @@ async function checkServices(t: TestContext, cluster: OpenCluster): Promise<void
 
 async function checkAtEnd(t: TestContext, cluster: OpenCluster, { observers, queue }: Started): Promise<void> {
   if (IS_LONG)
+    await t.test("the database is in each node's volume", async () => {
+      const file = '/var/lib/docker/deis-database/postgres/17/PG_VERSION';
+      for (const { name } of await nodesOf(cluster.id))
+        assert.equal(await cluster.onNode(name, 'sudo', 'cat', file), '17');
+    });
+  if (IS_LONG)
     await t.test('Redis keeps its data when the primary restarts at once without its files', () =>
       assertSurvivesLostFiles(cluster, queue),
     );

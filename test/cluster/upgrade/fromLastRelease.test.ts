@@ -11,6 +11,7 @@ import { deletingData } from '../rig/database';
 import { eventually } from '../rig/eventually';
 import { startJobWitness } from '../rig/jobWitness';
 import { nodesOf } from '../rig/nodes';
+import { compressStandIn } from '../rig/replicas';
 import { mountBackupPrograms, startS3Server } from '../rig/s3Server';
 import { runSteps } from '../rig/steps.mjs';
 import { context, openCluster, openOperator, swarmSpec, type OpenCluster } from '../rig/window';
@@ -33,7 +34,11 @@ const NODES = ['last-1', 'last-2', 'last-3'] as const;
 
 /** The jobs and alerts come before the database, so that their timers run while it is set up. */
 async function createWith(release: Operator, bucket: Bucket, story: TestContext) {
-  const { id } = await release.clusters.create(swarmSpec('last', { instances: NODES.length }), context);
+  const [{ id }] = await Promise.all([
+    release.clusters.create(swarmSpec('last', { instances: NODES.length }), context),
+    // This is the base image of the gallery.
+    compressStandIn('python:3.13-slim'),
+  ]);
   const old = openCluster(release, id);
   const witness = await startJobWitness(await nodesOf(id), () => 1);
   await deploy(old, SITE, siteWith({ command: witness.command, schedule: '* * * * *' }));

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { checkFolders } from '../../../src/agent/alerts/serviceChecks';
 import type { Agent } from '../../../src/agent/apps/agent';
-import { refuseSqlite, warnOfUploads } from '../../../src/agent/apps/folderMount';
+import { refuseSqlite, warnOfUploads, warnOfVolumes } from '../../../src/agent/apps/folderMount';
 import { serviceSpec } from '../../../src/agent/apps/serviceSpec';
 import { serviceTargets } from '../../../src/agent/apps/services';
 import type { AppRecord } from '../../../src/agent/cluster/records';
@@ -80,6 +80,11 @@ describe('A shared folder', () => {
   it('ends the warning about uploads', () => {
     assert.match(warnOfUploads(SHOP, 'multer').join(), /multer.*Add Shared Folder/);
     assert.deepEqual(warnOfUploads({ ...SHOP, folder }, 'multer'), []);
+  });
+
+  it('ends the warning about a VOLUME at its path', () => {
+    assert.match(warnOfVolumes(SHOP, [folder.path]).join(), /VOLUME.*Add Shared Folder/);
+    assert.deepEqual(warnOfVolumes({ ...SHOP, folder }, [folder.path]), []);
   });
 
   it('raises alerts that name the cause and the nodes', () => {

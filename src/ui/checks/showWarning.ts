@@ -36,7 +36,9 @@ async function setDismissed({ core, cluster, app }: FoundApp, what: Pick<AppWarn
 async function dismiss(found: FoundApp, warning: AppWarning): Promise<void> {
   const { kind, subject } = warning;
   const placeHolder =
-    isAboutData(warning) || kind === 'unchecked' ? 'A release then erases these files without a question' : '';
+    isAboutData(warning) || kind === 'unchecked'
+      ? 'A release, or a move to another node, then erases these files unasked'
+      : '';
   const chosen = await choose(
     [
       { label: 'Only This Warning', description: subject, what: { kind, subject } },

@@ -83,6 +83,10 @@ describe('Access to a cluster', () => {
     assert.ok(file.includes(id) && journal !== undefined);
     assert.ok(!/PRIVATE KEY|198\.51\.100|someone/.test(file));
     assert.notEqual(file, await here.access.export(id, PASSPHRASE));
+
+    await first.world.secrets.store(tokenSecret('digitalocean'), 'dop_v1_first');
+    const exported = readAccessFile(await here.access.export(id, PASSPHRASE));
+    assert.doesNotMatch(await decryptAccess(exported, PASSPHRASE), /dop_v1_first/);
   });
 
   it('a failed import names the cause and stores nothing', async () => {

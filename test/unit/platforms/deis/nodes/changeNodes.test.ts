@@ -112,6 +112,14 @@ describe('Changing the nodes of a cluster', () => {
     assert.equal((await harness.journal(id)).nodeChange, undefined);
   });
 
+  it('Once the image is withdrawn, Replace Node is refused before it gives up the old node', async () => {
+    harness.world.cloud.api.getImage = () => Promise.resolve(undefined);
+
+    await assert.rejects(operator.members.replace(id, 'deis-3', context()), /The image .* no longer exists/);
+
+    assert.equal((await harness.journal(id)).nodeChange, undefined);
+  });
+
   it('An Add Node whose droplet DigitalOcean refuses leaves nothing to finish', async () => {
     const before = (await harness.journal(id)).nodes;
     harness.world.cloud.fail('createMachines', 'cloudRefused');

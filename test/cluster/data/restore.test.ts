@@ -9,17 +9,21 @@ import { testRepeatedRestores, testRestoreInFailover } from './restore/ownBackup
 import { testRehearsal } from './restore/rehearsal';
 import { restoreShop } from './restore/shop';
 
-it('Apps come back from their backups', { concurrency: true, timeout: 30 * MINUTE }, async (story) => {
+it('Apps come back from their backups', { timeout: 30 * MINUTE }, async (story) => {
   const old = await backUpOldCluster(story);
   let creating: Promise<NewCluster> | undefined;
   let moving: Promise<NewCluster> | undefined;
-  let destroying: Promise<void> | undefined;
-  const ensureDestroyed = (t: TestContext) => (destroying ??= destroyOldCluster(t, old));
-  const ensureCreated = () => (creating ??= createNewCluster(story));
+  const ensureCreated = (t: TestContext) => (creating ??= replace(t));
   const ensureMoved = (t: TestContext) => (moving ??= move(t));
 
+  async function replace(t: TestContext): Promise<NewCluster> {
+    await destroyOldCluster(t, old);
+    old.receiver.requests.length = 0;
+    return await createNewCluster(story);
+  }
+
   async function move(t: TestContext): Promise<NewCluster> {
-    const next = await ensureCreated();
+    const next = await ensureCreated(t);
     await restoreShop(t, old, next);
     return next;
   }
@@ -28,31 +32,19 @@ it('Apps come back from their backups', { concurrency: true, timeout: 30 * MINUT
     again: { title: 'A restore can be cancelled and repeated', run: (t) => testRepeatedRestores(t, old) },
     failover: {
       title: 'A restore whose primary dies loses nothing, and the next primary goes on',
-      // The failover mostly waits, so the new cluster is created meanwhile.
-      run: () => Promise.all([testRestoreInFailover(old), ensureCreated()]),
+      run: () => testRestoreInFailover(old),
     },
+    stalled: {
+      title: 'Stalled standbys get new copies in turn, and keep the old one meanwhile',
+      run: () => testStalledCopies(old.cluster),
+    },
+    destroy: { title: 'The old cluster is destroyed only with consent, and a new one is created', run: ensureCreated },
     sharedBucket: {
       title: "A cluster without a database is backed up unasked, and leaves another's backups alone",
-      run: async (t) => testSharedBucket(t, old, await ensureCreated()),
+      run: async (t) => testSharedBucket(t, old, await ensureCreated(t)),
     },
-    move: {
-      title: 'Restore Cluster brings back an app, while the old cluster rebuilds its standbys',
-      run: (t) =>
-        Promise.all([
-          ensureMoved(t),
-          t.test('stalled standbys get new copies in turn, and keep the old one meanwhile', () =>
-            testStalledCopies(old.cluster),
-          ),
-        ]),
-    },
-    destroy: { title: 'The old cluster is destroyed only with consent', run: ensureDestroyed },
-    rehearsal: {
-      title: 'An app of the destroyed cluster is restored with a pause, and then for good',
-      async run(t) {
-        await ensureDestroyed(t);
-        await testRehearsal(t, old, await ensureMoved(t));
-      },
-    },
+    move: { title: 'Restore Cluster brings back an app of the destroyed cluster', run: ensureMoved },
+    rehearsal: { title: 'A restore can be rehearsed', run: async (t) => testRehearsal(t, old, await ensureMoved(t)) },
     resize: {
       title: 'Resize Nodes keeps the data and the disks, and raises the connection limit',
       run: async (t) => testResize(await ensureMoved(t)),

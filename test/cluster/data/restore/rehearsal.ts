@@ -140,9 +140,8 @@ async function testEndOfPause(
   });
 }
 
-/** The shop must be restored, and still paused. The old cluster must be gone. */
+/** The shop must be restored, and still paused. */
 export async function testRehearsal(t: TestContext, old: OldCluster, next: NewCluster) {
-  old.receiver.requests.length = 0;
   await testNamesake(t, old, next);
   await testPause(t, old, next);
   await testEndOfPause(t, old, next);

@@ -28,7 +28,12 @@ const DISMISSAL = { kind: 'uploads', subject: '/uploads', isDismissed: true };
 /** Gives the deploy's output. */
 async function deployInner(cluster: OpenCluster, changes: Partial<DeployContext> = {}): Promise<string> {
   let output = '';
-  await deploy(cluster, INNER, SOURCE, { ...changes, write: (text) => void (output += text) });
+  await deploy(
+    cluster,
+    INNER,
+    { ...SOURCE, counts: { web: 1 } },
+    { ...changes, write: (text) => void (output += text) },
+  );
   return output;
 }
 

@@ -73,7 +73,7 @@ export const drill = {
       .getAttribute('src');
     await window.saveInAllThemes('report');
     assert.match(report, /took no writes for \d+ seconds and lost 0 of \d+ rows[^]*database primary/);
-    assert.match(atob(image.split(',')[1]), />Writes to the database<.*>failed for \d+ s</);
+    assert.match(Buffer.from(image.split(',')[1], 'base64').toString(), />Writes to the database<.*>failed for \d+ s</);
 
     await sign(tab, 'After the drill');
     // The nodes share this computer's disk, which may really be nearly full.

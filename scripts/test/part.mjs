@@ -71,7 +71,10 @@ const PARTS = {
   practice: () => runNode('practice'),
   clients: () => runNode('clients'),
   faults: async () => (await import('./faults.mjs')).runFaults({ short: true, isBuilt: true }),
-  host: () => inWindow(async () => (await import('./host.mjs')).runHostTests(selection, { isWanted, isBuilt: true })),
+  host: () =>
+    inWindow(async () =>
+      (await import('./host.mjs')).runHostTests(selection, { isWanted, isBuilt: true, outFolder: stage }),
+    ),
   'desktop-host': async () => (await import('./host.mjs')).runDesktopTests(),
   runtimes: async () => (await import('./runtimes.mjs')).runRuntimeTests(selection, { needs, isWanted, isBuilt: true }),
   ui: () => inWindow(() => runNode('ui')),

@@ -41,7 +41,7 @@ it('An app is changed while the leader is off', { timeout: 600_000 }, async (t) 
     await git('clone', '--depth=1', `file://${folder}`, '../ci');
     assert.match(await git('-C', '../ci', 'push', remoteAt(node, app), 'main'), /Released v2 of moved\.[^]*exit 0$/);
     assert.equal(await pageOf(node), 'two');
-    // The remote's own port passes each connection to the next living node.
+    // The remote's own port passes each connection to the next node that is up.
     for (const { name } of nodes) assert.match(await git('ls-remote', 'deis'), /This key can only push/, name);
   });
 

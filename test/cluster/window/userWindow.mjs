@@ -124,7 +124,7 @@ export class UserWindow {
     await this.page.goto(url.href);
     this.#app = app;
     await ui.openContainer(this.page, 'Deis');
-    await this.rowSays(ui.CLUSTER, 'may fail');
+    await this.rowSays('Databases', 'copies');
   }
 
   async openTab(address) {

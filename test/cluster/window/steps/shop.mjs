@@ -94,13 +94,15 @@ export const schema = {
     const { page } = window;
     const address = await openShop(window);
     const before = await visit(address);
-    fs.appendFileSync(window.file('shop/prisma/schema.prisma'), 'model Order {}\n');
+    // In a kept lab, the running image has the models of earlier runs.
+    const model = `model Order${process.pid}`;
+    fs.appendFileSync(window.file('shop/prisma/schema.prisma'), `${model} {}\n`);
     fs.appendFileSync(window.file('shop/index.html'), 'orders');
 
     await window.run('Deploy This Folder');
     await ui.dialog(page).waitFor({ timeout: 3 * MINUTE });
     assert.match(await ui.answerDialog(page, 'Apply Schema…'), /schema of shop has changed[^]*npx prisma db push/);
-    await window.terminalSays('model Order');
+    await window.terminalSays(model);
     await ui.typeInTerminal(page, 'yes\n');
     await ui.dialog(page).getByText('exited with code 0').waitFor();
     assert.equal(await visit(address), before);

@@ -73,7 +73,7 @@ export class UserWindow {
       await this.#tidy();
       await work();
     } catch (error) {
-      await this.screenshot(`failed-${name}`);
+      await this.screenshot(`failed-${name}`).catch(() => undefined);
       throw error;
     }
   }
@@ -153,7 +153,10 @@ export class UserWindow {
   /** Waits for a notification and gives its text. Any other error that the window shows fails the test at once. */
   async notified(pattern, timeout = MAX_WAIT_MS) {
     const errors = this.toasts.filter({ has: this.page.locator('.codicon-error') });
-    const text = await this.toasts.filter({ hasText: pattern }).or(errors).first().innerText({ timeout });
+    const toast = this.toasts.filter({ hasText: pattern }).or(errors).first();
+    // Playwright answers the question for the app during waitFor, but not during innerText.
+    await toast.waitFor({ timeout });
+    const text = await toast.innerText();
     assert.match(text, pattern);
     return text;
   }

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
  * The rig of test/cluster, kept for development:
- *   lab.mjs start [STAGE] runs it until Ctrl+C or `lab.mjs stop`, with the images of that stage of a suite
+ *   lab.mjs start [NEED…] runs it until Ctrl+C or `lab.mjs stop`, with the images for these needs of a stage
  *   lab.mjs run COMMAND…  runs a program in it, such as `docker ps` or `npm run test:cluster`. A `.ts` file is bundled first.
  */
 import '../shared/dependencies.mjs';
@@ -11,7 +11,6 @@ import { CACHE } from '../base/cache.mjs';
 import { isRunning } from '../base/leftovers.mjs';
 import { runToEnd } from '../shared/child.mjs';
 import { ROOT } from '../shared/root.mjs';
-import { STAGES } from '../test/suites.mjs';
 
 const { enter, withRig } = await import('./rig.mjs');
 const [verb, ...command] = process.argv.slice(2);
@@ -24,7 +23,7 @@ const running = (fs.existsSync(CACHE) ? fs.readdirSync(CACHE) : [])
   .at(0);
 
 if (verb === 'start' && running === undefined) {
-  const needs = STAGES.find(({ name }) => name === command[0])?.needs;
+  const needs = command.length > 0 ? command : undefined;
   await withRig(async (rig) => {
     fs.writeFileSync(path.join(rig.stage.folder, FILE), JSON.stringify({ ...rig, owner: process.pid }));
     console.log('The lab runs.');
@@ -43,6 +42,6 @@ if (verb === 'start' && running === undefined) {
   const [program, ...args] = [...enter(running), ...command];
   process.exitCode = (await runToEnd(program, args)) ?? 1;
 } else {
-  console.error('Usage: lab.mjs start [STAGE], and while that runs: lab.mjs run COMMAND…, lab.mjs stop');
+  console.error('Usage: lab.mjs start [NEED…], and while that runs: lab.mjs run COMMAND…, lab.mjs stop');
   process.exitCode = 2;
 }

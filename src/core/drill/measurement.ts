@@ -1,18 +1,10 @@
-import type { ReservedIpReport, DatabaseReport, DataReport } from './drillReport';
+import type { ReservedIpReport, DataReport } from './drillReport';
 import type { MovedUnit } from './monitor';
 import type { PreparedDrill } from './prepareDrill';
-import type { Sample, Span } from './samples';
+import type { MeasuredWrites } from './rowWriter';
+import type { Sample } from './samples';
 import type { NameChange } from './visitor';
 import type { DrillSupport } from '../ports/platform';
-
-/** The drill's writes to the database or a Redis. */
-export interface MeasuredWrites {
-  readonly report: DatabaseReport;
-  /** When writes failed, or waited for a failed node. */
-  readonly gaps: readonly Span[];
-  /** When this computer was asleep or did not reach the node. */
-  readonly unmeasured: readonly Span[];
-}
 
 /** Everything that a drill has measured. Times are the provider's milliseconds since the epoch. */
 export interface DrillMeasurement extends Pick<PreparedDrill, 'plan' | 'placement' | 'target' | 'visited'> {

@@ -5,7 +5,7 @@ import type { Run } from '../ports/step';
 import { withNode } from '../ssh/nodes';
 import { Stopwatch } from '../steps/stopwatch';
 import { untilDestroyed } from '../steps/runningOperations';
-import type { MeasuredWrites } from './measurement';
+import type { DatabaseReport } from './drillReport';
 import type { Span } from './samples';
 
 const PAUSE_MS = 200;
@@ -20,6 +20,15 @@ interface Store extends Pick<Databases, 'drillRows'> {
   read(
     run: Run,
   ): Promise<{ database?: { primary?: string | undefined; copies: readonly string[] } | undefined } | undefined>;
+}
+
+/** The drill's writes to the database or a Redis. */
+export interface MeasuredWrites {
+  readonly report: DatabaseReport;
+  /** When writes failed, or waited for a failed node. */
+  readonly gaps: readonly Span[];
+  /** When this computer was asleep or did not reach the node. */
+  readonly unmeasured: readonly Span[];
 }
 
 /** A span that begins at the end of the last one extends it. */

@@ -1,5 +1,6 @@
 import type { OutageWords } from '../model/outage';
-import type { DrillMeasurement, MeasuredWrites } from './measurement';
+import type { DrillMeasurement } from './measurement';
+import type { MeasuredWrites } from './rowWriter';
 import { partsOf, type Availability, type Span } from './samples';
 import type { DrillReport } from './drillReport';
 import { formatDuration } from '../model/format';

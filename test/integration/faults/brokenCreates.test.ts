@@ -24,7 +24,7 @@ const BREAKAGES: Readonly<Record<string, Breakage>> = {
 const CLOCK: Breakage = { fault: { kind: 'clock-drifts', seconds: -86_400 }, at: /^Log in to the nodes/ };
 
 /** All clusters are created at once: the minutes for which each of them waits pass together. */
-describe('a create during which a node breaks', SUITE_LIMIT, () => {
+describe('a setup during which a node breaks', SUITE_LIMIT, () => {
   const world = new World();
   const errors = new Map<string, ClusterError>();
   /** Until all are broken, time runs slowly, so that a node breaks before its step is done. */
@@ -73,23 +73,23 @@ describe('a create during which a node breaks', SUITE_LIMIT, () => {
     assert.match(message, words);
   }
 
-  it('the error of a create names the node whose disk is full', () => {
+  it('the error of a setup names the node whose disk is full', () => {
     says('disk', 'timedOut', /disk-2[^]*(no space left on device|\d+ MB free)/i);
   });
 
-  it('the error of a create names the node that refuses SSH', () => {
+  it('the error of a setup names the node that refuses SSH', () => {
     says('refuse', 'timedOut', /refuse-2.*(cannot be reached|refuses).*Resume/);
   });
 
-  it('the error of a create names the node that shows another host key, and says what to do', () => {
+  it('the error of a setup names the node that shows another host key, and says what to do', () => {
     says('key', 'hostKeyChanged', /^The host key of key-2 .*Nothing was sent.*restore the old one.*destroy/);
   });
 
-  it('the error of a create names the node that has lost its power', () => {
+  it('the error of a setup names the node that has lost its power', () => {
     says('power', 'timedOut', /power-2.*does not answer.*Resume/);
   });
 
-  it('a create finishes although a clock is wrong, and after a repair in all other cases', async () => {
+  it('a setup finishes although a clock is wrong, and after a repair in all other cases', async () => {
     await operator.faults.end('practice');
     const resumed = await Promise.all(operator.snapshots().map(({ id }) => operator.clusters.resume(id, context())));
 

@@ -59,7 +59,7 @@ const CASES: readonly {
   },
 ];
 
-/** A create without it succeeds: the extension brings its own over SSH. */
+/** A setup without it succeeds: the extension brings its own over SSH. */
 const WITHOUT_DEISCTL = { prefix: 'ctl', change: withoutUnit('install-deisctl.service'), hasPlatform: true };
 const ALL = [...CASES, WITHOUT_DEISCTL];
 
@@ -97,7 +97,7 @@ describe('creates whose nodes lack a part of the user data', SUITE_LIMIT, () => 
   after(() => world.dispose());
 
   for (const { what, prefix, code, says } of CASES) {
-    it(`a create whose nodes lack ${what} fails with the cause and the next step`, () => {
+    it(`a setup whose nodes lack ${what} fails with the cause and the next step`, () => {
       const error = errors.get(prefix);
       assert.equal(error?.code, code, error?.message);
       assert.match(error.message, says);
@@ -107,7 +107,7 @@ describe('creates whose nodes lack a part of the user data', SUITE_LIMIT, () => 
     });
   }
 
-  it('a create whose nodes lack deisctl installs it over SSH and succeeds', () => {
+  it('a setup whose nodes lack deisctl installs it over SSH and succeeds', () => {
     assert.equal(withoutDeisctl.state, 'healthy');
   });
 

@@ -21,7 +21,7 @@ export async function useAccount(t, { page, account }) {
   const editor = page.locator('.settings-editor');
   const setting = editor.locator('.setting-item-contents').filter({ hasText: 'debian-13-x64' });
 
-  await t.test('a create fails when the account does not have the image in the settings', async () => {
+  await t.test('a setup fails when the account does not have the image in the settings', async () => {
     // Version 0.1.0 saved the setting as a number.
     const file = path.join(account.home, 'data/User/settings.json');
     fs.writeFileSync(file, JSON.stringify({ ...JSON.parse(fs.readFileSync(file, 'utf8')), 'deis.image': 4711 }));

@@ -1,4 +1,4 @@
-/** Plan, price and problems before a create with a DigitalOcean account, which a practice cloud simulates. */
+/** Plan, price and problems before a setup with a DigitalOcean account, which a practice cloud simulates. */
 import assert from 'node:assert/strict';
 import { storeToken } from '../localAccount.mjs';
 import * as ui from '../recipes.mjs';

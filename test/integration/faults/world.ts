@@ -168,6 +168,12 @@ export class World {
     );
   }
 
+  /** Waits until it is gone, because the account lists a deleted droplet a moment longer. */
+  async deleteDroplet(name: string): Promise<void> {
+    await this.call('DELETE', `/v2/droplets/${await this.dropletId(name)}`);
+    while ((await this.holdings()).droplets.includes(name)) await sleep(20);
+  }
+
   async dispose(): Promise<void> {
     this.#proxy?.close();
     await this.computer.dispose();

@@ -47,7 +47,7 @@ describe('a cluster with the platform that has lost three of its five nodes for 
   it('Recover Quorum, interrupted at each step, and three times Replace Node make a cluster healthy that lost three of five nodes', async () => {
     const { operator, id } = await world.openReady(PRACTICE_SPEC);
     await fails(operator.recovery.recover(id, context()), 'invalidInput', /nothing to recover/);
-    for (const name of LOST) await world.call('DELETE', `/v2/droplets/${await world.dropletId(name)}`);
+    for (const name of LOST) await world.deleteDroplet(name);
 
     await fails(operator.members.forecast(id, 'replace', 'deis-1'), 'quorumLost', /Run Recover Quorum/);
     const { gone, lostData } = await operator.recovery.forecast(id, context().signal);
@@ -104,7 +104,7 @@ describe('a cluster whose last nodes were rebuilt, so that it has lost its quoru
 
     const { survivors } = await operator.recovery.forecast(id, context().signal);
     const [newest = assert.fail('no data'), other = assert.fail('no second node')] = survivors;
-    await world.call('DELETE', `/v2/droplets/${await world.dropletId(newest.node)}`);
+    await world.deleteDroplet(newest.node);
     // Resume Setup finishes the recovery first, then asks for the deleted node.
     await fails(
       operator.clusters.resume(id, context()),

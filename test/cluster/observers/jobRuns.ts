@@ -19,7 +19,7 @@ export interface JobObserver extends Observer {
   waitForEndOfHeld(): Promise<number>;
 }
 
-/** With `isThorough`, killed nodes stay off until the job has run without them, and the log of a run that was cut off is read. */
+/** With `isThorough`, lost nodes stay away until the job has run without them, and the log of a run that was cut off is read. */
 export async function observeJobRuns(cluster: OpenCluster, isThorough: boolean): Promise<JobObserver> {
   let held: SeenRun | undefined;
   const witness = await startJobWitness(await nodesOf(cluster.id), (run) => (run === held ? Infinity : RUN_SECONDS));
@@ -49,9 +49,9 @@ export async function observeJobRuns(cluster: OpenCluster, isThorough: boolean):
       return run.lastAt;
     },
 
-    async during({ kind, since, others, hasQuorum }) {
+    async during({ since, others, hasQuorum }) {
       const survivors = others.map(({ address }) => address);
-      if (hasQuorum && (isThorough || kind === 'split')) await witness.waitForRun(since, survivors);
+      if (hasQuorum && isThorough) await witness.waitForRun(since, survivors);
       if (held !== undefined)
         assert.ok(held.lastAt - since > 20_000, 'The witness did not hear the node that was cut off.');
       witness.check();

@@ -71,9 +71,9 @@ function twoDown({ nodes, leader, primary }: Scene): Promise<Plan> {
   return Promise.resolve({ ...losing('kill', lost, nodes), behind: without(nodes, lost).slice(1) });
 }
 
-/** The minority has the primary and a running job. Both must stop before the majority starts its own. */
+/** The minority has the primary, and in the long form a running job. Both must stop before the majority starts its own. */
 async function split({ nodes, leader, primary, job }: Scene): Promise<Plan> {
-  const address = await job.holdRun();
+  const address = IS_LONG ? await job.holdRun() : undefined;
   const runner = nodes.filter((node) => node.address === address);
   return losing('split', pick(2, primary, ...runner, leader, ...nodes), nodes);
 }

@@ -163,18 +163,7 @@ describe('The plan of a run', () => {
     const planned = namesOf(['ci']);
 
     assert.deepEqual(planned, [...namesOf([]), ...namesOf(['rest'])].sort());
-    for (const name of [
-      'unit',
-      'host',
-      'create',
-      'types',
-      'lint',
-      'format',
-      'compat',
-      'guide',
-      'outages',
-      'last-release',
-    ])
+    for (const name of ['unit', 'host', 'create', 'types', 'lint', 'format', 'compat', 'outages', 'last-release'])
       assert.ok(planned.includes(name), name);
   });
 

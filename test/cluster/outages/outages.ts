@@ -7,6 +7,7 @@ import { DATABASE_FOLDER } from '../../../src/protocol/database/server';
 import type { Container } from '../../../src/providers/local/containers';
 import { begin } from '../../faults/cluster/breakage';
 import { SITE } from '../observers/apps';
+import { waitForHealth } from '../observers/health';
 import type { JobObserver } from '../observers/jobRuns';
 import type { Outage } from '../observers/observer';
 import { QUEUE, type QueueObserver } from '../observers/queue';
@@ -190,7 +191,13 @@ async function powerCut({ cluster, nodes, job, queue }: Scene): Promise<Plan> {
     return times;
   }
 
-  return { kind: 'powerCut', lost: current, cause };
+  // Five nodes that boot on two cores need minutes, and longer while every observer polls them.
+  async function repair(): Promise<void> {
+    await Promise.all(current.map(({ id }) => containers.power(id, 'power_on')));
+    await waitForHealth(cluster);
+  }
+
+  return { kind: 'powerCut', lost: current, cause, repair };
 }
 
 export const OUTAGES = {

@@ -79,7 +79,9 @@ export async function resumeSetup(t, { page, context, server }) {
     await rowSays(second, ui.CLUSTER, 'healthy · 2 may fail');
     await rowSays(second, 'Nodes', '5 of 5 ready');
 
-    assert.deepEqual(await addresses(second), await addresses(page));
+    await ui.retry(second, 'The windows show different nodes', async () =>
+      assert.deepEqual(await addresses(second), await addresses(page)),
+    );
     assert.equal(practicePid(), pid);
     await second.close();
     await ui.runCommand(page, 'Deis: Refresh');

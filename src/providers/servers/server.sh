@@ -162,12 +162,14 @@ kill_units() {
 pause() {
   lock
   need_claim "$1"
-  local units containers
+  local units lasting containers
   mapfile -t units < <(printf '%s\n' "${UNITS[@]}"; own_units | grep -vE '^deis-(drill|firewall)' || true)
+  # A transient unit, such as the mount of a shared folder, is gone once it has stopped. The agent makes it again.
+  lasting=$(for unit in "${units[@]}"; do [ "$(systemctl show -P Transient "$unit")" = yes ] || echo "$unit"; done | xargs)
   # Docker itself starts only those of the user's containers that have a restart policy.
   containers=$(user_containers | xargs -r grep -l '"Running":true' | xargs -r grep -L "$SWARM_TASK" | container_ids | xargs) || true
   systemctl -q is-active deis-drill.timer ||
-    start_timer deis-drill "$2" sh -c "systemctl start ${units[*]}${containers:+ && (docker start $containers || true)}"
+    start_timer deis-drill "$2" sh -c "${containers:+trap 'docker start $containers' EXIT; }systemctl start $lasting"
   kill_units "${units[@]}"
 }
 

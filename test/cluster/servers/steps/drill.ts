@@ -20,6 +20,9 @@ export function drillSteps(servers: UserServers): Steps {
         const node = (await cluster.look()).nodes.find(({ name }) => name === primary);
         const server = lastNodes.find(({ privateAddress }) => privateAddress === node?.privateAddress) ?? assert.fail();
         const { boots } = server.machine;
+        await server.sh('docker run -d --init --name mine httpd');
+        // The user's own containers on one of the servers have the same image.
+        t.after(() => server.sh('docker rm -f mine; docker rmi httpd || true'));
         let meanwhile: Promise<string> | undefined;
         const report = onMessage((message) => {
           if (!/^(?:Waiting for|Everything answers)/.test(message)) return;
@@ -41,6 +44,10 @@ export function drillSteps(servers: UserServers): Steps {
             /can't be powered on from here/,
           );
           await assertHealthy(cluster, lastNodes);
+        });
+
+        await t.test("and starts the user's container again, although it has no restart policy", async () => {
+          assert.equal(await server.sh('docker inspect -f {{.State.Running}} mine'), 'true');
         });
 
         await t.test('and Redis keeps its data under another primary', async () => {

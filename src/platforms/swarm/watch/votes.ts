@@ -21,10 +21,12 @@ async function readManager(node: NodeConnection, signal?: AbortSignal): Promise<
 export const swarmVotes: Votes = {
   hasQuorum: async (node, signal) => (await readManager(node, signal)).hasQuorum,
   async readRole(node, signal) {
-    const { nodeId, hasQuorum, members } = await readManager(node, signal);
+    const { nodeId, hasQuorum, members, upkeep } = await readManager(node, signal);
     const leaderId = members.find(({ isLeader }) => isLeader)?.id;
     // Agents notice within seconds that others are unreachable, long before an election times out.
-    const isCutOff = !hasQuorum && members.filter(({ answers }) => answers).length < quorumSize(members.length);
+    const reachesTooFew = members.filter(({ answers }) => answers).length < quorumSize(members.length);
+    // A Swarm that can't start reaches no other one, even if the agents do.
+    const isCutOff = !hasQuorum && (reachesTooFew || upkeep?.swarmFailure !== undefined);
     return { memberId: nodeId, isCutOff, ...(leaderId === undefined ? {} : { leaderId }) };
   },
   listMembers: async (node, signal) =>

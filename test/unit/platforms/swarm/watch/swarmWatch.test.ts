@@ -185,6 +185,14 @@ describe('Watching a Swarm cluster', () => {
     assert.equal(bench.cluster.summary, '5 of 5 Swarm members are up; electing a leader');
   });
 
+  it('members whose certificates have expired are not electing', async () => {
+    agents.isElecting = true;
+    for (const i of NUMBERS)
+      agents.upkeep[i] = { swarmFailure: { reason: 'its certificate has expired', isExpired: true } };
+    await bench.nextLook();
+    assert.equal(bench.cluster.state, 'noQuorum', bench.cluster.summary);
+  });
+
   it('a node that returns never shows the processes that it had before', async () => {
     bench.world.powerOff('deis-2');
     agents.home = undefined;

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterSpec } from '../../../src/core/model/cluster';
 import type { Operator } from '../../../src/core/operator';
 import { context } from '../core/window';
@@ -56,8 +55,7 @@ describe('a create that cannot be is refused before anything is made', SUITE_LIM
     await fails(create(), 'preflightFailed', /names are already in use: small-2\. The prefix "small2" is free/);
 
     assert.deepEqual((await world.holdings()).droplets, ['small-2']);
-    await world.call('DELETE', `/v2/droplets/${await world.dropletId('small-2')}`);
-    while ((await world.holdings()).droplets.length > 0) await sleep(20); // it is listed a moment longer
+    await world.deleteDroplet('small-2');
     await leavesNothing();
   });
 

@@ -15,8 +15,7 @@ export function observeIsolation(cluster: OpenCluster): Observer {
   const answerOf = (app: string, sql: string) =>
     eventually(async () => (await operator.databases.runPsql(id, app, sql, context)).output);
 
-  async function check(): Promise<void> {
-    await waitForDatabase(cluster);
+  async function checkFromApp(): Promise<void> {
     const command = [`app_${SHOP}`, `app_${SITE}`, 'postgres'].map(query).join('; ');
     // The app's own database answers, so a refusal can't come from an outage.
     const [, ...others] = await eventually(async () => {
@@ -26,13 +25,20 @@ export function observeIsolation(cluster: OpenCluster): Observer {
     });
     assert.equal(others.length, 2);
     for (const answer of others) assert.match(answer, /no pg_hba.conf entry/);
-    for (const [app, other] of [
-      [SHOP, SITE],
-      [SITE, SHOP],
-    ] as const) {
-      assert.match(await answerOf(app, `\\connect app_${other}`), /permission denied|no pg_hba.conf entry/);
-      assert.match(await answerOf(app, `SET ROLE app_${other}`), /permission denied/);
-    }
+  }
+
+  async function checkFromPsql(app: string, other: string): Promise<void> {
+    const [connecting, switching] = await Promise.all([
+      answerOf(app, `\\connect app_${other}`),
+      answerOf(app, `SET ROLE app_${other}`),
+    ]);
+    assert.match(connecting, /permission denied|no pg_hba.conf entry/);
+    assert.match(switching, /permission denied/);
+  }
+
+  async function check(): Promise<void> {
+    await waitForDatabase(cluster);
+    await Promise.all([checkFromApp(), checkFromPsql(SHOP, SITE), checkFromPsql(SITE, SHOP)]);
   }
 
   return { promise: "an app can't open the database of another app", after: check, atEnd: check };

@@ -113,11 +113,10 @@ async function recoverAndReplace(
     await shell(survivor, 'echo yes | docker config create after-recovery -');
   });
 
-  if (IS_LONG)
-    await t.test('Redis takes writes with the two copies that are left', async () => {
-      await waitForRedis(cluster, QUEUE, 2);
-      assert.equal(await valkeyCli(cluster, QUEUE, 'SET recovered yes'), 'OK');
-    });
+  await t.test('Redis takes writes with the two copies that are left', async () => {
+    await waitForRedis(cluster, QUEUE, 2);
+    assert.equal(await valkeyCli(cluster, QUEUE, 'SET recovered yes'), 'OK');
+  });
 
   await t.test('Replace Node gives a lost node a new machine with a copy of the database', async () => {
     const { cluster: replaced } = await operator.members.replace(id, dead.name, context);
@@ -136,17 +135,16 @@ async function recoverAndReplace(
     }
   });
 
-  if (IS_LONG)
-    await t.test("that copy has Swarm's log and the apps' values, and only root can read it", async () => {
-      for (const { name } of returning) {
-        const inCopy = (script: string) => shell(name, `cd /var/lib/docker/swarm-before-recovery-*; ${script}`);
-        assert.deepEqual(parseEnvFile(await inCopy(`cat ${SITE}.env`)), {
-          values: new Map(Object.entries(SAVED_VALUES)),
-        });
-        assert.equal(await inCopy('stat -c %a .'), '700');
-        assert.match(await inCopy('ls raft/*'), /\.wal/);
-      }
-    });
+  await t.test("that copy has Swarm's log and the apps' values, and only root can read it", async () => {
+    for (const { name } of returning) {
+      const inCopy = (script: string) => shell(name, `cd /var/lib/docker/swarm-before-recovery-*; ${script}`);
+      assert.deepEqual(parseEnvFile(await inCopy(`cat ${SITE}.env`)), {
+        values: new Map(Object.entries(SAVED_VALUES)),
+      });
+      assert.equal(await inCopy('stat -c %a .'), '700');
+      assert.match(await inCopy('ls raft/*'), /\.wal/);
+    }
+  });
 }
 
 /**
@@ -203,6 +201,8 @@ async function powerCut({ cluster, nodes, job, queue }: Scene): Promise<Plan> {
 export const OUTAGES = {
   twoDown: { title: 'The leader and the primary die', plan: twoDown },
   split: { title: 'Two nodes are split from three', plan: split },
-  lostQuorum: { title: 'Three nodes are lost', plan: lostQuorum },
-  ...(IS_LONG && { powerCut: { title: 'All nodes lose their power', plan: powerCut } }),
+  ...(IS_LONG && {
+    lostQuorum: { title: 'Three nodes are lost', plan: lostQuorum },
+    powerCut: { title: 'All nodes lose their power', plan: powerCut },
+  }),
 };

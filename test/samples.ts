@@ -2,7 +2,7 @@ import type { EngineSettings } from '../src/core/ports/engine';
 import type { ClusterSpec } from '../src/core/model/cluster';
 import type { ClusterSnapshot } from '../src/core/model/snapshot';
 
-/** The guide's own cluster, as the questions of a create have it preselected. */
+/** The guide's own cluster, as the questions of a setup have it preselected. */
 export const SPEC: ClusterSpec = {
   provider: 'digitalocean',
   prefix: 'deis',

@@ -5,7 +5,7 @@ import { setFlagsFromString } from 'node:v8';
 const BUDGET = 500_000;
 
 /**
- * The simulation has thousands of lukewarm functions, and optimising them takes almost half of a create's processor time. That is
+ * The simulation has thousands of lukewarm functions, and optimising them takes almost half of a setup's processor time. That is
  * free on a spare core, but a small computer has none.
  */
 export function compileLess(): void {

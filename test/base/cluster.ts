@@ -93,7 +93,7 @@ export class Cluster {
     );
   }
 
-  /** Runs steps of the guide, as a create does. */
+  /** Runs steps of the guide, as a setup does. */
   async follow(...steps: readonly Step[]): Promise<void> {
     await runPlan(steps, this.run, { ownsSteps: false, onProgress: () => undefined });
   }

@@ -9,7 +9,7 @@ import { hostKeyStep } from '../../src/core/provision/hostKeyStep';
 import { Cluster } from './cluster';
 import { deployTests } from './deploys';
 
-/** Each test goes on where the one before it ended, as a create does. */
+/** Each test goes on where the one before it ended, as a setup does. */
 describe('Three nodes of Debian 13 with our user data', () => {
   let cluster: Cluster;
 

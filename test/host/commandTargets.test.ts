@@ -150,7 +150,7 @@ describe('The cluster that a command acts on', () => {
     assert.match(boxes.shown[0]?.text ?? '', /^deis-first is up: [^.]+\. Next: .*"Ready for production"/);
   });
 
-  it('a create that is refused offers nothing for a cluster that another setup has created meanwhile', async () => {
+  it('a setup that is refused offers nothing for a cluster that another setup has created meanwhile', async () => {
     boxes = answerBoxes();
     await setUp(() => {
       window.clusters = [createCluster('deis-other')];

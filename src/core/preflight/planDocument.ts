@@ -38,7 +38,7 @@ export interface PlanFacts {
   readonly steps: readonly string[];
 }
 
-/** The markdown document that the user sees before confirming a create. */
+/** The markdown document that the user sees before confirming a setup. */
 export function renderPlanDocument(facts: PlanFacts): string {
   return [
     `# Create a cluster of ${facts.spec.instances} nodes`,

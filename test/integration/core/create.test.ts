@@ -15,7 +15,7 @@ describe('the whole guide on the practice cloud, through the shipped bundles', S
   const computer = new Computer();
   after(() => computer.dispose());
 
-  it('A create ends with five etcd members, swap on each node and 41 running units; a destroy leaves nothing that is billed', async () => {
+  it('A setup ends with five etcd members, swap on each node and 41 running units; a destroy leaves nothing that is billed', async () => {
     const operator = await computer.open();
 
     const cluster = await operator.clusters.create(PRACTICE_SPEC, context());

@@ -8,7 +8,7 @@ describe('a cluster without the platform, on the practice cloud', SUITE_LIMIT, (
   const computer = new Computer();
   after(() => computer.dispose());
 
-  it('A create with static etcd members needs no discovery service, and installs the release that is asked for', async () => {
+  it('A setup with static etcd members needs no discovery service, and installs the release that is asked for', async () => {
     const operator = await computer.open();
 
     const spec = { ...SMALL, prefix: 'static', bootstrap: 'static', release: '1.13.1' } as const;

@@ -99,11 +99,11 @@ describe('the commands singly, on the practice cloud', SUITE_LIMIT, () => {
   });
 });
 
-describe('a create that is interfered with, on the practice cloud', SUITE_LIMIT, () => {
+describe('a setup that is interfered with, on the practice cloud', SUITE_LIMIT, () => {
   const computer = new Computer();
   after(() => computer.dispose());
 
-  it('A create names the node that lost its power during the platform start, and Resume Setup finishes it', async () => {
+  it('A setup names the node that lost its power during the platform start, and Resume Setup finishes it', async () => {
     const operator = await computer.open();
     await operator.speeds.change('practice', 'max');
     let isOff = false;

@@ -22,7 +22,7 @@ describe('DNS records at DigitalOcean, on the practice cloud', SUITE_LIMIT, () =
   const computer = new Computer();
   after(() => computer.dispose());
 
-  it('With three routers on five nodes, a create makes records for these three, Check DNS finds them, and a destroy deletes the records', async () => {
+  it('With three routers on five nodes, a setup makes records for these three, Check DNS finds them, and a destroy deletes the records', async () => {
     const operator = await computer.open();
     const { dns } = operator;
     const [dnsZone = ''] = await dns.listZones('practice');

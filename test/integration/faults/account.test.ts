@@ -28,7 +28,7 @@ describe('when the token changes in the middle', SUITE_LIMIT, () => {
     };
   }
 
-  it('a create whose token is changed to one of another account stops and touches nothing there', async () => {
+  it('a setup whose token is changed to one of another account stops and touches nothing there', async () => {
     onceAfter('POST', '/v2/tags', () => world.account('Other'));
 
     const { remedy } = await fails(
@@ -43,7 +43,7 @@ describe('when the token changes in the middle', SUITE_LIMIT, () => {
     id = operator.snapshots()[0]?.id ?? '';
   });
 
-  it('a create that is resumed with an unknown token stops before a droplet is created', async () => {
+  it('a setup that is resumed with an unknown token stops before a droplet is created', async () => {
     onceAfter('POST', '/v2/firewalls', () => world.revoke());
 
     const { remedy } = await fails(operator.clusters.resume(id, context()), 'tokenRejected', /token/);
@@ -52,7 +52,7 @@ describe('when the token changes in the middle', SUITE_LIMIT, () => {
     assert.deepEqual(await world.holdings(), { ...one(SMALL), droplets: [] });
   });
 
-  it('a create that is resumed with a read-only token says so, and finishes with the right one', async () => {
+  it('a setup that is resumed with a read-only token says so, and finishes with the right one', async () => {
     await world.account(own, { scopes: ['read'] });
 
     const { remedy } = await fails(

@@ -20,7 +20,7 @@ function creating(operator: Operator, beginning: string): { done: Promise<unknow
   return { done, there };
 }
 
-describe('a destroy in the middle of a create', SUITE_LIMIT, () => {
+describe('a destroy in the middle of a setup', SUITE_LIMIT, () => {
   const world = new World();
   after(() => world.dispose());
 
@@ -38,7 +38,7 @@ describe('a destroy in the middle of a create', SUITE_LIMIT, () => {
     });
   }
 
-  it('a destroy from another window is refused during a create, and works when that window is closed', async () => {
+  it('a destroy from another window is refused during a setup, and works when that window is closed', async () => {
     const first = await world.open();
     const second = await world.open();
     const { done, there } = creating(first, 'Wait for etcd');

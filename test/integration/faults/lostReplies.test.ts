@@ -8,7 +8,7 @@ describe('a reply that is lost', SUITE_LIMIT, () => {
   const world = new World();
   after(() => world.dispose());
 
-  it('a create makes nothing twice when the replies to its calls are lost, and a destroy leaves nothing', async () => {
+  it('a setup makes nothing twice when the replies to its calls are lost, and a destroy leaves nothing', async () => {
     const operator = await world.open();
     for (const path of ['/v2/account/keys', '/v2/tags', '/v2/firewalls', '/v2/droplets']) {
       await world.fault({ kind: 'api-loses-reply', method: 'POST', path, times: 1 });
@@ -23,7 +23,7 @@ describe('a reply that is lost', SUITE_LIMIT, () => {
     assert.deepEqual(await world.holdings(), NOTHING);
   });
 
-  it('a create with an API that stops answering says so, keeps what exists, and continues later', async () => {
+  it('a setup with an API that stops answering says so, keeps what exists, and continues later', async () => {
     const operator = await world.open();
     await world.fault({ kind: 'api-breaks', method: 'POST', path: '/v2/droplets' });
     const { remedy } = await fails(
@@ -41,7 +41,7 @@ describe('a reply that is lost', SUITE_LIMIT, () => {
     await operator.clusters.destroy(id, context());
   });
 
-  it('a create with a discovery service that fails names the service, bills nothing, and continues later', async () => {
+  it('a setup with a discovery service that fails names the service, bills nothing, and continues later', async () => {
     const operator = await world.open();
     await world.fault({ kind: 'api-refuses', status: 503, method: 'GET', path: '/new' });
     await fails(

@@ -39,7 +39,7 @@ describe('an API whose answers look right and are not', SUITE_LIMIT, () => {
     await holdsOne();
   });
 
-  it('a create waits for droplets that the API calls active before they are, and a power-off that it denies is reported', async () => {
+  it('a setup waits for droplets that the API calls active before they are, and a power-off that it denies is reported', async () => {
     await lies('says-active');
     const { id, state } = await operator.clusters.create(SMALL, context());
     assert.equal(state, 'healthy');
@@ -61,7 +61,7 @@ describe('an API whose answers look right and are not', SUITE_LIMIT, () => {
     await holdsOne();
   });
 
-  it('when all calls break during a create, one sentence says so, and the setup continues later', async () => {
+  it('when all calls break during a setup, one sentence says so, and the setup continues later', async () => {
     await lies('garbles', { method: 'GET', path: '/v2/tags/' });
     const words = /tag.*is invalid: incomplete or invalid JSON\. Try again/;
     await fails(operator.clusters.create(SMALL, context()), 'badReply', words);

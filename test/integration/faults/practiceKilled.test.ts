@@ -20,7 +20,7 @@ describe('the practice process killed in mid-create, again and again', SUITE_LIM
   const world = new World();
   after(() => world.dispose());
 
-  it('a create whose practice process is killed again and again has three nodes, one key, one firewall and one tag', async () => {
+  it('a setup whose practice process is killed again and again has three nodes, one key, one firewall and one tag', async () => {
     const operator = await world.open();
     const left = [...MOMENTS];
     const report = onMessage((message) => {

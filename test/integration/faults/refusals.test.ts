@@ -7,7 +7,7 @@ import { runPractice } from '../../../practice/test/integration/support';
 import { fails, NOTHING, SMALL, World } from './world';
 import { SUITE_LIMIT } from '../../suiteLimit';
 
-describe('a create that cannot be is refused before anything is made', SUITE_LIMIT, () => {
+describe('an impossible setup is refused before anything is made', SUITE_LIMIT, () => {
   const world = new World();
   let operator: Operator;
   let own: string;
@@ -26,14 +26,14 @@ describe('a create that cannot be is refused before anything is made', SUITE_LIM
     assert.deepEqual(operator.snapshots(), []);
   }
 
-  it('a create without a token is refused before anything is created', async () => {
+  it('a setup without a token is refused before anything is created', async () => {
     const { remedy } = await fails(create({ provider: 'digitalocean' }), 'tokenMissing', /No DigitalOcean token/);
 
     assert.equal(remedy, 'setToken');
     assert.equal((await fails(operator.clusters.choices('digitalocean'), 'tokenMissing', /token/)).remedy, 'setToken');
   });
 
-  it('a create with an unknown token is refused before anything is created', async () => {
+  it('a setup with an unknown token is refused before anything is created', async () => {
     await world.revoke();
     const { remedy } = await fails(create(), 'tokenRejected', /token/);
 
@@ -41,7 +41,7 @@ describe('a create that cannot be is refused before anything is made', SUITE_LIM
     await leavesNothing();
   });
 
-  it('a create beyond the droplet limit is refused before anything is created', async () => {
+  it('a setup beyond the droplet limit is refused before anything is created', async () => {
     await world.account(own, { dropletLimit: 2 });
     await fails(create(), 'preflightFailed', /0 of 2 in use, 3 more needed.*higher limit/);
 
@@ -49,7 +49,7 @@ describe('a create that cannot be is refused before anything is made', SUITE_LIM
     await leavesNothing();
   });
 
-  it('a create with names that are taken is refused before anything is created', async () => {
+  it('a setup with names that are taken is refused before anything is created', async () => {
     const droplet = { name: 'small-2', region: 'nyc3', size: '512mb', image: 'coreos-stable' };
     await world.call('POST', '/v2/droplets', droplet);
     await fails(create(), 'preflightFailed', /names are already in use: small-2\. The prefix "small2" is free/);
@@ -59,7 +59,7 @@ describe('a create that cannot be is refused before anything is made', SUITE_LIM
     await leavesNothing();
   });
 
-  it('a create in a region without the size, or without droplets, is refused before anything is created', async () => {
+  it('a setup in a region without the size, or without droplets, is refused before anything is created', async () => {
     await fails(
       create({ regionSlug: 'nyc2' }),
       'preflightFailed',
@@ -73,7 +73,7 @@ describe('a create that cannot be is refused before anything is made', SUITE_LIM
     await leavesNothing();
   });
 
-  it('a create is refused before anything is created while the discovery service is down', async () => {
+  it('a setup is refused before anything is created while the discovery service is down', async () => {
     await world.fault({ kind: 'api-refuses', status: 503, method: 'HEAD' });
     await fails(create(), 'preflightFailed', /discovery service.*503.*static/);
 
@@ -81,19 +81,19 @@ describe('a create that cannot be is refused before anything is made', SUITE_LIM
     await leavesNothing();
   });
 
-  it('a create with a domain that Deis would refuse is refused before anything is created', async () => {
+  it('a setup with a domain that Deis would refuse is refused before anything is created', async () => {
     await fails(create({ domain: '203.0.113.7' }), 'preflightFailed', /IP address.*203-0-113-7\.sslip\.io/);
     await fails(create({ domain: 'My_Cluster.com' }), 'preflightFailed', /underscore.*dash instead/);
     await leavesNothing();
   });
 
-  it('a create with several problems names all of them', async () => {
+  it('a setup with several problems names all of them', async () => {
     const wrong = { regionSlug: 'nyc2', domain: '-x', instances: 12 };
     await fails(create(wrong), 'preflightFailed', /(?=.*nyc2)(?=.*"-x")(?=.*3 to 9)/);
     await leavesNothing();
   });
 
-  it('a create on a practice cloud whose port is taken is refused before anything is created', async () => {
+  it('a setup on a practice cloud whose port is taken is refused before anything is created', async () => {
     const taken = new URL(String(await portOf(world))).port;
     const { code, stderr } = await runPractice([
       '--port',
@@ -114,11 +114,11 @@ async function portOf(world: World): Promise<unknown> {
   return typeof info === 'object' && info !== null && 'discovery' in info ? info.discovery : undefined;
 }
 
-describe('a create with a token that may only read', SUITE_LIMIT, () => {
+describe('a setup with a token that may only read', SUITE_LIMIT, () => {
   const world = new World();
   after(() => world.dispose());
 
-  it('a create with a read-only token stops at its first change, before anything is billed', async () => {
+  it('a setup with a read-only token stops at its first change, before anything is billed', async () => {
     const operator = await world.open();
     const own = await world.ownAccount();
     await world.account(own, { scopes: ['read'] });
@@ -130,7 +130,7 @@ describe('a create with a token that may only read', SUITE_LIMIT, () => {
   });
 });
 
-describe('a create of today', SUITE_LIMIT, () => {
+describe('a setup of today', SUITE_LIMIT, () => {
   const world = new World();
   after(() => world.dispose());
 

@@ -27,7 +27,7 @@ describe('DNS records at DigitalOcean', () => {
   const before = ['MX example.com', 'A www.example.com'];
   const made = ['A apps.example.com', 'CNAME *.apps.example.com'];
 
-  it('A create adds records for the nodes with a router and a wildcard, and a destroy deletes only those', async () => {
+  it('A setup adds records for the nodes with a router and a wildcard, and a destroy deletes only those', async () => {
     const { id } = await operator.clusters.create(WITH_RECORDS, context(), OWN_KEY);
     assert.deepEqual(records(), [...before, ...made]);
 
@@ -36,7 +36,7 @@ describe('DNS records at DigitalOcean', () => {
     assert.deepEqual(records(), before);
   });
 
-  it('Without DigitalOcean records, a create makes no call about domains, and a destroy changes none', async () => {
+  it('Without DigitalOcean records, a setup makes no call about domains, and a destroy changes none', async () => {
     const { cloud } = harness.world;
     const { id } = await operator.clusters.create({ ...SPEC, domain: 'apps.example.com' }, context(), OWN_KEY);
     assert.ok(!cloud.calls.some((call) => call.includes('Domain')));

@@ -32,7 +32,7 @@ const TODAY = {
 };
 const IN_2016 = { ...TODAY, sizes: [size('1gb', 30, 10), size('512mb', 20, 5)], images: ['coreos-stable'] };
 
-/** Answers only the calls for the questions before a create. */
+/** Answers only the calls for the questions before a setup. */
 const api = ({ regions, sizes, images }: typeof TODAY): CloudApi =>
   ({
     getAccount: () =>

@@ -58,7 +58,7 @@ describe('Create Cluster', () => {
     });
   });
 
-  it('A create tells the id of its cluster before there are droplets', async () => {
+  it('A setup tells the id of its cluster before there are droplets', async () => {
     const created: [string, number][] = [];
     const onCreated = (id: string): void => void created.push([id, harness.world.cloud.droplets.length]);
 

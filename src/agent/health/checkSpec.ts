@@ -121,14 +121,16 @@ export function webHealthcheck(port: number, check: Check | undefined, startSeco
 
 const MAX_LINES = 10;
 
-/** What the last health check of a container printed, if it ran and failed. */
+/** What the last health check that ran in a container printed, if it failed. */
 export const readCheckOutput = async (id: string): Promise<string[]> =>
   describeChecks((await inspectContainer(id))?.State.Health?.Log ?? []);
 
 export function describeChecks(checks: readonly { readonly ExitCode: number; readonly Output: string }[]): string[] {
+  // A process that is being stopped closes its port, so its last checks are skipped.
+  const ran = checks.filter(({ ExitCode }) => ExitCode !== NOT_LISTENING && ExitCode !== REFUSES_IPV4);
   // A check that is under way is killed with its container, and does not say why that was stopped.
-  const last = checks.at(checks.at(-1)?.ExitCode === KILLED ? -2 : -1);
-  if (last === undefined || [0, NOT_LISTENING, REFUSES_IPV4].includes(last.ExitCode)) return [];
+  const last = ran.at(ran.at(-1)?.ExitCode === KILLED ? -2 : -1);
+  if (last === undefined || last.ExitCode === 0) return [];
   const lines = last.Output.split(/[\r\n]+/).filter((line) => line.trim() !== '');
   return lines.length === 0 ? [`The check exited with code ${last.ExitCode}.`] : lines.slice(-MAX_LINES);
 }

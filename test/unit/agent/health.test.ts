@@ -98,3 +98,10 @@ it('A check that was killed with its container does not hide the check that fail
   assert.deepEqual(describeChecks([{ ExitCode: 1, Output: 'no answer\n' }, killed]), ['no answer']);
   assert.deepEqual(describeChecks([killed, killed]), ['The check exited with code 137.']);
 });
+
+it('A process that closes its port when it is stopped does not hide the check that failed', () => {
+  const skipped = { ExitCode: 111, Output: '' };
+  assert.deepEqual(describeChecks([{ ExitCode: 1, Output: 'no answer\n' }, skipped, skipped]), ['no answer']);
+  assert.deepEqual(describeChecks([{ ExitCode: 0, Output: 'fine\n' }, skipped]), []);
+  assert.deepEqual(describeChecks([skipped]), []);
+});

@@ -36,7 +36,7 @@ interface Absent {
   readonly words?: string;
 }
 
-/** Resources that are not simulated. The error for a create call says that the request is valid. */
+/** Resources that are not simulated. A request to create one gets an error that says that the request is valid. */
 function neverThere({ path, scope, key = path, words = key.replaceAll('_', ' ') }: Absent): Route[] {
   const refuse: Route = {
     method: 'POST',

@@ -95,7 +95,7 @@ describe('Nodes on this computer', () => {
     );
   });
 
-  it('are not made twice when a create call is repeated', async () => {
+  it('are not created twice when the request is repeated', async () => {
     const again = await containers.create({ tag, names: ['node-2', 'node-3'], userData: userData() });
     assert.deepEqual(again, [second, third]);
   });

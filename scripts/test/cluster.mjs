@@ -17,13 +17,12 @@ export async function prepareClusterTests(needs) {
 }
 
 /** The files run in one rig, and may share a cluster. In a lab they use its rig, and its clusters stay. */
-export async function runClusterTests(part, { needs, isShort, ...options }) {
+export async function runClusterTests(part, { needs, ...options }) {
   const reason = whyNoMachines();
   if (reason !== undefined) return skipped(`${reason}.`);
   const { runNodeTests } = await import('./node.mjs');
   const { enter, withRig } = await import('../cluster/rig.mjs');
-  const env = { DEIS_TEST_SHORT: isShort ? '1' : process.env.DEIS_TEST_SHORT };
-  const run = (more) => runNodeTests('cluster', part, { ...options, ...more, env });
+  const run = (more) => runNodeTests('cluster', part, { ...options, ...more });
   console.log(PARTS);
   if (isInLab) return await run({});
   return await withRig((rig) => run({ within: enter(rig) }), needs);

@@ -13,6 +13,8 @@ import { checkShellScripts } from './shellCheck.mjs';
 
 const [name, json] = process.argv.slice(2);
 const { selection = '', lanes, needs, parts, stage, files, isShort } = JSON.parse(json);
+// test/form.ts reads this.
+if (isShort) process.env.DEIS_TEST_SHORT = '1';
 
 /** A step names its `stage`, or its `files` for a second try. With neither, it runs the whole part. */
 function isWanted(fullPath) {
@@ -80,7 +82,7 @@ const PARTS = {
   ui: () => inWindow(() => runNode('ui')),
   base: async () => (await import('./base.mjs')).runBaseTests(files?.[0] ?? selection),
   cluster: async () =>
-    (await import('./cluster.mjs')).runClusterTests(selection, { needs, isWanted, lanes, isShort, isBuilt: true }),
+    (await import('./cluster.mjs')).runClusterTests(selection, { needs, isWanted, lanes, isBuilt: true }),
   kernel: async () => (await import('./kernel.mjs')).runKernelTests(selection, { isBuilt: true }),
   'cluster-faults': async () =>
     (await import('./faults.mjs')).runFaults({ only: ['cluster'], short: true, isBuilt: true }),

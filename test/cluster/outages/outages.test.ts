@@ -27,7 +27,7 @@ import { mountBackupPrograms, startS3Server } from '../rig/s3Server';
 import { runSteps } from '../rig/steps.mjs';
 import { context, openCluster, openOperator, swarmSpec, type OpenCluster } from '../rig/window';
 import { startWriters } from '../rig/writers';
-import { IS_LONG } from './form';
+import { IS_LONG } from '../../form';
 import { checkJobs } from './jobs';
 import { OUTAGES, SAVED_VALUES, without, type Plan, type Scene } from './outages';
 import { assertSurvivesLostFiles, checkRedis } from './redis';

@@ -17,7 +17,7 @@ import { containers, faults, nodesOf } from '../rig/nodes';
 import { valkeyCli, waitForRedis } from '../rig/redis';
 import { context, type OpenCluster } from '../rig/window';
 import type { Writers } from '../rig/writers';
-import { IS_LONG } from './form';
+import { IS_LONG } from '../../form';
 
 /** A value of the site, which a node that returns after Recover Quorum must have saved. */
 export const SAVED_VALUES = { SECRET: 'only "here"\n$HOME \\n' };

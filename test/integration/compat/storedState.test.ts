@@ -11,6 +11,7 @@ import type { Operator } from '../../../src/core/operator';
 import type { SecuritySeen } from '../../../src/core/admin/securityWatch';
 import { MAX_WAIT_MS, startPractice, TOKEN } from '../../../practice/test/integration/support';
 import { Computer, context, output } from '../core/window';
+import { IS_LONG } from '../../form';
 import { SUITE_LIMIT } from '../../suiteLimit';
 
 const ARCHIVES = path.resolve('test/fixtures/compat');
@@ -160,10 +161,14 @@ for (const [version, clusterId] of Object.entries(STORED)) {
       });
     }
 
-    it(`Every command works on a cluster of version ${version}: power on, stop, start, resume, destroy`, async () => {
+    // Stopping and starting the platform takes most of the time, so the short form does it only with the oldest archive.
+    const restartsPlatform = IS_LONG || version === '1580104';
+    it(`A cluster of version ${version} can be powered on, ${restartsPlatform ? 'restarted, ' : ''}resumed and destroyed`, async () => {
       await operator.nodes.power(clusterId, 'deis-5', 'power_on', context());
-      await operator.installation.run(clusterId, 'stop', context());
-      await operator.installation.run(clusterId, 'start', context());
+      if (restartsPlatform) {
+        await operator.installation.run(clusterId, 'stop', context());
+        await operator.installation.run(clusterId, 'start', context());
+      }
       const { state, units } = await operator.clusters.resume(clusterId, context());
       assert.equal(state, 'healthy');
       assert.equal(units.filter(({ name, sub }) => name.startsWith('deis-') && sub === 'running').length, 41);

@@ -5,11 +5,12 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { createRandom } from '../../faults/random.mjs';
+import { IS_LONG } from '../../form';
 import { answering, Computer, textOf, type Shown, type User } from './computer';
 import { MemoryCluster } from './memoryCluster';
 import { APPS, PARTS, Project, type Part } from './project';
 
-const HISTORIES = Number(process.env['DEIS_HISTORIES'] ?? 12);
+const HISTORIES = Number(process.env['DEIS_HISTORIES'] ?? (IS_LONG ? 12 : 4));
 const FIRST_SEED = Number(process.env['DEIS_FIRST_SEED'] ?? 1);
 /** In these, a push or a program meets a service that was renamed. */
 const RARE_SEEDS = [1003, 1015, 1021, 2011];

@@ -5,7 +5,7 @@ import type { AppRecord } from '../../../src/agent/cluster/records';
 import type { RedisCopy, Store } from '../../../src/agent/cluster/redisRecord';
 import { MB, planBudget } from '../../../src/agent/limits/budget';
 import { planStore, type NodeSeen } from '../../../src/agent/redis/plan';
-import { isSentinelCurrent, sentinelSettings } from '../../../src/agent/redis/settings';
+import { isSentinelCurrent, sentinelSettings, serverSettings } from '../../../src/agent/redis/settings';
 import { findRedisShortage, reservedMbOf, type RedisSnapshot } from '../../../src/core/model/redis';
 import { withRedisForecast } from '../../../src/core/nodes/powerForecast';
 
@@ -75,6 +75,14 @@ describe('The members of a Redis', () => {
   it('shrink to the first node of Recover Quorum only after the other survivors have had time to join', () => {
     const plans = planStore(STORE, nodesWith([3])).map(({ change, afterMs }) => [change, afterMs]);
     assert.deepEqual(plans, [[{ members: [at(1)] }, 60_000]]);
+  });
+
+  it('take writes only as a majority, so that one side of a split stops', () => {
+    const copiesNeeded = [3, 4, 5, 7, 9].map((count) => {
+      const store = { ...STORE, members: Array.from({ length: count }, (_, index) => at(index + 1)) };
+      return 1 + Number(/^min-replicas-to-write (\d+)$/m.exec(serverSettings(store, at(1)))?.[1]);
+    });
+    assert.deepEqual(copiesNeeded, [2, 3, 3, 4, 5]);
   });
 
   it('are the only ones that a Sentinel knows afterwards, which keeps its primary and its votes', () => {

@@ -14,9 +14,9 @@ export async function measureCluster(skipped) {
   if (reason !== undefined) throw new Error(`Can't measure a cluster: ${reason}.`);
   if (!skipped.includes('rate') && !skipped.includes('apps') && spawnSync('wrk', ['--version']).error !== undefined)
     throw new Error("The router's rate is measured with wrk. Install it, or set BENCH_SKIP=rate.");
-  const needs = skipped.includes('first') ? [] : ['python:3.13-slim'];
+  const needs = skipped.includes('first') ? [] : ['node:24-trixie-slim'];
   if (needs.length > 0 && spawnSync('micromamba', ['--version']).error !== undefined)
-    throw new Error("The replica of Python's image is made with micromamba. Install it, or set BENCH_SKIP=first.");
+    throw new Error("The replica of Node's image is made with micromamba. Install it, or set BENCH_SKIP=first.");
   await buildExtension();
   return await runInRig('test/bench/cluster/main.ts', [process.env.BENCH_RUNS ?? 3, ...skipped], needs);
 }

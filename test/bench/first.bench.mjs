@@ -1,7 +1,7 @@
-/** The part of cluster.bench.mjs that times a first deploy on a real base image. */
+/** The part of cluster.bench.mjs that times the first two deploys of an Express app with a database. */
 import { measureCluster } from './cluster.bench.mjs';
 
-/** It needs root, and the whole computer for a few minutes. */
+/** It needs root, and the whole computer for a quarter of an hour. */
 export const isOnRequest = true;
 
 export const measure = () => measureCluster(['apps', 'database', 'folder', 'redis']);

@@ -13,7 +13,9 @@ export interface BenchNode {
 export interface Contender {
   readonly nodes: readonly BenchNode[];
   /** Builds the folder and runs three processes of it. */
-  deploy(folder: string, onBuilt?: () => void): Promise<void>;
+  deploy(folder: string): Promise<void>;
+  /** The same for an app that reads `DATABASE_URL`. Its first deploy installs PostgreSQL, and runs the folder's `schema.sql`. */
+  deployWithDatabase(folder: string): Promise<void>;
   setValue(name: string, value: string): Promise<void>;
   destroyApp(): Promise<void>;
   /** Makes an app without processes. */

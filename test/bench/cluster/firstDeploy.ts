@@ -1,4 +1,6 @@
-/** The first deploy of a small Flask app to a new cluster, on a replica of Python's image and with real packages. */
+/** The first two deploys of an Express app with a database to a new cluster, on a replica of Node's image and with real packages. */
+import { writeFileSync } from 'node:fs';
+import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { folderOf } from '../../cluster/apps/apps';
 import { openRegistries } from '../../cluster/rig/registries';
@@ -10,78 +12,79 @@ import { createWithPlainCommands } from './plain';
 import { createWithProduct } from './product';
 import { visit } from './visitors';
 
-const BASE = 'python:3.13-slim';
-const PROCESSES = 3;
 const LIMIT_SECONDS = 600;
 
-const { folder } = folderOf({
-  'requirements.txt': 'flask\ngunicorn\n',
-  'app.py': `import socket, flask
-app = flask.Flask(__name__)
-@app.get('/')
-def home(): return socket.gethostname()
-`,
-  Dockerfile: `FROM ${BASE} AS build
-COPY requirements.txt /
-RUN python -m venv /venv && /venv/bin/pip install --no-cache-dir -r /requirements.txt
-FROM ${BASE}
-COPY --from=build /venv /venv
-COPY app.py /
-EXPOSE 8000
-CMD ["/venv/bin/gunicorn", "--bind=:8000", "app:app"]
-`,
-});
+const PROJECT = {
+  'package.json': JSON.stringify({
+    scripts: { start: 'node server.js' },
+    dependencies: { express: '^5.1.0', pg: '^8.16.0' },
+  }),
+  'schema.sql': 'CREATE TABLE notes (text text);\n',
+};
 
-interface FirstDeploy {
-  /** Until every router and every process has answered. */
-  readonly whole: Cost;
-  /** From the end of the build to the first answer of any router. */
-  readonly afterBuild: Cost;
+const serverOf = (greeting: string): string => `const express = require('express');
+const { Pool } = require('pg');
+const pool = new Pool({ connectionString: process.env.DATABASE_URL });
+const app = express();
+app.get('/', async (request, response) => {
+  const { rowCount } = await pool.query('SELECT text FROM notes');
+  response.send('${greeting}, ' + rowCount);
+});
+const server = app.listen(process.env.PORT);
+process.on('SIGTERM', () => server.close(() => process.exit()));
+`;
+
+interface FirstDeploys {
+  readonly first: Cost;
+  readonly change: Cost;
 }
 
-/** The answers end the measurement, not the command: `docker service create` waits 5 seconds more. */
-async function measure(cluster: Contender): Promise<FirstDeploy> {
-  const sinceStart = startMeasuring();
-  let sinceBuild = sinceStart;
-  let afterBuild: Cost | undefined;
-  const deploying = cluster.deploy(folder, () => (sinceBuild = startMeasuring()));
-  const processes = new Set<string>();
+/** The first answer of the new code ends the measurement. The command may take longer. */
+async function measure(cluster: Contender, folder: string, greeting: string): Promise<Cost> {
+  writeFileSync(path.join(folder, 'server.js'), serverOf(greeting));
+  const stop = startMeasuring();
+  const deploying = cluster.deployWithDatabase(folder);
   const deadline = performance.now() + LIMIT_SECONDS * 1000;
   while (performance.now() < deadline) {
     // Only a failed deploy cuts the pause short.
     const pause = sleep(200);
     await Promise.race([pause, deploying.then(() => pause)]);
-    const pages = (await Promise.all(cluster.nodes.map(visit))).filter((page) => page !== undefined);
-    if (pages.length === 0) continue;
-    afterBuild ??= sinceBuild();
-    for (const page of pages) processes.add(page);
-    if (pages.length < cluster.nodes.length || processes.size < PROCESSES) continue;
-    const whole = sinceStart();
+    if (!(await Promise.all(cluster.nodes.map(visit))).includes(`${greeting}, 0`)) continue;
+    const cost = stop();
     await deploying;
-    return { whole, afterBuild };
+    return cost;
   }
-  throw new Error(`Only ${processes.size} processes have answered within ${LIMIT_SECONDS} s.`);
+  throw new Error(`No router has answered "${greeting}" within ${LIMIT_SECONDS} s.`);
 }
 
-async function measureOnNew(name: string, createCluster: () => Promise<Contender>): Promise<FirstDeploy> {
+async function measureOnNew(
+  name: string,
+  createCluster: () => Promise<Contender>,
+  folder: string,
+): Promise<FirstDeploys> {
+  const noted = notesOf(name);
   const cluster = await createCluster();
   try {
-    return notesOf(name)('first deploy', await measure(cluster));
+    return {
+      first: noted('first deploy', await measure(cluster, folder, 'Hello')),
+      change: noted('one changed line', await measure(cluster, folder, 'Welcome')),
+    };
   } finally {
     await cluster.destroy();
   }
 }
 
-export async function takeFirstDeploys(count: number): Promise<{ plain: FirstDeploy; ours: FirstDeploy }[]> {
-  const restoreStandIn = await publishReplica(BASE);
+export async function takeFirstDeploys(count: number): Promise<{ plain: FirstDeploys; ours: FirstDeploys }[]> {
+  const restoreStandIn = await publishReplica('node:24-trixie-slim');
   const closeRegistries = await openRegistries();
   try {
     const runs = [];
-    for (let run = 1; run <= count; run++)
-      runs.push({
-        plain: await measureOnNew(`run ${run}, plain commands`, createWithPlainCommands),
-        ours: await measureOnNew(`run ${run}, product`, createWithProduct),
-      });
+    for (let run = 1; run <= count; run++) {
+      const { folder } = folderOf(PROJECT);
+      // The plain commands build the Dockerfile that the product has written.
+      const ours = await measureOnNew(`run ${run}, product`, createWithProduct, folder);
+      runs.push({ ours, plain: await measureOnNew(`run ${run}, plain commands`, createWithPlainCommands, folder) });
+    }
     return runs;
   } finally {
     await closeRegistries();

@@ -1,4 +1,6 @@
 /** What a person would type: the same image, five managers, one registry, and HAProxy with a fixed list of the nodes. */
+import { readFileSync } from 'node:fs';
+import { OLD_TIME_ZONES } from '../../../src/protocol/packages';
 import { run } from '../../base/program';
 import { eventually } from '../../cluster/rig/eventually';
 import { hostKeyFile } from '../../cluster/rig/login';
@@ -68,33 +70,49 @@ async function formSwarm(report: (step: string) => void): Promise<void> {
   });
 }
 
+/** One server without standbys. The rig's mirror answers only an install that names the old time zones, as the product's does. */
+const INSTALL_DATABASE = `apt-get install -y --no-install-recommends postgresql-17 ${OLD_TIME_ZONES} &&
+pg_conftool 17 main set listen_addresses '*' && echo 'host all all all trust' >> /etc/postgresql/17/main/pg_hba.conf &&
+systemctl restart postgresql@17-main && runuser -u postgres -- psql --command="$1"`;
+
 export async function createWithPlainCommands(): Promise<Contender> {
   await withSteps('create', formSwarm);
   let releases = 0;
+
+  async function deploy(folder: string, report: (step: string) => void): Promise<void> {
+    const name = `${REGISTRY}/${APP}:${++releases}`;
+    const build = 'tar -C "$1" -c . | docker exec -i "$2" docker build --quiet --tag "$3" -';
+    report('Build the image');
+    await run('sh', '-c', build, 'sh', folder, first.container, name);
+    report('Push the image');
+    await docker('push', '--quiet', name);
+    report('Start the processes');
+    if (releases > 1) return await docker('service', 'update', '--quiet', `--image=${name}`, APP);
+    await docker(
+      'service',
+      'create',
+      '--quiet',
+      `--name=${APP}`,
+      '--replicas=3',
+      '--update-order=start-first',
+      '--endpoint-mode=dnsrr',
+      '--publish=mode=host,target=8000,published=8080',
+      '--env=PORT=8000',
+      `--env=DATABASE_URL=postgres://postgres@${first.address}/postgres`,
+      name,
+    );
+  }
+
   return {
     nodes,
-    deploy: (folder, onBuilt) =>
+    deploy: (folder) => withSteps('deploy', (report) => deploy(folder, report)),
+    deployWithDatabase: (folder) =>
       withSteps('deploy', async (report) => {
-        const name = `${REGISTRY}/${APP}:${++releases}`;
-        const build = 'tar -C "$1" -c . | docker exec -i "$2" docker build --quiet --tag "$3" -';
-        report('Build the image');
-        await run('sh', '-c', build, 'sh', folder, first.container, name);
-        onBuilt?.();
-        report('Push the image');
-        await docker('push', '--quiet', name);
-        report('Start the processes');
-        if (releases > 1) return await docker('service', 'update', '--quiet', `--image=${name}`, APP);
-        await docker(
-          'service',
-          'create',
-          '--quiet',
-          `--name=${APP}`,
-          '--replicas=3',
-          '--update-order=start-first',
-          '--endpoint-mode=dnsrr',
-          '--publish=mode=host,target=8000,published=8080',
-          name,
-        );
+        if (releases === 0) {
+          report('Install PostgreSQL');
+          await inNode(first, 'sh', '-c', INSTALL_DATABASE, 'sh', readFileSync(`${folder}/schema.sql`, 'utf8'));
+        }
+        await deploy(folder, report);
       }),
     setValue: (name, value) => docker('service', 'update', '--quiet', `--env-add=${name}=${value}`, APP),
     destroyApp: () => docker('service', 'rm', APP),

@@ -1,7 +1,11 @@
+import assert from 'node:assert/strict';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import type { DeployDisplay } from '../../../src/core/deploy/flow/caller';
+import { programQuestions } from '../../../src/core/deploy/flow/programQuestions';
 import { clusterTag } from '../../../src/core/model/cluster';
 import { nameOf } from '../../../src/providers/local/labels';
+import { deletingData } from '../../cluster/rig/database';
 import { stage } from '../../cluster/rig/stage';
 import { context, openOperator, swarmSpec } from '../../cluster/rig/window';
 import { APP, type Contender } from './contender';
@@ -15,6 +19,20 @@ export async function createWithProduct(): Promise<Contender> {
   const deploy = async (app: string, folder: string, report: (step: string) => void): Promise<void> => {
     await operator.deploys.deploy(id, app, { kind: 'docker', folder }, { ...context, report, write: () => undefined });
   };
+  async function deployByPlan(folder: string, report: (step: string) => void): Promise<void> {
+    const cluster = operator.snapshots().find((each) => each.id === id) ?? assert.fail();
+    const display: DeployDisplay = {
+      step(title, work) {
+        report(title);
+        return work({ ...context, report });
+      },
+      rollout: (_deployment, work) => work({ ...context, report, write: () => undefined }),
+    };
+    await operator.deploys.run(
+      { usesPlan: true, cluster, app: APP, source: { kind: 'docker', folder } },
+      { display, questions: programQuestions(operator.databases, display) },
+    );
+  }
   const idle = mkdtempSync(path.join(stage.folder, 'idle-'));
   writeFileSync(path.join(idle, 'Dockerfile'), 'FROM busybox\n');
   writeFileSync(path.join(idle, 'Procfile'), 'worker: trap exit TERM; sleep 1000 & wait\n');
@@ -23,13 +41,8 @@ export async function createWithProduct(): Promise<Contender> {
       container: `${nameOf(clusterTag(id))}-${name}`,
       address: privateAddress,
     })),
-    deploy: (folder, onBuilt) =>
-      withSteps('deploy', (report) =>
-        deploy(APP, folder, (step) => {
-          if (step === 'Storing the image') onBuilt?.();
-          report(step);
-        }),
-      ),
+    deploy: (folder) => withSteps('deploy', (report) => deploy(APP, folder, report)),
+    deployWithDatabase: (folder) => withSteps('deploy', (report) => deployByPlan(folder, report)),
     setValue: async (name, value) => void (await operator.apps.setConfig(id, APP, { [name]: value }, context)),
     destroyApp: () => operator.apps.destroy(id, APP, context),
     async addIdleApp(name) {
@@ -41,7 +54,7 @@ export async function createWithProduct(): Promise<Contender> {
       await operator.apps.list(id, context.signal);
     },
     async destroy() {
-      await operator.clusters.destroy(id, context);
+      await operator.clusters.destroy(id, deletingData);
       operator.dispose();
     },
   };

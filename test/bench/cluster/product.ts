@@ -1,13 +1,11 @@
-import assert from 'node:assert/strict';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import type { DeployDisplay } from '../../../src/core/deploy/flow/caller';
-import { programQuestions } from '../../../src/core/deploy/flow/programQuestions';
 import { clusterTag } from '../../../src/core/model/cluster';
 import { nameOf } from '../../../src/providers/local/labels';
+import { runPlan } from '../../cluster/deploy/firstDeploy';
 import { deletingData } from '../../cluster/rig/database';
 import { stage } from '../../cluster/rig/stage';
-import { context, openOperator, swarmSpec } from '../../cluster/rig/window';
+import { context, openCluster, openOperator, swarmSpec } from '../../cluster/rig/window';
 import { APP, type Contender } from './contender';
 import { withSteps } from './steps';
 
@@ -19,20 +17,10 @@ export async function createWithProduct(): Promise<Contender> {
   const deploy = async (app: string, folder: string, report: (step: string) => void): Promise<void> => {
     await operator.deploys.deploy(id, app, { kind: 'docker', folder }, { ...context, report, write: () => undefined });
   };
-  async function deployByPlan(folder: string, report: (step: string) => void): Promise<void> {
-    const cluster = operator.snapshots().find((each) => each.id === id) ?? assert.fail();
-    const display: DeployDisplay = {
-      step(title, work) {
-        report(title);
-        return work({ ...context, report });
-      },
-      rollout: (_deployment, work) => work({ ...context, report, write: () => undefined }),
-    };
-    await operator.deploys.run(
-      { usesPlan: true, cluster, app: APP, source: { kind: 'docker', folder } },
-      { display, questions: programQuestions(operator.databases, display) },
-    );
-  }
+  const deployByPlan = async (folder: string, report: (step: string) => void): Promise<void> => {
+    const reporting = { ...context, report, write: () => undefined };
+    await runPlan(openCluster(operator, id), APP, folder, (_deployment, work) => work(reporting), {}, report);
+  };
   const idle = mkdtempSync(path.join(stage.folder, 'idle-'));
   writeFileSync(path.join(idle, 'Dockerfile'), 'FROM busybox\n');
   writeFileSync(path.join(idle, 'Procfile'), 'worker: trap exit TERM; sleep 1000 & wait\n');

@@ -80,9 +80,16 @@ export function runPlan(
   folder: string,
   rollout: DeployDisplay['rollout'],
   answers: Partial<DeployQuestions>,
+  report = context.report,
 ): Promise<Deployed[]> {
   const cluster = operator.snapshots().find((each) => each.id === id) ?? assert.fail(`There is no cluster ${id}.`);
-  const display: DeployDisplay = { step: (_title, work) => work(context), rollout };
+  const display: DeployDisplay = {
+    step(title, work) {
+      report(title);
+      return work({ ...context, report });
+    },
+    rollout,
+  };
   const questions = { ...programQuestions(operator.databases, display), ...answers };
   return operator.deploys.run(
     { usesPlan: true, cluster, app, source: { kind: 'docker', folder } },

@@ -75,11 +75,16 @@ const usesChannels = (settings: string): boolean =>
 
 const HOSTS_NOTE = "Django answers only for the names in `ALLOWED_HOSTS`: add the app's address.";
 
+/** The settings for development may be the only ones that allow every name. */
+const allowsEveryHost = (settings: string): boolean =>
+  settings.match(/^[ \t]*ALLOWED_HOSTS\b.*/gm)?.every((line) => /= ?\[["']\*["']\]/.test(line)) === true;
+
 /** With the second line, WhiteNoise needs no `collectstatic`, so the Dockerfile can stay as it is. */
 const WHITENOISE_LINES = [
   'MIDDLEWARE.insert(1, "whitenoise.middleware.WhiteNoiseMiddleware")',
   'WHITENOISE_USE_FINDERS = True',
 ];
+const STATIC_APP = /django\.contrib\.staticfiles/;
 const STATIC_NOTE = `Django serves no static files in production. List the package \`whitenoise\`, and end the settings with \`${WHITENOISE_LINES.join('` and `')}\`.`;
 const HAS_FILE_SERVER =
   /whitenoise|servestatic|dj_static|django_(?:on_)?heroku|StaticFilesHandler|views\.static|^[ \t]{0,20}STATIC_URL ?= ?f?["']http/im;
@@ -87,7 +92,7 @@ const HAS_FILE_SERVER =
 function adviseOnStyles(code: Found): Note[] {
   if (findText(code, /\.py$/, HAS_FILE_SERVER).length > 0 || /nginx|caddy|static-map/.test(code.dockerfile)) return [];
   const text = `The styles and scripts of the admin and of your pages, because Django serves no static files in production. List the package whitenoise, and end the settings with these two lines: ${WHITENOISE_LINES.join(' and ')}`;
-  return findText(code, SETTINGS, /django\.contrib\.staticfiles/)
+  return findText(code, SETTINGS, STATIC_APP)
     .slice(0, 1)
     .map(({ source }) => ({ text, source }));
 }
@@ -96,9 +101,11 @@ function serve({ manage, folder, module, settings, text }: DjangoFacts, web: str
   const program = usesChannels(text)
     ? uvicorn(folder, `${module}.asgi:application`)
     : gunicorn(folder, `${module}.wsgi`);
-  const server = { name: 'Django', ...program, notes: [HOSTS_NOTE] };
-  if (!servesStaticFiles(text))
-    return text.includes('WHITENOISE_USE_FINDERS') ? server : { ...server, notes: [HOSTS_NOTE, STATIC_NOTE] };
+  const server = { name: 'Django', ...program, notes: allowsEveryHost(text) ? [] : [HOSTS_NOTE] };
+  if (!servesStaticFiles(text)) {
+    const lacksStyles = STATIC_APP.test(text) && !text.includes('WHITENOISE_USE_FINDERS');
+    return lacksStyles ? { ...server, notes: [...server.notes, STATIC_NOTE] } : server;
+  }
   if (web?.includes('collectstatic') === true) return server;
   const collect = `python ${manage} collectstatic --noinput`;
   const collectAtStart = {

@@ -84,7 +84,6 @@ const WHITENOISE_LINES = [
   'MIDDLEWARE.insert(1, "whitenoise.middleware.WhiteNoiseMiddleware")',
   'WHITENOISE_USE_FINDERS = True',
 ];
-const STATIC_APP = /django\.contrib\.staticfiles/;
 const STATIC_NOTE = `Django serves no static files in production. List the package \`whitenoise\`, and end the settings with \`${WHITENOISE_LINES.join('` and `')}\`.`;
 const HAS_FILE_SERVER =
   /whitenoise|servestatic|dj_static|django_(?:on_)?heroku|StaticFilesHandler|views\.static|^[ \t]{0,20}STATIC_URL ?= ?f?["']http/im;
@@ -92,7 +91,7 @@ const HAS_FILE_SERVER =
 function adviseOnStyles(code: Found): Note[] {
   if (findText(code, /\.py$/, HAS_FILE_SERVER).length > 0 || /nginx|caddy|static-map/.test(code.dockerfile)) return [];
   const text = `The styles and scripts of the admin and of your pages, because Django serves no static files in production. List the package whitenoise, and end the settings with these two lines: ${WHITENOISE_LINES.join(' and ')}`;
-  return findText(code, SETTINGS, STATIC_APP)
+  return findText(code, SETTINGS, /django\.contrib\.staticfiles/)
     .slice(0, 1)
     .map(({ source }) => ({ text, source }));
 }
@@ -103,7 +102,7 @@ function serve({ manage, folder, module, settings, text }: DjangoFacts, web: str
     : gunicorn(folder, `${module}.wsgi`);
   const server = { name: 'Django', ...program, notes: allowsEveryHost(text) ? [] : [HOSTS_NOTE] };
   if (!servesStaticFiles(text)) {
-    const lacksStyles = STATIC_APP.test(text) && !text.includes('WHITENOISE_USE_FINDERS');
+    const lacksStyles = text.includes('django.contrib.staticfiles') && !text.includes('WHITENOISE_USE_FINDERS');
     return lacksStyles ? { ...server, notes: [...server.notes, STATIC_NOTE] } : server;
   }
   if (web?.includes('collectstatic') === true) return server;

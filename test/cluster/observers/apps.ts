@@ -20,9 +20,10 @@ export async function deployApps(cluster: OpenCluster, jobCommand: string): Prom
     await operator.databases.add(id, app, context);
   }
   const npm = await serveNpmPackages();
+  // BusyBox's httpd queues only nine connections, so on a starved machine it drops connects and looks dead to the routers.
   const site = folderOf({
-    'index.html': PAGES[SITE],
-    Dockerfile: 'FROM busybox\nCOPY index.html /www/\nEXPOSE 8080\nCMD exec httpd -f -p 8080 -h /www\n',
+    'server.js': `require('http').createServer((_, reply) => reply.end('${PAGES[SITE]}')).listen(8080);`,
+    Dockerfile: 'FROM node:20\nCOPY server.js /\nEXPOSE 8080\nCMD ["node", "/server.js"]\n',
     'app.json': JSON.stringify({ cron: [{ command: jobCommand, schedule: '* * * * *' }] }),
   });
   await Promise.all([

@@ -39,11 +39,19 @@ export function lossOf(app: string, change: DiskLoss['change'], warnings: readon
   return { app, change, hasData, text: [first, ...doubts].join(' ') };
 }
 
-/** For the question before nodes go down. It goes by the known warnings, which don't say on which node the data is. */
-export function describeDataOnNodes({ appWarnings = [] }: Pick<ClusterSnapshot, 'appWarnings'>): string[] {
+type WithWarnings = Pick<ClusterSnapshot, 'appWarnings'>;
+
+/** For the result of a command that takes nodes down. It goes by the known warnings, which don't say on which node the data is. */
+export function warnOfDataOnNodes({ appWarnings = [] }: WithWarnings): { warning: string } | undefined {
   const apps = [...new Set(appWarnings.filter(isAboutData).map(({ app }) => app))];
-  if (apps.length === 0) return [];
-  return [
-    `${joinNames(apps)} ${apps.length === 1 ? 'keeps' : 'keep'} an SQLite database or uploads on the disks of processes. A node that goes down erases those of its processes. To copy them first, cancel and click the warning under the app's row.`,
-  ];
+  if (apps.length === 0) return undefined;
+  return {
+    warning: `${joinNames(apps)} ${apps.length === 1 ? 'keeps' : 'keep'} an SQLite database or uploads on the disks of processes. A node that goes down erases those of its processes.`,
+  };
+}
+
+/** The same for the question before nodes go down. */
+export function describeDataOnNodes(cluster: WithWarnings): string[] {
+  const found = warnOfDataOnNodes(cluster);
+  return found ? [`${found.warning} To copy them first, cancel and click the warning under the app's row.`] : [];
 }

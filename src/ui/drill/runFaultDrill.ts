@@ -18,7 +18,7 @@ import { resolveTarget } from '../target';
 import { list } from '../words';
 import { DRILL_TIMER, outageWords } from '../../core/model/outage';
 import { isBilled, canPowerOn, isSimulated, machineWord } from '../../core/model/providers';
-import { describeDataOnNodes } from '../../core/model/diskLoss';
+import { describeDataOnNodes, warnOfDataOnNodes } from '../../core/model/diskLoss';
 
 const SCALE = 'Scale First';
 
@@ -49,7 +49,7 @@ export const runFaultDrill: Command = async ({ operator, documents, log }, call)
   if (call.by === 'user') {
     void offerToSave(cluster, report).catch((error: unknown) => reportError(error, log));
   }
-  return report;
+  return { ...report, ...warnOfDataOnNodes(cluster) };
 };
 
 /** The user cancelled, and all nodes are on again. */

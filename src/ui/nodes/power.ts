@@ -12,7 +12,7 @@ import { REMEDIES, runRemedy } from '../reportError';
 import { resolveTarget, Target } from '../target';
 import { count } from '../words';
 import { confirmLoss } from '../confirmLoss';
-import { describeDataOnNodes } from '../../core/model/diskLoss';
+import { describeDataOnNodes, warnOfDataOnNodes } from '../../core/model/diskLoss';
 
 interface Texts {
   /** The button, and the beginning of the dialog's title. */
@@ -82,7 +82,7 @@ export function powerCommand(action: PowerVerb): Command {
     }
     if (action === 'power_on') dropRunningNode(operator, call);
     const found = await resolveTarget(operator, call, { question, node: isEligible, none });
-    if (found?.node === undefined) return;
+    if (found?.node === undefined) return undefined;
     const { cluster, node } = found;
     const core = await operator.get();
     // Where a node can't be powered on, core refuses to power it off.
@@ -92,7 +92,7 @@ export function powerCommand(action: PowerVerb): Command {
         ({ signal }) => core.nodes.forecastPowerOff(cluster.id, node.name, signal),
       );
       const detail = [warning(cluster, forecast), ...describeDataOnNodes(cluster)].join('\n\n');
-      if (!(await confirmLoss({ node: node.name, verb, detail, forecast }))) return;
+      if (!(await confirmLoss({ node: node.name, verb, detail, forecast }))) return undefined;
       decision = { breakQuorum: forecast.breaksQuorum };
     }
     try {
@@ -111,6 +111,7 @@ export function powerCommand(action: PowerVerb): Command {
         node.name,
       );
     }
+    return action === 'power_on' ? undefined : warnOfDataOnNodes(cluster);
   };
 }
 

@@ -6,7 +6,7 @@ import { describeKept } from '../servers/chooseServer';
 import { count } from '../words';
 import { confirmChange, describePrice, forecastChange, nameMachine, reportChange } from './changeNodes';
 import { isOnServers, machineWord } from '../../core/model/providers';
-import { describeDataOnNodes } from '../../core/model/diskLoss';
+import { describeDataOnNodes, warnOfDataOnNodes } from '../../core/model/diskLoss';
 
 export const removeNode = nodeCommand(
   {
@@ -41,6 +41,6 @@ export const removeNode = nodeCommand(
     );
     if (call.by === 'user')
       void reportChange(`${node.name} is removed from ${cluster.name}.${describeLeftRecords(dns, cluster.id)}`, result);
-    return result;
+    return { ...result, ...warnOfDataOnNodes(cluster) };
   },
 );

@@ -6,7 +6,7 @@ import { chooseServer, readServer, SERVER_ARGUMENTS, describeKept } from '../ser
 import { ensureRecorded, findNamed } from '../target';
 import { confirmChange, describePrice, ensurePossible, forecastChange, nameMachine, reportChange } from './changeNodes';
 import { isOnServers, machineWord } from '../../core/model/providers';
-import { describeDataOnNodes } from '../../core/model/diskLoss';
+import { describeDataOnNodes, warnOfDataOnNodes } from '../../core/model/diskLoss';
 
 /** Replaces a lost node with a new machine of the same name. The cluster keeps running. */
 export const replaceNode = nodeCommand(
@@ -32,6 +32,7 @@ export const replaceNode = nodeCommand(
         // The plan is markdown, and these sentences come from the server.
         ...(await describeKept(core, cluster.id, node.name)).map((text) => text.replaceAll(/[\\`*[\]<]/g, '\\$&')),
         'If the new server is the old one, its Docker is restarted.',
+        ...describeDataOnNodes(cluster),
         forecast.sentence,
       ];
       const question = { operator: core, documents, cluster, replaced: node.name, sentences };
@@ -62,6 +63,6 @@ export const replaceNode = nodeCommand(
         `${node.name} is replaced and has rejoined ${cluster.software.consensus}.${describeLeftRecords(dns, cluster.id)}`,
         result,
       );
-    return result;
+    return { ...result, ...warnOfDataOnNodes(cluster) };
   },
 );

@@ -8,7 +8,7 @@ import { choose, confirm, tell } from '../dialogs';
 import { canResize } from '../needs';
 import { withProgress } from '../progress';
 import { count } from '../words';
-import { describeDataOnNodes } from '../../core/model/diskLoss';
+import { describeDataOnNodes, warnOfDataOnNodes } from '../../core/model/diskLoss';
 
 const DETAIL = [
   'One node at a time hands its processes to the others, shuts down and starts with the new size. Apps keep answering on the other nodes. ' +
@@ -56,6 +56,6 @@ export const resizeNodes = clusterCommand(
     if (size === undefined) return undefined;
     const resized = await withProgress(`Resizing ${name}`, (context) => sizes.resize(id, size, context));
     tell(call, `The nodes of ${name} now have the size ${size}.`);
-    return { cluster: resized };
+    return { cluster: resized, ...warnOfDataOnNodes(cluster) };
   },
 );

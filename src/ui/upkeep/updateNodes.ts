@@ -4,7 +4,7 @@ import { clusterCommand } from '../calls/frames';
 import { canBeChanged } from '../calls/nodes';
 import { confirm, showWarning, tell } from '../dialogs';
 import { withProgress } from '../progress';
-import { describeDataOnNodes } from '../../core/model/diskLoss';
+import { describeDataOnNodes, warnOfDataOnNodes } from '../../core/model/diskLoss';
 
 const DETAIL =
   'One node at a time hands its processes to the others, installs its updates and reboots. The other nodes keep serving the apps. ' +
@@ -54,6 +54,6 @@ export const updateNodes = clusterCommand(
     const gaps = describeGaps(result);
     if (gaps.length === 0) tell(call, `The nodes of ${name} are updated.`);
     else if (call.by === 'user') void showWarning(gaps.join(' '));
-    return result;
+    return { ...result, ...warnOfDataOnNodes(cluster) };
   },
 );

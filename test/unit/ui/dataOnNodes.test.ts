@@ -1,0 +1,64 @@
+/** Every command that takes a node down tells a program which apps keep data on the disks of processes. */
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { describeSoftware } from '../../../src/core/watch/describe';
+import { swarmPlatform } from '../../../src/platforms/swarm/platform';
+import type { Command } from '../../../src/ui/calls/services';
+import { runFaultDrill } from '../../../src/ui/drill/runFaultDrill';
+import { powerCommand } from '../../../src/ui/nodes/power';
+import { removeNode } from '../../../src/ui/nodes/removeNode';
+import { replaceNode } from '../../../src/ui/nodes/replaceNode';
+import { resizeNodes } from '../../../src/ui/nodes/resizeNodes';
+import { scheduleReboots } from '../../../src/ui/reboots/scheduleReboots';
+import { readCall } from '../../../src/ui/target';
+import { updateNodes } from '../../../src/ui/upkeep/updateNodes';
+
+const node = 'node-1';
+const COMMANDS: Readonly<Record<string, readonly [Command, object]>> = {
+  'Power Off': [powerCommand('power_off'), { node }],
+  Reboot: [powerCommand('reboot'), { node }],
+  'Remove Node': [removeNode, { node }],
+  'Replace Node': [replaceNode, { node }],
+  'Resize Nodes': [resizeNodes, { size: 'large' }],
+  'Update Nodes': [updateNodes, {}],
+  'Schedule Reboots': [scheduleReboots, {}],
+  'Run Fault Drill': [runFaultDrill, {}],
+};
+
+/** The operations only pretend to work. */
+async function callAsProgram(command: Command, args: object, appWarnings: object[]) {
+  const cluster = {
+    id: 'one',
+    name: 'one',
+    provider: 'local',
+    state: 'healthy',
+    software: describeSoftware(swarmPlatform),
+    platform: { state: 'complete' },
+    nodes: [{ name: node, state: 'ready' }],
+    appWarnings,
+  };
+  const done = async () => ({ cluster, skipped: [] });
+  const core = {
+    refresh: done,
+    ask: done,
+    nodes: { power: done },
+    members: { remove: done, replace: done },
+    sizes: { resize: done },
+    updates: { update: done },
+    drills: { run: done },
+  };
+  const operator = { get: async () => core, find: () => cluster, snapshots: () => [cluster] };
+  const call = readCall({ cluster: cluster.id, confirmed: true, ...args });
+  const result = await command({ operator, documents: { show: done } } as never, call);
+  return (result as { warning?: string } | undefined)?.warning;
+}
+
+describe('A program that takes nodes down', () => {
+  const database = { app: 'shop', kind: 'sqlite', subject: '/app/shop.db', text: '' };
+  for (const [name, [command, args]] of Object.entries(COMMANDS))
+    it(`hears of data at risk from ${name}`, async () => {
+      assert.equal(await callAsProgram(command, args, []), undefined);
+      const warning = await callAsProgram(command, args, [database]);
+      assert.match(warning ?? '', /^shop keeps an SQLite database.* of its processes\.$/);
+    });
+});

@@ -39,6 +39,60 @@ export function completePublicFiles(sent: PublicFiles, kept: KeptFiles = {}): { 
   return { files, notes };
 }
 
+/** What a release keeps. `publicSenders` says for each file who has sent it. Releases before version 8 lack that. */
+interface Kept {
+  readonly publicFiles?: KeptFiles | undefined;
+  readonly publicSenders?: Record<string, string[]> | undefined;
+}
+
+/** All pushes count as one sender, because they have the files that git tracks. */
+const PUSH = 'push';
+const MAX_SENDERS = 20;
+
+/** A folder without a commit is known only by its computer, which is `by`. */
+export const senderOf = (commit: { clone?: string | undefined } | undefined, by = ''): string =>
+  commit === undefined ? `folder of ${by}` : (commit.clone ?? PUSH);
+
+/** The names in which a file that the deploy lacks wins over the files that it has. */
+function warnOfHiddenValues(sent: PublicFiles, files: KeptFiles): string[] {
+  const present = joinPublicFiles(sent);
+  const used = joinPublicFiles(files);
+  return Object.entries(files).flatMap(([file, values]) => {
+    const hidden = Object.keys(values).filter(
+      (name) => Object.hasOwn(present, name) && present[name] !== used[name] && values[name] === used[name],
+    );
+    if (sent[file] !== null || hidden.length === 0) return [];
+    return `The build takes ${joinNames(hidden)} from the ${file} of an earlier deploy, and not from the files in this folder. To drop those values, deploy with an empty ${file}.`;
+  });
+}
+
+/** The public files of a build. A sender that lacks a file which it has sent before has deleted it, so that file no longer counts. */
+export function settlePublicFiles(
+  sent: PublicFiles,
+  sender: string,
+  { publicFiles = {}, publicSenders = {} }: Kept = {},
+) {
+  const deleted = Object.keys(publicFiles).filter(
+    (file) => sent[file] === null && publicSenders[file]?.includes(sender),
+  );
+  const kept = Object.fromEntries(Object.entries(publicFiles).filter(([file]) => !deleted.includes(file)));
+  const { files, notes } = completePublicFiles(sent, kept);
+  const sendersOf = (file: string): string[] => {
+    const earlier = publicSenders[file] ?? [];
+    const isFromSender = Object.entries(files[file] ?? {}).every(([name, value]) => sent[file]?.[name] === value);
+    // Git may no longer track a file that a clone has sent since, so the next push does not count as its deletion.
+    const others = earlier.filter((each) => each !== sender && each !== PUSH);
+    return isFromSender ? [sender, ...others].slice(0, MAX_SENDERS) : earlier;
+  };
+  return {
+    publicFiles: files,
+    publicSenders: Object.fromEntries(Object.keys(files).map((file) => [file, sendersOf(file)])),
+    notes: [...deleted.map((file) => `${file} was deleted, so its public values no longer count.`), ...notes],
+    // A push shows its notes, and usually lacks the files that git ignores.
+    warnings: sender === PUSH ? [] : warnOfHiddenValues(sent, files),
+  };
+}
+
 /** `values` are the public ones that a build gets, and `before` the hashes of the last build, if it has kept any. */
 export function comparePublicValues(
   values: Values,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { planBuildInputs } from '../../../src/agent/deploy/buildInputs';
-import { completePublicFiles } from '../../../src/agent/deploy/keptPublicValues';
+import { senderOf, settlePublicFiles } from '../../../src/agent/deploy/keptPublicValues';
 import { joinPublicFiles, type PublicFiles } from '../../../src/core/deploy/source/publicValues';
 
 /** Builds one after the other, and gives the inputs of the second. */
@@ -13,8 +13,8 @@ function buildTwice(first: PublicFiles, second: PublicFiles) {
       fromFiles: joinPublicFiles(files),
       publicHashes,
     });
-  const kept = completePublicFiles(first).files;
-  return build(completePublicFiles(second, kept).files, build(kept).publicHashes);
+  const kept = settlePublicFiles(first, 'one clone');
+  return build(settlePublicFiles(second, 'another', kept).publicFiles, build(kept.publicFiles).publicHashes);
 }
 
 describe('The public values of the next build', () => {
@@ -41,6 +41,50 @@ describe('The public values of the next build', () => {
       buildTwice({}, { '.env': { VITE_A: 'http://localhost:4000' } }).warnings.join(),
       /get localhost in VITE_A/,
     );
+  });
+});
+
+describe('A file of public values that a deploy lacks', () => {
+  const live = { '.env': { VITE_KEY: 'live' }, '.env.local': null };
+  const test = { ...live, '.env.local': { VITE_KEY: 'test' } };
+  const [owner, other, push] = [senderOf({ clone: 'a' }), senderOf({ clone: 'b' }), senderOf({})];
+
+  function afterDeploys(...deploys: [PublicFiles, sender: string][]) {
+    let kept = settlePublicFiles({}, '');
+    for (const [files, sender] of deploys) kept = settlePublicFiles(files, sender, kept);
+    return { key: joinPublicFiles(kept.publicFiles)['VITE_KEY'], warnings: kept.warnings.join() };
+  }
+
+  it('no longer counts once its sender has deleted it, also for later pushes', () => {
+    for (const sender of [owner, push, senderOf(undefined, 'laptop')]) {
+      assert.deepEqual(afterDeploys([test, sender], [live, sender]), { key: 'live', warnings: '' });
+      assert.equal(afterDeploys([test, sender], [live, sender], [live, push]).key, 'live');
+    }
+  });
+
+  it('is withdrawn also if others have deployed in between', () => {
+    assert.equal(afterDeploys([test, owner], [live, push], [live, other], [live, owner]).key, 'live');
+    assert.equal(afterDeploys([test, owner], [test, other], [live, owner]).key, 'live');
+  });
+
+  it('still counts for another clone, which is warned of the value that it hides', () => {
+    const { key, warnings } = afterDeploys([test, owner], [live, other], [live, other]);
+    assert.equal(key, 'test');
+    assert.match(warnings, /takes VITE_KEY from the \.env\.local of an earlier deploy/);
+  });
+
+  it('still counts for a push after git has stopped tracking it', () => {
+    assert.deepEqual(afterDeploys([test, push], [test, owner], [live, push]), { key: 'test', warnings: '' });
+  });
+
+  it('is not withdrawn by a clone whose value for localhost never counted', () => {
+    const local = { ...live, '.env.local': { VITE_KEY: 'http://localhost:4000' } };
+    assert.equal(afterDeploys([test, owner], [local, other], [live, other]).key, 'test');
+  });
+
+  it('gets the warning if a release of version 0.7.0 has kept it without its sender', () => {
+    const { warnings } = settlePublicFiles(live, owner, { publicFiles: test });
+    assert.match(warnings.join(), /deploy with an empty \.env\.local/);
   });
 });
 

@@ -107,7 +107,7 @@ describe('HTTPS in the window', () => {
 
   it("a domain's row shows the expiry, or why there is no certificate", () => {
     const rowsOf = (details: AppDetails, shown = cluster): string[] =>
-      domainsRow(shown, 'shop', details)
+      domainsRow(shown, { id: 'shop' }, details)
         .children()
         .map(({ facts }) => `${facts.context ?? ''} ${facts.description ?? ''}`);
     const expiresAt = Date.UTC(2099, 2, 4);

@@ -1,4 +1,5 @@
 /** One look at a running app's first page and database, from any node. Each part stores what it finds in the app's record. */
+import { publicPathsTo } from '../../core/model/appPaths';
 import { databaseIdOf, variableOf } from '../../core/model/databaseNames';
 import { internalHost, LOCAL_DOMAIN } from '../../core/model/names';
 import { sumOfSteps, TRAFFIC_KEPT_MS } from '../../core/model/traffic';
@@ -31,11 +32,7 @@ function originsOf({ view, router }: Agent, app: AppRecord): URL[] {
 
 /** Visitors also reach a private app through the paths of a public one. */
 function httpsOfferFor({ view, router }: Agent, app: AppRecord): HttpsOffer | undefined {
-  const isReached =
-    !settingsOf(app).isPrivate ||
-    view.known.state.apps
-      .map(settingsOf)
-      .some(({ isPrivate, paths }) => !isPrivate && paths.some((path) => path.app === app.name));
+  const isReached = !settingsOf(app).isPrivate || publicPathsTo(app.name, view.known.state.apps).length > 0;
   return isReached && router.served !== undefined ? httpsOfferOf(router.served) : undefined;
 }
 

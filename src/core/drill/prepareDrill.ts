@@ -85,7 +85,9 @@ export async function prepareDrill(
   const running = { ...cluster, units, drill };
   const hidden = await listPrivateApps(run);
   if (request.app !== undefined && hidden.includes(request.app))
-    throw invalidInput(`${request.app} is private, so the drill can't request it. Choose an app that uses it.`);
+    throw invalidInput(
+      `${request.app} has no address of its own, so the drill can't request it. Choose an app that uses it.`,
+    );
   const apps = findApps(units.filter(({ isRunning }) => isRunning)).filter(({ name }) => !hidden.includes(name));
   const app = chooseApp(apps, request.app);
   const status = await readMemberStatus(run);

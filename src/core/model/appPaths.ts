@@ -1,4 +1,5 @@
 /** The setting Paths, with which an app sends a part of its address to another app. */
+import { joinNames } from './format';
 import { lengthProblem, quoted } from './nameRules';
 
 export interface AppPath {
@@ -36,3 +37,18 @@ export function pathsProblem(paths: readonly AppPath[]): string | undefined {
 
 export const describePaths = (paths: readonly AppPath[]): string =>
   paths.map(({ prefix, app }) => `${prefix} to ${app}`).join(', ');
+
+interface AppWithPaths {
+  readonly name: string;
+  readonly settings?: { readonly isPrivate?: boolean; readonly paths?: readonly AppPath[] } | undefined;
+}
+
+/** The paths through which every visitor reaches `target`, even if it is set to be private. Each names the app that has the path. */
+export const publicPathsTo = (target: string, apps: readonly AppWithPaths[]): AppPath[] =>
+  apps.flatMap(({ name, settings: { isPrivate = false, paths = [] } = {} }) =>
+    isPrivate ? [] : paths.filter(({ app }) => app === target).map(({ prefix }) => ({ prefix, app: name })),
+  );
+
+/** Such as `/api of shop`. */
+export const describePublicPaths = (paths: readonly AppPath[]): string =>
+  joinNames(paths.map(({ prefix, app }) => `${prefix} of ${app}`));

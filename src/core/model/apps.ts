@@ -1,3 +1,4 @@
+import type { AppPath } from './appPaths';
 import type { AppSettings } from './appSettings';
 import type { AppWarning } from './checks';
 import type { AppIncident } from './health';
@@ -23,8 +24,10 @@ export interface App {
   readonly warnings?: readonly AppWarning[];
   readonly jobs?: readonly ScheduledJob[];
   readonly folder?: SharedFolder;
-  /** Only the other apps of the cluster reach it. */
+  /** It has no address of its own. Only the other apps of the cluster reach it, unless it has `publicPaths`. */
   readonly isPrivate?: true;
+  /** The paths of other apps through which every visitor reaches it. */
+  readonly publicPaths?: readonly AppPath[];
   readonly internalName?: string;
   /** It was restored, and the user has yet to say that the old cluster is gone. */
   readonly isPaused?: true;

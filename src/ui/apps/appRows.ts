@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { appRedisRows } from '../redis/redisRows';
 import { hasAbility } from '../../core/model/abilities';
+import { describePublicPaths } from '../../core/model/appPaths';
 import { hasPlatform, type App, type AppDetails, type AppRelease, type ClusterApps } from '../../core/model/apps';
 import { internalAddress } from '../../core/model/names';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
@@ -105,11 +106,23 @@ const newAppRow = (cluster: ClusterSnapshot, name: string): Row =>
     screenReaderText: 'App',
   });
 
+function describeVisibility({ isPrivate, publicPaths }: App): string[] {
+  if (isPrivate !== true) return [];
+  return [publicPaths === undefined ? 'private' : `public at ${describePublicPaths(publicPaths)}`];
+}
+
+function describeAddress({ id, isPrivate, publicPaths }: App, hostOf: (app: string) => string | undefined) {
+  if (isPrivate !== true) return hostOf(id);
+  if (publicPaths === undefined) return 'none, because the app is private';
+  const addresses = publicPaths.map(({ prefix, app }) => (hostOf(app) ?? app) + prefix);
+  return `${addresses.join(', ')}, through which every visitor reaches the whole app`;
+}
+
 function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
   const processes = processesOf(cluster, app.id);
   const healths = healthsOf(app, processes);
   const port = operator.apps.appsOf(cluster.id)?.localPort;
-  const address = cluster.domain && `${app.id}.${cluster.domain}${port === undefined ? '' : `:${port}`}`;
+  const hostOf = (name: string) => cluster.domain && `${name}.${cluster.domain}${port === undefined ? '' : `:${port}`}`;
   const isBuilding = operator.deploys.building(cluster.id).includes(app.id);
   return new Row({
     id: `${cluster.id}/app/${app.id}`,
@@ -121,7 +134,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
       ...describeJobTrouble(app),
       ...describeWarnings(app),
       healths.length === 0 ? 'no processes' : summarizeBriefly(healths),
-      ...(app.isPrivate === true ? ['private'] : []),
+      ...describeVisibility(app),
       ...(app.isPaused === true ? ['paused'] : []),
     ].join(' · '),
     icon: isBuilding
@@ -141,7 +154,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
     tooltip: tooltip(app.id, [
       ['Processes', healths.length === 0 ? 'none' : summarizeUnits(healths)],
       ['Owner', app.owner === '' ? undefined : app.owner],
-      ['Address', app.isPrivate === true ? 'none, because the app is private' : address],
+      ['Address', describeAddress(app, hostOf)],
       ['For other apps', hasAbility(cluster, 'appSettings') ? internalAddress(app.id) : undefined],
     ]),
     screenReaderText: 'App',
@@ -155,12 +168,12 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
         ...typeRows(cluster, app, processesOf(cluster, app.id, details?.processes)),
         ...jobRows(cluster, app),
         releasesRow(cluster, app.id, details),
-        domainsRow(cluster, app.id, details),
+        domainsRow(cluster, app, details),
         configRow(cluster, app.id, details),
         ...appDatabaseRows(cluster, operator, app.id),
         ...appRedisRows(cluster, app.id),
         ...folderRows(cluster, app),
-        ...appSettingsRows(cluster, app.id, details?.settings),
+        ...appSettingsRows(cluster, app, details?.settings),
       ];
     },
   });

@@ -36,7 +36,9 @@ export const appSettings = appCommand(
     const { cluster, app } = found;
     const current = await read(found);
     const title = `Settings of ${app} on ${cluster.name}`;
-    const name = call.target?.app?.setting ?? (await choose(describeAppSettings(current.settings), { title }))?.name;
+    const chooseSetting = async () =>
+      await choose(describeAppSettings(current.settings, await current.readPublicPaths()), { title });
+    const name = call.target?.app?.setting ?? (await chooseSetting())?.name;
     if (name === undefined) return undefined;
     const changes = await askForChange(name, current);
     if (changes === undefined) return undefined;
@@ -63,11 +65,10 @@ async function read({ core, cluster, app }: FoundApp): Promise<SettingsOfApp> {
   if (settings === undefined)
     throw invalidInput(`The apps of ${cluster.name} have no settings. Only Docker Swarm offers them.`);
   const hosts = [...domains, ...(cluster.domain === undefined ? [] : [`${app}.${cluster.domain}`])];
-  const listOtherApps = async (): Promise<string[]> => {
-    const apps = await withProgress('Reading the apps', ({ signal }) => core.apps.list(cluster.id, signal));
-    return apps.map(({ id }) => id).filter((id) => id !== app);
-  };
-  return { app, settings, hosts, configNames, listOtherApps };
+  const listApps = () => withProgress('Reading the apps', ({ signal }) => core.apps.list(cluster.id, signal));
+  const listOtherApps = async () => (await listApps()).map(({ id }) => id).filter((id) => id !== app);
+  const readPublicPaths = async () => (await listApps()).find(({ id }) => id === app)?.publicPaths ?? [];
+  return { app, settings, hosts, configNames, listOtherApps, readPublicPaths };
 }
 
 function readPaths(list: unknown): AppPath[] {

@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import type { App } from '../../core/model/apps';
 import type { AppSettings } from '../../core/model/appSettings';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { describeAppSettings, type DescribedSetting } from './describeAppSettings';
@@ -8,9 +9,13 @@ import { Row } from '../rows/row';
 import { tooltip } from '../rows/tooltip';
 
 /** The Settings row of an app. There is none until they are read, or if the platform has no settings. */
-export function appSettingsRows(cluster: ClusterSnapshot, app: string, settings: AppSettings | undefined): Row[] {
+export function appSettingsRows(
+  cluster: ClusterSnapshot,
+  { id: app, publicPaths }: App,
+  settings: AppSettings | undefined,
+): Row[] {
   if (settings === undefined) return [];
-  const described = describeAppSettings(settings);
+  const described = describeAppSettings(settings, publicPaths);
   const changed = described.filter(({ isDefault }) => !isDefault).length;
   return [
     new Row({

@@ -32,7 +32,7 @@ export async function askForPaths(
   const target = await choose(
     otherApps.map((label) => ({
       label,
-      detail: `Every visitor of ${app} can then reach ${label}, even if it is private.`,
+      detail: `Every visitor of ${app} can then reach all of ${label}, which makes it public.`,
     })),
     { title: `Which app should answer ${prefix}?` },
   );

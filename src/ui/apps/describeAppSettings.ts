@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { describePaths } from '../../core/model/appPaths';
+import { describePaths, describePublicPaths, type AppPath } from '../../core/model/appPaths';
 import {
   DEFAULT_SETTINGS,
   splitCommand,
@@ -24,8 +24,20 @@ function isDefault(settings: AppSettings, name: SettingName): boolean {
   return isDeepStrictEqual(settings[name], DEFAULT_SETTINGS[name]);
 }
 
-/** The words for an app's settings, in the tree and in App Settings. */
-export function describeAppSettings(settings: AppSettings): DescribedSetting[] {
+function describeVisibility({ isPrivate }: AppSettings, publicPaths: readonly AppPath[]) {
+  if (isPrivate && publicPaths.length > 0)
+    return {
+      description: `public at ${describePublicPaths(publicPaths)}`,
+      detail: 'It has no address of its own, but every visitor reaches the whole app through a path of another app.',
+    };
+  return {
+    description: isPrivate ? 'private' : 'public',
+    detail: 'A private app answers only the other apps of its cluster, and the paths that they send to it.',
+  };
+}
+
+/** The words for an app's settings, in the tree and in App Settings. `publicPaths` lead to the app from others. */
+export function describeAppSettings(settings: AppSettings, publicPaths: readonly AppPath[] = []): DescribedSetting[] {
   const { memoryMb, healthCheck, buildValues, compression, primaryDomain } = settings;
   const all: Omit<DescribedSetting, 'isDefault'>[] = [
     {
@@ -79,8 +91,7 @@ export function describeAppSettings(settings: AppSettings): DescribedSetting[] {
     {
       name: 'isPrivate',
       label: 'Visibility',
-      description: settings.isPrivate ? 'private' : 'public',
-      detail: 'A private app answers only the other apps of its cluster, and the paths that they send to it.',
+      ...describeVisibility(settings, publicPaths),
     },
     {
       name: 'commands',

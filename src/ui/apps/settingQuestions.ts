@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
+import { describePublicPaths, type AppPath } from '../../core/model/appPaths';
 import {
   healthCheckProblem,
   internalNameProblem,
@@ -21,6 +22,7 @@ export interface SettingsOfApp {
   readonly hosts: readonly string[];
   readonly configNames: readonly string[];
   readonly listOtherApps: () => Promise<string[]>;
+  readonly readPublicPaths: () => Promise<readonly AppPath[]>;
 }
 
 type Choice<T> = vscode.QuickPickItem & { readonly value: T };
@@ -96,15 +98,23 @@ const SETTING_QUESTIONS: {
   refuseStalePushes: ({ app, settings }) =>
     chooseValue(`Refuse Stale Pushes to ${app}`, settings.refuseStalePushes, ON_OR_OFF),
 
-  isPrivate: ({ app, settings }) =>
-    chooseValue(`Who may reach ${app}?`, settings.isPrivate, [
+  async isPrivate({ app, settings, readPublicPaths }) {
+    const paths = await readPublicPaths();
+    const withoutAddress =
+      paths.length === 0
+        ? {
+            label: 'Private',
+            detail: `Only the apps of this cluster reach it, at ${internalAddress(app)}. Its domains stop answering.`,
+          }
+        : {
+            label: 'Public through paths only',
+            detail: `Its own domains don't answer, but every visitor reaches it through ${describePublicPaths(paths)}. To close it, remove that from the Paths of the other app.`,
+          };
+    return await chooseValue(`Who may reach ${app}?`, settings.isPrivate, [
       { label: 'Public', detail: 'Visitors reach it at its address and its domains.', value: false },
-      {
-        label: 'Private',
-        detail: `Only the apps of this cluster reach it, at ${internalAddress(app)}. Its domains stop answering, but paths to it stay open.`,
-        value: true,
-      },
-    ]),
+      { ...withoutAddress, value: true },
+    ]);
+  },
 
   async commands({ app, settings: { commands } }) {
     const title = `Commands of ${app}`;

@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
-import type { AppDetails } from '../../core/model/apps';
+import { describePublicPaths } from '../../core/model/appPaths';
+import type { App, AppDetails } from '../../core/model/apps';
 import type { Certificate } from '../../core/model/https';
 import { internalAddress } from '../../core/model/names';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
@@ -12,13 +13,18 @@ import { Row } from '../rows/row';
 import { tooltip } from '../rows/tooltip';
 
 /** The app's own domains. Its address is listed too where it can have a certificate. */
-export function domainsRow(cluster: ClusterSnapshot, app: string, details: AppDetails | undefined): Row {
+export function domainsRow(
+  cluster: ClusterSnapshot,
+  { id: app, publicPaths }: Pick<App, 'id' | 'publicPaths'>,
+  details: AppDetails | undefined,
+): Row {
   const { domains: own = [], certificates = [] } = details ?? {};
   const possible = certificates.filter((certificate) => httpsSuffix(cluster, certificate) !== '');
   const domains = [...new Set([...possible.map(({ domain }) => domain).filter((one) => !own.includes(one)), ...own])];
   const isPrivate = details?.settings?.isPrivate === true;
   const troubled = certificates.filter(hasProblem).length;
-  const number = isPrivate ? 'off while private' : domains.length === 0 ? 'none of its own' : String(domains.length);
+  const off = describeOff(app, publicPaths);
+  const number = isPrivate ? off.short : domains.length === 0 ? 'none of its own' : String(domains.length);
   const address = cluster.domain === undefined ? "the app's address" : `${app}.${cluster.domain}`;
   const rowOf = (domain: string): Row =>
     domainRow(
@@ -34,12 +40,25 @@ export function domainsRow(cluster: ClusterSnapshot, app: string, details: AppDe
     context: `appDomains${httpsSuffix(cluster, possible.find(hasFailed) ?? possible[0])}`,
     target: appTarget(cluster, { name: app }),
     tooltip: isPrivate
-      ? `${app} is private, so only the other apps reach it, at ${internalAddress(app)}. Its domains answer again when it is public.`
+      ? off.long
       : domains.length > own.length
         ? `The names of ${app}, and their certificates.`
         : `Domains in addition to ${address}.`,
     ...(domains.length === 0 ? {} : { children: () => domains.map(rowOf) }),
   });
+}
+
+/** For an app that has no address of its own. */
+function describeOff(app: string, publicPaths: App['publicPaths']): { short: string; long: string } {
+  if (publicPaths === undefined)
+    return {
+      short: 'off while private',
+      long: `${app} is private, so only the other apps reach it, at ${internalAddress(app)}. Its domains answer again when it is public.`,
+    };
+  return {
+    short: `those of ${[...new Set(publicPaths.map((path) => path.app))].join(', ')}`,
+    long: `Every visitor reaches ${app} through ${describePublicPaths(publicPaths)}. To give it an address and domains of its own, change its Visibility in App Settings.`,
+  };
 }
 
 const hasFailed = ({ state }: Certificate): boolean => state === 'failed' || state === 'givenUp';

@@ -31,15 +31,25 @@ class CancellationError extends Error {
   name = 'Canceled';
 }
 
+class MarkdownString {
+  value = '';
+
+  appendMarkdown(text) {
+    this.value += text;
+  }
+}
+
 module.exports = {
   CancellationError,
   Disposable,
   EventEmitter,
+  MarkdownString,
   Uri,
   Diagnostic: Object,
   Position: Object,
   Range: Object,
   RelativePattern: Object,
+  ThemeColor: Object,
   ThemeIcon: Object,
   ProgressLocation: {},
   QuickPickItemKind: { Separator: -1 },

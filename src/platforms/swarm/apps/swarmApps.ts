@@ -6,6 +6,7 @@ import { isTemplate } from '../../../protocol/database/references';
 import * as rules from '../../../protocol/rules';
 import { lostCommand, runInTerminal } from '../../../core/apps/runInTerminal';
 import { refuse, requireDomain } from '../../../core/model/appRules';
+import { publicPathsTo } from '../../../core/model/appPaths';
 import { DEFAULT_SETTINGS, type AppSettings } from '../../../core/model/appSettings';
 import type { App, AppDetails } from '../../../core/model/apps';
 import { ClusterError } from '../../../core/model/errors';
@@ -41,7 +42,13 @@ export const swarmApps: PlatformApps = {
   },
   refusals: ['unitFailed'],
 
-  list: async (run) => (await readApps(run)).map(appOf),
+  async list(run) {
+    const apps = await readApps(run);
+    return apps.map((app) => {
+      const publicPaths = publicPathsTo(app.name, apps);
+      return { ...appOf(app), ...(publicPaths.length > 0 && { publicPaths }) };
+    });
+  },
   readDetails: async (run, app) => detailsOf(await readApp(run, app)),
   readProcessTypes: async (run, app) => Object.keys((await readApp(run, app)).scale),
   readConfig: async (run, app) => (await callCluster(run, 'config', { app })).values,

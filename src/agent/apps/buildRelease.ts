@@ -6,7 +6,7 @@ import type { PlannedApp } from '../../core/model/keptPlan';
 import type { Input } from '../../protocol';
 import { settingsOf, type Build, type ReleaseData } from '../cluster/records';
 import { stagedName, type Source } from '../deploy/builder';
-import { completePublicFiles } from '../deploy/keptPublicValues';
+import { senderOf, settlePublicFiles } from '../deploy/keptPublicValues';
 import { inspectImage, untagImage } from '../docker/images';
 import type { Stream } from '../stream';
 import { reportIfUnexpected } from '../system/unexpected';
@@ -29,7 +29,7 @@ async function makeImage(
   input: BuildInput,
   { id, old, data, edit }: Change,
   onBase: (digest: string) => void,
-): Promise<Source & Pick<Build, 'publicFiles'>> {
+): Promise<Source & Pick<Build, 'publicFiles' | 'publicSenders'>> {
   if ('image' in input) return await agent.builder.pull(stream, id, input);
   if (old.builtOn !== agent.address) await edit((app) => ({ ...app, builtOn: agent.address }));
   const listed = settingsOf(old).buildValues;
@@ -42,10 +42,16 @@ async function makeImage(
     });
   // Version 0.6.0 of the extension sends only the joined values.
   const sent = input.publicFiles ?? { '.env': input.publicValues ?? {} };
-  const { files, notes } = completePublicFiles(sent, data.build?.publicFiles);
+  const { notes, warnings, ...kept } = settlePublicFiles(sent, senderOf(input.commit, stream.by), data.build);
   for (const text of notes) stream.send({ event: 'output', text });
-  const values = { config, listed, fromFiles: joinPublicFiles(files), publicHashes: data.build?.publicHashes };
-  return { ...(await agent.builder.build(stream, id, input, values, onBase)), publicFiles: files };
+  for (const text of warnings) stream.send({ event: 'warning', text });
+  const values = {
+    config,
+    listed,
+    fromFiles: joinPublicFiles(kept.publicFiles),
+    publicHashes: data.build?.publicHashes,
+  };
+  return { ...(await agent.builder.build(stream, id, input, values, onBase)), ...kept };
 }
 
 /** `base` is the tag of the image's base, if the nodes have got that ahead of it. */
@@ -78,11 +84,18 @@ async function buildAndCopy(
 
     const isReleaseChosen =
       source.procfile?.has('release') !== true && isChosenCommand(build.releaseCommand ?? '', planned);
-    const { publicFiles, publicHashes } = source;
+    const { publicFiles, publicSenders, publicHashes } = source;
     const ofFolder =
       'image' in input
         ? {}
-        : { schemaHash: input.schemaHash, origin: input.origin, publicFiles, publicHashes, commit: input.commit };
+        : {
+            schemaHash: input.schemaHash,
+            origin: input.origin,
+            publicFiles,
+            publicSenders,
+            publicHashes,
+            commit: input.commit,
+          };
     return {
       data: { ...change.data, build: { ...build, ...ofFolder, isReleaseChosen, stopSeconds: planned?.stopSeconds } },
       base: base?.tag,

@@ -229,6 +229,8 @@ const Build = v.object({
   /** The public values of its .env files by path, and a hash of each public value that it has got. Releases before version 7 lack both. */
   publicFiles: v.optional(v.record(v.string(), v.record(v.string(), v.string()))),
   publicHashes: v.optional(v.record(v.string(), v.string())),
+  /** Who has sent each of those files. Releases before version 8 lack it. */
+  publicSenders: v.optional(v.record(v.string(), v.array(v.string()))),
   origin: v.optional(OriginSchema),
   /** By process type. */
   stopSeconds: v.optional(v.record(v.string(), v.number())),

@@ -14,7 +14,7 @@ const isLocalhost = (name: string, value: string): boolean => isLocal(hostIn(nam
  * A file that the deploy lacks counts as it was at the last build. A value for the developer's computer does not replace one for
  * visitors. The notes are for the build's output.
  */
-export function completePublicFiles(sent: PublicFiles, kept: KeptFiles = {}): { files: KeptFiles; notes: string[] } {
+function completePublicFiles(sent: PublicFiles, kept: KeptFiles = {}): { files: KeptFiles; notes: string[] } {
   const before = joinPublicFiles(kept);
   const completed = Object.fromEntries(
     Object.entries(sent).map(([file, values]) => [file, values ?? kept[file] ?? {}]),

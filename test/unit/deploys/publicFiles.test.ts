@@ -1,0 +1,28 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { answering, Computer } from './computer';
+import { MemoryCluster } from './memoryCluster';
+
+describe('A .env.local that git ignores', () => {
+  it('counts for pushes until the clone that has sent it deploys without it', async (t) => {
+    const cluster = await MemoryCluster.start(t);
+    const computer = new Computer(t, cluster);
+    const build = t.mock.method([...cluster.nodes.nodes][0]?.agent.builder ?? assert.fail(), 'build');
+    const key = () => build.mock.calls.at(-1)?.arguments[3]?.fromFiles['VITE_KEY'];
+    computer.commit({
+      Dockerfile: 'FROM base\nARG VITE_KEY\nEXPOSE 80\nCMD ["serve"]',
+      '.gitignore': '.env.local',
+      '.env': 'VITE_KEY=live',
+      '.env.local': 'VITE_KEY=test',
+    });
+    await computer.deploy('', answering('Deploy'));
+    await computer.push('shop');
+    assert.equal(key(), 'test');
+
+    computer.remove('.env.local');
+    await computer.deploy('', answering('Deploy'));
+    assert.equal(key(), 'live');
+    await computer.push('shop');
+    assert.equal(key(), 'live');
+  });
+});

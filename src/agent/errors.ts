@@ -1,3 +1,4 @@
+import type { Diagnosis } from '../core/deploy/diagnosis/rule';
 import type { ErrorCode, AgentEvent } from '../protocol';
 
 /** A failure whose message is written for the user. */
@@ -8,6 +9,8 @@ export class AgentError extends Error {
     readonly lines?: readonly string[],
     /** The new process runs, but listens on no port. */
     readonly hasNoPort = false,
+    /** Present if `lines` no longer show the cause, because values are hidden in them. */
+    readonly diagnosis?: Diagnosis,
   ) {
     super(message);
   }
@@ -19,7 +22,7 @@ export const messageOf = (error: unknown): string => (error instanceof Error ? e
 
 export function errorEvent(error: unknown): AgentEvent {
   const message = messageOf(error);
-  const { code, lines, hasNoPort } = error instanceof AgentError ? error : new AgentError('failed', message);
+  const { code, lines, hasNoPort, diagnosis } = error instanceof AgentError ? error : new AgentError('failed', message);
   const isDiskFull = /no space left on device/i.test([message, ...(lines ?? [])].join('\n'));
   return {
     event: 'error',
@@ -27,5 +30,6 @@ export function errorEvent(error: unknown): AgentEvent {
     message: isDiskFull ? "The node's disk is full. Make the image smaller, or destroy an app." : message,
     ...(lines && { lines: [...lines] }),
     ...(hasNoPort && { hasNoPort }),
+    ...(diagnosis && { diagnosis }),
   };
 }

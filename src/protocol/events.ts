@@ -45,6 +45,20 @@ export type LogLine = v.InferOutput<typeof LogLine>;
 export const STEPS = ['upload', 'build', 'pull', 'copy', 'releaseCommand', 'start', 'route', 'undo'] as const;
 export type Step = (typeof STEPS)[number];
 
+/** `Diagnosis` in core describes it. */
+const Diagnosis = v.object({
+  cause: v.string(),
+  nextStep: v.string(),
+  advice: v.exactOptional(v.string()),
+  fix: v.exactOptional(
+    v.variant('kind', [
+      v.object({ kind: v.picklist(['addDatabase', 'addRedis', 'pushSchema']) }),
+      v.object({ kind: v.literal('setValues'), values: v.record(v.string(), v.string()) }),
+      v.object({ kind: v.picklist(['addReleaseCommand', 'runAsWorker']), command: v.string() }),
+    ]),
+  ),
+});
+
 export const AgentEvent = v.variant('event', [
   /** A step may be sent again with a new text: "Starting processes: 2 of 3". `title` and `detail` are then its two parts. */
   v.object({
@@ -73,6 +87,8 @@ export const AgentEvent = v.variant('event', [
     lines: v.optional(v.array(v.string())),
     /** A new web process has kept running, but has opened no port. */
     hasNoPort: v.optional(v.boolean()),
+    /** Present if `lines` no longer show the cause, because the app's values are hidden in them. An unknown kind is ignored. */
+    diagnosis: v.optional(v.fallback(v.optional(Diagnosis), undefined)),
   }),
 ]);
 export type AgentEvent = v.InferOutput<typeof AgentEvent>;

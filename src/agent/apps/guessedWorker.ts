@@ -1,6 +1,7 @@
 /** A plan adds a framework's worker although no file declares it, so its command may be wrong. */
 import { diagnose } from '../../core/deploy/diagnosis/diagnose';
 import type { ReleaseData } from '../cluster/records';
+import type { AgentError } from '../errors';
 import { readPlannedApp } from './keptPlans';
 
 /** Undefined unless the process type runs the command that the plan has guessed. */
@@ -11,11 +12,10 @@ export async function describeGuess(app: string, { build }: ReleaseData, type = 
   return `The command "${command}" was a guess of the plan. If it is wrong, correct it under "Commands" in App Settings, and deploy again.`;
 }
 
-/** `lines` are the worker's last output. */
-export const warnOfLeftOutWorker = (guess: string, lines: readonly string[] = []): string =>
+export const warnOfLeftOutWorker = (guess: string, { lines = [], diagnosis }: AgentError): string =>
   [
     'The app is released without its worker, which failed twice, so no background tasks run.',
-    diagnose(lines)?.cause ?? [],
+    (diagnosis ?? diagnose(lines))?.cause ?? [],
     guess,
     'Then run Scale App to start the worker.',
   ]

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import * as v from 'valibot';
+import { LastLines } from '../../core/deploy/diagnosis/lastLines';
 import { readApp, readRelease, readState, type AppRecord, type ReleaseData } from '../cluster/records';
 import { urlsOf } from '../cluster/databaseLinks';
 import { withSpareLogins } from './spareLogin';
@@ -17,6 +18,7 @@ import { runProgram } from '../system/program';
 import { log, MINUTE, SECOND, sleep, within } from '../system/timing';
 import { withDatabase } from './databaseValues';
 import { explainMissingFolder, folderLabel, folderMounts, withFolder, type RunData } from './folderMount';
+import { hideInError, HidingQueue, printerOf } from './hideOutput';
 import { environment, shellCommand } from './serviceSpec';
 import { reportIfUnexpected } from '../system/unexpected';
 import { isStartFailure } from './secondTries';
@@ -162,7 +164,14 @@ export async function runReleaseCommand(
       text: `${app.name} has few or no free database connections, so the ${title} uses a spare login. If the new processes can't connect, scale the app down first.`,
     });
   const detached = detach(stream);
-  const { last, onLine } = outputTo(detached);
+  const printer = printerOf(await patiently(readState, stream.signal), { ...app, ...linked }, data);
+  const shown = new HidingQueue(printer.hide, ({ text }) => detached.send({ event: 'output', text }));
+  const kept = new LastLines();
+  const last = kept.lines;
+  const onLine = (text: string): void => {
+    shown.add({ text });
+    kept.add(text);
+  };
   const failed = (how: string) =>
     new AgentError('releaseCommandFailed', `The ${title} ${how}. Nothing was released.`, last);
   const minutes = LIMITS.releaseCommandMinutes;
@@ -182,15 +191,20 @@ export async function runReleaseCommand(
       const exitCode = await start();
       return exitCode !== 0 && isStartFailure(last[0] ?? '') ? await start() : exitCode;
     };
-    return await within(limit, run).finally(() => {
+    try {
+      return await within(limit, run);
+    } catch (error) {
+      throw error instanceof AgentError && error.lines === last ? hideInError(error, printer) : error;
+    } finally {
       ended.abort();
+      shown.flush();
       keepOutput(last);
-    });
+    }
   });
   if (code === 0) keepOutput([`[deis] The ${title} has succeeded.`]);
   if (stream.signal.aborted)
     log(`A release command ${describeEnd(code)} after its client had disconnected. Nothing was released.`);
-  if (code !== 0) throw failed(describeEnd(code));
+  if (code !== 0) throw hideInError(failed(describeEnd(code)), printer);
   stream.signal.throwIfAborted();
   await noteContainer(undefined);
 }

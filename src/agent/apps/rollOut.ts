@@ -9,6 +9,7 @@ import type { Stream } from '../stream';
 import { stepEvent, type LogLine } from '../../protocol';
 import { Durations, MINUTE, now, SECOND, sleep } from '../system/timing';
 import { isMissingFolder } from './folderMount';
+import { hideInError, printerOf } from './hideOutput';
 import { readLastLines } from './logs';
 import { watchLostTasks } from './lostTasks';
 import { withRestart } from './releases';
@@ -141,7 +142,8 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
         : `v${old.releases[0].version} remains the current release.`;
     const last = new LastLines();
     for (const { text } of [...lines, ...checkOutput]) last.add(text);
-    return new AgentError('unhealthy', `${reason} ${outcome}`, last.lines);
+    const error = new AgentError('unhealthy', `${reason} ${outcome}`, last.lines);
+    return hideInError(error, printerOf(agent.view.known.state, app, data));
   };
 
   const findFailure = watchFailures(agent, await patiently(() => earlierTasks(running), signal));
@@ -174,7 +176,7 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
       if (guess === undefined || !isFirstRelease) throw error;
       const withoutWorker = { ...app, scale: { ...app.scale, worker: 0 } };
       const started = await rollOut(agent, stream, { ...wanted, app: withoutWorker }, restartsLeft);
-      stream.send({ event: 'warning', text: warnOfLeftOutWorker(guess, error.lines) });
+      stream.send({ event: 'warning', text: warnOfLeftOutWorker(guess, error) });
       return started;
     }
     const lost = findLost(fresh).flatMap(({ type }) => type ?? []);
@@ -197,7 +199,7 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
         ({ text }) => text,
       );
       const error = await unhealthy(explainUnreachable(listeners, portOf(data.config, data.build), startSeconds), slow);
-      throw new AgentError(error.code, error.message, error.lines, listeners.length === 0);
+      throw new AgentError(error.code, error.message, error.lines, listeners.length === 0, error.diagnosis);
     }
 
     const { ready, total, isDone } = countReady(targets, tasks);

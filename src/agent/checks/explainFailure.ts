@@ -3,19 +3,23 @@ import { diagnoseRequest, showsLostConnection } from '../../core/deploy/diagnosi
 import { CAUSE_LINES } from '../../core/deploy/diagnosis/lastLines';
 import type { Diagnosis } from '../../core/deploy/diagnosis/rule';
 import { FAILING_PATH } from '../../core/model/checks';
-import { hideGivenValues, type NamedValue } from '../../core/tools/hideValues';
+import { hideInCause } from '../../core/tools/hideInCause';
+import type { NamedValue } from '../../core/tools/hideValues';
 import type { Finding } from '../../protocol/checks';
 import type { Agent } from '../apps/agent';
 import { readLastLines } from '../apps/logs';
-import { withDatabase } from '../apps/databaseValues';
-import { readRelease, type AppRecord } from '../cluster/records';
-import { isToken } from '../router/hideTokens';
+import { printerOf } from '../apps/hideOutput';
+import { readRelease, type AppRecord, type State } from '../cluster/records';
+import { hideTokens, isToken } from '../router/hideTokens';
 import type { FailedRequest } from '../traffic/failedRequests';
 import { factsOf } from './appFacts';
 import { nameRequest } from './failingPaths';
 
 /** How far from its request a line may be. The wide margin is for loggers that buffer, and for clocks that differ. */
 const MARGIN_MS = { narrow: 250, wide: 2_000 } as const;
+
+const QUERY = /\?[\w%.-]{1,80}=[^\s"']*/g;
+const PATH_OF_LINK = /(https?:\/\/[^\s"'/]{1,300})([^\s"']*)/g;
 
 const NOTHING_LOGGED =
   'The log shows no error at that moment. Make the app print its errors, or read the answer in the network tab of your browser.';
@@ -25,14 +29,26 @@ function describeOutcome({ outcome }: FailedRequest): string {
   return outcome === 'unanswered' ? 'gets no answer' : `fails with error ${outcome}`;
 }
 
-/** A warning is stored and shown in more places than the log, so its quote has no values, tokens or queries. */
-async function describeCause(app: AppRecord, { path }: FailedRequest, found: Diagnosis | undefined): Promise<string> {
+/** A warning is stored and shown in more places than the log, so its quote has no values, tokens, passwords or queries. */
+async function describeCause(
+  state: State,
+  app: AppRecord,
+  { path }: FailedRequest,
+  found: Diagnosis | undefined,
+): Promise<string> {
   if (found === undefined) return NOTHING_LOGGED;
   if (found.advice !== undefined) return found.advice;
-  const { config } = withDatabase(app, await readRelease(app.releases[0]));
-  const tokens = path.split('/').filter(isToken);
-  const values = [...Object.entries(config), ...tokens.map((token): NamedValue => ['', token])];
-  return `${hideGivenValues(found.cause.replaceAll(/\?[\w%.-]{1,80}=[^\s"']*/g, ''), values)} ${found.nextStep}`;
+  const tokens = path
+    .split('/')
+    .filter(isToken)
+    .map((token): NamedValue => ['', token]);
+  const { hide } = printerOf(state, app, await readRelease(app.releases[0]), tokens);
+  const hideInQuote = (text: string): string =>
+    hide(text.replaceAll(QUERY, '')).replaceAll(
+      PATH_OF_LINK,
+      (_, host: string, rest: string) => host + hideTokens(rest),
+    );
+  return `${hideInCause(found.cause, hideInQuote)} ${found.nextStep}`;
 }
 
 interface Circumstances {
@@ -59,7 +75,8 @@ export async function explainFailure(
 
   // A pool notices that a failover has closed a connection only when it uses that again, which may be hours later.
   if (hadOutage && showsLostConnection(linesWithin(MARGIN_MS.wide))) return undefined;
-  const facts = factsOf(agent.view.known.state, app);
+  const { state } = agent.view.known;
+  const facts = factsOf(state, app);
   let found = diagnoseRequest(linesWithin(MARGIN_MS.narrow), facts);
   if (isAloneWithin(MARGIN_MS.wide)) found ??= diagnoseRequest(linesWithin(MARGIN_MS.wide), facts);
   // The process may have been stopped, and the visitor may have been impatient.
@@ -67,7 +84,7 @@ export async function explainFailure(
   if (outcome === 'unanswered' && found?.advice === undefined) return undefined;
 
   const subject = nameRequest(request);
-  const sentences = [`${subject} ${describeOutcome(request)}.`, await describeCause(app, request, found)];
+  const sentences = [`${subject} ${describeOutcome(request)}.`, await describeCause(state, app, request, found)];
   if (found !== undefined && !isAloneWithin(MARGIN_MS.narrow))
     sentences.push('Another path failed at the same moment, so this cause may belong to that one.');
   return { kind: FAILING_PATH, subject, text: sentences.join(' '), at: endedAt, requestKey: key };

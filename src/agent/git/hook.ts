@@ -20,7 +20,7 @@ import { APP_VARIABLE } from './session';
 import { HOST_KEY_FILE, KEY_VARIABLE } from './sshd';
 import { choosePort } from './choosePort';
 import { findBuild, findSuccessorOfImage } from './findBuild';
-import { compareWithFiles, describeOffer } from './printPlan';
+import { compareWithFiles, describeOffer, describeOtherRemotes } from './printPlan';
 import { withStage } from '../../core/deploy/dockerfile/stages';
 import { currentBuild, plannedApp } from '../../core/model/keptPlan';
 import type { Origin } from '../../core/model/origin';
@@ -121,7 +121,8 @@ export async function deployCommit(pushed: Pushed, sender: PushRequest, io: Hook
 /** Waits until the app is free. False: another change has come first, which may have altered what the app is built from. */
 async function tryDeploy({ repository, commit }: Pushed, request: PushRequest, io: HookIo): Promise<boolean> {
   const warn = (warning: string): void => io.say(`Warning: ${warning}`);
-  const { expected = [], version, commands, plan, running, unreleased } = await io.askAgent(request);
+  const app = await io.askAgent(request);
+  const { expected = [], version, commands, plan, running, unreleased } = app;
   const history = await readHistory(repository, commit, expected);
   const pushes = expected.filter(({ clone }) => clone === undefined);
   const followsPush = pushes.some(({ id }) => history.ancestors.includes(id));
@@ -157,6 +158,7 @@ async function tryDeploy({ repository, commit }: Pushed, request: PushRequest, i
     });
   if (isOvertaken === true) return false;
   for (const [index, line] of lines.entries()) io.say(index === 0 ? `-----> ${line}` : line);
+  describeOtherRemotes(request.app, commit, app).forEach(warn);
   inFiles?.omissions.forEach(warn);
   return true;
 }

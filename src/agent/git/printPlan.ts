@@ -39,12 +39,23 @@ export async function describeOffer(
   ];
 }
 
+/** Names the remotes of the folder's other apps that are built from the repository, and do not run this commit yet. */
+export function describeOtherRemotes(app: string, commit: string, { plan, running }: PushResult): string[] {
+  return (running?.others ?? [])
+    .filter((other) => plannedApp(plan, other.app)?.build !== undefined)
+    .filter((other) => other.commit?.id !== commit || other.commit.hasChanges === true)
+    .map(
+      (other) =>
+        `This push has not deployed ${other.app} of the same folder. Push to its remote too, whose address ends with /${other.app}.git in place of /${app}.git.`,
+    );
+}
+
 /** What Deploy This Folder would do beyond this push, and the port that the files give. `top` is the folder of the plan, if the commit has it. */
 export async function compareWithFiles(
   top: string | undefined,
   app: string,
   kept: KeptPlan,
-  { others, ...running }: NonNullable<PushResult['running']>,
+  running: Omit<NonNullable<PushResult['running']>, 'others'>,
 ) {
   const own = currentBuild(plannedApp(kept, kept.app), app === kept.app ? running.origin : undefined);
   const compare = async (folder: string) => {
@@ -57,8 +68,6 @@ export async function compareWithFiles(
   const { titles = [], port, tables, isRemoved = false } = edited ?? {};
   const advice = 'Run Deploy This Folder in VS Code for that.';
   const omissions: string[] = [];
-  if (others.length > 0)
-    omissions.push(`This push has not deployed ${joinNames(others)} of the same folder. ${advice}`);
   if (titles.length > 0)
     omissions.push(
       `The files and ${app} differ in ${joinNames(titles, Infinity)}, which a push does not change. ${advice}`,

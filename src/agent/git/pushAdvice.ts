@@ -5,16 +5,18 @@ import { describeFirstPage, isGoodAnswer } from '../../core/deploy/release/deplo
 import { hasLocalHttps, LOCAL_DOMAIN } from '../../core/model/names';
 import type { Visit } from '../../core/ports/apps';
 import type { Agent } from '../apps/agent';
+import { hideInDiagnosis, printerOf } from '../apps/hideOutput';
 import { readLastLines } from '../apps/logs';
 import { factsOf } from '../checks/appFacts';
-import type { AppRecord, State } from '../cluster/records';
+import { readRelease, type AppRecord, type State } from '../cluster/records';
 import { AgentError } from '../errors';
+import { reportIfUnexpected } from '../system/unexpected';
 
 export function withAdvice(error: unknown, state: State, app: AppRecord): unknown {
   if (!(error instanceof AgentError) || !['unhealthy', 'releaseCommandFailed'].includes(error.code)) return error;
   const { code, message, lines = [] } = error;
   const isNewWithoutPort = error.hasNoPort && !('web' in app.scale);
-  const found = diagnose(lines, { app: { ...factsOf(state, app), isNewWithoutPort } });
+  const found = error.diagnosis ?? diagnose(lines, { app: { ...factsOf(state, app), isNewWithoutPort } });
   return new AgentError(code, withDiagnosis(message, lines, found), lines);
 }
 
@@ -37,5 +39,9 @@ export async function adviseOnRelease(
   const lines = log.flatMap((line) => (line.version === version ? line.text : []));
   const facts = { ...factsOf(state, app), isAnswering: isGoodAnswer(status) };
   const found = diagnose([...lines, refusal ?? ''], { app: facts });
-  return found === undefined ? [] : [describeDiagnosis(found)];
+  if (found === undefined) return [];
+  const release = state.apps.find(({ name }) => name === app.name)?.releases.find((each) => each.version === version);
+  // Without the values, the quote can't be shown.
+  const data = release && (await readRelease(release).catch(reportIfUnexpected));
+  return data === undefined ? [] : [describeDiagnosis(hideInDiagnosis(found, printerOf(state, app, data).hide))];
 }

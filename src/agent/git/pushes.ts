@@ -2,20 +2,18 @@
 import * as v from 'valibot';
 import { describeBadAnswer, describeRotation, isGoodAnswer, rotationOf } from '../../core/deploy/release/deployNotes';
 import { unchecked, withoutDismissed } from '../../core/model/checks';
-import { internalAddress } from '../../core/model/names';
 import { Settings, STREAMS } from '../../protocol';
 import { AppName } from '../../protocol/schemas';
 import type { Agent } from '../apps/agent';
 import { deploy as deployArchive } from '../apps/deploy';
-import { expectedCommits } from '../apps/pushedCommits';
+import { expectedCommits, runningCommit } from '../apps/pushedCommits';
 import { waitForVisit } from '../apps/visit';
 import { checkApp } from '../checks/checkApps';
 import { readRelease, readState, settingsOf, type AppRecord, type State } from '../cluster/records';
 import { patiently } from '../docker/api';
 import { AgentError, hasCode } from '../errors';
-import { addressOf } from '../https/schedule';
-import { defaultHost } from '../router/routes';
 import type { Stream } from '../stream';
+import { describeAddresses } from './addresses';
 import { PushHistory } from './history';
 import { withAdvice, adviseOnRelease } from './pushAdvice';
 import { KeptPlanSchema } from '../../protocol/deploy/keptPlan';
@@ -66,8 +64,8 @@ export const PushResult = v.object({
       settings: Settings,
       hasDatabase: v.boolean(),
       hasRedis: v.boolean(),
-      /** The folder's other apps. */
-      others: v.array(v.string()),
+      /** The folder's other apps, each with the commit that it runs. */
+      others: v.array(v.object({ app: v.string(), commit: v.optional(CommitSchema) })),
     }),
   ),
   /** What an app without a release has. */
@@ -98,17 +96,13 @@ async function readCurrentState({ view, peers }: Agent, stream: Stream): Promise
 
 /** `status` is that of the app's first page. */
 export function describeRelease(state: State, app: string, version: number, status?: number): string[] {
-  const { scale = {}, settings } = state.apps.find(({ name }) => name === app) ?? {};
+  const { scale = {} } = state.apps.find(({ name }) => name === app) ?? {};
   const released = `Released v${version} of ${app}`;
   if (scale['web'] === undefined) return [`${released}. It has no web process, so it has no address.`];
-  const port = state.git?.appPort === undefined ? '' : `:${state.git.appPort}`;
-  const hosts = [state.domains.flatMap((own) => (own.app === app ? own.domain : [])), defaultHost(state, app) ?? []];
   const answer = isGoodAnswer(status) ? '.' : `, but it ${describeBadAnswer(status)}. Run Show App Logs.`;
   return [
     scale['web'] === 0 ? `${released}. It is scaled to 0: run Scale App to start it.` : released + answer,
-    ...(settings?.isPrivate === true
-      ? [`The app is private. Other apps reach it at ${internalAddress(app)}`]
-      : hosts.flat().map((host) => addressOf(state, host).replace(/^http:.*/, `$&${port}`))),
+    ...describeAddresses(state, app),
   ];
 }
 
@@ -126,7 +120,9 @@ async function describeApp(state: State, app: AppRecord): Promise<PushResult> {
     const isCopied = LastApplied.read(hashes, keyOf({ kind: 'value', name: key })).hasApplied(value);
     return [key, isCopied ? value : ''] as const;
   });
-  const others = otherAppsOf(state, name);
+  const others = state.apps
+    .filter((other) => otherAppsOf(state, name).includes(other.name))
+    .map((other) => ({ app: other.name, commit: runningCommit(other) }));
   return {
     lines: [],
     expected: expectedCommits(app),

@@ -9,13 +9,18 @@ import type { PushHistory } from './history';
 const pushContains = (history: PushHistory, commit: Commit): ReturnType<typeof contains> =>
   history.isSubtree === true && commit.clone !== undefined ? 'unknown' : contains(history, commit);
 
-/** Returns the warning for a stale push. @throws AgentError invalidInput if the app's settings refuse it */
+/**
+ * Returns the warning for a stale push. A commit that was deployed from a window may have been amended or squashed since, so that
+ * nobody can pull it. Only a pushed commit is a reason to refuse. @throws AgentError invalidInput if the app's settings refuse it
+ */
 export function checkPush(app: AppRecord, history: PushHistory): string | undefined {
-  const missing = expectedCommits(app).find((commit) => pushContains(history, commit) === 'no');
+  const lacking = expectedCommits(app).filter((commit) => pushContains(history, commit) === 'no');
+  const pushed = lacking.find(({ clone }) => clone === undefined);
+  const missing = pushed ?? lacking[0];
   if (missing === undefined) return undefined;
   const lacks = `This push does not contain ${describeReleased(missing)}.`;
   const current = `v${app.releases[0]?.version ?? missing.version}`;
-  if (settingsOf(app).refuseStalePushes && !history.isForced)
+  if (pushed !== undefined && settingsOf(app).refuseStalePushes && !history.isForced)
     throw new AgentError(
       'invalidInput',
       `${lacks} Pull that commit from your shared repository, then push again. To replace ${current} of ${app.name} anyway, repeat the same command with -o force (the cluster can't see --force).`,

@@ -8,6 +8,14 @@ export type Fix =
   | { readonly kind: 'setValues'; readonly values: Readonly<Record<string, string>> }
   | { readonly kind: 'addReleaseCommand' | 'runAsWorker'; readonly command: string };
 
+/** `Diagnosis` in `core/deploy/diagnosis` describes it. */
+interface FoundCause {
+  readonly cause: string;
+  readonly nextStep: string;
+  readonly advice?: string;
+  readonly fix?: Fix;
+}
+
 export interface WindowsScripts {
   readonly folder: string;
   readonly names: readonly string[];
@@ -37,6 +45,8 @@ export class DeployFailure extends ClusterError {
   readonly needsDebian: boolean;
   /** The process runs, but listens on no port. */
   readonly hasNoPort: boolean;
+  /** The agent's own, if `lines` no longer show the cause, because the app's values are hidden in them. */
+  readonly diagnosis: FoundCause | undefined;
   /** What to do, if the output shows a known cause. */
   readonly nextStep: string | undefined;
   /** The cause and what to do, if the cause is in the app's setup. */
@@ -59,6 +69,7 @@ export class DeployFailure extends ClusterError {
     this.problems = details.problems ?? [];
     this.needsDebian = details.needsDebian ?? false;
     this.hasNoPort = details.hasNoPort ?? false;
+    this.diagnosis = details.diagnosis;
     this.nextStep = details.nextStep;
     this.advice = details.advice;
     this.fix = details.fix;

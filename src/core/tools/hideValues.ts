@@ -11,7 +11,7 @@ const SHORTEST = 4;
 /** As in a URL in JSON in JSON. */
 const NESTED_ESCAPES = 3;
 /** Only the end of a longer text is returned. */
-const MAX_TEXT = 64_000;
+export const MAX_TEXT = 64_000;
 
 /** One character as a URL, a string literal or HTML writes it, or white space. */
 const ESCAPE = new RegExp(
@@ -110,20 +110,35 @@ function findShort(text: string, values: readonly NamedValue[], hide: (start: nu
     if (texts.has(line)) hide(index, index + line.length);
 }
 
-/** For the nodes, which lack the providers' patterns for tokens. */
-export function hideGivenValues(output: string, values: readonly NamedValue[]): string {
+/** Shows each of the names again, unless it is in the middle of something hidden. */
+function showNames(text: string, names: readonly string[], isHidden: Uint8Array): void {
+  for (const name of names)
+    for (let at = text.indexOf(name); at >= 0; at = text.indexOf(name, at + 1))
+      if (isHidden[at - 1] !== 1 && isHidden[at + name.length] !== 1) isHidden.fill(0, at, at + name.length);
+}
+
+/** For the nodes, which lack the providers' patterns for tokens. `publicNames` are no secret, even if a value has them. */
+export function hideGivenValues(
+  output: string,
+  values: readonly NamedValue[],
+  publicNames: readonly string[] = [],
+): string {
   // The first characters after a cut may be the end of a value, and too few to be recognized. So may those before an ellipsis.
   const text = clean(output.length > MAX_TEXT ? output.slice(-MAX_TEXT) : output);
   const isHidden = new Uint8Array(text.length).fill(1, 0, output.length > MAX_TEXT ? PART : 0);
   for (const { index } of text.matchAll(/…"/g)) isHidden.fill(1, Math.max(0, index - PART), index);
   const forms = [...new Set([...new Set(values.map(([, value]) => value))].flatMap(formsOf))];
   let view: View = { text, starts: Array.from({ length: text.length + 1 }, (_, at) => at) };
-  for (let round = 0; round <= NESTED_ESCAPES; round++, view = decodeView(view)) {
+  for (let round = 0; round <= NESTED_ESCAPES; round++) {
     const { starts } = view;
     const hide = (start: number, end: number): void => void isHidden.fill(1, starts[start], starts[end]);
     findForms(view.text, forms, hide);
     findShort(view.text, values, hide);
+    const decoded = decodeView(view);
+    if (decoded.text === view.text) break;
+    view = decoded;
   }
+  showNames(text, publicNames, isHidden);
   return text.replaceAll(/./g, (char, at: number) => {
     if (isHidden[at] === 0) return char;
     return isHidden[at - 1] === 1 && text[at - 1] !== '\n' ? '' : HIDDEN;

@@ -48,9 +48,10 @@ for (const [way, release] of Object.entries(WAYS))
       assert.equal(live(), 'first');
     });
 
-    it('a push of that clone is stale', async (t) => {
-      const { ann, lacks } = await overtaken(t);
-      assert.match(textOf(await ann.push('shop'), 'error'), lacks);
+    it(`a push of that clone is ${way === 'push' ? 'refused' : 'warned of'}`, async (t) => {
+      const { ann, live, lacks } = await overtaken(t);
+      assert.match(textOf(await ann.push('shop'), way === 'push' ? 'error' : 'output'), lacks);
+      assert.equal(live(), way === 'push' ? 'bob' : 'first');
     });
 
     it('the window still asks after a fetch, but not after a pull', async (t) => {
@@ -115,6 +116,27 @@ describe('A deploy from the window', () => {
   it("does not make a push of only the app's folder stale", async (t) => {
     const { ann } = await team(t, 'shop/');
     assert.match(textOf(await ann.push('shop', 'shop')), /Released/);
+  });
+});
+
+describe('A push after a fix was deployed from the window, and then amended,', () => {
+  it('is released with a warning', async (t) => {
+    const { ann, live } = await team(t);
+    await ann.push('shop');
+    const fix = ann.commit({ code: 'fix' });
+    await WAYS.deploy(ann);
+    ann.commit({ code: 'amended' }, '--amend');
+    assert.match(textOf(await WAYS.push(ann)), new RegExp(`does not contain commit ${fix}[^]*Released`));
+    assert.equal(live(), 'amended');
+  });
+
+  it('is refused if it also lacks the last pushed commit, and names that one', async (t) => {
+    const { ann, bob } = await team(t);
+    const pushed = bob.commit({ code: 'pushed' });
+    await WAYS.push(bob);
+    bob.commit({ code: 'fix' });
+    await WAYS.deploy(bob);
+    assert.match(textOf(await ann.push('shop'), 'error'), new RegExp(`does not contain commit ${pushed}.* Pull`));
   });
 });
 

@@ -1,6 +1,7 @@
 /** Pushes of an app that the window has deployed before. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
+import { updateApp, withSettings } from '../../../src/agent/cluster/records';
 import { answering, Computer, textOf, type Files } from './computer';
 import { MemoryCluster } from './memoryCluster';
 
@@ -83,6 +84,28 @@ describe('A push of a service', () => {
     'api/Dockerfile': dockerfileOf('api'),
     ...compose(WEB, api('api', 'euros')),
   };
+
+  it("names the other service's remote, until that has the commit too", async (t) => {
+    const { computer } = await deployed(t, FILES);
+
+    const first = textOf(await computer.push('shop'));
+
+    assert.match(first, /has not deployed shop-api.* remote .*\/shop-api\.git/);
+    assert.doesNotMatch(first, /VS Code/);
+    assert.doesNotMatch(textOf(await computer.pushCommit('shop-api', 'HEAD')), /has not deployed/);
+  });
+
+  it('that is behind a path names the path, and does not call it private', async (t) => {
+    const { cluster, computer } = await deployed(t, FILES);
+    assert.match(textOf(await computer.push('shop-api')), /The app is private/);
+    const settings = { paths: [{ prefix: '/api', app: 'shop-api' }] };
+    await cluster.onAgent(() => updateApp('shop', (app) => withSettings(app, settings)));
+
+    const said = textOf(await computer.push('shop-api'));
+
+    assert.match(said, /public at the path \/api of shop/);
+    assert.doesNotMatch(said, /private/);
+  });
 
   it('that was renamed names its changed value', async (t) => {
     const { computer } = await deployed(t, FILES);

@@ -8,6 +8,8 @@ import { parseProcfile } from '../../parse/procfile';
 import type { DeploySource, Released, Visit } from '../../ports/apps';
 import type { PlatformRun } from '../../ports/platform';
 import type { FolderReader } from '../../ports/programs';
+import { hideInCause } from '../../tools/hideInCause';
+import { hideGivenValues } from '../../tools/hideValues';
 import { isGoodAnswer } from './deployNotes';
 import { describeDiagnosis, diagnose } from '../diagnosis/diagnose';
 import { CAUSE_LINES } from '../diagnosis/lastLines';
@@ -91,7 +93,7 @@ function adviceOf({ advice, fix }: Partial<Diagnosis> = {}): Advice | undefined 
  */
 export async function adviseOnError(deploy: FailedDeploy, error: DeployFailure): Promise<DeployFailure> {
   if (error.step !== 'releaseCommand' && error.step !== 'start') return error;
-  const found = await diagnoseApp(deploy, () => Promise.resolve(lastLinesOf(error)), error);
+  const found = error.diagnosis ?? (await diagnoseApp(deploy, () => Promise.resolve(lastLinesOf(error)), error));
   if (found === undefined) return error;
   const report = messageOf(error.cause);
   const message = found.advice === undefined ? `${report} ${describeDiagnosis(found)}` : `${found.advice} ${report}`;
@@ -109,5 +111,10 @@ export async function adviseOnAnswer(
     return [...log.filter(({ version }) => version === release).map(({ text }) => text), refusal];
   };
   const found = await diagnoseApp(deploy, read, { isAnswering: isGoodAnswer(status) });
-  return found && (adviceOf(found) ?? { warnings: [...warnings, describeDiagnosis(found)] });
+  if (found === undefined || found.advice !== undefined) return adviceOf(found);
+  // Without the values, the quote can't be shown.
+  const config = await deploy.run.platform.apps.readConfig(deploy.run, deploy.app).catch(() => undefined);
+  if (config === undefined) return undefined;
+  const cause = hideInCause(found.cause, (text) => hideGivenValues(text, Object.entries(config), [deploy.app]));
+  return { warnings: [...warnings, describeDiagnosis({ ...found, cause })] };
 }

@@ -81,7 +81,7 @@ export async function runChange<T>(
 
 /** Adds what the output of the app's processes or its release command says about their failure. */
 function withCause(error: AgentFailure, step: DeployFailure['step']): DeployFailure {
-  const found = diagnose(error.lines);
+  const found = error.diagnosis ?? diagnose(error.lines);
   const message = withDiagnosis(error.message, error.lines, found) + (found === undefined ? quoteLastLines(error) : '');
   return DeployFailure.from(error, message, { step, nextStep: found?.nextStep });
 }

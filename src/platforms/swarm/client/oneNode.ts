@@ -17,6 +17,7 @@ import {
   SOCKET_PATH,
 } from '../../../protocol';
 import { CALL_MS, type CallDeclaration } from '../../../protocol/declaration';
+import type { Diagnosis } from '../../../core/deploy/diagnosis/rule';
 import { ClusterError, type ErrorFacts } from '../../../core/model/errors';
 import { Redactor } from '../../../core/model/redact';
 import { exitFailure } from '../../../core/ssh/command';
@@ -64,6 +65,8 @@ export class AgentFailure extends ClusterError {
     message: string,
     lines: readonly string[] = [],
     readonly hasNoPort = false,
+    /** The agent's own, if `lines` no longer show the cause. */
+    readonly diagnosis?: Diagnosis,
   ) {
     super(message, FACTS[reason]);
     this.lines = lines.length === 0 ? [] : new Redactor().redact(lines.join('\n')).split('\n');
@@ -80,7 +83,8 @@ const replyOf = (node: NodeConnection): string => `the reply of the agent on ${n
 
 /** The result in the last event of a call or a stream. */
 function resultOf(node: NodeConnection, event: AgentEvent, schema: v.GenericSchema): unknown {
-  if (event.event === 'error') throw new AgentFailure(event.code, event.message, event.lines, event.hasNoPort);
+  if (event.event === 'error')
+    throw new AgentFailure(event.code, event.message, event.lines, event.hasNoPort, event.diagnosis);
   const parsed = v.safeParse(schema, event.event === 'done' ? event.result : undefined);
   if (parsed.success) return parsed.output;
   // The value is left out: it may be a secret.

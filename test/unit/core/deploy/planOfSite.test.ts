@@ -116,7 +116,7 @@ describe('The plan of subfolders', () => {
       '.env.example': 'DB_HOST=localhost',
       'render.yaml': 'services: [{ rootDir: server, healthCheckPath: /up }]',
     });
-    const ofApi = chosen.slice(chosen.indexOf('Private app'));
+    const ofApi = chosen.slice(chosen.indexOf('App shop-api'));
     assert.match(ofApi, /in place of the service db/);
     assert.match(ofApi, /Point DB_HOST/);
     assert.match(ofApi, /Health check: \/up/);

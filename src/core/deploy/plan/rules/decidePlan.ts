@@ -10,6 +10,7 @@ import { connectSite } from './paths';
 import { refuseMigrationInBuild, refuseMigrationWithoutFiles } from './release';
 import { leaveOutRequestsToOtherHosts, proposeHealthCheck, proposeProcess, proposeStickySessions } from './running';
 import { proposeSharedFolder } from './sharedFolder';
+import type { Site } from './site';
 import { assignStore } from './stores';
 import { mapNetwork, surroundingsOf, type Network } from './surroundings';
 import { proposeValues } from './valueGroups';
@@ -76,6 +77,14 @@ function joinObstacles(ofLayout: readonly Obstacle[], findings: readonly Finding
   return [...ofLayout, ...findings.flatMap(({ obstacle }) => obstacle ?? []).filter((each) => !isNeedless(each))];
 }
 
+/** The paths are decided after the apps. An API that they lead to is not called private. */
+function withPublicPaths(finding: Finding, site: Site | undefined): Finding {
+  const { proposal } = finding;
+  if (site === undefined || proposal?.reason.kind !== 'app' || proposal.app !== site.api) return finding;
+  const publicPaths = site.prefixes.map((prefix) => ({ prefix, app: site.pages }));
+  return { ...finding, proposal: { ...proposal, reason: { ...proposal.reason, publicPaths } } };
+}
+
 function applyRules(layout: Arrangement & LayoutWithTables, situation: Situation): Decisions {
   const all = nameApps(layout, situation);
   const choices = all.map((app) => chooseApp(app, all, situation));
@@ -87,7 +96,7 @@ function applyRules(layout: Arrangement & LayoutWithTables, situation: Situation
   const withDatabase = apps.filter((app) => storesOf(app).includes('database'));
   const tablesOf = (app: App): Finding[] => proposeTables(app, withDatabase, layout, situation);
   const findings = [
-    ...choices.flatMap((choice) => choice.findings),
+    ...choices.flatMap((choice) => choice.findings).map((each) => withPublicPaths(each, site)),
     ...ofSite,
     ...stores.flatMap((store) => store.findings),
     ...apps.flatMap((app) => equipApp(app, storesOf(app), network, situation, tablesOf(app))),

@@ -1,4 +1,5 @@
 /** What the rules find, as data. Each kind has its sentence in `text`. */
+import type { AppPath } from '../../../model/appPaths';
 import type { Line, Step } from '../plan';
 import type { Skipped } from '../read/skipped';
 import type { Store } from './valueSigns';
@@ -61,6 +62,8 @@ export type Reason =
       kind: 'app';
       name: string;
       isPrivate: boolean;
+      /** The paths through which visitors reach it. */
+      publicPaths?: readonly AppPath[];
       from: { image: string } | { place: string; dockerfile: string | undefined; stage: string | undefined };
       /** The name of its service, if other apps reach it under that. */
       host: string | undefined;

@@ -1,4 +1,5 @@
 /** The text of each line of a plan. */
+import { describePublicPaths } from '../../../model/appPaths';
 import { joinNames } from '../../../model/format';
 import { internalHost } from '../../../model/names';
 import { shortenDrizzlePush } from '../../frameworks/drizzle';
@@ -81,15 +82,17 @@ function describeOrigin(from: Of<'app'>['from']): string {
 }
 
 function describeApp(app: Of<'app'>): string {
-  const { name, isPrivate, from, host, taken, isApi, isPublished, isOnlyOffered, copiedFiles } = app;
+  const { name, isPrivate, from, host, taken, isApi, isPublished, isOnlyOffered, copiedFiles, publicPaths = [] } = app;
+  const isBehindPath = isPrivate && publicPaths.length > 0;
   const address = isPrivate && host !== undefined ? `, at http://${host}` : '';
   return sentences(
-    `${isPrivate ? 'Private app' : 'App'} ${name}, from ${describeOrigin(from)}${address}`,
+    `${isPrivate && !isBehindPath ? 'Private app' : 'App'} ${name}, from ${describeOrigin(from)}${address}`,
     taken &&
       `Warning: code that calls http://${taken.host} reaches the app ${taken.owner} and its data. Values follow, but code has to use ${internalHost(name)}`,
     app.startsDevServer &&
       "Warning: it starts a development server, which needs much memory and may refuse the site's host name. If you rename that file to Dockerfile.dev, also in a Compose file, the plan writes one for production",
     isApi && !isPrivate && 'It gets an address of its own, which makes this API public',
+    isBehindPath && `It is public at ${describePublicPaths(publicPaths)}`,
     !isApi && isPrivate && isPublished && 'Browsers reach it only if you make it public',
     isOnlyOffered && 'It is only offered. Without it, calls to it fail',
     copiedFiles.length > 0 &&

@@ -12,8 +12,7 @@ import type { Router } from '../router/router';
 import type { Stream } from '../stream';
 import type { Changes } from '../system/timing';
 import type { TrafficStore } from '../traffic/trafficStore';
-import type { SqlText } from '../../core/model/tables';
-import type { Connection } from './emptyDatabase';
+import type { ApplySchema } from './schemaOptions';
 
 /** The parts of the agent's daemon. `daemon/serve.ts` creates them and keeps them running. */
 export interface Agent {
@@ -30,7 +29,7 @@ export interface Agent {
   readonly images: ImageStore;
   readonly builder: Builder;
   /** Applies SQL files to an empty database, and resolves with what was left out. */
-  readonly applySchema: (connection: Connection, files: readonly SqlText[], signal: AbortSignal) => Promise<string[]>;
+  readonly applySchema: ApplySchema;
   /** What this node reports about its copy of the database. */
   readonly database: CopyReport;
   /** The same for Redis, once an app has one. */

@@ -32,6 +32,7 @@ import { isReleaseCommandDue } from './releaseCommand';
 import { reportIfUnexpected } from '../system/unexpected';
 import { keepFailure } from './keepFailure';
 import { stoppedByRollBack, withLockTaken } from './stopBuild';
+import { withCommandSource } from './commandSource';
 import { createTables } from './createTables';
 import type { Tables } from '../../core/model/tables';
 
@@ -180,7 +181,9 @@ export async function applyChange(
     if (tables !== undefined && (await createTables(agent, stream, { app, data, tables }, watch)))
       await edit((record) => ({ ...record, tableHashes }));
     if (wanted.skipsReleaseCommand !== true && (await isReleaseCommandDue(stream, what, wanted, before.build)))
-      await runReleaseCommand(stream, app, data, watch);
+      await runReleaseCommand(stream, app, data, watch).catch(async (error: unknown) => {
+        throw what === 'deploy' ? await withCommandSource(error, app, data) : error;
+      });
     await patiently(() => storeRelease(name, id, data), stream.signal);
   }
   let running: AppRecord;

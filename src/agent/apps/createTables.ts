@@ -18,6 +18,9 @@ interface Release {
 
 const BY_HAND = 'Make the changes that the tables need with Open psql or Run Command in App.';
 
+const RUNS_AGAIN =
+  "Each deploy repeats the script while the app's database is empty, so first make sure that it connects with DATABASE_URL.";
+
 function describeSkipped({ app, data, tables: { hashes } }: Release): string | undefined {
   const changed = Object.keys(hashes).filter((file) => hashes[file] !== app.tableHashes?.[file]);
   if (changed.length === 0) return undefined;
@@ -35,8 +38,11 @@ async function runScript(stream: Stream, { app, data }: Release, command: string
     await runReleaseCommand(stream, app, data, watch, { command, title: `script "${command}"` });
   } catch (error) {
     const hasFailed = error instanceof AgentError && error.code === 'releaseCommandFailed';
-    if (!hasFailed || (await hasOnlyEmptyDatabases(app, data).catch(fallBackTo(true)))) throw error;
-    const effect = 'The database now has tables, so the script runs again only if you drop them with Open psql.';
+    const isEmpty = hasFailed ? await hasOnlyEmptyDatabases(app, data).catch(fallBackTo(undefined)) : undefined;
+    if (!hasFailed || isEmpty === undefined) throw error;
+    const effect = isEmpty
+      ? RUNS_AGAIN
+      : 'The database now has tables, so the script runs again only if you drop them with Open psql.';
     throw new AgentError(error.code, `${error.message} ${effect}`, error.lines);
   }
 }
@@ -63,7 +69,8 @@ export async function createTables(
 
   if (tables.sql.length > 0) {
     stream.send({ event: 'step', step: 'releaseCommand', text: 'Creating the tables' });
-    const notes = await agent.applySchema(connectionOf(url), tables.sql, stream.signal);
+    const warn = (text: string): void => stream.send({ event: 'warning', text });
+    const notes = await agent.applySchema(connectionOf(url), tables.sql, stream.signal, { warn });
     const files = joinNames([...new Set(tables.sql.map(({ file }) => file))]);
     for (const text of [`Applied ${files} to the empty database.`, ...notes]) stream.send({ event: 'output', text });
   }
@@ -72,7 +79,7 @@ export async function createTables(
   if (tables.sql.length === 0 && (await hasOnlyEmptyDatabases(app, data)))
     throw new AgentError(
       'failed',
-      `The database is still empty after "${tables.scripts.join('", "')}", so nothing was released. The script's output may show why. Check which database it connects to, or create the tables with Open psql, then deploy again.`,
+      `The database is still empty after "${tables.scripts.join('", "')}", so nothing was released. Either the script has failed, which its output may show, or it has changed another database, whose data you should check now. ${RUNS_AGAIN}`,
     );
   return true;
 }

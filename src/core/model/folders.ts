@@ -40,8 +40,11 @@ export interface FolderEntry {
   readonly changedAt: number;
 }
 
-export const NO_SQLITE =
-  "SQLite's locks don't reach other nodes, so its data would be corrupted. Run Add Database to get PostgreSQL.";
+/** The app may have a database already. */
+export const USE_POSTGRES =
+  'Make the app use PostgreSQL, whose address is DATABASE_URL. If the app has no database yet, run Add Database.';
+
+export const NO_SQLITE = `SQLite's locks don't reach other nodes, so its data would be corrupted. ${USE_POSTGRES}`;
 
 /** `cause` follows "The shared folder of APP". */
 const FOLDER_PROBLEMS = {

@@ -51,6 +51,8 @@ export interface RestoreReview {
   readonly changes: Readonly<Partial<Record<TableChange['change'], number>>>;
   readonly missing: readonly string[];
   readonly notes: readonly string[];
+  /** Those of the notes that the user must see before the switch. Absent at an old agent. */
+  readonly wontWork?: readonly string[] | undefined;
   /** Changes with the app's release and with each switch, after which the review is out of date. */
   readonly basis: string;
 }

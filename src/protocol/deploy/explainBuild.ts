@@ -1,6 +1,6 @@
 /** Reads the last lines of a build that has failed. The extension uses it too, to name the line of the Dockerfile. */
 import { describeDiagnosis, diagnose } from '../../core/deploy/diagnosis/diagnose';
-import { CORRECT, quote, search, type BuildStep, type Diagnosis } from '../../core/deploy/diagnosis/rule';
+import { quote, READ_ON, search, type BuildStep, type Diagnosis } from '../../core/deploy/diagnosis/rule';
 import type { Instruction } from '../../core/deploy/dockerfile/parse';
 import { readStages } from '../../core/deploy/dockerfile/stages';
 
@@ -47,7 +47,7 @@ function diagnoseInstruction(reason: string): Diagnosis {
       cause: `The image ${image.name} does not exist, or needs a login.`,
       nextStep: 'Check its name and its tag.',
     };
-  return { cause: `Docker says ${quote(reason.replace(/^(?:failed to (?:build|solve): )+/, ''))}.`, nextStep: CORRECT };
+  return { cause: `Docker says ${quote(reason.replace(/^(?:failed to (?:build|solve): )+/, ''))}.`, nextStep: READ_ON };
 }
 
 function findBase(instructions: readonly Instruction[], line: number): BuildStep['base'] {

@@ -13,6 +13,7 @@ import { refuseWithoutSiblings } from '../../core/deploy/source/memberContext';
 import { joinPublicFiles, readPublicFiles, type PublicFiles } from '../../core/deploy/source/publicValues';
 import { findUnfetchedFiles } from '../../core/deploy/source/unfetchedFiles';
 import { messageOf } from '../../core/model/errors';
+import { USE_POSTGRES } from '../../core/model/folders';
 import { joinNames } from '../../core/model/format';
 import type { FolderReader, PackedFolder } from '../../core/ports/programs';
 import { LIMITS } from '../rules';
@@ -95,7 +96,7 @@ export async function packFolder(
   const databases = await packed.findDatabases();
   if (databases.length > 0)
     warn(
-      `SQLite data is sent with the app: ${joinNames(databases, 3)}. Each process writes to its own copy, which is lost at the next deploy or restart. For data that changes, run Add Database to get PostgreSQL.`,
+      `SQLite data is sent with the app: ${joinNames(databases, 3)}. Each process writes to its own copy, which is lost at the next deploy or restart. For data that changes, use PostgreSQL, which Add Database gives to an app that has none.`,
     );
   let publicFiles = await readPublicFiles(folders, folder, [...new Set(['', place])], warn);
   if (Buffer.byteLength(JSON.stringify(publicFiles)) > LIMITS.configBytes) {
@@ -111,7 +112,7 @@ export async function packFolder(
   const store = findStore(code, ask);
   if (databases.length === 0 && store?.kind === 'sqlite')
     warn(
-      `The app uses ${store.sign}. Each process gets its own SQLite file, which is lost at the next deploy or restart, and a shared folder can't hold one. Run Add Database to get PostgreSQL.`,
+      `The app uses ${store.sign}. Each process gets its own SQLite file, which is lost at the next deploy or restart, and a shared folder can't hold one. ${USE_POSTGRES}`,
     );
   const stickyLibrary = findPackage(code, STICKY)?.sign;
   const uploads = findBucketClient(code) === undefined ? findUploads(code, ask)?.sign : undefined;

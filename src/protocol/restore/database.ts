@@ -82,6 +82,7 @@ export const RESTORE_STREAMS = {
       changes: v.record(Change, v.number()),
       missing: Sentences,
       notes: Sentences,
+      wontWork: v.optional(Sentences),
       basis: v.string(),
     }),
   },

@@ -46,6 +46,8 @@ const describeChanges = ({ changes }: RestoreReview): string =>
 
 export const INCOMPLETE = 'No row is missing, but some things could not be restored';
 
+const WONT_WORK = "What won't work";
+
 const countTables = ({ changes }: RestoreReview): number => Object.values(changes).reduce((sum, each) => sum + each, 0);
 
 const bullets = (lines: readonly string[], rest: string | false): string[] => [
@@ -55,7 +57,7 @@ const bullets = (lines: readonly string[], rest: string | false): string[] => [
 
 /** The paragraphs of a dialog, which must stay small with thousands of tables. */
 export function summarize(review: RestoreReview): string[] {
-  const { tables, changes, missing } = review;
+  const { tables, changes, missing, wontWork = [] } = review;
   const changed = tables.filter(({ change }) => change !== 'same').slice(0, SHOWN_TABLES);
   const more = countTables(review) - (changes.same ?? 0) - changed.length;
   const objects = bullets(missing.slice(0, SHOWN_OBJECTS).map(oneLine), missing.length > SHOWN_OBJECTS && 'more');
@@ -63,6 +65,7 @@ export function summarize(review: RestoreReview): string[] {
     describeTotals(review),
     [describeChanges(review), ...bullets(changed.map(describeTable), more > 0 && `${more} more`)],
     ...(missing.length === 0 ? [] : [[`${INCOMPLETE}:`, ...objects]]),
+    ...(wontWork.length === 0 ? [] : [[`${WONT_WORK}:`, ...bullets(wontWork, false)]]),
   ].map((lines) => lines.join('\n'));
 }
 
@@ -71,7 +74,8 @@ const asText = (lines: readonly string[]): string => lines.join('\n').replaceAll
 
 /** Everything, as markdown. `subject` names the source and the target. */
 export function describeInFull(review: RestoreReview, subject: readonly string[]): string {
-  const { tables, missing, notes } = review;
+  const { tables, missing, wontWork = [] } = review;
+  const notes = review.notes.filter((note) => !wontWork.includes(note));
   const more = countTables(review) - tables.length;
   return [
     '# What the restore changes',
@@ -83,6 +87,7 @@ export function describeInFull(review: RestoreReview, subject: readonly string[]
           'After the restore, remove the cause and create each of them in **Open psql**.',
           asText([missing.join('\n\n')]),
         ]),
+    ...(wontWork.length === 0 ? [] : [`## ${WONT_WORK}`, asText(wontWork)]),
     ...(notes.length === 0 ? [] : ['## Left out', asText(notes)]),
     `## ${describeChanges(review)}`,
     asText([...tables.map(describeTable), ...(more > 0 ? [`and ${more} more`] : [])]),

@@ -1,6 +1,7 @@
 /** A role with one database of the same name. Both scripts can be repeated after an interruption. */
 import { APPS_ROLE } from '../../../protocol/database/server';
 import { ADD_LOCALE_NAMES, databaseOptions } from '../collation';
+import { ALLOW_MODDATETIME } from '../moddatetime';
 import { quoteName, quoteText } from '../sql';
 
 /**
@@ -22,7 +23,8 @@ SELECT format('CREATE DATABASE %1$I OWNER %1$I ', ${text}) || ${quoteText(databa
 REVOKE ALL ON DATABASE ${role} FROM PUBLIC;
 ALTER ROLE ${role} LOGIN PASSWORD ${quoteText(password)} CONNECTION LIMIT ${connections};
 \\connect ${role}
-${ADD_LOCALE_NAMES}`;
+${ADD_LOCALE_NAMES}
+${ALLOW_MODDATETIME}`;
 }
 
 /** The role also owns the databases that a restore has left. PostgreSQL refuses to drop one that its owner has made a template. */

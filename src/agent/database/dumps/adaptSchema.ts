@@ -5,10 +5,15 @@
 import { Readable } from 'node:stream';
 import type { SqlText } from '../../../core/model/tables';
 import { AgentError } from '../../errors';
+import { prepareModdatetime } from '../moddatetime';
 import { quoteName } from '../sql';
 import { CLEANING, CONCURRENTLY, countLineBreaks, CREATING_SCHEMA, LEFT_OUT, OF_OLD_SERVER } from './adaptSql';
-import { NAME, starting } from './names';
+import { DeferredChecks } from './deferredChecks';
+import { CREATING_EXTENSION } from './extensions';
+import { bytesOfParts, NAME, starting } from './names';
+import { SavedText } from './savedText';
 import { blankOut, splitSql, type Piece } from './splitSql';
+import { describeBinary, hasLostLetter, isDumpInUtf8, withUnixLines } from './textOfFile';
 
 export interface Place {
   readonly file: string;
@@ -20,11 +25,15 @@ export interface Statement extends Place {
   text: string;
 }
 
-export const failureAt = ({ file, line }: Place, cause: string): AgentError =>
-  new AgentError(
-    'failed',
-    `Line ${line} of ${file} failed: ${cause}. The database is still empty, and nothing was released. Correct the file, then deploy again.`,
-  );
+const UNCHANGED = 'The database was not changed, and nothing was released.';
+
+export const failureAt = ({ file, line }: Place, cause: string, advice?: string): AgentError =>
+  new AgentError('failed', [`Line ${line} of ${file} failed: ${cause}.`, UNCHANGED, advice ?? []].flat().join(' '));
+
+const OTHER_ENCODING = [
+  'the file is not saved as UTF-8, but perhaps as Windows-1252, so a letter there would be damaged',
+  'Open it in that encoding, and save it as UTF-8.',
+] as const;
 
 /** The files get one transaction together, and arrive as UTF-8. */
 const UNNECESSARY = starting(
@@ -38,7 +47,7 @@ const UNDOING = starting(String.raw`(?:ROLLBACK|ABORT)\b(?!.*\sTO\s)`, 'PREPARE 
 const DROPPING = starting(
   String.raw`DROP (?:TABLE|(?:MATERIALIZED )?VIEW|SEQUENCE|TYPE|INDEX|SCHEMA|FUNCTION|TRIGGER) (?!\s|IF\s)`,
 );
-const CREATING_EXTENSION = starting(String.raw`CREATE EXTENSION (?!\s|IF\s)`);
+const ADDING_EXTENSION = starting(String.raw`CREATE EXTENSION (?!\s|IF\s)`);
 const SETTING_OF_DATABASE = starting(String.raw`ALTER DATABASE ${NAME} (SET "?(?:search_path|time\s*zone)\b.*)`);
 /** The usual way to create a database unless it exists. It has no semicolon. */
 const CREATING_DATABASE_IF_MISSING = /\bSELECT\s{1,80}'CREATE DATABASE [^;\\]{1,500}\\gexec/gi;
@@ -52,10 +61,9 @@ const isBlockForRoles = (text: string): boolean =>
   !/\b(?:CREATE|ALTER|INSERT)\s+(?!\s|ROLE|USER|DATABASE)/i.test(text);
 
 /** psql would read past the end of such a statement, or change its text. */
-function findDamage(text: string, bare: string): string | undefined {
+function findDamage(bare: string): string | undefined {
   if (bare.split('(').length !== bare.split(')').length) return 'the parentheses of this statement do not match';
   if (bare.includes('\\')) return 'this statement lacks its semicolon, or has a command of psql';
-  if (/\0|\xef\xbf\xbd/.test(text.replaceAll(/--.*/g, ''))) return 'its text is not saved as UTF-8';
   return undefined;
 }
 
@@ -64,6 +72,9 @@ export class SchemaAdapter {
   readonly statements: Statement[] = [];
   /** What the user may miss. */
   readonly notes = new Set<string>();
+  /** What is loaded although it seems to be damaged. */
+  readonly warnings: string[] = [];
+  private readonly deferred = new DeferredChecks<Place>();
   private hasCreated = false;
   private connectedTo: string | undefined;
   /** Each file expects a session of its own, and pg_dump's leaves the search path empty. */
@@ -73,7 +84,9 @@ export class SchemaAdapter {
 
   /** @throws AgentError failed */
   async add({ file, firstLine, text }: SqlText): Promise<void> {
-    const plain = text.replaceAll(CREATING_DATABASE_IF_MISSING, (found) => found.replaceAll(/.+/g, ''));
+    const binary = describeBinary(text);
+    if (binary !== undefined) throw new AgentError('failed', `${file} ${binary}. ${UNCHANGED}`);
+    const plain = withUnixLines(text).replaceAll(CREATING_DATABASE_IF_MISSING, (found) => found.replaceAll(/.+/g, ''));
     // The last statement needs no semicolon.
     const script = Buffer.from(`${plain}\n;`).toString('latin1');
     const pieces: Piece[] = [];
@@ -85,10 +98,19 @@ export class SchemaAdapter {
       isComplete = false;
     }
 
+    // PowerShell may have saved a dump, whose text arrives decoded.
+    const saved = Object.assign(new SavedText(), { isUnicode: true });
+    for (const piece of pieces) if (piece.kind !== 'gap') saved.takes(piece);
+    const hasSoundRows = isDumpInUtf8(text);
+    if (/^SET client_encoding/m.test(text) && !text.includes('\ufffd'))
+      this.warnings.push(...saved.findDamage().map((damage) => `${file}: ${damage}`));
+
     let line = firstLine;
     if (line === 1) this.statements.push({ file, line, text: this.newSession });
     for (const piece of pieces) {
       if (piece.kind === 'command' && /^\\q(?:uit)?\b/.test(piece.text)) return;
+      if (hasLostLetter(piece) && !(piece.kind === 'rows' && hasSoundRows))
+        throw failureAt({ file, line }, ...OTHER_ENCODING);
       this.addPiece(piece, { file, line });
       line += countLineBreaks(piece.text);
     }
@@ -99,7 +121,13 @@ export class SchemaAdapter {
     const last = this.statements.at(-1);
     if (kind === 'rows' && last !== undefined) last.text += text;
     if (kind === 'command') this.checkCommand(text, place);
-    const adapted = kind === 'statement' ? this.adaptStatement(text, place) : undefined;
+    if (kind !== 'statement') return;
+    this.statements.push(...this.deferred.before(text, place));
+    const [extension, schema] = (CREATING_EXTENSION.exec(text) ?? [])
+      .slice(1)
+      .map((name = '') => bytesOfParts(name)[0]);
+    if (extension === 'moddatetime') this.statements.push({ ...place, text: prepareModdatetime(schema) });
+    const adapted = this.adaptStatement(text, place);
     if (adapted !== undefined) this.statements.push({ ...place, text: adapted });
   }
 
@@ -117,7 +145,7 @@ export class SchemaAdapter {
   /** Undefined: it is left out. */
   private adaptStatement(text: string, place: Place): string | undefined {
     const bare = blankOut(text, '_');
-    const problem = UNDOING.test(bare) ? 'it ends the transaction without committing it' : findDamage(text, bare);
+    const problem = UNDOING.test(bare) ? 'it ends the transaction without committing it' : findDamage(bare);
     if (problem !== undefined) throw failureAt(place, problem);
     // Such a statement is never left out, even if it has run into the one before it for lack of a semicolon.
     if (/\bCREATE\s+(?:UNLOGGED\s+)?TABLE\s/i.test(bare)) {
@@ -142,6 +170,6 @@ export class SchemaAdapter {
     return text
       .replace(CONCURRENTLY, '$1')
       .replace(DROPPING, '$&IF EXISTS ')
-      .replace(CREATING_EXTENSION, '$&IF NOT EXISTS ');
+      .replace(ADDING_EXTENSION, '$&IF NOT EXISTS ');
   }
 }

@@ -92,7 +92,7 @@ const WITHOUT_ROWS = starting(
   '(?:COMMENT|REFRESH|SECURITY LABEL) ',
 );
 /** A procedure can't run it, and no other session uses the database yet. */
-export const CONCURRENTLY = /^(CREATE\s+(?:UNIQUE\s+)?INDEX\s+)CONCURRENTLY\s/i;
+export const CONCURRENTLY = /^((?:CREATE|DROP)\s+(?:UNIQUE\s+)?INDEX\s+|REINDEX\s+\w+\s+)CONCURRENTLY\s/i;
 
 const JOIN_FILES =
   'If the schema is in another file, as with Supabase, join the two with the schema first, and restore the result: "cat schema.sql data.sql > all.sql", or on Windows "cmd /c copy /b schema.sql+data.sql all.sql".';

@@ -1,11 +1,15 @@
 /** Applies a project's SQL files to its empty database, whole or not at all, with the app's rights. */
 import type { SqlText } from '../../../core/model/tables';
-import { COUNT_RELATIONS, type Connection } from '../../apps/emptyDatabase';
+import { askDatabase, COUNT_RELATIONS, type Connection } from '../../apps/emptyDatabase';
+import type { SchemaOptions } from '../../apps/schemaOptions';
 import { AgentError } from '../../errors';
 import { MINUTE, within } from '../../system/timing';
+import { fallBackTo } from '../../system/unexpected';
 import { restrictedPsql, runInBackground } from '../programs';
 import { failureAt, SchemaAdapter, type Statement } from './adaptSchema';
 import { countLineBreaks } from './adaptSql';
+import { UNPROTECTED_TABLES, warnOfRowSecurity } from './rowSecurity';
+import { blankOut } from './splitSql';
 
 const MAX_MINUTES = 5;
 /** psql's exit code after an error in a statement. */
@@ -29,10 +33,33 @@ function findLine({ line, text }: Statement, output: string): number {
   return sent[number - 1] ?? line;
 }
 
+/** For SQL that works in the project's own server, but not here. */
+const ADVICE: readonly (readonly [RegExp, string])[] = [
+  [
+    /^role ".*" does not exist/,
+    "The project's roles are left out, because the app has only its own. Name CURRENT_USER in that role's place.",
+  ],
+  [/^permission denied to create extension "vector"/, 'Run Turn On pgvector first.'],
+  [/^permission denied to create extension/, 'That extension needs a superuser, which the app is not.'],
+];
+
+/** psql takes the values of its variables from \set, which is left out. */
+function findVariable({ text }: Statement): string | undefined {
+  const at = blankOut(text).search(/(?<!:):(?=['"a-z_])/i);
+  return at < 0 ? undefined : /^:['"]?(\w{1,63})/.exec(text.slice(at))?.[1];
+}
+
+function explainAt(statement: Statement, output: string, cause: string): AgentError {
+  const place = { file: statement.file, line: findLine(statement, output) };
+  const variable = cause.includes('at or near ":"') ? findVariable(statement) : undefined;
+  if (variable === undefined) return failureAt(place, cause, ADVICE.find(([message]) => message.test(cause))?.[1]);
+  return failureAt(place, `it uses psql's variable ${variable}, and only SQL is run`, 'Write the value in its place.');
+}
+
 function explain(statements: readonly Statement[], output: string, code: number): AgentError {
   const [, line = 0, cause = `exit code ${code}`] = /(?::(\d+): )?\b(?:error|fatal): +(.*)/i.exec(output) ?? [];
   const statement = code === SCRIPT_FAILED ? findStatement(statements, Number(line)) : undefined;
-  if (statement !== undefined) return failureAt({ file: statement.file, line: findLine(statement, output) }, cause);
+  if (statement !== undefined) return explainAt(statement, output, cause);
   return new AgentError('failed', `Creating the tables failed: ${cause}. Nothing was released.`);
 }
 
@@ -41,10 +68,11 @@ export async function applySchema(
   connection: Connection,
   files: readonly SqlText[],
   signal: AbortSignal,
+  { warn }: SchemaOptions = {},
 ): Promise<string[]> {
   const adapter = new SchemaAdapter(connection.PGDATABASE);
   for (const file of files) await adapter.add(file);
-  const { statements, notes } = adapter;
+  const { statements, notes, warnings } = adapter;
   const script = [BEGINNING, ...statements.map(({ text }) => text), 'COMMIT;\n'].join('\n');
 
   const env = { ...connection, PGCLIENTENCODING: 'UTF8', PGOPTIONS: '-c client_min_messages=error' };
@@ -60,5 +88,7 @@ export async function applySchema(
       explain(statements, output, code),
     ),
   );
+  const unprotected = await askDatabase(connection, UNPROTECTED_TABLES).catch(fallBackTo([]));
+  for (const text of [...warnings, ...warnOfRowSecurity(unprotected)]) warn?.(text);
   return [...notes];
 }

@@ -30,7 +30,7 @@ const USED = new RegExp(`${PLACE}${oneOf(ALL)}`, 'g');
 const CALLED = new RegExp(String.raw`(?:${PLACE}|(?<![\w."]))${oneOf(FUNCTIONS)}(?=\s*\()`, 'gi');
 const OF_EXTENSION = KNOWN.map(([name, names]) => [name, starting(`(?:${Object.values(names).join('|')})$`)] as const);
 
-const CREATING = starting(`CREATE EXTENSION (?:IF NOT EXISTS )?(${NAME})(?:.*\\sSCHEMA (${NAME}))?`);
+export const CREATING_EXTENSION = starting(`CREATE EXTENSION (?:IF NOT EXISTS )?(${NAME})(?:.*\\sSCHEMA (${NAME}))?`);
 const CREATING_ROUTINE = starting('CREATE (?:OR REPLACE )?(?:FUNCTION|PROCEDURE) ');
 const KINDS = 'TABLE|VIEW|SEQUENCE|TYPE|DOMAIN|FUNCTION|PROCEDURE|AGGREGATE|CLASS|FAMILY|DICTIONARY|CONFIGURATION';
 const DEFINING = starting(`CREATE (?:[a-z]+ ){0,3}?(?:${KINDS}) (?:IF NOT EXISTS )?(${FULL_NAME})`);
@@ -52,7 +52,7 @@ export class Extensions {
 
   /** What to run instead of a CREATE EXTENSION. */
   replace(text: string): string | undefined {
-    const [, name, schema] = CREATING.exec(text) ?? [];
+    const [, name, schema] = CREATING_EXTENSION.exec(text) ?? [];
     if (name === undefined) return undefined;
     this.hasDeclared = true;
     return this.create(bytesOfParts(name).join(), bytesOfParts(schema ?? '')[0]);

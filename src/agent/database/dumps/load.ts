@@ -1,15 +1,18 @@
 /** Loads a dump into a new database, with the rights of the app that will own it. */
+import * as v from 'valibot';
 import { AgentError } from '../../errors';
 import { MINUTE } from '../../system/timing';
 import { chooseLogin } from '../../apps/spareLogin';
 import { ADD_LOCALE_NAMES, databaseOptions } from '../collation';
+import { ALLOW_MODDATETIME } from '../moddatetime';
 import { restrictedPsql, runInBackground } from '../programs';
-import { quoteName, runSql, SOCKET_ENV } from '../sql';
+import { quoteName, readRows, runSql, SOCKET_ENV } from '../sql';
 import { Adapter } from './adaptSql';
 import { listTables } from './countRows';
 import { readSql } from './dumpFile';
 import { CREATE_HELPER, HELPER_SCHEMA } from './helper';
 import { readEarlierFailure, readMissing } from './missing';
+import { UNPROTECTED_TABLES, warnOfRowSecurity } from './rowSecurity';
 import { chooseCollation, CREATING_DATABASE } from './sorting';
 import { splitSql, type Piece } from './splitSql';
 import { unlessAborted } from '../../../adapters/net/abort';
@@ -35,6 +38,8 @@ export interface Loaded {
   readonly notes: readonly string[];
   /** A sentence for each object without rows that could not be created, with its cause, and one if the text is damaged. */
   readonly missing: readonly string[];
+  /** What is restored, but has no effect here. */
+  readonly wontWork: readonly string[];
   /** The rows in the dump, with the keys of `countRows`. A table has no entry if its number can't be known. */
   readonly dumpedRows: ReadonlyMap<string, number>;
   /** The value of search_path that the database needs, if not the default. It is a list of names, quoted as in SQL. */
@@ -132,7 +137,7 @@ ALTER DATABASE ${database} SET temp_file_limit = -1;`,
     { sockets, timeoutMs: 5 * MINUTE },
   );
   const place = { database, sockets, signal, timeoutMs: 5 * MINUTE };
-  await runSql(`${ADD_LOCALE_NAMES}\n${CREATE_HELPER}`, place);
+  await runSql(`${ADD_LOCALE_NAMES}\n${ALLOW_MODDATETIME}\n${CREATE_HELPER}`, place);
   try {
     await runPsql(target, adapter.adapt(whole), signal);
   } catch (error) {
@@ -142,10 +147,12 @@ ALTER DATABASE ${database} SET temp_file_limit = -1;`,
   const missing = [...adapter.saved.findDamage(), ...(await readMissing(place, adapter.notes))];
   await runSql(`DROP SCHEMA ${HELPER_SCHEMA} CASCADE`, place);
   const tables = (await listTables(place)).map(({ name }) => name);
+  const unprotected = await readRows(v.object({ name: v.string() }), UNPROTECTED_TABLES, place);
   const searchPath = adapter.path.result;
   return {
     notes: [...adapter.notes],
     missing,
+    wontWork: warnOfRowSecurity(unprotected.map(({ name }) => name)),
     dumpedRows: adapter.rows.of(tables),
     ...(searchPath !== undefined && { searchPath }),
   };

@@ -78,6 +78,8 @@ function describe({ line, statement, state, cause, outcome }: Failure): string {
     const advice = validation === undefined ? '' : ` If you correct the old ones, run: ${oneLine(validation)};`;
     return `${name} is NOT VALID, so it checks only new and changed rows: ${cause}.${advice}`;
   }
+  if (/^role ".*" does not exist$/.test(cause))
+    return `${name} could not be created: ${cause}. The dump's roles were left out, because the app has only its own.`;
   const memory = /^memory required is (\d+) MB/.exec(cause)?.[1];
   const setting = memory === undefined ? '' : `SET maintenance_work_mem = '${Number(memory) + 1}MB'; `;
   const advice =

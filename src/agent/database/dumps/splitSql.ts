@@ -34,11 +34,11 @@ function find(pattern: RegExp, text: string, from: number): { token: string; end
 
 /** The end of the string, name or comment that `opening` has begun. Undefined if it has not arrived. */
 function findClosing(opening: string, text: string, from: number): number | undefined {
+  if (opening === '--') return find(/\r\n?|\n/g, text, from)?.end;
   const inner = opening === '/*' ? /\/\*|\*\//g : /^e'/i.test(opening) ? /\\.|''?/gs : undefined;
   if (inner === undefined) {
-    const closing = opening === '--' ? '\n' : opening;
-    const index = text.indexOf(closing, from);
-    return index < 0 ? undefined : index + closing.length;
+    const index = text.indexOf(opening, from);
+    return index < 0 ? undefined : index + opening.length;
   }
   let depth = 1;
   for (let found = find(inner, text, from); found !== undefined; found = find(inner, text, found.end)) {
@@ -61,23 +61,30 @@ function findSemicolon(text: string): number | undefined {
   return undefined;
 }
 
-/** A statement of the same length with spaces for its comments and within its strings. `fill` replaces the characters of quoted names. */
-export function blankOut(text: string, fill?: string): string {
+/** Replaces each comment, string and quoted name of a statement. */
+function replaceEnclosed(text: string, replace: (kind: 'comment' | 'string' | 'name', text: string) => string): string {
   const parts: string[] = [];
   let from = 0;
   for (let found = find(OPENING, text, 0); found !== undefined; found = find(OPENING, text, from)) {
     const { token } = found;
     const start = found.end - token.length;
     const end = token === ';' ? found.end : (findClosing(token, text, found.end) ?? text.length);
-    const inner = ['--', '/*'].includes(token)
-      ? ' '.repeat(end - start)
-      : `'${' '.repeat(Math.max(0, end - start - 2))}'`;
-    const name = fill?.repeat(end - start) ?? text.slice(start, end);
-    parts.push(text.slice(from, start), token === ';' ? token : token === '"' ? name : inner);
+    const kind = ['--', '/*'].includes(token) ? 'comment' : token === '"' ? 'name' : 'string';
+    parts.push(text.slice(from, start), token === ';' ? token : replace(kind, text.slice(start, end)));
     from = end;
   }
   return parts.join('') + text.slice(from);
 }
+
+/** A statement of the same length with spaces for its comments and within its strings. `fill` replaces the characters of quoted names. */
+export const blankOut = (statement: string, fill?: string): string =>
+  replaceEnclosed(statement, (kind, text) => {
+    if (kind === 'name') return fill?.repeat(text.length) ?? text;
+    return kind === 'comment' ? ' '.repeat(text.length) : `'${' '.repeat(Math.max(0, text.length - 2))}'`;
+  });
+
+export const withoutComments = (statement: string): string =>
+  replaceEnclosed(statement, (kind, text) => (kind === 'comment' ? ' ' : text));
 
 function findPiece(text: string): [kind: Piece['kind'], end: number | undefined] {
   if (text.startsWith(BYTE_ORDER_MARK)) return ['gap', BYTE_ORDER_MARK.length];

@@ -50,7 +50,7 @@ export const load = (
 ALTER DATABASE ${database} RENAME TO ${id};
 ALTER DATABASE ${id} RESET ALL;
 ${loaded.searchPath === undefined ? '' : storePathScript(id, loaded.searchPath)}
-${storeReportScript(id, { title, notes: [...loaded.notes], missing: [...loaded.missing] })}
+${storeReportScript(id, { title, notes: [...loaded.notes], missing: [...loaded.missing], wontWork: [...loaded.wontWork] })}
 COMMIT;`,
       SLOW,
     );
@@ -64,14 +64,14 @@ export async function restoreKept(
   { allowMissing = false }: Choices = {},
 ): Promise<string[]> {
   const kept = await findKept(name, id);
-  const { notes, missing } = await readReport(kept);
+  const { notes, missing, wontWork } = await readReport(kept);
   try {
     if (!allowMissing) requireComplete(missing);
   } catch (error) {
     unchanged(error);
   }
   await switchTo(name, kept.id);
-  return [...notes, ...missing];
+  return [...wontWork, ...notes, ...missing];
 }
 
 /** Loads and switches. Resolves with notes on what was left out. */

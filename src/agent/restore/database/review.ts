@@ -60,8 +60,15 @@ export async function readContents(
 }
 
 export async function review(name: string, id: string, signal: AbortSignal): Promise<Omit<RestoreReview, 'basis'>> {
-  const { notes, missing } = await readReport(await findKept(name, id));
+  const { notes, missing, wontWork } = await readReport(await findKept(name, id));
   const restored = await readTableRows(id, signal);
   const old = await tryToRead(name, signal);
-  return { before: old && sumUp(old), after: sumUp(restored), ...compare(old ?? new Map(), restored), notes, missing };
+  return {
+    before: old && sumUp(old),
+    after: sumUp(restored),
+    ...compare(old ?? new Map(), restored),
+    notes: [...wontWork, ...notes],
+    missing,
+    wontWork,
+  };
 }

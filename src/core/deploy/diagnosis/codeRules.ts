@@ -1,6 +1,17 @@
 /** What is wrong with the app's own code, its imports or its commands. */
 import { MARK } from '../recipe/placeholders';
-import { at, CORRECT, inProject, quote, rule, type Diagnosis, type Found, type Output, type Rule } from './rule';
+import {
+  at,
+  CORRECT,
+  inProject,
+  quote,
+  READ_ON,
+  rule,
+  type Diagnosis,
+  type Found,
+  type Output,
+  type Rule,
+} from './rule';
 
 /** The modules that each version of Python, or its image, no longer has. */
 const REMOVED_MODULES = [
@@ -22,7 +33,7 @@ function explainPythonModule({ name }: Found, { crash }: Output): Diagnosis {
   if (since === undefined)
     return {
       cause: `The Python module ${name}${importedBy(crash?.place)} was not found.`,
-      nextStep: "Add its package to the project's requirements. If it is your own, check its name and its folder.",
+      nextStep: `Add its package if the project's requirements lack it. If they have it, the command runs outside their environment, and may need "uv run" or "poetry run" before it. If the module is your own, check its name and its folder.`,
     };
   const library = crash?.library;
   // Newer versions of setuptools lack it, whatever the version of Python.
@@ -122,7 +133,7 @@ export const CODE_RULES: readonly Rule[] = [
   }),
   rule([/The promise rejected with the reason (?<detail>.{1,300})/], ({ detail }) => ({
     cause: `A promise was rejected with ${quote(detail.replaceAll('"', ''))}, and nothing handles that.`,
-    nextStep: CORRECT,
+    nextStep: READ_ON,
   })),
   rule([/System check identified some issues:\n(?:ERRORS|CRITICALS):\n(?<detail>.{1,400})/], ({ detail }) => ({
     cause: `Django's system check reports ${quote(detail)}.`,

@@ -6,7 +6,8 @@ import { INSTALL_RULES } from './installRules';
 import { lastError } from './lastError';
 import { NATIVE_RULES } from './nativeRules';
 import type { Diagnosis, Rule, Source } from './rule';
-import { mayBeWorker, refusedHost, SETUP_RULES } from './setupRules';
+import { mayBeWorker, refusedHost, SETUP_RULES, unknownService } from './setupRules';
+import { SERVICE_RULES } from './serviceRules';
 import { lacksGitHistory } from './gitHistory';
 
 const atRunTime =
@@ -27,6 +28,7 @@ const RULES = [
   lacksGitHistory,
   ...NATIVE_RULES,
   ...CODE_RULES,
+  ...[...SERVICE_RULES, unknownService].map(atRunTime),
   ...SETUP_RULES.map(asEarlierError),
   lastError,
   mayBeWorker,

@@ -2,7 +2,7 @@
 import { stripColours } from '../../parse/lines';
 import { isFrame } from '../../parse/stackTrace';
 import { diagnose } from './diagnose';
-import { CORRECT, quote, type AppFacts, type Diagnosis } from './rule';
+import { quote, READ_ON, type AppFacts, type Diagnosis } from './rule';
 
 const MAX_LINE_LENGTH = 2_000;
 
@@ -33,7 +33,7 @@ export function diagnoseRequest(printed: readonly string[], app: AppFacts): Diag
   const found = diagnose(lines, { app, isRequest: true });
   const error = lines.find(isError);
   if (found !== undefined || error === undefined) return found;
-  return { cause: `The output reports ${quote(shorten(error))}.`, nextStep: CORRECT };
+  return { cause: `The output reports ${quote(shorten(error))}.`, nextStep: READ_ON };
 }
 
 const LOST_CONNECTION =

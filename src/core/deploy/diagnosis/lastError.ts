@@ -1,5 +1,5 @@
 /** Quotes the error with which an output ends, if no rule knows it. */
-import { at, CORRECT, quote, search, type Rule } from './rule';
+import { at, quote, READ_ON, search, type Rule } from './rule';
 
 /** What package managers, make and our own wrapper add after the error of the program that they ran. */
 const TRAILER =
@@ -35,5 +35,5 @@ function findErrorLine(text: string, end: string): string | undefined {
 export const lastError: Rule = ({ text, end, crash, isRequest }) => {
   const error = crash?.error ?? (isRequest ? undefined : findErrorLine(text, end));
   if (error === undefined || (crash === undefined && CONSEQUENCE.test(error))) return undefined;
-  return { cause: `The output reports ${quote(error)}${at(crash?.place)}.`, nextStep: CORRECT };
+  return { cause: `The output reports ${quote(error)}${at(crash?.place)}.`, nextStep: READ_ON };
 };

@@ -99,5 +99,9 @@ export const inProject = (path: string): string => path.replace(/^(?:file:\/\/)?
 
 export const at = (place = ''): string => (place === '' ? '' : ` at ${inProject(place)}`);
 
-/** For an error whose own words say more than we can. */
-export const CORRECT = 'Correct that, and deploy again.';
+/** For a file that a tool has refused, and whose place the cause names. */
+export const CORRECT = 'Correct that file, and deploy again.';
+
+/** For an error whose cause we don't know. Neither an edit nor another deploy need help. */
+export const READ_ON =
+  'The cause may be in the code, in a value or in a service that it uses. The lines around that error may show which.';

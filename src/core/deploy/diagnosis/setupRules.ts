@@ -6,9 +6,9 @@ import { REDIS_VARIABLE } from '../../model/redis';
 import { interactivePushOf } from '../../model/releaseCommands';
 import { findMissingValues } from './missingValues';
 import type { Fix } from '../../model/deployFailure';
-import { rule, type AppFacts, type Diagnosis, type Rule } from './rule';
+import { rule, search, type AppFacts, type Diagnosis, type Rule } from './rule';
 
-function advise(cause: string, nextStep: string, fix?: Fix): Diagnosis {
+export function advise(cause: string, nextStep: string, fix?: Fix): Diagnosis {
   const diagnosis = { cause, nextStep, advice: `${cause} ${nextStep}` };
   return fix === undefined ? diagnosis : { ...diagnosis, fix };
 }
@@ -36,17 +36,30 @@ function showsNoServer(text: string, port: number, names: string): boolean {
 const NO_DATABASE = [
   /connection to server on socket \\?"[^"]{0,80}\.s\.PGSQL\.5432\\?" failed/,
   /dial unix \S{0,80}\.s\.PGSQL\.5432: connect: no such file/,
-  /could not translate host name \\?"[\w-]{1,40}\\?" to address/,
+  /(?:could not translate host name|failed to resolve host) \\?["'][\w-]{1,40}\\?["']/,
   /settings\.DATABASES is improperly configured/,
 ];
 
-const addDatabase = (cause: string, { name, hasDatabase }: AppFacts): Diagnosis =>
+/** A name without dots, which only a Compose file gives to a service. */
+const SERVICE = String.raw`(?<name>[a-z][\w-]{0,40})`;
+const UNKNOWN_SERVICE = [
+  String.raw`${UNRESOLVED} ${SERVICE}(?![\w.-])`,
+  String.raw`(?:could not translate host name|failed to resolve host) \\?["']${SERVICE}\\?["']`,
+  String.raw`Can't reach database server at \x60(?!localhost)${SERVICE}[\x60:]`,
+].map((source) => new RegExp(source));
+
+function nameUnknownHost(text: string): string {
+  const host = search(text, UNKNOWN_SERVICE)?.name;
+  return host === undefined ? '' : ` It connects to the host ${host}, which does not exist in the cluster.`;
+}
+
+const addDatabase = (cause: string, { name, hasDatabase }: AppFacts, detail = ''): Diagnosis =>
   hasDatabase
     ? advise(
-        `${name} has a database, but does not use it.`,
+        `${name} has a database, but does not use it.${detail}`,
         `Make the app read ${DATABASE_VARIABLE}, or give its own variables references such as \${{database.host}}. Then deploy again.`,
       )
-    : advise(cause, 'Run Add Database, then deploy again.', { kind: 'addDatabase' });
+    : advise(cause + detail, 'Run Add Database, then deploy again.', { kind: 'addDatabase' });
 
 const noDatabase: Rule = ({ text, step, app }) => {
   const isMissing =
@@ -57,7 +70,7 @@ const noDatabase: Rule = ({ text, step, app }) => {
   if (step !== undefined) return notInBuild('the database');
   if (app === undefined)
     return advise('The app finds no database.', `It must have one, and read ${DATABASE_VARIABLE}.`);
-  return addDatabase(`${app.name} needs a database, but has none in the cluster.`, app);
+  return addDatabase(`${app.name} needs a database, but has none in the cluster.`, app, nameUnknownHost(text));
 };
 
 const noRedis: Rule = ({ text, step, app }) => {
@@ -92,7 +105,7 @@ const noValues: Rule = ({ text, step, app }) => {
 
 const noSqliteFile = rule([/\bno such table: \w/], (_, { app }) => {
   const cause = `uses SQLite, whose file the cluster can't keep. It must read ${DATABASE_VARIABLE} instead.`;
-  return app && addDatabase(`${app.name} ${cause}`, app);
+  return app && addDatabase(`${app.name} ${cause}`, app, app.hasDatabase ? ' It uses SQLite instead.' : '');
 });
 
 const NO_TABLE =
@@ -176,6 +189,16 @@ export const refusedHost: Rule = ({ text, app }) => {
   if (variable === undefined) return advise(cause, `Add ${names} to ${check.setting}, then deploy again.`);
   return setValues(cause, `Put ${names} into ${variable}`, { [variable]: hosts.join(',') });
 };
+
+/** It comes after the rules that know which service is meant. */
+export const unknownService = rule(
+  UNKNOWN_SERVICE,
+  ({ name }) => ({
+    cause: `The app connects to the host ${name}, which was not found.`,
+    nextStep: `Such a name usually comes from a Compose file. Find it in the app's values or its settings. For its database, use ${DATABASE_VARIABLE} or \${{database.host}} instead, and for another app NAME.internal.`,
+  }),
+  'end',
+);
 
 export const SETUP_RULES = [noDatabase, noRedis, noValues, noSqliteFile, noTable, oldSchema, refusedHost];
 

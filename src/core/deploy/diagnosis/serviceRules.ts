@@ -1,0 +1,52 @@
+/** Errors of a running app or a release command that no correction of the failing line would mend. */
+import { joinNames } from '../../model/format';
+import { quote, rule, search, type Rule } from './rule';
+import { advise } from './setupRules';
+
+const NO_ANSWER = /ETIMEDOUT|ENETUNREACH|timed? ?out|Network is unreachable/i;
+const MAIL_PORT = /(?:\.[\w-]{1,63}(?<!\.[cm]?[jt]s|\.py|\.go|\.rb):|\]:|\bport:? |', )(?:25|465|587)\b/i;
+/** Nodemailer, Python and Ruby don't name the port. */
+const MAIL_CLIENT = [
+  /Connection timeout\n.{0,300}smtp-connection/,
+  /smtplib\.py", line \d{1,5}, in _get_socket\n(?:.{0,300}\n){1,12}(?:TimeoutError|socket\.timeout|OSError: \[Errno 101\])/,
+  /net\/smtp\.rb.{0,300}Net::OpenTimeout/,
+];
+
+const blockedMail: Rule = ({ text }) => {
+  const namesPort = text
+    .split('\n')
+    .some((line) => NO_ANSWER.test(line) && MAIL_PORT.test(line) && /connect|dial/i.test(line));
+  if (!namesPort && search(text, MAIL_CLIENT) === undefined) return undefined;
+  return advise(
+    'The mail server does not answer. Most cloud providers block the ports 25, 465 and 587.',
+    "Use your mail service's HTTPS API, or its port 2525.",
+  );
+};
+
+const refusedOrigin = rule([/does not match `origin` header from a forwarded action request/], (_, { app }) =>
+  advise(
+    'React Router refuses a form, because the address of its page is not the one that the server sees. That happens with HTTPS, which ends at the router.',
+    `Add ${app === undefined || app.hosts.length === 0 ? "the app's domains" : joinNames(app.hosts)} to allowedActionOrigins in react-router.config.ts, then deploy again.`,
+  ),
+);
+
+const dirtyMigration = rule([/Dirty database version (?<name>\d{1,20})\. Fix and force version/], ({ name }) => ({
+  cause: `Migration ${name} has failed in an earlier deploy, and golang-migrate runs no other until its mark is removed.`,
+  nextStep:
+    'With Open psql, undo what that migration has left, if anything. Then run "UPDATE schema_migrations SET dirty = false, version = N", where N is the version before it, or "DELETE FROM schema_migrations" if it was the first. Then deploy the corrected migration.',
+}));
+
+const noColumn = rule(
+  [
+    /(?<detail>column \\?"?[\w."]{1,130}\\?(?:"? of relation \\?"[^"\n]{1,130}")?"? does not exist)/,
+    /(?<detail>The column `[^`\n]{1,130}` does not exist) in the current database/,
+  ],
+  ({ detail }) => ({
+    cause: `The database reports ${quote(detail.replaceAll(/\\?"/g, ''))}.`,
+    nextStep:
+      'Unless the query has a wrong name, a change of the tables has not run. A deploy from the window offers new SQL files, and other migrations belong in the release command.',
+  }),
+  'end',
+);
+
+export const SERVICE_RULES = [dirtyMigration, refusedOrigin, blockedMail, noColumn];

@@ -2,7 +2,8 @@
 import { stripColours } from '../../parse/lines';
 import { isFrame } from '../../parse/stackTrace';
 import { diagnose } from './diagnose';
-import { quote, READ_ON, type AppFacts, type Diagnosis } from './rule';
+import { nextStepAfter } from './lastError';
+import { quote, type AppFacts, type Diagnosis } from './rule';
 
 const MAX_LINE_LENGTH = 2_000;
 
@@ -33,7 +34,7 @@ export function diagnoseRequest(printed: readonly string[], app: AppFacts): Diag
   const found = diagnose(lines, { app, isRequest: true });
   const error = lines.find(isError);
   if (found !== undefined || error === undefined) return found;
-  return { cause: `The output reports ${quote(shorten(error))}.`, nextStep: READ_ON };
+  return { cause: `The output reports ${quote(shorten(error))}.`, nextStep: nextStepAfter(error) };
 }
 
 const LOST_CONNECTION =

@@ -32,8 +32,16 @@ function findErrorLine(text: string, end: string): string | undefined {
   );
 }
 
+const NO_COLUMN = /\bcolumn .{1,300} does not exist/;
+
+/** What to do about an error that is only quoted. */
+export const nextStepAfter = (error: string): string =>
+  NO_COLUMN.test(error)
+    ? 'Unless the query has a wrong name, a change of the tables has not run. A deploy from the window offers new SQL files, and other migrations belong in the release command.'
+    : READ_ON;
+
 export const lastError: Rule = ({ text, end, crash, isRequest }) => {
   const error = crash?.error ?? (isRequest ? undefined : findErrorLine(text, end));
   if (error === undefined || (crash === undefined && CONSEQUENCE.test(error))) return undefined;
-  return { cause: `The output reports ${quote(error)}${at(crash?.place)}.`, nextStep: READ_ON };
+  return { cause: `The output reports ${quote(error)}${at(crash?.place)}.`, nextStep: nextStepAfter(error) };
 };

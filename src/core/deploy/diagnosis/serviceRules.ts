@@ -1,6 +1,6 @@
 /** Errors of a running app or a release command that no correction of the failing line would mend. */
 import { joinNames } from '../../model/format';
-import { quote, rule, search, type Rule } from './rule';
+import { rule, search, type Rule } from './rule';
 import { advise } from './setupRules';
 
 const NO_ANSWER = /ETIMEDOUT|ENETUNREACH|timed? ?out|Network is unreachable/i;
@@ -36,17 +36,4 @@ const dirtyMigration = rule([/Dirty database version (?<name>\d{1,20})\. Fix and
     'With Open psql, undo what that migration has left, if anything. Then run "UPDATE schema_migrations SET dirty = false, version = N", where N is the version before it, or "DELETE FROM schema_migrations" if it was the first. Then deploy the corrected migration.',
 }));
 
-const noColumn = rule(
-  [
-    /(?<detail>column \\?"?[\w."]{1,130}\\?(?:"? of relation \\?"[^"\n]{1,130}")?"? does not exist)/,
-    /(?<detail>The column `[^`\n]{1,130}` does not exist) in the current database/,
-  ],
-  ({ detail }) => ({
-    cause: `The database reports ${quote(detail.replaceAll(/\\?"/g, ''))}.`,
-    nextStep:
-      'Unless the query has a wrong name, a change of the tables has not run. A deploy from the window offers new SQL files, and other migrations belong in the release command.',
-  }),
-  'end',
-);
-
-export const SERVICE_RULES = [dirtyMigration, refusedOrigin, blockedMail, noColumn];
+export const SERVICE_RULES = [dirtyMigration, refusedOrigin, blockedMail];

@@ -47,11 +47,8 @@ const CAUSES: Record<string, readonly [output: string, message: RegExp]> = {
     /does not use it\. It connects to the host db,/,
   ],
   'any other host from Compose': ['Error: getaddrinfo ENOTFOUND db', /connects to the host db, which was not found/],
-  'a missing column': ['error: column "phone" does not exist', /column phone does not exist.*offers new SQL files/],
-  'a missing column in an INSERT': [
-    'error: column "phone" of relation "users" does not exist',
-    /column phone of relation users does not exist/,
-  ],
+  'a missing column': ['error: column "phone" does not exist', /column "phone" does not exist.*offers new SQL files/],
+  'a missing column in an INSERT': ['error: column "phone" of relation "users" does not exist', /offers new SQL files/],
   'a module that may be installed elsewhere': [
     "ModuleNotFoundError: No module named 'django'",
     /If they have it.*uv run/,

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
+import { seedOf } from '../../faults/random.mjs';
 import { IS_LONG } from '../../form';
 import { COMMITS } from './commits';
 import { draftCorrection, findProblems, readCorrections } from './differences';
@@ -13,10 +14,9 @@ import type { Fields } from './observedCluster';
 import { firstDeployOf, listProjects } from './projects';
 import { readRecordedVersion, records, states } from './records';
 import { laterDeployOf } from './runningApps';
-import { Trial } from './trial';
+import { Trial, type Case } from './trial';
 
 const RECORD = 'node scripts/test/promise.mjs';
-const HISTORIES_IN_CI = 2;
 const onPosix = { skip: process.platform === 'win32' && 'needs a POSIX system' };
 
 /** A push takes longer than a deploy, so CI pushes only the running sites and this test's own projects. */
@@ -30,10 +30,15 @@ const cases = [
   ...COMMITS,
 ];
 
+/** CI has time for the cases about plans, sites and pushes, and for a quarter of the others. A case's name decides, so the choice is stable. */
+function isSelected({ name }: Case): boolean {
+  const wanted = process.env['DEIS_TEST_CASES'];
+  if (wanted !== undefined) return name.includes(wanted);
+  return IS_LONG || /(?:^|\/)(?:plans|subfolders|promise|running|commits)\//.test(name) || seedOf(name) % 4 === 0;
+}
+
 describe('A program gets what the last release gave it', onPosix, () => {
-  const leftOut = IS_LONG ? [] : HISTORIES.slice(HISTORIES_IN_CI);
-  const wanted = process.env['DEIS_TEST_CASES'] ?? '';
-  for (const chosen of cases.filter((each) => each.name.includes(wanted) && !leftOut.includes(each)))
+  for (const chosen of cases.filter(isSelected))
     it(chosen.name, async (t) => {
       const { name } = chosen;
       assert.ok(records.has(name), `${name} has no record of the last release. Run: ${RECORD}`);

@@ -85,7 +85,8 @@ class History {
     const project = this.#project;
     const part = this.#pick(['site', 'site', 'api', 'docs', 'admin'] as const);
     const app = APPS[part];
-    const [main, place] = part === 'admin' ? [app, project.places.admin] : [APPS.site, ''];
+    const main = part === 'admin' ? app : APPS.site;
+    const place = part === 'admin' ? project.places.admin : '';
     const deploy: Action = [`deploy ${main}`, () => computer.deployAsProgram(main, place)];
     const push: Action = [`push ${app}`, () => computer.push(app)];
     const rollBack = async () => {

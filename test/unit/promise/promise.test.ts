@@ -30,11 +30,13 @@ const cases = [
   ...COMMITS,
 ];
 
-/** CI has time for the cases about plans, sites and pushes, and for a quarter of the others. A case's name decides, so the choice is stable. */
+/** CI has time for the cases about plans, sites and commits, one history, and a quarter of the others. A case's name decides, so the choice is stable. */
 function isSelected({ name }: Case): boolean {
   const wanted = process.env['DEIS_TEST_CASES'];
   if (wanted !== undefined) return name.includes(wanted);
-  return IS_LONG || /(?:^|\/)(?:plans|subfolders|promise|running|commits)\//.test(name) || seedOf(name) % 4 === 0;
+  if (IS_LONG) return true;
+  if (name.startsWith('histories/')) return name === HISTORIES[0]?.name;
+  return /(?:^|\/)(?:plans|subfolders|promise|running|commits)\//.test(name) || seedOf(name) % 4 === 0;
 }
 
 describe('A program gets what the last release gave it', onPosix, () => {

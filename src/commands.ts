@@ -43,7 +43,7 @@ import { dnsCommands } from './ui/dns/commands';
 import { runFaultDrill } from './ui/drill/runFaultDrill';
 import { folderCommands } from './ui/folders/commands';
 import { addGitRemote } from './ui/git/addGitRemote';
-import { addGitKey, removeGitKey } from './ui/git/gitKeys';
+import { addGitKey, changeGitKeyRight, removeGitKey } from './ui/git/gitKeys';
 import { openGuide } from './ui/lesson/openGuide';
 import { startOver } from './ui/lesson/startOver';
 import { changeSpeed } from './ui/practice/changeSpeed';
@@ -129,6 +129,7 @@ export const commands: Readonly<Record<string, Command>> = {
   ...folderCommands,
   'deis.git.addRemote': addGitRemote,
   'deis.git.addKey': addGitKey,
+  'deis.git.changeKeyRight': changeGitKeyRight,
   'deis.git.removeKey': removeGitKey,
   ...dnsCommands,
   ...productionCommands,

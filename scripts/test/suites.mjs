@@ -69,7 +69,7 @@ const RELEASE = {
   nodes: [
     onNodes({ name: 'droplets', files: 'nodes/droplets' }),
     onNodes({ name: 'local-nodes', folder: 'test/cluster/nodes/local',
-      files: 'killedSetup securityUpdates repair deploys interrupted destroy' }),
+      files: 'killedSetup securityUpdates repair deploys interrupted destroy terminal' }),
   ],
 
   data: [

@@ -3,10 +3,25 @@ import * as v from 'valibot';
 import type { Calls } from './declaration';
 import { Nothing, text, integer } from './schemas';
 
+/** The first agent that serves the terminal's commands. Older ones drop a key's right when they change the list, which is safe. */
+export const TERMINAL_VERSION = 8;
+export const OPERATING = 'Operating apps from a terminal';
+
+const GitKey = v.object({
+  line: v.string(),
+  comment: v.string(),
+  fingerprint: v.string(),
+  addedAt: v.number(),
+  /** It may also run the terminal's commands. */
+  mayOperate: v.optional(v.boolean()),
+});
+
 /** `hostKey` is the public line that all nodes show at `PORTS.git`. */
 const GitAccess = v.object({
   hostKey: v.pipe(v.string(), v.regex(/^ssh-ed25519 [\w+/]+$/)),
-  keys: v.array(v.object({ line: v.string(), comment: v.string(), fingerprint: v.string(), addedAt: v.number() })),
+  keys: v.array(GitKey),
+  /** The agents of all nodes serve the terminal's commands. */
+  hasTerminal: v.optional(v.boolean()),
 });
 
 export const GIT_CALLS = {
@@ -16,6 +31,14 @@ export const GIT_CALLS = {
     to: 'anyNode',
     waitsForQuorum: true,
     input: v.object({ key: v.string(), comment: text(100), appPort: v.optional(integer(1, 65_535)) }),
+    result: GitAccess,
+  },
+  /** Taking the right away ends the key's open commands. */
+  setGitKeyRight: {
+    to: 'anyNode',
+    waitsForQuorum: true,
+    feature: OPERATING,
+    input: v.object({ fingerprint: text(100), mayOperate: v.boolean() }),
     result: GitAccess,
   },
   removeGitKey: { to: 'anyNode', waitsForQuorum: true, input: v.object({ fingerprint: text(100) }), result: GitAccess },

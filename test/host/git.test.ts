@@ -8,7 +8,7 @@ import { swarmPlatform } from '../../src/platforms/swarm/platform';
 import { readArguments } from '../../src/ui/arguments';
 import type { Services } from '../../src/ui/calls/services';
 import { addGitRemote } from '../../src/ui/git/addGitRemote';
-import { addGitKey, removeGitKey } from '../../src/ui/git/gitKeys';
+import { addGitKey, changeGitKeyRight, removeGitKey } from '../../src/ui/git/gitKeys';
 import { LazyOperator } from '../../src/ui/lazyOperator';
 import { appTarget, readCall } from '../../src/ui/target';
 import { gitKeysRows } from '../../src/ui/git/gitKeyRows';
@@ -37,6 +37,8 @@ describe('The commands for git push', () => {
   const { showQuickPick, showOpenDialog } = vscode.window;
   let done: string[];
   let hints: string[];
+  let hasTerminal: boolean;
+  let picked: string;
   const operator = partOf<Operator>({
     snapshots: () => [cluster],
     onDidChange: () => ({ dispose: () => undefined }),
@@ -48,6 +50,10 @@ describe('The commands for git push', () => {
     }),
     git: partOf<Operator['git']>({
       keysOf: () => [KEY],
+      hasTerminal: () => Promise.resolve(hasTerminal),
+      setRight: (_, fingerprint, mayOperate) =>
+        Promise.resolve(void done.push(`${fingerprint} may operate: ${mayOperate}`)).then(() => []),
+      readAlias: () => Promise.resolve('alias'),
       ownKeys: partOf<Operator['git']['ownKeys']>({
         listKeys: () => Promise.resolve([]),
         createKey: () => Promise.resolve({ ...KEY, isOffered: true }),
@@ -55,9 +61,10 @@ describe('The commands for git push', () => {
       planRemote: (_, request) =>
         Promise.resolve<RemotePlan>({ ...request, url: 'new', ...(request.name === 'deis' && { replaces: 'old' }) }),
       addRemote(_, { name, app }, key) {
-        done.push(`${name} ${app} ${key.fingerprint}`);
+        done.push(`${name} ${app} ${key.fingerprint}${key.mayOperate === true ? ' operates' : ''}`);
         return Promise.resolve({
           url: '',
+          alias: 'alias',
           command: `git push ${name} main`,
           isPortOpen: true,
           keys: [],
@@ -77,11 +84,13 @@ describe('The commands for git push', () => {
 
   beforeEach(() => {
     [done, hints] = [[], []];
+    hasTerminal = true;
+    picked = '';
     Object.assign(vscode.window, {
       showOpenDialog: () => Promise.resolve([folder]),
       showQuickPick(items: readonly vscode.QuickPickItem[], { placeHolder = '' }: vscode.QuickPickOptions) {
         hints.push(placeHolder);
-        return Promise.resolve(items[0]);
+        return Promise.resolve(items.find(({ label }) => label === picked) ?? items[0]);
       },
     });
   });
@@ -107,6 +116,24 @@ describe('The commands for git push', () => {
       addGitRemote(services, readCall(appTarget(cluster, { name: 'old' }))),
     );
     assert.match(shown, /The remote is set.*A stale branch can replace.*Run Update Nodes/);
+  });
+
+  it('Add Git Remote asks whether the key may operate apps, but only if the nodes are new enough', async () => {
+    picked = 'Push, and operate apps';
+    assert.match(await answering(['Replace'], () => addGitRemote(services, onApp())), /run "deis help"/);
+    assert.equal(done[0], 'deis shop SHA256:ann operates');
+    hasTerminal = false;
+    assert.match(await answering(['Replace'], () => addGitRemote(services, onApp())), /newer agent\. Run Update Nodes/);
+    assert.equal(done[2], 'deis shop SHA256:ann');
+  });
+
+  it("A key's row changes its right", async () => {
+    picked = 'Push, and operate apps';
+    const [row] = gitKeysRows(cluster, operator).flatMap((keys) => keys.children());
+    await answering([], () => changeGitKeyRight(services, readCall(row)));
+    assert.deepEqual(done, ['SHA256:ann may operate: true']);
+    hasTerminal = false;
+    await assert.rejects(changeGitKeyRight(services, readCall(row)), /Run Update Nodes/);
   });
 
   it('A program must confirm a key, name one that exists, and ask for a remote to be replaced', async () => {

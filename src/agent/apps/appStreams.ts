@@ -45,7 +45,7 @@ export const setConfig = (agent: Agent, stream: Stream, input: Input<'setConfig'
     return { app: withRelease(old, id, summary, data), data, skipsReleaseCommand: input.skipReleaseCommand };
   });
 
-function checkTypes({ name, scale }: AppRecord, types: readonly string[]): void {
+export function checkTypes({ name, scale }: AppRecord, types: readonly string[]): void {
   const known = Object.keys(scale);
   if (known.length === 0) throw new AgentError('notFound', `${name} has no image yet. Deploy it first.`);
   const unknown = types.find((type) => !known.includes(type));

@@ -4,9 +4,9 @@ import { diagnose } from '../../core/deploy/diagnosis/diagnose';
 import type { AppFacts, Diagnosis } from '../../core/deploy/diagnosis/rule';
 import { hideInCause } from '../../core/tools/hideInCause';
 import { hideGivenValues, MAX_TEXT, type NamedValue } from '../../core/tools/hideValues';
-import { factsOf } from '../checks/appFacts';
 import type { AppRecord, ReleaseData, State } from '../cluster/records';
 import { AgentError } from '../errors';
+import { factsOf } from './appFacts';
 import { withDatabase } from './databaseValues';
 
 /** Each search goes through all values, so the lines that come within this time are searched together. */

@@ -71,30 +71,34 @@ export async function sendLogs(agent: Agent, stream: Stream, { app, lines, follo
   // Following begins at `start`, so later lines would come twice.
   for (const line of await readLastLines(agent, query, lines, warn))
     if (!follow || line.time <= start) await send(line);
-  if (!follow) return;
+  if (follow) await followLines(agent, query, start, stream.signal, send);
+}
 
-  setMaxListeners(0, stream.signal);
+/** Passes on the lines after `start` from all nodes, until `signal` aborts or the app is destroyed. */
+export async function followLines(
+  agent: Agent,
+  query: LogQuery,
+  start: string,
+  signal: AbortSignal,
+  send: (line: LogLine) => Promise<void>,
+): Promise<void> {
+  setMaxListeners(0, signal);
   const newest = new Map<string, string>();
   const followed = new Set<string>();
   const followNode = async (address: string): Promise<void> => {
-    for await (const line of nodeLines(
-      agent,
-      address,
-      { ...query, after: newest.get(address) ?? start },
-      stream.signal,
-    )) {
+    for await (const line of nodeLines(agent, address, { ...query, after: newest.get(address) ?? start }, signal)) {
       if (line.time > (newest.get(address) ?? '')) newest.set(address, line.time);
       await send(line);
     }
   };
   // When a node returns or joins, following resumes after the last line received from it.
-  while (isKnown(agent, app)) {
+  while (isKnown(agent, query.app)) {
     for (const address of agent.peers.living.filter((living) => !followed.has(living))) {
       followed.add(address);
       void followNode(address)
         .catch(reportIfUnexpected)
         .finally(() => followed.delete(address));
     }
-    await sleep(SECOND, stream.signal);
+    await sleep(SECOND, signal);
   }
 }

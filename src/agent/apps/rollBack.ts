@@ -12,7 +12,7 @@ import { warnOfReplacedRedis } from './redisValue';
 import { runsInRollBack } from './releaseCommand';
 import { withRelease, warnOfTypes } from './releases';
 
-async function readEarlier(app: AppRecord, wanted: number): Promise<ReleaseData> {
+export async function readEarlier(app: AppRecord, wanted: number): Promise<ReleaseData> {
   const release = app.releases.find(({ version }) => version === wanted);
   if (release?.tag !== undefined) return await readRelease(release);
   const usable = app.releases.flatMap(({ version, tag }) => (tag === undefined ? [] : `v${version}`));

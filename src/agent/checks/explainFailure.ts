@@ -12,7 +12,7 @@ import { printerOf } from '../apps/hideOutput';
 import { readRelease, type AppRecord, type State } from '../cluster/records';
 import { hideTokens, isToken } from '../router/hideTokens';
 import type { FailedRequest } from '../traffic/failedRequests';
-import { factsOf } from './appFacts';
+import { factsOf } from '../apps/appFacts';
 import { nameRequest } from './failingPaths';
 
 /** How far from its request a line may be. The wide margin is for loggers that buffer, and for clocks that differ. */

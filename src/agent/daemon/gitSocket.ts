@@ -6,17 +6,30 @@ import type { Agent } from '../apps/agent';
 import { serveGitKeys } from '../git/keys';
 import { handlePush, PushRequest } from '../git/pushes';
 import { GIT_SOCKET } from '../git/sshd';
+import type { Stream } from '../stream';
 import { mustRun } from '../system/program';
 import { SECOND, repeat, type Changes } from '../system/timing';
+import { TerminalRequest } from '../terminal/request';
+import { createTerminal } from '../terminal/serve';
 import { parseInput } from './requests';
 import { createLineServer } from './socketServer';
+import { describeLiveApps } from './status';
+
+/** Serves the git user, who may only push and run the terminal's commands. */
+export function createGitHandler(agent: Agent): (stream: Stream, line: string) => Promise<unknown> {
+  const handleCommand = createTerminal(agent, describeLiveApps);
+  return async (stream, line) => {
+    const request = parseInput(v.pipe(v.string(), v.parseJson()), line);
+    return v.is(v.object({ command: v.string() }), request)
+      ? await handleCommand(stream, parseInput(TerminalRequest, request))
+      : await handlePush(agent, stream, parseInput(PushRequest, request));
+  };
+}
 
 async function openSocket(agent: Agent): Promise<void> {
   // sshd runs its command by the user's shell. The user has no password and no key for the node's own sshd.
   await mustRun(['systemd-sysusers', '--inline', `u ${GIT_USER} - "git push" / /bin/sh`]);
-  const server = createLineServer((stream, line) =>
-    handlePush(agent, stream, parseInput(v.pipe(v.string(), v.parseJson(), PushRequest), line)),
-  );
+  const server = createLineServer(createGitHandler(agent));
   await rm(GIT_SOCKET, { force: true });
   await once(server.listen(GIT_SOCKET), 'listening');
   await chmod(GIT_SOCKET, 0o600);

@@ -1,4 +1,4 @@
-/** Every stream starts this program as its relay, so the rest of the agent is loaded only for the other commands. */
+/** Every stream starts this program as its relay, and so does every command from a terminal. The rest of the agent is loaded only for the others. */
 import { errorEvent } from '../errors';
 import { print } from './print';
 import { relayStream } from './relayStream';
@@ -6,6 +6,7 @@ import { relayStream } from './relayStream';
 /** Resolves with the exit code, or with undefined if the process goes on. */
 async function run(words: readonly string[]): Promise<number | undefined> {
   const [, command] = words;
+  if (command === 'terminal-session') return await (await import('../terminal/session')).runTerminalSession();
   if (command !== 'job') return await (await import('./commands')).runCommand(words);
   try {
     await relayStream();

@@ -123,23 +123,29 @@ export function describeApps(
   });
 }
 
-export async function readApps({ view, peers }: Agent): Promise<Result<'apps'>> {
-  const state = view.hasQuorum ? await readState(3 * SECOND).catch(reportIfUnexpected) : undefined;
+/** The apps of `known`, with what the nodes report about them now. */
+export function describeLiveApps({ view, peers }: Agent, known: State): App[] {
   const nodes = peers.living.map((address) => ({ address, containers: peers.lastReport(address)?.containers ?? [] }));
+  return describeApps(known, nodes, readReported(peers).incidents).map((app) => {
+    const record = known.apps.find(({ name }) => name === app.name);
+    const requestFailures = record && judgeRequests(record, peers, 0, view.known.members).failures;
+    const warnings = record === undefined ? [] : warningsOf(record);
+    return {
+      ...app,
+      ...(warnings.length > 0 && { warnings }),
+      ...(record?.folder && { folder: describeFolder({ view, peers }, record.folder) }),
+      ...(requestFailures && { requestFailures }),
+    };
+  });
+}
+
+export async function readApps(agent: Agent): Promise<Result<'apps'>> {
+  const { view } = agent;
+  const state = view.hasQuorum ? await readState(3 * SECOND).catch(reportIfUnexpected) : undefined;
   const known = state === undefined ? view.known.state : withLastReadable(state, view.known.state);
-  const apps = describeApps(known, nodes, readReported(peers).incidents);
+  const apps = describeLiveApps(agent, known);
   return {
-    apps: apps.map((app) => {
-      const record = known.apps.find(({ name }) => name === app.name);
-      const requestFailures = record && judgeRequests(record, peers, 0, view.known.members).failures;
-      const warnings = record === undefined ? [] : warningsOf(record);
-      return {
-        ...app,
-        ...(warnings.length > 0 && { warnings }),
-        ...(record?.folder && { folder: describeFolder({ view, peers }, record.folder) }),
-        ...(requestFailures && { requestFailures }),
-      };
-    }),
+    apps,
     isCurrent: state !== undefined,
     alerts: describeAlerts(known),
     production: { ...describeProduction(known, apps), reboots: describeReboots(known, view.known.members) },

@@ -1,6 +1,7 @@
 /** Where an app is reached, for the user's terminal. */
+import { publicPathsTo } from '../../core/model/appPaths';
 import { internalAddress } from '../../core/model/names';
-import { settingsOf, type State } from '../cluster/records';
+import type { State } from '../cluster/records';
 import { addressOf } from '../https/schedule';
 import { defaultHost } from '../router/routes';
 
@@ -14,18 +15,19 @@ function ownAddresses(state: State, app: string): string[] {
   return hosts.flat().map((host) => addressOf(state, host).replace(/^http:.*/, `$&${port}`));
 }
 
-/** The paths of public apps that lead to this one. */
-const pathsTo = (state: State, app: string) =>
-  state.apps
-    .filter(({ name }) => !isPrivate(state, name))
-    .flatMap((owner) =>
-      settingsOf(owner).paths.flatMap((path) => (path.app === app ? { owner: owner.name, prefix: path.prefix } : [])),
-    );
+/** Where visitors reach the app. One without a web process has no address. */
+export function addressesOf(state: State, app: string): string[] {
+  if (state.apps.find(({ name }) => name === app)?.scale['web'] === undefined) return [];
+  const ofPaths = publicPathsTo(app, state.apps).flatMap(({ app: owner, prefix }) =>
+    ownAddresses(state, owner).map((address) => address + prefix),
+  );
+  return [...ownAddresses(state, app), ...ofPaths];
+}
 
 export function describeAddresses(state: State, app: string): string[] {
   if (!isPrivate(state, app)) return ownAddresses(state, app);
   const internal = `Other apps reach it at ${internalAddress(app)}`;
-  const paths = pathsTo(state, app).flatMap(({ owner, prefix }) => [
+  const paths = publicPathsTo(app, state.apps).flatMap(({ app: owner, prefix }) => [
     `The app is public at the path ${prefix} of ${owner}.`,
     ...ownAddresses(state, owner).map((address) => address + prefix),
   ]);

@@ -4,13 +4,12 @@ import { AgentError } from '../errors';
 import { STREAM_PATH, AgentEvent } from '../../protocol';
 import { open } from '../system/http';
 import { jsonLines } from '../system/lines';
+import { asPlainLine } from '../system/plainLine';
 import { PushResult, type PushRequest } from './pushes';
 import { GIT_SOCKET } from './sshd';
 
-/** Writes a line to the user's terminal, which a build must not control. */
 export function say(text: string): void {
-  // eslint-disable-next-line no-control-regex -- colours
-  process.stderr.write(`${text.replaceAll(/\u001b\[[\d;]*[A-Za-z]/g, '').replaceAll(/[^\P{Cc}\t]/gu, ' ')}\n`);
+  process.stderr.write(`${asPlainLine(text)}\n`);
 }
 
 /** Shows the agent's progress. */

@@ -5,8 +5,10 @@ import { parsePublicKey } from '../../core/model/publicKey';
 import type { Agent, Handlers } from '../apps/agent';
 import { readProgress } from '../cluster/peers';
 import { createGitRecord, readState, updateGit, type GitRecord } from '../cluster/records';
+import { findOlderAgents, requireAgents } from '../cluster/versions';
 import { AgentError, messageOf } from '../errors';
 import { GIT_UNIT, type Input, type Result } from '../../protocol';
+import { OPERATING, TERMINAL_VERSION } from '../../protocol/git';
 import { LIMITS } from '../../protocol/rules';
 import { readIfPresent, replaceFile } from '../system/files';
 import { mustRun } from '../system/program';
@@ -15,7 +17,11 @@ import { GIT_SOCKET, HOST_KEY_FILE, KEY_VARIABLE, KEYS_FILE } from './sshd';
 
 type Access = Promise<Result<'gitAccess'>>;
 
-const accessOf = ({ hostKey, keys }: GitRecord): Awaited<Access> => ({ hostKey: hostKey.publicLine, keys });
+const accessOf = (agent: Agent, { hostKey, keys }: GitRecord): Awaited<Access> => ({
+  hostKey: hostKey.publicLine,
+  keys,
+  hasTerminal: findOlderAgents(agent, TERMINAL_VERSION).length === 0,
+});
 
 /** Of two nodes that make the record at once, one wins. */
 async function ensureRecord(): Promise<GitRecord> {
@@ -26,11 +32,12 @@ async function ensureRecord(): Promise<GitRecord> {
 }
 
 /** Without quorum, what this node knew last. */
-const readGitAccess = async ({ view }: Agent): Access =>
-  accessOf((view.hasQuorum ? undefined : view.known.state.git) ?? (await ensureRecord()));
+const readGitAccess = async (agent: Agent): Access =>
+  accessOf(agent, (agent.view.hasQuorum ? undefined : agent.view.known.state.git) ?? (await ensureRecord()));
 
 /** Ends when the reachable nodes have the change. */
-async function change({ peers, view }: Agent, edit: (record: GitRecord) => GitRecord): Access {
+async function change(agent: Agent, edit: (record: GitRecord) => GitRecord): Access {
+  const { peers, view } = agent;
   await ensureRecord();
   const changed = await updateGit((record) => ({ ...edit(record), revision: record.revision + 1 }));
   view.hints.announce();
@@ -42,7 +49,7 @@ async function change({ peers, view }: Agent, edit: (record: GitRecord) => GitRe
       }
     }),
   );
-  return accessOf(changed);
+  return accessOf(agent, changed);
 }
 
 export async function addGitKey(agent: Agent, { key: text, comment, appPort }: Input<'addGitKey'>): Access {
@@ -60,6 +67,19 @@ export async function addGitKey(agent: Agent, { key: text, comment, appPort }: I
         `The cluster has ${LIMITS.gitKeys} git keys, which is the limit. Remove one first.`,
       );
     return { ...record, appPort, keys: [...record.keys, { ...key, comment, addedAt: Date.now() }] };
+  });
+}
+
+async function setGitKeyRight(agent: Agent, { fingerprint, mayOperate }: Input<'setGitKeyRight'>): Access {
+  if (mayOperate) requireAgents(agent, TERMINAL_VERSION, OPERATING);
+  return await change(agent, (record) => {
+    if (!record.keys.some((key) => key.fingerprint === fingerprint))
+      throw new AgentError('notFound', 'The cluster has no such git key. Run Add Git Key first.');
+    const changed = { mayOperate: mayOperate || undefined };
+    return {
+      ...record,
+      keys: record.keys.map((key) => (key.fingerprint === fingerprint ? { ...key, ...changed } : key)),
+    };
   });
 }
 
@@ -111,5 +131,6 @@ export function serveGitKeys({ view }: Agent): () => Promise<void> {
 export const GIT_HANDLERS = {
   gitAccess: readGitAccess,
   addGitKey: (agent, _, input) => addGitKey(agent, input),
+  setGitKeyRight: (agent, _, input) => setGitKeyRight(agent, input),
   removeGitKey: (agent, _, input) => removeGitKey(agent, input),
 } satisfies Partial<Handlers>;

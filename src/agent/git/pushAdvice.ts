@@ -7,7 +7,7 @@ import type { Visit } from '../../core/ports/apps';
 import type { Agent } from '../apps/agent';
 import { hideInDiagnosis, printerOf } from '../apps/hideOutput';
 import { readLastLines } from '../apps/logs';
-import { factsOf } from '../checks/appFacts';
+import { factsOf } from '../apps/appFacts';
 import { readRelease, type AppRecord, type State } from '../cluster/records';
 import { AgentError } from '../errors';
 import { reportIfUnexpected } from '../system/unexpected';

@@ -14,6 +14,7 @@ import { patiently } from '../docker/api';
 import { AgentError, hasCode } from '../errors';
 import type { Stream } from '../stream';
 import { describeAddresses } from './addresses';
+import { nameOfKey, readCurrentState } from './currentKey';
 import { PushHistory } from './history';
 import { withAdvice, adviseOnRelease } from './pushAdvice';
 import { KeptPlanSchema } from '../../protocol/deploy/keptPlan';
@@ -26,6 +27,7 @@ import { lossOf } from '../../core/model/diskLoss';
 import { warningsOf } from '../checks/warnings';
 import { CommitSchema } from '../../protocol/deploy/commit';
 import { checkPush, describeDoubt, refuseOvertaken } from './stalePush';
+import { adviceForPush } from './terminalAdvice';
 import { awaitsRelease, waitForTurn } from './waitForTurn';
 
 const { port, publicValues, publicFiles, appJson, uploads, schemaHash, tables, origin } =
@@ -81,19 +83,6 @@ export const PushResult = v.object({
 });
 export type PushResult = v.InferOutput<typeof PushResult>;
 
-/** Waits out an election, unless too few nodes are reachable to hold one. */
-async function readCurrentState({ view, peers }: Agent, stream: Stream): Promise<State> {
-  if (!view.hasQuorum && peers.hasAskedAll && 2 * peers.living.length <= view.known.members.length) {
-    const reached = `This node reaches ${peers.living.length} of ${view.known.members.length} nodes`;
-    throw new AgentError(
-      'noQuorum',
-      `${reached}, which is not a majority. Power on the others, or push to another node.`,
-    );
-  }
-  const notice = setTimeout(() => stream.send({ event: 'step', step: 'upload', text: 'Waiting for a leader' }), 2_000);
-  return await patiently(() => readState(5_000), stream.signal).finally(() => clearTimeout(notice));
-}
-
 /** `status` is that of the app's first page. */
 export function describeRelease(state: State, app: string, version: number, status?: number): string[] {
   const { scale = {} } = state.apps.find(({ name }) => name === app) ?? {};
@@ -134,16 +123,26 @@ async function describeApp(state: State, app: AppRecord): Promise<PushResult> {
   };
 }
 
-export async function handlePush(
-  agent: Agent,
-  stream: Stream,
-  { app, fingerprint, deploy, history, arrival, packedFor, stickyLibrary }: PushRequest,
-): Promise<PushResult> {
+export async function handlePush(agent: Agent, stream: Stream, request: PushRequest): Promise<PushResult> {
   const state = await readCurrentState(agent, stream);
-  // The sshd of a node that has just returned may still know a removed key, and a connection outlives its key.
-  const key = state.git?.keys.find((each) => each.fingerprint === fingerprint);
+  const key = state.git?.keys.find(({ fingerprint }) => fingerprint === request.fingerprint);
   if (key === undefined)
     throw new AgentError('notFound', 'Your key was removed from the cluster. Run Add Git Key to push again.');
+  const advice = adviceForPush(request.app, key.mayOperate === true);
+  try {
+    const result = await servePush(agent, { ...advice.addToWarnings(stream), by: nameOfKey(key) }, state, request);
+    return { ...result, lines: result.lines.map((line) => advice.addTo(line)) };
+  } catch (error) {
+    throw advice.addToError(error);
+  }
+}
+
+async function servePush(
+  agent: Agent,
+  stream: Stream,
+  state: State,
+  { app, deploy, history, arrival, packedFor, stickyLibrary }: PushRequest,
+): Promise<PushResult> {
   const old = state.apps.find(({ name }) => name === app);
   if (old === undefined)
     throw new AgentError('notFound', `There is no app named ${app}. Check the remote's address, or run Create App.`);
@@ -173,10 +172,9 @@ export async function handlePush(
     );
     if (loss !== undefined) stream.send({ event: 'warning', text: loss.text });
   };
-  const named = { ...stream, by: `git key ${key.comment || fingerprint}` };
   const input = { app, ...deploy, commit: history.head };
   const push = { commit: history.head.id, mayBegin, beforeRelease };
-  const released = await deployArchive(agent, named, input, push).catch((error: unknown) => {
+  const released = await deployArchive(agent, stream, input, push).catch((error: unknown) => {
     if (progress.hasBegun || !hasCode(error, 'busy')) throw withAdvice(error, state, old);
     return undefined;
   });

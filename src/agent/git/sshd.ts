@@ -1,11 +1,14 @@
 /**
- * git push comes in through a second sshd, which has nothing to do with the node's own. It runs without root, so it can log in its
+ * git push and the terminal's commands come in through a second sshd, which has nothing to do with the node's own. It runs without root, so it can log in its
  * own user only, and it runs one command whatever the client asks for.
  */
+import { totalmem } from 'node:os';
+import { MB } from '../../core/model/measures';
 import { AGENT_PATH, GIT_UNIT, GIT_USER, PORTS } from '../../protocol';
 import { RUN_FOLDER } from '../system/files';
+import sessionScript from './session.sh';
 
-/** Open to the git user. It serves pushes and nothing else. */
+/** Open to the git user. It serves pushes and the terminal's commands, and nothing else. */
 export const GIT_SOCKET = `${RUN_FOLDER}/git.sock`;
 /** In memory, so that a full disk can't keep a removed key. The agent writes them again at each boot. */
 export const HOST_KEY_FILE = `${RUN_FOLDER}/git-host-key`;
@@ -13,7 +16,17 @@ export const KEYS_FILE = `${RUN_FOLDER}/git-keys`;
 /** Has the fingerprint of the key that has logged in. */
 export const KEY_VARIABLE = 'DEIS_GIT_KEY';
 
+export const TERMINAL_LIMITS = {
+  /** On one node. Each takes about 50 MB, and they share half of the node's memory with the pushes. */
+  sessions: Math.max(3, Math.min(10, Math.floor(totalmem() / (200 * MB)))),
+  minutes: 60,
+  /** For the values on standard input. */
+  inputBytes: 500_000,
+  inputSeconds: 60,
+} as const;
+
 const CONFIG_FILE = '/etc/deis/git/sshd_config';
+const SESSION_FILE = '/etc/deis/git/session.sh';
 
 const CONFIG = `Port ${PORTS.git}
 AddressFamily inet
@@ -34,7 +47,7 @@ PerSourcePenalties no
 MaxStartups 50:30:100
 PerSourceMaxStartups 10
 
-ForceCommand exec /usr/bin/node ${AGENT_PATH} git-session
+ForceCommand exec /bin/sh ${SESSION_FILE} ${AGENT_PATH} ${TERMINAL_LIMITS.sessions}
 DisableForwarding yes
 PermitTTY no
 PermitTunnel no
@@ -75,6 +88,7 @@ TasksMax=512
 `;
 
 export const GIT_FILES = [
+  { path: SESSION_FILE, text: sessionScript, unit: GIT_UNIT },
   { path: CONFIG_FILE, text: CONFIG, unit: GIT_UNIT },
   { path: `/etc/systemd/system/${GIT_UNIT}`, text: UNIT, unit: GIT_UNIT },
 ];

@@ -4,13 +4,13 @@ import { isPortOpen } from '../provision/portCheck';
 import type { PublicKey } from '../model/publicKey';
 import { refuse } from '../model/appRules';
 import { hasPlatform } from '../model/apps';
-import { notFound } from '../model/errors';
+import { ClusterError, notFound } from '../model/errors';
 import { joinNames } from '../model/format';
 import type { OperationContext } from '../model/requests';
-import type { GitAccess, GitKey } from '../ports/apps';
+import type { GitAccess, GitKey, GitServer } from '../ports/apps';
 import { ClusterPoller } from '../watch/clusterPoller';
 import { realTime } from '../watch/pollInterval';
-import { findGitAddresses, remoteNameProblem, type GitAddress } from './gitAddress';
+import { findGitAddresses, NEEDS_UPDATE, remoteNameProblem, type GitAddress } from './gitAddress';
 
 /** Keys rarely change on another computer. */
 const INTERVAL_MS = 60_000;
@@ -27,8 +27,13 @@ export interface RemotePlan extends RemoteRequest {
   readonly replaces?: string;
 }
 
+/** Without `mayOperate`, a key that the cluster has already keeps its right, and a new one may only push. */
+export type NewKey = PublicKey & Pick<GitKey, 'mayOperate'>;
+
 export interface AddedKey {
   readonly keys: readonly GitKey[];
+  /** The line for a shell that makes `deis` the start of the terminal's commands. */
+  readonly alias: string;
   /** Lines for known_hosts, for every address of the cluster. */
   readonly knownHosts: readonly string[];
 }
@@ -40,6 +45,13 @@ export interface AddedRemote extends AddedKey {
   /** False: no node answers this computer at the port for git. */
   readonly isPortOpen: boolean;
 }
+
+function requireTerminal({ hasTerminal }: GitAccess): void {
+  if (hasTerminal !== true) throw new ClusterError(NEEDS_UPDATE, { code: 'invalidInput', remedy: 'updateNodes' });
+}
+
+const aliasOf = ({ user, port }: GitServer, [first]: readonly GitAddress[]): string =>
+  `alias deis='ssh -p ${first?.port ?? port} ${user}@${first?.host ?? 'HOST'}'`;
 
 /** `git push` with the user's own git and key. */
 export type GitOperations = ReturnType<typeof createGitOperations>;
@@ -61,13 +73,23 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp) 
   const listKeys = (id: string, signal: AbortSignal) =>
     runner.use(id, 'git', { signal }, async (server, run) => remember(id, await server.read(run)));
 
-  const addKey = (id: string, key: PublicKey, signal: AbortSignal) =>
+  const addKey = (id: string, { mayOperate, ...key }: NewKey, signal: AbortSignal): Promise<AddedKey> =>
     runner.use(id, 'git', { signal }, async (server, run) => {
+      if (mayOperate === true) requireTerminal(await server.read(run));
       const addresses = await findGitAddresses(run, parts.snapshotOf(id), server);
-      const access = await server.addKey(run, key);
+      const added = await server.addKey(run, key);
+      const hasRight = added.keys.some((each) => each.fingerprint === key.fingerprint && each.mayOperate === true);
+      const access = mayOperate === !hasRight ? await server.setRight(run, key.fingerprint, mayOperate) : added;
       const knownHosts = addresses.map(({ host, port }) => `[${host}]:${port} ${access.hostKey}`);
-      return { keys: remember(id, access), knownHosts };
+      return { keys: remember(id, access), knownHosts, alias: aliasOf(server, addresses) };
     });
+
+  /** @throws ClusterError notFound */
+  async function requireKey(id: string, fingerprint: string, signal: AbortSignal): Promise<void> {
+    const all = (await listKeys(id, signal)).map((key) => key.fingerprint);
+    if (!all.includes(fingerprint))
+      throw notFound(`The cluster has no such git key. Its keys: ${joinNames(all) || 'none'}.`, 'refresh');
+  }
 
   const poller = new ClusterPoller({
     clusters: () => deps.observer.snapshots(),
@@ -100,13 +122,31 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp) 
     listKeys,
     addKey,
 
+    /** Whether a key can be allowed to operate apps. That needs new agents on all nodes. */
+    hasTerminal: (id: string, signal: AbortSignal): Promise<boolean> =>
+      runner.use(id, 'git', { signal }, async (server, run) => (await server.read(run)).hasTerminal === true),
+
+    /** Resolves with all keys. @throws ClusterError notFound */
+    async setRight(
+      id: string,
+      fingerprint: string,
+      mayOperate: boolean,
+      signal: AbortSignal,
+    ): Promise<readonly GitKey[]> {
+      await requireKey(id, fingerprint, signal);
+      return await runner.use(id, 'git', { signal }, async (server, run) =>
+        remember(id, await server.setRight(run, fingerprint, mayOperate)),
+      );
+    },
+
+    readAlias: (id: string, signal: AbortSignal): Promise<string> =>
+      runner.use(id, 'git', { signal }, async (server, run) =>
+        aliasOf(server, await findGitAddresses(run, parts.snapshotOf(id), server)),
+      ),
+
     /** Resolves with the keys that are left. @throws ClusterError notFound */
     async removeKey(id: string, fingerprint: string, signal: AbortSignal): Promise<readonly GitKey[]> {
-      const all = (await listKeys(id, signal)).map((key) => key.fingerprint);
-      if (!all.includes(fingerprint)) {
-        const message = `The cluster has no such git key. Its keys: ${joinNames(all) || 'none'}.`;
-        throw notFound(message, 'refresh');
-      }
+      await requireKey(id, fingerprint, signal);
       return await runner.use(id, 'git', { signal }, async (server, run) =>
         remember(id, await server.removeKey(run, fingerprint)),
       );
@@ -128,7 +168,7 @@ export function createGitOperations(parts: OperatorParts, createApp: CreateApp) 
     async addRemote(
       id: string,
       { app, folder, name, url }: RemotePlan,
-      key: PublicKey,
+      key: NewKey,
       context: OperationContext,
     ): Promise<AddedRemote> {
       const { signal } = context;

@@ -83,7 +83,10 @@ function unquote(quoted: string): string {
 export type ParsedConfig = { readonly values: Readonly<Record<string, string>> } | { readonly problem: string };
 
 /** Reads the lines of an .env file, and checks that the platform can pass each value to an app. */
-export function parseConfigLines(rules: AppRules, text: string): ParsedConfig {
+export function parseConfigLines(
+  rules: Pick<AppRules, 'configKeyProblem' | 'configValueProblem'>,
+  text: string,
+): ParsedConfig {
   const parsed = parseEnvFile(text);
   if ('problem' in parsed) return parsed;
   const { values } = parsed;

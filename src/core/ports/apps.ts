@@ -253,12 +253,16 @@ export interface Deployer {
 export interface GitKey extends PublicKey {
   /** Milliseconds since the epoch. */
   readonly addedAt: number;
+  /** It may also operate apps from a terminal. */
+  readonly mayOperate?: boolean | undefined;
 }
 
 export interface GitAccess {
   /** The public line that all nodes show. */
   readonly hostKey: string;
   readonly keys: readonly GitKey[];
+  /** All nodes serve the terminal's commands. */
+  readonly hasTerminal?: boolean | undefined;
 }
 
 /** Takes `git push` from the users' own git, on every node. Each call can be repeated, and resolves with the state after it. */
@@ -269,6 +273,7 @@ export interface GitServer {
   isPortTaken(node: NodeConnection, signal: AbortSignal): Promise<boolean>;
   read(run: Run): Promise<GitAccess>;
   addKey(run: Run, key: PublicKey): Promise<GitAccess>;
+  setRight(run: Run, fingerprint: string, mayOperate: boolean): Promise<GitAccess>;
   removeKey(run: Run, fingerprint: string): Promise<GitAccess>;
 }
 

@@ -10,13 +10,15 @@ import { askForAppName } from '../apps/askForAppName';
 import { requireTrust } from '../deploy/deployArguments';
 import type { Arguments } from '../arguments';
 import type { Command } from '../calls/services';
-import { choose, showInfo, showInputBox, showWarning } from '../dialogs';
+import { choose, showInputBox, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { Target } from '../target';
 import { ADDING_A_KEY, findGitCluster } from './gitKeys';
 import { askForKey, readKeyArgument, type ChosenKey } from './askForKey';
+import { COPY_ALIAS, findRight, type Right } from './keyRight';
+import { offerCopies } from './offerCopies';
 
-const ARGUMENTS = ['cluster', 'app', 'folder', 'remote', 'replace', 'key', 'keyFile', 'confirmed'];
+const ARGUMENTS = ['cluster', 'app', 'folder', 'remote', 'replace', 'key', 'keyFile', 'mayOperate', 'confirmed'];
 
 /** Prepares a repository and the cluster for `git push deis main`. */
 export const addGitRemote: Command = async (services, call) => {
@@ -33,11 +35,14 @@ export const addGitRemote: Command = async (services, call) => {
     ? readKeyArgument(core, call.args)
     : askForKey(core, core.git.keysOf(cluster.id) ?? []));
   if (key === undefined) return undefined;
+  const right = await findRight(core, cluster, call, key);
+  if (right === undefined) return undefined;
   const added = await withProgress(`Adding the remote ${plan.name}`, (context) =>
-    core.git.addRemote(cluster.id, plan, key, context),
+    core.git.addRemote(cluster.id, plan, { ...key, mayOperate: right.mayOperate }, context),
   );
   if (call.by === 'program') return { fingerprint: key.fingerprint, ...added };
-  void showNextStep(cluster, plan, key, added, await refuseStalePushes(core, cluster, plan));
+  const notes = (await refuseStalePushes(core, cluster, plan)) + right.note;
+  void showNextStep(cluster, plan, { ...key, ...right }, added, notes);
   return undefined;
 };
 
@@ -128,18 +133,18 @@ async function refuseStalePushes(
 async function showNextStep(
   cluster: ClusterSnapshot,
   { app }: RemotePlan,
-  { file, isOffered }: ChosenKey,
-  { command, isPortOpen }: AddedRemote,
-  settingNote: string,
+  { file, isOffered, mayOperate }: ChosenKey & Right,
+  { command, alias, isPortOpen }: AddedRemote,
+  notes: string,
 ): Promise<void> {
   const unusual =
     isOffered === false && file !== undefined
       ? ` ssh does not try this key by itself: first run ssh-add ${file.replace(/\.pub$/, '')}, or name it in ~/.ssh/config.`
       : '';
-  const next = `To deploy the current branch as ${app} on ${cluster.name}, commit and run "${command}".${unusual} ${settingNote}`;
+  const next = `To deploy the current branch as ${app} on ${cluster.name}, commit and run "${command}".${unusual} ${notes}`;
   if (isPortOpen) {
-    const copy = 'Copy Command';
-    if ((await showInfo(`The remote is set. ${next}`, copy)) === copy) await vscode.env.clipboard.writeText(command);
+    const copies = { 'Copy Command': command, ...(mayOperate === true && { [COPY_ALIAS]: alias }) };
+    await offerCopies(`The remote is set. ${next}`, copies);
     return;
   }
   const buttons = cluster.exposure === undefined ? [] : ['Open Router Ports'];

@@ -13,10 +13,12 @@ import { tooltip } from '../rows/tooltip';
 export function gitKeysRows(cluster: ClusterSnapshot, operator: Operator): Row[] {
   if (!hasAbility(cluster, 'git') || !hasPlatform(cluster)) return [];
   const keys = operator.git.keysOf(cluster.id);
+  const operating = keys?.filter(({ mayOperate }) => mayOperate === true).length ?? 0;
+  const rights = operating === 0 ? '' : `, ${operating} may operate apps`;
   const row = new Row({
     id: `${cluster.id}/security/gitKeys`,
     label: 'Git keys',
-    description: keys === undefined ? 'not read yet' : keys.length === 0 ? 'none' : count(keys.length, 'key'),
+    description: keys === undefined ? 'not read yet' : keys.length === 0 ? 'none' : count(keys.length, 'key') + rights,
     icon: new vscode.ThemeIcon('git-commit'),
     context: 'gitKeys',
     target: new Target(cluster.id),
@@ -30,7 +32,7 @@ const keyRow = ({ id }: ClusterSnapshot, key: GitKey): Row =>
   new Row({
     id: `${id}/security/gitKeys/${key.fingerprint}`,
     label: keyName(key),
-    description: key.fingerprint,
+    description: key.mayOperate === true ? `may operate apps · ${key.fingerprint}` : key.fingerprint,
     icon: new vscode.ThemeIcon('key'),
     context: 'gitKey',
     target: Object.assign(new Target(id), { gitKey: key.fingerprint }),
@@ -38,6 +40,7 @@ const keyRow = ({ id }: ClusterSnapshot, key: GitKey): Row =>
       ['Comment', key.comment === '' ? undefined : key.comment],
       ['Type', key.line.split(' ')[0]],
       ['Fingerprint', key.fingerprint],
+      ['May operate apps', key.mayOperate === true ? 'yes, from a terminal' : 'no, it can only push'],
       ['Added', `${age(Date.now() - key.addedAt)} ago`],
     ]),
     screenReaderText: 'Git key',

@@ -1,12 +1,17 @@
-import * as vscode from 'vscode';
+import { NEEDS_UPDATE } from '../../core/git/gitAddress';
+import type { AddedKey } from '../../core/git/gitOperations';
 import { hasPlatform } from '../../core/model/apps';
+import { ClusterError, invalidInput } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { Operator } from '../../core/operator';
 import type { Command, Services } from '../calls/services';
-import { choose, confirm, showInfo, tell } from '../dialogs';
+import { choose, confirm, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { resolveTarget, type Call } from '../target';
 import { GIT_KEY_POWER, keyName } from '../words';
 import { askForKey, readKeyArgument } from './askForKey';
+import { COPY_ALIAS, findRight, type Right } from './keyRight';
+import { offerCopies } from './offerCopies';
 
 export const ADDING_A_KEY = "Adding a key that can replace any app and read that app's configuration";
 
@@ -21,7 +26,8 @@ export async function findGitCluster(
 }
 
 export const addGitKey: Command = async (services, call) => {
-  if (call.by === 'program') call.args.allow('cluster', 'key', 'keyFile', 'confirmed').confirmed(ADDING_A_KEY);
+  if (call.by === 'program')
+    call.args.allow('cluster', 'key', 'keyFile', 'mayOperate', 'confirmed').confirmed(ADDING_A_KEY);
   const cluster = await findGitCluster(services, call, 'To which cluster do you want to add a git key?');
   if (cluster === undefined) return undefined;
   const core = await services.operator.get();
@@ -29,38 +35,79 @@ export const addGitKey: Command = async (services, call) => {
     ? readKeyArgument(core, call.args)
     : askForKey(core, core.git.keysOf(cluster.id) ?? []));
   if (key === undefined) return undefined;
-  const added = await withProgress('Adding the key', ({ signal }) => core.git.addKey(cluster.id, key, signal));
+  const right = await findRight(core, cluster, call, key);
+  if (right === undefined) return undefined;
+  const added = await withProgress('Adding the key', ({ signal }) =>
+    core.git.addKey(cluster.id, { ...key, mayOperate: right.mayOperate }, signal),
+  );
   if (call.by === 'program') return { fingerprint: key.fingerprint, ...added };
-  void offerHostKey(`The key can push to ${cluster.name}. ${GIT_KEY_POWER}`, added.knownHosts);
+  void offerHostKey(`The key can push to ${cluster.name}. ${GIT_KEY_POWER}${right.note}`, added, right);
   return undefined;
 };
 
 /** The key's owner needs them to verify the cluster. */
-async function offerHostKey(message: string, knownHosts: readonly string[]): Promise<void> {
-  const button = 'Copy Lines for known_hosts';
-  if ((await showInfo(message, button)) === button) await vscode.env.clipboard.writeText(`${knownHosts.join('\n')}\n`);
+async function offerHostKey(message: string, { knownHosts, alias }: AddedKey, { mayOperate }: Right): Promise<void> {
+  const lines = { 'Copy Lines for known_hosts': `${knownHosts.join('\n')}\n` };
+  await offerCopies(message, { ...lines, ...(mayOperate === true && { [COPY_ALIAS]: alias }) });
 }
+
+/** Undefined: the user cancelled, or there is no key. */
+async function findFingerprint(
+  { git }: Operator,
+  cluster: ClusterSnapshot,
+  call: Call,
+  title: string,
+): Promise<string | undefined> {
+  const given = call.by === 'program' ? call.args.string('fingerprint') : call.target?.gitKey;
+  if (given !== undefined) return given;
+  const keys = await withProgress('Reading the git keys', ({ signal }) => git.listKeys(cluster.id, signal));
+  if (keys.length === 0) {
+    tell(call, `${cluster.name} has no git keys.`);
+    return undefined;
+  }
+  const items = keys.map((key) => ({ label: keyName(key), description: key.fingerprint }));
+  return (await choose(items, { title }))?.description;
+}
+
+export const changeGitKeyRight: Command = async (services, call) => {
+  if (call.by === 'program') {
+    call.args.allow('cluster', 'fingerprint', 'mayOperate');
+    if (!call.args.has('mayOperate')) throw invalidInput('"mayOperate" must be true or false, but is missing.');
+  }
+  const cluster = await findGitCluster(services, call, 'On which cluster do you want to change a git key?');
+  if (cluster === undefined) return undefined;
+  const core = await services.operator.get();
+  const { git } = core;
+  const fingerprint = await findFingerprint(core, cluster, call, 'Which git key do you want to change?');
+  if (fingerprint === undefined) return undefined;
+  const right = await findRight(core, cluster, call, { fingerprint });
+  if (right === undefined) return undefined;
+  const { mayOperate, note } = right;
+  if (mayOperate === undefined) throw new ClusterError(NEEDS_UPDATE, { code: 'invalidInput', remedy: 'updateNodes' });
+  const keys = await withProgress('Changing the key', ({ signal }) =>
+    git.setRight(cluster.id, fingerprint, mayOperate, signal),
+  );
+  if (call.by === 'program') return { keys };
+  if (!mayOperate) {
+    tell(call, `The key can only push to ${cluster.name}.`);
+    return undefined;
+  }
+  const alias = await withProgress('Finding the address', ({ signal }) => git.readAlias(cluster.id, signal));
+  void offerCopies(`The key can push to ${cluster.name}.${note}`, { [COPY_ALIAS]: alias });
+  return undefined;
+};
 
 export const removeGitKey: Command = async (services, call) => {
   if (call.by === 'program') call.args.allow('cluster', 'fingerprint');
   const cluster = await findGitCluster(services, call, 'From which cluster do you want to remove a git key?');
   if (cluster === undefined) return undefined;
-  const { git } = await services.operator.get();
-  let fingerprint = call.by === 'program' ? call.args.string('fingerprint') : call.target?.gitKey;
-  if (fingerprint === undefined) {
-    const keys = await withProgress('Reading the git keys', ({ signal }) => git.listKeys(cluster.id, signal));
-    if (keys.length === 0) {
-      tell(call, `${cluster.name} has no git keys.`);
-      return undefined;
-    }
-    const items = keys.map((key) => ({ label: keyName(key), description: key.fingerprint }));
-    fingerprint = (await choose(items, { title: 'Which git key do you want to remove?' }))?.description;
-  }
-  const chosen = fingerprint;
+  const core = await services.operator.get();
+  const { git } = core;
+  const chosen = await findFingerprint(core, cluster, call, 'Which git key do you want to remove?');
   if (chosen === undefined) return undefined;
   const known = git.keysOf(cluster.id)?.find((key) => key.fingerprint === chosen);
   const question = `Remove the git key ${known === undefined ? chosen : keyName(known)}?`;
-  const detail = `It can no longer push to ${cluster.name}. What it has deployed keeps running.`;
+  const detail = `It can no longer push to ${cluster.name}, and its open commands end. What it has deployed keeps running.`;
   if (call.by === 'user' && !(await confirm(question, detail, 'Remove Key'))) return undefined;
   const keys = await withProgress('Removing the key', ({ signal }) => git.removeKey(cluster.id, chosen, signal));
   tell(call, `Removed the key from ${cluster.name}.`);

@@ -4,6 +4,7 @@ import { refuse } from '../../core/model/appRules';
 import { invalidInput } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import type { CommandOutput } from '../../core/ports/apps';
+import { findDataValues } from '../../core/tools/dataValues';
 import type { FoundApp } from '../calls/findApp';
 import { readProcesses } from '../apps/scale';
 import { readValues } from '../apps/setConfig';
@@ -26,12 +27,9 @@ const describeReleaseCommand = (call: ToolCall): string =>
     ? 'If the project declares a release command, such as a migration, it runs against the database first.'
     : 'Its release command is skipped.';
 
-const DATA_NAME = /DATABASE|POSTGRES|MYSQL|MONGO|REDIS|^PG[A-Z]+$|(?:^|_)DB(?:_|$)|^ConnectionStrings_/i;
-const DATA_VALUE = /^(?:jdbc:|postgres|mysql|mariadb|mongodb|rediss?:|libsql:|sqlserver:)|\b(?:dbname|database)=/i;
-
-/** The app would leave its data behind, and the old value can't be read back. @throws ClusterError invalidInput */
+/** @throws ClusterError invalidInput */
 function keepDatabases(app: string, now: Values, affected: readonly string[], command: string): void {
-  const names = affected.filter((name) => DATA_NAME.test(name) || DATA_VALUE.test(now[name] ?? ''));
+  const names = findDataValues(now, affected);
   if (names.length === 0) return;
   throw invalidInput(
     `This would replace or remove ${joinNames(names)}, with which ${app} reaches its data. Nothing was changed. Ask the user to run ${command}.`,

@@ -6,16 +6,10 @@ import { refuse } from '../../core/model/appRules';
 import { invalidInput } from '../../core/model/errors';
 import type { OperationContext } from '../../core/model/requests';
 import { type LogFilter, TRAFFIC_KEPT_MS, searchTextProblem, type LogPeriod } from '../../core/model/traffic';
+import { parseLogTime } from '../../core/parse/logTime';
 import type { Arguments } from '../arguments';
 
 export const FILTER_ARGUMENTS = ['since', 'until', 'text'];
-
-/** Undefined unless it is in ISO 8601. A time without a zone is in UTC, as those of the log are. */
-export function parseLogTime(text: string): number | undefined {
-  const [, day, clock, zone] = /^(2\d{3}-\d\d-\d\d)(?:[T ]([\d:.]+))?(Z|[+-]\d\d:\d\d)?$/.exec(text.trim()) ?? [];
-  const time = day === undefined ? NaN : Date.parse(`${day}T${clock ?? '00:00'}${zone ?? 'Z'}`);
-  return Number.isNaN(time) ? undefined : time;
-}
 
 /** It ends a little later than now, because a node's clock may be ahead. */
 export const lastPeriod = (ms: number) => ({ since: Date.now() - ms, until: Date.now() + 5 * MINUTE });

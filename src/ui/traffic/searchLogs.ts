@@ -24,7 +24,8 @@ import {
 import { formatLogLine } from '../../core/parse/appLog';
 import { appCommand } from '../calls/frames';
 import { withProgress } from '../progress';
-import { parseLogTime, lastPeriod, FILTER_ARGUMENTS, readLogFilter, readMinutes } from './logFilter';
+import { parseLogTime } from '../../core/parse/logTime';
+import { lastPeriod, FILTER_ARGUMENTS, readLogFilter, readMinutes } from './logFilter';
 import { withoutControls } from '../../core/parse/printable';
 import type { OperationContext } from '../../core/model/requests';
 

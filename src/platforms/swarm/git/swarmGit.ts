@@ -13,5 +13,6 @@ export const swarmGit: GitServer = {
     !(await isRunning(node, GIT_UNIT, signal)),
   read: (run) => callCluster(run, 'gitAccess', {}),
   addKey: (run, { line, comment }) => callCluster(run, 'addGitKey', { key: line, comment, appPort: localPortOf(run) }),
+  setRight: (run, fingerprint, mayOperate) => callCluster(run, 'setGitKeyRight', { fingerprint, mayOperate }),
   removeKey: (run, fingerprint) => callCluster(run, 'removeGitKey', { fingerprint }),
 };

@@ -48,7 +48,8 @@ export async function testGitPush(cluster: AppsCluster, t: TestContext): Promise
 
   await t.test('lets the key do nothing else', async () => {
     const ssh = (...words: string[]) => run([...SSH, '-p', '2222', '-l', 'deis-git', node.address, ...words]);
-    assert.match(await ssh('id'), /^Error: This key can only push.*\nexit 1$/);
+    assert.match(await ssh('id'), /^Error: There is no command "id".*\nexit 1$/);
+    assert.match(await ssh('apps'), /^Error: This key can only push.*\nexit 1$/);
     assert.match(await ssh('-tt'), /PTY allocation request failed/);
     assert.match(await ssh('-s', 'sftp'), /subsystem request failed/);
     assert.match(await ssh('-W', '127.0.0.1:80'), /administratively prohibited/);

@@ -1,0 +1,23 @@
+/** The sshd of a node that has just returned may still know a removed key. So each request is checked against the current records. */
+import type { Agent } from '../apps/agent';
+import { readState, type GitRecord, type State } from '../cluster/records';
+import { patiently } from '../docker/api';
+import { AgentError } from '../errors';
+import type { Stream } from '../stream';
+
+/** Waits out an election, unless too few nodes are reachable to hold one. */
+export async function readCurrentState({ view, peers }: Agent, stream: Stream): Promise<State> {
+  if (!view.hasQuorum && peers.hasAskedAll && 2 * peers.living.length <= view.known.members.length) {
+    const reached = `This node reaches ${peers.living.length} of ${view.known.members.length} nodes`;
+    throw new AgentError(
+      'noQuorum',
+      `${reached}, which is not a majority, so it has no quorum and can't check your key. Power on the others, or try another node.`,
+    );
+  }
+  const notice = setTimeout(() => stream.send({ event: 'step', step: 'upload', text: 'Waiting for a leader' }), 2_000);
+  return await patiently(() => readState(5_000), stream.signal).finally(() => clearTimeout(notice));
+}
+
+/** For releases and the app's log. */
+export const nameOfKey = ({ comment, fingerprint }: GitRecord['keys'][number]): string =>
+  `git key ${comment || fingerprint}`;

@@ -1,0 +1,162 @@
+/** The commands that change an app. Each checks what the editor would ask about, and then calls what the editor's request calls. */
+import { requireDomain } from '../../core/model/appRules';
+import { joinNames } from '../../core/model/format';
+import { parseConfigLines } from '../../core/parse/envFile';
+import { decodeText } from '../../core/parse/lines';
+import { configKeyProblem, configValueProblem } from '../../protocol/rules';
+import { addDomain, removeDomain } from '../apps/appCalls';
+import { checkTypes, restart, scale, setConfig } from '../apps/appStreams';
+import { checkValues, withDatabase, withoutReplacedValues, withValues } from '../apps/databaseValues';
+import { previewRollBack, readEarlier, rollBack } from '../apps/rollBack';
+import { readRelease, type ReleaseData } from '../cluster/records';
+import { AgentError } from '../errors';
+import { TERMINAL_LIMITS } from '../git/sshd';
+import type { Stream } from '../stream';
+import { SECOND, sleep } from '../system/timing';
+import { guardData } from './guards';
+import { keptInLog } from './keepInLog';
+import type { Operation } from './operation';
+import type { RequestOf, TerminalResult } from './request';
+
+const refusal = (message: string): AgentError => new AgentError('invalidInput', message);
+
+const valuesOf = ({ app }: Operation, now: ReleaseData, next: ReleaseData) => ({
+  now: withDatabase(app, now).config,
+  next: withDatabase(app, next).config,
+});
+
+function adviseSkipping(error: unknown): never {
+  if (!(error instanceof AgentError) || error.code !== 'releaseCommandFailed') throw error;
+  const message = `${error.message} To go on without the release command, add --skip-release-command.`;
+  throw new AgentError(error.code, message, error.lines, false, error.diagnosis);
+}
+
+export async function rollBackApp(operation: Operation, request: RequestOf<'rollback'>): Promise<TerminalResult> {
+  const { agent, stream, app } = operation;
+  const { version, force, skipReleaseCommand } = request;
+  if (version === app.releases[0]?.version)
+    throw refusal(`v${version} is the current release of ${app.name}. Choose an earlier one from "deis releases".`);
+  const earlier = withoutReplacedValues(app, await readEarlier(app, version));
+  const values = valuesOf(operation, await readRelease(app.releases[0]), earlier);
+  await guardData(operation, { change: 'restart', force, values });
+  for (const text of (await previewRollBack({ app: app.name, version })).changes)
+    stream.send({ event: 'output', text });
+  return await keptInLog(operation, `rollback v${version}`, async () => {
+    const released = await rollBack(agent, stream, { app: app.name, version, skipReleaseCommand }).catch(
+      adviseSkipping,
+    );
+    return { lines: [`Rolled ${app.name} back to v${version}, as the new release v${released.version}.`] };
+  });
+}
+
+export async function scaleApp(
+  operation: Operation,
+  { counts, force }: RequestOf<'ps:scale'>,
+): Promise<TerminalResult> {
+  const { agent, stream, app } = operation;
+  const entries = Object.entries(counts);
+  // The schema leaves out a name such as "constructor".
+  if (entries.length === 0) throw refusal(`${app.name} has no such process type. "deis info" lists its types.`);
+  checkTypes(app, Object.keys(counts));
+  if (entries.some(([type, count]) => count < (app.scale[type] ?? 0)))
+    await guardData(operation, { change: 'scale', force });
+  const numbers = entries.map(([type, count]) => `${type}=${count}`).join(' ');
+  return await keptInLog(operation, `ps:scale ${numbers}`, async () => {
+    await scale(agent, stream, { app: app.name, counts });
+    return { lines: [`Scaled ${app.name} to ${numbers}.`] };
+  });
+}
+
+export async function restartApp(
+  operation: Operation,
+  { type, force }: RequestOf<'ps:restart'>,
+): Promise<TerminalResult> {
+  const { agent, stream, app } = operation;
+  checkTypes(app, type === undefined ? [] : [type]);
+  await guardData(operation, { change: 'restart', force });
+  return await keptInLog(operation, `ps:restart ${type ?? ''}`.trim(), async () => {
+    await restart(agent, stream, { app: app.name, type });
+    return { lines: [`Restarted the ${type === undefined ? '' : `${type} `}processes of ${app.name}.`] };
+  });
+}
+
+async function changeValues(
+  operation: Operation,
+  { command, force, skipReleaseCommand }: RequestOf<'config:set' | 'config:unset'>,
+  values: Readonly<Record<string, string | null>>,
+): Promise<TerminalResult> {
+  const { agent, stream, app } = operation;
+  const now = await readRelease(app.releases[0]);
+  // What --force can't allow is refused first.
+  checkValues(app, now, values);
+  const next = withValues(now, values);
+  const names = joinNames(Object.keys(values));
+  if (next === undefined) {
+    const cause = command === 'config:set' ? `already has these values of ${names}` : `has no ${names}`;
+    return { lines: [`${app.name} ${cause}, so nothing was changed.`] };
+  }
+  await guardData(operation, { change: 'values', force, values: valuesOf(operation, now, next.data) });
+  return await keptInLog(operation, `${command} ${Object.keys(values).join(' ')}`, async () => {
+    const { version } = await setConfig(agent, stream, { app: app.name, values, skipReleaseCommand }).catch(
+      adviseSkipping,
+    );
+    return { lines: [`Released v${version} of ${app.name}: ${next.summary}.`] };
+  });
+}
+
+async function readAllInput({ body }: Stream): Promise<string> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of body) {
+    size += chunk.length;
+    if (size > TERMINAL_LIMITS.inputBytes)
+      throw refusal(`The input is larger than ${TERMINAL_LIMITS.inputBytes} bytes. Send only the app's values.`);
+    chunks.push(chunk);
+  }
+  return decodeText(Buffer.concat(chunks));
+}
+
+async function refuseOpenInput({ signal }: Stream): Promise<never> {
+  await sleep(TERMINAL_LIMITS.inputSeconds * SECOND, signal);
+  throw refusal(
+    `The input did not end within ${TERMINAL_LIMITS.inputSeconds} seconds, so nothing was changed. Write: deis config:set -a APP < values.env`,
+  );
+}
+
+export async function setValues(operation: Operation, request: RequestOf<'config:set'>): Promise<TerminalResult> {
+  const { stream } = operation;
+  stream.send({ event: 'step', step: 'upload', text: 'Reading NAME=value lines from standard input' });
+  const text = await Promise.race([readAllInput(stream), refuseOpenInput(stream)]);
+  // A line of a value that has lost its quotes is taken for a name, so a wrong name is not shown.
+  const nameProblem = (name: string): string | undefined =>
+    configKeyProblem(name) &&
+    'A name is not valid. Use letters, digits and underscores, and put a value with several lines in quotes.';
+  const parsed = parseConfigLines({ configKeyProblem: nameProblem, configValueProblem }, text);
+  if ('problem' in parsed) throw refusal(`The input can't be used, so nothing was changed. ${parsed.problem}`);
+  return await changeValues(operation, request, parsed.values);
+}
+
+export const unsetValues = (operation: Operation, request: RequestOf<'config:unset'>): Promise<TerminalResult> =>
+  changeValues(operation, request, Object.fromEntries(request.names.map((name) => [name, null])));
+
+export function addAppDomain(operation: Operation, { domain }: RequestOf<'domains:add'>): Promise<TerminalResult> {
+  const { agent, stream, app } = operation;
+  return keptInLog(operation, `domains:add ${domain}`, async () => {
+    await addDomain(agent, { app: app.name, domain });
+    stream.send({ event: 'output', text: `Visitors reach it once the DNS record of ${domain} points to the cluster.` });
+    return { lines: [`Added ${domain} to ${app.name}.`] };
+  });
+}
+
+export function removeAppDomain(
+  operation: Operation,
+  { domain }: RequestOf<'domains:remove'>,
+): Promise<TerminalResult> {
+  const { agent, state, app } = operation;
+  const domains = state.domains.flatMap((each) => (each.app === app.name ? each.domain : []));
+  requireDomain(app.name, domain, domains);
+  return keptInLog(operation, `domains:remove ${domain}`, async () => {
+    await removeDomain(agent, { app: app.name, domain });
+    return { lines: [`Removed ${domain} from ${app.name}.`] };
+  });
+}

@@ -1,0 +1,13 @@
+import type { Agent } from '../apps/agent';
+import type { AppRecord, State } from '../cluster/records';
+import type { Stream } from '../stream';
+
+/** A command for one app, whose key may operate apps. */
+export interface Operation {
+  readonly agent: Agent;
+  /** Its `by` names the key. */
+  readonly stream: Stream;
+  readonly state: State;
+  readonly app: AppRecord;
+  readonly fingerprint: string;
+}

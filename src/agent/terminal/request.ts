@@ -1,0 +1,41 @@
+/** All that a key which may operate apps can ask of the agent. None of these names is passed on to the requests of the extension. */
+import * as v from 'valibot';
+import { Command, Domain, STREAMS } from '../../protocol';
+import { configKeyProblem, LIMITS } from '../../protocol/rules';
+import { AppName, integer, text, validatedText } from '../../protocol/schemas';
+
+const key = { fingerprint: text(100) };
+/** Without `app`, the cluster must have only one. */
+const ofApp = { ...key, app: v.optional(AppName) };
+const flag = v.optional(v.boolean(), false);
+const ofChange = { ...ofApp, force: flag };
+const ofRelease = { ...ofChange, skipReleaseCommand: flag };
+
+export const TerminalRequest = v.variant('command', [
+  v.object({ command: v.literal('apps'), ...key, json: flag }),
+  v.object({ command: v.literal('info'), ...ofApp, json: flag }),
+  v.object({ command: v.literal('releases'), ...ofApp, json: flag }),
+  v.object({
+    command: v.literal('logs'),
+    ...ofApp,
+    lines: integer(0, LIMITS.logLines),
+    since: v.optional(v.number()),
+    follow: flag,
+  }),
+  v.object({ command: v.literal('rollback'), ...ofRelease, version: STREAMS.rollBack.input.entries.version }),
+  v.object({ command: v.literal('ps:scale'), ...ofChange, counts: STREAMS.scale.input.entries.counts }),
+  v.object({ command: v.literal('ps:restart'), ...ofChange, type: STREAMS.restart.input.entries.type }),
+  /** The text of an .env file follows the request. */
+  v.object({ command: v.literal('config:set'), ...ofRelease }),
+  v.object({ command: v.literal('config:unset'), ...ofRelease, names: v.array(validatedText(configKeyProblem)) }),
+  v.object({ command: v.literal('domains:add'), ...ofApp, domain: Domain }),
+  v.object({ command: v.literal('domains:remove'), ...ofApp, domain: Domain }),
+  v.object({ command: v.literal('run'), ...ofApp, line: Command }),
+]);
+export type TerminalRequest = v.InferOutput<typeof TerminalRequest>;
+export type CommandName = TerminalRequest['command'];
+export type RequestOf<Name extends CommandName> = Extract<TerminalRequest, { command: Name }>;
+
+/** `lines` go to stdout. */
+export const TerminalResult = v.object({ lines: v.array(v.string()), exitCode: v.optional(v.number()) });
+export type TerminalResult = v.InferOutput<typeof TerminalResult>;

@@ -1,0 +1,119 @@
+/** The commands that only show something: apps, info and releases. Scripts read the JSON, so its fields keep their names. */
+import { withoutDismissed } from '../../core/model/checks';
+import { joinNames } from '../../core/model/format';
+import { describeIncident } from '../../core/model/health';
+import { internalAddress } from '../../core/model/names';
+import { describeFailedRequests } from '../../core/model/traffic';
+import { hideInCause } from '../../core/tools/hideInCause';
+import type { App, Release } from '../../protocol';
+import { withDatabase } from '../apps/databaseValues';
+import { printerOf } from '../apps/hideOutput';
+import { readRelease, type State } from '../cluster/records';
+import { addressesOf } from '../git/addresses';
+import { TerminalAdvice } from '../git/terminalAdvice';
+import type { Operation } from './operation';
+import type { RequestOf, TerminalResult } from './request';
+import { asTable } from './usage';
+
+const asJson = (value: unknown): TerminalResult => ({ lines: JSON.stringify(value, undefined, 2).split('\n') });
+const timeOf = (at: number): string => new Date(at).toISOString().replace(/\.\d+/, '');
+
+const releaseOf = ({ version, summary, createdAt, by, canRollBack }: Release) => ({
+  version,
+  summary,
+  createdAt: timeOf(createdAt),
+  by: by ?? null,
+  canRollBack,
+});
+
+const describeScale = (scale: App['scale']): string =>
+  Object.entries(scale)
+    .map(([type, count]) => `${type}=${count}`)
+    .join(' ') || 'not deployed';
+
+/** `hide` is for the sentences that quote the app. */
+function listWarnings(app: App, hide = (text: string): string => text): string[] {
+  const { isFailing, requestFailures, incidents = [], warnings, isPaused } = app;
+  return [
+    ...(isPaused === true ? ['The app was restored, and is paused until the old cluster is gone.'] : []),
+    ...(isFailing === true ? ['All processes of a type fail their health check or keep ending.'] : []),
+    ...(requestFailures === undefined ? [] : [`${describeFailedRequests(requestFailures)}.`]),
+    ...incidents.map(({ type, number, kind, detail }) => `${type}.${number}: ${describeIncident(kind)}. ${detail}`),
+    ...withoutDismissed(warnings).map(({ text }) => hide(text)),
+  ];
+}
+
+export function listApps(state: State, live: readonly App[], { json }: RequestOf<'apps'>): TerminalResult {
+  const apps = live.map((app) => ({
+    name: app.name,
+    release: app.releases[0]?.version ?? null,
+    scale: app.scale,
+    addresses: addressesOf(state, app.name),
+    warnings: listWarnings(app).length,
+  }));
+  if (json) return asJson(apps);
+  const rows = apps.map(({ name, release, scale, addresses, warnings }) => [
+    name,
+    release === null ? 'none' : `v${release}`,
+    describeScale(scale),
+    `${warnings}`,
+    addresses[0] ?? 'none',
+  ]);
+  return { lines: asTable([['APP', 'RELEASE', 'PROCESSES', 'WARNINGS', 'ADDRESS'], ...rows]) };
+}
+
+export async function showInfo(operation: Operation, app: App, { json }: RequestOf<'info'>): Promise<TerminalResult> {
+  const { agent, state, app: record } = operation;
+  const data = await readRelease(record.releases[0]);
+  const { hide } = printerOf(state, record, data);
+  const advice = new TerminalAdvice(app.name);
+  const [release] = app.releases;
+  const hostnameOf = (node: string | undefined): string | null =>
+    agent.view.known.members.find(({ address }) => address === node)?.hostname ?? null;
+  const info = {
+    name: app.name,
+    addresses: addressesOf(state, app.name),
+    internalAddress: internalAddress(app.name),
+    release: release === undefined ? null : releaseOf(release),
+    changeInProgress: app.busyWith ?? null,
+    scale: app.scale,
+    processes: app.processes.map(({ node, ...process }) => ({ ...process, node: hostnameOf(node) })),
+    warnings: listWarnings(app, (text) => advice.addTo(hideInCause(text, hide))),
+    valueNames: Object.keys(withDatabase(record, data).config).sort(),
+  };
+  if (json) return asJson(info);
+  const section = (title: string, lines: readonly string[]): string[] =>
+    lines.length === 0 ? [`${title}: none`] : [`${title}:`, ...lines.map((line) => `  ${line}`)];
+  const by = release?.by === undefined ? '' : `, by ${release.by}`;
+  const processes = info.processes.map((each) => [
+    `${each.type}.${each.number}`,
+    `v${each.version}`,
+    each.state,
+    each.node ?? '',
+  ]);
+  return {
+    lines: [
+      `App: ${app.name}`,
+      `Address: ${info.addresses.join(' ') || `none. Other apps reach it at ${info.internalAddress}`}`,
+      `Release: ${release === undefined ? 'none' : `v${release.version}, ${release.summary}, ${timeOf(release.createdAt)}${by}`}`,
+      ...(app.busyWith === undefined ? [] : [`Change in progress: ${app.busyWith}`]),
+      `Processes: ${describeScale(app.scale)}`,
+      ...asTable(processes).map((line) => `  ${line}`),
+      ...section('Warnings', info.warnings),
+      `Names of values: ${joinNames(info.valueNames, Infinity) || 'none'}`,
+    ],
+  };
+}
+
+export function listReleases(app: App, { json }: RequestOf<'releases'>): TerminalResult {
+  const releases = app.releases.map(releaseOf);
+  if (json) return asJson(releases);
+  const rows = releases.map(({ version, createdAt, canRollBack, by, summary }, index) => [
+    `v${version}`,
+    createdAt,
+    index === 0 ? 'current' : canRollBack ? 'possible' : 'no image',
+    by ?? '',
+    summary,
+  ]);
+  return { lines: asTable([['RELEASE', 'TIME', 'ROLLBACK', 'BY', 'CHANGE'], ...rows]) };
+}

@@ -1,0 +1,200 @@
+/** It follows the end of the shared three nodes, because only five keep their quorum with two nodes off. */
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+import { TERMINAL_LIMITS } from '../../../../src/agent/git/sshd';
+import { visit } from '../../apps/apps';
+import { createRepository, remoteAt } from '../../git/userGit';
+import { eventually } from '../../rig/eventually';
+import { containers, nodesOf } from '../../rig/nodes';
+import { runSteps } from '../../rig/steps.mjs';
+import { context, sharedCluster } from '../../rig/window';
+import { aliasAt, filesOfShop, type Ended } from '../../terminal/shell';
+
+const MAIL_KEY = 'mk_live_4f9a7c21e8';
+
+function stdoutOf({ stdout, stderr, code }: Ended): string {
+  assert.equal(code, 0, stderr);
+  return stdout;
+}
+
+function refusalOf({ stdout, stderr, code }: Ended): string {
+  assert.deepEqual([stdout, code], ['', 1], stderr);
+  return stderr;
+}
+
+it('Apps are operated from a terminal', { timeout: 1_200_000 }, async (story) => {
+  const cluster = await sharedCluster('terminal');
+  const { id, operator } = cluster;
+  const { signal } = context;
+  story.after(() => operator.dispose());
+  const [node = assert.fail(), ...others] = await nodesOf(id);
+  const deis = aliasAt(node.address);
+  const { key, git, commitFiles, addRemote } = await createRepository(cluster, 'shop');
+  const { alias } = await addRemote();
+  const address = (await operator.apps.addresses.findLocal(id, 'shop', signal)) ?? assert.fail();
+  const signUp = () => visit(`${address}/cgi-bin/signup`, undefined, 'POST');
+  const setRight = (mayOperate: boolean) => operator.git.setRight(id, key.fingerprint, mayOperate, signal);
+  const listCommands = () => cluster.onNode(node.name, 'docker', 'ps', '--quiet', '--filter=label=deis.owner');
+  const countSessions = () => cluster.onNode(node.name, 'sh', '-c', "pgrep -cf 'terminal-sessio[n]' || true");
+
+  async function push(page: string, sendsMail: boolean): Promise<string> {
+    await commitFiles(filesOfShop(page, sendsMail));
+    const output = await git('push', remoteAt(node, 'shop'), 'main');
+    return /Released (v\d+) of shop/.exec(output)?.[1] ?? assert.fail(output);
+  }
+
+  /** Nothing in it uses the editor. */
+  async function repairForm(page: string): Promise<void> {
+    await push(page, true);
+    await eventually(async () => assert.equal(await signUp(), '500 Sorry'));
+    await eventually(
+      async () => {
+        await signUp();
+        assert.match(
+          stdoutOf(await deis('info', '-a', 'shop')),
+          /POST \/cgi-bin\/signup fails with error 500.*MAIL_KEY/,
+        );
+      },
+      180_000,
+      2_000,
+    );
+    assert.match(
+      stdoutOf(await deis('logs', '-a', 'shop', '--since', '5m')),
+      /web\.\d v\d+: Error: MAIL_KEY is not set/,
+    );
+
+    assert.match(stdoutOf(await deis.start(['config:set'], `MAIL_KEY=${MAIL_KEY}\n`).ended), /^Released v\d+ of shop/);
+    assert.equal(await signUp(), '200 Welcome');
+    const log = stdoutOf(await deis('logs'));
+    assert.match(log, /git key .* runs: config:set MAIL_KEY[^]*Sending mail with \[hidden\]/);
+    assert.ok(!log.includes(MAIL_KEY));
+  }
+
+  async function rollBackTo(release: string, page: string): Promise<void> {
+    assert.match(stdoutOf(await deis('rollback', '-a', 'shop', release)), /^Rolled shop back/);
+    assert.equal(await visit(address), `200 ${page}`);
+    const [newest] = JSON.parse(stdoutOf(await deis('releases', '--json'))) as { summary: string; by: string }[];
+    assert.equal(newest?.summary, `Roll back to ${release}`);
+    assert.match(newest.by, /^git key \S/);
+  }
+
+  /** Resolves once the command has printed its first line. */
+  async function begin(...words: string[]) {
+    const command = deis.start(words);
+    await eventually(async () => assert.notEqual(command.printed.stdout, '', command.printed.stderr), 60_000);
+    return command;
+  }
+
+  const first = await push('one', false);
+
+  await runSteps(story, {
+    right: {
+      title: 'A key can only push until it gets the right',
+      async run() {
+        assert.match(refusalOf(await deis('info')), /^Error: This key can only push, and may not operate apps/);
+        assert.match(stdoutOf(await deis('help')), /deis ps:scale -a APP web=4/);
+        await setRight(true);
+        const [, port = '', host = ''] = /^alias deis='ssh -p (\d+) deis-git@(\S+)'$/.exec(alias) ?? [];
+        assert.match(stdoutOf(await aliasAt(host, Number(port))('apps')), /^shop +v1 +web=3/m);
+      },
+    },
+    form: {
+      title: 'The cause of a failing form is found, a value is set, and the app is rolled back',
+      async run(t) {
+        await repairForm('two');
+        await rollBackTo(first, 'one');
+        const start = performance.now();
+        t.diagnostic(`${stdoutOf(await deis('info'))}That took ${Math.round(performance.now() - start)} ms.`);
+      },
+    },
+    text: {
+      title: 'Quotes and newlines arrive, and 1 MB of input is refused',
+      async run() {
+        const values = `QUOTED="it's \\"so\\" $HOME"\nLINES="first line\nsecond line"\n`;
+        stdoutOf(await deis.start(['config:set'], values).ended);
+        const check = `[ "$QUOTED" = 'it'"'"'s "so" $HOME' ] && echo 'a  b'\nprintf '%s' "$LINES" | wc -l\necho "$LINES"\nexit 7`;
+        assert.deepEqual(await deis('run', '-a', 'shop', check), {
+          stdout: 'a  b\n1\n[hidden]\n[hidden]\n',
+          stderr: '',
+          code: 7,
+        });
+        assert.equal(
+          stdoutOf(await deis('run', String.raw`printf '\033[31mred\033]0;x\007\n'`)).includes('\u001b'),
+          false,
+        );
+        assert.match(refusalOf(await deis.start(['config:set'], `A=${'a'.repeat(2 ** 20)}`).ended), /input is larger/);
+        assert.match(stdoutOf(await deis('config:unset', 'QUOTED', 'LINES')), /^Released/);
+      },
+    },
+    changes: {
+      title: 'Processes and domains are changed',
+      async run() {
+        assert.equal(stdoutOf(await deis('ps:scale', 'web=2')), 'Scaled shop to web=2.\n');
+        stdoutOf(await deis('ps:restart'));
+        stdoutOf(await deis('domains:add', 'www.example.test'));
+        assert.equal(await visit(address, 'www.example.test'), '200 one');
+        stdoutOf(await deis('domains:remove', 'www.example.test'));
+      },
+    },
+    vanished: {
+      title: 'A client that vanishes leaves no container and no process',
+      async run() {
+        const command = await begin('run', 'echo started; sleep 600');
+        assert.notEqual(await listCommands(), '');
+        command.kill();
+        await eventually(
+          async () => assert.deepEqual([await listCommands(), await countSessions()], ['', '0']),
+          30_000,
+        );
+      },
+    },
+    limit: {
+      title: 'Followed logs leave room for another command, and end with the right',
+      async run() {
+        const followers = [];
+        while (followers.length < TERMINAL_LIMITS.sessions - 1)
+          followers.push(await begin('logs', '-n', '1', '--follow'));
+        assert.match(refusalOf(await deis('logs', '--follow')), /which is its limit/);
+        stdoutOf(await deis('apps'));
+        await setRight(false);
+        for (const { stderr, code } of await Promise.all(followers.map(({ ended }) => ended)))
+          assert.deepEqual([/may not operate apps/.test(stderr), code], [true, 1]);
+        await setRight(true);
+      },
+    },
+    removed: {
+      title: 'A removed key loses its open command, and its right',
+      async run() {
+        const command = await begin('run', 'echo started; sleep 600');
+        await operator.git.removeKey(id, key.fingerprint, signal);
+        assert.match((await command.ended).stderr, /Your key was removed/);
+        await eventually(async () => assert.equal(await listCommands(), ''), 30_000);
+        assert.match((await deis('apps')).stderr, /Permission denied \(publickey\)/);
+        await operator.git.addKey(id, { ...key, mayOperate: true }, signal);
+      },
+    },
+    twoOff: {
+      title: 'The form is repaired again with two nodes off',
+      async run() {
+        await Promise.all(others.slice(0, 2).map((other) => containers.power(other.id, 'power_off')));
+        await eventually(async () => {
+          const { processes } = JSON.parse(stdoutOf(await deis('info', '--json'))) as {
+            processes: { state: string; node: string }[];
+          };
+          const isOn = (name: string): boolean => others.slice(0, 2).every((other) => other.name !== name);
+          assert.ok(processes.every(({ state, node: name }) => state === 'up' && isOn(name)));
+        });
+        const before = await push('three', false);
+        await repairForm('four');
+        await rollBackTo(before, 'three');
+      },
+    },
+    noQuorum: {
+      title: 'With three nodes off, a command says that there is no quorum',
+      async run() {
+        await Promise.all(others.slice(0, 3).map((other) => containers.power(other.id, 'power_off')));
+        await eventually(async () => assert.match(refusalOf(await deis('logs')), /reaches 2 of 5 nodes.*no quorum/));
+      },
+    },
+  });
+});

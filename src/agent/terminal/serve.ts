@@ -79,7 +79,8 @@ function operate(
 async function watchSession({ view }: Agent, checked: State, fingerprint: string, signal: AbortSignal): Promise<never> {
   const end = now() + TERMINAL_LIMITS.minutes * MINUTE;
   while (now() < end) {
-    await sleep(SECOND / 2, signal);
+    signal.throwIfAborted();
+    await sleep(SECOND / 2);
     const { git } = view.known.state;
     // What this node knows may be older than the records that were just read.
     if ((git?.revision ?? 0) > (checked.git?.revision ?? 0)) findOperatorKey(git, fingerprint);

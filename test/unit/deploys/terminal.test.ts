@@ -1,0 +1,289 @@
+/** The terminal's commands, from the line that ssh sends to what is printed, against the agent's real code. */
+import assert from 'node:assert/strict';
+import { PassThrough, Readable } from 'node:stream';
+import { describe, it, type TestContext } from 'node:test';
+import { updateGit } from '../../../src/agent/cluster/records';
+import { createGitHandler } from '../../../src/agent/daemon/gitSocket';
+import { splitRequest } from '../../../src/agent/daemon/socketServer';
+import { errorEvent } from '../../../src/agent/errors';
+import { GIT_HANDLERS } from '../../../src/agent/git/keys';
+import { TERMINAL_LIMITS } from '../../../src/agent/git/sshd';
+import { parseCommandLine } from '../../../src/agent/terminal/parse';
+import { runLine } from '../../../src/agent/terminal/session';
+import type { AgentEvent } from '../../../src/protocol';
+import { UNREAD_STREAM } from '../agent/fakes/fakeCluster';
+import { Computer, textOf, type Files } from './computer';
+import { GIT_KEY, MemoryCluster } from './memoryCluster';
+import { printInLogs } from './printInLogs';
+
+async function shop(t: TestContext, files: Files = {}) {
+  const cluster = await MemoryCluster.start(t);
+  const computer = new Computer(t, cluster, {
+    Dockerfile: 'FROM base\nEXPOSE 80\nCMD ["serve"]\n',
+    code: 'one',
+    ...files,
+  });
+  await computer.deployAsProgram('shop');
+  const { nodes } = cluster;
+  const [node] = nodes.nodes;
+  const handle = createGitHandler(node.agent);
+  const setRight = (mayOperate: boolean) =>
+    cluster.onAgent((agent) => GIT_HANDLERS.setGitKeyRight(agent, UNREAD_STREAM, { fingerprint: GIT_KEY, mayOperate }));
+  await setRight(true);
+
+  /** Time stands still until the test lets it pass. */
+  function start(line: string, input: Iterable<Buffer> | AsyncIterable<Buffer> = []) {
+    const printed = { stdout: '', stderr: '', code: undefined as number | undefined };
+    const left = new AbortController();
+    function ask(request: AsyncIterable<Buffer>): AsyncIterable<unknown> {
+      const events = new PassThrough({ objectMode: true });
+      const send = (event: AgentEvent): void => void (events.writableEnded || events.write(event));
+      void nodes
+        .on(node, async () => {
+          const { line: first, body } = await splitRequest(request);
+          send({ event: 'done', result: await handle({ ...UNREAD_STREAM, signal: left.signal, body, send }, first) });
+        })
+        .catch((error: unknown) => send(errorEvent(error)))
+        .finally(() => events.end());
+      return events;
+    }
+    void runLine(line, GIT_KEY, {
+      stdin: () => Readable.from(input),
+      stdout: (text) => void (printed.stdout += text),
+      stderr: (text) => void (printed.stderr += text),
+      isGone: () => false,
+      ask,
+    }).then((code) => (printed.code = code));
+    return { printed, leave: () => left.abort() };
+  }
+
+  async function deis(line: string, input = '') {
+    const { printed } = start(line, [Buffer.from(input)]);
+    await nodes.until(() => printed.code !== undefined);
+    return printed;
+  }
+  async function stdoutOf(line: string, input = ''): Promise<string> {
+    const { stdout, stderr, code } = await deis(line, input);
+    assert.equal(code, 0, stderr);
+    return stdout;
+  }
+  async function refusalOf(line: string, input = ''): Promise<string> {
+    const { stdout, stderr, code } = await deis(line, input);
+    assert.deepEqual([stdout, code], ['', 1]);
+    return stderr;
+  }
+  return { cluster, computer, nodes, node, setRight, start, deis, stdoutOf, refusalOf };
+}
+
+describe('A line from a terminal', () => {
+  const parse = (line: string) => parseCommandLine(line, GIT_KEY);
+
+  for (const [line, message] of Object.entries({
+    'relases -a shop': /no command "relases"\. The nearest is releases/,
+    'scale web=2': /nearest is ps:scale/,
+    'help domain:add': /nearest is domains:add/,
+    constructor: /no command/,
+    'logs --folow': /no flag "--folow"\. The nearest is --follow/,
+    'logs --since yesterday': /such as 30m/,
+    'logs -n 10001': /from 0 to 10000/,
+    'info shop': /does not take "shop"\. Write: deis info -a APP/,
+    'info -a': /-a needs a value/,
+    'info -a one -a two': /twice/,
+    rollback: /needs a release/,
+    'ps:scale web=-1': /whole number/,
+    'ps:restart --force=no': /takes no value/,
+    'run -a shop': /needs a command/,
+    [`run ${'a'.repeat(10_000)}`]: /limit is/,
+  }))
+    it(`is refused with a next step: ${line.slice(0, 30)}`, () => assert.throws(() => parse(line), message));
+
+  it('never has a value repeated in its refusal', () => {
+    for (const line of [
+      'config:set A=sesame',
+      'config:unset A=sesame',
+      'A=sesame',
+      'info --token=sesame',
+      'info A=sesame',
+    ])
+      assert.throws(
+        () => parse(line),
+        ({ message }: Error) => !message.includes('sesame'),
+      );
+  });
+
+  it('gives the rest of a run to the container as it is', () => {
+    const command = `echo 'a  b' -a "$C" --help\nls`;
+    for (const start of ['run -a shop', 'run --app=shop --', ' run  --app shop ']) {
+      const { request } = parse(`${start} ${command}`) as { request: { app: string; line: string } };
+      assert.deepEqual([request.app, request.line], ['shop', command]);
+    }
+  });
+
+  it('gets help without the agent', () => {
+    assert.match(JSON.stringify(parse('')), /deis config:set -a APP < values\.env.*reach them all/);
+    assert.deepEqual(parse('rollback --help'), parse('help rollback'));
+  });
+});
+
+describe('A key', () => {
+  it('without the right can push, but not operate', async (t) => {
+    const { computer, setRight, refusalOf } = await shop(t);
+    await setRight(false);
+    for (const line of ['apps', 'logs', 'ps:scale web=0', 'run true'])
+      assert.match(await refusalOf(line), /can only push/);
+    assert.match(textOf(await computer.push('shop')), /Released/);
+  });
+
+  it('gets no right while a node has an old agent', async (t) => {
+    const { nodes, setRight } = await shop(t);
+    nodes.nodes[2].report = { agentVersion: 7 };
+    await nodes.pass(20);
+    assert.equal((await setRight(false)).hasTerminal, false);
+    await assert.rejects(setRight(true), /needs a newer agent on node-3\. Run Update Nodes/);
+  });
+
+  it("reaches none of the extension's requests", async (t) => {
+    const { cluster } = await shop(t);
+    const line = JSON.stringify({ command: 'destroyApp', name: 'destroyApp', app: 'shop', fingerprint: GIT_KEY });
+    await assert.rejects(
+      cluster.onAgent((agent) => createGitHandler(agent)(UNREAD_STREAM, line)),
+      /command is not valid/,
+    );
+  });
+
+  it('that is removed loses its open commands', async (t) => {
+    const { cluster, nodes, start } = await shop(t);
+    const { printed } = start('logs --follow');
+    await nodes.pass(5);
+    assert.equal(printed.code, undefined);
+    await cluster.onAgent(() => updateGit((git) => ({ ...git, revision: git.revision + 1, keys: [] })));
+    await nodes.pass(5);
+    assert.deepEqual([printed.code, /Your key was removed/.test(printed.stderr)], [1, true]);
+  });
+
+  it('is told that there is no quorum', async (t) => {
+    const { nodes, node, refusalOf } = await shop(t);
+    nodes.cutOff = [node];
+    await nodes.pass(30);
+    assert.match(await refusalOf('info'), /reaches 1 of 3 nodes.*no quorum/);
+  });
+});
+
+describe('Commands that stay open', () => {
+  it('leave room for a change, and free their place when their client vanishes', async (t) => {
+    const { nodes, start, stdoutOf, refusalOf } = await shop(t);
+    const open = Array.from({ length: TERMINAL_LIMITS.sessions - 1 }, () => start('logs --follow'));
+    await nodes.pass(1);
+    assert.match(await refusalOf('run true'), /which is its limit/);
+    await stdoutOf('ps:scale web=4');
+    open[0]?.leave();
+    await nodes.pass(1);
+    await stdoutOf('run true');
+  });
+
+  it('end after their time', async (t) => {
+    const { nodes, start } = await shop(t);
+    const { minutes } = TERMINAL_LIMITS;
+    t.after(() => Object.assign(TERMINAL_LIMITS, { minutes }));
+    Object.assign(TERMINAL_LIMITS, { minutes: 2 });
+    const waiting = start('config:set', new PassThrough());
+    const following = start('logs --follow');
+    await nodes.pass(TERMINAL_LIMITS.inputSeconds + 1);
+    assert.match(waiting.printed.stderr, /input did not end/);
+    await nodes.pass(60);
+    assert.match(following.printed.stderr, /ended after 2 minutes/);
+  });
+});
+
+describe('The commands', () => {
+  it('need -a only if there are several apps, and name the nearest app', async (t) => {
+    const { computer, stdoutOf, refusalOf } = await shop(t);
+    assert.match(await stdoutOf('info'), /^App: shop\n/);
+    await computer.deployAsProgram('blog', '', {});
+    assert.match(await refusalOf('info'), /several apps.*blog.*shop/);
+    assert.match(await refusalOf('info -a shpo'), /nearest is shop/);
+    assert.match(await stdoutOf('apps'), /^blog +v1 .*\nshop +v1 /m);
+  });
+
+  it('set, show and remove values without printing one, and name the key', async (t) => {
+    const { cluster, node, deis, stdoutOf } = await shop(t);
+    const set = await deis('config:set -a shop', `A="it's \\"sesame\\"\nopen"\nexport B=sesame\n`);
+    assert.equal(set.stdout, 'Released v2 of shop: Set A, B.\n');
+    assert.deepEqual(cluster.running('shop')?.env, { A: `it's "sesame"\nopen`, B: 'sesame', PORT: '80' });
+    const info = await stdoutOf('info --json');
+    const { valueNames, release } = JSON.parse(info) as { valueNames: string[]; release: { by: string } };
+    assert.deepEqual([valueNames, release.by], [['A', 'B'], 'git key test']);
+    await stdoutOf('config:unset A');
+    assert.equal(cluster.running('shop')?.env['A'], undefined);
+    const log = node.keptLines.join('\n');
+    assert.match(log, /git key test \(SHA256:key\) runs: config:set A B\n.*has finished config:set/);
+    assert.doesNotMatch([set.stderr, info, log, await stdoutOf('releases')].join(), /sesame/);
+  });
+
+  it('refuse input that is too large or no .env file, without showing it', async (t) => {
+    const { refusalOf } = await shop(t);
+    assert.match(await refusalOf('config:set', `A=${'a'.repeat(2 ** 20)}`), /input is larger/);
+    assert.match(await refusalOf('config:set', ''), /Enter NAME=value/);
+    assert.doesNotMatch(await refusalOf('config:set', 'KEY=-----BEGIN\nsesame/open==\n'), /sesame/);
+  });
+
+  it('hide values in a run and in the log, print no control characters, and exit with the code of a run', async (t) => {
+    const { cluster, node, deis, stdoutOf } = await shop(t);
+    await stdoutOf('config:set', 'A=sesame');
+    const line = 'A is \u001b[31msesame\u001b[0m\u0007\u202e';
+    node.program = { output: line, code: 3 };
+    assert.deepEqual(await deis('run env'), { stdout: 'A is [hidden]\n', stderr: '', code: 3 });
+    assert.match(node.keptLines.join('\n'), /runs: run env\n.*with exit code 3/);
+    printInLogs(cluster, [line]);
+    assert.match(await stdoutOf('logs'), /^\S+ web\.1 v2: A is \[hidden\]\n$/);
+  });
+
+  it('roll back, and offer to skip a release command that fails', async (t) => {
+    const { cluster, computer, node, stdoutOf, refusalOf } = await shop(t, { Procfile: 'release: migrate' });
+    computer.write({ code: 'two' });
+    await computer.push('shop');
+    assert.match(await refusalOf('rollback v2'), /current release/);
+    assert.match(await refusalOf('rollback v9'), /Choose one of v2/);
+    node.program = { output: 'Unknown migration', code: 1 };
+    assert.match(await refusalOf('rollback v1'), /Unknown migration[^]*add --skip-release-command/);
+    await stdoutOf('rollback v1 --skip-release-command');
+    assert.equal(cluster.running('shop')?.code, 'one');
+  });
+
+  it('replace the address of a database only with --force', async (t) => {
+    const { stdoutOf, refusalOf } = await shop(t);
+    await stdoutOf('config:set', 'STORE=postgres://one');
+    assert.match(await stdoutOf('config:set', 'STORE=postgres://one'), /nothing was changed/);
+    assert.match(
+      await refusalOf('config:set', 'STORE=postgres://two'),
+      /STORE, with which shop reaches its data.*--force/,
+    );
+    for (const line of ['config:unset STORE', 'rollback v1']) assert.match(await refusalOf(line), /STORE.*--force/);
+    await stdoutOf('config:set --force', 'STORE=postgres://two');
+  });
+
+  it("erase known data on the processes' disks only with --force", async (t) => {
+    const { cluster, nodes, stdoutOf, refusalOf } = await shop(t);
+    await stdoutOf('config:set', 'A=1');
+    const container = { id: 'c', app: 'shop', type: 'web', number: 1, version: 2, state: 'up' };
+    nodes.nodes[0].report = { agentVersion: 8, containers: [container as never] };
+    nodes.nodes[0].writtenData = [{ kind: 'sqlite', path: '/app/shop.db', holdsCode: false }];
+    await nodes.pass(20);
+    for (const line of ['ps:restart', 'ps:scale web=1', 'rollback v1', 'config:unset A'])
+      assert.match(await refusalOf(line), /erases .*\/app\/shop\.db.*--force/);
+    await stdoutOf('ps:scale web=4');
+    await stdoutOf('ps:scale web=1 --force');
+    assert.equal(cluster.record('shop').scale['web'], 1);
+  });
+});
+
+it("A push's advice names the terminal's command, or VS Code", async (t) => {
+  const { computer, node } = await shop(t, { Procfile: 'release: migrate' });
+  node.program = { output: 'Error: MAIL_KEY is not set', code: 1 };
+  assert.match(
+    textOf(await computer.push('shop'), 'error'),
+    /deis config:set -a shop < values\.env.*"deis" stands for/,
+  );
+  node.program = { output: 'connect ECONNREFUSED 127.0.0.1:6379', code: 1 };
+  assert.match(textOf(await computer.push('shop'), 'error'), /Run Add Redis in VS Code, then/);
+});

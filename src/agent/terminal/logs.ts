@@ -22,7 +22,9 @@ async function readHistory({ agent, stream, app }: Operation, request: RequestOf
   const { lines, since = 0 } = request;
   if (lines === 0) return [];
   const kept: LogLine[] = [];
-  const send: Stream['send'] = (event) => void (event.event === 'log' && kept.push(event));
+  const send: Stream['send'] = (event) => {
+    if (event.event === 'log') kept.push(event);
+  };
   // A node's clock may be ahead.
   const period = { since: Math.max(since, Date.now() - TRAFFIC_KEPT_MS), until: Date.now() + 5 * MINUTE };
   const [{ missingNodes, gaps = [] }, recent] = await Promise.all([

@@ -55,7 +55,7 @@ function split(name: Name, text: string): { flags: Flags; operands: string[] } |
     const flag = findFlag(name, given);
     const takesValue = flagOf(flag).value !== undefined;
     if (!takesValue && attached !== undefined) throw misuse(name, `${given} takes no value.`);
-    const value = takesValue ? (attached ?? (words.next().value as RegExpExecArray | undefined)?.[0]) : '';
+    const value = takesValue ? (attached ?? words.next().value?.[0]) : '';
     if (value === undefined || value.startsWith('-')) throw misuse(name, `${given} needs a value.`);
     if (takesValue && flags.has(flag)) throw misuse(name, `${given} is given twice.`);
     flags.set(flag, value);

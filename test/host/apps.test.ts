@@ -91,6 +91,7 @@ class FakeApps {
             client.once('data', () => client.write('HTTP/1.0 200 OK\r\n\r\nthrough SSH', () => resolve())),
           ),
         findLocal: () => Promise.resolve(undefined),
+        findForBrowser: () => Promise.resolve(undefined),
         findLocalHttps: () => Promise.resolve(undefined),
         findPublic: (_id, _app, host) => Promise.resolve(`http://${host}`),
         connectToRouter: () =>

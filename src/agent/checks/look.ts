@@ -33,7 +33,9 @@ function originsOf({ view, router }: Agent, app: AppRecord): URL[] {
 /** Visitors also reach a private app through the paths of a public one. */
 function httpsOfferFor({ view, router }: Agent, app: AppRecord): HttpsOffer | undefined {
   const isReached = !settingsOf(app).isPrivate || publicPathsTo(app.name, view.known.state.apps).length > 0;
-  return isReached && router.served !== undefined ? httpsOfferOf(router.served) : undefined;
+  if (!isReached || router.served === undefined) return undefined;
+  const offer = httpsOfferOf(router.served);
+  return offer === 'local' && settingsOf(app).prefersHttps === true ? 'on' : offer;
 }
 
 export async function lookAtPage(agent: Agent, app: AppRecord): Promise<void> {

@@ -5,7 +5,7 @@ import { clusterTag } from '../model/cluster';
 import { addressOfHost } from '../model/https';
 import { ClusterError } from '../model/errors';
 import { nodesWithRouter } from '../model/router';
-import { LOCAL_DOMAIN } from '../model/names';
+import { findSiteHost, LOCAL_DOMAIN } from '../model/names';
 import { HTTP_PORT } from '../model/network';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { PlatformRun } from '../ports/platform';
@@ -21,7 +21,9 @@ export interface AppAddresses {
   tunnelToRouter(clusterId: string, client: Duplex, signal: AbortSignal): Promise<void>;
   /** The lasting address of an app whose cluster runs on this computer. Undefined for other clusters. */
   findLocal(clusterId: string, app: string, signal: AbortSignal): Promise<string | undefined>;
-  /** The same with `https://`. Also undefined until Repair Cluster has renewed the proxy of an older cluster. */
+  /** The same for a browser, as `localBrowserAddressOf` chooses it. */
+  findForBrowser(clusterId: string, app: string, signal: AbortSignal): Promise<string | undefined>;
+  /** The lasting address with `https://`. Also undefined until Repair Cluster has renewed the proxy of an older cluster. */
   findLocalHttps(clusterId: string, app: string, signal: AbortSignal): Promise<string | undefined>;
   /** `http://HOST`, or `https://HOST` if this name of the app has a certificate. */
   findPublic(clusterId: string, app: string, host: string, signal: AbortSignal): Promise<string>;
@@ -36,6 +38,14 @@ export function localPortOf({ provider, journal }: Run): number | undefined {
 export function localAddressOf(run: Run, app: string): string | undefined {
   const port = localPortOf(run);
   return port === undefined ? undefined : `http://${app}.${LOCAL_DOMAIN}:${port}`;
+}
+
+/** The address for the app's links and for the values that point to it. Undefined unless the cluster runs on this computer. */
+export function localBrowserAddressOf(run: Run, app: string, details?: AppDetails): string | undefined {
+  const port = localPortOf(run);
+  const scheme = details?.settings?.prefersHttps === true ? 'https' : 'http';
+  const host = findSiteHost(app, details?.domains) ?? `${app}.${LOCAL_DOMAIN}`;
+  return port === undefined ? undefined : `${scheme}://${host}:${port}`;
 }
 
 export async function localHttpsAddressOf(run: Run, app: string): Promise<string | undefined> {
@@ -67,6 +77,10 @@ export const createAppAddresses = (parts: OperatorParts): AppAddresses => ({
     await required(run.platform, 'appSettings').tunnel(run, client);
   },
   findLocal: async (clusterId, app, signal) => localAddressOf(await parts.runner.open(clusterId, signal), app),
+  async findForBrowser(clusterId, app, signal) {
+    const run = await parts.runner.open(clusterId, signal);
+    return localPortOf(run) === undefined ? undefined : localBrowserAddressOf(run, app, await tryDetails(run, app));
+  },
   findLocalHttps: async (clusterId, app, signal) =>
     localHttpsAddressOf(await parts.runner.open(clusterId, signal), app),
   findPublic: async (clusterId, app, host, signal) =>

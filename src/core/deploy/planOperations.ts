@@ -7,14 +7,17 @@ import { chosenDockerfile, currentBuild, plannedApp, type KeptPlan } from '../mo
 import type { OperationContext } from '../model/requests';
 import type { SendRequest } from '../operations/ask';
 import type { OperatorParts } from '../operations/operatorParts';
+import { findAppOfFolder } from './source/appOfFolder';
 import { canBuild, hashDockerfile, hasFolder } from './source/origin';
-import { configure, readAddresses, type OpenCluster } from './plan/configure';
+import { configure } from './plan/configure';
 import type { Live } from './merge/compare';
 import type { Desired } from './merge/desired';
 import { liveBuild } from './merge/differences';
 import { makePlan } from './plan/makePlan';
-import { findNewAddresses } from './plan/newAddresses';
+import { findNewAddresses, type DomainEvent } from './plan/newAddresses';
+import type { OpenCluster } from './plan/openCluster';
 import type { Edits, ExistingApp, Plan, Situation } from './plan/plan';
+import { chooseAddresses, preferLocalHttps, readAddresses } from './plan/siteAddresses';
 import { readFacts } from './plan/readFacts';
 
 /** The plan before an app's first release, and its upkeep afterwards. Only a platform with databases has plans. */
@@ -75,6 +78,25 @@ export function createPlanOperations(parts: OperatorParts, apps: AppOperations, 
       return { folder: path.join(given.folder, below), dockerfile: chosenDockerfile(plan, build) };
     },
 
+    /** Which of the apps `names` is built from `folder` as a part of a site. */
+    async findAppOfFolder(
+      id: string,
+      folder: string,
+      { names, usualAppOf }: { names: readonly string[]; usualAppOf: (folder: string) => string | undefined },
+      context: OperationContext,
+    ) {
+      const running = [];
+      for (const app of names) running.push({ app, ...(await readPlan(id, app, context)) });
+      return await findAppOfFolder(tools, folder, running, usualAppOf, context.signal);
+    },
+
+    /** The other apps that were deployed with this one from one folder, and that still exist. */
+    async findRestOfSite(id: string, app: string, context: OperationContext): Promise<string[]> {
+      const plan = await recall(id, app, context);
+      const all = plan === undefined ? [] : await apps.list(id, context.signal);
+      return all.flatMap(({ id: other }) => (other !== app && plannedApp(plan, other) !== undefined ? other : []));
+    },
+
     /** Whether the app runs from a Dockerfile of the user's, which `draft` would take the place of. */
     async hasOwnDockerfile(id: string, app: string, draft: string, context: OperationContext): Promise<boolean> {
       const { origin } = await readPlan(id, app, context);
@@ -102,11 +124,16 @@ export function createPlanOperations(parts: OperatorParts, apps: AppOperations, 
       };
       const found = [];
       for (const { line } of desired.apps) found.push([line.app, await readApp(line.app)] as const);
-      return { existing, apps: new Map(found), fillInAddresses: await readAddresses(cluster, desired.plan.app) };
+      const live = new Map(found);
+      return {
+        existing,
+        apps: live,
+        fillInAddresses: await readAddresses(cluster, desired.plan.app, [...live.keys()]),
+      };
     },
 
-    async findNewAddresses(id: string, app: string, newDomain: string | undefined, context: OperationContext) {
-      return await findNewAddresses(await open(id, context), app, newDomain, await recall(id, app, context));
+    async findNewAddresses(id: string, app: string, event: DomainEvent | undefined, context: OperationContext) {
+      return await findNewAddresses(await open(id, context), app, event, await recall(id, app, context));
     },
 
     /** The details are read only for `app` and for the apps that may be part of it. */
@@ -130,6 +157,14 @@ export function createPlanOperations(parts: OperatorParts, apps: AppOperations, 
         existing,
         keptData: database?.databases.flatMap((each) => (each.state === 'kept' ? each.app : [])) ?? [],
       };
+    },
+
+    async chooseAddresses(id: string, plan: Plan, context: OperationContext) {
+      await chooseAddresses(await open(id, context), plan);
+    },
+
+    async preferHttps(id: string, names: readonly string[], context: OperationContext) {
+      await preferLocalHttps(await open(id, context), names);
     },
 
     async configure(id: string, plan: Plan, edits: Edits, context: OperationContext, isEarly = false) {

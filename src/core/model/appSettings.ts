@@ -12,6 +12,8 @@ export interface AppSettings {
   readonly stickySessions: boolean;
   /** A visitor does so once the app has set a cookie. An app is created with it, so those of earlier versions lack it. */
   readonly stickyOnCookie?: boolean;
+  /** On this computer, its links and the addresses in its values begin with `https://`. Only its first deploy sets it. */
+  readonly prefersHttps?: boolean;
   /** Whether routers compress text. */
   readonly compression: boolean;
   /** The domain to which the app's other domains redirect. */
@@ -43,7 +45,7 @@ export const DEFAULT_SETTINGS: AppSettings = {
 };
 
 /** The settings as the user sees them. Sticky sessions are one setting, with three choices. */
-export type SettingName = Exclude<keyof AppSettings, 'stickyOnCookie'>;
+export type SettingName = Exclude<keyof AppSettings, 'stickyOnCookie' | 'prefersHttps'>;
 
 export type StickyMode = 'automatic' | 'on' | 'off';
 

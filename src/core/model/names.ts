@@ -52,6 +52,20 @@ export const wildcardDomain = (publicAddress: string): string => `${publicAddres
 /** The domain of a cluster on this computer. Browsers resolve every name below it to 127.0.0.1. */
 export const LOCAL_DOMAIN = 'localhost';
 
+/**
+ * Browsers take each name directly below localhost for a site of its own, and block cookies between sites. So on this computer, the
+ * API `shop-api` of the pages `shop` is also at `api.shop.localhost`.
+ */
+export const siteHost = (app: string, pages: string): string =>
+  `${app.startsWith(`${pages}-`) ? app.slice(pages.length + 1) : app}.${pages}.${LOCAL_DOMAIN}`;
+
+/** Finds such a name among the app's own domains. */
+export const findSiteHost = (app: string, domains: readonly string[] = []): string | undefined =>
+  domains.find((domain) => {
+    const [, pages = ''] = domain.split('.');
+    return pages !== app && domain === siteHost(app, pages);
+  });
+
 /** A cluster on this computer serves HTTPS on the port of HTTP. `domain` is the cluster's. */
 export const hasLocalHttps = (domain: string | undefined): boolean => domain === LOCAL_DOMAIN;
 

@@ -33,6 +33,7 @@ export const Settings = v.object({
   ),
   stickySessions: v.exactOptional(v.boolean()),
   stickyOnCookie: v.exactOptional(v.boolean()),
+  prefersHttps: v.exactOptional(v.boolean()),
   compression: v.exactOptional(v.boolean()),
   primaryDomain: v.exactOptional(v.nullable(Domain)),
   refuseStalePushes: v.exactOptional(v.boolean()),

@@ -18,15 +18,24 @@ import { appTarget, type Call } from '../target';
 import { offerDeploy, type FoundApp } from '../calls/findApp';
 import { askForChange, type SettingsOfApp } from './settingQuestions';
 import { withDataGuard } from '../calls/keepData';
+import { followDomain } from '../calls/newAddresses';
 
 /** A user changes one setting at a time. A program changes any number, and gets all settings back. */
 export const appSettings = appCommand(
   { verb: 'change the settings of', allow: [...Object.keys(DEFAULT_SETTINGS), 'stickyOnCookie'] },
-  async (found, call) => {
+  async (found, call, services) => {
+    const followPrimary = async ({ primaryDomain: domain }: Partial<AppSettings>) =>
+      typeof domain === 'string'
+        ? await followDomain(services, call, found.cluster, { app: found.app, kind: 'primary', domain })
+        : undefined;
     if (call.by === 'program') {
       const changes = readChanges(call.args);
       const erased = Object.keys(changes).length > 0 ? await change(call, found, changes) : undefined;
-      return { ...(await read(found)).settings, ...erased };
+      const settings = { ...(await read(found)).settings };
+      // A program may pass the result back, and can't set this.
+      delete settings.prefersHttps;
+      const warnings = [erased?.warning, await followPrimary(changes)].filter((text) => text !== undefined);
+      return warnings.length === 0 ? settings : { ...settings, warning: warnings.join(' ') };
     }
     const warning = call.target?.app?.warning;
     if (warning !== undefined) {
@@ -49,6 +58,7 @@ export const appSettings = appCommand(
         appTarget(cluster, { name: app }),
       );
     else tell(call, `Changed the settings of ${app}.`);
+    await followPrimary(changes);
     return undefined;
   },
 );

@@ -1,8 +1,11 @@
 import * as vscode from 'vscode';
+import { hasAbility } from '../../core/model/abilities';
 import { suggestAppName, type AppRules } from '../../core/model/appRules';
 import { appOfDatabase } from '../../core/model/databaseNames';
+import { isCancelled } from '../../core/model/errors';
+import { joinNames } from '../../core/model/format';
 import { warnOfSecrets } from '../backups/unsavedSecrets';
-import { findPlatform, offerDeploy } from '../calls/findApp';
+import { findPlatform, offerDeploy, type FoundApp } from '../calls/findApp';
 import { appCommand } from '../calls/frames';
 import type { Command } from '../calls/services';
 import { confirmByTyping } from '../confirmLoss';
@@ -41,6 +44,20 @@ const stopReleaseCommand = appCommand(
   },
 );
 
+/** An app can be destroyed even if this can't be read. */
+async function describeRestOfSite({ core, cluster, app }: FoundApp): Promise<string> {
+  if (!hasAbility(cluster, 'appSettings')) return '';
+  const others = await withProgress(`Reading ${app}`, (context) =>
+    core.plans.findRestOfSite(cluster.id, app, context),
+  ).catch((error: unknown) => {
+    if (isCancelled(error)) throw error;
+    return [];
+  });
+  if (others.length === 0) return '';
+  const [keeps, it] = others.length === 1 ? ['keeps', 'it'] : ['keep', 'them'];
+  return ` ${joinNames(others)}, which ${app} was deployed with, ${keeps} running until you destroy ${it} too.`;
+}
+
 export const destroyApp = appCommand({ verb: 'destroy', confirms: 'Destroying an app' }, async (found, call) => {
   const { core, cluster, app } = found;
   const { length } = cluster.database?.databases.filter((each) => appOfDatabase(each.app) === app) ?? [];
@@ -50,7 +67,8 @@ export const destroyApp = appCommand({ verb: 'destroy', confirms: 'Destroying an
   const kept =
     (length === 0 ? '' : ` Its ${subject} kept until you run Destroy Database.`) +
     (hasRedis ? ' Its Redis is kept until you run Destroy Redis.' : '') +
-    files;
+    files +
+    (call.by === 'user' ? await describeRestOfSite(found) : '');
   const secrets = call.by === 'user' ? await warnOfSecrets(core, cluster, app) : '';
   const prompt = `This stops ${app} on ${cluster.name} and permanently deletes its releases, configuration, domains and logs.${kept} ${secrets}Type ${app} to confirm.`;
   if (call.by === 'user' && !(await confirmByTyping(app, `Destroy App ${app}`, prompt))) return;

@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 import { ClusterError } from '../../core/model/errors';
 import { HTTP_PORT } from '../../core/model/network';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
-import { isPublic } from '../../core/model/providers';
+import { isOnComputer, isPublic } from '../../core/model/providers';
 import type { Operator } from '../../core/operator';
 import type { Log } from '../../core/ports/host';
 import { appCommand } from '../calls/frames';
@@ -30,10 +30,22 @@ export const openApp = appCommand({ verb: 'open', allow: ['openBrowser'] }, asyn
     return undefined;
   }
   if (call.by === 'user' || call.args.boolean('openBrowser', true)) {
-    await vscode.env.openExternal(vscode.Uri.parse(await findBrowserAddress(url, services.context)));
+    await vscode.env.openExternal(vscode.Uri.parse(await chooseForBrowser(services, found, url)));
   }
   return call.by === 'program' ? url : undefined;
 });
+
+/** A program gets the lasting address, but on this computer a browser may need another. A relay has neither that name nor HTTPS. */
+async function chooseForBrowser({ context }: Services, { core, cluster, app }: FoundApp, url: string): Promise<string> {
+  const relayed = await findBrowserAddress(url, context);
+  if (relayed !== url || !isOnComputer(cluster)) return relayed;
+  return await withProgress(`Looking for the address of ${app}`, async ({ signal }) => {
+    const { addresses } = core.apps;
+    const isTunnel = url !== `${await addresses.findLocal(cluster.id, app, signal)}/`;
+    const preferred = isTunnel ? undefined : await addresses.findForBrowser(cluster.id, app, signal);
+    return preferred === undefined ? url : `${preferred}/`;
+  });
+}
 
 async function offerOpenPorts(message: string, clusterId: string): Promise<void> {
   const button = 'Open Router Ports…';

@@ -1,5 +1,6 @@
 import path from 'node:path';
 import type { DeployRequest } from '../../core/deploy/flow/deployment';
+import type { AppOfFolder } from '../../core/deploy/source/appOfFolder';
 import { folderSource } from '../../core/deploy/source/origin';
 import { hasAbility } from '../../core/model/abilities';
 import { suggestAppName, type AppRules } from '../../core/model/appRules';
@@ -11,7 +12,7 @@ import type { Call } from '../target';
 import { samplePath } from './deployArguments';
 import { chooseCluster, offerCluster } from './deployCluster';
 import { askForApp, askForSource, nameOf } from './askForSource';
-import { findLastDeploy, type LastDeploy } from '../apps/lastDeploys';
+import { findLastDeploy, lastDeploys, type LastDeploy } from '../apps/lastDeploys';
 import { saveEditors } from '../localFiles';
 import { offerDockerfile } from './offerDockerfile';
 import { offerGuestbook } from './offerGuestbook';
@@ -125,6 +126,22 @@ interface Naming {
   readonly isFree: (name: string) => boolean;
 }
 
+/** The app that is built from this folder, such as the API of a site from its `server`. */
+async function findPartOfSite(
+  services: Services,
+  cluster: ClusterSnapshot | undefined,
+  source: DeploySource,
+  names: readonly string[],
+): Promise<AppOfFolder | undefined> {
+  if (cluster === undefined || source.kind !== 'docker' || !hasAbility(cluster, 'databases')) return undefined;
+  const { plans } = await services.operator.get();
+  const usualAppOf = (folder: string): string | undefined =>
+    lastDeploys(services).find((last) => last.folder === folder && last.clusterId === cluster.id)?.app;
+  return await withProgress(`Reading the apps of ${cluster.name}`, (context) =>
+    plans.findAppOfFolder(cluster.id, source.folder, { names, usualAppOf }, context),
+  );
+}
+
 /** Undefined: cancelled. */
 async function nameApp(
   services: Services,
@@ -136,9 +153,10 @@ async function nameApp(
   if (ofRow !== undefined) return { app: ofRow };
   const isSame = last !== undefined && last.clusterId === cluster?.id;
   if (isSame && (apps.includes(last.app) || !last.isReleased)) return { app: last.app };
-  const suggested = suggestAppName(rules, last?.app ?? nameOf(source));
+  const part = last === undefined ? await findPartOfSite(services, cluster, source, apps) : undefined;
+  const suggested = part?.isSure === true ? part.app : suggestAppName(rules, last?.app ?? nameOf(source));
   const app =
-    cluster === undefined || (suggested !== undefined && isFree(suggested))
+    cluster === undefined || (part === undefined && suggested !== undefined && isFree(suggested))
       ? (suggested ?? 'app')
       : await askForApp({ rules, cluster, apps, suggested: suggested ?? 'app', gone: isSame ? last.app : undefined });
   const usual = findLastDeploy(services, source);

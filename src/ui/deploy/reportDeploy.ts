@@ -31,7 +31,8 @@ export async function reportResult(
   deployed: Deployed,
   { source, target, deployAgain }: Attempt,
 ): Promise<void> {
-  const { app, address, release, isAnswering, errorStatus, rotation, isScaledToZero = false } = deployed;
+  const { app, release, isAnswering, errorStatus, rotation, isScaledToZero = false } = deployed;
+  const address = deployed.browserAddress ?? deployed.address;
   const what = release === undefined ? app : `${app} v${release}`;
   // Without a button, VS Code shows only the first words of the warning.
   if (deployed.warnings !== undefined) void showWarning(`${what}: ${deployed.warnings.join(' ')}`, 'OK');
@@ -51,9 +52,14 @@ export async function reportResult(
     const open = 'Open in Browser';
     const secure = 'Enable HTTPS…';
     const { firstPage, httpsNote } = deployed;
-    const note = firstPage ?? httpsNote ?? (rotation && describeRotation({ processes: rotation.processes }));
+    const isSecure = address.startsWith('https:');
+    const note =
+      (isSecure ? httpsNote : undefined) ??
+      firstPage ??
+      httpsNote ??
+      (rotation && describeRotation({ processes: rotation.processes }));
     const message = [`${what} is running at ${address}`, note ?? []].flat().join(' · ');
-    const chosen = await showInfo(message, open, ...(httpsNote === undefined ? [] : [secure]));
+    const chosen = await showInfo(message, open, ...(httpsNote === undefined || isSecure ? [] : [secure]));
     if (chosen === open) await vscode.commands.executeCommand('deis.app.open', target);
     if (chosen === secure) await vscode.commands.executeCommand('deis.https.enable', target);
     return;

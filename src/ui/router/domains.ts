@@ -7,7 +7,7 @@ import { choose, confirm, showInfo, showInputBox, tell } from '../dialogs';
 import { withProgress } from '../progress';
 import { Target } from '../target';
 import type { FoundApp } from '../calls/findApp';
-import { offerNewAddresses } from '../calls/newAddresses';
+import { followDomain, offerNewAddresses } from '../calls/newAddresses';
 
 const DETAILS_MS = 5_000;
 
@@ -46,7 +46,7 @@ const askForDomain = (rules: AppRules, app: string): Thenable<string | undefined
 
 export const removeDomain = appCommand(
   { verb: 'remove a domain from', allow: ['domain'] },
-  async ({ core, cluster, app }, call) => {
+  async ({ core, cluster, app }, call, services) => {
     let domain = call.by === 'program' ? call.args.string('domain') : call.target?.app?.domain;
     if (domain === undefined) {
       const { domains } = await withProgress(`Reading the domains of ${app}`, ({ signal }) =>
@@ -54,16 +54,19 @@ export const removeDomain = appCommand(
       );
       if (domains.length === 0) {
         void showInfo(`${app} has no domains of its own.`);
-        return;
+        return undefined;
       }
       domain = await choose(domains, { title: `Which domain of ${app} do you want to remove?` });
     }
-    if (domain === undefined || (call.by === 'user' && !(await isRemovalConfirmed(app, cluster.name, domain)))) return;
+    if (domain === undefined || (call.by === 'user' && !(await isRemovalConfirmed(app, cluster.name, domain))))
+      return undefined;
     const chosen = domain;
     await withProgress(`Removing ${chosen} from ${app} on ${cluster.name}`, (context) =>
       core.apps.removeDomain(cluster.id, app, chosen, context),
     );
     tell(call, `Removed ${chosen} from ${app}.`);
+    const warning = await followDomain(services, call, cluster, { app, kind: 'removed', domain: cleanDomain(chosen) });
+    return warning === undefined ? undefined : { warning };
   },
 );
 

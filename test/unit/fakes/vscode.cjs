@@ -19,6 +19,7 @@ class Uri {
   }
 
   static file = (fsPath) => new Uri(fsPath);
+  static parse = String;
 }
 
 class EventEmitter {
@@ -54,6 +55,7 @@ module.exports = {
   ProgressLocation: {},
   QuickPickItemKind: { Separator: -1 },
   commands: { executeCommand: async () => undefined },
+  env: { openExternal: async () => true },
   languages: { createDiagnosticCollection: () => ({ set: nothing, delete: nothing }) },
   window: {
     createOutputChannel: () => ({ append: nothing, appendLine: nothing, show: nothing }),

@@ -26,7 +26,7 @@ export async function deploy(flow: Flow, request: DeployRequest): Promise<Deploy
     await keepPlanAfterBuilds(flow, deployment);
     const migrated = await flow.questions.applySchemas(deployment, images);
     const releases = await rollout.release({ withoutReleaseCommand: migrated });
-    return noteSecureCookie(deployment, await rollout.look(releases));
+    return await noteSecureCookie(flow, deployment, await rollout.look(releases));
   });
 }
 

@@ -1,18 +1,67 @@
-/** The checks see no cookie that only a login sets. So a first deploy over HTTP says if the code asks for a secure one. */
-import { chosenLines } from '../plan/plan';
+/** Leads the user to HTTPS if an app's logins need it. */
+import { joinNames } from '../../model/format';
+import { BROWSER_WILL_ASK } from '../../model/https';
+import { isOnComputer } from '../../model/providers';
+import { chosenLines, hasAddressMark } from '../plan/plan';
 import type { Deployed } from '../release/appDeploy';
 import type { Deployment } from './deployment';
+import type { Flow } from './flow';
 
-function isUntold({ address, firstPage, findings = [] }: Deployed): boolean {
-  const isWarned = findings.some(({ kind }) => kind === 'needsHttps');
-  return address.startsWith('http://') && firstPage === undefined && !isWarned;
+const READ_MS = 10_000;
+
+const isWarned = ({ findings = [] }: Deployed): boolean => findings.some(({ kind }) => kind === 'needsHttps');
+
+/** The checks may see a secure cookie that the plan has not. Addresses that are in the apps' values by now must keep their scheme. */
+async function followChecks({ plans, display }: Flow, { setUp, request }: Deployment, results: readonly Deployed[]) {
+  if (setUp === undefined || setUp.plan.isReleased || !results.some(isWarned)) return;
+  const values = chosenLines(setUp.plan, 'values').flatMap((line) => [...line.values.values()]);
+  if (values.some((value) => typeof value === 'string' && hasAddressMark(value))) return;
+  const apps = results.map(({ app }) => app);
+  await display.step(`Configuring ${request.app}`, (context) => plans.preferHttps(request.cluster.id, apps, context));
 }
 
-/** It is no warning, because the code may choose by a condition, and some browsers accept such a cookie from localhost. */
-export function noteSecureCookie({ setUp, request }: Deployment, results: Deployed[]): Deployed[] {
-  if (setUp === undefined) return results;
+/** The apps are released, so a failure here only leaves them with their usual addresses. */
+async function withBrowserAddresses(flow: Flow, deployment: Deployment, results: Deployed[]): Promise<Deployed[]> {
+  const { cluster } = deployment.request;
+  if (!isOnComputer(cluster)) return results;
+  await followChecks(flow, deployment, results).catch(() => undefined);
+  const { addresses } = flow.apps;
+  const complete = async (each: Deployed): Promise<Deployed> => {
+    if (each.isPrivate === true) return each;
+    const found = await addresses
+      .findForBrowser(cluster.id, each.app, AbortSignal.timeout(READ_MS))
+      .catch(() => undefined);
+    return found === undefined || found === each.address ? each : { ...each, browserAddress: found };
+  };
+  return await Promise.all(results.map(complete));
+}
+
+/** Each address has its own certificate, and a browser does not ask about one that only a script calls. */
+function describeHttps(address: string, others: readonly Deployed[]): string {
+  const apis = others.flatMap(({ browserAddress }) => browserAddress ?? []);
+  const also = apis.length === 0 ? '' : ` Do the same at ${joinNames(apis)}, or the pages can't call that address.`;
+  return `Its logins need ${address}. ${BROWSER_WILL_ASK}${also}`;
+}
+
+/**
+ * The checks see no cookie that only a login sets, so a first deploy says if the code asks for a secure one. That is no warning, because the
+ * code may choose by a condition, and some browsers accept such a cookie from localhost.
+ */
+function findNote({ setUp }: Deployment, own: Deployed, others: readonly Deployed[]): string | undefined {
+  if (setUp === undefined) return undefined;
+  if (own.browserAddress?.startsWith('https:') === true) return describeHttps(own.browserAddress, others);
   const [place] = chosenLines(setUp.plan, 'app').flatMap(({ secureCookie }) => secureCookie ?? []);
-  if (place === undefined) return results;
-  const httpsNote = `${place} asks for a secure cookie, so logins may work only over HTTPS. Run Enable HTTPS.`;
-  return results.map((each) => (each.app === request.app && isUntold(each) ? { ...each, httpsNote } : each));
+  const isUntold = own.address.startsWith('http://') && own.firstPage === undefined && !isWarned(own);
+  return place !== undefined && isUntold
+    ? `${place} asks for a secure cookie, so logins may work only over HTTPS. Run Enable HTTPS.`
+    : undefined;
+}
+
+export async function noteSecureCookie(flow: Flow, deployment: Deployment, found: Deployed[]): Promise<Deployed[]> {
+  const results = await withBrowserAddresses(flow, deployment, found);
+  return results.map((each) => {
+    const others = results.filter((other) => other !== each);
+    const httpsNote = each.app === deployment.request.app ? findNote(deployment, each, others) : undefined;
+    return httpsNote === undefined ? each : { ...each, httpsNote };
+  });
 }

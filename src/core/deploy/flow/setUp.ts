@@ -28,9 +28,10 @@ export async function createApps(
   for (const { source } of sourcesOf(decision)) await completeIfOpen(flow, cluster, source, request.asksForContext);
   for (const { app, exists } of chosenLines(plan, 'app'))
     if (!exists) await display.step(`Creating ${app}`, (context) => apps.create(cluster.id, app, context));
-  const lacking = await display.step(`Configuring ${plan.app}`, (context) =>
-    plans.configure(cluster.id, plan, edits, context, true),
-  );
+  const lacking = await display.step(`Configuring ${plan.app}`, async (context) => {
+    await plans.chooseAddresses(cluster.id, plan, context);
+    return await plans.configure(cluster.id, plan, edits, context, true);
+  });
   // The build may need the memory of the larger nodes too.
   const database = chosenLines(plan, 'database').find(({ isDone }) => !isDone);
   if (database !== undefined) await questions.resizeForDatabase({ cluster, app: database.app });

@@ -1,47 +1,19 @@
 /** Gives the apps in a cluster the values and settings of a plan. */
 import { randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { localAddressOf } from '../../apps/appAddresses';
-import type { AppOperations } from '../../apps/appOperations';
 import { DEFAULT_SETTINGS, splitCommand, type AppSettings } from '../../model/appSettings';
-import { LOCAL_DOMAIN } from '../../model/names';
-import type { OperationContext } from '../../model/requests';
 import type { AppChanges } from '../../ports/apps';
-import type { PlatformRun } from '../../ports/platform';
 import type { Secret } from '../frameworks/framework';
+import type { OpenCluster } from './openCluster';
 import { chosenLines, refersToStore, valueId, type Edits, type Line, type Plan } from './plan';
+import { readAddresses } from './siteAddresses';
 
 type Config = Readonly<Record<string, string>>;
-
-export interface OpenCluster {
-  readonly id: string;
-  readonly run: PlatformRun;
-  readonly apps: AppOperations;
-  /** As far as the last snapshot knows it. */
-  readonly domain: string | undefined;
-  readonly context: OperationContext;
-}
 
 function generate({ bytes, encoding, prefix = '', count = 1 }: Secret): string {
   const one = (): string =>
     encoding === 'fernet' ? `${randomBytes(bytes).toString('base64url')}=` : randomBytes(bytes).toString(encoding);
   return prefix + Array.from({ length: count }, one).join(',');
-}
-
-/** Puts in the marks of `hostMark`, `addressMark` and `socketMark`. */
-export async function readAddresses(
-  { run, domain: known }: OpenCluster,
-  main: string,
-): Promise<(value: string) => string> {
-  const domain = known ?? run.journal.data.domain ?? LOCAL_DOMAIN;
-  const { certificates = [] } = await run.platform.apps.readDetails(run, main);
-  const scheme = certificates.some(({ state }) => state === 'issued' || state === 'ordering') ? 'https' : 'http';
-  return (value) =>
-    value.replaceAll(/\0(host|address|socket) ([\w-]+)\0/g, (_, kind: string, app: string) => {
-      if (kind === 'host') return `${app}.${domain}`;
-      const address = localAddressOf(run, app) ?? `${scheme}://${app}.${domain}`;
-      return kind === 'socket' ? address.replace('http', 'ws') : address;
-    });
 }
 
 /** The paths that lead to other apps are the user's own, and stay. */
@@ -109,9 +81,9 @@ export async function configure(
   isEarly: boolean,
 ): Promise<Map<string, AppChanges>> {
   const { id, run, apps, context } = cluster;
-  const withAddresses = await readAddresses(cluster, plan.app);
   const configs = new Map<string, Config>();
   for (const { app } of chosenLines(plan, 'app')) configs.set(app, await run.platform.apps.readConfig(run, app));
+  const withAddresses = await readAddresses(cluster, plan.app, [...configs.keys()]);
   // The apps of a folder share a secret of the same name, even if an earlier try has reached only one of them.
   const secrets = new Map([...configs.values()].flatMap((config) => Object.entries(config)));
   const toText = (name: string, value: string | Secret): string => {

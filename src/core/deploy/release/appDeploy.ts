@@ -35,7 +35,9 @@ export interface Deployed extends Released, Partial<Advice> {
   readonly errorStatus?: number;
   /** Whole sentences, if that page is 404 or leads to another address. */
   readonly firstPage?: string;
-  /** Whole sentences, if the app is offered over HTTP although its logins may need HTTPS. */
+  /** On this computer: where browsers should open the app, if that is not `address`. */
+  readonly browserAddress?: string;
+  /** Whole sentences, if `address` begins with `http://` although the app's logins may need HTTPS. */
   readonly httpsNote?: string;
   /** What the checks have found in the new release so far. `warnings` has their texts too. */
   readonly findings?: readonly AppWarning[];

@@ -17,6 +17,44 @@ export interface Tables {
   readonly scripts: string[];
   /** By file, to tell which have changed. */
   readonly hashes: Record<string, string>;
+  /** The migrations that an empty database does not need, because `sql` has their changes too. */
+  readonly later?: SqlText[] | undefined;
+  readonly answer?: SqlAnswer | undefined;
+}
+
+export interface SqlFileHash {
+  readonly file: string;
+  readonly hash: string;
+}
+
+/** The files that a database with tables has not got, and those of which that is not known. */
+export interface OpenSqlFiles {
+  readonly added: string[];
+  readonly unknown: string[];
+}
+
+/** What the user has decided about them. A file that is in neither list stays open. */
+export interface SqlAnswer {
+  readonly apply: string[];
+  readonly dismiss: string[];
+}
+
+const byNumbers = new Intl.Collator('en', { numeric: true }).compare;
+
+/** The files that a database with tables may get, in the order in which they run. Sample data has no hash, and is not among them. */
+export function listSqlFiles({ sql, later = [], hashes }: Tables): SqlFileHash[] {
+  const [first, ...others] = new Set([...sql, ...later].map(({ file }) => file));
+  if (first === undefined) return [];
+  return [first, ...(later.length === 0 ? others : others.sort(byNumbers))].flatMap((file) => {
+    const hash = hashes[file];
+    return hash === undefined ? [] : { file, hash };
+  });
+}
+
+/** The texts of some of those files, in their order. An included file keeps its place within the file that includes it. */
+export function textsOf({ sql, later = [] }: Tables, files: readonly string[]): SqlText[] {
+  const texts = [...sql, ...later].filter(({ file }) => files.includes(file));
+  return later.length === 0 ? texts : texts.sort((a, b) => files.indexOf(a.file) - files.indexOf(b.file));
 }
 
 /** All SQL of an app has to fit into one request. */

@@ -15,7 +15,7 @@ import type { PlannedApp } from '../model/keptPlan';
 import type { Origin } from '../model/origin';
 import type { ReleaseOptions } from '../model/releaseCommands';
 import type { Commit, ReleasedCommit } from '../model/commit';
-import type { Tables } from '../model/tables';
+import type { SqlAnswer, Tables } from '../model/tables';
 
 /** The apps of a cluster. Calls reject with `notFound` for an unknown app, and with `loginRejected` if a login is missing. */
 export interface PlatformApps {
@@ -222,9 +222,13 @@ export interface JointDeploy {
   build(deploy: Deploy): Promise<Built>;
   /**
    * Releases them in the order of their builds, while no other change of any can run. `onApp` is called when an app's turn begins.
-   * `skipped` are the apps whose release command must not run.
+   * `skipped` are the apps whose release command must not run. `sqlAnswers` are the user's, by app.
    */
-  release(onApp: (app: string) => void, skipped: readonly string[]): Promise<Released[]>;
+  release(
+    onApp: (app: string) => void,
+    skipped: readonly string[],
+    sqlAnswers?: ReadonlyMap<string, SqlAnswer>,
+  ): Promise<Released[]>;
 }
 
 /** What an app's current release was built from, and its part of a plan. */

@@ -61,10 +61,10 @@ describe("A project's SQL file", () => {
       assert.deepEqual(applied, ['schema.sql']);
     });
 
-  it('is followed by a migration, which is named too', async (t) => {
+  it('is followed by a migration, which is offered', async (t) => {
     const { computer } = await deployed(t);
     computer.write({ 'migrations/2.sql': 'ALTER TABLE notes RENAME COLUMN id TO number;' });
-    assert.match(textOf(await computer.deploy()), /migrations\/2.sql has changed/);
+    assert.match(textOf(await computer.deploy()), /SQL file[^]*migrations\/2.sql/);
   });
 
   it('has not changed in a clone with the line ends of Windows', async (t) => {

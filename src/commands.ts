@@ -56,6 +56,7 @@ import { scheduleReboots } from './ui/reboots/scheduleReboots';
 import { resizeNodes } from './ui/nodes/resizeNodes';
 import { giveReservedIpToken, withdrawReservedIpToken } from './ui/reservedIp/reservedIpToken';
 import { searchAppLogs } from './ui/traffic/searchLogs';
+import { writeAppFile } from './ui/deploy/writeAppFile';
 
 export { dashboardPanels, quorumPanels };
 export { createTool } from './ui/tools/tools';
@@ -115,6 +116,7 @@ export const commands: Readonly<Record<string, Command>> = {
   'deis.app.deploy': deployApp,
   'deis.app.deployTo': deployAppTo,
   'deis.app.deployFolder': deployFolder,
+  'deis.app.writeFile': writeAppFile,
   'deis.planDeploy': showPlan,
   ...appCommands,
   'deis.app.searchLogs': searchAppLogs,

@@ -12,6 +12,7 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import * as esbuild from 'esbuild';
 import { ROOT } from '../shared/root.mjs';
+import { fileSchemaText } from './fileSchema.mjs';
 
 /** ssh2 asks for native parts inside try/catch; we give it a module that throws, so it never finds a stranger's. */
 const noNative = {
@@ -140,15 +141,17 @@ async function correctSample() {
 }
 
 /** Tests and a practice cloud may be reading dist/. So an unchanged file is left alone, and a changed one is replaced in one step. */
+async function writeIfChanged(file, contents) {
+  if ((await readFile(file).catch(() => undefined))?.equals(contents)) return;
+  await mkdir(path.dirname(file), { recursive: true });
+  const part = `${file}.${randomUUID()}`;
+  await writeFile(part, contents);
+  await rename(part, file);
+}
+
 async function bundle(options) {
   const result = await esbuild.build({ ...options, write: false });
-  for (const { path: file, contents } of result.outputFiles) {
-    if ((await readFile(file).catch(() => undefined))?.equals(contents)) continue;
-    await mkdir(path.dirname(file), { recursive: true });
-    const part = `${file}.${randomUUID()}`;
-    await writeFile(part, contents);
-    await rename(part, file);
-  }
+  for (const { path: file, contents } of result.outputFiles) await writeIfChanged(file, contents);
   return result;
 }
 
@@ -198,6 +201,7 @@ export async function buildExtension({ minify = true, sourcemap = true, outdir =
       platform: 'browser',
       target: 'chrome120',
     }),
+    fileSchemaText().then((text) => writeIfChanged(path.resolve(ROOT, outdir, 'deis.schema.json'), Buffer.from(text))),
   ]);
   return { extension: extension.metafile, practice: practice.metafile, agent: agent.metafile, pages: pages.metafile };
 }

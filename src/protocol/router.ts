@@ -4,10 +4,12 @@ import type { AppSettings } from '../core/model/appSettings';
 const PRIVATE_VERSION = 3;
 const PATHS_VERSION = 7;
 const STICKY_ON_COOKIE_VERSION = 7;
+const STRIP_VERSION = 8;
 
 /** Names the newest of these settings that older agents lack, and the first agent that has it. */
 export function findNewSetting(settings: Partial<AppSettings>): { feature: string; version: number } | undefined {
   const { isPrivate, internalName, stickyOnCookie, commands = [], paths = [] } = settings;
+  if (paths.some(({ strip }) => strip === true)) return { feature: "Removing a path's prefix", version: STRIP_VERSION };
   if (paths.length > 0) return { feature: 'The setting Paths', version: PATHS_VERSION };
   if (stickyOnCookie === true) return { feature: 'The choice Automatic', version: STICKY_ON_COOKIE_VERSION };
   if (isPrivate === true) return { feature: 'A private app', version: PRIVATE_VERSION };

@@ -28,3 +28,11 @@ export async function saveEditors(folder: string): Promise<void> {
 }
 
 const hasChanges = ({ isDirty }: vscode.TextDocument): boolean => isDirty;
+
+/** `line` counts from 1. A file that is gone is not shown. */
+export async function showLine(file: string, line: number): Promise<void> {
+  const start = new vscode.Position(line - 1, 0);
+  await vscode.window
+    .showTextDocument(vscode.Uri.file(file), { selection: new vscode.Range(start, start) })
+    .then(undefined, () => undefined);
+}

@@ -1,5 +1,6 @@
 import { readdir, readFile, readlink, realpath, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { APP_FILE } from '../../core/model/appFile';
 import { ClusterError, invalidInput } from '../../core/model/errors';
 import { decodeText } from '../../core/parse/lines';
 import type { FolderReader, PackedFolder } from '../../core/ports/programs';
@@ -153,7 +154,8 @@ async function pack(folder: string, wanted: string, signal: AbortSignal): Promis
     for (const found of await list(path.join(folder, parent))) {
       if (entries.length > MAX_ENTRIES) return;
       const name = parent === '' ? found.name : `${parent}/${found.name}`;
-      if (skipped.has(name)) continue;
+      // A static site would serve the file, and each edit of it would spoil the build's cache.
+      if (skipped.has(name) || found.name === APP_FILE) continue;
       const verdict = parentVerdict.of(found.name);
       const file = path.join(folder, name);
       if (!verdict.isIgnored) {

@@ -1,4 +1,7 @@
 /** Makes the image of a release, and copies it to the nodes. It changes nothing that runs. */
+import { numbersOf } from '../../core/deploy/file/changes';
+import { APP_FILE, fieldId } from '../../core/model/appFile';
+import { splitCommand, type AppSettings } from '../../core/model/appSettings';
 import { joinPublicFiles } from '../../core/deploy/source/publicValues';
 import { mayReachBuild } from '../../core/model/buildValues';
 import { joinNames } from '../../core/model/format';
@@ -21,6 +24,30 @@ import { untilRolledBack } from './stopBuild';
 import { AgentError } from '../errors';
 
 export type BuildInput = Input<'deployArchive'> | Input<'deployImage'>;
+
+/** What a plan or a deis.jsonc says about the app. */
+interface Declared {
+  readonly planned: PlannedApp | undefined;
+  readonly record?: Build['record'];
+}
+
+/** A command that deis.jsonc declares comes before the Procfile's. */
+function withoutDeclaredCommands<T extends Source>(source: T, record: Build['record'], { commands }: AppSettings): T {
+  const declared = commands
+    .map((line) => splitCommand(line)[0])
+    .filter((type) => record?.fields[fieldId('command', type)] !== undefined);
+  return {
+    ...source,
+    procfile: source.procfile && new Map([...source.procfile].filter(([type]) => !declared.includes(type))),
+  };
+}
+
+const warnOfTypesWithoutCommand = (record: Build['record'], { commands }: Build): string[] =>
+  Object.entries(numbersOf(record?.fields ?? {}, 'count'))
+    .filter(([type, count]) => type !== 'web' && count > 0 && !Object.hasOwn(commands, type))
+    .map(
+      ([type]) => `No ${type} process runs, because neither ${APP_FILE} nor a Procfile has a command for that type.`,
+    );
 
 /** Leaves the image under `stagedName(id)`. */
 async function makeImage(
@@ -60,7 +87,7 @@ async function buildAndCopy(
   stream: Stream,
   input: BuildInput,
   change: Change,
-  planned: PlannedApp | undefined,
+  { planned, record = change.data.build?.record }: Declared,
 ): Promise<{ data: ReleaseData & { build: Build }; base: string | undefined }> {
   const { id, old, edit } = change;
   const mover = new BaseMover(agent, change, stream.signal);
@@ -69,11 +96,13 @@ async function buildAndCopy(
     if (old.prepared !== undefined) await edit((app) => ({ ...app, prepared: undefined }));
     await agent.builder.makeRoom();
     checkRoom(agent, 0);
-    const source = await makeImage(agent, stream, input, change, (digest) => mover.start(digest));
+    const made = await makeImage(agent, stream, input, change, (digest) => mover.start(digest));
+    const source = withoutDeclaredCommands(made, record, settingsOf(old));
     const image = await inspectImage(stagedName(id));
     const { build, warnings } = describeBuild(image, withCommands(source, image, old), input.port);
     const { tag } = build;
-    for (const text of warnings) stream.send({ event: 'warning', text });
+    for (const text of [...warnings, ...warnOfTypesWithoutCommand(record, build)])
+      stream.send({ event: 'warning', text });
 
     stream.send({ event: 'step', step: 'copy', text: 'Storing the image' });
     const base = await mover.finish();
@@ -83,11 +112,14 @@ async function buildAndCopy(
     await waitForCopies(agent, stream, old.name, tag);
 
     const isReleaseChosen =
-      source.procfile?.has('release') !== true && isChosenCommand(build.releaseCommand ?? '', planned);
+      source.procfile?.has('release') !== true &&
+      (record?.fields[fieldId('command', 'release')] !== undefined ||
+        isChosenCommand(build.releaseCommand ?? '', planned));
+    const stopSeconds = record === undefined ? planned?.stopSeconds : numbersOf(record.fields, 'stop');
     const { publicFiles, publicSenders, publicHashes } = source;
     const ofFolder =
       'image' in input
-        ? {}
+        ? { pulled: input.image }
         : {
             schemaHash: input.schemaHash,
             origin: input.origin,
@@ -97,7 +129,7 @@ async function buildAndCopy(
             commit: input.commit,
           };
     return {
-      data: { ...change.data, build: { ...build, ...ofFolder, isReleaseChosen, stopSeconds: planned?.stopSeconds } },
+      data: { ...change.data, build: { ...build, ...ofFolder, isReleaseChosen, stopSeconds, record } },
       base: base?.tag,
     };
   } finally {
@@ -115,11 +147,11 @@ export async function buildRelease(
   stream: Stream,
   input: BuildInput,
   change: Change,
-  planned: PlannedApp | undefined,
+  declared: Declared,
 ): ReturnType<typeof buildAndCopy> {
   const { app, replacesImage } = input;
   if (replacesImage !== undefined && replacesImage !== (change.old.releases[0]?.tag ?? '')) throw overtaken(app);
   return await untilRolledBack(agent, { app, id: change.id, signal: stream.signal }, (signal) =>
-    buildAndCopy(agent, { ...stream, signal }, input, change, planned),
+    buildAndCopy(agent, { ...stream, signal }, input, change, declared),
   );
 }

@@ -11,11 +11,16 @@ import { forAllAgents } from './healthOfRelease';
 import { readPlannedApp } from './keptPlans';
 import { warnOfTypes, withRelease } from './releases';
 import { describeCommit } from '../../core/model/commit';
+import type { AppChanges } from '../../core/ports/apps';
+import { asIfChanged } from './appChanges';
+import { withValues } from './databaseValues';
 
 interface Push {
   readonly commit: string;
   /** Runs once the app is locked, so that no other push can come between. False leaves the app as it is. */
   readonly mayBegin: (app: AppRecord) => boolean;
+  /** What goes live together with the code. It may refuse the push before its build. */
+  readonly findChanges: (change: Change) => AppChanges | undefined;
   /** Runs when the build has passed. */
   readonly beforeRelease: () => Promise<void>;
 }
@@ -63,13 +68,16 @@ export async function deploy(
   const released = await changeApp(agent, stream, { ...input, what: 'deploy', isBuilding: true }, async (change) => {
     if (push?.mayBegin(change.old) === false) return undefined;
     const planned = await readPlannedApp(input.app);
-    const built = await buildRelease(agent, stream, input, change, planned);
+    const changes = push?.findChanges(change);
+    const changed = changes === undefined ? change : asIfChanged(change, changes);
+    const built = await buildRelease(agent, stream, input, changed, { planned, record: changes?.record });
     await push?.beforeRelease();
     await change.edit((record) => ({ ...record, change: record.change && { ...record.change, isBuilding: false } }));
     const data = forAllAgents(agent, stream, built.data);
     const source = input.source ?? ('image' in input ? input.image : undefined);
-    const old = { ...change.old, base: built.base };
-    app = withDeploy(stream, { ...change, old }, data, { ...input, source, commit: push?.commit });
+    const old = { ...changed.old, base: built.base };
+    const values = changes && withValues(change.data, changes.values)?.summary;
+    app = withDeploy(stream, { ...change, old }, data, { ...input, source, values, commit: push?.commit });
     return { app, data, tables: input.tables };
   });
   if (app !== undefined) announceJobs(stream, app);

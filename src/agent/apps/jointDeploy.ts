@@ -2,13 +2,14 @@
 import { joinNames } from '../../core/model/format';
 import type { Input, Result } from '../../protocol';
 import { PREPARE_VERSION } from '../../protocol/deploy/keptPlan';
-import { readRelease, settingsOf, storeRelease, updateApp, withSettings, type AppRecord } from '../cluster/records';
+import { readRelease, storeRelease, updateApp, type AppRecord } from '../cluster/records';
 import { requireAgents } from '../cluster/versions';
 import { patiently } from '../docker/api';
 import { AgentError, hasCode, messageOf } from '../errors';
 import type { Stream } from '../stream';
 import { HOUR, log } from '../system/timing';
 import type { Agent } from './agent';
+import { asIfChanged, withChanges } from './appChanges';
 import { checkNewValues } from './appStreams';
 import { buildRelease, overtaken } from './buildRelease';
 import { applyChange, beginChange, withLock, type Change, type Wanted } from './change';
@@ -24,12 +25,6 @@ const KEPT_MS = 6 * HOUR;
 
 type Turn = Input<'releasePrepared'>['apps'][number];
 
-function withChanges(app: AppRecord, { settings }: Turn['changes']): AppRecord {
-  if (Object.keys(settings).length === 0) return app;
-  const buildValues = [...new Set([...settingsOf(app).buildValues, ...(settings.buildValues ?? [])])].sort();
-  return withSettings(app, { ...settings, ...(buildValues.length > 0 && { buildValues }) });
-}
-
 export async function prepare(
   agent: Agent,
   stream: Stream,
@@ -41,13 +36,11 @@ export async function prepare(
   const locking = { app: name, what: 'deploy', signal: stream.signal, isBuilding: true } as const;
   return await withLock(agent, locking, async (id, old) => {
     const change = await beginChange(id, old);
-    const changed = {
-      ...change,
-      old: withChanges(old, changes),
-      data: withValues(change.data, changes.values)?.data ?? change.data,
-    };
     const planned = input.planned ?? (await readPlannedApp(name));
-    const { data, base } = await buildRelease(agent, stream, input, changed, planned);
+    const { data, base } = await buildRelease(agent, stream, input, asIfChanged(change, changes), {
+      planned,
+      record: changes.record,
+    });
     await patiently(() => storeRelease(name, id, data), stream.signal);
     await change.edit((app) => ({ ...app, base, prepared: { id, tag: data.build.tag, at: Date.now() } }));
     return { id, push: findPush(data.build, change.data.build) };

@@ -1,6 +1,7 @@
 /** A folder's plan is in the record of its own app, and also covers the folder's other apps. */
 import { type KeptPlan, type PlannedApp, plannedApp } from '../../core/model/keptPlan';
 import type { Result } from '../../protocol';
+import { FILE_RECORD_VERSION } from '../../protocol/deploy/appFile';
 import { PLAN_VERSION, PREPARE_VERSION } from '../../protocol/deploy/keptPlan';
 import { type State, readRelease, readState, updateApp } from '../cluster/records';
 import { findOlderAgents, requireAgents } from '../cluster/versions';
@@ -25,13 +26,18 @@ export const otherAppsOf = (state: Pick<State, 'apps'>, app: string): string[] =
 export async function readPlan(agent: Agent, app: string): Promise<Result<'readPlan'>> {
   const state = await readState();
   const record = state.apps.find(({ name }) => name === app);
+  const { build } = await readRelease(record?.releases[0]);
   return {
     plan: findPlan(state, app),
     builtOn: record?.builtOn,
-    origin: (await readRelease(record?.releases[0])).build?.origin,
+    origin: build?.origin,
     commit: record && runningCommit(record),
     image: record?.releases[0]?.tag ?? '',
     canPrepare: findOlderAgents(agent, PREPARE_VERSION).length === 0,
+    port: build?.port,
+    pulled: build?.pulled,
+    record: build?.record,
+    knowsFile: findOlderAgents(agent, FILE_RECORD_VERSION).length === 0,
   };
 }
 

@@ -1,10 +1,20 @@
+import { settingsForRollBack } from '../../core/deploy/file/changes';
 import { joinNames } from '../../core/model/format';
 import { type Input, type Result, rollBackSummary } from '../../protocol';
-import { type AppRecord, type ReleaseData, readRelease, type Build, readApp, readState } from '../cluster/records';
+import {
+  type AppRecord,
+  type ReleaseData,
+  readRelease,
+  type Build,
+  readApp,
+  readState,
+  settingsOf,
+} from '../cluster/records';
 import { AgentError } from '../errors';
 import { warnOfLostJobs } from '../jobs/definitions/describeJobs';
 import type { Stream } from '../stream';
 import type { Agent } from './agent';
+import { withChanges } from './appChanges';
 import { changeApp } from './change';
 import { withoutReplacedValues } from './databaseValues';
 import { otherAppsOf } from './keptPlans';
@@ -23,11 +33,12 @@ export async function readEarlier(app: AppRecord, wanted: number): Promise<Relea
 export async function rollBack(agent: Agent, stream: Stream, input: Input<'rollBack'>): Promise<Result<'rollBack'>> {
   // A rollback that would be refused must not stop a build.
   await readEarlier(await readApp(input.app), input.version);
-  return await changeApp(agent, stream, { ...input, what: 'rollback' }, async ({ id, old }) => {
+  return await changeApp(agent, stream, { ...input, what: 'rollback' }, async ({ id, old, data: now }) => {
     const stored = await readEarlier(old, input.version);
     for (const text of warnOfReplacedRedis(old, stored)) stream.send({ event: 'warning', text });
     const data = withoutReplacedValues(old, stored);
-    const app = withRelease(old, id, rollBackSummary(input.version), data);
+    const settings = settingsForRollBack(settingsOf(old), now.build?.record, data.build?.record);
+    const app = withRelease(withChanges(old, { settings }), id, rollBackSummary(input.version), data);
     for (const text of [...warnOfTypes(old.scale, app.scale), ...warnOfLostJobs(old, app)])
       stream.send({ event: 'warning', text });
     return { app, data, skipsReleaseCommand: input.skipReleaseCommand };

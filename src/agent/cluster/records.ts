@@ -21,6 +21,7 @@ import { AlertsRecord } from './alertsRecord';
 import { RebootsRecord } from './rebootsRecord';
 import { CronRecord, JobDefinition } from '../../protocol/jobs';
 import { KeptPlanSchema, OriginSchema } from '../../protocol/deploy/keptPlan';
+import { FileRecordSchema } from '../../protocol/deploy/appFile';
 import { CommitSchema } from '../../protocol/deploy/commit';
 import { TableHashes } from '../../protocol/deploy/tables';
 
@@ -232,6 +233,10 @@ const Build = v.object({
   /** Who has sent each of those files. Releases before version 8 lack it. */
   publicSenders: v.optional(v.record(v.string(), v.array(v.string()))),
   origin: v.optional(OriginSchema),
+  /** The name of the image, if it was not built. */
+  pulled: v.optional(v.string()),
+  /** The deis.jsonc that it was deployed with. A deploy of only the code keeps that of the release before. */
+  record: v.optional(FileRecordSchema),
   /** By process type. */
   stopSeconds: v.optional(v.record(v.string(), v.number())),
   cron: v.optional(v.array(JobDefinition)),

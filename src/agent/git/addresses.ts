@@ -1,7 +1,7 @@
 /** Where an app is reached, for the user's terminal. */
 import { publicPathsTo } from '../../core/model/appPaths';
-import { internalAddress } from '../../core/model/names';
-import type { State } from '../cluster/records';
+import { findSiteHost, internalAddress } from '../../core/model/names';
+import { settingsOf, type State } from '../cluster/records';
 import { addressOf } from '../https/schedule';
 import { defaultHost } from '../router/routes';
 
@@ -32,4 +32,15 @@ export function describeAddresses(state: State, app: string): string[] {
     ...ownAddresses(state, owner).map((address) => address + prefix),
   ]);
   return paths.length === 0 ? [`The app is private. ${internal}`] : [...paths, internal];
+}
+
+/** What `${{KEY.url}}` stands for. */
+export function mainAddressOf(state: State, { name }: { readonly name: string }): string {
+  const { primaryDomain, prefersHttps } = settingsOf(state.apps.find((each) => each.name === name) ?? {});
+  const domains = state.domains.flatMap((own) => (own.app === name ? own.domain : []));
+  const host = primaryDomain ?? findSiteHost(name, domains) ?? defaultHost(state, name) ?? name;
+  const localPort = state.git?.appPort;
+  return localPort === undefined
+    ? addressOf(state, host)
+    : `${prefersHttps === true ? 'https' : 'http'}://${host}:${localPort}`;
 }

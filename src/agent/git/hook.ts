@@ -25,6 +25,8 @@ import { withStage } from '../../core/deploy/dockerfile/stages';
 import { currentBuild, plannedApp } from '../../core/model/keptPlan';
 import type { Origin } from '../../core/model/origin';
 import type { PushRequest } from './pushes';
+import { describeMissingFile } from '../../core/deploy/file/describe';
+import { readPushedFile, type PushedFile } from './readPushedFile';
 
 const APP_FAILURES = ['buildFailed', 'releaseCommandFailed', 'unhealthy'];
 
@@ -130,17 +132,36 @@ async function tryDeploy({ repository, commit }: Pushed, request: PushRequest, i
   const build = currentBuild(planned, running?.origin);
   // Version 0.5.0 pushed to the app of an image without recording an origin.
   const isImage = planned !== undefined && build === undefined && pushes.length === 0;
-  const findOrigin = async (files: string) =>
-    plan !== undefined && isImage ? await findSuccessorOfImage(files, plan, request.app) : build;
+  let file = undefined as PushedFile;
+  const findOrigin = async (files: string) => {
+    file = await readPushedFile(files, request.app, app, build);
+    return (
+      file?.origin ?? (plan !== undefined && isImage ? await findSuccessorOfImage(files, plan, request.app) : build)
+    );
+  };
   const options = { ...(await readDisk(repository)), warn, findOrigin, followsPush };
   const prepared = await packCommit(repository, commit, options);
   const { packed, publicValues, publicFiles, appJson, stickyLibrary, uploads, schemaHash, origin, top } = prepared;
+  const hadFile = app.hasFile === true || plan?.hasFile === true;
+  const guessed = file === undefined && !hadFile ? plan : undefined;
   const inFiles =
-    plan && running && (await compareWithFiles(top, request.app, plan, isImage ? { ...running, origin } : running));
-  const kept = build?.port && (running?.port ?? build.port);
-  const port = choosePort(prepared, { named: inFiles?.port, kept }, warn);
-  const deploy = { port, publicValues, publicFiles, appJson, uploads, schemaHash, origin, tables: inFiles?.tables };
-  if (unreleased !== undefined) {
+    guessed &&
+    running &&
+    (await compareWithFiles(top, request.app, guessed, isImage ? { ...running, origin } : running));
+  if (hadFile && file === undefined) warn(describeMissingFile(request.app));
+  const kept = file ? undefined : build?.port && (running?.port ?? build.port);
+  const port = choosePort(prepared, { named: (file ?? inFiles)?.port, kept }, warn);
+  const deploy = {
+    port,
+    publicValues,
+    publicFiles,
+    appJson,
+    uploads,
+    schemaHash,
+    origin,
+    tables: (file ?? inFiles)?.tables,
+  };
+  if (unreleased !== undefined && file === undefined) {
     const found = { ...unreleased, isReleased: false, settings: { ...DEFAULT_SETTINGS, ...unreleased.settings } };
     const offer = describeOffer(top ?? filesOf(repository), request.app, found, deploy.tables !== undefined);
     // It is only advice, so it must not fail the push.
@@ -148,7 +169,7 @@ async function tryDeploy({ repository, commit }: Pushed, request: PushRequest, i
   }
   const ofPush = { history: { ...history, isSubtree: prepared.isSubtree }, packedFor: version };
   const { lines, isOvertaken } = await io
-    .askAgent({ ...request, ...ofPush, deploy, stickyLibrary }, prepared.open())
+    .askAgent({ ...request, ...ofPush, deploy, appFile: file?.text, stickyLibrary }, prepared.open())
     .catch(async (error: unknown) => {
       if (!(error instanceof AgentError) || !APP_FAILURES.includes(error.code)) throw error;
       const scripts = await findWindowsScripts(prepared.folders, prepared.folder, packed.names, commands);

@@ -29,6 +29,9 @@ import { CommitSchema } from '../../protocol/deploy/commit';
 import { checkPush, describeDoubt, refuseOvertaken } from './stalePush';
 import { adviceForPush } from './terminalAdvice';
 import { awaitsRelease, waitForTurn } from './waitForTurn';
+import { FILE_LIMITS } from '../../core/model/appFile';
+import type { Change } from '../apps/change';
+import { changesOfPush } from './pushedFile';
 
 const { port, publicValues, publicFiles, appJson, uploads, schemaHash, tables, origin } =
   STREAMS.deployArchive.input.entries;
@@ -38,6 +41,8 @@ export const PushRequest = v.object({
   app: AppName,
   fingerprint: v.pipe(v.string(), v.maxLength(100)),
   deploy: v.optional(v.object({ port, publicValues, publicFiles, appJson, uploads, schemaHash, tables, origin })),
+  /** The text of the commit's deis.jsonc. */
+  appFile: v.optional(v.pipe(v.string(), v.maxLength(FILE_LIMITS.bytes))),
   history: v.optional(PushHistory),
   /** When the push arrived, and the app's version then. With it, a request without `deploy` waits until the app is free. */
   arrival: v.optional(v.object({ at: v.number(), version: v.number() })),
@@ -57,6 +62,8 @@ export const PushResult = v.object({
   /** Those of the app's settings. */
   commands: v.optional(v.array(v.string())),
   plan: v.optional(KeptPlanSchema),
+  /** The current release records a deis.jsonc. */
+  hasFile: v.optional(v.boolean()),
   /** What the files are compared with. `config` has the text of only those values that a plan has copied. */
   running: v.optional(
     v.object({
@@ -118,6 +125,7 @@ async function describeApp(state: State, app: AppRecord): Promise<PushResult> {
     version: versionOf(app),
     commands: settings.commands,
     plan,
+    hasFile: build?.record !== undefined,
     running: { origin: build?.origin, port: build?.port, config: Object.fromEntries(copied), settings, ...has, others },
     unreleased,
   };
@@ -141,7 +149,7 @@ async function servePush(
   agent: Agent,
   stream: Stream,
   state: State,
-  { app, deploy, history, arrival, packedFor, stickyLibrary }: PushRequest,
+  { app, deploy, appFile, history, arrival, packedFor, stickyLibrary }: PushRequest,
 ): Promise<PushResult> {
   const old = state.apps.find(({ name }) => name === app);
   if (old === undefined)
@@ -173,7 +181,9 @@ async function servePush(
     if (loss !== undefined) stream.send({ event: 'warning', text: loss.text });
   };
   const input = { app, ...deploy, commit: history.head };
-  const push = { commit: history.head.id, mayBegin, beforeRelease };
+  const findChanges = (change: Change) =>
+    appFile === undefined ? undefined : changesOfPush(stream, state, change, appFile);
+  const push = { commit: history.head.id, mayBegin, findChanges, beforeRelease };
   const released = await deployArchive(agent, stream, input, push).catch((error: unknown) => {
     if (progress.hasBegun || !hasCode(error, 'busy')) throw withAdvice(error, state, old);
     return undefined;

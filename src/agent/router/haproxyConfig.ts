@@ -17,7 +17,7 @@ import {
 } from './appBackends';
 import type { Route, Routing, ServedCertificate, Tls } from './routes';
 import { COUNTING_TABLE, COUNTING_RULES } from './counting';
-import { PATH_MAP, pathMap, pathRules } from './pathRules';
+import { PATH_MAP, pathMap, pathRules, STRIP_MAP, stripMap } from './pathRules';
 import { ANSWERS_TABLE } from './goodAnswers';
 import { PROCESS_MAP, processMap } from './processMap';
 
@@ -221,6 +221,7 @@ export const haproxyFiles = (address: string, routing: Routing): Map<string, str
     [HOST_MAP, table(hostMap(routing))],
     [INTERNAL_MAP, table(internalMap(routing))],
     [PATH_MAP, table(pathMap(routing.routes))],
+    [STRIP_MAP, table(stripMap(routing.routes))],
     [PROCESS_MAP, table(processMap(routing))],
     [HAPROXY_CONFIG, haproxyConfig(address, routing)],
   ]);

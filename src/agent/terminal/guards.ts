@@ -2,7 +2,7 @@
 import { unchecked } from '../../core/model/checks';
 import { lossOf, type DiskLoss } from '../../core/model/diskLoss';
 import { joinNames } from '../../core/model/format';
-import { findDataValues } from '../../core/tools/dataValues';
+import { findDataValues } from '../../core/model/dataValues';
 import { checkApp } from '../checks/checkApps';
 import { warningsOf } from '../checks/warnings';
 import { AgentError } from '../errors';

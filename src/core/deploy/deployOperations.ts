@@ -11,11 +11,19 @@ import { deploy } from './flow/deploy';
 import type { DeployRequest, FolderRequest } from './flow/deployment';
 import type { DeployAreas, Flow } from './flow/flow';
 import { programQuestions } from './flow/programQuestions';
-import { readFolder as readRequested, readPlan } from './flow/readPlan';
+import { findSource, readFolder as readRequested, readPlan } from './flow/readPlan';
 import { RunningDeploys } from './flow/runningDeploys';
 import type { Plan } from './plan/plan';
 import { draftsOf, explainNoDraft } from './templates/drafts';
 import type { WindowsScripts } from '../model/deployFailure';
+import { APP_FILE } from '../model/appFile';
+import type { ClusterSnapshot } from '../model/snapshot';
+import { editAppFile, type KeyEdit } from './file/edit';
+import { describeFileForProgram } from './file/forProgram';
+import { draftOfRunning } from './flow/draftFile';
+import { compareFile } from './flow/proposeFile';
+import { findFile, hasAppFile } from './flow/withFile';
+import { writeNewFile } from './source/writeDraft';
 
 export type { Deployed };
 
@@ -54,6 +62,35 @@ export function createDeployOperations(parts: OperatorParts, areas: DeployAreas)
       const flow = flowOf(caller);
       return (await readPlan(flow, request, await readRequested(flow, request))).plan;
     },
+    /** What the folder's deis.jsonc would change. Undefined: it has none. It changes nothing. */
+    async readFile(request: FolderRequest & { readonly app: string }, caller: DeployCaller) {
+      const flow = flowOf(caller);
+      const declared = await findFile(flow, request, request.app);
+      const compared = declared && (await compareFile(flow, request, declared));
+      return (
+        compared &&
+        describeFileForProgram(
+          compared.proposal,
+          compared.apps.map((each) => each.declared.name),
+        )
+      );
+    },
+    hasAppFile: (folder: string) => hasAppFile({ parts }, { folder }),
+    /** The deis.jsonc for an app and the others of its folder. It is written only if the folder has none. */
+    async writeAppFile(cluster: ClusterSnapshot, app: string, given: string, caller: DeployCaller) {
+      const flow = flowOf(caller);
+      const { folder } = await findSource(
+        flow,
+        { usesPlan: true, cluster, app, source: { kind: 'docker', folder: given } },
+        app,
+      );
+      const text = await draftOfRunning(flow, cluster, app, folder);
+      const isWritten = !(await hasAppFile({ parts }, { folder }));
+      if (isWritten) await writeNewFile(folder, APP_FILE, text);
+      return { folder, text, isWritten };
+    },
+    editAppFile: (folder: string, app: string, edits: readonly KeyEdit[]) =>
+      editAppFile(tools.folders, folder, app, edits),
     building: (clusterId: string) => running.building(clusterId),
     /** Whether the platform accepts git push now. Undefined: it never does. */
     async canPush(clusterId: string, signal: AbortSignal): Promise<boolean | undefined> {

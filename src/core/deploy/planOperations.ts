@@ -17,8 +17,9 @@ import { makePlan } from './plan/makePlan';
 import { findNewAddresses, type DomainEvent } from './plan/newAddresses';
 import type { OpenCluster } from './plan/openCluster';
 import type { Edits, ExistingApp, Plan, Situation } from './plan/plan';
-import { chooseAddresses, preferLocalHttps, readAddresses } from './plan/siteAddresses';
+import { addressesOf, chooseAddresses, preferLocalHttps, readAddresses, type NewSite } from './plan/siteAddresses';
 import { readFacts } from './plan/readFacts';
+import type { Addressed } from './file/references';
 
 /** The plan before an app's first release, and its upkeep afterwards. Only a platform with databases has plans. */
 export type PlanOperations = ReturnType<typeof createPlanOperations>;
@@ -132,6 +133,10 @@ export function createPlanOperations(parts: OperatorParts, apps: AppOperations, 
       };
     },
 
+    async addressesOf(id: string, named: readonly Omit<Addressed, 'url'>[], context: OperationContext) {
+      return await addressesOf(await open(id, context), named);
+    },
+
     async findNewAddresses(id: string, app: string, event: DomainEvent | undefined, context: OperationContext) {
       return await findNewAddresses(await open(id, context), app, event, await recall(id, app, context));
     },
@@ -159,8 +164,8 @@ export function createPlanOperations(parts: OperatorParts, apps: AppOperations, 
       };
     },
 
-    async chooseAddresses(id: string, plan: Plan, context: OperationContext) {
-      await chooseAddresses(await open(id, context), plan);
+    async chooseAddresses(id: string, site: NewSite, context: OperationContext) {
+      await chooseAddresses(await open(id, context), site);
     },
 
     async preferHttps(id: string, names: readonly string[], context: OperationContext) {

@@ -6,6 +6,8 @@ export interface AppPath {
   /** Whole segments, such as `/api`. */
   readonly prefix: string;
   readonly app: string;
+  /** The router removes the prefix, so that a request for `/api/notes` reaches the app as `/notes`. */
+  readonly strip?: true;
 }
 
 export const PATH_LIMITS = { count: 20, prefix: 100 } as const;
@@ -36,7 +38,7 @@ export function pathsProblem(paths: readonly AppPath[]): string | undefined {
 }
 
 export const describePaths = (paths: readonly AppPath[]): string =>
-  paths.map(({ prefix, app }) => `${prefix} to ${app}`).join(', ');
+  paths.map(({ prefix, app, strip }) => `${prefix} to ${app}${strip ? ' without the prefix' : ''}`).join(', ');
 
 interface AppWithPaths {
   readonly name: string;

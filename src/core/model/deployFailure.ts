@@ -39,6 +39,8 @@ export class DeployFailure extends ClusterError {
   readonly lines: readonly string[] | undefined;
   /** The line of the Dockerfile, from 1. */
   readonly line: number | undefined;
+  /** The line of deis.jsonc that has a mistake, from 1. */
+  readonly fileLine: number | undefined;
   /** What the platform can't build, found before any build. */
   readonly problems: readonly DockerfileProblem[];
   /** A cluster with Debian 13 could deploy it. */
@@ -66,6 +68,7 @@ export class DeployFailure extends ClusterError {
     this.reason = details.reason;
     this.lines = details.lines;
     this.line = details.line;
+    this.fileLine = details.fileLine;
     this.problems = details.problems ?? [];
     this.needsDebian = details.needsDebian ?? false;
     this.hasNoPort = details.hasNoPort ?? false;

@@ -24,6 +24,8 @@ export interface KeptPlan {
   /** False: the app was released without a plan, so it is deployed from the folder's Dockerfile alone. */
   readonly isPlanned: boolean;
   readonly usesCompose: boolean;
+  /** The apps were last deployed with a deis.jsonc, so nothing was guessed. Agents before version 8 drop this. */
+  readonly hasFile?: boolean | undefined;
   /** Whether each line was chosen, by its id. */
   readonly choices: Record<string, boolean>;
   /** Whether the cluster has each app, database and Redis of the plan, and which tables are agreed, by the id of its line. */

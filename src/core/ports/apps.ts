@@ -1,4 +1,5 @@
 import type { Duplex } from 'node:stream';
+import type { FileRecord } from '../model/appFile';
 import type { AppRules } from '../model/appRules';
 import type { App, AppDetails, ConfigChanges } from '../model/apps';
 import type { ErrorCode } from '../model/errors';
@@ -155,6 +156,10 @@ export interface AppChanges {
   readonly replaces: Readonly<Record<string, string | null>>;
   /** Its build values are added to those of the app. */
   readonly settings: Partial<AppSettings>;
+  /** The new numbers of processes. Only a deis.jsonc changes them. */
+  readonly scale?: App['structure'];
+  /** What the release records of that file. */
+  readonly record?: FileRecord;
 }
 
 /** One app of a deploy. Only a plan gives it more than its source. */

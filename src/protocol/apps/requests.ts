@@ -7,6 +7,7 @@ import { OriginSchema, PlannedAppSchema } from '../deploy/keptPlan';
 import { ProductionStatus } from '../production';
 import { configKeyProblem, configValueProblem, imageNameProblem, LIMITS, processTypeProblem } from '../rules';
 import { AppName, Nothing, OfApp, validatedText, text, integer } from '../schemas';
+import { FileRecordSchema } from '../deploy/appFile';
 import { CommitSchema } from '../deploy/commit';
 import { TablesSchema } from '../deploy/tables';
 
@@ -160,7 +161,13 @@ const ofImage = {
 };
 
 /** `AppChanges` in core describes them. */
-const Changes = v.object({ values: ConfigChanges, replaces: ConfigChanges, settings: Settings });
+const Changes = v.object({
+  values: ConfigChanges,
+  replaces: ConfigChanges,
+  settings: Settings,
+  scale: deploy.counts,
+  record: v.optional(FileRecordSchema),
+});
 const prepare = { changes: Changes, planned: v.optional(PlannedAppSchema) };
 /** `Built` in core describes it. */
 const Prepared = v.object({

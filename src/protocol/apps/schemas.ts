@@ -12,7 +12,11 @@ import { FolderStatus } from '../folders';
 export const Domain = validatedText(domainProblem);
 export const Command = validatedText(commandProblem);
 
-const AppPath = v.object({ prefix: validatedText(prefixProblem), app: AppName });
+const AppPath = v.object({
+  prefix: validatedText(prefixProblem),
+  app: AppName,
+  strip: v.exactOptional(v.literal(true)),
+});
 
 /** Only the settings that the owner has chosen. `AppSettings` in core describes them. */
 export const Settings = v.object({

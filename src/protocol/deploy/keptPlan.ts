@@ -4,6 +4,7 @@ import { AppName, integer, Nothing, OfApp, text } from '../schemas';
 import { STOP_SECONDS } from '../../core/model/keptPlan';
 import { MAX_ROOT_NAMES } from '../../core/model/origin';
 import type { Calls } from '../declaration';
+import { FileRecordSchema } from './appFile';
 import { CommitSchema } from './commit';
 
 /** The first agent that keeps plans, and that runs a release command only when it is due. */
@@ -48,6 +49,7 @@ export const KeptPlanSchema = v.object({
   app: AppName,
   isPlanned: v.boolean(),
   usesCompose: v.boolean(),
+  hasFile: v.optional(v.boolean()),
   choices: v.record(v.string(), v.boolean()),
   parts: v.record(v.string(), v.boolean()),
   apps: v.record(AppName, PlannedAppSchema),
@@ -72,6 +74,13 @@ export const PLAN_CALLS = {
       image: v.optional(v.string()),
       /** Every node has an agent of `PREPARE_VERSION`. */
       canPrepare: v.optional(v.boolean()),
+      port: v.optional(v.number()),
+      /** The name of its image, if that was not built. */
+      pulled: v.optional(v.string()),
+      /** The deis.jsonc of the current release. */
+      record: v.optional(FileRecordSchema),
+      /** Every node has an agent of `FILE_RECORD_VERSION`. */
+      knowsFile: v.optional(v.boolean()),
     }),
   },
   keepPlan: {

@@ -85,8 +85,12 @@ function readPaths(list: unknown): AppPath[] {
   if (!Array.isArray(list) || !list.every((each) => typeof each === 'object'))
     throw invalidInput('"paths" must be a list such as [{ "prefix": "/api", "app": "shop-api" }].');
   return list.map((each: object) => {
-    const path = new Arguments({ ...each }).allow('prefix', 'app');
-    return { prefix: path.string('prefix'), app: path.string('app') };
+    const path = new Arguments({ ...each }).allow('prefix', 'app', 'strip');
+    return {
+      prefix: path.string('prefix'),
+      app: path.string('app'),
+      ...(path.boolean('strip', false) && { strip: true }),
+    };
   });
 }
 

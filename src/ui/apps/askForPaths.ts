@@ -36,5 +36,17 @@ export async function askForPaths(
     })),
     { title: `Which app should answer ${prefix}?` },
   );
-  return target && [...kept, { prefix, app: target.label }];
+  if (target === undefined) return undefined;
+  const how = await choose(
+    [
+      { label: 'Keep the prefix', detail: `${target.label} gets ${prefix}/notes as ${prefix}/notes.`, path: {} },
+      {
+        label: 'Remove the prefix',
+        detail: `${target.label} gets ${prefix}/notes as /notes.`,
+        path: { strip: true } as const,
+      },
+    ],
+    { title: `Do the routes of ${target.label} begin with ${prefix}?` },
+  );
+  return how && [...kept, { prefix, app: target.label, ...how.path }];
 }

@@ -5,28 +5,39 @@ import type { Services } from '../calls/services';
 import { showInfo, showWarning } from '../dialogs';
 import { asText } from './describePlan';
 
-const APPLY = 'Apply and Deploy';
+export const APPLY = 'Apply and Deploy';
+export const WITHOUT = 'Deploy Without Them';
 /** A dialog can't scroll. */
 const DIALOG = { lines: 12, length: 240 } as const;
 
-/** Undefined: cancelled. */
-export async function askAboutEdits(
+/** `ask` gets as many of the sentences as fit into a dialog. If that is not all, the editor shows them meanwhile. */
+export async function askAboutChanges<T>(
   { documents }: Services,
   app: string,
-  { sentences, lostBuilds }: OfferedEdits,
-): Promise<Answer | undefined> {
+  sentences: readonly string[],
+  ask: (shown: readonly string[]) => Thenable<T>,
+): Promise<T> {
   const shown = sentences
     .slice(0, DIALOG.lines)
     .map((sentence) => (sentence.length > DIALOG.length ? `${sentence.slice(0, DIALOG.length)}…` : sentence));
-  const isWhole = shown.join() === sentences.join();
-  const detail = [...shown, ...(isWhole ? [] : ['The editor shows all changes in full.']), ...lostBuilds].join('\n');
-  const question = `The files differ from what ${app} runs. Apply the changes?`;
-  const ask = () =>
-    lostBuilds.length > 0
-      ? showWarning(question, { modal: true, detail }, APPLY)
-      : showInfo(question, { modal: true, detail }, APPLY, 'Deploy Without Them');
+  if (shown.join() === sentences.join()) return await ask(shown);
   const list = sentences.map((sentence) => `- ${asText(sentence)}`).join('\n');
-  const answer = await (isWhole ? ask() : documents.showWhile(`Changes of ${app}`, list, ask));
+  return await documents.showWhile(`Changes of ${app}`, list, () =>
+    ask([...shown, 'The editor shows all changes in full.']),
+  );
+}
+
+/** Undefined: cancelled. */
+export async function askAboutEdits(
+  services: Services,
+  app: string,
+  { sentences, lostBuilds }: OfferedEdits,
+): Promise<Answer | undefined> {
+  const question = `The files differ from what ${app} runs. Apply the changes?`;
+  const answer = await askAboutChanges(services, app, sentences, (shown) => {
+    const options = { modal: true, detail: [...shown, ...lostBuilds].join('\n') };
+    return lostBuilds.length > 0 ? showWarning(question, options, APPLY) : showInfo(question, options, APPLY, WITHOUT);
+  });
   if (answer === undefined) return undefined;
   return answer === APPLY ? 'accepted' : 'declined';
 }

@@ -23,12 +23,30 @@ import { askForApp } from './askForSource';
 import { askForValue, changeLine, changeValue } from './changeLine';
 import { stateOf, describePlan } from './describePlan';
 import { askForTables } from './askForTables';
+import type { DeployQuestions } from '../../core/deploy/flow/caller';
+import { APP_FILE } from '../../core/model/appFile';
 
-type Item = vscode.QuickPickItem & { readonly line?: Line; readonly deploysWith?: Edits; readonly cancels?: true };
+type Item = vscode.QuickPickItem & {
+  readonly line?: Line;
+  readonly deploysWith?: Edits;
+  readonly cancels?: true;
+  readonly togglesFile?: true;
+};
 
 const separator = (label: string): Item => ({ label, kind: vscode.QuickPickItemKind.Separator });
 /** A command may have `$(`, which would begin an icon. */
 const withIcon = (icon: string, text: string): string => `$(${icon}) ${text.replaceAll('$(', '\\$(')}`;
+
+const EDIT_AS_FILE: Item = { label: '$(edit) Edit as File', description: `writes ${APP_FILE}, and deploys nothing` };
+
+const fileItem = (isChosen: boolean): Item => ({
+  label: withIcon(
+    isChosen ? 'check' : 'circle-slash',
+    `Write this plan into ${APP_FILE}, where you can change it later`,
+  ),
+  description: isChosen ? '' : 'not chosen',
+  togglesFile: true,
+});
 
 function iconOf(line: Line): string {
   if (!line.isChosen) return 'circle-slash';
@@ -129,12 +147,13 @@ async function askForFolders(folder: string, options: NonNullable<Plan['options'
 export async function askForPlan(
   services: Services,
   { facts, ...given }: Proposal,
-  { cluster, canRename }: { readonly cluster: ClusterSnapshot | undefined; readonly canRename: boolean },
+  { cluster, canRename, offersFile }: Parameters<DeployQuestions['confirmPlan']>[1],
 ): Promise<Agreed | undefined> {
   const { plans } = await services.operator.get();
   const { rules } = plans;
   let { situation } = given;
   let edits = new Map(given.edits);
+  let writesFile = offersFile;
   const make = (changed: Edits): Plan => plans.make(facts, { ...situation, edits: changed });
   for (;;) {
     const plan = make(edits);
@@ -147,6 +166,7 @@ export async function askForPlan(
     if (plan.lines.some(({ kind, isChosen }) => kind === 'dockerfile' && !isChosen)) return { plan, edits };
     const items: Item[] = [
       ...deployItems(plan, edits, make),
+      ...(offersFile ? [EDIT_AS_FILE] : []),
       { label: '$(close) Cancel', description: 'nothing is created', cancels: true },
       ...(plan.refusals.length === 0 ? [] : [separator("What won't work")]),
       ...plan.refusals.map(({ text, source }) => ({ label: withIcon('warning', text), description: source })),
@@ -160,6 +180,7 @@ export async function askForPlan(
           }),
         line,
       })),
+      ...(offersFile ? [fileItem(writesFile)] : []),
     ];
     const ask = () =>
       choose(items, {
@@ -169,10 +190,14 @@ export async function askForPlan(
     const document = describePlan(plan, cluster?.name);
     const chosen = await services.documents.showWhile(`Plan for ${plan.app}`, document, ask, items.length);
     if (chosen === undefined || chosen.cancels === true) return undefined;
-    const { line, deploysWith } = chosen;
-    if (deploysWith !== undefined) {
+    if (chosen === EDIT_AS_FILE) return { plan, edits, asFile: 'edit' };
+    const { line, deploysWith, togglesFile = false } = chosen;
+    if (togglesFile) {
+      writesFile = !writesFile;
+    } else if (deploysWith !== undefined) {
       edits = new Map(deploysWith);
-      if (await askForMissing(make(edits), rules, edits)) return { plan: make(edits), edits };
+      if (await askForMissing(make(edits), rules, edits))
+        return { plan: make(edits), edits, asFile: writesFile ? 'deploy' : undefined };
     } else if (line?.kind === 'app' && line.app === plan.app) {
       if (canRename)
         situation = { ...situation, ...(await askForName(services, cluster, given.source.folder, situation)) };

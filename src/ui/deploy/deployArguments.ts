@@ -12,6 +12,8 @@ export interface DeployArguments {
   readonly app: string;
   /** The folder whose plan is to be applied. */
   readonly planned?: string;
+  /** The folder, if no argument says how it is built. Its deis.jsonc then does. */
+  readonly wholeFolder?: string;
   /** Looks at the folder. */
   source(): Promise<DeploySource>;
 }
@@ -42,10 +44,8 @@ export function readDeployArguments(services: Services, args: Arguments): Deploy
   const given = SOURCES.filter((name) => args.has(name) && args.value(name) !== false);
   if (given.length !== 1) throw invalidInput('Pass exactly one of "folder", "image" and "sample".');
   const [kind] = given;
-  if (
-    args.boolean('plan', false) &&
-    (kind !== 'folder' || ['way', 'changes', 'port', 'context', 'dockerfile'].some((name) => args.has(name)))
-  )
+  const saysHow = ['way', 'changes', 'port', 'context', 'dockerfile'].some((name) => args.has(name));
+  if (args.boolean('plan', false) && (kind !== 'folder' || saysHow))
     throw invalidInput(
       '"plan" can only be used with "folder", and without "way", "changes", "port", "context" and "dockerfile".',
     );
@@ -70,6 +70,7 @@ export function readDeployArguments(services: Services, args: Arguments): Deploy
   return {
     app,
     ...(args.boolean('plan', false) && { planned: folder }),
+    ...(!saysHow && { wholeFolder: folder }),
     async source() {
       const { deploys } = await services.operator.get();
       const isDocker =

@@ -22,7 +22,7 @@ import { findCluster } from './deployCluster';
 import { showRollout } from './showRollout';
 
 /** What a user would be notified of is added to `warnings`. */
-function callerOf(services: Services, { databases }: Operator, warnings: string[] = []): DeployCaller {
+export function callerOf(services: Services, { databases }: Operator, warnings: string[] = []): DeployCaller {
   const display: DeployDisplay = {
     step: withProgress,
     rollout(deployment, work) {
@@ -40,7 +40,7 @@ async function requestPlan(
   cluster: ClusterSnapshot | undefined,
   app: string,
   args: Arguments,
-): Promise<FolderRequest> {
+): Promise<FolderRequest & { readonly app: string }> {
   if (cluster !== undefined && !hasAbility(cluster, 'databases'))
     throw invalidInput(`${cluster.name} does not run Docker Swarm, so it has no plans. Deploy without "plan".`);
   refuse(plans.rules.appNameProblem(app));
@@ -56,7 +56,10 @@ export async function deployForProgram(services: Services, call: Extract<Call, {
   const cluster = await findCluster(services, call);
   if (cluster === undefined) return undefined;
   const core = await services.operator.get();
-  const { app, planned } = given;
+  const { app, wholeFolder } = given;
+  const hasFile =
+    wholeFolder !== undefined && hasAbility(cluster, 'databases') && (await core.deploys.hasAppFile(wholeFolder));
+  const planned = hasFile ? wholeFolder : given.planned;
   const request: DeployRequest =
     planned === undefined
       ? { usesPlan: false, cluster, app, source: await given.source() }
@@ -83,5 +86,8 @@ export const showPlan: Command = async (services, call) => {
     findLastDeploy(services, { kind: 'docker', folder })?.app ??
     suggestAppName(core.plans.rules, path.basename(folder));
   const request = await requestPlan(core, folder, cluster, args.string('app', usual ?? 'app'), args);
-  return describeForProgram(await core.deploys.readPlan(request, callerOf(services, core)));
+  const caller = callerOf(services, core);
+  return (
+    (await core.deploys.readFile(request, caller)) ?? describeForProgram(await core.deploys.readPlan(request, caller))
+  );
 };

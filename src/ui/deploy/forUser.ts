@@ -25,6 +25,8 @@ import { offerFix } from './offerFix';
 import { reportFailure, reportResult, type Again } from './reportDeploy';
 import { showRollout } from './showRollout';
 import { userQuestions } from './userQuestions';
+import type { KeyEdit } from '../../core/deploy/file/edit';
+import { editAppFile, showBlamedLine } from './appFile';
 
 /** `onTarget` gets the app as soon as that is decided, for the buttons of an error message. */
 export async function deployForUser(
@@ -36,7 +38,7 @@ export async function deployForUser(
   let decided: Deployment | undefined;
   const display: DeployDisplay = {
     step: withProgress,
-    wroteDockerfile: showDockerfile,
+    wroteFile: showDockerfile,
     addedFolder: warnAboutFolder,
     rollout(deployment, work) {
       decided = deployment;
@@ -56,6 +58,8 @@ export async function deployForUser(
     const results = await core.deploys.run(started.request, caller);
     if (decided !== undefined) showResults(services, core, decided, results);
   } catch (error) {
+    const { source } = started.request;
+    if (isDeployFailure(error) && source.kind === 'docker') await showBlamedLine(source.folder, decided, error);
     if (decided === undefined || !showFailure(services, decided, error)) throw error;
   } finally {
     // The deploy may have failed for the lack of them.
@@ -63,12 +67,16 @@ export async function deployForUser(
   }
 }
 
-const attemptOf = (services: Services, { request, apps }: Deployment, app = request.app) => ({
-  source: apps.find((each) => each.app === app)?.source ?? request.source,
-  target: appTarget(request.cluster, { name: app }),
-  showOutput: () => deployOutput(services).show(),
-  deployAgain: (how: Again, cluster = request.cluster) => deployAgain(services, { ...request, cluster }, app, how),
-});
+function attemptOf(services: Services, deployment: Deployment, app = deployment.request.app) {
+  const { request, apps, declared } = deployment;
+  return {
+    source: apps.find((each) => each.app === app)?.source ?? request.source,
+    target: appTarget(request.cluster, { name: app }),
+    showOutput: () => deployOutput(services).show(),
+    editFile: declared && ((edits: readonly KeyEdit[]) => editAppFile(services, deployment, app, edits)),
+    deployAgain: (how: Again, cluster = request.cluster) => deployAgain(services, { ...request, cluster }, app, how),
+  };
+}
 
 /** It awaits no notification, because one may stay open for hours. */
 function showResults(services: Services, core: Operator, deployment: Deployment, results: readonly Deployed[]): void {

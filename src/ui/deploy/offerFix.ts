@@ -10,10 +10,13 @@ import { reportError } from '../reportError';
 import type { Target } from '../target';
 import type { Again } from './reportDeploy';
 import { withDataGuard } from '../calls/keepData';
+import type { KeyEdit } from '../../core/deploy/file/edit';
 
 export interface FailedDeploy {
   readonly target: Target;
   readonly showOutput: () => void;
+  /** Present if the folder has a deis.jsonc. */
+  readonly editFile?: ((edits: readonly KeyEdit[]) => Promise<void>) | undefined;
   readonly deployAgain: (how: Pick<Again, 'counts' | 'asksForSchema'>) => Promise<void>;
 }
 
@@ -56,27 +59,36 @@ export function offerFix(services: Services, ended: Deployed | DeployFailure, de
     const chosen = await showError(`${start} ${advice} ${state}`.trim(), titleOf(fix), isReleased ? LOGS : SHOW);
     if (chosen === SHOW) deploy.showOutput();
     if (chosen === LOGS) await vscode.commands.executeCommand('deis.app.showLogs', target);
-    if (chosen === titleOf(fix) && (fix === undefined || (await apply(services, fix, target))))
-      await deploy.deployAgain({
-        ...(fix?.kind === 'runAsWorker' && { counts: { web: 0, worker: 1 } }),
-        asksForSchema: fix?.kind === 'pushSchema',
-      });
+    if (chosen !== titleOf(fix)) return;
+    const edits = fix === undefined ? [] : await apply(services, fix, target);
+    if (edits === undefined) return;
+    if (edits.length > 0) await deploy.editFile?.(edits);
+    await deploy.deployAgain({
+      ...(fix?.kind === 'runAsWorker' && { counts: { web: 0, worker: 1 } }),
+      asksForSchema: fix?.kind === 'pushSchema',
+    });
   };
   // Not awaited: a notification may stay open for hours.
   offer().catch((error: unknown) => reportError(error, services.log, target));
   return true;
 }
 
-/** False: the user has cancelled, or has been told why it failed. */
-async function apply({ operator }: Services, fix: Fix, target: Target): Promise<boolean> {
+/** Resolves with what says the same in a deis.jsonc. Undefined: the user has cancelled, or has been told why it failed. */
+async function apply({ operator }: Services, fix: Fix, target: Target): Promise<KeyEdit[] | undefined> {
   const core = await operator.get();
   const cluster = operator.find(target.clusterId);
   const app = target.app?.name;
   // The deploy then says that the cluster is gone.
-  if (cluster === undefined || app === undefined || fix.kind === 'pushSchema') return true;
+  if (cluster === undefined || app === undefined || fix.kind === 'pushSchema') return [];
   if (fix.kind === 'setValues') return await setValues({ core, cluster, app }, fix.values);
   if (fix.kind === 'addReleaseCommand') return await addReleaseCommand({ core, cluster, app }, fix.command);
-  if (fix.kind === 'runAsWorker') return await setCommand({ core, cluster, app }, 'worker', fix.command);
+  if (fix.kind === 'runAsWorker') {
+    await setCommand({ core, cluster, app }, 'worker', fix.command);
+    return [
+      [['processes', 'worker', 'command'], fix.command],
+      [['processes', 'web', 'count'], 0],
+    ];
+  }
   // These commands ask before they set up the nodes or replace a value.
   const isDatabase = fix.kind === 'addDatabase';
   await vscode.commands.executeCommand(isDatabase ? 'deis.database.add' : 'deis.redis.add', target);
@@ -84,7 +96,7 @@ async function apply({ operator }: Services, fix: Fix, target: Target): Promise<
     `Checking ${cluster.name}`,
     ({ signal }) => (isDatabase ? core.databases : core.redis).plan(cluster.id, app, signal),
   );
-  return existing === 'attached';
+  return existing === 'attached' ? [[[isDatabase ? 'database' : 'redis'], true]] : undefined;
 }
 
 async function setValues({ core, cluster, app }: FoundApp, suggested: Readonly<Record<string, string>>) {
@@ -99,16 +111,20 @@ async function setValues({ core, cluster, app }: FoundApp, suggested: Readonly<R
       validateInput: (text) =>
         text === '' ? 'Enter a value.' : core.apps.rulesOf(cluster.id).configValueProblem(text),
     });
-    if (given === undefined) return false;
+    if (given === undefined) return undefined;
     values[name] = given;
   }
   await withDataGuard({ by: 'user' }, { core, cluster }, `Configuring ${app} on ${cluster.name}`, (context) =>
     core.apps.setConfig(cluster.id, app, values, context),
   );
-  return true;
+  // What the user has typed may be a secret, and a suggestion with the app's name fits only this cluster.
+  return Object.entries(values).map(([name, value]): KeyEdit => [
+    ['env', name],
+    value === suggested[name] && !value.includes(app) ? value : { ask: true },
+  ]);
 }
 
-async function addReleaseCommand(found: FoundApp, suggested: string): Promise<boolean> {
+async function addReleaseCommand(found: FoundApp, suggested: string): Promise<KeyEdit[] | undefined> {
   const { core, cluster, app } = found;
   const command = await showInputBox({
     title: `Release Command of ${app} on ${cluster.name}`,
@@ -117,14 +133,15 @@ async function addReleaseCommand(found: FoundApp, suggested: string): Promise<bo
     ignoreFocusOut: true,
     validateInput: core.apps.rulesOf(cluster.id).commandProblem,
   });
-  return command !== undefined && (await setCommand(found, 'release', command.trim()));
+  if (command === undefined) return undefined;
+  await setCommand(found, 'release', command.trim());
+  return [[['release'], command.trim()]];
 }
 
-async function setCommand({ core, cluster, app }: FoundApp, type: string, command: string): Promise<true> {
+async function setCommand({ core, cluster, app }: FoundApp, type: string, command: string): Promise<void> {
   await withProgress(`Changing the settings of ${app}`, async (context) => {
     const { settings } = await core.apps.readDetails(cluster.id, app, context.signal);
     const others = settings?.commands.filter((line) => splitCommand(line)[0] !== type) ?? [];
     await core.apps.setSettings(cluster.id, app, { commands: [...others, `${type}: ${command}`] }, context);
   });
-  return true;
 }

@@ -12,6 +12,7 @@ import type { Target } from '../target';
 import { findDockerfile } from './buildProblems';
 import { offerCluster } from './deployCluster';
 import { deployOutput } from './deployOutput';
+import { showLine } from '../localFiles';
 
 /** What another try does differently for the app that has failed. */
 export interface Again extends Omit<Retry, 'app'> {
@@ -98,13 +99,8 @@ export async function reportFailure(
   if (error.nextStep === undefined) deployOutput(services).show();
   const { line, windowsScripts } = error;
   if (line !== undefined) {
-    const start = new vscode.Position(line - 1, 0);
     const file = await findDockerfile(services, source);
-    if (file !== undefined) {
-      await vscode.window
-        .showTextDocument(vscode.Uri.file(file), { selection: new vscode.Range(start, start) })
-        .then(undefined, () => undefined);
-    }
+    if (file !== undefined) await showLine(file, line);
   }
   const show = 'Show Output';
   const create = 'Create Cheap Cluster…';

@@ -1,6 +1,6 @@
 /** Answers the questions of a deploy with dialogs. */
 import type { AppInCluster, DeployQuestions } from '../../core/deploy/flow/caller';
-import { chosenLines, nodeMbFor, type Plan } from '../../core/deploy/plan/plan';
+import { chosenLines, type Plan } from '../../core/deploy/plan/plan';
 import { folderSource } from '../../core/deploy/source/origin';
 import { refuse } from '../../core/model/appRules';
 import { cancelled } from '../../core/model/errors';
@@ -18,6 +18,7 @@ import { offerCluster } from './deployCluster';
 import { offeringBuildValues } from './deploySettings';
 import { offerDockerfile } from './offerDockerfile';
 import { offerSchemaPush } from './pushSchema';
+import { askAboutFile } from './askAboutFile';
 
 /** A dialog that is closed cancels the deploy. */
 async function answered<T>(question: PromiseLike<T | undefined> | undefined): Promise<T> {
@@ -76,7 +77,8 @@ export const userQuestions = (
   isRenamed,
   followsCompose,
   confirmPlan: (proposal, options) => answered(askForPlan(services, proposal, options)),
-  createCluster: (plan) => answered(offerCluster(services, plan.app, nodeMbFor(plan))),
+  confirmFile: (proposal, cluster) => answered(askAboutFile(services, core.plans.rules, proposal, cluster)),
+  createCluster: ({ app, nodeMb }) => answered(offerCluster(services, app, nodeMb)),
   resizeForDatabase: (where) => confirmed(resizeForDatabase({ core, ...where })),
   confirmEdits: (app, edits) => answered(askAboutEdits(services, app, edits)),
   async acceptsOtherBuild(app, { from, to }) {

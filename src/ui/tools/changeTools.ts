@@ -4,7 +4,7 @@ import { refuse } from '../../core/model/appRules';
 import { invalidInput } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import type { CommandOutput } from '../../core/ports/apps';
-import { findDataValues } from '../../core/tools/dataValues';
+import { findDataValues } from '../../core/model/dataValues';
 import type { FoundApp } from '../calls/findApp';
 import { readProcesses } from '../apps/scale';
 import { readValues } from '../apps/setConfig';

@@ -19,8 +19,12 @@ import {
   type Tool,
   type ToolCall,
 } from './toolCall';
+import type { describeFileForProgram } from '../../core/deploy/file/forProgram';
+import { APP_FILE } from '../../core/model/appFile';
 
-type Plan = ReturnType<typeof describeForProgram>;
+type Plan = ReturnType<typeof describeForProgram> | ReturnType<typeof describeFileForProgram>;
+
+const HOW_TO_CORRECT = `To correct a line of the plan, write ${APP_FILE} into the folder, or edit the one that is there.`;
 
 const MAX_DROPPED = 15;
 const DROPPED_LENGTH = 250;
@@ -54,7 +58,7 @@ const describeDropped = ({ lines, leftOut }: Plan): string[] => [
   ...listed('Left out', leftOut),
   ...listed(
     'Not chosen',
-    lines.filter(({ isChosen }) => !isChosen),
+    [...lines].filter(({ isChosen }) => !isChosen),
   ),
 ];
 
@@ -77,14 +81,18 @@ function shortened(lines: readonly string[]): string[] {
   return lines.length > MAX_DROPPED ? [...shown, `${lines.length - MAX_DROPPED} more things are left out.`] : shown;
 }
 
-function findObstacle({ isReleased, refusals, missing }: Plan): string | undefined {
+function findObstacle(made: Plan): string | undefined {
+  const { isReleased, refusals, missing } = made;
+  if ('file' in made && refusals.length > 0)
+    return 'Only the user can agree to one of its changes, in Deploy This Folder.';
   if (!isReleased && refusals.length > 0)
     return "The cluster can't run all of it. Remove what the plan refuses, or tell the user.";
   if (missing.length === 0) return undefined;
   return `It needs ${joinNames(missing)} first. Call deis_setValues, or for a secret ask the user to run Deploy This Folder.`;
 }
 
-const appsOf = ({ lines }: Plan): string[] => [...new Set(lines.flatMap(({ app, isChosen }) => (isChosen ? app : [])))];
+const appsOf = (made: Plan): string[] =>
+  'file' in made ? [...made.apps] : [...new Set(made.lines.flatMap(({ app, isChosen }) => (isChosen ? app : [])))];
 
 export const plan: Tool = (call) =>
   Promise.resolve({
@@ -99,7 +107,7 @@ export const plan: Tool = (call) =>
         subfolders: args.value('subfolders'),
       });
       const next = cluster === undefined ? NO_CLUSTER : (findObstacle(made) ?? 'Call deis_deploy to carry it out.');
-      const said = `This is the plan for ${made.app}. Nothing was changed. ${next}`;
+      const said = `This is the plan for ${made.app}. Nothing was changed. ${next} ${HOW_TO_CORRECT}`;
       if (cluster === undefined) return said + asData(hideValues(describePlan(made), []));
       const outcome = Promise.resolve({ said, output: () => describePlan(made) });
       return await hidingValues({ core, cluster, app: made.app }, signal, () => outcome, { apps: appsOf(made) });
@@ -138,7 +146,10 @@ export const deploy: Tool = async (call) => {
     };
   };
   const steps = made.lines
-    .filter(({ kind, isChosen }) => isChosen && (!made.isReleased || kind === 'app' || kind === 'dockerfile'))
+    .filter(
+      ({ kind, isChosen }) =>
+        isChosen && (!made.isReleased || 'file' in made || kind === 'app' || kind === 'dockerfile'),
+    )
     .map(({ app, text }) => `${app}: ${text}`);
   return {
     confirmation: {

@@ -139,6 +139,8 @@ export class Computer {
   readonly workspace = new Map<string, unknown>();
   /** The listeners for which the window polls the clusters. */
   readonly watchers = new Set<() => void>();
+  /** False: its user leaves deis.jsonc out of every plan, so that later deploys compare the project's other files. */
+  writesAppFile = false;
   readonly #services: Services;
   #shown: Shown[] = [];
   #user: User = ignore;
@@ -327,6 +329,8 @@ export class Computer {
       showInputBox: async ({ title = '', prompt = '' }) =>
         this.#show({ kind: 'input', text: `${title} ${prompt}`, choices: [] }),
       showQuickPick: async (items: vscode.QuickPickItem[], { title = '' }) => {
+        const file = items.find(({ label }) => /^\$\(check\) .* deis\.jsonc/.test(label));
+        if (file !== undefined && !this.writesAppFile) return file;
         const answer = this.#show({ kind: 'list', text: title, choices: items.map(({ label }) => label) });
         return items.find(({ label }) => label === answer);
       },

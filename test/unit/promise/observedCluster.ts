@@ -45,7 +45,7 @@ export class ObservedCluster {
     };
     const add = async (_: string, { app, path }: { app: string; path: string }) => {
       this.#noted[`${app} shared folder`] = path;
-      return {};
+      return { warnings: [] };
     };
     Object.assign(computer.core.apps.folders, { add });
     return computer;

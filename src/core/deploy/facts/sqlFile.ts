@@ -25,6 +25,7 @@ export interface SqlFile {
 const DOWN_PART =
   /^--[ \t]*(?:\+(?:goose|migrate) down|migrate:down|down(?: migration)?[ \t]*$|-- create above \/ drop below)/im;
 const DOWN_FILE = /(?:^|[/._-])(?:down|undo|rollback|revert)(?:\.p?g?sql$|\/)|\.undo\.|(?:^|\/)U\d+__/i;
+export const undoesMigration = (file: string): boolean => DOWN_FILE.test(file);
 /** Comments, strings, the rows of COPY and the bodies of functions. */
 const NO_STATEMENT =
   /--.*|\/\*[^]*?(?:\*\/|$)|'[^']*(?:'|$)|(?<=\bfrom stdin;)[^]*?(?:\n\\\.|$)|\bas\s{1,80}(\$\w{0,40}\$)[^]*?(?:\1|$)/g;

@@ -14,14 +14,14 @@ type Decision = PlanDecision | DockerfileDecision;
 
 export async function agreeOnPlan(flow: Flow, request: FolderRequest, proposal: Proposal): Promise<Decision> {
   const decision = await decide(flow, request, proposal);
-  const { plan, edits } = decision;
+  const { plan, edits, asFile } = decision;
   if (plan.app === proposal.app) return decision;
 
   // The user has changed the app's name in the plan.
   const renamed = { ...request, source: proposal.source, app: plan.app };
   const folder = plan.isReleased ? await readFolder(flow, renamed) : { ...proposal, app: plan.app };
   const other = await readPlan(flow, request, folder);
-  return plan.isReleased ? await decide(flow, renamed, other) : { ...other, kind: 'setUp', plan, edits };
+  return plan.isReleased ? await decide(flow, renamed, other) : { ...other, kind: 'setUp', plan, edits, asFile };
 }
 
 async function decide(flow: Flow, request: FolderRequest, proposal: Proposal): Promise<Decision> {
@@ -62,8 +62,11 @@ async function followsPlan(flow: Flow, { plan, facts, source: own, lastApplied }
 async function confirmPlan({ questions }: Flow, request: FolderRequest, proposal: Proposal): Promise<PlanDecision> {
   const { cluster, app, agreed: before, showsPlanWith: edits = proposal.edits } = request;
   const again = before && agreeAgain(proposal, before);
+  // The file stands for the whole folder, and a running app gets none unasked.
+  const offersFile = !proposal.plan.isReleased && proposal.source.dockerfile === undefined;
   const agreed =
-    again ?? (await questions.confirmPlan({ ...proposal, edits }, { cluster, canRename: app === undefined }));
+    again ??
+    (await questions.confirmPlan({ ...proposal, edits }, { cluster, canRename: app === undefined, offersFile }));
   return { ...proposal, ...agreed, kind: 'setUp' };
 }
 

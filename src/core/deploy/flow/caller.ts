@@ -11,6 +11,7 @@ import type { Plan } from '../plan/plan';
 import type { Facts } from '../plan/readFacts';
 import type { Deployed } from '../release/appDeploy';
 import type { Agreed, Deployment, Proposal } from './deployment';
+import type { FileAnswer, FileProposal } from '../file/proposal';
 
 export interface AppInCluster {
   readonly cluster: ClusterSnapshot;
@@ -35,9 +36,16 @@ export interface DeployQuestions {
   /** A Dockerfile that is not chosen in the result is to be written, but not deployed yet. */
   confirmPlan(
     proposal: Proposal,
-    options: { readonly cluster: ClusterSnapshot | undefined; readonly canRename: boolean },
+    options: {
+      readonly cluster: ClusterSnapshot | undefined;
+      readonly canRename: boolean;
+      readonly offersFile: boolean;
+    },
   ): Promise<Agreed>;
-  createCluster(plan: Plan): Promise<ClusterSnapshot>;
+  /** For a folder with a deis.jsonc that would change something. */
+  confirmFile(proposal: FileProposal, cluster: ClusterSnapshot | undefined): Promise<FileAnswer>;
+  /** `nodeMb` is the memory that its nodes need, if the smallest size has too little. */
+  createCluster(needs: { readonly app: string; readonly nodeMb: number | undefined }): Promise<ClusterSnapshot>;
   /** Resolves when the nodes are large enough for a database. */
   resizeForDatabase(where: AppInCluster): Promise<void>;
   confirmEdits(app: string, edits: OfferedEdits): Promise<Answer>;
@@ -68,7 +76,7 @@ export interface DeployDisplay {
   step<T>(title: string, work: (context: OperationContext) => Promise<T>): Promise<T>;
   /** Runs all that follows the decisions, with its progress and its output. */
   rollout(deployment: Deployment, work: (context: DeployContext) => Promise<Deployed[]>): Promise<Deployed[]>;
-  wroteDockerfile?(folder: string, file: string): Promise<void>;
+  wroteFile?(folder: string, file: string): Promise<void>;
   addedFolder?(request: Omit<FolderRequest, 'inherit'>, added: AddedFolder): void;
 }
 

@@ -2,7 +2,7 @@ import { hasAbility } from '../../model/abilities';
 import type { Deployed } from '../release/appDeploy';
 import { agreeOnPlan } from './agreeOnPlan';
 import { completeSources } from './completeSources';
-import type { Deployment, DeployRequest, FolderRequest } from './deployment';
+import type { Deployment, DeployRequest, Folder, FolderRequest } from './deployment';
 import { writeDockerfiles } from './dockerfiles';
 import type { Flow } from './flow';
 import { askAboutEdits, compareWithCluster, followPlan } from './followPlan';
@@ -11,6 +11,9 @@ import { readFolder, readPlan } from './readPlan';
 import { noteSecureCookie } from './secureCookie';
 import { addStores, createApps } from './setUp';
 import { asGiven, fromDockerfileAlone, onPlatformWithoutPlans } from './withoutPlan';
+import { nodeMbFor } from '../plan/plan';
+import { scaleOnOldAgents } from './followFile';
+import { CANT_WRITE, declaredDeployment, editAsFile, fromWrittenFile, hasAppFile } from './withFile';
 
 /**
  * Every deploy from this computer, for users and programs alike. No running app changes until all builds have passed, and a cancelled
@@ -26,23 +29,39 @@ export async function deploy(flow: Flow, request: DeployRequest): Promise<Deploy
     await keepPlanAfterBuilds(flow, deployment);
     const migrated = await flow.questions.applySchemas(deployment, images);
     const releases = await rollout.release({ withoutReleaseCommand: migrated });
+    await scaleOnOldAgents(flow, deployment);
     return await noteSecureCookie(flow, deployment, await rollout.look(releases));
   });
 }
 
 /** Decides what is built of a folder, and what goes live with it. */
 async function planDeployment(flow: Flow, request: FolderRequest): Promise<Deployment> {
-  const folder = await readFolder(flow, request);
+  // A folder with a deis.jsonc needs a name at once. Any other is read first, and may be refused before it gets one.
+  const hasFile = request.app === undefined && (await hasAppFile(flow, request.source));
+  const app = hasFile ? await flow.questions.nameApp(request.source) : request.app;
+  const declared = app === undefined ? undefined : await declaredDeployment(flow, request, app);
+  if (declared !== undefined) return declared;
+  const folder = await readFolder(flow, { ...request, app });
+  const named = app === undefined ? await declaredDeployment(flow, request, folder.app) : undefined;
+  return named ?? (await guessDeployment(flow, request, folder));
+}
+
+async function guessDeployment(flow: Flow, request: FolderRequest, folder: Folder): Promise<Deployment> {
   const proposal = await readPlan(flow, request, folder);
   const decision = await agreeOnPlan(flow, request, proposal);
   if (decision.kind === 'dockerfileAlone') return await fromDockerfileAlone(flow, request, decision);
 
+  if (decision.asFile === 'edit') return await editAsFile(flow, decision);
   await writeDockerfiles(flow, request.cluster, decision);
-  const cluster = request.cluster ?? (await flow.questions.createCluster(decision.plan));
+  const { plan, asFile } = decision;
+  const cluster = request.cluster ?? (await flow.questions.createCluster({ app: plan.app, nodeMb: nodeMbFor(plan) }));
   if (!hasAbility(cluster, 'databases')) return await onPlatformWithoutPlans(flow, request, cluster, decision);
 
+  const written = asFile === 'deploy' ? await fromWrittenFile(flow, { ...request, cluster }, decision) : undefined;
+  if (written !== undefined) return written;
   const pending = await createApps(flow, request, cluster, decision);
   const comparison = await compareWithCluster(flow, cluster, decision, pending);
   const answer = await askAboutEdits(flow, comparison);
-  return await followPlan(flow, { ...request, cluster }, decision, comparison, answer);
+  const deployment = await followPlan(flow, { ...request, cluster }, decision, comparison, answer);
+  return asFile === undefined ? deployment : { ...deployment, notices: [...deployment.notices, CANT_WRITE] };
 }

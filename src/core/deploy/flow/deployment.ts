@@ -6,6 +6,8 @@ import type { AppToDeploy, DeploySource, FolderSource } from '../../ports/apps';
 import type { Edits, Plan, Situation } from '../plan/plan';
 import type { Facts } from '../plan/readFacts';
 import type { WrittenDraft } from '../source/writeDraft';
+import type { AppFile, NamedApp } from '../file/appFile';
+import type { NewStore } from '../file/proposal';
 
 /** What another try does differently for the app that has failed. */
 export interface Retry {
@@ -41,6 +43,8 @@ export interface FolderRequest {
   readonly asksForContext?: boolean;
   /** The plan of a try that has failed. It is not shown again, unless it has grown. */
   readonly agreed?: Agreed | undefined;
+  /** The changes of deis.jsonc that the user has confirmed for a try that has failed. They are not shown again. */
+  readonly confirmed?: readonly string[] | undefined;
   /** Shows the plan with these choices, even if the app has a release. */
   readonly showsPlanWith?: Edits;
   readonly retry?: Retry;
@@ -59,6 +63,8 @@ export interface Folder {
 export interface Agreed {
   readonly plan: Plan;
   readonly edits: Edits;
+  /** `deploy`: the plan is written as deis.jsonc, and that file is deployed. `edit`: it is only written. Absent: there is no file. */
+  readonly asFile?: 'deploy' | 'edit' | undefined;
 }
 
 /** The plan of a folder with the choices that are remembered, and what it was made from. */
@@ -95,8 +101,18 @@ export interface Deployment {
   readonly apps: readonly AppToDeploy[];
   /** The Dockerfiles that this deploy has written, by app. */
   readonly written?: ReadonlyMap<string, WrittenDraft>;
-  /** The plan whose stores are added when the builds have passed. */
+  /** They are added when the builds have passed. */
+  readonly stores?: readonly NewStore[] | undefined;
+  /** The plan whose remaining values and settings follow those stores. */
   readonly setUp?: Agreed | undefined;
+  /** The deis.jsonc that is deployed. `needsScaling`: the agents are too old to change numbers of processes with a release. */
+  readonly declared?: {
+    readonly folder: string;
+    readonly file: AppFile;
+    readonly apps: readonly NamedApp[];
+    readonly isFirst: boolean;
+    readonly needsScaling: boolean;
+  };
   /** It is kept when the builds have passed. */
   readonly record?: PlanRecord | undefined;
   /** What differs from the files, and stays so. */

@@ -8,13 +8,15 @@ import { toKeptPlan, withShown } from '../merge/keptPlan';
 import { merge, type Answer, type Merged } from '../merge/merge';
 import { listNotices } from '../merge/notices';
 import { describeOffers } from '../merge/text';
-import { chosenLines, type Plan } from '../plan/plan';
+import { chosenLines, type Line, type Plan } from '../plan/plan';
 import { sourceOf } from '../source/origin';
 import { findNewNeeds, sourcesOf } from './appsOfPlan';
 import type { Deployment, FolderRequest, PlanDecision } from './deployment';
 import type { Flow } from './flow';
 import { keepPlan, keepRecord, recallShown } from './keptPlans';
 import { agreedTables } from '../merge/tables';
+import type { NewStore } from '../file/proposal';
+import { draftsOfPlan } from './dockerfiles';
 
 export async function compareWithCluster(
   { display, plans }: Flow,
@@ -66,6 +68,13 @@ function withOpenNeeds(lastApplied: KeptPlan, { lines }: Plan): KeptPlan {
   return { ...lastApplied, choices: Object.fromEntries(choices) };
 }
 
+/** A database that exists may still lack a further one, or pgvector. */
+function toStore(line: Line): NewStore | [] {
+  if (line.kind === 'database') return line;
+  if (line.isDone) return [];
+  return line.kind === 'folder' ? { ...line, kind: 'folder' } : { app: line.app, kind: 'redis' };
+}
+
 /** The plan of a new app is kept at once, so that the next try has its choices. That of a running app waits for the builds. */
 export async function followPlan(
   flow: Flow,
@@ -91,10 +100,9 @@ export async function followPlan(
       ...withMerged(each, decision, merged),
       tables: agreedTables(plan, merged.applied, each.app),
     })),
-    written: new Map(
-      chosenLines(plan, 'dockerfile').map((line) => [line.app, { folder: line.folder, draft: line.drafts[0] }]),
-    ),
+    written: draftsOfPlan(plan),
     setUp,
+    stores: setUp && chosenLines(plan, 'database', 'redis', 'folder').flatMap(toStore),
     record: plan.isReleased ? record : undefined,
     notices: texts,
     newNeeds: setUp ? undefined : findNewNeeds(decision),

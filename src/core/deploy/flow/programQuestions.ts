@@ -5,8 +5,10 @@ import { describeExistingFiles } from '../../model/folders';
 import { joinNames } from '../../model/format';
 import { isBilled } from '../../model/providers';
 import type { ClusterSnapshot } from '../../model/snapshot';
-import { chosenLines, type Plan } from '../plan/plan';
+import { chosenLines, type Line, type Plan } from '../plan/plan';
 import type { AppInCluster, DeployDisplay, DeployQuestions } from './caller';
+import { obstaclesForProgram } from '../file/forProgram';
+import type { NewStore } from '../file/proposal';
 
 const IN_WINDOW = 'or run Deploy This Folder in the window';
 
@@ -34,11 +36,11 @@ function refuseIncomplete(plan: Plan): void {
 
 export function programQuestions(databases: DatabaseOperations, display: Pick<DeployDisplay, 'step'>): DeployQuestions {
   /** A user would be asked about these later. A program is refused before anything is created. */
-  async function refuseStores(cluster: ClusterSnapshot, plan: Plan): Promise<void> {
-    for (const { app } of chosenLines(plan, 'redis'))
+  async function refuseStores(cluster: ClusterSnapshot, stores: readonly (Line | NewStore)[]): Promise<void> {
+    for (const { app } of stores.filter(({ kind }) => kind === 'redis'))
       if (cluster.redis?.some((each) => each.app === app && each.state === 'kept') === true)
         await refuseKeptData({ cluster, app });
-    for (const { app, names } of chosenLines(plan, 'database')) {
+    for (const { app, names } of stores.filter((store) => store.kind === 'database')) {
       const found = await display.step(`Checking ${cluster.name}`, ({ signal }) =>
         databases.plan(cluster.id, app, signal, names.length === 0 ? undefined : names),
       );
@@ -58,10 +60,16 @@ export function programQuestions(databases: DatabaseOperations, display: Pick<De
     followsCompose: () => Promise.resolve(true),
     async confirmPlan({ plan, edits }, { cluster }) {
       refuseIncomplete(plan);
-      if (cluster !== undefined) await refuseStores(cluster, plan);
+      if (cluster !== undefined) await refuseStores(cluster, chosenLines(plan, 'database', 'redis'));
       // A folder that only lacks its bucket is not remembered as declined.
       const lines = plan.lines.filter(({ kind, isChosen }) => isChosen || kind !== 'folder');
       return { plan: { ...plan, lines }, edits };
+    },
+    async confirmFile(proposal, cluster) {
+      const [obstacle] = obstaclesForProgram(proposal);
+      if (obstacle !== undefined) throw invalidInput(`Nothing was changed. ${obstacle}`);
+      if (cluster !== undefined) await refuseStores(cluster, proposal.stores);
+      return { choice: 'unattended', values: new Map() };
     },
     createCluster: () => refusal('Pass "cluster".'),
     resizeForDatabase: () => Promise.resolve(),

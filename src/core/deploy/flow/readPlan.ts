@@ -27,7 +27,7 @@ async function readFiles({ display, plans, questions }: Flow, given: FolderSourc
 }
 
 /** A caller that names a repository means the folder and the Dockerfile in it from which the app was deployed. */
-async function findSource(
+export async function findSource(
   { display, plans }: Flow,
   { cluster, source, isFile }: FolderRequest,
   app: string,

@@ -6,16 +6,38 @@ import { chosenLines, hasAddressMark } from '../plan/plan';
 import type { Deployed } from '../release/appDeploy';
 import type { Deployment } from './deployment';
 import type { Flow } from './flow';
+import { APP_FILE } from '../../model/appFile';
+import { refersToAddress } from '../file/references';
 
 const READ_MS = 10_000;
 
 const isWarned = ({ findings = [] }: Deployed): boolean => findings.some(({ kind }) => kind === 'needsHttps');
 
-/** The checks may see a secure cookie that the plan has not. Addresses that are in the apps' values by now must keep their scheme. */
-async function followChecks({ plans, display }: Flow, { setUp, request }: Deployment, results: readonly Deployed[]) {
-  if (setUp === undefined || setUp.plan.isReleased || !results.some(isWarned)) return;
+/** Undefined unless the deploy sets its apps up. `cause` says why their logins may need HTTPS. */
+function describeSetUp({ setUp, declared }: Deployment) {
+  if (declared?.isFirst === true) {
+    const values = declared.apps.flatMap(({ env = {} }) => Object.values(env));
+    return {
+      isNew: true,
+      hasAddresses: values.some((value) => typeof value === 'string' && refersToAddress(value)),
+      cause: declared.apps.some(({ https }) => https === true) ? `${APP_FILE} has "https"` : undefined,
+    };
+  }
+  if (setUp === undefined) return undefined;
   const values = chosenLines(setUp.plan, 'values').flatMap((line) => [...line.values.values()]);
-  if (values.some((value) => typeof value === 'string' && hasAddressMark(value))) return;
+  const [place] = chosenLines(setUp.plan, 'app').flatMap(({ secureCookie }) => secureCookie ?? []);
+  return {
+    isNew: !setUp.plan.isReleased,
+    hasAddresses: values.some((value) => typeof value === 'string' && hasAddressMark(value)),
+    cause: place && `${place} asks for a secure cookie`,
+  };
+}
+
+/** The checks may see a secure cookie that the plan has not. Addresses that are in the apps' values by now must keep their scheme. */
+async function followChecks({ plans, display }: Flow, deployment: Deployment, results: readonly Deployed[]) {
+  const { request } = deployment;
+  const setUp = describeSetUp(deployment);
+  if (setUp?.isNew !== true || setUp.hasAddresses || !results.some(isWarned)) return;
   const apps = results.map(({ app }) => app);
   await display.step(`Configuring ${request.app}`, (context) => plans.preferHttps(request.cluster.id, apps, context));
 }
@@ -47,13 +69,13 @@ function describeHttps(address: string, others: readonly Deployed[]): string {
  * The checks see no cookie that only a login sets, so a first deploy says if the code asks for a secure one. That is no warning, because the
  * code may choose by a condition, and some browsers accept such a cookie from localhost.
  */
-function findNote({ setUp }: Deployment, own: Deployed, others: readonly Deployed[]): string | undefined {
+function findNote(deployment: Deployment, own: Deployed, others: readonly Deployed[]): string | undefined {
+  const setUp = describeSetUp(deployment);
   if (setUp === undefined) return undefined;
   if (own.browserAddress?.startsWith('https:') === true) return describeHttps(own.browserAddress, others);
-  const [place] = chosenLines(setUp.plan, 'app').flatMap(({ secureCookie }) => secureCookie ?? []);
   const isUntold = own.address.startsWith('http://') && own.firstPage === undefined && !isWarned(own);
-  return place !== undefined && isUntold
-    ? `${place} asks for a secure cookie, so logins may work only over HTTPS. Run Enable HTTPS.`
+  return setUp.cause !== undefined && isUntold
+    ? `${setUp.cause}, so logins may work only over HTTPS. Run Enable HTTPS.`
     : undefined;
 }
 

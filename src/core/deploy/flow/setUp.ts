@@ -3,7 +3,8 @@ import { addWanted } from '../../database/addWanted';
 import type { MayErase } from '../../model/diskLoss';
 import type { ClusterSnapshot } from '../../model/snapshot';
 import type { AppChanges } from '../../ports/apps';
-import { chosenLines, type Line } from '../plan/plan';
+import type { NewStore } from '../file/proposal';
+import { chosenLines } from '../plan/plan';
 import type { Rollout } from '../release/rollout';
 import { sourcesOf } from './appsOfPlan';
 import type { AppInCluster } from './caller';
@@ -29,7 +30,9 @@ export async function createApps(
   for (const { app, exists } of chosenLines(plan, 'app'))
     if (!exists) await display.step(`Creating ${app}`, (context) => apps.create(cluster.id, app, context));
   const lacking = await display.step(`Configuring ${plan.app}`, async (context) => {
-    await plans.chooseAddresses(cluster.id, plan, context);
+    const lines = chosenLines(plan, 'app');
+    const needsHttps = lines.some(({ secureCookie }) => secureCookie !== undefined);
+    await plans.chooseAddresses(cluster.id, { ...plan, needsHttps, apps: lines }, context);
     return await plans.configure(cluster.id, plan, edits, context, true);
   });
   // The build may need the memory of the larger nodes too.
@@ -46,19 +49,19 @@ interface Owner extends AppInCluster {
 /** The part after the builds. It asks only about data that exists, and about a bucket. */
 export async function addStores(
   flow: Flow,
-  { request, setUp }: Deployment,
+  { request, setUp, stores = [] }: Deployment,
   { mayErase, report }: Rollout,
 ): Promise<void> {
   if (request.usesPlan) report('Preparing the release');
-  if (setUp === undefined) return;
   const { cluster } = request;
-  const { plan, edits } = setUp;
-  for (const line of chosenLines(plan, 'database', 'redis', 'folder')) {
-    const owner = { cluster, app: line.app, mayErase };
-    if (line.kind === 'database') await addDatabases(flow, owner, line);
-    if (line.kind === 'redis' && !line.isDone) await addRedis(flow, owner);
-    if (line.kind === 'folder' && !line.isDone) await addFolder(flow, owner, line.path);
+  for (const store of stores) {
+    const owner = { cluster, app: store.app, mayErase };
+    if (store.kind === 'database') await addDatabases(flow, owner, store);
+    if (store.kind === 'redis') await addRedis(flow, owner);
+    if (store.kind === 'folder') await addFolder(flow, owner, store.path);
   }
+  if (setUp === undefined) return;
+  const { plan, edits } = setUp;
   await flow.display.step(`Configuring ${plan.app}`, (context) =>
     flow.plans.configure(cluster.id, plan, edits, context),
   );
@@ -67,7 +70,7 @@ export async function addStores(
 async function addDatabases(
   { display, questions, databases, ask }: Flow,
   owner: Owner,
-  { names, hasVector }: Line & { kind: 'database' },
+  { names, hasVector }: NewStore & { kind: 'database' },
 ): Promise<void> {
   const { cluster, app, mayErase } = owner;
   const plan = await display.step(`Checking ${cluster.name}`, ({ signal }) =>

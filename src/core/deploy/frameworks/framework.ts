@@ -3,17 +3,10 @@ import type { NodeFacts } from '../facts/node';
 import type { PythonFacts } from '../facts/python';
 import type { Output } from './outputs';
 import type { PythonServer } from './pythonServers';
+import type { Secret } from '../../model/generatedSecrets';
 
 /** How to generate a secret. */
-export interface Secret {
-  readonly bytes: number;
-  readonly encoding: 'hex' | 'base64' | 'fernet';
-  readonly prefix?: string;
-  /** It is a list of this many, with commas between them. */
-  readonly count?: number;
-}
-
-export const KEY: Secret = { bytes: 32, encoding: 'hex' };
+export { KEY, type Secret } from '../../model/generatedSecrets';
 
 /** What a value is in production. `address` is the app's URL, `host` its name, and `hosts` a list of all its names. */
 export type Meaning = Secret | 'address' | 'host' | 'hosts' | { readonly switchTo: string } | Replacement;

@@ -4,7 +4,7 @@ import { buildOf } from './fields';
 import { makePlan } from '../plan/makePlan';
 import type { Line } from '../plan/plan';
 import type { Facts } from '../plan/readFacts';
-import { appNameOf } from '../plan/rules/apps';
+import { appNameOf } from '../file/appFile';
 
 type Renamed = NonNullable<KeptPlan['renamed']>;
 

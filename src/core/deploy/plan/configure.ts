@@ -1,20 +1,13 @@
 /** Gives the apps in a cluster the values and settings of a plan. */
-import { randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { DEFAULT_SETTINGS, splitCommand, type AppSettings } from '../../model/appSettings';
+import { generateSecret, type Secret } from '../../model/generatedSecrets';
 import type { AppChanges } from '../../ports/apps';
-import type { Secret } from '../frameworks/framework';
 import type { OpenCluster } from './openCluster';
 import { chosenLines, refersToStore, valueId, type Edits, type Line, type Plan } from './plan';
 import { readAddresses } from './siteAddresses';
 
 type Config = Readonly<Record<string, string>>;
-
-function generate({ bytes, encoding, prefix = '', count = 1 }: Secret): string {
-  const one = (): string =>
-    encoding === 'fernet' ? `${randomBytes(bytes).toString('base64url')}=` : randomBytes(bytes).toString(encoding);
-  return prefix + Array.from({ length: count }, one).join(',');
-}
 
 /** The paths that lead to other apps are the user's own, and stay. */
 function withPaths(current: AppSettings['paths'], { prefixes, target, isChosen }: Line & { kind: 'paths' }) {
@@ -88,7 +81,7 @@ export async function configure(
   const secrets = new Map([...configs.values()].flatMap((config) => Object.entries(config)));
   const toText = (name: string, value: string | Secret): string => {
     if (typeof value === 'string') return withAddresses(value);
-    const secret = secrets.get(name) ?? generate(value);
+    const secret = secrets.get(name) ?? generateSecret(value);
     secrets.set(name, secret);
     return secret;
   };

@@ -3,31 +3,61 @@ import { localBrowserAddressOf, localHttpsAddressOf, localPortOf } from '../../a
 import type { AppDetails } from '../../model/apps';
 import { ClusterError } from '../../model/errors';
 import { findSiteHost, LOCAL_DOMAIN, siteHost } from '../../model/names';
+import { addressOfHost } from '../../model/https';
+import type { Addressed } from '../file/references';
 import type { OpenCluster } from './openCluster';
-import { chosenLines, type Plan } from './plan';
 
-/**
- * Gives a function that puts in the marks of `hostMark`, `addressMark` and `socketMark`. `main` is the folder's own app, and `apps` are
- * those that the marks may name. All must exist.
- */
+/** Gives the address of each of the folder's apps. `main` is its own app, and `apps` are those that exist. */
+async function readUrls({ run, domain: known }: OpenCluster, main: string, apps: readonly string[]) {
+  const domain = known ?? run.journal.data.domain ?? LOCAL_DOMAIN;
+  const details = new Map<string, AppDetails>();
+  for (const app of apps) details.set(app, await run.platform.apps.readDetails(run, app));
+  const { certificates = [] } = details.get(main) ?? {};
+  const scheme = certificates.some(({ state }) => state === 'issued' || state === 'ordering') ? 'https' : 'http';
+  return (app: string) => {
+    const own = details.get(app);
+    const host = findSiteHost(app, own?.domains) ?? `${app}.${domain}`;
+    const primary = own?.settings?.primaryDomain ?? undefined;
+    const url = localBrowserAddressOf(run, app, own) ?? `${scheme}://${host}`;
+    return {
+      host,
+      url,
+      primaryUrl:
+        primary &&
+        (localPortOf(run) === undefined
+          ? addressOfHost(primary, own?.certificates)
+          : url.replace(new URL(url).hostname, primary)),
+    };
+  };
+}
+
+/** Gives a function that puts in the marks of `hostMark`, `addressMark` and `socketMark`. The marks may name `apps`, which must exist. */
 export async function readAddresses(
-  { run, domain: known }: OpenCluster,
+  cluster: OpenCluster,
   main: string,
   apps: readonly string[],
 ): Promise<(value: string) => string> {
-  const domain = known ?? run.journal.data.domain ?? LOCAL_DOMAIN;
-  const { certificates = [] } = await run.platform.apps.readDetails(run, main);
-  const scheme = certificates.some(({ state }) => state === 'issued' || state === 'ordering') ? 'https' : 'http';
-  const local = new Map<string, AppDetails>();
-  if (localPortOf(run) !== undefined)
-    for (const app of apps) local.set(app, await run.platform.apps.readDetails(run, app));
+  const urlsOf = await readUrls(cluster, main, [...new Set([main, ...apps])]);
   return (value) =>
     value.replaceAll(/\0(host|address|socket) ([\w-]+)\0/g, (_, kind: string, app: string) => {
-      const details = local.get(app);
-      if (kind === 'host') return findSiteHost(app, details?.domains) ?? `${app}.${domain}`;
-      const address = localBrowserAddressOf(run, app, details) ?? `${scheme}://${app}.${domain}`;
-      return kind === 'socket' ? address.replace('http', 'ws') : address;
+      const { host, url } = urlsOf(app);
+      if (kind === 'host') return host;
+      return kind === 'socket' ? url.replace('http', 'ws') : url;
     });
+}
+
+/** The same addresses for the references of a deis.jsonc, which also follow a primary domain. Its apps need not exist. */
+export async function addressesOf(
+  cluster: OpenCluster,
+  named: readonly Omit<Addressed, 'url'>[],
+): Promise<Addressed[]> {
+  const existing = (await cluster.apps.list(cluster.id, cluster.context.signal)).map(({ id }) => id);
+  const urlsOf = await readUrls(
+    cluster,
+    named[0]?.name ?? '',
+    named.flatMap(({ name }) => (existing.includes(name) ? name : [])),
+  );
+  return named.map(({ key, name }) => ({ key, name, url: urlsOf(name).primaryUrl ?? urlsOf(name).url }));
 }
 
 /** It does nothing unless the cluster serves HTTPS by itself. An old agent drops the setting, and its apps then stay with HTTP. */
@@ -37,26 +67,31 @@ export async function preferLocalHttps({ id, run, apps, context }: OpenCluster, 
       await apps.setSettings(id, app, { prefersHttps: true }, context);
 }
 
+export interface NewSite {
+  /** The folder's own app. */
+  readonly app: string;
+  readonly isReleased: boolean;
+  readonly needsHttps: boolean;
+  readonly apps: readonly { readonly app: string; readonly isPrivate: boolean }[];
+}
+
 /**
- * On this computer, gives the plan's new apps the addresses that their logins need. It comes before their values are filled in. Elsewhere
+ * On this computer, gives the folder's new apps the addresses that their logins need. It comes before their values are filled in. Elsewhere
  * all apps are below one domain, and get HTTPS with their certificates.
  */
-export async function chooseAddresses(cluster: OpenCluster, plan: Plan): Promise<void> {
+export async function chooseAddresses(cluster: OpenCluster, site: NewSite): Promise<void> {
   const { id, run, apps, context } = cluster;
   if (localPortOf(run) === undefined) return;
   const read = (app: string) => apps.readDetails(id, app, context.signal);
-  const lines = chosenLines(plan, 'app');
-  const needsHttps = plan.isReleased
-    ? (await read(plan.app)).settings?.prefersHttps === true
-    : lines.some(({ secureCookie }) => secureCookie !== undefined);
-  for (const { app, isPrivate } of lines) {
+  const needsHttps = site.isReleased ? (await read(site.app)).settings?.prefersHttps === true : site.needsHttps;
+  for (const { app, isPrivate } of site.apps) {
     const { withImage, settings } = await read(app);
     if (withImage.length > 0) continue;
     if (needsHttps) await preferLocalHttps(cluster, [app]);
-    if (app === plan.app || isPrivate) continue;
+    if (app === site.app || isPrivate) continue;
     // An earlier try may have left it private, and such an app takes no domain.
     if (settings?.isPrivate === true) await apps.setSettings(id, app, { isPrivate }, context);
-    await apps.addDomain(id, app, siteHost(app, plan.app), context).catch((error: unknown) => {
+    await apps.addDomain(id, app, siteHost(app, site.app), context).catch((error: unknown) => {
       // The user has given that name to another app, so this one keeps its usual address.
       if (!ClusterError.is(error, 'invalidInput')) throw error;
     });

@@ -4,20 +4,22 @@ import { hasCode, invalidInput, messageOf } from '../../model/errors';
 import type { NewFiles } from '../templates/drafts';
 import { findFallback } from '../templates/fallbacks';
 
+/** @throws ClusterError invalidInput if the file exists */
+export async function writeNewFile(folder: string, name: string, text: string): Promise<void> {
+  const file = path.join(folder, name);
+  await writeFile(file, text, { flag: 'wx' }).catch((error: unknown) => {
+    throw invalidInput(
+      hasCode(error, 'EEXIST')
+        ? `${file} already exists, and is not overwritten. Check it, then deploy again.`
+        : `Can't write ${file}: ${messageOf(error)}. Check the folder's permissions.`,
+    );
+  });
+}
+
 /** The .dockerignore is written first: without it, a deploy of the new Dockerfile would send the secrets. */
 export async function writeDraft(folder: string, draft: NewFiles): Promise<void> {
-  const texts = { [draft.ignoreFile]: draft.dockerignore, [draft.file]: draft.dockerfile };
-  for (const [name, text] of Object.entries(texts)) {
-    if (text === undefined) continue;
-    const file = path.join(folder, name);
-    await writeFile(file, text, { flag: 'wx' }).catch((error: unknown) => {
-      throw invalidInput(
-        hasCode(error, 'EEXIST')
-          ? `${file} already exists, and is not overwritten. Check it, then deploy again.`
-          : `Can't write ${file}: ${messageOf(error)}. Check the folder's permissions.`,
-      );
-    });
-  }
+  if (draft.dockerignore !== undefined) await writeNewFile(folder, draft.ignoreFile, draft.dockerignore);
+  await writeNewFile(folder, draft.file, draft.dockerfile);
 }
 
 export interface WrittenDraft {

@@ -85,8 +85,8 @@ export const swarmDeployer: Deployer = {
 };
 
 function changesOf({ changes }: Deploy) {
-  const { values = {}, replaces = {}, settings = {} }: Partial<AppChanges> = changes ?? {};
-  return { values, replaces, settings: toAgentSettings(settings) };
+  const { values = {}, replaces = {}, settings = {}, scale, record }: Partial<AppChanges> = changes ?? {};
+  return { values, replaces, settings: toAgentSettings(settings), scale, record };
 }
 
 function createJointDeploy(run: Run): JointDeploy {

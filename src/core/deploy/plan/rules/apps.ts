@@ -3,6 +3,7 @@ import { APP_NAME_LENGTH } from '../../../model/appRules';
 import { internalNameProblem } from '../../../model/appSettings';
 import type { DeploySource } from '../../../ports/apps';
 import { readPorts } from '../../dockerfile/exposedPorts';
+import { appNameOf } from '../../file/appFile';
 import { isDevServer } from '../../recipe/commands';
 import type { NewFiles } from '../../templates/drafts';
 import type { Situation } from '../plan';
@@ -27,9 +28,6 @@ const withPathsFromTop = ({ own, ...variable }: Variable, part: Part): Variable 
 });
 
 const keyOf = (service: Service | undefined): string => toName(service?.name ?? '', APP_NAME_LENGTH / 2);
-
-export const appNameOf = (main: string, key: string): string =>
-  `${toName(main, APP_NAME_LENGTH - key.length - 1)}-${key}`;
 
 /** Up to version 0.5.0, an image could come before a build. A folder that was deployed so keeps its public app. */
 export function keepPublicApp(layout: Layout, { keptIds = [] }: Situation): Layout {

@@ -1,0 +1,53 @@
+/** Reads the deis.jsonc of a commit that is checked out. */
+import path from 'node:path';
+import { folderReader } from '../../adapters/folder/folderReader';
+import { buildOf } from '../../core/deploy/file/appFile';
+import { readAppFile } from '../../core/deploy/file/parse';
+import { readTables } from '../../core/deploy/file/readTables';
+import { nameAppsAround } from '../../core/deploy/file/site';
+import { hasFolder } from '../../core/deploy/source/origin';
+import { APP_FILE } from '../../core/model/appFile';
+import { ClusterError } from '../../core/model/errors';
+import { describeOrigin, type Origin } from '../../core/model/origin';
+import { AgentError } from '../errors';
+import type { PushResult } from './pushes';
+
+async function read(files: string, name: string, { plan, hasFile }: PushResult, running: Origin | undefined) {
+  const top = running?.top ?? '';
+  // With `git subtree push`, the commit has only that folder.
+  const folder = (await hasFolder(folderReader, files, top)) ? path.join(files, top) : files;
+  const file = await readAppFile(folderReader, folder);
+  const app = file && nameAppsAround(file, name, plan?.app).find((each) => each.name === name);
+  if (file === undefined || app === undefined) return undefined;
+  const build = buildOf(app);
+  const isSameBuild = describeOrigin(running) === describeOrigin(build && { ...build, top });
+  const isOfFile = plan?.hasFile === true || hasFile === true;
+  // The repository may have further apps, such as one from Dockerfile.docs, and an app that the file has dropped is one of them.
+  const isPart = plan !== undefined && plan.app !== name;
+  if (running !== undefined && !isSameBuild && (!isOfFile || (isPart && app.key === file.apps[0]?.key)))
+    return undefined;
+  if (build === undefined)
+    throw new AgentError(
+      'invalidInput',
+      `${APP_FILE} names an image for ${name}, so a push has nothing to build. Run Deploy This Folder in VS Code.`,
+    );
+  return {
+    text: file.text,
+    origin: isSameBuild && running !== undefined ? running : { ...build, top },
+    port: app.port,
+    tables: await readTables(folderReader, folder, file, app),
+  };
+}
+
+export type PushedFile = Awaited<ReturnType<typeof read>>;
+
+/** `running` is what the app is built from now. Undefined if the commit has no file for this app. @throws AgentError invalidInput */
+export const readPushedFile = (
+  files: string,
+  name: string,
+  app: PushResult,
+  running: Origin | undefined,
+): Promise<PushedFile> =>
+  read(files, name, app, running).catch((error: unknown) => {
+    throw ClusterError.is(error) ? new AgentError('invalidInput', error.message) : error;
+  });

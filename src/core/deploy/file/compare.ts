@@ -1,0 +1,98 @@
+/** Compares three sides of an app: the file, the file that its release has recorded, and what it has now. It does no I/O. */
+import { FIELD_KINDS, fieldId, fieldsOfKind, type FieldKind, type Fields } from '../../model/appFile';
+import { DEFAULT_SETTINGS } from '../../model/appSettings';
+import { variableOf } from '../../model/databaseNames';
+import { REDIS_VARIABLE } from '../../model/redis';
+import { liveFields, type LiveApp } from './fields';
+import { refersToStore } from './references';
+
+/**
+ * - `change`: the file has changed this, or the app lacks it.
+ * - `conflict`: the app has something else, and no record tells which side has changed. The app wins unless the user decides otherwise.
+ * - `left`: the file asks for a change that a deploy never makes, so the app keeps what it has.
+ */
+export type Verdict = 'change' | 'conflict' | 'left';
+
+export interface Difference {
+  readonly id: string;
+  readonly kind: FieldKind;
+  readonly name: string;
+  readonly verdict: Verdict;
+  /** As the file has it, with its references. Undefined: the app is to lack it. */
+  readonly text: string | undefined;
+  /** The same with the addresses of the apps. */
+  readonly wanted: string | undefined;
+  readonly live: string | undefined;
+  /** The app has `live` from the recorded file, so it is no secret. */
+  readonly isLiveRecorded: boolean;
+  /** For a store: the app has a value of its own under the name that the store's address would get. */
+  readonly hasOwnAddress: boolean;
+}
+
+/** What the app returns to when the line of such a field is removed. Any other removed line leaves the app as it is. */
+const WITHOUT_LINE: Partial<Record<FieldKind, string | undefined>> = {
+  path: undefined,
+  command: undefined,
+  stop: undefined,
+  health: DEFAULT_SETTINGS.healthCheck,
+  sticky: 'false',
+  internalName: undefined,
+};
+
+/** A deploy says that these stay although their line is gone. */
+const NAMED_IF_LEFT: readonly FieldKind[] = ['database', 'redis', 'uploads', 'value', 'secret', 'public', 'buildValue'];
+
+/** Only the record knows whether an app has these. */
+const ONLY_RECORDED: readonly FieldKind[] = ['vector', 'init', 'stop'];
+
+interface Sides extends Pick<Difference, 'id' | 'kind' | 'name' | 'text' | 'wanted' | 'live'> {
+  readonly recorded: string | undefined;
+}
+
+function judgeRemoved({ kind, name, live, recorded }: Sides, declared: Fields): Verdict | undefined {
+  if (kind in WITHOUT_LINE) return live === recorded && live !== WITHOUT_LINE[kind] ? 'change' : undefined;
+  const isStillDeclared = fieldId('value', name) in declared || fieldId('secret', name) in declared;
+  if (live === undefined || (isStillDeclared && (kind === 'value' || kind === 'secret'))) return undefined;
+  if (kind === 'public') return live === 'false' ? 'left' : undefined;
+  return NAMED_IF_LEFT.includes(kind) ? 'left' : undefined;
+}
+
+function judge({ id, kind, name, text, wanted, live, recorded }: Sides, app: LiveApp): Verdict | undefined {
+  const { record, isReleased } = app;
+  const isUndecided = record === undefined || (text === recorded && record.undecided.includes(id));
+  if (live === wanted || (text === recorded && !isUndecided)) return undefined;
+  if (kind === 'secret') return live === undefined ? 'change' : undefined;
+  // Every file has a number of web processes, but an app may have only workers.
+  if (kind === 'count' && name === 'web' && isReleased && live === undefined) return undefined;
+  if (kind === 'uploads' && live !== undefined) return 'left';
+  // An app that has run without the file has got its tables and its extension in another way.
+  if (ONLY_RECORDED.includes(kind) && isUndecided && isReleased && (kind === 'stop' || app.databases.length > 0))
+    return undefined;
+  const isOwn = live !== undefined && (isReleased || kind === 'value');
+  // An old clone may still have the text that a secret has taken the place of.
+  const wasSecret = kind === 'value' && record?.fields[fieldId('secret', name)] !== undefined;
+  return (isUndecided || wasSecret) && isOwn ? 'conflict' : 'change';
+}
+
+/** `fillIn` puts the addresses of the apps into a value. */
+export function compareApp(declared: Fields, app: LiveApp, fillIn: (text: string) => string): Difference[] {
+  const recordedFields = app.record?.fields ?? {};
+  const now = liveFields(app);
+  return FIELD_KINDS.flatMap((kind) =>
+    fieldsOfKind({ ...declared, ...recordedFields }, kind).flatMap(([name]): Difference[] => {
+      const id = fieldId(kind, name);
+      const recorded = recordedFields[id];
+      const live = ONLY_RECORDED.includes(kind) ? recorded : now[id];
+      const resolve = (text: string): string => (kind === 'value' ? fillIn(text) : text);
+      const text = declared[id] ?? WITHOUT_LINE[kind];
+      const field = { id, kind, name, text, wanted: text === undefined ? undefined : resolve(text), live };
+      const sides = { ...field, recorded };
+      const verdict = id in declared ? judge(sides, app) : judgeRemoved(sides, declared);
+      const isLiveRecorded = recorded !== undefined && live === resolve(recorded);
+      const address = { database: variableOf(name), redis: REDIS_VARIABLE }[kind as string];
+      const own = address === undefined ? undefined : now[fieldId('value', address)];
+      const hasOwnAddress = own !== undefined && !refersToStore(own);
+      return verdict === undefined ? [] : [{ ...field, verdict, isLiveRecorded, hasOwnAddress }];
+    }),
+  );
+}

@@ -1,0 +1,68 @@
+/** The mistakes that a schema can't see, because they lie between two keys. */
+import { variableOf } from '../../model/databaseNames';
+import { quoted } from '../../model/nameRules';
+import { nearest } from '../../model/nearest';
+import { REDIS_VARIABLE } from '../../model/redis';
+import type { DeclaredApp } from './appFile';
+import { databasesOf } from './fields';
+import { APP_FIELDS, referencesIn, refersToStore, STORES } from './references';
+
+interface Contradiction {
+  /** From the key of the app on. */
+  readonly keys: readonly string[];
+  readonly message: string;
+}
+
+const REDIS_FIELDS = ['url', 'host', 'port', 'user', 'password'];
+const DATABASE_FIELDS = [...REDIS_FIELDS, 'name'];
+
+function checkWord(word: string, known: readonly string[], what: string): string | undefined {
+  if (known.includes(word)) return undefined;
+  const suggestion = known.length === 0 ? '' : ` The nearest one is "${nearest(word, known) ?? ''}".`;
+  return `${quoted(word)} is not ${what}.${suggestion}`;
+}
+
+/** The app may have a store that the file does not declare, so only the form of such a reference is checked here. */
+function checkReference([first = '', ...rest]: readonly string[], keys: readonly string[]): string | undefined {
+  const unknown = checkWord(first, [...keys, ...STORES], 'an app of this file, or a store');
+  if (unknown !== undefined) return `${unknown} To keep the reference as text, double its dollar sign.`;
+  if (first === 'redis') return checkWord(rest.join('.'), REDIS_FIELDS, 'a field of a Redis');
+  if (first !== 'database') return checkWord(rest.join('.'), APP_FIELDS, 'a field of an app');
+  return checkWord(rest.slice(Number(rest.length > 1)).join('.'), DATABASE_FIELDS, 'a field of a database');
+}
+
+function checkValue(app: DeclaredApp, name: string, keys: readonly string[]): string | undefined {
+  const value = app.env?.[name];
+  const text = typeof value === 'string' ? value : '';
+  if (app.redis === true && name === REDIS_VARIABLE)
+    return `The cluster sets ${name}, because the app has "redis". Remove one of the two.`;
+  if (databasesOf(app).map(variableOf).includes(name) && !refersToStore(text))
+    return `The cluster sets ${name}, because the app has "database". Remove one of the two, or compose the value from references such as \${{database.url}}.`;
+  return referencesIn(text)
+    .map((words) => checkReference(words, keys))
+    .find((problem) => problem !== undefined);
+}
+
+function* checkApp(app: DeclaredApp, apps: readonly DeclaredApp[]): Generator<[string[], string | undefined]> {
+  const keys = apps.map(({ key }) => key);
+  const others = keys.filter((key) => key !== app.key);
+  for (const key of ['folder', 'dockerfile', 'stage'] as const)
+    if (app.image !== undefined && app[key] !== undefined)
+      yield [[key], `An app with "image" is not built, so it has no "${key}". Remove one of the two.`];
+  for (const [prefix, target] of Object.entries(app.paths ?? {}))
+    yield [
+      ['paths', prefix],
+      checkWord(typeof target === 'string' ? target : target.app, others, 'another app of this file'),
+    ];
+  for (const name of Object.keys(app.env ?? {})) yield [['env', name], checkValue(app, name, keys)];
+  const twin = apps.find(({ internalName }) => internalName !== undefined && internalName === app.internalName);
+  if (twin !== undefined && twin !== app)
+    yield [['internalName'], `"${twin.key}" has the same internal name. Change one.`];
+}
+
+export function findContradiction(apps: readonly DeclaredApp[]): Contradiction | undefined {
+  for (const app of apps)
+    for (const [keys, message] of checkApp(app, apps))
+      if (message !== undefined) return { keys: [app.key, ...keys], message };
+  return undefined;
+}

@@ -1,0 +1,87 @@
+/** The sentence for each difference between the file and an app. It shows the file's values, but none that only the app has. */
+import { APP_FILE, type FieldKind } from '../../model/appFile';
+import { joinNames } from '../../model/format';
+import type { Difference } from './compare';
+import { pathOf } from './fields';
+import { replacesData } from './risks';
+
+/** The quotes and escapes keep a text from passing for a line of its own. */
+export const show = (text: string): string => JSON.stringify(text).replaceAll(/\p{C}/gu, '?');
+
+const databaseNamed = (name: string): string => (name === '' ? 'database' : `database "${name}"`);
+
+function describePath({ name, wanted }: Difference): string {
+  if (wanted === undefined) return `Stop sending ${name} to another app`;
+  const { app, strip } = pathOf(name, wanted);
+  return `Send ${name} to ${app}${strip === true ? ', without that prefix' : ''}. This makes ${app} public`;
+}
+
+function describeCommand({ name, text, live, isLiveRecorded }: Difference): string {
+  const title = name === 'release' ? 'release command' : `command of the ${name} processes`;
+  if (text === undefined) return `Remove the ${title}`;
+  const runs =
+    name === 'release' ? `Run ${show(text)} before each release` : `Start the ${name} processes with ${show(text)}`;
+  return live === undefined ? runs : `${runs}, in place of ${isLiveRecorded ? show(live) : `its own ${title}`}`;
+}
+
+function describeValue(difference: Difference): string {
+  const { name, text = '', live, isLiveRecorded } = difference;
+  const sets = `Set ${name} to ${show(text)}`;
+  if (live === undefined) return sets;
+  return `${sets}, in place of ${isLiveRecorded ? show(live) : 'the value that it has'}`;
+}
+
+const insteadOf = (live: string | undefined): string => (live === undefined ? '' : `, instead of ${live}`);
+
+const CHANGES: Readonly<Record<FieldKind, (difference: Difference) => string>> = {
+  public: ({ wanted }) => (wanted === 'true' ? 'Make it public, with an address of its own' : 'Make it private'),
+  path: describePath,
+  database: ({ name }) => `Add a PostgreSQL ${databaseNamed(name)}`,
+  vector: () => 'Turn on pgvector',
+  redis: () => 'Add a Redis',
+  uploads: ({ text = '' }) => `Add a shared folder at ${text}`,
+  init: ({ name, text = '' }) =>
+    `${name === 'sql' ? 'Apply' : 'Run'} ${joinNames(text.split('\n').map(show), name === 'sql' ? undefined : Infinity)} if its database is empty`,
+  command: describeCommand,
+  count: ({ name, text = '', live }) =>
+    `Run ${text} ${name} ${text === '1' ? 'process' : 'processes'}${insteadOf(live)}`,
+  stop: ({ name, text }) =>
+    `Give the ${name} processes ${text === undefined ? 'the usual time' : `${text} seconds`} to stop`,
+  health: ({ text = '' }) =>
+    text.startsWith('/')
+      ? `Check its health at ${text}`
+      : `${text === 'off' ? 'Ignore' : 'Use'} the image's HEALTHCHECK`,
+  sticky: ({ text }) => `Turn sticky sessions ${text === 'true' ? 'on' : 'off'}`,
+  internalName: ({ text }) =>
+    text === undefined ? 'Remove its internal name' : `Let the other apps reach it at http://${text}`,
+  value: describeValue,
+  secret: ({ name, text }) => `${text === 'generate' ? 'Generate' : 'Ask for'} ${name}`,
+  buildValue: ({ name }) => `Let its build read ${name}`,
+};
+
+export const describeChange = (difference: Difference): string =>
+  CHANGES[difference.kind](difference) +
+  (replacesData(difference) ? '. Warning: this replaces the address at which the app reaches its data' : '');
+
+/** For a difference whose verdict is `left`. */
+export function describeLeft(app: string, { kind, name, text, live = '' }: Difference): string {
+  if (kind === 'public')
+    return `${app} stays private. To give it an address, write "public": true into ${APP_FILE} and deploy from the window, or run App Settings.`;
+  if (kind === 'uploads' && text !== undefined)
+    return `${app} keeps its shared folder at ${live}, although ${APP_FILE} now names ${text}. To move it, run Remove Shared Folder and then Add Shared Folder.`;
+  const things: Partial<Record<FieldKind, readonly [thing: string, command: string]>> = {
+    database: [`the ${databaseNamed(name)}`, 'Destroy Database'],
+    redis: ['the Redis', 'Destroy Redis'],
+    uploads: ['the shared folder', 'Remove Shared Folder'],
+    buildValue: [`the build value ${name}`, 'App Settings'],
+  };
+  const [thing, command] = things[kind] ?? [name, 'Set App Configuration'];
+  return `${APP_FILE} no longer has ${thing}, but ${app} keeps it. To remove it, run ${command}.`;
+}
+
+/** For the differences that a push or a program leaves to the window. */
+export const describePostponed = (app: string, differences: readonly Difference[]): string =>
+  `These parts of ${APP_FILE} were not applied to ${app}, because they need a confirmation: ${differences.map(describeChange).join('; ')}. To apply them, run Deploy This Folder in the window.`;
+
+export const describeMissingFile = (app: string): string =>
+  `${app} was last deployed with a ${APP_FILE}, which is missing here, so only the code is deployed. To get that file back, restore it from git, or run Write ${APP_FILE}.`;

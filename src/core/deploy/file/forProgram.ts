@@ -1,0 +1,45 @@
+/** What a program or a coding agent is told of a deis.jsonc. */
+import { APP_FILE } from '../../model/appFile';
+import { DATABASE_NODE_MB } from '../../model/database';
+import { joinNames } from '../../model/format';
+import type { FileProposal } from './proposal';
+
+const missingOf = ({ secrets }: FileProposal) => secrets.filter(({ isOptional }) => !isOptional);
+
+const refusalsOf = ({ changes }: FileProposal): string[] =>
+  changes
+    .filter(({ isRefused }) => isRefused === true)
+    .map(
+      ({ app, text }) =>
+        `Only a user can agree to this change of ${app}: ${text}. Correct ${APP_FILE}, or run Deploy This Folder in the window.`,
+    );
+
+/** Whole sentences. With any, a program's deploy is refused. */
+export function obstaclesForProgram(proposal: FileProposal): string[] {
+  const missing = missingOf(proposal).map(({ app, name }) => (app === proposal.app ? name : `${name} of ${app}`));
+  const advice = 'Set them, after creating the app if it is new, or run Deploy This Folder in the window.';
+  return [
+    ...refusalsOf(proposal),
+    ...(missing.length === 0
+      ? []
+      : [`${APP_FILE} asks for values that are not set: ${joinNames(missing, Infinity)}. ${advice}`]),
+  ];
+}
+
+export const nodeMbOf = ({ stores }: FileProposal): number | undefined =>
+  stores.some(({ kind }) => kind === 'database') ? DATABASE_NODE_MB : undefined;
+
+/** In the form of a plan. Its lines are the changes, of which a program gets the chosen ones. */
+export const describeFileForProgram = (proposal: FileProposal, apps: readonly string[]) => ({
+  app: proposal.app,
+  isReleased: proposal.isReleased,
+  file: APP_FILE,
+  apps,
+  lines: proposal.changes.map(({ app, kind, text, needsUser = false }) => {
+    return { kind, text, source: APP_FILE, isChosen: !needsUser, app };
+  }),
+  leftOut: proposal.notices.map((text) => ({ text, source: APP_FILE })),
+  refusals: refusalsOf(proposal).map((text) => ({ text, source: APP_FILE })),
+  nodeMb: nodeMbOf(proposal),
+  missing: [...new Set(missingOf(proposal).map(({ name }) => name))],
+});

@@ -1,0 +1,92 @@
+/** What a deploy with the file would change, as its caller is asked about it. It does no I/O. */
+import type { FieldKind } from '../../model/appFile';
+import type { Difference } from './compare';
+import { describeChange } from './describe';
+import { exposedBy, replacesData } from './risks';
+
+export interface ProposedChange {
+  readonly app: string;
+  /** `app` is a new app or another build, and `takeOver` the use of an app that does not belong to this folder. */
+  readonly kind: FieldKind | 'app' | 'takeOver' | 'dockerfile';
+  readonly text: string;
+  /** A program is refused, because the change would cost an app its data or its code. */
+  readonly isRefused?: boolean;
+  /** A program goes on without it. */
+  readonly needsUser?: boolean;
+  readonly difference?: Difference;
+}
+
+/** A value that only the user knows. */
+export interface OpenSecret {
+  readonly app: string;
+  readonly name: string;
+  readonly isOptional: boolean;
+  /** The file has it generated, but the app has data that an earlier value may have encrypted. */
+  readonly canGenerate: boolean;
+}
+
+export type NewStore = { readonly app: string } & (
+  | { readonly kind: 'database'; readonly names: readonly string[]; readonly hasVector: boolean }
+  | { readonly kind: 'redis' }
+  | { readonly kind: 'folder'; readonly path: string }
+);
+
+/** By app, and then by name. */
+export type GivenValues = ReadonlyMap<string, ReadonlyMap<string, string>>;
+
+export interface FileProposal {
+  readonly app: string;
+  readonly isReleased: boolean;
+  readonly changes: readonly ProposedChange[];
+  readonly secrets: readonly OpenSecret[];
+  /** What `.env` has for the apps. It is sent only if the user chooses that. */
+  readonly ownValues: GivenValues;
+  readonly stores: readonly NewStore[];
+  /** What stays as it is, although the file says otherwise. */
+  readonly notices: readonly string[];
+}
+
+/** `declined`: only the code is deployed. `unattended`: no user has seen the changes. */
+export interface FileAnswer {
+  readonly choice: 'accepted' | 'declined' | 'unattended';
+  readonly values: GivenValues;
+  /** The values come from a plan, and may refer to the apps as those of the file do. */
+  readonly hasReferences?: boolean;
+}
+
+/** Without its builds, a folder has no code to deploy. */
+export const canDecline = ({ isReleased, changes }: FileProposal): boolean =>
+  isReleased && changes.every(({ difference }) => difference !== undefined);
+
+interface Surroundings {
+  readonly isRunningPrivately: (app: string) => boolean;
+  /** A shared folder needs a bucket, and there is no user to ask for it. */
+  readonly lacksBucket: boolean;
+}
+
+export function proposeChange(app: string, difference: Difference, around: Surroundings): ProposedChange {
+  const { kind, verdict } = difference;
+  const exposed = exposedBy(app, difference);
+  const exposes = exposed !== undefined && around.isRunningPrivately(exposed);
+  return {
+    app,
+    kind,
+    text: describeChange(difference),
+    isRefused: verdict === 'change' && replacesData(difference),
+    needsUser: verdict === 'conflict' || exposes || (kind === 'uploads' && around.lacksBucket),
+    difference,
+  };
+}
+
+export function storesOf(app: string, differences: readonly Difference[]): NewStore[] {
+  const databases = differences.filter(({ kind }) => kind === 'database' || kind === 'vector');
+  const names = databases.flatMap(({ name }) => (name === '' ? [] : name));
+  const hasVector = databases.some(({ kind }) => kind === 'vector');
+  return [
+    ...(databases.length === 0 ? [] : [{ app, kind: 'database', names, hasVector } as const]),
+    ...differences.flatMap(({ kind, text: path = '' }): NewStore[] => {
+      if (kind === 'redis') return [{ app, kind }];
+      return kind === 'uploads' ? [{ app, kind: 'folder', path }] : [];
+    }),
+  ];
+}

@@ -1,0 +1,70 @@
+/** Reads the SQL files that `init` names. */
+import path from 'node:path';
+import { messageOf } from '../../model/errors';
+import { TABLE_LIMITS, type Tables } from '../../model/tables';
+import type { FolderReader } from '../../ports/programs';
+import { describeSql, undoesMigration, type SqlFile } from '../facts/sqlFile';
+import { hashOf } from '../merge/fields';
+import { expandIncludes } from '../plan/rules/sqlGroups';
+import { mistakeAt, type AppFile, type DeclaredApp } from './appFile';
+import { initCommandsOf } from './fields';
+
+const SQL = /\.(?:p|pg)?sql$/i;
+const INCLUDED = /^[ \t]*\\(?:ir?|include(?:_relative)?)[ \t]+['"]?([^\s'";]+)/gm;
+const byNumbers = new Intl.Collator('en', { numeric: true }).compare;
+
+/** The SQL files of a folder and of the folders in it, with numbers in their order. Files that undo a migration are left out. */
+export async function listSqlFiles(folders: FolderReader, top: string, folder: string): Promise<string[]> {
+  const found: string[] = [];
+  for (const name of await folders.list(top, folder)) {
+    const below = SQL.test(name) ? [''] : await folders.list(top, path.posix.join(folder, name));
+    found.push(...below.map((each) => path.posix.join(folder, name, each)));
+  }
+  return found.filter((file) => SQL.test(file) && !/(?:^|\/)\./.test(file) && !undoesMigration(file)).sort(byNumbers);
+}
+
+/** Undefined if the app has no `init`. @throws DeployFailure invalidInput */
+export async function readTables(
+  folders: FolderReader,
+  top: string,
+  file: AppFile,
+  app: DeclaredApp,
+): Promise<Tables | undefined> {
+  const read = new Map<string, SqlFile>();
+  let bytes = 0;
+  async function readFile(name: string): Promise<SqlFile | undefined> {
+    const text = read.has(name) ? undefined : await folders.readText(top, name);
+    if (text === undefined) return read.get(name);
+    bytes += Buffer.byteLength(text);
+    if (bytes > TABLE_LIMITS.sqlBytes || read.size === TABLE_LIMITS.files)
+      throw new Error(
+        `The SQL may have at most 1 MB in ${TABLE_LIMITS.files} files. Load a larger dump with Restore Database.`,
+      );
+    const found = describeSql(name, text.replace(/^\uFEFF/, ''));
+    read.set(name, found);
+    for (const [, included = ''] of text.matchAll(INCLUDED))
+      for (const from of [path.posix.dirname(name), '.'])
+        if (!included.includes('..') && !included.startsWith('/')) await readFile(path.posix.join(from, included));
+    return found;
+  }
+
+  const listed: SqlFile[] = [];
+  for (const [index, given] of (app.init?.sql ?? []).entries())
+    try {
+      const name = path.posix.normalize(given);
+      const names = (await folders.list(top, name)).length > 0 ? await listSqlFiles(folders, top, name) : [name];
+      for (const each of names) {
+        const found = await readFile(each);
+        if (found === undefined)
+          throw new Error(`There is no file or folder ${each}. Its path begins at the folder of this file.`);
+        listed.push(found);
+      }
+    } catch (error) {
+      throw mistakeAt(file, ['apps', app.key, 'init', 'sql', index], messageOf(error));
+    }
+  const scripts = initCommandsOf(app);
+  if (listed.length + scripts.length === 0) return undefined;
+  const sql = expandIncludes(listed, [...read.values()]);
+  const used = [...read.values()].filter(({ name }) => sql.some((each) => each.file === name));
+  return { sql, scripts, hashes: Object.fromEntries(used.map(({ name, text }) => [name, hashOf(text.trim())])) };
+}

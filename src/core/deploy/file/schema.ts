@@ -1,0 +1,257 @@
+/**
+ * The format of deis.jsonc. A deploy validates the file with this schema, and the build turns it into the JSON Schema with which the
+ * editor completes and explains the keys. Released keys never change their meaning.
+ */
+import * as v from 'valibot';
+import { FILE_LIMITS } from '../../model/appFile';
+import { PATH_LIMITS, prefixProblem } from '../../model/appPaths';
+import { APP_NAME_LENGTH, MAX_PROCESSES } from '../../model/appRules';
+import { healthCheckProblem, internalNameProblem, SETTING_LIMITS } from '../../model/appSettings';
+import { furtherNameProblem, MAX_FURTHER_DATABASES } from '../../model/databaseNames';
+import { folderPathProblem } from '../../model/folders';
+import { STOP_SECONDS } from '../../model/keptPlan';
+import { quoted } from '../../model/nameRules';
+import { nearest } from '../../model/nearest';
+import { TABLE_LIMITS } from '../../model/tables';
+
+export const FILE_VERSION = 1;
+export const MAX_KEY_LENGTH = APP_NAME_LENGTH / 2;
+
+/** An object that suggests its nearest key for an unknown one. */
+function object<const Entries extends v.ObjectEntries>(entries: Entries) {
+  const keys = Object.keys(entries);
+  return v.strictObject(entries, ({ expected, input }) => {
+    if (expected === 'never')
+      return `${quoted(String(input))} is not a key here. The nearest one is "${nearest(String(input), keys) ?? ''}".`;
+    return expected === 'Object' ? 'This must be an object in braces.' : `The key ${expected} is missing.`;
+  });
+}
+
+/** An optional key, with the text that the editor shows for it. */
+const key = <Schema extends v.GenericSchema>(description: string, schema: Schema) =>
+  v.optional(v.pipe(schema, v.description(description)));
+
+const Text = v.string('This must be a text in double quotes.');
+const Switch = v.boolean('This must be true or false.');
+const NOT_OBJECT = 'This must be an object in braces.';
+
+/** The editor can only underline what `pattern` refuses. A deploy asks `findProblem` first, which also gives the message. */
+const checked = (pattern: RegExp, findProblem: (text: string) => string | undefined) =>
+  v.pipe(
+    Text,
+    v.check(
+      (text) => findProblem(text) === undefined,
+      ({ input }) => findProblem(input) ?? '',
+    ),
+    v.regex(pattern),
+  );
+
+function integer(least: number, most: number) {
+  const message = `This must be a whole number from ${least} to ${most}.`;
+  return v.pipe(v.number(message), v.integer(message), v.minValue(least, message), v.maxValue(most, message));
+}
+
+const list = <Item extends v.GenericSchema>(item: Item, most: number) =>
+  v.pipe(
+    v.array(item, 'This must be a list in square brackets.'),
+    v.maxLength(most, `The list can have at most ${most} entries.`),
+  );
+
+const record = <Value extends v.GenericSchema>(name: v.GenericSchema<string>, value: Value, most: number) =>
+  v.pipe(v.record(name, value, NOT_OBJECT), v.maxEntries(most, `This can have at most ${most} entries.`));
+
+const matching = (pattern: RegExp, message: string) => v.pipe(Text, v.regex(pattern, message));
+
+const RelativePath = matching(
+  /^(?!\/|[A-Za-z]:)(?!(?:.*\/)?\.\.(?:\/|$))[^\\\0\n]{1,500}$/,
+  'This must be a path inside the folder, with forward slashes and without "..".',
+);
+
+const command = (most: number) =>
+  v.pipe(
+    matching(/^(?=.*\S)[^\0\r\n]+$/, 'A command must be one line that is not empty.'),
+    v.maxLength(most, `This command can have at most ${most} characters.`),
+  );
+const Command = command(8_192);
+const InitCommand = command(2_000);
+
+const AppKey = matching(
+  // eslint-disable-next-line security/detect-non-literal-regexp -- only a constant is put in
+  new RegExp(`^(?!(?:database|redis)$|-)[a-z0-9-]{0,${MAX_KEY_LENGTH - 1}}[a-z0-9]$`),
+  `The key of an app has up to ${MAX_KEY_LENGTH} lowercase letters, digits and dashes, and is neither "database" nor "redis".`,
+);
+const ValueName = matching(
+  /^[A-Za-z_]\w{0,199}$/,
+  'The name of a value has up to 200 letters, digits and underscores, and does not begin with a digit.',
+);
+const ProcessType = matching(
+  /^(?!release$|[_-])[a-z0-9_-]{0,19}[a-z0-9]$/,
+  'A process type has up to 20 lowercase letters, digits, dashes and underscores. The release command has the key "release" beside "processes".',
+);
+
+const Generated = object({
+  bytes: key('The number of random bytes. The default is 32.', integer(8, 256)),
+  encoding: key(
+    'How the bytes are written. The default is hex. "fernet" is the form that Python\'s cryptography needs.',
+    v.picklist(['hex', 'base64', 'fernet'], 'This must be "hex", "base64" or "fernet".'),
+  ),
+  prefix: key(
+    'A text before the random part, such as "base64:" for Laravel.',
+    matching(/^[ -~]{0,100}$/, 'A prefix has up to 100 ASCII characters.'),
+  ),
+  count: key('The value is a list of this many keys, with commas between them.', integer(1, 16)),
+});
+
+const Secret = v.pipe(
+  object({
+    generate: key(
+      'The first deploy generates 64 hexadecimal digits. The apps of this file share the value of the same name. A value that the app already has is never replaced.',
+      v.union([v.literal(true), Generated], 'This must be true, or an object such as { "bytes": 16 }.'),
+    ),
+    ask: key(
+      'The deploy asks for the value, unless the app already has it. It is stored only in the cluster.',
+      v.literal(true, 'This must be true.'),
+    ),
+    optional: key('With "ask": programs and git push deploy even if the app lacks the value.', Switch),
+  }),
+  v.check(
+    ({ generate, ask }) => (generate === undefined) !== (ask === undefined),
+    'This needs either "generate": true or "ask": true.',
+  ),
+);
+
+const Value = v.union(
+  [
+    v.pipe(
+      matching(/^[^\0]*$/, 'A value must not contain a NUL byte.'),
+      v.maxLength(32_768, 'A value can have at most 32,768 characters.'),
+    ),
+    Secret,
+  ],
+  'A value must be a text in double quotes, { "generate": true } or { "ask": true }.',
+);
+
+const Process = object({
+  count: key('The number of processes. The default is 3 for web, and 1 for any other type.', integer(0, MAX_PROCESSES)),
+  command: key(
+    "Runs in a shell, in place of the image's ENTRYPOINT and CMD. The words $ENTRYPOINT and $CMD stand for those of the image.",
+    Command,
+  ),
+  stopSeconds: key(
+    `How long a worker may take to finish its job when it is stopped. The default is ${STOP_SECONDS.usual}.`,
+    integer(1, STOP_SECONDS.max),
+  ),
+});
+
+const PathTarget = v.union(
+  [
+    AppKey,
+    object({
+      app: v.pipe(AppKey, v.description('The key of the app that answers.')),
+      strip: key('Removes the prefix, so that a request for /api/notes reaches the app as /notes.', Switch),
+    }),
+  ],
+  'This must be the key of an app, or an object such as { "app": "api", "strip": true }.',
+);
+
+const Database = object({
+  further: key(
+    'The names of further databases. The app gets "cache" in CACHE_DATABASE_URL.',
+    list(checked(/^[a-z][a-z0-9]*$/, furtherNameProblem), MAX_FURTHER_DATABASES),
+  ),
+  vector: key('Turns on the extension pgvector.', Switch),
+});
+
+const Init = object({
+  sql: key(
+    'SQL files, or folders of them, relative to this file. They run in this order and in one transaction.',
+    list(RelativePath, TABLE_LIMITS.files),
+  ),
+  command: key(
+    'A command, or a list of them, that runs in the new image after the SQL.',
+    v.union([InitCommand, list(InitCommand, 20)], 'This must be a command in double quotes, or a list of commands.'),
+  ),
+});
+
+const App = object({
+  folder: key('The folder that is built, relative to this file. The default is the folder of this file.', RelativePath),
+  dockerfile: key('The Dockerfile, relative to "folder". The default is "Dockerfile".', RelativePath),
+  stage: key(
+    'The stage of the Dockerfile that is built. The default is its last stage.',
+    matching(/^[\w.-]{1,100}$/, 'The name of a stage has letters, digits, dots, dashes and underscores.'),
+  ),
+  image: key(
+    'An image that is pulled, such as "nginx:1.27", in place of a folder that is built.',
+    matching(/^(?!.*\.\.)[A-Za-z0-9][\w.:/@-]{0,511}$/, 'This must be the name of an image, such as "nginx:1.27".'),
+  ),
+  port: key(
+    "The port on which the app listens, at 0.0.0.0. It also gets this as PORT. The default is the image's EXPOSE.",
+    integer(1, 65_535),
+  ),
+  public: key(
+    'Whether the app has an address of its own. A new app has one unless this is false. A path that leads to a private app still makes that app reachable.',
+    Switch,
+  ),
+  https: key(
+    "The app's logins need HTTPS. On this computer, a new site then gets https:// addresses. Elsewhere, run Enable HTTPS.",
+    Switch,
+  ),
+  paths: key(
+    'The prefixes of this app\'s address that another app answers, such as "/api": "api". A prefix matches whole segments.',
+    record(checked(/^\/[\w./~-]+$/, prefixProblem), PathTarget, PATH_LIMITS.count),
+  ),
+  database: key(
+    'A PostgreSQL database, whose address the app gets in DATABASE_URL. Removing this line destroys nothing.',
+    v.union([Switch, Database], 'This must be true, false, or an object such as { "vector": true }.'),
+  ),
+  redis: key('A Redis, whose address the app gets in REDIS_URL. Removing this line destroys nothing.', Switch),
+  uploads: key(
+    'A folder of the container, such as "/app/media", that all processes share and that outlives them. It can\'t hold SQLite.',
+    checked(/^\/[\w./@+-]+$/, folderPathProblem),
+  ),
+  init: key("Creates the tables. It runs only while the app's database in the cluster is empty.", Init),
+  release: key(
+    'A command, such as a migration, that runs in the new image before each deploy goes live. It never runs in a rollback.',
+    Command,
+  ),
+  processes: key(
+    'The processes by their type, such as "web" and "worker". Only "web" gets requests. The default is three "web" processes with the image\'s command.',
+    record(ProcessType, Process, SETTING_LIMITS.commands - 1),
+  ),
+  health: key(
+    'A path, such as "/up", that answers while a process is well. The default is the image\'s HEALTHCHECK, which "off" ignores.',
+    checked(/^(?:\/.*|off|image)$/, healthCheckProblem),
+  ),
+  stickySessions: key('Keeps each visitor with one process, as Socket.IO needs.', Switch),
+  internalName: key(
+    'A short name, such as "api", under which the other apps of the cluster reach this one. A cluster has each name only once.',
+    checked(/^[a-z][a-z0-9_-]*$/, internalNameProblem),
+  ),
+  env: key(
+    'The environment variables. Each is a text, { "generate": true } or { "ask": true }. A text may refer to ${{database.url}}, ${{redis.url}}, and to an app by its key, as in ${{api.url}}, ${{api.host}} or ${{api.internalUrl}}.',
+    record(ValueName, Value, FILE_LIMITS.values),
+  ),
+  buildEnv: key(
+    'The names of the values that the build gets as ARG. Public ones, such as VITE_*, need not be listed.',
+    list(ValueName, SETTING_LIMITS.buildValues),
+  ),
+});
+export type AppKeys = v.InferOutput<typeof App>;
+
+export const FileSchema = object({
+  $schema: v.optional(Text),
+  version: key(
+    `The version of this format, which is ${FILE_VERSION}.`,
+    v.literal(
+      FILE_VERSION,
+      `This extension knows only version ${FILE_VERSION} of the file. Correct the number, or update the extension and the nodes.`,
+    ),
+  ),
+  apps: v.pipe(
+    record(AppKey, App, FILE_LIMITS.apps),
+    v.minEntries(1, 'The file needs at least one app, such as "site": {}.'),
+    v.description(
+      'The apps of this folder, by their keys. The first gets the name under which the folder is deployed, and each other one gets NAME-KEY.',
+    ),
+  ),
+});

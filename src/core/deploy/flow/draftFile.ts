@@ -1,0 +1,164 @@
+/** Drafts a deis.jsonc, for a plan or for apps that run. */
+import { APP_FILE, fieldsOfKind } from '../../model/appFile';
+import { refuse } from '../../model/appRules';
+import { ClusterError } from '../../model/errors';
+import { currentBuild, plannedApp } from '../../model/keptPlan';
+import { seenFrom } from '../../model/origin';
+import type { ClusterSnapshot } from '../../model/snapshot';
+import { readPorts } from '../dockerfile/exposedPorts';
+import { withStage } from '../dockerfile/stages';
+import { appNameOf, type AppFile } from '../file/appFile';
+import { numbersOf } from '../file/changes';
+import { printDraft } from '../file/draft';
+import { parseAppFile } from '../file/parse';
+import type { GivenValues } from '../file/proposal';
+import type { AppKeys } from '../file/schema';
+import { readerOfClone } from '../plan/draft/asCloned';
+import { draftFromPlan, keysOf } from '../plan/draft/fromPlan';
+import { draftFromRunning, type RunningPart } from '../plan/draft/fromRunning';
+import { makePlan } from '../plan/makePlan';
+import { chosenLines, type Plan, type Situation } from '../plan/plan';
+import { readFacts } from '../plan/readFacts';
+import { canBuild, readDockerfile } from '../source/origin';
+import type { PlanDecision } from './deployment';
+import type { Flow } from './flow';
+import { recallPlan } from './keptPlans';
+import { NO_APP, readAddresses, readRunning, type RunningApp } from './readDeclared';
+import { withReferences } from '../plan/draft/values';
+
+/** Undefined if the folder can't be read without its ignored files. */
+async function planOfClone({ parts }: Flow, folder: string, situation: Situation): Promise<Plan | undefined> {
+  try {
+    return makePlan(await readFacts(await readerOfClone(parts.deps.deployTools.folders, folder), folder), situation);
+  } catch (error) {
+    if (ClusterError.is(error, 'invalidInput')) return undefined;
+    throw error;
+  }
+}
+
+/** Undefined if the file can't say what the plan has. */
+export async function draftOfPlan(
+  flow: Flow,
+  { source: { folder }, situation, plan, edits }: PlanDecision,
+  ports?: ReadonlyMap<string, number>,
+): Promise<AppFile | undefined> {
+  const untyped = new Map([...edits].filter(([id]) => !id.includes('/value/')));
+  const ofClone = (await planOfClone(flow, folder, { ...situation, app: plan.app, edits: untyped })) ?? {
+    ...plan,
+    lines: [],
+    refusals: [],
+  };
+  const apps = await draftFromPlan({ folders: flow.parts.deps.deployTools.folders, folder, plan, ofClone, ports });
+  try {
+    return (
+      apps &&
+      parseAppFile(
+        printDraft(
+          apps,
+          ofClone.refusals.map(({ text }) => text),
+        ),
+      )
+    );
+  } catch (error) {
+    if (ClusterError.is(error, 'invalidInput')) return undefined;
+    throw error;
+  }
+}
+
+/** The values of the plan that its file only asks for. */
+export function givenBy(plan: Plan, { apps }: AppFile): GivenValues {
+  const keys = keysOf(plan);
+  return new Map(
+    chosenLines(plan, 'app').map(({ app }) => {
+      const { env = {} } = apps.find(({ key }) => key === keys.get(app)) ?? {};
+      const values = chosenLines(plan, 'values', 'envFile').flatMap((line) =>
+        line.app === app ? [...line.values] : [],
+      );
+      const asked = values.flatMap(([name, value]) =>
+        typeof value === 'string' && typeof env[name] === 'object'
+          ? [[name, withReferences(value, keys)] as const]
+          : [],
+      );
+      return [app, new Map(asked)];
+    }),
+  );
+}
+
+function recordedInit({ record }: RunningApp): AppKeys['init'] {
+  const { sql, command } = Object.fromEntries(
+    fieldsOfKind(record?.fields, 'init').map(([name, text]) => [name, text.split('\n')]),
+  );
+  return record && { sql, command: command?.length === 1 ? command[0] : command };
+}
+
+/** The file for the apps that were deployed with `app`, from what they have now. @throws ClusterError invalidInput */
+export async function draftOfRunning(
+  flow: Flow,
+  cluster: ClusterSnapshot,
+  app: string,
+  folder: string,
+): Promise<string> {
+  const { folders } = flow.parts.deps.deployTools;
+  const kept = await recallPlan(flow, cluster.id, app);
+  const site = kept?.app ?? app;
+  const running = await readRunning(flow, cluster, [...new Set([site, ...Object.keys(kept?.apps ?? {})])]);
+  if (running.apps.get(site)?.isReleased !== true)
+    refuse(`${site} has no release yet. Run Deploy This Folder, which writes ${APP_FILE}.`);
+  const keyOf = (name: string): string =>
+    name
+      .split('-')
+      .map((_, index, words) => words.slice(index).join('-'))
+      .findLast((key) => appNameOf(site, key) === name) ?? name;
+  const others = [...running.apps].flatMap(([name, { isReleased }]) =>
+    name !== site && isReleased ? { name, key: keyOf(name) } : [],
+  );
+  const first = running.apps.get(site)?.record?.key ?? (others.some(({ key }) => key === 'site') ? 'pages' : 'site');
+  const addressed = await readAddresses(flow, cluster, [{ name: site, key: first }, ...others]);
+
+  const edits = new Map(Object.entries(kept?.parts ?? {}).map(([id, isChosen]) => [id, { isChosen }]));
+  const ofClone = await planOfClone(flow, folder, {
+    app: site,
+    existing: new Map(),
+    edits,
+    renamed: kept?.renamed,
+    keptIds: [...edits.keys()],
+  });
+  const guessed = ofClone && (await draftFromPlan({ folders, folder, plan: ofClone, ofClone }));
+  const top = await folders.placeInRepository(folder);
+  const parts: RunningPart[] = [];
+  for (const each of addressed) {
+    const live = running.apps.get(each.name) ?? NO_APP;
+    const planned = plannedApp(kept, each.name);
+    const guess = guessed?.find(({ key }) => ofClone && key === keysOf(ofClone).get(each.name))?.set;
+    const origin = currentBuild(planned, live.origin);
+    const build = origin && seenFrom(origin, top);
+    if (build === undefined ? (live.image ?? guess?.image) === undefined : !(await canBuild(folders, folder, build)))
+      refuse(
+        `${each.name} was not deployed from ${folder}, so its ${APP_FILE} can't be written there. Deploy it from its folder once, then try again.`,
+      );
+    const exposed =
+      build && readPorts(withStage((await readDockerfile(folders, folder, build)) ?? '', build.stage), true).port;
+    const port = live.port ?? build?.port ?? guess?.port;
+    parts.push({
+      ...each,
+      live,
+      build: {
+        ...(build === undefined
+          ? { image: live.image ?? guess?.image }
+          : {
+              folder: build.place.slice(0, -1) || undefined,
+              dockerfile: build.dockerfile === 'Dockerfile' ? undefined : build.dockerfile,
+              stage: build.stage,
+            }),
+        port: port === exposed ? undefined : port,
+      },
+      stopSeconds: live.record === undefined ? (planned?.stopSeconds ?? {}) : numbersOf(live.record.fields, 'stop'),
+      init:
+        recordedInit(live) ??
+        (guess?.release === undefined && live.settings.commands.some((line) => line.startsWith('release:'))
+          ? undefined
+          : guess?.init),
+    });
+  }
+  return printDraft(draftFromRunning(parts, ofClone));
+}

@@ -1,0 +1,189 @@
+/** Compares a folder's deis.jsonc with its apps. It changes nothing. */
+import { APP_FILE } from '../../model/appFile';
+import { DATABASE_VARIABLE } from '../../model/database';
+import { plannedApp, type KeptPlan } from '../../model/keptPlan';
+import { describeOrigin, seenFrom } from '../../model/origin';
+import type { Tables } from '../../model/tables';
+import { buildOf, type AppFile, type NamedApp } from '../file/appFile';
+import { compareApp, type Difference } from '../file/compare';
+import { describeLeft } from '../file/describe';
+import { declaredFields } from '../file/fields';
+import { readOwnValues, selectOwnValues } from '../file/ownValues';
+import { proposeChange, storesOf, type FileProposal, type OpenSecret, type ProposedChange } from '../file/proposal';
+import { readTables } from '../file/readTables';
+import { fillIn } from '../file/references';
+import { nameAppsAround, refuseNewOrder } from '../file/site';
+import type { FolderRequest } from './deployment';
+import type { Flow } from './flow';
+import { recallPlan } from './keptPlans';
+import {
+  NO_APP,
+  readAddresses,
+  readRunning,
+  readSource,
+  type DeclaredSource,
+  type Running,
+  type RunningApp,
+} from './readDeclared';
+
+export interface DeclaredFolder {
+  readonly app: string;
+  readonly folder: string;
+  readonly file: AppFile;
+}
+
+export interface ComparedApp extends DeclaredSource {
+  readonly declared: NamedApp;
+  readonly live: RunningApp;
+  readonly tables: Tables | undefined;
+  readonly differences: readonly Difference[];
+}
+
+export interface ComparedFile extends DeclaredFolder {
+  /** Where the folder is in its repository. */
+  readonly top: string | undefined;
+  /** All apps of the file. */
+  readonly named: readonly NamedApp[];
+  /** Those that are deployed. */
+  readonly apps: readonly ComparedApp[];
+  readonly kept: KeptPlan | undefined;
+  readonly running: Running;
+  readonly proposal: FileProposal;
+}
+
+function proposeApp(
+  { declared, live, missing }: ComparedApp,
+  top: string | undefined,
+  isOwn: boolean,
+): ProposedChange[] {
+  const { name: app, image } = declared;
+  const build = buildOf(declared);
+  const from = image === undefined ? `${build?.place ?? ''}${build?.dockerfile ?? ''}` : `the image ${image}`;
+  const changes: ProposedChange[] = [];
+  if (!live.isReleased) {
+    const isPublic = declared.public ?? !live.settings.isPrivate;
+    changes.push({ app, kind: 'app', text: `${isPublic ? 'Public' : 'Private'} app, from ${from}` });
+  } else if (!isOwn) {
+    const text = `Take over this running app, which was not deployed from this folder. Its code is replaced with ${from}`;
+    changes.push({ app, kind: 'takeOver', text, isRefused: true });
+  } else if (live.origin !== undefined) {
+    const old = seenFrom(live.origin, top);
+    const [before, after] = [old, build && { ...build, top: old.top }].map(describeOrigin);
+    if (before !== after) changes.push({ app, kind: 'app', text: `Build ${after ?? ''}, in place of ${before ?? ''}` });
+  }
+  if (missing !== undefined) changes.push({ app, kind: 'dockerfile', text: `Write ${from} for ${missing.draft.kind}` });
+  return changes;
+}
+
+function openSecretsOf({ declared, live, differences }: ComparedApp): OpenSecret[] {
+  const { isReleased, hasKeptData, databases, config } = live;
+  const mayHaveData = !isReleased && (hasKeptData || databases.length > 0 || DATABASE_VARIABLE in config);
+  return differences
+    .filter(
+      ({ kind, verdict, text }) => kind === 'secret' && verdict === 'change' && (text !== 'generate' || mayHaveData),
+    )
+    .map(({ name, text }) => ({
+      app: declared.name,
+      name,
+      isOptional: text === 'optional',
+      canGenerate: text === 'generate',
+    }));
+}
+
+/** A cluster has each internal name only once, so a second copy of the site goes without it. */
+function withFreeName(app: NamedApp, { internalNames }: Running, notices: string[]): NamedApp {
+  const { internalName, ...others } = app;
+  const [owner] =
+    [...internalNames].find(([name, taken]) => name !== app.name && taken !== undefined && taken === internalName) ??
+    [];
+  if (owner === undefined) return app;
+  notices.push(
+    `${app.name} does not get the internal name ${internalName ?? ''}, because ${owner} has it. Code that calls http://${internalName ?? ''} reaches ${owner} and its data. Give it the address in a value instead, such as \${{${app.key}.internalUrl}}.`,
+  );
+  return others;
+}
+
+function describeDropped(kept: KeptPlan | undefined, named: readonly NamedApp[], { internalNames }: Running): string[] {
+  return Object.keys(kept?.apps ?? {})
+    .filter(
+      (app) => internalNames.has(app) && !named.some(({ name }) => name === app) && kept?.shown.includes(app) !== true,
+    )
+    .map((app) => `${APP_FILE} no longer has ${app}, but that app keeps running. To remove it, run Destroy App.`);
+}
+
+/** @throws ClusterError invalidInput */
+export async function compareFile(
+  flow: Flow,
+  { cluster, lacksBucket = false }: FolderRequest,
+  given: DeclaredFolder,
+): Promise<ComparedFile> {
+  const { app, folder, file } = given;
+  const { folders } = flow.parts.deps.deployTools;
+  const recalled = cluster && (await recallPlan(flow, cluster.id, app));
+  const all = nameAppsAround(file, app, recalled?.app);
+  const site = all[0]?.name ?? app;
+  const kept = recalled?.app === site ? recalled : undefined;
+  const names = all.map(({ name }) => name);
+  const running: Running = cluster
+    ? await readRunning(flow, cluster, names)
+    : { apps: new Map(), internalNames: new Map(), knowsFile: true };
+  const liveOf = (name: string): RunningApp => running.apps.get(name) ?? NO_APP;
+  const addresses = cluster ? await readAddresses(flow, cluster, all) : [];
+  const notices = describeDropped(kept, all, running);
+  const named = all.map((each) => withFreeName(each, running, liveOf(each.name).isReleased ? [] : notices));
+
+  const apps: ComparedApp[] = [];
+  // A caller that names another app than the first means only that one.
+  for (const declared of named.filter(({ name }) => app === site || name === app)) {
+    const live = liveOf(declared.name);
+    refuseNewOrder(file, declared, live.record);
+    apps.push({
+      declared,
+      live,
+      ...(await readSource(flow, folder, file, declared)),
+      tables: await readTables(folders, folder, file, declared),
+      differences: compareApp(declaredFields(declared, named), live, (text) => fillIn(text, addresses)),
+    });
+  }
+
+  const top = await folders.placeInRepository(folder);
+  const around = {
+    lacksBucket,
+    isRunningPrivately: (name: string) => liveOf(name).isReleased && liveOf(name).settings.isPrivate,
+  };
+  const changes: ProposedChange[] = [];
+  const ownValues = new Map<string, Map<string, string>>();
+  for (const each of apps) {
+    const { declared, live, differences } = each;
+    const { name } = declared;
+    const isNamed = name === app && recalled === kept;
+    const isOwn = isNamed || live.record?.site === site || plannedApp(kept, name) !== undefined;
+    changes.push(...proposeApp(each, top, isOwn));
+    for (const difference of differences)
+      if (difference.verdict === 'left') notices.push(describeLeft(name, difference));
+      else changes.push(proposeChange(name, difference, around));
+
+    const asked = openSecretsOf(each).map((secret) => secret.name);
+    if (live.isReleased && asked.length === 0) continue;
+    const found = await readOwnValues(folders, folder, declared, (text) => notices.push(text));
+    const offered = selectOwnValues(declared, found, { asked, isNew: !live.isReleased });
+    ownValues.set(name, new Map(offered.filter(([key]) => !Object.hasOwn(live.config, key))));
+  }
+  const stores = apps.flatMap(({ declared, differences }) =>
+    storesOf(
+      declared.name,
+      differences.filter(({ verdict }) => verdict === 'change'),
+    ),
+  );
+  const { isReleased } = liveOf(app);
+  const proposal = {
+    app,
+    isReleased,
+    changes,
+    secrets: apps.flatMap(openSecretsOf),
+    ownValues,
+    stores,
+    notices: [...new Set(notices)],
+  };
+  return { ...given, top, named, apps, kept, running, proposal };
+}

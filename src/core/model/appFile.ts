@@ -1,0 +1,52 @@
+/** What a release records of the deis.jsonc that it was deployed with. The next deploy compares the file with it. */
+
+export const APP_FILE = 'deis.jsonc';
+
+export const FILE_LIMITS = { bytes: 100_000, apps: 10, values: 500 } as const;
+
+/**
+ * A field is one thing that the file can set. Its id is `KIND/NAME`, such as `value/API_URL` or `count/web`. The name is empty for a
+ * kind that an app has only once. The ids and their texts are stored, so they never change.
+ */
+export const FIELD_KINDS = [
+  'public',
+  'path',
+  'database',
+  'vector',
+  'redis',
+  'uploads',
+  'init',
+  'command',
+  'count',
+  'stop',
+  'health',
+  'sticky',
+  'internalName',
+  'value',
+  'secret',
+  'buildValue',
+] as const;
+export type FieldKind = (typeof FIELD_KINDS)[number];
+
+/** The text of each field, by its id. */
+export type Fields = Readonly<Record<string, string>>;
+
+export const fieldId = (kind: FieldKind, name = ''): string => `${kind}/${name}`;
+
+/** The names and texts of the fields of one kind. */
+export const fieldsOfKind = (fields: Fields | undefined, kind: FieldKind): [name: string, text: string][] =>
+  Object.entries(fields ?? {}).flatMap(([id, text]) =>
+    id.startsWith(fieldId(kind)) ? [[id.slice(fieldId(kind).length), text]] : [],
+  );
+
+export interface FileRecord {
+  /** The name of the file's first app. The other apps are named after it. */
+  readonly site: string;
+  /** The key of this app in the file. */
+  readonly key: string;
+  readonly fields: Fields;
+  /** The fields in which the app differed from its first file, and about which no user has been asked yet. */
+  readonly undecided: string[];
+  /** The commands and the health check that the app had before its first file. A rollback to that time restores them. */
+  readonly before: Fields;
+}

@@ -1,0 +1,16 @@
+/** `core/model/appFile.ts` describes the fields. */
+import * as v from 'valibot';
+import { AppName } from '../schemas';
+
+/** The first agent that records a deis.jsonc, and that applies it in a push. */
+export const FILE_RECORD_VERSION = 8;
+
+const Fields = v.record(v.string(), v.string());
+
+export const FileRecordSchema = v.object({
+  site: AppName,
+  key: v.string(),
+  fields: Fields,
+  undecided: v.array(v.string()),
+  before: Fields,
+});

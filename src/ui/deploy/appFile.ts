@@ -1,0 +1,34 @@
+/** Opens a deis.jsonc at the line that a failure points to, and edits it for the buttons of that failure. */
+import path from 'node:path';
+import { blamedLine } from '../../core/deploy/file/blame';
+import type { KeyEdit } from '../../core/deploy/file/edit';
+import type { Deployment } from '../../core/deploy/flow/deployment';
+import { APP_FILE } from '../../core/model/appFile';
+import type { DeployFailure } from '../../core/model/deployFailure';
+import type { Services } from '../calls/services';
+import { saveEditors, showLine } from '../localFiles';
+
+/** `folder` is the one that was to be deployed. */
+export async function showBlamedLine(
+  folder: string,
+  deployment: Deployment | undefined,
+  error: DeployFailure,
+): Promise<void> {
+  const { declared, request } = deployment ?? {};
+  const app = declared?.apps.find(({ name }) => name === (error.failedApp ?? request?.app));
+  const line = error.fileLine ?? (declared && app && blamedLine(declared.file, app, error));
+  if (line !== undefined) await showLine(path.join(declared?.folder ?? folder, APP_FILE), line);
+}
+
+/** Does nothing if the deploy had no file. */
+export async function editAppFile(
+  { operator }: Services,
+  { declared }: Deployment,
+  app: string,
+  edits: readonly KeyEdit[],
+): Promise<void> {
+  const key = declared?.apps.find(({ name }) => name === app)?.key;
+  if (declared === undefined || key === undefined) return;
+  await saveEditors(declared.folder);
+  await (await operator.get()).deploys.editAppFile(declared.folder, key, edits);
+}

@@ -1,0 +1,397 @@
+import assert from 'node:assert/strict';
+import { existsSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import path from 'node:path';
+import { describe, it, type TestContext } from 'node:test';
+import { folderReader } from '../../../src/adapters/folder/folderReader';
+import { settingsOf } from '../../../src/agent/cluster/records';
+import { showPlan } from '../../../src/ui/deploy/forProgram';
+import { writeAppFile } from '../../../src/ui/deploy/writeAppFile';
+import { answering, askedIn, CLUSTER, Computer, CONTEXT, textOf, type Files } from './computer';
+import { BROKEN, CRASHES, MemoryCluster } from './memoryCluster';
+
+const Dockerfile = 'FROM busybox\nEXPOSE 80\nCMD ["serve"]\n';
+const CODE = {
+  'client/Dockerfile': Dockerfile,
+  'client/code': '1',
+  'server/Dockerfile': Dockerfile,
+  'server/code': '1',
+};
+const PAGES = { folder: 'client', paths: { '/api': 'api' } };
+const API = {
+  folder: 'server',
+  public: false,
+  database: true,
+  health: '/up',
+  processes: { web: { count: 2 }, worker: { command: 'work' } },
+  env: { ORIGIN: '${{pages.url}}', PGHOST: '${{database.host}}', MODE: 'one', JWT_SECRET: { generate: true } },
+};
+
+const fileOf = (api: object = {}, pages: object = {}): Files => ({
+  'deis.jsonc': JSON.stringify({ apps: { pages: { ...PAGES, ...pages }, api: { ...API, ...api } } }, null, 2),
+});
+const withEnv = (env: object): object => ({ env: { ...API.env, ...env } });
+
+async function open(t: TestContext, files: Files) {
+  const cluster = await MemoryCluster.start(t);
+  const computer = new Computer(t, cluster, files);
+  computer.writesAppFile = true;
+  const read = (): string => readFileSync(path.join(computer.folder, 'deis.jsonc'), 'utf8');
+  return { cluster, computer, read, settings: (app: string) => settingsOf(cluster.record(app)) };
+}
+
+async function deployed(t: TestContext) {
+  const opened = await open(t, { ...CODE, ...fileOf() });
+  const shown = await opened.computer.deploy('', answering('Deploy'));
+  assert.equal(textOf(shown, 'error'), '');
+  return { ...opened, shown };
+}
+
+const APPLY = (): ReturnType<typeof answering> => answering('Apply and Deploy');
+
+describe('A folder with a deis.jsonc', () => {
+  it('gets what the file declares after one confirmation, and nothing from its other files', async (t) => {
+    const { cluster, computer, settings } = await open(t, {
+      ...CODE,
+      ...fileOf(),
+      'compose.yaml': 'services: { cache: { image: redis }, [',
+      'server/package.json': '{ "dependencies": { "ioredis": "5" } }',
+    });
+    const asked = askedIn(await computer.deploy('', answering('Deploy')));
+
+    assert.equal(asked.length, 1, textOf(asked));
+    assert.match(textOf(asked), /shop: Send \/api to shop-api\. This makes shop-api public/);
+    assert.match(textOf(asked), /shop-api: Start the worker processes with "work"/);
+    const { JWT_SECRET = '', ...values } = await computer.readConfig('shop-api');
+    assert.match(JWT_SECRET, /^[\da-f]{64}$/);
+    assert.deepEqual(values, { ORIGIN: 'http://shop.example.test', PGHOST: '${{database.host}}', MODE: 'one' });
+    const api = cluster.record('shop-api');
+    assert.deepEqual([api.scale, api.redis, api.database !== undefined], [{ web: 2, worker: 1 }, undefined, true]);
+    assert.deepEqual([settings('shop-api').isPrivate, settings('shop-api').healthCheck], [true, '/up']);
+    assert.deepEqual(settings('shop').paths, [{ prefix: '/api', app: 'shop-api' }]);
+    assert.deepEqual(askedIn(await computer.deploy()), []);
+  });
+
+  it('gives the same apps under a second name, and from a second clone asks nothing', async (t) => {
+    const { cluster, computer, settings } = await deployed(t);
+    const clone = new Computer(t, cluster, { ...CODE, ...fileOf() });
+    assert.equal(textOf(await clone.deployAsProgram('shop', '', {})), '');
+    assert.equal(textOf(await clone.deployAsProgram('stage', '', {})), '');
+
+    const [live, stage] = [await computer.readConfig('shop-api'), await computer.readConfig('stage-api')];
+    assert.equal(stage['ORIGIN'], 'http://stage.example.test');
+    assert.notEqual(stage['JWT_SECRET'], live['JWT_SECRET']);
+    assert.deepEqual(settings('stage').paths, [{ prefix: '/api', app: 'stage-api' }]);
+    assert.deepEqual(cluster.record('stage-api').scale, cluster.record('shop-api').scale);
+  });
+
+  it('is refused with the line of its mistake before anything is created', async (t) => {
+    const { cluster, computer } = await open(t, CODE);
+    symlinkSync(computer.home, path.join(computer.folder, 'outside'));
+    for (const [api, expected] of [
+      [{ databse: true }, /line \d+\. "databse" is not a key here\. The nearest one is "database"/],
+      [{ folder: 'backend' }, /line 10\. There is no folder backend/],
+      [{ folder: 'outside' }, /line 10\. There is no folder outside/],
+      [{ stage: 'live' }, /has no stage "live"/],
+      [{ init: { sql: ['schema.sql'] } }, /There is no file or folder schema\.sql/],
+    ] as const) {
+      computer.write(fileOf(api));
+      assert.match(textOf(await computer.deploy('', answering('Deploy')), 'error'), expected);
+    }
+    assert.deepEqual(cluster.records, []);
+  });
+
+  it('asks only for its secrets, and offers .env', async (t) => {
+    const env = withEnv({ TOKEN: { ask: true }, MAIL: { ask: true } });
+    const { cluster, computer } = await open(t, {
+      ...CODE,
+      ...fileOf(env),
+      '.env': 'TOKEN=own-1\nMODE=own-2\nURL=http://localhost',
+    });
+    assert.match(
+      textOf(await computer.deployAsProgram('shop'), 'error'),
+      /not set: TOKEN of shop-api, MAIL of shop-api/,
+    );
+    assert.deepEqual(cluster.records, []);
+
+    const shown = await computer.deploy('', answering('Deploy with .env', 'typed'));
+    assert.doesNotMatch(textOf(shown), /own-\d/);
+    const { TOKEN, MAIL, MODE, URL } = await computer.readConfig('shop-api');
+    assert.deepEqual([TOKEN, MAIL, MODE, URL], ['own-1', 'typed', 'one', undefined]);
+  });
+
+  it('never sends the file to a build', async (t) => {
+    const { computer } = await open(t, { Dockerfile, 'index.html': '', ...fileOf() });
+    assert.deepEqual((await folderReader.pack(computer.folder, CONTEXT.signal)).names, ['Dockerfile', 'index.html']);
+  });
+});
+
+describe('An edit of deis.jsonc', () => {
+  const EDIT = {
+    redis: true,
+    health: '/ready',
+    processes: { web: { count: 4 }, worker: { command: 'work hard' } },
+    ...withEnv({ MODE: 'two' }),
+  };
+
+  it('takes effect after one confirmation, also over a Procfile', async (t) => {
+    const { cluster, computer, settings } = await deployed(t);
+    computer.write({
+      ...fileOf(EDIT, { paths: { '/v2': { app: 'api', strip: true } } }),
+      'server/Procfile': 'worker: other',
+    });
+    const asked = askedIn(await computer.deploy('', APPLY()));
+
+    assert.equal(asked.length, 1, textOf(asked));
+    assert.match(textOf(asked), /Set MODE to "two", in place of "one"/);
+    assert.equal(cluster.running('shop-api')?.env['MODE'], 'two');
+    assert.deepEqual(cluster.record('shop-api').scale, { web: 4, worker: 1 });
+    assert.match(JSON.stringify(cluster.nodes.swarm.services.rows), /work hard/);
+    assert.notEqual(cluster.record('shop-api').redis, undefined);
+    assert.equal(settings('shop-api').healthCheck, '/ready');
+    assert.deepEqual(settings('shop').paths, [{ prefix: '/v2', app: 'shop-api', strip: true }]);
+  });
+
+  it('changes nothing if a build fails, or if the user deploys without it', async (t) => {
+    const { cluster, computer, settings } = await deployed(t);
+    computer.write({ ...fileOf(EDIT), [`client/${BROKEN}`]: '' });
+    await computer.deploy('', APPLY());
+    computer.remove(`client/${BROKEN}`);
+    computer.write({ 'server/code': '2' });
+    await computer.deploy('', answering('Deploy Without Them'));
+
+    const { code, env } = cluster.running('shop-api') ?? assert.fail();
+    assert.deepEqual(
+      [code, env['MODE'], env['REDIS_URL'], settings('shop-api').healthCheck],
+      ['2', 'one', undefined, '/up'],
+    );
+    assert.match(textOf(await computer.deploy()), /Set MODE to "two"/);
+  });
+
+  it("keeps the user's own change until the file changes the same thing", async (t) => {
+    const { cluster, computer } = await deployed(t);
+    await computer.setConfig('shop-api', { MODE: 'private-text' });
+    await computer.core.apps.scale(CLUSTER, 'shop-api', { web: 5 }, CONTEXT);
+    assert.deepEqual(askedIn(await computer.deploy()), []);
+
+    computer.write(fileOf(withEnv({ MODE: 'two' })));
+    assert.doesNotMatch(textOf(await computer.deploy('', APPLY())), /private-text/);
+    assert.deepEqual([cluster.running('shop-api')?.env['MODE'], cluster.record('shop-api').scale['web']], ['two', 5]);
+  });
+
+  it('is undone by a rollback, except for stores and paths, and the next deploy applies it again', async (t) => {
+    const { cluster, computer, settings } = await deployed(t);
+    const [{ version } = assert.fail()] = cluster.record('shop-api').releases;
+    computer.write({ ...fileOf({ ...EDIT, public: true }), 'server/code': '2' });
+    await computer.deploy('', APPLY());
+    await computer.rollBack('shop-api', version);
+
+    const { healthCheck, commands, isPrivate } = settings('shop-api');
+    assert.deepEqual([healthCheck, commands, isPrivate], ['/up', ['worker: work'], false]);
+    assert.notEqual(cluster.record('shop-api').redis, undefined);
+    await computer.deploy('', APPLY());
+    assert.deepEqual([settings('shop-api').healthCheck, cluster.running('shop-api')?.env['MODE']], ['/ready', 'two']);
+  });
+
+  it('destroys, unsets and exposes nothing by a removed line, and names what is left', async (t) => {
+    const { cluster, computer, settings } = await deployed(t);
+    const before = await computer.readConfig('shop-api');
+    computer.write(fileOf({ public: undefined, database: undefined, env: {} }));
+    const text = textOf(await computer.deployAsProgram('shop'));
+
+    for (const expected of [
+      /shop-api stays private/,
+      /the database, but shop-api keeps it.*Destroy Database/,
+      /JWT_SECRET/,
+    ])
+      assert.match(text, expected);
+    assert.deepEqual(await computer.readConfig('shop-api'), before);
+    assert.equal(settings('shop-api').isPrivate, true);
+
+    computer.write({ 'deis.jsonc': '{ "apps": { "pages": { "folder": "client" } } }' });
+    assert.match(textOf(await computer.deployAsProgram('shop')), /no longer has shop-api, but that app keeps running/);
+    assert.notEqual(cluster.running('shop-api'), undefined);
+    assert.equal(textOf(await computer.deployAsProgram('shop')), '');
+  });
+
+  it('is applied by a program, which can neither expose a running app nor move it away from its data', async (t) => {
+    const { cluster, computer, settings } = await deployed(t);
+    computer.write(fileOf({ ...EDIT, public: true }, { paths: { '/api': 'api', '/admin': 'api' } }));
+    const plan = JSON.stringify(await computer.call(showPlan, { app: 'shop', folder: computer.folder }));
+    assert.match(plan, /Run 4 web processes, instead of 2/);
+
+    assert.match(textOf(await computer.deployAsProgram('shop')), /not applied to shop-api.*Make it public/);
+    assert.deepEqual([settings('shop-api').isPrivate, settings('shop').paths.length], [true, 1]);
+    assert.equal(cluster.record('shop-api').scale['web'], 4);
+    await computer.deploy('', APPLY());
+    assert.deepEqual([settings('shop-api').isPrivate, settings('shop').paths.length], [false, 2]);
+
+    computer.write(fileOf(withEnv({ PGHOST: 'db.example.test' })));
+    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /Only a user can agree.*PGHOST/);
+  });
+
+  it("can't give one app the place and the data of another", async (t) => {
+    const { cluster, computer } = await deployed(t);
+    computer.write({ 'deis.jsonc': JSON.stringify({ apps: { api: API, pages: PAGES } }) });
+    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /Put "pages" first again/);
+
+    computer.write({ ...fileOf(), 'other/Dockerfile': Dockerfile, 'other/code': 'other' });
+    await computer.deployAsProgram('blog-api', 'other', {});
+    assert.match(textOf(await computer.deployAsProgram('blog'), 'error'), /Take over this running app/);
+    assert.equal(cluster.running('blog-api')?.code, 'other');
+  });
+
+  it('deploys only the code if the file is gone, and says so', async (t) => {
+    const { cluster, computer, settings } = await deployed(t);
+    computer.remove('deis.jsonc');
+    computer.write({
+      'server/code': '2',
+      'client/code': '2',
+      'server/package.json': '{ "dependencies": { "ioredis": "5" } }',
+    });
+    for (const shown of [await computer.deploy(), await computer.push('shop-api')])
+      assert.match(textOf(shown), /only the code is deployed/);
+    assert.deepEqual(
+      [cluster.running('shop')?.code, cluster.running('shop-api')?.code, settings('shop-api').healthCheck],
+      ['2', '2', '/up'],
+    );
+    assert.equal(existsSync(path.join(computer.folder, 'deis.jsonc')), false);
+    computer.write(fileOf());
+    assert.deepEqual(askedIn(await computer.deploy()), []);
+  });
+
+  it('loses against an app that has no record, until the window has asked', async (t) => {
+    const { cluster, computer } = await open(t, { Dockerfile });
+    await computer.deployAsProgram('shop', '', {});
+    await computer.setConfig('shop', { MODE: 'own' });
+    computer.write({
+      'deis.jsonc': '{ "apps": { "site": { "env": { "MODE": "file" }, "processes": { "web": { "count": 1 } } } } }',
+    });
+    for (const shown of [await computer.push('shop'), await computer.deployAsProgram('shop')])
+      assert.match(textOf(shown), /not applied.*MODE/);
+    assert.deepEqual([cluster.running('shop')?.env['MODE'], cluster.record('shop').scale], ['own', { web: 3 }]);
+
+    assert.match(textOf(await computer.deployFromRow('shop', answering('Deploy Without Them'))), /Set MODE to "file"/);
+    assert.equal(textOf(await computer.deployAsProgram('shop')), '');
+    assert.equal(cluster.running('shop')?.env['MODE'], 'own');
+  });
+});
+
+describe('A push with a deis.jsonc', () => {
+  const EDIT = {
+    health: '/ready',
+    processes: { web: { count: 4 }, mail: { command: 'send' } },
+    ...withEnv({ MODE: 'two', HOST: '${{pages.host}}' }),
+  };
+
+  it('applies values, commands, processes and the health path together with the code, or not at all', async (t) => {
+    const { cluster, computer, settings } = await deployed(t);
+    const state = () => [
+      cluster.running('shop-api')?.env['MODE'],
+      cluster.record('shop-api').scale,
+      settings('shop-api').healthCheck,
+    ];
+    computer.write({ ...fileOf(EDIT), [`server/${CRASHES}`]: '' });
+    assert.notEqual(textOf(await computer.push('shop-api'), 'error'), '');
+    assert.deepEqual(state(), ['one', { web: 2, worker: 1 }, '/up']);
+
+    computer.remove(`server/${CRASHES}`);
+    assert.equal(textOf(await computer.push('shop-api'), 'error'), '');
+    assert.deepEqual(state(), ['two', { web: 4, mail: 1 }, '/ready']);
+    assert.match(cluster.running('shop-api')?.env['HOST'] ?? '', /^shop\b/);
+    assert.deepEqual(askedIn(await computer.deploy()), []);
+  });
+
+  it('stops before its build if the file needs a store, an app or a secret, makes something public, or is wrong', async (t) => {
+    const { cluster, computer } = await deployed(t);
+    const { builds } = cluster;
+    const third = { 'deis.jsonc': JSON.stringify({ apps: { pages: PAGES, api: API, docs: { folder: 'client' } } }) };
+    for (const [app, files, expected] of [
+      ['shop-api', fileOf({ redis: true }), /Add a Redis/],
+      ['shop-api', fileOf(withEnv({ TOKEN: { ask: true } })), /Ask for TOKEN/],
+      ['shop-api', fileOf({ public: true }), /Make it public/],
+      ['shop', fileOf({}, { paths: { '/admin': 'api' } }), /Send \/admin to shop-api/],
+      ['shop', third, /Create the app shop-docs/],
+      ['shop', fileOf({ helth: '/' }), /line \d+\. "helth" is not a key/],
+    ] as const) {
+      computer.write(files);
+      assert.match(textOf(await computer.push(app), 'error'), expected);
+    }
+    assert.equal(cluster.builds, builds);
+  });
+});
+
+describe('Writing deis.jsonc', () => {
+  const PROJECT = {
+    Dockerfile,
+    'api/Dockerfile': Dockerfile,
+    '.gitignore': '.env\ncompose.production.yaml\n',
+    '.env': 'TOKEN=hidden-1\nCOLOUR=hidden-2',
+    'compose.production.yaml': 'services: { web: { environment: { BUCKET: hidden-3 } } }',
+    'compose.yaml': `services:
+  web:
+    build: .
+    ports: ['8000:80']
+    environment: { DB_URL: 'postgres://db/shop', SECRET_KEY: dev, MODE: open, API_URL: 'http://api:80/v1', TOKEN: '\${TOKEN:?}', SITE_URL: 'http://localhost:8000' }
+  jobs: { build: ., command: work hard }
+  api: { build: api, expose: [80] }
+  db: { image: postgres }
+`,
+  };
+
+  it('is part of the first deploy, and leaves out every value that git does not have', async (t) => {
+    const { computer, read } = await open(t, PROJECT);
+    const asked = askedIn(await computer.deploy('', answering('Deploy with .env')));
+    assert.equal(asked.length, 1, textOf(asked));
+
+    assert.doesNotMatch(read(), /hidden-|shop/);
+    for (const line of [
+      '"MODE": "open"',
+      '"API_URL": "${{api.internalUrl}}/v1"',
+      '"BUCKET": { "ask": true }',
+      '"TOKEN": { "ask": true }',
+    ])
+      assert.ok(read().includes(line), `${line} in ${read()}`);
+    const { TOKEN, COLOUR, BUCKET, API_URL } = await computer.readConfig('shop');
+    assert.deepEqual(
+      [TOKEN, COLOUR, BUCKET, API_URL],
+      ['hidden-1', 'hidden-2', 'hidden-3', 'http://shop-api.internal/v1'],
+    );
+    assert.deepEqual(askedIn(await computer.deploy()), []);
+  });
+
+  it('deploys nothing after Edit as File, and does not happen for a program', async (t) => {
+    const { cluster, computer } = await open(t, { 'index.html': 'Hello' });
+    await computer.deploy('', answering('Edit as File'));
+    assert.deepEqual(readdirSync(computer.folder).sort(), [
+      '.dockerignore',
+      '.git',
+      'Dockerfile',
+      'deis.jsonc',
+      'index.html',
+    ]);
+    assert.deepEqual(cluster.records, []);
+
+    computer.remove('deis.jsonc');
+    await computer.deployAsProgram('shop');
+    await computer.deploy();
+    assert.equal(existsSync(path.join(computer.folder, 'deis.jsonc')), false);
+  });
+
+  it('for a running site gives a file whose deploy changes nothing, and never overwrites one', async (t) => {
+    const { computer, read } = await open(t, PROJECT);
+    computer.writesAppFile = false;
+    await computer.deploy('', answering('Deploy with .env'));
+    await computer.setConfig('shop', { MODE: 'hidden-4' });
+    await computer.core.apps.scale(CLUSTER, 'shop', { web: 1, jobs: 2 }, CONTEXT);
+    const write = () =>
+      computer.call(writeAppFile, { app: 'shop-api', folder: computer.folder }) as Promise<{ isWritten: boolean }>;
+
+    assert.equal((await write()).isWritten, true);
+    assert.doesNotMatch(read(), /hidden-|[\da-f]{64}|shop/);
+    assert.match(read(), /"jobs": \{ "count": 2, "command": "work hard" \}/);
+    assert.deepEqual(askedIn(await computer.deploy()), []);
+
+    computer.write({ 'deis.jsonc': 'mine' });
+    assert.deepEqual([(await write()).isWritten, read()], [false, 'mine']);
+  });
+});

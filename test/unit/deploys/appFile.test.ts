@@ -346,7 +346,7 @@ describe('Writing deis.jsonc', () => {
     assert.doesNotMatch(read(), /hidden-|shop/);
     for (const line of [
       '"MODE": "open"',
-      '"API_URL": "${{api.internalUrl}}/v1"',
+      '"API_URL": "${{api.internalUrl}}:80/v1"',
       '"BUCKET": { "ask": true }',
       '"TOKEN": { "ask": true }',
     ])
@@ -354,7 +354,7 @@ describe('Writing deis.jsonc', () => {
     const { TOKEN, COLOUR, BUCKET, API_URL } = await computer.readConfig('shop');
     assert.deepEqual(
       [TOKEN, COLOUR, BUCKET, API_URL],
-      ['hidden-1', 'hidden-2', 'hidden-3', 'http://shop-api.internal/v1'],
+      ['hidden-1', 'hidden-2', 'hidden-3', 'http://shop-api.internal:80/v1'],
     );
     assert.deepEqual(askedIn(await computer.deploy()), []);
   });

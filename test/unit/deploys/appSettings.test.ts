@@ -34,8 +34,9 @@ async function open(t: TestContext) {
 describe('The setting Paths', () => {
   it('is added, changed and removed by a user', async (t) => {
     const { click, settings } = await open(t);
-    await click('Paths', '/v1', 'api');
-    await click('Paths', '/v1 to api', '/api', 'api');
+    await click('Paths', '/v1', 'api', 'Remove the prefix');
+    assert.deepEqual(settings().paths, [{ prefix: '/v1', app: 'api', strip: true }]);
+    await click('Paths', '/v1 to api', '/api', 'api', 'Keep the prefix');
     assert.deepEqual(settings().paths, paths);
     await click('Paths', '/api to api', '');
     assert.deepEqual(settings().paths, []);

@@ -28,7 +28,7 @@ export interface Agent {
   readonly traffic: TrafficStore;
   readonly images: ImageStore;
   readonly builder: Builder;
-  /** Applies SQL files to an empty database, and resolves with what was left out. */
+  /** Applies a project's SQL files, whole or not at all. */
   readonly applySchema: ApplySchema;
   /** What this node reports about its copy of the database. */
   readonly database: CopyReport;

@@ -22,5 +22,7 @@ async function describeSource(app: AppRecord, command: string): Promise<string |
 export async function withCommandSource(error: unknown, app: AppRecord, { build }: ReleaseData): Promise<unknown> {
   if (!(error instanceof AgentError) || error.code !== 'releaseCommandFailed') return error;
   const source = await describeSource(app, build?.releaseCommand ?? '');
-  return source === undefined ? error : new AgentError(error.code, `${error.message} ${source}`, error.lines);
+  return source === undefined
+    ? error
+    : new AgentError(error.code, `${error.message} ${source}`, error.lines, error.hasNoPort, error.diagnosis);
 }

@@ -1,28 +1,25 @@
-/** Runs the SQL and the scripts that a deploy brings, if the database is empty. Otherwise it only names the files that have changed. */
+/** Runs the SQL and the scripts that a deploy brings, if the database is empty. Otherwise only the new files that the user has chosen run. */
 import { joinNames } from '../../core/model/format';
-import type { Tables } from '../../core/model/tables';
-import { urlsOf } from '../cluster/databaseLinks';
-import type { AppRecord, ReleaseData } from '../cluster/records';
+import { listSqlFiles } from '../../core/model/tables';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { fallBackTo } from '../system/unexpected';
 import type { Agent } from './agent';
-import { connectionOf, hasOnlyEmptyDatabases, usesOnlyOwnDatabases } from './emptyDatabase';
-import { runReleaseCommand, withLogins, type ReleaseWatch } from './oneOff';
-
-interface Release {
-  readonly app: AppRecord;
-  readonly data: ReleaseData;
-  readonly tables: Tables;
-}
+import { hasOnlyEmptyDatabases, usesOnlyOwnDatabases } from './emptyDatabase';
+import { applyLaterSql, connectToOwn, type Release } from './laterSql';
+import { runReleaseCommand, type ReleaseWatch } from './oneOff';
+import { toLine } from './sqlRecord';
 
 const BY_HAND = 'Make the changes that the tables need with Open psql or Run Command in App.';
 
 const RUNS_AGAIN =
   "Each deploy repeats the script while the app's database is empty, so first make sure that it connects with DATABASE_URL.";
 
-function describeSkipped({ app, data, tables: { hashes } }: Release): string | undefined {
-  const changed = Object.keys(hashes).filter((file) => hashes[file] !== app.tableHashes?.[file]);
+function describeSkipped(
+  { app, data, tables: { hashes } }: Release,
+  settled?: ReadonlySet<string>,
+): string | undefined {
+  const changed = Object.keys(hashes).filter((file) => !settled?.has(file) && hashes[file] !== app.tableHashes?.[file]);
   if (changed.length === 0) return undefined;
   const files = joinNames(changed);
   if (!usesOnlyOwnDatabases(app, data))
@@ -43,7 +40,7 @@ async function runScript(stream: Stream, { app, data }: Release, command: string
     const effect = isEmpty
       ? RUNS_AGAIN
       : 'The database now has tables, so the script runs again only if you drop them with Open psql.';
-    throw new AgentError(error.code, `${error.message} ${effect}`, error.lines, false, error.diagnosis);
+    throw new AgentError(error.code, `${error.message} ${effect}`, error.lines, error.hasNoPort, error.diagnosis);
   }
 }
 
@@ -60,9 +57,9 @@ export async function createTables(
     if (app.tableHashes === undefined) throw error;
     return false;
   });
-  const url = isEmpty ? urlsOf(await withLogins(app)).get('') : undefined;
-  if (url === undefined) {
-    const skipped = describeSkipped(release);
+  const connection = await connectToOwn(app, data);
+  if (connection === undefined || !isEmpty) {
+    const skipped = describeSkipped(release, connection && (await applyLaterSql(agent, stream, release, connection)));
     if (skipped !== undefined) stream.send({ event: 'warning', text: skipped });
     return false;
   }
@@ -70,8 +67,12 @@ export async function createTables(
   if (tables.sql.length > 0) {
     stream.send({ event: 'step', step: 'releaseCommand', text: 'Creating the tables' });
     const warn = (text: string): void => stream.send({ event: 'warning', text });
-    const notes = await agent.applySchema(connectionOf(url), tables.sql, stream.signal, { warn });
-    const files = joinNames([...new Set(tables.sql.map(({ file }) => file))]);
+    const runs = new Set(tables.sql.map(({ file }) => file));
+    const lines = listSqlFiles(tables).map((each) =>
+      toLine({ ...each, state: runs.has(each.file) ? 'ran' : 'skipped' }),
+    );
+    const notes = await agent.applySchema(connection, tables.sql, stream.signal, { warn, record: { lines } });
+    const files = joinNames([...runs]);
     for (const text of [`Applied ${files} to the empty database.`, ...notes]) stream.send({ event: 'output', text });
   }
   for (const command of tables.scripts) await runScript(stream, release, command, watch);

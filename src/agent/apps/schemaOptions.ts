@@ -4,6 +4,8 @@ import type { Connection } from './emptyDatabase';
 
 export interface SchemaOptions {
   readonly warn?: (text: string) => void;
+  /** The lines that `sqlRecord.ts` reads afterwards. `replaces` is the checksum of the present ones. Without it, the database must be empty. */
+  readonly record?: { readonly lines: readonly string[]; readonly replaces?: string };
 }
 
 /** Resolves with what was left out. */

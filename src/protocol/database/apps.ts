@@ -9,6 +9,7 @@ import {
   MAX_FURTHER_DATABASES,
 } from '../../core/model/databaseNames';
 import type { Calls, Streams } from '../declaration';
+import { TABLE_CALLS } from '../deploy/tables';
 import { DATABASE_PROXY } from './server';
 import { appNameProblem } from '../rules';
 import { AppName, Nothing, OfApp, validatedText } from '../schemas';
@@ -94,6 +95,7 @@ export const ungroup = (apps: AppDatabases): ListedDatabase[] =>
   ]);
 
 export const APP_DATABASE_CALLS = {
+  ...TABLE_CALLS,
   /** Reads the current records from Swarm, whereas `status` answers from memory. */
   appDatabases: { to: 'anyNode', input: Nothing, result: v.object({ databases: AppDatabases }) },
   /** Needs no quorum. Agents that don't state the scheme give every app `postgres`. */

@@ -1,10 +1,13 @@
 /** `core/model/tables.ts` describes the fields. */
 import * as v from 'valibot';
 import { TABLE_LIMITS } from '../../core/model/tables';
-import { integer, text } from '../schemas';
+import type { Calls } from '../declaration';
+import { AppName, integer, text } from '../schemas';
 
 /** The first agent that creates tables. Older ones ignore them in a request. */
 export const TABLES_VERSION = 7;
+/** The first agent that records SQL files, and applies new ones to a database that has tables. */
+export const LATER_SQL_VERSION = 8;
 
 const { files, sqlBytes } = TABLE_LIMITS;
 
@@ -13,8 +16,30 @@ export const TableHashes = v.pipe(
   v.check((hashes) => Object.keys(hashes).length <= 2 * files, 'The tables are in too many files.'),
 );
 
+const SqlTexts = v.array(v.object({ file: text(1_000), firstLine: integer(1, sqlBytes), text: text(sqlBytes) }));
+const FileNames = v.pipe(v.array(text(1_000)), v.maxLength(2 * files));
+
 export const TablesSchema = v.object({
-  sql: v.array(v.object({ file: text(1_000), firstLine: integer(1, sqlBytes), text: text(sqlBytes) })),
+  sql: SqlTexts,
   scripts: v.pipe(v.array(text(2_000)), v.maxLength(files)),
   hashes: TableHashes,
+  later: v.optional(SqlTexts),
+  answer: v.optional(v.object({ apply: FileNames, dismiss: FileNames })),
 });
+
+export const TABLE_CALLS = {
+  /** Which of the project's SQL files the app's database lacks. `id` is that of the prepared image, whose values count. */
+  openSqlFiles: {
+    to: 'anyNode',
+    waitsForQuorum: true,
+    timeoutMs: 70_000,
+    feature: 'Applying new SQL files',
+    ability: 'databases',
+    input: v.object({
+      app: AppName,
+      id: text(100),
+      files: v.pipe(v.array(v.object({ file: text(1_000), hash: text(100) })), v.maxLength(2 * files)),
+    }),
+    result: v.object({ added: FileNames, unknown: FileNames }),
+  },
+} as const satisfies Calls;

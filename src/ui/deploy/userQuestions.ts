@@ -14,6 +14,7 @@ import { askAboutEdits } from './askAboutEdits';
 import { askForPlan } from './askForPlan';
 import type { UserDeploy } from './askForRequest';
 import { askForLogin, completeSource } from './askForSource';
+import { chooseSqlFiles } from './chooseSqlFiles';
 import { offerCluster } from './deployCluster';
 import { offeringBuildValues } from './deploySettings';
 import { offerDockerfile } from './offerDockerfile';
@@ -97,6 +98,7 @@ export const userQuestions = (
   confirmKeptRedis: (where) => confirmed(confirmKeptRedis(where)),
   chooseStorage: (where) => answered(askForStorage({ core, ...where }, undefined)),
   confirmExistingFiles: (where, location) => confirmed(confirmExistingFiles({ core, ...where }, location)),
+  chooseSqlFiles: (app, open) => answered(chooseSqlFiles(app, open)),
   async applySchemas({ request: { cluster, usesPlan } }, images) {
     const applied = [];
     for (const image of usesPlan ? images : [])

@@ -328,11 +328,13 @@ export class Computer {
       showErrorMessage: message('error'),
       showInputBox: async ({ title = '', prompt = '' }) =>
         this.#show({ kind: 'input', text: `${title} ${prompt}`, choices: [] }),
-      showQuickPick: async (items: vscode.QuickPickItem[], { title = '' }) => {
+      showQuickPick: async (items: vscode.QuickPickItem[], { title = '', canPickMany = false }) => {
         const file = items.find(({ label }) => /^\$\(check\) .* deis\.jsonc/.test(label));
         if (file !== undefined && !this.writesAppFile) return file;
         const answer = this.#show({ kind: 'list', text: title, choices: items.map(({ label }) => label) });
-        return items.find(({ label }) => label === answer);
+        const chosen = items.find(({ label }) => label === answer);
+        // Without an answer, a list with check boxes is accepted as it is.
+        return canPickMany ? items.filter((item) => (chosen ? item === chosen : item.picked)) : chosen;
       },
     });
   }

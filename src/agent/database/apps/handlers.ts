@@ -1,4 +1,5 @@
 import type { Handlers } from '../../apps/agent';
+import { readOpenSqlFiles } from '../../apps/laterSql';
 import { dropDatabaseMember, inspectDatabaseCopy, recoverDatabase, startDatabase } from '../server/calls';
 import { checkDatabaseNode, installDatabase } from '../server/install';
 import {
@@ -15,6 +16,7 @@ import { beginDrillRows, endDrillRows, readDrillRows, writeDrillRow } from './dr
 export const DATABASE_HANDLERS = {
   appDatabases: async () => ({ databases: await readAppDatabases() }),
   databaseLogin: (agent, _, { app }) => readDatabaseLogin(agent, app),
+  openSqlFiles: (agent, _, input) => readOpenSqlFiles(agent, input),
   addDatabase,
   addFurtherDatabases,
   setUrlScheme,

@@ -75,12 +75,15 @@ export class SchemaAdapter {
   /** What is loaded although it seems to be damaged. */
   readonly warnings: string[] = [];
   private readonly deferred = new DeferredChecks<Place>();
-  private hasCreated = false;
   private connectedTo: string | undefined;
   /** Each file expects a session of its own, and pg_dump's leaves the search path empty. */
   private newSession = 'RESET search_path;';
 
-  constructor(private readonly database: string) {}
+  /** `hasCreated`: the database has tables already, so a DROP at the start of a file is meant. */
+  constructor(
+    private readonly database: string,
+    private hasCreated: boolean,
+  ) {}
 
   /** @throws AgentError failed */
   async add({ file, firstLine, text }: SqlText): Promise<void> {
@@ -123,10 +126,9 @@ export class SchemaAdapter {
     if (kind === 'command') this.checkCommand(text, place);
     if (kind !== 'statement') return;
     this.statements.push(...this.deferred.before(text, place));
-    const [extension, schema] = (CREATING_EXTENSION.exec(text) ?? [])
-      .slice(1)
-      .map((name = '') => bytesOfParts(name)[0]);
-    if (extension === 'moddatetime') this.statements.push({ ...place, text: prepareModdatetime(schema) });
+    const [, extension = '', schema = ''] = CREATING_EXTENSION.exec(text) ?? [];
+    if (bytesOfParts(extension)[0] === 'moddatetime')
+      this.statements.push({ ...place, text: prepareModdatetime(bytesOfParts(schema)[0]) });
     const adapted = this.adaptStatement(text, place);
     if (adapted !== undefined) this.statements.push({ ...place, text: adapted });
   }

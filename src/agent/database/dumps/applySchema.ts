@@ -1,11 +1,13 @@
-/** Applies a project's SQL files to its empty database, whole or not at all, with the app's rights. */
+/** Applies a project's SQL files to its database, whole or not at all, with the app's rights. */
 import type { SqlText } from '../../../core/model/tables';
 import { askDatabase, COUNT_RELATIONS, type Connection } from '../../apps/emptyDatabase';
 import type { SchemaOptions } from '../../apps/schemaOptions';
+import { RECORD_CHECKSUM, RECORD_SCHEMA } from '../../apps/sqlRecord';
 import { AgentError } from '../../errors';
 import { MINUTE, within } from '../../system/timing';
 import { fallBackTo } from '../../system/unexpected';
 import { restrictedPsql, runInBackground } from '../programs';
+import { quoteText } from '../sql';
 import { failureAt, SchemaAdapter, type Statement } from './adaptSchema';
 import { countLineBreaks } from './adaptSql';
 import { UNPROTECTED_TABLES, warnOfRowSecurity } from './rowSecurity';
@@ -15,13 +17,26 @@ const MAX_MINUTES = 5;
 /** psql's exit code after an error in a statement. */
 const SCRIPT_FAILED = 3;
 
-/** A running process or a restore may have filled the database since the caller has looked. */
-const BEGINNING = `BEGIN;
-DO $$ BEGIN IF (${COUNT_RELATIONS}) > 0 THEN RAISE 'the database is no longer empty'; END IF; END $$;`;
+/** The app's queries wait behind a statement that waits for a table. */
+const LOCK_SECONDS = 20;
+
+/** A running process or a restore may have changed the database since the caller has looked. This is one line. */
+function begin(checksum: string | undefined): string {
+  const condition =
+    checksum === undefined
+      ? `(${COUNT_RELATIONS.replaceAll('\n', ' ')}) > 0`
+      : `${RECORD_CHECKSUM} <> ${quoteText(checksum)}`;
+  const problem = `the database ${checksum === undefined ? 'is no longer empty' : 'was restored or changed meanwhile'}`;
+  const check = quoteText(`BEGIN IF ${condition} THEN RAISE '${problem}'; END IF; END`);
+  return `BEGIN; SET LOCAL lock_timeout = '${LOCK_SECONDS}s'; DO ${check};`;
+}
+
+const writeRecord = (lines: readonly string[]): string =>
+  `CREATE SCHEMA IF NOT EXISTS ${RECORD_SCHEMA}; COMMENT ON SCHEMA ${RECORD_SCHEMA} IS ${quoteText(lines.join('\n'))};`;
 
 /** psql names the line of its input at which the statement ends. */
 function findStatement(statements: readonly Statement[], line: number): Statement | undefined {
-  let end = countLineBreaks(BEGINNING) + 1;
+  let end = 1;
   if (line <= end) return undefined;
   return statements.find(({ text }) => (end += countLineBreaks(text) + 1) >= line);
 }
@@ -38,6 +53,14 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
   [
     /^role ".*" does not exist/,
     "The project's roles are left out, because the app has only its own. Name CURRENT_USER in that role's place.",
+  ],
+  [
+    /lock timeout/,
+    `A transaction of the app has held the table for ${LOCK_SECONDS} seconds. Try again when that has ended.`,
+  ],
+  [
+    /^unsafe use of new value/,
+    'The files share one transaction. Add the value in a file of its own, and apply that in a deploy before the others.',
   ],
   [/^permission denied to create extension "vector"/, 'Run Turn On pgvector first.'],
   [/^permission denied to create extension/, 'That extension needs a superuser, which the app is not.'],
@@ -60,7 +83,7 @@ function explain(statements: readonly Statement[], output: string, code: number)
   const [, line = 0, cause = `exit code ${code}`] = /(?::(\d+): )?\b(?:error|fatal): +(.*)/i.exec(output) ?? [];
   const statement = code === SCRIPT_FAILED ? findStatement(statements, Number(line)) : undefined;
   if (statement !== undefined) return explainAt(statement, output, cause);
-  return new AgentError('failed', `Creating the tables failed: ${cause}. Nothing was released.`);
+  return new AgentError('failed', `Applying the SQL failed: ${cause}. Nothing was released.`);
 }
 
 /** Resolves with what was left out. */
@@ -68,12 +91,12 @@ export async function applySchema(
   connection: Connection,
   files: readonly SqlText[],
   signal: AbortSignal,
-  { warn }: SchemaOptions = {},
+  { warn, record }: SchemaOptions = {},
 ): Promise<string[]> {
-  const adapter = new SchemaAdapter(connection.PGDATABASE);
+  const adapter = new SchemaAdapter(connection.PGDATABASE, record?.replaces !== undefined);
   for (const file of files) await adapter.add(file);
   const { statements, notes, warnings } = adapter;
-  const script = [BEGINNING, ...statements.map(({ text }) => text), 'COMMIT;\n'].join('\n');
+  const script = Buffer.from(statements.map(({ text }) => text).join('\n'), 'latin1').toString();
 
   const env = { ...connection, PGCLIENTENCODING: 'UTF8', PGOPTIONS: '-c client_min_messages=error' };
   let output = '';
@@ -81,14 +104,17 @@ export async function applySchema(
     const isOfError = output !== '' || /\b(?:error|fatal):/i.test(line);
     if (isOfError && output.length < 10_000) output += `${line.slice(0, 400)}\n`;
   };
-  const stdin = [Buffer.from(script, 'latin1').toString()];
+  const stdin = [
+    [begin(record?.replaces), script, record === undefined ? '' : writeRecord(record.lines), 'COMMIT;\n'].join('\n'),
+  ];
   const late = new AgentError('failed', `The SQL took more than ${MAX_MINUTES} minutes. Nothing was released.`);
   await within({ ms: MAX_MINUTES * MINUTE, late, signal }, (limited) =>
     runInBackground(restrictedPsql(), { stdin, env, signal: limited, onLine }, (_, code) =>
       explain(statements, output, code),
     ),
   );
-  const unprotected = await askDatabase(connection, UNPROTECTED_TABLES).catch(fallBackTo([]));
+  const setsSecurity = /ROW\s+LEVEL\s+SECURITY/i.test(script);
+  const unprotected = setsSecurity ? await askDatabase(connection, UNPROTECTED_TABLES).catch(fallBackTo([])) : [];
   for (const text of [...warnings, ...warnOfRowSecurity(unprotected)]) warn?.(text);
   return [...notes];
 }

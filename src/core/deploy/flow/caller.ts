@@ -3,6 +3,7 @@ import type { DatabasePlan } from '../../database/databaseOperations';
 import type { AppBeforeDatabase } from '../../model/database';
 import type { OperationContext } from '../../model/requests';
 import type { ClusterSnapshot } from '../../model/snapshot';
+import type { OpenSqlFiles, SqlAnswer } from '../../model/tables';
 import type { Built, DeployContext, FolderSource } from '../../ports/apps';
 import type { AddedFolder, FolderRequest } from '../../ports/folders';
 import type { Answer } from '../merge/merge';
@@ -67,6 +68,8 @@ export interface DeployQuestions {
   confirmKeptRedis(where: AppInCluster): Promise<void>;
   chooseStorage(where: AppInCluster): Promise<FolderRequest['storage']>;
   confirmExistingFiles(where: AppInCluster, location: string): Promise<void>;
+  /** Absent: the release only names them. */
+  chooseSqlFiles?(app: string, open: OpenSqlFiles): Promise<SqlAnswer>;
   /** Resolves with the apps whose tables now follow the schema of their new image. */
   applySchemas(deployment: Deployment, images: readonly Built[]): Promise<readonly string[]>;
 }

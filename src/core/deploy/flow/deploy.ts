@@ -10,6 +10,7 @@ import { keepPlanAfterBuilds } from './keptPlans';
 import { readFolder, readPlan } from './readPlan';
 import { noteSecureCookie } from './secureCookie';
 import { addStores, createApps } from './setUp';
+import { askAboutSqlFiles } from './sqlFiles';
 import { asGiven, fromDockerfileAlone, onPlatformWithoutPlans } from './withoutPlan';
 import { nodeMbFor } from '../plan/plan';
 import { scaleOnOldAgents } from './followFile';
@@ -27,8 +28,9 @@ export async function deploy(flow: Flow, request: DeployRequest): Promise<Deploy
     const images = await rollout.build();
     await addStores(flow, deployment, rollout);
     await keepPlanAfterBuilds(flow, deployment);
+    const sqlAnswers = await askAboutSqlFiles(flow, deployment, images);
     const migrated = await flow.questions.applySchemas(deployment, images);
-    const releases = await rollout.release({ withoutReleaseCommand: migrated });
+    const releases = await rollout.release({ withoutReleaseCommand: migrated, sqlAnswers });
     await scaleOnOldAgents(flow, deployment);
     return await noteSecureCookie(flow, deployment, await rollout.look(releases));
   });

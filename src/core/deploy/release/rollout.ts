@@ -3,6 +3,7 @@ import { DeployFailure } from '../../model/deployFailure';
 import type { MayErase } from '../../model/diskLoss';
 import { ClusterError, isCancelled, lastLinesOf } from '../../model/errors';
 import { failedInReleaseCommand, type ReleaseOptions } from '../../model/releaseCommands';
+import type { SqlAnswer } from '../../model/tables';
 import { guardData } from '../../operations/dataGuard';
 import type { OperatorParts } from '../../operations/operatorParts';
 import type { AppToDeploy, Built, Deploy, DeployContext, JointDeploy, Released } from '../../ports/apps';
@@ -19,6 +20,12 @@ interface RolloutOptions {
   readonly written: ReadonlyMap<string, WrittenDraft> | undefined;
   readonly context: DeployContext;
   readonly questionsOf: (app: string) => Partial<DeployContext>;
+}
+
+/** What the user has decided between the builds and the releases. */
+interface ReleaseAnswers {
+  readonly withoutReleaseCommand: readonly string[];
+  readonly sqlAnswers: ReadonlyMap<string, SqlAnswer>;
 }
 
 /** Resolves with whether the app has got new values. */
@@ -81,7 +88,7 @@ export class Rollout {
   }
 
   /** Asks first if that would erase data on the disks of the running processes. */
-  async release({ withoutReleaseCommand }: { readonly withoutReleaseCommand: readonly string[] }): Promise<Released[]> {
+  async release({ withoutReleaseCommand, sqlAnswers }: ReleaseAnswers): Promise<Released[]> {
     const { run } = this.options;
     const progress = this.#progress;
     for (const app of progress.apps) await guardData(run, app, this, { kind: 'deploy' });
@@ -90,7 +97,7 @@ export class Rollout {
       progress.current = app;
       progress.released = progress.apps.slice(0, progress.apps.indexOf(app));
     };
-    const releases = await this.#joint.release(onApp, withoutReleaseCommand);
+    const releases = await this.#joint.release(onApp, withoutReleaseCommand, sqlAnswers);
     progress.released = progress.apps;
     return releases;
   }

@@ -103,7 +103,7 @@ function createJointDeploy(run: Run): JointDeploy {
       return { app: deploy.app, ...sent.result };
     },
 
-    async release(onApp, skipped) {
+    async release(onApp, skipped, sqlAnswers) {
       let index = 0;
       const onEvent = (event: Progress): void => {
         if (event.event === 'app') {
@@ -129,7 +129,7 @@ function createJointDeploy(run: Run): JointDeploy {
             uploads: prepared?.uploads,
             changes: changesOf(request),
             skipReleaseCommand,
-            tables: request.tables,
+            tables: request.tables && { ...request.tables, answer: sqlAnswers?.get(app) },
           };
         });
         return runChange(run, onEvent, (options) => watch(runStream(node, 'releasePrepared', { apps }, options))).catch(

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, beforeEach, describe, it } from 'node:test';
 import { COUNT_RELATIONS } from '../../../../src/agent/apps/emptyDatabase';
+import { readSqlRecord } from '../../../../src/agent/apps/sqlRecord';
 import { applySchema } from '../../../../src/agent/database/dumps/applySchema';
 import { ALLOW_MODDATETIME } from '../../../../src/agent/database/moddatetime';
 import { runSql, SOCKET_ENV } from '../../../../src/agent/database/sql';
@@ -161,5 +162,52 @@ describe("A project's SQL", () => {
     await apply(NOTES);
     await assert.rejects(apply('CREATE TABLE a (); DROP TABLE notes;'), /no longer empty/);
     assert.equal(await query(app, 'SELECT count(*) FROM notes'), '1');
+  });
+});
+
+describe('A later SQL file', () => {
+  const FIRST = `{"file":"Köln's \\\\.sql"}`;
+  const linesOf = async () => (await readSqlRecord(connection)).lines;
+  async function applyLater(text: string, replaces?: string): Promise<void> {
+    const { checksum, lines } = await readSqlRecord(connection);
+    const record = { lines: [...lines, 'second'], replaces: replaces ?? checksum };
+    await applySchema(connection, [{ file: '2.sql', firstLine: 1, text }], DEADLINE, { record });
+  }
+
+  beforeEach(async () => {
+    await empty();
+    const text = `${NOTES}CREATE TABLE old (id int); CREATE TYPE mood AS ENUM ();`;
+    await applySchema(connection, [{ file: '1.sql', firstLine: 1, text }], DEADLINE, { record: { lines: [FIRST] } });
+  });
+
+  it('drops what it says, and is recorded', async () => {
+    await applyLater('DROP TABLE old; ALTER TABLE notes DROP COLUMN body, ADD phone int DEFAULT 7;');
+    assert.equal(await query(app, "SELECT *, to_regclass('old') FROM notes"), '7|');
+    assert.deepEqual(await linesOf(), [FIRST, 'second']);
+  });
+
+  it('leaves neither a change nor a record after an error', async () => {
+    await assert.rejects(applyLater('ALTER TABLE notes ADD phone int;\nSELECT 1 / 0;'), /Line 2 of 2.sql failed/);
+    await assert.rejects(applyLater("ALTER TYPE mood ADD VALUE 'a'; SELECT 'a'::mood;"), /a file of its own/);
+    assert.equal(await query(app, 'TABLE notes'), 'Köln; \\!');
+    assert.deepEqual(await linesOf(), [FIRST]);
+  });
+
+  it('does not run if the record has changed since it was read', async () => {
+    await assert.rejects(applyLater('DROP TABLE notes;', 'other'), /changed meanwhile/);
+  });
+
+  for (const format of ['custom', 'plain'])
+    it(`is missing from the record after the restore of an earlier dump in the ${format} format`, async () => {
+      const earlier = await dump(app, `--format=${format}`);
+      await applyLater('ALTER TABLE notes ADD phone int;');
+      assert.deepEqual(await restoreFrom(app, earlier), []);
+      assert.deepEqual(await linesOf(), [FIRST]);
+      await applyLater('ALTER TABLE notes ADD phone int;');
+    });
+
+  it('has a record that does not count as a table', async () => {
+    await query(app, 'DROP TABLE notes, old');
+    assert.equal(await query(app, COUNT_RELATIONS), '0');
   });
 });

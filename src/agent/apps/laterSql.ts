@@ -1,0 +1,109 @@
+/** The SQL files that a project gets after its database has tables. One runs only if the user has chosen it in this deploy. */
+import { joinNames } from '../../core/model/format';
+import { listSqlFiles, textsOf, type OpenSqlFiles, type Tables } from '../../core/model/tables';
+import type { Input } from '../../protocol';
+import { LATER_SQL_VERSION } from '../../protocol/deploy/tables';
+import { urlsOf } from '../cluster/databaseLinks';
+import { readApp, readRelease, type AppRecord, type ReleaseData } from '../cluster/records';
+import { findOlderAgents, requireAgents } from '../cluster/versions';
+import type { Stream } from '../stream';
+import { fallBackTo } from '../system/unexpected';
+import type { Agent } from './agent';
+import { connectionOf, hasOnlyEmptyDatabases, usesOnlyOwnDatabases, type Connection } from './emptyDatabase';
+import { withLogins } from './oneOff';
+import { entriesOf, findNewEntries, findOpenFiles, readSqlRecord, toLine, type Entry } from './sqlRecord';
+
+export interface Release {
+  readonly app: AppRecord;
+  readonly data: ReleaseData;
+  readonly tables: Tables;
+}
+
+const NONE: OpenSqlFiles = { added: [], unknown: [] };
+
+/** Undefined if the app may use a database outside the cluster. */
+export async function connectToOwn(app: AppRecord, data: ReleaseData): Promise<Connection | undefined> {
+  const url = usesOnlyOwnDatabases(app, data) ? urlsOf(await withLogins(app)).get('') : undefined;
+  return url === undefined ? undefined : connectionOf(url);
+}
+
+/** What the window may offer for a prepared image. An older agent might get its release, and would ignore the answer. */
+export async function readOpenSqlFiles(
+  agent: Agent,
+  { app: name, id, files }: Input<'openSqlFiles'>,
+): Promise<OpenSqlFiles> {
+  requireAgents(agent, LATER_SQL_VERSION, 'Applying new SQL files');
+  const app = await readApp(name);
+  // Another deploy has discarded the image, so its release is refused.
+  if (app.prepared?.id !== id) return NONE;
+  const data = await readRelease(app.prepared);
+  const read = async (): Promise<OpenSqlFiles> => {
+    const connection = await connectToOwn(app, data);
+    if (connection === undefined || (await hasOnlyEmptyDatabases(app, data))) return NONE;
+    return findOpenFiles((await readSqlRecord(connection)).lines, files);
+  };
+  // The release says so if the database is down.
+  return await read().catch(fallBackTo(NONE));
+}
+
+function describeOpen(agent: Agent, { added, unknown }: OpenSqlFiles): string[] {
+  const first = findOlderAgents(agent, LATER_SQL_VERSION).length > 0 ? 'Run Update Nodes, and then' : 'Run';
+  const how = `${first} Deploy This Folder in the window`;
+  const has = added.length === 1 ? 'is new, and has' : 'are new, and have';
+  const it = added.length === 1 ? 'it' : 'them';
+  return [
+    added.length > 0 &&
+      `${joinNames(added)} ${has} not been applied to the database, so code that needs ${it} will fail. ${how} to apply or dismiss ${it}.`,
+    unknown.length > 0 &&
+      `The cluster does not know whether the database has got ${joinNames(unknown)}. ${how} to mark what is applied, or to apply what is missing.`,
+  ].filter((text) => text !== false);
+}
+
+/** Applies the chosen files, and names those that stay open. Resolves with the files about which nothing else needs to be said. */
+export async function applyLaterSql(
+  agent: Agent,
+  stream: Stream,
+  { app, tables }: Release,
+  connection: Connection,
+): Promise<ReadonlySet<string>> {
+  const files = listSqlFiles(tables);
+  if (files.length === 0) return new Set();
+  const warn = (text: string): void => stream.send({ event: 'warning', text });
+  const { apply = [], dismiss = [] } = tables.answer ?? {};
+  // A database that is down must not keep new code from the app, unless that code waits for a file.
+  const record = await readSqlRecord(connection).catch((error: unknown) => {
+    if (apply.length > 0) throw error;
+    return undefined;
+  });
+  if (record === undefined) {
+    warn(`The database of ${app.name} could not be asked which SQL files it has got. The next deploy asks again.`);
+    return new Set();
+  }
+
+  const before = findOpenFiles(record.lines, files);
+  const open = new Set([...before.added, ...before.unknown]);
+  const chosen = (names: readonly string[], state: Entry['state']): Entry[] =>
+    files.flatMap((each) => (open.has(each.file) && names.includes(each.file) ? { ...each, state } : []));
+  const ran = chosen(apply, 'ran');
+  const names = ran.map(({ file }) => file);
+  const entries = [...findNewEntries(entriesOf(record.lines), files), ...chosen(dismiss, 'skipped'), ...ran];
+  let lines = [...record.lines, ...entries.map(toLine)];
+  const options = { warn, record: { lines, replaces: record.checksum } };
+  const write = () => agent.applySchema(connection, textsOf(tables, names), stream.signal, options);
+
+  if (ran.length > 0) {
+    stream.send({ event: 'step', step: 'releaseCommand', text: 'Applying SQL files' });
+    const notes = await write();
+    for (const text of [`Applied ${joinNames(names)} to the database.`, ...notes])
+      stream.send({ event: 'output', text });
+  } else if (entries.length > 0 && (await write().catch(fallBackTo(undefined))) === undefined) {
+    // While the disks are nearly full, the database is read-only.
+    lines = [...record.lines];
+  }
+
+  for (const text of describeOpen(agent, findOpenFiles(lines, files))) warn(text);
+  const known = entriesOf(lines);
+  const isAsRecorded = ({ file, hash }: (typeof files)[number]): boolean =>
+    known.get(file)?.hash === hash && known.get(file)?.state !== 'unknown';
+  return new Set([...open, ...files.filter(isAsRecorded).map(({ file }) => file)]);
+}

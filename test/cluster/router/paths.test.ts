@@ -48,6 +48,25 @@ describe('A path', { timeout: 120_000 }, () => {
     assert.equal(await sendOverWebSocket(router.send('shop.test/api/live', UPGRADE), 'ping'), 'ping');
   });
 
+  it('loses its prefix if the setting says so, and keeps its query', async (t) => {
+    const router = await startSite(t, {
+      paths: [
+        { prefix: '/api', app: 'api', strip: true },
+        { prefix: '/api/v2', app: 'next' },
+      ],
+    });
+    const expected = {
+      '/api': 'api shop.test/',
+      '/api/': 'api shop.test/',
+      '/api?a=/api': 'api shop.test/?a=/api',
+      '/api/a%20b/api?c': 'api shop.test/a%20b/api?c',
+      '/api/v2/notes': 'next shop.test/api/v2/notes',
+      '/apiary': 'shop shop.test/apiary',
+    };
+    for (const [path, text] of Object.entries(expected))
+      assert.equal((await router.visit(`shop.test${path}`)).text, text);
+  });
+
   it('does not hide the rest of a private app, but gives it no domain', async (t) => {
     const router = await startSite(t);
     assert.equal((await router.visit('shop.test', { path: '/api/../admin' })).text, 'api shop.test/api/../admin');

@@ -7,6 +7,7 @@ import { it } from 'node:test';
 import { importTypeScript } from '../../importTypeScript.mjs';
 import { runSteps } from '../rig/steps.mjs';
 import { alerts } from './steps/alerts.mjs';
+import { appFile, secondCluster } from './steps/appFile.mjs';
 import { backups, destroyedApp, lossyDump } from './steps/backups.mjs';
 import { dashboard, failedBuild, rollBack } from './steps/badRelease.mjs';
 import { destroy, gitKey, split } from './steps/cluster.mjs';
@@ -42,8 +43,10 @@ const STEPS = {
   job,
   schema,
   site,
+  appFile,
   split,
   destroy,
+  secondCluster,
 };
 
 it('The tutorial, by mouse', async (story) => {

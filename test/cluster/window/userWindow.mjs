@@ -114,8 +114,8 @@ export class UserWindow {
     return path.join(this.home, name);
   }
 
-  /** The folder begins as a copy of `fixture`. The cluster must exist. */
-  async openFolder(app, fixture) {
+  /** The folder begins as a copy of `fixture`. */
+  async openFolder(app, fixture, { hasCluster = true } = {}) {
     if (app === this.#app) return;
     if (!fs.existsSync(this.file(app)))
       fs.cpSync(path.join(ROOT, 'test/fixtures', fixture), this.file(app), { recursive: true });
@@ -124,7 +124,7 @@ export class UserWindow {
     await this.page.goto(url.href);
     this.#app = app;
     await ui.openContainer(this.page, 'Deis');
-    await this.rowSays('Databases', 'copies');
+    if (hasCluster) await this.rowSays('Databases', 'copies');
   }
 
   async openTab(address) {

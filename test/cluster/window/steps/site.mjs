@@ -3,7 +3,7 @@ import * as ui from '../../../ui/recipes.mjs';
 import { ensureCluster } from './guestbook.mjs';
 
 /** Gives the status of the answer. */
-async function sendForm(tab, field, text, button) {
+export async function sendForm(tab, field, text, button) {
   await tab.getByLabel(field).fill(text);
   await tab.getByRole('button', { name: button }).click();
   const status = await tab.getByText(/^Status \d+$/).innerText();
@@ -11,19 +11,24 @@ async function sendForm(tab, field, text, button) {
   return status;
 }
 
+/** Gives its address. */
+export async function openSite(window) {
+  await ensureCluster(window);
+  await window.openFolder('notes', 'real/notes-site');
+  return await window.oncePerCluster('notes', async () => {
+    await window.run('Deploy This Folder');
+    await ui.question(window.page, 'with this plan?');
+    await window.screenshot('plan-of-site');
+    await ui.pick(window.page, ui.DEPLOY);
+    return await window.released();
+  });
+}
+
 export const site = {
   title: 'Vite, Express and a SQL file become one site, and a form that fails leads to its cause in the log',
   async run(window) {
     const { page } = window;
-    await ensureCluster(window);
-    await window.openFolder('notes', 'real/notes-site');
-    await window.run('Deploy This Folder');
-    await window.oncePerCluster('notes', async () => {
-      await ui.question(page, 'with this plan?');
-      await ui.pick(page, ui.DEPLOY);
-      return true;
-    });
-    const tab = await window.openTab(await window.released());
+    const tab = await window.openTab(await openSite(window));
     assert.equal(await sendForm(tab, 'Note', 'First', 'Save'), 'Status 201');
     assert.equal(await tab.getByRole('listitem').first().innerText(), 'First');
 

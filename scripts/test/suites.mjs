@@ -74,7 +74,7 @@ const RELEASE = {
 
   data: [
     onNodes({ name: 'data', needs: 'programs',
-      files: 'data/stores data/clients data/backups data/restore' }),
+      files: 'data/stores data/clients data/sqlFiles data/backups data/restore' }),
   ],
 
   apps: [

@@ -68,8 +68,9 @@ export async function createTables(
     stream.send({ event: 'step', step: 'releaseCommand', text: 'Creating the tables' });
     const warn = (text: string): void => stream.send({ event: 'warning', text });
     const runs = new Set(tables.sql.map(({ file }) => file));
-    const lines = listSqlFiles(tables).map((each) =>
-      toLine({ ...each, state: runs.has(each.file) ? 'ran' : 'skipped' }),
+    // Sample data has no hash. It is recorded too, because the project may later list it among its files.
+    const lines = [...new Set([...runs, ...listSqlFiles(tables).map(({ file }) => file)])].map((file) =>
+      toLine({ file, hash: tables.hashes[file] ?? '', state: runs.has(file) ? 'ran' : 'skipped' }),
     );
     const notes = await agent.applySchema(connection, tables.sql, stream.signal, { warn, record: { lines } });
     const files = joinNames([...runs]);

@@ -15,6 +15,7 @@ const APP = {
 const USERS = { 'migrations/001_users.sql': 'CREATE TABLE users (id int);' };
 const PHONE = { 'migrations/002_phone.sql': 'ALTER TABLE users ADD COLUMN phone text;' };
 const MAIL = { 'migrations/003_mail.sql': 'ALTER TABLE users ADD COLUMN mail text;' };
+const APP_FILE = JSON.stringify({ apps: { shop: { database: true, init: { sql: ['migrations'] } } } });
 const APPLY = 'Apply and Deploy';
 
 /** An app whose first deploy has applied `files`. `applied` has only the later ones. */
@@ -112,6 +113,16 @@ describe('A new SQL file', () => {
     Object.assign(database, { tables: 0, record: [] });
     assert.deepEqual(askedIn(await deploy()), []);
     assert.deepEqual(applied, ['002_phone.sql', '002_phone.sql', '001_users.sql', '002_phone.sql']);
+  });
+
+  it('is offered in a folder that deis.jsonc lists', async (t) => {
+    const { computer, applied, deploy } = await deployed(t);
+    computer.write({ 'deis.jsonc': APP_FILE });
+    await deploy('Deploy');
+    computer.write(PHONE);
+    assert.match(textOf(await computer.push('shop')), /002_phone.sql is new/);
+    await deploy(APPLY);
+    assert.deepEqual(applied, ['002_phone.sql']);
   });
 
   it('is not offered beside a database outside', async (t) => {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import type { IncomingHttpHeaders } from 'node:http';
 import { connect } from 'node:net';
 import { text as readText } from 'node:stream/consumers';
 import { describe, it, type TestContext } from 'node:test';
@@ -8,10 +9,18 @@ import { CookieJar } from './cookieJar';
 import { repeatedly, routeOf, startProcesses, startRouter } from './lab';
 
 const NEW_APP = { stickyOnCookie: true };
-const COOKIES: Record<string, string> = {
+const COOKIES: Record<string, string | string[]> = {
   '/login': 'session=1; Max-Age=86400',
   '/embedded': 'session=1; Expires=Fri, 01 Jan 2100 00:00:00 GMT; SameSite=None; Secure',
+  '/lax': 'session=1; samesite=lax',
+  '/strict': 'form=1; SameSite=Strict; Path=/',
+  '/shared': 'session=1; Domain=.Shop.test; Path=/',
+  '/both': ['form=domain=a; SameSite=Strict', 'session=1; SameSite=Lax; domain=shop.test', 'theme=1; SameSite=Lax'],
+  '/odd': 'session=1; Domain="a b"',
 };
+
+const ofRouter = ({ headers }: { headers: IncomingHttpHeaders }): string[] =>
+  headers['set-cookie']?.filter((line) => line.startsWith('deis-process')) ?? [];
 
 async function setUp(t: TestContext, settings: Partial<AppSettings> = NEW_APP) {
   const router = await startRouter(t);
@@ -58,6 +67,52 @@ describe('A visitor of a new app', { timeout: 120_000 }, () => {
       assert.equal((await visit('/login', method)).headers['set-cookie']?.length, 2);
     }
     assert.match((await visit('/embedded')).headers['set-cookie']?.[1] ?? '', /SameSite=None; Secure$/);
+  });
+
+  it("gets it with the SameSite and the Domain of the app's cookies", async (t) => {
+    for (const stickySessions of [false, true]) {
+      const { router } = await setUp(t, { ...NEW_APP, stickySessions });
+      const expected = {
+        '/login': [''],
+        '/lax': ['SameSite=Lax'],
+        '/strict': [stickySessions ? 'SameSite=Lax' : 'SameSite=Strict'],
+        '/embedded': ['SameSite=None'],
+        '/shared': ['Domain=.shop.test'],
+        '/both': ['SameSite=Lax', 'Domain=shop.test,SameSite=Lax'],
+        '/odd': [''],
+      };
+      for (const [path, attributes] of Object.entries(expected))
+        for (const method of ['GET', 'POST']) {
+          const lines = ofRouter(await router.visit(`www.shop.test${path}`, { method }));
+          const found = lines.map((line) => line.match(/(?:SameSite|Domain)=[^;]*/g)?.join() ?? '');
+          assert.deepEqual(found, attributes, `${path} with stickySessions ${stickySessions}`);
+        }
+    }
+  });
+
+  it('keeps the cookie of a lenient login when the app sets a stricter one', async (t) => {
+    const { visit } = await setUp(t);
+    await visit('/login');
+    assert.doesNotMatch(ofRouter(await visit('/strict')).join(), /SameSite/);
+  });
+
+  it('stays with its process if its cookie for the host or the domain is outdated', async (t) => {
+    const { router, shop } = await setUp(t);
+    for (const { server } of shop) {
+      const cookies = [`deis-process-shop=${server.id}.lax.7`, 'deis-process-shop=0123456789ab'];
+      for (const cookie of [cookies.join('; '), cookies.toReversed().join('; ')])
+        assert.equal((await router.visit('shop.test', { headers: { cookie } })).text, server.id);
+    }
+  });
+
+  it('is spread by a release, also if all visitors came to one process', async (t) => {
+    const { router, shop, start, serve } = await setUp(t);
+    await serve(shop.slice(0, 1));
+    const browsers = Array.from({ length: 60 }, () => new CookieJar());
+    for (const browser of browsers) await browser.visit(router, 'shop.test/login');
+    await serve(await start(2));
+    const pages = await Promise.all(browsers.map((browser) => browser.visit(router, 'shop.test/page')));
+    assert.equal(new Set(pages.map(({ text }) => text)).size, 3);
   });
 
   for (const stickySessions of [false, true])

@@ -93,7 +93,7 @@ function checkRequests({ peers, view }: Agent, app: AppRecord, isDisturbed: bool
 /** One alert stands for all files of an app. It does not name them, because their names come from the app. */
 function checkData(app: AppRecord): Check {
   const problem = {
-    cause: `App ${plainName(app.name)} keeps an SQLite database or uploads on its own disk, and the next release erases them. ${ALSO_ERASED}`,
+    cause: `App ${plainName(app.name)} keeps an SQLite database, JSON data or uploads on its own disk, and the next release erases them. ${ALSO_ERASED}`,
     advice: 'Click the warning under its row in the Clusters view.',
   };
   return { kind: 'data', subject: app.name, problem: hasDataAtRisk(app) ? problem : undefined };

@@ -46,7 +46,7 @@ async function sendDatabase(process: string, area: Area, path: string, send: Sen
 export async function sendDisk(process: string, disk: Disk, send: Send): Promise<void> {
   const search = newBudget();
   const data = await findData(disk, search);
-  const databases = data.flatMap(({ kind, path }) => (kind === 'sqlite' ? path : []));
+  const databases = data.flatMap(({ kind, path }) => (kind === 'uploads' ? [] : path));
   const folders = data.filter(({ kind }) => kind === 'uploads');
   const isUpload = (path: string): boolean =>
     folders.some(

@@ -27,6 +27,20 @@ export const hasTables = (head: Buffer): boolean =>
 /** A reader leaves the write-ahead log empty, or with this header alone. */
 export const WAL_HEADER_BYTES = 32;
 
+/** The settings of tools, logs, and logins that a release ends anyway. */
+const NO_RECORDS = /\/(?:\.(?!data\/)[^/]+|logs?|sessions?)(?:\/|$)/i;
+/** A list of objects, alone or under the first key, as lowdb writes it. */
+const RECORDS = /^\s*(?:\{\s*"[^"]*"\s*:\s*)?\[\s*\{/;
+/** By then, a process has written the settings and manifests that it makes again at each start. */
+export const START_MS = 2 * 60_000;
+
+export const mayBeJsonData = (file: string, head: Buffer): boolean =>
+  /\.(?:json|jsonl|ndjson)$/i.test(file) &&
+  !NO_RECORDS.test(file) &&
+  /^\s*[[{]\s*[^\s\]}]/.test(head.toString('latin1'));
+
+export const startsWithRecords = (head: Buffer): boolean => RECORDS.test(head.toString('latin1'));
+
 /** JPEG, PNG, GIF, TIFF, PDF, RTF, and the old formats of Office. */
 const SIGNATURES = ['\xff\xd8\xff', '\x89PNG', 'GIF8', 'II*\0', 'MM\0*', '%PDF-', '{\\rtf', '\xd0\xcf\x11\xe0'];
 /** WebP; HEIC, AVIF and MP4; SVG; and the zipped formats of Office and OpenDocument. */
@@ -38,7 +52,7 @@ const FORMATS = [
 ];
 /** What such files are called in an image. An icon is often a PNG. */
 export const DOCUMENT_NAME =
-  /\.(?:jpe?g|png|gif|tiff?|webp|heic|avif|svg|ico|mp4|m4[av]|mov|pdf|ai|rtf|docx?|xlsx?|pptx?|od[tsp]|epub|txt|csv)$/i;
+  /\.(?:jpe?g|png|gif|tiff?|webp|heic|avif|svg|ico|mp4|m4[av]|mov|pdf|ai|rtf|docx?|xlsx?|pptx?|od[tsp]|epub|txt|csv|json)$/i;
 
 const UPLOAD_FOLDER = /upload|^attachments?$|^media$/i;
 

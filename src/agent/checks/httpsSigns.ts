@@ -15,6 +15,13 @@ const loginCookies = (answers: readonly Answer[]): string[] =>
 
 export const setsSecureCookie = (answer: Answer): boolean => loginCookies([answer]).some(hasSecureFlag);
 
+/** Helmet sends this directive by default. Browsers ignore it in anything but a page. */
+function upgradesRequests({ status, headers, policies = [] }: Answer): boolean {
+  const all = [headers['content-security-policy'] ?? [], policies].flat().join(';');
+  const isPage = status < 300 && /html/i.test(headers['content-type'] ?? '');
+  return isPage && all.split(/[;,]/).some((each) => each.trim().toLowerCase() === 'upgrade-insecure-requests');
+}
+
 const needsHttps = (subject: string, text: string): Finding[] => [{ kind: 'needsHttps', subject, text }];
 
 /** `page` is the answer at the end of the first page's redirects, and `all` has the probes too. */
@@ -24,6 +31,12 @@ export function findHttpsNeed(offer: HttpsOffer, page: Answer, all: readonly Ans
     return offer === 'local'
       ? []
       : needsHttps('redirect', 'The app sends its visitors to HTTPS, which is off in this cluster. Run Enable HTTPS.');
+  // Browsers don't upgrade requests to localhost.
+  if (offer === 'off' && upgradesRequests(page))
+    return needsHttps(
+      'upgrade-insecure-requests',
+      'The first page tells browsers to load its scripts and styles and to send its forms over HTTPS, which is off in this cluster. Run Enable HTTPS, or remove upgrade-insecure-requests from its Content-Security-Policy, where Helmet puts it by default.',
+    );
   const overHttp = loginCookies(all.filter((answer) => !isSecure(answer)));
   if (!all.some(setsSecureCookie) || !overHttp.every(hasSecureFlag)) return [];
   const cause = "The app's cookie works only over HTTPS, so its logins and forms fail over HTTP.";

@@ -16,18 +16,19 @@ import { mergeData, NodeData, type WrittenData } from './writtenData';
 /** A file's name may have line breaks, or marks that turn the text around. */
 const asText = (path: string): string => path.slice(0, MAX_SUBJECT).replaceAll(/\p{C}/gu, '?');
 
-function describeDatabase({ database }: AppRecord, subject: string): Finding {
+function describeDatabase({ database }: AppRecord, kind: 'sqlite' | 'json', subject: string): Finding {
   const remedy =
     database?.url === undefined
       ? 'Run Add Database to get PostgreSQL, and make the app connect to DATABASE_URL.'
       : 'Make the app connect to DATABASE_URL, which is its PostgreSQL database.';
-  const text = `The app has written the SQLite database ${subject}. Each process has its own, and the next release erases it. ${ALSO_ERASED} ${remedy}`;
-  return { kind: 'sqlite', subject, text };
+  const what = kind === 'sqlite' ? 'the SQLite database' : 'data to the file';
+  const text = `The app has written ${what} ${subject}. Each process has its own, and the next release erases it. ${ALSO_ERASED} ${remedy}`;
+  return { kind, subject, text };
 }
 
 function describeData(app: AppRecord, { kind, path, holdsCode }: WrittenData, all: readonly WrittenData[]): Finding {
   const subject = asText(path);
-  if (kind === 'sqlite') return describeDatabase(app, subject);
+  if (kind !== 'uploads') return describeDatabase(app, kind, subject);
   const cause = `The app has written pictures or documents to ${subject}. Only one process sees each file, and the next release erases them. ${ALSO_ERASED}`;
   if (app.folder !== undefined)
     return { kind, subject, text: `${cause} Make the app store them in its shared folder, ${app.folder.path}.` };
@@ -65,6 +66,6 @@ export async function lookAtFiles(agent: Agent, app: AppRecord, waitMs = 30 * SE
   const earlier = silent.length + gaps.length === 0 ? [] : checksOf(app).findings.filter(isAboutData);
   const all = [...earlier, ...data.map((each) => describeData(app, each, data)), ...gaps];
   const bySubject = new Map(all.map((each) => [each.subject, each]));
-  await storeFindings(app, ['sqlite', 'uploads', 'unchecked'], [...bySubject.values()]);
+  await storeFindings(app, ['sqlite', 'json', 'uploads', 'unchecked'], [...bySubject.values()]);
   return silent.map(unchecked);
 }

@@ -7,31 +7,46 @@ import { MINUTE } from '../system/timing';
 /** The time that a failover takes, and in which apps connect again. */
 const RECOVERY_MS = MINUTE;
 
-/** The nodes that answer, and their primaries of the database and of each Redis. */
+/** The nodes that answer, and their primary of the database. */
 const listParts = (peers: Peers): string[] =>
-  peers.living.flatMap((address) => {
-    const { database, redis } = peers.lastReport(address) ?? {};
-    const primaries = Object.entries(redis?.copies ?? {}).flatMap(([id, { own }]) => (own?.isPrimary ? id : []));
-    if (database?.primary !== undefined) primaries.push('database');
-    return [address, ...primaries.map((name) => `${name} on ${address}`)];
-  });
+  peers.living.flatMap((address) =>
+    peers.lastReport(address)?.database?.primary === undefined ? address : [address, `database on ${address}`],
+  );
+
+/** The primary of each Redis, with the app that it belongs to. */
+const listRedisPrimaries = ({ peers, view }: Agent): (readonly [string, string])[] =>
+  (view.known.state.redis?.stores ?? []).flatMap(({ id, app }) =>
+    peers.living
+      .filter((address) => peers.lastReport(address)?.redis?.copies[id]?.own?.isPrimary)
+      .map((address) => [`${id} on ${address}`, app] as const),
+  );
 
 export class Outages {
   #parts: readonly string[] = [];
   #lostAt = -Infinity;
   #withoutDatabaseAt = -Infinity;
+  #redisPrimaries = new Map<string, string>();
+  /** By app. */
+  readonly #redisLostAt = new Map<string, number>();
 
   /** Every node calls it every few seconds, because an outage may make it the leader. */
-  note({ peers, view }: Agent): void {
+  note(agent: Agent): void {
+    const { peers, view } = agent;
     const parts = listParts(peers);
     if (!view.hasQuorum || this.#parts.some((part) => !parts.includes(part))) this.#lostAt = Date.now();
     if (peers.living.every((address) => peers.lastReport(address)?.database?.primary === undefined))
       this.#withoutDatabaseAt = Date.now();
     this.#parts = parts;
+
+    const primaries = new Map(listRedisPrimaries(agent));
+    for (const [primary, app] of this.#redisPrimaries)
+      if (!primaries.has(primary)) this.#redisLostAt.set(app, Date.now());
+    this.#redisPrimaries = primaries;
   }
 
   /** When the last outage is over for this app. That may be in the future. */
-  endFor({ database }: AppRecord): number {
-    return Math.max(this.#lostAt + RECOVERY_MS, database === undefined ? -Infinity : this.#withoutDatabaseAt);
+  endFor({ name, database }: AppRecord): number {
+    const lostAt = Math.max(this.#lostAt, this.#redisLostAt.get(name) ?? -Infinity);
+    return Math.max(lostAt + RECOVERY_MS, database === undefined ? -Infinity : this.#withoutDatabaseAt);
   }
 }

@@ -5,6 +5,8 @@ export interface PageLinks {
   readonly files: readonly URL[];
   /** Where forms are sent, and where a `meta` tag redirects to. */
   readonly targets: readonly URL[];
+  /** The Content Security Policies in `meta` tags. */
+  readonly policies?: readonly string[];
 }
 
 /** A browser loads nothing that stands inside these. */
@@ -72,16 +74,19 @@ export const resolveLink = (link: string | undefined, base: URL): URL | undefine
 
 export function readLinks(html: string, address: URL): PageLinks {
   const links = { files: [] as URL[], targets: [] as URL[] };
+  const policies: string[] = [];
   let base = address;
   for (const { name, attributes: text } of tagsOf(html)) {
     if (!['base', 'script', 'link', 'form', 'meta'].includes(name)) continue;
     const attributes = readAttributes(text);
     if (name === 'base') base = resolveLink(attributes.get('href'), address) ?? base;
+    if (name === 'meta' && attributes.get('http-equiv')?.toLowerCase() === 'content-security-policy')
+      policies.push(attributes.get('content') ?? '');
     const file = resolveLink(findFile(name, attributes), base);
     const target = resolveLink(findTarget(name, attributes), base);
     if (file !== undefined) links.files.push(file);
     if (target !== undefined) links.targets.push(target);
     if (links.files.length + links.targets.length >= MAX_LINKS) break;
   }
-  return links;
+  return policies.length === 0 ? links : { ...links, policies };
 }

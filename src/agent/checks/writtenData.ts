@@ -14,7 +14,7 @@ const KEPT_IMAGES = 20;
 
 /** `holdsCode`: the folder is the app's working directory, or above it. */
 export const WrittenData = v.object({
-  kind: v.picklist(['sqlite', 'uploads']),
+  kind: v.picklist(['sqlite', 'json', 'uploads']),
   path: v.string(),
   holdsCode: v.boolean(),
 });
@@ -88,6 +88,11 @@ async function judge(disk: Disk, area: Area, path: string, file: OpenFile): Prom
     const isOwn = isWritten(disk, file) && rules.hasTables(head) && !(await disk.image.hasDatabase(path, file));
     return isOwn ? 'sqlite' : undefined;
   }
+  if (isWritten(disk, file) && rules.mayBeJsonData(path, head)) {
+    const isAfterStart = file.changedAt > disk.createdAt + rules.START_MS;
+    const isOwn = isAfterStart || (rules.startsWithRecords(head) && !(await disk.image.hasDocument(path, file)));
+    return isOwn ? 'json' : undefined;
+  }
   const isOwn = isWritten(disk, file) && rules.isDocument(path, head) && !(await disk.image.hasDocument(path, file));
   return isOwn ? 'uploads' : undefined;
 }
@@ -114,7 +119,7 @@ export async function findData(disk: Disk, budget: Budget = { ...LOOKED_AT }): P
         ? undefined
         : await withFile(area, file, (open) => judge(disk, area, file, open));
       if (kind === undefined) continue;
-      const path = kind === 'sqlite' ? file : rules.uploadFolderOf(file, disk.workDir);
+      const path = kind === 'uploads' ? rules.uploadFolderOf(file, disk.workDir) : file;
       if (found.size >= MAX_FOUND && !found.has(path)) budget.isExceeded = true;
       else found.set(path, { kind, path, holdsCode: path === '/' || isInFolder(path, disk.workDir) });
     }

@@ -9,6 +9,7 @@ export const FAILING_PATH = 'failingPath';
 const WARNING_LABELS = {
   [FAILING_PATH]: 'Request fails',
   sqlite: 'SQLite data at risk',
+  json: 'JSON data at risk',
   uploads: 'Uploads at risk',
   unchecked: 'Files not checked',
   debug: 'Development mode',
@@ -41,7 +42,8 @@ export const withoutDismissed = (warnings: readonly AppWarning[] = []): AppWarni
   warnings.filter(({ isDismissed }) => isDismissed !== true);
 
 /** Whether the next release erases something. */
-export const isAboutData = ({ kind }: Pick<AppWarning, 'kind'>): boolean => kind === 'sqlite' || kind === 'uploads';
+export const isAboutData = ({ kind }: Pick<AppWarning, 'kind'>): boolean =>
+  ['sqlite', 'json', 'uploads'].includes(kind);
 
 /** Ends each warning about such data. */
 export const ALSO_ERASED = 'So does a crash, a reboot or a dead node.';

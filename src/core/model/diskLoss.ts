@@ -24,8 +24,10 @@ export interface DiskLoss {
 /** A user is asked, and false cancels the change. A program notes the loss, and goes on. */
 export type MayErase = (loss: DiskLoss) => Promise<boolean>;
 
-const nameData = ({ kind, subject }: AppWarning): string =>
-  `${kind === 'sqlite' ? 'the SQLite database' : 'the uploads in'} ${subject}`;
+function nameData({ kind, subject }: AppWarning): string {
+  if (kind === 'sqlite') return `the SQLite database ${subject}`;
+  return `the ${kind === 'json' ? 'data' : 'uploads'} in ${subject}`;
+}
 
 export function lossOf(app: string, change: DiskLoss['change'], warnings: readonly AppWarning[]): DiskLoss | undefined {
   const open = withoutDismissed(warnings);
@@ -46,7 +48,7 @@ export function warnOfDataOnNodes({ appWarnings = [] }: WithWarnings): { warning
   const apps = [...new Set(appWarnings.filter(isAboutData).map(({ app }) => app))];
   if (apps.length === 0) return undefined;
   return {
-    warning: `${joinNames(apps)} ${apps.length === 1 ? 'keeps' : 'keep'} an SQLite database or uploads on the disks of processes. A node that goes down erases those of its processes.`,
+    warning: `${joinNames(apps)} ${apps.length === 1 ? 'keeps' : 'keep'} an SQLite database, JSON data or uploads on the disks of processes. A node that goes down erases those of its processes.`,
   };
 }
 

@@ -69,8 +69,14 @@ export function withUsualFolders(env: NodeJS.ProcessEnv, platform = process.plat
     ...env,
     [name]: [env[name], ...folders].filter(Boolean).join(delimiter),
   });
-  if (platform === 'win32')
-    return add(';', [`${env['ProgramFiles'] ?? 'C:\\Program Files'}\\Docker\\Docker\\resources\\bin`]);
+  if (platform === 'win32') {
+    const forAll = `${env['ProgramFiles'] ?? 'C:\\Program Files'}\\Docker\\Docker`;
+    const forUser = env['LOCALAPPDATA'] === undefined ? [] : [`${env['LOCALAPPDATA']}\\Programs\\DockerDesktop`];
+    return add(
+      ';',
+      [forAll, ...forUser].map((folder) => `${folder}\\resources\\bin`),
+    );
+  }
   if (platform !== 'darwin') return env;
   const own = ['.docker', '.orbstack', '.rd'].map((folder) => `${env['HOME'] ?? ''}/${folder}/bin`);
   return add(':', [...own, '/usr/local/bin', '/opt/homebrew/bin', '/Applications/Docker.app/Contents/Resources/bin']);

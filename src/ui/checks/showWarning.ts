@@ -20,7 +20,8 @@ function remedyOf({ cluster, app }: FoundApp, { kind, folder, at }: AppWarning) 
   if (kind === 'needsHttps')
     return { title: isOnComputer(cluster) ? 'Show HTTPS Address' : 'Enable HTTPS…', command: 'deis.https.enable' };
   const hasDatabase = cluster.database?.databases.some((each) => each.app === app && each.state === 'attached');
-  if (kind === 'sqlite' && hasDatabase !== true) return { title: 'Add Database…', command: 'deis.database.add' };
+  if (['sqlite', 'json'].includes(kind) && hasDatabase !== true)
+    return { title: 'Add Database…', command: 'deis.database.add' };
   if (folder !== undefined) return { title: 'Add Shared Folder…', command: 'deis.folder.add' };
   const mayBeValue = ['debug', 'localhost', 'unusedDatabase'].includes(kind);
   return mayBeValue ? { title: 'Set App Configuration…', command: 'deis.app.setConfig' } : undefined;

@@ -41,7 +41,8 @@ const connect = databaseCommand({ verb: 'connect to', allow: ['port'] }, async (
     vscode.env.remoteName === undefined
       ? ''
       : ' That port is on the remote computer; forward it in the Ports view to use it here.';
-  const message = `The database of ${app} is at ${new URL(url).host} until you disconnect or close this window.${remote}`;
+  const { host, username, pathname } = new URL(url);
+  const message = `The database of ${app} is at ${host} until you disconnect or close this window. Connect as the user ${username} to the database ${pathname.slice(1)}.${remote}`;
   void showInfo(message, 'Copy URL with Password').then(async (chosen) => {
     if (chosen !== undefined) await vscode.env.clipboard.writeText(url);
   });

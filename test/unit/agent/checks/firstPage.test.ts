@@ -144,12 +144,20 @@ describe('The need for HTTPS', () => {
   const REDIRECT = to('https://shop.example.test/');
   const cookie = (flags: string): Reply => [200, '', { 'set-cookie': `id=1; ${flags}` }];
   const SECURE = cookie('HttpOnly; Secure');
+  const POLICY = "default-src 'self';upgrade-insecure-requests";
+  const META = `<meta http-equiv="Content-Security-Policy" content="${POLICY}">`;
+  const HELMET = { 'content-security-policy': POLICY };
   const cases: [name: string, overHttp: Reply, overHttps: Reply, warnedIf: string[]][] = [
     ['a redirect', REDIRECT, PAGE, ['off']],
     ['a secure cookie', SECURE, SECURE, ['off']],
     ['a cookie that is set only over HTTPS', PAGE, SECURE, ['off', 'local']],
     ['a cookie that follows the protocol', cookie('HttpOnly'), SECURE, []],
     ['a secure cookie for scripts', cookie('Secure'), cookie('Secure'), []],
+    ['a page that upgrades its requests', [200, '', HELMET], PAGE, ['off']],
+    ['a page that does so in a meta tag', [200, META], PAGE, ['off']],
+    ['such a tag in a comment', [200, `<!-- ${META} -->`], PAGE, []],
+    ['an API with that header', [200, '{}', { ...HELMET, 'content-type': 'application/json' }], PAGE, []],
+    ['a policy that only reports', [200, '', { 'content-security-policy-report-only': POLICY }], PAGE, []],
     ['an outside login', to('https://login.example.test/'), PAGE, []],
   ];
   for (const [name, overHttp, overHttps, warnedIf] of cases)

@@ -85,6 +85,19 @@ describe('What a process has written', { skip: process.platform !== 'linux' && '
     assert.deepEqual(await found(), ['sqlite /app/a.db', 'sqlite /app/b.db']);
   });
 
+  it('A JSON file is data if it is written after the start, or has records that the image lacks', async () => {
+    const atStart = new Date(Date.now() - 590_000);
+    write('lower', { 'app/towns.json': '[{"a":1}]', 'app/counter.json': '{"visits":0}' }, HOUR_AGO);
+    write('upper', { 'app/www/towns.json': '[{"a":1}]', 'app/www/config.json': '{"api":"/api"}' }, atStart);
+    write('upper', { 'app/new.json': '{ "posts": [] }', 'app/db.json': '{\n  "posts": [\n    { "id": 1 }]}' }, atStart);
+    write('upper', { 'app/counter.json': '{"visits":1}', 'app/empty.json': '[]', 'app/logs/a.json': '{"a":1}' });
+    write('upper', { 'root/.config/tool/config.json': '{"a":1}', 'app/sessions/a.json': '{"a":1}' });
+    assert.deepEqual(await found(), ['json /app/counter.json', 'json /app/db.json']);
+    const copied: string[] = [];
+    await sendDisk('web.1', disk(), async (event) => void copied.push(JSON.stringify(event)));
+    assert.match(copied.join(), /web\.1\/app\/db\.json/);
+  });
+
   it('Uploads are named by the folder that a shared folder should take', async () => {
     write('upper', {
       'app/media/avatars/7/cat.png': PNG,

@@ -82,6 +82,8 @@ describe('The Docker of this computer', () => {
       /^\/bin:\/ann\/\.docker\/bin:/,
     );
     assert.match(withUsualFolders({ Path: 'D:' }, 'win32')['Path'] ?? '', /^D:;C:.*Docker/);
+    const forUser = withUsualFolders({ Path: 'D:', LOCALAPPDATA: 'E:' }, 'win32')['Path'] ?? '';
+    assert.equal(forUser.split(';').at(-1), String.raw`E:\Programs\DockerDesktop\resources\bin`);
   });
 
   it('warns of too few inotify instances, and of cgroup v1 in WSL', async () => {

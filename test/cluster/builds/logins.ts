@@ -10,7 +10,7 @@ import type { Check } from './projects';
 
 const ARGUMENTS = ['--no-sandbox', '--disable-gpu', '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE *.localhost'];
 
-async function inBrowser(profile: string, work: (page: Page) => Promise<void>): Promise<void> {
+export async function inBrowser(profile: string, work: (page: Page) => Promise<void>): Promise<void> {
   const browser = await chromium.launchPersistentContext(profile, {
     executablePath: requireBrowser(),
     args: ARGUMENTS,
@@ -22,7 +22,7 @@ async function inBrowser(profile: string, work: (page: Page) => Promise<void>): 
   }
 }
 
-async function acceptCertificate(page: Page, address: string): Promise<void> {
+export async function acceptCertificate(page: Page, address: string): Promise<void> {
   await assert.rejects(page.goto(address), /ERR_CERT_AUTHORITY_INVALID/);
   await page.getByText('Your connection is not private').waitFor();
   await page.getByRole('button', { name: 'Advanced' }).click();

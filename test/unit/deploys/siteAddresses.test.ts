@@ -11,10 +11,12 @@ import { openApp } from '../../../src/ui/apps/open';
 import { deployApp } from '../../../src/ui/deploy/deploy';
 import { addDomain, removeDomain } from '../../../src/ui/router/domains';
 import { Target } from '../../../src/ui/target';
+import { IS_LONG } from '../../form';
 import { express, site, vite } from '../core/deploy/sites';
 import { answering, CLUSTER, Computer, CONTEXT, textOf } from './computer';
 import { MemoryCluster } from './memoryCluster';
 
+const LONG = { skip: !IS_LONG };
 const PAGES = vite("fetch(import.meta.env.VITE_API_URL + '/notes', { credentials: 'include' })");
 const API = "app.use(cors({ origin: process.env.CLIENT_URL }))\napp.use('/notes', notes)";
 const SECURE = `${API}\napp.use(session({ cookie: { secure: process.env.NODE_ENV === 'production' } }))`;
@@ -93,7 +95,7 @@ describe('A new site on this computer', () => {
     assert.equal(await openInBrowser('shop'), 'http://shop.localhost:20000/');
   });
 
-  it('keeps HTTP if the cluster had no HTTPS at its first deploy', async (t) => {
+  it('keeps HTTP if the cluster had no HTTPS at its first deploy', LONG, async (t) => {
     const front = { hasHttps: false };
     const { computer, values, openInBrowser } = await open(t, siteWith(SECURE), front);
     assert.match(textOf(await computer.deploy('', answering('Deploy'))), /Run Enable HTTPS/);
@@ -103,7 +105,7 @@ describe('A new site on this computer', () => {
     assert.equal(await openInBrowser('shop'), 'http://shop.localhost:20000/');
   });
 
-  it('gets HTTPS if only the checks see the cookie, unless its values have an address', async (t) => {
+  it('gets HTTPS if only the checks see the cookie, unless its values have an address', LONG, async (t) => {
     for (const [files, scheme] of [
       [express('', ''), 'https'],
       [siteWith(API), 'http'],
@@ -146,7 +148,7 @@ describe('The values of a site', () => {
     assert.equal(await origin(), 'http://www.cafe.example:20000');
   });
 
-  it('are only named to a program', async (t) => {
+  it('are only named to a program', LONG, async (t) => {
     const { computer, origin } = await withDomain(t);
     for (const result of [
       await computer.call(appSettings, { app: 'shop', primaryDomain: 'cafe.example' }),
@@ -200,7 +202,7 @@ describe('A running site', () => {
       assert.equal(textOf(await computer.deploy(), 'dialog', 'error'), '');
     });
 
-  it('is not the first choice for the same folder of another project', async (t) => {
+  it('is not the first choice for the same folder of another project', LONG, async (t) => {
     const { computer } = await running(t);
     for (const part of ['client', 'server'])
       cpSync(path.join(computer.folder, part), path.join(computer.folder, 'blog', part), { recursive: true });
@@ -208,7 +210,7 @@ describe('A running site', () => {
     assert.match(list?.choices[0] ?? '', /New app/);
   });
 
-  it('gives way to a name from a user or a program', async (t) => {
+  it('gives way to a name from a user or a program', LONG, async (t) => {
     const { cluster, computer, names } = await running(t);
     await computer.deployAsProgram('second', 'server');
     await computer.deploy('server', answering('New app', 'third', 'Deploy'));

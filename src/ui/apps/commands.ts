@@ -54,8 +54,8 @@ async function describeRestOfSite({ core, cluster, app }: FoundApp): Promise<str
     return [];
   });
   if (others.length === 0) return '';
-  const [keeps, it] = others.length === 1 ? ['keeps', 'it'] : ['keep', 'them'];
-  return ` ${joinNames(others)}, which ${app} was deployed with, ${keeps} running until you destroy ${it} too.`;
+  const stays = others.length === 1 ? 'keeps running until you destroy it' : 'keep running until you destroy them';
+  return ` ${joinNames(others)}, which ${app} was deployed with, ${stays} too.`;
 }
 
 export const destroyApp = appCommand({ verb: 'destroy', confirms: 'Destroying an app' }, async (found, call) => {

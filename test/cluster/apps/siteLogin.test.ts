@@ -25,7 +25,13 @@ it('A site whose API has no prefix', { timeout: 900_000 }, async (story) => {
   const cluster = await emptyCluster(story);
   const { id, apps, operator } = cluster;
   const { folder } = folderOf(CAFE);
-  const [api, pages] = await runPlan(cluster, 'shop', folder, (_, work) => work({ ...context, write() {} }), {});
+  const [api, pages] = await runPlan(
+    cluster,
+    'shop',
+    folder,
+    (_, work) => work({ ...context, write: () => undefined }),
+    {},
+  );
   const first = pages?.browserAddress ?? assert.fail(`The pages have only ${pages?.address}.`);
   const at = (host: string): string => `https://${host}:${new URL(first).port}`;
 

@@ -47,7 +47,9 @@ describe('The public values of the next build', () => {
 describe('A file of public values that a deploy lacks', () => {
   const live = { '.env': { VITE_KEY: 'live' }, '.env.local': null };
   const test = { ...live, '.env.local': { VITE_KEY: 'test' } };
-  const [owner, other, push] = [senderOf({ clone: 'a' }), senderOf({ clone: 'b' }), senderOf({})];
+  const owner = senderOf({ clone: 'a' });
+  const other = senderOf({ clone: 'b' });
+  const push = senderOf({});
 
   function afterDeploys(...deploys: [PublicFiles, sender: string][]) {
     let kept = settlePublicFiles({}, '');

@@ -16,6 +16,8 @@ async function open(t: TestContext, address?: string) {
   const { id } = snapshot();
   await apps.create(id, 'shop', CONTEXT);
   t.mock.method(apps.addresses, 'findLocalHttps', async () => address);
+  // The offer to update values would still be reading when the test and its cluster have ended.
+  t.mock.method(computer.core.plans, 'findNewAddresses', async () => new Map());
   Object.assign(vscode.workspace, {
     getConfiguration: () => ({ get: () => `https://${LETS_ENCRYPT_HOST}/directory` }),
   });

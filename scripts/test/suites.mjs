@@ -78,8 +78,8 @@ const RELEASE = {
   ],
 
   apps: [
-    onNodes({ name: 'app-cluster', folder: 'test/cluster/apps',
-      files: 'setup sideBySide killedWindow releaseCommand agent lostNode stalePorts private unrulyApp starvedNodes' }),
+    onNodes({ name: 'app-cluster', needs: 'browser', folder: 'test/cluster/apps',
+      files: 'setup sideBySide siteLogin killedWindow releaseCommand agent lostNode stalePorts private unrulyApp starvedNodes' }),
     onNodes({ name: 'https', files: 'https' }),
   ],
 

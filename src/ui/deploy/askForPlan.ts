@@ -5,6 +5,7 @@ import type { Agreed, Proposal } from '../../core/deploy/flow/deployment';
 import {
   chooseFolders,
   chosenLines,
+  openQuestions,
   type Edit,
   type Edits,
   type Line,
@@ -23,6 +24,7 @@ import { askForApp } from './askForSource';
 import { askForValue, changeLine, changeValue } from './changeLine';
 import { stateOf, describePlan } from './describePlan';
 import { askForTables } from './askForTables';
+import { askOwner } from './askOwner';
 import type { DeployQuestions } from '../../core/deploy/flow/caller';
 import { APP_FILE } from '../../core/model/appFile';
 
@@ -49,6 +51,7 @@ const fileItem = (isChosen: boolean): Item => ({
 });
 
 function iconOf(line: Line): string {
+  if (line.question?.isAnswered === false) return 'question';
   if (!line.isChosen) return 'circle-slash';
   if (line.kind === 'app' && line.hasTakenName) return 'warning';
   return line.kind === 'missing' || line.kind === 'whichTables' ? 'question' : 'check';
@@ -93,13 +96,24 @@ function deployItems(plan: Plan, edits: Edits, make: (edits: Edits) => Plan): It
   return both.sort((a, b) => a.missing - b.missing);
 }
 
-/** False: the user has cancelled. */
-async function askForMissing(plan: Plan, rules: AppRules, edits: Map<string, Edit>): Promise<boolean> {
+/** False: the user has cancelled, or has yet to see what won't work with their answers. */
+async function askQuestions(make: (edits: Edits) => Plan, edits: Map<string, Edit>): Promise<boolean> {
+  const plan = make(edits);
   for (const line of chosenLines(plan, 'whichTables')) {
     const change = await askForTables(plan, line);
     if (change === undefined) return false;
     edits.set(...change);
   }
+  for (const { id, question } of openQuestions(make(edits))) {
+    const answer = await askOwner(id, question);
+    if (answer === undefined) return false;
+    edits.set(answer.id, { ...edits.get(answer.id), ...answer.edit });
+  }
+  return make(edits).refusals.length <= plan.refusals.length;
+}
+
+/** False: the user has cancelled. */
+async function askForMissing(plan: Plan, rules: AppRules, edits: Map<string, Edit>): Promise<boolean> {
   const answers = new Map<string, string>();
   for (const line of chosenLines(plan, 'missing')) {
     const text = answers.get(line.name) ?? (await askForValue(rules, line, line.name));
@@ -164,12 +178,13 @@ export async function askForPlan(
       continue;
     }
     if (plan.lines.some(({ kind, isChosen }) => kind === 'dockerfile' && !isChosen)) return { plan, edits };
+    const problems = [...plan.refusals, ...plan.warnings];
     const items: Item[] = [
       ...deployItems(plan, edits, make),
       ...(offersFile ? [EDIT_AS_FILE] : []),
       { label: '$(close) Cancel', description: 'nothing is created', cancels: true },
-      ...(plan.refusals.length === 0 ? [] : [separator("What won't work")]),
-      ...plan.refusals.map(({ text, source }) => ({ label: withIcon('warning', text), description: source })),
+      ...(problems.length === 0 ? [] : [separator("What won't work")]),
+      ...problems.map(({ text, source }) => ({ label: withIcon('warning', text), description: source })),
       separator('Choose a line to change it'),
       ...plan.lines.map((line) => ({
         label: withIcon(iconOf(line), line.text),
@@ -196,8 +211,8 @@ export async function askForPlan(
       writesFile = !writesFile;
     } else if (deploysWith !== undefined) {
       edits = new Map(deploysWith);
-      if (await askForMissing(make(edits), rules, edits))
-        return { plan: make(edits), edits, asFile: writesFile ? 'deploy' : undefined };
+      const isComplete = (await askQuestions(make, edits)) && (await askForMissing(make(edits), rules, edits));
+      if (isComplete) return { plan: make(edits), edits, asFile: writesFile ? 'deploy' : undefined };
     } else if (line?.kind === 'app' && line.app === plan.app) {
       if (canRename)
         situation = { ...situation, ...(await askForName(services, cluster, given.source.folder, situation)) };

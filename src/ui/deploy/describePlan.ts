@@ -8,12 +8,14 @@ export const asText = (text: string): string => text.replaceAll(/\s+/g, ' ').rep
 const withSource = ({ text, source }: Note): string =>
   `- ${asText(text)}${source === '' ? '' : ` — _${asText(source)}_`}`;
 
-export const stateOf = ({ isChosen, isDone, kind }: Line): string =>
-  isChosen ? (isDone && kind !== 'app' ? 'already set' : '') : 'not chosen';
+export const stateOf = ({ isChosen, isDone, kind, question }: Line): string => {
+  if (isChosen) return isDone && kind !== 'app' ? 'already set' : '';
+  return question?.isAnswered === false ? 'you are asked' : 'not chosen';
+};
 
 /** `cluster` is absent if it is still to be created. */
 export function describePlan(plan: Plan, cluster: string | undefined): string {
-  const { app, lines, leftOut, refusals } = plan;
+  const { app, lines, leftOut, refusals, warnings } = plan;
   const section = (title: string, notes: readonly Note[]): string[] =>
     notes.length === 0 ? [] : [`## ${title}`, notes.map(withSource).join('\n')];
   const row = (line: Line): string => {
@@ -28,7 +30,7 @@ export function describePlan(plan: Plan, cluster: string | undefined): string {
     `# Plan for ${app}`,
     `It goes to ${cluster === undefined ? `a new cluster${size}` : asText(cluster)}. Nothing is created until you confirm, and your code is not changed.`,
     ['| What the app gets | Because of |', '| --- | --- |', ...lines.map(row)].join('\n'),
-    ...section("What won't work", refusals),
+    ...section("What won't work", [...refusals, ...warnings]),
     ...section('Left out', leftOut),
     ...lines.flatMap((line) => (line.kind === 'dockerfile' ? describeDockerfile(line.drafts[0]) : [])),
   ].join('\n\n');

@@ -30,7 +30,11 @@ export function callerOf(services: Services, { databases }: Operator, warnings: 
       return showRollout(services, deployment, work);
     },
   };
-  return { display, questions: programQuestions(databases, display), workspace: services.context.workspaceState };
+  return {
+    display,
+    questions: programQuestions(databases, display, warnings),
+    workspace: services.context.workspaceState,
+  };
 }
 
 /** @throws ClusterError invalidInput */

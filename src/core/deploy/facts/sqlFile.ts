@@ -16,6 +16,12 @@ export interface SqlFile {
   /** The tables that it alters, fills or refers to without creating them. */
   readonly needs: readonly string[];
   readonly hasRows: boolean;
+  /** The tables into which it inserts them. */
+  readonly fills: readonly string[];
+  /** It writes a password that its own text shows, such as a hash. */
+  readonly hasPasswords: boolean;
+  /** The tables for which it turns on row level security, and those for which that also binds their owner. */
+  readonly rowSecurity: { readonly enabled: readonly string[]; readonly forced: readonly string[] };
   readonly hasVector: boolean;
   /** It uses Supabase's own schemas. */
   readonly isForSupabase: boolean;
@@ -43,8 +49,17 @@ const CREATED_OTHER = naming(
   'create (?:or replace )?(?:unique |materialized )?(?:type|domain|function|procedure|trigger|index(?! on )|view|sequence|schema|extension)|constraint',
 );
 const USED_TABLE = naming('references|alter table(?! if)|insert into');
+const FILLED_TABLE = naming('insert into|copy');
+const securing = (verb: string): RegExp =>
+  new RegExp(`${ALTERED_TABLE.source}[^;]{0,200}?(?<! no) ${verb} row level security`, 'gu');
 const ADDED_COLUMN = naming('add(?: column)?(?! (?:constraint|primary|foreign|unique|check)\\b)');
 const LISTED_COLUMN = /[(,] ?([\p{L}\w]+) /gu;
+
+/** In the name of a column, a key or a variable. */
+export const PASSWORD = /passw|(?<![a-z])(?:pass|pwd?|pin)(?![a-z])|pass_?(?:code|phrase|hash)|secret|api_?key/i;
+/** A hash of bcrypt, Argon2, scrypt or PBKDF2, a call that makes one, or a setting such as `('admin_password', 'x')`. */
+const WRITTEN_PASSWORD =
+  /\$2[abxy]\$\d\d\$|\$argon2|\b(?:scrypt|pbkdf2\w{0,10})[:$]|\bcrypt\('|\('\w{0,40}password', ?'/i;
 
 const namesIn = (text: string, pattern: RegExp): string[] => [...text.matchAll(pattern)].map(([, name = '']) => name);
 
@@ -89,6 +104,11 @@ export function describeSql(name: string, content: string | undefined): SqlFile 
     defines: [...tables, ...others, ...bare.split(';').flatMap(columnsOf)],
     needs: [...new Set(namesIn(bare, USED_TABLE))].filter((table) => !own.has(table)),
     hasRows,
+    fills: [...new Set(namesIn(bare, FILLED_TABLE))],
+    hasPasswords:
+      hasRows &&
+      (WRITTEN_PASSWORD.test(text) || PASSWORD.test(bare.match(/\b(?:insert into|copy) [^;)]{0,2000}/g)?.join() ?? '')),
+    rowSecurity: { enabled: namesIn(bare, securing('enable')), forced: namesIn(bare, securing('force')) },
     hasVector: /\bcreate extension (?:if not exists )?vector\b/.test(bare),
     isForSupabase: /\bauth\.(?:users|uid)\b|\bstorage\.buckets\b/.test(bare) && !others.includes('auth'),
   };

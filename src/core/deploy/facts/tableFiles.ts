@@ -11,6 +11,8 @@ export interface TableFiles {
   readonly sources: ReadonlyMap<string, string>;
   /** The paths of the other programs that PostgreSQL's image would run at its first start. */
   readonly unsupported: readonly string[];
+  /** The files and folders that git ignores. */
+  readonly ignored?: readonly string[];
 }
 
 const SQL = /\.(?:p|pg)?sql$/i;

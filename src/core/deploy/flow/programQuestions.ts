@@ -5,7 +5,7 @@ import { describeExistingFiles } from '../../model/folders';
 import { joinNames } from '../../model/format';
 import { isBilled } from '../../model/providers';
 import type { ClusterSnapshot } from '../../model/snapshot';
-import { chosenLines, type Line, type Plan } from '../plan/plan';
+import { chosenLines, warningsForProgram, type Line, type Plan } from '../plan/plan';
 import type { AppInCluster, DeployDisplay, DeployQuestions } from './caller';
 import { obstaclesForProgram } from '../file/forProgram';
 import type { NewStore } from '../file/proposal';
@@ -22,11 +22,6 @@ function refuseIncomplete(plan: Plan): void {
     throw invalidInput(
       `Nothing was created. ${plan.refusals.map(({ text }) => text).join(' ')} Correct that, ${IN_WINDOW}.`,
     );
-  const [open] = chosenLines(plan, 'whichTables');
-  if (open !== undefined)
-    throw invalidInput(
-      `Nothing was created, because each of these may create the tables: ${joinNames(open.sources)}. Remove those that are out of date, ${IN_WINDOW}.`,
-    );
   const missing = chosenLines(plan, 'missing').map(({ app, name }) => (app === plan.app ? name : `${name} of ${app}`));
   if (missing.length > 0)
     throw invalidInput(
@@ -34,7 +29,12 @@ function refuseIncomplete(plan: Plan): void {
     );
 }
 
-export function programQuestions(databases: DatabaseOperations, display: Pick<DeployDisplay, 'step'>): DeployQuestions {
+/** `warnings` gets what a user would have been asked. */
+export function programQuestions(
+  databases: DatabaseOperations,
+  display: Pick<DeployDisplay, 'step'>,
+  warnings: string[] = [],
+): DeployQuestions {
   /** A user would be asked about these later. A program is refused before anything is created. */
   async function refuseStores(cluster: ClusterSnapshot, stores: readonly (Line | NewStore)[]): Promise<void> {
     for (const { app } of stores.filter(({ kind }) => kind === 'redis'))
@@ -61,6 +61,7 @@ export function programQuestions(databases: DatabaseOperations, display: Pick<De
     async confirmPlan({ plan, edits }, { cluster }) {
       refuseIncomplete(plan);
       if (cluster !== undefined) await refuseStores(cluster, chosenLines(plan, 'database', 'redis'));
+      warnings.push(...warningsForProgram(plan));
       // A folder that only lacks its bucket is not remembered as declined.
       const lines = plan.lines.filter(({ kind, isChosen }) => isChosen || kind !== 'folder');
       return { plan: { ...plan, lines }, edits };

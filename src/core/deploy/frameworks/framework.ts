@@ -28,6 +28,8 @@ export interface Note {
   readonly subjects?: readonly string[] | undefined;
   /** Version 0.6.0 found less of this in the same files, so it is no news at the first deploy after that version. */
   readonly isOfNewRule?: boolean;
+  /** A program, which sees no plan, gets it as a warning of its first deploy. */
+  readonly isForPrograms?: boolean;
 }
 
 export interface Command {

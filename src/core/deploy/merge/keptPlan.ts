@@ -85,6 +85,7 @@ export function listNotes(facts: Facts, plan: Plan, ofFiles: Plan): Note[] {
   });
   return [
     ...plan.refusals,
+    ...plan.warnings,
     ...plan.leftOut.map((note) => ({ ...note, text: `Left out: ${note.text}.` })),
     ...ofFiles.lines.flatMap(ofLine),
     ...startScripts,

@@ -3,7 +3,7 @@ import { isSecretName } from '../../model/buildValues';
 import { describeOrigin, type Origin } from '../../model/origin';
 import { offersOf, type Comparison } from './compare';
 import type { Difference } from './differences';
-import { showCommand } from '../plan/text/lines';
+import { showCommand } from '../plan/text/wording';
 
 export function titleOf({ kind, name }: Pick<Difference, 'kind' | 'name'>): string {
   return { value: name, command: `the ${name} command`, health: 'the health check', host: 'the internal name' }[kind];

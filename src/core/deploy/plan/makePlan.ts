@@ -13,7 +13,7 @@ const withoutRepeats = (notes: readonly Note[]): Note[] => [
 /** Makes the plan from what the folder says, what the cluster has and what the user has changed. It does no I/O. */
 export function makePlan(facts: Facts, situation: Situation): Plan {
   const layout = { ...facts, ...arrange(facts, situation) };
-  const { proposals, omissions, obstacles } = decidePlan(layout, situation);
+  const { proposals, omissions, obstacles, warnings } = decidePlan(layout, situation);
   return {
     app: situation.app,
     isReleased: situation.existing.get(situation.app)?.isReleased === true,
@@ -22,5 +22,6 @@ export function makePlan(facts: Facts, situation: Situation): Plan {
     lines: proposals.map(describeProposal),
     leftOut: withoutRepeats(omissions.flatMap(describeOmission)),
     refusals: withoutRepeats(obstacles.map(describeObstacle)),
+    warnings: withoutRepeats(warnings.map(describeObstacle)),
   };
 }

@@ -1,6 +1,7 @@
 /** What an app gets before its first release. */
 import type { AppSettings } from '../../model/appSettings';
 import { DATABASE_NODE_MB } from '../../model/database';
+import { joinNames } from '../../model/format';
 import type { DeploySource } from '../../ports/apps';
 import type { Note, Secret } from '../frameworks/framework';
 import type { NewFiles } from '../templates/drafts';
@@ -71,6 +72,16 @@ export type Step =
       readonly hasDefault?: boolean;
     };
 
+/** What only the owner knows. Its line is not chosen, which is the safe side, until they answer yes. */
+export interface OwnerQuestion {
+  readonly title: string;
+  readonly yes: { readonly label: string; readonly detail: string; readonly id: string; readonly edit: Edit };
+  readonly no: { readonly label: string; readonly detail: string };
+  /** What a program is told instead. */
+  readonly warning: string;
+  readonly isAnswered: boolean;
+}
+
 export type Line = Step &
   Note & {
     /** It stays the same when the app is renamed. */
@@ -79,6 +90,7 @@ export type Line = Step &
     readonly isChosen: boolean;
     /** The cluster has it already. */
     readonly isDone: boolean;
+    readonly question?: OwnerQuestion | undefined;
   };
 
 export interface Plan {
@@ -92,6 +104,8 @@ export interface Plan {
   readonly leftOut: readonly Note[];
   /** What the cluster can't run, or can't keep when nodes fail. */
   readonly refusals: readonly Note[];
+  /** What won't work either, but does not stop a program. */
+  readonly warnings: readonly Note[];
 }
 
 /** What the user has changed of a line. */
@@ -173,8 +187,23 @@ export const chosenLines = <Kind extends Line['kind']>(
 export const nodeMbFor = (plan: Pick<Plan, 'lines'>): number | undefined =>
   chosenLines(plan, 'database').length > 0 ? DATABASE_NODE_MB : undefined;
 
+export const openQuestions = ({ lines }: Plan): (Line & { question: OwnerQuestion })[] =>
+  lines.filter((line): line is Line & { question: OwnerQuestion } => line.question?.isAnswered === false);
+
+/** What a user would see in the plan or be asked, before a program's first deploy goes on with the safe side. */
+export const warningsForProgram = (plan: Plan): string[] => [
+  ...plan.warnings.map(({ text }) => text),
+  ...plan.leftOut.flatMap(({ text, isForPrograms }) => (isForPrograms === true ? `Left out: ${text}.` : [])),
+  ...plan.lines.flatMap(({ question }) => question?.warning ?? []),
+  ...chosenLines(plan, 'whichTables').map(
+    ({ app, sources }) =>
+      `The database of ${app} stays empty, because each of these may create its tables: ${joinNames(sources)}. Run the right one with Open psql or Run Command in App.`,
+  ),
+];
+
 /** The plan without its values, for programs. Nothing is added to an app that has a release. */
-export function describeForProgram({ app, isReleased, lines, leftOut, refusals }: Plan) {
+export function describeForProgram(plan: Plan) {
+  const { app, isReleased, lines, leftOut, refusals } = plan;
   return {
     app,
     isReleased,
@@ -183,6 +212,7 @@ export function describeForProgram({ app, isReleased, lines, leftOut, refusals }
     }),
     leftOut: leftOut.map(({ text, source }) => ({ text, source })),
     refusals,
+    warnings: isReleased ? [] : warningsForProgram(plan),
     nodeMb: nodeMbFor({ lines }),
     missing: isReleased ? [] : [...new Set(chosenLines({ lines }, 'missing').map(({ name }) => name))],
   };

@@ -30,6 +30,9 @@ export async function readFacts(folders: FolderReader, folder: string, dockerfil
   const files = await readFiles(folders, folder, dockerfile);
   const layout = divideIntoParts(files);
   const top = await folders.placeInRepository(folder);
-  const tableFiles = await readWithSiblings(folders, folder, layout.parts[0]);
+  const found = await readWithSiblings(folders, folder, layout.parts[0]);
+  const git = found.sql.length + found.sources.size > 0 ? folders.translateGitignore(folder) : undefined;
+  // The upload reports a folder that is too large.
+  const tableFiles = { ...found, ignored: (await git?.catch(() => undefined))?.names ?? [] };
   return { ...layout, tableFiles, refusals: layout.obstacles.map(describeObstacle), top, dockerfile };
 }

@@ -11,14 +11,16 @@ const TOOLS = [
     module: 'github.com/pressly/goose/v3/cmd/goose@v3.24.1',
     tags: 'no_clickhouse,no_libsql,no_mssql,no_mysql,no_sqlite3,no_vertica,no_ydb',
     reads: ({ name, text }: SqlFile) => /(?:^|\/)\d+_[^/]*$/.test(name) && /^--[ \t]*\+goose up/im.test(text),
-    argumentsFor: (folder: string) => `-dir ${folder} postgres "$DATABASE_URL" up`,
+    // goose puts the values of these variables before its arguments, and a project's .env often sets them.
+    commandFor: (folder: string) =>
+      `GOOSE_DRIVER=postgres GOOSE_DBSTRING="$DATABASE_URL" /usr/local/bin/goose -dir ${folder} up`,
   },
   {
     program: '/usr/local/bin/migrate',
     module: 'github.com/golang-migrate/migrate/v4/cmd/migrate@v4.17.1',
     tags: 'postgres',
     reads: ({ name }: SqlFile) => /(?:^|\/)\d+_[^/]*\.up\.sql$/.test(name),
-    argumentsFor: (folder: string) => `-path ${folder} -database "$DATABASE_URL" up`,
+    commandFor: (folder: string) => `/usr/local/bin/migrate -path ${folder} -database "$DATABASE_URL" up`,
   },
 ] as const;
 

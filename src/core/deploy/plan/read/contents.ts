@@ -8,6 +8,7 @@ import { readPageTexts } from '../../facts/pageTexts';
 import { openProject } from '../../facts/project';
 import { findReads, type Read } from '../../facts/reads';
 import { ENV_FILES } from '../../source/publicValues';
+import { readServerFiles } from './proxies';
 import type { Skipped } from './skipped';
 import { EXAMPLE_FILE, exampleVariables, ownVariables, readAppJson, readValues, type Variable } from './variables';
 
@@ -30,6 +31,8 @@ export interface Contents {
   readonly reads: readonly Read[];
   /** The .env files that a build would get. */
   readonly sentEnvFiles: readonly string[];
+  /** By path, the texts that its Dockerfile copies into the configuration of a web server. */
+  readonly serverFiles?: ReadonlyMap<string, string> | undefined;
   readonly skipped: readonly Skipped[];
 }
 
@@ -94,5 +97,18 @@ export async function readContents(
     .catch(() => envFiles);
   const pageTexts = await readPageTexts(project, code);
   const reads = findReads({ ...code, texts: new Map([...code.texts, ...pageTexts]) });
-  return { code, pageTexts, otherHosts, appJson, procfile, ownVariables: own, examples, reads, sentEnvFiles, skipped };
+  const serverFiles = await readServerFiles(project, dockerfile === undefined ? '' : await project.read(dockerfile));
+  return {
+    code,
+    serverFiles,
+    pageTexts,
+    otherHosts,
+    appJson,
+    procfile,
+    ownVariables: own,
+    examples,
+    reads,
+    sentEnvFiles,
+    skipped,
+  };
 }

@@ -1,6 +1,6 @@
 /** The paths that the code of a folder calls and answers. Each is a first segment, such as `/api`, with the file that has it. */
 import type { Project } from '../../facts/project';
-import { GUARD, readProxyRules, WEB_SERVER_FILE, withoutHashComments, type ProxyRule } from './proxies';
+import { readProxyRules, WEB_SERVER_FILE, withoutHashComments, type ProxyRule } from './proxies';
 
 type Found = ReadonlyMap<string, string>;
 
@@ -26,14 +26,12 @@ export interface Routes {
   readonly servedFolders: Found;
   /** The file of a route that the front end's own server has below `/api`. */
   readonly ownApi: string | undefined;
-  /** The file in which pages take the address of an API from a public value. */
-  readonly addressValue: string | undefined;
   /** The names without a dot that it calls, such as those of containers. */
   readonly hosts: Found;
   /** The line with the address of an API that no value overrides. */
   readonly fixedAddress: { readonly host: string; readonly source: string } | undefined;
-  /** The configuration in which its own web server asks for a password. */
-  readonly guard: string | undefined;
+  /** The folder has more than is read. */
+  readonly isIncomplete: boolean;
 }
 
 const SOURCE =
@@ -65,7 +63,7 @@ const REQUESTED = pattern(
   String.raw`(?:[fF]etch|[rR]equest|axios|api|\.(?:get|post|put|patch|delete))(?:<[^\n(]{1,80}>)?\(\s{0,40}${QUOTE}/`,
   String.raw`(?:action=|(?:URL|[uU]rl|BASE|API) ?[:=] ?)${QUOTE}/`,
 );
-const DECLARED = pattern(PATH, WITHOUT_SLASH, 'context-path=/', String.raw`(?:PREFIX|[pP]refix)\b[^\n]{1,60}?["']`);
+const DECLARED = pattern(PATH, WITHOUT_SLASH, 'context-path=/', String.raw`(?:PREFIX|[pP]refix)\b[^\n"']{1,60}["']`);
 const MOUNTED = pattern(
   String.raw`\b(?:app|server|fastify|mux|http)\.\w{1,20}\(\s{0,40}${PATH}`,
   String.raw`\bapp\.(?:include_router|register(?:_blueprint)?)\([^()]{1,100}prefix ?[:=] ?${QUOTE}/`,
@@ -76,8 +74,6 @@ const SERVED =
 const OWN_API = /^(?:src\/)?(?:app\/api\/(?:.*\/)?route\.|(?:pages|server)\/api\/|(?:app\/)?routes\/api[./])/;
 const FILE_ROUTE =
   /^(?:src\/)?(?:(?:app\/)?pages\/|(?:app|routes)\/(?=.*\/\+?page\.))(?:\([^/]*\)\/)*(?!api\/)([\w-]+)/g;
-const ADDRESS_VALUE =
-  /\b(?:VITE|PUBLIC|NEXT_PUBLIC|NUXT_PUBLIC|GATSBY|REACT_APP|VUE_APP|NG_APP)_(?:\w{1,40}_)?(?:API|BACK|SERVER|BASE|GRAPHQL|ENDPOINT|HOST|URL\b(?<=(?:VITE|APP)_URL))(?!\w{0,20}(?:KEY|TOKEN|PATH))/;
 /** A default does not count. The ports that are excepted are those of the pages themselves. */
 const LOCAL_ADDRESS = /(?<![|?]{2} ?)["'`](?:http|ws):\/\/(localhost|127\.0\.0\.1):(?!5173|4200)\d/;
 const AT_OTHER_HOST = /["'`]https:\/\/([\w-]{1,63}\.(?:onrender\.com|up\.railway\.app|herokuapp\.com|fly\.dev))\/api\b/;
@@ -85,7 +81,7 @@ const PLAIN_HOST = /\bhttp:\/\/([a-z][\w-]{0,62})[:/]/g;
 const MAY_OVERRIDE = /\benv\b(?!\.\w{1,80}_(?:KEY|TOKEN|ID)\b)|location\.(?:host|origin|port|protocol)|isDev|isProd/;
 const NOT_FOR_BROWSERS = /^[^/]*\.config\.|proxy|environment|\.json$|^scripts\/|setup/i;
 
-async function listSources(project: Project, without: readonly string[]): Promise<string[]> {
+async function listSources(project: Project, without: readonly string[]) {
   const files: string[] = [];
   const waiting = [''];
   for (const parent of waiting)
@@ -95,15 +91,16 @@ async function listSources(project: Project, without: readonly string[]): Promis
       if (SOURCE.test(name) || WEB_SERVER_FILE.test(name)) files.push(parent + name);
       else if (mayBeFolder && waiting.length < LIMITS.folders) waiting.push(`${parent}${name}/`);
     }
-  return files.sort((a, b) => Number(LIKELIEST.test(b)) - Number(LIKELIEST.test(a))).slice(0, LIMITS.files);
+  files.sort((a, b) => Number(LIKELIEST.test(b)) - Number(LIKELIEST.test(a)));
+  return { files, hasAllFolders: waiting.length < LIMITS.folders };
 }
 
 type Texts = readonly (readonly [file: string, text: string])[];
 
-async function readTexts(project: Project, without: readonly string[]): Promise<Texts> {
+async function readTexts(project: Project, files: readonly string[]): Promise<Texts> {
   const texts: [string, string][] = [];
   let characters = 0;
-  for (const file of await listSources(project, without)) {
+  for (const file of files.slice(0, LIMITS.files)) {
     const text = await project.read(file);
     characters += text.length;
     if (characters > LIMITS.characters) break;
@@ -137,7 +134,7 @@ function findFileRoutes(texts: Texts): Found {
   return findAll(hasRouter ? texts.map(([file]) => [file, file] as const) : [], FILE_ROUTE);
 }
 
-function findRoutes(texts: Texts): Routes {
+function findRoutes(texts: Texts, isIncomplete = false): Routes {
   const routes = texts.map(([file, text]) => [file, text.replaceAll(NO_ROUTE, '')] as const);
   return {
     based: findAll(texts, BASED),
@@ -152,14 +149,16 @@ function findRoutes(texts: Texts): Routes {
     hosts: findAll(texts, PLAIN_HOST, ''),
     servedFolders: findAll(texts, SERVED, ''),
     ownApi: texts.find(([file]) => OWN_API.test(file) && !file.includes('/api/hello.'))?.[0],
-    addressValue: texts.find(([file, text]) => !file.startsWith('vite.config') && ADDRESS_VALUE.test(text))?.[0],
     fixedAddress: findFixedAddress(texts),
-    guard: texts.find(([file, text]) => WEB_SERVER_FILE.test(file) && GUARD.test(text))?.[0],
+    isIncomplete,
   };
 }
 
 export const NO_ROUTES = findRoutes([]);
 
 /** `without` are the subfolders that have other apps. */
-export const readRoutes = async (project: Project, without: readonly string[]): Promise<Routes> =>
-  findRoutes(await readTexts(project, without));
+export async function readRoutes(project: Project, without: readonly string[]): Promise<Routes> {
+  const { files, hasAllFolders } = await listSources(project, without);
+  const texts = await readTexts(project, files);
+  return findRoutes(texts, !hasAllFolders || texts.length < files.length);
+}

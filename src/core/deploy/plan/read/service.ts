@@ -37,8 +37,8 @@ export interface Service {
   readonly replicas: number | undefined;
   /** A label asks a proxy to send visitors to it. */
   readonly isRouted: boolean;
-  /** The names of the labels with which it asks a proxy for paths, passwords and the like. */
-  readonly proxyLabels: readonly string[];
+  /** What its labels ask a proxy for: to send it only some paths, or to check who has access. */
+  readonly proxyLabels: readonly ('paths' | 'access')[];
   /** The fields that it sets. */
   readonly fields: readonly string[];
   readonly unusedKeys: readonly string[];
@@ -142,11 +142,13 @@ function hasActiveProfile(values: ComposeValues, fields: Fields): boolean {
   return profiles.length === 0 || profiles.some((profile) => active.includes(values.fill(profile)));
 }
 
-function listProxyLabels(labels: Fields): string[] {
-  const isRule = ([name, value]: [unknown, unknown]): boolean =>
-    /^(?:traefik|caddy)/.test(textOf(name)) &&
-    /Path|_path|auth|(?:allow|white)list/.test(`${textOf(name)} ${textOf(value)}`);
-  return [...labels].filter(isRule).map(([name]) => textOf(name));
+function listProxyLabels(labels: Fields): Service['proxyLabels'] {
+  return [...labels].flatMap(([name, value]) => {
+    const label = `${textOf(name)} ${textOf(value)}`;
+    if (!/^(?:traefik|caddy)/.test(label)) return [];
+    if (/auth|(?:allow|white)list/.test(label)) return 'access';
+    return /Path(?!Prefix\(.\/.\))|_path/.test(label) ? 'paths' : [];
+  });
 }
 
 function listSetFields(values: ComposeValues, fields: Fields): string[] {

@@ -2,7 +2,7 @@ import path from 'node:path';
 import type { Edit, Edits, ExistingApp, Step } from '../plan';
 import type { Service } from '../read/service';
 import type { Variable } from '../read/variables';
-import type { Finding, Obstacle, Proposal, Reason } from './findings';
+import type { Ask, Finding, Obstacle, Proposal, Reason } from './findings';
 import type { Part } from './parts';
 import type { Processes } from './processes';
 
@@ -39,13 +39,17 @@ interface Proposed {
   readonly source: string;
   readonly isDone?: boolean;
   readonly isChosen?: boolean;
+  /** The user is asked whether to choose it. */
+  readonly asks?: Ask | undefined;
 }
 
 /** The user has the last word on whether a line is chosen. */
 export function propose(app: App, id: string, given: Proposed): { readonly proposal: Proposal } {
   const { step, reason, source, isDone = false, isChosen: isProposed = true } = given;
-  const isChosen = editOf(app, id).isChosen ?? isProposed;
-  return { proposal: { ...step, id: `${app.key}/${id}`, app: app.name, reason, source, isChosen, isDone } };
+  const answer = editOf(app, id).isChosen;
+  const isChosen = answer ?? isProposed;
+  const asks = isChosen ? undefined : given.asks && { ...given.asks, isAnswered: answer !== undefined };
+  return { proposal: { ...step, id: `${app.key}/${id}`, app: app.name, reason, source, isChosen, isDone, asks } };
 }
 
 export const refuse = ({ key }: App, obstacle: Obstacle): Finding => ({ obstacle, blocks: `${key}/app` });

@@ -115,9 +115,10 @@ function applyChoice(layout: Layout, choice: Choice, situation: Situation): Arra
     omissions: [...layout.omissions, ...nameOtherFolders(layout, rest, choice)],
   };
   if (api === undefined) return { ...common, parts: [main.part, ...rest] };
-  const link = findLink(main, api, layout.others);
+  const built = isEarlierPlan(situation) ? main.part : withoutDevServer(main);
+  const link = findLink({ ...main, part: built }, api, layout);
   const hasOwnAddress = link.way === 'address' && link.doubt === undefined && edits?.get(PATHS_ID)?.isChosen !== true;
-  const pages = { ...(isEarlierPlan(situation) ? main.part : withoutDevServer(main)), isStatic: link.isStatic };
+  const pages = { ...built, isStatic: link.isStatic };
   return { ...common, link, parts: [pages, { ...api.part, isApi: true, isCalled: true, hasOwnAddress }, ...rest] };
 }
 

@@ -47,7 +47,7 @@ function findDriver(code: Code, sample: string): string | undefined {
   return findPackage(code, 'psycopg2 psycopg2-binary') === undefined ? findPackage(code, 'psycopg')?.name : 'psycopg2';
 }
 
-function pointUrl({ name, sample, written }: Value, { needs, provided }: Surroundings): string | undefined {
+export function pointUrl({ name, sample, written }: Value, { needs, provided }: Surroundings): string | undefined {
   // A default of SQLite is for a computer without a database.
   const form = written === undefined && sample.startsWith('sqlite:') ? '' : sample;
   if (!isAbout('database', 'DB_URL', form)) return undefined;

@@ -1,4 +1,5 @@
 /** Applies the rules in their order: first the apps, then their stores, and then all that depends on those. */
+import { DATABASE_VARIABLE } from '../../../model/database';
 import type { Situation } from '../plan';
 import { inFolder, type App } from './app';
 import { chooseApp, nameApps, refuseOtherPorts } from './apps';
@@ -6,7 +7,7 @@ import type { Arrangement } from './arrange';
 import { leaveOut, type Finding, type Obstacle, type Omission, type Proposal } from './findings';
 import { leaveOutAddons, refuseOtherDatabase } from './otherDatabases';
 import { judgeLabels, judgeOtherServices } from './otherServices';
-import { connectSite } from './paths';
+import { connectSite, findOpenDoubt } from './paths';
 import { refuseMigrationInBuild, refuseMigrationWithoutFiles } from './release';
 import { leaveOutRequestsToOtherHosts, proposeHealthCheck, proposeProcess, proposeStickySessions } from './running';
 import { proposeSharedFolder } from './sharedFolder';
@@ -22,6 +23,7 @@ interface Decisions {
   readonly proposals: readonly Proposal[];
   readonly omissions: readonly Omission[];
   readonly obstacles: readonly Obstacle[];
+  readonly warnings: readonly Obstacle[];
   /** The ids of the lines of the apps that have an obstacle. */
   readonly blocked: readonly string[];
 }
@@ -40,15 +42,27 @@ const leaveOutLostCharacters = ({ variables }: App): Finding[] =>
     return damaged === undefined ? [] : leaveOut({ kind: 'otherEncoding', name, source: damaged.source });
   });
 
+/** The names of the values that are known to lead to the app's database. One that the app has already may lead anywhere. */
+function listDatabaseValues(values: readonly Finding[]): Set<string> {
+  const given = values.flatMap(({ proposal }) =>
+    proposal?.kind === 'values' && proposal.isChosen ? [...proposal.values] : [],
+  );
+  const names = given.flatMap(([name, value]) =>
+    typeof value === 'string' && /\{\{database\.(?:url|host)/.test(value) ? name : [],
+  );
+  return new Set([DATABASE_VARIABLE, ...names]);
+}
+
 function equipApp(
   app: App,
   stores: readonly Store[],
   network: Network,
   situation: Situation,
-  tables: readonly Finding[],
+  tablesOf: (app: App, ofCluster: ReadonlySet<string>) => Finding[],
 ): Finding[] {
   const hasDatabase = stores.includes('database');
   const volumes = judgeVolumes(app, hasDatabase);
+  const values = proposeValues(app, surroundingsOf(app, stores, network, situation), situation);
   return [
     ...app.processes.omissions.map(leaveOut),
     ...leaveOutOfFolder(app),
@@ -59,14 +73,14 @@ function equipApp(
     ...refuseOtherDatabase(app, hasDatabase),
     ...proposeSharedFolder(app, volumes.kept, situation.lacksBucket === true),
     ...app.processes.types.map((process) => proposeProcess(app, process, situation)),
-    ...tables,
+    ...tablesOf(app, listDatabaseValues(values)),
     ...leaveOutRequestsToOtherHosts(app),
     ...refuseMigrationInBuild(app, hasDatabase),
     ...refuseMigrationWithoutFiles(app, hasDatabase),
     ...proposeHealthCheck(app),
     ...proposeStickySessions(app),
     ...refuseOtherPorts(app, network.apps),
-    ...proposeValues(app, surroundingsOf(app, stores, network, situation), situation),
+    ...values,
   ];
 }
 
@@ -91,17 +105,20 @@ function applyRules(layout: Arrangement & LayoutWithTables, situation: Situation
   const apps = choices.filter(({ isChosen }) => isChosen).map(({ app }) => app);
   const stores = [assignStore('database', apps, layout), assignStore('redis', apps, layout)];
   const storesOf = (app: App): Store[] => stores.filter(({ owners }) => owners.includes(app)).map(({ store }) => store);
-  const { site, findings: ofSite } = connectSite(layout, all, apps);
+  const { site, findings: ofSite } = connectSite(layout, all, apps, situation);
   const network = { ...mapNetwork(all, apps, layout.others), site };
   const withDatabase = apps.filter((app) => storesOf(app).includes('database'));
-  const tablesOf = (app: App): Finding[] => proposeTables(app, withDatabase, layout, situation);
+  const tablesOf = (app: App, ofCluster: ReadonlySet<string>): Finding[] =>
+    proposeTables(app, withDatabase, layout, situation, ofCluster);
+  const isSite =
+    layout.link !== undefined && findOpenDoubt(layout.link) !== undefined && apps.filter(({ web }) => web).length <= 2;
   const findings = [
     ...choices.flatMap((choice) => choice.findings).map((each) => withPublicPaths(each, site)),
     ...ofSite,
     ...stores.flatMap((store) => store.findings),
-    ...apps.flatMap((app) => equipApp(app, storesOf(app), network, situation, tablesOf(app))),
+    ...apps.flatMap((app) => equipApp(app, storesOf(app), network, situation, tablesOf)),
     ...judgeLabels(layout.others, apps),
-    ...judgeOtherServices(layout.others, apps),
+    ...judgeOtherServices(layout.others, apps, isSite),
   ];
   findings.push(...leaveOutInitScripts(layout, findings));
   const order = all.map(({ name }) => name);
@@ -111,6 +128,7 @@ function applyRules(layout: Arrangement & LayoutWithTables, situation: Situation
       .sort((a, b) => order.indexOf(a.app) - order.indexOf(b.app)),
     omissions: [...layout.omissions, ...findings.flatMap(({ omission }) => omission ?? [])],
     obstacles: joinObstacles(layout.obstacles, findings),
+    warnings: findings.flatMap(({ warning }) => warning ?? []),
     blocked: findings.flatMap(({ blocks }) => blocks ?? []),
   };
 }

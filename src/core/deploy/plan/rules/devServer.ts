@@ -2,6 +2,7 @@
 import type { Folder } from '../../facts/folder';
 import { isDevServer } from '../../recipe/commands';
 import { draftsOf, type NewFiles } from '../../templates/drafts';
+import { NO_CONTENTS } from '../read/contents';
 import { SECOND_DOCKERFILE, type Alternative } from '../read/contexts';
 import type { Build } from './builds';
 import type { Candidate } from './candidates';
@@ -24,8 +25,8 @@ function draftSecondDockerfile(project: Folder, ignored: string): NewFiles | und
 }
 
 function buildFrom(other: Alternative, { folder, place, contents }: Build): Build | undefined {
-  const sentEnvFiles = 'text' in other ? other.contents.sentEnvFiles : [];
-  const common = { folder, place, contents: { ...contents, sentEnvFiles } };
+  const { sentEnvFiles, serverFiles } = 'text' in other ? other.contents : NO_CONTENTS;
+  const common = { folder, place, contents: { ...contents, sentEnvFiles, serverFiles } };
   if ('text' in other) return { ...common, dockerfile: other.name, text: other.text, drafts: [] };
   const draft = draftSecondDockerfile(other.project, other.ignored);
   return draft && { ...common, dockerfile: undefined, text: draft.dockerfile, drafts: [draft] };

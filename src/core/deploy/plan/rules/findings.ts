@@ -13,7 +13,11 @@ export type Doubt =
   | { kind: 'mayBeForDevelopment' }
   | { kind: 'migratesAtStart' }
   | { kind: 'createsAtStart'; place: string }
-  | { kind: 'mayNameOtherDatabase'; file: string }
+  | { kind: 'mayReachOtherDatabase' }
+  | { kind: 'hasPasswords'; file: string }
+  | { kind: 'isSeed' }
+  | { kind: 'isIgnored'; file: string }
+  | { kind: 'appRuns' }
   | { kind: 'callsPsql' }
   | { kind: 'mayErase' }
   | { kind: 'forSupabase' }
@@ -21,7 +25,21 @@ export type Doubt =
   | { kind: 'mayDoMore'; service: string };
 
 /** Why the pages of a site send no path to their API unasked. */
-export type PathDoubt = 'guarded' | 'ownApi' | 'noCalls' | 'noPrefix';
+export type PathDoubt = 'passedOn' | 'ownApi' | 'noCalls' | 'noPrefix' | OpenPathDoubt;
+
+/** Only the owner knows whether browsers need the API then. */
+export type OpenPathDoubt = 'failingProxy' | 'leftOutProxy' | 'guarded' | 'unread' | 'rendered';
+
+/** What the owner is asked. */
+export type Ask =
+  /** Without prefixes, the API would get an address of its own. `apiId` is the id of its line. */
+  | { kind: 'publicApi'; api: string; apiId: string; prefixes: readonly string[]; doubt: OpenPathDoubt }
+  /** `what` is a command, or the source of the SQL. */
+  | { kind: 'run'; what: string; isCommand: boolean; isRelease: boolean; doubt: Doubt }
+  | Elsewhere;
+
+/** A value that, as it is written, sends visitors or data to another place than the plan's. */
+export type Elsewhere = { kind: 'formerApi'; name: string; host: string } | { kind: 'sqliteUrl'; name: string };
 
 /** The values that share a line. `own` are those of `.env`, and `typed` those that the user has entered. */
 export type Group =
@@ -144,10 +162,15 @@ export type Reason =
       /** The names whose values choose a mode for development. */
       forDevelopment: readonly string[];
     }
-  | { kind: 'question'; name: string; why: Question };
+  | { kind: 'question'; name: string; why: Question }
+  | Elsewhere;
 
 /** A line of the plan, still without its text. */
-export type Proposal = Step & Pick<Line, 'id' | 'app' | 'source' | 'isChosen' | 'isDone'> & { readonly reason: Reason };
+export type Proposal = Step &
+  Pick<Line, 'id' | 'app' | 'source' | 'isChosen' | 'isDone'> & {
+    readonly reason: Reason;
+    readonly asks?: (Ask & { readonly isAnswered: boolean }) | undefined;
+  };
 
 /** What the plan leaves out. */
 export type Omission =
@@ -159,6 +182,7 @@ export type Omission =
       | { kind: 'longStop'; service: string; stopSeconds: number }
       | { kind: 'runsOnce'; service: string | undefined }
       | { kind: 'noMigration' }
+      | { kind: 'offeredMigration'; command: string }
       | { kind: 'largeSql' }
       | { kind: 'initPrograms'; service: string }
       | { kind: 'postdeploy' }
@@ -212,6 +236,7 @@ export type Obstacle = { source: string } & (
   | { kind: 'visitorsHost'; host: string }
   | { kind: 'fixedAddress'; host: string }
   | { kind: 'fixedOrigins' }
+  | { kind: 'rowSecurity'; tables: readonly string[] }
   | { kind: 'serverInOtherStage'; service: string }
   | { kind: 'filesOutside'; folder: string }
   | { kind: 'storeOfApi'; store: Store; app: string; owner: string }
@@ -222,6 +247,8 @@ export interface Finding {
   readonly proposal?: Proposal;
   readonly omission?: Omission;
   readonly obstacle?: Obstacle;
+  /** An obstacle that does not stop a program. */
+  readonly warning?: Obstacle;
   /** The id of the line of the app that has the obstacle. */
   readonly blocks?: string;
 }

@@ -5,6 +5,8 @@ import type { TableFiles } from '../../facts/tableFiles';
 import type { ActiveService } from '../read/files';
 
 const FOLDER = '/docker-entrypoint-initdb.d';
+/** The image of PostgreSQL sorts them in its locale, en_US. */
+const byName = new Intl.Collator('en-US').compare;
 
 export interface InitScripts {
   readonly service: ActiveService;
@@ -35,7 +37,7 @@ export function findInitScripts(others: readonly ActiveService[], files: TableFi
   });
   return {
     service,
-    sql: mounted.sort((a, b) => (a.place < b.place ? -1 : 1)).map(({ file }) => file),
+    sql: mounted.sort((a, b) => byName(a.place, b.place)).map(({ file }) => file),
     hasOthers: files.unsupported.some((file) => mountedAs(file, service) !== undefined),
   };
 }

@@ -1,12 +1,17 @@
 /** How browsers reach the API of a site, as far as the code of both shows it. */
 import path from 'node:path';
 import { isPublicName } from '../../../model/buildValues';
-import type { ActiveService } from '../read/files';
-import { GUARD, rulesOfProxy } from '../read/proxies';
+import type { ProxyRule } from '../read/proxies';
 import { NO_ROUTES, type Routes } from '../read/routes';
+import { isOnlyInConfiguration } from './apiCalls';
 import type { Candidate } from './candidates';
 import type { PathDoubt } from './findings';
+import { findFront, runsOwnServer } from './front';
+import type { Layout } from './parts';
+import { isBaseOfCalls, namesApi } from './siteValues';
 import { isStatic as servesOnlyFiles } from './staticPages';
+import { merge } from './value';
+import { sampleOf } from './valueSigns';
 
 export interface Link {
   /** `paths`: on the address of the pages. `address`: on one of its own. */
@@ -22,6 +27,8 @@ export interface Link {
   readonly pageRoutes: Routes['shown'];
   /** The prefixes that a proxy of the pages removes, and that the API lacks. */
   readonly stripped: readonly string[];
+  /** What the server of the pages passes on to the API. */
+  readonly passedOn: readonly ProxyRule[];
 }
 
 /** An API that has one of these has its routes below it. */
@@ -31,10 +38,6 @@ const FILE_PREFIXES = ['/uploads', '/media'];
 /** The routers or the pages answer these themselves. */
 const NEVER_SENT = /^\/(?:health-check|assets|static|[._].*)$/;
 const MAX_PREFIXES = 20;
-
-/** A configuration that can't be read may have a password too. */
-const isGuarded = ({ role, proxyFiles = [] }: ActiveService): boolean =>
-  role === 'proxy' && proxyFiles.some((text) => text === '' || GUARD.test(text));
 
 /** The prefixes below which the API has its routes. If a proxy removes one, the API does not have it. */
 function findCommonPrefixes(pages: Routes, api: Routes): string[] {
@@ -61,69 +64,80 @@ function findCalledPrefixes(pages: Routes, api: Routes, hasCommon: boolean): str
   return [...proxied, ...mounted, ...called.filter((each) => api.declared.has(each))];
 }
 
-/** What a proxy of the Compose file has passed on counts like the rules of the pages' own. */
-function withDroppedProxies({ folder }: Candidate, others: readonly ActiveService[]): Routes {
-  const { routes = NO_ROUTES, name = '' } = folder ?? {};
-  const rules = others
-    .flatMap(rulesOfProxy)
-    .map((rule) => ({ ...rule, source: path.posix.relative(`/${name}`, `/${rule.source}`) }));
-  return { ...routes, proxies: [...routes.proxies, ...rules] };
-}
-
 function findExtraPrefixes({ part }: Candidate, { mounted }: Routes): string[] {
   const hasSockets = part.needs.code.packages.some(({ name }) => /socket\.?io$/.test(name));
   return [...(hasSockets ? ['/socket.io'] : []), ...FILE_PREFIXES.filter((prefix) => mounted.has(prefix))];
 }
 
-/** The file that gives the pages the address of their API. */
-function findAddressValue({ part, folder }: Candidate): string | undefined {
-  const file = folder?.routes.addressValue;
-  if (folder !== undefined && file !== undefined) return path.posix.join(folder.name, file);
-  const declared = part.services.flatMap(({ variables }) => variables);
-  return declared.find(({ name, value = '' }) => isPublicName(name) && /\/\/localhost:|^\/api/.test(value))?.source;
+const variablesOf = ({ part: { services, needs, build } }: Candidate) =>
+  merge([
+    ...services.flatMap(({ variables }) => variables),
+    ...needs.variables.map((each) => ({ ...each, source: path.posix.join(build?.place ?? '', each.source) })),
+  ]);
+
+/** The file of a public value that the plan points to the API: by its name, or by the port that the API has on the user's computer. */
+function findAddressValue(pages: Candidate, api: Candidate, isStatic: boolean): string | undefined {
+  const ports = [
+    ...api.part.services.flatMap((service) => service.ports.map(({ published }) => published)),
+    ...variablesOf(api).flatMap((each) => (each.name === 'PORT' ? sampleOf(each) : [])),
+  ];
+  const { pageTexts } = pages.part.needs;
+  return variablesOf(pages).find((each) => {
+    const { name } = each;
+    if (!isPublicName(name) || isOnlyInConfiguration(name, pageTexts)) return false;
+    const port = /^\w+:\/\/(?:localhost|127\.0\.0\.1):(\d+)/.exec(sampleOf(each))?.[1];
+    return (
+      namesApi(name) || (isStatic && isBaseOfCalls(name, pageTexts)) || (port !== undefined && ports.includes(port))
+    );
+  })?.source;
 }
 
-export function findLink(pages: Candidate, api: Candidate, others: readonly ActiveService[]): Link {
-  const calls = withDroppedProxies(pages, others);
+/** The API becomes public unasked only if static pages call it, and no proxy of the project stands before it. */
+export function findLink(pages: Candidate, api: Candidate, layout: Layout): Link {
+  const own = pages.folder?.routes ?? NO_ROUTES;
   const answers = api.folder?.routes ?? NO_ROUTES;
+  const front = findFront(pages, api, layout, [...API_PREFIXES, ...answers.mounted.keys()]);
+  const calls = { ...own, proxies: [...own.proxies, ...front.rules] };
   const isStatic = pages.folder?.isStatic === true || servesOnlyFiles(pages.part);
   const ownsApi = !isStatic && calls.ownApi !== undefined;
   const common = findCommonPrefixes(calls, answers);
   const called = findCalledPrefixes(calls, answers, common.length > 0);
   const found = [...common, ...called].filter((prefix) => !NEVER_SENT.test(prefix));
-  const prefixes = [...new Set([...(found.length > 0 ? found : ['/api']), ...findExtraPrefixes(api, answers)])];
+  const declared = front.rules.flatMap((rule) =>
+    rule.isStripped || NEVER_SENT.test(rule.path) ? [] : rule.path || [],
+  );
+  const guessed = [...(found.length > 0 ? found : ['/api']), ...findExtraPrefixes(api, answers)];
+  const prefixes = [...new Set(declared.length > 0 ? declared : guessed)];
 
   // Where a server renders the pages, a path behind a base address may be a call of that server.
   const callOf = (prefix: string): string | undefined =>
-    calls.proxies.find((rule) => rule.prefix === prefix)?.source ??
-    (isStatic ? calls.named : calls.requested).get(prefix);
+    own.proxies.find((rule) => rule.prefix === prefix)?.source ?? (isStatic ? own.named : own.requested).get(prefix);
   const call = found.map(callOf).find((file) => file !== undefined);
-  const addressValue = findAddressValue(pages);
+  const addressValue = findAddressValue(pages, api, isStatic);
   const evidence = call === undefined ? addressValue : path.posix.join(pages.folder?.name ?? '', call);
-  const isTaken = ownsApi && prefixes.includes('/api');
-  const hasPrefix = found.some((prefix) => API_PREFIXES.includes(prefix)) && !isTaken;
+  const isTaken = ownsApi && prefixes.some((prefix) => `${prefix}/`.startsWith('/api/'));
+  const hasPrefix = (declared.length > 0 || found.some((prefix) => API_PREFIXES.includes(prefix))) && !isTaken;
   const way = addressValue !== undefined && !hasPrefix ? 'address' : 'paths';
 
-  const labels = [pages, api].flatMap(({ part }) => part.services.flatMap(({ proxyLabels }) => proxyLabels));
-  const hasGuard =
-    calls.guard !== undefined ||
-    others.some(isGuarded) ||
-    labels.some((each) => GUARD.test(each) || each.endsWith('.middlewares'));
-  const doubts: readonly (PathDoubt | false)[] = [
-    hasGuard && 'guarded',
+  const isRendered = !isStatic || runsOwnServer(pages.part);
+  const doubts: readonly (PathDoubt | false | undefined)[] = [
+    front.doubt === 'passedOn' && front.doubt,
     isTaken && way === 'paths' && 'ownApi',
-    found.length === 0 && way === 'paths' && calls.proxies.length > 0 && 'noPrefix',
+    found.length + declared.length === 0 && way === 'paths' && calls.proxies.length > 0 && 'noPrefix',
+    front.doubt,
+    own.isIncomplete && (isRendered || evidence === undefined) && 'unread',
     evidence === undefined && 'noCalls',
+    isRendered && 'rendered',
   ];
-  const doubt = doubts.find((each) => each !== false);
   return {
     way,
     prefixes: prefixes.slice(0, MAX_PREFIXES),
-    doubt,
-    source: evidence ?? '',
+    doubt: doubts.find((each) => typeof each === 'string'),
+    source: front.rules[0]?.source ?? evidence ?? '',
     isStatic,
     ownsApi,
     pageRoutes: new Map([...calls.shown, ...calls.fileRoutes]),
     stripped: calls.proxies.flatMap(({ prefix, isStripped }) => (isStripped && !common.includes(prefix) ? prefix : [])),
+    passedOn: front.doubt === 'passedOn' || front.doubt === 'failingProxy' ? front.rules : [],
   };
 }

@@ -19,7 +19,7 @@ function offerOfGoTool({ build, needs }: App, { sql }: TableFiles): Offer | unde
   if (found === undefined) return undefined;
   const { tool, folder } = found;
   if (!needs.image.text.slice(needs.image.text.lastIndexOf('\nFROM ') + 1).includes(tool.program)) return undefined;
-  const offer = fitToImage(needs, { command: `${tool.program} ${tool.argumentsFor(folder)}`, files: [folder] });
+  const offer = fitToImage(needs, { command: tool.commandFor(folder), files: [folder] });
   return offer.doubt === undefined ? offer : undefined;
 }
 

@@ -1,28 +1,42 @@
 /** The Compose services that become no app. */
 import type { ActiveService } from '../read/files';
+import { mayRefuseRequests, rulesOfProxy } from '../read/proxies';
 import { shortName } from '../read/roles';
-import type { App } from './app';
+import { isMain, type App } from './app';
 import { leaveOut, type Finding } from './findings';
-import { uses } from './parts';
+import { hostsOf, uses } from './parts';
 import { hostOf } from './valueSigns';
 
-/** The routers take its place, but not its configuration. Traefik divides the requests by labels. */
-function judgeProxy(proxy: ActiveService, apps: readonly App[]): Finding[] {
-  const { name: service, source, image, volumes, fields, proxyFiles = [] } = proxy;
+/** The other apps stay private, so only paths that limit the folder's own app decide what is public. */
+const findGuardedByLabels = (apps: readonly App[]) =>
+  apps.flatMap((app) =>
+    app.services.filter(({ proxyLabels }) => proxyLabels.includes('access') || (isMain(app) && proxyLabels.length > 0)),
+  )[0];
+
+/** It may turn requests away, or it passes only some paths of the folder's own app on. */
+function hasAccessRules(proxy: ActiveService, apps: readonly App[]): boolean {
+  const { fields, proxyFiles = [] } = proxy;
+  const ofOthers = apps.flatMap((app) => (isMain(app) ? [] : hostsOf(app)));
+  const rules = rulesOfProxy(proxy).filter(({ host = '' }) => !ofOthers.includes(host));
+  const passesSomePaths = rules.length > 0 && rules.every(({ path }) => path !== '');
+  const mayRefuse = proxyFiles.some(mayRefuseRequests) || fields.includes('configs');
+  return mayRefuse || passesSomePaths || findGuardedByLabels(apps) !== undefined;
+}
+
+/** The routers take its place, but not its configuration. Traefik divides the requests by labels, and a site by its paths. */
+function judgeProxy(proxy: ActiveService, apps: readonly App[], isSite: boolean): Finding[] {
+  const { name: service, source, image, volumes } = proxy;
   const isDividing = apps.filter(({ web }) => web !== undefined).length > 1 && !image.includes('traefik');
   const servesFiles = volumes.some(({ target }) => /static|media|public/.test(target));
   const omission = leaveOut({ kind: 'proxy', source, service, servesFiles });
-  if (proxyFiles.length > 0 || fields.includes('configs') || findLabelled(apps) !== undefined)
+  if (hasAccessRules(proxy, apps))
     return [omission, { obstacle: { kind: 'configuredProxy', source, service, isDividing } }];
-  return [isDividing ? { obstacle: { kind: 'dividingProxy', source, service } } : omission];
+  return [isDividing && !isSite ? { obstacle: { kind: 'dividingProxy', source, service } } : omission];
 }
-
-const findLabelled = (apps: readonly App[]) =>
-  apps.flatMap(({ services }) => services).find(({ proxyLabels }) => proxyLabels.length > 0);
 
 /** The proxy that reads the labels may run outside the Compose file. */
 export function judgeLabels(others: readonly ActiveService[], apps: readonly App[]): Finding[] {
-  const source = findLabelled(apps)?.source;
+  const source = findGuardedByLabels(apps)?.source;
   if (source === undefined || others.some(({ role }) => role === 'proxy')) return [];
   return [{ obstacle: { kind: 'configuredProxy', source, service: undefined, isDividing: false } }];
 }
@@ -43,11 +57,12 @@ function leaveOutSetup({ name: service, source, fields }: ActiveService): Findin
   return [leaveOut({ kind: 'unusedKeys', source, service, keys })];
 }
 
-export function judgeOtherServices(others: readonly ActiveService[], apps: readonly App[]): Finding[] {
+/** `isSite`: the only apps that get requests are pages and their API, which browsers can be given a way to. */
+export function judgeOtherServices(others: readonly ActiveService[], apps: readonly App[], isSite: boolean): Finding[] {
   const hasPostgres = others.some(({ role }) => role === 'postgres');
   return others.flatMap((service) => {
     if (service.role === 'tool') return leaveOut({ kind: 'tool', source: service.source, service: service.name });
-    if (service.role === 'proxy') return judgeProxy(service, apps);
+    if (service.role === 'proxy') return judgeProxy(service, apps, isSite);
     if (service.role === 'store') return judgeOtherStore(service, apps, hasPostgres);
     return leaveOutSetup(service);
   });

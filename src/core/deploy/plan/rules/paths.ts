@@ -1,13 +1,13 @@
 /** Connects the pages of a site with their API, and names the calls that will not arrive. */
 import path from 'node:path';
 import { findText } from '../../facts/code';
-import { splitPrefixes } from '../plan';
+import { splitPrefixes, type Situation } from '../plan';
 import { rulesOfProxy, type ProxyRule } from '../read/proxies';
 import { editOf, inFolder, propose, type App } from './app';
 import { isPrivateApp, startsDevServer } from './apps';
 import type { Arrangement } from './arrange';
 import { folderOfPart } from './candidates';
-import { leaveOut, type Finding, type PathDoubt } from './findings';
+import { leaveOut, type Ask, type Finding, type OpenPathDoubt, type PathDoubt } from './findings';
 import type { Link } from './link';
 import type { Site } from './site';
 
@@ -19,6 +19,16 @@ const ANY_ORIGIN = /origin[^\]})]{0,300}["']\*["']|\bcors\(\)|origin: true|allow
 function doubtOf({ way, doubt, ownsApi }: Link): PathDoubt | undefined {
   if (doubt !== undefined || way === 'paths') return doubt;
   return ownsApi ? 'ownApi' : 'noPrefix';
+}
+
+const OPEN_DOUBTS: readonly OpenPathDoubt[] = ['failingProxy', 'leftOutProxy', 'guarded', 'unread', 'rendered'];
+export const findOpenDoubt = ({ doubt }: Link): OpenPathDoubt | undefined => OPEN_DOUBTS.find((each) => each === doubt);
+
+function askAboutApi(api: App, link: Link): Ask | undefined {
+  const doubt = findOpenDoubt(link);
+  if (doubt === undefined || !isPrivateApp(api)) return undefined;
+  const prefixes = link.way === 'paths' ? link.prefixes : [];
+  return { kind: 'publicApi', api: api.name, apiId: `${api.key}/app`, prefixes, doubt };
 }
 
 /** The line shows the paths that the app has, so a later deploy keeps the user's own. */
@@ -35,17 +45,34 @@ function proposePaths(pages: App, api: App, link: Link) {
     source: link.source,
     isDone,
     isChosen: doubt === undefined,
+    asks: askAboutApi(api, link),
   });
   return { line, prefixes: line.proposal.isChosen ? step.prefixes : [] };
 }
 
-const refuseHostHeader = (rules: readonly ProxyRule[]): Finding[] =>
+const warnOfHostHeader = (rules: readonly ProxyRule[]): Finding[] =>
   rules
     .filter(({ keepsHost }) => keepsHost)
-    .map(({ source, host = '' }) => ({ obstacle: { kind: 'visitorsHost', source, host } }));
+    .map(({ source, host = '' }) => ({ warning: { kind: 'visitorsHost', source, host } }));
+
+/** The pages may need the API, but the plan does not open it. */
+const isHeldBack = (link: Link | undefined): boolean =>
+  link !== undefined && (link.doubt === 'passedOn' || findOpenDoubt(link) !== undefined);
+
+/**
+ * The site as its values see it. If the API is held back, they are those that work once it is opened. But a new server of the pages gets
+ * the API's internal address, because it may be the only caller.
+ */
+function forValues(site: Site, link: Link, { keptIds = [] }: Situation): Site {
+  if (site.isApiPublic || site.prefixes.length > 0 || !isHeldBack(link)) return site;
+  const isForServer = !site.isStatic && keptIds.length === 0;
+  if (link.doubt === 'passedOn') return { ...site, isForServer, prefixes: link.passedOn.map(({ prefix }) => prefix) };
+  if (isForServer) return { ...site, isForServer };
+  return link.way === 'paths' ? { ...site, prefixes: link.prefixes } : { ...site, isApiPublic: true };
+}
 
 /** `site` is present if the app has its pages. */
-function judgeCalls(app: App, { folders }: Arrangement, site: Site | undefined): Finding[] {
+function judgeCalls(app: App, { folders, link }: Arrangement, site: Site | undefined): Finding[] {
   const folder = folderOfPart(app, folders.read);
   if (folder === undefined) return [];
   const { proxies, fixedAddress } = folder.routes;
@@ -53,20 +80,20 @@ function judgeCalls(app: App, { folders }: Arrangement, site: Site | undefined):
   const sent = [...(site?.prefixes ?? []), ...(app.found?.settings.paths.map(({ prefix }) => prefix) ?? [])];
   const isSent = ({ prefix }: ProxyRule): boolean => sent.some((each) => each.startsWith(prefix));
   const open = site?.isApiPublic === true ? [] : proxies.filter((rule) => !isSent(rule));
-  const inImage = open.filter(({ host }) => app.build?.dockerfile !== undefined && app.allHosts.has(host ?? ''));
+  const passedOn = link?.passedOn ?? [];
   const isBuilt = folder.isStatic && !startsDevServer(app);
   const gone = open.filter(
-    (rule) => isBuilt && rule.isForDevelopment && !inImage.some(({ prefix }) => prefix === rule.prefix),
+    (rule) => isBuilt && rule.isForDevelopment && !passedOn.some(({ prefix }) => prefix === rule.prefix),
   );
   const findings = gone.map(({ prefix, source }): Finding => {
-    const isNeeded = site !== undefined && (sent.length === 0 || prefix === '/api');
+    const isNeeded = site !== undefined && !isHeldBack(link) && (sent.length === 0 || prefix === '/api');
     const found = { source: from(source), prefix };
     return isNeeded
       ? { obstacle: { kind: 'lostCalls', ...found, api: site.api } }
       : leaveOut({ kind: 'devProxy', ...found });
   });
   if (site === undefined) return findings;
-  findings.push(...refuseHostHeader(inImage.map((rule) => ({ ...rule, source: from(rule.source) }))));
+  if (!site.isApiPublic) findings.push(...warnOfHostHeader(passedOn.filter((rule) => !isSent(rule))));
   if (fixedAddress !== undefined)
     findings.push({ obstacle: { kind: 'fixedAddress', host: fixedAddress.host, source: from(fixedAddress.source) } });
   return findings;
@@ -102,13 +129,14 @@ export function connectSite(
   layout: Arrangement,
   all: readonly App[],
   apps: readonly App[],
+  situation: Situation,
 ): { site?: Site; findings: Finding[] } {
   const [pages, api] = all;
   const { link } = layout;
   if (pages === undefined) return { findings: [] };
   if (link === undefined || api === undefined)
     return {
-      findings: [...judgeCalls(pages, layout, undefined), ...refuseHostHeader(pages.services.flatMap(rulesOfProxy))],
+      findings: [...judgeCalls(pages, layout, undefined), ...warnOfHostHeader(pages.services.flatMap(rulesOfProxy))],
     };
   if (!apps.includes(api) || api.build?.problem !== undefined)
     return { findings: [{ obstacle: { kind: 'withoutApi', source: api.build?.place ?? '', api: api.name } }] };
@@ -122,7 +150,7 @@ export function connectSite(
     stripped: link.stripped,
   };
   return {
-    site,
+    site: forValues(site, link, situation),
     findings: [
       line,
       ...leaveOutServedPages(pages, api, layout),

@@ -9,7 +9,9 @@ const OF_LOGIN =
 
 /** The app signs its own tokens or cookies with it, as with `JWT_KEY` or `RESET_TOKEN_SECRET`. */
 export function isSigningKey(name: string): boolean {
-  const isKey = /SECRET/i.test(name) ? /JWT|SESSION|COOKIE|TOKEN|RESET/i : /^JWT\w*KEY$|(?:SIGNING|SYMMETRIC)_KEY$/i;
+  const isKey = /SECRET/i.test(name)
+    ? /JWT|SESSION|COOKIE|TOKEN|RESET/i
+    : /^(?:JWT\w*|APP_)KEY$|(?:SIGNING|SYMMETRIC)_KEY$/i;
   return isKey.test(name) && consistsOf(name, OF_SIGNING);
 }
 

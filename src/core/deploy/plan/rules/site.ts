@@ -6,6 +6,8 @@ export interface Site {
   readonly prefixes: readonly string[];
   /** The API has an address of its own. Without that and without a prefix, browsers can't reach it. */
   readonly isApiPublic: boolean;
+  /** Browsers can't reach the API although the pages have a value for it, which only their server can use then. */
+  readonly isForServer?: boolean;
   /** No server renders the pages. */
   readonly isStatic: boolean;
   /** The prefixes that a proxy of the pages removes, and that the API lacks. */

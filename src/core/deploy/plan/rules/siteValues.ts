@@ -1,7 +1,7 @@
 /** The values by which the two apps of a site know each other: the pages' for their API, and the API's for its allowed origin. */
 import { isPublicName, withoutPublicPrefix } from '../../../model/buildValues';
 import { internalHost } from '../../../model/names';
-import { findText } from '../../facts/code';
+import { findText, type Code } from '../../facts/code';
 import { addressMark, socketMark } from '../plan';
 import { isNear, itemsOf, keptItemsOf, listLike } from './addresses';
 import {
@@ -37,6 +37,10 @@ export function namesApi(name: string): boolean {
   return /API|BACK_?END|SERVER|GRAPHQL|SOCKET|WS/.test(words) && consistsOf(words, OF_API);
 }
 
+/** Static pages that read a value such as `VITE_BASE_URL` put it before their calls, unless it says where they are served. */
+export const isBaseOfCalls = (name: string, texts: Code['texts']): boolean =>
+  /^(?:APP_)?(?:BASE_?)?URL$/.test(withoutPublicPrefix(name)) && name !== 'PUBLIC_URL' && !isBaseOfPages(name, texts);
+
 /** Its sample is the API's service, or the API on the developer's computer. */
 function pointsToApi({ name, sample }: Value, site: Site, { hosts, localPorts, apiNeeds }: Surroundings): boolean {
   const { host = '', port = '' } = parseAddress(sample) ?? parseAddress(`http://${sample}`) ?? {};
@@ -57,11 +61,7 @@ export function isForApi(value: Value, site: Site, around: Surroundings): boolea
   // What the user has written for a server only follows its service, so that later deploys see its edits.
   if (!isPublicName(name) && around.hosts.has(parseAddress(written ?? '')?.host ?? '')) return false;
   if (pointsToApi(value, site, around)) return isPublicName(name) || sample.includes('://');
-  const isBase =
-    site.isStatic &&
-    /^(?:APP_)?(?:BASE_?)?URL$/.test(withoutPublicPrefix(name)) &&
-    name !== 'PUBLIC_URL' &&
-    !isBaseOfPages(name, around.needs.pageTexts);
+  const isBase = site.isStatic && isBaseOfCalls(name, around.needs.pageTexts);
   if ((!namesApi(name) && !isBase) || written !== undefined) return false;
   if (namesApi(name) && (isPlaceholder(sample) || sample.startsWith('/'))) return true;
   const address = parseAddress(sample);
@@ -93,8 +93,8 @@ export function findApiAddress(value: Value, site: Site, around: Surroundings): 
   const path = findPath(value, around);
   if (path === undefined) return undefined;
   const scheme = parseAddress(sample)?.scheme ?? 'http';
-  if (!isPublicName(name) || (!site.isStatic && isOnlyInConfiguration(name, pageTexts)))
-    return `${scheme}://${internalHost(site.api)}${path}`;
+  const internal = `${scheme}://${internalHost(site.api)}${path}`;
+  if (!isPublicName(name) || (!site.isStatic && isOnlyInConfiguration(name, pageTexts))) return internal;
 
   const folder = path.endsWith('/') ? path : `${path}/`;
   const isRouted = site.prefixes.some((prefix) => folder.startsWith(`${prefix}/`) || prefix.startsWith(folder));
@@ -102,6 +102,7 @@ export function findApiAddress(value: Value, site: Site, around: Surroundings): 
   if (sample.startsWith('/') && (isRouted || !site.isStatic || !site.isApiPublic)) return path;
   const mark = scheme === 'ws' ? socketMark : addressMark;
   const stripped = site.stripped?.find((prefix) => folder.startsWith(`${prefix}/`)) ?? '';
+  if (!isRouted && site.isForServer === true) return internal;
   if (!isRouted) return site.isApiPublic ? mark(site.api) + path.slice(stripped.length) : undefined;
   // A bare path also fits every later domain, and HTTPS.
   if (site.isStatic && scheme === 'http' && !needsWholeAddress(name, pageTexts)) return path || SAME_ORIGIN;

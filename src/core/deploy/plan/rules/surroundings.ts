@@ -87,6 +87,7 @@ export function surroundingsOf(
     builtIn: findBuiltIn(app),
     port: app.processes.port ?? readPorts(app.needs.image.text, true).port,
     isEarlierPlan: isEarlierPlan(situation),
+    isFirstPlan,
     replacesOwnServer: isFirstPlan && ownServer !== undefined && editOf(app, 'postgres').isChosen === true,
     stores,
     provided: stores.flatMap(variablesOf),

@@ -1,7 +1,7 @@
 /** The SQL and the scripts that could create an app's tables, and which of them are likely to be meant. */
 import path from 'node:path';
 import type { SqlText } from '../../../model/tables';
-import { findCreatedTables, type SqlFile } from '../../facts/sqlFile';
+import { findCreatedTables, PASSWORD, type SqlFile } from '../../facts/sqlFile';
 import type { TableFiles } from '../../facts/tableFiles';
 import { inFolder, type App } from './app';
 import type { Doubt } from './findings';
@@ -17,8 +17,9 @@ import {
   withIncluded,
   type SqlGroup,
 } from './sqlGroups';
+import { doubtIgnored, doubtPasswords, isAsked, isIgnored } from './tableDoubts';
 import { findCreationAtStart } from './tablesAtStart';
-import { findTableScripts, sourcesOf, type TableScript } from './tableScripts';
+import { findTableScripts, sourcesOf, WRITES_ROWS, type TableScript } from './tableScripts';
 
 export interface Candidate extends SqlGroup {
   readonly sql: readonly SqlText[];
@@ -39,23 +40,38 @@ export interface Candidates {
 
 const textsOf = (files: readonly SqlFile[]) => files.map(({ name, text }) => [name, text] as const);
 
-function doubtSql(files: readonly SqlFile[]): Doubt | undefined {
+function doubtFitness(files: readonly SqlFile[]): Doubt | undefined {
   if (files.some(({ isForSupabase }) => isForSupabase)) return { kind: 'forSupabase' };
   return files.some(({ name, hasRows }) => hasRows && /backup/i.test(name)) ? { kind: 'isBackup' } : undefined;
 }
 
-function ofSql({ source, files: given }: SqlGroup, all: readonly SqlFile[]): Candidate {
-  const files = withIncluded(given, all);
-  const watched = new Map(textsOf([...files, ...all.filter(isMigration)]));
-  return { source, files, sql: expandIncludes(given, all), watched, tables: tablesIn(files), doubt: doubtSql(files) };
+/** `isDeclared`: the project has said that these create its tables. */
+function ofSql({ source, files: given }: SqlGroup, all: TableFiles, isDeclared = false): Candidate {
+  const files = withIncluded(given, all.sql);
+  const watched = new Map(textsOf([...files, ...all.sql.filter(isMigration)]));
+  const names = files.map(({ name }) => name);
+  const doubt = (isDeclared ? undefined : doubtFitness(files)) ?? doubtIgnored(names, all) ?? doubtPasswords(files);
+  return { source, files, sql: expandIncludes(given, all.sql), watched, tables: tablesIn(files), doubt };
 }
 
 const isNamedIn = (text: string, { name }: SqlFile): boolean => text.includes(path.posix.basename(name));
 
-function ofScript(app: App, script: TableScript, all: readonly SqlFile[]): Candidate {
-  const { source, kind, text, doubt } = script;
+/** A migration may insert rows that the app needs, and notes itself in one. `steps` are those in code, by their paths. */
+function doubtRows(
+  { source, kind, text }: TableScript,
+  read: readonly SqlFile[],
+  steps: readonly (readonly [string, string])[],
+): Doubt | undefined {
+  const [file] = steps.find(([, code]) => WRITES_ROWS.test(code) && PASSWORD.test(code)) ?? [];
+  if (file !== undefined) return { kind: 'hasPasswords', file };
+  const isSeed = /seed/i.test(source) || WRITES_ROWS.test(text) || read.some(isSampleData);
+  return doubtPasswords(read) ?? (isSeed && kind !== 'migrates' && kind !== 'rows' ? { kind: 'isSeed' } : undefined);
+}
+
+function ofScript(app: App, script: TableScript, files: TableFiles): Candidate {
+  const { source, kind, text } = script;
   const migrates = kind === 'migrates';
-  const read = all.filter(
+  const read = files.sql.filter(
     (file) => file.kind !== 'unfit' && (isNamedIn(text, file) || (migrates && numberedFolderOf(file) !== undefined)),
   );
   const steps = [...app.needs.code.texts].flatMap(([file, code]) =>
@@ -69,13 +85,15 @@ function ofScript(app: App, script: TableScript, all: readonly SqlFile[]): Candi
     script,
     watched,
     tables: [...tablesIn(read), ...findCreatedTables(text)],
-    doubt,
+    doubt: script.doubt ?? doubtIgnored([...watched.keys()], files) ?? doubtRows(script, read, steps),
   };
 }
 
 /** Each preference counts only if it leaves a candidate. */
 function narrow(all: readonly Candidate[], commands: string): readonly Candidate[] {
-  const usable = all.filter(({ doubt }) => doubt === undefined);
+  const fitting = all.filter(({ doubt }) => doubt === undefined || isAsked(doubt));
+  const tracked = fitting.filter(({ doubt }) => doubt?.kind !== 'isIgnored');
+  const usable = tracked.length > 0 ? tracked : fitting;
   const most = Math.max(...usable.map(({ tables }) => tables.length));
   const isAppliedByScript = ({ files }: Candidate): boolean =>
     usable.some(({ script, watched }) => script?.kind === 'creates' && files.some(({ name }) => watched.has(name)));
@@ -96,10 +114,15 @@ function narrow(all: readonly Candidate[], commands: string): readonly Candidate
 }
 
 /** `mounted` are the files that PostgreSQL runs under Compose. If they create tables, the project has said what it wants. */
-export function findCandidates(app: App, files: TableFiles, mounted: readonly SqlFile[]): Candidates {
+export function findCandidates(
+  app: App,
+  files: TableFiles,
+  mounted: readonly SqlFile[],
+  ofCluster: ReadonlySet<string>,
+): Candidates {
   const { sql } = files;
   const sources = sourcesOf(app, files);
-  const scripts = findTableScripts(app, sources).map((script) => ofScript(app, script, sql));
+  const scripts = findTableScripts(app, sources, ofCluster).map((script) => ofScript(app, script, files));
   const isForRows = ({ script, tables, source }: Candidate): boolean =>
     script?.kind === 'rows' || (script?.kind === 'appliesFiles' && tables.length === 0 && /seed/i.test(source));
   const withSamples = (all: readonly Candidate[], likely: readonly Candidate[]): Candidates => {
@@ -107,19 +130,20 @@ export function findCandidates(app: App, files: TableFiles, mounted: readonly Sq
     const sorted = sortSamples(rows, (likely[0] ?? all[0])?.tables ?? []);
     const groups = groupBy(sorted, ({ name }) => /^(?:.*\/)?seed\w{0,5}\//.exec(name)?.[0] ?? name);
     const seeding = scripts.filter((each) => isForRows(each) && /seed|populate/i.test(each.source));
-    return { all, likely, samples: [...groups.map((group) => ofSql(group, sql)), ...seeding] };
+    return { all, likely, samples: [...groups.map((group) => ofSql(group, files)), ...seeding] };
   };
 
   const declared = mounted.filter(({ kind }) => kind !== 'rows');
   const main = withIncluded(declared, sql).find(({ kind }) => kind === 'tables');
   if (main !== undefined) {
-    const only = [
-      { ...ofSql({ source: numberedFolderOf(main) ?? main.name, files: declared }, sql), doubt: undefined },
-    ];
+    const only = [ofSql({ source: numberedFolderOf(main) ?? main.name, files: declared }, files, true)];
     return withSamples(only, only);
   }
 
-  const all = [...groupSql(sql).map((group) => ofSql(group, sql)), ...scripts.filter((each) => !isForRows(each))];
+  const groups = [false, true].flatMap((ignores) =>
+    groupSql(sql.filter(({ name }) => isIgnored(name, files) === ignores)),
+  );
+  const all = [...groups.map((group) => ofSql(group, files)), ...scripts.filter((each) => !isForRows(each))];
   if (all.length === 0) return { all, likely: [], samples: [] };
   const commands = [...Object.values(app.needs.code.scripts), ...scripts.map(({ script }) => script?.text)];
   const likely = narrow(all, commands.join('\n'));

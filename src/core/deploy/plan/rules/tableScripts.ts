@@ -11,7 +11,8 @@ import { expandStart } from './migrations';
 import type { Doubt } from './findings';
 import { GO_SETUP_PROGRAM } from '../../recipe/goMigrations';
 import { findPythonSetups } from './pythonSetup';
-import type { Code } from '../../facts/code';
+import { findPackage, type Code } from '../../facts/code';
+import { findConnections, findConnectionsOf } from '../../facts/connections';
 import { isPlainPath } from '../../facts/project';
 
 export interface TableScript extends Offer {
@@ -28,18 +29,22 @@ export const CREATES_FROM_MODELS =
   /\.create_all\b|\b(?:sequelize|db|conn)\s{0,20}\.sync\(|\.AutoMigrate\(|\bsynchronize: true|\.create_tables\(|generate_schemas/;
 const READS_SQL = /\.sql["'`]|["'`/]migrations\/?["'`]/;
 export const READS_FILES = /read_?(?:file|dir|text)|\bopen(?:_resource)?\(|listdir|glob\(|QueryFile|\.file\(|"embed"/i;
-export const INSERTS_ROWS = /\binsert\s+into\b|\bsession\.add|\.bulkCreate\(/i;
+const INSERTS_ROWS = /\binsert\s+into\b|\bsession\.add|\.bulkCreate\(/i;
+/** The same with any method by which a library writes rows. */
+export const WRITES_ROWS =
+  /\binsert\s+into\b|\.(?:\w{0,12}(?:create|insert|upsert|save)(?:Many|_many)?|add|add_all)\(/i;
 const MAY_ERASE = /\b(?:drop\s+(?:table|schema|database)|truncate)\b|\bdrop_?(?:all|db)\b|\bforce: true/i;
 const TOOL =
   /\b(node-pg-migrate|db-migrate|dbmate)\b[^&;]{0,200} up\b|\b(sequelize)(?:-cli)? db:migrate(?!:)|\b(knex)\b[^&;]{0,200} migrate:latest/;
 const RUNS_FILE = /^(?:npx )?(node|tsx|ts-node|bun|babel-node)\b[^&;|]{0,200}? (?:\.\/)?([\w/.-]+)(?: up)?$/;
-/** The database that was found empty is not the one that such a script would change. A build's placeholder ends in `.invalid`. */
-const NAMES_SERVER = [
-  /postgres[\w+]{0,20}:\/\/(?:[^\s"'`@]{1,200}@)?(?!127\.)[\w-]{1,63}\.(?!invalid)\w/,
-  /host["']?\s{0,3}(?:[:=]|\|\||,)\s{0,3}["'](?!127\.|0\.0\.|smtp)[\w-]{1,63}\.\w/i,
-  /["'](?:\w{1,20}=[^\s"']{1,100} ){0,5}host=(?!127\.)[\w-]{1,63}\.\w/,
-];
-const ABOUT_DATABASE = /\b(?:Pool|Client|Sequelize)\(|psycopg|asyncpg|postgres|database|\bdb_?(?:name|host)/i;
+/** With these, a tool for migrations takes its address from another place than usual. */
+const CHOOSES_DATABASE =
+  / (?:-[defu]|--(?:url|database|config|env|knexfile|connection|options)[\w-]{0,20})\b|^\w+=|^(?:dotenv|env-cmd|cross-env)/;
+/** These tools take it from a configuration. The others read DATABASE_URL. */
+const CONFIGURATIONS: Readonly<Record<string, RegExp>> = {
+  'sequelize-cli': /(?:^|\/)config\/(?:config|database)\.(?:c?js|json)$/,
+  knex: /(?:^|\/)knexfile\.\w+$/,
+};
 const CALLS_AT_TOP =
   /^(?:(?:await |void )?[\w.]+(?:\(|$)|\(async|try\b|with |if __name__|if ?\(.{0,200}(?:\.main|argv))/m;
 
@@ -122,31 +127,79 @@ function commandFor(file: string, text: string, line: string | undefined): Comma
   return { command: `npx ${command}`, files, tool: { npm: runner } };
 }
 
-function doubtDatabase({ needs }: App, sources: Sources, text: string): Doubt | undefined {
-  const texts = new Map(sources)
-    .set('package.json', Object.values(needs.code.scripts).join('\n'))
-    .set('the Dockerfile', needs.image.text);
-  const namesServer = (each: string): boolean =>
-    ABOUT_DATABASE.test(each) && NAMES_SERVER.some((form) => form.test(each));
-  const [naming] = [...texts].find(([, each]) => namesServer(each)) ?? [];
-  const file = naming ?? needs.copiedFiles[0];
-  if (file !== undefined) return { kind: 'mayNameOtherDatabase', file };
-  return /["'`]psql\b/.test(text) ? { kind: 'callsPsql' } : undefined;
+/** The text of a file, and of all that it imports. A module may be a folder. */
+function withImports(file: string, sources: Sources): string {
+  const nameOf = (each: string): string =>
+    /^(?:index|__init__)$/.test(stemOf(each)) ? path.posix.basename(path.posix.dirname(each)) : stemOf(each);
+  const loaded = new Set([file]);
+  for (const each of loaded) {
+    const imports = new Set(importsOf(each, sources.get(each) ?? ''));
+    for (const other of sources.keys()) if (imports.has(nameOf(other)) || imports.has(stemOf(other))) loaded.add(other);
+  }
+  return [...loaded].map((each) => sources.get(each)).join('\n');
 }
 
-export function findTableScripts(app: App, sources: Sources): TableScript[] {
-  const { code } = app.needs;
-  const named = Object.entries(code.scripts).filter(([name]) => /^[\w:-]+$/.test(name) && isSetupName(name));
-  const toScript = (kind: TableScript['kind'], text: string, command: Command): TableScript => {
-    const offer = fitToImage(app.needs, command);
-    const doubt = doubtDatabase(app, sources, text) ?? offer.doubt;
-    return { ...offer, source: inFolder(app, offer.source), kind, text, doubt };
-  };
+function findConnectionsOfTool(tool: string, line: string, { needs }: App, sources: Sources): (string | undefined)[] {
+  const given = /--url[= ]"?\$\{?(\w+)/.exec(line)?.[1];
+  if (given !== undefined || CHOOSES_DATABASE.test(line)) return [given];
+  const configuration = CONFIGURATIONS[tool];
+  // node-pg-migrate prefers the files of the package `config`.
+  if (configuration === undefined) return findPackage(needs.code, 'config') === undefined ? ['DATABASE_URL'] : [];
+  const environment = /\bNODE_ENV[= ]"?production/.test(needs.image.text) ? 'production' : 'development';
+  return [...sources].flatMap(([file, text]) => {
+    if (!configuration.test(file)) return [];
+    const found = findConnectionsOf(environment, text);
+    return found.length > 0 ? found : [undefined];
+  });
+}
 
-  const ofTools = named.flatMap(([name, line]) => {
-    const tool = TOOL.exec(line)?.slice(1).join('').replace('sequelize', 'sequelize-cli');
-    if (tool === undefined || /[&;]|test/.test(name + line.replace('latest', ''))) return [];
-    return toScript('migrates', line, { command: `npm run ${name}`, files: ['package.json'], tool: { npm: tool } });
+/** The script of package.json that runs a tool for migrations, or else Sequelize's own command. */
+function findTool({ scripts, files, packages }: Code): { name: string; line: string; command: string } | undefined {
+  const [ofScript] = Object.entries(scripts).flatMap(([script, line]) => {
+    const name = TOOL.exec(line)?.slice(1).join('').replace('sequelize', 'sequelize-cli');
+    const isUsable =
+      /^[\w:-]+$/.test(script) && isSetupName(script) && !/[&;]|test/.test(script + line.replace('latest', ''));
+    return name === undefined || !isUsable ? [] : { name, line, command: `npm run ${script}` };
+  });
+  const hasSequelize = packages.some(({ name }) => name === 'sequelize-cli');
+  if (ofScript !== undefined || !hasSequelize || !files.some((file) => /migrations\/\d[^/]*\.c?js$/.test(file)))
+    return ofScript;
+  const command = 'npx sequelize-cli db:migrate';
+  return { name: 'sequelize-cli', line: command, command };
+}
+
+/** `ofCluster` are the names of the values that lead to the app's database in the cluster. */
+export function findTableScripts(app: App, sources: Sources, ofCluster: ReadonlySet<string>): TableScript[] {
+  const { code, copiedFiles } = app.needs;
+  const named = Object.entries(code.scripts).filter(([name]) => /^[\w:-]+$/.test(name) && isSetupName(name));
+  function toScript(
+    kind: TableScript['kind'],
+    text: string,
+    command: Command,
+    connections: (string | undefined)[],
+  ): TableScript {
+    const offer = fitToImage(app.needs, command);
+    // A .env file in the image may override the cluster's values.
+    const isOwn =
+      connections.length > 0 && connections.every((name) => ofCluster.has(name ?? '')) && copiedFiles.length === 0;
+    const doubts: (Doubt | false | undefined)[] = [
+      /["'`]psql\b/.test(text) && { kind: 'callsPsql' },
+      offer.doubt,
+      !isOwn && { kind: 'mayReachOtherDatabase' },
+    ];
+    return {
+      ...offer,
+      source: inFolder(app, offer.source),
+      kind,
+      text,
+      doubt: doubts.find((each) => typeof each === 'object'),
+    };
+  }
+
+  const tool = findTool(code);
+  const ofTools = (tool === undefined ? [] : [tool]).map(({ name, line, command }) => {
+    const connections = findConnectionsOfTool(name, line, app, sources);
+    return toScript('migrates', line, { command, files: ['package.json'], tool: { npm: name } }, connections);
   });
   const lines = new Map(named.toReversed().map(([, line]) => [fileOfLine(line, sources), line]));
   const standalone = new Set(listStandalone(app, sources));
@@ -160,16 +213,17 @@ export function findTableScripts(app: App, sources: Sources): TableScript[] {
     const kind = judge(whole);
     const root = siblingOf(file, code);
     const command = { ...commandFor(file.slice(root.length), text, root === '' ? lines.get(file) : undefined), root };
-    return kind === undefined ? [] : toScript(kind, whole, command);
+    return kind === undefined ? [] : toScript(kind, whole, command, findConnections(withImports(file, sources)));
   });
-  const found = [...ofTools.slice(0, 1), ...ofFiles];
+  const found = [...ofTools, ...ofFiles];
   if (found.some(({ kind, source }) => kind !== 'rows' && !/seed/i.test(source))) return found;
 
   const ofApp = [...sources].filter(([file]) => !standalone.has(file));
   const [setup] = findPythonSetups(ofApp, expandStart(app), (code) => judge(code) === 'creates');
   if (setup === undefined) return found;
   const { file, text, command } = setup;
-  return [toScript('creates', text, { command, files: [file], tool: { python: 'python' } }), ...found];
+  const connections = findConnections(withImports(file, sources));
+  return [toScript('creates', text, { command, files: [file], tool: { python: 'python' } }, connections), ...found];
 }
 
 /** Whether a command, the files that it runs, or the SQL that those read may erase data. */

@@ -9,7 +9,7 @@ import { findInitScripts } from './initScripts';
 import type { Layout } from './parts';
 import { proposeRelease } from './release';
 import { findCandidates, type Candidate, type Candidates } from './tableCandidates';
-import { INSERTS_ROWS } from './tableScripts';
+import { isAsked, warnOfRowSecurity } from './tableDoubts';
 
 export interface LayoutWithTables extends Layout {
   readonly tableFiles: TableFiles;
@@ -35,10 +35,14 @@ function fitsInRequest(candidates: readonly Candidate[]): boolean {
 }
 
 function proposeCandidates(app: App, { all, likely, samples }: Candidates, agreed: readonly string[]): Finding[] {
-  const isAgreed = (candidate: Candidate): boolean => agreed.includes(`${app.key}/${idOf(candidate)}`);
+  // Version 0.7.0 chose such a line by itself, and a failed first deploy has kept that.
+  const isAgreed = (candidate: Candidate): boolean =>
+    agreed.includes(`${app.key}/${idOf(candidate)}`) && (app.found?.isReleased === true || !isAsked(candidate.doubt));
   const answerTo = (candidate: Candidate) => editOf(app, idOf(candidate)).isChosen;
   const taken = all.filter((each) => answerTo(each) ?? isAgreed(each));
-  const byDefault = likely.length === 1 ? likely.filter((each) => answerTo(each) !== false) : [];
+  const byDefault =
+    likely.length === 1 ? likely.filter((each) => answerTo(each) !== false && each.doubt === undefined) : [];
+  const asked = taken.length === 0 && likely.length === 1 ? likely[0] : undefined;
   const chosen = taken.length > 0 ? taken : byDefault;
   const sent: Candidate[] = [];
 
@@ -55,11 +59,15 @@ function proposeCandidates(app: App, { all, likely, samples }: Candidates, agree
         files: files.map(({ name }) => name),
         script: script?.command,
         isSample,
-        hasRows: files.some(({ hasRows }) => hasRows) || (script?.kind === 'creates' && INSERTS_ROWS.test(script.text)),
+        hasRows: files.some(({ hasRows }) => hasRows),
         doubt,
       },
       source,
       isChosen,
+      asks:
+        candidate === asked && isAsked(doubt)
+          ? { kind: 'run', what: script?.command ?? source, isCommand: script !== undefined, isRelease: false, doubt }
+          : undefined,
       isDone: isChosen && isAgreed(candidate) && app.found?.isReleased === true,
     });
   }
@@ -75,26 +83,34 @@ function proposeCandidates(app: App, { all, likely, samples }: Candidates, agree
   return [propose(app, 'whichTables', { step: question, reason: question, source: '' }), ...lines];
 }
 
-/** `owners` are the apps that have a database in the cluster. */
+/** `owners` are the apps that have a database in the cluster, and `ofCluster` the names of the values that lead to that of `app`. */
 export function proposeTables(
   app: App,
   owners: readonly App[],
   layout: LayoutWithTables,
   situation: Situation,
+  ofCluster: ReadonlySet<string>,
 ): Finding[] {
   const hasDatabase = owners.includes(app);
   const release = proposeRelease(app, hasDatabase, layout.tableFiles, situation);
-  const isMigrated = app.needs.ask('migration').length > 0 || release.some(({ proposal }) => proposal?.isChosen);
-  if (!hasDatabase || isMigrated) return release;
+  if (!hasDatabase) return release;
 
   const isFirst = app === owners[0];
   const mounted = isFirst ? (findInitScripts(layout.others, layout.tableFiles)?.sql ?? []) : [];
   const own = filesOf(app, isFirst, layout);
   const files = { ...own, sql: [...new Set([...mounted, ...own.sql])] };
-  const candidates = findCandidates(app, files, mounted);
+  const warnings = warnOfRowSecurity(files);
+  const isMigrated = app.needs.ask('migration').length > 0 || release.some(({ proposal }) => proposal?.isChosen);
+  if (isMigrated) return [...release, ...warnings];
+
+  const candidates = findCandidates(app, files, mounted, ofCluster);
   // An app that was released without these rules has got its tables from its owner, so all are only offered.
   const likely = app.found?.isReleased === true && isEarlierPlan(situation) ? [] : candidates.likely;
-  const found = [...proposeCandidates(app, { ...candidates, likely }, situation.agreedIds ?? []), ...release];
+  const found = [
+    ...proposeCandidates(app, { ...candidates, likely }, situation.agreedIds ?? []),
+    ...release,
+    ...warnings,
+  ];
   if (found.length > 0 || app.build === undefined) return found;
   const unread = files.sql.find(({ kind }) => kind === 'unread');
   return [

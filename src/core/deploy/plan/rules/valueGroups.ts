@@ -149,6 +149,14 @@ const proposeQuestion = (app: App, { name, source }: Decision, why: Question): F
     isChosen: why !== 'optionalSecret',
   });
 
+function offerAsWritten(app: App, decision: Decision): Finding[] {
+  if (decision.elsewhere === undefined) return [];
+  const { text, ...asks } = decision.elsewhere;
+  const step = stepOf(app, 'file', [{ ...decision, set: { group: decision.set?.group ?? 'file', value: text } }]);
+  const { source } = decision;
+  return [propose(app, `asWritten/${decision.name}`, { step, reason: asks, source, isChosen: false, asks })];
+}
+
 function leaveOutUnset(why: Unset, open: readonly Decision[]): Finding[] {
   const unset = open.filter((each) => each.unset === why);
   if (unset.length === 0) return [];
@@ -162,12 +170,16 @@ const previewOwn = (app: App, around: Surroundings): Decision[] =>
 export function proposeValues(app: App, around: Surroundings, situation: Situation): Finding[] {
   const all = withDatabaseValues(decideValues(around), app, around);
   const hasData = mayHaveData(app, around, situation);
-  const open = all.filter((each) => isOpen(app, each)).flatMap((each) => withAnswer(each, app, hasData));
+  const lacking = all.filter((each) => isOpen(app, each)).flatMap((each) => withAnswer(each, app, hasData));
+  const isAsWritten = ({ name, elsewhere }: Decision): boolean =>
+    elsewhere !== undefined && editOf(app, `asWritten/${name}`).isChosen === true;
+  const open = lacking.filter((each) => !isAsWritten(each));
   const typed = all.filter((each) => typedFor(app, each) !== undefined);
   const kept = all.filter((each) => !isOpen(app, each) && !typed.includes(each));
   const inGroup = (group: Group, decisions: readonly Decision[]) => decisions.filter(({ set }) => set?.group === group);
   return [
     ...GROUPS.flatMap((group) => proposeGroup(app, group, inGroup(group, open))),
+    ...lacking.flatMap((each) => offerAsWritten(app, each)),
     ...proposeGroup(app, 'own', inGroup('own', around.sendsOwn ? open : previewOwn(app, around))),
     ...proposeGroup(app, 'typed', typed),
     ...open.flatMap((each) => (each.ask === undefined ? [] : proposeQuestion(app, each, each.ask))),

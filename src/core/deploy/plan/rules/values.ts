@@ -5,8 +5,8 @@ import { KEY, type Secret } from '../../frameworks/framework';
 import { addressMark } from '../plan';
 import type { Variable } from '../read/variables';
 import { findAddress, findReference, followService } from './addresses';
-import { findDatabaseValue } from './databaseValues';
-import type { Group, Question, Unset } from './findings';
+import { findDatabaseValue, pointUrl } from './databaseValues';
+import type { Elsewhere, Group, Question, Unset } from './findings';
 import { guardsLogin, isLoginOption, isSigningKey, looksSecret } from './secretNames';
 import {
   findAddressInOneApp,
@@ -18,13 +18,15 @@ import {
 } from './siteValues';
 import { isStatic } from './staticPages';
 import { examine, filled, ownValueOf, type Surroundings, type Value } from './value';
-import { findHost, hostIn, isLocal, isPlaceholder, isRemote } from './valueSigns';
+import { findHost, hostIn, isLocal, isPlaceholder, isRemote, OF_ANOTHER } from './valueSigns';
 
 /** With none of these, the plan passes over the value in silence. */
 interface Outcome {
   readonly set?: { readonly group: Group; readonly value: string | Secret };
   readonly ask?: Question;
   readonly unset?: Unset | undefined;
+  /** The user is asked whether the app gets this text instead. */
+  readonly elsewhere?: Elsewhere & { readonly text: string };
 }
 
 export type Decision = Variable & Outcome;
@@ -35,6 +37,7 @@ type Rule = (value: Value, around: Surroundings) => Outcome | undefined;
 /** The first that applies decides. */
 const RULES: readonly Rule[] = [
   dropInvalidName,
+  replaceSqliteUrl,
   pointToDatabase,
   leaveToCluster,
   pointToStore,
@@ -43,6 +46,7 @@ const RULES: readonly Rule[] = [
   fillInPort,
   switchToProduction,
   replaceUnfitChoice,
+  replaceFormerApi,
   pointToApi,
   pointToPages,
   findApiOfSingleApp,
@@ -123,6 +127,17 @@ function dropInvalidName({ name }: Value): Outcome | undefined {
   return checkConfigKey(name, NAME_LENGTH) === undefined ? undefined : { unset: 'invalidName' };
 }
 
+/** The app would keep its data in a file, beside the empty database that it gets. */
+function replaceSqliteUrl(value: Value, around: Surroundings): Outcome | undefined {
+  const { name, written = '' } = value;
+  const isSqlite = /^(?:sqlite3?(?:\+\w+)?:|file:.*\.(?:db|sqlite3?)\b)/.test(written) && !OF_ANOTHER.test(name);
+  if (!isSqlite || !around.isFirstPlan || !around.stores.includes('database') || isPublicName(name)) return undefined;
+  const url = around.provided.includes(name) ? undefined : pointUrl({ ...value, sample: '' }, around);
+  return url === undefined
+    ? undefined
+    : { ...set('database', url), elsewhere: { kind: 'sqliteUrl', name, text: written } };
+}
+
 function pointToDatabase(value: Value, around: Surroundings): Outcome | undefined {
   const text = findDatabaseValue(value, around);
   return text === undefined ? undefined : set('database', text);
@@ -186,6 +201,16 @@ function replaceUnfitChoice({ meaning, written, example }: Value): Outcome | und
   if (typeof meaning !== 'object' || !('unfit' in meaning)) return undefined;
   const choices = written === undefined ? [meaning.fallback, example] : [written];
   return choices.includes(meaning.unfit) ? set('production', meaning.fit) : undefined;
+}
+
+/** The files name a host outside for the API that the plan deploys. It may belong to a stranger by now. */
+function replaceFormerApi(value: Value, around: Surroundings): Outcome | undefined {
+  const { name, written } = value;
+  if (written === undefined || !around.isFirstPlan || !isRemote(name, written, around.hosts)) return undefined;
+  const outcome = pointToApi({ ...value, written: undefined }, around);
+  return (
+    outcome && { ...outcome, elsewhere: { kind: 'formerApi', name, host: hostIn(name, written) ?? '', text: written } }
+  );
 }
 
 function pointToApi(value: Value, around: Surroundings): Outcome | undefined {

@@ -41,8 +41,12 @@ const OMISSIONS: Wording<Omission, string | readonly Omit<Note, 'source'>[]> = {
 
   inactiveService: ({ service }) => `The service ${service}, whose profile is not turned on`,
   tool: ({ service }) => `The service ${service}, which is a tool for development or upkeep`,
-  proxy: ({ service, servesFiles }) =>
-    `The proxy ${service}, because the cluster has routers${servesFiles ? '. The app has to serve its static files itself' : ''}`,
+  proxy: ({ service, servesFiles }) => [
+    {
+      text: `The proxy ${service}, because the cluster has routers${servesFiles ? '. The app has to serve its static files itself' : ''}`,
+      isForPrograms: true,
+    },
+  ],
   devProxy: ({ prefix }) => [
     {
       text: `The development proxy${prefix && ` for ${prefix}`}, which the built site lacks. To send such calls to another app, set Paths in App Settings`,
@@ -71,6 +75,10 @@ const OMISSIONS: Wording<Omission, string | readonly Omit<Note, 'source'>[]> = {
       subjects: [],
     },
   ],
+  offeredMigration: ({ command }) =>
+    ofNewRule(
+      `"${command}", which applies new migrations. To run it before each release, add "release: ${command}" to the commands in App Settings`,
+    ),
 
   extension: ({ name }) =>
     `The extension ${name}, which the cluster's PostgreSQL lacks. A migration that needs it fails`,

@@ -2,38 +2,16 @@
 import { describePublicPaths } from '../../../model/appPaths';
 import { joinNames } from '../../../model/format';
 import { internalHost } from '../../../model/names';
-import { shortenDrizzlePush } from '../../frameworks/drizzle';
 import type { Line } from '../plan';
-import type { Doubt, Group, PathDoubt, Proposal, Question, Reason } from '../rules/findings';
-import { listValues, say, STORE_WORDS, type Wording } from './wording';
+import type { Doubt, Group, Proposal, Question, Reason } from '../rules/findings';
+import { DOUBTS, PATH_DOUBTS } from './doubts';
+import { describeAsk } from './questions';
+import { listValues, say, showCommand, STORE_WORDS, type Wording } from './wording';
 
 type Of<Kind extends Reason['kind']> = Reason & { readonly kind: Kind };
 
-/** Hides what a command may have of passwords. */
-export const showCommand = (command: string): string =>
-  shortenDrizzlePush(command)
-    .replaceAll(/export \w+=\S*; |\$ENTRYPOINT /g, '')
-    .replaceAll(/(:\/\/)[^\s/]{1,200}@|((?:pass|secret|token|key|auth)[\w-]{0,30}[= ])[^\s-]\S*/gi, '$1$2***')
-    .replace('$CMD', "the image's command");
-
 /** Joins the sentences that are due. A line has no full stop at its end. */
 const sentences = (...parts: (string | false | undefined)[]): string => parts.filter(Boolean).join('. ');
-
-const DOUBTS: Wording<Doubt> = {
-  ofFramework: ({ text }) => text,
-  notCopied: ({ file }) => `the Dockerfile does not copy ${file} into the image`,
-  notInstalled: ({ tool }) => `the Dockerfile does not install ${tool} and npm in the image`,
-  notOnPath: ({ tool }) => `${tool} is in an environment that may not be on the image's PATH`,
-  mayBeForDevelopment: () => 'the script may be for development',
-  migratesAtStart: () => "the app's start command has a migration of its own",
-  createsAtStart: ({ place }) => `the app creates its tables itself, in ${place}`,
-  mayNameOtherDatabase: ({ file }) => `${file} may lead the script to another database, which may have data`,
-  mayErase: () => 'the script may drop tables, and would do that at every deploy',
-  callsPsql: () => 'the script calls psql, which the image may lack',
-  forSupabase: () => "it needs Supabase's own schemas",
-  isBackup: () => 'it looks like a backup',
-  mayDoMore: ({ service }) => `the service ${service} may do more than migrate, and would run at every release`,
-};
 
 const describeDoubt = (doubt: Doubt | undefined, otherwise: string): string | undefined =>
   doubt && `It is only offered, because ${say(DOUBTS, doubt)}. Without it, ${otherwise}`;
@@ -65,13 +43,6 @@ const QUESTIONS: Readonly<Record<Question, string>> = {
   guardsLogin: 'because without it the app may accept a default or an empty one',
   optionalSecret: 'a secret that the code reads. It is only offered. Without it, what uses it fails or takes a default',
   engine: "because without the app's word for PostgreSQL it chooses another database",
-};
-
-const PATH_DOUBTS: Readonly<Record<PathDoubt, string>> = {
-  guarded: "a proxy's password may have protected that API",
-  ownApi: 'the front end has routes of its own below /api',
-  noCalls: 'nothing shows that browsers call it',
-  noPrefix: 'that API seems to have no common prefix',
 };
 
 function describeOrigin(from: Of<'app'>['from']): string {
@@ -198,6 +169,13 @@ const LINES: Wording<Reason> = {
         `Unless the app reads ${group.toUpperCase()}_URL, it also needs ${joinNames(gaps)}, but no variable was found for that`,
     ),
   question: ({ name, why }) => `Ask for ${name}, ${QUESTIONS[why]}`,
+  formerApi: ({ name, host }) =>
+    `Set ${name} as written, so that the pages call ${host} and not the API in the cluster`,
+  sqliteUrl: ({ name }) => `Set ${name} as written, so that the app uses an SQLite file, which is lost at every deploy`,
 };
 
-export const describeProposal = ({ reason, ...line }: Proposal): Line => ({ ...line, text: say(LINES, reason) });
+export const describeProposal = ({ reason, asks, ...line }: Proposal): Line => ({
+  ...line,
+  text: say(LINES, reason),
+  ...(asks && { question: describeAsk(asks, line.id) }),
+});

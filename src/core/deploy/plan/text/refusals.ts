@@ -1,5 +1,6 @@
 /** The text of what won't work: the cause first, then what to do. */
 import { DATABASE_VARIABLE } from '../../../model/database';
+import { joinNames } from '../../../model/format';
 import type { Note } from '../plan';
 import type { Obstacle } from '../rules/findings';
 import { say, STORE_WORDS, type Wording } from './wording';
@@ -29,7 +30,7 @@ const OBSTACLES: Wording<Obstacle> = {
   lostCalls: ({ prefix, api }) =>
     `The pages reach ${prefix || 'their API'} only through a development proxy, which the built site lacks. Send those paths to ${api}, which has to answer them unchanged.`,
   visitorsHost: ({ host }) =>
-    `nginx passes the visitor's Host header on to ${host}, so the routers can't tell which app is meant. Remove the line "proxy_set_header Host".`,
+    `The web server passes the visitor's Host header on to ${host}, so the routers can't tell which app is meant. For nginx, remove the line "proxy_set_header Host". For Caddy, add "header_up Host {upstream_hostport}".`,
   filesOutside: ({ folder }) =>
     `The server reads files of ${folder}/, but its image has only its own folder. Move them into that folder, or add a Dockerfile above both.`,
   fixedAddress: ({ host }) =>
@@ -41,6 +42,8 @@ const OBSTACLES: Wording<Obstacle> = {
 
   storeOfApi: ({ store, app, owner }) =>
     `${app} and ${owner} both use a ${STORE_WORDS[store].title}, but each gets its own. If they need the same data, build both from one Dockerfile.`,
+  rowSecurity: ({ tables }) =>
+    `The row level security of ${joinNames(tables)} has no effect, so the app sees all rows. The project's roles are left out, and the app connects as the owner of its tables, to whom no policy applies. Add "ALTER TABLE … FORCE ROW LEVEL SECURITY" for each table.`,
   migratesInBuild: () =>
     'The build script runs a migration, but a build has no database. Take it out of the script, and use a release command.',
   noMigrationFiles: () =>

@@ -1,6 +1,7 @@
 import { DATABASE_VARIABLE } from '../../../model/database';
 import { joinNames } from '../../../model/format';
 import { REDIS_VARIABLE } from '../../../model/redis';
+import { shortenDrizzlePush } from '../../frameworks/drizzle';
 import { MAX_NAMED_VALUES } from '../plan';
 
 /** The words for each kind of finding. The compiler fails if a kind has none. */
@@ -15,6 +16,13 @@ export const STORE_WORDS = {
   database: { title: 'PostgreSQL database', variable: DATABASE_VARIABLE },
   redis: { title: 'Redis', variable: REDIS_VARIABLE },
 } as const;
+
+/** Hides what a command may have of passwords. */
+export const showCommand = (command: string): string =>
+  shortenDrizzlePush(command)
+    .replaceAll(/export \w+=\S*; |\$ENTRYPOINT /g, '')
+    .replaceAll(/(:\/\/)[^\s/]{1,200}@|((?:pass|secret|token|key|auth)[\w-]{0,30}[= ])[^\s-]\S*/gi, '$1$2***')
+    .replace('$CMD', "the image's command");
 
 /** A plan shows only the names of values. */
 export const listValues = (names: readonly string[]): string => joinNames(names, MAX_NAMED_VALUES);

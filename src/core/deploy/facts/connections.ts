@@ -1,0 +1,93 @@
+/** From which configuration values a program takes the address of its database. */
+import { READ } from './indirectReads';
+
+/** The name of a value. Undefined: the address comes from something else, or the code does not show it. */
+type Origin = string | undefined;
+
+/** Each ends where the arguments of a client, or the value of a setting, begin. */
+const CLIENTS = [
+  String.raw`\bnew (?:\w{1,20}\.)?(?:Pool|Client|Sequelize|DataSource)\(`,
+  String.raw`(?<![\w.])(?:postgres|pgp|[kK]nex)\((?!["'\x60]\w{1,80}["'\x60]\))`,
+  String.raw`\brequire\(["'](?:knex|postgres)["']\)\(`,
+  String.raw`\b(?:create_(?:async_)?engine|(?:psycopg2?|asyncpg|pg8000)\.(?:connect|create_pool))\(`,
+  String.raw`\b(?:ConnectionPool|\w{1,20}ConnectionPool|PostgresqlDatabase)\(`,
+  String.raw`\bSQLALCHEMY_DATABASE_URI["'\]]{0,2} ?=(?!=)`,
+];
+const CLIENT = new RegExp(CLIENTS.join('|'), 'g');
+const ADDRESS_OPTION =
+  /^["']?(connectionString|connection|url|uri|dsn|conninfo|host|use_env_variable)["']?\s*(?:[:=]([^]*))?$/;
+const STARTS_WITH_READ = new RegExp(`^${READ}`);
+const TOKEN = /"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|`[^`]*`|\n\s*(?=[?:|.+])|(?:[?:|=+]|\bor)\s*\n|[^]/g;
+const LIMITS = { characters: 2000, depth: 6, places: 20 } as const;
+
+/** The expressions at the start of the text, as commas separate them. `isStatement`: there is one, which also ends with its line. */
+function splitExpressions(text: string, isStatement = false): string[] {
+  const expressions: string[] = [];
+  let current = '';
+  let depth = 0;
+  for (const [token] of text.slice(0, LIMITS.characters).trimStart().matchAll(TOKEN)) {
+    depth += Number('([{'.includes(token)) - Number(')]}'.includes(token));
+    if (depth < 0 || (depth === 0 && isStatement && ',;\n'.includes(token))) break;
+    if (depth === 0 && token === ',') expressions.push(current);
+    current = depth === 0 && token === ',' ? '' : current + token;
+  }
+  return [...expressions, current].map((each) => each.trim()).filter(Boolean);
+}
+
+/** What the code gives to the variables and properties of this name, except for a change of the value itself. */
+function findAssigned(name: string, code: string): string[] {
+  const places = code.matchAll(new RegExp(String.raw`\b${name}["'\]]{0,2}(?:: ?\w{1,20})? ?(?::|=(?![=>]))`, 'g'));
+  return [...places]
+    .flatMap(({ 0: start, index }) => splitExpressions(code.slice(index + start.length), true))
+    .filter((expression) => !new RegExp(String.raw`^${name}(?:\.replace\(.*)?$`).test(expression));
+}
+
+function originsOfOptions(options: readonly string[], code: string, depth: number): Origin[] {
+  const addresses = options.flatMap((option) => {
+    const [, key, value = key] = ADDRESS_OPTION.exec(option) ?? [];
+    if (key === 'use_env_variable') return `process.env.${/\w+/.exec(value ?? '')?.[0] ?? ''}`;
+    return value?.trim() ?? /^(?:\.\.\.|\*\*)(.*)/.exec(option)?.[1] ?? [];
+  });
+  return addresses.flatMap((address) => originsOf(address, code, depth + 1));
+}
+
+function originsOf(expression: string, code: string, depth: number): Origin[] {
+  if (depth > LIMITS.depth) return [undefined];
+  if (expression.startsWith('{')) return originsOfOptions(splitExpressions(expression.slice(1)), code, depth);
+  if (/[^?]\?\s|\sif\s/.test(expression)) return [undefined];
+  const read = STARTS_WITH_READ.exec(expression)?.[1];
+  if (read !== undefined) return [read];
+  // A table script is given DATABASE_URL as its argument.
+  if (/^(?:process\.)?argv\[2\]|^args\[0\]/.test(expression)) return ['DATABASE_URL'];
+  const host = /^f?["'`][^@\s]{1,300}@\$?\{([^{}]{1,200})\}[:/]/.exec(expression)?.[1];
+  if (host !== undefined) return originsOf(host, code, depth + 1);
+
+  const name = /^(?:\w+\.)*(\w+)!?$/.exec(expression)?.[1];
+  if (name === undefined) return [undefined];
+  const assigned = findAssigned(name, code);
+  const isUnpacked = new RegExp(String.raw`[{,]\s{0,40}${name}\s{0,40}(?:,[^{}]{0,1000})?\} ?= ?process\.env\b`).test(
+    code,
+  );
+  if (assigned.length === 0 || assigned.length > LIMITS.places) return [isUnpacked ? name : undefined];
+  return [...new Set(assigned)].flatMap((each) => originsOf(each, code, depth + 1));
+}
+
+/** For each connection that the code opens. */
+export function findConnections(code: string): Origin[] {
+  const clients = [...code.matchAll(CLIENT)];
+  if (clients.length > LIMITS.places) return [undefined];
+  return clients.flatMap(({ 0: start, index }) => {
+    const [first, ...rest] = splitExpressions(code.slice(index + start.length), start.endsWith('='));
+    // node-postgres and libpq read this value if they get no address.
+    if (first === undefined) return 'PGHOST';
+    const options = [first, ...rest].flatMap((each) => (each.startsWith('{') ? splitExpressions(each.slice(1)) : each));
+    const named = originsOfOptions(options, code, 0);
+    const origins = named.length > 0 ? named : originsOf(first, code, 0);
+    return origins.length > 0 ? origins : [undefined];
+  });
+}
+
+/** For a tool's configuration, which has the options of each environment under its name. */
+export function findConnectionsOf(environment: string, configuration: string): Origin[] {
+  return findAssigned(environment, configuration).flatMap((options) => originsOf(options, configuration, 0));
+}

@@ -164,6 +164,41 @@ describe('Pages whose Dockerfile starts a development server', () => {
   });
 });
 
+describe('A site whose pages a server renders', () => {
+  const rendered = (page: string, api?: Files): Files => ({
+    ...site({ ...manifest({ build: 'next build' }, 'next'), 'app/page.js': page }, api),
+    ...code(1),
+  });
+  const BY_PATH = rendered("fetch('/api/notes')");
+  const BY_VALUE = rendered('fetch(`${process.env.NEXT_PUBLIC_API_URL}/notes`)', express("app.use('/notes', notes)"));
+
+  for (const [answer, wanted] of Object.entries({ 'Keep It Private': [], 'Make It Public': PATHS }))
+    it(`follows the answer "${answer}", and does not ask again`, async (t) => {
+      const { computer, paths } = await open(t, BY_PATH);
+
+      assert.match(textOf(await computer.deploy('', answering('Deploy', answer))), /May everyone on the internet call/);
+      assert.deepEqual(askedIn(await computer.deploy()), []);
+      assert.deepEqual(paths() ?? [], wanted);
+    });
+
+  it('gives an API without a prefix its own address after a yes', async (t) => {
+    const { cluster, computer } = await open(t, BY_VALUE);
+    await computer.deploy('', answering('Deploy', 'Make It Public'));
+
+    assert.deepEqual(askedIn(await computer.deploy()), []);
+    assert.notEqual(cluster.record('shop-api').settings?.isPrivate, true);
+    assert.equal((await computer.readConfig('shop'))['NEXT_PUBLIC_API_URL'], 'http://shop-api.example.test');
+  });
+
+  it('keeps the API private for a program, which gets a warning', async (t) => {
+    const { cluster, computer, running } = await open(t, BY_VALUE);
+
+    assert.match(textOf(await computer.deployAsProgram('shop')), /shop-api stays private/);
+    assert.deepEqual([running(), cluster.record('shop-api').settings?.isPrivate], [['pages 1', 'api 1'], true]);
+    assert.equal((await computer.readConfig('shop'))['NEXT_PUBLIC_API_URL'], 'http://shop-api.internal');
+  });
+});
+
 describe('A program that deploys subfolders', () => {
   it('is told its choices, and gets the one that it passes', async (t) => {
     const { computer, running } = await open(t, { ...SITE, ...ADMIN });

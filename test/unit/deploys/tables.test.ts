@@ -148,6 +148,20 @@ describe("A project's SQL file", () => {
     assert.deepEqual(askedIn(await computer.deploy()), []);
   });
 
+  it('is not applied for a program if there are several, and the deploy goes on', async (t) => {
+    const { cluster, computer, applied } = await start(t, { ...SCHEMA, 'docs/other.sql': NOTES });
+    assert.match(textOf(await computer.deployAsProgram('shop')), /stays empty, because each of these may create/);
+    assert.deepEqual([applied, cluster.running('shop') !== undefined], [[], true]);
+  });
+
+  for (const [answer, files] of Object.entries({ "Don't Run It": [], 'Run It': ['schema.sql'] }))
+    it(`that has an account follows the answer "${answer}"`, async (t) => {
+      const { computer, applied } = await start(t, { 'schema.sql': `${NOTES}INSERT INTO notes (password) VALUES (1);` });
+      await computer.deploy('', (shown) => shown.choices.find((each) => /^(?:\S+ )?Deploy/.test(each) || each.startsWith(answer)));
+      assert.deepEqual(askedIn(await computer.deploy()), []);
+      assert.deepEqual(applied, files);
+    });
+
   it('needs newer agents, and the deploy says so', async (t) => {
     const { cluster, computer } = await start(t);
     cluster.version = 6;

@@ -286,7 +286,7 @@ describe('The paths of a site', () => {
   for (const [name, file] of Object.entries(fileRoutes))
     it(`warn of the page in ${file}`, async (t) => {
       const pages = { ...manifest({ start: 'node build' }, name), [file]: "fetch('/notes')" };
-      assert.match((await planOf(t, site(pages, WITHOUT_PREFIX))).chosen, /reload of the page \/notes/);
+      assert.match((await planOf(t, site(pages, WITHOUT_PREFIX))).offered, /reload of the page \/notes/);
     });
 
   it("are not in the API's own address if the development proxy removes them", async (t) => {
@@ -332,6 +332,7 @@ describe('A site in a Compose file', () => {
   const withNginx = (rule: string, api = express()): Files => ({
     ...site({ ...vite(), 'nginx.conf': `location /api/ { ${rule}; proxy_set_header Host $host; }` }, api),
     ...DOCKERFILES,
+    'client/Dockerfile': 'FROM nginx\nCOPY nginx.conf /etc/nginx/conf.d/default.conf\nEXPOSE 80',
     ...compose(...SERVICES),
   });
   const API_AT_TOP = {
@@ -350,8 +351,9 @@ describe('A site in a Compose file', () => {
       assert.match(refusals, /proxy edge is left out, so its paths and passwords no longer apply/);
     });
 
-  it('takes the path of a proxy without a password', async (t) => {
-    assert.equal((await planOf(t, behind('nginx', PASSES))).paths, '/api');
+  it('asks about the path of a proxy without a password', async (t) => {
+    const { paths, asked, refusals } = await planOf(t, behind('nginx', PASSES));
+    assert.deepEqual([paths, asked, refusals], ['', 'May everyone on the internet call shop-backend?', '']);
   });
 
   it("names the password in Traefik's labels", async (t) => {
@@ -359,9 +361,9 @@ describe('A site in a Compose file', () => {
     assert.match((await planOf(t, { Dockerfile, ...files })).refusals, /passwords no longer apply/);
   });
 
-  it('sends /api past the nginx of its pages, which still finds the name of the container', async (t) => {
+  it('lets the nginx of its pages find the name of the container', async (t) => {
     const { paths, chosen } = await planOf(t, withNginx('proxy_pass http://rest:4000'));
-    assert.equal(paths, '/api');
+    assert.equal(paths, '');
     assert.match(chosen, /at http:\/\/rest/);
   });
 
@@ -370,7 +372,7 @@ describe('A site in a Compose file', () => {
   });
 
   it('names the Host header of an nginx that has to stay', async (t) => {
-    assert.match((await planOf(t, withNginx('proxy_pass http://backend/', WITHOUT_PREFIX))).refusals, /Host header/);
+    assert.match((await planOf(t, withNginx('proxy_pass http://backend/', WITHOUT_PREFIX))).warnings, /Host header/);
   });
 
   it('names the Host header of a proxy that is built', async (t) => {
@@ -380,7 +382,7 @@ describe('A site in a Compose file', () => {
     };
     const files = compose(...SERVICES, 'nginx: { build: edge, ports: [80], depends_on: [frontend, backend] }');
     assert.match(
-      (await planOf(t, { ...DOCKERFILES, ...inside('edge', edge), ...files })).refusals,
+      (await planOf(t, { ...DOCKERFILES, ...inside('edge', edge), ...files })).warnings,
       /Host header on to rest/,
     );
   });

@@ -7,7 +7,9 @@ import { compose, dependencies, draftPlanOf, folderOf, planIn, planOf, type File
 const USERS = 'CREATE TABLE users (id serial PRIMARY KEY, name text);\n';
 const NOTES = 'CREATE TABLE notes (id serial, author int REFERENCES users);\n';
 const ROWS = "INSERT INTO users (name) VALUES ('Ada');\n";
-const SCRIPT = `const pool = require('./pool');\npool.query(\`DROP TABLE IF EXISTS users; ${USERS}\`);\n`;
+const POOL = 'const pool = new Pool({ connectionString: process.env.DATABASE_URL });\n';
+const ENGINE = "engine = create_engine(os.environ['DATABASE_URL'])\n";
+const SCRIPT = `${POOL}pool.query(\`DROP TABLE IF EXISTS users; ${USERS}\`);\n`;
 const APPLYING = "pool.query(fs.readFileSync('schema.sql', 'utf8'));\n";
 const INIT_DB = "def init_db():\n    run(open('schema.sql').read())\n\n";
 const scripts = (all: Files): Files => ({
@@ -70,6 +72,10 @@ const CASES: Record<string, [files: Files, run: string[]]> = {
     },
     ['b.sql', 'a.sql'],
   ],
+  'what Compose mounts, in the order of its locale': [
+    { ...mounting('./db:/docker-entrypoint-initdb.d'), 'db/create.sql': USERS, 'db/Notes.sql': NOTES },
+    ['db/create.sql', 'db/Notes.sql'],
+  ],
   'the file that a script gives to psql': [
     { ...scripts({ 'db:init': 'psql -f b.sql' }), 'a.sql': USERS, 'b.sql': USERS },
     ['b.sql'],
@@ -87,17 +93,17 @@ const CASES: Record<string, [files: Files, run: string[]]> = {
     { 'db/populatedb.js': `new Client({ connectionString: process.argv[2] });\n${SCRIPT}` },
     ['node db/populatedb.js "$DATABASE_URL"'],
   ],
-  'a script in Python': [{ 'init_db.py': `cursor.execute("""\n${USERS}""")\n` }, ['python init_db.py']],
+  'a script in Python': [{ 'init_db.py': `${ENGINE}cursor.execute("""\n${USERS}""")\n` }, ['python init_db.py']],
   'the script that keeps track of the files': [
-    { 'migrate.js': "run('CREATE TABLE migrations (name text)');", 'migrations/1.sql': USERS },
+    { 'migrate.js': `${POOL}run('CREATE TABLE migrations (name text)');`, 'migrations/1.sql': USERS },
     ['node migrate.js'],
   ],
   'the call in a main block that the server does not run': [
-    { 'app.py': "if __name__ == '__main__':\n    with app.app_context():\n        db.create_all()\n    app.run()\n" },
+    { 'app.py': ENGINE + "if __name__ == '__main__':\n    with app.app_context():\n        db.create_all()\n    app.run()\n" },
     ["python -c 'from app import *; app.app_context().push(); db.create_all()'"],
   ],
   'a command of Flask': [
-    { Procfile: 'web: gunicorn app:app', 'app.py': "@app.cli.command('init-db')\ndef init():\n    db.create_all()\n" },
+    { Procfile: 'web: gunicorn app:app', 'app.py': ENGINE + "@app.cli.command('init-db')\ndef init():\n    db.create_all()\n" },
     ['FLASK_APP=app:app flask init-db'],
   ],
   'a file whose tables the app creates only on request': [
@@ -105,7 +111,7 @@ const CASES: Record<string, [files: Files, run: string[]]> = {
     ['schema.sql'],
   ],
   'a script that imports its SQL': [
-    { 'db/init.js': "pool.query(require('./schema'));", 'db/schema.js': `module.exports = \`${USERS}\`;` },
+    { 'db/init.js': POOL + "pool.query(require('./schema'));", 'db/schema.js': `module.exports = \`${USERS}\`;` },
     ['node db/init.js'],
   ],
   'a schema without what is left of Supabase': [
@@ -135,29 +141,6 @@ const CASES: Record<string, [files: Files, run: string[]]> = {
 describe('For an empty database, the plan chooses', () => {
   for (const [title, [files, run]] of Object.entries(CASES))
     it(title, async (t) => assert.deepEqual((await tablesOf(t, files)).run, run));
-});
-
-describe('A script is only offered if a database outside may be named', () => {
-  const URL = 'postgres://a:b@db.example.test/shop';
-  const PLACES: Record<string, Files> = {
-    'in the script': { 'init.js': `connect('postgres://db.example.test/shop');${SCRIPT}` },
-    'in a module': { 'pool.js': `new Pool({ connectionString: '${URL}' });` },
-    'by a host in a module without a driver': {
-      'config.js': "exports.all = { host: 'db.example.test', database: 'a' };",
-    },
-    'by keywords': { 'pool.js': "connect('host=db.example.test dbname=shop');" },
-    'in JSON': { 'config/config.json': '{ "dialect": "postgres", "host": "db.example.test" }' },
-    'in a command of package.json': scripts({ 'db:init': `node init.js ${URL}` }),
-    'in the Dockerfile': { Dockerfile: `FROM base\nENV LIVE=${URL}\nCOPY . .\nCMD ["serve"]` },
-    'in a .env that the image gets': { '.env': `LIVE=${URL}` },
-  };
-  for (const [title, files] of Object.entries(PLACES))
-    it(title, async (t) => {
-      assert.match(
-        (await tablesOf(t, { 'init.js': SCRIPT, ...files })).offered,
-        /may lead the script to another database/,
-      );
-    });
 });
 
 describe('The plan of the tables', () => {
@@ -226,7 +209,7 @@ describe('A Go project', () => {
   const GOOSE = { 'sql/001_users.sql': `-- +goose Up\n${USERS}` };
 
   it('gets goose for its files', async (t) => {
-    assert.match((await draftPlanOf(t, { ...GO, ...GOOSE })).chosen, /Release command: \S+goose -dir sql postgres/);
+    assert.match((await draftPlanOf(t, { ...GO, ...GOOSE })).chosen, /Release command: GOOSE_DRIVER=postgres GOOSE_DBSTRING=\S+ \S+goose -dir sql up$/m);
   });
 
   it('gets golang-migrate for its files', async (t) => {

@@ -8,6 +8,7 @@ import { readFacts } from '../../../../src/core/deploy/plan/readFacts';
 import {
   chosenLines,
   describeForProgram,
+  openQuestions,
   type ExistingApp,
   type Situation,
 } from '../../../../src/core/deploy/plan/plan';
@@ -52,6 +53,8 @@ export async function planIn(folder: string, situation: Partial<Situation> = {})
     offered: texts(plan.lines.filter(({ isChosen }) => !isChosen)),
     leftOut: texts(plan.leftOut),
     refusals: texts(plan.refusals),
+    warnings: texts(plan.warnings),
+    asked: openQuestions(plan).map(({ question }) => question.title).join('\n'),
     values: Object.fromEntries(chosenLines(plan, 'values', 'envFile').flatMap(({ values }) => [...values])),
     missing: describeForProgram(plan).missing,
   };

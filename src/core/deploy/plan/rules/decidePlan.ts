@@ -105,8 +105,8 @@ function applyRules(layout: Arrangement & LayoutWithTables, situation: Situation
   const apps = choices.filter(({ isChosen }) => isChosen).map(({ app }) => app);
   const stores = [assignStore('database', apps, layout), assignStore('redis', apps, layout)];
   const storesOf = (app: App): Store[] => stores.filter(({ owners }) => owners.includes(app)).map(({ store }) => store);
-  const { site, findings: ofSite } = connectSite(layout, all, apps, situation);
-  const network = { ...mapNetwork(all, apps, layout.others), site };
+  const { site, siteOfValues, findings: ofSite } = connectSite(layout, all, apps, situation);
+  const network = { ...mapNetwork(all, apps, layout.others), site: siteOfValues };
   const withDatabase = apps.filter((app) => storesOf(app).includes('database'));
   const tablesOf = (app: App, ofCluster: ReadonlySet<string>): Finding[] =>
     proposeTables(app, withDatabase, layout, situation, ofCluster);

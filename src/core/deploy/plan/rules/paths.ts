@@ -130,7 +130,7 @@ export function connectSite(
   all: readonly App[],
   apps: readonly App[],
   situation: Situation,
-): { site?: Site; findings: Finding[] } {
+): { site?: Site; siteOfValues?: Site; findings: Finding[] } {
   const [pages, api] = all;
   const { link } = layout;
   if (pages === undefined) return { findings: [] };
@@ -150,7 +150,8 @@ export function connectSite(
     stripped: link.stripped,
   };
   return {
-    site: forValues(site, link, situation),
+    site,
+    siteOfValues: forValues(site, link, situation),
     findings: [
       line,
       ...leaveOutServedPages(pages, api, layout),

@@ -152,9 +152,9 @@ function withContext(source: string, text: string): Read[] {
 }
 
 /** Another file than the configuration may never be loaded, so it requires nothing. */
-export const findReads = ({ texts }: Code): Read[] =>
-  [...texts].flatMap(([source, text]) =>
-    withContext(source, text)
-      .slice(0, MAX_READS)
-      .map((read) => (CONFIGURATION.test(source) ? read : { ...read, isRequired: undefined })),
-  );
+export const findReadsIn = (source: string, text: string): Read[] =>
+  withContext(source, text)
+    .slice(0, MAX_READS)
+    .map((read) => (CONFIGURATION.test(source) ? read : { ...read, isRequired: undefined }));
+
+export const findReads = ({ texts }: Code): Read[] => [...texts].flatMap(([source, text]) => findReadsIn(source, text));

@@ -1,6 +1,7 @@
 import type { FolderReader } from '../../ports/programs';
 import type { Note } from './plan';
 import { readFiles } from './read/files';
+import { readingOnce } from './read/readOnce';
 import { divideIntoParts, type Part } from './rules/parts';
 import { describeObstacle } from './text/refusals';
 import { openProject } from '../facts/project';
@@ -26,7 +27,8 @@ async function readWithSiblings(folders: FolderReader, folder: string, { needs }
 }
 
 /** `dockerfile` is one that the user has chosen. @throws ClusterError invalidInput */
-export async function readFacts(folders: FolderReader, folder: string, dockerfile?: string): Promise<Facts> {
+export async function readFacts(reader: FolderReader, folder: string, dockerfile?: string): Promise<Facts> {
+  const folders = readingOnce(reader);
   const files = await readFiles(folders, folder, dockerfile);
   const layout = divideIntoParts(files);
   const top = await folders.placeInRepository(folder);

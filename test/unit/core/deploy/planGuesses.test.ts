@@ -34,8 +34,14 @@ describe('An API stays private, and a program goes on, with', () => {
       site(next({ 'app/page.js': 'init(process.env.NEXT_PUBLIC_POSTHOG_HOST, process.env.NEXT_PUBLIC_BASE_URL)' })),
       false,
     ],
-    "static pages that read only another service's host": [site(vite('init(import.meta.env.VITE_POSTHOG_HOST)')), false],
-    'a call in a module of the server': [site(next({ 'lib/a.js': "import 'server-only'; api.get('/api/users')" })), true],
+    "static pages that read only another service's host": [
+      site(vite('init(import.meta.env.VITE_POSTHOG_HOST)')),
+      false,
+    ],
+    'a call in a module of the server': [
+      site(next({ 'lib/a.js': "import 'server-only'; api.get('/api/users')" })),
+      true,
+    ],
     "a server's pages with a public value for it": [
       site(next({ 'app/page.js': 'fetch(`${process.env.NEXT_PUBLIC_API_URL}/notes`)' }), NO_PREFIX),
       true,
@@ -60,7 +66,11 @@ describe('An API stays private, and a program goes on, with', () => {
       true,
     ],
     'a Caddy in the image of the pages': [
-      site({ ...vite(), Dockerfile: 'FROM caddy\nCOPY Caddyfile /etc/caddy/', Caddyfile: 'reverse_proxy /api/* api:4000' }),
+      site({
+        ...vite(),
+        Dockerfile: 'FROM caddy\nCOPY Caddyfile /etc/caddy/',
+        Caddyfile: 'reverse_proxy /api/* api:4000',
+      }),
       true,
     ],
     'a configuration that no image has': [{ ...site(), 'deploy/site.conf': PASSES }, true],
@@ -85,7 +95,8 @@ describe('The API of static pages', () => {
   it("gets the prefix of FastAPI's router, and not its tag", async (t) => {
     const api = {
       'requirements.txt': 'fastapi',
-      'main.py': 'from fastapi import FastAPI\napp = FastAPI()\nrouter = APIRouter(prefix="/api/plants", tags=["plants"])',
+      'main.py':
+        'from fastapi import FastAPI\napp = FastAPI()\nrouter = APIRouter(prefix="/api/plants", tags=["plants"])',
     };
     assert.deepEqual((await siteOf(t, site(vite("fetch('/api/plants'); go('/plants')"), api))).open, ['/api']);
   });
@@ -167,12 +178,19 @@ describe('A table script', () => {
 
   const unknown = {
     'a file of settings': withPool("new Pool(require('config').get('db'))", { 'config/default.json': '{}' }),
-    'a constant in a template': withPool("const HOST = 'db.example.test';\nnew Pool({ connectionString: `postgres://a:b@${HOST}/c` });"),
+    'a constant in a template': withPool(
+      "const HOST = 'db.example.test';\nnew Pool({ connectionString: `postgres://a:b@${HOST}/c` });",
+    ),
     'a choice': withPool('new Pool({ connectionString: process.env.LIVE ? live : process.env.DATABASE_URL })'),
     'a second client': withPool(`${OWN_POOL}new Client({ host: 'db.example.test' });`),
-    'options that are spread over that value': withPool('new Pool({ connectionString: process.env.DATABASE_URL, ...saved })'),
+    'options that are spread over that value': withPool(
+      'new Pool({ connectionString: process.env.DATABASE_URL, ...saved })',
+    ),
     'a client that is not known': withPool("module.exports = require('our-database');"),
-    'a host in a .env that is sent': withPool(PARTS, { '.env': 'RDS_HOSTNAME=db.example.test', ...compose('web: { build: . }', 'db: { image: postgres }') }),
+    'a host in a .env that is sent': withPool(PARTS, {
+      '.env': 'RDS_HOSTNAME=db.example.net',
+      ...compose('web: { build: . }', 'db: { image: postgres }'),
+    }),
     'a .env that the image gets': withPool(OWN_POOL, { '.env': 'A=1', '.dockerignore': '' }),
     'settings in Python': inPython('psycopg2.connect(**load_settings())'),
   };
@@ -197,7 +215,10 @@ describe('A table script', () => {
 
 describe('Nothing is loaded unasked from', () => {
   const ADMIN = "INSERT INTO users VALUES (1, 'admin', 'admin123');";
-  const mounted = compose('web: { build: . }', 'db: { image: postgres, volumes: ["./db:/docker-entrypoint-initdb.d"] }');
+  const mounted = compose(
+    'web: { build: . }',
+    'db: { image: postgres, volumes: ["./db:/docker-entrypoint-initdb.d"] }',
+  );
   const cases: Record<string, [Files, RegExp]> = {
     'a schema with an account': [{ 'schema.sql': USERS + ADMIN }, /schema.sql inserts rows with a password/],
     'a later migration with one': [{ 'm/1.sql': USERS, 'm/2.sql': ADMIN }, /m\/2.sql inserts rows with a password/],
@@ -208,7 +229,10 @@ describe('Nothing is loaded unasked from', () => {
     ],
     'a dump': [{ 'dump.sql': `${USERS}COPY public.users (id, name) FROM stdin;\n1\ta\n\\.\n` }, /rows with a password/],
     'a seed script': [{ 'seed.js': `${OWN_POOL}sequelize.sync().then(() => User.create({}));` }, /also inserts rows/],
-    'such a script of another name': [{ 'init.js': `${OWN_POOL}sequelize.sync(); User.findOrCreate({});` }, /also inserts/],
+    'such a script of another name': [
+      { 'init.js': `${OWN_POOL}sequelize.sync(); User.findOrCreate({});` },
+      /also inserts/,
+    ],
     'a file that git ignores': [{ '.gitignore': 'dumps/', 'dumps/live.sql': USERS }, /git ignores dumps\/live.sql/],
   };
   for (const [title, [files, why]] of Object.entries(cases))

@@ -6,9 +6,10 @@ import { NO_CODE, type Code } from '../../facts/code';
 import { readOtherHosts } from '../../facts/otherHosts';
 import { readPageTexts } from '../../facts/pageTexts';
 import { openProject } from '../../facts/project';
-import { findReads, type Read } from '../../facts/reads';
+import { findReadsIn, type Read } from '../../facts/reads';
 import { ENV_FILES } from '../../source/publicValues';
 import { readServerFiles } from './proxies';
+import { once } from './readOnce';
 import type { Skipped } from './skipped';
 import { EXAMPLE_FILE, exampleVariables, ownVariables, readAppJson, readValues, type Variable } from './variables';
 
@@ -35,6 +36,9 @@ export interface Contents {
   readonly serverFiles?: ReadonlyMap<string, string> | undefined;
   readonly skipped: readonly Skipped[];
 }
+
+/** What the files that several apps share read, so that each is searched once. */
+export type KnownReads = Map<string, Read[]>;
 
 export const NO_CONTENTS: Contents = {
   code: NO_CODE,
@@ -65,6 +69,7 @@ export async function readContents(
   folder: string,
   dockerfile: string | undefined,
   code: Code,
+  known: KnownReads,
 ): Promise<Contents> {
   const place = placeOf(dockerfile);
   const project = await openProject(folders, folder);
@@ -96,7 +101,9 @@ export async function readContents(
     .selectSent(folder, envFiles)
     .catch(() => envFiles);
   const pageTexts = await readPageTexts(project, code);
-  const reads = findReads({ ...code, texts: new Map([...code.texts, ...pageTexts]) });
+  const reads = [...new Map([...code.texts, ...pageTexts])].flatMap(([file, text]) =>
+    once(known, [file, text], () => findReadsIn(file, text)),
+  );
   const serverFiles = await readServerFiles(project, dockerfile === undefined ? '' : await project.read(dockerfile));
   return {
     code,

@@ -7,8 +7,9 @@ import { openProject } from '../../facts/project';
 import { readPython } from '../../facts/python';
 import { installsOnly, withPackagesOf } from '../../facts/pythonLists';
 import { findMemberContext } from '../../source/memberContext';
-import { placeOf, readContents, type Contents } from './contents';
+import { placeOf, readContents, type Contents, type KnownReads } from './contents';
 import { readMemberContents } from './memberContents';
+import { once } from './readOnce';
 
 export interface Dockerfile {
   readonly name: string;
@@ -52,19 +53,14 @@ const FOR_PRODUCTION = [
 export const isNamedForDevelopment = (name: string): boolean =>
   /(?:^|[./_-])(?:dev|development|local|devcontainer|sail|test)(?:$|[./_-])/i.test(name);
 
-async function once<T>(known: Map<string, T>, key: readonly string[], read: () => Promise<T>): Promise<T> {
-  const id = key.join('\0');
-  if (!known.has(id)) known.set(id, await read());
-  return known.get(id) as T;
-}
-
 /** Many services may name one folder, which is still read once. */
 export class ContextReader {
   readonly #folders: FolderReader;
   readonly #top: string;
-  readonly #codes = new Map<string, Code>();
-  readonly #dockerfiles = new Map<string, Dockerfile | undefined>();
-  readonly #projects = new Map<string, Pick<BareContext, 'project' | 'subfolders' | 'contents'>>();
+  readonly #codes = new Map<string, Promise<Code>>();
+  readonly #dockerfiles = new Map<string, Promise<Dockerfile | undefined>>();
+  readonly #projects = new Map<string, Promise<Pick<BareContext, 'project' | 'subfolders' | 'contents'>>>();
+  readonly #reads: KnownReads = new Map();
 
   constructor(folders: FolderReader, top: string) {
     this.#folders = folders;
@@ -106,13 +102,19 @@ export class ContextReader {
       const whole = await this.#readCode(folder, placeOf(name));
       const list = (await readPython(await openProject(this.#folders, folder)))?.list;
       const code = list !== undefined && installsOnly(text, list) ? withPackagesOf(list, whole) : whole;
-      return { name, text, contents: await readContents(this.#folders, folder, name, code) };
+      return { name, text, contents: await readContents(this.#folders, folder, name, code, this.#reads) };
     });
   }
 
   async #readAsMember(folder: string, dockerfile: string): Promise<Contents | undefined> {
     if ((await findMemberContext(this.#folders, folder, dockerfile)) === undefined) return undefined;
-    return await readMemberContents(this.#folders, folder, await readFolder(this.#folders, folder), dockerfile);
+    return await readMemberContents(
+      this.#folders,
+      folder,
+      await readFolder(this.#folders, folder),
+      dockerfile,
+      this.#reads,
+    );
   }
 
   #readCode(folder: string, place: string): Promise<Code> {
@@ -127,8 +129,8 @@ export class ContextReader {
       const project = await readFolder(this.#folders, folder);
       const subfolders = await readSubfolders(this.#folders, folder, project);
       const contents =
-        (await readMemberContents(this.#folders, folder, project, undefined)) ??
-        (await readContents(this.#folders, folder, undefined, project.code));
+        (await readMemberContents(this.#folders, folder, project, undefined, this.#reads)) ??
+        (await readContents(this.#folders, folder, undefined, project.code, this.#reads));
       return { project, subfolders, contents };
     });
   }

@@ -6,7 +6,7 @@ import { defaultCountOf, type LiveApp } from '../../file/fields';
 import { APP_FIELDS, escapeReferences, fieldsOfAddress, referenceTo, type Addressed } from '../../file/references';
 import type { AppKeys } from '../../file/schema';
 import type { Plan } from '../plan';
-import { showCommand } from '../text/lines';
+import { showCommand } from '../text/wording';
 import {
   ASK,
   generated,

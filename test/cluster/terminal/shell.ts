@@ -27,24 +27,26 @@ export function aliasAt(host: string, port = 2222) {
   return Object.assign((...words: string[]) => start(words).ended, { start });
 }
 
-const SIGN_UP = `#!/bin/sh
-if [ -z "$MAIL_KEY" ]; then
-  echo 'Error: MAIL_KEY is not set' >&2
-  printf 'Status: 500 Internal Server Error\\r\\nContent-Type: text/plain\\r\\n\\r\\nSorry'
-else
-  echo "Sending mail with $MAIL_KEY" >&2
-  printf 'Content-Type: text/plain\\r\\n\\r\\nWelcome'
-fi
+const serverOf = (page: string, sendsMail: boolean): string => `function signUp() {
+  if (!${sendsMail}) return;
+  if (!process.env.MAIL_KEY) throw new Error('MAIL_KEY is not set');
+  console.log('Sending mail with ' + process.env.MAIL_KEY);
+}
+const server = require('http').createServer((request, reply) => {
+  try {
+    if (request.url === '/signup') signUp();
+    reply.end(request.url === '/signup' ? 'Welcome' : '${page}');
+  } catch (error) {
+    console.error(error);
+    reply.writeHead(500).end('Sorry');
+  }
+});
+server.listen(8080);
+process.on('SIGTERM', () => server.close(() => process.exit()));
 `;
 
-/** Its form at /cgi-bin/signup needs the value MAIL_KEY, unless `sendsMail` is false. */
+/** Its form at /signup needs the value MAIL_KEY, unless `sendsMail` is false. */
 export const filesOfShop = (page: string, sendsMail: boolean): Record<string, string> => ({
-  'index.html': page,
-  signup: sendsMail ? SIGN_UP : `#!/bin/sh\nprintf 'Content-Type: text/plain\\r\\n\\r\\nWelcome'\n`,
-  Dockerfile: `FROM busybox
-COPY . /www/
-RUN mkdir /www/cgi-bin && install /www/signup /www/cgi-bin
-EXPOSE 8080
-CMD ["httpd", "-f", "-p", "8080", "-h", "/www"]
-`,
+  'server.js': serverOf(page, sendsMail),
+  Dockerfile: 'FROM node:20\nCOPY server.js /\nEXPOSE 8080\nCMD ["node", "/server.js"]\n',
 });

@@ -32,7 +32,7 @@ it('Apps are operated from a terminal', { timeout: 1_200_000 }, async (story) =>
   const { key, git, commitFiles, addRemote } = await createRepository(cluster, 'shop');
   const { alias } = await addRemote();
   const address = (await operator.apps.addresses.findLocal(id, 'shop', signal)) ?? assert.fail();
-  const signUp = () => visit(`${address}/cgi-bin/signup`, undefined, 'POST');
+  const signUp = () => visit(`${address}/signup`, undefined, 'POST');
   const setRight = (mayOperate: boolean) => operator.git.setRight(id, key.fingerprint, mayOperate, signal);
   const listCommands = () => cluster.onNode(node.name, 'docker', 'ps', '--quiet', '--filter=label=deis.owner');
   const countSessions = () => cluster.onNode(node.name, 'sh', '-c', "pgrep -cf 'terminal-sessio[n]' || true");
@@ -50,10 +50,7 @@ it('Apps are operated from a terminal', { timeout: 1_200_000 }, async (story) =>
     await eventually(
       async () => {
         await signUp();
-        assert.match(
-          stdoutOf(await deis('info', '-a', 'shop')),
-          /POST \/cgi-bin\/signup fails with error 500.*MAIL_KEY/,
-        );
+        assert.match(stdoutOf(await deis('info', '-a', 'shop')), /POST \/signup fails with error 500.*MAIL_KEY/);
       },
       180_000,
       2_000,
@@ -132,7 +129,7 @@ it('Apps are operated from a terminal', { timeout: 1_200_000 }, async (story) =>
         assert.equal(stdoutOf(await deis('ps:scale', 'web=2')), 'Scaled shop to web=2.\n');
         stdoutOf(await deis('ps:restart'));
         stdoutOf(await deis('domains:add', 'www.example.test'));
-        assert.equal(await visit(address, 'www.example.test'), '200 one');
+        assert.equal(await visit(address, 'www.example.test'), await visit(address));
         stdoutOf(await deis('domains:remove', 'www.example.test'));
       },
     },

@@ -80,7 +80,7 @@ function createReader(dockerfile = DOCKERFILE): FolderReader {
     pack: (folder, signal) => pack(folder, dockerfile, signal),
     list: listNames,
     convertLineEnds,
-    translateGitignore: (folder) => translateGitignore(folder, readText),
+    translateGitignore: (folder, { withExcludes } = {}) => translateGitignore(folder, readText, withExcludes),
     placeInRepository: (folder) => placeInRepository(folder, readText).catch(() => undefined),
     async selectSent(folder, names) {
       const { rules } = await readIgnoreFile(folder, dockerfile);

@@ -96,8 +96,27 @@ export async function placeInRepository(
   return isTracked && top !== homedir() ? prefix : undefined;
 }
 
-export async function translateGitignore(folder: string, readText: FolderReader['readText']): Promise<GitIgnored> {
-  const { top, prefix, above, readRules } = await descend(folder, readText);
+/** What git ignores on this computer alone. A global file counts only at its usual places. */
+async function readExcludes(top: string, readText: FolderReader['readText']): Promise<Rule[]> {
+  const config = process.env['XDG_CONFIG_HOME'] ?? path.join(homedir(), '.config');
+  const files = [
+    path.join(config, 'git/ignore'),
+    path.join(homedir(), '.gitignore_global'),
+    path.join(top, '.git/info/exclude'),
+  ];
+  const texts = await Promise.all(
+    files.map((file) => readText(path.dirname(file), path.basename(file)).catch(() => undefined)),
+  );
+  return parseGitignore(texts.join('\n'), '');
+}
+
+export async function translateGitignore(
+  folder: string,
+  readText: FolderReader['readText'],
+  withExcludes = false,
+): Promise<GitIgnored> {
+  const { top, prefix, above: ofRepository, readRules } = await descend(folder, readText);
+  const above = [...(withExcludes ? await readExcludes(top, readText) : []), ...ofRepository];
   const all = [...above];
   const reopening = new Set<Rule>();
   const names: string[] = [];

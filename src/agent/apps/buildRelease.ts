@@ -69,7 +69,12 @@ async function makeImage(
     });
   // Version 0.6.0 of the extension sends only the joined values.
   const sent = input.publicFiles ?? { '.env': input.publicValues ?? {} };
-  const { notes, warnings, ...kept } = settlePublicFiles(sent, senderOf(input.commit, stream.by), data.build);
+  const { notes, warnings, ...kept } = settlePublicFiles(
+    sent,
+    senderOf(input.commit, stream.by),
+    data.build,
+    input.unreadableFiles,
+  );
   for (const text of notes) stream.send({ event: 'output', text });
   for (const text of warnings) stream.send({ event: 'warning', text });
   const values = {

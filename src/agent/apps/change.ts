@@ -28,13 +28,14 @@ import { checkOf, startSecondsOf } from './serviceSpec';
 import { describeKill, isStopRequested } from './stopReleaseCommand';
 import { withCurrentCheck } from './healthOfRelease';
 import type { ChangeKind } from './changeKind';
-import { isReleaseCommandDue } from './releaseCommand';
+import { adviseOnInit, isReleaseCommandDue } from './releaseCommand';
 import { reportIfUnexpected } from '../system/unexpected';
 import { keepFailure } from './keepFailure';
 import { stoppedByRollBack, withLockTaken } from './stopBuild';
 import { withCommandSource } from './commandSource';
 import { createTables } from './createTables';
 import type { Tables } from '../../core/model/tables';
+import { hideUnstoredValues } from './hideOutput';
 
 /** Long enough for a cancelled change to give up its lock. */
 const LOCK_WAIT_MS = 3 * SECOND;
@@ -52,6 +53,8 @@ export interface Wanted {
   readonly app: AppRecord;
   readonly data: ReleaseData;
   readonly skipsReleaseCommand?: boolean | undefined;
+  /** The user has just applied the schema in a terminal. */
+  readonly hasPushedSchema?: boolean | undefined;
   /** Only a deploy has them. */
   readonly tables?: Tables | undefined;
 }
@@ -174,12 +177,15 @@ export async function applyChange(
       noteContainer: (container) =>
         edit((record) => ({ ...record, change: record.change && { ...record.change, container } })),
       isStopRequested: () => isStopRequested(agent, id),
-      keepOutput: (lines) =>
-        agent.traffic.addLines(app, { process: 'release', version: app.releases[0]?.version ?? 0 }, lines),
+      keepOutput(lines, hasFailed) {
+        const kept = hasFailed === true ? hideUnstoredValues(lines, before, data) : lines;
+        agent.traffic.addLines(app, { process: 'release', version: app.releases[0]?.version ?? 0 }, kept);
+      },
     };
     // The tables stay, even if this release does not start.
     if (tables !== undefined && (await createTables(agent, stream, { app, data, tables }, watch)))
       await edit((record) => ({ ...record, tableHashes }));
+    else if (wanted.hasPushedSchema !== true) adviseOnInit(stream, tables?.scripts ?? [], data, before.build);
     if (wanted.skipsReleaseCommand !== true && (await isReleaseCommandDue(stream, what, wanted, before.build)))
       await runReleaseCommand(stream, app, data, watch).catch(async (error: unknown) => {
         throw what === 'deploy' ? await withCommandSource(error, app, data) : error;

@@ -9,6 +9,7 @@ import { hasOnlyEmptyDatabases, usesOnlyOwnDatabases } from './emptyDatabase';
 import { applyLaterSql, connectToOwn, type Release } from './laterSql';
 import { runReleaseCommand, type ReleaseWatch } from './oneOff';
 import { toLine } from './sqlRecord';
+import { interactivePushOf } from '../../core/model/releaseCommands';
 
 const BY_HAND = 'Make the changes that the tables need with Open psql or Run Command in App.';
 
@@ -78,7 +79,9 @@ export async function createTables(
   }
   for (const command of tables.scripts) await runScript(stream, release, command, watch);
   // Many scripts print their error, and exit with 0. One that reaches another database must not run with every later deploy.
-  if (tables.sql.length === 0 && (await hasOnlyEmptyDatabases(app, data)))
+  // Prisma's exit code can be trusted, and its schema may have no model yet.
+  const isTrusted = tables.scripts.every((command) => interactivePushOf(command)?.includes('prisma') === true);
+  if (tables.sql.length === 0 && !isTrusted && (await hasOnlyEmptyDatabases(app, data)))
     throw new AgentError(
       'failed',
       `The database is still empty after "${tables.scripts.join('", "')}", so nothing was released. Either the script has failed, which its output may show, or it has changed another database, whose data you should check now. ${RUNS_AGAIN}`,

@@ -49,6 +49,16 @@ export function hideInLines(lines: readonly string[], hide: Hide): string[] {
   return batches.flatMap((batch) => hide(batch.join('\n')).split('\n'));
 }
 
+/** The new values of a change that fails are never stored, so nothing could hide them in the kept log later. */
+export function hideUnstoredValues(
+  lines: readonly string[],
+  before: ReleaseData,
+  data: ReleaseData,
+): readonly string[] {
+  const values = Object.entries(data.config).filter(([name, value]) => before.config[name] !== value);
+  return values.length === 0 ? lines : hideInLines(lines, (text) => hideGivenValues(text, values));
+}
+
 /**
  * The error with its lines hidden. A value such as "error" or 5432 is also a part of the message that names the cause. If the hidden
  * lines no longer show that cause, the error brings the diagnosis of the lines as they were printed.

@@ -137,7 +137,7 @@ export interface ReleaseWatch {
   readonly noteContainer: (id: string | undefined) => Promise<unknown>;
   readonly isStopRequested: () => boolean;
   /** Gets the last lines of the command, however it has ended. */
-  readonly keepOutput: (lines: readonly string[]) => void;
+  readonly keepOutput: (lines: readonly string[], hasFailed?: boolean) => void;
 }
 
 /**
@@ -191,14 +191,16 @@ export async function runReleaseCommand(
       const exitCode = await start();
       return exitCode !== 0 && isStartFailure(last[0] ?? '') ? await start() : exitCode;
     };
+    let exitCode: number | undefined;
     try {
-      return await within(limit, run);
+      exitCode = await within(limit, run);
+      return exitCode;
     } catch (error) {
       throw error instanceof AgentError && error.lines === last ? hideInError(error, printer) : error;
     } finally {
       ended.abort();
       shown.flush();
-      keepOutput(last);
+      keepOutput(last, exitCode !== 0 || stream.signal.aborted);
     }
   });
   if (code === 0) keepOutput([`[deis] The ${title} has succeeded.`]);

@@ -7,6 +7,7 @@ import { type AppRecord, type Build, settingsOf, type ReleaseData } from '../clu
 import type { Stream } from '../stream';
 import type { ChangeKind } from './changeKind';
 import { hasOnlyEmptyDatabases } from './emptyDatabase';
+import { fieldId } from '../../core/model/appFile';
 
 /** For a command that is in the app's settings, and not in its Procfile. */
 export function isChosenCommand(command: string, planned: PlannedApp | undefined): boolean {
@@ -26,8 +27,15 @@ function isChosen(app: AppRecord, { releaseCommand = '', isReleaseChosen }: Buil
 }
 
 /** The command for a terminal, if the release leaves out a `push` because the app may have data. `before` is the build that runs. */
-export function findPush({ releaseCommand = '', isReleaseChosen, schemaHash }: Build, before: Build | undefined) {
-  const command = isReleaseChosen === true && before !== undefined ? interactivePushOf(releaseCommand) : undefined;
+export function findPush(
+  { releaseCommand = '', isReleaseChosen, schemaHash, record }: Build,
+  before: Build | undefined,
+) {
+  const commands = [
+    isReleaseChosen === true ? releaseCommand : '',
+    ...(record?.fields[fieldId('init', 'command')]?.split('\n') ?? []),
+  ];
+  const command = before && commands.map(interactivePushOf).find((push) => push !== undefined);
   return command === undefined ? undefined : { command, hasChanged: schemaHash !== before?.schemaHash };
 }
 
@@ -35,7 +43,7 @@ export const runsInRollBack = (app: AppRecord, build: Build): boolean => !isChos
 
 /** For a release command with a `push` that is left out, or that the user has run alone in a terminal. */
 export function warnOfOtherSteps(stream: Stream, { releaseCommand = '' }: Build): void {
-  if (!isPlannedPush(releaseCommand) && /&&|;/.test(releaseCommand))
+  if (interactivePushOf(releaseCommand) !== undefined && !isPlannedPush(releaseCommand) && /&&|;/.test(releaseCommand))
     stream.send({
       event: 'warning',
       text: 'The release command has a push of the schema, so its other steps have not run. Run them with Run Command in App, or put them into the Procfile.',
@@ -53,6 +61,17 @@ function adviseOnSchema(stream: Stream, command: string, build: Build, before: B
   const cause = before?.schemaHash === undefined ? 'may have changed' : 'has changed';
   const text = `The schema ${cause}, but the tables were left alone, because a push can change or drop data. To apply it, ${how}.`;
   stream.send({ event: 'warning', text });
+}
+
+/** For a deploy whose `init` has not run, because the database has tables. */
+export function adviseOnInit(
+  stream: Stream,
+  scripts: readonly string[],
+  { build }: ReleaseData,
+  before: Build | undefined,
+): void {
+  const push = scripts.map(interactivePushOf).find((command) => command !== undefined);
+  if (push !== undefined && build !== undefined) adviseOnSchema(stream, push, build, before);
 }
 
 /** Other changes leave nothing to migrate, and after a rollback the old tool would fail at a migration that it does not know. */

@@ -1,4 +1,4 @@
-import { settingsForRollBack } from '../../core/deploy/file/changes';
+import { recordForRollBack, settingsForRollBack } from '../../core/deploy/file/changes';
 import { joinNames } from '../../core/model/format';
 import { type Input, type Result, rollBackSummary } from '../../protocol';
 import {
@@ -16,11 +16,12 @@ import type { Stream } from '../stream';
 import type { Agent } from './agent';
 import { withChanges } from './appChanges';
 import { changeApp } from './change';
-import { withoutReplacedValues } from './databaseValues';
+import { withoutReplacedValues, withValues } from './databaseValues';
 import { otherAppsOf } from './keptPlans';
 import { warnOfReplacedRedis } from './redisValue';
 import { runsInRollBack } from './releaseCommand';
 import { withRelease, warnOfTypes } from './releases';
+import { fieldsOfKind } from '../../core/model/appFile';
 
 export async function readEarlier(app: AppRecord, wanted: number): Promise<ReleaseData> {
   const release = app.releases.find(({ version }) => version === wanted);
@@ -30,13 +31,24 @@ export async function readEarlier(app: AppRecord, wanted: number): Promise<Relea
   throw new AgentError('notFound', `${app.name} has no image for v${wanted}. ${advice}`);
 }
 
+/** The earlier release as it runs again. It keeps the secrets that a deis.jsonc has added since, because the app's data may need them. */
+export function dataForRollBack(app: AppRecord, now: ReleaseData, stored: ReleaseData): ReleaseData {
+  const earlier = withoutReplacedValues(app, stored);
+  const added = fieldsOfKind(now.build?.record?.fields, 'secret').flatMap(([name]) =>
+    Object.hasOwn(earlier.config, name) ? [] : [[name, now.config[name] ?? null] as const],
+  );
+  const data = withValues(earlier, Object.fromEntries(added))?.data ?? earlier;
+  const record = recordForRollBack(now.build?.record, data.build?.record);
+  return { ...data, build: data.build && { ...data.build, record } };
+}
+
 export async function rollBack(agent: Agent, stream: Stream, input: Input<'rollBack'>): Promise<Result<'rollBack'>> {
   // A rollback that would be refused must not stop a build.
   await readEarlier(await readApp(input.app), input.version);
   return await changeApp(agent, stream, { ...input, what: 'rollback' }, async ({ id, old, data: now }) => {
     const stored = await readEarlier(old, input.version);
     for (const text of warnOfReplacedRedis(old, stored)) stream.send({ event: 'warning', text });
-    const data = withoutReplacedValues(old, stored);
+    const data = dataForRollBack(old, now, stored);
     const settings = settingsForRollBack(settingsOf(old), now.build?.record, data.build?.record);
     const app = withRelease(withChanges(old, { settings }), id, rollBackSummary(input.version), data);
     for (const text of [...warnOfTypes(old.scale, app.scale), ...warnOfLostJobs(old, app)])
@@ -83,7 +95,7 @@ export async function previewRollBack({
   const app = await readApp(name);
   const others = otherAppsOf(await readState(), name);
   const now = await readRelease(app.releases[0]);
-  const then = withoutReplacedValues(app, await readEarlier(app, version));
+  const then = dataForRollBack(app, now, await readEarlier(app, version));
   const values = describeDifferences('Values', now.config, then.config);
   const changes = [
     `${now.build?.tag === then.build?.tag ? 'The image stays the same' : `The image of v${version} runs again`}, and all processes restart.`,

@@ -71,12 +71,13 @@ export function settlePublicFiles(
   sent: PublicFiles,
   sender: string,
   { publicFiles = {}, publicSenders = {} }: Kept = {},
+  unreadable: readonly string[] = [],
 ) {
   const deleted = Object.keys(publicFiles).filter(
-    (file) => sent[file] === null && publicSenders[file]?.includes(sender),
+    (file) => sent[file] === null && !unreadable.includes(file) && publicSenders[file]?.includes(sender),
   );
-  const kept = Object.fromEntries(Object.entries(publicFiles).filter(([file]) => !deleted.includes(file)));
-  const { files, notes } = completePublicFiles(sent, kept);
+  const emptied = { ...sent, ...Object.fromEntries(deleted.map((file) => [file, {}])) };
+  const { files, notes } = completePublicFiles(emptied, publicFiles);
   const sendersOf = (file: string): string[] => {
     const earlier = publicSenders[file] ?? [];
     const isFromSender = Object.entries(files[file] ?? {}).every(([name, value]) => sent[file]?.[name] === value);
@@ -89,7 +90,7 @@ export function settlePublicFiles(
     publicSenders: Object.fromEntries(Object.keys(files).map((file) => [file, sendersOf(file)])),
     notes: [...deleted.map((file) => `${file} was deleted, so its public values no longer count.`), ...notes],
     // A push shows its notes, and usually lacks the files that git ignores.
-    warnings: sender === PUSH ? [] : warnOfHiddenValues(sent, files),
+    warnings: sender === PUSH ? [] : warnOfHiddenValues(emptied, files),
   };
 }
 

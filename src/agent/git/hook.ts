@@ -141,7 +141,18 @@ async function tryDeploy({ repository, commit }: Pushed, request: PushRequest, i
   };
   const options = { ...(await readDisk(repository)), warn, findOrigin, followsPush };
   const prepared = await packCommit(repository, commit, options);
-  const { packed, publicValues, publicFiles, appJson, stickyLibrary, uploads, schemaHash, origin, top } = prepared;
+  const {
+    packed,
+    publicValues,
+    publicFiles,
+    unreadableFiles,
+    appJson,
+    stickyLibrary,
+    uploads,
+    schemaHash,
+    origin,
+    top,
+  } = prepared;
   const hadFile = app.hasFile === true || plan?.hasFile === true;
   const guessed = file === undefined && !hadFile ? plan : undefined;
   const inFiles =
@@ -155,6 +166,7 @@ async function tryDeploy({ repository, commit }: Pushed, request: PushRequest, i
     port,
     publicValues,
     publicFiles,
+    unreadableFiles,
     appJson,
     uploads,
     schemaHash,

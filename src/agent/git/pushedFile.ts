@@ -22,7 +22,7 @@ function decide(state: State, { old, data }: Change, text: string) {
   const app = apps.find(({ name }) => name === old.name);
   if (app === undefined) throw new Error(`The file has no app for ${old.name}.`);
   const record = data.build?.record;
-  refuseNewOrder(file, app, record);
+  refuseNewOrder(file, app, record, plan);
   const live = {
     isReleased: data.build !== undefined,
     config: data.config,

@@ -33,14 +33,16 @@ import { FILE_LIMITS } from '../../core/model/appFile';
 import type { Change } from '../apps/change';
 import { changesOfPush } from './pushedFile';
 
-const { port, publicValues, publicFiles, appJson, uploads, schemaHash, tables, origin } =
+const { port, publicValues, publicFiles, unreadableFiles, appJson, uploads, schemaHash, tables, origin } =
   STREAMS.deployArchive.input.entries;
 
 /** One line. Without `deploy` it only asks whether the push may begin; with it, the archive follows. */
 export const PushRequest = v.object({
   app: AppName,
   fingerprint: v.pipe(v.string(), v.maxLength(100)),
-  deploy: v.optional(v.object({ port, publicValues, publicFiles, appJson, uploads, schemaHash, tables, origin })),
+  deploy: v.optional(
+    v.object({ port, publicValues, publicFiles, unreadableFiles, appJson, uploads, schemaHash, tables, origin }),
+  ),
   /** The text of the commit's deis.jsonc. */
   appFile: v.optional(v.pipe(v.string(), v.maxLength(FILE_LIMITS.bytes))),
   history: v.optional(PushHistory),

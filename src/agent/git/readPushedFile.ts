@@ -22,10 +22,9 @@ async function read(files: string, name: string, { plan, hasFile }: PushResult, 
   const build = buildOf(app);
   const isSameBuild = describeOrigin(running) === describeOrigin(build && { ...build, top });
   const isOfFile = plan?.hasFile === true || hasFile === true;
-  // The repository may have further apps, such as one from Dockerfile.docs, and an app that the file has dropped is one of them.
-  const isPart = plan !== undefined && plan.app !== name;
-  if (running !== undefined && !isSameBuild && (!isOfFile || (isPart && app.key === file.apps[0]?.key)))
-    return undefined;
+  const isDropped = plan !== undefined && plan.app !== name && app.key === file.apps[0]?.key;
+  // The repository may have further apps, such as one from Dockerfile.docs.
+  if (isDropped || (running !== undefined && !isSameBuild && !isOfFile)) return undefined;
   if (build === undefined)
     throw new AgentError(
       'invalidInput',

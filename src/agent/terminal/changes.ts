@@ -6,9 +6,9 @@ import { decodeText } from '../../core/parse/lines';
 import { configKeyProblem, configValueProblem } from '../../protocol/rules';
 import { addDomain, removeDomain } from '../apps/appCalls';
 import { checkTypes, restart, scale, setConfig } from '../apps/appStreams';
-import { checkValues, withDatabase, withoutReplacedValues, withValues } from '../apps/databaseValues';
-import { previewRollBack, readEarlier, rollBack } from '../apps/rollBack';
-import { readRelease, type ReleaseData } from '../cluster/records';
+import { checkValues, withDatabase, withValues } from '../apps/databaseValues';
+import { dataForRollBack, previewRollBack, readEarlier, rollBack } from '../apps/rollBack';
+import { readRelease, type ReleaseData, type State } from '../cluster/records';
 import { AgentError } from '../errors';
 import { TERMINAL_LIMITS } from '../git/sshd';
 import type { Stream } from '../stream';
@@ -17,6 +17,7 @@ import { guardData } from './guards';
 import { keptInLog } from './keepInLog';
 import type { Operation } from './operation';
 import type { RequestOf, TerminalResult } from './request';
+import { fallBackTo } from '../system/unexpected';
 
 const refusal = (message: string): AgentError => new AgentError('invalidInput', message);
 
@@ -36,8 +37,8 @@ export async function rollBackApp(operation: Operation, request: RequestOf<'roll
   const { version, force, skipReleaseCommand } = request;
   if (version === app.releases[0]?.version)
     throw refusal(`v${version} is the current release of ${app.name}. Choose an earlier one from "deis releases".`);
-  const earlier = withoutReplacedValues(app, await readEarlier(app, version));
-  const values = valuesOf(operation, await readRelease(app.releases[0]), earlier);
+  const now = await readRelease(app.releases[0]);
+  const values = valuesOf(operation, now, dataForRollBack(app, now, await readEarlier(app, version)));
   await guardData(operation, { change: 'restart', force, values });
   for (const text of (await previewRollBack({ app: app.name, version })).changes)
     stream.send({ event: 'output', text });
@@ -148,15 +149,29 @@ export function addAppDomain(operation: Operation, { domain }: RequestOf<'domain
   });
 }
 
+async function findValuesWith({ apps }: State, domain: string): Promise<string[]> {
+  const found: string[] = [];
+  for (const { name: app, releases } of apps)
+    for (const [name, value] of Object.entries((await readRelease(releases[0])).config))
+      if (value.split(/[^\w.@-]/).includes(domain)) found.push(`${name} of ${app}`);
+  return found;
+}
+
 export function removeAppDomain(
   operation: Operation,
   { domain }: RequestOf<'domains:remove'>,
 ): Promise<TerminalResult> {
-  const { agent, state, app } = operation;
+  const { agent, stream, state, app } = operation;
   const domains = state.domains.flatMap((each) => (each.app === app.name ? each.domain : []));
   requireDomain(app.name, domain, domains);
   return keptInLog(operation, `domains:remove ${domain}`, async () => {
     await removeDomain(agent, { app: app.name, domain });
+    const stale = await findValuesWith(state, domain).catch(fallBackTo([]));
+    if (stale.length > 0)
+      stream.send({
+        event: 'warning',
+        text: `These values still have the removed domain, so logins and forms may fail: ${joinNames(stale, Infinity)}. Change them with "deis config:set".`,
+      });
     return { lines: [`Removed ${domain} from ${app.name}.`] };
   });
 }

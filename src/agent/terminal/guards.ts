@@ -2,7 +2,7 @@
 import { unchecked } from '../../core/model/checks';
 import { lossOf, type DiskLoss } from '../../core/model/diskLoss';
 import { joinNames } from '../../core/model/format';
-import { findDataValues } from '../../core/model/dataValues';
+import { leadsToData } from '../../core/model/dataValues';
 import { checkApp } from '../checks/checkApps';
 import { warningsOf } from '../checks/warnings';
 import { AgentError } from '../errors';
@@ -19,9 +19,8 @@ async function findDiskLoss({ agent, app }: Operation, change: DiskLoss['change'
 }
 
 function describeLostDatabases(app: string, now: Config, next: Config): string[] {
-  const names = findDataValues(
-    now,
-    Object.keys(now).filter((name) => next[name] !== now[name]),
+  const names = Object.entries(now).flatMap(([name, value]) =>
+    next[name] !== value && leadsToData(name, value) ? name : [],
   );
   return names.length === 0
     ? []

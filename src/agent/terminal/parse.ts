@@ -6,7 +6,7 @@ import { lengthProblem, quoted } from '../../core/model/nameRules';
 import { parseLogTime } from '../../core/parse/logTime';
 import { LIMITS } from '../../protocol/rules';
 import { AgentError } from '../errors';
-import { nearest } from './nearest';
+import { nearest } from '../../core/model/nearest';
 import type { CommandName, TerminalRequest } from './request';
 import { DEFAULT_LINES, explainCommand, flagOf, listCommands, usageOf, USAGES, type FlagName } from './usage';
 
@@ -24,6 +24,8 @@ const shown = (word: string): string => quoted(word.replace(/=.*/s, '=…'));
 
 function findCommand(word: string): Name {
   if (Object.hasOwn(USAGES, word)) return word as Name;
+  if (/create|destroy/.test(word))
+    throw refusal('No command of the terminal creates or destroys anything. Do that in VS Code.');
   const meant = nearest(word, Object.keys(USAGES)) ?? '';
   throw refusal(`There is no command ${shown(word)}. The nearest is ${meant}. Run "deis help" to list them all.`);
 }
@@ -129,6 +131,9 @@ function readOperands(name: CommandName, flags: Flags, operands: readonly string
     case 'domains:remove':
       return { domain: cleanDomain(needed('a domain')) };
     case 'run':
+      // Otherwise a task for another cluster's app would run in this cluster's only one.
+      if (!flags.has('--app') && /\s(?:-a|--app)[ =]\S+\s*$/.test(operands[0] ?? ''))
+        throw misuse(name, 'All words after the command belong to it, so -a must come before it.');
       return { line: needed('a command') };
   }
 }

@@ -12,7 +12,7 @@ import type { Stream } from '../stream';
 import { MINUTE, now, SECOND, sleep } from '../system/timing';
 import { addAppDomain, removeAppDomain, restartApp, rollBackApp, scaleApp, setValues, unsetValues } from './changes';
 import { printLogs } from './logs';
-import { nearest } from './nearest';
+import { nearest } from '../../core/model/nearest';
 import type { Operation } from './operation';
 import type { TerminalRequest, TerminalResult } from './request';
 import { runInApp } from './run';

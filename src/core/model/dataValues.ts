@@ -1,9 +1,18 @@
+/** The values with which an app reaches a database or a Redis. Without them it would leave its data behind, and the old value can't be read back. */
+
 const DATA_NAME = /DATABASE|POSTGRES|MYSQL|MONGO|REDIS|^PG[A-Z]+$|(?:^|_)DB(?:_|$)|^ConnectionStrings_/i;
 const DATA_VALUE = /^(?:jdbc:|postgres|mysql|mariadb|mongodb|rediss?:|libsql:|sqlserver:)|\b(?:dbname|database)=/i;
 
-/** Whether its name or its form shows that an app reaches a database or a Redis with this value. */
-export const leadsToData = (name: string, value: string): boolean => DATA_NAME.test(name) || DATA_VALUE.test(value);
+/** The rule of the tools for coding agents. It is released, so it can't refuse more than it does. */
+export const isGuardedFromTools = (name: string, value: string): boolean =>
+  DATA_NAME.test(name) || DATA_VALUE.test(value);
 
-/** Those of `names` with which an app reaches its data. Without them it would leave that behind, and the old value can't be read back. */
-export const findDataValues = (values: Readonly<Record<string, string>>, names: readonly string[]): string[] =>
-  names.filter((name) => leadsToData(name, values[name] ?? ''));
+/** A number or a switch, such as the size of a pool, is no address, unless it is a port or the number of a Redis database. */
+export function leadsToData(name: string, value: string): boolean {
+  if (/^(?:\d*|true|false)$/i.test(value) && !/(?:PORT|DB|DATABASE)$/i.test(name)) return false;
+  return (
+    isGuardedFromTools(name, value) ||
+    /(?:^|_)(?:RDS|SQL|SUPABASE)_|^DB(?:HOST|NAME)/i.test(name) ||
+    /\binitial catalog=/i.test(value)
+  );
+}

@@ -8,14 +8,19 @@ const CREDENTIALS =
 /** A field in JSON, in a form, in a printed object or in a header. JSON inside of JSON has backslashes before its quotes. */
 const SECRET_FIELD = new RegExp(
   String.raw`((?:pass(?:word|wd|phrase|code)|\bpass|pwd|secret|token|(?:api|access|private|secret)[_-]?key|cookie|authorization|\botp|\bpin)` +
-    String.raw`(?:[_-]?(?:hash|confirm(?:ation)?|\d))?\\?["']?(?: ?=> ?|: ?|=| = ))` +
+    String.raw`(?:[_-]?(?:hash|confirm(?:ation)?|\d))?\\?["']?(?: ?=> ?|: ?|=| = |(?<=password) (?=['\x60])))` +
     String.raw`(?:(\\?["'\x60])(?:(?!\2)(?:\\.|.))*|(?:Bearer |Basic )?[^\s,;&}]+)`,
   'gi',
 );
 
-/** Names in code have few digits and few capitals, and no word is as long as a token. */
+/** These headers have several words, any of which may be the secret. */
+const SECRET_HEADER = /(\b(?:Authorization|Cookie): ?)(?!["'\\]).*/gi;
+
+/** Names in code have few digits, their words have more than one letter, and no word is as long as a token. */
 function isRandom(word: string): boolean {
   const count = (pattern: RegExp): number => word.match(pattern)?.length ?? 0;
+  if (/^[a-z]+(?:[A-Z][a-z]+){1,8}$/.test(word) && count(/[a-z]{3,}/g) >= 2 && count(/[aeiou]/gi) >= word.length / 4)
+    return false;
   return (
     count(/\d[a-z]|[a-z]\d/gi) >= 3 || 5 * count(/[a-z][A-Z]/g) > word.length || /[a-z\d]{24}|[A-Z\d]{24}/.test(word)
   );
@@ -24,6 +29,7 @@ function isRandom(word: string): boolean {
 /** Hides what an app's users and services have sent it, which is in none of its values. */
 const hideCredentials = (text: string): string =>
   text
+    .replace(SECRET_HEADER, `$1${HIDDEN}`)
     .replaceAll(SECRET_FIELD, `$1$2${HIDDEN}`)
     .replaceAll(CREDENTIALS, `$1$2${HIDDEN}`)
     .replaceAll(/\beyJ[\w.-]{10,}/g, HIDDEN)

@@ -8,6 +8,8 @@ export type NamedValue = readonly [name: string, value: string];
 const PART = 10;
 /** A shorter value, such as 1, would match everywhere. It is hidden only after its name, or alone on a line. */
 const SHORTEST = 4;
+/** These would match all over a result in JSON, so they count as short. */
+const isSwitch = (value: string): boolean => value === 'true' || value === 'false';
 /** As in a URL in JSON in JSON. */
 const NESTED_ESCAPES = 3;
 /** Only the end of a longer text is returned. */
@@ -98,11 +100,11 @@ function findForms(text: string, forms: readonly string[], hide: (start: number,
 }
 
 function findShort(text: string, values: readonly NamedValue[], hide: (start: number, end: number) => void): void {
-  const short = values.filter(([, value]) => value.trim().length < SHORTEST);
+  const short = values.filter(([, value]) => value.trim().length < SHORTEST || isSwitch(value));
   const names = new Set(short.map(([name]) => name));
   const texts = new Set(short.map(([, value]) => value.trim()));
   for (const { 0: start, 1: name = '', 2: value = '', index } of text.matchAll(
-    /\b(\w+)["']? ?(?:=>|[=:]) ?["']?(?=([^\s"',]{1,3}))/g,
+    /\b(\w+)["']? ?(?:=>|[=:]) ?["']?(?=(true|false|[^\s"',]{1,3}))/g,
   ))
     if (names.has(name)) hide(index + start.length, index + start.length + value.length);
   // In a log, each line begins with its release.
@@ -127,7 +129,9 @@ export function hideGivenValues(
   const text = clean(output.length > MAX_TEXT ? output.slice(-MAX_TEXT) : output);
   const isHidden = new Uint8Array(text.length).fill(1, 0, output.length > MAX_TEXT ? PART : 0);
   for (const { index } of text.matchAll(/…"/g)) isHidden.fill(1, Math.max(0, index - PART), index);
-  const forms = [...new Set([...new Set(values.map(([, value]) => value))].flatMap(formsOf))];
+  const forms = [
+    ...new Set([...new Set(values.map(([, value]) => value))].filter((value) => !isSwitch(value)).flatMap(formsOf)),
+  ];
   let view: View = { text, starts: Array.from({ length: text.length + 1 }, (_, at) => at) };
   for (let round = 0; round <= NESTED_ESCAPES; round++) {
     const { starts } = view;

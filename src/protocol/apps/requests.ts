@@ -145,6 +145,8 @@ const ofArchive = {
       v.check((files) => JSON.stringify(files).length <= LIMITS.configBytes, 'The public values are too large.'),
     ),
   ),
+  /** The files that have null there only because they can't be read. They don't count as deleted. */
+  unreadableFiles: v.optional(v.array(text(1_000))),
   /** The text of app.json, or an empty text if the app has none. Absent: it is read from the archive. */
   appJson: v.optional(text(LIMITS.textFileBytes)),
   uploads,

@@ -24,6 +24,8 @@ export interface PreparedFolder {
   readonly instructions: readonly Instruction[];
   readonly publicValues: Readonly<Record<string, string>>;
   readonly publicFiles: PublicFiles;
+  /** Those of them that exist, but can't be read. */
+  readonly unreadableFiles: string[];
   readonly appJson: string;
   readonly stickyLibrary: string | undefined;
   readonly uploads?: string | undefined;
@@ -98,7 +100,11 @@ export async function packFolder(
     warn(
       `SQLite data is sent with the app: ${joinNames(databases, 3)}. Each process writes to its own copy, which is lost at the next deploy or restart. For data that changes, use PostgreSQL, which Add Database gives to an app that has none.`,
     );
-  let publicFiles = await readPublicFiles(folders, folder, [...new Set(['', place])], warn);
+  const unreadableFiles: string[] = [];
+  let publicFiles = await readPublicFiles(folders, folder, [...new Set(['', place])], (text, file) => {
+    unreadableFiles.push(file);
+    warn(text);
+  });
   if (Buffer.byteLength(JSON.stringify(publicFiles)) > LIMITS.configBytes) {
     warn(
       `The public values in the .env files exceed ${LIMITS.configBytes} bytes, so none of them is passed to the build.`,
@@ -123,6 +129,7 @@ export async function packFolder(
     instructions,
     publicValues: joinPublicFiles(publicFiles),
     publicFiles,
+    unreadableFiles,
     appJson,
     stickyLibrary,
     uploads,

@@ -1,6 +1,7 @@
 /** Shows what a deis.jsonc would change, and asks for the values that it does not have. */
 import {
   canDecline,
+  hasConflicts,
   type FileAnswer,
   type FileProposal,
   type GivenValues,
@@ -14,6 +15,8 @@ import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Services } from '../calls/services';
 import { showInfo, showInputBox } from '../dialogs';
 import { APPLY, askAboutChanges, WITHOUT } from './askAboutEdits';
+
+const KEEP = 'Deploy, but Keep What the App Has';
 
 function askForSecret(rules: AppRules, { app, name, canGenerate }: OpenSecret): Thenable<string | undefined> {
   const otherwise = canGenerate
@@ -73,7 +76,11 @@ export async function askAboutFile(
   const question = isReleased
     ? `${APP_FILE} differs from what ${app} has. Apply the changes?`
     : `Deploy ${app} to ${cluster?.name ?? 'a new cluster'} as ${APP_FILE} says?`;
-  const buttons = [apply, ...(names.length > 0 ? [withOwn] : []), ...(canDecline(proposal) ? [WITHOUT] : [])];
+  const buttons = [
+    apply,
+    ...(names.length > 0 ? [withOwn] : []),
+    ...(canDecline(proposal) ? [WITHOUT] : hasConflicts(proposal) ? [KEEP] : []),
+  ];
   const offer = names.length === 0 ? [] : ['', `"${withOwn}" also sends your own ${joinNames(names)}.`];
   const answer = await askAboutChanges(services, app, listChanges(proposal), (shown) =>
     showInfo(question, { modal: true, detail: [...shown, ...offer].join('\n') }, ...buttons),
@@ -81,5 +88,5 @@ export async function askAboutFile(
   if (answer === undefined) return undefined;
   if (answer === WITHOUT) return { choice: 'declined', values: new Map() };
   const values = await askForSecrets(rules, secrets, answer === withOwn ? ownValues : new Map());
-  return values && { choice: 'accepted', values };
+  return values && { choice: answer === KEEP ? 'keepsOwn' : 'accepted', values };
 }

@@ -11,6 +11,8 @@ import type { Target } from '../target';
 import type { Again } from './reportDeploy';
 import { withDataGuard } from '../calls/keepData';
 import type { KeyEdit } from '../../core/deploy/file/edit';
+import { DATABASE_VARIABLE } from '../../core/model/database';
+import { REDIS_VARIABLE } from '../../core/model/redis';
 
 export interface FailedDeploy {
   readonly target: Target;
@@ -96,7 +98,11 @@ async function apply({ operator }: Services, fix: Fix, target: Target): Promise<
     `Checking ${cluster.name}`,
     ({ signal }) => (isDatabase ? core.databases : core.redis).plan(cluster.id, app, signal),
   );
-  return existing === 'attached' ? [[[isDatabase ? 'database' : 'redis'], true]] : undefined;
+  if (existing !== 'attached') return undefined;
+  return [
+    [[isDatabase ? 'database' : 'redis'], true],
+    [['env', isDatabase ? DATABASE_VARIABLE : REDIS_VARIABLE], undefined],
+  ];
 }
 
 async function setValues({ core, cluster, app }: FoundApp, suggested: Readonly<Record<string, string>>) {

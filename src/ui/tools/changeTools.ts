@@ -4,7 +4,7 @@ import { refuse } from '../../core/model/appRules';
 import { invalidInput } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import type { CommandOutput } from '../../core/ports/apps';
-import { findDataValues } from '../../core/model/dataValues';
+import { isGuardedFromTools } from '../../core/model/dataValues';
 import type { FoundApp } from '../calls/findApp';
 import { readProcesses } from '../apps/scale';
 import { readValues } from '../apps/setConfig';
@@ -29,7 +29,7 @@ const describeReleaseCommand = (call: ToolCall): string =>
 
 /** @throws ClusterError invalidInput */
 function keepDatabases(app: string, now: Values, affected: readonly string[], command: string): void {
-  const names = findDataValues(now, affected);
+  const names = affected.filter((name) => isGuardedFromTools(name, now[name] ?? ''));
   if (names.length === 0) return;
   throw invalidInput(
     `This would replace or remove ${joinNames(names)}, with which ${app} reaches its data. Nothing was changed. Ask the user to run ${command}.`,

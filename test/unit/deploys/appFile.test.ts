@@ -119,6 +119,18 @@ describe('A folder with a deis.jsonc', () => {
     assert.deepEqual([TOKEN, MAIL, MODE, URL], ['own-1', 'typed', 'one', undefined]);
   });
 
+  it("is found above an app's subfolder, and can leave a value that the user has set beforehand", async (t) => {
+    const { cluster, computer } = await open(t, { ...CODE, ...fileOf() });
+    await computer.core.apps.create(CLUSTER, 'shop-api', CONTEXT);
+    await computer.setConfig('shop-api', { MODE: 'own' });
+    await computer.deploy('', answering('Keep What the App Has'));
+    assert.equal(cluster.running('shop-api')?.env['MODE'], 'own');
+
+    computer.write({ ...fileOf(withEnv({ MODE: 'two' })), 'client/code': '2' });
+    await computer.deploy('server', (shown) => shown.choices.find((choice) => /shop-api|Apply and/.test(choice)));
+    assert.deepEqual([cluster.running('shop-api')?.env['MODE'], cluster.running('shop')?.code], ['two', '1']);
+  });
+
   it('never sends the file to a build', async (t) => {
     const { computer } = await open(t, { Dockerfile, 'index.html': '', ...fileOf() });
     assert.deepEqual((await folderReader.pack(computer.folder, CONTEXT.signal)).names, ['Dockerfile', 'index.html']);
@@ -236,7 +248,7 @@ describe('An edit of deis.jsonc', () => {
 
     computer.write({ ...fileOf(), 'other/Dockerfile': Dockerfile, 'other/code': 'other' });
     await computer.deployAsProgram('blog-api', 'other', {});
-    assert.match(textOf(await computer.deployAsProgram('blog'), 'error'), /Take over this running app/);
+    assert.match(textOf(await computer.deployAsProgram('blog'), 'error'), /Take over this app/);
     assert.equal(cluster.running('blog-api')?.code, 'other');
   });
 
@@ -276,6 +288,44 @@ describe('An edit of deis.jsonc', () => {
   });
 });
 
+describe('A removed or reverted part of deis.jsonc', () => {
+  it('does not put a private app in the place of the first one', async (t) => {
+    const { cluster, computer } = await deployed(t);
+    computer.write({
+      'deis.jsonc': JSON.stringify({ apps: { api: { folder: 'server', public: false } } }),
+      'server/code': 'api',
+    });
+    for (const shown of [await computer.push('shop'), await computer.deployAsProgram('shop')])
+      assert.match(textOf(shown, 'error'), /Put "pages" first again/);
+    assert.equal(cluster.running('shop')?.code, '1');
+  });
+
+  it('leaves a dropped app with its own processes when it is pushed', async (t) => {
+    const jobs = { public: false, processes: { web: { count: 0 }, worker: { command: 'work' } } };
+    const { cluster, computer } = await open(t, {
+      Dockerfile,
+      'deis.jsonc': JSON.stringify({ apps: { site: {}, jobs } }),
+    });
+    await computer.deployAsProgram('shop');
+    computer.write({ 'deis.jsonc': '{ "apps": { "site": {} } }' });
+    assert.equal(textOf(await computer.push('shop-jobs'), 'error'), '');
+    assert.deepEqual(cluster.record('shop-jobs').scale, { web: 0, worker: 1 });
+  });
+
+  it('takes effect after a rollback, which keeps a generated key', async (t) => {
+    const { cluster, computer, settings } = await deployed(t);
+    const [{ version } = assert.fail()] = cluster.record('shop-api').releases;
+    computer.write({ ...fileOf({ public: true, ...withEnv({ KEY: { generate: true } }) }), 'server/code': '2' });
+    await computer.deploy('', APPLY());
+    const { KEY = assert.fail() } = await computer.readConfig('shop-api');
+    await computer.rollBack('shop-api', version);
+
+    computer.write(fileOf());
+    await computer.deploy('', APPLY());
+    assert.deepEqual([settings('shop-api').isPrivate, (await computer.readConfig('shop-api'))['KEY']], [true, KEY]);
+  });
+});
+
 describe('A push with a deis.jsonc', () => {
   const EDIT = {
     health: '/ready',
@@ -308,6 +358,11 @@ describe('A push with a deis.jsonc', () => {
     for (const [app, files, expected] of [
       ['shop-api', fileOf({ redis: true }), /Add a Redis/],
       ['shop-api', fileOf(withEnv({ TOKEN: { ask: true } })), /Ask for TOKEN/],
+      [
+        'shop-api',
+        fileOf(withEnv({ DATABASE_URL: 'postgres://${{database.user}}@db.example.test/other' })),
+        /replaces the address/,
+      ],
       ['shop-api', fileOf({ public: true }), /Make it public/],
       ['shop', fileOf({}, { paths: { '/admin': 'api' } }), /Send \/admin to shop-api/],
       ['shop', third, /Create the app shop-docs/],
@@ -324,7 +379,8 @@ describe('Writing deis.jsonc', () => {
   const PROJECT = {
     Dockerfile,
     'api/Dockerfile': Dockerfile,
-    '.gitignore': '.env\ncompose.production.yaml\n',
+    '.gitignore': '.env\n',
+    '.git/info/exclude': 'compose.production.yaml\n',
     '.env': 'TOKEN=hidden-1\nCOLOUR=hidden-2',
     'compose.production.yaml': 'services: { web: { environment: { BUCKET: hidden-3 } } }',
     'compose.yaml': `services:
@@ -381,7 +437,13 @@ describe('Writing deis.jsonc', () => {
     const { computer, read } = await open(t, PROJECT);
     computer.writesAppFile = false;
     await computer.deploy('', answering('Deploy with .env'));
-    await computer.setConfig('shop', { MODE: 'hidden-4' });
+    await computer.setConfig('shop', { MODE: 'hidden-4', DATABASE_URL: '${{database.url}}?password=hidden-5' });
+    await computer.core.apps.setSettings(
+      CLUSTER,
+      'shop',
+      { commands: ['jobs: work hard', 'release: sync -u admin:hidden-6'] },
+      CONTEXT,
+    );
     await computer.core.apps.scale(CLUSTER, 'shop', { web: 1, jobs: 2 }, CONTEXT);
     const write = () =>
       computer.call(writeAppFile, { app: 'shop-api', folder: computer.folder }) as Promise<{ isWritten: boolean }>;

@@ -19,9 +19,10 @@ const APP_FILE = JSON.stringify({ apps: { shop: { database: true, init: { sql: [
 const APPLY = 'Apply and Deploy';
 
 /** An app whose first deploy has applied `files`. `applied` has only the later ones. */
-async function deployed(t: TestContext, files: Files = USERS) {
+async function deployed(t: TestContext, files: Files = USERS, writesAppFile = false) {
   const cluster = await MemoryCluster.start(t);
   const computer = new Computer(t, cluster, { ...APP, ...files, code: 'old' });
+  computer.writesAppFile = writesAppFile;
   const url = `postgres://own:password@${DATABASE_PROXY.host}:5432/own`;
   computer.core.databases.add = (_, app) =>
     cluster.onAgent(() => updateApp(app, (old) => ({ ...old, database: { url } })));
@@ -65,6 +66,19 @@ describe('A new SQL file', () => {
     assert.match(textOf(await deploy(), 'notification'), /002_phone.sql has changed/);
     assert.deepEqual([applied, code()], [['002_phone.sql', '003_mail.sql'], 'new']);
   });
+
+  for (const [what, files] of Object.entries({
+    'sample data': { 'migrations/002_seed.sql': 'INSERT INTO users VALUES (1);' },
+    'a schema that has its changes': {
+      'schema.sql': 'CREATE TABLE users (id int); CREATE TABLE notes (id int); CREATE TABLE tags (id int);',
+    },
+  }))
+    it(`is offered after the plan has written deis.jsonc, beside ${what}`, async (t) => {
+      const { computer, applied, deploy } = await deployed(t, { ...USERS, ...files }, true);
+      computer.write(MAIL);
+      await deploy(APPLY);
+      assert.deepEqual(applied, ['003_mail.sql']);
+    });
 
   it('is named by every push and program until it is dismissed', async (t) => {
     const { computer, applied, deploy } = await deployed(t);

@@ -19,6 +19,10 @@ describe('A .env.local that git ignores', () => {
     await computer.push('shop');
     assert.equal(key(), 'test');
 
+    computer.write({ '.env.local': 'VITE_KEY=test\nVITE_TITLE="unclosed' });
+    await computer.deploy('', answering('Deploy'));
+    assert.equal(key(), 'test', 'a file with a mistake is not a deleted one');
+
     computer.remove('.env.local');
     await computer.deploy('', answering('Deploy'));
     assert.equal(key(), 'live');

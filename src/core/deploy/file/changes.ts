@@ -107,3 +107,23 @@ export function settingsForRollBack(
   );
   return settingsAfter(live, edits);
 }
+
+const RESTORED: readonly FieldKind[] = ['value', 'command', 'health', 'stop', 'init'];
+
+/** The record after a rollback. It has the earlier fields only of the kinds that a rollback restores, so that it stays true. */
+export function recordForRollBack(
+  current: FileRecord | undefined,
+  earlier: FileRecord | undefined,
+): FileRecord | undefined {
+  if (current === undefined || earlier === undefined) return earlier;
+  const isRestored = (id: string): boolean => RESTORED.some((kind) => id.startsWith(fieldId(kind)));
+  const fields = [
+    ...Object.entries(current.fields).filter(([id]) => !isRestored(id)),
+    ...Object.entries(earlier.fields).filter(([id]) => isRestored(id)),
+  ];
+  return {
+    ...earlier,
+    fields: Object.fromEntries(fields),
+    undecided: [...current.undecided.filter((id) => !isRestored(id)), ...earlier.undecided.filter(isRestored)],
+  };
+}

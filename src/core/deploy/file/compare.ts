@@ -27,6 +27,8 @@ export interface Difference {
   readonly isLiveRecorded: boolean;
   /** For a store: the app has a value of its own under the name that the store's address would get. */
   readonly hasOwnAddress: boolean;
+  /** For a value: the reference to the database whose address the cluster sets under this name. */
+  readonly provided: string | undefined;
 }
 
 /** What the app returns to when the line of such a field is removed. Any other removed line leaves the app as it is. */
@@ -92,7 +94,10 @@ export function compareApp(declared: Fields, app: LiveApp, fillIn: (text: string
       const address = { database: variableOf(name), redis: REDIS_VARIABLE }[kind as string];
       const own = address === undefined ? undefined : now[fieldId('value', address)];
       const hasOwnAddress = own !== undefined && !refersToStore(own);
-      return verdict === undefined ? [] : [{ ...field, verdict, isLiveRecorded, hasOwnAddress }];
+      const database = app.databases.find((each) => variableOf(each) === name);
+      const provided =
+        database === undefined ? undefined : `\${{${['database', database, 'url'].filter(Boolean).join('.')}}}`;
+      return verdict === undefined ? [] : [{ ...field, verdict, isLiveRecorded, hasOwnAddress, provided }];
     }),
   );
 }

@@ -31,6 +31,12 @@ function describeValue(difference: Difference): string {
   return `${sets}, in place of ${isLiveRecorded ? show(live) : 'the value that it has'}`;
 }
 
+function describeInit({ name, text = '' }: Difference): string {
+  const entries = text.split('\n').map(show);
+  if (name === 'skip') return `Never apply ${joinNames(entries)}`;
+  return `${name === 'sql' ? `Apply ${joinNames(entries)}` : `Run ${joinNames(entries, Infinity)}`} if its database is empty`;
+}
+
 const insteadOf = (live: string | undefined): string => (live === undefined ? '' : `, instead of ${live}`);
 
 const CHANGES: Readonly<Record<FieldKind, (difference: Difference) => string>> = {
@@ -40,8 +46,7 @@ const CHANGES: Readonly<Record<FieldKind, (difference: Difference) => string>> =
   vector: () => 'Turn on pgvector',
   redis: () => 'Add a Redis',
   uploads: ({ text = '' }) => `Add a shared folder at ${text}`,
-  init: ({ name, text = '' }) =>
-    `${name === 'sql' ? 'Apply' : 'Run'} ${joinNames(text.split('\n').map(show), name === 'sql' ? undefined : Infinity)} if its database is empty`,
+  init: describeInit,
   command: describeCommand,
   count: ({ name, text = '', live }) =>
     `Run ${text} ${name} ${text === '1' ? 'process' : 'processes'}${insteadOf(live)}`,

@@ -10,6 +10,7 @@ export interface DraftedApp {
   readonly offered: AppKeys;
   /** By key, such as `database` or `paths//api`. */
   readonly reasons: ReadonlyMap<string, string>;
+  readonly warning?: string;
   /** The whole app is a comment. */
   readonly isOffered?: boolean;
 }
@@ -71,7 +72,7 @@ const HEADING = 'What this folder needs on a cluster. Edit it, commit it, and de
 /** `warnings` are what the plan says will not work. */
 export const printDraft = (apps: readonly DraftedApp[], warnings: readonly string[] = []): string =>
   printFile(
-    [HEADING, ...warnings.map((text) => `Warning: ${text}`)],
+    [HEADING, ...[...warnings, ...apps.flatMap(({ warning }) => warning ?? [])].map((text) => `Warning: ${text}`)],
     [
       { key: 'version', value: FILE_VERSION },
       { key: 'apps', entries: apps.map(entryOfApp) },

@@ -24,8 +24,16 @@ export function withKey(text: string, keys: readonly string[], value: Json): str
   return text.slice(0, end) + lineEnd + indent + entry + text.slice(end);
 }
 
-/** The keys lead from the app to the value, as in `['env', 'TOKEN']`. */
-export type KeyEdit = readonly [keys: readonly string[], value: Json];
+function withoutKey(text: string, keys: readonly string[]): string {
+  const tree = parseTree(text, [], { allowTrailingComma: true });
+  const entry = tree && findNodeAtLocation(tree, [...keys])?.parent;
+  return entry === undefined
+    ? text
+    : text.slice(0, entry.offset) + text.slice(entry.offset + entry.length).replace(/^\s*,/, '');
+}
+
+/** The keys lead from the app to the value, as in `['env', 'TOKEN']`. Undefined removes the key. */
+export type KeyEdit = readonly [keys: readonly string[], value: Json | undefined];
 
 /** Edits the app with this key, as the file is on the disk now. It does nothing if the file or the app is gone. */
 export async function editAppFile(
@@ -37,6 +45,10 @@ export async function editAppFile(
   const file = await readAppFile(folders, folder);
   const place = await folders.locate(folder, APP_FILE);
   if (place === undefined || file?.apps.some((app) => app.key === key) !== true) return;
-  const text = edits.reduce((before, [keys, value]) => withKey(before, ['apps', key, ...keys], value), file.text);
+  const text = edits.reduce(
+    (before, [keys, value]) =>
+      value === undefined ? withoutKey(before, ['apps', key, ...keys]) : withKey(before, ['apps', key, ...keys], value),
+    file.text,
+  );
   await writeFile(place, parseAppFile(text).text);
 }

@@ -69,6 +69,7 @@ export function declaredFields(app: NamedApp, apps: readonly NamedApp[]): Fields
     ['redis', '', ifTrue(app.redis)],
     ['uploads', '', app.uploads],
     ['init', 'sql', init?.sql?.join('\n')],
+    ['init', 'skip', init?.skip?.join('\n')],
     ['init', 'command', init?.command === undefined ? undefined : initCommandsOf(app).join('\n')],
     ['command', 'release', app.release?.trim()],
     ...Object.entries({ web: {}, ...app.processes }).flatMap(([type, process]): Entry[] => {

@@ -41,7 +41,7 @@ const keysOf = (node: Node | undefined): string[] =>
   (node?.children ?? []).map((each) => String(each.children?.[0]?.value));
 
 /** The schema would take any other list for an object. */
-const LISTS = ['sql', 'command', 'further', 'buildEnv'];
+const LISTS = ['sql', 'skip', 'command', 'further', 'buildEnv'];
 
 /** JavaScript and the schema would silently accept what this refuses. */
 function checkKeys(text: string, node: Node, depth = 0): void {

@@ -46,9 +46,9 @@ export interface FileProposal {
   readonly notices: readonly string[];
 }
 
-/** `declined`: only the code is deployed. `unattended`: no user has seen the changes. */
+/** `keepsOwn`: all is applied except the conflicts. `declined`: only the code is deployed. `unattended`: no user has seen the changes. */
 export interface FileAnswer {
-  readonly choice: 'accepted' | 'declined' | 'unattended';
+  readonly choice: 'accepted' | 'keepsOwn' | 'declined' | 'unattended';
   readonly values: GivenValues;
   /** The values come from a plan, and may refer to the apps as those of the file do. */
   readonly hasReferences?: boolean;
@@ -57,6 +57,9 @@ export interface FileAnswer {
 /** Without its builds, a folder has no code to deploy. */
 export const canDecline = ({ isReleased, changes }: FileProposal): boolean =>
   isReleased && changes.every(({ difference }) => difference !== undefined);
+
+export const hasConflicts = ({ changes }: FileProposal): boolean =>
+  changes.some(({ difference }) => difference?.verdict === 'conflict');
 
 interface Surroundings {
   readonly isRunningPrivately: (app: string) => boolean;

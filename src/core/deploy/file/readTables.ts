@@ -20,7 +20,9 @@ export async function listSqlFiles(folders: FolderReader, top: string, folder: s
     const below = SQL.test(name) ? [''] : await folders.list(top, path.posix.join(folder, name));
     found.push(...below.map((each) => path.posix.join(folder, name, each)));
   }
-  return found.filter((file) => SQL.test(file) && !/(?:^|\/)\./.test(file) && !undoesMigration(file)).sort(byNumbers);
+  return found
+    .filter((file) => SQL.test(file) && !/(?:^|\/)\.[^/]*$/.test(file) && !undoesMigration(file))
+    .sort(byNumbers);
 }
 
 /** Undefined if the app has no `init`. @throws DeployFailure invalidInput */
@@ -48,12 +50,13 @@ export async function readTables(
     return found;
   }
 
+  const skipped = app.init?.skip?.map((name) => path.posix.normalize(name)) ?? [];
   const listed: SqlFile[] = [];
   for (const [index, given] of (app.init?.sql ?? []).entries())
     try {
       const name = path.posix.normalize(given);
       const names = (await folders.list(top, name)).length > 0 ? await listSqlFiles(folders, top, name) : [name];
-      for (const each of names) {
+      for (const each of names.filter((one) => !skipped.includes(one))) {
         const found = await readFile(each);
         if (found === undefined)
           throw new Error(`There is no file or folder ${each}. Its path begins at the folder of this file.`);

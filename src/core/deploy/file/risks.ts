@@ -2,7 +2,7 @@
 import { leadsToData } from '../../model/dataValues';
 import type { Difference } from './compare';
 import { pathOf } from './fields';
-import { refersToStore } from './references';
+import { referencesIn, refersToStore, STORES } from './references';
 
 /** The app that browsers can reach in a new way after this change of `app`, if there is one. */
 export function exposedBy(app: string, { kind, name, wanted, live }: Difference): string | undefined {
@@ -10,13 +10,24 @@ export function exposedBy(app: string, { kind, name, wanted, live }: Difference)
   return kind === 'path' && wanted !== undefined ? pathOf(name, wanted).app : undefined;
 }
 
+/** The stores that a value refers to, each marked if the value also has its server from there. */
 const storesIn = (text: string): string =>
-  [...new Set(text.match(/\{\{\s*(?:redis|database)\.(?:\w+\.)?/g))].sort().join();
+  [
+    ...new Set(
+      referencesIn(text)
+        .filter(([first = '']) => STORES.includes(first))
+        .flatMap((words) => {
+          const store = words.slice(0, -1).join('.');
+          return ['url', 'host'].includes(words.at(-1) ?? '') ? [store, `${store} server`] : store;
+        }),
+    ),
+  ]
+    .sort()
+    .join();
 
 /** Whether the app would leave its data behind. Another form of the same store's address does not count. */
-export function replacesData({ kind, name, wanted = '', live, hasOwnAddress }: Difference): boolean {
-  if (kind !== 'value' || live === undefined) return hasOwnAddress;
-  if (refersToStore(live)) return storesIn(live) !== storesIn(wanted);
-  // A number or a switch, such as the size of a pool, is no address.
-  return leadsToData(name, live) && !/^(?:\d*|true|false)$/.test(live);
+export function replacesData({ kind, name, wanted = '', live, provided, hasOwnAddress }: Difference): boolean {
+  const before = live ?? provided;
+  if (kind !== 'value' || before === undefined) return hasOwnAddress;
+  return refersToStore(before) ? storesIn(before) !== storesIn(wanted) : leadsToData(name, before);
 }

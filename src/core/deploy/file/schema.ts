@@ -167,6 +167,10 @@ const Init = object({
     'SQL files, or folders of them, relative to this file. They run in this order and in one transaction.',
     list(RelativePath, TABLE_LIMITS.files),
   ),
+  skip: key(
+    'Files in the folders of "sql" that never run, such as sample data, or migrations whose changes a schema has already.',
+    list(RelativePath, TABLE_LIMITS.files),
+  ),
   command: key(
     'A command, or a list of them, that runs in the new image after the SQL.',
     v.union([InitCommand, list(InitCommand, 20)], 'This must be a command in double quotes, or a list of commands.'),

@@ -1,6 +1,7 @@
 /** Tells which apps of a cluster belong to the file. */
 import { APP_FILE, type FileRecord } from '../../model/appFile';
-import { mistakeAt, nameApps, type AppFile, type NamedApp } from './appFile';
+import { appNameOf, mistakeAt, nameApps, type AppFile, type NamedApp } from './appFile';
+import { plannedApp, type KeptPlan } from '../../model/keptPlan';
 
 /** The file's apps under the names that they have with `app`. `site` is the first app of the folder that `app` was deployed with. */
 export function nameAppsAround(file: AppFile, app: string, site = app): NamedApp[] {
@@ -12,8 +13,16 @@ export function nameAppsAround(file: AppFile, app: string, site = app): NamedApp
  * Only the first app is named by its place in the file. If another took that place, its code would get the first one's data.
  * @throws DeployFailure invalidInput
  */
-export function refuseNewOrder(file: AppFile, { key, name }: NamedApp, record: FileRecord | undefined): void {
-  if (record === undefined || record.key === key || !file.apps.some((each) => each.key === record.key)) return;
+export function refuseNewOrder(
+  file: AppFile,
+  { key, name }: NamedApp,
+  record: FileRecord | undefined,
+  kept: KeptPlan | undefined,
+): void {
+  if (record === undefined || record.key === key) return;
+  const isOnlyRenamed =
+    !file.apps.some((each) => each.key === record.key) && plannedApp(kept, appNameOf(name, key)) === undefined;
+  if (isOnlyRenamed) return;
   throw mistakeAt(
     file,
     ['apps', key],

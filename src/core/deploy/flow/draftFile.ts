@@ -25,6 +25,7 @@ import type { Flow } from './flow';
 import { recallPlan } from './keptPlans';
 import { NO_APP, readAddresses, readRunning, type RunningApp } from './readDeclared';
 import { withReferences } from '../plan/draft/values';
+import { parseProcfile } from '../../parse/procfile';
 
 /** Undefined if the folder can't be read without its ignored files. */
 async function planOfClone({ parts }: Flow, folder: string, situation: Situation): Promise<Plan | undefined> {
@@ -47,6 +48,7 @@ export async function draftOfPlan(
     ...plan,
     lines: [],
     refusals: [],
+    warnings: [],
   };
   const apps = await draftFromPlan({ folders: flow.parts.deps.deployTools.folders, folder, plan, ofClone, ports });
   try {
@@ -55,7 +57,7 @@ export async function draftOfPlan(
       parseAppFile(
         printDraft(
           apps,
-          ofClone.refusals.map(({ text }) => text),
+          [...ofClone.refusals, ...ofClone.warnings].map(({ text }) => text),
         ),
       )
     );
@@ -85,10 +87,10 @@ export function givenBy(plan: Plan, { apps }: AppFile): GivenValues {
 }
 
 function recordedInit({ record }: RunningApp): AppKeys['init'] {
-  const { sql, command } = Object.fromEntries(
+  const { sql, skip, command } = Object.fromEntries(
     fieldsOfKind(record?.fields, 'init').map(([name, text]) => [name, text.split('\n')]),
   );
-  return record && { sql, command: command?.length === 1 ? command[0] : command };
+  return record && { sql, skip, command: command?.length === 1 ? command[0] : command };
 }
 
 /** The file for the apps that were deployed with `app`, from what they have now. @throws ClusterError invalidInput */
@@ -152,6 +154,9 @@ export async function draftOfRunning(
             }),
         port: port === exposed ? undefined : port,
       },
+      procfileTypes: [
+        ...parseProcfile((build && (await folders.readText(folder, `${build.place}Procfile`))) ?? '').keys(),
+      ],
       stopSeconds: live.record === undefined ? (planned?.stopSeconds ?? {}) : numbersOf(live.record.fields, 'stop'),
       init:
         recordedInit(live) ??

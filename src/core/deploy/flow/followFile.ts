@@ -31,8 +31,10 @@ function decide({ proposal }: ComparedFile, app: string, { choice, values }: Fil
   );
   const isUnanswered = (name: string): boolean =>
     proposal.secrets.some((each) => each.app === app && each.name === name) && values.get(app)?.has(name) !== true;
-  const isApplied = ({ needsUser, difference: { kind, name } }: (typeof own)[number]): boolean =>
-    choice === 'unattended' ? needsUser !== true && !(kind === 'secret' && isUnanswered(name)) : choice === 'accepted';
+  const isApplied = ({ needsUser, difference: { kind, name, verdict } }: (typeof own)[number]): boolean => {
+    if (choice === 'unattended') return needsUser !== true && !(kind === 'secret' && isUnanswered(name));
+    return choice === 'accepted' || (choice === 'keepsOwn' && verdict === 'change');
+  };
   const others = own.filter((each) => !isApplied(each)).map(({ difference }) => difference);
   return {
     applied: own.filter(isApplied).map(({ difference }) => difference),
@@ -187,7 +189,13 @@ export async function followFile(
   const confirmed =
     answer.choice === 'accepted' ? proposal.changes.map((each) => `${each.app}: ${each.text}`) : undefined;
   return {
-    request: { usesPlan: true, cluster, app, source: { kind: 'docker', folder }, confirmed },
+    request: {
+      usesPlan: true,
+      cluster,
+      app,
+      source: compared.isOfSubfolder === true ? request.source : { kind: 'docker', folder },
+      confirmed,
+    },
     // The first app is last: it may need the others to start.
     apps: decided.map(toDeploy).reverse(),
     written,

@@ -30,6 +30,8 @@ export interface DeclaredFolder {
   readonly app: string;
   readonly folder: string;
   readonly file: AppFile;
+  /** The user has pointed at the subfolder of `app`, so only that app is deployed. */
+  readonly isOfSubfolder?: boolean;
 }
 
 export interface ComparedApp extends DeclaredSource {
@@ -56,20 +58,25 @@ function proposeApp(
   top: string | undefined,
   isOwn: boolean,
 ): ProposedChange[] {
-  const { name: app, image } = declared;
+  const { name: app, image, port } = declared;
   const build = buildOf(declared);
   const from = image === undefined ? `${build?.place ?? ''}${build?.dockerfile ?? ''}` : `the image ${image}`;
   const changes: ProposedChange[] = [];
+  if (!isOwn) {
+    const text = `Take over this app, which was not deployed from this folder, with its values and its data. Its code is replaced with ${from}`;
+    changes.push({ app, kind: 'takeOver', text, isRefused: true });
+  }
   if (!live.isReleased) {
     const isPublic = declared.public ?? !live.settings.isPrivate;
     changes.push({ app, kind: 'app', text: `${isPublic ? 'Public' : 'Private'} app, from ${from}` });
-  } else if (!isOwn) {
-    const text = `Take over this running app, which was not deployed from this folder. Its code is replaced with ${from}`;
-    changes.push({ app, kind: 'takeOver', text, isRefused: true });
-  } else if (live.origin !== undefined) {
-    const old = seenFrom(live.origin, top);
-    const [before, after] = [old, build && { ...build, top: old.top }].map(describeOrigin);
-    if (before !== after) changes.push({ app, kind: 'app', text: `Build ${after ?? ''}, in place of ${before ?? ''}` });
+  } else if (isOwn) {
+    const old = live.origin && seenFrom(live.origin, top);
+    const before = old === undefined ? live.image : describeOrigin(old);
+    const after = build === undefined ? image : describeOrigin({ ...build, top: old?.top });
+    if (before !== undefined && before !== after)
+      changes.push({ app, kind: 'app', text: `Deploy ${after ?? ''}, in place of ${before}` });
+    if (port !== undefined && (live.port ?? port) !== port)
+      changes.push({ app, kind: 'app', text: `Listen on port ${port}, instead of ${live.port ?? ''}` });
   }
   if (missing !== undefined) changes.push({ app, kind: 'dockerfile', text: `Write ${from} for ${missing.draft.kind}` });
   return changes;
@@ -134,9 +141,9 @@ export async function compareFile(
 
   const apps: ComparedApp[] = [];
   // A caller that names another app than the first means only that one.
-  for (const declared of named.filter(({ name }) => app === site || name === app)) {
+  for (const declared of named.filter(({ name }) => (app === site && given.isOfSubfolder !== true) || name === app)) {
     const live = liveOf(declared.name);
-    refuseNewOrder(file, declared, live.record);
+    refuseNewOrder(file, declared, live.record, kept);
     apps.push({
       declared,
       live,
@@ -157,7 +164,8 @@ export async function compareFile(
     const { declared, live, differences } = each;
     const { name } = declared;
     const isNamed = name === app && recalled === kept;
-    const isOwn = isNamed || live.record?.site === site || plannedApp(kept, name) !== undefined;
+    const isUnused = !live.isReleased && (live.site ?? site) === site;
+    const isOwn = isNamed || isUnused || live.record?.site === site || plannedApp(kept, name) !== undefined;
     changes.push(...proposeApp(each, top, isOwn));
     for (const difference of differences)
       if (difference.verdict === 'left') notices.push(describeLeft(name, difference));

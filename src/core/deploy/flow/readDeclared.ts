@@ -59,6 +59,8 @@ export async function readSource({ parts }: Flow, top: string, file: AppFile, ap
 export interface RunningApp extends LiveApp {
   readonly exists: boolean;
   readonly origin: Origin | undefined;
+  /** The first app of the folder whose plan has this one. */
+  readonly site?: string | undefined;
   /** Its port, and the name of its image if that was pulled. Older agents tell neither. */
   readonly port?: number | undefined;
   readonly image?: string | undefined;
@@ -118,6 +120,7 @@ export function readRunning(
           uploads: found.folder?.path,
           record: kept.record,
           origin: kept.origin,
+          site: kept.plan?.app,
           port: kept.port,
           image: kept.pulled,
         }),

@@ -1,4 +1,5 @@
 /** The ways in which a deis.jsonc takes part in a deploy: it is there, the plan writes it, or it has gone. */
+import path from 'node:path';
 import { APP_FILE } from '../../model/appFile';
 import { cancelled, invalidInput } from '../../model/errors';
 import { plannedApp } from '../../model/keptPlan';
@@ -20,13 +21,30 @@ import { recallPlan } from './keptPlans';
 import { compareFile, type DeclaredFolder } from './proposeFile';
 import { readRunning } from './readDeclared';
 import { findSource } from './readPlan';
+import { hasConflicts } from '../file/proposal';
 
 export const CANT_WRITE = `No ${APP_FILE} was written, because the plan has a command or a path that can't be committed, such as a command from a file that git ignores.`;
+
+/** For the subfolder from which a running app of a file is built. */
+async function findFileAbove(
+  flow: Flow,
+  { cluster, source }: FolderRequest,
+  app: string,
+): Promise<DeclaredFolder | undefined> {
+  const kept = cluster && (await recallPlan(flow, cluster.id, app));
+  const { place = '', dockerfile } = plannedApp(kept, app)?.build ?? {};
+  const folder = path.resolve(source.folder, path.posix.relative(`/${place}`, '/'));
+  const isInPlace = place !== '' && path.resolve(folder, place) === path.resolve(source.folder);
+  if (kept?.hasFile !== true || !isInPlace || (source.dockerfile ?? dockerfile) !== dockerfile) return undefined;
+  const file = await readAppFile(flow.parts.deps.deployTools.folders, folder);
+  return file && { app, folder, file, isOfSubfolder: true };
+}
 
 /** Undefined if the folder has no file, or if the caller means a Dockerfile that the file does not build. */
 export async function findFile(flow: Flow, request: FolderRequest, app: string): Promise<DeclaredFolder | undefined> {
   const { folder, dockerfile } = await findSource(flow, request, app);
   const file = await readAppFile(flow.parts.deps.deployTools.folders, folder);
+  if (file === undefined && flow.questions.hasUser) return await findFileAbove(flow, request, app);
   const isMeant =
     dockerfile === undefined ||
     file?.apps.map(buildOf).some((each) => each?.place === '' && each.dockerfile === dockerfile);
@@ -38,6 +56,7 @@ async function fromFile(flow: Flow, request: FolderRequest, declared: DeclaredFo
   const { proposal } = compared;
   const isConfirmed =
     proposal.secrets.length === 0 &&
+    !hasConflicts(proposal) &&
     proposal.changes.every(({ app, text }) => request.confirmed?.includes(`${app}: ${text}`));
   const answer = isConfirmed
     ? ({ choice: 'accepted', values: new Map() } as const)

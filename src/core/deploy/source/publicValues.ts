@@ -31,7 +31,7 @@ export async function readPublicFiles(
   folders: FolderReader,
   folder: string,
   places: readonly string[],
-  warn: (text: string) => void,
+  warn: (text: string, file: string) => void,
 ): Promise<PublicFiles> {
   const files: Record<string, Values | null> = {};
   for (const file of places.flatMap((place) => ENV_FILES.map((name) => place + name))) {
@@ -41,6 +41,7 @@ export async function readPublicFiles(
     } catch (error) {
       warn(
         `The values in ${file} are not passed to the build. ${ClusterError.is(error) ? error.message : "It can't be read."}`,
+        file,
       );
       files[file] = null;
     }

@@ -120,9 +120,20 @@ async function sendFolder<T>(
   const prepared = await packFolder(folders, { folder, dockerfile, place }, run.signal, (warning) =>
     warn(request, warning),
   );
-  const { packed, instructions, publicValues, publicFiles, appJson, uploads, schemaHash } = prepared;
+  const { packed, instructions, publicValues, publicFiles, unreadableFiles, appJson, uploads, schemaHash } = prepared;
   const port = source.port ?? prepared.port ?? origin?.port;
-  const input = { app, publicValues, publicFiles, appJson, uploads, schemaHash, port, counts: source.counts, origin };
+  const input = {
+    app,
+    publicValues,
+    publicFiles,
+    unreadableFiles,
+    appJson,
+    uploads,
+    schemaHash,
+    port,
+    counts: source.counts,
+    origin,
+  };
   const needed = neededImages(readStages(instructions));
   const images = needed.map(({ name }) => name);
   const findRefused = (error: unknown, sent: readonly Login[]): string | undefined => {

@@ -4,7 +4,7 @@ import type { FolderReader } from '../../../ports/programs';
 
 /** A reader of `top` to which `.env` and the files that git ignores do not exist. */
 export async function readerOfClone(folders: FolderReader, top: string): Promise<FolderReader> {
-  const ignored = new Set((await folders.translateGitignore(top)).names);
+  const ignored = new Set((await folders.translateGitignore(top, { withExcludes: true })).names);
   function isHidden(folder: string, name: string): boolean {
     const parts = path.relative(top, path.resolve(folder, name)).split(path.sep);
     return parts.at(-1) === '.env' || parts.some((_, index) => ignored.has(parts.slice(0, index + 1).join('/')));

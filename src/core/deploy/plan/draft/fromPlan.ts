@@ -19,6 +19,7 @@ import {
   type DeclaredValue,
   type Keys,
 } from './values';
+import { numberedFolderOf } from '../rules/sqlGroups';
 
 export interface Drafting {
   readonly folders: FolderReader;
@@ -57,15 +58,25 @@ async function buildKeys({ folders, folder, plan, ports }: Drafting, { app, depl
   return { folder: place === '' ? undefined : place, dockerfile, stage, port: isExposed ? undefined : port };
 }
 
-/** A folder stands for its files if it has no others, so that a deploy also finds the next one. */
-async function listSql({ folders, folder }: Drafting, lines: readonly Line[]): Promise<string[] | undefined> {
-  const listed: string[] = [];
-  for (const line of lines) {
-    const files = line.kind === 'tables' ? [...new Set(line.sql.map(({ file }) => file))] : [];
-    const all = line.source.endsWith('/') ? await listSqlFiles(folders, folder, line.source) : [];
-    listed.push(...(files.length > 0 && all.join() === files.join() ? [line.source] : files));
-  }
-  return listed.length === 0 ? undefined : listed;
+/** A folder of migrations is listed as a whole, so that a deploy also finds its next file. `skip` has its files that the plan leaves out. */
+async function listSql({ folders, folder }: Drafting, lines: readonly Line[]): Promise<AppKeys['init']> {
+  const tables = lines.flatMap((line) => (line.kind === 'tables' && line.script === undefined ? line : []));
+  const files = [...new Set(tables.flatMap(({ sql }) => sql.map(({ file }) => file)))];
+  if (files.length === 0) return {};
+  const known = [...new Set([...files, ...tables.flatMap(({ watched }) => [...watched.keys()])])];
+  const sql = [...new Set(known.flatMap((file) => migrationFolderOf(file) ?? (files.includes(file) ? file : [])))];
+  const expanded: string[] = [];
+  for (const entry of sql)
+    expanded.push(...(entry.endsWith('/') ? await listSqlFiles(folders, folder, entry) : [entry]));
+  const all = [...new Set(expanded)];
+  const skip = all.filter((file) => !files.includes(file));
+  const hasSameOrder = all.filter((file) => files.includes(file)).join() === files.join();
+  return hasSameOrder ? { sql, skip: skip.length === 0 ? undefined : skip } : { sql: files };
+}
+
+function migrationFolderOf(name: string): string | undefined {
+  const place = path.posix.dirname(name);
+  return numberedFolderOf({ name }) ?? (/migrat/i.test(place) ? `${place}/` : undefined);
 }
 
 /** Gathers what the chosen lines set, or what the others offer. */
@@ -167,7 +178,7 @@ async function gather(
     for (const key of addLine(gathered, line, drafting, names))
       if (line.source !== '' && !reasons.has(key)) reasons.set(key, `Because of ${line.source}`);
   const { keys, scripts } = gathered;
-  return { ...keys, init: { sql: await listSql(drafting, lines), command: scripts.length > 1 ? scripts : scripts[0] } };
+  return { ...keys, init: { ...(await listSql(drafting, lines)), command: scripts.length > 1 ? scripts : scripts[0] } };
 }
 
 /** A command may have a secret from `.env` or from a file that git ignores. */

@@ -6,7 +6,6 @@ import { defaultCountOf, type LiveApp } from '../../file/fields';
 import { APP_FIELDS, escapeReferences, fieldsOfAddress, referenceTo, type Addressed } from '../../file/references';
 import type { AppKeys } from '../../file/schema';
 import type { Plan } from '../plan';
-import { showCommand } from '../text/wording';
 import {
   ASK,
   generated,
@@ -16,11 +15,16 @@ import {
   withReferences,
   type DeclaredValue,
 } from './values';
+import { variableOf } from '../../../model/databaseNames';
+import { joinNames } from '../../../model/format';
+import { REDIS_VARIABLE } from '../../../model/redis';
 
 export interface RunningPart extends Addressed {
   readonly live: LiveApp;
   /** What it is built from, and on which port it listens. */
   readonly build: AppKeys;
+  /** The Procfile's commands run in place of those in the settings. */
+  readonly procfileTypes: readonly string[];
   readonly stopSeconds: Readonly<Record<string, number>>;
   /** What the plan of a fresh clone has for its tables. */
   readonly init: AppKeys['init'];
@@ -57,11 +61,16 @@ function valueOf(
 function draftApp(part: RunningPart, all: readonly RunningPart[], ofClone: Plan | undefined): DraftedApp {
   const { key, name, live, build, stopSeconds, init } = part;
   const { settings, scale, databases } = live;
-  const isCommitted = (command: string): boolean =>
-    ofClone?.lines.some((line) => 'command' in line && line.command === command) === true ||
-    showCommand(command) === command;
-  // A command that is left out stays in the app's settings.
-  const commands = new Map(settings.commands.map(splitCommand).filter(([, command]) => isCommitted(command)));
+  const recorded = new Map(fieldsOfKind(live.record?.fields, 'command'));
+  const inClone = ofClone?.lines.flatMap((line) => ('command' in line ? line.command : [])) ?? [];
+  const running = settings.commands
+    .map(splitCommand)
+    .filter(([type]) => recorded.has(type) || !part.procfileTypes.includes(type));
+  // Any other command may have a secret. It stays in the app's settings, and the file says that it is missing.
+  const commands = new Map(
+    running.filter(([type, command]) => recorded.get(type) === command || inClone.includes(command)),
+  );
+  const hidden = running.flatMap(([type]) => (commands.has(type) ? [] : type));
   const processes = Object.entries(scale).flatMap(([type, count]) => {
     const command = commands.get(type);
     const isDefault = count === defaultCountOf(type) && (type === 'web' || command !== undefined);
@@ -77,6 +86,13 @@ function draftApp(part: RunningPart, all: readonly RunningPart[], ofClone: Plan 
     fieldsOfKind(live.record?.fields, 'vector').length > 0 ||
     ofClone?.lines.some((line) => line.kind === 'database' && line.app === name && line.hasVector) === true;
   const options = { ...(further.length > 0 && { further }), ...(hasVector && { vector: true }) };
+  const values = Object.keys(live.config).map((each) => [each, valueOf(part, each, all, ofClone)] as const);
+  // The file can't ask for a value that the cluster sets, so such a one stays in the app's configuration.
+  const provided = [...databases.map(variableOf), ...(live.hasRedis ? [REDIS_VARIABLE] : [])];
+  const unwritten = [
+    ...hidden.map((type) => `the ${type} command`),
+    ...values.flatMap(([each, value]) => (typeof value !== 'string' && provided.includes(each) ? each : [])),
+  ];
   const set: AppKeys = {
     ...build,
     public: settings.isPrivate ? false : undefined,
@@ -90,10 +106,11 @@ function draftApp(part: RunningPart, all: readonly RunningPart[], ofClone: Plan 
     processes: Object.fromEntries(processes),
     health: settings.healthCheck === DEFAULT_SETTINGS.healthCheck ? undefined : settings.healthCheck,
     stickySessions: settings.stickySessions ? true : undefined,
-    env: Object.fromEntries(Object.keys(live.config).map((each) => [each, valueOf(part, each, all, ofClone)])),
+    env: Object.fromEntries(values.filter(([each, value]) => typeof value === 'string' || !provided.includes(each))),
     buildEnv: settings.buildValues.length === 0 ? undefined : [...settings.buildValues],
   };
-  return { key, set, offered: {}, reasons: new Map() };
+  const warning = `This file lacks ${joinNames(unwritten)} of "${key}", which may have a secret. The app keeps that, but a second cluster would not get it.`;
+  return { key, set, offered: {}, reasons: new Map(), ...(unwritten.length > 0 && { warning }) };
 }
 
 /** `ofClone` tells which values the project's own files have. */

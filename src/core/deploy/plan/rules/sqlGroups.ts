@@ -28,7 +28,7 @@ function isComplete(files: readonly SqlFile[]): boolean {
 }
 
 /** The folder of a file such as `001_users.sql`, `V1__users.sql` or `001_users/up.sql`. */
-export function numberedFolderOf({ name }: SqlFile): string | undefined {
+export function numberedFolderOf({ name }: Pick<SqlFile, 'name'>): string | undefined {
   const step = /\/(?:up|migration)\.sql$/.test(name) ? dirname(name) : name;
   return /^v?\d/i.test(basename(step)) ? `${dirname(step)}/` : undefined;
 }

@@ -189,8 +189,12 @@ export const findText = ({ texts }: Code, files: RegExp, pattern: RegExp): (Sign
     return { sign: found[1] ?? '', source, place: `${source}:${text.slice(0, found.index).split('\n').length}` };
   });
 
+/** The major version that the project asks for. NaN: it names none. */
+export const majorOf = (code: Code, name: string): number =>
+  Number(/^[\s^~=>v]*(\d+)/.exec(findPackage(code, name, true)?.range ?? '')?.[1]);
+
 /** Says so if the project asks for a newer major version of the package than `newest`. */
 export function doubtVersion(code: Code, name: string, newest: number): string | undefined {
-  const major = Number(/^[\s^~=>v]*(\d+)/.exec(findPackage(code, name, true)?.range ?? '')?.[1]);
+  const major = majorOf(code, name);
   return major > newest ? `${name} ${major} is newer than the versions that the extension knows` : undefined;
 }

@@ -18,6 +18,18 @@ export function parseDocument(file: string, text: string): unknown {
   }
 }
 
+/** The line at which a JSON file stops being valid. */
+export function findInvalidLine(text: string): number | undefined {
+  const errors: ParseError[] = [];
+  try {
+    parseJsonc(text.slice(0, MAX_LENGTH), errors, { allowTrailingComma: true });
+  } catch {
+    // It is nested too deeply.
+    return undefined;
+  }
+  return errors[0] && text.slice(0, errors[0].offset).split('\n').length;
+}
+
 export const entriesOf = (value: unknown): [string, unknown][] =>
   typeof value === 'object' && value !== null ? Object.entries(value) : [];
 

@@ -10,6 +10,8 @@ export interface SqlFile {
    * - `unread` is too large, or can't be read.
    */
   readonly kind: 'tables' | 'changes' | 'rows' | 'other' | 'unfit' | 'unread';
+  /** Why it is `unfit`, if its owner may expect it to run. */
+  readonly flaw: 'archive' | 'markdown' | 'otherDialect' | undefined;
   readonly tables: readonly string[];
   /** Its tables, types, functions and indexes, and its columns as `table.column`. */
   readonly defines: readonly string[];
@@ -37,6 +39,8 @@ const NO_STATEMENT =
   /--.*|\/\*[^]*?(?:\*\/|$)|'[^']*(?:'|$)|(?<=\bfrom stdin;)[^]*?(?:\n\\\.|$)|\bas\s{1,80}(\$\w{0,40}\$)[^]*?(?:\1|$)/g;
 const OTHER_DIALECT =
   /`|\bauto_?increment\b|\) ?engine ?=|(?:^|;) ?(?:pragma|use) |[(,] ?(?!select |distinct )\w+ (?:datetime2?|tinyint|longtext|blob|nvarchar|varchar2)\b(?=[,)(]| (?:not|null|default)\b)|\bidentity ?\(\d|\[dbo\]/;
+/** The start of pg_dump's custom format, and of its tar format. */
+const ARCHIVE = /^(?:PGDMP|toc\.dat\0)/;
 const QUERY_OF_SQLC = /^-- name: \w+ :\w/m;
 const CHANGE = /\bcreate (?!extension|temp|database|user|role)|\b(?:add|alter|drop|rename) (?:column|constraint)/;
 const PARAMETER = /[=(,] ?(?:\$[\d{]|%s|%\(|\?)/;
@@ -80,15 +84,24 @@ function columnsOf(statement: string): string[] {
 
 /** `content` is undefined if the file could not be read. */
 export function describeSql(name: string, content: string | undefined): SqlFile {
-  const [text = ''] = (content ?? '').replaceAll('\r\n', '\n').split(DOWN_PART, 1);
+  const isArchive = ARCHIVE.test(content ?? '');
+  const written = isArchive ? '' : (content ?? '');
+  const [text = ''] = written.replaceAll(written.includes('\n') ? '\r\n' : '\r', '\n').split(DOWN_PART, 1);
   const bare = normalize(text.toLowerCase().replaceAll(NO_STATEMENT, ' '));
   const tables = [...new Set(namesIn(bare, CREATED_TABLE))];
   const others = namesIn(bare, CREATED_OTHER);
   const hasRows = /\binsert into |\bfrom stdin;/.test(bare);
   const own = new Set(tables);
 
+  function findFlaw(): SqlFile['flaw'] {
+    if (isArchive) return 'archive';
+    if (bare.includes('```')) return 'markdown';
+    return OTHER_DIALECT.test(bare) ? 'otherDialect' : undefined;
+  }
+  const flaw = findFlaw();
+
   function judge(): SqlFile['kind'] {
-    if (DOWN_FILE.test(name) || QUERY_OF_SQLC.test(text) || OTHER_DIALECT.test(bare)) return 'unfit';
+    if (DOWN_FILE.test(name) || QUERY_OF_SQLC.test(text) || flaw !== undefined) return 'unfit';
     if (content === undefined) return 'unread';
     if (tables.length > 0) return 'tables';
     if (CHANGE.test(bare)) return 'changes';
@@ -100,6 +113,7 @@ export function describeSql(name: string, content: string | undefined): SqlFile 
     name,
     text,
     kind: judge(),
+    flaw,
     tables,
     defines: [...tables, ...others, ...bare.split(';').flatMap(columnsOf)],
     needs: [...new Set(namesIn(bare, USED_TABLE))].filter((table) => !own.has(table)),

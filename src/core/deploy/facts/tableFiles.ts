@@ -19,7 +19,7 @@ const SQL = /\.(?:p|pg)?sql$/i;
 const SOURCE = /(?<!\.test|\.spec|\.d)\.(?:py|[cm]?[jt]s)$/;
 const USUAL_FILE = /^(?:app|main|server|models|db|database|__init__)\.py$|^(?:config|database)\.json$/;
 const NOT_FOR_PRODUCTION =
-  /^\.(?!docker$)|.\.(?!d$)|^(?:node_modules|site-packages|vendor|venv|__pycache__|tests?|__tests__|testdata|spec|e2e|fixtures|examples?|dist|build|target|tmp|public|static|components|archived?|old|legacy)$/i;
+  /^\.(?!docker$)|.\.(?!d$|v?\d+$)|^(?:node_modules|site-packages|vendor|venv|__pycache__|tests?|__tests__|testdata|spec|e2e|fixtures|examples?|dist|build|target|tmp|public|static|components|archived?|old|legacy)$/i;
 const LIMITS = { folders: 1_000, depth: 7, sources: 150, characters: 8_000_000 } as const;
 
 /** Of a file without its extension, or of a script in package.json. */

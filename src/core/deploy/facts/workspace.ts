@@ -85,19 +85,42 @@ export async function listMembers(root: Project): Promise<Member[]> {
   return members;
 }
 
-/** The nearest folder above that lists this one. The search ends at the top of the repository, and below the home folder. */
-export async function findWorkspaceRoot(folders: FolderReader, member: string): Promise<string | undefined> {
+/** The folders above one that has a package.json, the nearest first. They end at the top of the repository, and below the home folder. */
+async function* listAbove(folders: FolderReader, member: string): AsyncGenerator<[folder: string, project: Project]> {
   const open = (folder: string) => openProject(folders, folder).catch(() => undefined);
   let folder = path.resolve(member);
   let project = await open(folder);
-  if (project?.names.has('package.json') !== true) return undefined;
+  if (project?.names.has('package.json') !== true) return;
   for (let level = 0; level < LIMITS.depth && !project.names.has('.git'); level++) {
     folder = path.dirname(folder);
     project = [homedir(), path.dirname(folder)].includes(folder) ? undefined : await open(folder);
-    if (project === undefined) break;
-    if (isListed(await readPatterns(project), path.relative(folder, member).split(path.sep))) return folder;
+    if (project === undefined) return;
+    yield [folder, project];
   }
+}
+
+/** The nearest folder above that lists this one. */
+export async function findWorkspaceRoot(folders: FolderReader, member: string): Promise<string | undefined> {
+  for await (const [folder, project] of listAbove(folders, member))
+    if (isListed(await readPatterns(project), path.relative(folder, member).split(path.sep))) return folder;
   return undefined;
+}
+
+async function findInvalidList(root: Project): Promise<string | undefined> {
+  const ofPnpm = 'pnpm-workspace.yaml';
+  if (parseDocument(ofPnpm, await root.read(ofPnpm)) === undefined) return ofPnpm;
+  const isInvalid =
+    (await root.read('package.json')).includes('"workspaces"') && (await readManifest(root)) === undefined;
+  return isInvalid ? 'package.json' : undefined;
+}
+
+/** The path of a file in or above the folder that would list the members of a workspace, if it could be read. */
+export async function findInvalidWorkspace(folders: FolderReader, top: string): Promise<string | undefined> {
+  for await (const [folder, project] of listAbove(folders, top)) {
+    const file = await findInvalidList(project);
+    if (file !== undefined) return path.relative(top, path.join(folder, file)).replaceAll(path.sep, '/');
+  }
+  return await findInvalidList(await openProject(folders, top));
 }
 
 /** Undefined if the folder is not a member of one. */

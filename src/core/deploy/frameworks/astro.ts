@@ -1,3 +1,4 @@
+import { findText, majorOf } from '../facts/code';
 import { optionOf } from '../facts/manifest';
 import { configOf } from '../facts/node';
 import type { Framework } from './framework';
@@ -5,6 +6,13 @@ import { pages, toBase, unfit } from './outputs';
 
 export const astro: Framework = {
   sign: 'astro',
+  warnings(code) {
+    const inConfiguration = (pattern: RegExp) => findText(code, /^astro\.config\./, pattern);
+    if (majorOf(code, 'astro') < 5 || inConfiguration(/allowedDomains/).length > 0) return undefined;
+    const text =
+      "Astro takes localhost for its address, so Astro.url is wrong, and it refuses forms that are sent without HTTPS. List the app's domains under security.allowedDomains.";
+    return inConfiguration(/@astrojs\/node/).map(({ source }) => ({ text, source }));
+  },
   node: {
     devServers: ['astro dev', 'astro preview'],
     plainSteps: ['astro build'],

@@ -95,6 +95,8 @@ export interface Knowledge {
   readonly health: string;
   /** The lines that the user has to edit before the app can run. */
   readonly edits: readonly Note[];
+  /** The same for what fails only at some addresses, so a program's deploy goes on. */
+  readonly warnings: readonly Note[];
   /** What the app runs without, but should not. */
   readonly advice: readonly Note[];
   /** For a written Dockerfile. */

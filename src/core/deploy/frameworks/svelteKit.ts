@@ -15,8 +15,14 @@ export const svelteKit: Framework = {
         text: `$env/static/private copies values into the image, but a build has no secrets. Write import { env } from '$env/dynamic/private', and read env.NAME.`,
         source: place,
       })),
-  // Without the header, SvelteKit assumes HTTPS and refuses each form that is sent over HTTP.
-  build: { running: ['ENV PROTOCOL_HEADER=x-forwarded-proto'] },
+  build: {
+    running: [
+      // Without the header, SvelteKit assumes HTTPS and refuses each form that is sent over HTTP.
+      'ENV PROTOCOL_HEADER=x-forwarded-proto',
+      '# Uploads may have up to 32 MB, and not only 512 kB.',
+      `ENV BODY_SIZE_LIMIT=${32 * 2 ** 20}`,
+    ],
+  },
   node: {
     plainSteps: ['svelte-kit sync'],
     generated: ['.svelte-kit'],

@@ -14,6 +14,8 @@ const withoutRepeats = (notes: readonly Note[]): Note[] => [
 export function makePlan(facts: Facts, situation: Situation): Plan {
   const layout = { ...facts, ...arrange(facts, situation) };
   const { proposals, omissions, obstacles, warnings } = decidePlan(layout, situation);
+  const source = facts.invalidWorkspace;
+  const ofWorkspace = source === undefined ? [] : [{ kind: 'invalidWorkspace', source } as const];
   return {
     app: situation.app,
     isReleased: situation.existing.get(situation.app)?.isReleased === true,
@@ -22,6 +24,6 @@ export function makePlan(facts: Facts, situation: Situation): Plan {
     lines: proposals.map(describeProposal),
     leftOut: withoutRepeats(omissions.flatMap(describeOmission)),
     refusals: withoutRepeats(obstacles.map(describeObstacle)),
-    warnings: withoutRepeats(warnings.map(describeObstacle)),
+    warnings: withoutRepeats([...ofWorkspace, ...warnings].map(describeObstacle)),
   };
 }

@@ -35,7 +35,13 @@ export type Step =
   | { readonly kind: 'dockerfile'; readonly folder: string; readonly drafts: readonly [NewFiles, ...NewFiles[]] }
   | { readonly kind: 'database'; readonly names: readonly string[]; readonly hasVector: boolean }
   | { readonly kind: 'redis' | 'sticky' }
-  | { readonly kind: 'paths'; readonly prefixes: readonly string[]; readonly target: string }
+  | {
+      readonly kind: 'paths';
+      readonly prefixes: readonly string[];
+      readonly target: string;
+      /** The target's routes that are outside of these prefixes. */
+      readonly otherPrefixes?: readonly string[];
+    }
   | { readonly kind: 'folder' | 'health'; readonly path: string }
   | {
       readonly kind: 'process';

@@ -7,12 +7,14 @@ import { describeObstacle } from './text/refusals';
 import { openProject } from '../facts/project';
 import { readTableFiles, type TableFiles } from '../facts/tableFiles';
 import type { LayoutWithTables } from './rules/tables';
-import { readerOfWorkspace, readWorkspace } from '../facts/workspace';
+import { findInvalidWorkspace, readerOfWorkspace, readWorkspace } from '../facts/workspace';
 
 /** What follows from a folder alone, whatever the cluster has and the user changes. */
 export interface Facts extends LayoutWithTables {
   /** Why its Compose file is not used. */
   readonly refusals: readonly Note[];
+  /** The file that would list the members of its workspace, if it were valid. */
+  readonly invalidWorkspace?: string | undefined;
   /** Where the folder is in its repository. */
   readonly top: string | undefined;
   /** The one that the user has chosen. */
@@ -36,5 +38,6 @@ export async function readFacts(reader: FolderReader, folder: string, dockerfile
   const git = found.sql.length + found.sources.size > 0 ? folders.translateGitignore(folder) : undefined;
   // The upload reports a folder that is too large.
   const tableFiles = { ...found, ignored: (await git?.catch(() => undefined))?.names ?? [] };
-  return { ...layout, tableFiles, refusals: layout.obstacles.map(describeObstacle), top, dockerfile };
+  const invalidWorkspace = await findInvalidWorkspace(folders, folder);
+  return { ...layout, invalidWorkspace, tableFiles, refusals: layout.obstacles.map(describeObstacle), top, dockerfile };
 }

@@ -15,7 +15,7 @@ const LOCK_FILES = {
 type ManagerName = keyof typeof LOCK_FILES;
 const MANAGERS = Object.keys(LOCK_FILES) as ManagerName[];
 
-const SETTINGS_FILES = ['.npmrc', '.yarnrc', '.pnpmfile.cjs', 'pnpm-workspace.yaml', 'bunfig.toml'];
+const SETTINGS_FILES = ['.npmrc', '.yarnrc', '.pnpmfile.cjs', '.pnpmfile.mjs', 'pnpm-workspace.yaml', 'bunfig.toml'];
 /** The project's own scripts that run after its packages are installed, in their order. */
 export const LATE_HOOKS = ['postinstall', 'prepare'];
 
@@ -89,6 +89,7 @@ export const manifestNeedsCode = (manifest: Manifest): boolean =>
 const installationNeedsCode = ({ names, node: { manifest } }: Installed): boolean =>
   manifestNeedsCode(manifest) ||
   names.has('.yarnrc.yml') ||
+  (names.has('.yarnrc') && names.has('.yarn')) ||
   (names.has('prisma') && !('prisma' in packagesOf(manifest)));
 
 export function chooseLists(folder: Installed, nodeVersion: string): Lists | undefined {

@@ -71,7 +71,7 @@ export interface ImageVersion {
 }
 
 /** The versions that still get security fixes, as of January 2027. Those of Node 22 end that April, and those of Python 3.11 in October. */
-const MAINTAINED = { Node: '22 || 24 || >=26', Python: '>=3.11' };
+const MAINTAINED = { Node: '22 || 24 || >=26', Python: '>=3.11', Go: '>=1.26' };
 export type Language = keyof typeof MAINTAINED;
 
 export const isMaintained = (language: Language, version: string): boolean =>

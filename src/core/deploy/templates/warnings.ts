@@ -31,6 +31,8 @@ export function warnOfPages({ kind }: Recipe, { node }: Outline): string[] {
 
 export function warningsOf(recipe: Recipe): string[] {
   if (recipe.kind === 'nodeServer' || recipe.kind === 'nodeSite') return aboutVersion('Node', recipe.build);
+  if (recipe.kind === 'go' && !isMaintained('Go', recipe.version))
+    return [`Warning: Go ${recipe.version} no longer gets security fixes. Name a later one in go.mod`];
   if (recipe.kind !== 'python') return [];
   return [
     ...recipe.passedOver.map((file) => `The packages that are only in ${file} are not installed`),

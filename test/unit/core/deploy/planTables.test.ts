@@ -94,16 +94,22 @@ const CASES: Record<string, [files: Files, run: string[]]> = {
     ['node db/populatedb.js "$DATABASE_URL"'],
   ],
   'a script in Python': [{ 'init_db.py': `${ENGINE}cursor.execute("""\n${USERS}""")\n` }, ['python init_db.py']],
-  'the script that keeps track of the files': [
+  'no file of which a script keeps track, because that is the release command': [
     { 'migrate.js': `${POOL}run('CREATE TABLE migrations (name text)');`, 'migrations/1.sql': USERS },
-    ['node migrate.js'],
+    [],
   ],
   'the call in a main block that the server does not run': [
-    { 'app.py': ENGINE + "if __name__ == '__main__':\n    with app.app_context():\n        db.create_all()\n    app.run()\n" },
+    {
+      'app.py':
+        ENGINE + "if __name__ == '__main__':\n    with app.app_context():\n        db.create_all()\n    app.run()\n",
+    },
     ["python -c 'from app import *; app.app_context().push(); db.create_all()'"],
   ],
   'a command of Flask': [
-    { Procfile: 'web: gunicorn app:app', 'app.py': ENGINE + "@app.cli.command('init-db')\ndef init():\n    db.create_all()\n" },
+    {
+      Procfile: 'web: gunicorn app:app',
+      'app.py': ENGINE + "@app.cli.command('init-db')\ndef init():\n    db.create_all()\n",
+    },
     ['FLASK_APP=app:app flask init-db'],
   ],
   'a file whose tables the app creates only on request': [
@@ -209,7 +215,10 @@ describe('A Go project', () => {
   const GOOSE = { 'sql/001_users.sql': `-- +goose Up\n${USERS}` };
 
   it('gets goose for its files', async (t) => {
-    assert.match((await draftPlanOf(t, { ...GO, ...GOOSE })).chosen, /Release command: GOOSE_DRIVER=postgres GOOSE_DBSTRING=\S+ \S+goose -dir sql up$/m);
+    assert.match(
+      (await draftPlanOf(t, { ...GO, ...GOOSE })).chosen,
+      /Release command: GOOSE_DRIVER=postgres GOOSE_DBSTRING=\S+ \S+goose -dir sql up$/m,
+    );
   });
 
   it('gets golang-migrate for its files', async (t) => {

@@ -79,6 +79,7 @@ async function show(folder: string, situation: Situation): Promise<string> {
     `== Plan\n${plan.lines.map(showLine).join('')}`,
     ...showNotes('Left out', plan.leftOut),
     ...showNotes("What won't work", plan.refusals),
+    ...showNotes("What won't work, but does not stop a program", plan.warnings),
     `== What a later deploy compares with\n${toJson({ apps, shown })}\n`,
   ].join('\n');
 }

@@ -87,7 +87,9 @@ export async function readContents(
 
   const appJson = await read(findBeside(code, place, 'app.json'), readAppJson);
   const otherHosts = await readOtherHosts(project);
-  skipped.push(...otherHosts.leftOut.map((note): Skipped => ({ kind: 'note', ...note })));
+  skipped.push(
+    ...[...(appJson?.invalid ?? []), ...otherHosts.leftOut].map((note): Skipped => ({ kind: 'note', ...note })),
+  );
   const own: Variable[] = [];
   for (const file of ENV_FILES.toReversed())
     own.push(...ownVariables(file, (await read(file, readValues)) ?? new Map()));

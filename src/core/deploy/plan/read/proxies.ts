@@ -23,7 +23,7 @@ const OF_DEV_SERVER =
   /^(?:src\/)?(?:(?:vite|vue|webpack|rsbuild|astro|quasar)\.config|proxy\.conf(?:ig)?|setupProxy)\.\w+$/;
 const WITH_REWRITES = /^(?:next\.config\.\w+|vercel\.json)$/;
 /** As in `path.replace(/^\/api/, '')` or `'^/api': ''`. */
-const STRIPS = /\^\\?(\/[\w-]{1,50})[\\/"']{1,4}[,:] ?["']\/?["']/g;
+const STRIPS = /(?:\^|\breplace\(["'/])\\?(\/[\w-]{1,50})[\\/"']{1,4}[,:] ?["']\/?["']/g;
 const UPSTREAM = /\bupstream ([\w-]{1,63})\s{0,20}\{[^}]{0,200}?\bserver ([\w.-]+)/g;
 const MAX_MOUNTED = 20;
 
@@ -95,7 +95,9 @@ export function readProxyRules(source: string, text: string): ProxyRule[] {
     return rules(/source"?: ?["'`](\/[\w.-][^,]{1,150}),\s{0,40}"?destination"?:\s{0,40}(?![\s"'`]{1,40}\/)/g, false);
   if (!OF_DEV_SERVER.test(source) || !/proxy/i.test(source + text)) return [];
   const end = /proxy/i.test(source) ? '' : ' ?:';
-  return rules(new RegExp(String.raw`["']\^?(/[\w.-]{1,50})[\w./*-]{0,50}["']${end}`, 'g'), true);
+  const named = rules(new RegExp(String.raw`["']\^?(/[\w.-]{1,50})[\w./*-]{0,50}["']${end}`, 'g'), true);
+  // The path may be a constant.
+  return named.length > 0 ? named : rules(/\bproxy: ?\{\s{0,40}\[/g, true);
 }
 
 export const withoutHashComments = (text: string): string => text.replaceAll(/#.*/g, '');

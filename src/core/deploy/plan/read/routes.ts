@@ -104,7 +104,7 @@ async function readTexts(project: Project, files: readonly string[]): Promise<Te
     const text = await project.read(file);
     characters += text.length;
     if (characters > LIMITS.characters) break;
-    const comments = /^[ \t]{0,80}(?:\/\/(?!go:)|#|\/?\*).*/gm;
+    const comments = /^[ \t]{0,80}(?:\/\*[^]{0,5000}?\*\/|(?:\/\/(?!go:)|#|\/?\*).*)/gm;
     texts.push([file, WEB_SERVER_FILE.test(file) ? withoutHashComments(text) : text.replaceAll(comments, '')]);
   }
   return texts;

@@ -2,7 +2,7 @@
 import * as v from 'valibot';
 import { invalidInput } from '../../../model/errors';
 import { parseEnvFile } from '../../../parse/envFile';
-import { parseDocument } from '../../facts/documents';
+import { entriesOf, findInvalidLine, parseDocument, valuesAt } from '../../facts/documents';
 import type { Read } from '../../facts/reads';
 import type { Secret } from '../../frameworks/framework';
 import { interpolate, UNSET, type Variables } from './interpolate';
@@ -79,30 +79,44 @@ const Setting = v.object({
   required: v.optional(v.boolean(), true),
   generator: v.optional(v.string()),
 });
-const AppJson = v.object({
-  addons: v.optional(v.array(v.union([v.string(), v.object({ plan: v.string() })])), []),
-  env: v.optional(v.pipe(v.record(v.string(), v.union([Scalar, Setting])), v.maxEntries(MAX_VALUES)), {}),
-  formation: v.optional(
-    v.record(v.string(), v.object({ quantity: v.optional(v.pipe(Scalar, v.transform(Number), v.integer())) })),
-    {},
-  ),
-});
+const Quantity = v.optional(v.pipe(Scalar, v.transform(Number), v.integer()));
+const Addon = v.union([v.string(), v.object({ plan: v.string() })]);
+/** Heroku's API lists the processes, and its manifest has them by name. */
+const Process = v.object({ process: v.optional(v.string()), type: v.optional(v.string()), quantity: Quantity });
 
-/** Heroku's manifest. @throws ClusterError invalidInput */
+/** Heroku's manifest. `invalid` are the entries that are left out. @throws ClusterError invalidInput */
 export function readAppJson(source: string, text: string) {
-  const parsed = v.safeParse(AppJson, text.trim() === '' ? {} : parseDocument('app.json', text));
-  if (!parsed.success) {
-    const where = v.getDotPath(parsed.issues[0]);
-    throw invalidInput(`${source} ${where === null ? 'is not a valid JSON object' : `has an invalid "${where}"`}.`);
+  const document = text.trim() === '' ? {} : parseDocument('app.json', text);
+  if (typeof document !== 'object' || document === null || Array.isArray(document)) {
+    const line = findInvalidLine(text);
+    throw invalidInput(
+      `${source} is not a valid JSON object.${line === undefined ? '' : ` Check line ${line} and the one before it.`}`,
+    );
   }
-  const { addons, env, formation } = parsed.output;
+  const invalid: string[] = [];
+  function entriesAt<Entry>(key: string, schema: v.GenericSchema<unknown, Entry>): [string, Entry][] {
+    const [given = {}] = valuesAt(document, key);
+    if (typeof given !== 'object') invalid.push(key);
+    if (entriesOf(given).length > MAX_VALUES)
+      throw invalidInput(`${source} has more than ${MAX_VALUES} entries in "${key}".`);
+    return entriesOf(given).flatMap(([name, entry]): [string, Entry][] => {
+      const parsed = v.safeParse(schema, entry);
+      if (!parsed.success) invalid.push(`${key}.${name}`);
+      return parsed.success ? [[name, parsed.output]] : [];
+    });
+  }
   return {
-    addons: addons.map((addon) => (typeof addon === 'string' ? addon : addon.plan).replace(/:.*/s, '')),
-    counts: new Map(Object.entries(formation).map(([type, { quantity }]) => [type, quantity])),
-    variables: Object.entries(env).map(([name, given]): Variable => {
+    addons: entriesAt('addons', Addon).map(([, addon]) =>
+      (typeof addon === 'string' ? addon : addon.plan).replace(/:.*/s, ''),
+    ),
+    counts: new Map(
+      entriesAt('formation', Process).map(([name, { process, type, quantity }]) => [process ?? type ?? name, quantity]),
+    ),
+    variables: entriesAt('env', v.union([Scalar, Setting])).map(([name, given]): Variable => {
       if (typeof given === 'string') return { name, source, value: given };
       const secret = given.generator === 'secret' ? ({ bytes: 32, encoding: 'hex' } as const) : undefined;
       return { name, source, value: given.value, isRequired: given.required && given.value === undefined, secret };
     }),
+    invalid: invalid.map((entry) => ({ text: `"${entry}" in ${source}, which is not valid`, source })),
   };
 }

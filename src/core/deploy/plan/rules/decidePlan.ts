@@ -35,6 +35,12 @@ function leaveOutOfFolder(app: App): Finding[] {
   return [...skipped, ...advice].map((each) => leaveOut({ ...each, source: inFolder(app, each.source) }));
 }
 
+const warnOfFrameworks = (app: App): Finding[] =>
+  app.needs
+    .ask('warnings')
+    .flatMap(({ value }) => value)
+    .map(({ text, source }) => ({ warning: { kind: 'ofFramework', source: inFolder(app, source), text } }));
+
 /** A file does not say which code page it has, so its other bytes are read as the replacement character. */
 const leaveOutLostCharacters = ({ variables }: App): Finding[] =>
   variables.flatMap(({ name, value, source, own }) => {
@@ -66,6 +72,7 @@ function equipApp(
   return [
     ...app.processes.omissions.map(leaveOut),
     ...leaveOutOfFolder(app),
+    ...warnOfFrameworks(app),
     ...leaveOutLostCharacters(app),
     ...refuseAccessToNode(app),
     ...volumes.findings,

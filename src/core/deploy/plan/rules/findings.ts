@@ -1,4 +1,5 @@
 /** What the rules find, as data. Each kind has its sentence in `text`. */
+import type { SqlFile } from '../../facts/sqlFile';
 import type { AppPath } from '../../../model/appPaths';
 import type { Line, Step } from '../plan';
 import type { Skipped } from '../read/skipped';
@@ -161,6 +162,8 @@ export type Reason =
       gaps: readonly string[];
       /** The names whose values choose a mode for development. */
       forDevelopment: readonly string[];
+      /** The names whose values choose a way of sending mail that delivers none. */
+      keepingMail: readonly string[];
     }
   | { kind: 'question'; name: string; why: Question }
   | Elsewhere;
@@ -184,6 +187,8 @@ export type Omission =
       | { kind: 'noMigration' }
       | { kind: 'offeredMigration'; command: string }
       | { kind: 'largeSql' }
+      | { kind: 'unfitSql'; flaw: NonNullable<SqlFile['flaw']> }
+      | { kind: 'otherRoutes'; api: string; prefixes: readonly string[] }
       | { kind: 'initPrograms'; service: string }
       | { kind: 'postdeploy' }
       | { kind: 'processesOfOtherHost' }
@@ -236,6 +241,7 @@ export type Obstacle = { source: string } & (
   | { kind: 'visitorsHost'; host: string }
   | { kind: 'fixedAddress'; host: string }
   | { kind: 'fixedOrigins' }
+  | { kind: 'invalidWorkspace' }
   | { kind: 'rowSecurity'; tables: readonly string[] }
   | { kind: 'serverInOtherStage'; service: string }
   | { kind: 'filesOutside'; folder: string }

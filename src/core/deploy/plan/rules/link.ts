@@ -18,6 +18,8 @@ export interface Link {
   readonly way: 'paths' | 'address';
   /** For `address`, the user may still choose these. */
   readonly prefixes: readonly string[];
+  /** Those of all routes that the API has on its top level. */
+  readonly routes: readonly string[];
   /** Why that way is only offered. */
   readonly doubt: PathDoubt | undefined;
   readonly source: string;
@@ -132,6 +134,9 @@ export function findLink(pages: Candidate, api: Candidate, layout: Layout): Link
   return {
     way,
     prefixes: prefixes.slice(0, MAX_PREFIXES),
+    routes: [...new Set([...found, ...findExtraPrefixes(api, answers), ...answers.mounted.keys()])]
+      .filter((prefix) => !NEVER_SENT.test(prefix) && !prefix.startsWith('/health'))
+      .slice(0, MAX_PREFIXES),
     doubt: doubts.find((each) => typeof each === 'string'),
     source: front.rules[0]?.source ?? evidence ?? '',
     isStatic,

@@ -6,6 +6,7 @@ import { findGoMigrations } from '../../recipe/goMigrations';
 import type { App } from './app';
 import { fitToImage, offerOfFramework, type Offer } from './commands';
 import type { Needs } from './needs';
+import { doubtPasswords } from './tableDoubts';
 
 export const MIGRATES =
   /\bmigrate\b|migration:(?:run|up)|db:(?:prepare|push)|\bdb (?:push|upgrade)|kit push|upgrade head/;
@@ -20,7 +21,10 @@ function offerOfGoTool({ build, needs }: App, { sql }: TableFiles): Offer | unde
   const { tool, folder } = found;
   if (!needs.image.text.slice(needs.image.text.lastIndexOf('\nFROM ') + 1).includes(tool.program)) return undefined;
   const offer = fitToImage(needs, { command: tool.commandFor(folder), files: [folder] });
-  return offer.doubt === undefined ? offer : undefined;
+  const doubt = doubtPasswords(
+    sql.filter(({ name, kind }) => kind !== 'unfit' && name.startsWith(`${place}${folder}/`)),
+  );
+  return offer.doubt === undefined ? { ...offer, doubt } : undefined;
 }
 
 function offerOfScript({ code }: Needs): Offer | undefined {

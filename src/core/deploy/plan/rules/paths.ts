@@ -37,7 +37,9 @@ function proposePaths(pages: App, api: App, link: Link) {
   const { text, isChosen } = editOf(pages, 'paths');
   const isDone = current.length > 0;
   const usual = isDone ? current : link.prefixes;
-  const step = { kind: 'paths', target: api.name, prefixes: text === undefined ? usual : splitPrefixes(text) } as const;
+  const prefixes = text === undefined ? usual : splitPrefixes(text);
+  const otherPrefixes = link.routes.filter((route) => !prefixes.some((prefix) => `${prefix}/`.startsWith(`${route}/`)));
+  const step = { kind: 'paths', target: api.name, prefixes, otherPrefixes } as const;
   const doubt = isDone || isChosen === true ? undefined : doubtOf(link);
   const line = propose(pages, 'paths', {
     step,
@@ -47,7 +49,7 @@ function proposePaths(pages: App, api: App, link: Link) {
     isChosen: doubt === undefined,
     asks: askAboutApi(api, link),
   });
-  return { line, prefixes: line.proposal.isChosen ? step.prefixes : [] };
+  return { line, prefixes: line.proposal.isChosen ? prefixes : [], otherPrefixes };
 }
 
 const warnOfHostHeader = (rules: readonly ProxyRule[]): Finding[] =>
@@ -124,6 +126,11 @@ function leaveOutAdmin(api: App, { prefixes, isApiPublic }: Site): Finding[] {
   return [leaveOut({ kind: 'closedAdmin', source: inFolder(api, admin.source), prefix: `/${admin.sign}` })];
 }
 
+function leaveOutRoutes(api: App, site: Site, prefixes: readonly string[]): Finding[] {
+  if (prefixes.length === 0 || site.prefixes.length === 0 || site.isApiPublic) return [];
+  return [leaveOut({ kind: 'otherRoutes', source: api.build?.place ?? '', api: api.name, prefixes })];
+}
+
 /** `apps` are those of `all` that are deployed. */
 export function connectSite(
   layout: Arrangement,
@@ -140,7 +147,7 @@ export function connectSite(
     };
   if (!apps.includes(api) || api.build?.problem !== undefined)
     return { findings: [{ obstacle: { kind: 'withoutApi', source: api.build?.place ?? '', api: api.name } }] };
-  const { line, prefixes } = proposePaths(pages, api, link);
+  const { line, prefixes, otherPrefixes } = proposePaths(pages, api, link);
   const site = {
     pages: pages.name,
     api: api.name,
@@ -156,6 +163,7 @@ export function connectSite(
       line,
       ...leaveOutServedPages(pages, api, layout),
       ...leaveOutAdmin(api, site),
+      ...leaveOutRoutes(api, site, otherPrefixes),
       ...refuseFixedOrigins(api, site),
       ...judgeCalls(pages, layout, site),
     ],

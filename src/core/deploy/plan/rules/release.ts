@@ -6,6 +6,7 @@ import type { Offer } from './commands';
 import { expandStart, findMigration, MIGRATES } from './migrations';
 import { leaveOut, type Finding } from './findings';
 import { storedCommand } from './running';
+import { isAsked } from './tableDoubts';
 import { mayErase } from './tableScripts';
 import type { TableFiles } from '../../facts/tableFiles';
 import type { Situation } from '../plan';
@@ -24,7 +25,7 @@ function offerOfOtherHost({ needs }: App): Offer | undefined {
 }
 
 /** A script that may erase data is no release command. Version 0.6.0 offered it, so an app that runs may have it. */
-function offerOfMigration(app: App, files: TableFiles, { keptIds = [] }: Situation): Offer | undefined {
+export function offerOfMigration(app: App, files: TableFiles, { keptIds = [] }: Situation): Offer | undefined {
   const offer = findMigration(app, files);
   if (offer?.isScript !== true || !mayErase(app, files, offer.command)) return offer;
   return keptIds.length === 0 ? undefined : { ...offer, doubt: { kind: 'mayErase' } };
@@ -56,13 +57,15 @@ function proposeCommand(app: App, offer: Offer | undefined, isDeclared: boolean)
     source: offer?.source ?? '',
     isDone: stored !== undefined,
     isChosen: doubt === undefined,
+    asks: isAsked(doubt) ? { kind: 'run', what: command, isCommand: true, isRelease: true, doubt } : undefined,
   });
 }
 
-export function proposeRelease(app: App, hasDatabase: boolean, files: TableFiles, situation: Situation): Finding[] {
+/** `migration` is the command that the project has without declaring it. */
+export function proposeRelease(app: App, migration: Offer | undefined): Finding[] {
   const listed = app.needs.procfile.get('release');
   if (listed !== undefined) return [proposeOfProcfile(app, listed)];
-  const { offer, isDeclared } = chooseOffer(app, hasDatabase ? offerOfMigration(app, files, situation) : undefined);
+  const { offer, isDeclared } = chooseOffer(app, migration);
   const line = proposeCommand(app, offer, isDeclared);
   if (line === undefined) return [];
   const ofServices = app.processes.release;

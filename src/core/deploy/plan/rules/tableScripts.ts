@@ -36,6 +36,8 @@ export const WRITES_ROWS =
 const MAY_ERASE = /\b(?:drop\s+(?:table|schema|database)|truncate)\b|\bdrop_?(?:all|db)\b|\bforce: true/i;
 const TOOL =
   /\b(node-pg-migrate|db-migrate|dbmate)\b[^&;]{0,200} up\b|\b(sequelize)(?:-cli)? db:migrate(?!:)|\b(knex)\b[^&;]{0,200} migrate:latest/;
+/** Such a script is meant to be called as in `npm run migrate up`. */
+const BARE_TOOL = /^(?:node-pg-migrate|db-migrate|dbmate)(?: (?:-j|-m|--migrations-dir|--tsconfig) \S{1,100}){0,4}$/;
 const RUNS_FILE = /^(?:npx )?(node|tsx|ts-node|bun|babel-node)\b[^&;|]{0,200}? (?:\.\/)?([\w/.-]+)(?: up)?$/;
 /** With these, a tool for migrations takes its address from another place than usual. */
 const CHOOSES_DATABASE =
@@ -155,11 +157,13 @@ function findConnectionsOfTool(tool: string, line: string, { needs }: App, sourc
 
 /** The script of package.json that runs a tool for migrations, or else Sequelize's own command. */
 function findTool({ scripts, files, packages }: Code): { name: string; line: string; command: string } | undefined {
-  const [ofScript] = Object.entries(scripts).flatMap(([script, line]) => {
+  const [ofScript] = Object.entries(scripts).flatMap(([script, written]) => {
+    const isBare = BARE_TOOL.test(written);
+    const line = isBare ? `${written} up` : written;
     const name = TOOL.exec(line)?.slice(1).join('').replace('sequelize', 'sequelize-cli');
     const isUsable =
       /^[\w:-]+$/.test(script) && isSetupName(script) && !/[&;]|test/.test(script + line.replace('latest', ''));
-    return name === undefined || !isUsable ? [] : { name, line, command: `npm run ${script}` };
+    return name === undefined || !isUsable ? [] : { name, line, command: `npm run ${script}${isBare ? ' up' : ''}` };
   });
   const hasSequelize = packages.some(({ name }) => name === 'sequelize-cli');
   if (ofScript !== undefined || !hasSequelize || !files.some((file) => /migrations\/\d[^/]*\.c?js$/.test(file)))
@@ -225,6 +229,10 @@ export function findTableScripts(app: App, sources: Sources, ofCluster: Readonly
   const connections = findConnections(withImports(file, sources));
   return [toScript('creates', text, { command, files: [file], tool: { python: 'python' } }, connections), ...found];
 }
+
+/** It applies only what is new, so it can run again. A script of the project does if it creates no table but its record. */
+export const isRepeatable = ({ kind, text }: TableScript): boolean =>
+  kind === 'migrates' && new Set(findCreatedTables(text)).size <= 1 && !MAY_ERASE.test(text);
 
 /** Whether a command, the files that it runs, or the SQL that those read may erase data. */
 export function mayErase(app: App, files: TableFiles, command: string): boolean {

@@ -1,15 +1,17 @@
 /** What creates the tables of an app: its release command, or else its own SQL or script. */
+import path from 'node:path';
 import { TABLE_LIMITS } from '../../../model/tables';
 import type { TableFiles } from '../../facts/tableFiles';
 import { isEarlierPlan } from '../earlierPlans';
 import type { Situation } from '../plan';
 import { editOf, propose, type App } from './app';
-import { leaveOut, type Finding } from './findings';
+import { leaveOut, type Doubt, type Finding } from './findings';
 import { findInitScripts } from './initScripts';
 import type { Layout } from './parts';
-import { proposeRelease } from './release';
+import { offerOfMigration, proposeRelease } from './release';
 import { findCandidates, type Candidate, type Candidates } from './tableCandidates';
 import { isAsked, warnOfRowSecurity } from './tableDoubts';
+import { isRepeatable } from './tableScripts';
 
 export interface LayoutWithTables extends Layout {
   readonly tableFiles: TableFiles;
@@ -83,6 +85,33 @@ function proposeCandidates(app: App, { all, likely, samples }: Candidates, agree
   return [propose(app, 'whichTables', { step: question, reason: question, source: '' }), ...lines];
 }
 
+/** The tool that records its migrations, as a release command. An app that runs is only offered it. */
+function findTool(app: App, { likely }: Candidates, situation: Situation) {
+  const [only] = likely;
+  if (only?.script === undefined || likely.length > 1 || !isRepeatable(only.script)) return undefined;
+  // Up to version 0.7.0, it ran only while the database was empty, and such an app keeps that line.
+  const hasLine = isEarlierPlan(situation) || situation.keptIds?.includes(`${app.key}/${idOf(only)}`) === true;
+  const isRunning = hasLine || app.found?.isReleased === true;
+  const doubt: Doubt | undefined = only.doubt ?? (isRunning ? { kind: 'appRuns' } : undefined);
+  const source = path.posix.relative(`/${app.build?.place ?? ''}`, `/${only.source}`);
+  return { offer: { command: only.script.command, source, doubt }, hasLine };
+}
+
+/** Why the project's SQL creates no tables. */
+function explainNoTables({ sql }: TableFiles): Finding {
+  const unread = sql.find(({ kind }) => kind === 'unread');
+  if (unread !== undefined) return leaveOut({ kind: 'largeSql', source: unread.name });
+  const unfit = sql.find(({ flaw, tables }) => flaw !== undefined && tables.length > 0);
+  return leaveOut(
+    unfit?.flaw === undefined
+      ? { kind: 'noMigration', source: '' }
+      : { kind: 'unfitSql', source: unfit.name, flaw: unfit.flaw },
+  );
+}
+
+const leaveOutArchives = ({ sql }: TableFiles): Finding[] =>
+  sql.flatMap(({ name, flaw }) => (flaw === 'archive' ? leaveOut({ kind: 'unfitSql', source: name, flaw }) : []));
+
 /** `owners` are the apps that have a database in the cluster, and `ofCluster` the names of the values that lead to that of `app`. */
 export function proposeTables(
   app: App,
@@ -91,31 +120,31 @@ export function proposeTables(
   situation: Situation,
   ofCluster: ReadonlySet<string>,
 ): Finding[] {
-  const hasDatabase = owners.includes(app);
-  const release = proposeRelease(app, hasDatabase, layout.tableFiles, situation);
-  if (!hasDatabase) return release;
-
+  if (!owners.includes(app)) return proposeRelease(app, undefined);
   const isFirst = app === owners[0];
   const mounted = isFirst ? (findInitScripts(layout.others, layout.tableFiles)?.sql ?? []) : [];
   const own = filesOf(app, isFirst, layout);
   const files = { ...own, sql: [...new Set([...mounted, ...own.sql])] };
   const warnings = warnOfRowSecurity(files);
-  const isMigrated = app.needs.ask('migration').length > 0 || release.some(({ proposal }) => proposal?.isChosen);
-  if (isMigrated) return [...release, ...warnings];
+  const migration = offerOfMigration(app, layout.tableFiles, situation);
+  if (app.needs.ask('migration').length > 0) return [...proposeRelease(app, migration), ...warnings];
 
   const candidates = findCandidates(app, files, mounted, ofCluster);
+  const tool = findTool(app, candidates, situation);
+  const release = [...proposeRelease(app, tool?.offer ?? migration), ...warnings];
+  const line = release.map(({ proposal }) => proposal).find((each) => each?.kind === 'release');
+  if (line?.isChosen === true) return release;
+  if (tool?.offer.doubt?.kind === 'appRuns')
+    release.push(leaveOut({ kind: 'offeredMigration', command: tool.offer.command, source: '' }));
+  const isOnlyWay =
+    tool === undefined ? line?.asks !== undefined : line?.command === tool.offer.command && !tool.hasLine;
+  if (isOnlyWay) return release;
+
   // An app that was released without these rules has got its tables from its owner, so all are only offered.
   const likely = app.found?.isReleased === true && isEarlierPlan(situation) ? [] : candidates.likely;
-  const found = [
-    ...proposeCandidates(app, { ...candidates, likely }, situation.agreedIds ?? []),
-    ...release,
-    ...warnings,
-  ];
-  if (found.length > 0 || app.build === undefined) return found;
-  const unread = files.sql.find(({ kind }) => kind === 'unread');
-  return [
-    leaveOut(unread === undefined ? { kind: 'noMigration', source: '' } : { kind: 'largeSql', source: unread.name }),
-  ];
+  const lines = proposeCandidates(app, { ...candidates, likely }, situation.agreedIds ?? []);
+  const found = [...lines, ...leaveOutArchives(files), ...release];
+  return found.length > 0 || app.build === undefined ? found : [explainNoTables(files)];
 }
 
 /** What PostgreSQL runs under Compose, but no line of the plan does. */

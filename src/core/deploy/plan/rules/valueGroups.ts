@@ -12,7 +12,7 @@ import { referenceTo } from './references';
 import { findOwnServer } from './stores';
 import type { Surroundings } from './value';
 import { decideValues, type Decision } from './values';
-import { choosesDevelopment, isAbout } from './valueSigns';
+import { choosesDevelopment, isAbout, keepsMail } from './valueSigns';
 
 /** In the order of their lines. Those of `.env` and the typed ones follow. */
 const GROUPS = [
@@ -78,12 +78,14 @@ function findGaps(group: Group, decisions: readonly Decision[]): string[] {
   return fields.map((field) => referenceTo(group, field)).filter((reference) => !values.includes(reference));
 }
 
-function findForDevelopment(group: Group, decisions: readonly Decision[]): string[] {
+function findAsWritten(
+  group: Group,
+  decisions: readonly Decision[],
+  isMeant: (name: string, text: string) => boolean,
+): string[] {
   const isAsWritten = group === 'file' || group === 'own' || group === 'example';
   return namesOf(
-    decisions.filter(
-      ({ name, set }) => isAsWritten && typeof set?.value === 'string' && choosesDevelopment(name, set.value),
-    ),
+    decisions.filter(({ name, set }) => isAsWritten && typeof set?.value === 'string' && isMeant(name, set.value)),
   );
 }
 
@@ -128,7 +130,8 @@ function proposeGroup(app: App, group: Group, decisions: readonly Decision[]): F
       group,
       names,
       gaps: findGaps(group, decisions),
-      forDevelopment: findForDevelopment(group, decisions),
+      forDevelopment: findAsWritten(group, decisions, choosesDevelopment),
+      keepingMail: findAsWritten(group, decisions, keepsMail),
     },
     source: sourceOf(group, decisions),
     isChosen: group !== 'own' && group !== 'options',

@@ -42,6 +42,11 @@ export const choosesDevelopment = (name: string, text: string): boolean =>
     ? /^(?:local|dev|develop|development|debug)$/i.test(text)
     : /(?:^|_)DEBUG$/i.test(name) && /^(?:1|true|on|yes)$/i.test(text);
 
+/** As in Django's `EMAIL_BACKEND=django.core.mail.backends.console.EmailBackend`, or Laravel's `MAIL_MAILER=log`. */
+export const keepsMail = (name: string, text: string): boolean =>
+  /MAIL_(?:BACKEND|MAILER|DRIVER|TRANSPORT|URL)$/.test(name) &&
+  /\b(?:console(?:mail)?|dummy|locmem|filebased|log|array)\b/.test(text);
+
 /** The names that many frameworks share. The others are in the file of their framework. */
 export const COMMON_VALUES: Readonly<Record<string, Meaning>> = {
   SECRET_KEY_BASE: { bytes: 64, encoding: 'hex' },

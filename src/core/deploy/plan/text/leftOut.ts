@@ -3,7 +3,7 @@ import { noteUnusedKeys } from '../../facts/unusedKeys';
 import type { Note } from '../plan';
 import type { NoProcess, Omission, Unset } from '../rules/findings';
 import { listValues, say, type Wording } from './wording';
-import { formatSize } from '../../../model/format';
+import { formatSize, joinNames } from '../../../model/format';
 import { TABLE_LIMITS } from '../../../model/tables';
 
 const NO_PROCESS: Readonly<Record<NoProcess, string>> = {
@@ -25,13 +25,23 @@ const beyondLimit = (what: string) => [
   { text: `${what}. It is deployed, but the plan has not read which values it needs`, subjects: [] },
 ];
 
+const FLAWS: Readonly<Record<(Omission & { kind: 'unfitSql' })['flaw'], string>> = {
+  archive: 'is an archive of pg_dump, and no SQL text. To load it, run Restore Database after the deploy',
+  markdown: 'has a fence of Markdown. To create the tables with it, remove the lines that start with ```',
+  otherDialect:
+    'has SQL that PostgreSQL lacks, such as USE, AUTO_INCREMENT, DATETIME or backticks. To create the tables with it, rewrite that',
+};
+
+/** What the plan has not read may have had a database. */
+const unread = (text: string) => [{ text, isForPrograms: true }];
+
 const ofNewRule = (text: string) => [{ text, isOfNewRule: true }];
 
 const OMISSIONS: Wording<Omission, string | readonly Omit<Note, 'source'>[]> = {
   note: ({ text, subjects }) => [{ text, ...(subjects && { subjects }) }],
-  unreadableFile: ({ problem }) => `This file: ${problem}`,
-  largeFile: ({ source }) => `What is in ${source}, which is too large or can't be read`,
-  invalidFile: ({ source }) => `The packages in ${source}, which is not valid or is too large`,
+  unreadableFile: ({ problem }) => unread(`This file: ${problem}`),
+  largeFile: ({ source }) => unread(`What is in ${source}, which is too large or can't be read`),
+  invalidFile: ({ source }) => unread(`The packages in ${source}, which is not valid or is too large`),
   manyFolders: ({ limit }) => beyondLimit(`The code beyond the first ${limit} folders`),
   manySources: ({ limit }) => beyondLimit(`The code beyond the first ${limit} files`),
   deepFolder: ({ limit }) => beyondLimit(`The code that is more than ${limit} folders deep`),
@@ -92,6 +102,14 @@ const OMISSIONS: Wording<Omission, string | readonly Omit<Note, 'source'>[]> = {
     ofNewRule(
       `The SQL in ${source}, because it can't be read, or exceeds the ${formatSize(TABLE_LIMITS.sqlBytes)} that a deploy sends. To fill an empty database with it, run Restore Database`,
     ),
+  unfitSql: ({ source, flaw }) => [{ text: `${source}, which ${FLAWS[flaw]}`, isOfNewRule: true, isForPrograms: true }],
+  otherRoutes: ({ api, prefixes }) => [
+    {
+      text: `The routes of ${api} below ${joinNames(prefixes, Infinity)}, where visitors get the pages instead. If a link, a login or a webhook needs one, add it to the paths`,
+      subjects: prefixes,
+      isForPrograms: true,
+    },
+  ],
   addon: ({ name }) => `The add-on ${name}, which only Heroku has`,
   mount: ({ path }) =>
     `The mount at ${path}. The app sees what its image has there, and files that it writes there are lost at each deploy`,

@@ -160,11 +160,12 @@ const LINES: Wording<Reason> = {
     ),
   health: ({ path }) => `Health check: ${path}`,
   sticky: ({ library }) => `Sticky sessions, for ${library}`,
-  values: ({ group, names, gaps, forDevelopment }) =>
+  values: ({ group, names, gaps, forDevelopment, keepingMail }) =>
     sentences(
       GROUPS[group](listValues(names)),
       forDevelopment.length > 0 &&
         `Warning: the app may run in its mode for development, because it gets ${listValues(forDevelopment)} as written`,
+      keepingMail.length > 0 && `Warning: with ${listValues(keepingMail)} as written, the app delivers no mail`,
       gaps.length > 0 &&
         `Unless the app reads ${group.toUpperCase()}_URL, it also needs ${joinNames(gaps)}, but no variable was found for that`,
     ),

@@ -16,6 +16,8 @@ const OBSTACLES: Wording<Obstacle> = {
     `The app imports ${name}, which is not among the packages that the Dockerfile installs. Add it to ${list || 'a new requirements.txt'}.`,
   siblingOutOfRange: ({ folder }) =>
     `${folder} is listed with a range that excludes its version, so the build would install the registry's package of that name, which may be a stranger's. Correct that range, and update the lock file.`,
+  invalidWorkspace: ({ source }) =>
+    `${source} is not valid, so the plan does not know the workspace. It misses the packages that the apps share, and a database that those need. Correct that file, which may have a comment, a trailing comma or tabs.`,
   phpFpm: () => 'The image runs PHP-FPM, but the routers speak only HTTP. Use an image with a web server.',
   ofFramework: ({ text }) => text,
   otherPort: ({ name, app }) =>

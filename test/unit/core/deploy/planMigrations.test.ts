@@ -1,0 +1,76 @@
+/** A tool that records its migrations runs before each deploy. */
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { chosenLines } from '../../../../src/core/deploy/plan/plan';
+import { BARE, planOf, type Files } from './plans';
+import { manifest } from './sites';
+
+const Dockerfile = 'FROM node\nWORKDIR /app\nENV NODE_ENV=production\nCOPY . .\nRUN npm ci\nEXPOSE 80\nCMD ["serve"]\n';
+const withTool = (tool: string, scripts: Files = {}, more: Files = {}): Files => ({
+  Dockerfile,
+  ...manifest(scripts, `pg ${tool}`),
+  'migrations/1_users.js': 'exports.up = create;',
+  ...more,
+});
+const PG_MIGRATE = withTool('node-pg-migrate', { migrate: 'node-pg-migrate up' });
+const sequelize = (production: object): Files =>
+  withTool(
+    'sequelize-cli',
+    {},
+    { 'config/config.json': JSON.stringify({ development: { host: 'localhost' }, production }) },
+  );
+const ownScript = (sql: string): Files =>
+  withTool(
+    '',
+    {},
+    { 'migrate.js': `const pool = new Pool({ connectionString: process.env.DATABASE_URL });\npool.query('${sql}');` },
+  );
+const RECORD = 'CREATE TABLE IF NOT EXISTS migrations (name text);';
+
+describe('The release command of a new app', () => {
+  const cases: Record<string, Files> = {
+    'npm run migrate': PG_MIGRATE,
+    'npm run migrate up': withTool('node-pg-migrate', { migrate: 'node-pg-migrate -j ts' }),
+    'npx sequelize-cli db:migrate': sequelize({ use_env_variable: 'DATABASE_URL' }),
+    'node migrate.js': ownScript(RECORD),
+  };
+  for (const [command, files] of Object.entries(cases))
+    it(`is ${command}, which no rollback runs`, async (t) => {
+      const lines = chosenLines((await planOf(t, files)).plan, 'release', 'tables');
+      assert.deepEqual(
+        lines.map((line) => line.kind === 'release' && [line.command, line.isDeclared]),
+        [[command, false]],
+      );
+    });
+
+  const asked: Record<string, Files> = {
+    'a host in its configuration': sequelize({ host: 'db.example.net' }),
+    'another value': withTool('node-pg-migrate', { migrate: 'node-pg-migrate up -d LIVE_URL' }),
+    'an account in a migration': {
+      ...PG_MIGRATE,
+      'migrations/2_admin.js': "sql('INSERT INTO users (password) VALUES (1)');",
+    },
+  };
+  for (const [title, files] of Object.entries(asked))
+    it(`is a question for a tool with ${title}`, async (t) => {
+      const made = await planOf(t, files);
+      assert.deepEqual(chosenLines(made.plan, 'release', 'tables'), []);
+      assert.match(made.asked, /^Run ".*" before each release\?$/);
+    });
+
+  it('is no script that also drops tables', async (t) => {
+    const { chosen } = await planOf(t, ownScript(`DROP TABLE users; ${RECORD}`));
+    assert.match(chosen, /Create the tables with node migrate.js, only while/);
+  });
+});
+
+describe('An app that version 0.7.0 has deployed', () => {
+  it('keeps its line for an empty database, and is only offered the release command', async (t) => {
+    const ids = ['/app', '/postgres', '/tables/package.json', 'rules/2'];
+    const existing = new Map([['shop', { ...BARE, isReleased: true, hasDatabase: true }]]);
+    const { chosen, offered, leftOut } = await planOf(t, PG_MIGRATE, { existing, keptIds: ids, agreedIds: ids });
+    assert.match(chosen, /Create the tables with npm run migrate/);
+    assert.match(offered, /Release command: npm run migrate/);
+    assert.match(leftOut, /add "release: npm run migrate"/);
+  });
+});

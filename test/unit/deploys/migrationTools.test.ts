@@ -22,7 +22,7 @@ describe('A tool that records its migrations', () => {
         assert.match(cluster.takeRuns()['shop ran'] ?? '', /npm run migrate/);
       }
 
-      await computer.rollBack('shop', (cluster.memory.record('shop').releases.at(-1)?.version ?? 0) - 1);
+      await computer.rollBack('shop', cluster.memory.record('shop').releases.at(-1)?.version ?? 0);
 
       assert.deepEqual([cluster.memory.running('shop')?.code, cluster.takeRuns()], ['first', {}]);
     });

@@ -4,6 +4,9 @@ import { READ } from './indirectReads';
 /** The name of a value. Undefined: the address comes from something else, or the code does not show it. */
 type Origin = string | undefined;
 
+/** The origin of an address that the program gets on its command line. */
+export const FIRST_ARGUMENT = '$1';
+
 /** Each ends where the arguments of a client, or the value of a setting, begin. */
 const CLIENTS = [
   String.raw`\bnew (?:\w{1,20}\.)?(?:Pool|Client|Sequelize|DataSource)\(`,
@@ -18,7 +21,7 @@ const ADDRESS_OPTION =
   /^["']?(connectionString|connection|url|uri|dsn|conninfo|host|use_env_variable)["']?\s*(?:[:=]([^]*))?$/;
 const STARTS_WITH_READ = new RegExp(`^${READ}`);
 const TOKEN = /"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|`[^`]*`|\n\s*(?=[?:|.+])|(?:[?:|=+]|\bor)\s*\n|[^]/g;
-const LIMITS = { characters: 2000, depth: 6, places: 20 } as const;
+const LIMITS = { characters: 2000, places: 20, names: 50 } as const;
 
 /** The expressions at the start of the text, as commas separate them. `isStatement`: there is one, which also ends with its line. */
 function splitExpressions(text: string, isStatement = false): string[] {
@@ -42,34 +45,37 @@ function findAssigned(name: string, code: string): string[] {
     .filter((expression) => !new RegExp(String.raw`^${name}(?:\.replace\(.*)?$`).test(expression));
 }
 
-function originsOfOptions(options: readonly string[], code: string, depth: number): Origin[] {
+const isOverwritten = (name: string, code: string): boolean =>
+  new RegExp(String.raw`\benv(?:\.|(?:iron)?\[["'])${name}["'\]]{0,2} ?=(?!=)`).test(code);
+
+function originsOfOptions(options: readonly string[], code: string, seen: Set<string>): Origin[] {
   const addresses = options.flatMap((option) => {
     const [, key, value = key] = ADDRESS_OPTION.exec(option) ?? [];
     if (key === 'use_env_variable') return `process.env.${/\w+/.exec(value ?? '')?.[0] ?? ''}`;
     return value?.trim() ?? /^(?:\.\.\.|\*\*)(.*)/.exec(option)?.[1] ?? [];
   });
-  return addresses.flatMap((address) => originsOf(address, code, depth + 1));
+  return addresses.flatMap((address) => originsOf(address, code, seen));
 }
 
-function originsOf(expression: string, code: string, depth: number): Origin[] {
-  if (depth > LIMITS.depth) return [undefined];
-  if (expression.startsWith('{')) return originsOfOptions(splitExpressions(expression.slice(1)), code, depth);
+/** `seen` are the variables that have been followed. */
+function originsOf(expression: string, code: string, seen: Set<string>): Origin[] {
+  if (expression.startsWith('{')) return originsOfOptions(splitExpressions(expression.slice(1)), code, seen);
   if (/[^?]\?\s|\sif\s/.test(expression)) return [undefined];
   const read = STARTS_WITH_READ.exec(expression)?.[1];
-  if (read !== undefined) return [read];
-  // A table script is given DATABASE_URL as its argument.
-  if (/^(?:process\.)?argv\[2\]|^args\[0\]/.test(expression)) return ['DATABASE_URL'];
+  if (read !== undefined) return [isOverwritten(read, code) ? undefined : read];
+  if (/^(?:process\.)?argv\[2\]|^args\[0\]/.test(expression)) return [FIRST_ARGUMENT];
   const host = /^f?["'`][^@\s]{1,300}@\$?\{([^{}]{1,200})\}[:/]/.exec(expression)?.[1];
-  if (host !== undefined) return originsOf(host, code, depth + 1);
+  if (host !== undefined) return originsOf(host, code, seen);
 
   const name = /^(?:\w+\.)*(\w+)!?$/.exec(expression)?.[1];
-  if (name === undefined) return [undefined];
+  if (name === undefined || seen.has(name) || seen.size > LIMITS.names) return [undefined];
+  seen.add(name);
   const assigned = findAssigned(name, code);
   const isUnpacked = new RegExp(String.raw`[{,]\s{0,40}${name}\s{0,40}(?:,[^{}]{0,1000})?\} ?= ?process\.env\b`).test(
     code,
   );
   if (assigned.length === 0 || assigned.length > LIMITS.places) return [isUnpacked ? name : undefined];
-  return [...new Set(assigned)].flatMap((each) => originsOf(each, code, depth + 1));
+  return [...new Set(assigned)].flatMap((each) => originsOf(each, code, seen));
 }
 
 /** For each connection that the code opens. */
@@ -81,13 +87,13 @@ export function findConnections(code: string): Origin[] {
     // node-postgres and libpq read this value if they get no address.
     if (first === undefined) return 'PGHOST';
     const options = [first, ...rest].flatMap((each) => (each.startsWith('{') ? splitExpressions(each.slice(1)) : each));
-    const named = originsOfOptions(options, code, 0);
-    const origins = named.length > 0 ? named : originsOf(first, code, 0);
+    const named = originsOfOptions(options, code, new Set());
+    const origins = named.length > 0 ? named : originsOf(first, code, new Set());
     return origins.length > 0 ? origins : [undefined];
   });
 }
 
 /** For a tool's configuration, which has the options of each environment under its name. */
 export function findConnectionsOf(environment: string, configuration: string): Origin[] {
-  return findAssigned(environment, configuration).flatMap((options) => originsOf(options, configuration, 0));
+  return findAssigned(environment, configuration).flatMap((options) => originsOf(options, configuration, new Set()));
 }

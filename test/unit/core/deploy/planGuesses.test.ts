@@ -186,6 +186,8 @@ describe('A table script', () => {
     'options that are spread over that value': withPool(
       'new Pool({ connectionString: process.env.DATABASE_URL, ...saved })',
     ),
+    'an argument that it does not get': withPool("new Pool({ host: process.argv[2] || 'db.example.net' })"),
+    'a value that it overwrites': withPool(`process.env.DATABASE_URL = saved.url;\n${OWN_POOL}`),
     'a client that is not known': withPool("module.exports = require('our-database');"),
     'a host in a .env that is sent': withPool(PARTS, {
       '.env': 'RDS_HOSTNAME=db.example.net',

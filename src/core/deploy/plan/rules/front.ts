@@ -6,7 +6,7 @@ import type { Candidate } from './candidates';
 import type { PathDoubt } from './findings';
 import { hostsOf, type Layout, type Part } from './parts';
 
-export interface Front {
+interface Front {
   /** Undefined: nothing does. */
   readonly doubt: Extract<PathDoubt, 'passedOn' | 'failingProxy' | 'leftOutProxy' | 'guarded'> | undefined;
   /** What it passes on to the API. Their sources start at the open folder. */

@@ -12,7 +12,7 @@ import type { Doubt } from './findings';
 import { GO_SETUP_PROGRAM } from '../../recipe/goMigrations';
 import { findPythonSetups } from './pythonSetup';
 import { findPackage, type Code } from '../../facts/code';
-import { findConnections, findConnectionsOf } from '../../facts/connections';
+import { findConnections, findConnectionsOf, FIRST_ARGUMENT } from '../../facts/connections';
 import { isPlainPath } from '../../facts/project';
 
 export interface TableScript extends Offer {
@@ -183,9 +183,10 @@ export function findTableScripts(app: App, sources: Sources, ofCluster: Readonly
     connections: (string | undefined)[],
   ): TableScript {
     const offer = fitToImage(app.needs, command);
+    const leadsToCluster = (origin = ''): boolean =>
+      origin === FIRST_ARGUMENT ? offer.command.endsWith(' "$DATABASE_URL"') : ofCluster.has(origin);
     // A .env file in the image may override the cluster's values.
-    const isOwn =
-      connections.length > 0 && connections.every((name) => ofCluster.has(name ?? '')) && copiedFiles.length === 0;
+    const isOwn = connections.length > 0 && connections.every(leadsToCluster) && copiedFiles.length === 0;
     const doubts: (Doubt | false | undefined)[] = [
       /["'`]psql\b/.test(text) && { kind: 'callsPsql' },
       offer.doubt,

@@ -22,7 +22,7 @@ import { choosePort } from './choosePort';
 import { findBuild, findSuccessorOfImage } from './findBuild';
 import { compareWithFiles, describeOffer, describeOtherRemotes } from './printPlan';
 import { withStage } from '../../core/deploy/dockerfile/stages';
-import { currentBuild, plannedApp } from '../../core/model/keptPlan';
+import { isFromFile, currentBuild, plannedApp } from '../../core/model/keptPlan';
 import type { Origin } from '../../core/model/origin';
 import type { PushRequest } from './pushes';
 import { describeMissingFile } from '../../core/deploy/file/describe';
@@ -153,7 +153,7 @@ async function tryDeploy({ repository, commit }: Pushed, request: PushRequest, i
     origin,
     top,
   } = prepared;
-  const hadFile = app.hasFile === true || plan?.hasFile === true;
+  const hadFile = app.hasFile === true || isFromFile(plan);
   const guessed = file === undefined && !hadFile ? plan : undefined;
   const inFiles =
     guessed &&

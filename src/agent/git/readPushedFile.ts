@@ -11,6 +11,7 @@ import { ClusterError } from '../../core/model/errors';
 import { describeOrigin, type Origin } from '../../core/model/origin';
 import { AgentError } from '../errors';
 import type { PushResult } from './pushes';
+import { isFromFile } from '../../core/model/keptPlan';
 
 async function read(files: string, name: string, { plan, hasFile }: PushResult, running: Origin | undefined) {
   const top = running?.top ?? '';
@@ -21,7 +22,7 @@ async function read(files: string, name: string, { plan, hasFile }: PushResult, 
   if (file === undefined || app === undefined) return undefined;
   const build = buildOf(app);
   const isSameBuild = describeOrigin(running) === describeOrigin(build && { ...build, top });
-  const isOfFile = plan?.hasFile === true || hasFile === true;
+  const isOfFile = isFromFile(plan) || hasFile === true;
   const isDropped = plan !== undefined && plan.app !== name && app.key === file.apps[0]?.key;
   // The repository may have further apps, such as one from Dockerfile.docs.
   if (isDropped || (running !== undefined && !isSameBuild && !isOfFile)) return undefined;

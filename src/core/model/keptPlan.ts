@@ -18,14 +18,21 @@ export interface PlannedApp {
   readonly hashes: Record<string, string>;
 }
 
+/**
+ * A plan of this version comes from a deis.jsonc, and has no choices, parts or hashes. A plan without a version was guessed. It keeps the
+ * marks among its parts, because agents before version 8 drop a new field, and version 0.7.0 of the extension reads those marks.
+ */
+export const FILE_PLAN_VERSION = 2;
+
+export const isFromFile = (plan: KeptPlan | undefined): boolean => (plan?.version ?? 1) >= FILE_PLAN_VERSION;
+
 export interface KeptPlan {
+  readonly version?: number | undefined;
   /** The folder's own app, whose record has the plan. */
   readonly app: string;
   /** False: the app was released without a plan, so it is deployed from the folder's Dockerfile alone. */
   readonly isPlanned: boolean;
   readonly usesCompose: boolean;
-  /** The apps were last deployed with a deis.jsonc, so nothing was guessed. Agents before version 8 drop this. */
-  readonly hasFile?: boolean | undefined;
   /** Whether each line was chosen, by its id. */
   readonly choices: Record<string, boolean>;
   /** Whether the cluster has each app, database and Redis of the plan, and which tables are agreed, by the id of its line. */

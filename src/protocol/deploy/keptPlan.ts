@@ -46,10 +46,10 @@ export const PlannedAppSchema = v.object({
 });
 
 export const KeptPlanSchema = v.object({
+  version: v.optional(v.number()),
   app: AppName,
   isPlanned: v.boolean(),
   usesCompose: v.boolean(),
-  hasFile: v.optional(v.boolean()),
   choices: v.record(v.string(), v.boolean()),
   parts: v.record(v.string(), v.boolean()),
   apps: v.record(AppName, PlannedAppSchema),

@@ -75,7 +75,7 @@ describe('A new SQL file', () => {
   }))
     it(`is offered after the plan has written deis.jsonc, beside ${what}`, async (t) => {
       const { computer, applied, deploy } = await deployed(t, { ...USERS, ...files }, true);
-      computer.write(MAIL);
+      computer.write({ ...MAIL, '.gitignore': '*dump.sql', 'migrations/004_dump.sql': 'CREATE TABLE mine (id int);' });
       await deploy(APPLY);
       assert.deepEqual(applied, ['003_mail.sql']);
     });

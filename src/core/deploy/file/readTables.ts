@@ -13,15 +13,20 @@ const SQL = /\.(?:p|pg)?sql$/i;
 const INCLUDED = /^[ \t]*\\(?:ir?|include(?:_relative)?)[ \t]+['"]?([^\s'";]+)/gm;
 const byNumbers = new Intl.Collator('en', { numeric: true }).compare;
 
-/** The SQL files of a folder and of the folders in it, with numbers in their order. Files that undo a migration are left out. */
+/**
+ * The SQL files of a folder and of the folders in it, with numbers in their order. It leaves out those that undo a migration, and those
+ * that git ignores, which may be a dump of real data, and which a push would lack.
+ */
 export async function listSqlFiles(folders: FolderReader, top: string, folder: string): Promise<string[]> {
   const found: string[] = [];
   for (const name of await folders.list(top, folder)) {
     const below = SQL.test(name) ? [''] : await folders.list(top, path.posix.join(folder, name));
     found.push(...below.map((each) => path.posix.join(folder, name, each)));
   }
+  const { names: ignored } = await folders.translateGitignore(top, { withExcludes: true });
+  const isIgnored = (file: string): boolean => ignored.some((name) => `${file}/`.startsWith(`${name}/`));
   return found
-    .filter((file) => SQL.test(file) && !/(?:^|\/)\.[^/]*$/.test(file) && !undoesMigration(file))
+    .filter((file) => SQL.test(file) && !/(?:^|\/)\.[^/]*$/.test(file) && !undoesMigration(file) && !isIgnored(file))
     .sort(byNumbers);
 }
 

@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { APP_FILE } from '../../model/appFile';
 import { cancelled, invalidInput } from '../../model/errors';
-import { plannedApp } from '../../model/keptPlan';
+import { isFromFile, plannedApp } from '../../model/keptPlan';
 import type { ClusterSnapshot } from '../../model/snapshot';
 import type { AppToDeploy } from '../../ports/apps';
 import { buildOf } from '../file/appFile';
@@ -35,7 +35,7 @@ async function findFileAbove(
   const { place = '', dockerfile } = plannedApp(kept, app)?.build ?? {};
   const folder = path.resolve(source.folder, path.posix.relative(`/${place}`, '/'));
   const isInPlace = place !== '' && path.resolve(folder, place) === path.resolve(source.folder);
-  if (kept?.hasFile !== true || !isInPlace || (source.dockerfile ?? dockerfile) !== dockerfile) return undefined;
+  if (!isFromFile(kept) || !isInPlace || (source.dockerfile ?? dockerfile) !== dockerfile) return undefined;
   const file = await readAppFile(flow.parts.deps.deployTools.folders, folder);
   return file && { app, folder, file, isOfSubfolder: true };
 }
@@ -75,9 +75,9 @@ async function withoutLostFile(flow: Flow, request: FolderRequest, app: string):
           (name) => name !== app && !kept.shown.includes(name) && plannedApp(kept, name)?.build,
         )
       : [];
-  const { apps: running } = await readRunning(flow, cluster, kept?.hasFile === true ? [...others, app] : [app]);
+  const { apps: running } = await readRunning(flow, cluster, isFromFile(kept) ? [...others, app] : [app]);
   const own = running.get(app);
-  if (own?.isReleased !== true || (kept?.hasFile !== true && own.record === undefined)) return undefined;
+  if (own?.isReleased !== true || (!isFromFile(kept) && own.record === undefined)) return undefined;
 
   const apps: AppToDeploy[] = [];
   for (const [name, { isReleased, port }] of running) {

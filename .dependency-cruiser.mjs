@@ -20,6 +20,11 @@ export default {
       from: { pathNot: '^src/(protocol|agent|platforms/swarm)/' },
       to: { path: '^src/protocol/' },
     },
+    {
+      name: 'what-applies-deis-jsonc-guesses-nothing',
+      from: { path: '^src/core/deploy/(file|sql)/' },
+      to: { path: '^src/core/deploy/(guess|flow|release|diagnosis)/' },
+    },
     ...CORE.map((folder, index) => ({
       name: 'core-imports-only-lower-folders',
       from: { path: `^src/core/${folder}/` },

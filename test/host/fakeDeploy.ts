@@ -5,7 +5,7 @@ import type { Flow } from '../../src/core/deploy/flow/flow';
 import { programQuestions } from '../../src/core/deploy/flow/programQuestions';
 import { addStores } from '../../src/core/deploy/flow/setUp';
 import { asGiven } from '../../src/core/deploy/flow/withoutPlan';
-import type { Step } from '../../src/core/deploy/plan/plan';
+import type { Step } from '../../src/core/deploy/guess/plan/plan';
 import type { FoundApp } from '../../src/ui/calls/findApp';
 import { userQuestions } from '../../src/ui/deploy/userQuestions';
 import { warnAboutFolder } from '../../src/ui/folders/addFolder';

@@ -1,9 +1,9 @@
 /** What a push builds of its commit: the same folder, Dockerfile and stage as the release that runs. */
 import path from 'node:path';
 import { folderReader } from '../../adapters/folder/folderReader';
-import { findDesiredBuild } from '../../core/deploy/merge/forPush';
-import { readFacts } from '../../core/deploy/plan/readFacts';
-import { findMemberContext } from '../../core/deploy/source/memberContext';
+import { findDesiredBuild } from '../../core/deploy/guess/merge/forPush';
+import { readFacts } from '../../core/deploy/guess/plan/readFacts';
+import { findMemberContext } from '../../core/deploy/guess/facts/memberContext';
 import { canBuild, hashDockerfile, hasFolder, isRoot, readDockerfile } from '../../core/deploy/source/origin';
 import type { KeptPlan } from '../../core/model/keptPlan';
 import { asPlace, describeOrigin, seenFrom, type Origin } from '../../core/model/origin';

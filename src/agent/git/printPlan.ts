@@ -1,8 +1,8 @@
 import { folderReader } from '../../adapters/folder/folderReader';
-import { makePlan } from '../../core/deploy/plan/makePlan';
-import { readFacts } from '../../core/deploy/plan/readFacts';
-import type { ExistingApp, Note } from '../../core/deploy/plan/plan';
-import { listEdited } from '../../core/deploy/merge/forPush';
+import { makePlan } from '../../core/deploy/guess/plan/makePlan';
+import { readFacts } from '../../core/deploy/guess/plan/readFacts';
+import type { ExistingApp, Note } from '../../core/deploy/guess/plan/plan';
+import { listEdited } from '../../core/deploy/guess/merge/forPush';
 import { joinNames } from '../../core/model/format';
 import { DEFAULT_SETTINGS } from '../../core/model/appSettings';
 import { chosenDockerfile, currentBuild, plannedApp, type KeptPlan } from '../../core/model/keptPlan';

@@ -9,16 +9,22 @@ import type { SendRequest } from '../operations/ask';
 import type { OperatorParts } from '../operations/operatorParts';
 import { findAppOfFolder } from './source/appOfFolder';
 import { canBuild, hashDockerfile, hasFolder } from './source/origin';
-import { configure } from './plan/configure';
-import type { Live } from './merge/compare';
-import type { Desired } from './merge/desired';
-import { liveBuild } from './merge/differences';
-import { makePlan } from './plan/makePlan';
-import { findNewAddresses, type DomainEvent } from './plan/newAddresses';
-import type { OpenCluster } from './plan/openCluster';
-import type { Edits, ExistingApp, Plan, Situation } from './plan/plan';
-import { addressesOf, chooseAddresses, preferLocalHttps, readAddresses, type NewSite } from './plan/siteAddresses';
-import { readFacts } from './plan/readFacts';
+import { configure } from './guess/plan/configure';
+import type { Live } from './guess/merge/compare';
+import type { Desired } from './guess/merge/desired';
+import { liveBuild } from './guess/merge/differences';
+import { makePlan } from './guess/plan/makePlan';
+import { findNewAddresses, type DomainEvent } from './guess/plan/newAddresses';
+import type { OpenCluster } from './guess/plan/openCluster';
+import type { Edits, ExistingApp, Plan, Situation } from './guess/plan/plan';
+import {
+  addressesOf,
+  chooseAddresses,
+  preferLocalHttps,
+  readAddresses,
+  type NewSite,
+} from './guess/plan/siteAddresses';
+import { readFacts } from './guess/plan/readFacts';
 import type { Addressed } from './file/references';
 
 /** The plan before an app's first release, and its upkeep afterwards. Only a platform with databases has plans. */

@@ -1,6 +1,6 @@
 /** Shows what has changed in a folder's files since its last deploy. */
-import type { Answer } from '../../core/deploy/merge/merge';
-import type { OfferedEdits } from '../../core/deploy/merge/text';
+import type { Answer } from '../../core/deploy/guess/merge/merge';
+import type { OfferedEdits } from '../../core/deploy/guess/merge/text';
 import type { Services } from '../calls/services';
 import { showInfo, showWarning } from '../dialogs';
 import { asText } from './describePlan';

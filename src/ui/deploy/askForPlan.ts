@@ -11,7 +11,7 @@ import {
   type Line,
   type Plan,
   type Situation,
-} from '../../core/deploy/plan/plan';
+} from '../../core/deploy/guess/plan/plan';
 import type { AppRules } from '../../core/model/appRules';
 import { joinNames } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/snapshot';

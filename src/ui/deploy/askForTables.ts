@@ -1,4 +1,4 @@
-import type { Edit, Line, Plan } from '../../core/deploy/plan/plan';
+import type { Edit, Line, Plan } from '../../core/deploy/guess/plan/plan';
 import { choose } from '../dialogs';
 
 /** Resolves with the edit that answers the question. Undefined: the user has cancelled. */

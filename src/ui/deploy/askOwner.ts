@@ -1,4 +1,4 @@
-import type { Edit, OwnerQuestion } from '../../core/deploy/plan/plan';
+import type { Edit, OwnerQuestion } from '../../core/deploy/guess/plan/plan';
 import { choose } from '../dialogs';
 
 /** Resolves with the edit that answers the question of the line `id`. The safe answer is the first. Undefined: the user has cancelled. */

@@ -1,6 +1,6 @@
 /** The questions with which the user changes one line of a plan. */
 import type * as vscode from 'vscode';
-import { splitPrefixes, valueId, type Edit, type Line } from '../../core/deploy/plan/plan';
+import { splitPrefixes, valueId, type Edit, type Line } from '../../core/deploy/guess/plan/plan';
 import { pathsProblem } from '../../core/model/appPaths';
 import { processCountProblem, type AppRules } from '../../core/model/appRules';
 import { healthCheckProblem } from '../../core/model/appSettings';

@@ -1,4 +1,4 @@
-import { nodeMbFor, type Line, type Plan, type Note } from '../../core/deploy/plan/plan';
+import { nodeMbFor, type Line, type Plan, type Note } from '../../core/deploy/guess/plan/plan';
 import { formatMb } from '../../core/model/format';
 import { describeDockerfile } from './offerDockerfile';
 

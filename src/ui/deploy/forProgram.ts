@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { DeployCaller, DeployDisplay } from '../../core/deploy/flow/caller';
 import type { DeployRequest, FolderRequest } from '../../core/deploy/flow/deployment';
 import { programQuestions } from '../../core/deploy/flow/programQuestions';
-import { describeForProgram } from '../../core/deploy/plan/plan';
+import { describeForProgram } from '../../core/deploy/guess/plan/plan';
 import { hasAbility } from '../../core/model/abilities';
 import { refuse, suggestAppName } from '../../core/model/appRules';
 import { invalidInput } from '../../core/model/errors';

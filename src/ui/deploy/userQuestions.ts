@@ -1,6 +1,6 @@
 /** Answers the questions of a deploy with dialogs. */
 import type { AppInCluster, DeployQuestions } from '../../core/deploy/flow/caller';
-import { chosenLines, type Plan } from '../../core/deploy/plan/plan';
+import { chosenLines, type Plan } from '../../core/deploy/guess/plan/plan';
 import { folderSource } from '../../core/deploy/source/origin';
 import { refuse } from '../../core/model/appRules';
 import { cancelled } from '../../core/model/errors';

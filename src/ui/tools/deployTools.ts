@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 import { describeBadAnswer } from '../../core/deploy/release/deployNotes';
 import type { Deployed } from '../../core/deploy/deployOperations';
 import { hideValues } from '../../core/tools/hideValues';
-import type { describeForProgram, Note } from '../../core/deploy/plan/plan';
+import type { describeForProgram, Note } from '../../core/deploy/guess/plan/plan';
 import { invalidInput, isCancelled, messageOf } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import { isInside } from '../localFiles';

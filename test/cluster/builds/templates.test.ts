@@ -6,7 +6,7 @@ import { createRequire } from 'node:module';
 import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { runInNewContext } from 'node:vm';
-import { chosenLines } from '../../../src/core/deploy/plan/plan';
+import { chosenLines } from '../../../src/core/deploy/guess/plan/plan';
 import { eventually } from '../rig/eventually';
 import { NPM_PACKAGES, serveNpmPackages } from '../rig/npmPackages';
 import { context, type OpenCluster } from '../rig/window';

@@ -5,7 +5,7 @@ import type { TestContext } from 'node:test';
 import type { Deployed } from '../../../src/core/deploy/deployOperations';
 import type { DeployDisplay, DeployQuestions } from '../../../src/core/deploy/flow/caller';
 import { programQuestions } from '../../../src/core/deploy/flow/programQuestions';
-import { chosenLines, type Plan } from '../../../src/core/deploy/plan/plan';
+import { chosenLines, type Plan } from '../../../src/core/deploy/guess/plan/plan';
 import type { DeploySource } from '../../../src/core/ports/apps';
 import { deploy } from '../apps/apps';
 import { serveNpmPackages } from '../rig/npmPackages';

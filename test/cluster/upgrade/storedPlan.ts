@@ -1,7 +1,7 @@
 /** Apps whose plans the last release has stored. Their builds put a public value into a page. */
 import assert from 'node:assert/strict';
 import type { DeployDisplay } from '../../../src/core/deploy/flow/caller';
-import type { toKeptPlan } from '../../../src/core/deploy/merge/keptPlan';
+import type { toKeptPlan } from '../../../src/core/deploy/guess/merge/keptPlan';
 import { deploy } from '../apps/apps';
 import { runPlan } from '../deploy/firstDeploy';
 import { createRepository } from '../git/userGit';

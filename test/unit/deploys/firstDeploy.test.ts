@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import type { describeForProgram } from '../../../src/core/deploy/plan/plan';
+import type { describeForProgram } from '../../../src/core/deploy/guess/plan/plan';
 import { deployApp } from '../../../src/ui/deploy/deploy';
 import { showPlan } from '../../../src/ui/deploy/forProgram';
 import { answering, askedIn, Computer, CONTEXT, textOf, type Files, type Shown } from './computer';

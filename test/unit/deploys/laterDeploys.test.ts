@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { updateApp } from '../../../src/agent/cluster/records';
-import { hashOf } from '../../../src/core/deploy/merge/fields';
+import { hashOf } from '../../../src/core/model/hash';
 import { answering, askedIn, Computer, CONTEXT, textOf, type Files, type Shown } from './computer';
 import { BROKEN, CRASHES, MemoryCluster } from './memoryCluster';
 

@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { settingsOf } from '../../../src/agent/cluster/records';
-import { shortenDrizzlePush } from '../../../src/core/deploy/frameworks/drizzle';
+import { shortenDrizzlePush } from '../../../src/core/deploy/guess/frameworks/drizzle';
 import { writeAppFile } from '../../../src/ui/deploy/writeAppFile';
 import { IS_LONG } from '../../form';
 import type { Fields } from '../promise/observedCluster';

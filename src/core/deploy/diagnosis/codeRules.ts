@@ -1,5 +1,5 @@
 /** What is wrong with the app's own code, its imports or its commands. */
-import { MARK } from '../recipe/placeholders';
+import { MARK } from '../guess/recipe/placeholders';
 import {
   at,
   CORRECT,

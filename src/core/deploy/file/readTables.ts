@@ -3,9 +3,9 @@ import path from 'node:path';
 import { messageOf } from '../../model/errors';
 import { TABLE_LIMITS, type Tables } from '../../model/tables';
 import type { FolderReader } from '../../ports/programs';
-import { describeSql, undoesMigration, type SqlFile } from '../facts/sqlFile';
-import { hashOf } from '../merge/fields';
-import { expandIncludes } from '../plan/rules/sqlGroups';
+import { describeSql, undoesMigration, type SqlFile } from '../sql/sqlFile';
+import { hashOf } from '../../model/hash';
+import { expandIncludes } from '../sql/includes';
 import { mistakeAt, type AppFile, type DeclaredApp } from './appFile';
 import { initCommandsOf } from './fields';
 
@@ -48,6 +48,8 @@ export async function readTables(
         `The SQL may have at most 1 MB in ${TABLE_LIMITS.files} files. Load a larger dump with Restore Database.`,
       );
     const found = describeSql(name, text.replace(/^\uFEFF/, ''));
+    if (found.flaw === 'archive')
+      throw new Error(`${name} is an archive of pg_dump, and not SQL text. Load it with Restore Database.`);
     read.set(name, found);
     for (const [, included = ''] of text.matchAll(INCLUDED))
       for (const from of [path.posix.dirname(name), '.'])

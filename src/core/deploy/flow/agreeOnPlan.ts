@@ -1,8 +1,8 @@
 /** Decides how far a deploy follows its plan. The plan is shown before the first release, and later only if it has to be. */
 import { refuse } from '../../model/appRules';
 import type { AppToDeploy } from '../../ports/apps';
-import { makePlan } from '../plan/makePlan';
-import { chosenLines, valueId, type Line } from '../plan/plan';
+import { makePlan } from '../guess/plan/makePlan';
+import { chosenLines, valueId, type Line } from '../guess/plan/plan';
 import { sourcesOf } from './appsOfPlan';
 import type { Agreed, DockerfileDecision, FolderRequest, PlanDecision, Proposal } from './deployment';
 import { hasDockerfile } from './dockerfiles';

@@ -1,6 +1,6 @@
 /** What a plan deploys, and what it has to leave for later. It does no I/O. */
 import type { AppToDeploy } from '../../ports/apps';
-import { chosenLines, type Line, type Plan } from '../plan/plan';
+import { chosenLines, type Line, type Plan } from '../guess/plan/plan';
 import type { Deployment, PlanDecision, Proposal } from './deployment';
 
 function countsOf(plan: Plan, app: string): Record<string, number> {

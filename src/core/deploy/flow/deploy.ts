@@ -12,7 +12,7 @@ import { noteSecureCookie } from './secureCookie';
 import { addStores, createApps } from './setUp';
 import { askAboutSqlFiles } from './sqlFiles';
 import { asGiven, fromDockerfileAlone, onPlatformWithoutPlans } from './withoutPlan';
-import { nodeMbFor } from '../plan/plan';
+import { nodeMbFor } from '../guess/plan/plan';
 import { scaleOnOldAgents } from './followFile';
 import { CANT_WRITE, declaredDeployment, editAsFile, fromWrittenFile, hasAppFile } from './withFile';
 

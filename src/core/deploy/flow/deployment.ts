@@ -3,9 +3,9 @@ import type { App } from '../../model/apps';
 import type { KeptPlan } from '../../model/keptPlan';
 import type { ClusterSnapshot } from '../../model/snapshot';
 import type { AppToDeploy, DeploySource, FolderSource } from '../../ports/apps';
-import type { Edits, Plan, Situation } from '../plan/plan';
-import type { Facts } from '../plan/readFacts';
-import type { WrittenDraft } from '../source/writeDraft';
+import type { Edits, Plan, Situation } from '../guess/plan/plan';
+import type { Facts } from '../guess/plan/readFacts';
+import type { WrittenDraft } from '../guess/templates/writeDraft';
 import type { AppFile, NamedApp } from '../file/appFile';
 import type { NewStore } from '../file/proposal';
 

@@ -13,18 +13,18 @@ import { printDraft } from '../file/draft';
 import { parseAppFile } from '../file/parse';
 import type { GivenValues } from '../file/proposal';
 import type { AppKeys } from '../file/schema';
-import { readerOfClone } from '../plan/draft/asCloned';
-import { draftFromPlan, keysOf } from '../plan/draft/fromPlan';
-import { draftFromRunning, type RunningPart } from '../plan/draft/fromRunning';
-import { makePlan } from '../plan/makePlan';
-import { chosenLines, type Plan, type Situation } from '../plan/plan';
-import { readFacts } from '../plan/readFacts';
+import { readerOfClone } from '../guess/plan/draft/asCloned';
+import { draftFromPlan, keysOf } from '../guess/plan/draft/fromPlan';
+import { draftFromRunning, type RunningPart } from '../guess/plan/draft/fromRunning';
+import { makePlan } from '../guess/plan/makePlan';
+import { chosenLines, type Plan, type Situation } from '../guess/plan/plan';
+import { readFacts } from '../guess/plan/readFacts';
 import { canBuild, readDockerfile } from '../source/origin';
 import type { PlanDecision } from './deployment';
 import type { Flow } from './flow';
 import { recallPlan } from './keptPlans';
 import { NO_APP, readAddresses, readRunning, type RunningApp } from './readDeclared';
-import { withReferences } from '../plan/draft/values';
+import { withReferences } from '../guess/plan/draft/values';
 import { parseProcfile } from '../../parse/procfile';
 
 /** Undefined if the folder can't be read without its ignored files. */

@@ -2,19 +2,19 @@
 import { plannedApp, type KeptPlan, type PlannedApp } from '../../model/keptPlan';
 import type { ClusterSnapshot } from '../../model/snapshot';
 import type { AppToDeploy, DeploySource } from '../../ports/apps';
-import { compare, type Comparison } from '../merge/compare';
-import { findDesired } from '../merge/desired';
-import { toKeptPlan, withShown } from '../merge/keptPlan';
-import { merge, type Answer, type Merged } from '../merge/merge';
-import { listNotices } from '../merge/notices';
-import { describeOffers } from '../merge/text';
-import { chosenLines, type Line, type Plan } from '../plan/plan';
+import { compare, type Comparison } from '../guess/merge/compare';
+import { findDesired } from '../guess/merge/desired';
+import { toKeptPlan, withShown } from '../guess/merge/keptPlan';
+import { merge, type Answer, type Merged } from '../guess/merge/merge';
+import { listNotices } from '../guess/merge/notices';
+import { describeOffers } from '../guess/merge/text';
+import { chosenLines, type Line, type Plan } from '../guess/plan/plan';
 import { sourceOf } from '../source/origin';
 import { findNewNeeds, sourcesOf } from './appsOfPlan';
 import type { Deployment, FolderRequest, PlanDecision } from './deployment';
 import type { Flow } from './flow';
 import { keepPlan, keepRecord, recallShown } from './keptPlans';
-import { agreedTables } from '../merge/tables';
+import { agreedTables } from '../guess/merge/tables';
 import type { NewStore } from '../file/proposal';
 import { draftsOfPlan } from './dockerfiles';
 

@@ -5,7 +5,7 @@ import { describeExistingFiles } from '../../model/folders';
 import { joinNames } from '../../model/format';
 import { isBilled } from '../../model/providers';
 import type { ClusterSnapshot } from '../../model/snapshot';
-import { chosenLines, warningsForProgram, type Line, type Plan } from '../plan/plan';
+import { chosenLines, warningsForProgram, type Line, type Plan } from '../guess/plan/plan';
 import type { AppInCluster, DeployDisplay, DeployQuestions } from './caller';
 import { obstaclesForProgram } from '../file/forProgram';
 import type { NewStore } from '../file/proposal';

@@ -8,13 +8,13 @@ import type { ClusterSnapshot } from '../../model/snapshot';
 import type { DeploySource } from '../../ports/apps';
 import { readPorts } from '../dockerfile/exposedPorts';
 import { hasStage, withStage } from '../dockerfile/stages';
-import { readFolder } from '../facts/folder';
+import { readFolder } from '../guess/facts/folder';
 import { buildOf, mistakeAt, type AppFile, type NamedApp } from '../file/appFile';
 import type { LiveApp } from '../file/fields';
 import type { Addressed } from '../file/references';
 import { hasFolder, readDockerfile, sourceOf } from '../source/origin';
-import type { WrittenDraft } from '../source/writeDraft';
-import { draftsOf } from '../templates/drafts';
+import type { WrittenDraft } from '../guess/templates/writeDraft';
+import { draftsOf } from '../guess/templates/drafts';
 import type { Flow } from './flow';
 
 export interface DeclaredSource {

@@ -2,11 +2,11 @@
 import type { KeptPlan } from '../../model/keptPlan';
 import type { ClusterSnapshot } from '../../model/snapshot';
 import type { FolderSource } from '../../ports/apps';
-import { findRenames } from '../merge/renames';
-import { makePlan } from '../plan/makePlan';
-import { chooseFolders, type Edits, type Line, type Plan, type Situation } from '../plan/plan';
-import { arrange } from '../plan/rules/arrange';
-import { describeObstacle } from '../plan/text/refusals';
+import { findRenames } from '../guess/merge/renames';
+import { makePlan } from '../guess/plan/makePlan';
+import { chooseFolders, type Edits, type Line, type Plan, type Situation } from '../guess/plan/plan';
+import { arrange } from '../guess/plan/rules/arrange';
+import { describeObstacle } from '../guess/plan/text/refusals';
 import { folderSource } from '../source/origin';
 import type { Folder, FolderRequest, Proposal } from './deployment';
 import type { Flow } from './flow';

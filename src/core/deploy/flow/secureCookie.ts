@@ -2,7 +2,7 @@
 import { joinNames } from '../../model/format';
 import { BROWSER_WILL_ASK } from '../../model/https';
 import { isOnComputer } from '../../model/providers';
-import { chosenLines, hasAddressMark } from '../plan/plan';
+import { chosenLines, hasAddressMark } from '../guess/plan/plan';
 import type { Deployed } from '../release/appDeploy';
 import type { Deployment } from './deployment';
 import type { Flow } from './flow';

@@ -4,7 +4,7 @@ import type { MayErase } from '../../model/diskLoss';
 import type { ClusterSnapshot } from '../../model/snapshot';
 import type { AppChanges } from '../../ports/apps';
 import type { NewStore } from '../file/proposal';
-import { chosenLines } from '../plan/plan';
+import { chosenLines } from '../guess/plan/plan';
 import type { Rollout } from '../release/rollout';
 import { sourcesOf } from './appsOfPlan';
 import type { AppInCluster } from './caller';

@@ -9,7 +9,7 @@ import { buildOf } from '../file/appFile';
 import { describeMissingFile } from '../file/describe';
 import { readAppFile } from '../file/parse';
 import { findBuild } from '../release/appDeploy';
-import { writeNewFile } from '../source/writeDraft';
+import { writeNewFile } from '../source/writeNewFile';
 import { sourcesOf } from './appsOfPlan';
 import { completeIfOpen } from './completeSources';
 import type { Deployment, FolderRequest, PlanDecision } from './deployment';

@@ -2,7 +2,7 @@
 import { suggestAppName } from '../../model/appRules';
 import type { ClusterSnapshot } from '../../model/snapshot';
 import type { FolderSource } from '../../ports/apps';
-import { toKeptPlan } from '../merge/keptPlan';
+import { toKeptPlan } from '../guess/merge/keptPlan';
 import { findBuild } from '../release/appDeploy';
 import type { FollowedOrigin } from '../source/origin';
 import { findNewNeeds, sourcesOf } from './appsOfPlan';

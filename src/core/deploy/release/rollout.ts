@@ -8,7 +8,7 @@ import { guardData } from '../../operations/dataGuard';
 import type { OperatorParts } from '../../operations/operatorParts';
 import type { AppToDeploy, Built, Deploy, DeployContext, JointDeploy, Released } from '../../ports/apps';
 import type { PlatformRun } from '../../ports/platform';
-import { writeFallback, type WrittenDraft } from '../source/writeDraft';
+import { writeFallback, type WrittenDraft } from '../guess/templates/writeDraft';
 import { beginDeploy, type AppDeploy, type Deployed } from './appDeploy';
 import { cancelWithOutcome, withOutcome, type Progress } from './outcome';
 import { shareProgress } from './shareProgress';

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { folderReader } from '../../../../src/adapters/folder/folderReader';
-import { openProject } from '../../../../src/core/deploy/facts/project';
-import { listMembers } from '../../../../src/core/deploy/facts/workspace';
-import { chosenLines } from '../../../../src/core/deploy/plan/plan';
-import { writeDraft } from '../../../../src/core/deploy/source/writeDraft';
-import { findFallback } from '../../../../src/core/deploy/templates/fallbacks';
+import { openProject } from '../../../../src/core/deploy/guess/facts/project';
+import { listMembers } from '../../../../src/core/deploy/guess/facts/workspace';
+import { chosenLines } from '../../../../src/core/deploy/guess/plan/plan';
+import { writeDraft } from '../../../../src/core/deploy/guess/templates/writeDraft';
+import { findFallback } from '../../../../src/core/deploy/guess/templates/fallbacks';
 import { packFolder } from '../../../../src/protocol/deploy/packFolder';
 import { folderOf, planIn, type Files } from './plans';
 

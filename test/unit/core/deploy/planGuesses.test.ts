@@ -1,7 +1,7 @@
 /** A guess exposes nothing and runs nothing. What only the owner knows is a question. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { addressMark, chosenLines, warningsForProgram } from '../../../../src/core/deploy/plan/plan';
+import { addressMark, chosenLines, warningsForProgram } from '../../../../src/core/deploy/guess/plan/plan';
 import { BARE, compose, dependencies, Dockerfile, folderOf, planIn, planOf, WITH_ENV, type Files } from './plans';
 import { express, manifest, site, vite } from './sites';
 

@@ -1,7 +1,7 @@
 /** A tool that records its migrations runs before each deploy. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { chosenLines } from '../../../../src/core/deploy/plan/plan';
+import { chosenLines } from '../../../../src/core/deploy/guess/plan/plan';
 import { BARE, planOf, type Files } from './plans';
 import { manifest } from './sites';
 

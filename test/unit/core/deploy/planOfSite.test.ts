@@ -7,7 +7,7 @@ import {
   chosenLines,
   hostMark,
   type Situation,
-} from '../../../../src/core/deploy/plan/plan';
+} from '../../../../src/core/deploy/guess/plan/plan';
 import { BARE, compose, Dockerfile, folderOf, planIn, type Files } from './plans';
 import { express, inside, manifest, site, vite } from './sites';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
-import { addressMark, chosenLines } from '../../../../src/core/deploy/plan/plan';
+import { addressMark, chosenLines } from '../../../../src/core/deploy/guess/plan/plan';
 import { BARE, compose, dependencies, Dockerfile, folderOf, planIn, planOf, WITH_ENV, type Files } from './plans';
 
 const PG = dependencies('pg');

@@ -1,7 +1,7 @@
 /** What the plan can't use or can't reach is named, with its cause. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { chosenLines } from '../../../../src/core/deploy/plan/plan';
+import { chosenLines } from '../../../../src/core/deploy/guess/plan/plan';
 import { compose, dependencies, draftPlanOf, folderOf, planIn, planOf, type Files } from './plans';
 import { express, inside, manifest, site, vite } from './sites';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { withNewAddress } from '../../../../src/core/deploy/plan/newAddresses';
-import { addressMark, chosenLines, socketMark } from '../../../../src/core/deploy/plan/plan';
+import { withNewAddress } from '../../../../src/core/deploy/guess/plan/newAddresses';
+import { addressMark, chosenLines, socketMark } from '../../../../src/core/deploy/guess/plan/plan';
 import { draftPlanOf, type Files } from './plans';
 
 const PAGES = addressMark('shop');

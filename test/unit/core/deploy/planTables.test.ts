@@ -1,7 +1,7 @@
 /** What the plan takes to create the tables of a project without a framework's migrations. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { chosenLines } from '../../../../src/core/deploy/plan/plan';
+import { chosenLines } from '../../../../src/core/deploy/guess/plan/plan';
 import { compose, dependencies, draftPlanOf, folderOf, planIn, planOf, type Files } from './plans';
 
 const USERS = 'CREATE TABLE users (id serial PRIMARY KEY, name text);\n';

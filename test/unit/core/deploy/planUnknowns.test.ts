@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { BARE, compose, dependencies, Dockerfile, folderOf, planIn, planOf, WITH_ENV } from './plans';
-import { withNewAddress } from '../../../../src/core/deploy/plan/newAddresses';
+import { withNewAddress } from '../../../../src/core/deploy/guess/plan/newAddresses';
 
 const PG = dependencies('pg');
 

@@ -3,15 +3,15 @@ import os from 'node:os';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { folderReader } from '../../../../src/adapters/folder/folderReader';
-import { makePlan } from '../../../../src/core/deploy/plan/makePlan';
-import { readFacts } from '../../../../src/core/deploy/plan/readFacts';
+import { makePlan } from '../../../../src/core/deploy/guess/plan/makePlan';
+import { readFacts } from '../../../../src/core/deploy/guess/plan/readFacts';
 import {
   chosenLines,
   describeForProgram,
   openQuestions,
   type ExistingApp,
   type Situation,
-} from '../../../../src/core/deploy/plan/plan';
+} from '../../../../src/core/deploy/guess/plan/plan';
 import { DEFAULT_SETTINGS } from '../../../../src/core/model/appSettings';
 
 export type Files = Record<string, string>;
@@ -54,7 +54,9 @@ export async function planIn(folder: string, situation: Partial<Situation> = {})
     leftOut: texts(plan.leftOut),
     refusals: texts(plan.refusals),
     warnings: texts(plan.warnings),
-    asked: openQuestions(plan).map(({ question }) => question.title).join('\n'),
+    asked: openQuestions(plan)
+      .map(({ question }) => question.title)
+      .join('\n'),
     values: Object.fromEntries(chosenLines(plan, 'values', 'envFile').flatMap(({ values }) => [...values])),
     missing: describeForProgram(plan).missing,
   };

@@ -9,11 +9,11 @@ import { describe, it } from 'node:test';
 import { folderReader } from '../../../../src/adapters/folder/folderReader';
 import { findProblem, parseDockerfile } from '../../../../src/core/deploy/dockerfile/parse';
 import { readPorts } from '../../../../src/core/deploy/dockerfile/exposedPorts';
-import { toKeptPlan } from '../../../../src/core/deploy/merge/keptPlan';
-import { makePlan } from '../../../../src/core/deploy/plan/makePlan';
-import { readFacts } from '../../../../src/core/deploy/plan/readFacts';
-import type { Edit, ExistingApp, Line, Note, Situation } from '../../../../src/core/deploy/plan/plan';
-import type { NewFiles } from '../../../../src/core/deploy/templates/drafts';
+import { toKeptPlan } from '../../../../src/core/deploy/guess/merge/keptPlan';
+import { makePlan } from '../../../../src/core/deploy/guess/plan/makePlan';
+import { readFacts } from '../../../../src/core/deploy/guess/plan/readFacts';
+import type { Edit, ExistingApp, Line, Note, Situation } from '../../../../src/core/deploy/guess/plan/plan';
+import type { NewFiles } from '../../../../src/core/deploy/guess/templates/drafts';
 import { BARE, folderOf, type Files } from './plans';
 
 const FIXTURES = 'test/fixtures';

@@ -1,0 +1,32 @@
+/** A front end makes its calls in components too, which `Code` leaves out because they say nothing about a server. */
+import { findPackage, withoutComments, type Code } from './code';
+import type { Project } from './project';
+import { walk } from './walk';
+
+const LIBRARIES = 'vite react preact vue svelte solid-js astro next nuxt @angular/core';
+const SOURCE = /(?<!\.(?:test|spec|stories|d))\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/;
+const LIMITS = { folders: 150, files: 400, characters: 4_000_000 } as const;
+
+async function listComponents(project: Project, { files }: Code): Promise<string[]> {
+  const found = files.filter((file) => /\.(?:vue|svelte|astro)$/.test(file));
+  const { names } = await walk(project, {
+    limits: LIMITS,
+    from: files.filter((file) => /(?:^|\/)components$/.test(file)).map((folder) => `${folder}/`),
+    enters: (name) => !/\.|^(?:node_modules|__tests__)$/.test(name),
+  });
+  return [...found, ...names.filter((name) => SOURCE.test(name))].slice(0, LIMITS.files);
+}
+
+/** The scripts of a project by their paths, with its components if it is a front end. */
+export async function readPageTexts(project: Project, code: Code): Promise<Code['texts']> {
+  const texts = new Map([...code.texts].filter(([file]) => SOURCE.test(file)));
+  if (findPackage(code, LIBRARIES, true) === undefined) return texts;
+  let characters = 0;
+  for (const file of await listComponents(project, code)) {
+    if (characters > LIMITS.characters) break;
+    const text = await project.read(file);
+    characters += text.length;
+    texts.set(file, withoutComments(file, text.replaceAll('\r\n', '\n')));
+  }
+  return texts;
+}

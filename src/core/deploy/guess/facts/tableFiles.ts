@@ -1,0 +1,62 @@
+/** Reads the files that may create tables. They are often outside the folder of the app that is built. */
+import { TABLE_LIMITS } from '../../../model/tables';
+import { withoutComments } from './code';
+import { isPlainPath, type Project } from './project';
+import { describeSql, type SqlFile } from '../../sql/sqlFile';
+import { walk } from './walk';
+
+export interface TableFiles {
+  /** By name, with numbers in their order. */
+  readonly sql: readonly SqlFile[];
+  /** The source files that may set up a database, without their comments. Python keeps its long strings, which hold its SQL. */
+  readonly sources: ReadonlyMap<string, string>;
+  /** The paths of the other programs that PostgreSQL's image would run at its first start. */
+  readonly unsupported: readonly string[];
+  /** The files and folders that git ignores. */
+  readonly ignored?: readonly string[];
+}
+
+const SQL = /\.(?:p|pg)?sql$/i;
+const SOURCE = /(?<!\.test|\.spec|\.d)\.(?:py|[cm]?[jt]s)$/;
+const USUAL_FILE = /^(?:app|main|server|models|db|database|__init__)\.py$|^(?:config|database)\.json$/;
+const NOT_FOR_PRODUCTION =
+  /^\.(?!docker$)|.\.(?!d$|v?\d+$)|^(?:node_modules|site-packages|vendor|venv|__pycache__|tests?|__tests__|testdata|spec|e2e|fixtures|examples?|dist|build|target|tmp|public|static|components|archived?|old|legacy)$/i;
+const LIMITS = { folders: 1_000, depth: 7, sources: 150, characters: 8_000_000 } as const;
+
+/** Of a file without its extension, or of a script in package.json. */
+export const isSetupName = (name: string): boolean =>
+  /(?<!__)init|set[-_]?up|create|populate|migrat|seed|schema|table|bootstrap|reset|sync|^db:/i.test(name);
+
+const byNumbers = new Intl.Collator('en', { numeric: true }).compare;
+
+function maySetUp(file: string): boolean {
+  const name = file.slice(file.lastIndexOf('/') + 1);
+  return isPlainPath(file) && (USUAL_FILE.test(name) || (SOURCE.test(name) && isSetupName(name)));
+}
+
+/** `ofSiblings` are the files of the packages that a member of a workspace uses. */
+export async function readTableFiles(project: Project, ofSiblings: readonly string[] = []): Promise<TableFiles> {
+  const { names } = await walk(project, { limits: LIMITS, enters: (name) => !NOT_FOR_PRODUCTION.test(name) });
+  const files = [...names, ...ofSiblings];
+  let characters = 0;
+  async function read(file: string): Promise<string | undefined> {
+    if (characters > LIMITS.characters) return undefined;
+    const text = await project.read(file);
+    characters += text.length;
+    return project.unreadable.has(file) ? undefined : text;
+  }
+
+  const sql: SqlFile[] = [];
+  for (const file of files.filter((each) => SQL.test(each) && !/(?:^|\/)\.[^/]*$/.test(each)))
+    sql.push(describeSql(file, sql.length < TABLE_LIMITS.files ? await read(file) : undefined));
+  const sources = new Map<string, string>();
+  for (const file of files.filter(maySetUp).slice(0, LIMITS.sources)) {
+    const text = ((await read(file)) ?? '').replaceAll('\r\n', '\n');
+    sources.set(file, file.endsWith('.py') ? text.replaceAll(/(?<=^|\s)#.*/g, '') : withoutComments(file, text));
+  }
+  return {
+    sql: sql.sort((a, b) => byNumbers(a.name, b.name)),
+    sources,
+    unsupported: files.filter((file) => /\.(?:sh|sql\.(?:gz|xz|zst))$/.test(file)),
+  };
+}

@@ -1,0 +1,46 @@
+import { findPackage } from '../facts/code';
+import { optionOf } from '../facts/manifest';
+import type { Framework } from './framework';
+import { DRIZZLE_PUSH, PUSH_NOTE } from '../../../model/releaseCommands';
+
+/** With `strict`, `push` asks before any change. The container of a release command is thrown away, so its configuration can be changed. */
+const push = (config: string, isStrict: boolean): string =>
+  `${isStrict ? `sed -i 's/strict: *true/strict: false/' ${config} && ` : ''}${DRIZZLE_PUSH}`;
+
+/** For the user, who would take the shell code around `push` for an edit of the project. */
+export function shortenDrizzlePush(command: string): string {
+  const config = /drizzle\.config\.[cm]?[jt]s/.exec(command)?.[0];
+  return command.replace(push(config ?? '', config !== undefined), 'npx drizzle-kit push');
+}
+
+const pathOf = (config: string, option: string): string | undefined =>
+  optionOf(config, option)?.replaceAll(/^\.\/|\/?\*.*|\/$/g, '');
+
+export const drizzle: Framework = {
+  sign: /^(?:\.\.\/)*(?:[\w-]+\/){0,2}drizzle\.config\.[cm]?[jt]s$/,
+  newest: ['drizzle-kit', 1],
+  schemaFiles({ source, root, files, texts }) {
+    const named = pathOf(texts.get(source) ?? '', 'schema')?.replace(/\/index\.\w+$/, '');
+    const isSchema = (file: string): boolean =>
+      /schema/i.test(file) || (named !== undefined && file.startsWith(root + named));
+    return files.filter((file) => /\.[cm]?[jt]s$/.test(file) && isSchema(file));
+  },
+  migration(code) {
+    const { source, root, files, texts } = code;
+    const config = source.slice(root.length);
+    const text = texts.get(source) ?? '';
+    const inRoot = (option: string, usual: string): string => pathOf(text, option) ?? usual;
+    const out = inRoot('out', 'drizzle');
+    const hasMigrations = files.some((file) => file.startsWith(`${root}${out}/`) && file.endsWith('.sql'));
+    return {
+      command: hasMigrations ? 'npx drizzle-kit migrate' : push(config, /\bstrict: *true/.test(text)),
+      note: !hasMigrations && PUSH_NOTE,
+      files: [config, hasMigrations ? out : inRoot('schema', config)],
+      root,
+      tool: { npm: 'drizzle-kit' },
+      doubt:
+        /^\D*0\.(?:1?\d|20)\./.test(findPackage(code, 'drizzle-kit', true)?.range ?? '') &&
+        'drizzle-kit has this command only from version 0.21',
+    };
+  },
+};

@@ -1,0 +1,130 @@
+/** Turns a plan into what the cluster keeps of it. */
+import { type PlannedApp, type KeptPlan, plannedApp } from '../../../model/keptPlan';
+import type { Note } from '../frameworks/framework';
+import { buildOf, fieldsOf, keyOf } from './fields';
+import { hashOf } from '../../../model/hash';
+import { BUILD_KEY, hashOfBuild } from './differences';
+import { REREAD_MARK, RULES_MARK } from '../plan/earlierPlans';
+import { makePlan } from '../plan/makePlan';
+import { type Line, type Plan, chosenLines, hasAddressMark, keptIdOfFolders } from '../plan/plan';
+import type { Facts } from '../plan/readFacts';
+import { arrange } from '../plan/rules/arrange';
+
+/** Older notes are forgotten, and may be shown again. */
+export const MAX_SHOWN = 3_000;
+
+const usesCompose = ({ parts }: Facts): boolean => parts[0].services.length > 0;
+
+/** The plan that the files alone give, without what the apps have and what the user has changed. */
+export function planOfFiles(facts: Facts, { app, parts, renamed }: Pick<KeptPlan, 'app' | 'parts' | 'renamed'>): Plan {
+  const edits = new Map(Object.entries(parts).map(([id, isChosen]) => [id, { isChosen }]));
+  return makePlan(facts, { app, existing: new Map(), edits, renamed, keptIds: Object.keys(parts) });
+}
+
+function toPlannedApp(facts: Facts, own: Line & { kind: 'app' }, plan: Plan, old: PlannedApp | undefined): PlannedApp {
+  const lines = plan.lines.filter(({ app }) => app === own.app);
+  const release = lines.find((line) => line.kind === 'release');
+  const values = chosenLines({ lines }, 'values').flatMap((line) => [...line.values]);
+  const addresses = values.flatMap(([name, value]) => (typeof value === 'string' && hasAddressMark(value) ? name : []));
+  const build = buildOf(facts, own);
+  const fields = lines.flatMap((line) => (line.isChosen ? fieldsOf(line) : []));
+  return {
+    build,
+    release: release?.command === undefined ? undefined : { command: release.command, isDeclared: release.isDeclared },
+    guessedWorker: lines.filter((line) => line.kind === 'process').find(({ isGuess }) => isGuess)?.command,
+    stopSeconds: Object.fromEntries(
+      chosenLines({ lines }, 'process').flatMap(({ type, stopSeconds }) =>
+        stopSeconds === undefined ? [] : [[type, stopSeconds]],
+      ),
+    ),
+    // Another clone may lack the .env that has named one.
+    addresses: [...new Set([...(old?.addresses ?? []), ...addresses])],
+    hashes: {
+      ...(build && { [BUILD_KEY]: hashOfBuild(build) }),
+      ...Object.fromEntries(fields.map((field) => [keyOf(field), hashOf(field.text)])),
+    },
+  };
+}
+
+export const hashesOf = ({ text, subjects = [text] }: Note): string[] => subjects.map(hashOf);
+
+/** It stands first in a list that has nothing about values. Version 0.5.0 kept hashes of those in `.env` there, so its list is dropped. */
+const WITHOUT_VALUES = 'v2';
+
+export function withShown(kept: KeptPlan, notes: readonly Note[]): KeptPlan {
+  const [mark, ...hashes] = kept.shown;
+  const all = new Set([...(mark === WITHOUT_VALUES ? hashes : []), ...notes.flatMap(hashesOf)]);
+  return { ...kept, shown: [WITHOUT_VALUES, ...[...all].slice(-MAX_SHOWN)] };
+}
+
+/** What a later deploy can only mention. Each note is worded for the case that it is new. */
+export function listNotes(facts: Facts, plan: Plan, ofFiles: Plan): Note[] {
+  const ofLine = (line: Line): Note[] => {
+    const { app, source } = line;
+    // A folder with a path is only offered if the app may use a bucket.
+    if (line.kind === 'folder' && (line.isChosen || line.path === ''))
+      return [
+        {
+          text: `The files put the uploads of ${app} in ${line.path || 'a folder'}. Check that its shared folder is there.`,
+          source,
+        },
+      ];
+    if (line.kind !== 'process' || !line.isChosen) return [];
+    return [
+      { text: `The files ask for ${line.type}=${line.count} in ${app}. Only Scale App changes that number.`, source },
+    ];
+  };
+  const keptIds = plan.chosen === undefined ? ['/app'] : [keptIdOfFolders(plan.chosen)];
+  const { parts } = arrange(facts, { app: plan.app, existing: new Map(), keptIds });
+  const startScripts = parts.flatMap(({ build, needs: { code, image, procfile } }) => {
+    const script = code.scripts['start:prod'] ?? code.scripts['start'];
+    const command = procfile.get('web') ?? image.last('CMD').join(' ');
+    if (script === undefined || /\b(?:npm|pnpm|yarn)\b/.test(command)) return [];
+    const source = `${build?.place ?? ''}package.json`;
+    const text = `The start script in ${source} has changed, but the app does not run it. Check the Dockerfile's CMD.`;
+    return { text, source, subjects: [script] };
+  });
+  return [
+    ...plan.refusals,
+    ...plan.warnings,
+    ...plan.leftOut.map((note) => ({ ...note, text: `Left out: ${note.text}.` })),
+    ...ofFiles.lines.flatMap(ofLine),
+    ...startScripts,
+  ];
+}
+
+interface Decided extends Pick<KeptPlan, 'isPlanned' | 'renamed'> {
+  /** The apps are about to get all that the plan has chosen. */
+  readonly isApplied: boolean;
+}
+
+export function toKeptPlan(
+  facts: Facts,
+  plan: Plan,
+  old: KeptPlan | undefined,
+  { isPlanned, isApplied, renamed }: Decided,
+): KeptPlan {
+  const parts = Object.fromEntries(
+    plan.lines
+      .filter(({ kind }) => ['app', 'database', 'redis', 'tables', 'paths'].includes(kind))
+      .map(({ id, isDone, isChosen }) => [id, isDone || (isApplied && isChosen)]),
+  );
+  if (!plan.isReleased || old?.parts[RULES_MARK] === true) parts[RULES_MARK] = true;
+  else parts[REREAD_MARK] = true;
+  if (plan.chosen !== undefined) parts[keptIdOfFolders(plan.chosen)] = true;
+  const ofFiles = planOfFiles(facts, { app: plan.app, parts, renamed });
+  const apps = isPlanned ? chosenLines(ofFiles, 'app') : [];
+  const kept = {
+    app: plan.app,
+    isPlanned,
+    usesCompose: isPlanned && usesCompose(facts),
+    choices: { ...old?.choices, ...Object.fromEntries(plan.lines.map(({ id, isChosen }) => [id, isChosen])) },
+    parts,
+    apps: Object.fromEntries(
+      apps.map((line) => [line.app, toPlannedApp(facts, line, ofFiles, plannedApp(old, line.app))]),
+    ),
+    renamed,
+    shown: old?.shown ?? [],
+  };
+  return withShown(kept, isPlanned ? listNotes(facts, plan, ofFiles) : []);
+}

@@ -1,0 +1,251 @@
+/** Drafts the deis.jsonc that gives the same apps as a plan. */
+import path from 'node:path';
+import { interactivePushOf } from '../../../../model/releaseCommands';
+import type { FolderReader } from '../../../../ports/programs';
+import { readPorts } from '../../../dockerfile/exposedPorts';
+import { withStage } from '../../../dockerfile/stages';
+import type { DraftedApp } from '../../../file/draft';
+import { defaultCountOf } from '../../../file/fields';
+import { listSqlFiles } from '../../../file/readTables';
+import type { AppKeys } from '../../../file/schema';
+import { shortenDrizzlePush } from '../../frameworks/drizzle';
+import { chosenLines, type Line, type Plan } from '../plan';
+import {
+  ASK,
+  generated,
+  hasOnlyReferences,
+  valuesInClone,
+  withReferences,
+  type DeclaredValue,
+  type Keys,
+} from './values';
+import { numberedFolderOf } from '../../../sql/includes';
+
+export interface Drafting {
+  readonly folders: FolderReader;
+  readonly folder: string;
+  readonly plan: Plan;
+  /** The same plan, made without `.env`, the files that git ignores, and the values that the user has typed. */
+  readonly ofClone: Plan;
+  /** The ports that the user has entered, by app. */
+  readonly ports?: ReadonlyMap<string, number> | undefined;
+}
+
+type AppLine = Line & { kind: 'app' };
+
+/** The lines of these values have only what the plan itself has made up. */
+const OWN_CONSTANTS = /\/(?:production|api)Values$/;
+
+export function keysOf({ app: main, lines }: Plan): Keys {
+  const others = lines.flatMap(({ kind, app, id }) =>
+    kind === 'app' && app !== main ? [[app, id.split('/')[0] ?? ''] as const] : [],
+  );
+  const first = ['site', 'pages', 'main', 'first'].find((key) => !others.some(([, taken]) => taken === key)) ?? '';
+  return new Map([[main, first], ...others]);
+}
+
+/** Leaves out what the Dockerfile says already. */
+async function buildKeys({ folders, folder, plan, ports }: Drafting, { app, deploys }: AppLine): Promise<AppKeys> {
+  if (deploys === undefined || deploys.kind === 'git') return {};
+  if (deploys.kind === 'image') return { image: deploys.image, port: deploys.port };
+  const { dockerfile, stage, port = ports?.get(app) } = deploys;
+  const draft = plan.lines.find((line) => line.kind === 'dockerfile' && line.app === app);
+  const text =
+    (await folders.readText(deploys.folder, dockerfile ?? 'Dockerfile')) ??
+    (draft && 'drafts' in draft ? draft.drafts[0].dockerfile : '');
+  const place = path.relative(folder, deploys.folder).replaceAll(path.sep, '/');
+  const isExposed = text !== '' && port === readPorts(withStage(text, stage), true).port;
+  return { folder: place === '' ? undefined : place, dockerfile, stage, port: isExposed ? undefined : port };
+}
+
+/** A folder of migrations is listed as a whole, so that a deploy also finds its next file. `skip` has its files that the plan leaves out. */
+async function listSql({ folders, folder }: Drafting, lines: readonly Line[]): Promise<AppKeys['init']> {
+  const tables = lines.flatMap((line) => (line.kind === 'tables' && line.script === undefined ? line : []));
+  const files = [...new Set(tables.flatMap(({ sql }) => sql.map(({ file }) => file)))];
+  if (files.length === 0) return {};
+  const known = [...new Set([...files, ...tables.flatMap(({ watched }) => [...watched.keys()])])];
+  const sql = [...new Set(known.flatMap((file) => migrationFolderOf(file) ?? (files.includes(file) ? file : [])))];
+  const expanded: string[] = [];
+  for (const entry of sql)
+    expanded.push(...(entry.endsWith('/') ? await listSqlFiles(folders, folder, entry) : [entry]));
+  const all = [...new Set(expanded)];
+  const skip = all.filter((file) => !files.includes(file));
+  const hasSameOrder = all.filter((file) => files.includes(file)).join() === files.join();
+  return hasSameOrder ? { sql, skip: skip.length === 0 ? undefined : skip } : { sql: files };
+}
+
+function migrationFolderOf(name: string): string | undefined {
+  const place = path.posix.dirname(name);
+  return numberedFolderOf({ name }) ?? (/migrat/i.test(place) ? `${place}/` : undefined);
+}
+
+/** Gathers what the chosen lines set, or what the others offer. */
+class Gathered {
+  readonly keys: AppKeys = {};
+  readonly scripts: string[] = [];
+
+  addValue(name: string, value: DeclaredValue): void {
+    this.keys.env = { ...this.keys.env, [name]: value };
+  }
+}
+
+function valueOf(
+  { ofClone }: Drafting,
+  keys: Keys,
+  line: Line & { kind: 'values' | 'envFile' },
+  name: string,
+): DeclaredValue {
+  const value = line.values.get(name) ?? '';
+  if (typeof value !== 'string') return generated(value);
+  const text = withReferences(value, keys);
+  const isKnown = OWN_CONSTANTS.test(line.id) || valuesInClone(ofClone, line.app, name).includes(value);
+  return isKnown || hasOnlyReferences(text) ? text : ASK;
+}
+
+function addProcess({ keys }: Gathered, { type, count, command, stopSeconds }: Line & { kind: 'process' }): void {
+  const isDefault = count === defaultCountOf(type) && (type === 'web' || command !== undefined);
+  const process = { count: isDefault ? undefined : count, command, stopSeconds };
+  if (Object.values(process).some((value) => value !== undefined))
+    keys.processes = { ...keys.processes, [type]: process };
+}
+
+/** Returns the keys that the line has set, for its reason. */
+function addLine(into: Gathered, line: Line, drafting: Drafting, names: Keys): string[] {
+  const { keys } = into;
+  switch (line.kind) {
+    case 'database': {
+      const options = {
+        ...(line.names.length > 0 && { further: [...line.names] }),
+        ...(line.hasVector && { vector: true }),
+      };
+      keys.database = Object.keys(options).length === 0 ? true : options;
+      return ['database'];
+    }
+    case 'redis':
+      keys.redis = true;
+      return ['redis'];
+    case 'sticky':
+      keys.stickySessions = true;
+      return ['stickySessions'];
+    case 'folder':
+      keys.uploads = line.path === '' ? '/app/uploads' : line.path;
+      return ['uploads'];
+    case 'health':
+      keys.health = line.path;
+      return ['health'];
+    case 'paths':
+      keys.paths = Object.fromEntries(line.prefixes.map((prefix) => [prefix, names.get(line.target) ?? '']));
+      return [];
+    case 'process':
+      addProcess(into, line);
+      return [`processes/${line.type}`];
+    case 'release':
+      if (line.command === undefined) return [];
+      if (interactivePushOf(line.command) !== undefined && !line.isDeclared) {
+        into.scripts.push(shortenDrizzlePush(line.command));
+        return ['init/command'];
+      }
+      keys.release = line.command;
+      return ['release'];
+    case 'tables':
+      if (line.script !== undefined) into.scripts.push(line.script);
+      return [];
+    case 'values':
+    case 'envFile':
+      // A deploy with the file offers `.env` again.
+      if (line.kind === 'envFile' && !line.isChosen) return [];
+      for (const name of line.values.keys()) into.addValue(name, valueOf(drafting, names, line, name));
+      if (line.isChosen && line.forBuild.length > 0)
+        keys.buildEnv = [...new Set([...(keys.buildEnv ?? []), ...line.forBuild])];
+      return [];
+    case 'missing':
+      into.addValue(line.name, ASK);
+      if (!line.isChosen) into.addValue(line.name, { ...ASK, optional: true });
+      return [];
+    default:
+      return [];
+  }
+}
+
+async function gather(
+  drafting: Drafting,
+  names: Keys,
+  lines: readonly Line[],
+  reasons: Map<string, string>,
+): Promise<AppKeys> {
+  const gathered = new Gathered();
+  for (const line of lines)
+    for (const key of addLine(gathered, line, drafting, names))
+      if (line.source !== '' && !reasons.has(key)) reasons.set(key, `Because of ${line.source}`);
+  const { keys, scripts } = gathered;
+  return { ...keys, init: { ...(await listSql(drafting, lines)), command: scripts.length > 1 ? scripts : scripts[0] } };
+}
+
+/** A command may have a secret from `.env` or from a file that git ignores. */
+const hasHiddenCommand = (line: Line, { lines }: Plan): boolean =>
+  'command' in line &&
+  line.command !== undefined &&
+  !lines.some((each) => 'command' in each && each.command === line.command);
+
+/** The types that would start although the plan does not want them. */
+function stoppedTypes({ app: main }: Plan, app: string, lines: readonly Line[]): AppKeys['processes'] {
+  const processes = lines.filter((line) => line.kind === 'process');
+  const stopped = processes.flatMap(({ type, isChosen, command }) =>
+    !isChosen && type !== 'web' && command === undefined ? type : [],
+  );
+  if (app !== main && !processes.some(({ type }) => type === 'web')) stopped.push('web');
+  return Object.fromEntries(stopped.map((type) => [type, { count: 0 }]));
+}
+
+async function draftApp(drafting: Drafting, names: Keys, own: AppLine): Promise<DraftedApp> {
+  const { plan } = drafting;
+  const { app, isPrivate, internalName, secureCookie } = own;
+  const lines = plan.lines.filter((line) => line.app === app);
+  const reasons = new Map<string, string>();
+  const chosen = await gather(
+    drafting,
+    names,
+    lines.filter(({ isChosen }) => isChosen),
+    reasons,
+  );
+  const others = lines.filter(({ isChosen }) => !isChosen);
+  // Several files or scripts that may each create the tables are alternatives, so only the first is offered.
+  const firstTables = others.find(({ kind }) => kind === 'tables');
+  const offered = await gather(
+    drafting,
+    names,
+    others.filter((line) => line.kind !== 'tables' || line === firstTables),
+    reasons,
+  );
+  for (const line of lines.filter((each) => each.kind === 'paths')) {
+    const target = names.get(line.target) ?? '';
+    reasons.set(`paths/${line.prefixes[0] ?? ''}`, 'A path makes its app public');
+    for (const prefix of line.otherPrefixes ?? []) {
+      offered.paths = { ...offered.paths, [prefix]: target };
+      reasons.set(`paths/${prefix}`, `"${target}" answers this too, but visitors can't reach it`);
+    }
+  }
+  if (secureCookie !== undefined) reasons.set('https', `Because ${secureCookie} asks for a secure cookie`);
+  const set = {
+    ...chosen,
+    ...(await buildKeys(drafting, own)),
+    public: isPrivate ? false : undefined,
+    https: secureCookie === undefined ? undefined : true,
+    internalName: internalName === app ? undefined : internalName,
+    processes: { ...stoppedTypes(plan, app, lines), ...chosen.processes },
+  };
+  const shown = own.isChosen ? set : { ...set, processes: undefined };
+  return { key: names.get(app) ?? '', set: shown, offered, reasons, isOffered: !own.isChosen };
+}
+
+/** Undefined if the plan has a command that must not be committed. */
+export async function draftFromPlan(drafting: Drafting): Promise<DraftedApp[] | undefined> {
+  const { plan, ofClone } = drafting;
+  if (chosenLines(plan, 'process', 'release').some((line) => hasHiddenCommand(line, ofClone))) return undefined;
+  const lines = plan.lines.filter((line) => !hasHiddenCommand(line, ofClone));
+  const names = keysOf(plan);
+  const apps = [];
+  for (const line of lines)
+    if (line.kind === 'app') apps.push(await draftApp({ ...drafting, plan: { ...plan, lines } }, names, line));
+  return apps;
+}

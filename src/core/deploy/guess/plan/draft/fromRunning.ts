@@ -1,0 +1,118 @@
+/** Drafts the deis.jsonc that gives a running app what it has now. */
+import { fieldsOfKind } from '../../../../model/appFile';
+import { DEFAULT_SETTINGS, splitCommand } from '../../../../model/appSettings';
+import type { DraftedApp } from '../../../file/draft';
+import { defaultCountOf, type LiveApp } from '../../../file/fields';
+import { APP_FIELDS, escapeReferences, fieldsOfAddress, referenceTo, type Addressed } from '../../../file/references';
+import type { AppKeys } from '../../../file/schema';
+import type { Plan } from '../plan';
+import {
+  ASK,
+  generated,
+  hasOnlyReferences,
+  replaceAddress,
+  valuesInClone,
+  withReferences,
+  type DeclaredValue,
+} from './values';
+import { variableOf } from '../../../../model/databaseNames';
+import { joinNames } from '../../../../model/format';
+import { REDIS_VARIABLE } from '../../../../model/redis';
+
+export interface RunningPart extends Addressed {
+  readonly live: LiveApp;
+  /** What it is built from, and on which port it listens. */
+  readonly build: AppKeys;
+  /** The Procfile's commands run in place of those in the settings. */
+  readonly procfileTypes: readonly string[];
+  readonly stopSeconds: Readonly<Record<string, number>>;
+  /** What the plan of a fresh clone has for its tables. */
+  readonly init: AppKeys['init'];
+}
+
+/** A URL comes before the host name that it contains. */
+const LONGEST_FIRST = APP_FIELDS.toSorted((a, b) => Number(/host/i.test(a)) - Number(/host/i.test(b)));
+
+function valueOf(
+  { name: app, live }: RunningPart,
+  name: string,
+  all: readonly RunningPart[],
+  ofClone: Plan | undefined,
+): DeclaredValue {
+  let text = escapeReferences(live.config[name] ?? '');
+  for (const field of LONGEST_FIRST)
+    for (const each of all) text = replaceAddress(text, fieldsOfAddress(each)[field], referenceTo(each.key, field));
+  const keys = new Map(all.map((each) => [each.name, each.key]));
+  const known = ofClone === undefined ? [] : valuesInClone(ofClone, app, name);
+  const isRecorded = fieldsOfKind(live.record?.fields, 'value').some((each) => each[0] === name && each[1] === text);
+  if (
+    isRecorded ||
+    hasOnlyReferences(text) ||
+    known.some((each) => typeof each === 'string' && withReferences(each, keys) === text)
+  )
+    return text;
+  const secret = known.find((each) => typeof each !== 'string');
+  if (secret !== undefined) return generated(secret);
+  return fieldsOfKind(live.record?.fields, 'secret').some((each) => each[0] === name && each[1] === 'generate')
+    ? { generate: true }
+    : ASK;
+}
+
+function draftApp(part: RunningPart, all: readonly RunningPart[], ofClone: Plan | undefined): DraftedApp {
+  const { key, name, live, build, stopSeconds, init } = part;
+  const { settings, scale, databases } = live;
+  const recorded = new Map(fieldsOfKind(live.record?.fields, 'command'));
+  const inClone = ofClone?.lines.flatMap((line) => ('command' in line ? line.command : [])) ?? [];
+  const running = settings.commands
+    .map(splitCommand)
+    .filter(([type]) => recorded.has(type) || !part.procfileTypes.includes(type));
+  // Any other command may have a secret. It stays in the app's settings, and the file says that it is missing.
+  const commands = new Map(
+    running.filter(([type, command]) => recorded.get(type) === command || inClone.includes(command)),
+  );
+  const hidden = running.flatMap(([type]) => (commands.has(type) ? [] : type));
+  const processes = Object.entries(scale).flatMap(([type, count]) => {
+    const command = commands.get(type);
+    const isDefault = count === defaultCountOf(type) && (type === 'web' || command !== undefined);
+    const process = { count: isDefault ? undefined : count, command, stopSeconds: stopSeconds[type] };
+    return Object.values(process).some((value) => value !== undefined) ? [[type, process] as const] : [];
+  });
+  const paths = settings.paths.flatMap(({ prefix, app, strip }) => {
+    const target = all.find((each) => each.name === app)?.key;
+    return target === undefined ? [] : [[prefix, strip ? { app: target, strip } : target] as const];
+  });
+  const further = databases.filter((each) => each !== '');
+  const hasVector =
+    fieldsOfKind(live.record?.fields, 'vector').length > 0 ||
+    ofClone?.lines.some((line) => line.kind === 'database' && line.app === name && line.hasVector) === true;
+  const options = { ...(further.length > 0 && { further }), ...(hasVector && { vector: true }) };
+  const values = Object.keys(live.config).map((each) => [each, valueOf(part, each, all, ofClone)] as const);
+  // The file can't ask for a value that the cluster sets, so such a one stays in the app's configuration.
+  const provided = [...databases.map(variableOf), ...(live.hasRedis ? [REDIS_VARIABLE] : [])];
+  const unwritten = [
+    ...hidden.map((type) => `the ${type} command`),
+    ...values.flatMap(([each, value]) => (typeof value !== 'string' && provided.includes(each) ? each : [])),
+  ];
+  const set: AppKeys = {
+    ...build,
+    public: settings.isPrivate ? false : undefined,
+    https: settings.prefersHttps === true ? true : undefined,
+    internalName: settings.internalName === name ? undefined : (settings.internalName ?? undefined),
+    paths: Object.fromEntries(paths),
+    ...(databases.length > 0 && { database: Object.keys(options).length === 0 ? true : options, init }),
+    redis: live.hasRedis ? true : undefined,
+    uploads: live.uploads,
+    release: commands.get('release'),
+    processes: Object.fromEntries(processes),
+    health: settings.healthCheck === DEFAULT_SETTINGS.healthCheck ? undefined : settings.healthCheck,
+    stickySessions: settings.stickySessions ? true : undefined,
+    env: Object.fromEntries(values.filter(([each, value]) => typeof value === 'string' || !provided.includes(each))),
+    buildEnv: settings.buildValues.length === 0 ? undefined : [...settings.buildValues],
+  };
+  const warning = `This file lacks ${joinNames(unwritten)} of "${key}", which may have a secret. The app keeps that, but a second cluster would not get it.`;
+  return { key, set, offered: {}, reasons: new Map(), ...(unwritten.length > 0 && { warning }) };
+}
+
+/** `ofClone` tells which values the project's own files have. */
+export const draftFromRunning = (apps: readonly RunningPart[], ofClone: Plan | undefined): DraftedApp[] =>
+  apps.map((app) => draftApp(app, apps, ofClone));

@@ -1,0 +1,102 @@
+/** What the values of an app can point to, once the apps and their stores are chosen. */
+import { isPublicName } from '../../../../model/buildValues';
+import { variableOf } from '../../../../model/databaseNames';
+import { internalHost } from '../../../../model/names';
+import { REDIS_VARIABLE } from '../../../../model/redis';
+import { findUses, namesWithDefault } from '../../../dockerfile/buildValues';
+import { readPorts } from '../../../dockerfile/exposedPorts';
+import { parseDockerfile } from '../../../dockerfile/parse';
+import { ENV_FILES } from '../../../source/publicValues';
+import { isEarlierPlan } from '../earlierPlans';
+import type { Situation } from '../plan';
+import type { ActiveService } from '../read/files';
+import type { Variable } from '../read/variables';
+import { editOf, sendsOwn, type App } from './app';
+import { isPrivateApp } from './apps';
+import { findOwnServer, furtherDatabasesOf } from './stores';
+import type { Destination, Surroundings } from './value';
+import { COMMON_VALUES, isAbout, sampleOf, type Store } from './valueSigns';
+
+/** What all apps of the folder share. */
+export interface Network extends Pick<Surroundings, 'hosts' | 'localPorts' | 'site'> {
+  /** The apps that are deployed. */
+  readonly apps: readonly App[];
+}
+
+function destinationOf({ role }: ActiveService): Destination {
+  if (role === 'postgres') return 'database';
+  return role === 'redis' ? role : 'gone';
+}
+
+/** The ports at which the app answers on the developer's computer. */
+function localPortsOf({ web, variables, build }: App): string[] {
+  if (web !== undefined) return web.ports.map(({ published }) => published).filter(Boolean);
+  const named = variables.find(({ name }) => name === 'PORT');
+  return [sampleOf(named ?? { name: 'PORT' }) || String(readPorts(build?.text ?? '', true).port)];
+}
+
+/** `apps` are those of `all` that are deployed. */
+export function mapNetwork(all: readonly App[], apps: readonly App[], others: readonly ActiveService[]): Network {
+  const hosts = new Map<string, Destination>();
+  for (const service of others) for (const host of service.hosts) hosts.set(host, destinationOf(service));
+  for (const app of all)
+    for (const host of app.services.flatMap((service) => service.hosts))
+      hosts.set(host, apps.includes(app) ? { app: app.name } : 'gone');
+  // Of two apps with one port, the first counts.
+  const ports = apps
+    .toReversed()
+    .flatMap((app) =>
+      localPortsOf(app).map((port) => [port, { app: app.name, isPrivate: isPrivateApp(app) }] as const),
+    );
+  return { apps, hosts, localPorts: new Map(ports) };
+}
+
+/** What is now known of a value in the files must not change it, as for `DEBUG`. */
+function asSeenEarlier(variable: Variable): Variable {
+  const { value, inferred } = variable;
+  if (value === undefined || inferred === undefined) return variable;
+  return { ...variable, fallback: undefined, isRead: inferred === 'default' };
+}
+
+function findBuiltIn({ needs: { ownVariables, image, copiedFiles } }: App): Set<string> {
+  const inFiles = ownVariables.filter(({ name, source }) => isPublicName(name) && ENV_FILES.includes(source));
+  const uses = findUses(
+    parseDockerfile(image.text),
+    inFiles.map(({ name }) => name),
+  );
+  const copied = inFiles.filter(({ source }) => copiedFiles.includes(source));
+  const withDefault = namesWithDefault(uses);
+  return new Set([...uses, ...copied].map(({ name }) => name).filter((name) => !withDefault.includes(name)));
+}
+
+export function surroundingsOf(
+  app: App,
+  stores: readonly Store[],
+  { apps, hosts, localPorts, site }: Network,
+  situation: Situation,
+): Surroundings {
+  const variablesOf = (store: Store): string[] =>
+    store === 'redis' ? [REDIS_VARIABLE] : ['', ...furtherDatabasesOf(app)].map(variableOf);
+  const meanings = [COMMON_VALUES, ...app.needs.ask('values').map(({ value }) => value)];
+  const isFirstPlan = (situation.keptIds ?? []).length === 0;
+  const ownServer = findOwnServer(app, (name, text) => isAbout('database', name, text));
+  return {
+    app: app.name,
+    needs: app.needs,
+    apiNeeds: apps.find(({ name }) => name === site?.api)?.needs,
+    builtIn: findBuiltIn(app),
+    port: app.processes.port ?? readPorts(app.needs.image.text, true).port,
+    isEarlierPlan: isEarlierPlan(situation),
+    isFirstPlan,
+    replacesOwnServer: isFirstPlan && ownServer !== undefined && editOf(app, 'postgres').isChosen === true,
+    stores,
+    provided: stores.flatMap(variablesOf),
+    hosts,
+    localPorts,
+    site,
+    internalHosts: apps.length > 1 ? [internalHost(app.name), ...(app.web?.hosts.slice(0, 1) ?? [])] : [],
+    meanings: new Map(meanings.flatMap((each) => Object.entries(each))),
+    variables: new Map(app.variables.map((each) => [each.name, isEarlierPlan(situation) ? asSeenEarlier(each) : each])),
+    sendsOwn: sendsOwn(app),
+  };
+}

@@ -1,0 +1,35 @@
+/** What only the owner may decide about the SQL and the scripts that create tables. */
+import { PASSWORD, type SqlFile } from '../../../sql/sqlFile';
+import type { TableFiles } from '../../facts/tableFiles';
+import type { Doubt, Finding } from './findings';
+
+const ASKED: readonly Doubt['kind'][] = ['mayReachOtherDatabase', 'hasPasswords', 'isSeed', 'isIgnored'];
+
+/** The others say why something would not work, so it is offered without a question. */
+export const isAsked = (doubt: Doubt | undefined): doubt is Doubt => doubt !== undefined && ASKED.includes(doubt.kind);
+
+export const isIgnored = (file: string, { ignored = [] }: TableFiles): boolean =>
+  ignored.some((name) => `${file}/`.startsWith(`${name}/`));
+
+export function doubtIgnored(names: readonly string[], all: TableFiles): Doubt | undefined {
+  const file = names.find((name) => isIgnored(name, all));
+  return file === undefined ? undefined : { kind: 'isIgnored', file };
+}
+
+/** An INSERT need not name its columns, so those of its table count. */
+export function doubtPasswords(files: readonly SqlFile[]): Doubt | undefined {
+  const columns = files.flatMap(({ defines }) => defines).map((name) => name.split('.'));
+  const accounts = new Set(columns.flatMap(([table, column = '']) => (PASSWORD.test(column) ? table : [])));
+  const found = files.find(({ hasPasswords, fills }) => hasPasswords || fills.some((table) => accounts.has(table)));
+  return found && { kind: 'hasPasswords', file: found.name };
+}
+
+/** An app has one role, which owns its tables. */
+export function warnOfRowSecurity({ sql }: TableFiles): Finding[] {
+  const files = sql.filter(({ kind, isForSupabase }) => kind !== 'unfit' && !isForSupabase);
+  const forced = new Set(files.flatMap(({ rowSecurity }) => rowSecurity.forced));
+  const openIn = ({ rowSecurity }: SqlFile): string[] => rowSecurity.enabled.filter((table) => !forced.has(table));
+  const source = files.find((file) => openIn(file).length > 0)?.name;
+  if (source === undefined) return [];
+  return [{ warning: { kind: 'rowSecurity', source, tables: [...new Set(files.flatMap(openIn))] } }];
+}

@@ -1,0 +1,182 @@
+/** The text of each line of a plan. */
+import { describePublicPaths } from '../../../../model/appPaths';
+import { joinNames } from '../../../../model/format';
+import { internalHost } from '../../../../model/names';
+import type { Line } from '../plan';
+import type { Doubt, Group, Proposal, Question, Reason } from '../rules/findings';
+import { DOUBTS, PATH_DOUBTS } from './doubts';
+import { describeAsk } from './questions';
+import { listValues, say, showCommand, STORE_WORDS, type Wording } from './wording';
+
+type Of<Kind extends Reason['kind']> = Reason & { readonly kind: Kind };
+
+/** Joins the sentences that are due. A line has no full stop at its end. */
+const sentences = (...parts: (string | false | undefined)[]): string => parts.filter(Boolean).join('. ');
+
+const describeDoubt = (doubt: Doubt | undefined, otherwise: string): string | undefined =>
+  doubt && `It is only offered, because ${say(DOUBTS, doubt)}. Without it, ${otherwise}`;
+
+const GROUPS: Readonly<Record<Group, (names: string) => string>> = {
+  database: (names) => `Point ${names} to the database`,
+  redis: (names) => `Point ${names} to Redis`,
+  api: (names) => `Point ${names} to the API`,
+  origin: (names) => `Put the address of the pages in ${names}`,
+  public: (names) =>
+    `Build with the public ${names}, which every visitor can read. A push or a clone without that file gets the same`,
+  address: (names) => `Put the app's address in ${names}`,
+  production: (names) => `Set ${names} for production`,
+  file: (names) => `Set ${names}`,
+  secret: (names) => `Generate ${names}`,
+  example: (names) => `Set ${names} as in the example`,
+  options: (names) => `Set ${names} as in the example, which may be meant for development. Otherwise they stay unset`,
+  own: (names) => `Send your own ${names}`,
+  typed: (names) => `Set ${names} as you entered`,
+};
+
+const QUESTIONS: Readonly<Record<Question, string>> = {
+  noValue: 'which has no value of its own',
+  defaultInCode: 'because otherwise the default in the code goes live, which everyone who can read the code knows',
+  inRepository: 'because its value is in the repository, and so is no secret',
+  keyOfData: 'because data that exists may need the key that it was written with',
+  apiAddress: 'which is the address at which the pages call their API',
+  localhost: "because otherwise the pages call localhost, which is each visitor's own computer",
+  guardsLogin: 'because without it the app may accept a default or an empty one',
+  optionalSecret: 'a secret that the code reads. It is only offered. Without it, what uses it fails or takes a default',
+  engine: "because without the app's word for PostgreSQL it chooses another database",
+};
+
+function describeOrigin(from: Of<'app'>['from']): string {
+  if ('image' in from) return `the image ${from.image}`;
+  const { place, dockerfile, stage } = from;
+  if (dockerfile === undefined) return place === '' ? 'this folder' : `the folder ${place}`;
+  return stage === undefined ? place + dockerfile : `${place}${dockerfile}, stage ${stage}`;
+}
+
+function describeApp(app: Of<'app'>): string {
+  const { name, isPrivate, from, host, taken, isApi, isPublished, isOnlyOffered, copiedFiles, publicPaths = [] } = app;
+  const isBehindPath = isPrivate && publicPaths.length > 0;
+  const address = isPrivate && host !== undefined ? `, at http://${host}` : '';
+  return sentences(
+    `${isPrivate && !isBehindPath ? 'Private app' : 'App'} ${name}, from ${describeOrigin(from)}${address}`,
+    taken &&
+      `Warning: code that calls http://${taken.host} reaches the app ${taken.owner} and its data. Values follow, but code has to use ${internalHost(name)}`,
+    app.startsDevServer &&
+      "Warning: it starts a development server, which needs much memory and may refuse the site's host name. If you rename that file to Dockerfile.dev, also in a Compose file, the plan writes one for production",
+    isApi && !isPrivate && 'It gets an address of its own, which makes this API public',
+    isBehindPath && `It is public at ${describePublicPaths(publicPaths)}`,
+    !isApi && isPrivate && isPublished && 'Browsers reach it only if you make it public',
+    isOnlyOffered && 'It is only offered. Without it, calls to it fail',
+    copiedFiles.length > 0 &&
+      `The build gets ${joinNames(copiedFiles)} with every secret in it, unless you add it to .dockerignore`,
+  );
+}
+
+function describeStore({ store, furtherNames, hasVector, ownServer, service, library, isLikely }: Of<'store'>): string {
+  const { title } = STORE_WORDS[store];
+  const what = furtherNames.length > 0 ? `${title}s: the app's own, ${furtherNames.join(', ')}` : title;
+  if (ownServer !== undefined) return `${what}, in place of your own ${ownServer}`;
+  const forLibrary = library === undefined ? '' : `, for ${library}`;
+  const why = service === undefined ? forLibrary : `, in place of the service ${service}`;
+  return sentences(
+    `${what}${hasVector ? ' with pgvector' : ''}${why}`,
+    !isLikely && 'It is only offered: add it if the app needs one',
+  );
+}
+
+function describeFolder({ path, library, bucketClient, isOnlyOffered, lacksBucket }: Of<'folder'>): string {
+  const where = path === undefined ? ', whose path you have to enter' : ` at ${path}`;
+  return sentences(
+    `Shared folder${where}, ${library === undefined ? 'in place of a volume' : `for ${library}`}`,
+    isOnlyOffered &&
+      bucketClient !== undefined &&
+      `It is only offered, because ${bucketClient} may send them to a bucket. Add it unless you have set that up`,
+    isOnlyOffered && lacksBucket && 'It needs a bucket: run Add Shared Folder',
+    isOnlyOffered && 'Without it, files there are lost at each deploy',
+  );
+}
+
+function describeWebCount({ count, isStatic }: Of<'process'>): string | undefined {
+  if (count === 1) return 'If its node dies, the app is down until another node has started it';
+  if (count === 0 || isStatic) return undefined;
+  return 'Timers run in each process, and broadcasts stay in one. Choose this line to run only one';
+}
+
+function describeProcess(process: Of<'process'>): string {
+  const { type, count, command, stopSeconds, doubt, replacement } = process;
+  const stop = stopSeconds === undefined ? '' : ` with ${stopSeconds} s to stop`;
+  const runs = command === undefined ? '' : `: ${showCommand(command)}`;
+  return sentences(
+    `${count} ${type} ${count === 1 ? 'process' : 'processes'}${stop}${runs}`,
+    replacement &&
+      `The Procfile's "${showCommand(replacement.command)}" replaces the Dockerfile's "${showCommand(replacement.replaced)}"`,
+    type === 'web' && describeWebCount(process),
+    describeDoubt(doubt, 'no background job runs'),
+  );
+}
+
+const MAX_NAMED_FILES = 5;
+
+function nameSqlFiles(files: readonly string[]): string {
+  if (files.length <= MAX_NAMED_FILES) return joinNames(files);
+  const segments = files[0]?.split('/') ?? [];
+  const folders = segments.map((_, index) => `${segments.slice(0, index + 1).join('/')}/`);
+  const common = folders.findLast((folder) => files.every((file) => file.startsWith(folder)));
+  return `${files.length} SQL files in ${common ?? 'this folder'}`;
+}
+
+function describeTables({ files, script, isSample, hasRows, doubt }: Of<'tables'>): string {
+  const how = script === undefined ? `from ${nameSqlFiles(files)}` : `with ${showCommand(script)}`;
+  return sentences(
+    `${isSample ? 'Insert the sample data' : 'Create the tables'} ${how}, only while the database is empty`,
+    hasRows && !isSample && 'That also inserts rows',
+    doubt && `It is only offered, because ${say(DOUBTS, doubt)}`,
+  );
+}
+
+const LINES: Wording<Reason> = {
+  app: describeApp,
+  dockerfile: ({ file, language, hasIgnoreFile, list, warnings }) =>
+    sentences(
+      `Write ${file === 'Dockerfile' ? 'a Dockerfile' : file}${hasIgnoreFile ? ' and a .dockerignore' : ''} for ${language}${list && `, from the packages in ${list}`}`,
+      file !== 'Dockerfile' && 'Your own Dockerfile is not used, because it or its service starts a development server',
+      ...warnings,
+    ),
+  store: describeStore,
+  folder: describeFolder,
+  process: describeProcess,
+  release: ({ command, note, doubt }) =>
+    sentences(
+      `Release command: ${showCommand(command)}`,
+      note,
+      describeDoubt(doubt, 'no migration runs before a release'),
+    ),
+  tables: describeTables,
+  whichTables: ({ sources }) => `Ask which of these creates the tables: ${joinNames(sources)}`,
+  paths: ({ prefixes, target, doubt, hiddenPages }) =>
+    sentences(
+      `Send ${joinNames(prefixes, Infinity)} to ${target}. This makes that API public`,
+      hiddenPages.length > 0 && `Warning: a reload of the page ${hiddenPages.join(' or ')} then shows the API's answer`,
+      doubt && `It is only offered, because ${PATH_DOUBTS[doubt]}`,
+    ),
+  health: ({ path }) => `Health check: ${path}`,
+  sticky: ({ library }) => `Sticky sessions, for ${library}`,
+  values: ({ group, names, gaps, forDevelopment, keepingMail }) =>
+    sentences(
+      GROUPS[group](listValues(names)),
+      forDevelopment.length > 0 &&
+        `Warning: the app may run in its mode for development, because it gets ${listValues(forDevelopment)} as written`,
+      keepingMail.length > 0 && `Warning: with ${listValues(keepingMail)} as written, the app delivers no mail`,
+      gaps.length > 0 &&
+        `Unless the app reads ${group.toUpperCase()}_URL, it also needs ${joinNames(gaps)}, but no variable was found for that`,
+    ),
+  question: ({ name, why }) => `Ask for ${name}, ${QUESTIONS[why]}`,
+  formerApi: ({ name, host }) =>
+    `Set ${name} as written, so that the pages call ${host} and not the API in the cluster`,
+  sqliteUrl: ({ name }) => `Set ${name} as written, so that the app uses an SQLite file, which is lost at every deploy`,
+};
+
+export const describeProposal = ({ reason, asks, ...line }: Proposal): Line => ({
+  ...line,
+  text: say(LINES, reason),
+  ...(asks && { question: describeAsk(asks, line.id) }),
+});

@@ -1,0 +1,64 @@
+/** The text of what the owner is asked, and of the warning that a program gets instead. */
+import { joinNames } from '../../../../model/format';
+import type { OwnerQuestion } from '../plan';
+import type { Ask, Proposal } from '../rules/findings';
+import { DOUBTS, PATH_DOUBTS } from './doubts';
+import { say, showCommand, type Wording } from './wording';
+
+type Worded = Pick<OwnerQuestion, 'title' | 'no' | 'warning'> & {
+  readonly yes: Pick<OwnerQuestion['yes'], 'label' | 'detail'> & Partial<OwnerQuestion['yes']>;
+};
+
+const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+function askAboutApi({ api, apiId, prefixes, doubt }: Ask & { kind: 'publicApi' }): Worded {
+  const paths = joinNames(prefixes, Infinity);
+  const isByPath = prefixes.length > 0;
+  const remedy = isByPath
+    ? `send ${paths} to it with Paths in the App Settings of the pages`
+    : 'make it public in App Settings';
+  return {
+    title: `May everyone on the internet call ${api}?`,
+    no: { label: 'Keep It Private', detail: `${capitalized(PATH_DOUBTS[doubt])}. Only your apps reach a private API` },
+    yes: {
+      label: 'Make It Public',
+      detail: `${isByPath ? `Browsers reach it at ${paths}` : 'It gets an address of its own'}. No login or rule of the pages or of a proxy protects it there`,
+      ...(!isByPath && { id: apiId, edit: { isPrivate: false } }),
+    },
+    warning: `${api} stays private, because ${PATH_DOUBTS[doubt]}. If browsers have to call it and it protects itself, ${remedy}.`,
+  };
+}
+
+function askAboutRun({ what, isCommand, isRelease, doubt }: Ask & { kind: 'run' }): Worded {
+  const name = isCommand ? `"${showCommand(what)}"` : what;
+  const why = say(DOUBTS, doubt);
+  const remedy = isCommand ? 'Run Command in App' : 'Open psql';
+  return {
+    title: `Run ${name} ${isRelease ? 'before each release' : 'to create the tables'}?`,
+    no: { label: "Don't Run It", detail: 'The database in the cluster stays empty' },
+    yes: { label: 'Run It', detail: `Check it first, because ${why}` },
+    warning: `The deploy does not run ${name}, because ${why}. If the app needs it, check it, and then use ${remedy}.`,
+  };
+}
+
+const ASKS: Wording<Ask, Worded> = {
+  publicApi: askAboutApi,
+  run: askAboutRun,
+  formerApi: ({ name, host }) => ({
+    title: `${name} names ${host}. Which API do the pages call?`,
+    no: { label: 'The API in the Cluster', detail: `${name} is pointed to the API that this plan deploys` },
+    yes: { label: host, detail: 'What visitors enter goes to that host' },
+    warning: `${name} is pointed to the API in the cluster, although the files name ${host}. To call that host, use Set App Configuration and deploy again.`,
+  }),
+  sqliteUrl: ({ name }) => ({
+    title: `${name} names an SQLite file. Where does the app keep that data?`,
+    no: { label: 'In PostgreSQL', detail: `${name} is pointed to the database that this plan adds` },
+    yes: { label: 'In the SQLite File', detail: 'Each process has its own file, and loses it at every deploy' },
+    warning: `${name} is pointed to the app's PostgreSQL database, although the files name SQLite, whose file would be lost at every deploy. To change that, use Set App Configuration.`,
+  }),
+};
+
+export function describeAsk(asks: NonNullable<Proposal['asks']>, id: string): OwnerQuestion {
+  const worded = say<Ask, Worded>(ASKS, asks);
+  return { ...worded, yes: { id, edit: { isChosen: true }, ...worded.yes }, isAnswered: asks.isAnswered };
+}

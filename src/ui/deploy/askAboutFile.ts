@@ -59,7 +59,7 @@ function listChanges({ changes }: FileProposal): string[] {
   const isMinor = ({ kind, isRefused }: (typeof changes)[number]): boolean =>
     isRefused !== true &&
     ['value', 'secret', 'buildValue', 'count', 'stop', 'health', 'sticky', 'internalName'].includes(kind);
-  return changes.toSorted((a, b) => Number(isMinor(a)) - Number(isMinor(b))).map(({ app, text }) => `${app}: ${text}`);
+  return changes.toSorted((a, b) => Number(isMinor(a)) - Number(isMinor(b))).map(({ app, text }) => `${app}: ${text}.`);
 }
 
 /** Undefined: cancelled. */

@@ -67,7 +67,7 @@ function entryOfApp(app: DraftedApp): Entry {
   return { key: app.key, entries, isOffered: app.isOffered === true };
 }
 
-const HEADING = 'What this folder needs on a cluster. Edit it, commit it, and deploy again. Ctrl+Space lists the keys.';
+const HEADING = 'What this folder needs on a cluster. After an edit, deploy again.';
 
 /** `warnings` are what the plan says will not work. */
 export const printDraft = (apps: readonly DraftedApp[], warnings: readonly string[] = []): string =>

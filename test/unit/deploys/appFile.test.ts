@@ -77,7 +77,8 @@ describe('A folder with a deis.jsonc', () => {
     assert.equal(textOf(await clone.deployAsProgram('shop', '', {})), '');
     assert.equal(textOf(await clone.deployAsProgram('stage', '', {})), '');
 
-    const [live, stage] = [await computer.readConfig('shop-api'), await computer.readConfig('stage-api')];
+    const live = await computer.readConfig('shop-api');
+    const stage = await computer.readConfig('stage-api');
     assert.equal(stage['ORIGIN'], 'http://stage.example.test');
     assert.notEqual(stage['JWT_SECRET'], live['JWT_SECRET']);
     assert.deepEqual(settings('stage').paths, [{ prefix: '/api', app: 'stage-api' }]);

@@ -43,7 +43,6 @@ async function deploy(t: TestContext, project: StoredProject, writesAppFile: boo
     assert.equal(existsSync(file), writesAppFile);
     if (!writesAppFile) await computer.call(writeAppFile, { app, folder: computer.folder });
     const text = readFileSync(file, 'utf8');
-    if (process.env['DEIS_SHOW_FILES'] === '1' && writesAppFile) console.log(`${project.name}\n${text}`);
     assert.doesNotMatch(text, /typed|shop(?:-\w+)?\.(?:internal|example\.test)/);
     const before = cluster.look();
     assert.equal(questionsIn(await computer.deploy('', agreeing)), '', text);

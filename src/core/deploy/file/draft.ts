@@ -51,7 +51,8 @@ function entryOf(key: string, set: Values, offered: Values, reason: string | und
 function entriesOf({ set, offered, reasons }: DraftedApp): Entry[] {
   return ORDER.map((key): Entry => {
     if (!BLOCKS.includes(key)) return entryOf(key, set, offered, reasons.get(key));
-    const [chosen = {}, others = {}] = [set[key], offered[key]] as (Values | undefined)[];
+    const chosen = (set[key] ?? {}) as Values;
+    const others = (offered[key] ?? {}) as Values;
     const names = [...new Set([...definedIn(chosen), ...definedIn(others)])];
     const entries = names.map((name) => entryOf(name, chosen, others, reasons.get(`${key}/${name}`)));
     const [only, ...more] = entries;

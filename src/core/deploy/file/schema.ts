@@ -76,7 +76,6 @@ const Command = command(8_192);
 const InitCommand = command(2_000);
 
 const AppKey = matching(
-  // eslint-disable-next-line security/detect-non-literal-regexp -- only a constant is put in
   new RegExp(`^(?!(?:database|redis)$|-)[a-z0-9-]{0,${MAX_KEY_LENGTH - 1}}[a-z0-9]$`),
   `The key of an app has up to ${MAX_KEY_LENGTH} lowercase letters, digits and dashes, and is neither "database" nor "redis".`,
 );

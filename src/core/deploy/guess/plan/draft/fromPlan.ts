@@ -162,7 +162,10 @@ function addLine(into: Gathered, line: Line, drafting: Drafting, names: Keys): s
       into.addValue(line.name, ASK);
       if (!line.isChosen) into.addValue(line.name, { ...ASK, optional: true });
       return [];
-    default:
+    case 'app':
+    case 'dockerfile':
+    case 'publicValues':
+    case 'whichTables':
       return [];
   }
 }

@@ -17,6 +17,7 @@ export const gitKey = {
     await window.run('Add Git Key…');
     await ui.pick(page, 'Paste a public key…');
     await window.answer('configuration', fs.readFileSync(`${file}.pub`, 'utf8').trim());
+    await ui.pick(page, 'Only push');
     await window.notified(/The key can push to/);
 
     await window.expand('Security', 'Git keys');

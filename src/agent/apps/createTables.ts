@@ -1,6 +1,6 @@
 /** Runs the SQL and the scripts that a deploy brings, if the database is empty. Otherwise only the new files that the user has chosen run. */
 import { joinNames } from '../../core/model/format';
-import { listSqlFiles } from '../../core/model/tables';
+import { createsTables, listSqlFiles, SKIPPED_HASH } from '../../core/model/tables';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { fallBackTo } from '../system/unexpected';
@@ -20,7 +20,9 @@ function describeSkipped(
   { app, data, tables: { hashes } }: Release,
   settled?: ReadonlySet<string>,
 ): string | undefined {
-  const changed = Object.keys(hashes).filter((file) => !settled?.has(file) && hashes[file] !== app.tableHashes?.[file]);
+  const changed = Object.keys(hashes).filter(
+    (file) => !settled?.has(file) && ![SKIPPED_HASH, app.tableHashes?.[file]].includes(hashes[file]),
+  );
   if (changed.length === 0) return undefined;
   const files = joinNames(changed);
   if (!usesOnlyOwnDatabases(app, data))
@@ -45,6 +47,21 @@ async function runScript(stream: Stream, { app, data }: Release, command: string
   }
 }
 
+/** For files that the user has not chosen to run. They never stop a deploy, and an empty database gets none of them. */
+async function nameUnchosen(agent: Agent, stream: Stream, release: Release): Promise<string | undefined> {
+  const { app, data, tables } = release;
+  const connection = await connectToOwn(app, data);
+  if (connection === undefined) return undefined;
+  const isEmpty = await hasOnlyEmptyDatabases(app, data).catch(fallBackTo(false));
+  const settled = isEmpty ? undefined : await applyLaterSql(agent, stream, release, connection);
+  // The plan of the first deploy has said that they don't run.
+  if (app.tableHashes === undefined) return undefined;
+  if (!isEmpty) return describeSkipped(release, settled);
+  const files = listSqlFiles(tables).flatMap(({ file, hash }) => (hash === SKIPPED_HASH ? [] : file));
+  if (files.length === 0) return undefined;
+  return `The deploy has not run ${joinNames(files)}, because the database is empty, and the SQL that creates its tables was not chosen. Create them with Open psql.`;
+}
+
 /** Resolves with whether it has run them. Call it with the app's lock. */
 export async function createTables(
   agent: Agent,
@@ -53,6 +70,11 @@ export async function createTables(
   watch: ReleaseWatch,
 ): Promise<boolean> {
   const { app, data, tables } = release;
+  if (!createsTables(tables)) {
+    const text = await nameUnchosen(agent, stream, release);
+    if (text !== undefined) stream.send({ event: 'warning', text });
+    return false;
+  }
   const isEmpty = await hasOnlyEmptyDatabases(app, data).catch((error: unknown) => {
     // A database that is down must not keep new code from an app that has got its tables.
     if (app.tableHashes === undefined) throw error;

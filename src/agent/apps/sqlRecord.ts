@@ -4,7 +4,7 @@
  * make the database count as not empty, and would show in the app's own tools.
  */
 import * as v from 'valibot';
-import type { OpenSqlFiles, SqlFileHash } from '../../core/model/tables';
+import { SKIPPED_HASH, type OpenSqlFiles, type SqlFileHash } from '../../core/model/tables';
 import { askDatabase, type Connection } from './emptyDatabase';
 
 export const RECORD_SCHEMA = 'deis_sql_files';
@@ -46,6 +46,7 @@ export function findNewEntries(recorded: ReadonlyMap<string, Entry>, files: read
   const [first] = files;
   const isForeign = first !== undefined && !recorded.has(first.file) && !gone.has(first.hash);
   return unrecorded.flatMap((each) => {
+    if (each.hash === SKIPPED_HASH) return { ...each, state: 'skipped' as const };
     // A file that was only renamed or moved keeps its state.
     const state = gone.get(each.hash)?.state ?? (isForeign ? 'unknown' : undefined);
     return state === undefined ? [] : { ...each, state };

@@ -17,7 +17,7 @@ export interface Tables {
   readonly scripts: string[];
   /** By file, to tell which have changed. */
   readonly hashes: Record<string, string>;
-  /** The migrations that an empty database does not need, because `sql` has their changes too. */
+  /** The migrations that an empty database does not get: `sql` has their changes too, or the user has not chosen to run any. */
   readonly later?: SqlText[] | undefined;
   readonly answer?: SqlAnswer | undefined;
 }
@@ -38,6 +38,13 @@ export interface SqlAnswer {
   readonly apply: string[];
   readonly dismiss: string[];
 }
+
+/** It stands for the hash of a first file that must never run. Such a file has no text, and only begins the record. */
+export const SKIPPED_HASH = 'skipped';
+
+/** If not, its files are only offered and named. */
+export const createsTables = (tables: Tables | undefined): boolean =>
+  tables !== undefined && tables.sql.length + tables.scripts.length > 0;
 
 const byNumbers = new Intl.Collator('en', { numeric: true }).compare;
 

@@ -19,7 +19,7 @@ const APP_FILE = JSON.stringify({ apps: { shop: { database: true, init: { sql: [
 const APPLY = 'Apply and Deploy';
 
 /** An app whose first deploy has applied `files`. `applied` has only the later ones. */
-async function deployed(t: TestContext, files: Files = USERS, writesAppFile = false) {
+async function deployed(t: TestContext, files: Files = USERS, writesAppFile = false, ...firstAnswers: string[]) {
   const cluster = await MemoryCluster.start(t);
   const computer = new Computer(t, cluster, { ...APP, ...files, code: 'old' });
   computer.writesAppFile = writesAppFile;
@@ -46,7 +46,7 @@ async function deployed(t: TestContext, files: Files = USERS, writesAppFile = fa
     };
     Object.assign(node.agent, { applySchema });
   }
-  await computer.deploy('', answering('Deploy'));
+  await computer.deploy('', answering('Deploy', ...firstAnswers));
   applied.length = 0;
   computer.write({ code: 'new' });
   const deploy = (...answers: string[]) => computer.deploy('', answering(...answers));
@@ -199,4 +199,48 @@ describe('The SQL files of a database that has tables but no record', () => {
   it('bring no question if there is only one', async (t) => {
     assert.deepEqual(askedIn(await (await upgraded(t, USERS)).deploy()), []);
   });
+});
+
+describe('A new SQL file beside migrations that were not run', () => {
+  const WITH_ADMIN = {
+    'migrations/001_users.sql': "CREATE TABLE users (id int, password text); INSERT INTO users VALUES (1, 'a');",
+  };
+
+  for (const writesAppFile of [false, true]) {
+    const how = writesAppFile ? 'with deis.jsonc' : 'with the plan';
+
+    it(`is named and offered once the owner has made the tables, ${how}`, async (t) => {
+      const { computer, database, applied, deploy } = await deployed(t, WITH_ADMIN, writesAppFile, "Don't Run It");
+      assert.equal(database.tables, 0);
+      database.tables = 1;
+      await deploy();
+      computer.write(PHONE);
+      assert.match(JSON.stringify(await computer.deployAsProgram('shop')), /002_phone.sql is new/);
+      await deploy(APPLY, 'Mark as Applied');
+      assert.deepEqual(applied, ['002_phone.sql']);
+    });
+
+    it(`is named, and does not run on the empty database, ${how}`, async (t) => {
+      const { computer, applied, deploy, code } = await deployed(t, WITH_ADMIN, writesAppFile, "Don't Run It");
+      computer.write({ 'migrations/002_notes.sql': 'CREATE TABLE notes (id int);' });
+      assert.match(textOf(await deploy(), 'notification'), /002_notes.sql, because the database is empty/);
+      assert.deepEqual([applied, code()], [[], 'new']);
+    });
+  }
+});
+
+describe('A migration whose title ends like that of a downward one', () => {
+  for (const writesAppFile of [false, true])
+    it(`is offered, unless it undoes another${writesAppFile ? ', with deis.jsonc' : ''}`, async (t) => {
+      const { computer, applied, deploy } = await deployed(t, USERS, writesAppFile);
+      computer.write({
+        'migrations/002_drill_down.sql': 'CREATE TABLE drills (id int);',
+        'migrations/003_add_undo.sql': 'ALTER TABLE users ADD COLUMN undo text;',
+        'migrations/004_old_up.sql': 'ALTER TABLE users DROP COLUMN old;',
+        'migrations/004_old_down.sql': 'ALTER TABLE users ADD COLUMN old text;',
+        'migrations/999_rollback.sql': 'DROP TABLE users;',
+      });
+      await deploy(APPLY);
+      assert.deepEqual(applied, ['002_drill_down.sql', '003_add_undo.sql', '004_old_up.sql']);
+    });
 });

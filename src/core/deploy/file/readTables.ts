@@ -1,7 +1,7 @@
 /** Reads the SQL files that `init` names. */
 import path from 'node:path';
 import { messageOf } from '../../model/errors';
-import { TABLE_LIMITS, type Tables } from '../../model/tables';
+import { SKIPPED_HASH, TABLE_LIMITS, type Tables } from '../../model/tables';
 import type { FolderReader } from '../../ports/programs';
 import { describeSql, undoesMigration, type SqlFile } from '../sql/sqlFile';
 import { hashOf } from '../../model/hash';
@@ -12,6 +12,10 @@ import { initCommandsOf } from './fields';
 const SQL = /\.(?:p|pg)?sql$/i;
 const INCLUDED = /^[ \t]*\\(?:ir?|include(?:_relative)?)[ \t]+['"]?([^\s'";]+)/gm;
 const byNumbers = new Intl.Collator('en', { numeric: true }).compare;
+
+/** For a file that may not run at all, and may be too large to read. */
+const peek = async (folders: FolderReader, top: string, file: string): Promise<string> =>
+  (await folders.readText(top, file).catch(() => undefined)) ?? '';
 
 /**
  * The SQL files of a folder and of the folders in it, with numbers in their order. It leaves out those that undo a migration, and those
@@ -25,9 +29,10 @@ export async function listSqlFiles(folders: FolderReader, top: string, folder: s
   }
   const { names: ignored } = await folders.translateGitignore(top, { withExcludes: true });
   const isIgnored = (file: string): boolean => ignored.some((name) => `${file}/`.startsWith(`${name}/`));
-  return found
-    .filter((file) => SQL.test(file) && !/(?:^|\/)\.[^/]*$/.test(file) && !undoesMigration(file) && !isIgnored(file))
-    .sort(byNumbers);
+  const files = found.filter((file) => SQL.test(file) && !/(?:^|\/)\.[^/]*$/.test(file) && !isIgnored(file));
+  const forward: string[] = [];
+  for (const file of files) if (!undoesMigration(file, await peek(folders, top, file), files)) forward.push(file);
+  return forward.sort(byNumbers);
 }
 
 /** Undefined if the app has no `init`. @throws DeployFailure invalidInput */
@@ -59,11 +64,18 @@ export async function readTables(
 
   const skipped = app.init?.skip?.map((name) => path.posix.normalize(name)) ?? [];
   const listed: SqlFile[] = [];
+  /** The first file that creates tables, if it is skipped. The others build on it, so they must not run on an empty database. */
+  let base: string | undefined;
   for (const [index, given] of (app.init?.sql ?? []).entries())
     try {
       const name = path.posix.normalize(given);
       const names = (await folders.list(top, name)).length > 0 ? await listSqlFiles(folders, top, name) : [name];
-      for (const each of names.filter((one) => !skipped.includes(one))) {
+      for (const each of names) {
+        if (skipped.includes(each)) {
+          const isFirst = base === undefined && !listed.some(({ kind }) => kind === 'tables');
+          if (isFirst && describeSql(each, await peek(folders, top, each)).kind === 'tables') base = each;
+          continue;
+        }
         const found = await readFile(each);
         if (found === undefined)
           throw new Error(`There is no file or folder ${each}. Its path begins at the folder of this file.`);
@@ -73,8 +85,11 @@ export async function readTables(
       throw mistakeAt(file, ['apps', app.key, 'init', 'sql', index], messageOf(error));
     }
   const scripts = initCommandsOf(app);
-  if (listed.length + scripts.length === 0) return undefined;
+  if (listed.length + scripts.length === 0 && base === undefined) return undefined;
   const sql = expandIncludes(listed, [...read.values()]);
   const used = [...read.values()].filter(({ name }) => sql.some((each) => each.file === name));
-  return { sql, scripts, hashes: Object.fromEntries(used.map(({ name, text }) => [name, hashOf(text.trim())])) };
+  const hashes = Object.fromEntries(used.map(({ name, text }) => [name, hashOf(text.trim())]));
+  if (base === undefined) return { sql, scripts, hashes };
+  const later = [{ file: base, firstLine: 1, text: '' }, ...sql];
+  return { sql: [], scripts, later, hashes: { ...hashes, [base]: SKIPPED_HASH } };
 }

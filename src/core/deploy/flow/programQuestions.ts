@@ -5,7 +5,7 @@ import { describeExistingFiles } from '../../model/folders';
 import { joinNames } from '../../model/format';
 import { isBilled } from '../../model/providers';
 import type { ClusterSnapshot } from '../../model/snapshot';
-import { chosenLines, warningsForProgram, type Line, type Plan } from '../guess/plan/plan';
+import { chosenLines, requiredValues, warningsForProgram, type Line, type Plan } from '../guess/plan/plan';
 import type { AppInCluster, DeployDisplay, DeployQuestions } from './caller';
 import { obstaclesForProgram } from '../file/forProgram';
 import type { NewStore } from '../file/proposal';
@@ -22,7 +22,7 @@ function refuseIncomplete(plan: Plan): void {
     throw invalidInput(
       `Nothing was created. ${plan.refusals.map(({ text }) => text).join(' ')} Correct that, ${IN_WINDOW}.`,
     );
-  const missing = chosenLines(plan, 'missing').map(({ app, name }) => (app === plan.app ? name : `${name} of ${app}`));
+  const missing = requiredValues(plan).map(({ app, name }) => (app === plan.app ? name : `${name} of ${app}`));
   if (missing.length > 0)
     throw invalidInput(
       `Nothing was created, because these required values are missing: ${joinNames(missing, Infinity)}. Create the app and set them, ${IN_WINDOW}.`,

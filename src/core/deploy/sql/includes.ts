@@ -12,6 +12,9 @@ export function numberedFolderOf({ name }: Pick<SqlFile, 'name'>): string | unde
   return /^v?\d/i.test(basename(step)) ? `${dirname(step)}/` : undefined;
 }
 
+export const hasSampleName = (name: string): boolean =>
+  new RegExp(`(?<![a-z])(?:${SAMPLE_NAME.source})`, 'i').test(name);
+
 /** A migration may insert rows that the app needs. */
 export const isSampleData = (file: SqlFile): boolean =>
   file.kind === 'rows' && (numberedFolderOf(file) === undefined || SAMPLE_NAME.test(file.name));

@@ -1,4 +1,5 @@
 /** What a SQL file does, judged by its content. */
+import { mayHaveLogins } from './logins';
 
 export interface SqlFile {
   readonly name: string;
@@ -22,6 +23,10 @@ export interface SqlFile {
   readonly fills: readonly string[];
   /** It writes a password that its own text shows, such as a hash. */
   readonly hasPasswords: boolean;
+  /** One of its rows may be a name and a password, whatever the columns are called. */
+  readonly mayHaveLogins: boolean;
+  /** The functions and procedures that it runs. */
+  readonly calls: readonly string[];
   /** The tables for which it turns on row level security, and those for which that also binds their owner. */
   readonly rowSecurity: { readonly enabled: readonly string[]; readonly forced: readonly string[] };
   readonly hasVector: boolean;
@@ -33,7 +38,21 @@ export interface SqlFile {
 const DOWN_PART =
   /^--[ \t]*(?:\+(?:goose|migrate) down|migrate:down|down(?: migration)?[ \t]*$|-- create above \/ drop below)/im;
 const DOWN_FILE = /(?:^|[/._-])(?:down|undo|rollback|revert)(?:\.p?g?sql$|\/)|\.undo\.|(?:^|\/)U\d+__/i;
-export const undoesMigration = (file: string): boolean => DOWN_FILE.test(file);
+/** The folder and the number of a step whose title ends with such a word, as that of `002_drill_down.sql` does. */
+const TITLED_STEP =
+  /^((?:.*\/)?v?\d+(?:[._-]\d+)*)[_-][^/.]*(?<=[_-])(?:down|undo|rollback|revert)(?:\.p?g?sql|\/(?:up|migration)\.sql)$/i;
+
+/** A title counts only if the step has a second file among `others`, or only removes things. */
+export function undoesMigration(file: string, text: string, others: readonly string[]): boolean {
+  const step = TITLED_STEP.exec(file)?.[1];
+  if (step === undefined) return DOWN_FILE.test(file);
+  const folder = file.replace(/\/(?:up|migration)\.sql$/, '/');
+  const isTwin = (other: string): boolean =>
+    !other.startsWith(folder) && other.startsWith(step) && /^[._-]\D/.test(other.slice(step.length));
+  const bare = text.toLowerCase().replaceAll(NO_STATEMENT, ' ');
+  return others.some(isTwin) || (/\b(?:drop|delete|truncate)\b/.test(bare) && !/\b(?:create|add)\b/.test(bare));
+}
+
 /** Comments, strings, the rows of COPY and the bodies of functions. */
 const NO_STATEMENT =
   /--.*|\/\*[^]*?(?:\*\/|$)|'[^']*(?:'|$)|(?<=\bfrom stdin;)[^]*?(?:\n\\\.|$)|\bas\s{1,80}(\$\w{0,40}\$)[^]*?(?:\1|$)/g;
@@ -54,6 +73,8 @@ const CREATED_OTHER = naming(
 );
 const USED_TABLE = naming('references|alter table(?! if)|insert into');
 const FILLED_TABLE = naming('insert into|copy');
+const CALLED = new RegExp(String.raw`(?:(?:^|;) ?select(?: \* from)?|\bcall|\bperform) ${NAME} ?\(`, 'gu');
+const FILLED_COLUMNS = /\b(?:insert into|copy) [^;)]{0,2000}/g;
 const securing = (verb: string): RegExp =>
   new RegExp(`${ALTERED_TABLE.source}[^;]{0,200}?(?<! no) ${verb} row level security`, 'gu');
 const ADDED_COLUMN = naming('add(?: column)?(?! (?:constraint|primary|foreign|unique|check)\\b)');
@@ -82,14 +103,14 @@ function columnsOf(statement: string): string[] {
   return namesIn(statement, created === undefined ? ADDED_COLUMN : LISTED_COLUMN).map((column) => `${table}.${column}`);
 }
 
-/** `content` is undefined if the file could not be read. */
-export function describeSql(name: string, content: string | undefined): SqlFile {
+/** `content` is undefined if the file could not be read. `others` are the project's SQL files. */
+export function describeSql(name: string, content: string | undefined, others: readonly string[] = []): SqlFile {
   const isArchive = ARCHIVE.test(content ?? '');
   const written = isArchive ? '' : (content ?? '');
   const [text = ''] = written.replaceAll(written.includes('\n') ? '\r\n' : '\r', '\n').split(DOWN_PART, 1);
   const bare = normalize(text.toLowerCase().replaceAll(NO_STATEMENT, ' '));
   const tables = [...new Set(namesIn(bare, CREATED_TABLE))];
-  const others = namesIn(bare, CREATED_OTHER);
+  const objects = namesIn(bare, CREATED_OTHER);
   const hasRows = /\binsert into |\bfrom stdin;/.test(bare);
   const own = new Set(tables);
 
@@ -101,13 +122,13 @@ export function describeSql(name: string, content: string | undefined): SqlFile 
   const flaw = findFlaw();
 
   function judge(): SqlFile['kind'] {
-    if (DOWN_FILE.test(name) || QUERY_OF_SQLC.test(text) || flaw !== undefined) return 'unfit';
+    if (undoesMigration(name, text, others) || QUERY_OF_SQLC.test(text) || flaw !== undefined) return 'unfit';
     if (content === undefined) return 'unread';
     if (tables.length > 0) return 'tables';
     if (CHANGE.test(bare)) return 'changes';
     if (PARAMETER.test(bare)) return 'unfit';
     if (hasRows) return 'rows';
-    return others.length > 0 || /\balter (?:table|type) /.test(bare) ? 'changes' : 'other';
+    return objects.length > 0 || /\balter (?:table|type) /.test(bare) ? 'changes' : 'other';
   }
   return {
     name,
@@ -115,15 +136,15 @@ export function describeSql(name: string, content: string | undefined): SqlFile 
     kind: judge(),
     flaw,
     tables,
-    defines: [...tables, ...others, ...bare.split(';').flatMap(columnsOf)],
+    defines: [...tables, ...objects, ...bare.split(';').flatMap(columnsOf)],
     needs: [...new Set(namesIn(bare, USED_TABLE))].filter((table) => !own.has(table)),
     hasRows,
     fills: [...new Set(namesIn(bare, FILLED_TABLE))],
-    hasPasswords:
-      hasRows &&
-      (WRITTEN_PASSWORD.test(text) || PASSWORD.test(bare.match(/\b(?:insert into|copy) [^;)]{0,2000}/g)?.join() ?? '')),
+    hasPasswords: hasRows && (WRITTEN_PASSWORD.test(text) || PASSWORD.test(bare.match(FILLED_COLUMNS)?.join() ?? '')),
+    mayHaveLogins: hasRows && mayHaveLogins(text),
+    calls: namesIn(bare, CALLED),
     rowSecurity: { enabled: namesIn(bare, securing('enable')), forced: namesIn(bare, securing('force')) },
     hasVector: /\bcreate extension (?:if not exists )?vector\b/.test(bare),
-    isForSupabase: /\bauth\.(?:users|uid)\b|\bstorage\.buckets\b/.test(bare) && !others.includes('auth'),
+    isForSupabase: /\bauth\.(?:users|uid)\b|\bstorage\.buckets\b/.test(bare) && !objects.includes('auth'),
   };
 }

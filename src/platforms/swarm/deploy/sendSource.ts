@@ -29,6 +29,7 @@ import { isPublicName, mayReachBuild } from '../../../core/model/buildValues';
 import { joinNames } from '../../../core/model/format';
 import { refuseUnknownSettings } from '../apps/swarmApps';
 import { TABLES_VERSION } from '../../../protocol/deploy/tables';
+import { createsTables } from '../../../core/model/tables';
 
 /** Where each step begins on the progress bar. */
 const FRACTIONS: Readonly<Record<Step, number>> = {
@@ -70,7 +71,7 @@ function warn({ warnings, context }: Request, text: string): void {
 }
 
 export function warnOfIgnoredTables(request: Request, { agent }: NodeStatus): void {
-  if (request.tables !== undefined && agent.version < TABLES_VERSION)
+  if (createsTables(request.tables) && agent.version < TABLES_VERSION)
     warn(
       request,
       `The cluster's agents are too old to create the tables of ${request.app}. If its database is still empty, run Update Nodes, then deploy again.`,

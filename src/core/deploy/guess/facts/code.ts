@@ -2,7 +2,7 @@
 import { isInvalidManifest, listPackages, MANIFEST, namesInRequirement, type Package } from './packages';
 import { parseDocument, entriesOf, valuesAt } from './documents';
 import { LOCK_FILE, type Project } from './project';
-import { walk } from './walk';
+import { walk, type Walked, type WalkRules } from './walk';
 
 /** A file that was not read, or the first that lies beyond a limit. */
 export type Unread = { readonly source: string } & (
@@ -69,28 +69,38 @@ const listFiles = (project: Project, place: string) =>
     skips: (folder, names) => !place.startsWith(folder) && names.includes('Dockerfile'),
   });
 
-/** The first of these folders that has source code in or below it. */
-async function findWithSource(project: Project, folders: readonly string[]): Promise<string | undefined> {
+/** The first of these folders that has a wanted file in or below it. */
+async function findWithFile(project: Project, folders: readonly string[], wanted: RegExp): Promise<string | undefined> {
   const waiting = folders.toReversed();
   for (let looks = 0; looks < LIMITS.folders && waiting.length > 0; looks++) {
     const folder = waiting.pop() ?? '';
     const names = await project.list(folder);
-    if (names.some((name) => SOURCE.test(name))) return folder;
+    if (names.some((name) => wanted.test(name))) return folder;
     for (const name of names) if (!NOT_THE_APP.test(name)) waiting.push(`${folder}${name}/`);
   }
   return undefined;
 }
 
+/** Where a walk has stopped before a wanted file. */
+export async function findUnwalked(
+  project: Project,
+  { tooMany, tooDeep }: Walked,
+  limits: WalkRules['limits'],
+  wanted: RegExp,
+): Promise<Unread[]> {
+  const unread: Unread[] = [];
+  const late = await findWithFile(project, tooMany, wanted);
+  if (late !== undefined) unread.push({ kind: 'manyFolders', source: late, limit: limits.folders });
+  const deep = await findWithFile(project, tooDeep, wanted);
+  if (deep !== undefined) unread.push({ kind: 'deepFolder', source: deep, limit: limits.depth ?? 0 });
+  return unread;
+}
+
 /** All that a plan reads of a project. `place` is the folder of its Dockerfile. */
 export async function readWholeCode(project: Project, place = ''): Promise<Code> {
-  const { names, tooDeep, tooMany } = await listFiles(project, place);
-  const code = await readCode(project, names, true);
-  const unread = [...code.unread];
-  const late = await findWithSource(project, tooMany);
-  if (late !== undefined) unread.push({ kind: 'manyFolders', source: late, limit: LIMITS.folders });
-  const deep = await findWithSource(project, tooDeep);
-  if (deep !== undefined) unread.push({ kind: 'deepFolder', source: deep, limit: LIMITS.depth });
-  return { ...code, unread };
+  const walked = await listFiles(project, place);
+  const code = await readCode(project, walked.names, true);
+  return { ...code, unread: [...code.unread, ...(await findUnwalked(project, walked, LIMITS, SOURCE))] };
 }
 
 function findUnread({ unreadable }: Project, wanted: readonly string[], texts: Code['texts']): Unread[] {

@@ -1,6 +1,6 @@
 /** Reads the files that may create tables. They are often outside the folder of the app that is built. */
 import { TABLE_LIMITS } from '../../../model/tables';
-import { withoutComments } from './code';
+import { findUnwalked, withoutComments } from './code';
 import { isPlainPath, type Project } from './project';
 import { describeSql, type SqlFile } from '../../sql/sqlFile';
 import { walk } from './walk';
@@ -12,6 +12,8 @@ export interface TableFiles {
   readonly sources: ReadonlyMap<string, string>;
   /** The paths of the other programs that PostgreSQL's image would run at its first start. */
   readonly unsupported: readonly string[];
+  /** The first folder with SQL, or the first script, that lies beyond a limit. */
+  readonly unsearched?: string | undefined;
   /** The files and folders that git ignores. */
   readonly ignored?: readonly string[];
 }
@@ -36,8 +38,8 @@ function maySetUp(file: string): boolean {
 
 /** `ofSiblings` are the files of the packages that a member of a workspace uses. */
 export async function readTableFiles(project: Project, ofSiblings: readonly string[] = []): Promise<TableFiles> {
-  const { names } = await walk(project, { limits: LIMITS, enters: (name) => !NOT_FOR_PRODUCTION.test(name) });
-  const files = [...names, ...ofSiblings];
+  const walked = await walk(project, { limits: LIMITS, enters: (name) => !NOT_FOR_PRODUCTION.test(name) });
+  const files = [...walked.names, ...ofSiblings];
   let characters = 0;
   async function read(file: string): Promise<string | undefined> {
     if (characters > LIMITS.characters) return undefined;
@@ -47,14 +49,17 @@ export async function readTableFiles(project: Project, ofSiblings: readonly stri
   }
 
   const sql: SqlFile[] = [];
-  for (const file of files.filter((each) => SQL.test(each) && !/(?:^|\/)\.[^/]*$/.test(each)))
-    sql.push(describeSql(file, sql.length < TABLE_LIMITS.files ? await read(file) : undefined));
+  const sqlNames = files.filter((each) => SQL.test(each) && !/(?:^|\/)\.[^/]*$/.test(each));
+  for (const file of sqlNames)
+    sql.push(describeSql(file, sql.length < TABLE_LIMITS.files ? await read(file) : undefined, sqlNames));
   const sources = new Map<string, string>();
   for (const file of files.filter(maySetUp).slice(0, LIMITS.sources)) {
     const text = ((await read(file)) ?? '').replaceAll('\r\n', '\n');
     sources.set(file, file.endsWith('.py') ? text.replaceAll(/(?<=^|\s)#.*/g, '') : withoutComments(file, text));
   }
+  const [unwalked] = await findUnwalked(project, walked, LIMITS, SQL);
   return {
+    unsearched: unwalked?.source ?? files.filter(maySetUp)[LIMITS.sources],
     sql: sql.sort((a, b) => byNumbers(a.name, b.name)),
     sources,
     unsupported: files.filter((file) => /\.(?:sh|sql\.(?:gz|xz|zst))$/.test(file)),

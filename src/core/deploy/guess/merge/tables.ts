@@ -1,18 +1,23 @@
 import type { KeptPlan } from '../../../model/keptPlan';
 import { TABLE_LIMITS, type Tables } from '../../../model/tables';
-import { chosenLines, type Plan } from '../plan/plan';
+import type { Plan } from '../plan/plan';
 import { hashOf } from '../../../model/hash';
 
-/** What a deploy sends for the tables of an app. A line counts only if the user has once agreed to a plan that had it. */
+/**
+ * What a deploy sends for the tables of an app. A line runs only if the user has once agreed to a plan that had it. Without one, the
+ * migrations are sent only so that new ones can be offered and named.
+ */
 export function agreedTables(plan: Plan, { parts }: KeptPlan, app: string): Tables | undefined {
-  const lines = chosenLines(plan, 'tables').filter((line) => line.app === app && parts[line.id] === true);
-  if (lines.length === 0) return undefined;
+  const all = plan.lines.filter((line) => line.kind === 'tables').filter((line) => line.app === app);
+  const agreed = all.filter((line) => line.isChosen && parts[line.id] === true);
+  const lines = agreed.length > 0 ? agreed : all.filter(({ hasMigrations }) => hasMigrations).slice(0, 1);
   const watched = lines.flatMap((line) => [...line.watched]);
-  const sql = lines.flatMap((line) => line.sql);
+  const sql = agreed.flatMap((line) => line.sql);
   const later = lines
     .flatMap((line) => (line.script === undefined ? [...line.watched] : []))
     .flatMap(([file, text]) => (sql.some((each) => each.file === file) ? [] : { file, firstLine: 1, text }));
   const fits = Buffer.byteLength(JSON.stringify([sql, later])) <= TABLE_LIMITS.sqlBytes;
+  if (lines.length === 0 || (agreed.length === 0 && !fits)) return undefined;
   return {
     sql,
     ...(later.length > 0 && fits && { later }),

@@ -59,6 +59,8 @@ export type Step =
       readonly script: string | undefined;
       /** The texts of the files whose later changes are named. */
       readonly watched: ReadonlyMap<string, string>;
+      /** It has the app's migrations, whose new files are offered even if the line is not chosen. */
+      readonly hasMigrations?: true;
     }
   | { readonly kind: 'whichTables'; readonly sources: readonly string[] }
   | {
@@ -76,6 +78,8 @@ export type Step =
       readonly canGenerate: boolean;
       /** Without an answer, the app runs with the secret that its code has as a default. */
       readonly hasDefault?: boolean;
+      /** A program goes on without it, and gets a warning. */
+      readonly isOnlyAdvised?: true;
     };
 
 /** What only the owner knows. Its line is not chosen, which is the safe side, until they answer yes. */
@@ -196,11 +200,18 @@ export const nodeMbFor = (plan: Pick<Plan, 'lines'>): number | undefined =>
 export const openQuestions = ({ lines }: Plan): (Line & { question: OwnerQuestion })[] =>
   lines.filter((line): line is Line & { question: OwnerQuestion } => line.question?.isAnswered === false);
 
+/** The values without which a program's first deploy is refused. */
+export const requiredValues = (plan: Pick<Plan, 'lines'>): (Line & { kind: 'missing' })[] =>
+  chosenLines(plan, 'missing').filter(({ isOnlyAdvised }) => isOnlyAdvised !== true);
+
 /** What a user would see in the plan or be asked, before a program's first deploy goes on with the safe side. */
 export const warningsForProgram = (plan: Plan): string[] => [
   ...plan.warnings.map(({ text }) => text),
   ...plan.leftOut.flatMap(({ text, isForPrograms }) => (isForPrograms === true ? `Left out: ${text}.` : [])),
   ...plan.lines.flatMap(({ question }) => question?.warning ?? []),
+  ...chosenLines(plan, 'missing').flatMap(({ app, name, isOnlyAdvised }) =>
+    isOnlyAdvised === true ? `${name} of ${app} has no value. If the app needs one, use Set App Configuration.` : [],
+  ),
   ...chosenLines(plan, 'whichTables').map(
     ({ app, sources }) =>
       `The database of ${app} stays empty, because each of these may create its tables: ${joinNames(sources)}. Run the right one with Open psql or Run Command in App.`,
@@ -220,6 +231,6 @@ export function describeForProgram(plan: Plan) {
     refusals,
     warnings: isReleased ? [] : warningsForProgram(plan),
     nodeMb: nodeMbFor({ lines }),
-    missing: isReleased ? [] : [...new Set(chosenLines({ lines }, 'missing').map(({ name }) => name))],
+    missing: isReleased ? [] : [...new Set(requiredValues({ lines }).map(({ name }) => name))],
   };
 }

@@ -35,7 +35,8 @@ export async function readFacts(reader: FolderReader, folder: string, dockerfile
   const layout = divideIntoParts(files);
   const top = await folders.placeInRepository(folder);
   const found = await readWithSiblings(folders, folder, layout.parts[0]);
-  const git = found.sql.length + found.sources.size > 0 ? folders.translateGitignore(folder) : undefined;
+  const git =
+    found.sql.length + found.sources.size > 0 ? folders.translateGitignore(folder, { withExcludes: true }) : undefined;
   // The upload reports a folder that is too large.
   const tableFiles = { ...found, ignored: (await git?.catch(() => undefined))?.names ?? [] };
   const invalidWorkspace = await findInvalidWorkspace(folders, folder);

@@ -74,6 +74,14 @@ async function listSql({ folders, folder }: Drafting, lines: readonly Line[]): P
   return hasSameOrder ? { sql, skip: skip.length === 0 ? undefined : skip } : { sql: files };
 }
 
+/** Migrations that the user has not chosen are listed and skipped, so that a deploy still finds the next one. */
+async function listSkipped(drafting: Drafting, lines: readonly Line[]): Promise<AppKeys['init']> {
+  const line = lines.filter((each) => each.kind === 'tables').find(({ hasMigrations }) => hasMigrations);
+  if (line === undefined || chosenLines({ lines }, 'tables').length > 0) return undefined;
+  const { sql, skip = [] } = (await listSql(drafting, [line])) ?? {};
+  return { sql, skip: [...new Set([...line.sql.map(({ file }) => file), ...skip])] };
+}
+
 function migrationFolderOf(name: string): string | undefined {
   const place = path.posix.dirname(name);
   return numberedFolderOf({ name }) ?? (/migrat/i.test(place) ? `${place}/` : undefined);
@@ -229,8 +237,12 @@ async function draftApp(drafting: Drafting, names: Keys, own: AppLine): Promise<
     }
   }
   if (secureCookie !== undefined) reasons.set('https', `Because ${secureCookie} asks for a secure cookie`);
+  const skipped = await listSkipped(drafting, lines);
+  if (skipped !== undefined)
+    reasons.set('init/skip', 'These never run. Remove them here to create the tables from them');
   const set = {
     ...chosen,
+    init: { ...chosen.init, ...skipped },
     ...(await buildKeys(drafting, own)),
     public: isPrivate ? false : undefined,
     https: secureCookie === undefined ? undefined : true,

@@ -9,6 +9,7 @@ import { isStatic } from '../../recipe/recipes';
 import type { Alternative, Context, ContextReader } from './contexts';
 import { readRoutes, type Routes } from './routes';
 import { isBesideTheSite, OTHER_SERVER, recipeOf, sideByName, sideOf, type Side } from './sides';
+import { findPassingFile } from './serverFiles';
 
 export interface AppFolder {
   /** Its path in the open folder, which is itself `TOP`. */
@@ -27,6 +28,8 @@ export interface AppFolders {
   readonly read: readonly AppFolder[];
   /** The names of all subfolders that have a project, except for the packages that those share. */
   readonly projects: readonly string[];
+  /** The configuration of a web server that passes requests on, anywhere in the open folder. */
+  readonly passingFile?: string | undefined;
 }
 
 export const TOP = '.';
@@ -119,7 +122,7 @@ async function readAll(folders: FolderReader, contexts: ContextReader, own: Cont
     const alternative = hasStaticPages && name !== TOP ? await contexts.readAlternative(context) : undefined;
     read.push({ name, outline: each, side, isStatic: hasStaticPages, routes, context, alternative });
   }
-  return { read, projects: names };
+  return { read, projects: names, passingFile: await findPassingFile(await openProject(folders, top)) };
 }
 
 /** A subfolder that can't be read does not keep the open folder's own app from being deployed. */

@@ -102,7 +102,8 @@ export async function readContents(
     .withDockerfile(dockerfile)
     .selectSent(folder, envFiles)
     .catch(() => envFiles);
-  const pageTexts = await readPageTexts(project, code);
+  const { texts: pageTexts, unread } = await readPageTexts(project, code);
+  skipped.push(...unread);
   const reads = [...new Map([...code.texts, ...pageTexts])].flatMap(([file, text]) =>
     once(known, [file, text], () => findReadsIn(file, text)),
   );

@@ -16,6 +16,8 @@ export interface ProxyRule {
   /** Of a web server: the name that it calls, and whether it sends the visitor's `Host` there. */
   readonly host?: string | undefined;
   readonly keepsHost?: boolean;
+  /** It is seen to pass on every path, and not only those of a prefix, a pattern or a matcher. */
+  readonly isForAllPaths?: boolean;
 }
 
 export const WEB_SERVER_FILE = /\.conf(?:\.template)?$|(?:^|\/)Caddyfile$/;
@@ -35,13 +37,22 @@ const TURNS_AWAY = [
   String.raw`(?:return|respond|error)\b[^;\n]{0,200}\b4\d\d`,
   String.raw`(?:http|tcp)-request [^\n]{0,40}\b(?:deny|reject|auth|tarpit|silent-drop)`,
   String.raw`[^;\n]{0,80}\b(?:remote_ip|client_ip|verify required)`,
+  String.raw`Require(?! all granted)|<Limit\w{0,6}`,
   String.raw`\w{1,20}_by_lua\w{0,10}|js_\w{1,20}|import`,
   String.raw`include(?! [^;]{0,100}(?:mime\.types|_params|ssl|conf\.d\/\*|-enabled\/\*))`,
 ];
 const REFUSING_STATEMENT = new RegExp(String.raw`(?:^|[;{}])[ \t]{0,80}(?:${TURNS_AWAY.join('|')})(?![\w.-])`, 'im');
 
+/** In Caddy's JSON, any other handler or matcher may be a rule of access. */
+const IN_JSON =
+  /"handler": ?"(?!(?:reverse_proxy|subroute|encode|headers|file_server)")|"match":\s{0,80}\[(?!\s{0,80}\{\s{0,80}"host":[^\]]{1,500}\]\s{0,80}\})/;
+/** A location for one of the files that browsers and crawlers ask every site for. */
+const OF_USUAL_FILE = /\blocation (?:= ?)?\/[\w-]{1,40}\.(?:ico|png|svg|txt)\s{0,20}\{[^{}]{0,300}\}/g;
+/** After `location`: the root, a pattern that matches everything, or a name to which other locations fall back. */
+const ALL_PATHS = /^\s{0,20}(?:(?:\^~ ?)?\/|~\*? ?\^?\/?(?:\(?\.\*\)?\$?)?|@\w+)\s{0,20}\{/;
+
 const IN_CADDY =
-  /(?:\b(?:handle|route)(_path)? (\/\S{0,100}) \{[^}]{0,300}?)?\breverse_proxy (?:(\/\S{0,100}) |@\S{1,50} )?(?:https?:\/\/)?([\w.${}-]+)/g;
+  /(?:\b(?:handle|route)(_path)? ([/@]\S{0,100}) \{[^}]{0,300}?)?\breverse_proxy (?:([/@]\S{0,100}) )?(?:https?:\/\/)?([\w.${}-]+)/g;
 const IN_APACHE = /\bProxyPass(?:Match)? "?\^?(\/\S{0,100}) "?\w+:\/\/([\w.${}-]+)/g;
 
 /** `pattern` is what a rule matches, such as `/api/public/*`. */
@@ -52,12 +63,13 @@ function toPaths(pattern = ''): Pick<ProxyRule, 'prefix' | 'path'> {
 
 function readNginx(text: string) {
   const upstreams = new Map([...text.matchAll(UPSTREAM)].map(([, name = '', server]) => [name.toLowerCase(), server]));
-  return text.split(/\blocation\b/).flatMap((block) => {
+  return text.split(/\blocation\b/).flatMap((block, index) => {
     const name = /\b(?:proxy|uwsgi)_pass\s{1,20}(?:https?:\/\/)?([\w.${}-]+)/.exec(block)?.[1]?.toLowerCase();
     if (name === undefined) return [];
     return {
       ...toPaths(block.replace(/^[\s^~=*]{1,20}/, '')),
       isStripped: /\bproxy_pass\s{1,20}https?:\/\/[^\s/;]{1,200}\/;|\brewrite [^;]{1,100} \/\$\d/.test(block),
+      isForAllPaths: index === 0 || ALL_PATHS.test(block),
       host: upstreams.get(name) ?? name,
       keepsHost: /\sHost\s{1,40}\$(?:http_)?host/.test(block),
     };
@@ -67,9 +79,16 @@ function readNginx(text: string) {
 export function readWebServer(source: string, text: string): ProxyRule[] {
   const ofCaddy = [...text.matchAll(IN_CADDY)].map(([, strips, outer, own, host]) => {
     const keepsHost = !/\bheader_up Host \{(?:http\.reverse_proxy\.)?upstream/.test(text);
-    return { ...toPaths(own ?? outer), isStripped: strips !== undefined, host, keepsHost };
+    const matcher = own ?? outer ?? '/*';
+    const isForAllPaths = matcher === '/*' || text.includes(`${matcher} host `);
+    return { ...toPaths(matcher), isStripped: strips !== undefined, host, keepsHost, isForAllPaths };
   });
-  const ofApache = [...text.matchAll(IN_APACHE)].map(([, own, host]) => ({ ...toPaths(own), isStripped: false, host }));
+  const ofApache = [...text.matchAll(IN_APACHE)].map(([, own, host]) => ({
+    ...toPaths(own),
+    isStripped: false,
+    host,
+    isForAllPaths: own === '/',
+  }));
   return [...readNginx(text), ...ofCaddy, ...ofApache].map((rule) => ({ ...rule, source, isForDevelopment: false }));
 }
 
@@ -78,9 +97,19 @@ export const rulesOfProxy = ({
   proxyFiles = [],
 }: Service & { readonly proxyFiles?: readonly string[] }): ProxyRule[] => readWebServer(source, proxyFiles.join('\n'));
 
+/** A server of nginx that passes nothing on, such as the one that Certbot leaves for HTTP, protects nothing with its own answer. */
+const withoutOwnAnswers = (text: string): string =>
+  text
+    .replaceAll(OF_USUAL_FILE, (location) => (location.includes('_pass') ? location : ''))
+    .split(/(?=\bserver\s{0,20}\{)/)
+    .map((server) =>
+      /^server\s/.test(server) && !server.includes('_pass') ? server.replaceAll(/\breturn 4\d\d/g, '') : server,
+    )
+    .join('');
+
 /** Whether a configuration may keep some requests from its app. One that can't be read is empty. */
 export const mayRefuseRequests = (text: string): boolean =>
-  text === '' || GUARD.test(text) || REFUSING_STATEMENT.test(text);
+  text === '' || GUARD.test(text) || IN_JSON.test(text) || REFUSING_STATEMENT.test(withoutOwnAnswers(text));
 
 export function readProxyRules(source: string, text: string): ProxyRule[] {
   const stripped = new Set(/proxy/i.test(source + text) ? [...text.matchAll(STRIPS)].map(([, prefix]) => prefix) : []);

@@ -16,6 +16,7 @@ export function readingOnce(folders: FolderReader): FolderReader {
     ...folders,
     list: async (folder, name) => [...(await once(lists, [folder, name], () => folders.list(folder, name)))],
     readText: (folder, name, maxMb) => once(texts, [folder, name, maxMb], () => folders.readText(folder, name, maxMb)),
-    translateGitignore: (folder) => once(ignored, [folder], () => folders.translateGitignore(folder)),
+    translateGitignore: (folder, options) =>
+      once(ignored, [folder, options?.withExcludes], () => folders.translateGitignore(folder, options)),
   };
 }

@@ -16,6 +16,12 @@ export interface Routes {
   readonly spellsPrefix: boolean;
   /** At the start of any text, or behind a base address. */
   readonly named: Found;
+  /** The same, where the path is seen to be a browser's call of its own address, or of the developer's computer. */
+  readonly ofBrowsers: Found;
+  /** The paths that browsers call behind a base address, up to their own name, such as `/api/notes`. */
+  readonly basedInBrowsers: Found;
+  /** Those names of all routes, such as `/notes`. */
+  readonly resources: Found;
   /** In a request or a form, without a host. */
   readonly requested: Found;
   /** At the start of a text, as a route on any level has it. */
@@ -56,6 +62,10 @@ const BASED = pattern(
   String.raw`\+ ?${QUOTE}/`,
   String.raw`(?:localhost|127\.0\.0\.1):\d{2,5}/`,
 );
+const BELOW_PREFIX = String.raw`(?:api/)?(?:v\d/)?`;
+const WITHOUT_HOST = pattern(String.raw`(?<!\+ ?)${QUOTE}/`);
+const AT_LOCALHOST = pattern(String.raw`(?:localhost|127\.0\.0\.1):\d{2,5}/`);
+const BEHIND_BASE = new RegExp(String.raw`(?:\}|\+ ?${QUOTE})/(${BELOW_PREFIX}[A-Za-z][\w-]{0,40})`, 'g');
 const SHOWN = pattern(String.raw`\bpath ?[=:] ?["']/?`);
 const WHOLE_API_PATH = /["'`}\d]\/api\/(?:v\d\/)?[a-z]{2}/;
 /** A server may have these below `/api`, and its routes elsewhere. */
@@ -65,6 +75,7 @@ const REQUESTED = pattern(
   String.raw`(?:action=|(?:URL|[uU]rl|BASE|API) ?[:=] ?)${QUOTE}/`,
 );
 const DECLARED = pattern(PATH, WITHOUT_SLASH, 'context-path=/', String.raw`(?:PREFIX|[pP]refix)\b[^\n"']{1,60}["']`);
+const RESOURCE = pattern(`(?:${PATH}|${WITHOUT_SLASH})${BELOW_PREFIX}`);
 const MOUNTED = pattern(
   String.raw`\b(?:app|server|fastify|mux|http)\.\w{1,20}\(\s{0,40}${PATH}`,
   String.raw`\bapp\.(?:include_router|register(?:_blueprint)?)\([^()]{1,100}prefix ?[:=] ?${QUOTE}/`,
@@ -134,6 +145,32 @@ function findFileRoutes(texts: Texts): Found {
   return findAll(hasRouter ? texts.map(([file]) => [file, file] as const) : [], FILE_ROUTE);
 }
 
+/** Where pages are rendered during the build, a call with a host is a browser's only in a file that says so. */
+function findCallsOfBrowsers(texts: Texts): Pick<Routes, 'ofBrowsers' | 'basedInBrowsers'> {
+  const hasSources = texts.some(([file]) => file.startsWith('src/'));
+  const isOfPages = (file: string): boolean =>
+    hasSources
+      ? /^(?:src|public|app|pages|components)\/|\.html$/.test(file)
+      : !/^(?:scripts|tools|bin)\/|^[^/]*\.config\./.test(file);
+  const inPages = texts.filter(
+    ([file, text]) => isOfPages(file) && !/["'](?:server-only|node:\w+|fs)["']|^#!/.test(text),
+  );
+  const isPrerendered = texts.some(
+    ([file, text]) => file === 'package.json' && /"(?:next|nuxt|astro|gatsby|@sveltejs\/kit)":/.test(text),
+  );
+  const withHost = inPages.filter(
+    ([, text]) => !isPrerendered || /["']use client["']|\b(?:useEffect|onMount(?:ed)?)\(/.test(text),
+  );
+  return {
+    ofBrowsers: new Map([...findAll(withHost, AT_LOCALHOST), ...findAll(inPages, WITHOUT_HOST)]),
+    basedInBrowsers: findAll(withHost, BEHIND_BASE),
+  };
+}
+
+/** Whether the API has a route of the name that this path has below its prefix. Any other server may have `/api` too. */
+export const hasResource = ({ resources }: Routes, path: string): boolean =>
+  resources.has(`/${new RegExp(`^/?${BELOW_PREFIX}([\\w-]*)`).exec(path)?.[1] ?? ''}`);
+
 function findRoutes(texts: Texts, isIncomplete = false): Routes {
   const routes = texts.map(([file, text]) => [file, text.replaceAll(NO_ROUTE, '')] as const);
   return {
@@ -142,6 +179,8 @@ function findRoutes(texts: Texts, isIncomplete = false): Routes {
     fileRoutes: findFileRoutes(texts),
     spellsPrefix: texts.some(([, text]) => WHOLE_API_PATH.test(text)),
     named: findAll(texts, NAMED),
+    ...findCallsOfBrowsers(texts),
+    resources: findAll(routes, RESOURCE),
     requested: findAll(texts, REQUESTED),
     declared: findAll(routes, DECLARED),
     mounted: findAll(routes, MOUNTED),

@@ -56,11 +56,16 @@ export const needsWholeAddress = (name: string, texts: Texts): boolean =>
   [...texts.values()].some((text) => NEEDS_HOST.test(text)) ||
   findUses(name, texts).lines.some((line) => PARSES_ADDRESS.test(line));
 
-/** What the code appends to the value, or else the paths that it gives to a client. */
-function findCalledPaths(name: string, texts: Texts): string[] {
+/** What the code appends to the value. */
+export function findAppendedPaths(name: string, texts: Texts): string[] {
   const { names, lines } = findUses(name, texts);
   const appended = new RegExp(String.raw`${names}(?: ?[|?]{2} ?["'][^"']*["']\)?)?(?:\}| ?\+ ?["'\x60])([\w/-]+)`);
-  const paths = lines.flatMap((line) => appended.exec(line)?.[1] ?? []);
+  return lines.flatMap((line) => appended.exec(line)?.[1] ?? []);
+}
+
+/** Those, or else the paths that the code gives to a client. */
+function findCalledPaths(name: string, texts: Texts): string[] {
+  const paths = findAppendedPaths(name, texts);
   if (paths.length > 0) return paths;
   return [...texts.values()].flatMap((text) => [...text.matchAll(CALL)].map(([, path = '']) => path));
 }

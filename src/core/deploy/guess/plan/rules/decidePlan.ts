@@ -6,7 +6,7 @@ import { chooseApp, nameApps, refuseOtherPorts } from './apps';
 import type { Arrangement } from './arrange';
 import { leaveOut, type Finding, type Obstacle, type Omission, type Proposal } from './findings';
 import { leaveOutAddons, refuseOtherDatabase } from './otherDatabases';
-import { judgeLabels, judgeOtherServices } from './otherServices';
+import { judgeLabels, judgeOtherServices, warnOfOtherEntrances } from './otherServices';
 import { connectSite, findOpenDoubt } from './paths';
 import { refuseMigrationInBuild, refuseMigrationWithoutFiles } from './release';
 import { leaveOutRequestsToOtherHosts, proposeHealthCheck, proposeProcess, proposeStickySessions } from './running';
@@ -124,6 +124,7 @@ function applyRules(layout: Arrangement & LayoutWithTables, situation: Situation
     ...ofSite,
     ...stores.flatMap((store) => store.findings),
     ...apps.flatMap((app) => equipApp(app, storesOf(app), network, situation, tablesOf)),
+    ...warnOfOtherEntrances(all),
     ...judgeLabels(layout.others, apps),
     ...judgeOtherServices(layout.others, apps, isSite),
   ];

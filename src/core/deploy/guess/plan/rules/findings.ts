@@ -16,6 +16,7 @@ export type Doubt =
   | { kind: 'createsAtStart'; place: string }
   | { kind: 'mayReachOtherDatabase' }
   | { kind: 'hasPasswords'; file: string }
+  | { kind: 'mayHaveAccounts'; file: string }
   | { kind: 'isSeed' }
   | { kind: 'isIgnored'; file: string }
   | { kind: 'appRuns' }
@@ -29,7 +30,7 @@ export type Doubt =
 export type PathDoubt = 'passedOn' | 'ownApi' | 'noCalls' | 'noPrefix' | OpenPathDoubt;
 
 /** Only the owner knows whether browsers need the API then. */
-export type OpenPathDoubt = 'failingProxy' | 'leftOutProxy' | 'guarded' | 'unread' | 'rendered';
+export type OpenPathDoubt = 'failingProxy' | 'leftOutProxy' | 'guarded' | 'unread' | 'rendered' | 'unclearCalls';
 
 /** What the owner is asked. */
 export type Ask =
@@ -187,6 +188,7 @@ export type Omission =
       | { kind: 'noMigration' }
       | { kind: 'offeredMigration'; command: string }
       | { kind: 'largeSql' }
+      | { kind: 'unsearchedTables' }
       | { kind: 'unfitSql'; flaw: NonNullable<SqlFile['flaw']> }
       | { kind: 'otherRoutes'; api: string; prefixes: readonly string[] }
       | { kind: 'initPrograms'; service: string }
@@ -241,6 +243,7 @@ export type Obstacle = { source: string } & (
   | { kind: 'visitorsHost'; host: string }
   | { kind: 'fixedAddress'; host: string }
   | { kind: 'fixedOrigins' }
+  | { kind: 'otherEntrance'; service: string; app: string }
   | { kind: 'invalidWorkspace' }
   | { kind: 'rowSecurity'; tables: readonly string[] }
   | { kind: 'serverInOtherStage'; service: string }

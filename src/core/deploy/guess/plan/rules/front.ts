@@ -4,7 +4,8 @@ import { expandScripts } from '../../facts/manifest';
 import { GUARD, isServerConfiguration, readWebServer, rulesOfProxy, type ProxyRule } from '../read/proxies';
 import type { Candidate } from './candidates';
 import type { PathDoubt } from './findings';
-import { hostsOf, type Layout, type Part } from './parts';
+import { hostsOf, isPublished, type Layout, type Part } from './parts';
+import { isDevServer } from '../../recipe/commands';
 
 interface Front {
   /** Undefined: nothing does. */
@@ -13,10 +14,27 @@ interface Front {
   readonly rules: readonly ProxyRule[];
 }
 
-/** Its image starts a program of the project, even if its build makes only static files. */
-export function runsOwnServer({ needs: { image, code } }: Part): boolean {
-  const start = expandScripts([...image.last('ENTRYPOINT'), ...image.last('CMD')].join(' '), code);
+/** A command that only serves files. `vite preview` also passes on what the development proxy does. */
+const SERVES_FILES =
+  /^(?:exec |npx (?:-y )?)?(?:nginx|caddy|httpd(?:-foreground)?|serve|http-server|vite preview)\b[^&;|]*(?:;["'])?$/;
+
+/** Its web process is not seen to serve only files, even if its build makes nothing else. */
+export function runsOwnServer({ part: { needs, services }, folder }: Candidate): boolean {
+  const { image, code, procfile } = needs;
+  const ofServices = services.map(({ entrypoint = '', command = '' }) => `${entrypoint} ${command}`.trim());
+  const given = expandScripts(procfile.get('web') ?? ofServices.find(Boolean) ?? '', code);
+  const start = given || expandScripts([...image.last('ENTRYPOINT'), ...image.last('CMD')].join(' '), code);
+  if (start.includes('vite preview') && (folder?.routes.proxies.length ?? 0) > 0) return true;
+  // A development server is replaced, and so is its command.
+  if (given !== '') return !isDevServer(given) && !SERVES_FILES.test(given);
   return /\b(?:node|bun|tsx|ts-node) (?!\S{0,100}node_modules)[\w./-]{1,100}\.[cm]?[jt]s\b/.test(start);
+}
+
+/** Browsers reach another service, while they don't reach both halves of the site. So it may be their way in, whatever its image is. */
+function hasOtherEntrance(pages: Part, api: Part, { parts }: Layout): boolean {
+  const own = new Set([...pages.services, ...api.services].map(({ name }) => name));
+  const others = parts.filter(({ services }) => !services.some(({ name }) => own.has(name)));
+  return others.some(isPublished) && !(isPublished(api) && isPublished(pages));
 }
 
 /** The rules of the web server in the image of the pages. A Dockerfile may write its configuration itself. */
@@ -53,10 +71,15 @@ export function findFront(pages: Candidate, api: Candidate, layout: Layout, pref
   const services = [...layout.others, ...layout.parts.flatMap((part) => part.services)];
   const ofServices = services.flatMap(rulesOfProxy);
   const isInCompose =
+    hasOtherEntrance(pages.part, api.part, layout) ||
     services.some(({ role, isRouted }) => role === 'proxy' || isRouted) ||
     pages.part.services.some(({ volumes }) => volumes.some(({ target }) => isServerConfiguration(target)));
   const others = [...ofServices, ...inImage, ...inFolders];
-  if (isInCompose || others.some((rule) => rule.host !== undefined || leadsToApi(rule)))
+  if (
+    isInCompose ||
+    layout.folders.passingFile !== undefined ||
+    others.some((rule) => rule.host !== undefined || leadsToApi(rule))
+  )
     return { doubt: 'leftOutProxy', rules: others.filter(leadsToApi) };
 
   const texts = [...(pages.part.needs.serverFiles?.values() ?? [])];

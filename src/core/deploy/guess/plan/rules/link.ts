@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { isPublicName } from '../../../../model/buildValues';
 import type { ProxyRule } from '../read/proxies';
-import { NO_ROUTES, type Routes } from '../read/routes';
+import { hasResource, NO_ROUTES, type Routes } from '../read/routes';
 import { isOnlyInConfiguration } from './apiCalls';
 import type { Candidate } from './candidates';
 import type { PathDoubt } from './findings';
@@ -20,6 +20,8 @@ export interface Link {
   readonly prefixes: readonly string[];
   /** Those of all routes that the API has on its top level. */
   readonly routes: readonly string[];
+  /** Whether the API has a route for a path that the pages call. */
+  readonly answers: (path: string) => boolean;
   /** Why that way is only offered. */
   readonly doubt: PathDoubt | undefined;
   readonly source: string;
@@ -111,9 +113,13 @@ export function findLink(pages: Candidate, api: Candidate, layout: Layout): Link
   const guessed = [...(found.length > 0 ? found : ['/api']), ...findExtraPrefixes(api, answers)];
   const prefixes = [...new Set(declared.length > 0 ? declared : guessed)];
 
+  const callOfBrowsers = (prefix: string): string | undefined =>
+    own.ofBrowsers.get(prefix) ??
+    [...own.basedInBrowsers].find(([each]) => `${each}/`.startsWith(`${prefix}/`) && hasResource(answers, each))?.[1];
   // Where a server renders the pages, a path behind a base address may be a call of that server.
   const callOf = (prefix: string): string | undefined =>
-    own.proxies.find((rule) => rule.prefix === prefix)?.source ?? (isStatic ? own.named : own.requested).get(prefix);
+    own.proxies.find((rule) => rule.prefix === prefix)?.source ??
+    (isStatic ? callOfBrowsers(prefix) : own.requested.get(prefix));
   const call = found.map(callOf).find((file) => file !== undefined);
   const addressValue = findAddressValue(pages, api, isStatic);
   const evidence = call === undefined ? addressValue : path.posix.join(pages.folder?.name ?? '', call);
@@ -121,13 +127,14 @@ export function findLink(pages: Candidate, api: Candidate, layout: Layout): Link
   const hasPrefix = (declared.length > 0 || found.some((prefix) => API_PREFIXES.includes(prefix))) && !isTaken;
   const way = addressValue !== undefined && !hasPrefix ? 'address' : 'paths';
 
-  const isRendered = !isStatic || runsOwnServer(pages.part);
+  const isRendered = !isStatic || runsOwnServer(pages);
   const doubts: readonly (PathDoubt | false | undefined)[] = [
     front.doubt === 'passedOn' && front.doubt,
     isTaken && way === 'paths' && 'ownApi',
     found.length + declared.length === 0 && way === 'paths' && calls.proxies.length > 0 && 'noPrefix',
     front.doubt,
     own.isIncomplete && (isRendered || evidence === undefined) && 'unread',
+    evidence === undefined && isStatic && found.some((prefix) => own.named.has(prefix)) && 'unclearCalls',
     evidence === undefined && 'noCalls',
     isRendered && 'rendered',
   ];
@@ -137,6 +144,7 @@ export function findLink(pages: Candidate, api: Candidate, layout: Layout): Link
     routes: [...new Set([...found, ...findExtraPrefixes(api, answers), ...answers.mounted.keys()])]
       .filter((prefix) => !NEVER_SENT.test(prefix) && !prefix.startsWith('/health'))
       .slice(0, MAX_PREFIXES),
+    answers: (called) => hasResource(answers, called),
     doubt: doubts.find((each) => typeof each === 'string'),
     source: front.rules[0]?.source ?? evidence ?? '',
     isStatic,

@@ -1,10 +1,10 @@
 /** The Compose services that become no app. */
 import type { ActiveService } from '../read/files';
-import { mayRefuseRequests, rulesOfProxy } from '../read/proxies';
+import { isServerConfiguration, mayRefuseRequests, rulesOfProxy } from '../read/proxies';
 import { shortName } from '../read/roles';
 import { isMain, type App } from './app';
 import { leaveOut, type Finding } from './findings';
-import { hostsOf, uses } from './parts';
+import { hostsOf, isPublished, uses } from './parts';
 import { hostOf } from './valueSigns';
 
 /** The other apps stay private, so only paths that limit the folder's own app decide what is public. */
@@ -18,7 +18,7 @@ function hasAccessRules(proxy: ActiveService, apps: readonly App[]): boolean {
   const { fields, proxyFiles = [] } = proxy;
   const ofOthers = apps.flatMap((app) => (isMain(app) ? [] : hostsOf(app)));
   const rules = rulesOfProxy(proxy).filter(({ host = '' }) => !ofOthers.includes(host));
-  const passesSomePaths = rules.length > 0 && rules.every(({ path }) => path !== '');
+  const passesSomePaths = rules.length > 0 && !rules.some(({ isForAllPaths }) => isForAllPaths);
   const mayRefuse = proxyFiles.some(mayRefuseRequests) || fields.includes('configs');
   return mayRefuse || passesSomePaths || findGuardedByLabels(apps) !== undefined;
 }
@@ -39,6 +39,19 @@ export function judgeLabels(others: readonly ActiveService[], apps: readonly App
   const source = findGuardedByLabels(apps)?.source;
   if (source === undefined || others.some(({ role }) => role === 'proxy')) return [];
   return [{ obstacle: { kind: 'configuredProxy', source, service: undefined, isDividing: false } }];
+}
+
+/** An image that is not known as a proxy may still be one. Versions 0.6.0 and 0.7.0 accepted such a project, so a program goes on. */
+export function warnOfOtherEntrances([main, ...others]: readonly App[]): Finding[] {
+  if (main?.web === undefined || isPublished(main)) return [];
+  return others.flatMap((app) => {
+    const [service] = app.services;
+    const isServer = service?.volumes.some(({ target }) => isServerConfiguration(target)) === true;
+    if (service === undefined || app.isApi === true || !(isServer || isPublished(app))) return [];
+    return {
+      warning: { kind: 'otherEntrance', source: service.source, service: service.name, app: main.name },
+    } as const;
+  });
 }
 
 /** Beside PostgreSQL, a store that no app names is only an option. */

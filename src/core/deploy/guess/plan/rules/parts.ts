@@ -57,6 +57,10 @@ export const uses = (services: readonly Service[], other: Service): boolean =>
       dependsOn.includes(other.name) || variables.some((each) => other.hosts.includes(hostOf(each) ?? '')),
   );
 
+/** Its Compose file lets browsers reach it. */
+export const isPublished = ({ services }: Group): boolean =>
+  services.some(({ ports }) => ports.some(({ published }) => published !== ''));
+
 /** The names by which others may call it: those of its services, or that of its folder. */
 export const hostsOf = ({ services, build }: Group): string[] =>
   services.length > 0

@@ -21,7 +21,14 @@ function doubtOf({ way, doubt, ownsApi }: Link): PathDoubt | undefined {
   return ownsApi ? 'ownApi' : 'noPrefix';
 }
 
-const OPEN_DOUBTS: readonly OpenPathDoubt[] = ['failingProxy', 'leftOutProxy', 'guarded', 'unread', 'rendered'];
+const OPEN_DOUBTS: readonly OpenPathDoubt[] = [
+  'failingProxy',
+  'leftOutProxy',
+  'guarded',
+  'unread',
+  'rendered',
+  'unclearCalls',
+];
 export const findOpenDoubt = ({ doubt }: Link): OpenPathDoubt | undefined => OPEN_DOUBTS.find((each) => each === doubt);
 
 function askAboutApi(api: App, link: Link): Ask | undefined {
@@ -155,6 +162,7 @@ export function connectSite(
     isApiPublic: !isPrivateApp(api),
     isStatic: link.isStatic,
     stripped: link.stripped,
+    answers: link.answers,
   };
   return {
     site,

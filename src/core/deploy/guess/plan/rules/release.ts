@@ -4,7 +4,7 @@ import { expandScripts } from '../../facts/manifest';
 import { editOf, inFolder, propose, refuse, type App } from './app';
 import type { Offer } from './commands';
 import { expandStart, findMigration, MIGRATES } from './migrations';
-import { leaveOut, type Finding } from './findings';
+import { leaveOut, type Doubt, type Finding } from './findings';
 import { storedCommand } from './running';
 import { isAsked } from './tableDoubts';
 import { mayErase } from './tableScripts';
@@ -61,14 +61,19 @@ function proposeCommand(app: App, offer: Offer | undefined, isDeclared: boolean)
   });
 }
 
-/** `migration` is the command that the project has without declaring it. */
-export function proposeRelease(app: App, migration: Offer | undefined): Finding[] {
+/** `migration` is the command that the project has without declaring it. `doubtOf` judges a command that the plan has chosen. */
+export function proposeRelease(
+  app: App,
+  migration: Offer | undefined,
+  doubtOf: (offer: Offer) => Doubt | undefined,
+): Finding[] {
   const listed = app.needs.procfile.get('release');
   if (listed !== undefined) return [proposeOfProcfile(app, listed)];
   const { offer, isDeclared } = chooseOffer(app, migration);
-  const line = proposeCommand(app, offer, isDeclared);
-  if (line === undefined) return [];
   const ofServices = app.processes.release;
+  const isGuess = offer !== undefined && (offer === ofServices || !isDeclared);
+  const line = proposeCommand(app, isGuess ? { ...offer, doubt: offer.doubt ?? doubtOf(offer) } : offer, isDeclared);
+  if (line === undefined) return [];
   if (ofServices === undefined || ofServices === offer) return [line];
   return [leaveOut({ kind: 'runsOnce', source: ofServices.source, service: undefined }), line];
 }

@@ -12,4 +12,6 @@ export interface Site {
   readonly isStatic: boolean;
   /** The prefixes that a proxy of the pages removes, and that the API lacks. */
   readonly stripped?: readonly string[];
+  /** Whether the API has a route for a path that the pages call. */
+  readonly answers?: (path: string) => boolean;
 }

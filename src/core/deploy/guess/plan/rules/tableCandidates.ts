@@ -7,9 +7,9 @@ import { inFolder, type App } from './app';
 import type { Doubt } from './findings';
 import { groupBy, groupSql, isMigration, sortSamples, tablesIn, withIncluded, type SqlGroup } from './sqlGroups';
 import { expandIncludes, isSampleData, numberedFolderOf } from '../../../sql/includes';
-import { doubtIgnored, doubtPasswords, isAsked, isIgnored } from './tableDoubts';
+import { doubtIgnored, doubtRowsOfSql, isAsked, isIgnored } from './tableDoubts';
 import { findCreationAtStart } from './tablesAtStart';
-import { findTableScripts, sourcesOf, WRITES_ROWS, type TableScript } from './tableScripts';
+import { findTableScripts, sourcesOf, writesBesideRecord, WRITES_ROWS, type TableScript } from './tableScripts';
 
 export interface Candidate extends SqlGroup {
   readonly sql: readonly SqlText[];
@@ -38,9 +38,11 @@ function doubtFitness(files: readonly SqlFile[]): Doubt | undefined {
 /** `isDeclared`: the project has said that these create its tables. */
 function ofSql({ source, files: given }: SqlGroup, all: TableFiles, isDeclared = false): Candidate {
   const files = withIncluded(given, all.sql);
-  const watched = new Map(textsOf([...files, ...all.sql.filter(isMigration)]));
+  const watched = new Map(
+    textsOf([...files, ...all.sql.filter((file) => isMigration(file) && !isIgnored(file.name, all))]),
+  );
   const names = files.map(({ name }) => name);
-  const doubt = (isDeclared ? undefined : doubtFitness(files)) ?? doubtIgnored(names, all) ?? doubtPasswords(files);
+  const doubt = (isDeclared ? undefined : doubtFitness(files)) ?? doubtIgnored(names, all) ?? doubtRowsOfSql(files);
   return { source, files, sql: expandIncludes(given, all.sql), watched, tables: tablesIn(files), doubt };
 }
 
@@ -48,14 +50,18 @@ const isNamedIn = (text: string, { name }: SqlFile): boolean => text.includes(pa
 
 /** A migration may insert rows that the app needs, and notes itself in one. `steps` are those in code, by their paths. */
 function doubtRows(
-  { source, kind, text }: TableScript,
+  { source, kind, text, called }: TableScript,
   read: readonly SqlFile[],
   steps: readonly (readonly [string, string])[],
 ): Doubt | undefined {
   const [file] = steps.find(([, code]) => WRITES_ROWS.test(code) && PASSWORD.test(code)) ?? [];
   if (file !== undefined) return { kind: 'hasPasswords', file };
-  const isSeed = /seed/i.test(source) || WRITES_ROWS.test(text) || read.some(isSampleData);
-  return doubtPasswords(read) ?? (isSeed && kind !== 'migrates' && kind !== 'rows' ? { kind: 'isSeed' } : undefined);
+  const code = `${text}\n${called}`;
+  const isSeed =
+    kind === 'migrates'
+      ? writesBesideRecord(code)
+      : /seed/i.test(source) || WRITES_ROWS.test(code) || read.some(isSampleData);
+  return doubtRowsOfSql(read) ?? (isSeed && kind !== 'rows' ? { kind: 'isSeed' } : undefined);
 }
 
 function ofScript(app: App, script: TableScript, files: TableFiles): Candidate {

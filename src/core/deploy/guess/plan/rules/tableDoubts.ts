@@ -1,9 +1,17 @@
 /** What only the owner may decide about the SQL and the scripts that create tables. */
+import path from 'node:path';
+import { hasSampleName } from '../../../sql/includes';
 import { PASSWORD, type SqlFile } from '../../../sql/sqlFile';
 import type { TableFiles } from '../../facts/tableFiles';
 import type { Doubt, Finding } from './findings';
 
-const ASKED: readonly Doubt['kind'][] = ['mayReachOtherDatabase', 'hasPasswords', 'isSeed', 'isIgnored'];
+const ASKED: readonly Doubt['kind'][] = [
+  'mayReachOtherDatabase',
+  'hasPasswords',
+  'mayHaveAccounts',
+  'isSeed',
+  'isIgnored',
+];
 
 /** The others say why something would not work, so it is offered without a question. */
 export const isAsked = (doubt: Doubt | undefined): doubt is Doubt => doubt !== undefined && ASKED.includes(doubt.kind);
@@ -22,6 +30,18 @@ export function doubtPasswords(files: readonly SqlFile[]): Doubt | undefined {
   const accounts = new Set(columns.flatMap(([table, column = '']) => (PASSWORD.test(column) ? table : [])));
   const found = files.find(({ hasPasswords, fills }) => hasPasswords || fills.some((table) => accounts.has(table)));
   return found && { kind: 'hasPasswords', file: found.name };
+}
+
+/** Rows that nothing shows to be harmless. What a function of the project inserts is not followed. */
+export function doubtRowsOfSql(files: readonly SqlFile[]): Doubt | undefined {
+  const inserting = new Set(files.flatMap(({ text, defines }) => (/\binsert\s+into\b/i.test(text) ? defines : [])));
+  const found = files.find(
+    ({ name, hasRows, mayHaveLogins, calls }) =>
+      mayHaveLogins ||
+      calls.some((each) => inserting.has(each)) ||
+      (hasRows && hasSampleName(path.posix.basename(name))),
+  );
+  return doubtPasswords(files) ?? (found && { kind: 'mayHaveAccounts', file: found.name });
 }
 
 /** An app has one role, which owns its tables. */

@@ -12,18 +12,18 @@ import type { Doubt } from './findings';
 import { GO_SETUP_PROGRAM } from '../../recipe/goMigrations';
 import { findPythonSetups } from './pythonSetup';
 import { findPackage, type Code } from '../../facts/code';
-import { findConnections, findConnectionsOf, FIRST_ARGUMENT } from '../../facts/connections';
+import { findConnections, findConnectionsOf, findWrittenAddresses, FIRST_ARGUMENT } from '../../facts/connections';
 import { isPlainPath } from '../../facts/project';
+import { findCalledCode, importsOf, stemOf, withImports, type Sources } from '../../facts/modules';
 
 export interface TableScript extends Offer {
   /** `migrates`: it notes in the database what it has applied. `appliesFiles`: its tables are all in SQL files. */
   readonly kind: 'migrates' | 'creates' | 'appliesFiles' | 'rows';
   /** Its code, or the command of a tool. */
   readonly text: string;
+  /** The code of the functions that it calls in other modules. */
+  readonly called: string;
 }
-
-/** By their paths in the app's folder. */
-type Sources = ReadonlyMap<string, string>;
 
 export const CREATES_FROM_MODELS =
   /\.create_all\b|\b(?:sequelize|db|conn)\s{0,20}\.sync\(|\.AutoMigrate\(|\bsynchronize: true|\.create_tables\(|generate_schemas/;
@@ -33,7 +33,9 @@ const INSERTS_ROWS = /\binsert\s+into\b|\bsession\.add|\.bulkCreate\(/i;
 /** The same with any method by which a library writes rows. */
 export const WRITES_ROWS =
   /\binsert\s+into\b|\.(?:\w{0,12}(?:create|insert|upsert|save)(?:Many|_many)?|add|add_all)\(/i;
-const MAY_ERASE = /\b(?:drop\s+(?:table|schema|database)|truncate)\b|\bdrop_?(?:all|db)\b|\bforce: true/i;
+export const MAY_ERASE = /\b(?:drop\s+(?:table|schema|database)|truncate)\b|\bdrop_?(?:all|db)\b|\bforce: true/i;
+/** In the name of the table in which a script notes what it has applied. */
+const RECORD = /migration|schema_version/i;
 const TOOL =
   /\b(node-pg-migrate|db-migrate|dbmate)\b[^&;]{0,200} up\b|\b(sequelize)(?:-cli)? db:migrate(?!:)|\b(knex)\b[^&;]{0,200} migrate:latest/;
 /** Such a script is meant to be called as in `npm run migrate up`. */
@@ -50,8 +52,6 @@ const CONFIGURATIONS: Readonly<Record<string, RegExp>> = {
 const CALLS_AT_TOP =
   /^(?:(?:await |void )?[\w.]+(?:\(|$)|\(async|try\b|with |if __name__|if ?\(.{0,200}(?:\.main|argv))/m;
 
-const stemOf = (file: string): string => path.posix.parse(file).name;
-
 export function sourcesOf(app: App, { sources }: TableFiles): Sources {
   const { files, texts } = app.needs.code;
   const own = new Map([...texts].filter(([file]) => /\.(?:py|go|[cm]?[jt]s)$/.test(file)));
@@ -66,16 +66,6 @@ export function sourcesOf(app: App, { sources }: TableFiles): Sources {
 function siblingOf(file: string, { files }: Code): string {
   const folders = files.flatMap((each) => /^(\.\.\/.*)package\.json$/.exec(each)?.[1] ?? []);
   return folders.find((folder) => file.startsWith(folder)) ?? '';
-}
-
-/** The last parts of the names of the modules that a file imports. */
-function importsOf(file: string, text: string): string[] {
-  if (file.endsWith('.py')) {
-    const lines = text.match(/^[ \t]{0,40}(?:from \S+ import|import) .*/gm) ?? [];
-    return lines.flatMap((line) => line.replace(/(?<=from \w\S{0,200}) import .*/, '').split(/\W+/));
-  }
-  const found = text.matchAll(/\b(?:from|import|require)[ (]{0,3}["']([.@~#][^"'\n]{0,200})["']/g);
-  return [...found].map(([, name = '']) => path.posix.basename(name).replace(/\.[cm]?[jt]s$/, ''));
 }
 
 /** The files that only run if a person starts them. */
@@ -94,9 +84,9 @@ export function listStandalone(app: App, sources: Sources): string[] {
   return [...standalone];
 }
 
-function judge(text: string): TableScript['kind'] | undefined {
+export function judge(text: string): TableScript['kind'] | undefined {
   const tables = findCreatedTables(text);
-  if (tables.some((table) => /migration|schema_version/.test(table))) return 'migrates';
+  if (tables.some((table) => RECORD.test(table))) return 'migrates';
   if (tables.length > 0 || CREATES_FROM_MODELS.test(text)) return 'creates';
   if (READS_SQL.test(text) && READS_FILES.test(text)) return 'appliesFiles';
   return INSERTS_ROWS.test(text) ? 'rows' : undefined;
@@ -129,16 +119,10 @@ function commandFor(file: string, text: string, line: string | undefined): Comma
   return { command: `npx ${command}`, files, tool: { npm: runner } };
 }
 
-/** The text of a file, and of all that it imports. A module may be a folder. */
-function withImports(file: string, sources: Sources): string {
-  const nameOf = (each: string): string =>
-    /^(?:index|__init__)$/.test(stemOf(each)) ? path.posix.basename(path.posix.dirname(each)) : stemOf(each);
-  const loaded = new Set([file]);
-  for (const each of loaded) {
-    const imports = new Set(importsOf(each, sources.get(each) ?? ''));
-    for (const other of sources.keys()) if (imports.has(nameOf(other)) || imports.has(stemOf(other))) loaded.add(other);
-  }
-  return [...loaded].map((each) => sources.get(each)).join('\n');
+/** Those of known clients, and any other address in the code. Without a known client, nothing shows where it connects. */
+export function connectionsIn(code: string, { allHosts }: App): (string | undefined)[] {
+  const known = findConnections(code);
+  return known.length === 0 ? [undefined] : [...known, ...findWrittenAddresses(code, allHosts)];
 }
 
 function findConnectionsOfTool(tool: string, line: string, { needs }: App, sources: Sources): (string | undefined)[] {
@@ -181,6 +165,7 @@ export function findTableScripts(app: App, sources: Sources, ofCluster: Readonly
     text: string,
     command: Command,
     connections: (string | undefined)[],
+    called = '',
   ): TableScript {
     const offer = fitToImage(app.needs, command);
     const leadsToCluster = (origin = ''): boolean =>
@@ -197,6 +182,7 @@ export function findTableScripts(app: App, sources: Sources, ofCluster: Readonly
       source: inFolder(app, offer.source),
       kind,
       text,
+      called,
       doubt: doubts.find((each) => typeof each === 'object'),
     };
   }
@@ -218,7 +204,9 @@ export function findTableScripts(app: App, sources: Sources, ofCluster: Readonly
     const kind = judge(whole);
     const root = siblingOf(file, code);
     const command = { ...commandFor(file.slice(root.length), text, root === '' ? lines.get(file) : undefined), root };
-    return kind === undefined ? [] : toScript(kind, whole, command, findConnections(withImports(file, sources)));
+    if (kind === undefined) return [];
+    const loaded = withImports(file, sources);
+    return toScript(kind, whole, command, connectionsIn(loaded, app), findCalledCode(whole, loaded));
   });
   const found = [...ofTools, ...ofFiles];
   if (found.some(({ kind, source }) => kind !== 'rows' && !/seed/i.test(source))) return found;
@@ -227,13 +215,31 @@ export function findTableScripts(app: App, sources: Sources, ofCluster: Readonly
   const [setup] = findPythonSetups(ofApp, expandStart(app), (code) => judge(code) === 'creates');
   if (setup === undefined) return found;
   const { file, text, command } = setup;
-  const connections = findConnections(withImports(file, sources));
-  return [toScript('creates', text, { command, files: [file], tool: { python: 'python' } }, connections), ...found];
+  const loaded = withImports(file, sources);
+  const call: Command = { command, files: [file], tool: { python: 'python' } };
+  return [toScript('creates', text, call, connectionsIn(loaded, app), findCalledCode(text, loaded)), ...found];
 }
+
+/** Whether code that migrates writes other rows than those of its record. It may add to a set of the names that it has applied. */
+export const writesBesideRecord = (code: string): boolean =>
+  WRITES_ROWS.test(
+    code.replaceAll(/\binsert\s+into\s+\S+|(?<!session)\.add\(/gi, (write) =>
+      RECORD.test(write) || /\$\{|^\./.test(write) ? '' : write,
+    ),
+  );
 
 /** It applies only what is new, so it can run again. A script of the project does if it creates no table but its record. */
 export const isRepeatable = ({ kind, text }: TableScript): boolean =>
   kind === 'migrates' && new Set(findCreatedTables(text)).size <= 1 && !MAY_ERASE.test(text);
+
+/** The source files that a command names, also through the scripts of package.json. */
+export function listFilesRunBy(command: string, { needs }: App, sources: Sources): string[] {
+  const words = expandScripts(command, needs.code).split(/[^\w./-]+/);
+  const named = words.flatMap((word, index) =>
+    words[index - 1] === '-m' ? `${word.replaceAll('.', '/')}.py` : (fileOfLine(`node ${word}`, sources) ?? []),
+  );
+  return named.filter((file) => sources.has(file));
+}
 
 /** Whether a command, the files that it runs, or the SQL that those read may erase data. */
 export function mayErase(app: App, files: TableFiles, command: string): boolean {

@@ -12,6 +12,9 @@ import { offerOfMigration, proposeRelease } from './release';
 import { findCandidates, type Candidate, type Candidates } from './tableCandidates';
 import { isAsked, warnOfRowSecurity } from './tableDoubts';
 import { isRepeatable } from './tableScripts';
+import type { Offer } from './commands';
+import { doubtRelease } from './releaseDoubts';
+import { isMigration } from './sqlGroups';
 
 export interface LayoutWithTables extends Layout {
   readonly tableFiles: TableFiles;
@@ -36,7 +39,10 @@ function fitsInRequest(candidates: readonly Candidate[]): boolean {
   return isRead && Buffer.byteLength(JSON.stringify(candidates.map(({ sql }) => sql))) <= TABLE_LIMITS.sqlBytes;
 }
 
-function proposeCandidates(app: App, { all, likely, samples }: Candidates, agreed: readonly string[]): Finding[] {
+function proposeCandidates(app: App, { all, likely: fitting, samples }: Candidates, situation: Situation): Finding[] {
+  const agreed = situation.agreedIds ?? [];
+  // An app that was released without these rules has got its tables from its owner, so all are only offered.
+  const likely = app.found?.isReleased === true && isEarlierPlan(situation) ? [] : fitting;
   // Version 0.7.0 chose such a line by itself, and a failed first deploy has kept that.
   const isAgreed = (candidate: Candidate): boolean =>
     agreed.includes(`${app.key}/${idOf(candidate)}`) && (app.found?.isReleased === true || !isAsked(candidate.doubt));
@@ -54,8 +60,15 @@ function proposeCandidates(app: App, { all, likely, samples }: Candidates, agree
     const isChosen = isSample ? (answerTo(candidate) ?? isAgreed(candidate)) : chosen.includes(candidate);
     if (!fitsInRequest([...(isChosen ? sent : []), candidate])) return leaveOut({ kind: 'largeSql', source });
     if (isChosen) sent.push(candidate);
+    const hasMigrations = fitting.includes(candidate) && doubt?.kind !== 'isIgnored' && files.some(isMigration);
     return propose(app, idOf(candidate), {
-      step: { kind: 'tables', sql, script: script?.command, watched: isSample ? new Map() : watched },
+      step: {
+        kind: 'tables',
+        sql,
+        script: script?.command,
+        watched: isSample ? new Map() : watched,
+        ...(hasMigrations && { hasMigrations }),
+      },
       reason: {
         kind: 'tables',
         files: files.map(({ name }) => name),
@@ -120,18 +133,25 @@ export function proposeTables(
   situation: Situation,
   ofCluster: ReadonlySet<string>,
 ): Finding[] {
-  if (!owners.includes(app)) return proposeRelease(app, undefined);
   const isFirst = app === owners[0];
-  const mounted = isFirst ? (findInitScripts(layout.others, layout.tableFiles)?.sql ?? []) : [];
   const own = filesOf(app, isFirst, layout);
+  // An app that runs keeps the command that its first plan has chosen.
+  const isNew =
+    app.found?.isReleased !== true && (situation.existing.size > 0 || (situation.keptIds ?? []).length === 0);
+  const proposeChecked = (migration: Offer | undefined): Finding[] =>
+    proposeRelease(app, migration, (offer) =>
+      isNew ? doubtRelease(app, offer, own, owners.includes(app) ? ofCluster : undefined) : undefined,
+    );
+  if (!owners.includes(app)) return proposeChecked(undefined);
+  const mounted = isFirst ? (findInitScripts(layout.others, layout.tableFiles)?.sql ?? []) : [];
   const files = { ...own, sql: [...new Set([...mounted, ...own.sql])] };
   const warnings = warnOfRowSecurity(files);
   const migration = offerOfMigration(app, layout.tableFiles, situation);
-  if (app.needs.ask('migration').length > 0) return [...proposeRelease(app, migration), ...warnings];
+  if (app.needs.ask('migration').length > 0) return [...proposeChecked(migration), ...warnings];
 
   const candidates = findCandidates(app, files, mounted, ofCluster);
   const tool = findTool(app, candidates, situation);
-  const release = [...proposeRelease(app, tool?.offer ?? migration), ...warnings];
+  const release = [...proposeChecked(tool?.offer ?? migration), ...warnings];
   const line = release.map(({ proposal }) => proposal).find((each) => each?.kind === 'release');
   if (line?.isChosen === true) return release;
   if (tool?.offer.doubt?.kind === 'appRuns')
@@ -140,10 +160,10 @@ export function proposeTables(
     tool === undefined ? line?.asks !== undefined : line?.command === tool.offer.command && !tool.hasLine;
   if (isOnlyWay) return release;
 
-  // An app that was released without these rules has got its tables from its owner, so all are only offered.
-  const likely = app.found?.isReleased === true && isEarlierPlan(situation) ? [] : candidates.likely;
-  const lines = proposeCandidates(app, { ...candidates, likely }, situation.agreedIds ?? []);
-  const found = [...lines, ...leaveOutArchives(files), ...release];
+  const lines = proposeCandidates(app, candidates, situation);
+  const unsearched =
+    files.unsearched === undefined ? [] : [leaveOut({ kind: 'unsearchedTables', source: files.unsearched })];
+  const found = [...lines, ...leaveOutArchives(files), ...unsearched, ...release];
   return found.length > 0 || app.build === undefined ? found : [explainNoTables(files)];
 }
 

@@ -13,6 +13,7 @@ import { findOwnServer } from './stores';
 import type { Surroundings } from './value';
 import { decideValues, type Decision } from './values';
 import { choosesDevelopment, isAbout, keepsMail } from './valueSigns';
+import { guardsLogin } from './secretNames';
 
 /** In the order of their lines. Those of `.env` and the typed ones follow. */
 const GROUPS = [
@@ -139,13 +140,14 @@ function proposeGroup(app: App, group: Group, decisions: readonly Decision[]): F
   return [line];
 }
 
-const proposeQuestion = (app: App, { name, source }: Decision, why: Question): Finding =>
+const proposeQuestion = (app: App, { name, source, isNewlyAsked }: Decision, why: Question): Finding =>
   propose(app, `missing/${name}`, {
     step: {
       kind: 'missing',
       name,
       canGenerate: why === 'keyOfData',
       ...(why === 'defaultInCode' && { hasDefault: true }),
+      ...(isNewlyAsked === true && why !== 'defaultInCode' && !guardsLogin(name) && { isOnlyAdvised: true }),
     },
     reason: { kind: 'question', name, why },
     source,

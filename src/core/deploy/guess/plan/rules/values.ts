@@ -5,6 +5,7 @@ import { KEY, type Secret } from '../../frameworks/framework';
 import { addressMark } from '../plan';
 import type { Variable } from '../read/variables';
 import { findAddress, findReference, followService } from './addresses';
+import { findAppendedPaths } from './apiCalls';
 import { findDatabaseValue, pointUrl } from './databaseValues';
 import type { Elsewhere, Group, Question, Unset } from './findings';
 import { guardsLogin, isLoginOption, isSigningKey, looksSecret } from './secretNames';
@@ -24,6 +25,7 @@ import { findHost, hostIn, isLocal, isPlaceholder, isRemote, OF_ANOTHER } from '
 interface Outcome {
   readonly set?: { readonly group: Group; readonly value: string | Secret };
   readonly ask?: Question;
+  readonly isNewlyAsked?: boolean;
   readonly unset?: Unset | undefined;
   /** The user is asked whether the app gets this text instead. */
   readonly elsewhere?: Elsewhere & { readonly text: string };
@@ -207,10 +209,20 @@ function replaceUnfitChoice({ meaning, written, example }: Value): Outcome | und
 function replaceFormerApi(value: Value, around: Surroundings): Outcome | undefined {
   const { name, written } = value;
   if (written === undefined || !around.isFirstPlan || !isRemote(name, written, around.hosts)) return undefined;
-  const outcome = pointToApi({ ...value, written: undefined }, around);
+  const unwritten = { ...value, written: undefined };
+  const outcome = pointToApi(unwritten, around) ?? pointToApiByCalls(unwritten, around);
   return (
     outcome && { ...outcome, elsewhere: { kind: 'formerApi', name, host: hostIn(name, written) ?? '', text: written } }
   );
+}
+
+/** Whatever its name is, the API has a route for each path that the pages append to it. */
+function pointToApiByCalls(value: Value, around: Surroundings): Outcome | undefined {
+  const { site, app, needs } = around;
+  if (site?.pages !== app || site.answers === undefined || !/^\w+$/.test(value.name)) return undefined;
+  const paths = findAppendedPaths(value.name, needs.pageTexts);
+  const address = paths.length > 0 && paths.every(site.answers) ? findApiAddress(value, site, around) : undefined;
+  return address === undefined ? undefined : set('api', address);
 }
 
 function pointToApi(value: Value, around: Surroundings): Outcome | undefined {
@@ -280,7 +292,8 @@ function generateAppSecret({ isOwn, meaning }: Value): Outcome | undefined {
 }
 
 function generateSigningKey({ name, isOwn, isSessionKey }: Value): Outcome | undefined {
-  return !isOwn && (isSessionKey === true || isSigningKey(name)) ? set('secret', KEY) : undefined;
+  if (isOwn || (isSessionKey !== true && !isSigningKey(name))) return undefined;
+  return { ...set('secret', KEY), ...(name === 'APP_KEY' && isSessionKey !== true && { isNewlyAsked: true }) };
 }
 
 /** A secret in the repository is not secret, so the plan never sets it. */

@@ -13,6 +13,7 @@ export const DOUBTS: Wording<Doubt> = {
   mayReachOtherDatabase: () =>
     "it reaches whichever database it is set up for, and nothing shows that this is the cluster's",
   hasPasswords: ({ file }) => `${file} inserts rows with a password, so whoever knows that could log in`,
+  mayHaveAccounts: ({ file }) => `${file} inserts rows that may be accounts or sample data`,
   isSeed: () => 'it also inserts rows, which may be sample data or accounts',
   isIgnored: ({ file }) => `git ignores ${file}, so it may have private data`,
   appRuns: () => 'the app already runs, and its tables may have been changed by hand',
@@ -30,6 +31,7 @@ export const PATH_DOUBTS: Readonly<Record<PathDoubt, string>> = {
   guarded: "the web server of the pages has a password, or a configuration that can't be read",
   unread: 'the pages have too many files to find all their routes and calls',
   rendered: 'a server renders the pages, and may be the only one that calls that API',
+  unclearCalls: 'the code of the pages has its paths, but nothing shows that browsers call them on that API',
   ownApi: 'the front end has routes of its own below /api',
   noCalls: 'nothing shows that browsers call it',
   noPrefix: 'that API seems to have no common prefix',

@@ -85,6 +85,12 @@ const OMISSIONS: Wording<Omission, string | readonly Omit<Note, 'source'>[]> = {
       subjects: [],
     },
   ],
+  unsearchedTables: () => [
+    {
+      text: 'The SQL and the scripts from here on, because the search for what creates the tables has reached its limit',
+      subjects: [],
+    },
+  ],
   offeredMigration: ({ command }) =>
     ofNewRule(
       `"${command}", which applies new migrations. To run it before each release, add "release: ${command}" to the commands in App Settings`,

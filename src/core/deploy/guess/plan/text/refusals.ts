@@ -26,6 +26,8 @@ const OBSTACLES: Wording<Obstacle> = {
     `The proxy ${service} divides the requests between several apps by a file that nodes don't have. Copy that file in with a Dockerfile.`,
   configuredProxy: ({ service = 'that the labels configure', isDividing }) =>
     `The proxy ${service} is left out, so its paths and passwords no longer apply. What they have protected becomes public, unless the app protects it.${isDividing ? ' To keep the proxy, copy its configuration in with a Dockerfile.' : ''}`,
+  otherEntrance: ({ service, app }) =>
+    `Under Compose, visitors may reach ${app} only through the service ${service}. Here they reach it directly, so no password or rule of that service protects it.`,
   openChoice: ({ options }) =>
     `The folder can be deployed in these ways, and none was chosen. Pass one as "subfolders": ${options.map((names) => JSON.stringify(names)).join(', ')}.`,
   withoutApi: ({ api }) => `The pages would go live without their API, ${api}, so their calls to it would fail.`,

@@ -5,7 +5,7 @@ import type { ApplySchema } from '../../../src/agent/apps/schemaOptions';
 import { updateApp } from '../../../src/agent/cluster/records';
 import { AgentError } from '../../../src/agent/errors';
 import { DATABASE_PROXY } from '../../../src/protocol/database/server';
-import { answering, askedIn, Computer, textOf, type Files } from './computer';
+import { answering, askedIn, CLUSTER, Computer, textOf, type Files } from './computer';
 import { CRASHES, MemoryCluster } from './memoryCluster';
 
 const APP = {
@@ -205,6 +205,20 @@ describe('A new SQL file beside migrations that were not run', () => {
   const WITH_ADMIN = {
     'migrations/001_users.sql': "CREATE TABLE users (id int, password text); INSERT INTO users VALUES (1, 'a');",
   };
+
+  it('is named for an app from version 0.6.0', async (t) => {
+    const { computer, database, applied } = await deployed(t, {});
+    const context = { signal: t.signal, report: () => undefined };
+    const kept = await computer.core.plans.recall(CLUSTER, 'shop', context);
+    assert.ok(kept);
+    await computer.core.plans.keep(CLUSTER, { ...kept, parts: { '/app': true, '/postgres': true } }, context);
+    database.tables = 1;
+    computer.write(USERS);
+    await computer.deployAsProgram('shop');
+    computer.write(PHONE);
+    assert.match(JSON.stringify(await computer.deployAsProgram('shop')), /002_phone.sql is new/);
+    assert.deepEqual(applied, []);
+  });
 
   for (const writesAppFile of [false, true]) {
     const how = writesAppFile ? 'with deis.jsonc' : 'with the plan';

@@ -4,7 +4,7 @@ import { expandScripts } from '../../facts/manifest';
 import { GUARD, isServerConfiguration, readWebServer, rulesOfProxy, type ProxyRule } from '../read/proxies';
 import type { Candidate } from './candidates';
 import type { PathDoubt } from './findings';
-import { hostsOf, isPublished, type Layout, type Part } from './parts';
+import { hostsOf, isPublished, uses, type Layout, type Part } from './parts';
 import { isDevServer } from '../../recipe/commands';
 
 interface Front {
@@ -33,7 +33,9 @@ export function runsOwnServer({ part: { needs, services }, folder }: Candidate):
 /** Browsers reach another service, while they don't reach both halves of the site. So it may be their way in, whatever its image is. */
 function hasOtherEntrance(pages: Part, api: Part, { parts }: Layout): boolean {
   const own = new Set([...pages.services, ...api.services].map(({ name }) => name));
-  const others = parts.filter(({ services }) => !services.some(({ name }) => own.has(name)));
+  const others = parts.filter(
+    ({ services }) => !services.some((each) => own.has(each.name) || uses(api.services, each)),
+  );
   return others.some(isPublished) && !(isPublished(api) && isPublished(pages));
 }
 

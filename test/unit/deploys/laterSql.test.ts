@@ -230,7 +230,7 @@ describe('A new SQL file beside migrations that were not run', () => {
       await deploy();
       computer.write(PHONE);
       assert.match(JSON.stringify(await computer.deployAsProgram('shop')), /002_phone.sql is new/);
-      await deploy(APPLY, 'Mark as Applied');
+      await deploy('Mark as Applied', APPLY);
       assert.deepEqual(applied, ['002_phone.sql']);
     });
 

@@ -8,6 +8,7 @@ import { readPorts } from '../../core/deploy/dockerfile/exposedPorts';
 import { withoutUnknownCause } from '../../core/deploy/diagnosis/diagnose';
 import { describeWindowsScripts, findWindowsScripts } from '../../core/deploy/diagnosis/windowsScripts';
 import { DEFAULT_SETTINGS } from '../../core/model/appSettings';
+import { createsTables } from '../../core/model/tables';
 import { packFolder } from '../../protocol/deploy/packFolder';
 import { AgentError } from '../errors';
 import { readDisk } from '../system/files';
@@ -175,7 +176,7 @@ async function tryDeploy({ repository, commit }: Pushed, request: PushRequest, i
   };
   if (unreleased !== undefined && file === undefined) {
     const found = { ...unreleased, isReleased: false, settings: { ...DEFAULT_SETTINGS, ...unreleased.settings } };
-    const offer = describeOffer(top ?? filesOf(repository), request.app, found, deploy.tables !== undefined);
+    const offer = describeOffer(top ?? filesOf(repository), request.app, found, createsTables(deploy.tables));
     // It is only advice, so it must not fail the push.
     for (const line of await offer.catch(fallBackTo([]))) io.say(line);
   }

@@ -34,7 +34,8 @@ describe('App Settings and Trust Proxy', () => {
     readTrustedProxies: async () => networks,
     setTrustedProxies: async (_id: string, given: string[]) => (networks = given),
   };
-  const core = { apps, snapshots: () => [cluster], onDidChange: () => ({ dispose: () => undefined }) };
+  const plans = { findNewAddresses: async () => new Map() };
+  const core = { apps, plans, snapshots: () => [cluster], onDidChange: () => ({ dispose: () => undefined }) };
   const operator = new LazyOperator(
     async () => core as unknown as Operator,
     async () => true,

@@ -12,6 +12,7 @@ import { deployApp } from '../../src/ui/deploy/deploy';
 import { settlePort } from '../../src/ui/deploy/deployPort';
 import { askForRequest } from '../../src/ui/deploy/askForRequest';
 import { Target } from '../../src/ui/target';
+import { DEIS } from '../software';
 import { activate, call, rejection } from './deis';
 import { fakeRun } from './fakeDeploy';
 import { answerBoxes, choosing } from './window';
@@ -32,7 +33,7 @@ function servicesWith(apps: readonly string[]): Services {
 }
 
 describe('Deploy App', () => {
-  const cluster = { id: 'deis-1', name: 'deis' } as ClusterSnapshot;
+  const cluster = { id: 'deis-1', name: 'deis', software: DEIS } as ClusterSnapshot;
 
   async function askForDeploy(apps: readonly string[], app?: string) {
     const services = servicesWith(apps);

@@ -255,7 +255,7 @@ describe('Run Fault Drill', function () {
     await assert.rejects(call({ cluster: 'deis-aaaaa' }), /needs "confirmed": true/);
     await assert.rejects(call({ cluster: 'deis-aaaaa', nodes: 'deis-1', confirmed: true }), /"nodes" must be a list/);
     const args = { cluster: 'deis-aaaaa', app: 'shop', nodes: ['deis-1'], confirmed: true };
-    assert.equal(await call(args), report);
+    assert.deepEqual(await call(args), report);
 
     assert.deepEqual([requests, boxes.shown], [[{ allowDegraded: false, app: 'shop', nodes: ['deis-1'] }], []]);
   });

@@ -27,6 +27,6 @@ export function addPlanned(
   const questions =
     by === 'user' ? userQuestions({} as never, core, {} as never) : programQuestions(core.databases, display);
   const flow = { ...core, plans: { configure: async () => undefined }, display, questions } as unknown as Flow;
-  const setUp = { plan: { app, lines: [{ ...step, app, isChosen: true, isDone: false }] } };
-  return addStores(flow, { request: { cluster }, setUp } as never, { mayErase: async () => true } as never);
+  const stores = [{ ...step, app }];
+  return addStores(flow, { request: { cluster }, stores } as never, { mayErase: async () => true } as never);
 }

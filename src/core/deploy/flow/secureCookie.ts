@@ -1,7 +1,7 @@
 /** Leads the user to HTTPS if an app's logins need it. */
 import { joinNames } from '../../model/format';
 import { BROWSER_WILL_ASK } from '../../model/https';
-import { isOnComputer } from '../../model/providers';
+import { needsDns } from '../../model/providers';
 import { chosenLines, hasAddressMark } from '../guess/plan/plan';
 import type { Deployed } from '../release/appDeploy';
 import type { Deployment } from './deployment';
@@ -45,7 +45,7 @@ async function followChecks({ plans, display }: Flow, deployment: Deployment, re
 /** The apps are released, so a failure here only leaves them with their usual addresses. */
 async function withBrowserAddresses(flow: Flow, deployment: Deployment, results: Deployed[]): Promise<Deployed[]> {
   const { cluster } = deployment.request;
-  if (!isOnComputer(cluster)) return results;
+  if (needsDns(cluster)) return results;
   await followChecks(flow, deployment, results).catch(() => undefined);
   const { addresses } = flow.apps;
   const complete = async (each: Deployed): Promise<Deployed> => {

@@ -67,7 +67,7 @@ describe('A deploy', () => {
       deps: { observer: { refresh: () => Promise.resolve() }, deployTools },
       runner: { open: (_id: string, signal: AbortSignal) => Promise.resolve({ ...run, signal }) },
       operations: { beside: (_id: string, signal: AbortSignal, work: (s: AbortSignal) => unknown) => work(signal) },
-      snapshotOf: (id: string) => ({ id }),
+      snapshotOf: (id: string) => ({ id, provider: 'practice' }),
       changed: () => undefined,
     } as unknown as OperatorParts;
     return createDeployOperations(parts, {} as never).deploy(run.clusterId, 'shop', source, {

@@ -47,7 +47,8 @@ export function warnOfOtherEntrances([main, ...others]: readonly App[]): Finding
   return others.flatMap((app) => {
     const [service] = app.services;
     const isServer = service?.volumes.some(({ target }) => isServerConfiguration(target)) === true;
-    if (service === undefined || app.isApi === true || uses(main.services, service) || !(isServer || isPublished(app)))
+    const callsMain = isPublished(app) && main.services.some((each) => uses(app.services, each));
+    if (service === undefined || app.isApi === true || uses(main.services, service) || !(isServer || callsMain))
       return [];
     return {
       warning: { kind: 'otherEntrance', source: service.source, service: service.name, app: main.name },

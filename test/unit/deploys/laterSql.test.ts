@@ -230,7 +230,8 @@ describe('A new SQL file beside migrations that were not run', () => {
       await deploy();
       computer.write(PHONE);
       assert.match(JSON.stringify(await computer.deployAsProgram('shop')), /002_phone.sql is new/);
-      await deploy('Mark as Applied', APPLY);
+      // deis.jsonc lists the first file as skipped, so only the plan asks about it.
+      await deploy(...(writesAppFile ? [] : ['Mark as Applied']), APPLY);
       assert.deepEqual(applied, ['002_phone.sql']);
     });
 

@@ -156,8 +156,12 @@ describe("A project's SQL file", () => {
 
   for (const [answer, files] of Object.entries({ "Don't Run It": [], 'Run It': ['schema.sql'] }))
     it(`that has an account follows the answer "${answer}"`, async (t) => {
-      const { computer, applied } = await start(t, { 'schema.sql': `${NOTES}INSERT INTO notes (password) VALUES (1);` });
-      await computer.deploy('', (shown) => shown.choices.find((each) => /^(?:\S+ )?Deploy/.test(each) || each.startsWith(answer)));
+      const { computer, applied } = await start(t, {
+        'schema.sql': `${NOTES}INSERT INTO notes (password) VALUES (1);`,
+      });
+      await computer.deploy('', (shown) =>
+        shown.choices.find((each) => /^(?:\S+ )?Deploy/.test(each) || each.startsWith(answer)),
+      );
       assert.deepEqual(askedIn(await computer.deploy()), []);
       assert.deepEqual(applied, files);
     });

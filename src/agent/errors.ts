@@ -14,6 +14,11 @@ export class AgentError extends Error {
   ) {
     super(message);
   }
+
+  /** The same failure in other words. */
+  withMessage(message: string): AgentError {
+    return new AgentError(this.code, message, this.lines, this.hasNoPort, this.diagnosis);
+  }
 }
 
 export const hasCode = (error: unknown, code: ErrorCode): boolean => error instanceof AgentError && error.code === code;

@@ -27,7 +27,5 @@ async function describeSource(
 export async function withCommandSource(error: unknown, app: AppRecord, { build }: ReleaseData): Promise<unknown> {
   if (!(error instanceof AgentError) || error.code !== 'releaseCommandFailed') return error;
   const source = await describeSource(app, build ?? {});
-  return source === undefined
-    ? error
-    : new AgentError(error.code, `${error.message} ${source}`, error.lines, error.hasNoPort, error.diagnosis);
+  return source === undefined ? error : error.withMessage(`${error.message} ${source}`);
 }

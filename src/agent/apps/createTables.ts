@@ -43,7 +43,7 @@ async function runScript(stream: Stream, { app, data }: Release, command: string
     const effect = isEmpty
       ? RUNS_AGAIN
       : 'The database now has tables, so the script runs again only if you drop them with Open psql.';
-    throw new AgentError(error.code, `${error.message} ${effect}`, error.lines, error.hasNoPort, error.diagnosis);
+    throw error.withMessage(`${error.message} ${effect}`);
   }
 }
 

@@ -118,8 +118,9 @@ async function describeApp(state: State, app: AppRecord): Promise<PushResult> {
     const isCopied = LastApplied.read(hashes, keyOf({ kind: 'value', name: key })).hasApplied(value);
     return [key, isCopied ? value : ''] as const;
   });
+  const ofFolder = otherAppsOf(state, name);
   const others = state.apps
-    .filter((other) => otherAppsOf(state, name).includes(other.name))
+    .filter((other) => ofFolder.includes(other.name))
     .map((other) => ({ app: other.name, commit: runningCommit(other) }));
   return {
     lines: [],

@@ -40,7 +40,7 @@ export class TerminalAdvice {
 
   addToError(error: unknown): unknown {
     if (!(error instanceof AgentError)) return error;
-    return new AgentError(error.code, this.addTo(error.message), error.lines, error.hasNoPort, error.diagnosis);
+    return error.withMessage(this.addTo(error.message));
   }
 
   addToWarnings(stream: Stream): Stream {

@@ -29,7 +29,7 @@ const valuesOf = ({ app }: Operation, now: ReleaseData, next: ReleaseData) => ({
 function adviseSkipping(error: unknown): never {
   if (!(error instanceof AgentError) || error.code !== 'releaseCommandFailed') throw error;
   const message = `${error.message} To go on without the release command, add --skip-release-command.`;
-  throw new AgentError(error.code, message, error.lines, false, error.diagnosis);
+  throw error.withMessage(message);
 }
 
 export async function rollBackApp(operation: Operation, request: RequestOf<'rollback'>): Promise<TerminalResult> {

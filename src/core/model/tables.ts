@@ -46,7 +46,13 @@ export const SKIPPED_HASH = 'skipped';
 export const createsTables = (tables: Tables | undefined): boolean =>
   tables !== undefined && tables.sql.length + tables.scripts.length > 0;
 
-const byNumbers = new Intl.Collator('en', { numeric: true }).compare;
+let collator: Intl.Collator | undefined;
+/** The order of SQL files. The collator is made at its first use, because every start of the agent loads this module. */
+export const byNumbers = (a: string, b: string): number =>
+  (collator ??= new Intl.Collator('en', { numeric: true })).compare(a, b);
+
+/** Matches the start of pg_dump's custom format, and of its tar format. */
+export const DUMP_ARCHIVE = /^(?:PGDMP|toc\.dat\0)/;
 
 /** The files that a database with tables may get, in the order in which they run. Sample data has no hash, and is not among them. */
 export function listSqlFiles({ sql, later = [], hashes }: Tables): SqlFileHash[] {

@@ -1,6 +1,7 @@
 /** Asks what to do with the SQL files that an app's database has not got, or may not have got. */
 import type { OpenSqlFiles, SqlAnswer } from '../../core/model/tables';
 import { chooseSeveral, showInfo } from '../dialogs';
+import { APPLY, WITHOUT } from './askAboutEdits';
 
 const SHOWN_FILES = 12;
 const CHOOSE = 'Choose Files to Apply…';
@@ -35,17 +36,16 @@ async function askAboutUnknown(app: string, files: readonly string[]): Promise<S
 
 async function askAboutAdded(app: string, files: readonly string[]): Promise<SqlAnswer | undefined> {
   const isOne = files.length === 1;
-  const apply = 'Apply and Deploy';
   const dismiss = 'Dismiss';
   const question = isOne
     ? `${app} has a new SQL file. Apply it before the new code starts?`
     : `${app} has new SQL files. Apply them before the new code starts?`;
   const ofDismissal = 'Dismiss what you have applied by hand. It does not run, and is not offered again.';
   const detail = [list(files), EFFECT, ofDismissal].join('\n\n');
-  const others = isOne ? ['Deploy Without It'] : [CHOOSE, 'Deploy Without Them'];
-  const chosen = await showInfo(question, { modal: true, detail }, apply, ...others, dismiss);
+  const others = isOne ? ['Deploy Without It'] : [CHOOSE, WITHOUT];
+  const chosen = await showInfo(question, { modal: true, detail }, APPLY, ...others, dismiss);
   if (chosen === CHOOSE) return await pick(app, files, true);
-  if (chosen === apply) return { apply: [...files], dismiss: [] };
+  if (chosen === APPLY) return { apply: [...files], dismiss: [] };
   if (chosen === dismiss) return { apply: [], dismiss: [...files] };
   return chosen === undefined ? undefined : NOTHING;
 }

@@ -5,6 +5,7 @@ import { encodingOf } from '../../../core/parse/lines';
 import { AgentError } from '../../errors';
 import { outputOf } from '../../system/program';
 import { runInBackground, unprivileged } from '../programs';
+import { DUMP_ARCHIVE } from '../../../core/model/tables';
 
 type Bytes = AsyncIterable<Buffer>;
 
@@ -88,7 +89,7 @@ export async function* readSql(
   let { head, whole } = await peek(file);
   if (head.startsWith('\x1f\x8b')) ({ head, whole } = await peek(gunzip(whole)));
   if (isTableOfContents(head)) throw badDump(PART_OF_FOLDER);
-  if (/^(?:PGDMP|toc\.dat\0)/.test(head)) ({ head, whole } = await peek(readArchive(whole, signal)));
+  if (DUMP_ARCHIVE.test(head)) ({ head, whole } = await peek(readArchive(whole, signal)));
   const encoding = encodingOf(Buffer.from(head, 'latin1'));
   if (encoding !== 'utf-8') ({ head, whole } = await peek(toUtf8(whole, encoding)));
   const mark = head.startsWith('\xef\xbb\xbf') ? 3 : 0;

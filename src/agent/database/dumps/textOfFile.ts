@@ -1,14 +1,14 @@
 /** What is wrong with the way in which a project's SQL file was saved. It arrives decoded, with U+FFFD for each byte that is no UTF-8. */
+import { DUMP_ARCHIVE } from '../../../core/model/tables';
 import { starting } from './names';
 import { withoutComments, type Piece } from './splitSql';
 
-const ARCHIVE = /^(?:PGDMP|toc\.dat\0)/;
 const LOST_LETTER = '\xef\xbf\xbd';
 const WITH_BODY = starting(String.raw`DO\b`, 'CREATE (?:OR REPLACE )?(?:FUNCTION|PROCEDURE) ');
 
 /** What follows the name of a file that is no SQL at all. */
 export function describeBinary(text: string): string | undefined {
-  if (ARCHIVE.test(text))
+  if (DUMP_ARCHIVE.test(text))
     return 'is an archive of pg_dump, and not SQL. Load it with Restore Database, or convert it with pg_restore --file';
   return text.includes('\0')
     ? 'has NUL bytes, so it is compressed, damaged or no text. Save it as plain SQL'

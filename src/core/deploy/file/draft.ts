@@ -1,4 +1,5 @@
 /** The text of a deis.jsonc that the extension writes. */
+import { defaultCountOf } from './fields';
 import type { AppKeys } from './schema';
 import { FILE_VERSION } from './schema';
 import { printFile, type Entry, type Json } from './print';
@@ -13,6 +14,20 @@ export interface DraftedApp {
   readonly warning?: string;
   /** The whole app is a comment. */
   readonly isOffered?: boolean;
+}
+
+type Process = NonNullable<AppKeys['processes']>[string];
+
+/** The entry of a process type, without its defaults. Undefined if nothing else is left. */
+export function draftProcess(type: string, { count, command, stopSeconds }: Process): Process | undefined {
+  const isDefault = count === defaultCountOf(type) && (type === 'web' || command !== undefined);
+  const process = { count: isDefault ? undefined : count, command, stopSeconds };
+  return Object.values(process).some((value) => value !== undefined) ? process : undefined;
+}
+
+export function draftDatabase(further: readonly string[], hasVector: boolean): AppKeys['database'] {
+  const options = { ...(further.length > 0 && { further: [...further] }), ...(hasVector && { vector: true }) };
+  return Object.keys(options).length === 0 ? true : options;
 }
 
 const ORDER = [

@@ -1,17 +1,15 @@
 /** Reads the SQL files that `init` names. */
 import path from 'node:path';
 import { messageOf } from '../../model/errors';
-import { SKIPPED_HASH, TABLE_LIMITS, type Tables } from '../../model/tables';
+import { byNumbers, SKIPPED_HASH, TABLE_LIMITS, type Tables } from '../../model/tables';
 import type { FolderReader } from '../../ports/programs';
-import { describeSql, undoesMigration, type SqlFile } from '../sql/sqlFile';
-import { hashOf } from '../../model/hash';
+import { describeSql, hashOfSql, isInIgnored, undoesMigration, type SqlFile } from '../sql/sqlFile';
 import { expandIncludes } from '../sql/includes';
 import { mistakeAt, type AppFile, type DeclaredApp } from './appFile';
 import { initCommandsOf } from './fields';
 
 const SQL = /\.(?:p|pg)?sql$/i;
 const INCLUDED = /^[ \t]*\\(?:ir?|include(?:_relative)?)[ \t]+['"]?([^\s'";]+)/gm;
-const byNumbers = new Intl.Collator('en', { numeric: true }).compare;
 
 /** For a file that may not run at all, and may be too large to read. */
 const peek = async (folders: FolderReader, top: string, file: string): Promise<string> =>
@@ -28,8 +26,7 @@ export async function listSqlFiles(folders: FolderReader, top: string, folder: s
     found.push(...below.map((each) => path.posix.join(folder, name, each)));
   }
   const { names: ignored } = await folders.translateGitignore(top, { withExcludes: true });
-  const isIgnored = (file: string): boolean => ignored.some((name) => `${file}/`.startsWith(`${name}/`));
-  const files = found.filter((file) => SQL.test(file) && !/(?:^|\/)\.[^/]*$/.test(file) && !isIgnored(file));
+  const files = found.filter((file) => SQL.test(file) && !/(?:^|\/)\.[^/]*$/.test(file) && !isInIgnored(file, ignored));
   const forward: string[] = [];
   for (const file of files) if (!undoesMigration(file, await peek(folders, top, file), files)) forward.push(file);
   return forward.sort(byNumbers);
@@ -88,7 +85,7 @@ export async function readTables(
   if (listed.length + scripts.length === 0 && base === undefined) return undefined;
   const sql = expandIncludes(listed, [...read.values()]);
   const used = [...read.values()].filter(({ name }) => sql.some((each) => each.file === name));
-  const hashes = Object.fromEntries(used.map(({ name, text }) => [name, hashOf(text.trim())]));
+  const hashes = Object.fromEntries(used.map(({ name, text }) => [name, hashOfSql(text)]));
   if (base === undefined) return { sql, scripts, hashes };
   const later = [{ file: base, firstLine: 1, text: '' }, ...sql];
   return { sql: [], scripts, later, hashes: { ...hashes, [base]: SKIPPED_HASH } };

@@ -1,5 +1,4 @@
 /** The ways in which a deis.jsonc takes part in a deploy: it is there, the plan writes it, or it has gone. */
-import path from 'node:path';
 import { APP_FILE } from '../../model/appFile';
 import { cancelled, invalidInput } from '../../model/errors';
 import { isFromFile, plannedApp } from '../../model/keptPlan';
@@ -9,6 +8,7 @@ import { buildOf } from '../file/appFile';
 import { describeMissingFile } from '../file/describe';
 import { readAppFile } from '../file/parse';
 import { findBuild } from '../release/appDeploy';
+import { folderAbove } from '../source/origin';
 import { writeNewFile } from '../source/writeNewFile';
 import { sourcesOf } from './appsOfPlan';
 import { completeIfOpen } from './completeSources';
@@ -33,9 +33,8 @@ async function findFileAbove(
 ): Promise<DeclaredFolder | undefined> {
   const kept = cluster && (await recallPlan(flow, cluster.id, app));
   const { place = '', dockerfile } = plannedApp(kept, app)?.build ?? {};
-  const folder = path.resolve(source.folder, path.posix.relative(`/${place}`, '/'));
-  const isInPlace = place !== '' && path.resolve(folder, place) === path.resolve(source.folder);
-  if (!isFromFile(kept) || !isInPlace || (source.dockerfile ?? dockerfile) !== dockerfile) return undefined;
+  const folder = folderAbove(source.folder, place);
+  if (!isFromFile(kept) || folder === undefined || (source.dockerfile ?? dockerfile) !== dockerfile) return undefined;
   const file = await readAppFile(flow.parts.deps.deployTools.folders, folder);
   return file && { app, folder, file, isOfSubfolder: true };
 }

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { contains, type ReleasedCommit } from '../../model/commit';
 import { plannedApp, type KeptPlan } from '../../model/keptPlan';
 import type { DeployTools } from '../../ports/programs';
-import { hasFolder } from './origin';
+import { folderAbove, hasFolder } from './origin';
 
 export interface RunningApp {
   readonly app: string;
@@ -20,8 +20,8 @@ export interface AppOfFolder {
 /** The folder above, if it has the folders of all apps of the plan, and `folder` in the place of this one. */
 async function findTop({ folders }: DeployTools, folder: string, { app, plan }: RunningApp) {
   const { place = '' } = plannedApp(plan, app)?.build ?? {};
-  const top = path.resolve(folder, path.posix.relative(`/${place}`, '/'));
-  if (plan === undefined || place === '' || path.resolve(top, place) !== path.resolve(folder)) return undefined;
+  const top = folderAbove(folder, place);
+  if (plan === undefined || top === undefined) return undefined;
   for (const { build } of Object.values(plan.apps))
     if (build !== undefined && !(await hasFolder(folders, top, build.place))) return undefined;
   return top;

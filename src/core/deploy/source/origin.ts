@@ -140,3 +140,9 @@ function contextOf(folder: string, top: string | undefined, { top: oldTop = '', 
     ? undefined
     : path.resolve(folder, path.posix.relative(`/${top}`, `/${context}`));
 }
+
+/** The folder above that has `folder` at `place`. Undefined if `place` is the top, or if the path of `folder` does not end with it. */
+export function folderAbove(folder: string, place: string): string | undefined {
+  const top = path.resolve(folder, path.posix.relative(`/${place}`, '/'));
+  return place !== '' && path.resolve(top, place) === path.resolve(folder) ? top : undefined;
+}

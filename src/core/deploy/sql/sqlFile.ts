@@ -1,4 +1,6 @@
 /** What a SQL file does, judged by its content. */
+import { hashOf } from '../../model/hash';
+import { DUMP_ARCHIVE } from '../../model/tables';
 import { mayHaveLogins } from './logins';
 
 export interface SqlFile {
@@ -58,8 +60,6 @@ const NO_STATEMENT =
   /--.*|\/\*[^]*?(?:\*\/|$)|'[^']*(?:'|$)|(?<=\bfrom stdin;)[^]*?(?:\n\\\.|$)|\bas\s{1,80}(\$\w{0,40}\$)[^]*?(?:\1|$)/g;
 const OTHER_DIALECT =
   /`|\bauto_?increment\b|\) ?engine ?=|(?:^|;) ?(?:pragma|use) |[(,] ?(?!select |distinct )\w+ (?:datetime2?|tinyint|longtext|blob|nvarchar|varchar2)\b(?=[,)(]| (?:not|null|default)\b)|\bidentity ?\(\d|\[dbo\]/;
-/** The start of pg_dump's custom format, and of its tar format. */
-const ARCHIVE = /^(?:PGDMP|toc\.dat\0)/;
 const QUERY_OF_SQLC = /^-- name: \w+ :\w/m;
 const CHANGE = /\bcreate (?!extension|temp|database|user|role)|\b(?:add|alter|drop|rename) (?:column|constraint)/;
 const PARAMETER = /[=(,] ?(?:\$[\d{]|%s|%\(|\?)/;
@@ -105,7 +105,7 @@ function columnsOf(statement: string): string[] {
 
 /** `content` is undefined if the file could not be read. `others` are the project's SQL files. */
 export function describeSql(name: string, content: string | undefined, others: readonly string[] = []): SqlFile {
-  const isArchive = ARCHIVE.test(content ?? '');
+  const isArchive = DUMP_ARCHIVE.test(content ?? '');
   const written = isArchive ? '' : (content ?? '');
   const [text = ''] = written.replaceAll(written.includes('\n') ? '\r\n' : '\r', '\n').split(DOWN_PART, 1);
   const bare = normalize(text.toLowerCase().replaceAll(NO_STATEMENT, ' '));
@@ -148,3 +148,10 @@ export function describeSql(name: string, content: string | undefined, others: r
     isForSupabase: /\bauth\.(?:users|uid)\b|\bstorage\.buckets\b/.test(bare) && !objects.includes('auth'),
   };
 }
+
+/** The plan and deis.jsonc must agree on it, or a file would count as edited when an app changes from one to the other. */
+export const hashOfSql = (text: string): string => hashOf(text.trim());
+
+/** `ignored` are the files and folders that git ignores. */
+export const isInIgnored = (file: string, ignored: readonly string[]): boolean =>
+  ignored.some((name) => `${file}/`.startsWith(`${name}/`));

@@ -1,5 +1,5 @@
 /** Reads the files that may create tables. They are often outside the folder of the app that is built. */
-import { TABLE_LIMITS } from '../../../model/tables';
+import { byNumbers, TABLE_LIMITS } from '../../../model/tables';
 import { findUnwalked, withoutComments } from './code';
 import { isPlainPath, type Project } from './project';
 import { describeSql, type SqlFile } from '../../sql/sqlFile';
@@ -28,8 +28,6 @@ const LIMITS = { folders: 1_000, depth: 7, sources: 150, characters: 8_000_000 }
 /** Of a file without its extension, or of a script in package.json. */
 export const isSetupName = (name: string): boolean =>
   /(?<!__)init|set[-_]?up|create|populate|migrat|seed|schema|table|bootstrap|reset|sync|^db:/i.test(name);
-
-const byNumbers = new Intl.Collator('en', { numeric: true }).compare;
 
 function maySetUp(file: string): boolean {
   const name = file.slice(file.lastIndexOf('/') + 1);

@@ -1,7 +1,7 @@
 import type { KeptPlan } from '../../../model/keptPlan';
 import { TABLE_LIMITS, type Tables } from '../../../model/tables';
 import type { Plan } from '../plan/plan';
-import { hashOf } from '../../../model/hash';
+import { hashOfSql } from '../../sql/sqlFile';
 
 /**
  * What a deploy sends for the tables of an app. A line runs only if the user has once agreed to a plan that had it. Without one, the
@@ -22,6 +22,6 @@ export function agreedTables(plan: Plan, { parts }: KeptPlan, app: string): Tabl
     sql,
     ...(later.length > 0 && fits && { later }),
     scripts: lines.flatMap(({ script }) => script ?? []),
-    hashes: Object.fromEntries(watched.map(([file, text]) => [file, hashOf(text.trim())])),
+    hashes: Object.fromEntries(watched.map(([file, text]) => [file, hashOfSql(text)])),
   };
 }

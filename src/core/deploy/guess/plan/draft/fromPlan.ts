@@ -4,8 +4,7 @@ import { interactivePushOf } from '../../../../model/releaseCommands';
 import type { FolderReader } from '../../../../ports/programs';
 import { readPorts } from '../../../dockerfile/exposedPorts';
 import { withStage } from '../../../dockerfile/stages';
-import type { DraftedApp } from '../../../file/draft';
-import { defaultCountOf } from '../../../file/fields';
+import { draftDatabase, draftProcess, type DraftedApp } from '../../../file/draft';
 import { listSqlFiles } from '../../../file/readTables';
 import type { AppKeys } from '../../../file/schema';
 import { shortenDrizzlePush } from '../../frameworks/drizzle';
@@ -110,25 +109,18 @@ function valueOf(
   return isKnown || hasOnlyReferences(text) ? text : ASK;
 }
 
-function addProcess({ keys }: Gathered, { type, count, command, stopSeconds }: Line & { kind: 'process' }): void {
-  const isDefault = count === defaultCountOf(type) && (type === 'web' || command !== undefined);
-  const process = { count: isDefault ? undefined : count, command, stopSeconds };
-  if (Object.values(process).some((value) => value !== undefined))
-    keys.processes = { ...keys.processes, [type]: process };
+function addProcess({ keys }: Gathered, line: Line & { kind: 'process' }): void {
+  const process = draftProcess(line.type, line);
+  if (process !== undefined) keys.processes = { ...keys.processes, [line.type]: process };
 }
 
 /** Returns the keys that the line has set, for its reason. */
 function addLine(into: Gathered, line: Line, drafting: Drafting, names: Keys): string[] {
   const { keys } = into;
   switch (line.kind) {
-    case 'database': {
-      const options = {
-        ...(line.names.length > 0 && { further: [...line.names] }),
-        ...(line.hasVector && { vector: true }),
-      };
-      keys.database = Object.keys(options).length === 0 ? true : options;
+    case 'database':
+      keys.database = draftDatabase(line.names, line.hasVector);
       return ['database'];
-    }
     case 'redis':
       keys.redis = true;
       return ['redis'];

@@ -1,8 +1,8 @@
 /** Drafts the deis.jsonc that gives a running app what it has now. */
 import { fieldsOfKind } from '../../../../model/appFile';
 import { DEFAULT_SETTINGS, splitCommand } from '../../../../model/appSettings';
-import type { DraftedApp } from '../../../file/draft';
-import { defaultCountOf, type LiveApp } from '../../../file/fields';
+import { draftDatabase, draftProcess, type DraftedApp } from '../../../file/draft';
+import type { LiveApp } from '../../../file/fields';
 import { APP_FIELDS, escapeReferences, fieldsOfAddress, referenceTo, type Addressed } from '../../../file/references';
 import type { AppKeys } from '../../../file/schema';
 import type { Plan } from '../plan';
@@ -72,10 +72,8 @@ function draftApp(part: RunningPart, all: readonly RunningPart[], ofClone: Plan 
   );
   const hidden = running.flatMap(([type]) => (commands.has(type) ? [] : type));
   const processes = Object.entries(scale).flatMap(([type, count]) => {
-    const command = commands.get(type);
-    const isDefault = count === defaultCountOf(type) && (type === 'web' || command !== undefined);
-    const process = { count: isDefault ? undefined : count, command, stopSeconds: stopSeconds[type] };
-    return Object.values(process).some((value) => value !== undefined) ? [[type, process] as const] : [];
+    const process = draftProcess(type, { count, command: commands.get(type), stopSeconds: stopSeconds[type] });
+    return process === undefined ? [] : [[type, process] as const];
   });
   const paths = settings.paths.flatMap(({ prefix, app, strip }) => {
     const target = all.find((each) => each.name === app)?.key;
@@ -85,7 +83,6 @@ function draftApp(part: RunningPart, all: readonly RunningPart[], ofClone: Plan 
   const hasVector =
     fieldsOfKind(live.record?.fields, 'vector').length > 0 ||
     ofClone?.lines.some((line) => line.kind === 'database' && line.app === name && line.hasVector) === true;
-  const options = { ...(further.length > 0 && { further }), ...(hasVector && { vector: true }) };
   const values = Object.keys(live.config).map((each) => [each, valueOf(part, each, all, ofClone)] as const);
   // The file can't ask for a value that the cluster sets, so such a one stays in the app's configuration.
   const provided = [...databases.map(variableOf), ...(live.hasRedis ? [REDIS_VARIABLE] : [])];
@@ -99,7 +96,7 @@ function draftApp(part: RunningPart, all: readonly RunningPart[], ofClone: Plan 
     https: settings.prefersHttps === true ? true : undefined,
     internalName: settings.internalName === name ? undefined : (settings.internalName ?? undefined),
     paths: Object.fromEntries(paths),
-    ...(databases.length > 0 && { database: Object.keys(options).length === 0 ? true : options, init }),
+    ...(databases.length > 0 && { database: draftDatabase(further, hasVector), init }),
     redis: live.hasRedis ? true : undefined,
     uploads: live.uploads,
     release: commands.get('release'),

@@ -1,7 +1,7 @@
 /** What only the owner may decide about the SQL and the scripts that create tables. */
 import path from 'node:path';
 import { hasSampleName } from '../../../sql/includes';
-import { PASSWORD, type SqlFile } from '../../../sql/sqlFile';
+import { isInIgnored, PASSWORD, type SqlFile } from '../../../sql/sqlFile';
 import type { TableFiles } from '../../facts/tableFiles';
 import type { Doubt, Finding } from './findings';
 
@@ -16,8 +16,7 @@ const ASKED: readonly Doubt['kind'][] = [
 /** The others say why something would not work, so it is offered without a question. */
 export const isAsked = (doubt: Doubt | undefined): doubt is Doubt => doubt !== undefined && ASKED.includes(doubt.kind);
 
-export const isIgnored = (file: string, { ignored = [] }: TableFiles): boolean =>
-  ignored.some((name) => `${file}/`.startsWith(`${name}/`));
+export const isIgnored = (file: string, { ignored = [] }: TableFiles): boolean => isInIgnored(file, ignored);
 
 export function doubtIgnored(names: readonly string[], all: TableFiles): Doubt | undefined {
   const file = names.find((name) => isIgnored(name, all));

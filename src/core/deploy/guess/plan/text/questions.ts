@@ -1,5 +1,5 @@
 /** The text of what the owner is asked, and of the warning that a program gets instead. */
-import { joinNames } from '../../../../model/format';
+import { capitalize, joinNames } from '../../../../model/format';
 import type { OwnerQuestion } from '../plan';
 import type { Ask, Proposal } from '../rules/findings';
 import { DOUBTS, PATH_DOUBTS } from './doubts';
@@ -9,8 +9,6 @@ type Worded = Pick<OwnerQuestion, 'title' | 'no' | 'warning'> & {
   readonly yes: Pick<OwnerQuestion['yes'], 'label' | 'detail'> & Partial<OwnerQuestion['yes']>;
 };
 
-const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
-
 function askAboutApi({ api, apiId, prefixes, doubt }: Ask & { kind: 'publicApi' }): Worded {
   const paths = joinNames(prefixes, Infinity);
   const isByPath = prefixes.length > 0;
@@ -19,7 +17,7 @@ function askAboutApi({ api, apiId, prefixes, doubt }: Ask & { kind: 'publicApi' 
     : 'make it public in App Settings';
   return {
     title: `May everyone on the internet call ${api}?`,
-    no: { label: 'Keep It Private', detail: `${capitalized(PATH_DOUBTS[doubt])}. Only your apps reach a private API` },
+    no: { label: 'Keep It Private', detail: `${capitalize(PATH_DOUBTS[doubt])}. Only your apps reach a private API` },
     yes: {
       label: 'Make It Public',
       detail: `${isByPath ? `Browsers reach it at ${paths}` : 'It gets an address of its own'}. No login or rule of the pages or of a proxy protects it there`,

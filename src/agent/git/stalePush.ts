@@ -11,7 +11,7 @@ const pushContains = (history: PushHistory, commit: Commit): ReturnType<typeof c
 
 /**
  * Returns the warning for a stale push. A commit that was deployed from a window may have been amended or squashed since, so that
- * nobody can pull it. Only a pushed commit is a reason to refuse. @throws AgentError invalidInput if the app's settings refuse it
+ * it can't be pulled. Only a pushed commit is a reason to refuse. @throws AgentError invalidInput if the app's settings refuse it
  */
 export function checkPush(app: AppRecord, history: PushHistory): string | undefined {
   const lacking = expectedCommits(app).filter((commit) => pushContains(history, commit) === 'no');

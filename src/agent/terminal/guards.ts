@@ -1,4 +1,4 @@
-/** Nobody confirms a change from a terminal. So one that would lose data is refused, unless it has --force. */
+/** A terminal command asks for no confirmation. So a change that would lose data is refused, unless it has --force. */
 import { unchecked } from '../../core/model/checks';
 import { lossOf, type DiskLoss } from '../../core/model/diskLoss';
 import { joinNames } from '../../core/model/format';

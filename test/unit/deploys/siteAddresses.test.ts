@@ -16,7 +16,7 @@ import { express, site, vite } from '../core/deploy/sites';
 import { answering, CLUSTER, Computer, CONTEXT, textOf } from './computer';
 import { MemoryCluster } from './memoryCluster';
 
-const LONG = { skip: !IS_LONG };
+const LONG = { skip: !IS_LONG && 'slow, so only the release list runs it' };
 const PAGES = vite("fetch(import.meta.env.VITE_API_URL + '/notes', { credentials: 'include' })");
 const API = "app.use(cors({ origin: process.env.CLIENT_URL }))\napp.use('/notes', notes)";
 const SECURE = `${API}\napp.use(session({ cookie: { secure: process.env.NODE_ENV === 'production' } }))`;

@@ -99,7 +99,7 @@ describe('The owner is asked, and nothing runs for a program, with', () => {
     });
 });
 
-describe('Nobody is asked about', () => {
+describe('The plan asks no question about', () => {
   const cases: Record<string, Files> = {
     Prisma: prisma(
       'env("DATABASE_URL")',

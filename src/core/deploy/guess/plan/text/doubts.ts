@@ -12,7 +12,7 @@ export const DOUBTS: Wording<Doubt> = {
   createsAtStart: ({ place }) => `the app creates its tables itself, in ${place}`,
   mayReachOtherDatabase: () =>
     "it reaches whichever database it is set up for, and nothing shows that this is the cluster's",
-  hasPasswords: ({ file }) => `${file} inserts rows with a password, so whoever knows that could log in`,
+  hasPasswords: ({ file }) => `${file} inserts rows with a password, so anyone who knows that password could log in`,
   mayHaveAccounts: ({ file }) => `${file} inserts rows that may be accounts or sample data`,
   isSeed: () => 'it also inserts rows, which may be sample data or accounts',
   isIgnored: ({ file }) => `git ignores ${file}, so it may have private data`,

@@ -1,5 +1,6 @@
 /** A folder's plan is in the record of its own app, and also covers the folder's other apps. */
-import { type KeptPlan, type PlannedApp, plannedApp } from '../../core/model/keptPlan';
+import { type PlannedApp, plannedApp } from '../../core/model/keptPlan';
+import type { StoredPlan } from '../../core/model/storedPlan';
 import type { Result } from '../../protocol';
 import { FILE_RECORD_VERSION } from '../../protocol/deploy/appFile';
 import { PLAN_VERSION, PREPARE_VERSION } from '../../protocol/deploy/keptPlan';
@@ -9,7 +10,7 @@ import { patiently } from '../docker/api';
 import type { Agent } from './agent';
 import { runningCommit } from './pushedCommits';
 
-export function findPlan({ apps }: Pick<State, 'apps'>, app: string): KeptPlan | undefined {
+export function findPlan({ apps }: Pick<State, 'apps'>, app: string): StoredPlan | undefined {
   const own = apps.find(({ name }) => name === app);
   return own && (own.plan ?? apps.find(({ plan }) => plannedApp(plan, app) !== undefined)?.plan);
 }
@@ -42,7 +43,7 @@ export async function readPlan(agent: Agent, app: string): Promise<Result<'readP
 }
 
 /** An older leader would not know the workers' time to stop, and would restart them without it. */
-export async function keepPlan(agent: Agent, plan: KeptPlan): Promise<void> {
+export async function keepPlan(agent: Agent, plan: StoredPlan): Promise<void> {
   requireAgents(agent, PLAN_VERSION, 'Keeping a plan');
   await updateApp(plan.app, (record) => ({ ...record, plan }));
 }

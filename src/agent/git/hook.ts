@@ -23,7 +23,8 @@ import { choosePort } from './choosePort';
 import { findBuild, findSuccessorOfImage } from './findBuild';
 import { compareWithFiles, describeOffer, describeOtherRemotes } from './printPlan';
 import { withStage } from '../../core/deploy/dockerfile/stages';
-import { isFromFile, currentBuild, plannedApp } from '../../core/model/keptPlan';
+import { currentBuild, plannedApp } from '../../core/model/keptPlan';
+import { fromStoredPlan } from '../../core/model/storedPlan';
 import type { Origin } from '../../core/model/origin';
 import type { PushRequest } from './pushes';
 import { describeMissingFile } from '../../core/deploy/file/describe';
@@ -125,7 +126,8 @@ export async function deployCommit(pushed: Pushed, sender: PushRequest, io: Hook
 async function tryDeploy({ repository, commit }: Pushed, request: PushRequest, io: HookIo): Promise<boolean> {
   const warn = (warning: string): void => io.say(`Warning: ${warning}`);
   const app = await io.askAgent(request);
-  const { expected = [], version, commands, plan, running, unreleased } = app;
+  const { expected = [], version, commands, running, unreleased } = app;
+  const plan = app.plan && fromStoredPlan(app.plan);
   const history = await readHistory(repository, commit, expected);
   const pushes = expected.filter(({ clone }) => clone === undefined);
   const followsPush = pushes.some(({ id }) => history.ancestors.includes(id));
@@ -133,9 +135,10 @@ async function tryDeploy({ repository, commit }: Pushed, request: PushRequest, i
   const build = currentBuild(planned, running?.origin);
   // Version 0.5.0 pushed to the app of an image without recording an origin.
   const isImage = planned !== undefined && build === undefined && pushes.length === 0;
+  const hadFile = app.hasFile === true || plan?.isFromFile === true;
   let file = undefined as PushedFile;
   const findOrigin = async (files: string) => {
-    file = await readPushedFile(files, request.app, app, build);
+    file = await readPushedFile(files, request.app, { site: plan?.app, hadFile }, build);
     return (
       file?.origin ?? (plan !== undefined && isImage ? await findSuccessorOfImage(files, plan, request.app) : build)
     );
@@ -154,7 +157,6 @@ async function tryDeploy({ repository, commit }: Pushed, request: PushRequest, i
     origin,
     top,
   } = prepared;
-  const hadFile = app.hasFile === true || isFromFile(plan);
   const guessed = file === undefined && !hadFile ? plan : undefined;
   const inFiles =
     guessed &&

@@ -10,22 +10,26 @@ import { APP_FILE } from '../../core/model/appFile';
 import { ClusterError } from '../../core/model/errors';
 import { describeOrigin, type Origin } from '../../core/model/origin';
 import { AgentError } from '../errors';
-import type { PushResult } from './pushes';
-import { isFromFile } from '../../core/model/keptPlan';
 
-async function read(files: string, name: string, { plan, hasFile }: PushResult, running: Origin | undefined) {
+interface Earlier {
+  /** The first app of the folder whose plan has the pushed app. */
+  readonly site: string | undefined;
+  /** The app was last deployed with a deis.jsonc. */
+  readonly hadFile: boolean;
+}
+
+async function read(files: string, name: string, { site, hadFile }: Earlier, running: Origin | undefined) {
   const top = running?.top ?? '';
   // With `git subtree push`, the commit has only that folder.
   const folder = (await hasFolder(folderReader, files, top)) ? path.join(files, top) : files;
   const file = await readAppFile(folderReader, folder);
-  const app = file && nameAppsAround(file, name, plan?.app).find((each) => each.name === name);
+  const app = file && nameAppsAround(file, name, site).find((each) => each.name === name);
   if (file === undefined || app === undefined) return undefined;
   const build = buildOf(app);
   const isSameBuild = describeOrigin(running) === describeOrigin(build && { ...build, top });
-  const isOfFile = isFromFile(plan) || hasFile === true;
-  const isDropped = plan !== undefined && plan.app !== name && app.key === file.apps[0]?.key;
+  const isDropped = site !== undefined && site !== name && app.key === file.apps[0]?.key;
   // The repository may have further apps, such as one from Dockerfile.docs.
-  if (isDropped || (running !== undefined && !isSameBuild && !isOfFile)) return undefined;
+  if (isDropped || (running !== undefined && !isSameBuild && !hadFile)) return undefined;
   if (build === undefined)
     throw new AgentError(
       'invalidInput',
@@ -45,7 +49,7 @@ export type PushedFile = Awaited<ReturnType<typeof read>>;
 export const readPushedFile = (
   files: string,
   name: string,
-  app: PushResult,
+  app: Earlier,
   running: Origin | undefined,
 ): Promise<PushedFile> =>
   read(files, name, app, running).catch((error: unknown) => {

@@ -5,6 +5,7 @@ import { PLATFORM_NAMES } from '../model/cluster';
 import { ignoreOldAgents } from '../model/errors';
 import { chosenDockerfile, currentBuild, plannedApp, type KeptPlan } from '../model/keptPlan';
 import type { OperationContext } from '../model/requests';
+import { fromStoredPlan, toStoredPlan } from '../model/storedPlan';
 import type { SendRequest } from '../operations/ask';
 import type { OperatorParts } from '../operations/operatorParts';
 import { findAppOfFolder } from './source/appOfFolder';
@@ -44,8 +45,10 @@ interface LiveRequest extends Pick<Situation, 'existing'> {
 
 export function createPlanOperations(parts: OperatorParts, apps: AppOperations, ask: SendRequest) {
   const tools = parts.deps.deployTools;
-  const readPlan = async (id: string, app: string, context: OperationContext) =>
-    (await ask(id, 'appSettings', 'readPlan', { app }, context).catch(ignoreOldAgents)) ?? {};
+  const readPlan = async (id: string, app: string, context: OperationContext) => {
+    const found = (await ask(id, 'appSettings', 'readPlan', { app }, context).catch(ignoreOldAgents)) ?? {};
+    return { ...found, plan: found.plan && fromStoredPlan(found.plan) };
+  };
   const recall = async (id: string, app: string, context: OperationContext): Promise<KeptPlan | undefined> =>
     (await readPlan(id, app, context)).plan;
 
@@ -71,7 +74,7 @@ export function createPlanOperations(parts: OperatorParts, apps: AppOperations, 
     recall,
 
     async keep(id: string, kept: KeptPlan, context: OperationContext): Promise<void> {
-      await ask(id, 'appSettings', 'keepPlan', kept, context).catch(ignoreOldAgents);
+      await ask(id, 'appSettings', 'keepPlan', toStoredPlan(kept), context).catch(ignoreOldAgents);
     },
 
     /** The folder and the Dockerfile from which the app's plan was made, if they are in the folder that the user has pointed at. */

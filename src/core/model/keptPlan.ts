@@ -14,20 +14,22 @@ export interface PlannedApp {
   readonly stopSeconds: Record<string, number>;
   /** The names of the values into which the plan puts a host or an address. */
   readonly addresses: string[];
-  /** Hashes of what the app has got from the files. `deploy/merge/lastApplied.ts` has their keys. */
+  /** Hashes of what the app has got from the files. `deploy/guess/merge/lastApplied.ts` has their keys. */
   readonly hashes: Record<string, string>;
 }
 
-/**
- * A plan of this version comes from a deis.jsonc, and has no choices, parts or hashes. A plan without a version was guessed. It keeps the
- * marks among its parts, because agents before version 8 drop a new field, and version 0.7.0 of the extension reads those marks.
- */
-export const FILE_PLAN_VERSION = 2;
+/** The versions of the rules that guess a plan: those up to release 0.6.0, and today's. */
+export const FIRST_RULES = 1;
+export const RULES_VERSION = 2;
 
-export const isFromFile = (plan: KeptPlan | undefined): boolean => (plan?.version ?? 1) >= FILE_PLAN_VERSION;
-
+/** `storedPlan.ts` has the form in which it is stored. */
 export interface KeptPlan {
-  readonly version?: number | undefined;
+  /** It comes from a deis.jsonc, and has no choices, parts or hashes. Otherwise it was guessed. */
+  readonly isFromFile: boolean;
+  /** The rules of the folder's first release, which its later deploys keep. */
+  readonly rulesVersion: number;
+  /** The newest rules that have read the folder, so that `shown` covers their notes. */
+  readonly notesVersion: number;
   /** The folder's own app, whose record has the plan. */
   readonly app: string;
   /** False: the app was released without a plan, so it is deployed from the folder's Dockerfile alone. */
@@ -37,19 +39,23 @@ export interface KeptPlan {
   readonly choices: Record<string, boolean>;
   /** Whether the cluster has each app, database and Redis of the plan, and which tables are agreed, by the id of its line. */
   readonly parts: Record<string, boolean>;
+  /** The subfolders or services that were chosen as the folder's own app and its API. */
+  readonly folders?: readonly string[] | undefined;
   /** It includes the apps that the files no longer have, as long as they exist. */
   readonly apps: Record<string, PlannedApp>;
   /** The name that each renamed service had when its app was made. */
   readonly renamed?: Record<string, string> | undefined;
-  /** Hashes of the notes that the user has been shown. Those about values are in the workspace. */
+  /** Hashes of the notes that the user has been shown. Those about values are in the workspace. With a file: the dropped apps that were named. */
   readonly shown: string[];
+  /** The list of version 0.5.0, in place of `shown`. It has hashes of the values in `.env`, so the next plan drops it. */
+  readonly shownWithValues?: string[] | undefined;
 }
 
 /** How long a worker may take to stop. */
 export const STOP_SECONDS = { usual: 30, max: 600 } as const;
 
 /** An app may have the name `constructor`. */
-export const plannedApp = (plan: KeptPlan | undefined, app: string): PlannedApp | undefined =>
+export const plannedApp = (plan: Pick<KeptPlan, 'apps'> | undefined, app: string): PlannedApp | undefined =>
   plan !== undefined && Object.hasOwn(plan.apps, app) ? plan.apps[app] : undefined;
 
 /** What an app of a plan is built from. The release that runs may differ from the plan, for example after a rollback. */

@@ -52,6 +52,9 @@ export const wildcardDomain = (publicAddress: string): string => `${publicAddres
 /** The domain of a cluster on this computer. Browsers resolve every name below it to 127.0.0.1. */
 export const LOCAL_DOMAIN = 'localhost';
 
+/** The routers of every cluster know an app by this name too, for a browser that comes through a tunnel. */
+export const localHost = (app: string): string => `${app}.${LOCAL_DOMAIN}`;
+
 /**
  * Browsers take each name directly below localhost for a site of its own, and block cookies between sites. So on this computer, the
  * API `shop-api` of the pages `shop` is also at `api.shop.localhost`.

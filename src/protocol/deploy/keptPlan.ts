@@ -1,4 +1,4 @@
-/** The part of the protocol for a folder's plan. `core/model/keptPlan.ts` describes the fields. */
+/** The part of the protocol for a folder's plan. `core/model/storedPlan.ts` describes its stored form. */
 import * as v from 'valibot';
 import { AppName, integer, Nothing, OfApp, text } from '../schemas';
 import { STOP_SECONDS } from '../../core/model/keptPlan';

@@ -1,8 +1,11 @@
 /** A value of the file may refer to one of its apps, as in `${{api.url}}`. The nodes resolve the references to stores. */
-import { internalAddress, internalHost } from '../../model/names';
+import { internalAddress, internalHost, localHost } from '../../model/names';
 
-export const APP_FIELDS = ['url', 'host', 'socketUrl', 'internalUrl', 'internalHost'] as const;
+export const APP_FIELDS = ['url', 'host', 'socketUrl', 'internalUrl', 'internalHost', 'localHost'] as const;
 export type AppField = (typeof APP_FIELDS)[number];
+
+/** The other fields depend only on the app's name. */
+const FOLLOW_DOMAIN: readonly string[] = ['url', 'host', 'socketUrl'];
 
 export const STORES = ['database', 'redis'];
 
@@ -23,7 +26,7 @@ export const refersToStore = (text: string): boolean =>
   referencesIn(text).some(([first = '']) => STORES.includes(first));
 
 export const refersToAddress = (text: string): boolean =>
-  referencesIn(text).some(([first = '', field = '']) => !STORES.includes(first) && !field.startsWith('internal'));
+  referencesIn(text).some(([first = '', field = '']) => !STORES.includes(first) && FOLLOW_DOMAIN.includes(field));
 
 export const referenceTo = (key: string, field: AppField): string => `\${{${key}.${field}}}`;
 
@@ -41,6 +44,7 @@ export const fieldsOfAddress = ({ name, url }: Addressed): Record<AppField, stri
   socketUrl: url.replace('http', 'ws'),
   internalUrl: internalAddress(name),
   internalHost: internalHost(name),
+  localHost: localHost(name),
 });
 
 /** Puts in the addresses of the apps. */

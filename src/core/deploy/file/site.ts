@@ -17,7 +17,7 @@ export function refuseNewOrder(
   file: AppFile,
   { key, name }: NamedApp,
   record: FileRecord | undefined,
-  kept: KeptPlan | undefined,
+  kept: Pick<KeptPlan, 'app' | 'apps'> | undefined,
 ): void {
   if (record === undefined || record.key === key) return;
   const isOnlyRenamed =

@@ -16,6 +16,7 @@ import type { AppKeys } from '../file/schema';
 import { readerOfClone } from '../guess/plan/draft/asCloned';
 import { draftFromPlan, keysOf } from '../guess/plan/draft/fromPlan';
 import { draftFromRunning, type RunningPart } from '../guess/plan/draft/fromRunning';
+import { situationOf } from '../guess/plan/earlierPlans';
 import { makePlan } from '../guess/plan/makePlan';
 import { chosenLines, type Plan, type Situation } from '../guess/plan/plan';
 import { readFacts } from '../guess/plan/readFacts';
@@ -123,7 +124,7 @@ export async function draftOfRunning(
     existing: new Map(),
     edits,
     renamed: kept?.renamed,
-    keptIds: [...edits.keys()],
+    ...(kept && situationOf(kept)),
   });
   const guessed = ofClone && (await draftFromPlan({ folders, folder, plan: ofClone, ofClone }));
   const top = await folders.placeInRepository(folder);

@@ -2,7 +2,7 @@
 import { APP_FILE } from '../../model/appFile';
 import { hasAbility } from '../../model/abilities';
 import { suggestAppName } from '../../model/appRules';
-import { FILE_PLAN_VERSION, type KeptPlan, type PlannedApp } from '../../model/keptPlan';
+import { RULES_VERSION, type KeptPlan, type PlannedApp } from '../../model/keptPlan';
 import type { ClusterSnapshot } from '../../model/snapshot';
 import type { AppToDeploy } from '../../ports/apps';
 import { buildOf } from '../file/appFile';
@@ -65,7 +65,9 @@ function keptPlanOf(compared: ComparedFile): KeptPlan {
     app: named[0]?.name ?? app,
     isPlanned: true,
     usesCompose: false,
-    version: FILE_PLAN_VERSION,
+    isFromFile: true,
+    rulesVersion: RULES_VERSION,
+    notesVersion: RULES_VERSION,
     choices: {},
     parts: {},
     apps: Object.fromEntries([

@@ -1,5 +1,6 @@
 /** The cluster keeps each plan. The workspace has a copy, for a cluster with old agents, and for an app that was destroyed. */
 import type { KeptPlan } from '../../model/keptPlan';
+import { fromWorkspacePlan, toStoredPlan, type WorkspacePlan } from '../../model/storedPlan';
 import type { Workspace } from './caller';
 import type { Deployment, PlanRecord } from './deployment';
 import type { Flow } from './flow';
@@ -7,16 +8,13 @@ import type { Flow } from './flow';
 const planKey = (clusterId: string, app: string): string => `deploy.plan:${clusterId}/${app}`;
 const shownKey = (clusterId: string, app: string): string => `deploy.told:${clusterId}/${app}`;
 
-/** Version 0.4.0 stored only these fields. */
-type Stored = Pick<KeptPlan, 'isPlanned' | 'usesCompose' | 'choices'>;
-
 export function recallInWorkspace(
   workspace: Workspace | undefined,
   clusterId: string,
   app: string,
 ): KeptPlan | undefined {
-  const stored = workspace?.get(planKey(clusterId, app)) as Stored | undefined;
-  return stored && { app, parts: {}, apps: {}, shown: [], ...stored };
+  const stored = workspace?.get(planKey(clusterId, app)) as WorkspacePlan | undefined;
+  return stored && fromWorkspacePlan(app, stored);
 }
 
 export async function recallPlan(
@@ -33,7 +31,7 @@ export const recallShown = ({ workspace }: Flow, clusterId: string, app: string)
 
 /** The app must exist. */
 export async function keepPlan({ display, plans, workspace }: Flow, clusterId: string, plan: KeptPlan): Promise<void> {
-  await workspace?.update(planKey(clusterId, plan.app), plan);
+  await workspace?.update(planKey(clusterId, plan.app), toStoredPlan(plan));
   await display.step(`Storing the plan of ${plan.app}`, (context) => plans.keep(clusterId, plan, context));
 }
 

@@ -3,6 +3,7 @@ import type { KeptPlan } from '../../model/keptPlan';
 import type { ClusterSnapshot } from '../../model/snapshot';
 import type { FolderSource } from '../../ports/apps';
 import { findRenames } from '../guess/merge/renames';
+import { situationOf } from '../guess/plan/earlierPlans';
 import { makePlan } from '../guess/plan/makePlan';
 import { chooseFolders, type Edits, type Line, type Plan, type Situation } from '../guess/plan/plan';
 import { arrange } from '../guess/plan/rules/arrange';
@@ -52,10 +53,8 @@ export async function readFolder(flow: Flow, request: FolderRequest): Promise<Fo
 }
 
 /** A plan of version 0.4.0 has no parts. */
-function keptIdsOf(lastApplied: KeptPlan | undefined): string[] {
-  const { parts = {}, choices = {} } = lastApplied ?? {};
-  return Object.keys('/app' in parts ? parts : choices);
-}
+const situationOfRunning = (kept: KeptPlan) =>
+  situationOf('/app' in kept.parts ? kept : { ...kept, parts: kept.choices });
 
 /** What the user has left out stays out, and so does what a released app has lost since. */
 function recallEdits({ lines, isReleased }: Plan, lastApplied: KeptPlan | undefined): Edits {
@@ -86,7 +85,7 @@ async function readSituation(
     ...apps,
     renamed: isRenamed ? doubtful.renamed : renamed,
     agreedIds: Object.entries(lastApplied?.parts ?? {}).flatMap(([id, isAgreed]) => (isAgreed ? id : [])),
-    keptIds: apps.existing.get(app)?.isReleased === true ? keptIdsOf(lastApplied) : [],
+    ...(apps.existing.get(app)?.isReleased === true && lastApplied && situationOfRunning(lastApplied)),
   };
 }
 

@@ -1,7 +1,7 @@
 /** The ways in which a deis.jsonc takes part in a deploy: it is there, the plan writes it, or it has gone. */
 import { APP_FILE } from '../../model/appFile';
 import { cancelled, invalidInput } from '../../model/errors';
-import { isFromFile, plannedApp } from '../../model/keptPlan';
+import { plannedApp } from '../../model/keptPlan';
 import type { ClusterSnapshot } from '../../model/snapshot';
 import type { AppToDeploy } from '../../ports/apps';
 import { buildOf } from '../file/appFile';
@@ -34,7 +34,8 @@ async function findFileAbove(
   const kept = cluster && (await recallPlan(flow, cluster.id, app));
   const { place = '', dockerfile } = plannedApp(kept, app)?.build ?? {};
   const folder = folderAbove(source.folder, place);
-  if (!isFromFile(kept) || folder === undefined || (source.dockerfile ?? dockerfile) !== dockerfile) return undefined;
+  if (kept?.isFromFile !== true || folder === undefined || (source.dockerfile ?? dockerfile) !== dockerfile)
+    return undefined;
   const file = await readAppFile(flow.parts.deps.deployTools.folders, folder);
   return file && { app, folder, file, isOfSubfolder: true };
 }
@@ -74,9 +75,9 @@ async function withoutLostFile(flow: Flow, request: FolderRequest, app: string):
           (name) => name !== app && !kept.shown.includes(name) && plannedApp(kept, name)?.build,
         )
       : [];
-  const { apps: running } = await readRunning(flow, cluster, isFromFile(kept) ? [...others, app] : [app]);
+  const { apps: running } = await readRunning(flow, cluster, kept?.isFromFile === true ? [...others, app] : [app]);
   const own = running.get(app);
-  if (own?.isReleased !== true || (!isFromFile(kept) && own.record === undefined)) return undefined;
+  if (own?.isReleased !== true || (kept?.isFromFile !== true && own.record === undefined)) return undefined;
 
   const apps: AppToDeploy[] = [];
   for (const [name, { isReleased, port }] of running) {

@@ -66,9 +66,14 @@ describe('The release command of a new app', () => {
 
 describe('An app that version 0.7.0 has deployed', () => {
   it('keeps its line for an empty database, and is only offered the release command', async (t) => {
-    const ids = ['/app', '/postgres', '/tables/package.json', 'rules/2'];
+    const ids = ['/app', '/postgres', '/tables/package.json'];
     const existing = new Map([['shop', { ...BARE, isReleased: true, hasDatabase: true }]]);
-    const { chosen, offered, leftOut } = await planOf(t, PG_MIGRATE, { existing, keptIds: ids, agreedIds: ids });
+    const { chosen, offered, leftOut } = await planOf(t, PG_MIGRATE, {
+      existing,
+      keptIds: ids,
+      rulesVersion: 2,
+      agreedIds: ids,
+    });
     assert.match(chosen, /Create the tables with npm run migrate/);
     assert.match(offered, /Release command: npm run migrate/);
     assert.match(leftOut, /add "release: npm run migrate"/);

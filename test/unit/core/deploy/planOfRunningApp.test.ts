@@ -12,6 +12,8 @@ import { makePlan } from '../../../../src/core/deploy/guess/plan/makePlan';
 import { readFacts } from '../../../../src/core/deploy/guess/plan/readFacts';
 import { DEFAULT_SETTINGS } from '../../../../src/core/model/appSettings';
 import type { KeptPlan, PlannedApp } from '../../../../src/core/model/keptPlan';
+import { fromStoredPlan } from '../../../../src/core/model/storedPlan';
+import { situationOf } from '../../../../src/core/deploy/guess/plan/earlierPlans';
 import { BARE, compose, Dockerfile, folderOf, type Files } from './plans';
 
 /** `copied` is what the files said then. */
@@ -24,10 +26,18 @@ const planned = (build: PlannedApp['build'], copied: Record<string, string>): Pl
 
 /** What the window would ask, and what a push would call edited. */
 async function findEdits(t: TestContext, files: Files, { apps, parts }: Pick<KeptPlan, 'apps' | 'parts'>, config = {}) {
-  const kept = { app: 'shop', isPlanned: true, usesCompose: true, choices: parts, parts, apps, shown: [] };
+  const kept = fromStoredPlan({
+    app: 'shop',
+    isPlanned: true,
+    usesCompose: true,
+    choices: parts,
+    parts,
+    apps,
+    shown: [],
+  });
   const facts = await readFacts(folderReader, await folderOf(t, files));
   const existing = new Map([['shop', { ...BARE, isReleased: true, configNames: Object.keys(config) }]]);
-  const plan = makePlan(facts, { app: 'shop', existing, keptIds: Object.keys(parts) });
+  const plan = makePlan(facts, { app: 'shop', existing, ...situationOf(kept) });
   const running = { config, settings: DEFAULT_SETTINGS, hasDatabase: false, hasRedis: false };
   const desired = findDesired(facts, plan, toKeptPlan(facts, plan, kept, { isPlanned: true, isApplied: false }));
   const live = { existing, apps: new Map([['shop', { ...running, isBuildable: true }]]), fillInAddresses: String };

@@ -1,5 +1,6 @@
 /** The desired side of the merge: what the folder's files say that its apps should have. */
 import { plannedApp, type KeptPlan, type PlannedApp } from '../../../model/keptPlan';
+import { situationOf } from '../plan/earlierPlans';
 import { chosenLines, type Line, type Note, type Plan } from '../plan/plan';
 import type { Facts } from '../plan/readFacts';
 import { nameApps } from '../plan/rules/apps';
@@ -27,8 +28,8 @@ export interface Desired {
   readonly notes: readonly Note[];
 }
 
-function readSources(facts: Facts, { app, renamed, parts }: KeptPlan, owner: string): Map<string, string> {
-  const situation = { app, existing: new Map(), renamed, keptIds: Object.keys(parts) };
+function readSources(facts: Facts, kept: KeptPlan, owner: string): Map<string, string> {
+  const situation = { app: kept.app, existing: new Map(), renamed: kept.renamed, ...situationOf(kept) };
   const found = nameApps(arrange(facts, situation), situation).find(({ name }) => name === owner);
   return new Map(found?.variables.flatMap(({ name, value, source }) => (value ? [[name, source] as const] : [])));
 }

@@ -1,12 +1,12 @@
 /** Turns a plan into what the cluster keeps of it. */
-import { type PlannedApp, type KeptPlan, plannedApp } from '../../../model/keptPlan';
+import { type PlannedApp, type KeptPlan, FIRST_RULES, plannedApp, RULES_VERSION } from '../../../model/keptPlan';
 import type { Note } from '../frameworks/framework';
 import { buildOf, fieldsOf, keyOf } from './fields';
 import { hashOf } from '../../../model/hash';
 import { BUILD_KEY, hashOfBuild } from './differences';
-import { REREAD_MARK, RULES_MARK } from '../plan/earlierPlans';
+import { situationOf, type KeptLayout } from '../plan/earlierPlans';
 import { makePlan } from '../plan/makePlan';
-import { type Line, type Plan, chosenLines, hasAddressMark, keptIdOfFolders } from '../plan/plan';
+import { type Line, type Plan, chosenLines, hasAddressMark } from '../plan/plan';
 import type { Facts } from '../plan/readFacts';
 import { arrange } from '../plan/rules/arrange';
 
@@ -16,9 +16,10 @@ export const MAX_SHOWN = 3_000;
 const usesCompose = ({ parts }: Facts): boolean => parts[0].services.length > 0;
 
 /** The plan that the files alone give, without what the apps have and what the user has changed. */
-export function planOfFiles(facts: Facts, { app, parts, renamed }: Pick<KeptPlan, 'app' | 'parts' | 'renamed'>): Plan {
+export function planOfFiles(facts: Facts, kept: KeptLayout & Pick<KeptPlan, 'app' | 'renamed'>): Plan {
+  const { app, parts, renamed } = kept;
   const edits = new Map(Object.entries(parts).map(([id, isChosen]) => [id, { isChosen }]));
-  return makePlan(facts, { app, existing: new Map(), edits, renamed, keptIds: Object.keys(parts) });
+  return makePlan(facts, { app, existing: new Map(), edits, renamed, ...situationOf(kept) });
 }
 
 function toPlannedApp(facts: Facts, own: Line & { kind: 'app' }, plan: Plan, old: PlannedApp | undefined): PlannedApp {
@@ -48,13 +49,9 @@ function toPlannedApp(facts: Facts, own: Line & { kind: 'app' }, plan: Plan, old
 
 export const hashesOf = ({ text, subjects = [text] }: Note): string[] => subjects.map(hashOf);
 
-/** It stands first in a list that has nothing about values. Version 0.5.0 kept hashes of those in `.env` there, so its list is dropped. */
-const WITHOUT_VALUES = 'v2';
-
 export function withShown(kept: KeptPlan, notes: readonly Note[]): KeptPlan {
-  const [mark, ...hashes] = kept.shown;
-  const all = new Set([...(mark === WITHOUT_VALUES ? hashes : []), ...notes.flatMap(hashesOf)]);
-  return { ...kept, shown: [WITHOUT_VALUES, ...[...all].slice(-MAX_SHOWN)] };
+  const all = new Set([...kept.shown, ...notes.flatMap(hashesOf)]);
+  return { ...kept, shown: [...all].slice(-MAX_SHOWN) };
 }
 
 /** What a later deploy can only mention. Each note is worded for the case that it is new. */
@@ -74,8 +71,7 @@ export function listNotes(facts: Facts, plan: Plan, ofFiles: Plan): Note[] {
       { text: `The files ask for ${line.type}=${line.count} in ${app}. Only Scale App changes that number.`, source },
     ];
   };
-  const keptIds = plan.chosen === undefined ? ['/app'] : [keptIdOfFolders(plan.chosen)];
-  const { parts } = arrange(facts, { app: plan.app, existing: new Map(), keptIds });
+  const { parts } = arrange(facts, { app: plan.app, existing: new Map(), keptIds: ['/app'], keptFolders: plan.chosen });
   const startScripts = parts.flatMap(({ build, needs: { code, image, procfile } }) => {
     const script = code.scripts['start:prod'] ?? code.scripts['start'];
     const command = procfile.get('web') ?? image.last('CMD').join(' ');
@@ -109,21 +105,20 @@ export function toKeptPlan(
       .filter(({ kind }) => ['app', 'database', 'redis', 'tables', 'paths'].includes(kind))
       .map(({ id, isDone, isChosen }) => [id, isDone || (isApplied && isChosen)]),
   );
-  if (!plan.isReleased || old?.parts[RULES_MARK] === true) parts[RULES_MARK] = true;
-  else parts[REREAD_MARK] = true;
-  if (plan.chosen !== undefined) parts[keptIdOfFolders(plan.chosen)] = true;
-  const ofFiles = planOfFiles(facts, { app: plan.app, parts, renamed });
+  const rulesVersion = plan.isReleased ? (old?.rulesVersion ?? FIRST_RULES) : RULES_VERSION;
+  const layout = { app: plan.app, rulesVersion, parts, folders: plan.chosen, renamed };
+  const ofFiles = planOfFiles(facts, layout);
   const apps = isPlanned ? chosenLines(ofFiles, 'app') : [];
   const kept = {
-    app: plan.app,
+    ...layout,
+    isFromFile: false,
+    notesVersion: RULES_VERSION,
     isPlanned,
     usesCompose: isPlanned && usesCompose(facts),
     choices: { ...old?.choices, ...Object.fromEntries(plan.lines.map(({ id, isChosen }) => [id, isChosen])) },
-    parts,
     apps: Object.fromEntries(
       apps.map((line) => [line.app, toPlannedApp(facts, line, ofFiles, plannedApp(old, line.app))]),
     ),
-    renamed,
     shown: old?.shown ?? [],
   };
   return withShown(kept, isPlanned ? listNotes(facts, plan, ofFiles) : []);

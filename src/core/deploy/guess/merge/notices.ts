@@ -1,8 +1,7 @@
 /** What a deploy says about the differences that it does not merge. Each is said once. */
 import { joinNames } from '../../../model/format';
-import { plannedApp } from '../../../model/keptPlan';
+import { plannedApp, RULES_VERSION } from '../../../model/keptPlan';
 import { describeOrigin } from '../../../model/origin';
-import { REREAD_MARK, RULES_MARK } from '../plan/earlierPlans';
 import type { Note } from '../plan/plan';
 import type { AppComparison, Comparison } from './compare';
 import { keyOf } from './fields';
@@ -79,14 +78,14 @@ export function listNotices(
   hasUser: boolean,
 ): Notices {
   const { desired, lastApplied, pending, apps } = comparison;
-  const shown = new Set([...(lastApplied?.shown ?? []), ...shownHere]);
+  const shown = new Set([...(lastApplied?.shownWithValues ?? lastApplied?.shown ?? []), ...shownHere]);
   const wasShown = (hash: string): boolean => shown.has(hash);
   // Version 0.4.0 kept no list of what it had shown.
   const isPlanSeen = pending !== undefined || plannedApp(lastApplied, desired.plan.app) === undefined;
   const dropped = aboutDropped(comparison);
   // A program can't be asked whether a service was renamed, so it always hears of an app that keeps its old code.
   const isDue = (note: Note): boolean => !hashesOf(note).every(wasShown) || (!hasUser && dropped.includes(note));
-  const hasSameRules = [RULES_MARK, REREAD_MARK].some((mark) => lastApplied?.parts[mark] === true);
+  const hasSameRules = lastApplied?.notesVersion === RULES_VERSION;
   const ofFiles = desired.notes.filter(({ isOfNewRule }) => hasSameRules || isOfNewRule !== true);
   const notes = [...dropped, ...(isPlanSeen ? [] : ofFiles)];
   const notices = apps.flatMap((app) => [

@@ -1,6 +1,7 @@
 /** A service that was renamed keeps its app, and with it its database and its address. */
 import { plannedApp, type KeptPlan } from '../../../model/keptPlan';
 import { buildOf } from './fields';
+import { situationOf } from '../plan/earlierPlans';
 import { makePlan } from '../plan/makePlan';
 import type { Line } from '../plan/plan';
 import type { Facts } from '../plan/readFacts';
@@ -23,7 +24,7 @@ export function findRenames(
 ): Renames {
   if (kept === undefined) return { renamed: {} };
   const renamed = { ...kept.renamed };
-  const { lines } = makePlan(facts, { app: kept.app, existing: new Map(), renamed, keptIds: Object.keys(kept.parts) });
+  const { lines } = makePlan(facts, { app: kept.app, existing: new Map(), renamed, ...situationOf(kept) });
   const apps = lines.filter((line): line is Line & { kind: 'app' } => line.kind === 'app' && line.app !== kept.app);
   const added = new Set(apps.filter(({ id, app }) => kept.choices[id] === undefined && !existing.has(app)));
   const gone = Object.keys(kept.choices)

@@ -1,11 +1,19 @@
 /** A folder keeps the rules of its first release, because what a newer rule decides would look like an edit of its files. */
+import { FIRST_RULES, type KeptPlan } from '../../../model/keptPlan';
 import type { Situation } from './plan';
 
-/** The kept plans that were first made after version 0.6.0 have this among their parts, which older agents store too. */
-export const RULES_MARK = 'rules/2';
+export type KeptLayout = Pick<KeptPlan, 'parts' | 'folders' | 'rulesVersion'>;
 
-/** An earlier plan gets this among its parts once today's rules have read its folder. */
-export const REREAD_MARK = 'reread/2';
+/** What the rules know of a kept plan. */
+export const situationOf = ({
+  parts,
+  folders,
+  rulesVersion,
+}: KeptLayout): Pick<Situation, 'keptIds' | 'keptFolders' | 'rulesVersion'> => ({
+  keptIds: Object.keys(parts),
+  keptFolders: folders,
+  rulesVersion,
+});
 
-export const isEarlierPlan = ({ keptIds = [] }: Situation): boolean =>
-  keptIds.length > 0 && !keptIds.includes(RULES_MARK);
+export const isEarlierPlan = ({ keptIds = [], rulesVersion = FIRST_RULES }: Situation): boolean =>
+  keptIds.length > 0 && rulesVersion === FIRST_RULES;

@@ -138,16 +138,6 @@ export const splitPrefixes = (text: string): string[] => [...new Set(text.split(
 export const FOLDERS_ID = '/folders';
 export const chooseFolders = (names: readonly string[]): [string, Edit] => [FOLDERS_ID, { text: names.join() }];
 
-/** A kept plan has that choice among the ids of its parts, because older agents would drop a new field. */
-const KEPT_FOLDERS = 'folders:';
-export const keptIdOfFolders = (names: readonly string[]): string => KEPT_FOLDERS + names.join();
-export const keptFoldersOf = (keptIds: readonly string[]): string[] | undefined =>
-  keptIds
-    .find((id) => id.startsWith(KEPT_FOLDERS))
-    ?.slice(KEPT_FOLDERS.length)
-    .split(',')
-    .filter(Boolean);
-
 /** A line names no more values than this. The id of a line of secrets has the same names. */
 export const MAX_NAMED_VALUES = 50;
 
@@ -171,6 +161,9 @@ export interface Situation {
   readonly edits?: Edits;
   /** The ids of the lines in the kept plan of an app that runs. */
   readonly keptIds?: readonly string[];
+  /** The `folders` and the `rulesVersion` of that plan. */
+  readonly keptFolders?: readonly string[] | undefined;
+  readonly rulesVersion?: number;
   /** The ids of the parts that the user has agreed to in an earlier deploy. */
   readonly agreedIds?: readonly string[];
   /** The name that each renamed service had when its app was made. */

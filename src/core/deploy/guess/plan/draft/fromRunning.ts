@@ -3,7 +3,14 @@ import { fieldsOfKind } from '../../../../model/appFile';
 import { DEFAULT_SETTINGS, splitCommand } from '../../../../model/appSettings';
 import { draftDatabase, draftProcess, type DraftedApp } from '../../../file/draft';
 import type { LiveApp } from '../../../file/fields';
-import { APP_FIELDS, escapeReferences, fieldsOfAddress, referenceTo, type Addressed } from '../../../file/references';
+import {
+  APP_FIELDS,
+  escapeReferences,
+  fieldsOfAddress,
+  fillIn,
+  referenceTo,
+  type Addressed,
+} from '../../../file/references';
 import type { AppKeys } from '../../../file/schema';
 import type { Plan } from '../plan';
 import {
@@ -39,18 +46,19 @@ function valueOf(
   all: readonly RunningPart[],
   ofClone: Plan | undefined,
 ): DeclaredValue {
-  let text = escapeReferences(live.config[name] ?? '');
-  for (const field of LONGEST_FIRST)
-    for (const each of all) text = replaceAddress(text, fieldsOfAddress(each)[field], referenceTo(each.key, field));
+  const value = live.config[name] ?? '';
   const keys = new Map(all.map((each) => [each.name, each.key]));
   const known = ofClone === undefined ? [] : valuesInClone(ofClone, app, name);
-  const isRecorded = fieldsOfKind(live.record?.fields, 'value').some((each) => each[0] === name && each[1] === text);
-  if (
-    isRecorded ||
-    hasOnlyReferences(text) ||
-    known.some((each) => typeof each === 'string' && withReferences(each, keys) === text)
-  )
-    return text;
+  // These come first, because the value alone does not tell `host` from `localHost` in a cluster on this computer.
+  const written = [
+    ...fieldsOfKind(live.record?.fields, 'value').flatMap((each) => (each[0] === name ? each[1] : [])),
+    ...known.flatMap((each) => (typeof each === 'string' ? withReferences(each, keys) : [])),
+  ].find((each) => fillIn(each, all) === value);
+  if (written !== undefined) return written;
+  let text = escapeReferences(value);
+  for (const field of LONGEST_FIRST)
+    for (const each of all) text = replaceAddress(text, fieldsOfAddress(each)[field], referenceTo(each.key, field));
+  if (hasOnlyReferences(text)) return text;
   const secret = known.find((each) => typeof each !== 'string');
   if (secret !== undefined) return generated(secret);
   return fieldsOfKind(live.record?.fields, 'secret').some((each) => each[0] === name && each[1] === 'generate')

@@ -1,7 +1,7 @@
 /** How a value is written into the file. No name has to be judged secret, because only what is known to be harmless is written. */
 import { isDeepStrictEqual } from 'node:util';
 import { KEY, type Secret } from '../../../../model/generatedSecrets';
-import { internalAddress, internalHost } from '../../../../model/names';
+import { internalAddress, internalHost, localHost } from '../../../../model/names';
 import { escapeReferences, referenceTo, withoutReferences } from '../../../file/references';
 import type { AppKeys } from '../../../file/schema';
 import { addressMark, hostMark, socketMark, type Plan } from '../plan';
@@ -31,6 +31,7 @@ export function withReferences(value: string, keys: Keys): string {
       .replaceAll(socketMark(app), () => referenceTo(key, 'socketUrl'));
     text = replaceAddress(text, internalAddress(app), referenceTo(key, 'internalUrl'));
     text = replaceAddress(text, internalHost(app), referenceTo(key, 'internalHost'));
+    text = replaceAddress(text, localHost(app), referenceTo(key, 'localHost'));
   }
   return text;
 }

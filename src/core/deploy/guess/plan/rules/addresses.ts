@@ -1,6 +1,6 @@
 /** Where a value has to point in the cluster: to the app itself, to another app, or to a store. */
 import { isPublicName } from '../../../../model/buildValues';
-import { internalHost, LOCAL_DOMAIN } from '../../../../model/names';
+import { internalHost, localHost } from '../../../../model/names';
 import { addressMark, hostMark } from '../plan';
 import { pointTo, redisNumberOf } from './references';
 import { writtenOf, type Surroundings, type Value } from './value';
@@ -31,11 +31,7 @@ function listAllowedHosts(value: Value, { app, internalHosts, site }: Surroundin
   if (kept.includes('*')) return undefined;
   // A request that a path sends to the API keeps the host of the pages.
   const apps = site?.api === app ? [app, site.pages] : [app];
-  return listLike(value, [
-    ...kept,
-    ...apps.flatMap((each) => [hostMark(each), `${each}.${LOCAL_DOMAIN}`]),
-    ...internalHosts,
-  ]);
+  return listLike(value, [...kept, ...apps.flatMap((each) => [hostMark(each), localHost(each)]), ...internalHosts]);
 }
 
 /** A default in the code may be the address of another service, and a path is no address. */

@@ -1,6 +1,6 @@
 /** Chooses the folder's own app among the candidates, and its API if it has only the pages. */
 import { isEarlierPlan } from '../earlierPlans';
-import { FOLDERS_ID, keptFoldersOf, PATHS_ID, type Situation } from '../plan';
+import { FOLDERS_ID, PATHS_ID, type Situation } from '../plan';
 import { rulesOfProxy } from '../read/proxies';
 import { keepPublicApp } from './apps';
 import { folderOfPart, isMountedCode, listCandidates, type Candidate } from './candidates';
@@ -124,8 +124,7 @@ function applyChoice(layout: Layout, choice: Choice, situation: Situation): Arra
 
 /** An app that was released without such a choice keeps its layout, as long as that can be built. */
 export function arrange(layout: Layout, situation: Situation): Arrangement {
-  const { app, existing, edits, keptIds = [] } = situation;
-  const kept = keptFoldersOf(keptIds);
+  const { app, existing, edits, keptIds = [], keptFolders: kept } = situation;
   const isReleased = keptIds.length > 0 || existing.get(app)?.isReleased === true;
   const [own] = layout.parts;
   const hasNoApp = own.build?.problem !== undefined && own.services.length === 0 && layout.obstacles.length === 0;

@@ -11,15 +11,15 @@ import { initCommandsOf } from './fields';
 const SQL = /\.(?:p|pg)?sql$/i;
 const INCLUDED = /^[ \t]*\\(?:ir?|include(?:_relative)?)[ \t]+['"]?([^\s'";]+)/gm;
 
-/** For a file that may not run at all, and may be too large to read. */
-const peek = async (folders: FolderReader, top: string, file: string): Promise<string> =>
-  (await folders.readText(top, file).catch(() => undefined)) ?? '';
+/** For a file that may not run at all. Undefined: it is missing, too large or can't be read. */
+const peek = (folders: FolderReader, top: string, file: string): Promise<string | undefined> =>
+  folders.readText(top, file).catch(() => undefined);
 
 /**
- * The SQL files of a folder and of the folders in it, with numbers in their order. It leaves out those that undo a migration, and those
- * that git ignores, which may be a dump of real data, and which a push would lack.
+ * The texts of the SQL files in a folder and in the folders in it, by name, with numbers in their order. It leaves out those that undo a
+ * migration, and those that git ignores, which may be a dump of real data, and which a push would lack.
  */
-export async function listSqlFiles(folders: FolderReader, top: string, folder: string): Promise<string[]> {
+export async function readSqlFolder(folders: FolderReader, top: string, folder: string) {
   const found: string[] = [];
   for (const name of await folders.list(top, folder)) {
     const below = SQL.test(name) ? [''] : await folders.list(top, path.posix.join(folder, name));
@@ -27,9 +27,12 @@ export async function listSqlFiles(folders: FolderReader, top: string, folder: s
   }
   const { names: ignored } = await folders.translateGitignore(top, { withExcludes: true });
   const files = found.filter((file) => SQL.test(file) && !/(?:^|\/)\.[^/]*$/.test(file) && !isInIgnored(file, ignored));
-  const forward: string[] = [];
-  for (const file of files) if (!undoesMigration(file, await peek(folders, top, file), files)) forward.push(file);
-  return forward.sort(byNumbers);
+  const forward = new Map<string, string | undefined>();
+  for (const file of files.toSorted(byNumbers)) {
+    const text = await peek(folders, top, file);
+    if (!undoesMigration(file, text ?? '', files)) forward.set(file, text);
+  }
+  return forward;
 }
 
 /** Undefined if the app has no `init`. @throws DeployFailure invalidInput */
@@ -41,8 +44,8 @@ export async function readTables(
 ): Promise<Tables | undefined> {
   const read = new Map<string, SqlFile>();
   let bytes = 0;
-  async function readFile(name: string): Promise<SqlFile | undefined> {
-    const text = read.has(name) ? undefined : await folders.readText(top, name);
+  async function readFile(name: string, peeked?: string): Promise<SqlFile | undefined> {
+    const text = read.has(name) ? undefined : (peeked ?? (await folders.readText(top, name)));
     if (text === undefined) return read.get(name);
     bytes += Buffer.byteLength(text);
     if (bytes > TABLE_LIMITS.sqlBytes || read.size === TABLE_LIMITS.files)
@@ -66,14 +69,15 @@ export async function readTables(
   for (const [index, given] of (app.init?.sql ?? []).entries())
     try {
       const name = path.posix.normalize(given);
-      const names = (await folders.list(top, name)).length > 0 ? await listSqlFiles(folders, top, name) : [name];
-      for (const each of names) {
+      const isFolder = (await folders.list(top, name)).length > 0;
+      const texts = isFolder ? await readSqlFolder(folders, top, name) : new Map([[name, await peek(folders, top, name)]]);
+      for (const [each, text] of texts) {
         if (skipped.includes(each)) {
           const isFirst = base === undefined && !listed.some(({ kind }) => kind === 'tables');
-          if (isFirst && describeSql(each, await peek(folders, top, each)).kind === 'tables') base = each;
+          if (isFirst && describeSql(each, text ?? '').kind === 'tables') base = each;
           continue;
         }
-        const found = await readFile(each);
+        const found = await readFile(each, text);
         if (found === undefined)
           throw new Error(`There is no file or folder ${each}. Its path begins at the folder of this file.`);
         listed.push(found);

@@ -122,10 +122,6 @@ describe('The plan of subfolders', () => {
     assert.match(ofApi, /Health check: \/up/);
   });
 
-  it('says that the server no longer serves the pages', async (t) => {
-    assert.match((await planOf(t, site(vite(), SERVING))).leftOut, /has to start without/);
-  });
-
   it("lets Django accept the pages' host, and names its admin", async (t) => {
     const django = {
       'manage.py': 'os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings")',
@@ -277,17 +273,6 @@ describe('The paths of a site', () => {
     const pages = vite(`fetch('/notes'); <Route path="/notes" />`);
     assert.match((await planOf(t, site(pages, WITHOUT_PREFIX))).chosen, /reload of the page \/notes/);
   });
-
-  const fileRoutes = {
-    next: 'src/app/(shop)/notes/[id]/page.tsx',
-    nuxt: 'pages/notes.vue',
-    '@sveltejs/kit': 'src/routes/notes/+page.svelte',
-  };
-  for (const [name, file] of Object.entries(fileRoutes))
-    it(`warn of the page in ${file}`, async (t) => {
-      const pages = { ...manifest({ start: 'node build' }, name), [file]: "fetch('/notes')" };
-      assert.match((await planOf(t, site(pages, WITHOUT_PREFIX))).offered, /reload of the page \/notes/);
-    });
 
   it("are not in the API's own address if the development proxy removes them", async (t) => {
     const pages = {

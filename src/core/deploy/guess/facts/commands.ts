@@ -3,7 +3,7 @@ import { parseDocument, textsAt } from './documents';
 import { COMMAND_PLACES } from './otherHosts';
 import type { Project } from './project';
 
-const COMPOSE_FILE = /^(?:docker-)?compose\b.*\.ya?ml$/;
+export const COMPOSE_FILE = /^(?:docker-)?compose\b.*\.ya?ml$/;
 const MAX_COMPOSE_FILES = 10;
 
 /** The commands other than the Procfile's `web` that the folder's files declare: workers, release commands and jobs. */

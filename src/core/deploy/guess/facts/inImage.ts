@@ -74,10 +74,19 @@ export function openImage(dockerfile: string, inContext = '') {
   /** The absolute paths at which the image has the file. */
   const placesOf = (file: string, makes?: Makes): readonly string[] =>
     follow(stages, makes ? file : sent(file), makes).places;
+  /** The arguments of the last such instruction of the image. */
+  const last = (name: string): string[] =>
+    instructions
+      .filter((each) => each.name === name)
+      .slice(-1)
+      .flatMap(argumentsOf);
   return {
     text: dockerfile,
     workDir,
     placesOf,
+    last,
+    /** Its `ENTRYPOINT` and its `CMD`, as one line. */
+    command: [...last('ENTRYPOINT'), ...last('CMD')].join(' '),
     /** The image that its last stage starts from. */
     base: lineage[0]?.images[0]?.name ?? '',
     /** Whether the image has a value for this variable. */
@@ -88,12 +97,6 @@ export function openImage(dockerfile: string, inContext = '') {
     /** Whether the last stage gets the file, or a stage that it starts or copies from. */
     isBuiltFrom: (file: string): boolean =>
       [...needed].some((stage) => follow(stages.slice(0, stages.indexOf(stage) + 1), sent(file)).places.length > 0),
-    /** The arguments of the last such instruction of the image. */
-    last: (name: string): string[] =>
-      instructions
-        .filter((each) => each.name === name)
-        .slice(-1)
-        .flatMap(argumentsOf),
     isKnown: (place: string): boolean => !place.startsWith(UNKNOWN),
   };
 }

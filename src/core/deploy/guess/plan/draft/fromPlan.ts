@@ -5,7 +5,7 @@ import type { FolderReader } from '../../../../ports/programs';
 import { readPorts } from '../../../dockerfile/exposedPorts';
 import { withStage } from '../../../dockerfile/stages';
 import { draftDatabase, draftProcess, type DraftedApp } from '../../../file/draft';
-import { listSqlFiles } from '../../../file/readTables';
+import { readSqlFolder } from '../../../file/readTables';
 import type { AppKeys } from '../../../file/schema';
 import { shortenDrizzlePush } from '../../frameworks/drizzle';
 import { chosenLines, type Line, type Plan } from '../plan';
@@ -66,7 +66,7 @@ async function listSql({ folders, folder }: Drafting, lines: readonly Line[]): P
   const sql = [...new Set(known.flatMap((file) => migrationFolderOf(file) ?? (files.includes(file) ? file : [])))];
   const expanded: string[] = [];
   for (const entry of sql)
-    expanded.push(...(entry.endsWith('/') ? await listSqlFiles(folders, folder, entry) : [entry]));
+    expanded.push(...(entry.endsWith('/') ? (await readSqlFolder(folders, folder, entry)).keys() : [entry]));
   const all = [...new Set(expanded)];
   const skip = all.filter((file) => !files.includes(file));
   const hasSameOrder = all.filter((file) => files.includes(file)).join() === files.join();

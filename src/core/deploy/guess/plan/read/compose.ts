@@ -1,5 +1,6 @@
 /** Reads the services of a folder's Compose file. */
 import { invalidInput } from '../../../../model/errors';
+import { COMPOSE_FILE } from '../../facts/commands';
 import { fieldsOf, findUnusedTopKeys, itemsOf, loadServices, textOf, type Fields, type Loader } from './composeFiles';
 import { ComposeValues } from './composeValues';
 import { parseService, type Service } from './service';
@@ -21,7 +22,6 @@ interface Reader extends Loader {
 
 const USUAL = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
 const FOR_PRODUCTION = /^(?:docker-)?compose[.-](?:prod|production|deploy)\.ya?ml$/;
-const ANY = /^(?:docker-)?compose\b.*\.ya?ml$/;
 const MAX_FILES = 50;
 
 export const isComposeFile = (name: string): boolean => USUAL.includes(name) || FOR_PRODUCTION.test(name);
@@ -121,7 +121,7 @@ export async function readCompose(read: Loader['read'], names: readonly string[]
     ? await readServices(await openReader(read, names))
     : { files: [], services: [], skipped: [] };
   const used = new Set([...files, ...services.map(({ source }) => source)]);
-  const others = names.filter((name) => ANY.test(name) && !used.has(name));
+  const others = names.filter((name) => COMPOSE_FILE.test(name) && !used.has(name));
   return {
     services,
     skipped: [...skipped, ...others.map((source): Skipped => ({ kind: 'otherComposeFile', source }))],

@@ -6,35 +6,33 @@ import { walk } from '../../facts/walk';
 type Found = ReadonlyMap<string, string>;
 
 export interface Routes {
-  /** Behind a base address. */
-  readonly based: Found;
-  /** The routes of the pages themselves. */
-  readonly shown: Found;
-  /** Those that Next.js, Nuxt or SvelteKit takes from the names of files. */
-  readonly fileRoutes: Found;
+  /** The paths at the start of any text, or behind a base address, whatever the code does with them. */
+  readonly mentionedPaths: Found;
+  /** The paths that a request or a form has without a host. */
+  readonly callsWithoutHost: Found;
+  /** The paths that the code appends to a base address. */
+  readonly callsBehindBase: Found;
+  /** The paths that code for browsers calls at its own address, or at the developer's computer. */
+  readonly browserCalls: Found;
+  /** The paths that code for browsers appends to a base address, up to the route's name, such as `/api/notes`. */
+  readonly browserCallsBehindBase: Found;
   /** The pages write `/api` in their calls, so their base address has no path. */
-  readonly spellsPrefix: boolean;
-  /** At the start of any text, or behind a base address. */
-  readonly named: Found;
-  /** The same, where the path is seen to be a browser's call of its own address, or of the developer's computer. */
-  readonly ofBrowsers: Found;
-  /** The paths that browsers call behind a base address, up to their own name, such as `/api/notes`. */
-  readonly basedInBrowsers: Found;
-  /** Those names of all routes, such as `/notes`. */
-  readonly resources: Found;
-  /** In a request or a form, without a host. */
-  readonly requested: Found;
-  /** At the start of a text, as a route on any level has it. */
-  readonly declared: Found;
-  /** On the server's top level. */
-  readonly mounted: Found;
+  readonly spellsApiPrefix: boolean;
+  /** The routes of the pages themselves. */
+  readonly pageRoutes: Found;
+  /** The routes that a server has on its top level. */
+  readonly topLevelRoutes: Found;
+  /** The routes of a server, also those of a router that may be below a prefix. */
+  readonly routesOnAnyLevel: Found;
+  /** The names of those routes without a prefix, such as `/notes` for `/api/v1/notes`. */
+  readonly routeNames: Found;
   readonly proxies: readonly ProxyRule[];
   /** The folders whose files it may serve, such as `client` for `../client/dist`. */
   readonly servedFolders: Found;
   /** The file of a route that the front end's own server has below `/api`. */
   readonly ownApi: string | undefined;
   /** The names without a dot that it calls, such as those of containers. */
-  readonly hosts: Found;
+  readonly calledHosts: Found;
   /** The line with the address of an API that no value overrides. */
   readonly fixedAddress: { readonly host: string; readonly source: string } | undefined;
   /** The folder has more than is read. */
@@ -56,27 +54,28 @@ const pattern = (...starts: string[]): RegExp => new RegExp(`(?:${starts.join('|
 const PATH = `${QUOTE}(?:[A-Z]{3,6} )?/`;
 /** Django, NestJS, Spring and .NET need no slash. */
 const WITHOUT_SLASH = String.raw`(?:path|Prefix|Controller|Mapping|Route)\(\s{0,20}r?["']\^?/?`;
-const NAMED = pattern(`${QUOTE}/`, String.raw`\}/`, String.raw`(?:localhost|127\.0\.0\.1):\d{2,5}/`);
-const BASED = pattern(
+const LOCALHOST = String.raw`(?:localhost|127\.0\.0\.1):\d{2,5}/`;
+const MENTIONED_PATH = pattern(`${QUOTE}/`, String.raw`\}/`, LOCALHOST);
+const CALL_BEHIND_BASE = pattern(
   String.raw`\x60\$\{[^}]{1,80}\}/`,
   String.raw`\+ ?${QUOTE}/`,
-  String.raw`(?:localhost|127\.0\.0\.1):\d{2,5}/`,
+  LOCALHOST,
 );
 const BELOW_PREFIX = String.raw`(?:api/)?(?:v\d/)?`;
-const WITHOUT_HOST = pattern(String.raw`(?<!\+ ?)${QUOTE}/`);
-const AT_LOCALHOST = pattern(String.raw`(?:localhost|127\.0\.0\.1):\d{2,5}/`);
-const BEHIND_BASE = new RegExp(String.raw`(?:\}|\+ ?${QUOTE})/(${BELOW_PREFIX}[A-Za-z][\w-]{0,40})`, 'g');
-const SHOWN = pattern(String.raw`\bpath ?[=:] ?["']/?`);
+const PATH_WITHOUT_HOST = pattern(String.raw`(?<!\+ ?)${QUOTE}/`);
+const PATH_AT_LOCALHOST = pattern(LOCALHOST);
+const ROUTE_NAME_BEHIND_BASE = new RegExp(String.raw`(?:\}|\+ ?${QUOTE})/(${BELOW_PREFIX}[A-Za-z][\w-]{0,40})`, 'g');
+const PAGE_ROUTE = pattern(String.raw`\bpath ?[=:] ?["']/?`);
 const WHOLE_API_PATH = /["'`}\d]\/api\/(?:v\d\/)?[a-z]{2}/;
 /** A server may have these below `/api`, and its routes elsewhere. */
 const NO_ROUTE = /\/api\/(?:v\d\/)?(?:docs?|redoc|openapi|swagger|health|uploads)\b/g;
-const REQUESTED = pattern(
+const CALL_WITHOUT_HOST = pattern(
   String.raw`(?:[fF]etch|[rR]equest|axios|api|\.(?:get|post|put|patch|delete))(?:<[^\n(]{1,80}>)?\(\s{0,40}${QUOTE}/`,
   String.raw`(?:action=|(?:URL|[uU]rl|BASE|API) ?[:=] ?)${QUOTE}/`,
 );
-const DECLARED = pattern(PATH, WITHOUT_SLASH, 'context-path=/', String.raw`(?:PREFIX|[pP]refix)\b[^\n"']{1,60}["']`);
-const RESOURCE = pattern(`(?:${PATH}|${WITHOUT_SLASH})${BELOW_PREFIX}`);
-const MOUNTED = pattern(
+const ROUTE_ON_ANY_LEVEL = pattern(PATH, WITHOUT_SLASH, 'context-path=/', String.raw`(?:PREFIX|[pP]refix)\b[^\n"']{1,60}["']`);
+const ROUTE_NAME = pattern(`(?:${PATH}|${WITHOUT_SLASH})${BELOW_PREFIX}`);
+const TOP_LEVEL_ROUTE = pattern(
   String.raw`\b(?:app|server|fastify|mux|http)\.\w{1,20}\(\s{0,40}${PATH}`,
   String.raw`\bapp\.(?:include_router|register(?:_blueprint)?)\([^()]{1,100}prefix ?[:=] ?${QUOTE}/`,
   String.raw`(?:\.Static|MEDIA_URL|serveRoot|setGlobalPrefix)[ (:=]{1,3}["']/?`,
@@ -84,8 +83,6 @@ const MOUNTED = pattern(
 const SERVED =
   /(?:static|sendFile|join|resolve|Path|Dir|DIR|embed|folder|directory)[^\n]{0,80}?["'/ ]((?:front-?end|client|web|ui)[\w-]{0,20})["'/]/g;
 const OWN_API = /^(?:src\/)?(?:app\/api\/(?:.*\/)?route\.|(?:pages|server)\/api\/|(?:app\/)?routes\/api[./])/;
-const FILE_ROUTE =
-  /^(?:src\/)?(?:(?:app\/)?pages\/|(?:app|routes)\/(?=.*\/\+?page\.))(?:\([^/]*\)\/)*(?!api\/)([\w-]+)/g;
 /** A default does not count. The ports that are excepted are those of the pages themselves. */
 const LOCAL_ADDRESS = /(?<![|?]{2} ?)["'`](?:http|ws):\/\/(localhost|127\.0\.0\.1):(?!5173|4200)\d/;
 const AT_OTHER_HOST = /["'`]https:\/\/([\w-]{1,63}\.(?:onrender\.com|up\.railway\.app|herokuapp\.com|fly\.dev))\/api\b/;
@@ -138,15 +135,8 @@ function findFixedAddress(texts: Texts): Routes['fixedAddress'] {
   return undefined;
 }
 
-function findFileRoutes(texts: Texts): Found {
-  const hasRouter = texts.some(
-    ([file, text]) => file === 'package.json' && /"(?:next|nuxt|@sveltejs\/kit)":/.test(text),
-  );
-  return findAll(hasRouter ? texts.map(([file]) => [file, file] as const) : [], FILE_ROUTE);
-}
-
 /** Where pages are rendered during the build, a call with a host is a browser's only in a file that says so. */
-function findCallsOfBrowsers(texts: Texts): Pick<Routes, 'ofBrowsers' | 'basedInBrowsers'> {
+function findCallsOfBrowsers(texts: Texts): Pick<Routes, 'browserCalls' | 'browserCallsBehindBase'> {
   const hasSources = texts.some(([file]) => file.startsWith('src/'));
   const isOfPages = (file: string): boolean =>
     hasSources
@@ -162,30 +152,29 @@ function findCallsOfBrowsers(texts: Texts): Pick<Routes, 'ofBrowsers' | 'basedIn
     ([, text]) => !isPrerendered || /["']use client["']|\b(?:useEffect|onMount(?:ed)?)\(/.test(text),
   );
   return {
-    ofBrowsers: new Map([...findAll(withHost, AT_LOCALHOST), ...findAll(inPages, WITHOUT_HOST)]),
-    basedInBrowsers: findAll(withHost, BEHIND_BASE),
+    browserCalls: new Map([...findAll(withHost, PATH_AT_LOCALHOST), ...findAll(inPages, PATH_WITHOUT_HOST)]),
+    browserCallsBehindBase: findAll(withHost, ROUTE_NAME_BEHIND_BASE),
   };
 }
 
 /** Whether the API has a route of the name that this path has below its prefix. Any other server may have `/api` too. */
-export const hasResource = ({ resources }: Routes, path: string): boolean =>
-  resources.has(`/${new RegExp(`^/?${BELOW_PREFIX}([\\w-]*)`).exec(path)?.[1] ?? ''}`);
+export const hasRouteFor = ({ routeNames }: Routes, path: string): boolean =>
+  routeNames.has(`/${new RegExp(`^/?${BELOW_PREFIX}([\\w-]*)`).exec(path)?.[1] ?? ''}`);
 
 function findRoutes(texts: Texts, isIncomplete = false): Routes {
   const routes = texts.map(([file, text]) => [file, text.replaceAll(NO_ROUTE, '')] as const);
   return {
-    based: findAll(texts, BASED),
-    shown: findAll(texts, SHOWN),
-    fileRoutes: findFileRoutes(texts),
-    spellsPrefix: texts.some(([, text]) => WHOLE_API_PATH.test(text)),
-    named: findAll(texts, NAMED),
+    mentionedPaths: findAll(texts, MENTIONED_PATH),
+    callsWithoutHost: findAll(texts, CALL_WITHOUT_HOST),
+    callsBehindBase: findAll(texts, CALL_BEHIND_BASE),
     ...findCallsOfBrowsers(texts),
-    resources: findAll(routes, RESOURCE),
-    requested: findAll(texts, REQUESTED),
-    declared: findAll(routes, DECLARED),
-    mounted: findAll(routes, MOUNTED),
+    spellsApiPrefix: texts.some(([, text]) => WHOLE_API_PATH.test(text)),
+    pageRoutes: findAll(texts, PAGE_ROUTE),
+    topLevelRoutes: findAll(routes, TOP_LEVEL_ROUTE),
+    routesOnAnyLevel: findAll(routes, ROUTE_ON_ANY_LEVEL),
+    routeNames: findAll(routes, ROUTE_NAME),
     proxies: texts.flatMap(([file, text]) => readProxyRules(file, text)),
-    hosts: findAll(texts, PLAIN_HOST, ''),
+    calledHosts: findAll(texts, PLAIN_HOST, ''),
     servedFolders: findAll(texts, SERVED, ''),
     ownApi: texts.find(([file]) => OWN_API.test(file) && !file.includes('/api/hello.'))?.[0],
     fixedAddress: findFixedAddress(texts),

@@ -205,7 +205,6 @@ export type Omission =
       | { kind: 'devProxy'; prefix: string }
       | { kind: 'otherFolder' }
       | { kind: 'closedAdmin'; prefix: string }
-      | { kind: 'servedPages'; place: string }
       | { kind: 'unusedStore'; service: string }
       | { kind: 'initScripts'; service: string }
     ));

@@ -23,7 +23,7 @@ export function runsOwnServer({ part: { needs, services }, folder }: Candidate):
   const { image, code, procfile } = needs;
   const ofServices = services.map(({ entrypoint = '', command = '' }) => `${entrypoint} ${command}`.trim());
   const given = expandScripts(procfile.get('web') ?? ofServices.find(Boolean) ?? '', code);
-  const start = given || expandScripts([...image.last('ENTRYPOINT'), ...image.last('CMD')].join(' '), code);
+  const start = given || expandScripts(image.command, code);
   if (start.includes('vite preview') && (folder?.routes.proxies.length ?? 0) > 0) return true;
   // A development server is replaced, and so is its command.
   if (given !== '') return !isDevServer(given) && !SERVES_FILES.test(given);

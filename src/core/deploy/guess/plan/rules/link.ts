@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { isPublicName } from '../../../../model/buildValues';
 import type { ProxyRule } from '../read/proxies';
-import { hasResource, NO_ROUTES, type Routes } from '../read/routes';
+import { hasRouteFor, NO_ROUTES, type Routes } from '../read/routes';
 import { isOnlyInConfiguration } from './apiCalls';
 import type { Candidate } from './candidates';
 import type { PathDoubt } from './findings';
@@ -28,7 +28,7 @@ export interface Link {
   readonly isStatic: boolean;
   /** The front end's own server answers `/api`. */
   readonly ownsApi: boolean;
-  readonly pageRoutes: Routes['shown'];
+  readonly pageRoutes: Routes['pageRoutes'];
   /** The prefixes that a proxy of the pages removes, and that the API lacks. */
   readonly stripped: readonly string[];
   /** What the server of the pages passes on to the API. */
@@ -45,10 +45,10 @@ const MAX_PREFIXES = 20;
 
 /** The prefixes below which the API has its routes. If a proxy removes one, the API does not have it. */
 function findCommonPrefixes(pages: Routes, api: Routes): string[] {
-  const mounted = API_PREFIXES.filter((prefix) => api.mounted.has(prefix));
-  const declared = API_PREFIXES.filter((prefix) => api.declared.has(prefix)).slice(0, 1);
+  const mounted = API_PREFIXES.filter((prefix) => api.topLevelRoutes.has(prefix));
+  const declared = API_PREFIXES.filter((prefix) => api.routesOnAnyLevel.has(prefix)).slice(0, 1);
   // The code of the API may be in a language whose routes are not found.
-  const assumed = api.declared.size === 0 && pages.named.has('/api') ? ['/api'] : [];
+  const assumed = api.routesOnAnyLevel.size === 0 && pages.mentionedPaths.has('/api') ? ['/api'] : [];
   const isStripped = (prefix: string): boolean =>
     pages.proxies.some((rule) => rule.prefix === prefix && rule.isStripped);
   return [...[...declared, ...assumed].filter((prefix) => !isStripped(prefix)), ...mounted];
@@ -57,20 +57,20 @@ function findCommonPrefixes(pages: Routes, api: Routes): string[] {
 /** The further paths of the API that the pages call. */
 function findCalledPrefixes(pages: Routes, api: Routes, hasCommon: boolean): string[] {
   const proxied = pages.proxies
-    .filter(({ prefix, isStripped }) => !isStripped && (prefix === '/api' || api.declared.has(prefix)))
+    .filter(({ prefix, isStripped }) => !isStripped && (prefix === '/api' || api.routesOnAnyLevel.has(prefix)))
     .map(({ prefix }) => prefix);
-  const called = [...pages.requested.keys(), ...pages.based.keys()];
-  const mounted = [...api.mounted.keys()].filter((each) => pages.named.has(each) && !pages.shown.has(each));
+  const called = [...pages.callsWithoutHost.keys(), ...pages.callsBehindBase.keys()];
+  const mounted = [...api.topLevelRoutes.keys()].filter((each) => pages.mentionedPaths.has(each) && !pages.pageRoutes.has(each));
   if (hasCommon)
-    return [...proxied, ...mounted.filter((each) => each === '/ws' || (pages.spellsPrefix && called.includes(each)))];
+    return [...proxied, ...mounted.filter((each) => each === '/ws' || (pages.spellsApiPrefix && called.includes(each)))];
   // Such calls are relative to the prefix that the proxy removes.
   if (pages.proxies.some(({ isStripped }) => isStripped)) return proxied;
-  return [...proxied, ...mounted, ...called.filter((each) => api.declared.has(each))];
+  return [...proxied, ...mounted, ...called.filter((each) => api.routesOnAnyLevel.has(each))];
 }
 
-function findExtraPrefixes({ part }: Candidate, { mounted }: Routes): string[] {
+function findExtraPrefixes({ part }: Candidate, { topLevelRoutes }: Routes): string[] {
   const hasSockets = part.needs.code.packages.some(({ name }) => /socket\.?io$/.test(name));
-  return [...(hasSockets ? ['/socket.io'] : []), ...FILE_PREFIXES.filter((prefix) => mounted.has(prefix))];
+  return [...(hasSockets ? ['/socket.io'] : []), ...FILE_PREFIXES.filter((prefix) => topLevelRoutes.has(prefix))];
 }
 
 const variablesOf = ({ part: { services, needs, build } }: Candidate) =>
@@ -100,7 +100,7 @@ function findAddressValue(pages: Candidate, api: Candidate, isStatic: boolean): 
 export function findLink(pages: Candidate, api: Candidate, layout: Layout): Link {
   const own = pages.folder?.routes ?? NO_ROUTES;
   const answers = api.folder?.routes ?? NO_ROUTES;
-  const front = findFront(pages, api, layout, [...API_PREFIXES, ...answers.mounted.keys()]);
+  const front = findFront(pages, api, layout, [...API_PREFIXES, ...answers.topLevelRoutes.keys()]);
   const calls = { ...own, proxies: [...own.proxies, ...front.rules] };
   const isStatic = pages.folder?.isStatic === true || servesOnlyFiles(pages.part);
   const ownsApi = !isStatic && calls.ownApi !== undefined;
@@ -114,12 +114,12 @@ export function findLink(pages: Candidate, api: Candidate, layout: Layout): Link
   const prefixes = [...new Set(declared.length > 0 ? declared : guessed)];
 
   const callOfBrowsers = (prefix: string): string | undefined =>
-    own.ofBrowsers.get(prefix) ??
-    [...own.basedInBrowsers].find(([each]) => `${each}/`.startsWith(`${prefix}/`) && hasResource(answers, each))?.[1];
+    own.browserCalls.get(prefix) ??
+    [...own.browserCallsBehindBase].find(([each]) => `${each}/`.startsWith(`${prefix}/`) && hasRouteFor(answers, each))?.[1];
   // Where a server renders the pages, a path behind a base address may be a call of that server.
   const callOf = (prefix: string): string | undefined =>
     own.proxies.find((rule) => rule.prefix === prefix)?.source ??
-    (isStatic ? callOfBrowsers(prefix) : own.requested.get(prefix));
+    (isStatic ? callOfBrowsers(prefix) : own.callsWithoutHost.get(prefix));
   const call = found.map(callOf).find((file) => file !== undefined);
   const addressValue = findAddressValue(pages, api, isStatic);
   const evidence = call === undefined ? addressValue : path.posix.join(pages.folder?.name ?? '', call);
@@ -134,22 +134,22 @@ export function findLink(pages: Candidate, api: Candidate, layout: Layout): Link
     found.length + declared.length === 0 && way === 'paths' && calls.proxies.length > 0 && 'noPrefix',
     front.doubt,
     own.isIncomplete && (isRendered || evidence === undefined) && 'unread',
-    evidence === undefined && isStatic && found.some((prefix) => own.named.has(prefix)) && 'unclearCalls',
+    evidence === undefined && isStatic && found.some((prefix) => own.mentionedPaths.has(prefix)) && 'unclearCalls',
     evidence === undefined && 'noCalls',
     isRendered && 'rendered',
   ];
   return {
     way,
     prefixes: prefixes.slice(0, MAX_PREFIXES),
-    routes: [...new Set([...found, ...findExtraPrefixes(api, answers), ...answers.mounted.keys()])]
+    routes: [...new Set([...found, ...findExtraPrefixes(api, answers), ...answers.topLevelRoutes.keys()])]
       .filter((prefix) => !NEVER_SENT.test(prefix) && !prefix.startsWith('/health'))
       .slice(0, MAX_PREFIXES),
-    answers: (called) => hasResource(answers, called),
+    answers: (called) => hasRouteFor(answers, called),
     doubt: doubts.find((each) => typeof each === 'string'),
     source: front.rules[0]?.source ?? evidence ?? '',
     isStatic,
     ownsApi,
-    pageRoutes: new Map([...calls.shown, ...calls.fileRoutes]),
+    pageRoutes: own.pageRoutes,
     stripped: calls.proxies.flatMap(({ prefix, isStripped }) => (isStripped && !common.includes(prefix) ? prefix : [])),
     passedOn: front.doubt === 'passedOn' || front.doubt === 'failingProxy' ? front.rules : [],
   };

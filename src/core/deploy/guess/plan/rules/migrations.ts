@@ -42,7 +42,7 @@ function offerOfScript({ code }: Needs): Offer | undefined {
 export function expandStart({ needs: { code, image, procfile }, processes }: Pick<App, 'needs' | 'processes'>): string {
   const web = procfile.get('web') ?? processes.types.find(({ type }) => type === 'web')?.command;
   const start = web?.includes('$') === true ? undefined : web;
-  const line = expandScripts(start ?? [...image.last('ENTRYPOINT'), ...image.last('CMD')].join(' '), code);
+  const line = expandScripts(start ?? image.command, code);
   const scripts = [...code.texts].flatMap(([file, text]) =>
     /\.sh$|entrypoint$/.test(file) && line.includes(path.posix.basename(file)) ? text : [],
   );

@@ -108,14 +108,6 @@ function judgeCalls(app: App, { folders, link }: Arrangement, site: Site | undef
   return findings;
 }
 
-function leaveOutServedPages(pages: App, api: App, { folders }: Arrangement): Finding[] {
-  const server = folderOfPart(api, folders.read);
-  const place = pages.build?.place ?? '';
-  const file = server?.routes.servedFolders.get(path.posix.basename(place));
-  if (server === undefined || file === undefined) return [];
-  return [leaveOut({ kind: 'servedPages', source: path.posix.join(server.name, file), place })];
-}
-
 /** At an address of its own, the API has to allow the origin of the pages. */
 function refuseFixedOrigins(api: App, { prefixes, isApiPublic }: Site): Finding[] {
   const { code } = api.needs;
@@ -169,7 +161,6 @@ export function connectSite(
     siteOfValues: forValues(site, link, situation),
     findings: [
       line,
-      ...leaveOutServedPages(pages, api, layout),
       ...leaveOutAdmin(api, site),
       ...leaveOutRoutes(api, site, otherPrefixes),
       ...refuseFixedOrigins(api, site),

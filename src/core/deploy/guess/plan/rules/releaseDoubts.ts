@@ -11,6 +11,7 @@ import type { Doubt } from './findings';
 import { doubtPasswords } from './tableDoubts';
 import {
   connectionsIn,
+  environmentOf,
   judge,
   listFilesRunBy,
   MAY_ERASE,
@@ -30,8 +31,8 @@ type OfCluster = ReadonlySet<string> | undefined;
 
 function namesOtherServer(code: string, app: App, ofCluster: OfCluster): boolean {
   const isOwn = (origin: string | undefined): boolean => origin !== undefined && ofCluster?.has(origin) !== false;
-  const environments = /\bNODE_ENV[= ]"?production/.test(app.needs.image.text) ? [] : ['development'];
-  const used = ['production', ...environments].flatMap((each) => findConnectionsOf(each, code));
+  const environments = new Set(['production', environmentOf(app.needs.image)]);
+  const used = [...environments].flatMap((each) => findConnectionsOf(each, code));
   // The address may be that of another environment.
   if (used.length > 0 && used.every(isOwn)) return false;
   return !findWrittenAddresses(code, app.allHosts).every(isOwn);

@@ -35,7 +35,7 @@ function findCount(app: App, { type, count, source }: ProcessType, situation: Si
 /** A Procfile may be left over from another host, while the image's own command does more. A written Dockerfile runs the same. */
 function findReplacement({ build, needs: { procfile, image } }: App) {
   const command = procfile.get('web');
-  const replaced = [...image.last('ENTRYPOINT'), ...image.last('CMD')].join(' ');
+  const replaced = image.command;
   if (command === undefined || build?.dockerfile === undefined || replaced === '') return undefined;
   const wordsOf = (line: string): string => line.replace(/^(?:\/bin\/)?sh -c /, '').replaceAll(/["'\s]/g, '');
   return wordsOf(command) === wordsOf(replaced) ? undefined : { command, replaced };

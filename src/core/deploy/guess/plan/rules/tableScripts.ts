@@ -13,6 +13,7 @@ import { GO_SETUP_PROGRAM } from '../../recipe/goMigrations';
 import { findPythonSetups } from './pythonSetup';
 import { findPackage, type Code } from '../../facts/code';
 import { findConnections, findConnectionsOf, findWrittenAddresses, FIRST_ARGUMENT } from '../../facts/connections';
+import type { Image } from '../../facts/inImage';
 import { isPlainPath } from '../../facts/project';
 import { findCalledCode, importsOf, stemOf, withImports, type Sources } from '../../facts/modules';
 
@@ -125,16 +126,19 @@ export function connectionsIn(code: string, { allHosts }: App): (string | undefi
   return known.length === 0 ? [undefined] : [...known, ...findWrittenAddresses(code, allHosts)];
 }
 
+/** The environment whose settings a tool for migrations takes in this image. */
+export const environmentOf = ({ text }: Image): string =>
+  /\bNODE_ENV[= ]"?production/.test(text) ? 'production' : 'development';
+
 function findConnectionsOfTool(tool: string, line: string, { needs }: App, sources: Sources): (string | undefined)[] {
   const given = /--url[= ]"?\$\{?(\w+)/.exec(line)?.[1];
   if (given !== undefined || CHOOSES_DATABASE.test(line)) return [given];
   const configuration = CONFIGURATIONS[tool];
   // node-pg-migrate prefers the files of the package `config`.
   if (configuration === undefined) return findPackage(needs.code, 'config') === undefined ? ['DATABASE_URL'] : [];
-  const environment = /\bNODE_ENV[= ]"?production/.test(needs.image.text) ? 'production' : 'development';
   return [...sources].flatMap(([file, text]) => {
     if (!configuration.test(file)) return [];
-    const found = findConnectionsOf(environment, text);
+    const found = findConnectionsOf(environmentOf(needs.image), text);
     return found.length > 0 ? found : [undefined];
   });
 }

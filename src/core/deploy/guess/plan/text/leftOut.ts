@@ -63,8 +63,6 @@ const OMISSIONS: Wording<Omission, string | readonly Omit<Note, 'source'>[]> = {
       subjects: [],
     },
   ],
-  servedPages: ({ place }) =>
-    `The server's copy of the pages in ${place}, which are an app of their own. The server has to start without those files`,
   closedAdmin: ({ prefix }) =>
     `Django's admin, which browsers can't reach. To open it, add ${prefix} and /static/admin to the paths`,
   otherFolder: ({ source }) =>

@@ -70,7 +70,9 @@ export async function readTables(
     try {
       const name = path.posix.normalize(given);
       const isFolder = (await folders.list(top, name)).length > 0;
-      const texts = isFolder ? await readSqlFolder(folders, top, name) : new Map([[name, await peek(folders, top, name)]]);
+      const texts = isFolder
+        ? await readSqlFolder(folders, top, name)
+        : new Map([[name, await peek(folders, top, name)]]);
       for (const [each, text] of texts) {
         if (skipped.includes(each)) {
           const isFirst = base === undefined && !listed.some(({ kind }) => kind === 'tables');

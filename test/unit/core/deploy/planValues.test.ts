@@ -24,6 +24,7 @@ describe('A value for the database, without an example file', () => {
     [go('func must(k string) { os.Getenv(k) }\nvar a = must("PG_DBNAME")'), 'PG_DBNAME', '<name>'],
     [go('os.Getenv("DB_SSLMODE")'), 'DB_SSLMODE', 'disable'],
     [node('new Pool({ user: process.env.ROLE, database: process.env.DATABASE })'), 'ROLE', '<user>'],
+    [node('new Pool({ connectionString: process.env.STORE !== undefined ? process.env.STORE : a })'), 'STORE', '<url>'],
     [node('const { Pool } = require("pg"); new Pool()'), 'PGPASSWORD', '<password>'],
     [node('process.env.DB_SSL ?? "true"'), 'DB_SSL', 'false'],
     [python('os.getenv("DB_URI") or "sqlite:///a.db"'), 'DB_URI', '<url>'],
@@ -42,6 +43,17 @@ describe('A value for the database, without an example file', () => {
     const files = go('os.Getenv("SENTRY_DSN")\npgx.Connect(ctx, os.Getenv("TEST_DSN"))');
     assert.deepEqual((await planOf(t, files)).values, {});
   });
+
+  const choices = [
+    "new Pool({ connectionString: process.env.NODE_ENV === 'production' ? a : b })",
+    "new Pool({ database: 'shop', password: process.env.NODE_ENV?.trim() != 'test' ? a : b })",
+    "const env = process.env.NODE_ENV;\nnew Pool({ connectionString: env === 'production' ? a : b })",
+    "const isLive = process.env.NODE_ENV === 'production';\nnew Pool({ connectionString: isLive ? a : b })",
+  ];
+  for (const [index, code] of choices.entries())
+    it(`is not one that the code only compares, in form ${index + 1}`, async (t) => {
+      assert.deepEqual((await planOf(t, node(code))).values, { NODE_ENV: 'production' });
+    });
 
   it('replaces a server outside only if the user adds the database', async (t) => {
     const files = { ...node(''), ...compose('web: { build: ., environment: { DB_HOST: db.shop.org } }') };

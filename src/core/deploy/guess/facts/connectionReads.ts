@@ -8,8 +8,10 @@ const TAKES_URL = [
   String.raw`\bnew Sequelize\((?=[^,)]{1,100}(?:\)|,\s{0,40}\{))`,
   String.raw`\bconnectionString:`,
 ];
+/** A value that is compared with another, as in `NODE_ENV === 'production' ? a : b`, only chooses what the client gets. */
+const NOT_COMPARED = String.raw`(?!(?:[\w.?]|\(\)){0,120}\s{0,40}[!=]==?\s{0,40}(?![\s=]|undefined|null|""|''))`;
 /** The name of a value that is read in place, or else a variable. */
-const ARGUMENT = String.raw`\s{0,40}(?:${READ}|(?:\w{1,30}\.)?(\w{1,60}))`;
+const ARGUMENT = String.raw`\s{0,40}${NOT_COMPARED}(?:${READ}|(?:\w{1,30}\.)?(\w{1,60}))`;
 const AS_URL = new RegExp(`(?:${TAKES_URL.join('|')})${ARGUMENT}`, 'g');
 const OPTIONS =
   /\bnew (?:pg\.)?(?:Pool|Client)\(\{[^{}]{1,800}|\b(?:psycopg2?|asyncpg)\.connect\((?:[^()]|\([^()]{0,100}\)){1,800}/g;
@@ -28,8 +30,9 @@ const TAKES_SESSION_KEY = [
 ];
 const AS_SESSION_KEY = new RegExp(`(?:${TAKES_SESSION_KEY.join('|')})${ARGUMENT}`, 'g');
 
+const COPY_OF_VALUE = new RegExp(ASSIGNMENT.source + NOT_COMPARED, 'g');
 const findAssigned = (text: string) =>
-  new Map([...text.matchAll(ASSIGNMENT)].map(([, variable, name]) => [variable, name]));
+  new Map([...text.matchAll(COPY_OF_VALUE)].map(([, variable, name]) => [variable, name]));
 
 export function findSessionKeys(text: string): string[] {
   const assigned = findAssigned(text);

@@ -56,11 +56,7 @@ const PATH = `${QUOTE}(?:[A-Z]{3,6} )?/`;
 const WITHOUT_SLASH = String.raw`(?:path|Prefix|Controller|Mapping|Route)\(\s{0,20}r?["']\^?/?`;
 const LOCALHOST = String.raw`(?:localhost|127\.0\.0\.1):\d{2,5}/`;
 const MENTIONED_PATH = pattern(`${QUOTE}/`, String.raw`\}/`, LOCALHOST);
-const CALL_BEHIND_BASE = pattern(
-  String.raw`\x60\$\{[^}]{1,80}\}/`,
-  String.raw`\+ ?${QUOTE}/`,
-  LOCALHOST,
-);
+const CALL_BEHIND_BASE = pattern(String.raw`\x60\$\{[^}]{1,80}\}/`, String.raw`\+ ?${QUOTE}/`, LOCALHOST);
 const BELOW_PREFIX = String.raw`(?:api/)?(?:v\d/)?`;
 const PATH_WITHOUT_HOST = pattern(String.raw`(?<!\+ ?)${QUOTE}/`);
 const PATH_AT_LOCALHOST = pattern(LOCALHOST);
@@ -73,7 +69,12 @@ const CALL_WITHOUT_HOST = pattern(
   String.raw`(?:[fF]etch|[rR]equest|axios|api|\.(?:get|post|put|patch|delete))(?:<[^\n(]{1,80}>)?\(\s{0,40}${QUOTE}/`,
   String.raw`(?:action=|(?:URL|[uU]rl|BASE|API) ?[:=] ?)${QUOTE}/`,
 );
-const ROUTE_ON_ANY_LEVEL = pattern(PATH, WITHOUT_SLASH, 'context-path=/', String.raw`(?:PREFIX|[pP]refix)\b[^\n"']{1,60}["']`);
+const ROUTE_ON_ANY_LEVEL = pattern(
+  PATH,
+  WITHOUT_SLASH,
+  'context-path=/',
+  String.raw`(?:PREFIX|[pP]refix)\b[^\n"']{1,60}["']`,
+);
 const ROUTE_NAME = pattern(`(?:${PATH}|${WITHOUT_SLASH})${BELOW_PREFIX}`);
 const TOP_LEVEL_ROUTE = pattern(
   String.raw`\b(?:app|server|fastify|mux|http)\.\w{1,20}\(\s{0,40}${PATH}`,

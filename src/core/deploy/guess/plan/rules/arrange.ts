@@ -61,7 +61,10 @@ function withCallers(layout: Layout): Layout {
     ...layout.parts.flatMap(({ services }) => services.flatMap(rulesOfProxy)),
     ...routes.flatMap((each) => each.proxies),
   ];
-  const called = [...rules.flatMap(({ host }) => host ?? []), ...routes.flatMap(({ calledHosts }) => [...calledHosts.keys()])];
+  const called = [
+    ...rules.flatMap(({ host }) => host ?? []),
+    ...routes.flatMap(({ calledHosts }) => [...calledHosts.keys()]),
+  ];
   const mark = (part: Part): Part => {
     const calledAs = called.find((host) => hostsOf(part).includes(host));
     const isBehindProxy = part.services.some((each) => uses(proxies, each) || inProxies.has(each.name));

@@ -60,9 +60,14 @@ function findCalledPrefixes(pages: Routes, api: Routes, hasCommon: boolean): str
     .filter(({ prefix, isStripped }) => !isStripped && (prefix === '/api' || api.routesOnAnyLevel.has(prefix)))
     .map(({ prefix }) => prefix);
   const called = [...pages.callsWithoutHost.keys(), ...pages.callsBehindBase.keys()];
-  const mounted = [...api.topLevelRoutes.keys()].filter((each) => pages.mentionedPaths.has(each) && !pages.pageRoutes.has(each));
+  const mounted = [...api.topLevelRoutes.keys()].filter(
+    (each) => pages.mentionedPaths.has(each) && !pages.pageRoutes.has(each),
+  );
   if (hasCommon)
-    return [...proxied, ...mounted.filter((each) => each === '/ws' || (pages.spellsApiPrefix && called.includes(each)))];
+    return [
+      ...proxied,
+      ...mounted.filter((each) => each === '/ws' || (pages.spellsApiPrefix && called.includes(each))),
+    ];
   // Such calls are relative to the prefix that the proxy removes.
   if (pages.proxies.some(({ isStripped }) => isStripped)) return proxied;
   return [...proxied, ...mounted, ...called.filter((each) => api.routesOnAnyLevel.has(each))];
@@ -115,7 +120,9 @@ export function findLink(pages: Candidate, api: Candidate, layout: Layout): Link
 
   const callOfBrowsers = (prefix: string): string | undefined =>
     own.browserCalls.get(prefix) ??
-    [...own.browserCallsBehindBase].find(([each]) => `${each}/`.startsWith(`${prefix}/`) && hasRouteFor(answers, each))?.[1];
+    [...own.browserCallsBehindBase].find(
+      ([each]) => `${each}/`.startsWith(`${prefix}/`) && hasRouteFor(answers, each),
+    )?.[1];
   // Where a server renders the pages, a path behind a base address may be a call of that server.
   const callOf = (prefix: string): string | undefined =>
     own.proxies.find((rule) => rule.prefix === prefix)?.source ??

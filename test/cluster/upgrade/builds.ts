@@ -13,8 +13,9 @@ export const VERSION_0_3 = '10f31178';
 export const FIRST_WITH_REDIS = '8230fbec';
 export const VERSION_0_4 = '6ce43d04';
 export const VERSION_0_5 = '04aefc69';
-/** Version 0.6.0. Change this after every release, and give the former one a place in chain.test.ts. */
-export const LAST_RELEASE = 'e94932b0';
+export const VERSION_0_6 = 'e94932b0';
+/** Version 0.7.0. Change this after every release, and give the former one a place in chain.test.ts. */
+export const LAST_RELEASE = '2c8aa64e';
 
 /** Why the release can't be built here, or false. */
 export const whyNoRelease = (commit = RELEASE): string | false =>

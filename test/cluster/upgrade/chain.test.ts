@@ -27,8 +27,10 @@ import {
   VERSION_0_3,
   VERSION_0_4,
   VERSION_0_5,
+  VERSION_0_6,
 } from './builds';
 import { backUpNotes, raiseAlert, SITE, siteWith } from './site';
+import { assertDeployFollowsPlan, storePlan, type PlannedApp } from './storedPlan';
 
 const NODES = ['chain-1', 'chain-2', 'chain-3'] as const;
 const PLACE = { provider: 'digitalocean', regionSlug: 'fra1', sizeSlug: 's-1vcpu-1gb', instances: 3 } as const;
@@ -143,15 +145,24 @@ it('A cluster that has lived through every older release', needsRelease(RELEASE)
   // The primary of Redis goes first, so that all agents are still those that could take it back.
   const { primary, replicas } = await waitForRedis(cluster, SITE);
   const order = [primary, ...replicas];
-  const releases = [FIRST_WITH_REDIS, VERSION_0_4, VERSION_0_5];
+  const releases = [FIRST_WITH_REDIS, VERSION_0_4, VERSION_0_6];
+  let planned: PlannedApp | undefined;
+
+  /** The nodes that are not updated yet get the agent of the release. */
+  const repairWith = (release: string, updated: readonly string[]) =>
+    story.test(`keeps today's agents when a colleague with ${release} runs Repair Cluster`, async () => {
+      const colleague = await install('colleague', release);
+      await colleague.repairs.restore(id, context);
+      for (const name of updated) await assertRunsAgent(cluster, name, await readAgent('dist'));
+      await Promise.all([waitForDatabase(cluster), waitForRedis(cluster, SITE)]);
+      if (release === VERSION_0_6) planned = await storePlan(openCluster(colleague, id));
+    });
+
   for (const [index, release] of releases.entries()) {
     const name = order[index] ?? assert.fail();
-    if (release !== FIRST_WITH_REDIS)
-      await story.test(`keeps today's agents when a colleague with ${release} runs Repair Cluster`, async () => {
-        await (await install('colleague', release)).repairs.restore(id, context);
-        for (const done of order.slice(0, index)) await assertRunsAgent(cluster, done, await readAgent('dist'));
-        await Promise.all([waitForDatabase(cluster), waitForRedis(cluster, SITE)]);
-      });
+    // There are more releases than nodes, so the last node lives through two.
+    if (release === VERSION_0_6) await repairWith(VERSION_0_5, order.slice(0, index));
+    if (release !== FIRST_WITH_REDIS) await repairWith(release, order.slice(0, index));
 
     await story.test(`updates a node of ${release} with no failed request`, async () => {
       await assertRunsAgent(cluster, name, await readAgent(await buildRelease(release)));
@@ -210,6 +221,10 @@ it('A cluster that has lived through every older release', needsRelease(RELEASE)
     alerts: {
       title: 'tells the webhook when the problem that version 0.3.0 reported is over, and nothing else',
       run: () => alert.assertEndIsReported(cluster),
+    },
+    plan: {
+      title: 'asks about no edit in the next deploy of an app that version 0.6.0 has planned',
+      run: () => assertDeployFollowsPlan(cluster, planned ?? assert.fail('No plan was stored.')),
     },
     keys: {
       title: 'has the same access keys, and a revoked one stays out',

@@ -5,7 +5,7 @@ import type { AppRecord } from '../../../src/agent/cluster/records';
 import { REGISTRY_FOLDER } from '../../../src/agent/deploy/registry';
 import type { Bucket } from '../../../src/core/model/backups';
 import type { Operator } from '../../../src/core/operator';
-import { deploy } from '../apps/apps';
+import { deploy, siteOf } from '../apps/apps';
 import { deployGallery, GALLERY, startUploads } from '../observers/uploads';
 import { deletingData } from '../rig/database';
 import { eventually } from '../rig/eventually';
@@ -26,8 +26,8 @@ import {
   INNER,
   setUpPrivateApp,
 } from './privateApp';
+import { assertKeyOnlyPushes, assertShopIsDeployed, assertShopIsPushed, assertShopNeedsNoQuestion, setUpShop, SHOP_API } from './shop';
 import { backUpNotes, raiseAlert, readNotes, SITE, siteWith } from './site';
-import { assertDeployFollowsPlan, assertOldAgentsFollowPlan, assertPushFollowsPlan, storePlans } from './storedPlan';
 
 const USER = 'last-release';
 const NODES = ['last-1', 'last-2', 'last-3'] as const;
@@ -43,13 +43,13 @@ async function createWith(release: Operator, bucket: Bucket, story: TestContext)
   const witness = await startJobWitness(await nodesOf(id), () => 1);
   await deploy(old, SITE, siteWith({ command: witness.command, schedule: '* * * * *' }));
   const alert = await raiseAlert(old, story);
-  const plans = await storePlans(old);
   await release.databases.add(id, SITE, context);
+  const shop = await setUpShop(old);
   await setUpPrivateApp(old);
   await deployGallery(old, bucket);
   const backup = await backUpNotes(old, bucket);
   await Promise.all([witness.waitForRun(0), alert.waitUntilSent()]);
-  return { id, witness, alert, plans, backup };
+  return { id, witness, alert, shop, backup };
 }
 
 /** A window of its own also finds a cluster whose setup has failed. */
@@ -60,6 +60,13 @@ async function destroyCluster(): Promise<void> {
   } finally {
     window.dispose();
   }
+}
+
+/** The app gets no processes, which would only make the update slower. */
+async function assertReleases(cluster: OpenCluster): Promise<void> {
+  await deploy(cluster, 'later', { ...siteOf('built'), counts: { web: 0 } });
+  const { output } = await cluster.operator.apps.run(cluster.id, 'later', 'cat /www/index.html', context);
+  assert.equal(output.trim(), 'built');
 }
 
 /** The gallery prints only when it starts, so its lines are from before `since`. */
@@ -108,7 +115,7 @@ it(`A cluster of the last release, ${LAST_RELEASE}`, needsRelease(LAST_RELEASE),
   cleanUps.push(() => s3.stop());
   const bucket = s3.bucket('backups');
   const old = await openOperator(USER, undefined, dist);
-  const { id, witness, alert, plans, backup } = await createWith(old, bucket, story).finally(() => old.dispose());
+  const { id, witness, alert, shop, backup } = await createWith(old, bucket, story).finally(() => old.dispose());
 
   const operator = await openOperator(USER);
   cleanUps.push(() => operator.dispose());
@@ -129,16 +136,15 @@ it(`A cluster of the last release, ${LAST_RELEASE}`, needsRelease(LAST_RELEASE),
       ['cron.1', 'cron.2'],
     );
     const { database, alerts } = await cluster.look();
-    assert.deepEqual(database?.databases.map(({ app }) => app).sort(), [INNER, SITE]);
+    assert.deepEqual(database?.databases.map(({ app }) => app).sort(), [INNER, SHOP_API, SITE]);
     assert.equal(database.backups?.url, bucket.url);
     assert.equal(alerts?.format, 'json');
     assert.equal(await operator.backups.readPassphrase(id), bucket.passphrase);
     await assertWarningIsDismissed(cluster);
     await assertNodesHaveBaseImage(cluster);
   });
-  await story.test('follows a stored plan with the old agents', () =>
-    assertOldAgentsFollowPlan(cluster, plans.withIgnoredEnv),
-  );
+  await story.test('follows the stored plan of a site with the old agents', () => assertShopNeedsNoQuestion(cluster, shop));
+  await story.test('releases an app with the old agents', () => assertReleases(cluster));
   await story.test('shows the requests and logs of the old agents', () => assertHasTraffic(cluster, openedAt));
   await uploads.waitForMore(openedAt - 1);
 
@@ -167,16 +173,14 @@ it(`A cluster of the last release, ${LAST_RELEASE}`, needsRelease(LAST_RELEASE),
       },
     },
     push: {
-      title: 'builds the next push with the same public values, and names no edit',
-      run: () => assertPushFollowsPlan(cluster, plans.withCommittedEnv),
+      title: "releases the next push of the site's API, and names no edit and no SQL file",
+      run: () => assertShopIsPushed(cluster, shop),
     },
     deploy: {
-      title: 'asks about no edit in the next deploy, and keeps its public values for a push without .env',
-      async run() {
-        await assertDeployFollowsPlan(cluster, plans.withIgnoredEnv);
-        await assertPushFollowsPlan(cluster, plans.withIgnoredEnv);
-      },
+      title: "asks a user nothing in the site's next deploy, and writes no file",
+      run: () => assertShopIsDeployed(cluster, shop),
     },
+    key: { title: 'lets the git key of the release operate no app', run: () => assertKeyOnlyPushes(cluster) },
     traffic: { title: 'has kept its counts of requests and its logs', run: () => assertHasTraffic(cluster, openedAt) },
     uploads: {
       title: 'has lost no upload, and stores new ones',

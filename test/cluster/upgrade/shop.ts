@@ -1,0 +1,137 @@
+/** A site of two parts, as a user of the last release has set it up: its pages, and an API whose tables come from a SQL file. */
+import assert from 'node:assert/strict';
+import { cpSync } from 'node:fs';
+import type { DeployDisplay, DeployQuestions } from '../../../src/core/deploy/flow/caller';
+import { folderOf, visit } from '../apps/apps';
+import { runPlan } from '../deploy/firstDeploy';
+import { createRepository, remoteAt } from '../git/userGit';
+import { sqlAsApp } from '../rig/database';
+import { eventually } from '../rig/eventually';
+import { nodesOf } from '../rig/nodes';
+import { context, type OpenCluster } from '../rig/window';
+import { aliasAt } from '../terminal/shell';
+
+const SHOP = 'shop';
+export const SHOP_API = 'shop-api';
+
+/** The plan reads Vite and Express in these files. The images only serve two texts, which keeps their builds short. */
+const FILES = {
+  'client/package.json': JSON.stringify({ scripts: { build: 'vite build' }, devDependencies: { vite: '7' } }),
+  'client/index.html': '<script type="module" src="/main.js"></script>',
+  'client/main.js': "fetch('/api/orders');",
+  'client/title': 'first',
+  'client/Dockerfile': 'FROM httpd\nCOPY index.html main.js title /www/\nEXPOSE 80\n',
+  'server/package.json': JSON.stringify({
+    scripts: { start: 'node index.js' },
+    dependencies: { express: '5', pg: '8' },
+  }),
+  'server/index.js': `const pool = new Pool({ connectionString: process.env.DATABASE_URL });
+app.use('/api/orders', ordersIn(pool));
+app.listen(process.env.PORT);`,
+  // A second run would fail, because the table exists.
+  'server/schema.sql': 'CREATE TABLE orders (item text);\n',
+  'server/orders': 'first',
+  'server/Dockerfile': 'FROM httpd\nCOPY orders /www/api/\nRUN echo API > /www/index.html\nEXPOSE 80\n',
+};
+
+/** This user accepts the plan as it is offered. The answer reads nothing in it, because the release's plan has another shape. */
+const ACCEPTING: Partial<DeployQuestions> = {
+  hasUser: true,
+  confirmPlan: async ({ plan, edits }) => ({ plan, edits }),
+};
+
+const failAt = (question: keyof DeployQuestions) => (): never => assert.fail(`The deploy asks ${question}.`);
+
+/** This user must not be asked. `completeSource` and `applySchemas` are left out, because they are called in every deploy. */
+const UNASKED: Omit<Required<DeployQuestions>, 'completeSource' | 'applySchemas'> = {
+  hasUser: true,
+  chooseDockerfile: failAt('chooseDockerfile'),
+  nameApp: failAt('nameApp'),
+  isRenamed: failAt('isRenamed'),
+  followsCompose: failAt('followsCompose'),
+  confirmPlan: failAt('confirmPlan'),
+  confirmFile: failAt('confirmFile'),
+  createCluster: failAt('createCluster'),
+  resizeForDatabase: failAt('resizeForDatabase'),
+  confirmEdits: (_app, { sentences }) => assert.fail(sentences.join(' ')),
+  acceptsOtherBuild: failAt('acceptsOtherBuild'),
+  duringRollout: () => ({
+    confirmUndo: failAt('duringRollout'),
+    mayErase: async ({ hasData }) => !hasData || assert.fail('The deploy asks about data.'),
+  }),
+  confirmDatabases: failAt('confirmDatabases'),
+  confirmKeptRedis: failAt('confirmKeptRedis'),
+  chooseStorage: failAt('chooseStorage'),
+  confirmExistingFiles: failAt('confirmExistingFiles'),
+  chooseSqlFiles: failAt('chooseSqlFiles'),
+};
+
+const rollOut: DeployDisplay['rollout'] = (_deployment, work) => work({ ...context, write: () => undefined });
+
+/** `old` runs the code of the release. Each app keeps one process, because more would only make the update slower. */
+export async function setUpShop(old: OpenCluster) {
+  const repository = await createRepository(old, SHOP);
+  cpSync(folderOf(FILES).folder, repository.folder, { recursive: true });
+  await repository.commitFiles({});
+  await runPlan(old, SHOP, repository.folder, rollOut, ACCEPTING);
+  await Promise.all([SHOP, SHOP_API].map((app) => old.operator.apps.scale(old.id, app, { web: 1 }, context)));
+  await sqlAsApp(old, SHOP_API, "INSERT INTO orders VALUES ('tea')");
+  await repository.addRemote();
+  return repository;
+}
+
+type Shop = Awaited<ReturnType<typeof setUpShop>>;
+
+/** Both parts answer at the site's address, the table has its row, and nothing was written to the folder. */
+async function assertServes(cluster: OpenCluster, { git }: Shop, texts: { title: string; orders: string }) {
+  const address = (await cluster.operator.apps.addresses.findLocal(cluster.id, SHOP, context.signal)) ?? assert.fail();
+  await eventually(async () => {
+    assert.equal(await visit(`${address}/title`), `200 ${texts.title}`);
+    assert.equal(await visit(`${address}/api/orders`), `200 ${texts.orders}`);
+  }, 30_000);
+  assert.match(await sqlAsApp(cluster, SHOP_API, 'TABLE orders'), /tea/);
+  assert.equal(await git('status', '--porcelain', '--ignored'), 'exit 0');
+}
+
+async function deployUnasked(cluster: OpenCluster, { folder }: Shop, rollout: DeployDisplay['rollout']) {
+  const withoutNews: DeployDisplay['rollout'] = (deployment, work) => {
+    assert.deepEqual([deployment.notices, deployment.newNeeds], [[], undefined]);
+    assert.deepEqual(
+      deployment.apps.map(({ app }) => app),
+      [SHOP_API, SHOP],
+    );
+    return rollout(deployment, work);
+  };
+  await cluster.look();
+  return await runPlan(cluster, SHOP, folder, withoutNews, UNASKED);
+}
+
+/** It ends before the builds, so the stored plan stays as the release has written it. */
+export async function assertShopNeedsNoQuestion(cluster: OpenCluster, shop: Shop): Promise<void> {
+  await deployUnasked(cluster, shop, () => Promise.resolve([]));
+  await assertServes(cluster, shop, { title: 'first', orders: 'first' });
+}
+
+export async function assertShopIsPushed(cluster: OpenCluster, shop: Shop): Promise<void> {
+  const [node = assert.fail()] = await nodesOf(cluster.id);
+  await shop.commitFiles({ 'server/orders': 'pushed' });
+  const output = await shop.git('push', remoteAt(node, SHOP_API), 'main');
+  assert.match(output, /Released v\d+ of shop-api[^]*exit 0$/);
+  assert.doesNotMatch(output, /\bdiffer|Deploy This Folder|schema\.sql|deis\.jsonc/);
+  await assertServes(cluster, shop, { title: 'first', orders: 'pushed' });
+}
+
+export async function assertShopIsDeployed(cluster: OpenCluster, shop: Shop): Promise<void> {
+  await shop.commitFiles({ 'client/title': 'deployed', 'server/orders': 'deployed' });
+  const results = await deployUnasked(cluster, shop, rollOut);
+  assert.doesNotMatch(results.flatMap(({ warnings = [] }) => warnings).join('\n'), /schema\.sql|deis\.jsonc/);
+  await assertServes(cluster, shop, { title: 'deployed', orders: 'deployed' });
+}
+
+export async function assertKeyOnlyPushes({ id }: OpenCluster): Promise<void> {
+  for (const { address } of await nodesOf(id)) {
+    const { stdout, stderr, code } = await aliasAt(address)('info', '-a', SHOP);
+    assert.deepEqual([stdout, code], ['', 1], stderr);
+    assert.match(stderr, /This key can only push, and may not operate apps/);
+  }
+}

@@ -1,5 +1,5 @@
 /**
- * Turns the words of the command line into a plan: {steps, notes}. A step is a stage of suites.mjs, or one like it, with the `options`
+ * Turns the words of the command line into a plan: {steps, notes, isRecorded}. A step is a stage of suites.mjs, or one like it, with the `options`
  * for part.mjs.
  */
 import path from 'node:path';
@@ -21,6 +21,9 @@ Options: --list, --retry, --shard=K/N`;
 
 /** Windows' Node and a replica, such as `node:24-slim`, come from micromamba. */
 const isOnDebian = (need) => need !== 'clients' && need !== 'wine' && !need.includes(':');
+
+/** These runs note their outcomes for a release (passed.mjs). The others leave the checkout as it is. */
+const RECORDED = ['release', 'suite'];
 
 const SETS = {
   quick: ({ inNpmTest }) => inNpmTest,
@@ -80,7 +83,7 @@ function planParts(words) {
 const describeStep = ({ suite, name, needs }) => `  ${suite.padEnd(10)}${name.padEnd(18)}${needs.join(', ')}`.trimEnd();
 
 /**
- * Of the stages that `findPassed` names, `release` and `all` repeat only what every run of CI has. Throws an error for the user if the
+ * Of the stages that `findPassed` names, `release` repeats only what every run of CI has. Throws an error for the user if the
  * words make no sense.
  */
 export function makePlan(words, shard, findPassed = () => []) {
@@ -88,12 +91,12 @@ export function makePlan(words, shard, findPassed = () => []) {
   if (picked === undefined && shard !== undefined) throw new Error(USAGE);
   if (picked === undefined) return planParts(words);
   const share = shard === undefined ? picked : takeShard(picked, shard);
-  const passed = ['release', 'all'].includes(words[0]) ? findPassed() : [];
+  const passed = words[0] === 'release' ? findPassed() : [];
   const isCi = ['ci', 'rest'].includes(words[0]);
   const steps = share
     .filter(({ name, inCi }) => inCi || !passed.includes(name))
     .map((stage) => toStep(stage, { isShort: isCi || passed.includes(stage.name) }));
   const notes = [describeStep({ suite: 'Suite', name: 'Stage', needs: ['Needs'] }), ...steps.map(describeStep)];
   if (passed.length > 0) notes.push(`Passed earlier for this release: ${passed.join(', ')}.`);
-  return { steps, notes };
+  return { steps, notes, isRecorded: RECORDED.includes(words[0]) };
 }

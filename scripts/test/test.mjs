@@ -67,7 +67,9 @@ async function run(step, { isAlone, isLive = isAlone }) {
 /** Only a stage that has run whole counts for a release. */
 function note({ options: { stage, selection, isShort } }, outcome) {
   const isPartial = isStopped || selection || isShort || SELECTORS.some((name) => process.env[name]);
-  if (stage !== undefined && !isPartial) noteOutcome(checkout, stage, outcome);
+  if (!plan.isRecorded || stage === undefined || isPartial) return;
+  if (!noteOutcome(checkout, stage, outcome))
+    console.log(`The pass of ${stage} does not count for a release, because the code or the tests have changed since the commit.`);
 }
 
 async function runAndCount(step, how) {

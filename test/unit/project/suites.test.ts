@@ -16,6 +16,7 @@ interface Stage {
 }
 interface Plan {
   readonly steps: readonly (Stage & { options: { isShort?: boolean } })[];
+  readonly isRecorded?: boolean;
 }
 
 const script = (name: string): Promise<unknown> => import(pathToFileURL(path.resolve('scripts', name)).href);
@@ -26,9 +27,10 @@ const { STAGES, stageOf } = (await script('test/suites.mjs')) as {
 const { makePlan } = (await script('test/plan.mjs')) as {
   makePlan: (words: string[], shard?: string, findPassed?: () => string[]) => Plan;
 };
-const { findPassed, noteOutcome, outcomeOf, readCheckout } = (await script('test/passed.mjs')) as {
+const { commitRecord, findPassed, noteOutcome, outcomeOf, readCheckout } = (await script('test/passed.mjs')) as {
+  commitRecord: (folder: string) => void;
   findPassed: (checkout: object) => string[];
-  noteOutcome: (checkout: object, stage: string, outcome: string) => void;
+  noteOutcome: (checkout: object, stage: string, outcome: string) => boolean;
   outcomeOf: (results: object[]) => string;
   readCheckout: (folder: string) => object;
 };
@@ -103,19 +105,63 @@ describe('The noted outcomes', () => {
   function makeRepository(t: TestContext) {
     const folder = mkdtempSync(path.join(os.tmpdir(), 'deis-repository-'));
     t.after(() => rmSync(folder, { recursive: true, force: true }));
-    const git = (words: string) => execFileSync('git', words.split(' '), { cwd: folder, stdio: 'pipe' });
-    function commit(file: string, text: string): void {
+    const git = (words: string) => execFileSync('git', words.split(' '), { cwd: folder, stdio: 'pipe', encoding: 'utf8' });
+    function write(file: string, text: string): void {
       mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
       writeFileSync(path.join(folder, file), text);
-      git(`add ${file}`);
-      git('-c user.name=A -c user.email=a@example.com commit -m a');
     }
-    git('init');
+    function commit(file: string, text: string): void {
+      write(file, text);
+      git(`add ${file}`);
+      git('commit -m a');
+    }
+    for (const words of ['init', 'config user.name A', 'config user.email a@example.com']) git(words);
     commit('package.json', '{"version":"1.0.0"}');
     const note = (stage: string, outcome: string) => noteOutcome(readCheckout(folder), stage, outcome);
     note('apps', 'passed');
-    return { commit, note, passed: () => findPassed(readCheckout(folder)) };
+    return { folder, git, write, commit, note, passed: () => findPassed(readCheckout(folder)) };
   }
+
+  it('reach a clone that lacks the tested commit, and outlast a mend there', (t) => {
+    const { folder, git, commit } = makeRepository(t);
+    const tested = git('rev-parse HEAD').trim();
+    git('add --all');
+    git('commit --amend -m squashed');
+    commit('src/mend.ts', 'line\n');
+
+    git('clone --no-local . clone');
+
+    assert.throws(() => git(`-C clone cat-file -e ${tested}`));
+    assert.deepEqual(findPassed(readCheckout(path.join(folder, 'clone'))), ['apps']);
+  });
+
+  it('have no pass with changes that were not committed, or were committed during the run', (t) => {
+    const { folder, git, write, commit, note, passed } = makeRepository(t);
+    const atStart = readCheckout(folder);
+
+    write('src/new.ts', 'line\n');
+    note('data', 'passed');
+    const withChange = readCheckout(folder);
+    git('clean --force src');
+    noteOutcome(withChange, 'https', 'passed');
+    commit('docs/apps.md', 'line\n');
+    noteOutcome(atStart, 'servers', 'passed');
+    commit('test/new.test.ts', 'line\n');
+    noteOutcome(atStart, 'guide', 'passed');
+
+    assert.deepEqual(passed(), ['apps', 'servers']);
+  });
+
+  it('are committed alone, so that npm version finds no change', (t) => {
+    const { folder, git, write } = makeRepository(t);
+    write('notes.txt', 'mine');
+    git('add notes.txt');
+
+    commitRecord(folder);
+    commitRecord(folder);
+
+    assert.equal(git('status --porcelain'), 'A  notes.txt\n');
+  });
 
   it('outlast a mend and any change of the manual, but not a large change of the shipped code', (t) => {
     const { commit, passed } = makeRepository(t);
@@ -136,14 +182,16 @@ describe('The noted outcomes', () => {
   });
 
   it('are decided by the last run', (t) => {
-    const { note, passed } = makeRepository(t);
+    const { folder, note, passed } = makeRepository(t);
 
+    note('guide', 'passed');
     note('apps', 'failed');
     note('guide', 'failed');
     note('guide', 'flaky');
     note('data', 'skipped');
 
     assert.deepEqual(passed(), ['guide']);
+    assert.match(readFileSync(path.join(folder, '.ci/passed.txt'), 'utf8'), /^#.*\nguide 1\.0\.0 \w+ \w+ flaky\n$/);
   });
 
   it('are "passed" only if tests have run and none has failed', () => {
@@ -187,6 +235,19 @@ describe('The plan of a run', () => {
     assert.equal(isShort('ci', []), true);
     assert.equal(isShort('release', []), false);
     assert.equal(isShort('release', ['outages']), true);
+  });
+
+  it('changes the record of passed stages only for a release or a named suite', () => {
+    const lists = [[], ['ci'], ['rest'], ['all'], ['unit'], ['release'], ['suite', 'data']];
+
+    assert.deepEqual(
+      lists.filter((words) => makePlan(words).isRecorded),
+      [['release'], ['suite', 'data']],
+    );
+  });
+
+  it('of the nightly run leaves out nothing that has passed', () => {
+    assert.deepEqual(namesOf(['all'], undefined, ['data']), namesOf(['all']));
   });
 
   it('loses no stage when it is divided', () => {

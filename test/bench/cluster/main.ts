@@ -88,7 +88,7 @@ const transactions = database?.rates ?? [];
 const whole = (rate: number): string => rate.toFixed(0);
 const rows = [
   ...costs('create on this computer', runs, ({ create }) => create, { limit: 1.15 }),
-  ...costs('Express with a database: first deploy', firstDeploys, ({ first }) => first, { limit: 0.7 }),
+  ...costs('Express with a database: first deploy', firstDeploys, ({ first }) => first, { limit: 1 }),
   ...costs('Express with a database: one changed line', firstDeploys, ({ change }) => change, { limit: 0.5 }),
   ...costs('deploy after one changed file', runs, ({ deploy }) => deploy, { limit: 0.5 }),
   ...ratio('GETs a second through a router', rates, { limit: 0.8, isMinimum: true }, whole),

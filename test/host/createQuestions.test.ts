@@ -4,6 +4,7 @@ import type { Size } from '../../src/core/model/cloud';
 import type { Choices } from '../../src/core/model/requests';
 import type { Operator } from '../../src/core/operator';
 import { swarmPlatform } from '../../src/platforms/swarm/platform';
+import { digitalOcean } from '../../src/providers/digitalocean/descriptor';
 import { askForSpec } from '../../src/ui/setup/askForSpec';
 import { instanceItems, regionItems, sizeItems } from '../../src/ui/setup/items';
 import { providerItems } from '../../src/ui/setup/places';
@@ -69,7 +70,7 @@ describe('The questions of Create Cheap Cluster', () => {
 
   it("a deploy's plan with a database gets the cheapest size that has enough memory", async () => {
     const sizes = choices(
-      size(swarmPlatform.planning.sizeSlug, 20, 4),
+      size(digitalOcean.defaultSize, 20, 4),
       { ...size('1gb', 30, 6), memoryMb: 1024 },
       { ...size('2gb', 30, 12), memoryMb: 2048 },
     );
@@ -82,7 +83,7 @@ describe('The questions of Create Cheap Cluster', () => {
     const sizeFor = async (nodeMb?: number) =>
       (await askForSpec(operator, { place, skipsList: true, nodeMb }))?.spec.sizeSlug;
 
-    assert.deepEqual([await sizeFor(), await sizeFor(1024)], [swarmPlatform.planning.sizeSlug, '1gb']);
+    assert.deepEqual([await sizeFor(), await sizeFor(1024)], [digitalOcean.defaultSize, '1gb']);
   });
 
   it('the size question offers only sizes that the region has', () => {

@@ -1,8 +1,8 @@
 /** A restic repository in the user's bucket. A snapshot holds the dump of one database, as /APP.dump, or the apps. */
 import * as v from 'valibot';
+import { KEPT_BACKUPS } from '../../core/backups/retention';
 import {
   adviseOnService,
-  KEPT_BACKUPS,
   newPassphraseProblem,
   type Backup,
   type Bucket,

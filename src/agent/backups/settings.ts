@@ -1,3 +1,4 @@
+/** The cluster's record of its bucket and its last backups. How long backups are kept is in `core/backups/retention.ts`. */
 import type { NodeStatus, Result } from '../../protocol';
 import { BackupsRecord } from '../../protocol/backups';
 import type { Agent } from '../apps/agent';

@@ -6,6 +6,8 @@ export interface ProviderDescriptor {
   readonly providerKind: 'cloud' | 'simulation' | 'containers' | 'servers';
   readonly facts: readonly ProviderFact[];
   readonly words: ProviderWords;
+  /** The size of a new cluster's machines. Where it is not offered, the cheapest size with enough disk is suggested. */
+  readonly defaultSize?: string;
   /** Only if the user has to set an API token. */
   readonly token?: TokenRules;
   readonly controlPanel?: ControlPanel;

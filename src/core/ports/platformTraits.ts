@@ -71,8 +71,8 @@ export interface Votes {
 export interface Planning {
   /** The provider's images that nodes can run, best first. The last is always offered. */
   readonly images: readonly string[];
-  /** Suggested where it is offered. Elsewhere, the cheapest size with enough disk is. */
-  readonly sizeSlug: string;
+  /** It is suggested in place of the provider's `defaultSize`. */
+  readonly sizeSlug?: string;
   readonly minDiskGb: number;
   suggest(provider: ProviderName, image: ImageRef, size: Size | undefined): Suggested;
 

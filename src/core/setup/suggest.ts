@@ -1,7 +1,7 @@
 import { sizesIn } from '../model/cloud';
 import { ignoring } from '../model/errors';
 import type { Choices, Preferences, Suggestion } from '../model/requests';
-import type { ProviderName } from '../model/providers';
+import { descriptorOf, type ProviderName } from '../model/providers';
 import { offers, type Cloud } from '../ports/cloud';
 import type { Planning } from '../ports/platformTraits';
 import { cheapestFitting, hasUserData } from '../preflight/placeRules';
@@ -45,9 +45,10 @@ export function suggest(
   choices: Choices,
   preferences: Preferences,
 ): Suggestion {
+  const defaultSize = planning.sizeSlug ?? descriptorOf({ provider }).defaultSize ?? ONLY;
   const sizeIn = (region: string): string | undefined =>
-    isAvailable(choices, planning.sizeSlug, region)
-      ? planning.sizeSlug
+    isAvailable(choices, defaultSize, region)
+      ? defaultSize
       : cheapestFitting(choices.sizes, region, planning)?.slug;
   const fits = (region: string): boolean =>
     preferences.sizeSlug === undefined
@@ -59,7 +60,7 @@ export function suggest(
 
   const image = preferences.image ?? choices.image;
   const regionSlug = only ?? preferences.regionSlug ?? guideFirst.find(fits) ?? guideFirst[0] ?? GUIDE_REGION;
-  const sizeSlug = only ?? preferences.sizeSlug ?? sizeIn(regionSlug) ?? planning.sizeSlug;
+  const sizeSlug = only ?? preferences.sizeSlug ?? sizeIn(regionSlug) ?? defaultSize;
   const size = choices.sizes.find(({ slug }) => slug === sizeSlug);
   const { baseTitle, bootstrap, ...others } = planning.suggest(provider, image, size);
   return {

@@ -7,6 +7,8 @@ export const digitalOcean = {
   providerKind: 'cloud',
   facts: ['billed', 'public', 'account', 'createsMachines', 'powerOn', 'ownKernel', 'needsDns'],
   words: { machine: 'droplet', vendor: 'DigitalOcean' },
+  // A droplet of this size costs $4 a month.
+  defaultSize: 's-1vcpu-512mb-10gb',
   token: {
     page: `${PANEL}/account/api/tokens/new`,
     placeholder: 'dop_v1_…',

@@ -1,7 +1,7 @@
 import type { ProviderDescriptor } from '../../core/model/descriptor';
 import { digitalOcean } from '../digitalocean/descriptor';
 
-const { words, billing, dns, calls } = digitalOcean;
+const { words, defaultSize, billing, dns, calls } = digitalOcean;
 
 /** Simulates DigitalOcean with the catalogue that the settings name, by default that of 2016. */
 export const practice: ProviderDescriptor = {
@@ -19,6 +19,7 @@ export const practice: ProviderDescriptor = {
     'startsOnDemand',
   ],
   words,
+  defaultSize,
   billing,
   calls,
   dns: { ...dns, sampleZone: 'practice.example' },

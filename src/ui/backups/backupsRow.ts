@@ -1,5 +1,5 @@
+import { BACKUP_SCHEDULE } from '../../core/backups/retention';
 import {
-  BACKUP_SCHEDULE,
   describeRestoreTest,
   describeShrinkage,
   findBackupTrouble,

@@ -1,8 +1,8 @@
 import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
+import { BACKUP_SCHEDULE } from '../../core/backups/retention';
 import {
-  BACKUP_SCHEDULE,
   describeRestoreTest,
   parseBucketUrl,
   APP_BACKUP_CONTENTS,

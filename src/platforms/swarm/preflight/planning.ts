@@ -6,9 +6,6 @@ import type { Planning, PlanTexts } from '../../../core/ports/platformTraits';
 import { swapSizeMbFor } from '../setup/userData';
 import { SERVER_SOFTWARE } from '../setup/serverSoftware';
 
-/** The size of a new cluster's droplets: $4 a month. */
-const DEFAULT_SIZE = 's-1vcpu-512mb-10gb';
-
 const IMAGE = 'debian-13-x64';
 const BASE_TITLE = 'Debian 13';
 const MIN_DISK_GB = 10;
@@ -17,7 +14,6 @@ const RESERVED_DISK_GB = 7;
 
 export const swarmPlanning: Planning = {
   images: [IMAGE],
-  sizeSlug: DEFAULT_SIZE,
   minDiskGb: MIN_DISK_GB,
   suggest: (provider, _image, size) => ({
     baseTitle: BASE_TITLE,

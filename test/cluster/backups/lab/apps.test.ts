@@ -16,7 +16,7 @@ import { backUpNow, backUpWhenDue, includeAppsInBackups } from '../../../../src/
 import { setUpBackups } from '../../../../src/agent/backups/schedule';
 import { listStoredTags, OWN_REGISTRY, REGISTRY_FOLDER, storeImage } from '../../../../src/agent/deploy/registry';
 import { runProgram } from '../../../../src/agent/system/program';
-import { KEPT_BACKUPS } from '../../../../src/core/model/backups';
+import { KEPT_BACKUPS } from '../../../../src/core/backups/retention';
 import { BUILD } from '../../../unit/agent/fakes/fakeCluster';
 import { countRequests } from '../../rig/countingProxy';
 import { eventually } from '../../rig/eventually';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import { Repository } from '../../../../src/agent/backups/repository';
 import { runSql } from '../../../../src/agent/database/sql';
-import { KEPT_BACKUPS } from '../../../../src/core/model/backups';
+import { KEPT_BACKUPS } from '../../../../src/core/backups/retention';
 import { startS3Server } from '../../rig/s3Server';
 import { addDatabase, DEADLINE, query, restoreFrom } from './lab';
 import { connect, CONTENT, content, custom, root, sessionAppears, shop } from './shop';

@@ -9,7 +9,7 @@ import { backUpNow, backUpWhenDue, setUpBackups } from '../../../../src/agent/ba
 import { runSql } from '../../../../src/agent/database/sql';
 import { removeFromDocker } from '../../../../src/agent/docker/api';
 import { mustRun, runProgram } from '../../../../src/agent/system/program';
-import { KEPT_BACKUPS } from '../../../../src/core/model/backups';
+import { KEPT_BACKUPS } from '../../../../src/core/backups/retention';
 import type { AgentEvent } from '../../../../src/protocol';
 import { relayBucket } from '../../rig/bucketRelay';
 import { countRequests } from '../../rig/countingProxy';

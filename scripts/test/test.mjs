@@ -69,7 +69,9 @@ function note({ options: { stage, selection, isShort } }, outcome) {
   const isPartial = isStopped || selection || isShort || SELECTORS.some((name) => process.env[name]);
   if (!plan.isRecorded || stage === undefined || isPartial) return;
   if (!noteOutcome(checkout, stage, outcome))
-    console.log(`The pass of ${stage} does not count for a release, because the code or the tests have changed since the commit.`);
+    console.log(
+      `The pass of ${stage} does not count for a release, because the code or the tests have changed since the commit.`,
+    );
 }
 
 async function runAndCount(step, how) {

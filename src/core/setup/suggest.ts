@@ -47,9 +47,7 @@ export function suggest(
 ): Suggestion {
   const defaultSize = planning.sizeSlug ?? descriptorOf({ provider }).defaultSize ?? ONLY;
   const sizeIn = (region: string): string | undefined =>
-    isAvailable(choices, defaultSize, region)
-      ? defaultSize
-      : cheapestFitting(choices.sizes, region, planning)?.slug;
+    isAvailable(choices, defaultSize, region) ? defaultSize : cheapestFitting(choices.sizes, region, planning)?.slug;
   const fits = (region: string): boolean =>
     preferences.sizeSlug === undefined
       ? sizeIn(region) !== undefined

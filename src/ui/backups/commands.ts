@@ -2,12 +2,7 @@ import os from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { BACKUP_SCHEDULE } from '../../core/backups/retention';
-import {
-  describeRestoreTest,
-  parseBucketUrl,
-  APP_BACKUP_CONTENTS,
-  type Bucket,
-} from '../../core/model/backups';
+import { describeRestoreTest, parseBucketUrl, APP_BACKUP_CONTENTS, type Bucket } from '../../core/model/backups';
 import { invalidInput } from '../../core/model/errors';
 import { formatSize } from '../../core/model/format';
 import { isInFolder } from '../../core/model/folders';

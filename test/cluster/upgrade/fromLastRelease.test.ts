@@ -26,7 +26,14 @@ import {
   INNER,
   setUpPrivateApp,
 } from './privateApp';
-import { assertKeyOnlyPushes, assertShopIsDeployed, assertShopIsPushed, assertShopNeedsNoQuestion, setUpShop, SHOP_API } from './shop';
+import {
+  assertKeyOnlyPushes,
+  assertShopIsDeployed,
+  assertShopIsPushed,
+  assertShopNeedsNoQuestion,
+  setUpShop,
+  SHOP_API,
+} from './shop';
 import { backUpNotes, raiseAlert, readNotes, SITE, siteWith } from './site';
 
 const USER = 'last-release';
@@ -143,7 +150,9 @@ it(`A cluster of the last release, ${LAST_RELEASE}`, needsRelease(LAST_RELEASE),
     await assertWarningIsDismissed(cluster);
     await assertNodesHaveBaseImage(cluster);
   });
-  await story.test('follows the stored plan of a site with the old agents', () => assertShopNeedsNoQuestion(cluster, shop));
+  await story.test('follows the stored plan of a site with the old agents', () =>
+    assertShopNeedsNoQuestion(cluster, shop),
+  );
   await story.test('releases an app with the old agents', () => assertReleases(cluster));
   await story.test('shows the requests and logs of the old agents', () => assertHasTraffic(cluster, openedAt));
   await uploads.waitForMore(openedAt - 1);
@@ -224,7 +233,7 @@ it(`A cluster of the last release, ${LAST_RELEASE}`, needsRelease(LAST_RELEASE),
       },
     },
     https: {
-      title: 'gets an HTTPS address from Repair Cluster',
+      title: 'has an HTTPS address after Repair Cluster',
       async run() {
         await operator.repairs.restore(id, context);
         assert.ok(await operator.apps.addresses.findLocalHttps(id, SITE, context.signal));

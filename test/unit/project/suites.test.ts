@@ -105,7 +105,8 @@ describe('The noted outcomes', () => {
   function makeRepository(t: TestContext) {
     const folder = mkdtempSync(path.join(os.tmpdir(), 'deis-repository-'));
     t.after(() => rmSync(folder, { recursive: true, force: true }));
-    const git = (words: string) => execFileSync('git', words.split(' '), { cwd: folder, stdio: 'pipe', encoding: 'utf8' });
+    const git = (words: string) =>
+      execFileSync('git', words.split(' '), { cwd: folder, stdio: 'pipe', encoding: 'utf8' });
     function write(file: string, text: string): void {
       mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
       writeFileSync(path.join(folder, file), text);

@@ -67,7 +67,7 @@ class FakeCore {
     members: 5,
     remainingTolerance: 1,
     breaksQuorum: false,
-    sentence: 'After this 4 of 5 etcd members are up; 1 more may fail.',
+    sentence: 'After this, 4 of 5 etcd members are up; 1 more may fail.',
   };
 
   get services(): Services {
@@ -151,7 +151,7 @@ describe('Confirmation dialogs', () => {
     await powerCommand('power_off')(core.services, { ...onNode });
 
     assert.deepEqual(core.done, ['power_off deis-2']);
-    assert.match(boxes.shown[0]?.text ?? '', /After this 4 of 5 etcd members are up; 1 more may fail/);
+    assert.match(boxes.shown[0]?.text ?? '', /After this, 4 of 5 etcd members are up; 1 more may fail/);
     assert.match(boxes.shown[0]?.text ?? '', /still billed/);
   });
 
@@ -176,7 +176,7 @@ describe('Confirmation dialogs', () => {
 
   describe('Power off node when it breaks quorum', () => {
     beforeEach(() => {
-      const sentence = 'After this 2 of 5 etcd members are up; 3 are needed.';
+      const sentence = 'After this, 2 of 5 etcd members are up; 3 are needed.';
       core.forecast = { ...core.forecast, membersUpAfter: 2, remainingTolerance: -1, breaksQuorum: true, sentence };
     });
 

@@ -37,7 +37,7 @@ const cluster: ClusterSnapshot = {
 const plan: DrillPlan = {
   nodes: ['deis-2', 'deis-4'],
   reason: 'deis-2 (etcd leader) and deis-4 (database)',
-  quorum: 'After this 3 of 5 etcd members are up; none may fail.',
+  quorum: 'After this, 3 of 5 etcd members are up; none may fail.',
   moving: ['deis-database.service'],
   stopping: [],
   minutes: [5, 15],

@@ -104,7 +104,10 @@ describe("The guide's story on the practice cloud", { timeout: 15 * 60_000 }, ()
       const [node] = /deis-\d/.exec(await row('deis-controller').locator('.label-description').innerText());
 
       await ui.chooseFromContextMenu(page, row(new RegExp(`^${node}`)), 'Power off node', ui.dialog(page));
-      assert.match(await ui.answerDialog(page, 'Power Off'), /After this 4 of 5 etcd members are up; 1 more may fail/i);
+      assert.match(
+        await ui.answerDialog(page, 'Power Off'),
+        /After this, 4 of 5 etcd members are up; 1 more may fail/i,
+      );
 
       await rowSays(node, /powered off/);
       await rowSays('Nodes', '4 of 5 ready');

@@ -1,6 +1,6 @@
 /** All that the git user may ask of the agent, and the agent's answers. */
 import * as v from 'valibot';
-import { describeBadAnswer, describeRotation, isGoodAnswer, rotationOf } from '../../core/deploy/release/deployNotes';
+import { describeBadAnswer, isGoodAnswer, rotationOf, warnOfRotation } from '../../core/deploy/release/deployNotes';
 import { unchecked, withoutDismissed } from '../../core/model/checks';
 import { Settings, STREAMS } from '../../protocol';
 import { AppName } from '../../protocol/schemas';
@@ -202,7 +202,8 @@ async function servePush(
   const processes = current.apps.find(({ name }) => name === app)?.scale['web'] ?? 0;
   const rotation =
     'web' in old.scale ? undefined : rotationOf(processes, settingsOf(old).stickySessions, stickyLibrary);
-  if (rotation !== undefined) stream.send({ event: 'output', text: describeRotation(rotation) });
+  const aboutRotation = warnOfRotation(rotation);
+  if (aboutRotation !== undefined) stream.send({ event: 'output', text: aboutRotation });
   const check = async (): Promise<string[]> => {
     const found = await checkApp(agent, { app, moment: 'afterDeploy' }).catch(fallBackTo([]));
     return withoutDismissed(found).map(({ text }) => `Warning: ${text}`);

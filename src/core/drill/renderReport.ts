@@ -95,7 +95,7 @@ function describeDatabase({ database }: Input['facts']): string[] {
       ['Rows acknowledged', 'Rows lost', 'Seconds without writes', 'Primary now', 'Current copies'],
       [[rowsAcknowledged, rowsLost ?? 'unknown', secondsWithoutWrites, primary ?? 'none', copies].map(String)],
     ),
-    'Numbered rows were written to a temporary database, one after the other, from the nodes that stayed on. A row counts as lost if its commit was acknowledged and it was missing at the end.',
+    'The nodes that stayed on wrote numbered rows to a temporary database, one after the other. A row counts as lost if the database acknowledged its commit, but the row was missing at the end.',
   ];
 }
 
@@ -108,7 +108,7 @@ function describeRedis({ redis }: Input['facts']): string[] {
       ['Writes acknowledged', 'Writes lost', 'Seconds without writes', 'Primary now', 'Current copies'],
       [[rowsAcknowledged, rowsLost ?? 'unknown', secondsWithoutWrites, primary ?? 'none', copies].map(String)],
     ),
-    "Numbered entries were written to an app's Redis, apart from the app's keys. Replication is asynchronous, so a failover may lose the last ones.",
+    "Numbered entries were written to an app's Redis, without touching the app's keys. Replication is asynchronous, so a failover may lose the last ones.",
   ];
 }
 
@@ -152,9 +152,9 @@ function describeMethod({ facts, measured, availability, isBilled, provider, wor
   const exception =
     status < 400 ? '' : `, except for status ${status}, which the app already returned before the ${words.stop}`;
   return [
-    `- Requests were counted for ${formatDuration(endedAt - offAt)}, from the ${words.stop} until the nodes were back. This computer sent each part at most one request a second.`,
-    `- As a visitor: ${page} was requested on a new connection each time, at the addresses of its name in turn. The name was resolved once a minute. A request failed if its address did not accept the connection within ${CONNECT_MS / 1000} s, or sent no page within ${ANSWER_MS / 1000} s. The next address was tried only if the connection was refused.`,
-    `- At the surviving routers: the same page was requested without DNS, from the routers that stayed on in turn. If one sent no page within ${ANSWER_MS / 1000} s, the next node was tried. That happened to ${facts.livingRouters.answeredByAnother} of the answered requests.`,
+    `- Requests were counted for ${formatDuration(endedAt - offAt)}, from the ${words.stop} until the nodes were back. This computer sent at most one request a second to each part in the table.`,
+    `- As a visitor: ${page} was requested on a new connection each time. Its host name was resolved once a minute, and the requests went to each of its addresses in turn. A request failed if its address did not accept the connection within ${CONNECT_MS / 1000} s, or sent no page within ${ANSWER_MS / 1000} s. The next address was tried only if the connection was refused.`,
+    `- At the surviving routers: the same page was requested without DNS, directly from each router that stayed on, one after the other. If one sent no page within ${ANSWER_MS / 1000} s, the next node was tried. That happened to ${facts.livingRouters.answeredByAnother} of the answered requests.`,
     `- An error page counted as a failure${exception}.`,
     ...(facts.app === undefined
       ? []
@@ -162,7 +162,7 @@ function describeMethod({ facts, measured, availability, isBilled, provider, wor
           '- The health check of each router was requested too. The routers count as healthy when as many answer as before the drill, or when one answers on every surviving node.',
         ]),
     `- ${measured.support.method}`,
-    `- Times count from the moment at which ${words.beginning}. Two requests to a part were at most ${formatDuration(pause)} apart, which limits the precision of each gap.`,
+    `- Times count from the moment at which ${words.beginning}. Two requests to a part were at most ${formatDuration(pause)} apart, so the length of a gap may be wrong by that much.`,
     `- Before the ${words.stop}, ${before.failed} of ${before.sent} requests to ${page} failed.`,
     ...(unmeasuredMs === 0
       ? []

@@ -22,7 +22,7 @@ export function forecastPowerOff(
   const staying = up.filter((name) => name !== nodeName && !leaving.includes(name));
   const membersUpAfter = staying.length;
   const tolerance = remainingTolerance(members, membersUpAfter);
-  const after = `After this ${membersUpAfter} of ${members} ${consensus} members are up`;
+  const after = `After this, ${membersUpAfter} of ${members} ${consensus} members are up`;
   if (hasQuorum && tolerance >= 0 && database?.isSetUp === true) {
     const stays = (name: string): boolean => staying.includes(name);
     return { membersUpAfter, members, ...forecastCopies(database, stays, tolerance, after) };

@@ -168,7 +168,7 @@ export function renderFaultTolerance({ spec, texts }: PlanFacts): string {
       : 'All nodes stop when this computer or its Docker stops.';
   return [
     '## Fault tolerance',
-    `${instances} ${texts.voters} need ${quorumSize(instances)} for a majority: the cluster keeps working when ${failures}. If one more fails, the cluster can't be changed until a node is back.`,
+    `Every change needs a majority, which is ${quorumSize(instances)} of the ${instances} ${texts.voters}, so the cluster keeps working when ${failures}. If one more fails, the cluster can't be changed until a node is back.`,
     bullets([...texts.failures, ...(installPlatform ? [reach] : [])]),
   ].join('\n\n');
 }

@@ -126,6 +126,6 @@ export function describeNeeds(nodes: number): string[] {
   return [
     `The ${nodes} nodes are privileged containers: a program that takes over a node has root access to the machine on which Docker runs.`,
     `They take about ${formatMb(nodes * NEEDS.memoryMbOfNode)} of memory and ${formatMb(NEEDS.diskMbOfImage + nodes * NEEDS.diskMbOfNode)} of disk, and more for apps.`,
-    'Their ports are open on 127.0.0.1 only. They start again with Docker until you power them off or destroy the cluster.',
+    'Their ports are open on 127.0.0.1 only. The nodes start whenever Docker starts, until you power them off or destroy the cluster.',
   ];
 }

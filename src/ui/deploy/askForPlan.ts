@@ -154,7 +154,7 @@ async function askForFolders(folder: string, options: NonNullable<Plan['options'
     names,
   }));
   const title = `${top} has several apps. Which do you want to deploy?`;
-  return (await choose(items, { title, placeHolder: 'You see the plan next' }))?.names;
+  return (await choose(items, { title, placeHolder: 'You will see a plan before anything is deployed' }))?.names;
 }
 
 /** A Dockerfile that is not chosen in the result is to be written, but not deployed yet. Undefined: cancelled. */
@@ -200,7 +200,7 @@ export async function askForPlan(
     const ask = () =>
       choose(items, {
         title: `Deploy ${plan.app} to ${cluster?.name ?? 'a new cluster'} with this plan?`,
-        placeHolder: `See the plan below${plan.leftOut.length === 0 ? '' : ', and what is left out'}`,
+        placeHolder: `See the plan below${plan.leftOut.length === 0 ? '' : '. It also lists what is left out'}`,
       });
     const document = describePlan(plan, cluster?.name);
     const chosen = await services.documents.showWhile(`Plan for ${plan.app}`, document, ask, items.length);

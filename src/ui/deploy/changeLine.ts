@@ -23,9 +23,8 @@ async function askForText(
 function describeEmptyAnswer(line: Line): string {
   if (line.kind === 'missing' && isPublicName(line.name)) return 'keep what the files or the code have';
   if (line.kind === 'missing' && line.canGenerate)
-    return "generate a new one, which can't read what the old one has encrypted";
-  if (line.kind === 'missing' && line.hasDefault === true)
-    return 'let the default in the code go live, which is no secret';
+    return "generate a new key. A new key can't decrypt the data that the old one has encrypted";
+  if (line.kind === 'missing' && line.hasDefault === true) return 'use the default in the code, which is no secret';
   return 'deploy without it';
 }
 
@@ -83,7 +82,7 @@ function choicesFor(line: Line, rules: AppRules, old: Edit): Choice[] {
   const oneProcess = {
     ...set('$(server-process) Run One Process', { number: 1 }),
     detail:
-      'Timers run once, and broadcasts reach all visitors. If its node dies, the app is down until another starts it.',
+      'Scheduled tasks run once, and broadcasts reach all visitors. If its node fails, the app is down for a while.',
   };
   switch (line.kind) {
     case 'app':

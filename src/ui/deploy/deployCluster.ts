@@ -78,13 +78,15 @@ export async function offerCluster(
     label: '$(vm) On this computer',
     description: problem === undefined ? 'free' : 'not available',
     detail:
-      problem === undefined ? 'Your code runs on five Docker Swarm nodes in containers.' : `$(warning) ${problem}`,
+      problem === undefined
+        ? 'Your app runs on five Docker Swarm nodes. Each node is a container in your Docker.'
+        : `$(warning) ${problem}`,
     start: { place: HERE, preferred: HERE, skipsList: true },
   };
   const elsewhere = {
     label: '$(cloud) Choose where…',
     description: 'in the cloud or on your own servers',
-    detail: 'You see the plan and any price before anything is created.',
+    detail: 'You will see the plan and any price before anything is created.',
     start: { preferred: problem === undefined ? HERE : IN_CLOUD },
   };
   const chosen = await choose(problem === undefined ? [here, elsewhere] : [elsewhere, here], {

@@ -10,7 +10,7 @@ const withSource = ({ text, source }: Note): string =>
 
 export const stateOf = ({ isChosen, isDone, kind, question }: Line): string => {
   if (isChosen) return isDone && kind !== 'app' ? 'already set' : '';
-  return question?.isAnswered === false ? 'you are asked' : 'not chosen';
+  return question?.isAnswered === false ? 'you will be asked' : 'not chosen';
 };
 
 /** `cluster` is absent if it is still to be created. */
@@ -25,10 +25,10 @@ export function describePlan(plan: Plan, cluster: string | undefined): string {
     return `| ${line.kind === 'app' ? `**${text}**` : text}${state === '' ? '' : ` (${state})`} | ${reason} |`;
   };
   const nodeMb = nodeMbFor(plan);
-  const size = nodeMb === undefined ? '' : `, with nodes of ${formatMb(nodeMb)} for the database`;
+  const size = nodeMb === undefined ? '' : `, whose nodes get ${formatMb(nodeMb)} of memory because of the database`;
   return [
     `# Plan for ${app}`,
-    `It goes to ${cluster === undefined ? `a new cluster${size}` : asText(cluster)}. Nothing is created until you confirm, and your code is not changed.`,
+    `The app will be deployed to ${cluster === undefined ? `a new cluster${size}` : asText(cluster)}. Nothing is created until you confirm, and your code is not changed.`,
     ['| What the app gets | Because of |', '| --- | --- |', ...lines.map(row)].join('\n'),
     ...section("What won't work", [...refusals, ...warnings]),
     ...section('Left out', leftOut),

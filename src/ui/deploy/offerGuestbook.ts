@@ -13,7 +13,7 @@ export async function offerGuestbook({ context }: Services, folder: string): Pro
   };
   const chosen = await choose([add, { label: '$(close) Cancel', description: 'nothing is written' }], {
     title: `${path.basename(folder)} has no app yet`,
-    placeHolder: 'You see the plan next',
+    placeHolder: 'You will see a plan before anything is deployed',
   });
   if (chosen?.label !== add.label) return false;
   const guestbook = context.asAbsolutePath(path.join('media', 'guestbook'));

@@ -1,6 +1,6 @@
 /** Tells a user how a deploy has ended, with buttons for what comes next. */
 import * as vscode from 'vscode';
-import { describeBadAnswer, describeRotation } from '../../core/deploy/release/deployNotes';
+import { describeBadAnswer } from '../../core/deploy/release/deployNotes';
 import type { Deployed } from '../../core/deploy/deployOperations';
 import type { DeployFailure, WindowsScripts } from '../../core/model/deployFailure';
 import type { Retry } from '../../core/deploy/flow/deployment';
@@ -32,7 +32,7 @@ export async function reportResult(
   deployed: Deployed,
   { source, target, deployAgain }: Attempt,
 ): Promise<void> {
-  const { app, release, isAnswering, errorStatus, rotation, isScaledToZero = false } = deployed;
+  const { app, release, isAnswering, errorStatus, isScaledToZero = false } = deployed;
   const address = deployed.browserAddress ?? deployed.address;
   const what = release === undefined ? app : `${app} v${release}`;
   // Without a button, VS Code shows only the first words of the warning.
@@ -54,11 +54,7 @@ export async function reportResult(
     const secure = 'Enable HTTPS…';
     const { firstPage, httpsNote } = deployed;
     const isSecure = address.startsWith('https:');
-    const note =
-      (isSecure ? httpsNote : undefined) ??
-      firstPage ??
-      httpsNote ??
-      (rotation && describeRotation({ processes: rotation.processes }));
+    const note = (isSecure ? httpsNote : undefined) ?? firstPage ?? httpsNote;
     const message = [`${what} is running at ${address}`, note ?? []].flat().join(' · ');
     const chosen = await showInfo(message, open, ...(httpsNote === undefined || isSecure ? [] : [secure]));
     if (chosen === open) await vscode.commands.executeCommand('deis.app.open', target);

@@ -1,6 +1,6 @@
 /** Shows the progress and the output of a deploy's builds and releases. */
 import * as vscode from 'vscode';
-import { describeBadAnswer, describeRotation } from '../../core/deploy/release/deployNotes';
+import { describeBadAnswer, warnOfRotation } from '../../core/deploy/release/deployNotes';
 import type { Deployed } from '../../core/deploy/deployOperations';
 import type { Deployment } from '../../core/deploy/flow/deployment';
 import { isCancelled } from '../../core/model/errors';
@@ -37,7 +37,8 @@ export async function showRollout(
       const results = [];
       for (const deployed of all) {
         const address = await findAddress(cluster.id, deployed);
-        if (deployed.rotation !== undefined) output.write(`${describeRotation(deployed.rotation)}\n`);
+        const warning = warnOfRotation(deployed.rotation);
+        if (warning !== undefined) output.write(`${warning}\n`);
         if (deployed.firstPage !== undefined) output.write(`${deployed.app}: ${deployed.firstPage}\n`);
         const isFine = deployed.isAnswering || deployed.isScaledToZero === true || deployed.hasOnlyWorkers === true;
         const state = isFine ? 'deployed' : `released, but ${describeBadAnswer(deployed.errorStatus)}`;

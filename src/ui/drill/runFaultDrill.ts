@@ -158,14 +158,16 @@ function describePlan(cluster: ClusterSnapshot, plan: DrillPlan, speed: Speed | 
     ...(plan.weakness === undefined
       ? []
       : [`The cluster is not healthy: ${plan.weakness}. The drill may cause an outage.`]),
-    `${plan.reason}.`,
+    `The drill affects ${plan.reason}.`,
     `${plan.quorum} ${count === 0 ? `No ${one} has to move` : `${count} ${count === 1 ? `${one} moves` : `${many} move`} to other nodes`}.`,
-    ...(plan.writesRows ? ['Numbered rows are written to a temporary database, to show whether any are lost.'] : []),
+    ...(plan.writesRows
+      ? ['The drill writes numbered rows to a temporary database, to show whether any are lost.']
+      : []),
     ...(plan.redisOf === undefined
       ? []
-      : [`Numbered entries are written to the Redis of ${plan.redisOf}, apart from its keys.`]),
+      : [`The drill writes numbered entries to the Redis of ${plan.redisOf}, without touching the app's keys.`]),
     ...(plan.addresses === undefined ? [] : [`${plan.addresses}.`]),
-    `The drill requests ${plan.probed} once a second, as a visitor would and directly from the surviving routers. The nodes are ${outageWords(cluster).started} again at the end, even if you cancel. This takes ${describeDuration(plan, speed)}.`,
+    `The drill requests ${plan.probed} once a second in two ways: as a visitor would, and directly from the routers that stay on. The nodes are ${outageWords(cluster).started} again at the end, even if you cancel. This takes ${describeDuration(plan, speed)}.`,
     ...(canPowerOn(cluster) ? [] : [`The servers stay on. Docker and all its containers are killed. ${DRILL_TIMER}`]),
     ...(isBilled(cluster) ? [`Powered-off ${machineWord(cluster)}s are still billed.`] : []),
     ...(isSimulated(cluster) ? [`The ${machineWord(cluster)}s are simulated and free.`] : []),

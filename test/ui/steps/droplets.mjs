@@ -85,7 +85,7 @@ export async function runDroplets(t, { page }) {
 
     await ui.chooseFromContextMenu(page, row(node), 'Power off node', ui.dialog(page));
     const asked = await ui.answerDialog(page, 'Power Off');
-    assert.match(asked, /After this 4 of 5 etcd members are up; 1 more may fail/i);
+    assert.match(asked, /After this, 4 of 5 etcd members are up; 1 more may fail/i);
 
     await rowSays(node, /powered off/);
     await rowSays('deis-controller', new RegExp(`(?!${node})deis-\\d · running`), 2 * MINUTE);

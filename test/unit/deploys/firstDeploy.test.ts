@@ -183,7 +183,7 @@ describe("The plan before an app's first release", () => {
 
     const choices = choicesIn(await computer.deploy());
 
-    assert.match(choices, /Deploy with \.env.*Ask for SECRET_KEY, because data that exists/);
+    assert.match(choices, /Deploy with \.env.*Ask for SECRET_KEY, because existing data/);
     assert.doesNotMatch(choices, /Without \.env/);
     await assert.rejects(program(), /required values are missing: SECRET_KEY/);
   });

@@ -220,7 +220,7 @@ describe('A deploy of several apps', () => {
 
     assert.match(
       textOf(await computer.deploy('', apply()), 'error'),
-      /shop-api runs the new code.*shop has its new values already/,
+      /shop-api runs the new code.*shop already has its new values/,
     );
 
     computer.remove(BROKEN);
@@ -235,7 +235,7 @@ describe('A deploy of several apps', () => {
     const breaking = (shown: Shown) => (computer.write({ [BROKEN]: '' }), adding(shown));
     assert.match(
       textOf(await computer.deploy('', breaking, /has failed/)),
-      /needs? something new\. Redis, for bullmq\./,
+      /needs? something new\. Redis, because the app uses bullmq\./,
     );
     assert.equal(cluster.record('shop').redis, undefined);
     computer.remove(BROKEN);

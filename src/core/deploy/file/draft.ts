@@ -83,7 +83,7 @@ function entryOfApp(app: DraftedApp): Entry {
   return { key: app.key, entries, isOffered: app.isOffered === true };
 }
 
-const HEADING = 'What this folder needs on a cluster. After an edit, deploy again.';
+const HEADING = 'This file says what the apps in this folder need on a cluster. To apply an edit, deploy again.';
 
 /** `warnings` are what the plan says will not work. */
 export const printDraft = (apps: readonly DraftedApp[], warnings: readonly string[] = []): string =>

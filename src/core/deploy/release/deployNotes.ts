@@ -26,7 +26,9 @@ export function describeFirstPage({ status, leadsTo, needsHttps }: Visit, httpsA
         : `Its first page leads to ${httpsAddress}. ${BROWSER_WILL_ASK}`,
     );
   if (status === 404)
-    notes.push('Its first page is 404 (not found). An API may have none, but a site lacks its pages.');
+    notes.push(
+      'Its first page is 404 (not found). That is normal for an API, but for a site it means that its pages are missing.',
+    );
   return notes.join(' ') || undefined;
 }
 
@@ -34,6 +36,8 @@ export function describeFirstPage({ status, leadsTo, needsHttps }: Visit, httpsA
 export const rotationOf = (processes: number, isSticky: boolean, library: string | undefined): Rotation | undefined =>
   processes < 2 || isSticky ? undefined : { processes, ...(library !== undefined && { library }) };
 
-export const describeRotation = ({ processes, library }: Rotation): string =>
-  `The app runs in ${processes} processes, which share no memory, and files only through a shared folder.` +
-  (library === undefined ? '' : ` The app uses ${library}, which needs sticky sessions. Turn them on in App Settings.`);
+/** Undefined unless the app has a library that fails when a visitor's requests reach different processes. */
+export const warnOfRotation = (rotation: Rotation | undefined): string | undefined =>
+  rotation?.library === undefined
+    ? undefined
+    : `The app runs in ${rotation.processes} processes and uses ${rotation.library}, which needs sticky sessions. Turn them on in App Settings.`;

@@ -23,7 +23,7 @@ function describeOutcome({ apps, released, configured }: Progress): string | und
   else if (apps.length > 1) sentences.push('No app of the folder runs the new code.');
   if (configured !== undefined)
     sentences.push(
-      `The cluster's agents are old, so ${configured} has its new values already. After Update Nodes, values wait for their image.`,
+      `The cluster's agents are old, so ${configured} already has its new values. After you run Update Nodes, new values take effect only together with the new code.`,
     );
   return sentences.join(' ') || undefined;
 }

@@ -45,7 +45,7 @@ function describe(spec: ClusterSpec): PlanTexts {
   const swap = spec.swapSizeMb === 0 ? 'none' : `${spec.swapSizeMb} MB on every node`;
   return {
     caveat:
-      'Apps are stateless: what a process writes is lost when it moves. To keep data, use Add Database or Add Shared Folder.',
+      'Apps are stateless: the files that an app writes are lost when it is deployed again or moves to another node. Keep its data in a database or a shared folder.',
     baseTitle: BASE_TITLE,
     diskUse: 'the system, swap and the images',
     resources: [
@@ -59,6 +59,8 @@ function describe(spec: ClusterSpec): PlanTexts {
     ],
     calls: ['SSH: wait for the packages, upload the agent, and make every node a manager'],
     portUse: { inPlan: 'apps and `git push`', inQuestion: 'For apps and git push. Only keys that you add can push.' },
-    afterwards: ['Open the folder of your app, and run **Deploy This Folder**.'],
+    afterwards: [
+      'If you have started a deploy, it continues by itself. Otherwise, run **Deploy App** on the folder of your app.',
+    ],
   };
 }

@@ -36,8 +36,8 @@ export async function testGitPush(cluster: AppsCluster, t: TestContext): Promise
     );
     const output = await git('push', remote, 'main');
     assert.match(output, /COPY index\.html[^]*Released v2 of pushed\.[^]*exit 0$/);
-    assert.match(output, /would offer:[^]*- Sticky sessions, for streamlit \(requirements\.txt\)/);
-    assert.match(output, /Warning: SQLite[^]* config file \*\*\*[^]*share no memory.*streamlit/);
+    assert.match(output, /would offer:[^]*- Sticky sessions, .* because the app uses streamlit \(requirements\.txt\)/);
+    assert.match(output, /Warning: SQLite[^]* config file \*\*\*[^]*uses streamlit, which needs sticky sessions/);
     assert.equal(/\*{3} (\w{40})/.exec(output)?.[1], (await git('rev-parse', 'HEAD')).slice(0, 40));
     assert.match(output, /Warning: app\.json, line 3: [^]*Scheduled job cron\.1 .* runs next at .* UTC/);
     assert.equal([...output.matchAll(/^remote: (.*)/gm)].at(-1)?.[1]?.trim(), address);

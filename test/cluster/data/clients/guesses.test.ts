@@ -54,7 +54,7 @@ it('A guess exposes nothing and runs nothing', { timeout: 15 * MINUTE }, async (
   });
 
   await step('a script that takes its host from a file is not started', async () => {
-    assert.match(warnings.join('\n'), /does not run "node db\/init.js", because it reaches whichever database/);
+    assert.match(warnings.join('\n'), /does not run "node db\/init.js", because it may connect to another database/);
     assert.ok(!output.includes(STARTED), output);
     assert.equal(await runInApp(cluster, 'staff-api', 'node db/init.js'), STARTED);
   });

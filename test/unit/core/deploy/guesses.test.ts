@@ -12,7 +12,7 @@ describe("Celery's worker", () => {
   });
 
   it('is only offered if no module has the object', async (t) =>
-    assert.match((await planOf(t, FACTORY)).offered, /celery -A .*only offered/));
+    assert.match((await planOf(t, FACTORY)).offered, /celery -A .*off by default/));
 
   it('starts above the outermost package', async (t) => {
     const { chosen } = await planOf(t, { 'shop/__init__.py': '', 'shop/jobs/celery.py': 'app = Celery()' });

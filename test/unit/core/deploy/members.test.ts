@@ -111,7 +111,7 @@ describe("A member's upload", () => {
 });
 
 describe("A member's plan", () => {
-  const OF_SIBLING = /PostgreSQL database, for pg[^]*cd \/app\/packages\/db && npx drizzle-kit push/;
+  const OF_SIBLING = /PostgreSQL database, because the app uses pg[^]*cd \/app\/packages\/db && npx drizzle-kit push/;
 
   it("has a sibling's database and migration", async (t) => assert.match((await planOfMember(t)).chosen, OF_SIBLING));
 

@@ -22,7 +22,7 @@ describe('A plan', () => {
     it(`does not wait for a service that it replaces, as in ${wait}`, async (t) => {
       const web = `web: { build: ., ports: [80], depends_on: [db], command: 'sh -c "${wait} serve"' }`;
       const { chosen } = await planOf(t, compose(web, 'db: { image: postgres }'));
-      assert.match(chosen, /^3 web processes: sh -c 'serve'\. Timers/m);
+      assert.match(chosen, /^3 web processes: sh -c 'serve'\. Each process is a separate copy/m);
     });
 
   for (const [source, text] of Object.entries({
@@ -59,7 +59,7 @@ describe('A plan', () => {
       ),
     );
     assert.doesNotMatch(chosen, /tailwind|write-env/);
-    assert.match(leftOut, /css, because it runs in another stage/);
+    assert.match(leftOut, /css, because it is built from another stage/);
   });
 
   it("puts the app's host into a local domain, but not into that of its mail", async (t) => {
@@ -234,14 +234,14 @@ describe('A plan', () => {
     const owner = { ...BARE, settings: { ...DEFAULT_SETTINGS, internalName: 'api' } };
     assert.match(
       (await planIn(folder, { existing: new Map([['old', owner]]) })).chosen,
-      /Warning: code that calls http:..api reaches the app old/,
+      /Warning: the name api is taken, so code that calls http:..api reaches the app old/,
     );
   });
 
   const REFUSED: [Files, RegExp][] = [
     [
       { ...compose('web: { build: . }', 'redis: { image: redis }'), 'app.py': "Redis(host='redis')" },
-      /names the host of its Redis/,
+      /host of the Redis is written in the code/,
     ],
     [dependencies('mysql2'), /uses mysql2/],
     [dependencies('better-sqlite3'), /uses SQLite/],
@@ -264,7 +264,7 @@ describe('A plan', () => {
   it('is printed by a first push, without what the app has', async (t) => {
     const folder = await folderOf(t, { Dockerfile, ...dependencies('pg', 'bullmq') });
     const [, ...lines] = await describeOffer(folder, 'shop', { ...BARE, hasDatabase: true });
-    assert.deepEqual(lines, ['  - Redis, for bullmq (package.json)']);
+    assert.deepEqual(lines, ['  - Redis, because the app uses bullmq (package.json)']);
     assert.deepEqual(await describeOffer(await folderOf(t, { Dockerfile }), 'shop', BARE), []);
   });
 });

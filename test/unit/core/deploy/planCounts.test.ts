@@ -16,7 +16,10 @@ describe('The number of web processes', () => {
     });
 
   it('says what three mean for timers and broadcasts, and offers one', async (t) => {
-    assert.match((await planOf(t, {})).chosen, /^3 web processes\. Timers .* broadcasts .* only one$/m);
+    assert.match(
+      (await planOf(t, {})).chosen,
+      /^3 web processes\. .* schedules runs 3 times, .* broadcast .* only one$/m,
+    );
   });
 
   it('has no such sentence for static pages', async (t) => {

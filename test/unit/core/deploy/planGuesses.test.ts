@@ -201,7 +201,7 @@ describe('A table script', () => {
       const { run, asked, plan } = await tablesOf(t, files, WITH_ENV);
       assert.deepEqual(run, []);
       assert.match(asked, /^Run "(?:node db\/init.js|python init_db.py)" to create the tables\?$/);
-      assert.match(warningsForProgram(plan).join(), /reaches whichever database it is set up for/);
+      assert.match(warningsForProgram(plan).join(), /may connect to another database/);
     });
 
   it('is a question if the app has got its host before the plan', async (t) => {
@@ -279,13 +279,13 @@ describe('A value', () => {
 
   it("with the API's former host is a question, and points to the API until then", async (t) => {
     const { asked, values } = await siteOf(t, FORMER);
-    assert.match(asked, /VITE_API_URL names old-tunnel.example.net/);
+    assert.match(asked, /VITE_API_URL points to old-tunnel.example.net/);
     assert.equal(values['VITE_API_URL'], addressMark('shop-api'));
   });
 
   it("with SQLite's URL beside PostgreSQL is a question, and points to the database until then", async (t) => {
     const { asked, values } = await planOf(t, SQLITE);
-    assert.match(asked, /SQLALCHEMY_DATABASE_URI names an SQLite file/);
+    assert.match(asked, /SQLALCHEMY_DATABASE_URI points to an SQLite file/);
     assert.equal(values['SQLALCHEMY_DATABASE_URI'], '${{database.url}}');
   });
 

@@ -208,7 +208,7 @@ describe('The plan of subfolders', () => {
     ],
     'a fixed origin in an API that has its own address': [
       site(CALLS_BY_VALUE, express(FIXED_ORIGIN)),
-      /allows only the origins/,
+      /allows only the CORS origins/,
     ],
     'two servers in the stages of one Dockerfile': [
       {
@@ -271,7 +271,7 @@ describe('The paths of a site', () => {
 
   it('warn of a page that has the same path', async (t) => {
     const pages = vite(`fetch('/notes'); <Route path="/notes" />`);
-    assert.match((await planOf(t, site(pages, WITHOUT_PREFIX))).chosen, /reload of the page \/notes/);
+    assert.match((await planOf(t, site(pages, WITHOUT_PREFIX))).chosen, /reloads the page \/notes/);
   });
 
   it("are not in the API's own address if the development proxy removes them", async (t) => {
@@ -296,11 +296,14 @@ describe('The paths of a site', () => {
 
   it("can't replace a development proxy that removes the prefix", async (t) => {
     const pages = { ...vite(), ...proxy(String.raw`rewrite: (p) => p.replace(/^\/api/, '')`) };
-    assert.match((await planOf(t, site(pages, WITHOUT_PREFIX))).refusals, /only through a development proxy/);
+    assert.match(
+      (await planOf(t, site(pages, WITHOUT_PREFIX))).refusals,
+      /only through the development server's proxy/,
+    );
   });
 
   it('are advised for pages alone that have a development proxy', async (t) => {
-    assert.match((await planOf(t, { ...vite(), ...proxy() })).leftOut, /development proxy for \/api.*Paths/);
+    assert.match((await planOf(t, { ...vite(), ...proxy() })).leftOut, /development server's proxy for \/api.*Paths/);
   });
 });
 

@@ -217,7 +217,7 @@ describe('A command is chosen only if it can run', () => {
     ],
     [
       { ...ALEMBIC, Dockerfile: 'FROM a\nCOPY . .\nCMD ./start.sh', 'start.sh': 'alembic upgrade head\nserve' },
-      /migration of its own/,
+      /already runs a migration/,
     ],
     [{ ...DRIZZLE, ...withTool('drizzle-kit', '^0.20.14') }, /only from version 0.21/],
     [{ ...DRIZZLE, Dockerfile: `${NODE}RUN npm prune --omit=dev` }, /does not install drizzle-kit/],

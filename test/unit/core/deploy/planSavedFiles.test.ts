@@ -9,9 +9,9 @@ const USERS = 'CREATE TABLE users (id int);\n';
 
 describe('A schema', () => {
   const unused: Record<string, [string, RegExp]> = {
-    "pg_dump's custom format": [`PGDMP\x01\x0f\0\x04${USERS}`, /archive of pg_dump.*Restore Database/],
-    "pg_dump's tar format": [`toc.dat\0\0\0${USERS}`, /archive of pg_dump/],
-    'a fence of Markdown': [`\`\`\`sql\n${USERS}\`\`\``, /fence of Markdown/],
+    "pg_dump's custom format": [`PGDMP\x01\x0f\0\x04${USERS}`, /archive from pg_dump.*Restore Database/],
+    "pg_dump's tar format": [`toc.dat\0\0\0${USERS}`, /archive from pg_dump/],
+    'a fence of Markdown': [`\`\`\`sql\n${USERS}\`\`\``, /Markdown code fence/],
     'a line for MySQL': [`USE shop;\n${USERS}`, /SQL that PostgreSQL lacks, such as USE/],
   };
   for (const [title, [text, cause]] of Object.entries(unused))
@@ -67,7 +67,7 @@ describe('A development proxy', () => {
         pages(`proxy: { '/api': { rewrite: (p) => p.replace(${search}, '') } }`),
         express("app.use('/notes', a)"),
       );
-      assert.match((await planIn(await folderOf(t, files))).refusals, /only through a development proxy/);
+      assert.match((await planIn(await folderOf(t, files))).refusals, /only through the development server's proxy/);
     });
 
   it('does not count in a comment', async (t) => {
@@ -75,7 +75,7 @@ describe('A development proxy', () => {
   });
 
   it('is named if its path is a constant', async (t) => {
-    assert.match((await draftPlanOf(t, pages('proxy: { [PREFIX]: target }'))).leftOut, /development proxy/);
+    assert.match((await draftPlanOf(t, pages('proxy: { [PREFIX]: target }'))).leftOut, /development server's proxy/);
   });
 });
 
@@ -91,7 +91,7 @@ describe('The plan names', () => {
     const files = compose(
       'web: { build: ., environment: [EMAIL_BACKEND=django.core.mail.backends.console.EmailBackend] }',
     );
-    assert.match((await planOf(t, files)).chosen, /with EMAIL_BACKEND as written, the app delivers no mail/);
+    assert.match((await planOf(t, files)).chosen, /the app delivers no mail, because it gets EMAIL_BACKEND/);
   });
 
   const settings = {

@@ -177,7 +177,7 @@ describe('A value of any name that has a host outside', () => {
 
   it("is a question if the pages append the API's routes to it", async (t) => {
     const { asked, values, paths } = await siteOf(t, calling('/notes'));
-    assert.match(asked, /VITE_NOTES_API names old.example.net/);
+    assert.match(asked, /VITE_NOTES_API points to old.example.net/);
     assert.deepEqual([values['VITE_NOTES_API'], paths], ['/.', ['/notes']]);
   });
 
@@ -229,10 +229,7 @@ describe('A program goes on with a warning, as in version 0.7.0, without', () =>
 
 describe('The plan says where it has stopped searching', () => {
   it('for SQL', async (t) => {
-    assert.match(
-      (await runsOf(t, { 'a/b/c/d/e/f/g/h/schema.sql': USERS })).leftOut,
-      /search for what creates the tables/,
-    );
+    assert.match((await runsOf(t, { 'a/b/c/d/e/f/g/h/schema.sql': USERS })).leftOut, /too many for the plan to check/);
   });
 
   it('for components', async (t) => {

@@ -73,7 +73,7 @@ describe('The values of a plan', () => {
     const code =
       'use(process.env.STORE_SERVICE_KEY, process.env.REGION, process.env.LIMIT || 5, process.env.COLOUR, process.env.VERCEL_URL);';
     const { leftOut, offered } = await planOf(t, { 'lib/store.ts': code, Dockerfile: `${Dockerfile}ENV COLOUR=red` });
-    assert.match(leftOut, /^Names that have no value.*: REGION$/);
+    assert.match(leftOut, /^Variables that have no value.*: REGION$/);
     assert.match(offered, /^Ask for STORE_SERVICE_KEY, a secret/);
   });
 });
@@ -122,8 +122,8 @@ describe('A file that the plan reads', () => {
         'worker: { build: ., command: b, stop_grace_period: 2h }',
       ),
     );
-    assert.match(chosen, /jobs process with 90 s to stop[^]*worker process with 600 s/);
-    assert.match(leftOut, /of web beyond 30 seconds[^]*of worker beyond 600 seconds/);
+    assert.match(chosen, /jobs process with 90 seconds to shut down[^]*worker process with 600 seconds/);
+    assert.match(leftOut, /of web, .* at most 30 seconds[^]*of worker, .* at most 600 seconds/);
   });
 
   it('keeps the usual Compose file below one that only adds to it', async (t) => {

@@ -77,7 +77,10 @@ describe('A secret that the code reads', () => {
   ];
   for (const [index, files] of defaults.entries())
     it(`is asked for if it has a default, in form ${index + 1}`, async (t) => {
-      assert.match((await planOf(t, files)).chosen, /Ask for SHOP_PASSWORD, because otherwise the default/);
+      assert.match(
+        (await planOf(t, files)).chosen,
+        /Ask for SHOP_PASSWORD, because the app would otherwise use the default/,
+      );
     });
 
   it('is asked for if it guards a login, or if Render would ask', async (t) => {
@@ -195,5 +198,8 @@ describe("The name of a login's cookie", () => {
 
 it('The message that a helper has for a required value is not its default', async (t) => {
   const code = "const required = (name) => process.env[name];\nrequired('MAIL_API_KEY', 'Ask your provider')";
-  assert.match((await planOf(t, { 'config.js': code })).chosen, /Ask for MAIL_API_KEY, which has no value/);
+  assert.match(
+    (await planOf(t, { 'config.js': code })).chosen,
+    /Ask for MAIL_API_KEY, because the project has no usable value/,
+  );
 });

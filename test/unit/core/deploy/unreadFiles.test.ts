@@ -45,6 +45,6 @@ describe('A value in Windows-1252', () => {
         ...compose('web: { build: ., env_file: web.env }'),
       });
       await writeFile(path.join(folder, file), '# Menü\nCITY=Paris\nSHOP=Café\n', 'latin1');
-      assert.match((await planIn(folder, WITH_ENV)).leftOut, /characters of SHOP, .*Save it as UTF-8/);
+      assert.match((await planIn(folder, WITH_ENV)).leftOut, /characters of SHOP, .*Save the file as UTF-8/);
     });
 });

@@ -28,10 +28,10 @@ describe('Plan document', () => {
   it('The plan explains the fault tolerance', async () => {
     const text = await render();
     assert.match(text, /For demonstration\. Fault tolerant does not mean highly available/);
-    assert.match(text, /5 etcd members need 3 for a majority: the cluster keeps working when any 2 nodes fail/);
+    assert.match(text, /3 of the 5 etcd members, so the cluster keeps working when any 2 nodes fail/);
     assert.match(
       await render({ instances: 3 }),
-      /3 etcd members need 2 for a majority: the cluster keeps working when any one node fails\./,
+      /2 of the 3 etcd members, so the cluster keeps working when any one node fails\./,
     );
   });
 

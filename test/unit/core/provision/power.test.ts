@@ -295,7 +295,7 @@ describe('Forecast of a power-off', () => {
       members: 5,
       remainingTolerance: 1,
       breaksQuorum: false,
-      sentence: 'After this 4 of 5 etcd members are up; 1 more may fail.',
+      sentence: 'After this, 4 of 5 etcd members are up; 1 more may fail.',
     });
   });
 
@@ -309,14 +309,14 @@ describe('Forecast of a power-off', () => {
   it('Powering off a node that is down does not change the forecast', () => {
     const forecast = forecastPowerOff(statusOf(5, NAMES.slice(0, 4)), 'deis-5');
 
-    assert.equal(forecast.sentence, 'After this 4 of 5 etcd members are up; 1 more may fail.');
+    assert.equal(forecast.sentence, 'After this, 4 of 5 etcd members are up; 1 more may fail.');
   });
 
   it('The forecast says when the quorum is lost or unknown', () => {
     const lost = forecastPowerOff(statusOf(5, [], ['deis-1', 'deis-2']), 'deis-1');
     const unknown = forecastPowerOff(statusOf(5, []), 'deis-1');
 
-    assert.match(lost.sentence, /^Quorum is already lost\. After this 1 of 5/);
+    assert.match(lost.sentence, /^Quorum is already lost\. After this, 1 of 5/);
     assert.match(unknown.sentence, /^No etcd member answers/);
     assert.deepEqual([lost.breaksQuorum, unknown.breaksQuorum], [true, true]);
   });

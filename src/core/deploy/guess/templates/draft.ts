@@ -22,10 +22,10 @@ export interface Draft {
 }
 
 export const listenNote = (port: number): string =>
-  `The app must listen at \`0.0.0.0\`, on the port in the variable \`PORT\` or on ${port}.`;
+  `The app must listen at \`0.0.0.0\` on port ${port}, which it can also read from the variable \`PORT\`.`;
 
 export function versionNote(language: string, { version, isVersionMet, reason }: ImageVersion): string | false {
-  const advice = 'Change its `FROM` if the app needs another.';
+  const advice = 'Change its `FROM` line if the app needs another version.';
   if (!isVersionMet)
     return `No version of ${language} that the extension knows fits what the project asks for, so this Dockerfile uses ${version}. ${advice}`;
   if (reason === 'oldPackages')

@@ -32,7 +32,7 @@ export function installOptionsOf({ installed, unlocked }: MemberBuild, { name }:
 }
 
 export const memberNote = ({ folder }: MemberBuild): string =>
-  `\`${folder}\` is a member of a workspace, so the whole workspace is sent. If it later needs another member that has a build script, add that step.`;
+  `\`${folder}\` is a member of a workspace, so the whole workspace is sent. If the app later depends on another member that has a build script, add a step to the Dockerfile that runs that script.`;
 
 const patternsIn = (text: string): string[] =>
   splitLines(text)

@@ -9,12 +9,12 @@ function aboutVersion(language: Language, image: ImageVersion): string[] {
   const warnings = ignoredPins.map((pin) =>
     pin.version === undefined
       ? `${pin.file} names no version that the extension understands, so the app gets ${language} ${version}`
-      : `${pin.file} asks for ${language} ${pin.version}, which the project does not allow, so the app gets ${version}`,
+      : `${pin.file} asks for ${language} ${pin.version}, which the rest of the project does not allow, so the app gets ${version}`,
   );
   if (tooOldForManager !== undefined)
     warnings.push(`The package manager does not run on ${language} ${tooOldForManager}, so the app gets ${version}`);
   if (!isMaintained(language, version)) {
-    const remedy = image.reason === 'oldPackages' ? 'Update the old packages that need it' : 'Move to a later one';
+    const remedy = image.reason === 'oldPackages' ? 'Update the old packages that need it' : 'Move to a later version';
     warnings.push(`Warning: ${language} ${version} no longer gets security fixes. ${remedy}`);
   }
   if (isOnArchivedDebian(`${language.toLowerCase()}:${version}`))
@@ -25,14 +25,14 @@ function aboutVersion(language: Language, image: ImageVersion): string[] {
 export function warnOfPages({ kind }: Recipe, { node }: Outline): string[] {
   if ((kind !== 'go' && kind !== 'python') || node?.manifest.scripts['build'] === undefined) return [];
   return [
-    'Warning: the build script of package.json is not run, so the pages or styles that it makes may be missing. Add that step, or move a front end into a folder such as frontend/',
+    'Warning: the build script of package.json is not run, so the pages or styles that it makes may be missing. Add that step to the Dockerfile, or move the front end into a folder of its own, such as frontend/',
   ];
 }
 
 export function warningsOf(recipe: Recipe): string[] {
   if (recipe.kind === 'nodeServer' || recipe.kind === 'nodeSite') return aboutVersion('Node', recipe.build);
   if (recipe.kind === 'go' && !isMaintained('Go', recipe.version))
-    return [`Warning: Go ${recipe.version} no longer gets security fixes. Name a later one in go.mod`];
+    return [`Warning: Go ${recipe.version} no longer gets security fixes. Name a later version in go.mod`];
   if (recipe.kind !== 'python') return [];
   return [
     ...recipe.passedOver.map((file) => `The packages that are only in ${file} are not installed`),

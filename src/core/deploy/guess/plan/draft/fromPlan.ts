@@ -222,16 +222,16 @@ async function draftApp(drafting: Drafting, names: Keys, own: AppLine): Promise<
   );
   for (const line of lines.filter((each) => each.kind === 'paths')) {
     const target = names.get(line.target) ?? '';
-    reasons.set(`paths/${line.prefixes[0] ?? ''}`, 'A path makes its app public');
+    reasons.set(`paths/${line.prefixes[0] ?? ''}`, 'Everyone on the internet can call the app behind a path');
     for (const prefix of line.otherPrefixes ?? []) {
       offered.paths = { ...offered.paths, [prefix]: target };
-      reasons.set(`paths/${prefix}`, `"${target}" answers this too, but visitors can't reach it`);
+      reasons.set(`paths/${prefix}`, `"${target}" has routes here too. Uncomment this line if visitors need them`);
     }
   }
   if (secureCookie !== undefined) reasons.set('https', `Because ${secureCookie} asks for a secure cookie`);
   const skipped = await listSkipped(drafting, lines);
   if (skipped !== undefined)
-    reasons.set('init/skip', 'These never run. Remove them here to create the tables from them');
+    reasons.set('init/skip', 'These files are never run. To create the tables with them, remove them from this list');
   const set = {
     ...chosen,
     init: { ...chosen.init, ...skipped },

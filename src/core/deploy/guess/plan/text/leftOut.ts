@@ -9,7 +9,7 @@ import { TABLE_LIMITS } from '../../../../model/tables';
 const NO_PROCESS: Readonly<Record<NoProcess, string>> = {
   procfileHasWorkers: 'the Procfile lists the workers',
   secondServer: 'only one process type of an app gets requests',
-  otherStage: 'it runs in another stage of the Dockerfile',
+  otherStage: 'it is built from another stage of the Dockerfile',
   noCommand: 'it has no command of its own',
 };
 
@@ -17,19 +17,22 @@ const UNSET: Readonly<Record<Unset, string>> = {
   unreachable: 'Values that point to localhost or to a service that is left out',
   forDevelopment: 'Values for development',
   invalidName: 'Values whose names are not valid',
-  empty: 'Names that have no value, and stay unset. If the app needs one, set it with Set App Configuration',
+  empty: 'Variables that have no value, and stay unset. If the app needs one, set it with Set App Configuration',
 };
 
 /** Without subjects, a later deploy does not tell it. A limit is no news about an app that runs. */
 const beyondLimit = (what: string) => [
-  { text: `${what}. It is deployed, but the plan has not read which values it needs`, subjects: [] },
+  {
+    text: `${what}. That code is deployed, but the plan has not searched it for the variables that it needs`,
+    subjects: [],
+  },
 ];
 
 const FLAWS: Readonly<Record<(Omission & { kind: 'unfitSql' })['flaw'], string>> = {
-  archive: 'is an archive of pg_dump, and no SQL text. To load it, run Restore Database after the deploy',
-  markdown: 'has a fence of Markdown. To create the tables with it, remove the lines that start with ```',
+  archive: 'is a binary archive from pg_dump rather than SQL text. To load it, run Restore Database after the deploy',
+  markdown: 'contains a Markdown code fence. To create the tables with it, remove the lines that start with ```',
   otherDialect:
-    'has SQL that PostgreSQL lacks, such as USE, AUTO_INCREMENT, DATETIME or backticks. To create the tables with it, rewrite that',
+    'has SQL that PostgreSQL lacks, such as USE, AUTO_INCREMENT, DATETIME or backticks. To create the tables with it, rewrite those parts for PostgreSQL',
 };
 
 /** What the plan has not read may have had a database. */
@@ -53,39 +56,39 @@ const OMISSIONS: Wording<Omission, string | readonly Omit<Note, 'source'>[]> = {
   tool: ({ service }) => `The service ${service}, which is a tool for development or upkeep`,
   proxy: ({ service, servesFiles }) => [
     {
-      text: `The proxy ${service}, because the cluster has routers${servesFiles ? '. The app has to serve its static files itself' : ''}`,
+      text: `The proxy ${service}, because the cluster's own routers take its place${servesFiles ? '. The app has to serve its static files itself' : ''}`,
       isForPrograms: true,
     },
   ],
   devProxy: ({ prefix }) => [
     {
-      text: `The development proxy${prefix && ` for ${prefix}`}, which the built site lacks. To send such calls to another app, set Paths in App Settings`,
+      text: `The development server's proxy${prefix && ` for ${prefix}`}, which does not exist in production. To send its calls to another app, set Paths in App Settings`,
       subjects: [],
     },
   ],
   closedAdmin: ({ prefix }) =>
-    `Django's admin, which browsers can't reach. To open it, add ${prefix} and /static/admin to the paths`,
+    `Django's admin, which browsers can't reach. To open it, add ${prefix} and /static/admin to the paths that are sent to the API`,
   otherFolder: ({ source }) =>
     `The folder ${source}. If it has an app that you need, right-click it and choose Deploy App`,
-  unusedStore: ({ service }) => `The service ${service}, which no app names`,
+  unusedStore: ({ service }) => `The service ${service}, which no app refers to`,
 
   commandForDevelopment: ({ service }) => `The command of ${service}, which is for development`,
   noProcess: ({ service, why }) => `The service ${service}, because ${NO_PROCESS[why]}`,
   longStop: ({ service, stopSeconds }) =>
-    `The "stop_grace_period" of ${service} beyond ${stopSeconds} seconds, after which it is killed`,
+    `The full "stop_grace_period" of ${service}, because a process gets at most ${stopSeconds} seconds to shut down before it is killed`,
   runsOnce: ({ service }) =>
     `The service ${service === undefined ? 'that' : `${service}, which`} runs once. If the app needs it, use Run Command in App`,
   postdeploy: () => 'The "postdeploy" script, which Heroku runs only once. If the app needs it, use Run Command in App',
   processesOfOtherHost: () => 'The processes that this file lists. Put the ones that the app needs into a Procfile',
   noMigration: () => [
     {
-      text: 'Migrations, because none were found. Unless the app creates its tables itself, put them into a SQL file, or add a release command that keeps existing data',
+      text: 'Migrations, because none were found. Unless the app creates its tables itself, define the tables in a SQL file, or add a release command that keeps existing data',
       subjects: [],
     },
   ],
   unsearchedTables: () => [
     {
-      text: 'The SQL and the scripts from here on, because the search for what creates the tables has reached its limit',
+      text: 'The remaining SQL files and scripts, because the project has too many for the plan to check whether they create the tables',
       subjects: [],
     },
   ],
@@ -109,17 +112,17 @@ const OMISSIONS: Wording<Omission, string | readonly Omit<Note, 'source'>[]> = {
   unfitSql: ({ source, flaw }) => [{ text: `${source}, which ${FLAWS[flaw]}`, isOfNewRule: true, isForPrograms: true }],
   otherRoutes: ({ api, prefixes }) => [
     {
-      text: `The routes of ${api} below ${joinNames(prefixes, Infinity)}, where visitors get the pages instead. If a link, a login or a webhook needs one, add it to the paths`,
+      text: `The routes of ${api} below ${joinNames(prefixes, Infinity)}. Requests for them go to the front end instead. If a link, a login or a webhook needs one of them, add it to the paths that are sent to the API`,
       subjects: prefixes,
       isForPrograms: true,
     },
   ],
   addon: ({ name }) => `The add-on ${name}, which only Heroku has`,
   mount: ({ path }) =>
-    `The mount at ${path}. The app sees what its image has there, and files that it writes there are lost at each deploy`,
+    `The mount at ${path}. That folder has only the files from the app's image, and files that it writes there are lost at each deploy`,
 
   otherEncoding: ({ name }) =>
-    `Some characters of ${name}, because its file has another encoding. Save it as UTF-8, or the app gets a wrong value`,
+    `Some characters of ${name}, because its file is not in UTF-8. Save the file as UTF-8, or the app gets a wrong value`,
   unsetValues: ({ why, names }) => [
     { text: `${UNSET[why]}: ${listValues(names)}`, subjects: names, isOfNewRule: true },
   ],

@@ -14,35 +14,39 @@ type Of<Kind extends Reason['kind']> = Reason & { readonly kind: Kind };
 const sentences = (...parts: (string | false | undefined)[]): string => parts.filter(Boolean).join('. ');
 
 const describeDoubt = (doubt: Doubt | undefined, otherwise: string): string | undefined =>
-  doubt && `It is only offered, because ${say(DOUBTS, doubt)}. Without it, ${otherwise}`;
+  doubt && `It is off by default, because ${say(DOUBTS, doubt)}. Without it, ${otherwise}`;
 
 const GROUPS: Readonly<Record<Group, (names: string) => string>> = {
   database: (names) => `Point ${names} to the database`,
   redis: (names) => `Point ${names} to Redis`,
   api: (names) => `Point ${names} to the API`,
-  origin: (names) => `Put the address of the pages in ${names}`,
+  origin: (names) => `Put the front end's address in ${names}`,
   public: (names) =>
-    `Build with the public ${names}, which every visitor can read. A push or a clone without that file gets the same`,
+    `Build with the public ${names}, which every visitor can read. The cluster remembers that for later builds that lack this file, such as a git push`,
   address: (names) => `Put the app's address in ${names}`,
   production: (names) => `Set ${names} for production`,
   file: (names) => `Set ${names}`,
   secret: (names) => `Generate ${names}`,
-  example: (names) => `Set ${names} as in the example`,
-  options: (names) => `Set ${names} as in the example, which may be meant for development. Otherwise they stay unset`,
+  example: (names) => `Set ${names} as in the example file`,
+  options: (names) =>
+    `Set ${names} as in the example file, which may be meant for development. Without this line, the app gets no such value`,
   own: (names) => `Send your own ${names}`,
   typed: (names) => `Set ${names} as you entered`,
 };
 
 const QUESTIONS: Readonly<Record<Question, string>> = {
-  noValue: 'which has no value of its own',
-  defaultInCode: 'because otherwise the default in the code goes live, which everyone who can read the code knows',
+  noValue: 'because the project has no usable value for it',
+  defaultInCode:
+    'because the app would otherwise use the default in the code, and everyone who can read the code knows that',
   inRepository: 'because its value is in the repository, and so is no secret',
-  keyOfData: 'because data that exists may need the key that it was written with',
+  keyOfData: 'because existing data may be readable only with the key that it was written with',
   apiAddress: 'which is the address at which the pages call their API',
   localhost: "because otherwise the pages call localhost, which is each visitor's own computer",
-  guardsLogin: 'because without it the app may accept a default or an empty one',
-  optionalSecret: 'a secret that the code reads. It is only offered. Without it, what uses it fails or takes a default',
-  engine: "because without the app's word for PostgreSQL it chooses another database",
+  guardsLogin: 'because the app may otherwise let anyone log in with a default or empty value',
+  optionalSecret:
+    'a secret that the code reads. It is off by default. Without it, the code that needs the secret fails or uses a default',
+  engine:
+    'which selects the kind of database. Enter the value that means PostgreSQL to this app, or it will use another database',
 };
 
 function describeOrigin(from: Of<'app'>['from']): string {
@@ -59,13 +63,13 @@ function describeApp(app: Of<'app'>): string {
   return sentences(
     `${isPrivate && !isBehindPath ? 'Private app' : 'App'} ${name}, from ${describeOrigin(from)}${address}`,
     taken &&
-      `Warning: code that calls http://${taken.host} reaches the app ${taken.owner} and its data. Values follow, but code has to use ${internalHost(name)}`,
+      `Warning: the name ${taken.host} is taken, so code that calls http://${taken.host} reaches the app ${taken.owner} and its data. The plan corrects that name in environment variables, but in your code you have to change it to ${internalHost(name)}`,
     app.startsDevServer &&
-      "Warning: it starts a development server, which needs much memory and may refuse the site's host name. If you rename that file to Dockerfile.dev, also in a Compose file, the plan writes one for production",
+      "Warning: it starts a development server, which needs much memory and may refuse the site's host name. To get a Dockerfile for production, rename yours to Dockerfile.dev, and update any Compose file that names it",
     isApi && !isPrivate && 'It gets an address of its own, which makes this API public',
     isBehindPath && `It is public at ${describePublicPaths(publicPaths)}`,
     !isApi && isPrivate && isPublished && 'Browsers reach it only if you make it public',
-    isOnlyOffered && 'It is only offered. Without it, calls to it fail',
+    isOnlyOffered && 'It is off by default. Unless you add it, calls to it fail',
     copiedFiles.length > 0 &&
       `The build gets ${joinNames(copiedFiles)} with every secret in it, unless you add it to .dockerignore`,
   );
@@ -75,11 +79,11 @@ function describeStore({ store, furtherNames, hasVector, ownServer, service, lib
   const { title } = STORE_WORDS[store];
   const what = furtherNames.length > 0 ? `${title}s: the app's own, ${furtherNames.join(', ')}` : title;
   if (ownServer !== undefined) return `${what}, in place of your own ${ownServer}`;
-  const forLibrary = library === undefined ? '' : `, for ${library}`;
+  const forLibrary = library === undefined ? '' : `, because the app uses ${library}`;
   const why = service === undefined ? forLibrary : `, in place of the service ${service}`;
   return sentences(
     `${what}${hasVector ? ' with pgvector' : ''}${why}`,
-    !isLikely && 'It is only offered: add it if the app needs one',
+    !isLikely && 'It is off by default. Add it if the app needs one',
   );
 }
 
@@ -89,21 +93,21 @@ function describeFolder({ path, library, bucketClient, isOnlyOffered, lacksBucke
     `Shared folder${where}, ${library === undefined ? 'in place of a volume' : `for ${library}`}`,
     isOnlyOffered &&
       bucketClient !== undefined &&
-      `It is only offered, because ${bucketClient} may send them to a bucket. Add it unless you have set that up`,
-    isOnlyOffered && lacksBucket && 'It needs a bucket: run Add Shared Folder',
-    isOnlyOffered && 'Without it, files there are lost at each deploy',
+      `It is off by default, because the app may store its uploads in a bucket with ${bucketClient}. Add the folder if it does not`,
+    isOnlyOffered && lacksBucket && 'A shared folder needs a bucket, so run Add Shared Folder after the deploy',
+    isOnlyOffered && 'Without a shared folder, the files there are lost at each deploy',
   );
 }
 
 function describeWebCount({ count, isStatic }: Of<'process'>): string | undefined {
   if (count === 1) return 'If its node dies, the app is down until another node has started it';
   if (count === 0 || isStatic) return undefined;
-  return 'Timers run in each process, and broadcasts stay in one. Choose this line to run only one';
+  return `Each process is a separate copy of the app, so a task that your code schedules runs ${count} times, and a WebSocket broadcast reaches only the visitors of one copy. If that is a problem, choose this line and run only one`;
 }
 
 function describeProcess(process: Of<'process'>): string {
   const { type, count, command, stopSeconds, doubt, replacement } = process;
-  const stop = stopSeconds === undefined ? '' : ` with ${stopSeconds} s to stop`;
+  const stop = stopSeconds === undefined ? '' : ` with ${stopSeconds} seconds to shut down`;
   const runs = command === undefined ? '' : `: ${showCommand(command)}`;
   return sentences(
     `${count} ${type} ${count === 1 ? 'process' : 'processes'}${stop}${runs}`,
@@ -129,7 +133,7 @@ function describeTables({ files, script, isSample, hasRows, doubt }: Of<'tables'
   return sentences(
     `${isSample ? 'Insert the sample data' : 'Create the tables'} ${how}, only while the database is empty`,
     hasRows && !isSample && 'That also inserts rows',
-    doubt && `It is only offered, because ${say(DOUBTS, doubt)}`,
+    doubt && `It is off by default, because ${say(DOUBTS, doubt)}`,
   );
 }
 
@@ -155,24 +159,27 @@ const LINES: Wording<Reason> = {
   paths: ({ prefixes, target, doubt, hiddenPages }) =>
     sentences(
       `Send ${joinNames(prefixes, Infinity)} to ${target}. This makes that API public`,
-      hiddenPages.length > 0 && `Warning: a reload of the page ${hiddenPages.join(' or ')} then shows the API's answer`,
-      doubt && `It is only offered, because ${PATH_DOUBTS[doubt]}`,
+      hiddenPages.length > 0 &&
+        `Warning: a visitor who reloads the page ${hiddenPages.join(' or ')} then gets the API's answer instead of the page`,
+      doubt && `It is off by default, because ${PATH_DOUBTS[doubt]}`,
     ),
   health: ({ path }) => `Health check: ${path}`,
-  sticky: ({ library }) => `Sticky sessions, for ${library}`,
+  sticky: ({ library }) => `Sticky sessions, which keep each visitor with one process, because the app uses ${library}`,
   values: ({ group, names, gaps, forDevelopment, keepingMail }) =>
     sentences(
       GROUPS[group](listValues(names)),
       forDevelopment.length > 0 &&
-        `Warning: the app may run in its mode for development, because it gets ${listValues(forDevelopment)} as written`,
-      keepingMail.length > 0 && `Warning: with ${listValues(keepingMail)} as written, the app delivers no mail`,
+        `Warning: the app may run in development mode, because it gets ${listValues(forDevelopment)} unchanged from your files`,
+      keepingMail.length > 0 &&
+        `Warning: the app delivers no mail, because it gets ${listValues(keepingMail)} unchanged from your files`,
       gaps.length > 0 &&
         `Unless the app reads ${group.toUpperCase()}_URL, it also needs ${joinNames(gaps)}, but no variable was found for that`,
     ),
   question: ({ name, why }) => `Ask for ${name}, ${QUESTIONS[why]}`,
   formerApi: ({ name, host }) =>
-    `Set ${name} as written, so that the pages call ${host} and not the API in the cluster`,
-  sqliteUrl: ({ name }) => `Set ${name} as written, so that the app uses an SQLite file, which is lost at every deploy`,
+    `Set ${name} as in your files, so that the pages call ${host} and not the API in the cluster`,
+  sqliteUrl: ({ name }) =>
+    `Set ${name} as in your files, so that the app uses an SQLite file, which is lost at every deploy`,
 };
 
 export const describeProposal = ({ reason, asks, ...line }: Proposal): Line => ({

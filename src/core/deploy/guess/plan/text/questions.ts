@@ -13,17 +13,20 @@ function askAboutApi({ api, apiId, prefixes, doubt }: Ask & { kind: 'publicApi' 
   const paths = joinNames(prefixes, Infinity);
   const isByPath = prefixes.length > 0;
   const remedy = isByPath
-    ? `send ${paths} to it with Paths in the App Settings of the pages`
+    ? `open the App Settings of the front end, and send ${paths} to it under Paths`
     : 'make it public in App Settings';
   return {
     title: `May everyone on the internet call ${api}?`,
-    no: { label: 'Keep It Private', detail: `${capitalize(PATH_DOUBTS[doubt])}. Only your apps reach a private API` },
+    no: {
+      label: 'Keep It Private',
+      detail: `${capitalize(PATH_DOUBTS[doubt])}. Only your other apps can call a private API`,
+    },
     yes: {
       label: 'Make It Public',
-      detail: `${isByPath ? `Browsers reach it at ${paths}` : 'It gets an address of its own'}. No login or rule of the pages or of a proxy protects it there`,
+      detail: `${isByPath ? `Browsers reach it at ${paths}` : 'It gets an address of its own'}. The API has to check logins itself, because no password or rule of the front end or of a proxy protects it there`,
       ...(!isByPath && { id: apiId, edit: { isPrivate: false } }),
     },
-    warning: `${api} stays private, because ${PATH_DOUBTS[doubt]}. If browsers have to call it and it protects itself, ${remedy}.`,
+    warning: `${api} stays private, because ${PATH_DOUBTS[doubt]}. If browsers have to call it and it checks logins itself, ${remedy}.`,
   };
 }
 
@@ -43,16 +46,16 @@ const ASKS: Wording<Ask, Worded> = {
   publicApi: askAboutApi,
   run: askAboutRun,
   formerApi: ({ name, host }) => ({
-    title: `${name} names ${host}. Which API do the pages call?`,
-    no: { label: 'The API in the Cluster', detail: `${name} is pointed to the API that this plan deploys` },
-    yes: { label: host, detail: 'What visitors enter goes to that host' },
-    warning: `${name} is pointed to the API in the cluster, although the files name ${host}. To call that host, use Set App Configuration and deploy again.`,
+    title: `${name} points to ${host}. Which API should the pages call?`,
+    no: { label: 'The API in the Cluster', detail: `${name} is set to the address of the API that this plan deploys` },
+    yes: { label: host, detail: 'The data that visitors enter is sent to that host' },
+    warning: `${name} is set to the address of the API in the cluster, although your files set it to ${host}. To call that host, use Set App Configuration and deploy again.`,
   }),
   sqliteUrl: ({ name }) => ({
-    title: `${name} names an SQLite file. Where does the app keep that data?`,
-    no: { label: 'In PostgreSQL', detail: `${name} is pointed to the database that this plan adds` },
+    title: `${name} points to an SQLite file. Where should the app keep its data?`,
+    no: { label: 'In PostgreSQL', detail: `${name} is set to the address of the database that this plan adds` },
     yes: { label: 'In the SQLite File', detail: 'Each process has its own file, and loses it at every deploy' },
-    warning: `${name} is pointed to the app's PostgreSQL database, although the files name SQLite, whose file would be lost at every deploy. To change that, use Set App Configuration.`,
+    warning: `${name} is set to the address of the app's PostgreSQL database. Your files set it to an SQLite file, which would be lost at every deploy. To change that, use Set App Configuration.`,
   }),
 };
 

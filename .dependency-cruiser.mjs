@@ -6,6 +6,22 @@ const CORE =
     ' ',
   );
 
+/** The files of `flow` that make, draft or apply a guessed plan, or that choose between a plan and a file. */
+const WITH_PLANS =
+  '^src/core/deploy/flow/(agreeOnPlan|appsOfPlan|deploy|draftFile|followPlan|programQuestions|readPlan|secureCookie|setUpPlan|withFile|withoutPlan)[.]ts$';
+
+/** What applies and compares a deis.jsonc. Both kinds of deploy share the types in `caller.ts` and `deployment.ts`. */
+const APPLIES_FILE = {
+  path: [
+    '^src/core/deploy/(addresses|dockerfile|file|flow|release|source|sql)/',
+    '^src/agent/(apps/|git/(pushedFile|readPushedFile)[.]ts$)',
+  ],
+  pathNot: [WITH_PLANS, '^src/core/deploy/flow/(caller|deployment)[.]ts$'],
+};
+
+/** They draft a missing Dockerfile, and find the root from which the Dockerfile of a workspace's member is built. */
+const FOR_DOCKERFILES = '^src/core/deploy/guess/(templates/writeDraft|facts/memberContext)[.]ts$';
+
 export default {
   forbidden: [
     { name: 'no-cycle-of-files', from: {}, to: { circular: true } },
@@ -22,6 +38,11 @@ export default {
     },
     {
       name: 'what-applies-deis-jsonc-guesses-nothing',
+      from: APPLIES_FILE,
+      to: { path: ['^src/core/deploy/guess/', WITH_PLANS], pathNot: FOR_DOCKERFILES },
+    },
+    {
+      name: 'deis-jsonc-and-sql-are-below-the-deploy',
       from: { path: '^src/core/deploy/(file|sql)/' },
       to: { path: '^src/core/deploy/(guess|flow|release|diagnosis)/' },
     },

@@ -1,10 +1,9 @@
 import type { Deployed } from '../../src/core/deploy/deployOperations';
 import type { DeployCaller } from '../../src/core/deploy/flow/caller';
-import type { SourceRequest } from '../../src/core/deploy/flow/deployment';
+import { asGiven, type SourceRequest } from '../../src/core/deploy/flow/deployment';
 import type { Flow } from '../../src/core/deploy/flow/flow';
 import { programQuestions } from '../../src/core/deploy/flow/programQuestions';
 import { addStores } from '../../src/core/deploy/flow/setUp';
-import { asGiven } from '../../src/core/deploy/flow/withoutPlan';
 import type { Step } from '../../src/core/deploy/guess/plan/plan';
 import type { FoundApp } from '../../src/ui/calls/findApp';
 import { userQuestions } from '../../src/ui/deploy/userQuestions';
@@ -26,7 +25,7 @@ export function addPlanned(
   const display = { step: withProgress, addedFolder: warnAboutFolder };
   const questions =
     by === 'user' ? userQuestions({} as never, core, {} as never) : programQuestions(core.databases, display);
-  const flow = { ...core, plans: { configure: async () => undefined }, display, questions } as unknown as Flow;
+  const flow = { ...core, display, questions } as unknown as Flow;
   const stores = [{ ...step, app }];
   return addStores(flow, { request: { cluster }, stores } as never, { mayErase: async () => true } as never);
 }

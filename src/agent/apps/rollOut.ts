@@ -198,7 +198,10 @@ export async function rollOut(agent: Agent, stream: Stream, wanted: RollOut, res
       const listeners = (await readLastLines(agent, { ...query, only: 'listeners' }, LAST_LINES)).map(
         ({ text }) => text,
       );
-      const error = await unhealthy(explainUnreachable(listeners, portOf(data.config, data.build), startSeconds), slow);
+      // A PORT in the configuration comes before the file's key.
+      const isPortOfFile = data.build.record !== undefined && data.config['PORT'] === undefined;
+      const reason = explainUnreachable(listeners, portOf(data.config, data.build), startSeconds, isPortOfFile);
+      const error = await unhealthy(reason, slow);
       throw new AgentError(error.code, error.message, error.lines, listeners.length === 0, error.diagnosis);
     }
 

@@ -1,5 +1,6 @@
 /** Where a web process listens that the routers can't reach, and what its user has to change. */
 import { readFile } from 'node:fs/promises';
+import { APP_FILE } from '../../core/model/appFile';
 import { joinNames } from '../../core/model/format';
 import { inspectContainer } from '../docker/containers';
 import { REFUSES_IPV4 } from './checkSpec';
@@ -35,8 +36,8 @@ export async function readListeners(id: string): Promise<string[]> {
   return Health?.Log.at(-1)?.ExitCode === REFUSES_IPV4 ? [...listeners, REFUSED] : listeners;
 }
 
-/** `report` comes from `readListeners`. */
-export function explainUnreachable(report: readonly string[], port: number, startSeconds: number): string {
+/** `report` comes from `readListeners`. `isPortOfFile`: the app's deis.jsonc decides its port. */
+export function explainUnreachable(report: readonly string[], port: number, startSeconds: number, isPortOfFile = false): string {
   const wanted = `0.0.0.0:${port}`;
   const listeners = report.filter((line) => line !== REFUSED);
   const onPort = listeners.filter((listener) => listener.endsWith(`:${port}`));
@@ -53,6 +54,9 @@ export function explainUnreachable(report: readonly string[], port: number, star
   const found = listeners.length === 0 ? '' : ` It listens on ${joinNames(listeners, MAX_NAMED)}.`;
   // Another PORT does not help a process that listens on the loopback only.
   const mayBePort = listeners.length === 0 || listeners.some((listener) => !OUT_OF_REACH.test(listener));
-  const otherwise = mayBePort ? ", or set PORT to its port in the Dockerfile or the app's configuration" : '';
+  const change = isPortOfFile
+    ? `set "port" to its port in ${APP_FILE}`
+    : "set PORT to its port in the Dockerfile or the app's configuration";
+  const otherwise = mayBePort ? `, or ${change}` : '';
   return `${late}${found} Make it listen on ${wanted}${otherwise}. ${slow}`;
 }

@@ -16,7 +16,7 @@ import type { Desired } from './guess/merge/desired';
 import { liveBuild } from './guess/merge/differences';
 import { makePlan } from './guess/plan/makePlan';
 import { findNewAddresses, type DomainEvent } from './guess/plan/newAddresses';
-import type { OpenCluster } from './guess/plan/openCluster';
+import type { OpenCluster } from './addresses/openCluster';
 import type { Edits, ExistingApp, Plan, Situation } from './guess/plan/plan';
 import {
   addressesOf,
@@ -24,7 +24,7 @@ import {
   preferLocalHttps,
   readAddresses,
   type NewSite,
-} from './guess/plan/siteAddresses';
+} from './addresses/siteAddresses';
 import { readFacts } from './guess/plan/readFacts';
 import type { Addressed } from './file/references';
 

@@ -33,6 +33,10 @@ describe("A web process that the routers can't reach", () => {
     assert.doesNotMatch(explain(['0100007F:0BB8']), /set PORT/);
   });
 
+  it('is told to set the key of its deis.jsonc, if it has that file', () => {
+    assert.match(explainUnreachable(['0.0.0.0:3000'], 8_080, 60, true), /or set "port" to its port in deis\.jsonc\./);
+  });
+
   it('is not blamed for IPv6 if it has only begun to listen late', () => {
     assert.match(explain([`${ANY6}:1F90`]), /within 60 s\. If it needs longer, set START_SECONDS\.$/);
   });

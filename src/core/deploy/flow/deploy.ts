@@ -2,16 +2,16 @@ import { hasAbility } from '../../model/abilities';
 import type { Deployed } from '../release/appDeploy';
 import { agreeOnPlan } from './agreeOnPlan';
 import { completeSources } from './completeSources';
-import type { Deployment, DeployRequest, Folder, FolderRequest } from './deployment';
-import { writeDockerfiles } from './dockerfiles';
+import { asGiven, type Deployment, type DeployRequest, type Folder, type FolderRequest } from './deployment';
 import type { Flow } from './flow';
 import { askAboutEdits, compareWithCluster, followPlan } from './followPlan';
 import { keepPlanAfterBuilds } from './keptPlans';
 import { readFolder, readPlan } from './readPlan';
 import { noteSecureCookie } from './secureCookie';
-import { addStores, createApps } from './setUp';
+import { addStores } from './setUp';
+import { createApps, finishSetUp, writeDockerfiles } from './setUpPlan';
 import { askAboutSqlFiles } from './sqlFiles';
-import { asGiven, fromDockerfileAlone, onPlatformWithoutPlans } from './withoutPlan';
+import { fromDockerfileAlone, onPlatformWithoutPlans } from './withoutPlan';
 import { nodeMbFor } from '../guess/plan/plan';
 import { scaleOnOldAgents } from './followFile';
 import { CANT_WRITE, declaredDeployment, editAsFile, fromWrittenFile, hasAppFile } from './withFile';
@@ -27,6 +27,7 @@ export async function deploy(flow: Flow, request: DeployRequest): Promise<Deploy
   return await flow.withRollout(deployment, async (rollout) => {
     const images = await rollout.build();
     await addStores(flow, deployment, rollout);
+    await finishSetUp(flow, deployment);
     await keepPlanAfterBuilds(flow, deployment);
     const sqlAnswers = await askAboutSqlFiles(flow, deployment, images);
     const migrated = await flow.questions.applySchemas(deployment, images);

@@ -120,3 +120,9 @@ export interface Deployment {
   /** What running apps have begun to need. A request gets them with these edits as its `showsPlanWith`. */
   readonly newNeeds?: { readonly texts: readonly string[]; readonly edits: Edits } | undefined;
 }
+
+export const asGiven = ({ cluster, app, source }: Omit<SourceRequest, 'usesPlan'>): Deployment => ({
+  request: { usesPlan: false, cluster, app, source },
+  apps: [{ app, source }],
+  notices: [],
+});

@@ -13,13 +13,12 @@ import { storesOf, type FileAnswer } from '../file/proposal';
 import { fillIn, refersToAddress, refersToStore } from '../file/references';
 import { secretsOf } from '../file/secrets';
 import { completeIfOpen } from './completeSources';
-import type { Deployment, FolderRequest } from './deployment';
+import { asGiven, type Deployment, type FolderRequest } from './deployment';
 import { writeMissing } from './dockerfiles';
 import type { Flow } from './flow';
 import { keepPlan } from './keptPlans';
 import type { ComparedApp, ComparedFile } from './proposeFile';
 import { readAddresses } from './readDeclared';
-import { asGiven } from './withoutPlan';
 import { nodeMbOf } from '../file/forProgram';
 import { internalNameProblem } from '../../model/appSettings';
 

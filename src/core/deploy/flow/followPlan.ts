@@ -16,7 +16,7 @@ import type { Flow } from './flow';
 import { keepPlan, keepRecord, recallShown } from './keptPlans';
 import { agreedTables } from '../guess/merge/tables';
 import type { NewStore } from '../file/proposal';
-import { draftsOfPlan } from './dockerfiles';
+import { draftsOfPlan } from './setUpPlan';
 
 export async function compareWithCluster(
   { display, plans }: Flow,

@@ -8,13 +8,11 @@ import type { ClusterSnapshot } from '../../model/snapshot';
 import type { DeploySource } from '../../ports/apps';
 import { readPorts } from '../dockerfile/exposedPorts';
 import { hasStage, withStage } from '../dockerfile/stages';
-import { readFolder } from '../guess/facts/folder';
 import { buildOf, mistakeAt, type AppFile, type NamedApp } from '../file/appFile';
 import type { LiveApp } from '../file/fields';
 import type { Addressed } from '../file/references';
 import { hasFolder, readDockerfile, sourceOf } from '../source/origin';
-import type { WrittenDraft } from '../guess/templates/writeDraft';
-import { draftsOf } from '../guess/templates/drafts';
+import { draftDockerfile, type WrittenDraft } from '../guess/templates/writeDraft';
 import type { Flow } from './flow';
 
 export interface DeclaredSource {
@@ -42,7 +40,7 @@ export async function readSource({ parts }: Flow, top: string, file: AppFile, ap
     throw mistake('dockerfile', messageOf(error));
   });
   const isDrafted = own === undefined && dockerfile === 'Dockerfile';
-  const [draft] = isDrafted ? draftsOf(await readFolder(folders, source.folder)) : [];
+  const draft = isDrafted ? await draftDockerfile(folders, source.folder) : undefined;
   const text = own ?? draft?.dockerfile;
   if (text === undefined)
     throw mistake(

@@ -1,55 +1,21 @@
-/** Gives the apps of a plan what it lists. Each step skips what exists, so a plan can be applied again after a failure. */
+/** Adds the stores of a deploy, when its builds have passed. Each step skips what exists, so it can run again after a failure. */
 import { addWanted } from '../../database/addWanted';
 import type { MayErase } from '../../model/diskLoss';
-import type { ClusterSnapshot } from '../../model/snapshot';
-import type { AppChanges } from '../../ports/apps';
 import type { NewStore } from '../file/proposal';
-import { chosenLines } from '../guess/plan/plan';
 import type { Rollout } from '../release/rollout';
-import { sourcesOf } from './appsOfPlan';
 import type { AppInCluster } from './caller';
-import { completeIfOpen } from './completeSources';
-import type { Deployment, FolderRequest, PlanDecision } from './deployment';
+import type { Deployment } from './deployment';
 import type { Flow } from './flow';
-
-/**
- * The part before the builds, which changes no running app. If the rest is cancelled, no private app is public, and no database is without
- * the keys of its app. Resolves with what each app lacked, unless the deploy sets nothing up.
- */
-export async function createApps(
-  flow: Flow,
-  request: FolderRequest,
-  cluster: ClusterSnapshot,
-  decision: PlanDecision,
-): Promise<ReadonlyMap<string, AppChanges> | undefined> {
-  if (decision.kind !== 'setUp') return undefined;
-  const { display, questions, apps, plans } = flow;
-  const { plan, edits } = decision;
-  // These questions come before anything is created. Their answers are remembered.
-  for (const { source } of sourcesOf(decision)) await completeIfOpen(flow, cluster, source, request.asksForContext);
-  for (const { app, exists } of chosenLines(plan, 'app'))
-    if (!exists) await display.step(`Creating ${app}`, (context) => apps.create(cluster.id, app, context));
-  const lacking = await display.step(`Configuring ${plan.app}`, async (context) => {
-    const lines = chosenLines(plan, 'app');
-    const needsHttps = lines.some(({ secureCookie }) => secureCookie !== undefined);
-    await plans.chooseAddresses(cluster.id, { ...plan, needsHttps, apps: lines }, context);
-    return await plans.configure(cluster.id, plan, edits, context, true);
-  });
-  // The build may need the memory of the larger nodes too.
-  const database = chosenLines(plan, 'database').find(({ isDone }) => !isDone);
-  if (database !== undefined) await questions.resizeForDatabase({ cluster, app: database.app });
-  return lacking;
-}
 
 /** A store that is added to a running app makes a release of its own. */
 interface Owner extends AppInCluster {
   readonly mayErase: MayErase;
 }
 
-/** The part after the builds. It asks only about data that exists, and about a bucket. */
+/** It asks only about data that exists, and about a bucket. */
 export async function addStores(
   flow: Flow,
-  { request, setUp, stores = [] }: Deployment,
+  { request, stores = [] }: Deployment,
   { mayErase, report }: Rollout,
 ): Promise<void> {
   if (request.usesPlan) report('Preparing the release');
@@ -60,11 +26,6 @@ export async function addStores(
     if (store.kind === 'redis') await addRedis(flow, owner);
     if (store.kind === 'folder') await addFolder(flow, owner, store.path);
   }
-  if (setUp === undefined) return;
-  const { plan, edits } = setUp;
-  await flow.display.step(`Configuring ${plan.app}`, (context) =>
-    flow.plans.configure(cluster.id, plan, edits, context),
-  );
 }
 
 async function addDatabases(

@@ -14,13 +14,14 @@ import { sourcesOf } from './appsOfPlan';
 import { completeIfOpen } from './completeSources';
 import type { Deployment, FolderRequest, PlanDecision } from './deployment';
 import { draftOfPlan, givenBy } from './draftFile';
-import { draftsOfPlan, writeMissing } from './dockerfiles';
+import { writeMissing } from './dockerfiles';
 import type { Flow } from './flow';
 import { followFile } from './followFile';
 import { recallPlan } from './keptPlans';
 import { compareFile, type DeclaredFolder } from './proposeFile';
 import { readRunning } from './readDeclared';
 import { findSource } from './readPlan';
+import { draftsOfPlan } from './setUpPlan';
 import { hasConflicts } from '../file/proposal';
 
 export const CANT_WRITE = `No ${APP_FILE} was written, because the plan has a command or a path that can't be committed, such as a command from a file that git ignores.`;

@@ -7,15 +7,9 @@ import { findBuild } from '../release/appDeploy';
 import type { FollowedOrigin } from '../source/origin';
 import { findNewNeeds, sourcesOf } from './appsOfPlan';
 import { completeIfOpen } from './completeSources';
-import type { Deployment, DockerfileDecision, FolderRequest, PlanDecision, SourceRequest } from './deployment';
+import { asGiven, type Deployment, type DockerfileDecision, type FolderRequest, type PlanDecision } from './deployment';
 import type { Flow } from './flow';
 import { keepPlan } from './keptPlans';
-
-export const asGiven = ({ cluster, app, source }: Omit<SourceRequest, 'usesPlan'>): Deployment => ({
-  request: { usesPlan: false, cluster, app, source },
-  apps: [{ app, source }],
-  notices: [],
-});
 
 /** A source that names its Dockerfile is built even if the app was built from another. */
 const withNamedDockerfile = (source: FolderSource): FolderSource => ({ dockerfile: 'Dockerfile', ...source });

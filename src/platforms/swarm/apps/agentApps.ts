@@ -89,5 +89,5 @@ function withCause(error: AgentFailure, step: DeployFailure['step']): DeployFail
 /** The processes of a failed release are removed together with their log. */
 function quoteLastLines(error: AgentFailure): string {
   const lines = splitLines(error.lines.join('\n')).slice(-SHOWN_LINES);
-  return lines.length === 0 ? '' : ` Last lines: ${lines.map((line) => excerpt(line, 200)).join(', ')}`;
+  return lines.length === 0 ? '' : ` Last lines: ${lines.map((line) => excerpt(line, 200)).join(', ')}.`;
 }

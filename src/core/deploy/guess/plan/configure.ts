@@ -3,9 +3,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { DEFAULT_SETTINGS, splitCommand, type AppSettings } from '../../../model/appSettings';
 import { generateSecret, type Secret } from '../../../model/generatedSecrets';
 import type { AppChanges } from '../../../ports/apps';
-import type { OpenCluster } from './openCluster';
+import type { OpenCluster } from '../../addresses/openCluster';
 import { chosenLines, refersToStore, valueId, type Edits, type Line, type Plan } from './plan';
-import { readAddresses } from './siteAddresses';
+import { readAddresses } from '../../addresses/siteAddresses';
 
 type Config = Readonly<Record<string, string>>;
 

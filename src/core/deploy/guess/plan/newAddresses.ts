@@ -1,7 +1,7 @@
 /** How the hosts and addresses in values follow an app's domains, and HTTPS. */
 import { plannedApp, type KeptPlan } from '../../../model/keptPlan';
 import { findSiteHost, hasLocalHttps, LOCAL_DOMAIN } from '../../../model/names';
-import type { OpenCluster } from './openCluster';
+import type { OpenCluster } from '../../addresses/openCluster';
 
 /** What has happened to a domain of the app. */
 export interface DomainEvent {

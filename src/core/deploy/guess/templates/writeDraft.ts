@@ -1,8 +1,15 @@
+/** Drafts and writes a missing Dockerfile. A deploy with a deis.jsonc may use this, but nothing of a plan. */
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import type { FolderReader } from '../../../ports/programs';
 import { writeNewFile } from '../../source/writeNewFile';
-import type { NewFiles } from './drafts';
+import { readFolder } from '../facts/folder';
+import { draftsOf, type NewFiles } from './drafts';
 import { findFallback } from './fallbacks';
+
+/** The likeliest draft. Undefined if none can be written for the folder. */
+export const draftDockerfile = async (folders: FolderReader, folder: string): Promise<NewFiles | undefined> =>
+  draftsOf(await readFolder(folders, folder))[0];
 
 /** The .dockerignore is written first: without it, a deploy of the new Dockerfile would send the secrets. */
 export async function writeDraft(folder: string, draft: NewFiles): Promise<void> {

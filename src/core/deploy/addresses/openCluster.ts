@@ -1,6 +1,6 @@
-import type { AppOperations } from '../../../apps/appOperations';
-import type { OperationContext } from '../../../model/requests';
-import type { PlatformRun } from '../../../ports/platform';
+import type { AppOperations } from '../../apps/appOperations';
+import type { OperationContext } from '../../model/requests';
+import type { PlatformRun } from '../../ports/platform';
 
 export interface OpenCluster {
   readonly id: string;

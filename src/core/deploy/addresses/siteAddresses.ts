@@ -1,10 +1,10 @@
 /** The addresses of a folder's apps: which ones new apps get, and how they are put into values. */
-import { localBrowserAddressOf, localHttpsAddressOf, localPortOf } from '../../../apps/appAddresses';
-import type { AppDetails } from '../../../model/apps';
-import { ClusterError } from '../../../model/errors';
-import { findSiteHost, LOCAL_DOMAIN, siteHost } from '../../../model/names';
-import { addressOfHost } from '../../../model/https';
-import type { Addressed } from '../../file/references';
+import { localBrowserAddressOf, localHttpsAddressOf, localPortOf } from '../../apps/appAddresses';
+import type { AppDetails } from '../../model/apps';
+import { ClusterError } from '../../model/errors';
+import { findSiteHost, LOCAL_DOMAIN, siteHost } from '../../model/names';
+import { addressOfHost } from '../../model/https';
+import type { Addressed } from '../file/references';
 import type { OpenCluster } from './openCluster';
 
 /** Gives the address of each of the folder's apps. `main` is its own app, and `apps` are those that exist. */

@@ -19,7 +19,7 @@ import { draftFromRunning, type RunningPart } from '../guess/plan/draft/fromRunn
 import { situationOf } from '../guess/plan/earlierPlans';
 import { makePlan } from '../guess/plan/makePlan';
 import { chosenLines, type Plan, type Situation } from '../guess/plan/plan';
-import { readFacts } from '../guess/plan/readFacts';
+import { readFacts, type Facts } from '../guess/plan/readFacts';
 import { canBuild, readDockerfile } from '../source/origin';
 import type { PlanDecision } from './deployment';
 import type { Flow } from './flow';
@@ -29,13 +29,19 @@ import { withReferences } from '../guess/plan/draft/values';
 import { parseProcfile } from '../../parse/procfile';
 
 /** Undefined if the folder can't be read without its ignored files. */
-async function planOfClone({ parts }: Flow, folder: string, situation: Situation): Promise<Plan | undefined> {
+async function readClone({ parts }: Flow, folder: string): Promise<Facts | undefined> {
   try {
-    return makePlan(await readFacts(await readerOfClone(parts.deps.deployTools.folders, folder), folder), situation);
+    return await readFacts(await readerOfClone(parts.deps.deployTools.folders, folder), folder);
   } catch (error) {
     if (ClusterError.is(error, 'invalidInput')) return undefined;
     throw error;
   }
+}
+
+/** The file also serves other names and other clusters, so its warnings are those for an app called APP in an empty cluster. */
+function listWarnings(clone: Facts, situation: Situation): string[] {
+  const { refusals, warnings } = makePlan(clone, { ...situation, app: 'APP', existing: new Map(), keptData: [] });
+  return [...refusals, ...warnings].map(({ text }) => text);
 }
 
 /** Undefined if the file can't say what the plan has. */
@@ -45,23 +51,12 @@ export async function draftOfPlan(
   ports?: ReadonlyMap<string, number>,
 ): Promise<AppFile | undefined> {
   const untyped = new Map([...edits].filter(([id]) => !id.includes('/value/')));
-  const ofClone = (await planOfClone(flow, folder, { ...situation, app: plan.app, edits: untyped })) ?? {
-    ...plan,
-    lines: [],
-    refusals: [],
-    warnings: [],
-  };
+  const clone = await readClone(flow, folder);
+  const inClone = { ...situation, app: plan.app, edits: untyped };
+  const ofClone = clone ? makePlan(clone, inClone) : { ...plan, lines: [] };
   const apps = await draftFromPlan({ folders: flow.parts.deps.deployTools.folders, folder, plan, ofClone, ports });
   try {
-    return (
-      apps &&
-      parseAppFile(
-        printDraft(
-          apps,
-          [...ofClone.refusals, ...ofClone.warnings].map(({ text }) => text),
-        ),
-      )
-    );
+    return apps && parseAppFile(printDraft(apps, clone && listWarnings(clone, inClone)));
   } catch (error) {
     if (ClusterError.is(error, 'invalidInput')) return undefined;
     throw error;
@@ -119,7 +114,8 @@ export async function draftOfRunning(
   const addressed = await readAddresses(flow, cluster, [{ name: site, key: first }, ...others]);
 
   const edits = new Map(Object.entries(kept?.parts ?? {}).map(([id, isChosen]) => [id, { isChosen }]));
-  const ofClone = await planOfClone(flow, folder, {
+  const clone = await readClone(flow, folder);
+  const ofClone = clone && makePlan(clone, {
     app: site,
     existing: new Map(),
     edits,

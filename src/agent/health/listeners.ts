@@ -37,7 +37,12 @@ export async function readListeners(id: string): Promise<string[]> {
 }
 
 /** `report` comes from `readListeners`. `isPortOfFile`: the app's deis.jsonc decides its port. */
-export function explainUnreachable(report: readonly string[], port: number, startSeconds: number, isPortOfFile = false): string {
+export function explainUnreachable(
+  report: readonly string[],
+  port: number,
+  startSeconds: number,
+  isPortOfFile = false,
+): string {
   const wanted = `0.0.0.0:${port}`;
   const listeners = report.filter((line) => line !== REFUSED);
   const onPort = listeners.filter((listener) => listener.endsWith(`:${port}`));

@@ -18,13 +18,7 @@ import { makePlan } from './guess/plan/makePlan';
 import { findNewAddresses, type DomainEvent } from './guess/plan/newAddresses';
 import type { OpenCluster } from './addresses/openCluster';
 import type { Edits, ExistingApp, Plan, Situation } from './guess/plan/plan';
-import {
-  addressesOf,
-  chooseAddresses,
-  preferLocalHttps,
-  readAddresses,
-  type NewSite,
-} from './addresses/siteAddresses';
+import { addressesOf, chooseAddresses, preferLocalHttps, readAddresses, type NewSite } from './addresses/siteAddresses';
 import { readFacts } from './guess/plan/readFacts';
 import type { Addressed } from './file/references';
 

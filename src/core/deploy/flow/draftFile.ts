@@ -115,13 +115,15 @@ export async function draftOfRunning(
 
   const edits = new Map(Object.entries(kept?.parts ?? {}).map(([id, isChosen]) => [id, { isChosen }]));
   const clone = await readClone(flow, folder);
-  const ofClone = clone && makePlan(clone, {
-    app: site,
-    existing: new Map(),
-    edits,
-    renamed: kept?.renamed,
-    ...(kept && situationOf(kept)),
-  });
+  const ofClone =
+    clone &&
+    makePlan(clone, {
+      app: site,
+      existing: new Map(),
+      edits,
+      renamed: kept?.renamed,
+      ...(kept && situationOf(kept)),
+    });
   const guessed = ofClone && (await draftFromPlan({ folders, folder, plan: ofClone, ofClone }));
   const top = await folders.placeInRepository(folder);
   const parts: RunningPart[] = [];

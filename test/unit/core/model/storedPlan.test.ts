@@ -39,6 +39,9 @@ describe('A stored plan', () => {
     const kept = { ...CURRENT, isFromFile: true, choices: {}, parts: {}, shown: ['shop-api'] };
     const stored = v.parse(KeptPlanSchema, toStoredPlan(kept));
     assert.deepEqual(fromStoredPlan(stored), kept);
-    assert.deepEqual(fromStoredPlan(v.parse(v.omit(KeptPlanSchema, ['version']), stored)), { ...kept, isFromFile: false });
+    assert.deepEqual(fromStoredPlan(v.parse(v.omit(KeptPlanSchema, ['version']), stored)), {
+      ...kept,
+      isFromFile: false,
+    });
   });
 });

@@ -7,7 +7,7 @@ import { it } from 'node:test';
 import { importTypeScript } from '../../importTypeScript.mjs';
 import { runSteps } from '../rig/steps.mjs';
 import { alerts } from './steps/alerts.mjs';
-import { appFile, secondCluster } from './steps/appFile.mjs';
+import { appFile, lostFile, secondCluster } from './steps/appFile.mjs';
 import { backups, destroyedApp, lossyDump } from './steps/backups.mjs';
 import { dashboard, failedBuild, rollBack } from './steps/badRelease.mjs';
 import { destroy, gitKey, split } from './steps/cluster.mjs';
@@ -44,6 +44,7 @@ const STEPS = {
   schema,
   site,
   appFile,
+  lostFile,
   split,
   destroy,
   secondCluster,

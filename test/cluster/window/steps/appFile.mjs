@@ -63,6 +63,25 @@ export const appFile = {
   },
 };
 
+export const lostFile = {
+  title: 'Write deis.jsonc restores a lost file from the running site, and never overwrites one',
+  async run(window) {
+    await openSite(window);
+    fs.rmSync(fileOf(window));
+    await window.expand('notes');
+    await window.chooseInRow(/^Settings/, 'Write deis.jsonc');
+    await window.notified(/now says what notes has/);
+    await window.editorShows(/"\/api":\s"api"/);
+
+    await edit(window, '"database": true,', '"database": true, // Our own note');
+    await window.run('Write deis.jsonc');
+    await window.notified(/exists already, and was not changed/);
+    await window.page.locator('.monaco-diff-editor .line-insert').first().waitFor({ state: 'attached' });
+    await window.saveInAllThemes('difference');
+    assert.match(fs.readFileSync(fileOf(window), 'utf8'), /Our own note/);
+  },
+};
+
 /** It needs the first cluster to be destroyed, because the rig has room for only one. */
 export const secondCluster = {
   title: 'the same folder becomes the same site on a second cluster, which asks only for its secret',

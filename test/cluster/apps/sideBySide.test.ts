@@ -13,6 +13,7 @@ import { testKeptLog } from './steps/keptLog';
 import { testLaterDeploys, testSkippedCommand } from './steps/laterDeploys';
 import { testPrivateImages } from './steps/privateImages';
 import { testDestroy, testProcesses } from './steps/processes';
+import { testPushedFile } from './steps/pushedFile';
 import { testSite } from './steps/site';
 import { testImageCheck, testLateCrash, testUnreachable } from './steps/unhealthyReleases';
 import { testDebugPage, testFirstPage, testSqlite, testUploads } from './steps/warnings';
@@ -37,6 +38,7 @@ it('Apps side by side', { concurrency: 5, timeout: 1_200_000 }, async (story) =>
     isolation: step(testIsolation, 'Apps are kept from the platform'),
     sqlite: step(testSqlite, 'No change erases an SQLite database without a question'),
     laterDeploys: step(testLaterDeploys, 'Later deploys follow the plan'),
+    pushedFile: step(testPushedFile, 'A push with deis.jsonc'),
     failures: step(testFailures, 'A failed deploy names its cause'),
     imageCheck: step(
       testImageCheck,

@@ -40,7 +40,9 @@ function describeInit({ name, text = '' }: Difference): string {
 const insteadOf = (live: string | undefined): string => (live === undefined ? '' : `, instead of ${live}`);
 
 const CHANGES: Readonly<Record<FieldKind, (difference: Difference) => string>> = {
-  public: ({ wanted }) => (wanted === 'true' ? 'Make it public, with an address of its own' : 'Make it private'),
+  // A path can still lead to an app without an address, so the text does not call it private.
+  public: ({ wanted }) =>
+    wanted === 'true' ? 'Make it public, with an address of its own' : 'Give it no address of its own',
   path: describePath,
   database: ({ name }) => `Add a PostgreSQL ${databaseNamed(name)}`,
   vector: () => 'Turn on pgvector',

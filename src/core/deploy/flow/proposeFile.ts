@@ -68,7 +68,8 @@ function proposeApp(
   }
   if (!live.isReleased) {
     const isPublic = declared.public ?? !live.settings.isPrivate;
-    changes.push({ app, kind: 'app', text: `${isPublic ? 'Public' : 'Private'} app, from ${from}` });
+    const address = isPublic ? '. It is public, with an address of its own' : '';
+    changes.push({ app, kind: 'app', text: `Deploy it from ${from}${address}` });
   } else if (isOwn) {
     const old = live.origin && seenFrom(live.origin, top);
     const before = old === undefined ? live.image : describeOrigin(old);

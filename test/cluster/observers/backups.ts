@@ -18,18 +18,14 @@ CREATE SCHEMA archive; CREATE TABLE archive.marks (at bigint); CREATE TABLE arch
 const CONTENTS = `SELECT name, CASE WHEN name <> 'public.visits' THEN query_to_xml('SELECT count(*), sum(hashtext(t::text)) FROM ' || name || ' t', false, true, '') END
 FROM (SELECT schemaname || '.' || tablename AS name FROM pg_tables WHERE tableowner = 'app_${SHOP}') own ORDER BY name`;
 
-/**
- * After each outage but the first `skippedOutages`, the new primary must take a backup unasked. At the end, the last one replaces a
- * database that has lost all.
- */
-export async function observeBackups(cluster: OpenCluster, s3: S3Server, skippedOutages: number): Promise<Observer> {
+/** After each outage, the new primary must take a backup unasked. At the end, the last one replaces a database that has lost all. */
+export async function observeBackups(cluster: OpenCluster, s3: S3Server): Promise<Observer> {
   const { operator, id } = cluster;
   await sqlAsApp(cluster, SHOP, FILL);
   await operator.backups.setUp(id, s3.bucket('backups'), context);
   const inShop = async (sql: string) =>
     await sqlOn(cluster, (await waitForDatabase(cluster)).primary, sql, `app_${SHOP}`);
   const countVisits = async () => Number(await inShop('SELECT count(*) FROM visits'));
-  let outages = 0;
   let saved = { contents: '', visits: 0, at: 0 };
 
   return {
@@ -37,7 +33,6 @@ export async function observeBackups(cluster: OpenCluster, s3: S3Server, skipped
 
     async after({ since }) {
       await inShop(`INSERT INTO archive.marks VALUES (${since})`);
-      if (++outages <= skippedOutages) return;
       saved = { contents: await inShop(CONTENTS), visits: await countVisits(), at: Date.now() };
       await eventually(async () => makeBackupDue(cluster, (await waitForDatabase(cluster)).primary));
       await eventually(

@@ -35,8 +35,6 @@ import { assertSurvivesLostFiles, checkRedis } from './redis';
 // DEIS_TEST_OUTAGE is another name for DEIS_TEST_STEP.
 const { DEIS_TEST_OUTAGE = '', DEIS_TEST_STEP: chosen = DEIS_TEST_OUTAGE } = process.env;
 process.env['DEIS_TEST_STEP'] = chosen;
-/** The short form waits for a backup only after its last outage. */
-const OUTAGES_WITHOUT_BACKUP = IS_LONG || chosen !== '' ? 0 : Object.keys(OUTAGES).length - 1;
 
 /** The outages are subtests, which report their own times. */
 async function timed<T>(story: TestContext, phase: string, work: Promise<T>): Promise<T> {
@@ -66,7 +64,7 @@ async function startObservers(cluster: OpenCluster, story: TestContext) {
     observeVisitors(cluster),
     job,
     observeHealth(cluster),
-    observeBackups(cluster, s3, OUTAGES_WITHOUT_BACKUP),
+    observeBackups(cluster, s3),
     observeIsolation(cluster),
     observeInternalNames(cluster),
     observeUploads(cluster),

@@ -200,8 +200,8 @@ async function powerCut({ cluster, nodes, job, queue }: Scene): Promise<Plan> {
 
 export const OUTAGES = {
   twoDown: { title: 'The leader and the primary die', plan: twoDown },
-  split: { title: 'Two nodes are split from three', plan: split },
   ...(IS_LONG && {
+    split: { title: 'Two nodes are split from three', plan: split },
     lostQuorum: { title: 'Three nodes are lost', plan: lostQuorum },
     powerCut: { title: 'All nodes lose their power', plan: powerCut },
   }),

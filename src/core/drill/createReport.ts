@@ -112,7 +112,8 @@ function summarize({ plan, visited }: DrillMeasurement, web: Availability, words
 function summarizeRows({ database }: DrillMeasurement): string {
   if (database === undefined) return '';
   const { rowsLost, rowsAcknowledged, secondsWithoutWrites: gap } = database.report;
-  const writes = gap === 0 ? 'kept taking writes' : `took no writes for ${inSeconds(gap * 1000)}`;
+  const inGaps = database.gaps.length > 1 ? ` in ${database.gaps.length} separate gaps,` : '';
+  const writes = gap === 0 ? 'kept taking writes' : `took no writes for ${inSeconds(gap * 1000)}${inGaps}`;
   const rows =
     rowsLost === null ? 'could not be checked for lost rows' : `lost ${rowsLost} of ${rowsAcknowledged} rows`;
   return `; the database ${writes} and ${rows}`;

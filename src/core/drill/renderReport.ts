@@ -3,6 +3,7 @@ import type { DrillMeasurement } from './measurement';
 import { ANSWER_MS, pageOf } from './webProbe';
 import type { DrillReport, PartReport } from './drillReport';
 import { partsOf, type Availability } from './samples';
+import { describeGaps, formatGap } from './describeGaps';
 import { drawTimeline } from './timeline';
 import { formatDuration } from '../model/format';
 import { describeReservedIpMove } from './reservedIpMove';
@@ -51,8 +52,8 @@ export function renderReport(input: Input): string {
           describeRecovery(part, facts.offSeconds, words),
         ]),
     ),
-    ...describeDatabase(facts),
-    ...describeRedis(facts),
+    ...describeDatabase(input),
+    ...describeRedis(input),
     '## What moved',
     facts.moved.length === 0
       ? `No ${one} moved to another node.`
@@ -74,8 +75,6 @@ export function renderReport(input: Input): string {
     .concat('\n');
 }
 
-const formatGap = (seconds: number): string => (seconds < 1 ? 'under 1 s' : formatDuration(seconds * 1000));
-
 function describeNodes({ facts, measured, words }: Input): string {
   const { nodes, offSeconds, notBack } = facts;
   const isOne = nodes.length === 1;
@@ -86,28 +85,32 @@ function describeNodes({ facts, measured, words }: Input): string {
   return `${measured.plan.reason} ${isOne ? 'was' : 'were'} off for ${formatDuration(offSeconds * 1000)} and ${isOne ? 'is' : 'are'} on again. ${back}${describeData(measured, words)}`;
 }
 
-function describeDatabase({ database }: Input['facts']): string[] {
+function describeDatabase({ measured, words }: Input): string[] {
+  const { database } = measured;
   if (database === undefined) return [];
-  const { rowsAcknowledged, rowsLost, secondsWithoutWrites, primary, copies } = database;
+  const { rowsAcknowledged, rowsLost, secondsWithoutWrites, primary, copies } = database.report;
   return [
     '## The database',
     table(
       ['Rows acknowledged', 'Rows lost', 'Seconds without writes', 'Primary now', 'Current copies'],
       [[rowsAcknowledged, rowsLost ?? 'unknown', secondsWithoutWrites, primary ?? 'none', copies].map(String)],
     ),
+    ...describeGaps(database.gaps, measured, words),
     'The nodes that stayed on wrote numbered rows to a temporary database, one after the other. A row counts as lost if the database acknowledged its commit, but the row was missing at the end.',
   ];
 }
 
-function describeRedis({ redis }: Input['facts']): string[] {
+function describeRedis({ measured, words }: Input): string[] {
+  const { redis } = measured;
   if (redis === undefined) return [];
-  const { rowsAcknowledged, rowsLost, secondsWithoutWrites, primary, copies } = redis;
+  const { rowsAcknowledged, rowsLost, secondsWithoutWrites, primary, copies } = redis.report;
   return [
     '## Redis',
     table(
       ['Writes acknowledged', 'Writes lost', 'Seconds without writes', 'Primary now', 'Current copies'],
       [[rowsAcknowledged, rowsLost ?? 'unknown', secondsWithoutWrites, primary ?? 'none', copies].map(String)],
     ),
+    ...describeGaps(redis.gaps, measured, words),
     "Numbered entries were written to an app's Redis, without touching the app's keys. Replication is asynchronous, so a failover may lose the last ones.",
   ];
 }

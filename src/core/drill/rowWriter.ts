@@ -9,8 +9,8 @@ import type { DatabaseReport } from './drillReport';
 import type { Span } from './samples';
 
 const PAUSE_MS = 200;
-/** An acknowledged write that took longer has waited for a failed node. */
-const SLOW_MS = 2_000;
+/** A write that takes longer counts as a gap even if it is acknowledged, because it may have waited for a failed node. */
+export const SLOW_MS = 2_000;
 /** No write takes this long, unless this computer was asleep meanwhile. */
 const ASLEEP_MS = 30_000;
 const FIRST_ROW_MS = 60_000;
@@ -22,11 +22,16 @@ interface Store extends Pick<Databases, 'drillRows'> {
   ): Promise<{ database?: { primary?: string | undefined; copies: readonly string[] } | undefined } | undefined>;
 }
 
+export interface WriteGap extends Span {
+  /** False: all of its writes were acknowledged, but slowly. */
+  readonly hasFailed: boolean;
+}
+
 /** The drill's writes to the database or a Redis. */
 export interface MeasuredWrites {
   readonly report: DatabaseReport;
-  /** When writes failed, or waited for a failed node. */
-  readonly gaps: readonly Span[];
+  /** When writes failed or were slow. */
+  readonly gaps: readonly WriteGap[];
   /** When this computer was asleep or did not reach the node. */
   readonly unmeasured: readonly Span[];
 }
@@ -43,6 +48,8 @@ export class RowWriter {
   readonly #end = new AbortController();
   #writing = Promise.resolve();
   #gaps: Span[] = [];
+  /** When each write that failed was sent. */
+  readonly #failedAt: number[] = [];
   readonly #unmeasured: Span[] = [];
   /** Whether the last write was acknowledged. */
   isWriting = false;
@@ -94,7 +101,10 @@ export class RowWriter {
         primary: after?.primary ?? null,
         copies: after?.copies.length ?? 0,
       },
-      gaps: this.#gaps,
+      gaps: this.#gaps.map((gap) => ({
+        ...gap,
+        hasFailed: this.#failedAt.some((at) => at >= gap.from && at < gap.to),
+      })),
       unmeasured: this.#unmeasured,
     };
   }
@@ -116,17 +126,21 @@ export class RowWriter {
     let endedAt = clock.now();
     for (let number = 1; !run.signal.aborted; number++) {
       const sentAt = endedAt;
-      const isAcknowledged = await withNode(run, this.through[number % this.through.length] ?? '', (node) =>
+      const written = await withNode(run, this.through[number % this.through.length] ?? '', (node) =>
         this.databases.drillRows.write(run, node, number),
       ).catch(() => undefined);
       await clock.sleep(PAUSE_MS, run.signal).catch(() => undefined);
       endedAt = clock.now();
+      const isAcknowledged = written?.isAcknowledged;
       this.isWriting = isAcknowledged ?? this.isWriting;
       if (isAcknowledged === true) this.#acknowledged.push(number);
+      if (isAcknowledged === false) this.#failedAt.push(sentAt);
       const tookMs = endedAt - sentAt;
+      // On a busy machine, starting a client and logging in can take seconds while the database commits at once.
+      const isSlow = (written?.statementMs ?? tookMs) > SLOW_MS;
       // A node that this computer can't reach says nothing about the database.
       if (isAcknowledged === undefined || tookMs >= ASLEEP_MS) addSpan(this.#unmeasured, sentAt, endedAt);
-      else if (!isAcknowledged || tookMs > SLOW_MS) addSpan(this.#gaps, sentAt, endedAt);
+      else if (!isAcknowledged || isSlow) addSpan(this.#gaps, sentAt, endedAt);
     }
   }
 

@@ -12,11 +12,17 @@ export interface DatabaseReading {
   readonly hasQuorum: boolean;
 }
 
+export interface DrillWrite {
+  readonly isAcknowledged: boolean;
+  /** How long the server took for the write, without the time to reach the node, start a client and log in. Absent: unknown. */
+  readonly statementMs?: number | undefined;
+}
+
 /** The numbered rows of a fault drill. */
 export interface DrillRows {
   begin(run: Run): Promise<void>;
-  /** Writes as an app on this node would. Resolves within seconds, with whether the commit was acknowledged. */
-  write(run: Run, node: NodeConnection, number: number): Promise<boolean>;
+  /** Writes as an app on this node would. Resolves within seconds. */
+  write(run: Run, node: NodeConnection, number: number): Promise<DrillWrite>;
   read(run: Run): Promise<readonly number[]>;
   end(run: Run): Promise<void>;
 }

@@ -122,7 +122,8 @@ export const APP_DATABASE_CALLS = {
   writeDrillRow: {
     to: 'chosenNode',
     input: v.object({ number: v.pipe(v.number(), v.safeInteger()) }),
-    result: v.object({ isAcknowledged: v.boolean() }),
+    /** `statementMs` is the time of the INSERT with its commit, without the login. Older agents leave it out. */
+    result: v.object({ isAcknowledged: v.boolean(), statementMs: v.optional(v.number()) }),
   },
 
   destroyDatabase: { to: 'primary', waitsForQuorum: true, input: OfDatabase, result: Nothing },

@@ -1,6 +1,7 @@
 /** The numbered rows of a fault drill. They have a database of their own, so no app's data is touched. */
 import { createHmac } from 'node:crypto';
 import type { Agent } from '../../apps/agent';
+import type { Result } from '../../../protocol';
 import { DATABASE_PROXY, POSTGRES_PROGRAMS } from '../../../protocol/database/server';
 import { AgentError } from '../../errors';
 import { runProgram } from '../../system/program';
@@ -26,19 +27,29 @@ export async function beginDrillRows(agent: Agent): Promise<void> {
 }
 
 /** A slow write is killed. It must not be cancelled, because PostgreSQL reports a cancelled commit as a success. */
-export async function writeDrillRow(agent: Agent, number: number): Promise<{ isAcknowledged: boolean }> {
+export async function writeDrillRow(agent: Agent, number: number): Promise<Result<'writeDrillRow'>> {
   const { host, port } = DATABASE_PROXY;
+  let timing: { statementMs: number } | undefined;
   const code = await runProgram(
     [
       `${POSTGRES_PROGRAMS}/psql`,
       '-Xqw',
       '-c',
+      '\\timing on',
+      '-c',
       `INSERT INTO numbers VALUES (${number})`,
       `postgres://${NAME}@${host}:${port}/${NAME}`,
     ],
-    { env: { PGPASSWORD: passwordOf(agent) }, signal: AbortSignal.timeout(WRITE_MS) },
+    {
+      env: { PGPASSWORD: passwordOf(agent), LC_ALL: 'C' },
+      signal: AbortSignal.timeout(WRITE_MS),
+      onLine(text) {
+        const ms = /^Time: (\d+\.\d+) ms/.exec(text)?.[1];
+        if (ms !== undefined) timing = { statementMs: Number(ms) };
+      },
+    },
   ).catch(reportIfUnexpected);
-  return { isAcknowledged: code === 0 };
+  return { isAcknowledged: code === 0, ...timing };
 }
 
 export async function readDrillRows(): Promise<{ numbers: number[] }> {

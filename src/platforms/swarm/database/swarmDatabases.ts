@@ -44,8 +44,7 @@ export const swarmDatabases: Databases = {
     async begin(run) {
       await callCluster(run, 'beginDrillRows', {});
     },
-    write: async ({ signal }, node, number) =>
-      (await callAgent(node, 'writeDrillRow', { number }, signal)).isAcknowledged,
+    write: ({ signal }, node, number) => callAgent(node, 'writeDrillRow', { number }, signal),
     read: async (run) => (await callCluster(run, 'readDrillRows', {})).numbers,
     async end(run) {
       await callCluster(run, 'endDrillRows', {});

@@ -49,8 +49,7 @@ export const swarmRedis: RedisService = {
     };
     return {
       begin: clear,
-      write: async ({ signal }, node, number) =>
-        (await callAgent(node, 'writeRedisDrill', { app, number }, signal)).isAcknowledged,
+      write: ({ signal }, node, number) => callAgent(node, 'writeRedisDrill', { app, number }, signal),
       read: async (run) => (await callCluster(run, 'readRedisDrill', { app })).numbers,
       end: clear,
     };

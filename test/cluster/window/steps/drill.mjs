@@ -72,7 +72,10 @@ export const drill = {
       .getByRole('img', { name: /^Timeline/ })
       .getAttribute('src');
     await window.saveInAllThemes('report');
-    assert.match(report, /took no writes for \d+ seconds and lost 0 of \d+ rows[^]*database primary/);
+    assert.match(
+      report,
+      /took no writes for \d+ seconds (in \d+ separate gaps, )?and lost 0 of \d+ rows[^]*database primary/,
+    );
     assert.match(Buffer.from(image.split(',')[1], 'base64').toString(), />Writes to the database<.*>failed for \d+ s</);
 
     await sign(tab, 'After the drill');

@@ -76,7 +76,7 @@ describe('The report of a fault drill', () => {
   ] as const)
     it(`The timeline has the line "${label}", which is red while writes failed`, () => {
       const report = { rowsAcknowledged: 9, rowsLost: 0, secondsWithoutWrites: 34, primary: 'deis-3', copies: 5 };
-      const writes = { report, gaps: [{ from: OFF_AT, to: OFF_AT + 34_000 }], unmeasured: [] };
+      const writes = { report, gaps: [{ from: OFF_AT, to: OFF_AT + 34_000, hasFailed: true }], unmeasured: [] };
       const created = createReport({ ...measure(probe(() => true)), [store]: writes }, 'deis', SPEC);
       const timeline = Buffer.from(/base64,([^)]+)/.exec(created.markdown)?.[1] ?? '', 'base64').toString();
       const line = new RegExp(`>${label}<(.*?)>failed for 34 s<`).exec(timeline)?.[1];
@@ -84,6 +84,23 @@ describe('The report of a fault drill', () => {
       assert.match(line ?? '', /<rect x="350" y="\d+" width="54\.4" height="12" fill="#cf222e"/);
       assert.deepEqual(created[store], report);
     });
+
+  it('The text names each gap in the writes, and tells slow writes from failed ones', () => {
+    const report = { rowsAcknowledged: 9, rowsLost: 0, secondsWithoutWrites: 31, primary: 'deis-3', copies: 5 };
+    const gaps = [
+      { from: OFF_AT - 200, to: OFF_AT + 28_000, hasFailed: true },
+      { from: 205_000, to: 207_400, hasFailed: false },
+    ];
+    const writes = { report, gaps, unmeasured: [] };
+    for (const store of ['database', 'redis']) {
+      const { markdown } = createReport({ ...measure(probe(() => true)), [store]: writes }, 'deis', SPEC);
+      assert.match(markdown, /^- Beginning at the power-off, writes failed for 28 s\.$/m);
+      assert.match(markdown, /^- Beginning 5 s after the power-on, writes were slow for 2 s, but none failed\.$/m);
+      assert.match(markdown, /nodes that are starting can slow down the writes/);
+    }
+    const { summary } = createReport({ ...measure(probe(() => true)), database: writes }, 'deis', SPEC);
+    assert.match(summary, /took no writes for 31 seconds in 2 separate gaps, and lost 0 of 9 rows/);
+  });
 
   it('On own servers it says that services were stopped, also in the timeline', () => {
     const measured = measure(probe((second) => second < 150));

@@ -62,7 +62,7 @@ async function createCluster(t: TestContext, changes: Partial<DatabaseSnapshot> 
         }
         const isUp = failedAt === undefined || clock.now() >= failedAt + 30_000;
         if (isUp) server.rows.push(number);
-        return Promise.resolve(isUp);
+        return Promise.resolve({ isAcknowledged: isUp });
       },
       read: () => Promise.resolve(server.rows),
       end: () => Promise.resolve(void (server.rows = [])),

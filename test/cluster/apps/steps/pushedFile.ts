@@ -42,7 +42,7 @@ export async function testPushedFile(cluster: AppsCluster, t: TestContext): Prom
   await t.test('applies none of them if the release fails', async () => {
     assert.match(await push('three', { ...GREETING, env: { GREETING: 'bye' }, release: 'exit 3' }), /exit 1$/);
     assert.equal(await visit(address), '200 two hello');
-    assert.equal((await apps.readConfig(id, APP, context.signal))['GREETING'], 'hello');
+    assert.deepEqual((await apps.compareConfig(id, APP, GREETING.env, context.signal)).kept, ['GREETING']);
   });
 
   await t.test('stops before its build if the file needs a new store', async () => {

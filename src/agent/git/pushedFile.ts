@@ -2,7 +2,7 @@
 import { decidePush } from '../../core/deploy/file/forPush';
 import { parseAppFile } from '../../core/deploy/file/parse';
 import { fillIn } from '../../core/deploy/file/references';
-import { nameAppsAround, refuseNewOrder } from '../../core/deploy/file/site';
+import { findOwnerOfName, nameAppsAround, refuseNewOrder } from '../../core/deploy/file/site';
 import { ClusterError } from '../../core/model/errors';
 import { plannedApp } from '../../core/model/keptPlan';
 import type { AppChanges } from '../../core/ports/apps';
@@ -22,7 +22,6 @@ function decide(state: State, { old, data }: Change, text: string) {
   const app = apps.find(({ name }) => name === old.name);
   if (app === undefined) throw new Error(`The file has no app for ${old.name}.`);
   const record = data.build?.record;
-  refuseNewOrder(file, app, record, plan);
   const live = {
     isReleased: data.build !== undefined,
     config: data.config,
@@ -33,10 +32,13 @@ function decide(state: State, { old, data }: Change, text: string) {
     uploads: old.folder?.path,
     record,
   };
+  refuseNewOrder(file, app, live, plan);
+  const internalNames = state.apps.map((each) => [each.name, settingsOf(each).internalName] as const);
+  const own = findOwnerOfName(app, internalNames) === undefined ? app : { ...app, internalName: undefined };
   // An app that the user has destroyed is still in the plan, and a push does not ask for it again.
   const newApps = apps.flatMap(({ name }) => (name === old.name || plannedApp(plan, name) !== undefined ? [] : name));
   const addresses = apps.map((each) => ({ ...each, url: mainAddressOf(state, each) }));
-  return decidePush({ app, apps, live, newApps, fillIn: (value) => fillIn(value, addresses) });
+  return decidePush({ app: own, apps, live, newApps, fillIn: (value) => fillIn(value, addresses) });
 }
 
 /** Call it with the app's lock, before the build. @throws AgentError invalidInput */

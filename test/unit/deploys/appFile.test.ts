@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { folderReader } from '../../../src/adapters/folder/folderReader';
-import { settingsOf } from '../../../src/agent/cluster/records';
+import { settingsOf, updateApp } from '../../../src/agent/cluster/records';
 import { showPlan } from '../../../src/ui/deploy/forProgram';
 import { writeAppFile } from '../../../src/ui/deploy/writeAppFile';
 import { answering, askedIn, CLUSTER, Computer, CONTEXT, textOf, type Files } from './computer';
@@ -94,6 +94,10 @@ describe('A folder with a deis.jsonc', () => {
       [{ folder: 'outside' }, /line 10\. There is no folder outside/],
       [{ stage: 'live' }, /has no stage "live"/],
       [{ init: { sql: ['schema.sql'] } }, /There is no file or folder schema\.sql/],
+      [{ database: false }, /line \d+\. PGHOST refers to a database that the app does not have/],
+      [withEnv({ CACHE: '${{database.cache.url}}' }), /line \d+\. CACHE refers to a database/],
+      [withEnv({ QUEUE: '${{redis.url}}' }), /line \d+\. QUEUE refers to a Redis/],
+      [withEnv({ PORT: 'http' }), /line \d+\. PORT must be a number/],
     ] as const) {
       computer.write(fileOf(api));
       assert.match(textOf(await computer.deploy('', answering('Deploy')), 'error'), expected);
@@ -130,6 +134,20 @@ describe('A folder with a deis.jsonc', () => {
     computer.write({ ...fileOf(withEnv({ MODE: 'two' })), 'client/code': '2' });
     await computer.deploy('server', (shown) => shown.choices.find((choice) => /shop-api|Apply and/.test(choice)));
     assert.deepEqual([cluster.running('shop-api')?.env['MODE'], cluster.running('shop')?.code], ['two', '1']);
+  });
+
+  it('gives its apps the same generated value, also if it is typed, or if they are deployed one by one', async (t) => {
+    const KEY = { generate: true };
+    const { computer } = await open(t, { ...CODE, ...fileOf({ env: { KEY } }, { env: { KEY, SALT: KEY } }) });
+    await computer.core.apps.create(CLUSTER, 'shop-api', CONTEXT);
+    await computer.core.databases.add(CLUSTER, 'shop-api');
+    await computer.deploy('', answering('Deploy', 'earlier'));
+    computer.write(fileOf({ env: { KEY, SALT: KEY } }, { env: { KEY, SALT: KEY } }));
+    await computer.deployAsProgram('shop-api');
+
+    const values = await computer.readConfig('shop');
+    assert.equal(values['KEY'], 'earlier');
+    assert.deepEqual(await computer.readConfig('shop-api'), values);
   });
 
   it('never sends the file to a build', async (t) => {
@@ -253,6 +271,30 @@ describe('An edit of deis.jsonc', () => {
     assert.equal(cluster.running('blog-api')?.code, 'other');
   });
 
+  it("can't put a private app in the place of the first one on nodes that keep no record", async (t) => {
+    const { cluster, computer } = await open(t, { ...CODE, ...fileOf(), 'server/code': 'api' });
+    cluster.version = 7;
+    await computer.deployAsProgram('shop');
+    computer.write({ 'deis.jsonc': JSON.stringify({ apps: { api: API, pages: PAGES } }) });
+    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /"api".*runs as shop-api/);
+    assert.equal(cluster.running('shop')?.code, '1');
+  });
+
+  it('names the way back for an app that the kept plan has lost', async (t) => {
+    const { cluster, computer } = await deployed(t);
+    await cluster.onAgent(() => updateApp('shop', (record) => ({ ...record, plan: undefined })));
+    assert.match(textOf(await computer.push('shop-api'), 'error'), /Deploy This Folder once as shop\./);
+    await computer.deployFromRow('shop', APPLY());
+    assert.equal(textOf(await computer.push('shop-api'), 'error'), '');
+  });
+
+  it('says that an app keeps a value of the file that is now to be generated', async (t) => {
+    const { computer } = await deployed(t);
+    computer.write(fileOf(withEnv({ MODE: { generate: true } })));
+    assert.match(textOf(await computer.deployAsProgram('shop')), /shop-api keeps the value of MODE that deis\.jsonc had/);
+    assert.equal((await computer.readConfig('shop-api'))['MODE'], 'one');
+  });
+
   it('deploys only the code if the file is gone, and says so', async (t) => {
     const { cluster, computer, settings } = await deployed(t);
     computer.remove('deis.jsonc');
@@ -352,6 +394,12 @@ describe('A push with a deis.jsonc', () => {
     assert.deepEqual(askedIn(await computer.deploy()), []);
   });
 
+  it('does not ask for an internal name that another copy of the site has', async (t) => {
+    const { computer } = await open(t, { ...CODE, ...fileOf({ internalName: 'api' }) });
+    for (const site of ['shop', 'stage']) await computer.deployAsProgram(site);
+    assert.doesNotMatch(textOf(await computer.push('stage-api')), /not applied/);
+  });
+
   it('stops before its build if the file needs a store, an app or a secret, makes something public, or is wrong', async (t) => {
     const { cluster, computer } = await deployed(t);
     const { builds } = cluster;
@@ -442,7 +490,7 @@ describe('Writing deis.jsonc', () => {
     await computer.core.apps.setSettings(
       CLUSTER,
       'shop',
-      { commands: ['jobs: work hard', 'release: sync -u admin:hidden-6'] },
+      { commands: ['jobs: work hard', 'release: sync -u admin:hidden-6'], healthCheck: '/up?key=hidden-7' },
       CONTEXT,
     );
     await computer.core.apps.scale(CLUSTER, 'shop', { web: 1, jobs: 2 }, CONTEXT);

@@ -25,6 +25,8 @@ export interface Difference {
   readonly live: string | undefined;
   /** The app has `live` from the recorded file, so it is no secret. */
   readonly isLiveRecorded: boolean;
+  /** For a value: the file has it generated now. */
+  readonly isGenerated: boolean;
   /** For a store: the app has a value of its own under the name that the store's address would get. */
   readonly hasOwnAddress: boolean;
   /** For a value: the reference to the database whose address the cluster sets under this name. */
@@ -47,12 +49,14 @@ const NAMED_IF_LEFT: readonly FieldKind[] = ['database', 'redis', 'uploads', 'va
 /** Only the record knows whether an app has these. */
 const ONLY_RECORDED: readonly FieldKind[] = ['vector', 'init', 'stop'];
 
-interface Sides extends Pick<Difference, 'id' | 'kind' | 'name' | 'text' | 'wanted' | 'live'> {
+interface Sides extends Pick<Difference, 'id' | 'kind' | 'name' | 'text' | 'wanted' | 'live' | 'isGenerated'> {
   readonly recorded: string | undefined;
 }
 
-function judgeRemoved({ kind, name, live, recorded }: Sides, declared: Fields): Verdict | undefined {
+function judgeRemoved({ kind, name, live, recorded, isGenerated }: Sides, declared: Fields): Verdict | undefined {
   if (kind in WITHOUT_LINE) return live === recorded && live !== WITHOUT_LINE[kind] ? 'change' : undefined;
+  // The owner may think that a secret which was in the repository is replaced now.
+  if (isGenerated && live === recorded) return 'left';
   const isStillDeclared = fieldId('value', name) in declared || fieldId('secret', name) in declared;
   if (live === undefined || (isStillDeclared && (kind === 'value' || kind === 'secret'))) return undefined;
   if (kind === 'public') return live === 'false' ? 'left' : undefined;
@@ -87,7 +91,8 @@ export function compareApp(declared: Fields, app: LiveApp, fillIn: (text: string
       const live = ONLY_RECORDED.includes(kind) ? recorded : now[id];
       const resolve = (text: string): string => (kind === 'value' ? fillIn(text) : text);
       const text = declared[id] ?? WITHOUT_LINE[kind];
-      const field = { id, kind, name, text, wanted: text === undefined ? undefined : resolve(text), live };
+      const isGenerated = kind === 'value' && declared[fieldId('secret', name)] === 'generate';
+      const field = { id, kind, name, text, wanted: text === undefined ? undefined : resolve(text), live, isGenerated };
       const sides = { ...field, recorded };
       const verdict = id in declared ? judge(sides, app) : judgeRemoved(sides, declared);
       const isLiveRecorded = recorded !== undefined && live === resolve(recorded);

@@ -1,10 +1,12 @@
 /** The mistakes that a schema can't see, because they lie between two keys. */
+import type { AppRules } from '../../model/appRules';
 import { variableOf } from '../../model/databaseNames';
 import { quoted } from '../../model/nameRules';
 import { nearest } from '../../model/nearest';
 import { REDIS_VARIABLE } from '../../model/redis';
-import type { DeclaredApp } from './appFile';
-import { databasesOf } from './fields';
+import { mistakeAt, type AppFile, type DeclaredApp } from './appFile';
+import type { Difference } from './compare';
+import { databasesOf, type LiveApp } from './fields';
 import { APP_FIELDS, referencesIn, refersToStore, STORES } from './references';
 
 interface Contradiction {
@@ -65,4 +67,28 @@ export function findContradiction(apps: readonly DeclaredApp[]): Contradiction |
     for (const [keys, message] of checkApp(app, apps))
       if (message !== undefined) return { keys: [app.key, ...keys], message };
   return undefined;
+}
+
+interface Compared {
+  readonly declared: DeclaredApp;
+  readonly live: LiveApp;
+  readonly differences: readonly Difference[];
+}
+
+function checkStore({ declared, live }: Compared, name: string, [store, ...rest]: readonly string[]): string | undefined {
+  if (store === 'redis' && declared.redis !== true && !live.hasRedis)
+    return `${name} refers to a Redis that the app does not have. Add "redis": true.`;
+  const further = rest.slice(0, -1).join('.');
+  if (store !== 'database' || [...databasesOf(declared), ...live.databases].includes(further)) return undefined;
+  return `${name} refers to a database that the app does not have. Add "database": ${further === '' ? 'true' : `{ "further": ["${further}"] }`}.`;
+}
+
+/** The nodes would refuse these values only after the builds, when the apps and their stores exist. @throws DeployFailure invalidInput */
+export function refuseWrongValues(file: AppFile, app: Compared, rules: AppRules): void {
+  for (const { kind, name, text, wanted } of app.differences) {
+    if (kind !== 'value' || text === undefined) continue;
+    const problems = referencesIn(text).map((words) => checkStore(app, name, words));
+    const problem = problems.find((each) => each !== undefined) ?? rules.configValueProblem(wanted ?? '', name);
+    if (problem !== undefined) throw mistakeAt(file, ['apps', app.declared.key, 'env', name], problem);
+  }
 }

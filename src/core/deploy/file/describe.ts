@@ -71,7 +71,9 @@ export const describeChange = (difference: Difference): string =>
   (replacesData(difference) ? '. Warning: this replaces the address at which the app reaches its data' : '');
 
 /** For a difference whose verdict is `left`. */
-export function describeLeft(app: string, { kind, name, text, live = '' }: Difference): string {
+export function describeLeft(app: string, { kind, name, text, live = '', isGenerated }: Difference): string {
+  if (isGenerated)
+    return `${app} keeps the value of ${name} that ${APP_FILE} had, because "generate" never replaces a value. To replace it, run Set App Configuration.`;
   if (kind === 'public')
     return `${app} stays private. To give it an address, write "public": true into ${APP_FILE} and deploy from the window, or run App Settings.`;
   if (kind === 'uploads' && text !== undefined)
@@ -91,4 +93,4 @@ export const describePostponed = (app: string, differences: readonly Difference[
   `These parts of ${APP_FILE} were not applied to ${app}, because they need a confirmation: ${differences.map(describeChange).join('; ')}. To apply them, run Deploy This Folder in the window.`;
 
 export const describeMissingFile = (app: string): string =>
-  `${app} was last deployed with a ${APP_FILE}, which is missing here, so only the code is deployed. To get that file back, restore it from git, or run Write ${APP_FILE}.`;
+  `${app} was last deployed with a ${APP_FILE}, which is missing here, so only the code is deployed. If that file is in a folder above, deploy that folder. Otherwise restore it from git, or run Write ${APP_FILE}.`;

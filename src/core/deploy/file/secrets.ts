@@ -19,7 +19,7 @@ function shapeOf({ env = {} }: NamedApp, name: string): Secret | undefined {
   return { bytes, encoding, prefix, count };
 }
 
-/** By app. The apps of a file share a generated value of the same name, even if an earlier try has reached only one of them. */
+/** By app. The apps of a file share a generated value of the same name, even if only one of them has it, or was asked for it. */
 export function secretsOf(
   apps: readonly DecidedApp[],
   given: GivenValues,
@@ -27,7 +27,7 @@ export function secretsOf(
 ): Map<string, Record<string, string>> {
   const shared = new Map(
     apps.flatMap(({ declared, live }) =>
-      Object.entries(live.config).filter(([name]) => shapeOf(declared, name) !== undefined),
+      [...(given.get(declared.name) ?? []), ...Object.entries(live.config)].filter(([name]) => shapeOf(declared, name) !== undefined),
     ),
   );
   return new Map(

@@ -1,7 +1,9 @@
 /** Tells which apps of a cluster belong to the file. */
-import { APP_FILE, type FileRecord } from '../../model/appFile';
+import { APP_FILE } from '../../model/appFile';
+import { refuse } from '../../model/appRules';
 import { appNameOf, mistakeAt, nameApps, type AppFile, type NamedApp } from './appFile';
 import { plannedApp, type KeptPlan } from '../../model/keptPlan';
+import type { LiveApp } from './fields';
 
 /** The file's apps under the names that they have with `app`. `site` is the first app of the folder that `app` was deployed with. */
 export function nameAppsAround(file: AppFile, app: string, site = app): NamedApp[] {
@@ -16,16 +18,28 @@ export function nameAppsAround(file: AppFile, app: string, site = app): NamedApp
 export function refuseNewOrder(
   file: AppFile,
   { key, name }: NamedApp,
-  record: FileRecord | undefined,
+  { record, isReleased }: Pick<LiveApp, 'record' | 'isReleased'>,
   kept: Pick<KeptPlan, 'app' | 'apps'> | undefined,
 ): void {
-  if (record === undefined || record.key === key) return;
-  const isOnlyRenamed =
-    !file.apps.some((each) => each.key === record.key) && plannedApp(kept, appNameOf(name, key)) === undefined;
+  if (!isReleased || record?.key === key) return;
+  const asOther = appNameOf(name, key);
+  const isOnlyRenamed = !file.apps.some((each) => each.key === record?.key) && plannedApp(kept, asOther) === undefined;
   if (isOnlyRenamed) return;
-  throw mistakeAt(
-    file,
-    ['apps', key],
-    `${name} runs the app "${record.key}" of ${APP_FILE}, but would now run "${key}". Put "${record.key}" first again, or deploy the folder under a new name.`,
-  );
+  // The first app has been destroyed with the plan, or version 0.7.0 of the extension has rewritten the plan.
+  if (record !== undefined && record.site !== name)
+    refuse(
+      `Nothing was changed, because the cluster no longer knows that ${name} belongs to ${record.site}. Run Deploy This Folder once as ${record.site}.`,
+    );
+  const problem =
+    record === undefined
+      ? `${name} would now run "${key}", which runs as ${asOther}. Put the app that ${name} runs first`
+      : `${name} runs the app "${record.key}" of ${APP_FILE}, but would now run "${key}". Put "${record.key}" first again`;
+  throw mistakeAt(file, ['apps', key], `${problem}, or deploy the folder under a new name.`);
 }
+
+/** The other app that has this one's internal name. A cluster has each only once, so a second copy of the site goes without it. */
+export const findOwnerOfName = (
+  { name, internalName }: NamedApp,
+  internalNames: Iterable<readonly [app: string, internalName: string | null | undefined]>,
+): string | undefined =>
+  [...internalNames].find(([app, taken]) => app !== name && internalName !== undefined && taken === internalName)?.[0];

@@ -2,7 +2,7 @@
 import { APP_FILE } from '../../model/appFile';
 import { hasAbility } from '../../model/abilities';
 import { suggestAppName } from '../../model/appRules';
-import { RULES_VERSION, type KeptPlan, type PlannedApp } from '../../model/keptPlan';
+import { plannedApp, RULES_VERSION, type KeptPlan, type PlannedApp } from '../../model/keptPlan';
 import type { ClusterSnapshot } from '../../model/snapshot';
 import type { AppToDeploy } from '../../ports/apps';
 import { buildOf } from '../file/appFile';
@@ -157,7 +157,12 @@ export async function followFile(
   for (const each of newApps) await createApp(flow, cluster, each, compared);
   if (newApps.length > 0) await chooseAddresses(flow, cluster, compared);
   const addresses = await readAddresses(flow, cluster, named);
-  const secrets = secretsOf(decided, answer.values, (text) =>
+  // A deploy of one app takes the generated values that the site's other apps have.
+  const undeployed = named.flatMap((declared) => {
+    const live = plannedApp(compared.kept, declared.name) && running.apps.get(declared.name);
+    return live && !apps.some((each) => each.declared === declared) ? { declared, live, applied: [] } : [];
+  });
+  const secrets = secretsOf([...undeployed, ...decided], answer.values, (text) =>
     answer.hasReferences === true ? fillIn(text, addresses) : text,
   );
   for (const { declared } of newApps)

@@ -6,13 +6,14 @@ import { describeOrigin, seenFrom } from '../../model/origin';
 import type { Tables } from '../../model/tables';
 import { buildOf, type AppFile, type NamedApp } from '../file/appFile';
 import { compareApp, type Difference } from '../file/compare';
+import { refuseWrongValues } from '../file/contradictions';
 import { describeLeft } from '../file/describe';
 import { declaredFields } from '../file/fields';
 import { readOwnValues, selectOwnValues } from '../file/ownValues';
 import { proposeChange, storesOf, type FileProposal, type OpenSecret, type ProposedChange } from '../file/proposal';
 import { readTables } from '../file/readTables';
 import { fillIn } from '../file/references';
-import { nameAppsAround, refuseNewOrder } from '../file/site';
+import { findOwnerOfName, nameAppsAround, refuseNewOrder } from '../file/site';
 import type { FolderRequest } from './deployment';
 import type { Flow } from './flow';
 import { recallPlan } from './keptPlans';
@@ -98,12 +99,9 @@ function openSecretsOf({ declared, live, differences }: ComparedApp): OpenSecret
     }));
 }
 
-/** A cluster has each internal name only once, so a second copy of the site goes without it. */
 function withFreeName(app: NamedApp, { internalNames }: Running, notices: string[]): NamedApp {
   const { internalName, ...others } = app;
-  const [owner] =
-    [...internalNames].find(([name, taken]) => name !== app.name && taken !== undefined && taken === internalName) ??
-    [];
+  const owner = findOwnerOfName(app, internalNames);
   if (owner === undefined) return app;
   notices.push(
     `${app.name} does not get the internal name ${internalName ?? ''}, because ${owner} has it. Code that calls http://${internalName ?? ''} reaches ${owner} and its data. Give it the address in a value instead, such as \${{${app.key}.internalUrl}}.`,
@@ -144,13 +142,15 @@ export async function compareFile(
   // A caller that names another app than the first means only that one.
   for (const declared of named.filter(({ name }) => (app === site && given.isOfSubfolder !== true) || name === app)) {
     const live = liveOf(declared.name);
-    refuseNewOrder(file, declared, live.record, kept);
+    refuseNewOrder(file, declared, live, kept);
+    const differences = compareApp(declaredFields(declared, named), live, (text) => fillIn(text, addresses));
+    refuseWrongValues(file, { declared, live, differences }, flow.plans.rules);
     apps.push({
       declared,
       live,
       ...(await readSource(flow, folder, file, declared)),
       tables: await readTables(folders, folder, file, declared),
-      differences: compareApp(declaredFields(declared, named), live, (text) => fillIn(text, addresses)),
+      differences,
     });
   }
 

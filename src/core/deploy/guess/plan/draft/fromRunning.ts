@@ -1,5 +1,5 @@
 /** Drafts the deis.jsonc that gives a running app what it has now. */
-import { fieldsOfKind } from '../../../../model/appFile';
+import { fieldId, fieldsOfKind } from '../../../../model/appFile';
 import { DEFAULT_SETTINGS, splitCommand } from '../../../../model/appSettings';
 import { draftDatabase, draftProcess, type DraftedApp } from '../../../file/draft';
 import type { LiveApp } from '../../../file/fields';
@@ -94,7 +94,10 @@ function draftApp(part: RunningPart, all: readonly RunningPart[], ofClone: Plan 
   const values = Object.keys(live.config).map((each) => [each, valueOf(part, each, all, ofClone)] as const);
   // The file can't ask for a value that the cluster sets, so such a one stays in the app's configuration.
   const provided = [...databases.map(variableOf), ...(live.hasRedis ? [REDIS_VARIABLE] : [])];
+  const { healthCheck } = settings;
+  const hasHiddenQuery = healthCheck.includes('?') && live.record?.fields[fieldId('health')] !== healthCheck;
   const unwritten = [
+    ...(hasHiddenQuery ? ['the health path'] : []),
     ...hidden.map((type) => `the ${type} command`),
     ...values.flatMap(([each, value]) => (typeof value !== 'string' && provided.includes(each) ? each : [])),
   ];
@@ -109,7 +112,7 @@ function draftApp(part: RunningPart, all: readonly RunningPart[], ofClone: Plan 
     uploads: live.uploads,
     release: commands.get('release'),
     processes: Object.fromEntries(processes),
-    health: settings.healthCheck === DEFAULT_SETTINGS.healthCheck ? undefined : settings.healthCheck,
+    health: hasHiddenQuery || healthCheck === DEFAULT_SETTINGS.healthCheck ? undefined : healthCheck,
     stickySessions: settings.stickySessions ? true : undefined,
     env: Object.fromEntries(values.filter(([each, value]) => typeof value === 'string' || !provided.includes(each))),
     buildEnv: settings.buildValues.length === 0 ? undefined : [...settings.buildValues],

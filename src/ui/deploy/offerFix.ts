@@ -134,7 +134,8 @@ async function addReleaseCommand(found: FoundApp, suggested: string): Promise<Ke
   const { core, cluster, app } = found;
   const command = await showInputBox({
     title: `Release Command of ${app} on ${cluster.name}`,
-    prompt: "The command that runs the app's migrations before each release. It is kept in App Settings, and in deis.jsonc if the folder has that file.",
+    prompt:
+      "The command that runs the app's migrations before each release. It is kept in App Settings, and in deis.jsonc if the folder has that file.",
     value: suggested,
     ignoreFocusOut: true,
     validateInput: core.apps.rulesOf(cluster.id).commandProblem,

@@ -291,7 +291,10 @@ describe('An edit of deis.jsonc', () => {
   it('says that an app keeps a value of the file that is now to be generated', async (t) => {
     const { computer } = await deployed(t);
     computer.write(fileOf(withEnv({ MODE: { generate: true } })));
-    assert.match(textOf(await computer.deployAsProgram('shop')), /shop-api keeps the value of MODE that deis\.jsonc had/);
+    assert.match(
+      textOf(await computer.deployAsProgram('shop')),
+      /shop-api keeps the value of MODE that deis\.jsonc had/,
+    );
     assert.equal((await computer.readConfig('shop-api'))['MODE'], 'one');
   });
 

@@ -75,7 +75,11 @@ interface Compared {
   readonly differences: readonly Difference[];
 }
 
-function checkStore({ declared, live }: Compared, name: string, [store, ...rest]: readonly string[]): string | undefined {
+function checkStore(
+  { declared, live }: Compared,
+  name: string,
+  [store, ...rest]: readonly string[],
+): string | undefined {
   if (store === 'redis' && declared.redis !== true && !live.hasRedis)
     return `${name} refers to a Redis that the app does not have. Add "redis": true.`;
   const further = rest.slice(0, -1).join('.');

@@ -27,7 +27,9 @@ export function secretsOf(
 ): Map<string, Record<string, string>> {
   const shared = new Map(
     apps.flatMap(({ declared, live }) =>
-      [...(given.get(declared.name) ?? []), ...Object.entries(live.config)].filter(([name]) => shapeOf(declared, name) !== undefined),
+      [...(given.get(declared.name) ?? []), ...Object.entries(live.config)].filter(
+        ([name]) => shapeOf(declared, name) !== undefined,
+      ),
     ),
   );
   return new Map(

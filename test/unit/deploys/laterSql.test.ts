@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { ApplySchema } from '../../../src/agent/apps/schemaOptions';
 import { updateApp } from '../../../src/agent/cluster/records';
+import { SchemaAdapter } from '../../../src/agent/database/dumps/adaptSchema';
 import { AgentError } from '../../../src/agent/errors';
 import { DATABASE_PROXY } from '../../../src/protocol/database/server';
 import { answering, askedIn, CLUSTER, Computer, textOf, type Files } from './computer';
@@ -117,6 +118,37 @@ describe('A new SQL file', () => {
     assert.deepEqual(applied, ['002_phone.sql', '003_mail.sql']);
   });
 
+  it('is offered beside a schema if it only moves rows, because the next one may drop their column', async (t) => {
+    const { computer, applied, deploy } = await deployed(t, { 'schema.sql': 'CREATE TABLE users (id int, tel text);' });
+    computer.write({
+      ...PHONE,
+      'migrations/003_copy.sql': 'UPDATE users SET phone = tel;',
+      'migrations/004_latest.sql': 'INSERT INTO calls SELECT tel FROM users;',
+      'migrations/005_drop.sql': 'ALTER TABLE users DROP COLUMN tel;',
+      'migrations/006_seed.sql': 'INSERT INTO users VALUES (1);',
+      'scripts/1_clear.sql': 'DELETE FROM users;',
+    });
+    await deploy(APPLY);
+    assert.deepEqual(applied, ['002_phone.sql', '003_copy.sql', '004_latest.sql', '005_drop.sql']);
+  });
+
+  for (const creation of ['CREATE DATABASE trial;', "SELECT 'CREATE DATABASE trial' WHERE true\\gexec"])
+    it(`is refused if it is for a database of its own: ${creation}`, async () => {
+      const text = `${creation}\n\\c trial\nDROP TABLE IF EXISTS users;\nCREATE TABLE users (id int);`;
+      const file = { file: '002.sql', firstLine: 1, text };
+      await assert.rejects(new SchemaAdapter('own', true).add(file), /002.sql creates a database/);
+      await new SchemaAdapter('own', false).add(file);
+    });
+
+  it('is not offered again after its folder has moved', async (t) => {
+    const { computer, applied, deploy } = await deployed(t, { ...USERS, ...PHONE });
+    computer.remove('migrations');
+    for (const [name, text] of Object.entries({ ...USERS, ...PHONE, ...MAIL }))
+      computer.write({ [`db/${name}`]: text });
+    await deploy(APPLY);
+    assert.deepEqual(applied, ['003_mail.sql']);
+  });
+
   it('follows the record of a restored database, and an empty one gets all files', async (t) => {
     const { computer, database, applied, deploy } = await deployed(t);
     const backup = database.record;
@@ -224,6 +256,14 @@ describe('A new SQL file beside migrations that were not run', () => {
     assert.deepEqual(applied, []);
   });
 
+  it('is not sent to an agent of version 0.7.0, which would refuse the release while the database is empty', async (t) => {
+    const { cluster, computer, deploy, code } = await deployed(t, {});
+    cluster.version = 7;
+    computer.write(WITH_ADMIN);
+    await deploy();
+    assert.deepEqual([cluster.records[0]?.tableHashes, code()], [undefined, 'new']);
+  });
+
   for (const writesAppFile of [false, true]) {
     const how = writesAppFile ? 'with deis.jsonc' : 'with the plan';
 
@@ -257,9 +297,11 @@ describe('A migration whose title ends like that of a downward one', () => {
         'migrations/003_add_undo.sql': 'ALTER TABLE users ADD COLUMN undo text;',
         'migrations/004_old_up.sql': 'ALTER TABLE users DROP COLUMN old;',
         'migrations/004_old_down.sql': 'ALTER TABLE users ADD COLUMN old text;',
+        'migrations/005_tel.sql': 'ALTER TABLE users RENAME COLUMN phone TO tel;',
+        'migrations/rollback/005_tel_rollback.sql': 'ALTER TABLE users RENAME COLUMN tel TO phone;',
         'migrations/999_rollback.sql': 'DROP TABLE users;',
       });
       await deploy(APPLY);
-      assert.deepEqual(applied, ['002_drill_down.sql', '003_add_undo.sql', '004_old_up.sql']);
+      assert.deepEqual(applied, ['002_drill_down.sql', '003_add_undo.sql', '004_old_up.sql', '005_tel.sql']);
     });
 });

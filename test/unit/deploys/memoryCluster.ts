@@ -21,6 +21,7 @@ import type { AppWarning } from '../../../src/core/model/checks';
 import { ClusterError } from '../../../src/core/model/errors';
 import type { NodeConnection } from '../../../src/core/ports/nodeConnection';
 import { CALLS, STREAMS, VERSION, type AgentEvent } from '../../../src/protocol';
+import { TABLES_VERSION } from '../../../src/protocol/deploy/tables';
 import { FakeCluster } from '../agent/fakes/fakeCluster';
 
 export const GIT_KEY = 'SHA256:key';
@@ -157,7 +158,7 @@ export class MemoryCluster {
       if (name === 'checkApp') return { event: 'done', result: { warnings: this.warnings } };
       const request = parseRequest(line, offered);
       const result = await this.onAgent((agent) => handleRequest(agent, stream, request));
-      if (name !== 'readPlan' || this.version === VERSION) return { event: 'done', result };
+      if (name !== 'readPlan' || this.version >= TABLES_VERSION) return { event: 'done', result };
       return { event: 'done', result: { plan: (result as { plan: unknown }).plan } };
     } catch (error) {
       return errorEvent(error);

@@ -12,6 +12,7 @@ import { DeferredChecks } from './deferredChecks';
 import { CREATING_EXTENSION } from './extensions';
 import { bytesOfParts, NAME, starting } from './names';
 import { SavedText } from './savedText';
+import { CREATING_DATABASE } from './sorting';
 import { blankOut, splitSql, type Piece } from './splitSql';
 import { describeBinary, hasLostLetter, isDumpInUtf8, withUnixLines } from './textOfFile';
 
@@ -78,18 +79,22 @@ export class SchemaAdapter {
   private connectedTo: string | undefined;
   /** Each file expects a session of its own, and pg_dump's leaves the search path empty. */
   private newSession = 'RESET search_path;';
+  private hasCreated: boolean;
 
-  /** `hasCreated`: the database has tables already, so a DROP at the start of a file is meant. */
+  /** If the database has tables already, a DROP at the start of a file is meant. */
   constructor(
     private readonly database: string,
-    private hasCreated: boolean,
-  ) {}
+    private readonly hasTables: boolean,
+  ) {
+    this.hasCreated = hasTables;
+  }
 
   /** @throws AgentError failed */
   async add({ file, firstLine, text }: SqlText): Promise<void> {
     const binary = describeBinary(text);
     if (binary !== undefined) throw new AgentError('failed', `${file} ${binary}. ${UNCHANGED}`);
-    const plain = withUnixLines(text).replaceAll(CREATING_DATABASE_IF_MISSING, (found) => found.replaceAll(/.+/g, ''));
+    const unix = withUnixLines(text);
+    const plain = unix.replaceAll(CREATING_DATABASE_IF_MISSING, (found) => found.replaceAll(/.+/g, ''));
     // The last statement needs no semicolon.
     const script = Buffer.from(`${plain}\n;`).toString('latin1');
     const pieces: Piece[] = [];
@@ -100,6 +105,14 @@ export class SchemaAdapter {
       if (!(error instanceof AgentError)) throw error;
       isComplete = false;
     }
+
+    // Its CREATE DATABASE and its \c are left out, so the rest would drop or fill the app's own tables.
+    const createsDatabase = plain !== unix || pieces.some((piece) => CREATING_DATABASE.test(piece.text));
+    if (this.hasTables && createsDatabase)
+      throw new AgentError(
+        'failed',
+        `${file} creates a database, so it is meant for an empty one, but the app's database has tables. ${UNCHANGED} Dismiss the file, or remove its CREATE DATABASE if the rest should change the app's tables.`,
+      );
 
     // PowerShell may have saved a dump, whose text arrives decoded.
     const saved = Object.assign(new SavedText(), { isUnicode: true });

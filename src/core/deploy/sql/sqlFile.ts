@@ -40,17 +40,17 @@ export interface SqlFile {
 const DOWN_PART =
   /^--[ \t]*(?:\+(?:goose|migrate) down|migrate:down|down(?: migration)?[ \t]*$|-- create above \/ drop below)/im;
 const DOWN_FILE = /(?:^|[/._-])(?:down|undo|rollback|revert)(?:\.p?g?sql$|\/)|\.undo\.|(?:^|\/)U\d+__/i;
-/** The folder and the number of a step whose title ends with such a word, as that of `002_drill_down.sql` does. */
+/** The number of a step whose title ends with such a word, as that of `002_drill_down.sql` does. */
 const TITLED_STEP =
-  /^((?:.*\/)?v?\d+(?:[._-]\d+)*)[_-][^/.]*(?<=[_-])(?:down|undo|rollback|revert)(?:\.p?g?sql|\/(?:up|migration)\.sql)$/i;
+  /^(?:.*\/)?(v?\d+(?:[._-]\d+)*)[_-][^/.]*(?<=[_-])(?:down|undo|rollback|revert)(?:\.p?g?sql|\/(?:up|migration)\.sql)$/i;
 
-/** A title counts only if the step has a second file among `others`, or only removes things. */
+/** A title counts only if the step has a second file among `others`, in any folder, or only removes things. */
 export function undoesMigration(file: string, text: string, others: readonly string[]): boolean {
   const step = TITLED_STEP.exec(file)?.[1];
   if (step === undefined) return DOWN_FILE.test(file);
   const folder = file.replace(/\/(?:up|migration)\.sql$/, '/');
-  const isTwin = (other: string): boolean =>
-    !other.startsWith(folder) && other.startsWith(step) && /^[._-]\D/.test(other.slice(step.length));
+  const hasNumber = (name: string): boolean => name.startsWith(step) && /^[._-]\D/.test(name.slice(step.length));
+  const isTwin = (other: string): boolean => !other.startsWith(folder) && other.split('/').some(hasNumber);
   const bare = text.toLowerCase().replaceAll(NO_STATEMENT, ' ');
   return others.some(isTwin) || (/\b(?:drop|delete|truncate)\b/.test(bare) && !/\b(?:create|add)\b/.test(bare));
 }

@@ -20,6 +20,8 @@ import {
 } from '../client';
 import { explainFailure, sendSource, showEvent, warnOfIgnoredTables, type Sent } from './sendSource';
 import type { NodeStatus } from '../../../protocol';
+import { createsTables } from '../../../core/model/tables';
+import { LATER_SQL_VERSION } from '../../../protocol/deploy/tables';
 
 const readPlan = async (run: Run, app: string) =>
   (await callCluster(run, 'readPlan', { app }).catch(ignoreOldAgents)) ?? {};
@@ -121,6 +123,9 @@ function createJointDeploy(run: Run): JointDeploy {
           const counts = source.kind === 'git' ? undefined : source.counts;
           const image = source.kind === 'image' ? source.image.trim() : undefined;
           const skipReleaseCommand = skipped.includes(app);
+          // An older agent can't offer files, and would refuse the release if the database stays empty.
+          const isUseful = createsTables(request.tables) || status.agent.version >= LATER_SQL_VERSION;
+          const tables = isUseful ? request.tables : undefined;
           return {
             app,
             id,
@@ -129,7 +134,7 @@ function createJointDeploy(run: Run): JointDeploy {
             uploads: prepared?.uploads,
             changes: changesOf(request),
             skipReleaseCommand,
-            tables: request.tables && { ...request.tables, answer: sqlAnswers?.get(app) },
+            tables: tables && { ...tables, answer: sqlAnswers?.get(app) },
           };
         });
         return runChange(run, onEvent, (options) => watch(runStream(node, 'releasePrepared', { apps }, options))).catch(

@@ -1,6 +1,6 @@
 /** Which SQL files belong together, and in which order they run. */
 import { basename, dirname, join } from 'node:path/posix';
-import { expandIncludes, isSampleData, numberedFolderOf } from '../../../sql/includes';
+import { expandIncludes, hasSampleName, isSampleData, numberedFolderOf } from '../../../sql/includes';
 import type { SqlFile } from '../../../sql/sqlFile';
 
 export interface SqlGroup {
@@ -28,6 +28,15 @@ function isComplete(files: readonly SqlFile[]): boolean {
 export const isMigration = (file: SqlFile): boolean =>
   (file.kind === 'tables' || file.kind === 'changes') &&
   (numberedFolderOf(file) !== undefined || /migrat/i.test(file.name));
+
+/** With the numbered files among them that only move rows or drop tables, because the next migration may rely on those. */
+export function listMigrations(all: readonly SqlFile[]): SqlFile[] {
+  const folders = new Set(all.filter(isMigration).flatMap((file) => numberedFolderOf(file) ?? []));
+  const isStep = (file: SqlFile): boolean =>
+    folders.has(numberedFolderOf(file) ?? '') &&
+    (file.kind === 'other' || (file.kind === 'rows' && !hasSampleName(file.name)));
+  return all.filter((file) => isMigration(file) || isStep(file));
+}
 
 export function withIncluded(files: readonly SqlFile[], all: readonly SqlFile[]): SqlFile[] {
   const names = new Set(expandIncludes(files, all).map(({ file }) => file));

@@ -5,7 +5,7 @@ import { findCreatedTables, PASSWORD, type SqlFile } from '../../../sql/sqlFile'
 import type { TableFiles } from '../../facts/tableFiles';
 import { inFolder, type App } from './app';
 import type { Doubt } from './findings';
-import { groupBy, groupSql, isMigration, sortSamples, tablesIn, withIncluded, type SqlGroup } from './sqlGroups';
+import { groupBy, groupSql, listMigrations, sortSamples, tablesIn, withIncluded, type SqlGroup } from './sqlGroups';
 import { expandIncludes, isSampleData, numberedFolderOf } from '../../../sql/includes';
 import { doubtIgnored, doubtRowsOfSql, isAsked, isIgnored } from './tableDoubts';
 import { findCreationAtStart } from './tablesAtStart';
@@ -38,9 +38,7 @@ function doubtFitness(files: readonly SqlFile[]): Doubt | undefined {
 /** `isDeclared`: the project has said that these create its tables. */
 function ofSql({ source, files: given }: SqlGroup, all: TableFiles, isDeclared = false): Candidate {
   const files = withIncluded(given, all.sql);
-  const watched = new Map(
-    textsOf([...files, ...all.sql.filter((file) => isMigration(file) && !isIgnored(file.name, all))]),
-  );
+  const watched = new Map(textsOf([...files, ...listMigrations(all.sql).filter(({ name }) => !isIgnored(name, all))]));
   const names = files.map(({ name }) => name);
   const doubt = (isDeclared ? undefined : doubtFitness(files)) ?? doubtIgnored(names, all) ?? doubtRowsOfSql(files);
   return { source, files, sql: expandIncludes(given, all.sql), watched, tables: tablesIn(files), doubt };

@@ -13,7 +13,10 @@ import { VERSION } from '../../../src/protocol';
 import { FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
 
 const { signal } = UNREAD_STREAM;
-const paths = [{ prefix: '/api', app: 'api' }];
+const paths = [
+  { prefix: '/api', app: 'api' },
+  { prefix: '/v2', app: 'api', strip: true as const },
+];
 
 /** Takes a backup of an older app with a path to a new one, and destroys both. */
 async function loseSite(test: TestContext, agentVersion = VERSION) {
@@ -87,8 +90,8 @@ describe('A site of two apps in a backup', () => {
   });
 
   it('is not restored beside an older agent', async (test) => {
-    const { restore } = await loseSite(test, 6);
-    await assert.rejects(restore('shop'), /Paths.*Update Nodes/);
+    const { restore } = await loseSite(test, 7);
+    await assert.rejects(restore('shop'), /path's prefix.*Update Nodes/);
   });
 
   it('keeps the sticky sessions of each app as they were', async (test) => {

@@ -55,7 +55,7 @@ export async function restorePaths(
   signal: AbortSignal,
 ): Promise<void> {
   const state = await readState();
-  for (const { owner, prefix, app, partner } of saved)
+  for (const { owner, partner, ...path } of saved)
     if (identify(state, partner, backup) === 'same')
-      await editPaths(agent, owner, (paths) => withPath(paths, { prefix, app }), signal);
+      await editPaths(agent, owner, (paths) => withPath(paths, path), signal);
 }

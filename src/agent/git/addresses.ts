@@ -5,14 +5,20 @@ import { settingsOf, type State } from '../cluster/records';
 import { addressOf } from '../https/schedule';
 import { defaultHost } from '../router/routes';
 
-const isPrivate = ({ apps }: State, app: string): boolean =>
-  apps.some(({ name, settings }) => name === app && settings?.isPrivate === true);
+const settingsIn = ({ apps }: State, app: string) => settingsOf(apps.find(({ name }) => name === app) ?? {});
+
+/** A cluster on this computer has a port, at which it serves HTTPS too. */
+function addressAt(state: State, app: string, host: string): string {
+  const localPort = state.git?.appPort;
+  return localPort === undefined
+    ? addressOf(state, host)
+    : `${settingsIn(state, app).prefersHttps === true ? 'https' : 'http'}://${host}:${localPort}`;
+}
 
 function ownAddresses(state: State, app: string): string[] {
-  if (isPrivate(state, app)) return [];
-  const port = state.git?.appPort === undefined ? '' : `:${state.git.appPort}`;
+  if (settingsIn(state, app).isPrivate) return [];
   const hosts = [state.domains.flatMap((own) => (own.app === app ? own.domain : [])), defaultHost(state, app) ?? []];
-  return hosts.flat().map((host) => addressOf(state, host).replace(/^http:.*/, `$&${port}`));
+  return hosts.flat().map((host) => addressAt(state, app, host));
 }
 
 /** Where visitors reach the app. One without a web process has no address. */
@@ -25,7 +31,7 @@ export function addressesOf(state: State, app: string): string[] {
 }
 
 export function describeAddresses(state: State, app: string): string[] {
-  if (!isPrivate(state, app)) return ownAddresses(state, app);
+  if (!settingsIn(state, app).isPrivate) return ownAddresses(state, app);
   const internal = `Other apps reach it at ${internalAddress(app)}`;
   const paths = publicPathsTo(app, state.apps).flatMap(({ app: owner, prefix }) => [
     `The app is public at the path ${prefix} of ${owner}.`,
@@ -36,11 +42,7 @@ export function describeAddresses(state: State, app: string): string[] {
 
 /** What `${{KEY.url}}` stands for. */
 export function mainAddressOf(state: State, { name }: { readonly name: string }): string {
-  const { primaryDomain, prefersHttps } = settingsOf(state.apps.find((each) => each.name === name) ?? {});
   const domains = state.domains.flatMap((own) => (own.app === name ? own.domain : []));
-  const host = primaryDomain ?? findSiteHost(name, domains) ?? defaultHost(state, name) ?? name;
-  const localPort = state.git?.appPort;
-  return localPort === undefined
-    ? addressOf(state, host)
-    : `${prefersHttps === true ? 'https' : 'http'}://${host}:${localPort}`;
+  const host = settingsIn(state, name).primaryDomain ?? findSiteHost(name, domains) ?? defaultHost(state, name) ?? name;
+  return addressAt(state, name, host);
 }

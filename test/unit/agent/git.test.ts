@@ -130,4 +130,14 @@ describe('The end of a push', () => {
     assert.match(describeRelease(stateWith({ web: 0 }), 'shop', 2).join(), /scaled to 0/);
     assert.match(describeRelease(stateWith({ worker: 1 }), 'shop', 2).join(), /no address\.$/);
   });
+
+  it('has the HTTPS link of an app that prefers it on this computer', () => {
+    const { apps, ...rest } = stateWith({ web: 3 });
+    const linkWith = (settings: object) => {
+      const state = { ...rest, git: { appPort: 20_000 }, apps: apps.map((app) => ({ ...app, settings })) };
+      return describeRelease(state as State, 'shop', 2, 200).at(-1);
+    };
+    assert.equal(linkWith({}), 'http://shop.example.com:20000');
+    assert.equal(linkWith({ prefersHttps: true }), 'https://shop.example.com:20000');
+  });
 });

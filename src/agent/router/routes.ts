@@ -31,7 +31,6 @@ export const routedSettings = (settings: AppSettings): string =>
     isPrivate: settings.isPrivate || undefined,
     internalName: settings.internalName ?? undefined,
     commands: undefined,
-    prefersHttps: undefined,
     paths: settings.paths.length > 0 ? settings.paths : undefined,
   });
 

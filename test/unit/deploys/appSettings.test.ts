@@ -82,6 +82,7 @@ describe('The setting Paths', () => {
     // That agent reports the stored settings that it does not know after its own.
     assert.deepEqual(cluster.record('shop').settings, { stickyOnCookie: true });
     assert.match(routedSettings(settings()), /"refuseStalePushes":false,"stickyOnCookie":true}$/);
+    assert.match(routedSettings({ ...settings(), prefersHttps: true }), /"stickyOnCookie":true,"prefersHttps":true}$/);
   });
 
   it('loses a path whose target is destroyed, and keeps the others', async (t) => {

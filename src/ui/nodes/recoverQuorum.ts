@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import type { RecoveryForecast } from '../../core/nodes/recoverQuorum';
+import { hasAbility } from '../../core/model/abilities';
 import { ENOUGH_NODES } from '../../core/model/quorum';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { clusterCommand } from '../calls/frames';
@@ -10,6 +11,15 @@ import { confirmByTyping } from '../confirmLoss';
 
 const BUTTON = 'Recover Quorum';
 const REPLACE = 'Replace Node';
+
+/** It names no app, because a cluster without quorum shows no warnings about its apps. */
+const warnOfDisks = (cluster: ClusterSnapshot): { warning: string } | undefined =>
+  hasAbility(cluster, 'checks')
+    ? {
+        warning:
+          'A recovery restarts all processes, which erases the files on their own disks, such as an SQLite database or uploads.',
+      }
+    : undefined;
 
 /** For clusters that have permanently lost most of their nodes. Only a user can give up nodes that may still have data. */
 export const recoverQuorum = clusterCommand(
@@ -30,7 +40,7 @@ export const recoverQuorum = clusterCommand(
     const recovered = await withProgress(`Recovering quorum of ${cluster.name}`, (context) =>
       recovery.recover(cluster.id, context, { force }),
     );
-    if (call.by === 'program') return recovered;
+    if (call.by === 'program') return { ...recovered, ...warnOfDisks(cluster) };
     const hasLostNodes = forecast?.survivors.length !== cluster.nodes.length;
     const message = [
       `${cluster.name} has quorum again.`,
@@ -46,8 +56,10 @@ export const recoverQuorum = clusterCommand(
   },
 );
 
-async function isConfirmed({ name, software }: ClusterSnapshot, forecast: RecoveryForecast): Promise<boolean> {
-  if (!(await confirm(`Recover the quorum of ${name}?`, describe(forecast, software.consensus), BUTTON))) return false;
+async function isConfirmed(cluster: ClusterSnapshot, forecast: RecoveryForecast): Promise<boolean> {
+  const { name, software } = cluster;
+  const detail = [describe(forecast, software.consensus), warnOfDisks(cluster)?.warning ?? []].flat().join('\n\n');
+  if (!(await confirm(`Recover the quorum of ${name}?`, detail, BUTTON))) return false;
   if (forecast.isUnderWay || !(forecast.canReturn || forecast.wouldSaveData)) {
     return true;
   }

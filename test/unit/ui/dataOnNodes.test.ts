@@ -6,6 +6,7 @@ import { swarmPlatform } from '../../../src/platforms/swarm/platform';
 import type { Command } from '../../../src/ui/calls/services';
 import { runFaultDrill } from '../../../src/ui/drill/runFaultDrill';
 import { powerCommand } from '../../../src/ui/nodes/power';
+import { recoverQuorum } from '../../../src/ui/nodes/recoverQuorum';
 import { removeNode } from '../../../src/ui/nodes/removeNode';
 import { replaceNode } from '../../../src/ui/nodes/replaceNode';
 import { resizeNodes } from '../../../src/ui/nodes/resizeNodes';
@@ -43,6 +44,7 @@ async function callAsProgram(command: Command, args: object, appWarnings: object
     ask: done,
     nodes: { power: done },
     members: { remove: done, replace: done },
+    recovery: { recover: done },
     sizes: { resize: done },
     updates: { update: done },
     drills: { run: done },
@@ -61,4 +63,8 @@ describe('A program that takes nodes down', () => {
       const warning = await callAsProgram(command, args, [database]);
       assert.match(warning ?? '', /^shop keeps an SQLite database.* of its processes\.$/);
     });
+
+  it('always hears of it from Recover Quorum, because a cluster without quorum shows no warnings', async () => {
+    assert.match((await callAsProgram(recoverQuorum, {}, [])) ?? '', /erases the files on their own disks/);
+  });
 });

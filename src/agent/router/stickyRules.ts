@@ -83,11 +83,14 @@ export function writeCookie(cookie: Cookie, id: string, condition: string): stri
   const add = (domain: string): string =>
     `  http-response add-header Set-Cookie "${name}=${value}; Path=/${domain}${isLasting ? `; ${MAX_AGE}` : ''}%[var(txn.site),field(2,/)]" if ${condition}`;
   const domain = String.raw`${OF_APP},regsub(^.*;\s*domain\s*=\s*,),word(1,;),set-var(txn.domain)`;
+  // Another app of the domain may overwrite a cookie with the plain name, but not the one for this host.
+  const forHost =
+    name === COOKIE ? 'always_true' : String.raw`${OF_APP} -m reg '^(?!.*;\s*domain\s*=\s*[a-z0-9._-]+(;|$))'`;
   return `  acl sets_cookie res.fhdr(set-cookie) -m found
   http-response allow unless sets_cookie${mode === 'on' ? ` || ${hasMoved}` : ''}
 ${followSameSite(cookie)}
   # It is for the host, for the domain, or for both, as the cookies of the app are.
-  acl for_host ${OF_APP} -m reg '${String.raw`^(?!.*;\s*domain\s*=\s*[a-z0-9._-]+(;|$))`}'
+  acl for_host ${forHost}
   http-response set-var(txn.shared) var(txn.domain) if { '${domain}' -m reg '^[a-z0-9._-]+$' }
 ${add('')} for_host || ${condition} !{ var(txn.shared) -m found }
 ${add('; Domain=%[var(txn.shared)]')} { var(txn.shared) -m found }`;

@@ -77,7 +77,7 @@ describe('A visitor of a new app', { timeout: 120_000 }, () => {
         '/lax': ['SameSite=Lax'],
         '/strict': [stickySessions ? 'SameSite=Lax' : 'SameSite=Strict'],
         '/embedded': ['SameSite=None'],
-        '/shared': ['Domain=.shop.test'],
+        '/shared': stickySessions ? ['', 'Domain=.shop.test'] : ['Domain=.shop.test'],
         '/both': ['SameSite=Lax', 'Domain=shop.test,SameSite=Lax'],
         '/odd': [''],
       };
@@ -103,6 +103,18 @@ describe('A visitor of a new app', { timeout: 120_000 }, () => {
       for (const cookie of [cookies.join('; '), cookies.toReversed().join('; ')])
         assert.equal((await router.visit('shop.test', { headers: { cookie } })).text, server.id);
     }
+  });
+
+  it('stays with its process if another app sets cookies for the same domain', async (t) => {
+    const { router, shop, start } = await setUp(t);
+    const settings = { stickySessions: true };
+    await router.serve([routeOf('shop', shop, settings), routeOf('blog', await start(1), settings)]);
+    const login = await router.visit('shop.test/shared');
+    const ofHost = ofRouter(login).filter((line) => !line.includes('Domain='));
+    const ofDomain = ofRouter(await router.visit('blog.test/shared')).filter((line) => line.includes('Domain='));
+    const cookie = [...ofDomain, ...ofHost].map((line) => line.split(';')[0]).join('; ');
+    const pages = await repeatedly(6, () => router.visit('shop.test', { headers: { cookie } }));
+    assert.deepEqual([...new Set(pages.map(({ text }) => text))], [login.text]);
   });
 
   it('is spread by a release, also if all visitors came to one process', async (t) => {

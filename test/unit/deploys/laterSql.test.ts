@@ -123,13 +123,13 @@ describe('A new SQL file', () => {
     computer.write({
       ...PHONE,
       'migrations/003_copy.sql': 'UPDATE users SET phone = tel;',
-      'migrations/004_latest.sql': 'INSERT INTO calls SELECT tel FROM users;',
+      'migrations/004_latest_testimonials.sql': 'INSERT INTO calls SELECT tel FROM users;',
       'migrations/005_drop.sql': 'ALTER TABLE users DROP COLUMN tel;',
       'migrations/006_seed.sql': 'INSERT INTO users VALUES (1);',
       'scripts/1_clear.sql': 'DELETE FROM users;',
     });
     await deploy(APPLY);
-    assert.deepEqual(applied, ['002_phone.sql', '003_copy.sql', '004_latest.sql', '005_drop.sql']);
+    assert.deepEqual(applied, ['002_phone.sql', '003_copy.sql', '004_latest_testimonials.sql', '005_drop.sql']);
   });
 
   for (const creation of ['CREATE DATABASE trial;', "SELECT 'CREATE DATABASE trial' WHERE true\\gexec"])

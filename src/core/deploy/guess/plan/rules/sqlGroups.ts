@@ -1,6 +1,6 @@
 /** Which SQL files belong together, and in which order they run. */
 import { basename, dirname, join } from 'node:path/posix';
-import { expandIncludes, hasSampleName, isSampleData, numberedFolderOf } from '../../../sql/includes';
+import { expandIncludes, hasSampleWord, isSampleData, numberedFolderOf } from '../../../sql/includes';
 import type { SqlFile } from '../../../sql/sqlFile';
 
 export interface SqlGroup {
@@ -34,7 +34,7 @@ export function listMigrations(all: readonly SqlFile[]): SqlFile[] {
   const folders = new Set(all.filter(isMigration).flatMap((file) => numberedFolderOf(file) ?? []));
   const isStep = (file: SqlFile): boolean =>
     folders.has(numberedFolderOf(file) ?? '') &&
-    (file.kind === 'other' || (file.kind === 'rows' && !hasSampleName(file.name)));
+    (file.kind === 'other' || (file.kind === 'rows' && !hasSampleWord(file.name)));
   return all.filter((file) => isMigration(file) || isStep(file));
 }
 

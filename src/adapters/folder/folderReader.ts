@@ -154,8 +154,8 @@ async function pack(folder: string, wanted: string, signal: AbortSignal): Promis
     for (const found of await list(path.join(folder, parent))) {
       if (entries.length > MAX_ENTRIES) return;
       const name = parent === '' ? found.name : `${parent}/${found.name}`;
-      // A static site would serve the file, and each edit of it would spoil the build's cache.
-      if (skipped.has(name) || found.name === APP_FILE) continue;
+      // A static site would serve the file, and each edit of it would spoil the build's cache. Windows and macOS read it in any spelling.
+      if (skipped.has(name) || found.name.toLowerCase() === APP_FILE) continue;
       const verdict = parentVerdict.of(found.name);
       const file = path.join(folder, name);
       if (!verdict.isIgnored) {

@@ -19,7 +19,7 @@ import type { Change } from './change';
 import { configForBuild } from './databaseValues';
 import { checkRoom, checkRoomBesideBase, waitForCopies } from './distribute';
 import { isChosenCommand } from './releaseCommand';
-import { describeBuild, withCommands } from './releases';
+import { describeBuild, listFileSecrets, withCommands } from './releases';
 import { untilRolledBack } from './stopBuild';
 import { AgentError } from '../errors';
 
@@ -121,6 +121,7 @@ async function buildAndCopy(
       (record?.fields[fieldId('command', 'release')] !== undefined ||
         isChosenCommand(build.releaseCommand ?? '', planned));
     const stopSeconds = record === undefined ? planned?.stopSeconds : numbersOf(record.fields, 'stop');
+    const formerSecrets = listFileSecrets(change.data);
     const { publicFiles, publicSenders, publicHashes } = source;
     const ofFolder =
       'image' in input
@@ -134,7 +135,7 @@ async function buildAndCopy(
             commit: input.commit,
           };
     return {
-      data: { ...change.data, build: { ...build, ...ofFolder, isReleaseChosen, stopSeconds, record } },
+      data: { ...change.data, build: { ...build, ...ofFolder, isReleaseChosen, stopSeconds, record, formerSecrets } },
       base: base?.tag,
     };
   } finally {

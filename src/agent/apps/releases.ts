@@ -1,4 +1,5 @@
 /** How an image and a config become a release, and what a release does to its app's record. */
+import { fieldId } from '../../core/model/appFile';
 import { FIRST_WEB_PROCESSES } from '../../core/model/appRules';
 import { CMD, ENTRYPOINT, splitCommand } from '../../core/model/appSettings';
 
@@ -139,6 +140,14 @@ export function withRelease(
 export function withRestart(app: AppRecord, types: readonly string[]): AppRecord {
   const mark = Math.max(0, ...Object.values(app.restarts)) + 1;
   return { ...app, restarts: { ...app.restarts, ...Object.fromEntries(types.map((type) => [type, mark])) } };
+}
+
+/** The values that any deis.jsonc has generated or asked for, and that the app still has. Undefined if there are none. */
+export function listFileSecrets({ config, build }: ReleaseData): string[] | undefined {
+  const names = Object.keys(config).filter(
+    (name) => build?.record?.fields[fieldId('secret', name)] !== undefined || build?.formerSecrets?.includes(name),
+  );
+  return names.length === 0 ? undefined : names;
 }
 
 /** Undefined if nothing changes. The summary names no value. */

@@ -20,8 +20,7 @@ import { withoutReplacedValues, withValues } from './databaseValues';
 import { otherAppsOf } from './keptPlans';
 import { warnOfReplacedRedis } from './redisValue';
 import { runsInRollBack } from './releaseCommand';
-import { withRelease, warnOfTypes } from './releases';
-import { fieldsOfKind } from '../../core/model/appFile';
+import { listFileSecrets, withRelease, warnOfTypes } from './releases';
 
 export async function readEarlier(app: AppRecord, wanted: number): Promise<ReleaseData> {
   const release = app.releases.find(({ version }) => version === wanted);
@@ -34,12 +33,13 @@ export async function readEarlier(app: AppRecord, wanted: number): Promise<Relea
 /** The earlier release as it runs again. It keeps the secrets that a deis.jsonc has added since, because the app's data may need them. */
 export function dataForRollBack(app: AppRecord, now: ReleaseData, stored: ReleaseData): ReleaseData {
   const earlier = withoutReplacedValues(app, stored);
-  const added = fieldsOfKind(now.build?.record?.fields, 'secret').flatMap(([name]) =>
+  const formerSecrets = listFileSecrets(now);
+  const added = (formerSecrets ?? []).flatMap((name) =>
     Object.hasOwn(earlier.config, name) ? [] : [[name, now.config[name] ?? null] as const],
   );
   const data = withValues(earlier, Object.fromEntries(added))?.data ?? earlier;
   const record = recordForRollBack(now.build?.record, data.build?.record);
-  return { ...data, build: data.build && { ...data.build, record } };
+  return { ...data, build: data.build && { ...data.build, record, formerSecrets } };
 }
 
 export async function rollBack(agent: Agent, stream: Stream, input: Input<'rollBack'>): Promise<Result<'rollBack'>> {

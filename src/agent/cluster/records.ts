@@ -237,6 +237,8 @@ const Build = v.object({
   pulled: v.optional(v.string()),
   /** The deis.jsonc that it was deployed with. A deploy of only the code keeps that of the release before. */
   record: v.optional(FileRecordSchema),
+  /** The names of the secrets that earlier releases have got from a deis.jsonc. */
+  formerSecrets: v.optional(v.array(v.string())),
   /** By process type. */
   stopSeconds: v.optional(v.record(v.string(), v.number())),
   cron: v.optional(v.array(JobDefinition)),

@@ -7,7 +7,7 @@ import { changesOf } from './changes';
 import { compareApp, type Difference } from './compare';
 import { describeChange, describeLeft, describePostponed } from './describe';
 import { declaredFields, type LiveApp } from './fields';
-import { exposedBy, replacesData } from './risks';
+import { exposedBy, replacesData, startsWebByDefault } from './risks';
 
 /** A git key can already replace the code, which can do all that these do. */
 const APPLIED: readonly FieldKind[] = ['value', 'buildValue', 'command', 'count', 'stop', 'health', 'init'];
@@ -46,7 +46,12 @@ export function decidePush({ app, apps, live, newApps, fillIn }: Pushed) {
     );
 
   const open = differences.filter(({ verdict }) => verdict !== 'left');
-  const applied = open.filter((each) => each.verdict === 'change' && (APPLIED.includes(each.kind) || isHidden(each)));
+  const applied = open.filter(
+    (each) =>
+      each.verdict === 'change' &&
+      (APPLIED.includes(each.kind) || isHidden(each)) &&
+      !startsWebByDefault(app, live, each),
+  );
   const postponed = open.filter((each) => !applied.includes(each));
   const named = postponed.filter(({ kind }) => kind !== 'secret');
   const site = apps[0]?.name ?? app.name;

@@ -1,8 +1,10 @@
 /** What a deploy with the file would change, as its caller is asked about it. It does no I/O. */
 import type { FieldKind } from '../../model/appFile';
+import type { NamedApp } from './appFile';
 import type { Difference } from './compare';
 import { describeChange } from './describe';
-import { exposedBy, replacesData } from './risks';
+import type { LiveApp } from './fields';
+import { exposedBy, replacesData, startsWebByDefault } from './risks';
 
 export interface ProposedChange {
   readonly app: string;
@@ -67,16 +69,23 @@ interface Surroundings {
   readonly lacksBucket: boolean;
 }
 
-export function proposeChange(app: string, difference: Difference, around: Surroundings): ProposedChange {
+export function proposeChange(
+  declared: NamedApp,
+  live: LiveApp,
+  difference: Difference,
+  around: Surroundings,
+): ProposedChange {
+  const app = declared.name;
   const { kind, verdict } = difference;
   const exposed = exposedBy(app, difference);
   const exposes = exposed !== undefined && around.isRunningPrivately(exposed);
+  const startsWeb = startsWebByDefault(declared, live, difference);
   return {
     app,
     kind,
-    text: describeChange(difference),
+    text: describeChange(difference) + (startsWeb ? '. They answer at its public address' : ''),
     isRefused: verdict === 'change' && replacesData(difference),
-    needsUser: verdict === 'conflict' || exposes || (kind === 'uploads' && around.lacksBucket),
+    needsUser: verdict === 'conflict' || exposes || startsWeb || (kind === 'uploads' && around.lacksBucket),
     difference,
   };
 }

@@ -15,6 +15,11 @@ const INCLUDED = /^[ \t]*\\(?:ir?|include(?:_relative)?)[ \t]+['"]?([^\s'";]+)/g
 const peek = (folders: FolderReader, top: string, file: string): Promise<string | undefined> =>
   folders.readText(top, file).catch(() => undefined);
 
+/** From the listing, because Windows and macOS open a file by any spelling. */
+const isFile = async (folders: FolderReader, top: string, name: string): Promise<boolean> =>
+  (await folders.list(top, path.posix.dirname(name))).includes(path.posix.basename(name)) &&
+  (await folders.list(top, name)).length === 0;
+
 /**
  * The texts of the SQL files in a folder and in the folders in it, by name, with numbers in their order. It leaves out those that undo a
  * migration, and those that git ignores, which may be a dump of real data, and which a push would lack.
@@ -63,6 +68,13 @@ export async function readTables(
   }
 
   const skipped = app.init?.skip?.map((name) => path.posix.normalize(name)) ?? [];
+  for (const [index, name] of skipped.entries())
+    if (!(await isFile(folders, top, name).catch(() => false)))
+      throw mistakeAt(
+        file,
+        ['apps', app.key, 'init', 'skip', index],
+        `There is no file ${name} to skip. Its path begins at the folder of this file.`,
+      );
   const listed: SqlFile[] = [];
   /** The first file that creates tables, if it is skipped. The others build on it, so they must not run on an empty database. */
   let base: string | undefined;

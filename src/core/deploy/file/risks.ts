@@ -1,14 +1,20 @@
 /** The changes of a file that only a user in the window may agree to. */
+import { fieldId } from '../../model/appFile';
 import { leadsToData } from '../../model/dataValues';
 import type { Difference } from './compare';
-import { pathOf } from './fields';
+import { pathOf, type LiveApp } from './fields';
 import { referencesIn, refersToStore, STORES } from './references';
+import type { AppKeys } from './schema';
 
 /** The app that browsers can reach in a new way after this change of `app`, if there is one. */
 export function exposedBy(app: string, { kind, name, wanted, live }: Difference): string | undefined {
   if (kind === 'public') return wanted === 'true' && live === 'false' ? app : undefined;
   return kind === 'path' && wanted !== undefined ? pathOf(name, wanted).app : undefined;
 }
+
+/** Whether a public app would get web processes only because the file no longer has their number. */
+export const startsWebByDefault = ({ processes }: AppKeys, { settings }: LiveApp, { id, live }: Difference): boolean =>
+  id === fieldId('count', 'web') && live === '0' && processes?.['web']?.count === undefined && !settings.isPrivate;
 
 /** The stores that a value refers to, each marked if the value also has its server from there. */
 const storesIn = (text: string): string =>

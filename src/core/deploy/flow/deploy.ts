@@ -5,7 +5,7 @@ import { completeSources } from './completeSources';
 import { asGiven, type Deployment, type DeployRequest, type Folder, type FolderRequest } from './deployment';
 import type { Flow } from './flow';
 import { askAboutEdits, compareWithCluster, followPlan } from './followPlan';
-import { keepPlanAfterBuilds } from './keptPlans';
+import { keepPlanAfterBuilds, keepPlanAfterRelease } from './keptPlans';
 import { readFolder, readPlan } from './readPlan';
 import { noteSecureCookie } from './secureCookie';
 import { addStores } from './setUp';
@@ -14,7 +14,14 @@ import { askAboutSqlFiles } from './sqlFiles';
 import { fromDockerfileAlone, onPlatformWithoutPlans } from './withoutPlan';
 import { nodeMbFor } from '../guess/plan/plan';
 import { scaleOnOldAgents } from './followFile';
-import { CANT_WRITE, declaredDeployment, editAsFile, fromWrittenFile, hasAppFile } from './withFile';
+import {
+  CANT_WRITE,
+  declaredDeployment,
+  describeUnappliedFile,
+  editAsFile,
+  fromWrittenFile,
+  hasAppFile,
+} from './withFile';
 
 /**
  * Every deploy from this computer, for users and programs alike. No running app changes until all builds have passed, and a cancelled
@@ -22,7 +29,7 @@ import { CANT_WRITE, declaredDeployment, editAsFile, fromWrittenFile, hasAppFile
  */
 export async function deploy(flow: Flow, request: DeployRequest): Promise<Deployed[]> {
   const decided = request.usesPlan ? await planDeployment(flow, request) : asGiven(request);
-  const deployment = await completeSources(flow, decided, request);
+  const deployment = await noteUnappliedFile(flow, await completeSources(flow, decided, request));
 
   return await flow.withRollout(deployment, async (rollout) => {
     const images = await rollout.build();
@@ -32,9 +39,18 @@ export async function deploy(flow: Flow, request: DeployRequest): Promise<Deploy
     const sqlAnswers = await askAboutSqlFiles(flow, deployment, images);
     const migrated = await flow.questions.applySchemas(deployment, images);
     const releases = await rollout.release({ withoutReleaseCommand: migrated, sqlAnswers });
+    await keepPlanAfterRelease(flow, deployment);
     await scaleOnOldAgents(flow, deployment);
     return await noteSecureCookie(flow, deployment, await rollout.look(releases));
   });
+}
+
+/** A program sees no plan, so only a warning tells it that a deis.jsonc was left out. */
+async function noteUnappliedFile(flow: Flow, deployment: Deployment): Promise<Deployment> {
+  const { cluster, source } = deployment.request;
+  if (flow.questions.hasUser || deployment.declared || source.kind !== 'docker' || !hasAbility(cluster, 'databases'))
+    return deployment;
+  return { ...deployment, notices: [...deployment.notices, ...(await describeUnappliedFile(flow, source.folder))] };
 }
 
 /** Decides what is built of a folder, and what goes live with it. */

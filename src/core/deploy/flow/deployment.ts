@@ -91,6 +91,8 @@ export interface PlanRecord {
   readonly plan: KeptPlan;
   /** Hashes of the notices about values that this workspace has shown. */
   readonly shownHere: readonly string[];
+  /** It is that of a running app's first deis.jsonc, so the earlier plan stays in force unless the release succeeds. */
+  readonly awaitsRelease?: boolean;
 }
 
 /** What is built and released. */
@@ -113,7 +115,7 @@ export interface Deployment {
     readonly isFirst: boolean;
     readonly needsScaling: boolean;
   };
-  /** It is kept when the builds have passed. */
+  /** It is kept when the builds have passed, unless it awaits the release. */
   readonly record?: PlanRecord | undefined;
   /** What differs from the files, and stays so. */
   readonly notices: readonly string[];

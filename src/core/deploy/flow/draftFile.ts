@@ -137,6 +137,16 @@ export async function draftOfRunning(
       refuse(
         `${each.name} was not deployed from ${folder}, so its ${APP_FILE} can't be written there. Deploy it from its folder once, then try again.`,
       );
+    // The Compose file may have got the image from `.env`, or from a file that git ignores.
+    if (
+      kept?.usesCompose === true &&
+      live.record === undefined &&
+      (live.image ?? guess?.image) !== guess?.image &&
+      build === undefined
+    )
+      refuse(
+        `${each.name} runs an image that the committed Compose file does not name, so ${APP_FILE} can't be written. Name the image there, then try again.`,
+      );
     const exposed =
       build && readPorts(withStage((await readDockerfile(folders, folder, build)) ?? '', build.stage), true).port;
     const port = live.port ?? build?.port ?? guess?.port;

@@ -41,5 +41,9 @@ export async function keepRecord(flow: Flow, clusterId: string, { plan, shownHer
 }
 
 export async function keepPlanAfterBuilds(flow: Flow, { request, record }: Deployment): Promise<void> {
-  if (record !== undefined) await keepRecord(flow, request.cluster.id, record);
+  if (record !== undefined && record.awaitsRelease !== true) await keepRecord(flow, request.cluster.id, record);
+}
+
+export async function keepPlanAfterRelease(flow: Flow, { request, record }: Deployment): Promise<void> {
+  if (record?.awaitsRelease === true) await keepRecord(flow, request.cluster.id, record);
 }

@@ -1,6 +1,7 @@
 /** Compares a folder's deis.jsonc with its apps. It changes nothing. */
 import { APP_FILE } from '../../model/appFile';
 import { DATABASE_VARIABLE } from '../../model/database';
+import { leadsToData } from '../../model/dataValues';
 import { plannedApp, type KeptPlan } from '../../model/keptPlan';
 import { describeOrigin, seenFrom } from '../../model/origin';
 import type { Tables } from '../../model/tables';
@@ -86,7 +87,11 @@ function proposeApp(
 
 function openSecretsOf({ declared, live, differences }: ComparedApp): OpenSecret[] {
   const { isReleased, hasKeptData, databases, config } = live;
-  const mayHaveData = !isReleased && (hasKeptData || databases.length > 0 || DATABASE_VARIABLE in config);
+  const asksForDatabase = differences.some(
+    ({ kind, name, text }) => kind === 'secret' && text === 'ask' && leadsToData(name, text),
+  );
+  const mayHaveData =
+    !isReleased && (hasKeptData || databases.length > 0 || DATABASE_VARIABLE in config || asksForDatabase);
   return differences
     .filter(
       ({ kind, verdict, text }) => kind === 'secret' && verdict === 'change' && (text !== 'generate' || mayHaveData),
@@ -170,7 +175,7 @@ export async function compareFile(
     changes.push(...proposeApp(each, top, isOwn));
     for (const difference of differences)
       if (difference.verdict === 'left') notices.push(describeLeft(name, difference));
-      else changes.push(proposeChange(name, difference, around));
+      else changes.push(proposeChange(declared, live, difference, around));
 
     const asked = openSecretsOf(each).map((secret) => secret.name);
     if (live.isReleased && asked.length === 0) continue;

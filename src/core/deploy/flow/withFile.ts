@@ -1,4 +1,5 @@
 /** The ways in which a deis.jsonc takes part in a deploy: it is there, the plan writes it, or it has gone. */
+import path from 'node:path';
 import { APP_FILE } from '../../model/appFile';
 import { cancelled, invalidInput } from '../../model/errors';
 import { plannedApp } from '../../model/keptPlan';
@@ -24,7 +25,7 @@ import { findSource } from './readPlan';
 import { draftsOfPlan } from './setUpPlan';
 import { hasConflicts } from '../file/proposal';
 
-export const CANT_WRITE = `No ${APP_FILE} was written, because the plan has a command or a path that can't be committed, such as a command from a file that git ignores.`;
+export const CANT_WRITE = `No ${APP_FILE} was written, because the plan has a command, an image or a path that can't be committed, such as one from .env or from a file that git ignores.`;
 
 /** For the subfolder from which a running app of a file is built. */
 async function findFileAbove(
@@ -95,6 +96,21 @@ export const hasAppFile = async (
   { parts }: Pick<Flow, 'parts'>,
   { folder }: { readonly folder: string },
 ): Promise<boolean> => (await parts.deps.deployTools.folders.list(folder, '.')).includes(APP_FILE);
+
+/** For a deploy that follows no file. It names one that is in the folder, or one further up that builds an app from this folder. */
+export async function describeUnappliedFile({ parts }: Flow, folder: string): Promise<string[]> {
+  for (let top = path.resolve(folder); top !== path.dirname(top); top = path.dirname(top)) {
+    const place = path.relative(top, folder);
+    // A file with a mistake must not stop a deploy that does not use it.
+    const file = await readAppFile(parts.deps.deployTools.folders, top).catch(() => undefined);
+    const buildsFolder = file?.apps.some((app) => path.relative(place, buildOf(app)?.place ?? '') === '');
+    if (place === '' ? await hasAppFile({ parts }, { folder }) : buildsFolder === true)
+      return [
+        `${path.join(top, APP_FILE)} was not applied. To apply it, deploy its folder without "way", "changes", "port", "context" and "dockerfile".`,
+      ];
+  }
+  return [];
+}
 
 /** Undefined if no file has a say, so that the plan has to guess. */
 export async function declaredDeployment(

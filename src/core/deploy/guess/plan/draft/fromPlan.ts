@@ -184,11 +184,16 @@ async function gather(
   return { ...keys, init: { ...(await listSql(drafting, lines)), command: scripts.length > 1 ? scripts : scripts[0] } };
 }
 
-/** A command may have a secret from `.env` or from a file that git ignores. */
-const hasHiddenCommand = (line: Line, { lines }: Plan): boolean =>
-  'command' in line &&
-  line.command !== undefined &&
-  !lines.some((each) => 'command' in each && each.command === line.command);
+function commandOrImageOf(line: Line): string | undefined {
+  if (line.kind === 'app') return line.deploys?.kind === 'image' ? line.deploys.image : undefined;
+  return 'command' in line ? line.command : undefined;
+}
+
+/** A command or an image may have a value from `.env` or from a file that git ignores. */
+function isHidden(line: Line, { lines }: Plan): boolean {
+  const text = commandOrImageOf(line);
+  return text !== undefined && !lines.some((each) => commandOrImageOf(each) === text);
+}
 
 /** The types that would start although the plan does not want them. */
 function stoppedTypes({ app: main }: Plan, app: string, lines: readonly Line[]): AppKeys['processes'] {
@@ -245,11 +250,11 @@ async function draftApp(drafting: Drafting, names: Keys, own: AppLine): Promise<
   return { key: names.get(app) ?? '', set: shown, offered, reasons, isOffered: !own.isChosen };
 }
 
-/** Undefined if the plan has a command that must not be committed. */
+/** Undefined if the plan has a command or an image that must not be committed. */
 export async function draftFromPlan(drafting: Drafting): Promise<DraftedApp[] | undefined> {
   const { plan, ofClone } = drafting;
-  if (chosenLines(plan, 'process', 'release').some((line) => hasHiddenCommand(line, ofClone))) return undefined;
-  const lines = plan.lines.filter((line) => !hasHiddenCommand(line, ofClone));
+  if (chosenLines(plan, 'app', 'process', 'release').some((line) => isHidden(line, ofClone))) return undefined;
+  const lines = plan.lines.filter((line) => !isHidden(line, ofClone));
   const names = keysOf(plan);
   const apps = [];
   for (const line of lines)

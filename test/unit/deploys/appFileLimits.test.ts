@@ -1,0 +1,170 @@
+/** What a deis.jsonc must never cost: a key, a private value, or the knowledge of what was applied. */
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { describe, it, type TestContext } from 'node:test';
+import { folderReader } from '../../../src/adapters/folder/folderReader';
+import { writeAppFile } from '../../../src/ui/deploy/writeAppFile';
+import { answering, Computer, CONTEXT, textOf, type Files } from './computer';
+import { CRASHES, MemoryCluster } from './memoryCluster';
+
+const Dockerfile = 'FROM busybox\nEXPOSE 80\nCMD ["serve"]\n';
+const KEY = { generate: true };
+
+const fileOf = (site: object): Files => ({ 'deis.jsonc': JSON.stringify({ apps: { site } }, null, 2) });
+
+const read = ({ folder }: Computer): string => readFileSync(path.join(folder, 'deis.jsonc'), 'utf8');
+
+async function open(t: TestContext, files: Files) {
+  const cluster = await MemoryCluster.start(t);
+  return { cluster, computer: new Computer(t, cluster, { Dockerfile, ...files }) };
+}
+
+describe('A generated key', () => {
+  it('survives every rollback to the time before the file, unlike a value that the user has set', async (t) => {
+    const { cluster, computer } = await open(t, {});
+    await computer.deployAsProgram('shop');
+    const [{ version } = assert.fail()] = cluster.record('shop').releases;
+    computer.write(fileOf({ env: { KEY } }));
+    await computer.deployAsProgram('shop');
+    const values = await computer.readConfig('shop');
+    assert.deepEqual(Object.keys(values), ['KEY']);
+
+    for (const between of [
+      () => undefined,
+      () => computer.setConfig('shop', { OWN: 'one' }),
+      () => computer.deployAsProgram('shop', '', { port: 80 }),
+    ]) {
+      await between();
+      assert.equal(textOf(await computer.rollBack('shop', version), 'error'), '');
+      assert.deepEqual(await computer.readConfig('shop'), values);
+    }
+  });
+
+  it('is asked for if a new app asks for the address of its database', async (t) => {
+    const { computer } = await open(t, fileOf({ env: { MONGODB_URI: { ask: true }, KEY } }));
+    await computer.deploy('', answering('Deploy', 'mongodb://db.example.test', 'earlier'));
+    assert.equal((await computer.readConfig('shop'))['KEY'], 'earlier');
+  });
+});
+
+describe('A removed count of 0 web processes', () => {
+  const worker = { command: 'work' };
+  async function withoutWeb(t: TestContext, site: object = {}) {
+    const opened = await open(t, fileOf({ ...site, processes: { web: { count: 0 }, worker } }));
+    await opened.computer.deployAsProgram('shop');
+    opened.computer.write(fileOf({ ...site, processes: { worker } }));
+    return { ...opened, count: () => opened.cluster.record('shop').scale['web'] };
+  }
+
+  it('starts them at a public address only after a confirmation', async (t) => {
+    const { computer, count } = await withoutWeb(t);
+    for (const deploy of [() => computer.push('shop'), () => computer.deployAsProgram('shop')]) {
+      assert.match(textOf(await deploy()), /not applied to shop.*Run 3 web processes/);
+      assert.equal(count(), 0);
+    }
+    assert.match(textOf(await computer.deployFromRow('shop', answering('Apply and Deploy'))), /public address/);
+    assert.equal(count(), 3);
+  });
+
+  it('needs no confirmation in a private app', async (t) => {
+    const { computer, count } = await withoutWeb(t, { public: false });
+    await computer.push('shop');
+    assert.equal(count(), 3);
+  });
+
+  it('needs no confirmation if another count takes its place', async (t) => {
+    const { computer, count } = await withoutWeb(t);
+    computer.write(fileOf({ processes: { web: { count: 3 }, worker } }));
+    await computer.push('shop');
+    assert.equal(count(), 3);
+  });
+});
+
+describe('A deis.jsonc', () => {
+  it('is refused if an entry of "skip" names no file', async (t) => {
+    const { cluster, computer } = await open(t, { 'db/1.sql': 'CREATE TABLE a ();', 'db/seeds/2.sql': 'SELECT 1;' });
+    for (const entry of ['db/seed/2.sql', 'db/seeds']) {
+      computer.write(fileOf({ database: true, init: { sql: ['db'], skip: ['./db/1.sql', entry] } }));
+      assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /line 11\. There is no file db\/seed/);
+    }
+    assert.deepEqual(cluster.records, []);
+  });
+
+  it('is written without a skipped file that a clone lacks', async (t) => {
+    const committed = {
+      'package.json': '{ "dependencies": { "pg": "8" } }',
+      'migrations/001_a.sql': "CREATE TABLE users (password text); INSERT INTO users VALUES ('admin');",
+      '.gitignore': '*_local.sql\n',
+    };
+    const { cluster, computer } = await open(t, {
+      ...committed,
+      'migrations/002_local.sql': 'CREATE TABLE b (id serial);',
+    });
+    computer.writesAppFile = true;
+    await computer.deploy('', answering('Edit as File'));
+    assert.match(read(computer), /^ *"skip"/m);
+    const clone = new Computer(t, cluster, { Dockerfile, ...committed, 'deis.jsonc': read(computer) });
+    assert.equal(textOf(await clone.deployAsProgram('shop'), 'error'), '');
+  });
+
+  it('leaves the guessed plan in force if its first release fails', async (t) => {
+    const compose = (mode: string): Files => ({
+      'compose.yaml': `services: { web: { build: ., ports: [80], environment: { MODE: ${mode} } } }`,
+    });
+    const { cluster, computer } = await open(t, compose('one'));
+    await computer.deploy('', answering('Deploy'));
+    computer.write({ ...fileOf({}), [CRASHES]: '' });
+    assert.notEqual(textOf(await computer.deployAsProgram('shop'), 'error'), '');
+
+    computer.remove('deis.jsonc', CRASHES);
+    computer.write(compose('two'));
+    assert.doesNotMatch(textOf(await computer.deploy('', answering('Apply'))), /last deployed with/);
+    assert.equal(cluster.running('shop')?.env['MODE'], 'two');
+  });
+
+  it('is not written with an image that only .env names', async (t) => {
+    const { cluster, computer } = await open(t, {
+      '.env': 'IMG=example/hidden:1',
+      'compose.yaml': `services:
+  web: { build: ., ports: [80] }
+  search: { image: '\${IMG}', expose: [80] }`,
+    });
+    computer.writesAppFile = true;
+    await computer.deploy('', answering('Edit as File'));
+    assert.doesNotMatch(read(computer), /hidden/);
+    computer.remove('deis.jsonc');
+
+    const shown = await computer.deploy('', answering('shop-search', 'Add', 'Deploy'));
+    assert.equal(cluster.records.length, 2);
+    assert.match(textOf(shown), /No deis\.jsonc was written/);
+    await assert.rejects(computer.call(writeAppFile, { app: 'shop', folder: computer.folder }), /runs an image/);
+    assert.equal(existsSync(path.join(computer.folder, 'deis.jsonc')), false);
+  });
+
+  it('is not sent to a build in another spelling, which Windows and macOS read too', async (t) => {
+    const { computer } = await open(t, { 'Deis.jsonc': '{}' });
+    assert.deepEqual((await folderReader.pack(computer.folder, CONTEXT.signal)).names, ['Dockerfile']);
+  });
+
+  it('is named to a program whose deploy does not apply it', async (t) => {
+    const { computer } = await open(t, {
+      'api/Dockerfile': Dockerfile,
+      'docs/Dockerfile': Dockerfile,
+      'deis.jsonc': '{ "apps": { "site": {}, "api": { "folder": "api" } } }',
+    });
+    assert.equal(textOf(await computer.deployAsProgram('shop', '', {})), '');
+    assert.equal(textOf(await computer.deployAsProgram('docs', 'docs', {})), '');
+    for (const [app, folder, args] of [
+      ['shop', '', { port: 80 }],
+      ['shop', '', { dockerfile: 'Dockerfile' }],
+      ['shop', '', { context: computer.folder }],
+      ['shop-api', 'api', {}],
+      ['other', 'api', { plan: true }],
+    ] as const)
+      assert.match(textOf(await computer.deployAsProgram(app, folder, args), 'output'), /deis\.jsonc was not applied/);
+
+    computer.write({ 'deis.jsonc': 'wrong' });
+    assert.equal(textOf(await computer.deployAsProgram('shop-api', 'api', {}), 'error'), '');
+  });
+});

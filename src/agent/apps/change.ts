@@ -183,7 +183,7 @@ export async function applyChange(
       },
     };
     // The tables stay, even if this release does not start.
-    if (tables !== undefined && (await createTables(agent, stream, { app, data, tables }, watch)))
+    if (tables !== undefined && (await createTables(agent, stream, { app, data, tables }, watch, before.build)))
       await edit((record) => ({ ...record, tableHashes }));
     else if (wanted.hasPushedSchema !== true) adviseOnInit(stream, tables?.scripts ?? [], data, before.build);
     if (wanted.skipsReleaseCommand !== true && (await isReleaseCommandDue(stream, what, wanted, before.build)))

@@ -1,6 +1,8 @@
 /** Runs the SQL and the scripts that a deploy brings, if the database is empty. Otherwise only the new files that the user has chosen run. */
+import { APP_FILE, fieldId } from '../../core/model/appFile';
 import { joinNames } from '../../core/model/format';
 import { createsTables, listSqlFiles, SKIPPED_HASH } from '../../core/model/tables';
+import type { Build } from '../cluster/records';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { fallBackTo } from '../system/unexpected';
@@ -30,6 +32,19 @@ function describeSkipped(
   if (app.tableHashes === undefined)
     return `The deploy has not run ${files}, because the database already has tables. ${BY_HAND}`;
   return `${files} ${changed.length === 1 ? 'has' : 'have'} changed, but the tables were left alone, because the database is not empty. ${BY_HAND}`;
+}
+
+/** Only for a command that is new or has changed. A push of a schema has advice of its own. */
+function describeSkippedInit({ app, data, tables }: Release, before: Build | undefined): string | undefined {
+  const [now, earlier] = [data.build, before].map((build) => build?.record?.fields[fieldId('init', 'command')]);
+  // The first file of an app only repeats the script that its plan has had.
+  const isFromPlan = before?.record === undefined && app.tableHashes !== undefined;
+  const hasPush = tables.scripts.some((command) => interactivePushOf(command) !== undefined);
+  if (now === undefined || now === earlier || isFromPlan || hasPush) return undefined;
+  const cause = usesOnlyOwnDatabases(app, data)
+    ? 'the database is not empty'
+    : `${app.name} has no database in the cluster, or one of its values names another`;
+  return `The deploy has not run the command of "init" in ${APP_FILE}, because ${cause}. If the command is safe to repeat at every deploy, move it to "release". To run it once, use Run Command in App.`;
 }
 
 /** A script has no transaction around it, and nothing here drops a table. */
@@ -62,12 +77,13 @@ async function nameUnchosen(agent: Agent, stream: Stream, release: Release): Pro
   return `The deploy has not run ${joinNames(files)}, because the database is empty, and the SQL that creates its tables was not chosen. Create them with Open psql.`;
 }
 
-/** Resolves with whether it has run them. Call it with the app's lock. */
+/** Resolves with whether it has run them. Call it with the app's lock. `before` is the build that runs now. */
 export async function createTables(
   agent: Agent,
   stream: Stream,
   release: Release,
   watch: ReleaseWatch,
+  before: Build | undefined,
 ): Promise<boolean> {
   const { app, data, tables } = release;
   if (!createsTables(tables)) {
@@ -83,7 +99,8 @@ export async function createTables(
   const connection = await connectToOwn(app, data);
   if (connection === undefined || !isEmpty) {
     const skipped = describeSkipped(release, connection && (await applyLaterSql(agent, stream, release, connection)));
-    if (skipped !== undefined) stream.send({ event: 'warning', text: skipped });
+    for (const text of [skipped, describeSkippedInit(release, before)])
+      if (text !== undefined) stream.send({ event: 'warning', text });
     return false;
   }
 

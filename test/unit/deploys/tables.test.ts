@@ -43,6 +43,22 @@ async function deployed(t: TestContext, files?: Files) {
   return { ...started, shown: await started.computer.deploy('', answering('Deploy')) };
 }
 
+describe('The "init" command of a deis.jsonc', () => {
+  it('is named once if it is new or changed, and the database is not empty', async (t) => {
+    const fileOf = (init?: object): Files => ({
+      'deis.jsonc': JSON.stringify({ apps: { site: { database: true, init } } }),
+    });
+    const { computer, psql } = await deployed(t, fileOf());
+    psql.output = '1';
+    const skipped = /has not run the command of "init".*database is not empty.*"release"/;
+    computer.write(fileOf({ command: 'create' }));
+    assert.match(textOf(await computer.deploy('', answering('Apply and Deploy'))), skipped);
+    assert.doesNotMatch(textOf(await computer.deploy()), skipped);
+    computer.write(fileOf({ command: 'create all' }));
+    assert.match(textOf(await computer.push('shop')), skipped);
+  });
+});
+
 describe("A project's SQL file", () => {
   it('is applied once, and later deploys say nothing about it', async (t) => {
     const { computer, applied } = await deployed(t);

@@ -28,11 +28,14 @@ const CHECK_FILE =
 
 const importedBy = (place = ''): string => (place === '' ? '' : `, which ${inProject(place)} imports,`);
 
+/** The last place of a traceback in the project may only call the library that imports the module. */
+const neededAt = (place = ''): string => (place === '' ? '' : `, which is needed at ${inProject(place)},`);
+
 function explainPythonModule({ name }: Found, { crash }: Output): Diagnosis {
   const [since, before] = REMOVED_MODULES.find(([, , names]) => names.test(name.split('.')[0] ?? '')) ?? [];
   if (since === undefined)
     return {
-      cause: `The Python module ${name}${importedBy(crash?.place)} was not found.`,
+      cause: `The Python module ${name}${neededAt(crash?.place)} was not found.`,
       nextStep: `Add its package if the project's requirements lack it. If they have it, the command runs outside their environment, and may need "uv run" or "poetry run" before it. If the module is your own, check its name and its folder.`,
     };
   const library = crash?.library;

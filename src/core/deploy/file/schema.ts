@@ -67,13 +67,11 @@ const RelativePath = matching(
   'This must be a path inside the folder, with forward slashes and without "..".',
 );
 
-const command = (most: number) =>
-  v.pipe(
-    matching(/^(?=.*\S)[^\0\r\n]+$/, 'A command must be one line that is not empty.'),
-    v.maxLength(most, `This command can have at most ${most} characters.`),
-  );
-const Command = command(8_192);
-const InitCommand = command(2_000);
+const command = (most: number, pattern: RegExp, message: string) =>
+  v.pipe(matching(pattern, message), v.maxLength(most, `This command can have at most ${most} characters.`));
+const Command = command(8_192, /^(?=\s*\S)[^\0]+$/, 'A command must not be empty, or contain a NUL byte.');
+/** The record of a release has one of these on each line. */
+const InitCommand = command(2_000, /^(?=.*\S)[^\0\r\n]+$/, 'A command of "init" must be one line that is not empty.');
 
 const AppKey = matching(
   new RegExp(`^(?!(?:database|redis)$|-)[a-z0-9-]{0,${MAX_KEY_LENGTH - 1}}[a-z0-9]$`),

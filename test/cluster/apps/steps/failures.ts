@@ -48,7 +48,7 @@ export async function testFailures(cluster: AppsCluster, t: TestContext): Promis
   await t.test('a start with gunicorn', async () => {
     await assert.rejects(
       deployFiles({ Dockerfile: `${PYTHON}CMD gunicorn shop:app ${AND_MORE}`, 'shop.py': 'import os\nimport stripe' }),
-      /A new web process exited .* Nothing was released\. The Python module stripe, which shop\.py:2 imports, was not found\. Add/,
+      /A new web process exited .* Nothing was released\. The Python module stripe, which is needed at shop\.py:2, was not found\. Add/,
     );
   });
 

@@ -145,7 +145,7 @@ describe('The advice after a failed deploy', () => {
   it('leads no unknown script into the release command, where it could drop the tables at every deploy', () => {
     const output = '{"level":"error","msg":"pq: relation \\"users\\" does not exist"}';
     assert.equal(fixFor(output), undefined);
-    assert.match(adviceFor(output) ?? '', /While the database is empty/);
+    assert.match(adviceFor(output) ?? '', /deis\.jsonc.*"init".*"release"/);
   });
 
   it('names no migration files that the project lacks', () => {

@@ -9,6 +9,7 @@ import { readSqlFolder } from '../../../file/readTables';
 import type { AppKeys } from '../../../file/schema';
 import { shortenDrizzlePush } from '../../frameworks/drizzle';
 import { chosenLines, type Line, type Plan } from '../plan';
+import { SAME_ORIGIN } from '../rules/siteValues';
 import {
   ASK,
   generated,
@@ -149,7 +150,7 @@ function addLine(into: Gathered, line: Line, drafting: Drafting, names: Keys): s
       return ['release'];
     case 'tables':
       if (line.script !== undefined) into.scripts.push(line.script);
-      return [];
+      return [line.script === undefined ? 'init/sql' : 'init/command'];
     case 'values':
     case 'envFile':
       // A deploy with the file offers `.env` again.
@@ -170,6 +171,21 @@ function addLine(into: Gathered, line: Line, drafting: Drafting, names: Keys): s
   }
 }
 
+/** The comment beside a key. For a line that is off, it has the plan's own sentences on why, and on what the app lacks without it. */
+function reasonOf(line: Line): string {
+  const { isChosen, source, text, question } = line;
+  if (isChosen) return source === '' || line.kind === 'tables' ? '' : `Because of ${source}`;
+  const sentences = text.split('. ');
+  return [
+    line.kind === 'folder' && line.path === '' && 'The path is only an example',
+    sentences.find((each) => each.startsWith('It is off by default,')) ??
+      (source !== '' && `It is offered because of ${source}`),
+    question?.no.detail ?? sentences.find((each) => each.startsWith('Without ')),
+  ]
+    .filter(Boolean)
+    .join('. ');
+}
+
 async function gather(
   drafting: Drafting,
   names: Keys,
@@ -179,7 +195,7 @@ async function gather(
   const gathered = new Gathered();
   for (const line of lines)
     for (const key of addLine(gathered, line, drafting, names))
-      if (line.source !== '' && !reasons.has(key)) reasons.set(key, `Because of ${line.source}`);
+      if (!reasons.has(key)) reasons.set(key, reasonOf(line));
   const { keys, scripts } = gathered;
   return { ...keys, init: { ...(await listSql(drafting, lines)), command: scripts.length > 1 ? scripts : scripts[0] } };
 }
@@ -206,7 +222,7 @@ function stoppedTypes({ app: main }: Plan, app: string, lines: readonly Line[]):
 }
 
 async function draftApp(drafting: Drafting, names: Keys, own: AppLine): Promise<DraftedApp> {
-  const { plan } = drafting;
+  const { plan, ofClone } = drafting;
   const { app, isPrivate, internalName, secureCookie } = own;
   const lines = plan.lines.filter((line) => line.app === app);
   const reasons = new Map<string, string>();
@@ -225,6 +241,15 @@ async function draftApp(drafting: Drafting, names: Keys, own: AppLine): Promise<
     others.filter((line) => line.kind !== 'tables' || line === firstTables),
     reasons,
   );
+  // The plan drops a question that the user has left empty, but another cluster may need the value.
+  for (const { name } of chosenLines(ofClone, 'missing').filter((line) => line.app === app))
+    if ((chosen.env?.[name] ?? offered.env?.[name]) === undefined) {
+      offered.env = { ...offered.env, [name]: ASK };
+      reasons.set(`env/${name}`, 'The app may need this value. Uncomment this line to be asked for it');
+    }
+  for (const [name, value] of Object.entries(chosen.env ?? {}))
+    if (value === SAME_ORIGIN)
+      reasons.set(`env/${name}`, "This means the site's own address. The code may ignore an empty value");
   for (const line of lines.filter((each) => each.kind === 'paths')) {
     const target = names.get(line.target) ?? '';
     reasons.set(`paths/${line.prefixes[0] ?? ''}`, 'Everyone on the internet can call the app behind a path');
@@ -236,7 +261,7 @@ async function draftApp(drafting: Drafting, names: Keys, own: AppLine): Promise<
   if (secureCookie !== undefined) reasons.set('https', `Because ${secureCookie} asks for a secure cookie`);
   const skipped = await listSkipped(drafting, lines);
   if (skipped !== undefined)
-    reasons.set('init/skip', 'These files are never run. To create the tables with them, remove them from this list');
+    reasons.set('init/sql', '').set('init/skip', 'These files are never run. To create the tables with them, remove them from this list');
   const set = {
     ...chosen,
     init: { ...chosen.init, ...skipped },

@@ -22,7 +22,7 @@ const OF_PAGES = `${OF_ADDRESS} CORS ALLOW ALLOWED TRUSTED WHITELIST ORIGINS URL
 /** Where the development servers of front ends listen. */
 const PAGE_PORTS = ['5173', '5174', '4173', '4200', '4321'];
 /** Browsers take `/./users` for `/users`. An empty value would give way to the default after `||`, and `//users` is a host. */
-const SAME_ORIGIN = '/.';
+export const SAME_ORIGIN = '/.';
 const SERVES_FILES = /express\.static\(|@fastify\/static|[sS]erveStatic|StaticFiles\(|http\.FileServer/;
 
 function parseAddress(text: string) {

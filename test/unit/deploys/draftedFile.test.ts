@@ -1,0 +1,63 @@
+/** What the deis.jsonc of a first deploy carries, and what its comments say. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { describe, it, type TestContext } from 'node:test';
+import { answering, askedIn, Computer, textOf, type Files } from './computer';
+import { MemoryCluster } from './memoryCluster';
+
+const Dockerfile = 'FROM node\nCOPY . .\nEXPOSE 80\nCMD ["serve"]\n';
+
+async function draft(t: TestContext, files: Files, ...answers: string[]) {
+  const cluster = await MemoryCluster.start(t);
+  const computer = Object.assign(new Computer(t, cluster, files), { writesAppFile: true });
+  await computer.deploy('', answering(...answers));
+  return { cluster, computer, text: readFileSync(path.join(computer.folder, 'deis.jsonc'), 'utf8') };
+}
+
+describe('The drafted deis.jsonc', () => {
+  it('carries a command of several lines through a deploy, a push and a rollback', async (t) => {
+    const compose = String.raw`services: { web: { build: ., ports: ['80:80'], command: [sh, -c, "prepare\nserve one"] } }`;
+    const { cluster, computer, text } = await draft(t, { Dockerfile, 'compose.yaml': compose }, 'Edit as File');
+    const services = (): string => JSON.stringify(cluster.nodes.swarm.services.rows);
+    await computer.deploy('', answering('Deploy'));
+    assert.match(services(), /prepare\\nserve one/);
+
+    const [{ version } = assert.fail()] = cluster.record('shop').releases;
+    computer.write({ 'deis.jsonc': text.replace('serve one', 'serve two') });
+    await computer.push('shop');
+    assert.match(services(), /prepare\\nserve two/);
+    await computer.rollBack('shop', version);
+    assert.deepEqual(cluster.record('shop').settings?.commands, ["web: sh -c 'prepare\nserve one'"]);
+  });
+
+  it('says why a line is off, and that a path is only an example', async (t) => {
+    const files = {
+      Dockerfile,
+      'package.json': '{ "dependencies": { "pg": "8", "multer": "1", "cloudinary": "2" } }',
+      'index.js': "require('multer')({ dest: folder });",
+      'schema.sql': "CREATE TABLE users (password text);\nINSERT INTO users (password) VALUES ('admin');\n",
+    };
+    const { text } = await draft(t, files, 'Edit as File');
+    assert.match(text, /\/\/ "init": .*because schema\.sql inserts rows.*stays empty/);
+    assert.match(text, /\/\/ "uploads": .*only an example.*cloudinary/);
+  });
+
+  it('explains the address "/."', async (t) => {
+    const files = {
+      'client/package.json': '{ "scripts": { "build": "vite build" }, "devDependencies": { "vite": "6" } }',
+      'client/index.html': '',
+      'client/src/main.js': "fetch(`${import.meta.env.VITE_API_URL || 'http://localhost:3000'}/api/notes`);",
+      'server/package.json': '{ "scripts": { "start": "node index.js" }, "dependencies": { "express": "5" } }',
+      'server/index.js': "app.get('/api/notes', list);\napp.listen(3000);",
+    };
+    assert.match((await draft(t, files, 'Edit as File')).text, /"VITE_API_URL": "\/\.".* \/\/ .*own address/);
+  });
+
+  it('offers a secret that the user has left empty, and does not ask for it again', async (t) => {
+    const compose = "services: { web: { build: ., ports: ['80:80'], environment: { STRIPE_KEY: '${STRIPE_KEY:?}' } } }";
+    const { computer, text } = await draft(t, { Dockerfile, 'compose.yaml': compose }, 'Deploy', '');
+    assert.match(text, /\/\/ .*"STRIPE_KEY": \{ "ask": true \}/);
+    assert.equal(textOf(askedIn(await computer.deploy())), '');
+  });
+});

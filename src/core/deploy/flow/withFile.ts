@@ -25,7 +25,7 @@ import { findSource } from './readPlan';
 import { draftsOfPlan } from './setUpPlan';
 import { hasConflicts } from '../file/proposal';
 
-export const CANT_WRITE = `No ${APP_FILE} was written, because the plan has a command, an image or a path that can't be committed, such as one from .env or from a file that git ignores.`;
+export const CANT_WRITE = `No ${APP_FILE} was written, because the plan has something that must not be committed or that the file can't say. Examples are a command or an image from .env or from a file that git ignores, a path with "..", and a service called database or redis.`;
 
 /** For the subfolder from which a running app of a file is built. */
 async function findFileAbove(

@@ -1,6 +1,6 @@
 /** The ways in which a deis.jsonc takes part in a deploy: it is there, the plan writes it, or it has gone. */
 import path from 'node:path';
-import { APP_FILE } from '../../model/appFile';
+import { APP_FILE, FILE_LIMITS } from '../../model/appFile';
 import { cancelled, invalidInput } from '../../model/errors';
 import { plannedApp } from '../../model/keptPlan';
 import type { ClusterSnapshot } from '../../model/snapshot';
@@ -25,7 +25,7 @@ import { findSource } from './readPlan';
 import { draftsOfPlan } from './setUpPlan';
 import { hasConflicts } from '../file/proposal';
 
-export const CANT_WRITE = `No ${APP_FILE} was written, because the plan has something that must not be committed or that the file can't say. Examples are a command or an image from .env or from a file that git ignores, a path with "..", and a service called database or redis.`;
+export const CANT_WRITE = `No ${APP_FILE} was written, because the plan has something that must not be committed or that the file can't say. Examples are a command or an image from .env or from a file that git ignores, an app whose service is called database or redis, and more than ${FILE_LIMITS.apps} apps.`;
 
 /** For the subfolder from which a running app of a file is built. */
 async function findFileAbove(

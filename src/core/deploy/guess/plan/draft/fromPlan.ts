@@ -194,8 +194,7 @@ async function gather(
 ): Promise<AppKeys> {
   const gathered = new Gathered();
   for (const line of lines)
-    for (const key of addLine(gathered, line, drafting, names))
-      if (!reasons.has(key)) reasons.set(key, reasonOf(line));
+    for (const key of addLine(gathered, line, drafting, names)) if (!reasons.has(key)) reasons.set(key, reasonOf(line));
   const { keys, scripts } = gathered;
   return { ...keys, init: { ...(await listSql(drafting, lines)), command: scripts.length > 1 ? scripts : scripts[0] } };
 }
@@ -261,7 +260,9 @@ async function draftApp(drafting: Drafting, names: Keys, own: AppLine): Promise<
   if (secureCookie !== undefined) reasons.set('https', `Because ${secureCookie} asks for a secure cookie`);
   const skipped = await listSkipped(drafting, lines);
   if (skipped !== undefined)
-    reasons.set('init/sql', '').set('init/skip', 'These files are never run. To create the tables with them, remove them from this list');
+    reasons
+      .set('init/sql', '')
+      .set('init/skip', 'These files are never run. To create the tables with them, remove them from this list');
   const set = {
     ...chosen,
     init: { ...chosen.init, ...skipped },

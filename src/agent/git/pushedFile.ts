@@ -3,6 +3,7 @@ import { decidePush } from '../../core/deploy/file/forPush';
 import { parseAppFile } from '../../core/deploy/file/parse';
 import { fillIn } from '../../core/deploy/file/references';
 import { findOwnerOfName, nameAppsAround, refuseNewOrder } from '../../core/deploy/file/site';
+import { publicPathsTo } from '../../core/model/appPaths';
 import { ClusterError } from '../../core/model/errors';
 import { plannedApp } from '../../core/model/keptPlan';
 import type { AppChanges } from '../../core/ports/apps';
@@ -26,6 +27,7 @@ function decide(state: State, { old, data }: Change, text: string) {
     isReleased: data.build !== undefined,
     config: data.config,
     settings: settingsOf(old),
+    isBehindPath: publicPathsTo(old.name, state.apps).length > 0,
     scale: old.scale,
     databases: [...urlsOf(old).keys()],
     hasRedis: old.redis?.url !== undefined,

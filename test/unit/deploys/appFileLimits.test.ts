@@ -67,6 +67,22 @@ describe('A removed count of 0 web processes', () => {
     assert.equal(count(), 3);
   });
 
+  it('starts them behind a path only after a confirmation', async (t) => {
+    const site = (processes: object): Files => ({
+      'deis.jsonc': JSON.stringify({ apps: { site: { paths: { '/api': 'api' } }, api: { public: false, processes } } }),
+    });
+    const { cluster, computer } = await open(t, site({ web: { count: 0 }, worker }));
+    const count = () => cluster.record('shop-api').scale['web'];
+    await computer.deployAsProgram('shop');
+    computer.write(site({ worker }));
+    for (const deploy of [() => computer.push('shop-api'), () => computer.deployAsProgram('shop')]) {
+      assert.match(textOf(await deploy()), /not applied to shop-api.*Run 3 web processes/);
+      assert.equal(count(), 0);
+    }
+    assert.match(textOf(await computer.deployFromRow('shop', answering('Apply and Deploy'))), /public address/);
+    assert.equal(count(), 3);
+  });
+
   it('needs no confirmation in a private app', async (t) => {
     const { computer, count } = await withoutWeb(t, { public: false });
     await computer.push('shop');

@@ -11,6 +11,8 @@ export interface LiveApp {
   readonly isReleased: boolean;
   readonly config: Readonly<Record<string, string>>;
   readonly settings: AppSettings;
+  /** A path of a public app leads to it. */
+  readonly isBehindPath: boolean;
   readonly scale: Readonly<Record<string, number>>;
   /** The app's own database has an empty name. */
   readonly databases: readonly string[];

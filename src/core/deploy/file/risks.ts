@@ -12,9 +12,9 @@ export function exposedBy(app: string, { kind, name, wanted, live }: Difference)
   return kind === 'path' && wanted !== undefined ? pathOf(name, wanted).app : undefined;
 }
 
-/** Whether a public app would get web processes only because the file no longer has their number. */
-export const startsWebByDefault = ({ processes }: AppKeys, { settings }: LiveApp, { id, live }: Difference): boolean =>
-  id === fieldId('count', 'web') && live === '0' && processes?.['web']?.count === undefined && !settings.isPrivate;
+/** Whether an app that visitors reach would get web processes only because the file no longer has their number. */
+export const startsWebByDefault = ({ processes }: AppKeys, { settings, isBehindPath }: LiveApp, { id, live }: Difference): boolean =>
+  id === fieldId('count', 'web') && live === '0' && processes?.['web']?.count === undefined && (!settings.isPrivate || isBehindPath);
 
 /** The stores that a value refers to, each marked if the value also has its server from there. */
 const storesIn = (text: string): string =>

@@ -132,13 +132,29 @@ describe('A new SQL file', () => {
     assert.deepEqual(applied, ['002_phone.sql', '003_copy.sql', '004_latest_testimonials.sql', '005_drop.sql']);
   });
 
-  for (const creation of ['CREATE DATABASE trial;', "SELECT 'CREATE DATABASE trial' WHERE true\\gexec"])
+  for (const creation of [
+    'CREATE DATABASE trial;',
+    "SELECT 'CREATE DATABASE trial' WHERE true\\gexec",
+    "DO $$ BEGIN PERFORM dblink_exec('', 'CREATE DATABASE trial'); END $$;",
+  ])
     it(`is refused if it is for a database of its own: ${creation}`, async () => {
       const text = `${creation}\n\\c trial\nDROP TABLE IF EXISTS users;\nCREATE TABLE users (id int);`;
       const file = { file: '002.sql', firstLine: 1, text };
       await assert.rejects(new SchemaAdapter('own', true).add(file), /002.sql creates a database/);
       await new SchemaAdapter('own', false).add(file);
     });
+
+  it('does not run a file that it includes if deis.jsonc skips that one', async (t) => {
+    const init = { sql: ['migrations'], skip: ['migrations/reset.sql'] };
+    const { computer, applied, deploy } = await deployed(t, {
+      ...USERS,
+      'migrations/reset.sql': 'DROP TABLE users;',
+      'deis.jsonc': JSON.stringify({ apps: { shop: { database: true, init } } }),
+    });
+    computer.write({ 'migrations/002_notes.sql': '\\i reset.sql\nCREATE TABLE notes (id int);' });
+    await deploy(APPLY);
+    assert.deepEqual([...new Set(applied)], ['002_notes.sql']);
+  });
 
   it('is not offered again after its folder has moved', async (t) => {
     const { computer, applied, deploy } = await deployed(t, { ...USERS, ...PHONE });

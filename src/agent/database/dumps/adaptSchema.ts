@@ -61,6 +61,9 @@ const isBlockForRoles = (text: string): boolean =>
   /\bCREATE\s+(?:ROLE|USER|DATABASE)\s/i.test(text) &&
   !/\b(?:CREATE|ALTER|INSERT)\s+(?!\s|ROLE|USER|DATABASE)/i.test(text);
 
+const isCreatingDatabase = ({ text }: Piece): boolean =>
+  CREATING_DATABASE.test(text) || (isBlockForRoles(text) && /\bCREATE\s+DATABASE\s/i.test(text));
+
 /** psql would read past the end of such a statement, or change its text. */
 function findDamage(bare: string): string | undefined {
   if (bare.split('(').length !== bare.split(')').length) return 'the parentheses of this statement do not match';
@@ -107,7 +110,7 @@ export class SchemaAdapter {
     }
 
     // Its CREATE DATABASE and its \c are left out, so the rest would drop or fill the app's own tables.
-    const createsDatabase = plain !== unix || pieces.some((piece) => CREATING_DATABASE.test(piece.text));
+    const createsDatabase = plain !== unix || pieces.some(isCreatingDatabase);
     if (this.hasTables && createsDatabase)
       throw new AgentError(
         'failed',

@@ -101,7 +101,7 @@ export async function readTables(
     }
   const scripts = initCommandsOf(app);
   if (listed.length + scripts.length === 0 && base === undefined) return undefined;
-  const sql = expandIncludes(listed, [...read.values()]);
+  const sql = expandIncludes(listed, [...read.values()], skipped);
   const used = [...read.values()].filter(({ name }) => sql.some((each) => each.file === name));
   const hashes = Object.fromEntries(used.map(({ name, text }) => [name, hashOfSql(text)]));
   if (base === undefined) return { sql, scripts, hashes };

@@ -13,8 +13,15 @@ export function exposedBy(app: string, { kind, name, wanted, live }: Difference)
 }
 
 /** Whether an app that visitors reach would get web processes only because the file no longer has their number. */
-export const startsWebByDefault = ({ processes }: AppKeys, { settings, isBehindPath }: LiveApp, { id, live }: Difference): boolean =>
-  id === fieldId('count', 'web') && live === '0' && processes?.['web']?.count === undefined && (!settings.isPrivate || isBehindPath);
+export const startsWebByDefault = (
+  { processes }: AppKeys,
+  { settings, isBehindPath }: LiveApp,
+  { id, live }: Difference,
+): boolean =>
+  id === fieldId('count', 'web') &&
+  live === '0' &&
+  processes?.['web']?.count === undefined &&
+  (!settings.isPrivate || isBehindPath);
 
 /** The stores that a value refers to, each marked if the value also has its server from there. */
 const storesIn = (text: string): string =>

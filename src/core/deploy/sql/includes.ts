@@ -33,11 +33,15 @@ function findIncluded(line: string, from: SqlFile, all: readonly SqlFile[]): Sql
   return found?.kind === 'unread' ? undefined : found;
 }
 
-/** The texts of the files, with those that `\i` includes in their places. Each file runs once, and included sample data not at all. */
-export function expandIncludes(files: readonly SqlFile[], all: readonly SqlFile[]): SqlText[] {
+/** The texts of the files, with those that `\i` includes in their places. Each file runs once, and included sample data and `skipped` files not at all. */
+export function expandIncludes(
+  files: readonly SqlFile[],
+  all: readonly SqlFile[],
+  skipped: readonly string[] = [],
+): SqlText[] {
   const seen = new Set<SqlFile>();
   function expand(file: SqlFile): SqlText[] {
-    if (seen.has(file)) return [];
+    if (seen.has(file) || skipped.includes(file.name)) return [];
     seen.add(file);
     const lines = file.text.split('\n');
     const texts: SqlText[] = [];

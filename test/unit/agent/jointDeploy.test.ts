@@ -57,6 +57,10 @@ describe('The release of a built image', () => {
     assert.match(await deploy(test, { release: 'npx prisma db push && npm run seed' }), /other steps have not run/);
   });
 
+  it('says so too if the rest is on another line', async (test) => {
+    assert.match(await deploy(test, { release: 'npx prisma db push\nnpm run seed' }), /other steps have not run/);
+  });
+
   it('says nothing after Apply Schema if the command has no other step', async (test) => {
     assert.equal(await deploy(test, { release: 'cd web && npx prisma db push' }), '');
   });

@@ -43,7 +43,11 @@ export const runsInRollBack = (app: AppRecord, build: Build): boolean => !isChos
 
 /** For a release command with a `push` that is left out, or that the user has run alone in a terminal. */
 export function warnOfOtherSteps(stream: Stream, { releaseCommand = '' }: Build): void {
-  if (interactivePushOf(releaseCommand) !== undefined && !isPlannedPush(releaseCommand) && /&&|[;\n]/.test(releaseCommand))
+  if (
+    interactivePushOf(releaseCommand) !== undefined &&
+    !isPlannedPush(releaseCommand) &&
+    /&&|[;\n]/.test(releaseCommand)
+  )
     stream.send({
       event: 'warning',
       text: 'The release command has a push of the schema, so its other steps have not run. Run them with Run Command in App, or put them into the Procfile.',

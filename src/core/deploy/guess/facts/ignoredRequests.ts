@@ -31,11 +31,11 @@ async function findCommands(files: Files, types: ReadonlyMap<string, string>): P
   return [
     ...warningIf(
       release !== '' && !types.has('release'),
-      `The command that should run before a release is ignored in ${release}. Put it in a Procfile, as "release: COMMAND", unless App Settings has it.`,
+      `The command that should run before a release is ignored in ${release}. Unless deis.jsonc or App Settings has it already, put it in deis.jsonc, or in a Procfile as "release: COMMAND".`,
     ),
     ...warningIf(
       processes !== '' && [...types.keys()].every((type) => type === 'release'),
-      `The processes in ${processes} are ignored. List them in a Procfile, as in "worker: COMMAND".`,
+      `The processes in ${processes} are ignored. Unless deis.jsonc has them already, list them there, or in a Procfile as in "worker: COMMAND".`,
     ),
     ...warningIf(
       asked.once.length > 0 && !types.has('release'),

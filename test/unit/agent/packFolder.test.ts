@@ -153,7 +153,7 @@ describe('A folder that is deployed', () => {
         deps: { deployTools: { folders: folderReader } },
         runner: { open: () => Promise.resolve({ platform, signal: context.signal }) },
         operations: { beside: (_id: string, signal: AbortSignal, work: (s: AbortSignal) => unknown) => work(signal) },
-        snapshotOf: (id: string) => ({ id }),
+        snapshotOf: (id: string) => ({ id, software: { hasDatabases: true } }),
         changed: () => undefined,
       } as unknown as OperatorParts;
       return createDeployOperations(parts, {} as never).deploy('one', 'shop', { kind: 'docker', folder }, context);

@@ -19,7 +19,7 @@ import { readPlannedApp } from './keptPlans';
 import { keepFailure } from './keepFailure';
 import { findPush, warnOfOtherSteps } from './releaseCommand';
 import { checkSettings, requireAgentsFor } from './settings';
-import { interactivePushOf } from '../../core/model/releaseCommands';
+import { interactivePushOf, isPlannedPush } from '../../core/model/releaseCommands';
 
 /** The user may take long to answer a question between the builds and the release. */
 const KEPT_MS = 6 * HOUR;
@@ -70,10 +70,12 @@ async function wantedBy(stream: Stream, turn: Turn, { id, old, data: before }: C
     values: changed?.summary,
   });
   if (turn.skipReleaseCommand === true && build !== undefined) warnOfOtherSteps(stream, build);
-  // The push that the user has run may be that of `init`, beside another release command.
+  // The push that the user has run is not repeated. It may be that of `init`, beside another release command.
   const isPush = interactivePushOf(build?.releaseCommand ?? '') !== undefined;
   const hasPushedSchema = turn.skipReleaseCommand === true;
-  return { app, data, hasPushedSchema, skipsReleaseCommand: hasPushedSchema && isPush, tables: turn.tables };
+  const isDue = (script: string): boolean => !hasPushedSchema || !isPlannedPush(script);
+  const tables = turn.tables && { ...turn.tables, scripts: turn.tables.scripts.filter(isDue) };
+  return { app, data, hasPushedSchema, skipsReleaseCommand: hasPushedSchema && isPush, tables };
 }
 
 type Locked = readonly { readonly turn: Turn; readonly change: Change }[];

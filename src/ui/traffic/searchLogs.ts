@@ -84,10 +84,21 @@ const isFailure = ({ process }: AppLogLine): boolean => process === ROUTER_PROCE
 const periodAround = (at: number | undefined): LogPeriod | undefined =>
   at === undefined ? undefined : { since: at - MINUTE, until: at + 5 * SECOND };
 
-/** The index of the line to show first: the request of the warning, or else the first that has failed. */
+/** About as many lines as an editor shows. */
+const MAX_ERROR_LINES = 40;
+
+/** The app often prints a long error just before the router logs the request, and the cause is at the start of that error. */
+function findStartOfError(lines: readonly AppLogLine[], request: number): number {
+  const since = Date.parse(lines[request]?.time ?? '') - SECOND;
+  const isEarlier = (line: AppLogLine): boolean => isFailure(line) || Date.parse(line.time) < since;
+  return Math.max(lines.slice(0, request).findLastIndex(isEarlier) + 1, request - MAX_ERROR_LINES);
+}
+
+/** The index of the line to show first: the error of the warning's request, or else the first request that has failed. */
 function findFailure(lines: readonly AppLogLine[], warning: AppWarning | undefined): number {
   if (warning === undefined) return lines.findIndex(isFailure);
-  return lines.findLastIndex((line) => isFailure(line) && line.text.startsWith(`${warning.subject} `));
+  const request = lines.findLastIndex((line) => isFailure(line) && line.text.startsWith(`${warning.subject} `));
+  return request === -1 ? request : findStartOfError(lines, request);
 }
 
 /** If the later lines of a busy app would push out all failures, the period ends after the last of them. */

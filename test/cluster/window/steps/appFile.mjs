@@ -69,8 +69,9 @@ export const lostFile = {
     await openSite(window);
     fs.rmSync(fileOf(window));
     await window.expand('notes');
+    // The API's row may be expanded too, and the settings of either app write the file of the whole site.
     await window.chooseInRow(/^Settings/, 'Write deis.jsonc');
-    await window.notified(/now says what notes has/);
+    await window.notified(/now says what notes(-api)? has/);
     await window.editorShows(/"\/api":\s"api"/);
 
     await edit(window, '"database": true,', '"database": true, // Our own note');

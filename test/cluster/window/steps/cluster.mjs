@@ -63,7 +63,7 @@ export const destroy = {
     assert.deepEqual(inventory(), dockerBefore);
     assert.deepEqual(docker('images', '-q', 'deis-node'), []);
     assert.match(question, /databases? of .*guestbook/);
-    if (hasShop) assert.match(question, /Redis of shop/);
+    if (hasShop) assert.match(question, /Redis of [^.]*shop/);
     await page.getByRole('button', { name: 'Deploy This Folder' }).waitFor();
   },
 };

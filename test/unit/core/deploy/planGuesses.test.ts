@@ -29,6 +29,7 @@ describe('An API stays private, and a program goes on, with', () => {
     'app/page.js': "fetch('/api/notes')",
   });
   const components = Object.fromEntries(Array.from({ length: 320 }, (_, index) => [`a${index}/x.js`, '']));
+  const translations = Object.fromEntries(Array.from({ length: 2_000 }, (_, index) => [`i18n/${index}.json`, '']));
   const cases: Record<string, [Files, isAsked: boolean]> = {
     "a server's pages that read another service's host": [
       site(next({ 'app/page.js': 'init(process.env.NEXT_PUBLIC_POSTHOG_HOST, process.env.NEXT_PUBLIC_BASE_URL)' })),
@@ -77,6 +78,7 @@ describe('An API stays private, and a program goes on, with', () => {
     'a configuration that Compose mounts': [{ ...site(), ...services('volumes: ["./a:/etc/nginx/conf.d"]') }, true],
     'a proxy in Compose': [{ ...site(), ...services('', 'edge: { image: traefik }') }, true],
     'more folders than are searched': [site(next({ ...components, 'z/a.js': '' })), true],
+    'more files than are searched for a configuration': [{ ...site(), ...translations, 'z/site.conf': PASSES }, true],
   };
   for (const [title, [files, isAsked]] of Object.entries(cases))
     it(title, async (t) => {
@@ -90,6 +92,16 @@ describe('An API stays private, and a program goes on, with', () => {
 describe('The API of static pages', () => {
   it('is public if their nginx only serves them', async (t) => {
     assert.deepEqual((await siteOf(t, site(nginx('nginx.conf', 'try_files $uri /index.html;')))).open, ['/api']);
+  });
+
+  it('gets no address of its own if it was created as a private app', async (t) => {
+    const files = { ...services(), ...site(vite('fetch(`${import.meta.env.VITE_API_URL}/notes`)'), NO_PREFIX) };
+    const isPrivateAfter = async (isPrivate: boolean) => {
+      const existing = new Map([['shop-api', { ...BARE, settings: { ...BARE.settings, isPrivate } }]]);
+      const { plan } = await planIn(await folderOf(t, files), { existing });
+      return chosenLines(plan, 'app').find(({ app }) => app === 'shop-api')?.isPrivate;
+    };
+    assert.deepEqual([await isPrivateAfter(false), await isPrivateAfter(true)], [false, true]);
   });
 
   it("gets the prefix of FastAPI's router, and not its tag", async (t) => {

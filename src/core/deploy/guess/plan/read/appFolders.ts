@@ -9,7 +9,7 @@ import { isStatic } from '../../recipe/recipes';
 import type { Alternative, Context, ContextReader } from './contexts';
 import { readRoutes, type Routes } from './routes';
 import { isBesideTheSite, OTHER_SERVER, recipeOf, sideByName, sideOf, type Side } from './sides';
-import { findPassingFile } from './serverFiles';
+import { searchForProxy, type ProxySearch } from './serverFiles';
 
 export interface AppFolder {
   /** Its path in the open folder, which is itself `TOP`. */
@@ -28,8 +28,8 @@ export interface AppFolders {
   readonly read: readonly AppFolder[];
   /** The names of all subfolders that have a project, except for the packages that those share. */
   readonly projects: readonly string[];
-  /** The configuration of a web server that passes requests on, anywhere in the open folder. */
-  readonly passingFile?: string | undefined;
+  /** Whether the configuration of a web server passes requests on, anywhere in the open folder. */
+  readonly proxy?: ProxySearch;
 }
 
 export const TOP = '.';
@@ -122,7 +122,7 @@ async function readAll(folders: FolderReader, contexts: ContextReader, own: Cont
     const alternative = hasStaticPages && name !== TOP ? await contexts.readAlternative(context) : undefined;
     read.push({ name, outline: each, side, isStatic: hasStaticPages, routes, context, alternative });
   }
-  return { read, projects: names, passingFile: await findPassingFile(await openProject(folders, top)) };
+  return { read, projects: names, proxy: await searchForProxy(await openProject(folders, top)) };
 }
 
 /** A subfolder that can't be read does not keep the open folder's own app from being deployed. */

@@ -11,11 +11,14 @@ const OTHER_FILE =
 /** In the words of nginx, Caddy, Apache, HAProxy, Netlify, Traefik and Envoy. */
 const PASSES_ON =
   /\b(?:(?:proxy|uwsgi|grpc)_pass|reverse_proxy|ProxyPass(?:Match)?)\b|\bRewriteRule .{1,300}[[,]P[,\]]|^backend \w|^[ \t]{0,80}(?:\/\S{0,200}\s{1,80}|to ?= ?")https?:\/\/\S{1,300}\s{1,80}(?:status ?= ?)?200|\bloadBalancer[:.\]]|\broute_config:/m;
-const LIMITS = { folders: 300, files: 300 } as const;
+const LIMITS = { folders: 2_000, files: 2_000 } as const;
 
-/** The first file that passes requests on to another server. */
-export async function findPassingFile(project: Project): Promise<string | undefined> {
-  const { names } = await walk(project, {
+/** `unsearched`: none was found, but the project is too large to be sure. */
+export type ProxySearch = 'found' | 'none' | 'unsearched';
+
+/** Looks for a file that passes requests on to another server. */
+export async function searchForProxy(project: Project): Promise<ProxySearch> {
+  const { names, tooMany } = await walk(project, {
     limits: LIMITS,
     enters: (name) => !NOT_THE_PROJECT.test(name) && !/.\.(?!d$)\w{2,8}$/.test(name),
   });
@@ -23,6 +26,6 @@ export async function findPassingFile(project: Project): Promise<string | undefi
     (file) => !OTHER_FILE.test(file.slice(file.lastIndexOf('/') + 1)) && !LOCK_FILE.test(file),
   );
   for (const file of possible.slice(0, LIMITS.files))
-    if (PASSES_ON.test(withoutHashComments(await project.read(file)))) return file;
-  return undefined;
+    if (PASSES_ON.test(withoutHashComments(await project.read(file)))) return 'found';
+  return tooMany.length > 0 || possible.length > LIMITS.files ? 'unsearched' : 'none';
 }

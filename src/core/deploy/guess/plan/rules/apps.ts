@@ -125,10 +125,13 @@ function wouldReplaceUnrelatedApp(app: App, { wanted }: Naming, { renamed = {} }
 const isFinished = (app: App): boolean =>
   app.found !== undefined && (isMain(app) || app.found.settings.internalName !== null);
 
-/** Only the folder's own app is public, and an API that browsers can reach in no other way, unless the user has decided otherwise. */
+/** Only the folder's own app is public, and an API that browsers can reach in no other way. */
+const isPrivateByDefault = (app: App): boolean => !isMain(app) && app.hasOwnAddress !== true;
+
+/** An app that is private stays so even before its first release, unless the user edits its line. */
 export const isPrivateApp = (app: App): boolean =>
   editOf(app, 'app').isPrivate ??
-  (isFinished(app) ? app.found?.settings.isPrivate === true : !isMain(app) && app.hasOwnAddress !== true);
+  (app.found?.settings.isPrivate === true || (!isFinished(app) && isPrivateByDefault(app)));
 
 /** Another image, or what may be a store, is only offered. */
 const isWanted = (app: App): boolean =>

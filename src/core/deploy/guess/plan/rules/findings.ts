@@ -30,7 +30,8 @@ export type Doubt =
 export type PathDoubt = 'passedOn' | 'ownApi' | 'noCalls' | 'noPrefix' | OpenPathDoubt;
 
 /** Only the owner knows whether browsers need the API then. */
-export type OpenPathDoubt = 'failingProxy' | 'leftOutProxy' | 'guarded' | 'unread' | 'rendered' | 'unclearCalls';
+export type OpenPathDoubt =
+  'failingProxy' | 'leftOutProxy' | 'unsearched' | 'guarded' | 'unread' | 'rendered' | 'unclearCalls';
 
 /** What the owner is asked. */
 export type Ask =

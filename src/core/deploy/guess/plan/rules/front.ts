@@ -9,7 +9,8 @@ import { isDevServer } from '../../recipe/commands';
 
 interface Front {
   /** Undefined: nothing does. */
-  readonly doubt: Extract<PathDoubt, 'passedOn' | 'failingProxy' | 'leftOutProxy' | 'guarded'> | undefined;
+  readonly doubt:
+    Extract<PathDoubt, 'passedOn' | 'failingProxy' | 'leftOutProxy' | 'unsearched' | 'guarded'> | undefined;
   /** What it passes on to the API. Their sources start at the open folder. */
   readonly rules: readonly ProxyRule[];
 }
@@ -79,10 +80,11 @@ export function findFront(pages: Candidate, api: Candidate, layout: Layout, pref
   const others = [...ofServices, ...inImage, ...inFolders];
   if (
     isInCompose ||
-    layout.folders.passingFile !== undefined ||
+    layout.folders.proxy === 'found' ||
     others.some((rule) => rule.host !== undefined || leadsToApi(rule))
   )
     return { doubt: 'leftOutProxy', rules: others.filter(leadsToApi) };
+  if (layout.folders.proxy === 'unsearched') return { doubt: 'unsearched', rules: [] };
 
   const texts = [...(pages.part.needs.serverFiles?.values() ?? [])];
   return { doubt: texts.some((text) => text === '' || GUARD.test(text)) ? 'guarded' : undefined, rules: [] };

@@ -24,6 +24,7 @@ function doubtOf({ way, doubt, ownsApi }: Link): PathDoubt | undefined {
 const OPEN_DOUBTS: readonly OpenPathDoubt[] = [
   'failingProxy',
   'leftOutProxy',
+  'unsearched',
   'guarded',
   'unread',
   'rendered',

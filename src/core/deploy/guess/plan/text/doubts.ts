@@ -27,6 +27,7 @@ export const PATH_DOUBTS: Readonly<Record<PathDoubt, string>> = {
   passedOn: "the front end's server already forwards those calls to the API, and a direct path would bypass its rules",
   failingProxy: "the front end's web server forwards calls to the API in a way that does not work in the cluster",
   leftOutProxy: "the project's own proxy is not deployed, so its rules no longer protect that API",
+  unsearched: 'the project has too many files for the plan to rule out a proxy that protects that API',
   guarded: "the front end's web server asks for a password, or has a configuration that the plan can't read",
   unread: 'the front end has too many files for the plan to find all its routes and API calls',
   rendered: 'the pages are rendered on a server, so browsers may never need to call that API',

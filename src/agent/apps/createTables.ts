@@ -15,6 +15,9 @@ import { interactivePushOf } from '../../core/model/releaseCommands';
 
 const BY_HAND = 'Make the changes that the tables need with Open psql or Run Command in App.';
 
+const describeOtherDatabase = (app: string): string =>
+  `${app} has no database in the cluster, or one of its values names another`;
+
 const RUNS_AGAIN =
   "Each deploy repeats the script while the app's database is empty, so first make sure that it connects with DATABASE_URL.";
 
@@ -28,7 +31,7 @@ function describeSkipped(
   if (changed.length === 0) return undefined;
   const files = joinNames(changed);
   if (!usesOnlyOwnDatabases(app, data))
-    return `The deploy has not run ${files}, because ${app.name} has no database in the cluster, or one of its values names another.`;
+    return `The deploy has not run ${files}, because ${describeOtherDatabase(app.name)}.`;
   if (app.tableHashes === undefined)
     return `The deploy has not run ${files}, because the database already has tables. ${BY_HAND}`;
   return `${files} ${changed.length === 1 ? 'has' : 'have'} changed, but the tables were left alone, because the database is not empty. ${BY_HAND}`;
@@ -41,9 +44,7 @@ function describeSkippedInit({ app, data, tables }: Release, before: Build | und
   const isFromPlan = before?.record === undefined && app.tableHashes !== undefined;
   const hasPush = tables.scripts.some((command) => interactivePushOf(command) !== undefined);
   if (now === undefined || now === earlier || isFromPlan || hasPush) return undefined;
-  const cause = usesOnlyOwnDatabases(app, data)
-    ? 'the database is not empty'
-    : `${app.name} has no database in the cluster, or one of its values names another`;
+  const cause = usesOnlyOwnDatabases(app, data) ? 'the database is not empty' : describeOtherDatabase(app.name);
   return `The deploy has not run the command of "init" in ${APP_FILE}, because ${cause}. If the command is safe to repeat at every deploy, move it to "release". To run it once, use Run Command in App.`;
 }
 

@@ -144,6 +144,12 @@ describe('A new SQL file', () => {
       await new SchemaAdapter('own', false).add(file);
     });
 
+  it('is refused if it connects to a database by name', async () => {
+    const file = { file: '002.sql', firstLine: 1, text: '-- For the reports\n\\c trial\nDROP TABLE users;' };
+    await assert.rejects(new SchemaAdapter('own', true).add(file), /Line 2 of 002.sql failed: it connects to a/);
+    await new SchemaAdapter('own', false).add(file);
+  });
+
   it('does not run a file that it includes if deis.jsonc skips that one', async (t) => {
     const init = { sql: ['migrations'], skip: ['migrations/reset.sql'] };
     const { computer, applied, deploy } = await deployed(t, {

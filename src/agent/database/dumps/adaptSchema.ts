@@ -31,6 +31,12 @@ const UNCHANGED = 'The database was not changed, and nothing was released.';
 export const failureAt = ({ file, line }: Place, cause: string, advice?: string): AgentError =>
   new AgentError('failed', [`Line ${line} of ${file} failed: ${cause}.`, UNCHANGED, advice ?? []].flat().join(' '));
 
+/** psql's \c is left out, so the rest of such a file would change the app's own tables. */
+const OTHER_DATABASE = [
+  "it connects to a database by name, so the file may not be meant for the app's tables",
+  'Dismiss the file, or remove that line if the rest should change them.',
+] as const;
+
 const OTHER_ENCODING = [
   'the file is not saved as UTF-8, but perhaps as Windows-1252, so a letter there would be damaged',
   'Open it in that encoding, and save it as UTF-8.',
@@ -155,6 +161,7 @@ export class SchemaAdapter {
     if (/^\\(?:ir?|include\w*)$/.test(name)) throw failureAt(place, 'the file that it includes was not found');
     if (name !== '\\c' && name !== '\\connect')
       throw failureAt(place, `${name.slice(0, 20)} is a command of psql, and only SQL is run`);
+    if (this.hasTables) throw failureAt(place, ...OTHER_DATABASE);
     if (this.hasCreated && database !== (this.connectedTo ?? database))
       throw failureAt(place, 'it connects to a second database, and the app has one');
     this.connectedTo = database;

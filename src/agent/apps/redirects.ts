@@ -1,5 +1,5 @@
 /** Judges where an app's first page sends its visitors. */
-import { LOCAL_DOMAIN } from '../../core/model/names';
+import { LOCAL_DOMAIN, localHost } from '../../core/model/names';
 import type { Visit } from '../../core/ports/apps';
 import { MAX_SUBJECT } from '../../protocol/checks';
 import { httpsOfferOf } from '../router/httpsOffer';
@@ -11,7 +11,7 @@ const isLogin = ({ searchParams, search }: URL, from: URL): boolean =>
 
 /** Empty if the redirect needs no word. The result has no path or query, which may be secret. */
 export function judgeRedirect(routing: Routing, from: URL, to: URL): Pick<Visit, 'leadsTo' | 'needsHttps'> {
-  const hosts = routing.routes.flatMap(({ app, hosts: own }) => [...own, `${app}.${LOCAL_DOMAIN}`]);
+  const hosts = routing.routes.flatMap(({ app, hosts: own }) => [...own, localHost(app)]);
   // The nodes don't know the port on the user's computer.
   const isServed = hosts.includes(to.hostname) && (to.port === '' || to.hostname.endsWith(`.${LOCAL_DOMAIN}`));
   if (!isServed) return isLogin(to, from) ? {} : { leadsTo: `${to.protocol}//${to.host}`.slice(0, MAX_SUBJECT) };

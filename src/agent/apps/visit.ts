@@ -4,7 +4,7 @@ import { get as getSecure } from 'node:https';
 import { finished } from 'node:stream/promises';
 import { isGoodAnswer, STEADY_ERROR_MS } from '../../core/deploy/release/deployNotes';
 import { FORWARDED_BY_FRONT } from '../../core/model/https';
-import { hasLocalHttps, internalHost, LOCAL_DOMAIN } from '../../core/model/names';
+import { hasLocalHttps, internalHost, LOCAL_DOMAIN, localHost } from '../../core/model/names';
 import type { Visit } from '../../core/ports/apps';
 import { PORTS } from '../../protocol';
 import { INTERNAL_ROUTER } from '../../protocol/router';
@@ -64,7 +64,7 @@ export async function visitApp({ address, router, peers, view }: Agent, app: str
   const hosts = isPrivate ? [internalHost(app)] : route.hosts;
   const routers = isPrivate ? [INTERNAL_ROUTER.forNode] : [address, ...peers.living];
   const secure = hosts.filter((host) => tls?.certificates.some((certificate) => certificate.host === host));
-  if (hasLocalHttps(domain) && !isPrivate) secure.push(`${app}.${LOCAL_DOMAIN}`);
+  if (hasLocalHttps(domain) && !isPrivate) secure.push(localHost(app));
   const origins = [...hosts.map((host) => `http://${host}`), ...secure.map((host) => `https://${host}`)];
   const signal = AbortSignal.timeout(VISIT_MS);
 
@@ -89,7 +89,7 @@ export async function visitApp({ address, router, peers, view }: Agent, app: str
     if (answer.refusal === undefined) return answer;
     ({ refusal } = answer);
   }
-  return { status: (await visit(`${app}.${LOCAL_DOMAIN}`)).status, refusal };
+  return { status: (await visit(localHost(app))).status, refusal };
 }
 
 /** The same, but gives an app that has just started some seconds to get ready. */

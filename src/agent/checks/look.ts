@@ -1,7 +1,7 @@
 /** One look at a running app's first page and database, from any node. Each part stores what it finds in the app's record. */
 import { publicPathsTo } from '../../core/model/appPaths';
 import { databaseIdOf, variableOf } from '../../core/model/databaseNames';
-import { internalHost, LOCAL_DOMAIN } from '../../core/model/names';
+import { internalHost, localHost } from '../../core/model/names';
 import { sumOfSteps, TRAFFIC_KEPT_MS } from '../../core/model/traffic';
 import { CHECKS_VERSION } from '../../protocol/checks';
 import type { Agent } from '../apps/agent';
@@ -25,7 +25,7 @@ function originsOf({ view, router }: Agent, app: AppRecord): URL[] {
   const { primaryDomain = null, isPrivate = false } = route?.settings ?? {};
   const names = isPrivate ? [internalHost(app.name)] : [primaryDomain ?? [], route?.hosts ?? []].flat();
   const isSecure = (name: string) => router.served?.tls?.certificates.some(({ host }) => host === name) === true;
-  return [...new Set([...names, `${app.name}.${LOCAL_DOMAIN}`])].map(
+  return [...new Set([...names, localHost(app.name)])].map(
     (name) => new URL(`${isSecure(name) ? 'https' : 'http'}://${name}`),
   );
 }

@@ -2,7 +2,7 @@
 import { describeDiagnosis, diagnose, withDiagnosis } from '../../core/deploy/diagnosis/diagnose';
 import { CAUSE_LINES } from '../../core/deploy/diagnosis/lastLines';
 import { describeFirstPage, isGoodAnswer } from '../../core/deploy/release/deployNotes';
-import { hasLocalHttps, LOCAL_DOMAIN } from '../../core/model/names';
+import { hasLocalHttps, localHost } from '../../core/model/names';
 import type { Visit } from '../../core/ports/apps';
 import type { Agent } from '../apps/agent';
 import { hideInDiagnosis, printerOf } from '../apps/hideOutput';
@@ -22,7 +22,7 @@ export function withAdvice(error: unknown, state: State, app: AppRecord): unknow
 
 function noteFirstPage({ cluster, git }: State, { name, settings }: AppRecord, visit: Visit): string[] {
   const port = hasLocalHttps(cluster?.domain) ? git?.appPort : undefined;
-  const note = describeFirstPage(visit, port === undefined ? undefined : `https://${name}.${LOCAL_DOMAIN}:${port}`);
+  const note = describeFirstPage(visit, port === undefined ? undefined : `https://${localHost(name)}:${port}`);
   return note === undefined || settings?.isPrivate === true ? [] : [note];
 }
 

@@ -6,7 +6,7 @@
  * repeats only the connect. A request moves from one backend to another through a local socket.
  */
 import { MAX_CONNECTIONS } from '../../adapters/net/haproxyLimits';
-import { internalHosts } from '../../core/model/names';
+import { internalHosts, localHost } from '../../core/model/names';
 import { RUN_FOLDER } from '../system/files';
 import { allProcesses, type Route, type Routing } from './routes';
 import { MARK_FAILURE } from './counting';
@@ -46,15 +46,13 @@ const idAt = (index: number): string => `bytes(${index * ID_LENGTH},${ID_LENGTH}
 export function hostMap({ routes }: Routing): Map<string, string> {
   const own = routes.flatMap(({ app, hosts }) => hosts.map((host) => [host, app] as const));
   const open = routes.filter(({ settings }) => !settings.isPrivate);
-  return new Map([...open.map(({ app }) => [`${app}.localhost`, app] as const), ...own]);
+  return new Map([...open.map(({ app }) => [localHost(app), app] as const), ...own]);
 }
 
 /** For connections from inside the cluster. Here APP.localhost is for the owner's browser, through an SSH tunnel. */
 export const internalMap = ({ routes }: Routing): Map<string, string> =>
   new Map(
-    routes.flatMap(({ app, settings }) =>
-      [...internalHosts(app, settings), `${app}.localhost`].map((host) => [host, app]),
-    ),
+    routes.flatMap(({ app, settings }) => [...internalHosts(app, settings), localHost(app)].map((host) => [host, app])),
   );
 
 /** The end of the public frontend. It sets `txn.choices` to the ids of the processes that the request should try. */

@@ -1,5 +1,6 @@
 import { BUFFER_SIZE, MAX_CONNECTIONS, shareRules } from '../../adapters/net/haproxyLimits';
 import { FORWARDED_BY_FRONT } from '../../core/model/https';
+import { localHost } from '../../core/model/names';
 import { JOINED_PATH } from '../../core/model/router';
 import { OWN_REGISTRY } from '../deploy/registry';
 import { HEALTH_PATH, PORTS } from '../../protocol';
@@ -168,7 +169,7 @@ const tlsRules = ({ thumbprint, certificates }: Tls): string[] => [
 /** A visitor who came by the router's HTTPS stays until the primary domain has a certificate too. */
 function primaryDomainRules({ app, hosts, settings: { primaryDomain } }: Route, tls: Tls | undefined): string[] {
   if (primaryDomain === null || !hosts.includes(primaryDomain)) return [];
-  const isOther = `{ var(txn.app) -m str ${app} } !{ var(txn.host) -m str ${primaryDomain} ${app}.localhost }`;
+  const isOther = `{ var(txn.app) -m str ${app} } !{ var(txn.host) -m str ${primaryDomain} ${localHost(app)} }`;
   const certificate = tls?.certificates.find(({ host }) => host === primaryDomain);
   const origin = `%[req.hdr(x-forwarded-proto)]://${primaryDomain}`;
   return [

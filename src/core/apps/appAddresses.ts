@@ -5,7 +5,7 @@ import { clusterTag } from '../model/cluster';
 import { addressOfHost } from '../model/https';
 import { ClusterError } from '../model/errors';
 import { nodesWithRouter } from '../model/router';
-import { findSiteHost, LOCAL_DOMAIN } from '../model/names';
+import { findSiteHost, localHost } from '../model/names';
 import { HTTP_PORT } from '../model/network';
 import type { OperatorParts } from '../operations/operatorParts';
 import type { PlatformRun } from '../ports/platform';
@@ -37,14 +37,14 @@ export function localPortOf({ provider, journal }: Run): number | undefined {
 
 export function localAddressOf(run: Run, app: string): string | undefined {
   const port = localPortOf(run);
-  return port === undefined ? undefined : `http://${app}.${LOCAL_DOMAIN}:${port}`;
+  return port === undefined ? undefined : `http://${localHost(app)}:${port}`;
 }
 
 /** The address for the app's links and for the values that point to it. Undefined unless the cluster runs on this computer. */
 export function localBrowserAddressOf(run: Run, app: string, details?: AppDetails): string | undefined {
   const port = localPortOf(run);
   const scheme = details?.settings?.prefersHttps === true ? 'https' : 'http';
-  const host = findSiteHost(app, details?.domains) ?? `${app}.${LOCAL_DOMAIN}`;
+  const host = findSiteHost(app, details?.domains) ?? localHost(app);
   return port === undefined ? undefined : `${scheme}://${host}:${port}`;
 }
 

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { holderOf, readReservedIp } from '../reservedIp/readReservedIp';
 import type { Remedy } from '../model/errors';
+import { localHost } from '../model/names';
 import { HTTP_PORT } from '../model/network';
 import { describeMoving } from '../model/reservedIp';
 import { HEALTH_CHECK_PATH } from '../model/router';
@@ -119,7 +120,7 @@ const findHolder = async (run: Run): Promise<string | undefined> =>
 /** Browsers resolve every name below `localhost` to this computer, and routers only read the first part of a name. */
 export async function localUrlOf(run: Run, address: string, name: string): Promise<string | undefined> {
   const place = await run.provider.dialer.locate?.(address, HTTP_PORT, run.signal).catch(() => undefined);
-  return place === undefined ? undefined : `http://${name}.localhost:${place.port}`;
+  return place === undefined ? undefined : `http://${localHost(name)}:${place.port}`;
 }
 
 const failed = (message: string, remedy?: Remedy): Verdict => ({

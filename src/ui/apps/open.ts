@@ -2,6 +2,7 @@ import { createServer, type AddressInfo, type Server, type Socket } from 'node:n
 import { pipeline } from 'node:stream/promises';
 import * as vscode from 'vscode';
 import { ClusterError } from '../../core/model/errors';
+import { localHost } from '../../core/model/names';
 import { HTTP_PORT } from '../../core/model/network';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { isOnComputer, isPublic } from '../../core/model/providers';
@@ -65,7 +66,7 @@ async function findUrl(
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const throughThisComputer = async (isPrivate: boolean): Promise<string> =>
-    `http://${app}.localhost:${await openLocalRouter({ operator: core, clusterId: cluster.id, isPrivate, log, context })}/`;
+    `http://${localHost(app)}:${await openLocalRouter({ operator: core, clusterId: cluster.id, isPrivate, log, context })}/`;
   if (await core.apps.addresses.isPrivate(cluster.id, app, signal)) return await throughThisComputer(true);
   const local = await core.apps.addresses.findLocal(cluster.id, app, signal);
   if (local !== undefined) return `${local}/`;

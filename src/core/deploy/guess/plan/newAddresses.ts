@@ -1,6 +1,6 @@
 /** How the hosts and addresses in values follow an app's domains, and HTTPS. */
 import { plannedApp, type KeptPlan } from '../../../model/keptPlan';
-import { findSiteHost, hasLocalHttps, LOCAL_DOMAIN } from '../../../model/names';
+import { findSiteHost, hasLocalHttps, LOCAL_DOMAIN, localHost } from '../../../model/names';
 import type { OpenCluster } from '../../addresses/openCluster';
 
 /** What has happened to a domain of the app. */
@@ -76,7 +76,7 @@ async function readChange(
     ['issued', 'ordering', 'unresolved'].includes(state) ? domain : [],
   );
   const usual = findSiteHost(app, domains) ?? `${app}.${known ?? LOCAL_DOMAIN}`;
-  const defaultHosts = [usual, `${app}.${known ?? LOCAL_DOMAIN}`, `${app}.${LOCAL_DOMAIN}`];
+  const defaultHosts = [usual, `${app}.${known ?? LOCAL_DOMAIN}`, localHost(app)];
   switch (event?.kind) {
     case undefined:
       // HTTP keeps working on this computer, so only Enable HTTPS moves values there.

@@ -34,9 +34,10 @@ export const deploy = (
 
 /** Status and body, as a browser gets them: it takes every name below localhost for this computer. */
 export function visit(address: string, host = new URL(address).host, method = 'GET'): Promise<string> {
-  const { port, pathname } = new URL(address);
+  const { port, pathname, username, password } = new URL(address);
+  const auth = username === '' ? undefined : `${username}:${password}`;
   return new Promise((resolve, reject) => {
-    const options = { host: '127.0.0.1', port, method, path: pathname, headers: { host }, agent: false };
+    const options = { host: '127.0.0.1', port, method, path: pathname, headers: { host }, auth, agent: false };
     get({ ...options, signal: AbortSignal.timeout(30_000) }, (reply) => {
       text(reply).then((body) => resolve(`${reply.statusCode} ${body}`), reject);
     }).on('error', reject);

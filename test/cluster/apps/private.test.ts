@@ -70,6 +70,18 @@ CMD mkdir /page && wget -T 10 -qO /page/index.html http://inner.internal && exec
     await assert.rejects(operator.drills.preview(id, { app: 'inner' }, context), /inner is private/);
   });
 
+  await t.test('is behind a password if nginx passes requests on to it, as in the manual', async () => {
+    const proxy = folderOf({
+      Dockerfile: `FROM nginx:stable-alpine-slim\nCOPY nginx.conf users /etc/nginx/\nEXPOSE 80\nCMD ["nginx", "-g", "daemon off;"]\n`,
+      users: 'guest:{PLAIN}sesame\n',
+      'nginx.conf': `user nginx; events {} http { server { listen 80; auth_basic staging; auth_basic_user_file users;
+        location / { proxy_pass http://inner.internal; } } }`,
+    });
+    const { address: gate } = await deploy(cluster, 'gate', withOneProcess(proxy));
+    assert.match(await visit(gate), /^401 /);
+    assert.equal(await visit(gate.replace('//', '//guest:sesame@')), '200 secret');
+  });
+
   await t.test("opens in its owner's browser through SSH", async (each) => {
     const closed = new AbortController();
     each.after(() => closed.abort());

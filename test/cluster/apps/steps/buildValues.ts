@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { rmSync } from 'node:fs';
+import { cpSync } from 'node:fs';
 import path from 'node:path';
+import { createRepository } from '../../git/userGit';
 import { context } from '../../rig/window';
 import { deploy, folderOf, visit } from '../apps';
 import type { AppsCluster } from '../cluster';
@@ -26,16 +27,17 @@ RUN env | grep -E '^(VITE|MY|DEIS)_' | sort >> /www/index.html
 `,
 };
 
+const sourceIn = (top: string) => ({ kind: 'docker', folder: path.join(top, 'apps/web'), context: top }) as const;
+
 export async function testBuildValues(cluster: AppsCluster): Promise<void> {
   const { id, apps, onAll } = cluster;
   const { folder } = folderOf(MONOREPO);
-  const source = { kind: 'docker', folder: path.join(folder, 'apps/web'), context: folder } as const;
   await apps.create(id, 'built', context);
   const values = { VITE_API: 'config', MY_TOKEN: FIRST, MY_LISTED: `it's "$1"`, MY_UNLISTED: 'no', OTHER: 'no' };
   assert.equal(await apps.setConfig(id, 'built', values, context), undefined);
   let output = '';
   const write = (text: string): void => void (output += text);
-  const first = await deploy(cluster, 'built', source, {
+  const first = await deploy(cluster, 'built', sourceIn(folder), {
     write,
     async offerBuildValues(uses) {
       assert.equal(uses.map(({ name, by }) => `${by} ${name}`).join(), 'secret MY_TOKEN,arg MY_LISTED,arg MY_UNLISTED');
@@ -50,9 +52,11 @@ export async function testBuildValues(cluster: AppsCluster): Promise<void> {
   await apps.scale(id, 'built', { web: 1 }, context);
   const told = await apps.setConfig(id, 'built', { MY_TOKEN: SECOND, VITE_NEW: 'new', OTHER: '2' }, context);
   assert.match(told ?? '', /of MY_TOKEN, VITE_NEW, so a new deploy is needed/);
-  // Another clone lacks this file.
-  rmSync(path.join(source.folder, '.env.production'));
-  const second = await deploy(cluster, 'built', source, { write });
+  // Another clone lacks the .env file, so the build takes the values that the release has kept.
+  const clone = await createRepository(cluster, 'built');
+  cpSync(folder, clone.folder, { recursive: true, filter: (file) => !file.endsWith('.env.production') });
+  await clone.commitFiles({});
+  const second = await deploy(cluster, 'built', sourceIn(clone.folder), { write });
   assert.match(second.warnings?.join() ?? '', /differ from the last build's: VITE_NEW is new\./);
   assert.equal(await visit(first.address), `200 ${SECOND.length}\n${page.replace('VITE_URL', 'VITE_NEW=new\n$&')}`);
   assert.match(output, /COPY shared \/shared\n#\d+ CACHED/);

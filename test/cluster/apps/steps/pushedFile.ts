@@ -5,7 +5,7 @@ import { context } from '../../rig/window';
 import { visit } from '../apps';
 import type { AppsCluster } from '../cluster';
 
-const APP = 'declared';
+const APP = 'described';
 const Dockerfile =
   'FROM busybox\nCOPY index.html /www/\nEXPOSE 8080\nCMD ["httpd", "-f", "-p", "8080", "-h", "/www"]\n';
 

@@ -120,7 +120,7 @@ describe("A project's SQL", () => {
     it(`is called an archive in pg_dump's ${format} format`, async () => {
       await assert.rejects(
         apply((await dump(app, `--format=${format}`)).toString()),
-        /1.sql is a binary archive from pg_dump.*Restore Database/,
+        /1.sql is an archive of pg_dump.*Restore Database/,
       );
     });
 

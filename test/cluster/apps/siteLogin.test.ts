@@ -8,6 +8,7 @@ import type { DomainEvent } from '../../../src/core/deploy/guess/plan/newAddress
 import { acceptCertificate, inBrowser } from '../builds/logins';
 import { assertNoWarning } from '../checks/warnings';
 import { runPlan } from '../deploy/firstDeploy';
+import { eventually } from '../rig/eventually';
 import { stage } from '../rig/stage';
 import { context } from '../rig/window';
 import { folderOf } from './apps';
@@ -48,6 +49,14 @@ it('A site whose API has no prefix', { timeout: 900_000 }, async (story) => {
       await page.waitForURL(`${address}/`);
     }
 
+    /** A change of domains reloads the routers. A connection that is idle then gets one more answer with the old routes and processes. */
+    const order = (address: string, shown = address) =>
+      eventually(async () => {
+        await page.goto(address);
+        assert.equal(page.url(), `${shown}/`);
+        assert.equal(await click(page, 'Order'), 'Ordered');
+      }, 60_000);
+
     await story.test('keeps a login with a secure cookie at the first address that is given', async () => {
       assert.match(pages?.address ?? '', /^http:\/\/shop\.localhost:/);
       const ofApi = api?.browserAddress ?? assert.fail('The API has no address on the same site.');
@@ -64,7 +73,7 @@ it('A site whose API has no prefix', { timeout: 900_000 }, async (story) => {
       await accept(at('www.cafe.localhost'));
       assert.equal(await click(page, 'Order'), 'Refused');
       assert.deepEqual(await updateValues({ kind: 'added', domain: 'www.cafe.localhost' }), ['CLIENT_URL']);
-      assert.equal(await click(page, 'Order'), 'Ordered');
+      await order(at('www.cafe.localhost'));
     });
 
     await story.test('takes a form at a new primary domain', async () => {
@@ -72,9 +81,7 @@ it('A site whose API has no prefix', { timeout: 900_000 }, async (story) => {
       await accept(at('cafe.localhost'));
       await apps.setSettings(id, 'shop', { primaryDomain: 'cafe.localhost' }, context);
       assert.deepEqual(await updateValues({ kind: 'primary', domain: 'cafe.localhost' }), ['CLIENT_URL']);
-      await page.goto(at('www.cafe.localhost'));
-      assert.equal(page.url(), `${at('cafe.localhost')}/`);
-      assert.equal(await click(page, 'Order'), 'Ordered');
+      await order(at('www.cafe.localhost'), at('cafe.localhost'));
     });
 
     await story.test('takes a form after its domains are removed, one by one', async () => {
@@ -84,8 +91,7 @@ it('A site whose API has no prefix', { timeout: 900_000 }, async (story) => {
       ] as const) {
         await apps.removeDomain(id, 'shop', domain, context);
         assert.deepEqual(await updateValues({ kind: 'removed', domain }), ['CLIENT_URL']);
-        await page.goto(left);
-        assert.equal(await click(page, 'Order'), 'Ordered');
+        await order(left);
       }
     });
   });

@@ -67,7 +67,7 @@ CMD mkdir /page && wget -T 10 -qO /page/index.html http://inner.internal && exec
       assert.equal(await fromOutside(host), UNKNOWN, host);
     await assert.rejects(apps.addDomain(id, 'caller', 'inner.internal', context), /never answer from outside/);
     await assert.rejects(apps.addDomain(id, 'inner', 'more.example.com', context), /inner is private/);
-    await assert.rejects(operator.drills.preview(id, { app: 'inner' }, context), /inner is private/);
+    await assert.rejects(operator.drills.preview(id, { app: 'inner' }, context), /inner has no address of its own/);
   });
 
   await t.test('is behind a password if nginx passes requests on to it, as in the manual', async () => {

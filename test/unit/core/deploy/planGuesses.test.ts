@@ -14,10 +14,11 @@ const nginx = (file: string, text: string): Files => ({
   [file]: text,
 });
 const PASSES = 'location /api/ { proxy_pass http://api:4000; }';
+const TRANSLATIONS = Object.fromEntries(Array.from({ length: 2_000 }, (_, index) => [`i18n/${index}.json`, '']));
 const NO_PREFIX = express("app.use('/notes', notes)");
 
-async function siteOf(t: TestContext, files: Files) {
-  const made = await planIn(await folderOf(t, { ...services(), ...files }));
+async function siteOf(t: TestContext, files: Files, situation = {}) {
+  const made = await planIn(await folderOf(t, { ...services(), ...files }), situation);
   const ownAddress = chosenLines(made.plan, 'app').filter(({ app, isPrivate }) => app !== 'shop' && !isPrivate);
   const paths = chosenLines(made.plan, 'paths').flatMap(({ prefixes }) => prefixes);
   return { ...made, open: [...ownAddress.map(({ app }) => app), ...paths] };
@@ -29,7 +30,6 @@ describe('An API stays private, and a program goes on, with', () => {
     'app/page.js': "fetch('/api/notes')",
   });
   const components = Object.fromEntries(Array.from({ length: 320 }, (_, index) => [`a${index}/x.js`, '']));
-  const translations = Object.fromEntries(Array.from({ length: 2_000 }, (_, index) => [`i18n/${index}.json`, '']));
   const cases: Record<string, [Files, isAsked: boolean]> = {
     "a server's pages that read another service's host": [
       site(next({ 'app/page.js': 'init(process.env.NEXT_PUBLIC_POSTHOG_HOST, process.env.NEXT_PUBLIC_BASE_URL)' })),
@@ -78,7 +78,7 @@ describe('An API stays private, and a program goes on, with', () => {
     'a configuration that Compose mounts': [{ ...site(), ...services('volumes: ["./a:/etc/nginx/conf.d"]') }, true],
     'a proxy in Compose': [{ ...site(), ...services('', 'edge: { image: traefik }') }, true],
     'more folders than are searched': [site(next({ ...components, 'z/a.js': '' })), true],
-    'more files than are searched for a configuration': [{ ...site(), ...translations, 'z/site.conf': PASSES }, true],
+    'more files than are searched for a configuration': [{ ...site(), ...TRANSLATIONS, 'z/site.conf': PASSES }, true],
   };
   for (const [title, [files, isAsked]] of Object.entries(cases))
     it(title, async (t) => {
@@ -94,14 +94,20 @@ describe('The API of static pages', () => {
     assert.deepEqual((await siteOf(t, site(nginx('nginx.conf', 'try_files $uri /index.html;')))).open, ['/api']);
   });
 
-  it('gets no address of its own if it was created as a private app', async (t) => {
-    const files = { ...services(), ...site(vite('fetch(`${import.meta.env.VITE_API_URL}/notes`)'), NO_PREFIX) };
-    const isPrivateAfter = async (isPrivate: boolean) => {
-      const existing = new Map([['shop-api', { ...BARE, settings: { ...BARE.settings, isPrivate } }]]);
-      const { plan } = await planIn(await folderOf(t, files), { existing });
-      return chosenLines(plan, 'app').find(({ app }) => app === 'shop-api')?.isPrivate;
-    };
-    assert.deepEqual([await isPrivateAfter(false), await isPrivateAfter(true)], [false, true]);
+  it('is public although git ignores a folder with more files than are searched', async (t) => {
+    const { open } = await siteOf(t, { ...site(), ...TRANSLATIONS, '.gitignore': 'i18n' });
+    assert.deepEqual(open, ['/api']);
+  });
+
+  it('gets an address of its own only after a question if it was created as a private app', async (t) => {
+    const files = site(vite('fetch(`${import.meta.env.VITE_API_URL}/notes`)'), NO_PREFIX);
+    const withApi = (isPrivate: boolean) =>
+      siteOf(t, files, { existing: new Map([['shop-api', { ...BARE, settings: { ...BARE.settings, isPrivate } }]]) });
+    assert.deepEqual((await withApi(false)).open, ['shop-api']);
+
+    const { open, asked, refusals, missing, plan } = await withApi(true);
+    assert.deepEqual([open, refusals, missing, asked], [[], '', [], 'May everyone on the internet call shop-api?']);
+    assert.match(warningsForProgram(plan).join(), /shop-api stays private/);
   });
 
   it("gets the prefix of FastAPI's router, and not its tag", async (t) => {

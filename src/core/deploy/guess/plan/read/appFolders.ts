@@ -122,7 +122,8 @@ async function readAll(folders: FolderReader, contexts: ContextReader, own: Cont
     const alternative = hasStaticPages && name !== TOP ? await contexts.readAlternative(context) : undefined;
     read.push({ name, outline: each, side, isStatic: hasStaticPages, routes, context, alternative });
   }
-  return { read, projects: names, proxy: await searchForProxy(await openProject(folders, top)) };
+  const ignored = new Set((await folders.translateGitignore(top).catch(() => undefined))?.names);
+  return { read, projects: names, proxy: await searchForProxy(await openProject(folders, top), ignored) };
 }
 
 /** A subfolder that can't be read does not keep the open folder's own app from being deployed. */

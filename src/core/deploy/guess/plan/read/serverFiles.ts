@@ -16,11 +16,12 @@ const LIMITS = { folders: 2_000, files: 2_000 } as const;
 /** `unsearched`: none was found, but the project is too large to be sure. */
 export type ProxySearch = 'found' | 'none' | 'unsearched';
 
-/** Looks for a file that passes requests on to another server. */
-export async function searchForProxy(project: Project): Promise<ProxySearch> {
+/** Looks for a file that passes requests on to another server. It skips the folders of `ignored`, such as a cache with many files. */
+export async function searchForProxy(project: Project, ignored: ReadonlySet<string>): Promise<ProxySearch> {
   const { names, tooMany } = await walk(project, {
     limits: LIMITS,
-    enters: (name) => !NOT_THE_PROJECT.test(name) && !/.\.(?!d$)\w{2,8}$/.test(name),
+    enters: (name, parent) =>
+      !ignored.has(parent + name) && !NOT_THE_PROJECT.test(name) && !/.\.(?!d$)\w{2,8}$/.test(name),
   });
   const possible = names.filter(
     (file) => !OTHER_FILE.test(file.slice(file.lastIndexOf('/') + 1)) && !LOCK_FILE.test(file),

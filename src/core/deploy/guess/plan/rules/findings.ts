@@ -31,7 +31,7 @@ export type PathDoubt = 'passedOn' | 'ownApi' | 'noCalls' | 'noPrefix' | OpenPat
 
 /** Only the owner knows whether browsers need the API then. */
 export type OpenPathDoubt =
-  'failingProxy' | 'leftOutProxy' | 'unsearched' | 'guarded' | 'unread' | 'rendered' | 'unclearCalls';
+  'failingProxy' | 'leftOutProxy' | 'unsearched' | 'guarded' | 'madePrivate' | 'unread' | 'rendered' | 'unclearCalls';
 
 /** What the owner is asked. */
 export type Ask =

@@ -26,6 +26,7 @@ const OPEN_DOUBTS: readonly OpenPathDoubt[] = [
   'leftOutProxy',
   'unsearched',
   'guarded',
+  'madePrivate',
   'unread',
   'rendered',
   'unclearCalls',
@@ -131,6 +132,10 @@ function leaveOutRoutes(api: App, site: Site, prefixes: readonly string[]): Find
   return [leaveOut({ kind: 'otherRoutes', source: api.build?.place ?? '', api: api.name, prefixes })];
 }
 
+/** The plan would give the API an address of its own, but it was made private before its first release. */
+const isMadePrivate = ({ hasOwnAddress, found }: App): boolean =>
+  hasOwnAddress === true && found?.isReleased === false && found.settings.isPrivate;
+
 /** `apps` are those of `all` that are deployed. */
 export function connectSite(
   layout: Arrangement,
@@ -139,14 +144,14 @@ export function connectSite(
   situation: Situation,
 ): { site?: Site; siteOfValues?: Site; findings: Finding[] } {
   const [pages, api] = all;
-  const { link } = layout;
   if (pages === undefined) return { findings: [] };
-  if (link === undefined || api === undefined)
+  if (layout.link === undefined || api === undefined)
     return {
       findings: [...judgeCalls(pages, layout, undefined), ...warnOfHostHeader(pages.services.flatMap(rulesOfProxy))],
     };
   if (!apps.includes(api) || api.build?.problem !== undefined)
     return { findings: [{ obstacle: { kind: 'withoutApi', source: api.build?.place ?? '', api: api.name } }] };
+  const link: Link = isMadePrivate(api) ? { ...layout.link, doubt: 'madePrivate' } : layout.link;
   const { line, prefixes, otherPrefixes } = proposePaths(pages, api, link);
   const site = {
     pages: pages.name,
@@ -165,7 +170,7 @@ export function connectSite(
       ...leaveOutAdmin(api, site),
       ...leaveOutRoutes(api, site, otherPrefixes),
       ...refuseFixedOrigins(api, site),
-      ...judgeCalls(pages, layout, site),
+      ...judgeCalls(pages, { ...layout, link }, site),
     ],
   };
 }

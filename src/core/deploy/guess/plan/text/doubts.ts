@@ -29,6 +29,7 @@ export const PATH_DOUBTS: Readonly<Record<PathDoubt, string>> = {
   leftOutProxy: "the project's own proxy is not deployed, so its rules no longer protect that API",
   unsearched: 'the project has too many files for the plan to rule out a proxy that protects that API',
   guarded: "the front end's web server asks for a password, or has a configuration that the plan can't read",
+  madePrivate: 'that API already exists as a private app',
   unread: 'the front end has too many files for the plan to find all its routes and API calls',
   rendered: 'the pages are rendered on a server, so browsers may never need to call that API',
   unclearCalls: "the front end's code mentions the API's paths, but nothing shows that browsers call them",

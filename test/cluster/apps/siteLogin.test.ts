@@ -19,7 +19,7 @@ async function click(page: Page, button: string): Promise<string> {
   await page.waitForLoadState();
   await page.evaluate("document.querySelector('output').textContent = ''");
   await page.getByRole('button', { name: button }).click();
-  return await page.locator('output:not(:empty)').innerText();
+  return await page.locator('output:not(:empty)').innerText({ timeout: 15_000 });
 }
 
 it('A site whose API has no prefix', { timeout: 900_000 }, async (story) => {
@@ -50,11 +50,11 @@ it('A site whose API has no prefix', { timeout: 900_000 }, async (story) => {
     }
 
     /** A change of domains reloads the routers. A connection that is idle then gets one more answer with the old routes and processes. */
-    const order = (address: string, shown = address) =>
+    const order = (address: string, { shown = address, answer = 'Ordered' } = {}) =>
       eventually(async () => {
         await page.goto(address);
         assert.equal(page.url(), `${shown}/`);
-        assert.equal(await click(page, 'Order'), 'Ordered');
+        assert.equal(await click(page, 'Order'), answer);
       }, 60_000);
 
     await story.test('keeps a login with a secure cookie at the first address that is given', async () => {
@@ -71,7 +71,7 @@ it('A site whose API has no prefix', { timeout: 900_000 }, async (story) => {
       await apps.scale(id, 'shop-api', { web: 1 }, context);
       await apps.addDomain(id, 'shop', 'www.cafe.localhost', context);
       await accept(at('www.cafe.localhost'));
-      assert.equal(await click(page, 'Order'), 'Refused');
+      await order(at('www.cafe.localhost'), { answer: 'Refused' });
       assert.deepEqual(await updateValues({ kind: 'added', domain: 'www.cafe.localhost' }), ['CLIENT_URL']);
       await order(at('www.cafe.localhost'));
     });
@@ -81,7 +81,7 @@ it('A site whose API has no prefix', { timeout: 900_000 }, async (story) => {
       await accept(at('cafe.localhost'));
       await apps.setSettings(id, 'shop', { primaryDomain: 'cafe.localhost' }, context);
       assert.deepEqual(await updateValues({ kind: 'primary', domain: 'cafe.localhost' }), ['CLIENT_URL']);
-      await order(at('www.cafe.localhost'), at('cafe.localhost'));
+      await order(at('www.cafe.localhost'), { shown: at('cafe.localhost') });
     });
 
     await story.test('takes a form after its domains are removed, one by one', async () => {

@@ -34,8 +34,13 @@ export async function testPushedFile(cluster: AppsCluster, t: TestContext): Prom
   await t.test('applies values, commands, processes and the health path together with the code', async () => {
     assert.match(await push('two', { ...GREETING, release: 'echo migrated for $GREETING' }), /migrated for[^]*exit 0$/);
     assert.equal(await visit(address), '200 two hello');
-    const { processes, settings } = await readDetails();
-    assert.equal(processes.filter(({ state }) => state === 'up').length, 2);
+    const { processes, releases, settings } = await readDetails();
+    // The old process gets no more requests, but Swarm may not have begun to stop it yet.
+    const current = processes.filter(({ release }) => release === `v${releases[0]?.version}`);
+    assert.deepEqual(
+      current.map(({ state }) => state),
+      ['up', 'up'],
+    );
     assert.equal(settings?.healthCheck, '/index.html');
   });
 

@@ -3,10 +3,15 @@ import { quoteText } from './sql';
 
 const PROCEDURE = 'pg_catalog.deis_create_moddatetime';
 
-/** Lets the owner of the current database create it. It needs the superuser. No dump has what is in pg_catalog. */
-export const ALLOW_MODDATETIME = `CREATE OR REPLACE PROCEDURE ${PROCEDURE}(place text)
+const CREATE_PROCEDURE = `CREATE PROCEDURE ${PROCEDURE}(place text)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN EXECUTE format('CREATE EXTENSION IF NOT EXISTS moddatetime SCHEMA %I', place); END $$;`;
+
+/**
+ * Lets the owner of the current database create the extension. It needs the superuser. No dump has what is in pg_catalog.
+ * An existing procedure is left alone, because PostgreSQL fails one of two sessions that replace it at once.
+ */
+export const ALLOW_MODDATETIME = `SELECT ${quoteText(CREATE_PROCEDURE)} WHERE to_regproc('${PROCEDURE}') IS NULL \\gexec`;
 
 /** What must precede its CREATE EXTENSION IF NOT EXISTS. A database that an older agent has made lacks the procedure. */
 export const prepareModdatetime = (schema: string | undefined): string =>

@@ -6,17 +6,16 @@ const CORE =
     ' ',
   );
 
-/** The files of `flow` that make, draft or apply a guessed plan, or that choose between a plan and a file. */
-const WITH_PLANS =
-  '^src/core/deploy/flow/(agreeOnPlan|appsOfPlan|deploy|draftFile|followPlan|programQuestions|readPlan|secureCookie|setUpPlan|withFile|withoutPlan)[.]ts$';
+/** What makes, drafts or applies a guessed plan. */
+const WITH_PLANS = '^src/core/deploy/flow/plan/';
 
 /** What applies and compares a deis.jsonc. Both kinds of deploy share the types in `caller.ts` and `deployment.ts`. */
 const APPLIES_FILE = {
   path: [
-    '^src/core/deploy/(addresses|dockerfile|file|flow|release|source|sql)/',
+    '^src/core/deploy/(addresses|dockerfile|file|flow/file|flow/shared|release|source|sql)/',
     '^src/agent/(apps/|git/(pushedFile|readPushedFile)[.]ts$)',
   ],
-  pathNot: [WITH_PLANS, '^src/core/deploy/flow/(caller|deployment)[.]ts$'],
+  pathNot: '^src/core/deploy/flow/shared/(caller|deployment)[.]ts$',
 };
 
 /** They draft a missing Dockerfile, and find the root from which the Dockerfile of a workspace's member is built. */

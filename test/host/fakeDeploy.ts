@@ -1,9 +1,9 @@
 import type { Deployed } from '../../src/core/deploy/deployOperations';
-import type { DeployCaller } from '../../src/core/deploy/flow/caller';
-import { asGiven, type SourceRequest } from '../../src/core/deploy/flow/deployment';
-import type { Flow } from '../../src/core/deploy/flow/flow';
+import type { DeployCaller } from '../../src/core/deploy/flow/shared/caller';
+import { asGiven, type SourceRequest } from '../../src/core/deploy/flow/shared/deployment';
+import type { Flow } from '../../src/core/deploy/flow/shared/flow';
 import { programQuestions } from '../../src/core/deploy/flow/programQuestions';
-import { addStores } from '../../src/core/deploy/flow/setUp';
+import { addStores } from '../../src/core/deploy/flow/shared/addStores';
 import type { Step } from '../../src/core/deploy/guess/plan/plan';
 import type { FoundApp } from '../../src/ui/calls/findApp';
 import { userQuestions } from '../../src/ui/deploy/userQuestions';

@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { blamedLine } from '../../core/deploy/file/blame';
 import type { KeyEdit } from '../../core/deploy/file/edit';
-import type { Deployment } from '../../core/deploy/flow/deployment';
+import type { Deployment } from '../../core/deploy/flow/shared/deployment';
 import { APP_FILE } from '../../core/model/appFile';
 import type { DeployFailure } from '../../core/model/deployFailure';
 import type { Services } from '../calls/services';

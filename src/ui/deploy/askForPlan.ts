@@ -1,7 +1,7 @@
 /** Shows the plan, and lets the user change it until they confirm it. */
 import path from 'node:path';
 import * as vscode from 'vscode';
-import type { Agreed, Proposal } from '../../core/deploy/flow/deployment';
+import type { Agreed, Proposal } from '../../core/deploy/flow/shared/deployment';
 import {
   chooseFolders,
   chosenLines,
@@ -25,7 +25,7 @@ import { askForValue, changeLine, changeValue } from './changeLine';
 import { stateOf, describePlan } from './describePlan';
 import { askForTables } from './askForTables';
 import { askOwner } from './askOwner';
-import type { DeployQuestions } from '../../core/deploy/flow/caller';
+import type { DeployQuestions } from '../../core/deploy/flow/shared/caller';
 import { APP_FILE } from '../../core/model/appFile';
 
 type Item = vscode.QuickPickItem & {

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import type { DeployRequest } from '../../core/deploy/flow/deployment';
+import type { DeployRequest } from '../../core/deploy/flow/shared/deployment';
 import type { AppOfFolder } from '../../core/deploy/source/appOfFolder';
 import { folderSource } from '../../core/deploy/source/origin';
 import { hasAbility } from '../../core/model/abilities';

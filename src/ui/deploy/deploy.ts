@@ -1,6 +1,6 @@
 /** The commands that deploy. */
 import * as vscode from 'vscode';
-import type { Deployment } from '../../core/deploy/flow/deployment';
+import type { Deployment } from '../../core/deploy/flow/shared/deployment';
 import type { Command, Services } from '../calls/services';
 import { showWarning } from '../dialogs';
 import { askForRequest } from './askForRequest';

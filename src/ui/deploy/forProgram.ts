@@ -1,8 +1,8 @@
 /** The deploy and its plan for programs, which are asked nothing. */
 import { stat } from 'node:fs/promises';
 import path from 'node:path';
-import type { DeployCaller, DeployDisplay } from '../../core/deploy/flow/caller';
-import type { DeployRequest, FolderRequest } from '../../core/deploy/flow/deployment';
+import type { DeployCaller, DeployDisplay } from '../../core/deploy/flow/shared/caller';
+import type { DeployRequest, FolderRequest } from '../../core/deploy/flow/shared/deployment';
 import { programQuestions } from '../../core/deploy/flow/programQuestions';
 import { describeForProgram } from '../../core/deploy/guess/plan/plan';
 import { hasAbility } from '../../core/model/abilities';

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { describeBadAnswer } from '../../core/deploy/release/deployNotes';
 import type { Deployed } from '../../core/deploy/deployOperations';
 import type { DeployFailure, WindowsScripts } from '../../core/model/deployFailure';
-import type { Retry } from '../../core/deploy/flow/deployment';
+import type { Retry } from '../../core/deploy/flow/shared/deployment';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { DeploySource, FolderSource } from '../../core/ports/apps';
 import type { Services } from '../calls/services';

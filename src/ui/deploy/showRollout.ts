@@ -2,7 +2,7 @@
 import * as vscode from 'vscode';
 import { describeBadAnswer, warnOfRotation } from '../../core/deploy/release/deployNotes';
 import type { Deployed } from '../../core/deploy/deployOperations';
-import type { Deployment } from '../../core/deploy/flow/deployment';
+import type { Deployment } from '../../core/deploy/flow/shared/deployment';
 import { isCancelled } from '../../core/model/errors';
 import type { DeployContext } from '../../core/ports/apps';
 import type { Services } from '../calls/services';

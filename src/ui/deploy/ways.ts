@@ -1,7 +1,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { recallInWorkspace } from '../../core/deploy/flow/keptPlans';
+import { recallInWorkspace } from '../../core/deploy/flow/shared/keptPlans';
 import { invalidInput } from '../../core/model/errors';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Services } from '../calls/services';

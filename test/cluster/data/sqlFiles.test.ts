@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { it } from 'node:test';
-import type { DeployQuestions } from '../../../src/core/deploy/flow/caller';
+import type { DeployQuestions } from '../../../src/core/deploy/flow/shared/caller';
 import { MINUTE } from '../../../src/core/model/measures';
 import { visit } from '../apps/apps';
 import { runPlan } from '../deploy/firstDeploy';

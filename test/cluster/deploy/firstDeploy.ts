@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
 import type { Deployed } from '../../../src/core/deploy/deployOperations';
-import type { DeployDisplay, DeployQuestions } from '../../../src/core/deploy/flow/caller';
+import type { DeployDisplay, DeployQuestions } from '../../../src/core/deploy/flow/shared/caller';
 import { programQuestions } from '../../../src/core/deploy/flow/programQuestions';
 import { chosenLines, type Plan } from '../../../src/core/deploy/guess/plan/plan';
 import type { DeploySource } from '../../../src/core/ports/apps';

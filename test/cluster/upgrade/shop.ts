@@ -1,7 +1,7 @@
 /** A site of two parts, as a user of the last release has set it up: its pages, and an API whose tables come from a SQL file. */
 import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
-import type { DeployDisplay, DeployQuestions } from '../../../src/core/deploy/flow/caller';
+import type { DeployDisplay, DeployQuestions } from '../../../src/core/deploy/flow/shared/caller';
 import { folderOf, visit } from '../apps/apps';
 import { runPlan } from '../deploy/firstDeploy';
 import { createRepository, remoteAt } from '../git/userGit';

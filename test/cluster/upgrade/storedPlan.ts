@@ -1,6 +1,6 @@
 /** An app whose plan version 0.6.0 has stored. Its build puts a public value into a page. */
 import assert from 'node:assert/strict';
-import type { DeployDisplay } from '../../../src/core/deploy/flow/caller';
+import type { DeployDisplay } from '../../../src/core/deploy/flow/shared/caller';
 import type { toKeptPlan } from '../../../src/core/deploy/guess/merge/keptPlan';
 import { deploy } from '../apps/apps';
 import { runPlan } from '../deploy/firstDeploy';

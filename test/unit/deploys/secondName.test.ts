@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { folderReader } from '../../../src/adapters/folder/folderReader';
-import { draftOfPlan } from '../../../src/core/deploy/flow/draftFile';
+import { draftOfPlan } from '../../../src/core/deploy/flow/plan/draftFile';
 import { makePlan } from '../../../src/core/deploy/guess/plan/makePlan';
 import { readFacts } from '../../../src/core/deploy/guess/plan/readFacts';
 import { ClusterError } from '../../../src/core/model/errors';

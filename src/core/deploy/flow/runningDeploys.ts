@@ -2,8 +2,8 @@ import { ClusterError } from '../../model/errors';
 import type { OperatorParts } from '../../operations/operatorParts';
 import type { DeployContext } from '../../ports/apps';
 import { Rollout } from '../release/rollout';
-import type { DeployQuestions } from './caller';
-import type { Deployment } from './deployment';
+import type { DeployQuestions } from './shared/caller';
+import type { Deployment } from './shared/deployment';
 
 interface Running {
   readonly clusterId: string;

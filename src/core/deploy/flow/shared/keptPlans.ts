@@ -1,6 +1,6 @@
 /** The cluster keeps each plan. The workspace has a copy, for a cluster with old agents, and for an app that was destroyed. */
-import type { KeptPlan } from '../../model/keptPlan';
-import { fromWorkspacePlan, toStoredPlan, type WorkspacePlan } from '../../model/storedPlan';
+import type { KeptPlan } from '../../../model/keptPlan';
+import { fromWorkspacePlan, toStoredPlan, type WorkspacePlan } from '../../../model/storedPlan';
 import type { Workspace } from './caller';
 import type { Deployment } from './deployment';
 import type { Flow } from './flow';

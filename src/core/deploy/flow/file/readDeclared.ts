@@ -1,19 +1,19 @@
 /** Reads what a deis.jsonc refers to in its folder, and what the cluster has of its apps. It changes nothing. */
-import { APP_FILE } from '../../model/appFile';
-import { DEFAULT_SETTINGS } from '../../model/appSettings';
-import { appOfDatabase, furtherNameOf } from '../../model/databaseNames';
-import { ignoreOldAgents, messageOf } from '../../model/errors';
-import type { Origin } from '../../model/origin';
-import type { ClusterSnapshot } from '../../model/snapshot';
-import type { DeploySource } from '../../ports/apps';
-import { readPorts } from '../dockerfile/exposedPorts';
-import { hasStage, withStage } from '../dockerfile/stages';
-import { buildOf, mistakeAt, type AppFile, type NamedApp } from '../file/appFile';
-import type { LiveApp } from '../file/fields';
-import type { Addressed } from '../file/references';
-import { hasFolder, readDockerfile, sourceOf } from '../source/origin';
-import { draftDockerfile, type WrittenDraft } from '../guess/templates/writeDraft';
-import type { Flow } from './flow';
+import { APP_FILE } from '../../../model/appFile';
+import { DEFAULT_SETTINGS } from '../../../model/appSettings';
+import { appOfDatabase, furtherNameOf } from '../../../model/databaseNames';
+import { ignoreOldAgents, messageOf } from '../../../model/errors';
+import type { Origin } from '../../../model/origin';
+import type { ClusterSnapshot } from '../../../model/snapshot';
+import type { DeploySource } from '../../../ports/apps';
+import { readPorts } from '../../dockerfile/exposedPorts';
+import { hasStage, withStage } from '../../dockerfile/stages';
+import { buildOf, mistakeAt, type AppFile, type NamedApp } from '../../file/appFile';
+import type { LiveApp } from '../../file/fields';
+import type { Addressed } from '../../file/references';
+import { hasFolder, readDockerfile, sourceOf } from '../../source/origin';
+import { draftDockerfile, type WrittenDraft } from '../../guess/templates/writeDraft';
+import type { Flow } from '../shared/flow';
 
 export interface DeclaredSource {
   readonly source: Exclude<DeploySource, { kind: 'git' }>;

@@ -1,23 +1,23 @@
 /** Compares a folder's deis.jsonc with its apps. It changes nothing. */
-import { APP_FILE } from '../../model/appFile';
-import { DATABASE_VARIABLE } from '../../model/database';
-import { leadsToData } from '../../model/dataValues';
-import { plannedApp, type KeptPlan } from '../../model/keptPlan';
-import { describeOrigin, seenFrom } from '../../model/origin';
-import type { Tables } from '../../model/tables';
-import { buildOf, type AppFile, type NamedApp } from '../file/appFile';
-import { compareApp, type Difference } from '../file/compare';
-import { refuseWrongValues } from '../file/contradictions';
-import { describeLeft } from '../file/describe';
-import { declaredFields } from '../file/fields';
-import { readOwnValues, selectOwnValues } from '../file/ownValues';
-import { proposeChange, storesOf, type FileProposal, type OpenSecret, type ProposedChange } from '../file/proposal';
-import { readTables } from '../file/readTables';
-import { fillIn } from '../file/references';
-import { findOwnerOfName, nameAppsAround, refuseNewOrder } from '../file/site';
-import type { FolderRequest } from './deployment';
-import type { Flow } from './flow';
-import { recallPlan } from './keptPlans';
+import { APP_FILE } from '../../../model/appFile';
+import { DATABASE_VARIABLE } from '../../../model/database';
+import { leadsToData } from '../../../model/dataValues';
+import { plannedApp, type KeptPlan } from '../../../model/keptPlan';
+import { describeOrigin, seenFrom } from '../../../model/origin';
+import type { Tables } from '../../../model/tables';
+import { buildOf, type AppFile, type NamedApp } from '../../file/appFile';
+import { compareApp, type Difference } from '../../file/compare';
+import { refuseWrongValues } from '../../file/contradictions';
+import { describeLeft } from '../../file/describe';
+import { declaredFields } from '../../file/fields';
+import { readOwnValues, selectOwnValues } from '../../file/ownValues';
+import { proposeChange, storesOf, type FileProposal, type OpenSecret, type ProposedChange } from '../../file/proposal';
+import { readTables } from '../../file/readTables';
+import { fillIn } from '../../file/references';
+import { findOwnerOfName, nameAppsAround, refuseNewOrder } from '../../file/site';
+import type { FolderRequest } from '../shared/deployment';
+import type { Flow } from '../shared/flow';
+import { recallPlan } from '../shared/keptPlans';
 import {
   NO_APP,
   readAddresses,

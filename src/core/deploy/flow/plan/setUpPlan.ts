@@ -1,14 +1,14 @@
 /** Gives the apps of a guessed plan what it lists. Each step skips what exists, so a plan can be applied again after a failure. */
-import { refuse } from '../../model/appRules';
-import { cancelled } from '../../model/errors';
-import type { ClusterSnapshot } from '../../model/snapshot';
-import type { AppChanges } from '../../ports/apps';
-import { chosenLines, type Line, type Plan } from '../guess/plan/plan';
+import { refuse } from '../../../model/appRules';
+import { cancelled } from '../../../model/errors';
+import type { ClusterSnapshot } from '../../../model/snapshot';
+import type { AppChanges } from '../../../ports/apps';
+import { chosenLines, type Line, type Plan } from '../../guess/plan/plan';
 import { sourcesOf } from './appsOfPlan';
-import { completeIfOpen } from './completeSources';
-import type { Deployment, FolderRequest, PlanDecision } from './deployment';
-import { writeMissing, type Drafts } from './dockerfiles';
-import type { Flow } from './flow';
+import { completeIfOpen } from '../shared/completeSources';
+import type { Deployment, FolderRequest, PlanDecision } from '../shared/deployment';
+import { writeMissing, type Drafts } from '../shared/dockerfiles';
+import type { Flow } from '../shared/flow';
 
 const draftsOf = (lines: readonly (Line & { kind: 'dockerfile' })[]): Drafts =>
   new Map(lines.map(({ app, folder, drafts }) => [app, { folder, draft: drafts[0] }]));

@@ -1,15 +1,21 @@
 /** The deployments of one app, which get nothing from a plan. */
-import { suggestAppName } from '../../model/appRules';
-import type { ClusterSnapshot } from '../../model/snapshot';
-import type { FolderSource } from '../../ports/apps';
-import { toKeptPlan } from '../guess/merge/keptPlan';
-import { findBuild } from '../release/appDeploy';
-import type { FollowedOrigin } from '../source/origin';
+import { suggestAppName } from '../../../model/appRules';
+import type { ClusterSnapshot } from '../../../model/snapshot';
+import type { FolderSource } from '../../../ports/apps';
+import { toKeptPlan } from '../../guess/merge/keptPlan';
+import { findBuild } from '../../release/appDeploy';
+import type { FollowedOrigin } from '../../source/origin';
 import { sourcesOf } from './appsOfPlan';
-import { completeIfOpen } from './completeSources';
-import { asGiven, type Deployment, type DockerfileDecision, type FolderRequest, type PlanDecision } from './deployment';
-import type { Flow } from './flow';
-import { keepPlan } from './keptPlans';
+import { completeIfOpen } from '../shared/completeSources';
+import {
+  asGiven,
+  type Deployment,
+  type DockerfileDecision,
+  type FolderRequest,
+  type PlanDecision,
+} from '../shared/deployment';
+import type { Flow } from '../shared/flow';
+import { keepPlan } from '../shared/keptPlans';
 
 /** A source that names its Dockerfile is built even if the app was built from another. */
 const withNamedDockerfile = (source: FolderSource): FolderSource => ({ dockerfile: 'Dockerfile', ...source });

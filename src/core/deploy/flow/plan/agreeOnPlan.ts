@@ -1,12 +1,12 @@
 /** Decides how far a deploy follows its plan. The plan is shown before the first release, and later only if it has to be. */
-import { refuse } from '../../model/appRules';
-import type { AppToDeploy } from '../../ports/apps';
-import { makePlan } from '../guess/plan/makePlan';
-import { chosenLines, valueId, type Line } from '../guess/plan/plan';
+import { refuse } from '../../../model/appRules';
+import type { AppToDeploy } from '../../../ports/apps';
+import { makePlan } from '../../guess/plan/makePlan';
+import { chosenLines, valueId, type Line } from '../../guess/plan/plan';
 import { sourcesOf } from './appsOfPlan';
-import type { Agreed, DockerfileDecision, FolderRequest, PlanDecision, Proposal } from './deployment';
-import { hasDockerfile } from './dockerfiles';
-import type { Flow } from './flow';
+import type { Agreed, DockerfileDecision, FolderRequest, PlanDecision, Proposal } from '../shared/deployment';
+import { hasDockerfile } from '../shared/dockerfiles';
+import type { Flow } from '../shared/flow';
 import { readFolder, readPlan } from './readPlan';
 import { findOwnBuild } from './withoutPlan';
 

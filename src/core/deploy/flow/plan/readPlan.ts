@@ -1,17 +1,17 @@
 /** Reads a folder and its apps, and makes their plan with the choices that are remembered. It changes nothing. */
-import type { KeptPlan } from '../../model/keptPlan';
-import type { ClusterSnapshot } from '../../model/snapshot';
-import type { FolderSource } from '../../ports/apps';
-import { findRenames } from '../guess/merge/renames';
-import { situationOf } from '../guess/plan/earlierPlans';
-import { makePlan } from '../guess/plan/makePlan';
-import { chooseFolders, type Edits, type Line, type Plan, type Situation } from '../guess/plan/plan';
-import { arrange } from '../guess/plan/rules/arrange';
-import { describeObstacle } from '../guess/plan/text/refusals';
-import { folderSource } from '../source/origin';
-import type { Folder, FolderRequest, Proposal } from './deployment';
-import type { Flow } from './flow';
-import { recallPlan } from './keptPlans';
+import type { KeptPlan } from '../../../model/keptPlan';
+import type { ClusterSnapshot } from '../../../model/snapshot';
+import type { FolderSource } from '../../../ports/apps';
+import { findRenames } from '../../guess/merge/renames';
+import { situationOf } from '../../guess/plan/earlierPlans';
+import { makePlan } from '../../guess/plan/makePlan';
+import { chooseFolders, type Edits, type Line, type Plan, type Situation } from '../../guess/plan/plan';
+import { arrange } from '../../guess/plan/rules/arrange';
+import { describeObstacle } from '../../guess/plan/text/refusals';
+import { folderSource } from '../../source/origin';
+import type { Folder, FolderRequest, Proposal } from '../shared/deployment';
+import type { Flow } from '../shared/flow';
+import { recallPlan } from '../shared/keptPlans';
 
 async function readFiles({ display, plans, questions }: Flow, given: FolderSource): Promise<Omit<Folder, 'app'>> {
   for (let source = given; ;) {

@@ -1,26 +1,26 @@
 /** Makes the deployment of a folder that has a deis.jsonc. Until its builds have passed, it changes only apps that have no release. */
-import { APP_FILE } from '../../model/appFile';
-import { hasAbility } from '../../model/abilities';
-import { suggestAppName } from '../../model/appRules';
-import { plannedApp, RULES_VERSION, type KeptPlan, type PlannedApp } from '../../model/keptPlan';
-import type { ClusterSnapshot } from '../../model/snapshot';
-import type { AppToDeploy } from '../../ports/apps';
-import { buildOf } from '../file/appFile';
-import { changesOf, numbersOf, type Decided } from '../file/changes';
-import { describePostponed } from '../file/describe';
-import { declaredFields } from '../file/fields';
-import { storesOf, type FileAnswer } from '../file/proposal';
-import { fillIn, refersToAddress, refersToStore } from '../file/references';
-import { secretsOf } from '../file/secrets';
-import { completeIfOpen } from './completeSources';
-import { asGiven, type Deployment, type FolderRequest } from './deployment';
-import { writeMissing } from './dockerfiles';
-import type { Flow } from './flow';
-import { keepPlan } from './keptPlans';
+import { APP_FILE } from '../../../model/appFile';
+import { hasAbility } from '../../../model/abilities';
+import { suggestAppName } from '../../../model/appRules';
+import { plannedApp, RULES_VERSION, type KeptPlan, type PlannedApp } from '../../../model/keptPlan';
+import type { ClusterSnapshot } from '../../../model/snapshot';
+import type { AppToDeploy } from '../../../ports/apps';
+import { buildOf } from '../../file/appFile';
+import { changesOf, numbersOf, type Decided } from '../../file/changes';
+import { describePostponed } from '../../file/describe';
+import { declaredFields } from '../../file/fields';
+import { storesOf, type FileAnswer } from '../../file/proposal';
+import { fillIn, refersToAddress, refersToStore } from '../../file/references';
+import { secretsOf } from '../../file/secrets';
+import { completeIfOpen } from '../shared/completeSources';
+import { asGiven, type Deployment, type FolderRequest } from '../shared/deployment';
+import { writeMissing } from '../shared/dockerfiles';
+import type { Flow } from '../shared/flow';
+import { keepPlan } from '../shared/keptPlans';
 import type { ComparedApp, ComparedFile } from './proposeFile';
 import { readAddresses } from './readDeclared';
-import { nodeMbOf } from '../file/forProgram';
-import { internalNameProblem } from '../../model/appSettings';
+import { nodeMbOf } from '../../file/forProgram';
+import { internalNameProblem } from '../../../model/appSettings';
 
 const OLD_NODES = `Pushes ignore ${APP_FILE}, and a rollback keeps its changes, because the nodes have an older agent. Run Update Nodes.`;
 

@@ -1,7 +1,7 @@
 /** Offers the SQL files that an app's database has not got. The agent applies the chosen ones just before the release. */
-import { ignoreOldAgents } from '../../model/errors';
-import { listSqlFiles, type SqlAnswer } from '../../model/tables';
-import type { Built } from '../../ports/apps';
+import { ignoreOldAgents } from '../../../model/errors';
+import { listSqlFiles, type SqlAnswer } from '../../../model/tables';
+import type { Built } from '../../../ports/apps';
 import type { Deployment } from './deployment';
 import type { Flow } from './flow';
 

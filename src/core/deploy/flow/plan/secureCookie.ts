@@ -1,13 +1,13 @@
 /** Leads the user to HTTPS if an app's logins need it. */
-import { joinNames } from '../../model/format';
-import { BROWSER_WILL_ASK } from '../../model/https';
-import { needsDns } from '../../model/providers';
-import { chosenLines, hasAddressMark } from '../guess/plan/plan';
-import type { Deployed } from '../release/appDeploy';
-import type { Deployment } from './deployment';
-import type { Flow } from './flow';
-import { APP_FILE } from '../../model/appFile';
-import { refersToAddress } from '../file/references';
+import { joinNames } from '../../../model/format';
+import { BROWSER_WILL_ASK } from '../../../model/https';
+import { needsDns } from '../../../model/providers';
+import { chosenLines, hasAddressMark } from '../../guess/plan/plan';
+import type { Deployed } from '../../release/appDeploy';
+import type { Deployment } from '../shared/deployment';
+import type { Flow } from '../shared/flow';
+import { APP_FILE } from '../../../model/appFile';
+import { refersToAddress } from '../../file/references';
 
 const READ_MS = 10_000;
 

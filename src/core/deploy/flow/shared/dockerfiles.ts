@@ -1,8 +1,8 @@
 /** The Dockerfiles that a deploy writes into the user's folder. */
-import { invalidInput } from '../../model/errors';
-import type { ClusterSnapshot } from '../../model/snapshot';
-import type { FolderSource } from '../../ports/apps';
-import { writeDraft, type WrittenDraft } from '../guess/templates/writeDraft';
+import { invalidInput } from '../../../model/errors';
+import type { ClusterSnapshot } from '../../../model/snapshot';
+import type { FolderSource } from '../../../ports/apps';
+import { writeDraft, type WrittenDraft } from '../../guess/templates/writeDraft';
 import type { Flow } from './flow';
 
 /** By app. */

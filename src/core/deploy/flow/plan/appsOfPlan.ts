@@ -1,7 +1,7 @@
 /** What a plan deploys, and what it has to leave for later. It does no I/O. */
-import type { AppToDeploy } from '../../ports/apps';
-import { chosenLines, type Plan } from '../guess/plan/plan';
-import type { PlanDecision } from './deployment';
+import type { AppToDeploy } from '../../../ports/apps';
+import { chosenLines, type Plan } from '../../guess/plan/plan';
+import type { PlanDecision } from '../shared/deployment';
 
 function countsOf(plan: Plan, app: string): Record<string, number> {
   const processes = plan.lines.flatMap((line) => (line.kind === 'process' && line.app === app ? line : []));

@@ -1,11 +1,11 @@
-import type { AppOperations } from '../../apps/appOperations';
-import type { DatabaseOperations } from '../../database/databaseOperations';
-import type { SendRequest } from '../../operations/ask';
-import type { OperatorParts } from '../../operations/operatorParts';
-import type { RedisOperations } from '../../redis/redisOperations';
-import type { PlanOperations } from '../planOperations';
-import type { Deployed } from '../release/appDeploy';
-import type { Rollout } from '../release/rollout';
+import type { AppOperations } from '../../../apps/appOperations';
+import type { DatabaseOperations } from '../../../database/databaseOperations';
+import type { SendRequest } from '../../../operations/ask';
+import type { OperatorParts } from '../../../operations/operatorParts';
+import type { RedisOperations } from '../../../redis/redisOperations';
+import type { PlanOperations } from '../../planOperations';
+import type { Deployed } from '../../release/appDeploy';
+import type { Rollout } from '../../release/rollout';
 import type { DeployCaller } from './caller';
 import type { Deployment } from './deployment';
 

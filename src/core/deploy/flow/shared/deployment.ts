@@ -1,13 +1,13 @@
 /** What a deploy is asked to do, and what it decides on the way. */
-import type { App } from '../../model/apps';
-import type { KeptPlan } from '../../model/keptPlan';
-import type { ClusterSnapshot } from '../../model/snapshot';
-import type { AppToDeploy, DeploySource, FolderSource } from '../../ports/apps';
-import type { Edits, Plan, Situation } from '../guess/plan/plan';
-import type { Facts } from '../guess/plan/readFacts';
-import type { WrittenDraft } from '../guess/templates/writeDraft';
-import type { AppFile, NamedApp } from '../file/appFile';
-import type { NewStore } from '../file/proposal';
+import type { App } from '../../../model/apps';
+import type { KeptPlan } from '../../../model/keptPlan';
+import type { ClusterSnapshot } from '../../../model/snapshot';
+import type { AppToDeploy, DeploySource, FolderSource } from '../../../ports/apps';
+import type { Edits, Plan, Situation } from '../../guess/plan/plan';
+import type { Facts } from '../../guess/plan/readFacts';
+import type { WrittenDraft } from '../../guess/templates/writeDraft';
+import type { AppFile, NamedApp } from '../../file/appFile';
+import type { NewStore } from '../../file/proposal';
 
 /** What another try does differently for the app that has failed. */
 export interface Retry {

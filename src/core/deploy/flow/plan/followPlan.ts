@@ -1,19 +1,19 @@
 /** Deploys a guessed plan. A running app gets only new code, and is built as before. */
-import { refuse } from '../../model/appRules';
-import { plannedApp, type PlannedApp } from '../../model/keptPlan';
-import { describeOrigin } from '../../model/origin';
-import type { ClusterSnapshot } from '../../model/snapshot';
-import type { AppChanges, DeploySource } from '../../ports/apps';
-import { findOtherBuild } from '../guess/merge/fields';
-import { toKeptPlan } from '../guess/merge/keptPlan';
-import { chosenLines, type Line } from '../guess/plan/plan';
-import { canBuild, sourceOf } from '../source/origin';
+import { refuse } from '../../../model/appRules';
+import { plannedApp, type PlannedApp } from '../../../model/keptPlan';
+import { describeOrigin } from '../../../model/origin';
+import type { ClusterSnapshot } from '../../../model/snapshot';
+import type { AppChanges, DeploySource } from '../../../ports/apps';
+import { findOtherBuild } from '../../guess/merge/fields';
+import { toKeptPlan } from '../../guess/merge/keptPlan';
+import { chosenLines, type Line } from '../../guess/plan/plan';
+import { canBuild, sourceOf } from '../../source/origin';
 import { sourcesOf } from './appsOfPlan';
-import type { Deployment, FolderRequest, PlanDecision } from './deployment';
-import type { Flow } from './flow';
-import { keepPlan } from './keptPlans';
-import { agreedTables } from '../guess/merge/tables';
-import type { NewStore } from '../file/proposal';
+import type { Deployment, FolderRequest, PlanDecision } from '../shared/deployment';
+import type { Flow } from '../shared/flow';
+import { keepPlan } from '../shared/keptPlans';
+import { agreedTables } from '../../guess/merge/tables';
+import type { NewStore } from '../../file/proposal';
 import { draftsOfPlan } from './setUpPlan';
 
 /** The app is built as before unless the user has accepted another build. */

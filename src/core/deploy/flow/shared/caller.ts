@@ -1,16 +1,16 @@
 /** What a deploy needs from its caller. */
-import type { DatabasePlan } from '../../database/databaseOperations';
-import type { AppBeforeDatabase } from '../../model/database';
-import type { OperationContext } from '../../model/requests';
-import type { ClusterSnapshot } from '../../model/snapshot';
-import type { OpenSqlFiles, SqlAnswer } from '../../model/tables';
-import type { Built, DeployContext, FolderSource } from '../../ports/apps';
-import type { AddedFolder, FolderRequest } from '../../ports/folders';
-import type { Plan } from '../guess/plan/plan';
-import type { Facts } from '../guess/plan/readFacts';
-import type { Deployed } from '../release/appDeploy';
+import type { DatabasePlan } from '../../../database/databaseOperations';
+import type { AppBeforeDatabase } from '../../../model/database';
+import type { OperationContext } from '../../../model/requests';
+import type { ClusterSnapshot } from '../../../model/snapshot';
+import type { OpenSqlFiles, SqlAnswer } from '../../../model/tables';
+import type { Built, DeployContext, FolderSource } from '../../../ports/apps';
+import type { AddedFolder, FolderRequest } from '../../../ports/folders';
+import type { Plan } from '../../guess/plan/plan';
+import type { Facts } from '../../guess/plan/readFacts';
+import type { Deployed } from '../../release/appDeploy';
 import type { Agreed, Deployment, Proposal } from './deployment';
-import type { FileAnswer, FileProposal } from '../file/proposal';
+import type { FileAnswer, FileProposal } from '../../file/proposal';
 
 export interface AppInCluster {
   readonly cluster: ClusterSnapshot;

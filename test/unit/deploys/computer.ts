@@ -140,7 +140,7 @@ export class Computer {
   /** The listeners for which the window polls the clusters. */
   readonly watchers = new Set<() => void>();
   /** False: its user leaves deis.jsonc out of every plan, so that later deploys compare the project's other files. */
-  writesAppFile = false;
+  writesAppFile = true;
   readonly #services: Services;
   #shown: Shown[] = [];
   #user: User = ignore;

@@ -39,7 +39,7 @@ export * from './node';
 export * from './status';
 
 /** Raise this number with every released change of the agent. */
-export const VERSION = 8;
+export const VERSION = 9;
 /** The first agent that knows app settings, health checks, build values, scheduled jobs and trusted proxies. */
 export const SETTINGS_VERSION = 2;
 /** The oldest extension that the agent serves. `status` is served to all. */

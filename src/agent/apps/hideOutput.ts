@@ -2,8 +2,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { diagnose } from '../../core/deploy/diagnosis/diagnose';
 import type { AppFacts, Diagnosis } from '../../core/deploy/diagnosis/rule';
-import { hideInCause } from '../../core/tools/hideInCause';
-import { hideGivenValues, MAX_TEXT, type NamedValue } from '../../core/tools/hideValues';
+import { hideInCause } from '../../core/hiding/hideInCause';
+import { hideGivenValues, MAX_TEXT, type NamedValue } from '../../core/hiding/hideValues';
 import type { AppRecord, ReleaseData, State } from '../cluster/records';
 import { AgentError } from '../errors';
 import { factsOf } from './appFacts';

@@ -3,8 +3,8 @@ import { diagnoseRequest, showsLostConnection } from '../../core/deploy/diagnosi
 import { CAUSE_LINES } from '../../core/deploy/diagnosis/lastLines';
 import type { Diagnosis } from '../../core/deploy/diagnosis/rule';
 import { FAILING_PATH } from '../../core/model/checks';
-import { hideInCause } from '../../core/tools/hideInCause';
-import type { NamedValue } from '../../core/tools/hideValues';
+import { hideInCause } from '../../core/hiding/hideInCause';
+import type { NamedValue } from '../../core/hiding/hideValues';
 import type { Finding } from '../../protocol/checks';
 import type { Agent } from '../apps/agent';
 import { readLastLines } from '../apps/logs';

@@ -1,4 +1,4 @@
-import type { NamedValue } from '../../core/tools/hideValues';
+import type { NamedValue } from '../../core/hiding/hideValues';
 import { readEnvironments } from '../apps/environments';
 
 /** Every value that the app's output may hold: those of its stored releases, and of the processes that Swarm still lists. */

@@ -1,7 +1,7 @@
 import { describeGaps, TRAFFIC_KEPT_MS } from '../../core/model/traffic';
 import { formatLogLine, lastByTime, logTime } from '../../core/parse/appLog';
 import { joinNames } from '../../core/model/format';
-import { hideGivenValues, type NamedValue } from '../../core/tools/hideValues';
+import { hideGivenValues, type NamedValue } from '../../core/hiding/hideValues';
 import type { LogLine } from '../../protocol';
 import { HidingQueue } from '../apps/hideOutput';
 import { isFailedChangeOfValues } from '../apps/keepFailure';

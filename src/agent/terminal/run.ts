@@ -1,4 +1,4 @@
-import { hideGivenValues } from '../../core/tools/hideValues';
+import { hideGivenValues } from '../../core/hiding/hideValues';
 import { HidingQueue } from '../apps/hideOutput';
 import { runCommand } from '../apps/oneOff';
 import type { Stream } from '../stream';

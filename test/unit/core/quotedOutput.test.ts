@@ -3,8 +3,8 @@ import { describe, it } from 'node:test';
 import { hideUnstoredValues } from '../../../src/agent/apps/hideOutput';
 import { parseCommandLine } from '../../../src/agent/terminal/parse';
 import { leadsToData } from '../../../src/core/model/dataValues';
-import { hideInCause } from '../../../src/core/tools/hideInCause';
-import { hideGivenValues } from '../../../src/core/tools/hideValues';
+import { hideInCause } from '../../../src/core/hiding/hideInCause';
+import { hideGivenValues } from '../../../src/core/hiding/hideValues';
 
 const quote = (text: string): string => hideInCause(`"${text}"`, (part) => part);
 

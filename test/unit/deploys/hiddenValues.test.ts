@@ -5,7 +5,7 @@ import { adviseOnRelease } from '../../../src/agent/git/pushAdvice';
 import { readState } from '../../../src/agent/cluster/records';
 import { adviseOnAnswer, type FailedDeploy } from '../../../src/core/deploy/release/adviseDeploy';
 import { formatLogLine } from '../../../src/core/parse/appLog';
-import { hideInCause } from '../../../src/core/tools/hideInCause';
+import { hideInCause } from '../../../src/core/hiding/hideInCause';
 import { Computer, textOf, type Files } from './computer';
 import { MemoryCluster } from './memoryCluster';
 import { printInLogs } from './printInLogs';

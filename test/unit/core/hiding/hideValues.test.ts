@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { hideValues } from '../../../../src/core/tools/hideValues';
+import { hideValues } from '../../../../src/core/hiding/hideValues';
 import { excerpt } from '../../../../src/core/parse/reply';
 
 const hide = (text: string, values: Record<string, string>): string => hideValues(text, Object.entries(values));

@@ -25,6 +25,9 @@ const isOnDebian = (need) => need !== 'clients' && need !== 'wine' && !need.incl
 /** These runs note their outcomes for a release (passed.mjs). The others leave the checkout as it is. */
 const RECORDED = ['release', 'suite'];
 
+/** These runs leave the long forms of tests to the release list (test/form.ts). */
+const SHORT = ['quick', 'ci', 'rest'];
+
 const SETS = {
   quick: ({ inNpmTest }) => inNpmTest,
   rest: ({ inCi, inNpmTest }) => inCi && !inNpmTest,
@@ -92,10 +95,10 @@ export function makePlan(words, shard, findPassed = () => []) {
   if (picked === undefined) return planParts(words);
   const share = shard === undefined ? picked : takeShard(picked, shard);
   const passed = words[0] === 'release' ? findPassed() : [];
-  const isCi = ['ci', 'rest'].includes(words[0]);
+  const isShort = SHORT.includes(words[0] ?? 'quick');
   const steps = share
     .filter(({ name, inCi }) => inCi || !passed.includes(name))
-    .map((stage) => toStep(stage, { isShort: isCi || passed.includes(stage.name) }));
+    .map((stage) => toStep(stage, { isShort: isShort || passed.includes(stage.name) }));
   const notes = [describeStep({ suite: 'Suite', name: 'Stage', needs: ['Needs'] }), ...steps.map(describeStep)];
   if (passed.length > 0) notes.push(`Passed earlier for this release: ${passed.join(', ')}.`);
   return { steps, notes, isRecorded: RECORDED.includes(words[0]) };

@@ -234,6 +234,7 @@ describe('The plan of a run', () => {
       makePlan([list], undefined, () => passed).steps.find(({ name }) => name === 'outages')?.options.isShort;
 
     assert.equal(isShort('ci', []), true);
+    assert.ok(makePlan([], undefined, () => []).steps.every(({ options }) => options.isShort));
     assert.equal(isShort('release', []), false);
     assert.equal(isShort('release', ['outages']), true);
   });

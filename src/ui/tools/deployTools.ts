@@ -3,7 +3,7 @@ import { realpath } from 'node:fs/promises';
 import * as vscode from 'vscode';
 import { describeBadAnswer } from '../../core/deploy/release/deployNotes';
 import type { Deployed } from '../../core/deploy/deployOperations';
-import { hideValues } from '../../core/tools/hideValues';
+import { hideValues } from '../../core/hiding/hideValues';
 import type { describeForProgram, Note } from '../../core/deploy/guess/plan/plan';
 import { invalidInput, isCancelled, messageOf } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';

@@ -1,7 +1,7 @@
 /** What all tools share: the cluster and the app of a call, and the only way in which an app's output gets into a result. */
 import { randomBytes } from 'node:crypto';
 import { isDeployFailure } from '../../core/model/deployFailure';
-import { hideValues, type NamedValue } from '../../core/tools/hideValues';
+import { hideValues, type NamedValue } from '../../core/hiding/hideValues';
 import { hasAbility } from '../../core/model/abilities';
 import { refuse } from '../../core/model/appRules';
 import { ClusterError, invalidInput, isCancelled, lastLinesOf, messageOf } from '../../core/model/errors';

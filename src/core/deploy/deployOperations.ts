@@ -11,7 +11,8 @@ import { deploy } from './flow/deploy';
 import type { DeployRequest, FolderRequest } from './flow/shared/deployment';
 import type { DeployAreas, Flow } from './flow/shared/flow';
 import { programQuestions } from './flow/programQuestions';
-import { findSource, readFolder as readRequested, readPlan } from './flow/plan/readPlan';
+import { findSource } from './flow/shared/findSource';
+import { readFolder as readRequested, readPlan } from './flow/plan/readPlan';
 import { RunningDeploys } from './flow/runningDeploys';
 import type { Plan } from './guess/plan/plan';
 import { draftsOf, explainNoDraft } from './guess/templates/drafts';
@@ -22,7 +23,7 @@ import { editAppFile, type KeyEdit } from './file/edit';
 import { describeFileForProgram } from './file/forProgram';
 import { draftOfRunning } from './flow/plan/draftFile';
 import { compareFile } from './flow/file/proposeFile';
-import { findFile, hasAppFile } from './flow/withFile';
+import { findFile, hasAppFile } from './flow/file/findFile';
 import { writeNewFile } from './source/writeNewFile';
 
 export type { Deployed };

@@ -104,10 +104,10 @@ const withOnlyDatabases: DeployQuestions['confirmPlan'] = async ({ plan, edits }
   return { plan: { ...plan, lines: plan.lines.filter(({ kind }) => kind !== 'redis' && kind !== 'folder') }, edits };
 };
 
-/** Carries out the plan as it is offered, or accepts the edits of a later deploy. Gives the app's address. */
+/** Carries out the plan as it is offered. Gives the app's address. */
 export function deployPlan(cluster: OpenCluster, app: string, folder: string, onOutput?: OnOutput): Promise<string> {
   return printingFailure(onOutput, async (write) => {
-    const answers = { confirmPlan: withOnlyDatabases, confirmEdits: async () => 'accepted' as const };
+    const answers = { confirmPlan: withOnlyDatabases };
     const results = await runPlan(cluster, app, folder, (_deployment, work) => work({ ...context, write }), answers);
     return results.at(-1)?.address ?? '';
   });

@@ -53,7 +53,6 @@ const UNASKED: Omit<Required<DeployQuestions>, 'completeSource' | 'applySchemas'
   confirmFile: failAt('confirmFile'),
   createCluster: failAt('createCluster'),
   resizeForDatabase: failAt('resizeForDatabase'),
-  confirmEdits: (_app, { sentences }) => assert.fail(sentences.join(' ')),
   acceptsOtherBuild: failAt('acceptsOtherBuild'),
   duringRollout: () => ({
     confirmUndo: failAt('duringRollout'),
@@ -95,7 +94,7 @@ async function assertServes(cluster: OpenCluster, { git }: Shop, texts: { title:
 
 async function deployUnasked(cluster: OpenCluster, { folder }: Shop, rollout: DeployDisplay['rollout']) {
   const withoutNews: DeployDisplay['rollout'] = (deployment, work) => {
-    assert.deepEqual([deployment.notices, deployment.newNeeds], [[], undefined]);
+    assert.deepEqual(deployment.notices, []);
     assert.deepEqual(
       deployment.apps.map(({ app }) => app),
       [SHOP_API, SHOP],

@@ -50,15 +50,11 @@ export async function assertDeployFollowsPlan(cluster: OpenCluster, planned: Pla
   await planned.commitFiles({ 'title.txt': 'deployed' });
   let output = '';
   const rollout: DeployDisplay['rollout'] = (deployment, work) => {
-    // Only a workspace remembers that a value of .env was not sent, and this test has none.
-    assert.deepEqual(deployment.notices, [
-      `.env and ${APP} differ in PIN. Only Set App Configuration sends values from that file.`,
-    ]);
+    assert.deepEqual(deployment.notices, []);
     return work({ ...context, write: (text) => void (output += text) });
   };
   await runPlan(cluster, APP, planned.folder, rollout, {
     confirmPlan: () => assert.fail('The plan is offered again.'),
-    confirmEdits: (_app, { sentences }) => assert.fail(sentences.join()),
   });
   assert.doesNotMatch(output, /public values differ/);
   const built = await cluster.operator.apps.run(cluster.id, APP, 'cat /www/index.html', context);

@@ -55,7 +55,7 @@ export interface AppDeploy {
   readonly finish: (released: Released) => Promise<Deployed>;
 }
 
-async function followPlan(
+async function buildAsBefore(
   folders: FolderReader,
   source: FolderSource,
   { origin, planned }: KeptOrigin,
@@ -72,7 +72,7 @@ export const findBuild = async (
   app: string,
   source: FolderSource,
 ): Promise<FollowedOrigin> =>
-  await followPlan(folders, source, (await run.platform.deployer.readOrigin?.(run, app)) ?? {});
+  await buildAsBefore(folders, source, (await run.platform.deployer.readOrigin?.(run, app)) ?? {});
 
 /** @throws ClusterError invalidInput if the app would be built from something that the caller has not named */
 async function settleOrigin(
@@ -84,7 +84,7 @@ async function settleOrigin(
   if (source.kind !== 'docker' || context.isSample === true) return { source };
   if (kept === undefined) return { source: await withMemberContext(folders, source) };
   const found: FollowedOrigin =
-    planned?.build === undefined ? await followPlan(folders, source, kept) : { source, origin: planned.build };
+    planned?.build === undefined ? await buildAsBefore(folders, source, kept) : { source, origin: planned.build };
   const { change } = found;
   if (change?.isLost === true)
     throw invalidInput(

@@ -8,7 +8,7 @@ import type { Agreed, DockerfileDecision, FolderRequest, PlanDecision, Proposal 
 import { hasDockerfile } from '../shared/dockerfiles';
 import type { Flow } from '../shared/flow';
 import { readFolder, readPlan } from './readPlan';
-import { findOwnBuild } from './withoutPlan';
+import { findOwnBuild } from './dockerfileOnly';
 
 type Decision = PlanDecision | DockerfileDecision;
 

@@ -8,8 +8,8 @@ import { makePlan } from '../../guess/plan/makePlan';
 import { chooseFolders, type Edits, type Line, type Plan, type Situation } from '../../guess/plan/plan';
 import { arrange } from '../../guess/plan/rules/arrange';
 import { describeObstacle } from '../../guess/plan/text/refusals';
-import { folderSource } from '../../source/origin';
 import type { Folder, FolderRequest, Proposal } from '../shared/deployment';
+import { findSource } from '../shared/findSource';
 import type { Flow } from '../shared/flow';
 import { recallPlan } from '../shared/keptPlans';
 
@@ -25,20 +25,6 @@ async function readFiles({ display, plans, questions }: Flow, given: FolderSourc
     if (other === undefined) return { source, facts };
     source = other;
   }
-}
-
-/** A caller that names a repository means the folder and the Dockerfile in it from which the app was deployed. */
-export async function findSource(
-  { display, plans }: Flow,
-  { cluster, source, isFile }: FolderRequest,
-  app: string,
-): Promise<FolderSource> {
-  if (cluster === undefined || isFile === true) return source;
-  return folderSource(
-    await display.step(`Reading the plan of ${app}`, (context) =>
-      plans.findPlannedWay(cluster.id, app, source, context),
-    ),
-  );
 }
 
 export async function readFolder(flow: Flow, request: FolderRequest): Promise<Folder> {

@@ -63,7 +63,7 @@ export async function createApps(
 }
 
 /** The part after the builds: the values and settings that had to wait for the stores. */
-export async function finishSetUp({ display, plans }: Flow, { request, setUp }: Deployment): Promise<void> {
+export async function configureAfterStores({ display, plans }: Flow, { request, setUp }: Deployment): Promise<void> {
   if (setUp === undefined) return;
   const { plan, edits } = setUp;
   await display.step(`Configuring ${plan.app}`, (context) => plans.configure(request.cluster.id, plan, edits, context));

@@ -1,31 +1,21 @@
-/** The ways in which a deis.jsonc takes part in a deploy: it is there, the plan writes it, or it has gone. */
+/** Finds the deis.jsonc that a deploy follows, and notices one that has gone or is not applied. */
 import path from 'node:path';
-import { APP_FILE, FILE_LIMITS } from '../../model/appFile';
-import { cancelled, invalidInput } from '../../model/errors';
-import { plannedApp } from '../../model/keptPlan';
-import type { ClusterSnapshot } from '../../model/snapshot';
-import type { AppToDeploy } from '../../ports/apps';
-import { buildOf } from '../file/appFile';
-import { describeMissingFile } from '../file/describe';
-import { readAppFile } from '../file/parse';
-import { findBuild } from '../release/appDeploy';
-import { folderAbove } from '../source/origin';
-import { writeNewFile } from '../source/writeNewFile';
-import { sourcesOf } from './plan/appsOfPlan';
-import { completeIfOpen } from './shared/completeSources';
-import type { Deployment, FolderRequest, PlanDecision } from './shared/deployment';
-import { draftOfPlan, givenBy } from './plan/draftFile';
-import { writeMissing } from './shared/dockerfiles';
-import type { Flow } from './shared/flow';
-import { followFile } from './file/followFile';
-import { recallPlan } from './shared/keptPlans';
-import { compareFile, type DeclaredFolder } from './file/proposeFile';
-import { readRunning } from './file/readDeclared';
-import { findSource } from './plan/readPlan';
-import { draftsOfPlan } from './plan/setUpPlan';
-import { hasConflicts } from '../file/proposal';
-
-export const CANT_WRITE = `No ${APP_FILE} was written, because the plan has something that must not be committed or that the file can't say. Examples are a command or an image from .env or from a file that git ignores, an app whose service is called database or redis, and more than ${FILE_LIMITS.apps} apps.`;
+import { APP_FILE } from '../../../model/appFile';
+import { plannedApp } from '../../../model/keptPlan';
+import type { AppToDeploy } from '../../../ports/apps';
+import { buildOf } from '../../file/appFile';
+import { describeMissingFile } from '../../file/describe';
+import { readAppFile } from '../../file/parse';
+import { findBuild } from '../../release/appDeploy';
+import { folderAbove } from '../../source/origin';
+import type { Deployment, FolderRequest } from '../shared/deployment';
+import type { Flow } from '../shared/flow';
+import { followFile } from './followFile';
+import { recallPlan } from '../shared/keptPlans';
+import { compareFile, type DeclaredFolder } from './proposeFile';
+import { readRunning } from './readDeclared';
+import { findSource } from '../shared/findSource';
+import { hasConflicts } from '../../file/proposal';
 
 /** For the subfolder from which a running app of a file is built. */
 async function findFileAbove(
@@ -120,44 +110,4 @@ export async function declaredDeployment(
 ): Promise<Deployment | undefined> {
   const declared = await findFile(flow, request, app);
   return declared === undefined ? await withoutLostFile(flow, request, app) : await fromFile(flow, request, declared);
-}
-
-/** Writes the plan as a file, with the Dockerfiles that it lacks, and rejects as a cancel. */
-export async function editAsFile(flow: Flow, decision: PlanDecision): Promise<never> {
-  const { folder } = decision.source;
-  const file = await draftOfPlan(flow, decision);
-  if (file === undefined) throw invalidInput(CANT_WRITE);
-  await writeMissing(flow, undefined, draftsOfPlan(decision.plan));
-  await writeNewFile(folder, APP_FILE, file.text);
-  await flow.display.wroteFile?.(folder, APP_FILE);
-  throw cancelled();
-}
-
-/** Writes the file for a plan that the user has agreed to, and deploys that file. Undefined if there can be none. */
-export async function fromWrittenFile(
-  flow: Flow,
-  request: FolderRequest & { readonly cluster: ClusterSnapshot },
-  decision: PlanDecision,
-): Promise<Deployment | undefined> {
-  const { cluster } = request;
-  const {
-    plan,
-    source: { folder },
-  } = decision;
-  const ports = new Map<string, number>();
-  for (const { app, source } of sourcesOf(decision)) {
-    const completed = await completeIfOpen(flow, cluster, source, request.asksForContext);
-    if (completed.kind === 'docker' && completed.port !== undefined) ports.set(app, completed.port);
-  }
-  const file = await draftOfPlan(flow, decision, ports);
-  if (file === undefined) return undefined;
-  const compared = await compareFile(flow, request, { app: plan.app, folder, file });
-  await writeNewFile(folder, APP_FILE, file.text);
-  await flow.display.wroteFile?.(folder, APP_FILE);
-  const deployment = await followFile(flow, { ...request, asksForContext: false }, compared, {
-    choice: 'accepted',
-    values: givenBy(plan, file),
-    hasReferences: true,
-  });
-  return { ...deployment, written: draftsOfPlan(plan) };
 }

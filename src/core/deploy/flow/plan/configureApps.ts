@@ -4,7 +4,7 @@ import { DEFAULT_SETTINGS, splitCommand, type AppSettings } from '../../../model
 import { generateSecret, type Secret } from '../../../model/generatedSecrets';
 import type { AppChanges } from '../../../ports/apps';
 import type { OpenCluster } from '../../addresses/openCluster';
-import { chosenLines, refersToStore, valueId, type Edits, type Line, type Plan } from './plan';
+import { chosenLines, refersToStore, valueId, type Edits, type Line, type Plan } from '../../guess/plan/plan';
 import { readAddresses } from '../../addresses/siteAddresses';
 
 type Config = Readonly<Record<string, string>>;

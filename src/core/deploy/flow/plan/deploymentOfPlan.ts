@@ -14,7 +14,7 @@ import type { Flow } from '../shared/flow';
 import { keepPlan } from '../shared/keptPlans';
 import { agreedTables } from '../../guess/merge/tables';
 import type { NewStore } from '../../file/proposal';
-import { draftsOfPlan } from './setUpPlan';
+import { draftsOfPlan } from './createApps';
 
 /** The app is built as before unless the user has accepted another build. */
 function mergedSource(desired: DeploySource, folder: string, build: NonNullable<PlannedApp['build']>): DeploySource {
@@ -52,7 +52,7 @@ function toStore(line: Line): NewStore | [] {
 }
 
 /** The plan of a new app is kept at once, so that the next try has its choices. That of a running app waits for the builds. */
-export async function followPlan(
+export async function deploymentOfPlan(
   flow: Flow,
   { cluster, isFile }: FolderRequest & { readonly cluster: ClusterSnapshot },
   decision: PlanDecision,

@@ -2,12 +2,12 @@
 import type { AppRules } from '../../model/appRules';
 import { variableOf } from '../../model/databaseNames';
 import { quoted } from '../../model/nameRules';
-import { nearest } from '../../model/nearest';
 import { REDIS_VARIABLE } from '../../model/redis';
 import { mistakeAt, type AppFile, type DeclaredApp } from './appFile';
 import type { Difference } from './compare';
 import { databasesOf, type LiveApp } from './fields';
 import { APP_FIELDS, referencesIn, refersToStore, STORES } from './references';
+import { suggest } from './schema';
 
 interface Contradiction {
   /** From the key of the app on. */
@@ -19,9 +19,7 @@ const REDIS_FIELDS = ['url', 'host', 'port', 'user', 'password'];
 const DATABASE_FIELDS = [...REDIS_FIELDS, 'name'];
 
 function checkWord(word: string, known: readonly string[], what: string): string | undefined {
-  if (known.includes(word)) return undefined;
-  const suggestion = known.length === 0 ? '' : ` The nearest one is "${nearest(word, known) ?? ''}".`;
-  return `${quoted(word)} is not ${what}.${suggestion}`;
+  return known.includes(word) ? undefined : `${quoted(word)} is not ${what}.${suggest(word, known)}`;
 }
 
 /** The app may have a store that the file does not declare, so only the form of such a reference is checked here. */

@@ -17,12 +17,18 @@ import { TABLE_LIMITS } from '../../model/tables';
 export const FILE_VERSION = 1;
 export const MAX_KEY_LENGTH = APP_NAME_LENGTH / 2;
 
+/** Follows the sentence which says that a word is unknown. */
+export function suggest(word: string, known: readonly string[]): string {
+  const meant = nearest(word, known);
+  if (meant !== undefined) return ` The nearest one is "${meant}".`;
+  return known.length === 0 ? '' : ` You can write ${known.map((each) => `"${each}"`).join(', ')}.`;
+}
+
 /** An object that suggests its nearest key for an unknown one. */
 function object<const Entries extends v.ObjectEntries>(entries: Entries) {
-  const keys = Object.keys(entries);
+  const keys = Object.keys(entries).filter((each) => each !== '$schema');
   return v.strictObject(entries, ({ expected, input }) => {
-    if (expected === 'never')
-      return `${quoted(String(input))} is not a key here. The nearest one is "${nearest(String(input), keys) ?? ''}".`;
+    if (expected === 'never') return `${quoted(String(input))} is not a key here.${suggest(String(input), keys)}`;
     return expected === 'Object' ? 'This must be an object in braces.' : `The key ${expected} is missing.`;
   });
 }

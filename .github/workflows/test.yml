@@ -19,7 +19,7 @@ jobs:
     outputs:
       suites: ${{ steps.decide.outputs.suites }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       - id: decide
@@ -47,7 +47,7 @@ jobs:
       image: node:20-bookworm
       options: --privileged --init --shm-size=1g
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The upgrade tests build earlier releases.
           fetch-depth: 0
@@ -73,8 +73,8 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v5
         with:
           node-version: ${{ matrix.node }}
       - run: npm test
@@ -90,8 +90,8 @@ jobs:
     env:
       VSCODE_EXECUTABLE: stable
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v5
         with:
           node-version: 24
       - run: ${{ runner.os == 'Linux' && 'xvfb-run -a' || '' }} npm run test:suite desktop

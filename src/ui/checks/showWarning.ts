@@ -5,6 +5,7 @@ import { isAboutData, labelOfWarning, type AppWarning } from '../../core/model/c
 import { isOnComputer } from '../../core/model/providers';
 import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
+import { ASK_AGENT, askAgent } from '../calls/stuck';
 import { choose, showWarning } from '../dialogs';
 import { withProgress } from '../progress';
 import { reportError } from '../reportError';
@@ -67,12 +68,14 @@ export async function showAppWarning(found: FoundApp, warning: AppWarning, as: '
   const buttons = [
     remedy?.title ?? [],
     isAboutData(warning) ? COPY : [],
+    ASK_AGENT,
     warning.isDismissed === true ? BRING_BACK : DISMISS,
   ].flat();
   const chosen = await (as === 'dialog'
     ? showWarning(`${app}: ${labelOfWarning(warning)}`, { modal: true, detail: warning.text }, ...buttons)
     : showWarning(`${app}: ${warning.text}`, ...buttons));
   if (chosen === COPY) await copyData(found);
+  else if (chosen === ASK_AGENT) await askAgent(appTarget(cluster, { name: app, warning }));
   else if (chosen === DISMISS) await dismiss(found, warning);
   else if (chosen === BRING_BACK) await setDismissed(found, warning, false);
   else if (remedy !== undefined && chosen === remedy.title)

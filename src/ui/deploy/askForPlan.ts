@@ -5,6 +5,7 @@ import type { Agreed, Proposal } from '../../core/deploy/flow/shared/deployment'
 import {
   chooseFolders,
   chosenLines,
+  FOLDERS_ID,
   openQuestions,
   type Edit,
   type Edits,
@@ -17,6 +18,7 @@ import { joinNames } from '../../core/model/format';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import { askForAppName } from '../apps/askForAppName';
 import type { Services } from '../calls/services';
+import { askAgent } from '../calls/stuck';
 import { choose } from '../dialogs';
 import { withProgress } from '../progress';
 import { count } from '../words';
@@ -24,6 +26,7 @@ import { askForApp } from './askForSource';
 import { askForValue, changeLine, changeValue } from './changeLine';
 import { stateOf, describePlan } from './describePlan';
 import { askForTables } from './askForTables';
+import { FOR_AGENT } from './offerDockerfile';
 import { askOwner } from './askOwner';
 import type { DeployQuestions } from '../../core/deploy/flow/shared/caller';
 import { APP_FILE } from '../../core/model/appFile';
@@ -182,6 +185,7 @@ export async function askForPlan(
     const items: Item[] = [
       ...deployItems(plan, edits, make),
       ...(offersFile ? [EDIT_AS_FILE] : []),
+      FOR_AGENT,
       { label: '$(close) Cancel', description: 'nothing is created', cancels: true },
       ...(problems.length === 0 ? [] : [separator("What won't work")]),
       ...problems.map(({ text, source }) => ({ label: withIcon('warning', text), description: source })),
@@ -206,6 +210,11 @@ export async function askForPlan(
     const chosen = await services.documents.showWhile(`Plan for ${plan.app}`, document, ask, items.length);
     if (chosen === undefined || chosen.cancels === true) return undefined;
     if (chosen === EDIT_AS_FILE) return { plan, edits, asFile: 'edit' };
+    if (chosen === FOR_AGENT) {
+      const subfolders = edits.get(FOLDERS_ID)?.text?.split(',');
+      await askAgent({ folder: given.source.folder, clusterId: cluster?.id, app: plan.app, subfolders });
+      return undefined;
+    }
     const { line, deploysWith, togglesFile = false } = chosen;
     if (togglesFile) {
       writesFile = !writesFile;

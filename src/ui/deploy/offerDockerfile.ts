@@ -5,6 +5,7 @@ import { invalidInput } from '../../core/model/errors';
 import { writeDraft } from '../../core/deploy/guess/templates/writeDraft';
 import type { NewFiles } from '../../core/deploy/guess/templates/drafts';
 import type { Services } from '../calls/services';
+import { ASK_AGENT, askAgent, type Stuck } from '../calls/stuck';
 import { choose } from '../dialogs';
 import { list } from '../words';
 import { pushItem, type FolderWay } from './ways';
@@ -18,18 +19,24 @@ type Item = vscode.QuickPickItem & {
 /** As in the `when` of the Explorer's menu. */
 const DOCKERFILE_NAME = /^(?:docker|container)file(?:$|[.-])|\.dockerfile$/i;
 const CANCEL: Item = { label: '$(close) Cancel', description: 'nothing is written' };
+export const FOR_AGENT: vscode.QuickPickItem = {
+  label: `$(sparkle) ${ASK_AGENT}`,
+  description: 'prepares a prompt, and deploys nothing',
+};
 const MAX_NAMED = 10;
 const ENV_NOTE =
   'To give the app the values of an `.env` file, right-click the file and choose **Set App Configuration…**.';
 
 /**
  * For a folder without a Dockerfile: shows one, and writes it if the user agrees. Undefined: there is nothing to deploy yet.
+ * With `stuck`, it offers a coding agent if none can be written.
  * @throws ClusterError invalidInput
  */
 export async function offerDockerfile(
   services: Services,
   folder: string,
   canPush: boolean,
+  stuck?: Stuck,
 ): Promise<FolderWay | undefined> {
   const name = path.basename(folder);
   const { deploys } = await services.operator.get();
@@ -42,8 +49,12 @@ export async function offerDockerfile(
   let [draft] = drafts;
   if (draft === undefined) {
     const reason = await deploys.explainNoDraft(folder);
-    if (named.length + push.length > 0)
-      return (await choose([...named, ...push], { title, placeHolder: reason ?? '' }))?.way;
+    if (named.length + push.length > 0) {
+      const items: Item[] = [...named, ...push, ...(stuck ? [FOR_AGENT] : [])];
+      const chosen = await choose(items, { title, placeHolder: reason ?? '' });
+      if (chosen === FOR_AGENT && stuck) await askAgent(stuck);
+      return chosen?.way;
+    }
     if (reason !== undefined) throw invalidInput(`${title}, and none can be written for it. ${reason}`);
     throw invalidInput(
       `${title}, and no app was found in it. Add a Dockerfile, or a package.json with a start script, a Python app, a Go program with go.mod, or an index.html.`,

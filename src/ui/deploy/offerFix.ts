@@ -4,6 +4,7 @@ import { isDeployFailure, type DeployFailure, type Fix } from '../../core/model/
 import { splitCommand } from '../../core/model/appSettings';
 import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
+import { ASK_AGENT, askAgent, type Stuck } from '../calls/stuck';
 import { showError, showInputBox } from '../dialogs';
 import { withProgress } from '../progress';
 import { reportError } from '../reportError';
@@ -17,6 +18,8 @@ import { REDIS_VARIABLE } from '../../core/model/redis';
 export interface FailedDeploy {
   readonly target: Target;
   readonly showOutput: () => void;
+  /** Present if a coding agent may help. */
+  readonly stuck?: Stuck | undefined;
   /** Present if the folder has a deis.jsonc. */
   readonly editFile?: ((edits: readonly KeyEdit[]) => Promise<void>) | undefined;
   readonly deployAgain: (how: Pick<Again, 'counts' | 'asksForSchema'>) => Promise<void>;
@@ -52,13 +55,15 @@ function titleOf(fix: Fix | undefined): string {
 export function offerFix(services: Services, ended: Deployed | DeployFailure, deploy: FailedDeploy): boolean {
   const { advice, fix } = ended;
   if (advice === undefined) return false;
-  const { target } = deploy;
+  const { target, stuck } = deploy;
   const isReleased = !isDeployFailure(ended);
   const state = isReleased ? '' : (ended.outcome ?? '');
   if (!isReleased) services.log.error('A deploy failed', ended);
   const offer = async (): Promise<void> => {
     const start = isReleased ? 'The app is released, but does not work yet.' : 'The deploy failed.';
-    const chosen = await showError(`${start} ${advice} ${state}`.trim(), titleOf(fix), isReleased ? LOGS : SHOW);
+    const buttons = [titleOf(fix), isReleased ? LOGS : SHOW, ...(stuck ? [ASK_AGENT] : [])];
+    const chosen = await showError(`${start} ${advice} ${state}`.trim(), ...buttons);
+    if (chosen === ASK_AGENT && stuck) await askAgent(stuck);
     if (chosen === SHOW) deploy.showOutput();
     if (chosen === LOGS) await vscode.commands.executeCommand('deis.app.showLogs', target);
     if (chosen !== titleOf(fix)) return;

@@ -7,6 +7,7 @@ import type { Retry } from '../../core/deploy/flow/shared/deployment';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { DeploySource, FolderSource } from '../../core/ports/apps';
 import type { Services } from '../calls/services';
+import { ASK_AGENT, askAgent, type Stuck } from '../calls/stuck';
 import { showError, showInfo, showWarning } from '../dialogs';
 import type { Target } from '../target';
 import { findDockerfile } from './buildProblems';
@@ -24,13 +25,15 @@ export interface Again extends Omit<Retry, 'app'> {
 export interface Attempt {
   readonly source: DeploySource;
   readonly target: Target;
+  /** Present if a coding agent may help. */
+  readonly stuck?: Stuck | undefined;
   readonly deployAgain: (how: Again, elsewhere?: ClusterSnapshot) => Promise<void>;
 }
 
 export async function reportResult(
   services: Services,
   deployed: Deployed,
-  { source, target, deployAgain }: Attempt,
+  { source, target, stuck, deployAgain }: Attempt,
 ): Promise<void> {
   const { app, release, isAnswering, errorStatus, isScaledToZero = false } = deployed;
   const address = deployed.browserAddress ?? deployed.address;
@@ -69,7 +72,8 @@ export async function reportResult(
   const check = isAsked ? 'the port that it listens on' : 'that its image exposes one port (EXPOSE)';
   const advice = isAsked || errorStatus === undefined ? `Check its logs, and ${check}` : 'Check its logs';
   const message = `${what} is released, but ${describeBadAnswer(errorStatus)} at ${address}. ${advice}.`;
-  const chosen = await showWarning(message, logs, ...(isAsked ? [change] : []));
+  const chosen = await showWarning(message, logs, ...(isAsked ? [change] : []), ...(stuck ? [ASK_AGENT] : []));
+  if (chosen === ASK_AGENT && stuck) await askAgent(stuck);
   if (chosen === logs) await vscode.commands.executeCommand('deis.app.showLogs', target);
   if (chosen === change) await deployAgain({ asksForPort: true });
 }
@@ -89,7 +93,7 @@ async function hasOpenPort(
 export async function reportFailure(
   services: Services,
   error: DeployFailure,
-  { source, target, deployAgain }: Attempt,
+  { source, target, stuck, deployAgain }: Attempt,
 ): Promise<void> {
   services.log.error('A deploy failed', error);
   if (error.nextStep === undefined) deployOutput(services).show();
@@ -101,7 +105,10 @@ export async function reportFailure(
   const show = 'Show Output';
   const create = 'Create Cheap Cluster…';
   const again = windowsScripts === undefined ? 'Deploy Again' : 'Convert and Deploy Again';
-  const chosen = await showError(error.message, error.needsDebian ? create : show, again);
+  const first = error.needsDebian ? create : show;
+  const withAgent = windowsScripts === undefined ? [ASK_AGENT, first, again] : [again, first, ASK_AGENT];
+  const chosen = await showError(error.message, ...(stuck ? withAgent : [first, again]));
+  if (chosen === ASK_AGENT && stuck) await askAgent(stuck);
   if (chosen === show) deployOutput(services).show();
   if (chosen === create && target.app !== undefined) {
     const cluster = await offerCluster(services, target.app.name);

@@ -1,0 +1,49 @@
+/** The files that a coding agent starts from. It writes nothing. */
+import path from 'node:path';
+import { APP_FILE } from '../../../model/appFile';
+import { ClusterError } from '../../../model/errors';
+import { findFile } from '../file/findFile';
+import { compareFile } from '../file/proposeFile';
+import type { FolderRequest } from '../shared/deployment';
+import type { Flow } from '../shared/flow';
+import type { WrittenDraft } from '../../guess/templates/writeDraft';
+import { draftOfPlan, draftOfRunning } from './draftFile';
+import { readFolder, readPlan } from './readPlan';
+import { draftsOfPlan } from './createApps';
+
+/** The texts by their paths, with slashes, from the requested folder. */
+export type DraftedFiles = ReadonlyMap<string, string>;
+
+type Drafted = readonly [file: string, text: string | undefined];
+
+const filesOf = ({ folder, draft }: WrittenDraft): Drafted[] => [
+  [path.join(folder, draft.file), draft.dockerfile],
+  [path.join(folder, draft.ignoreFile), draft.dockerignore],
+];
+
+async function draftMissing(flow: Flow, request: FolderRequest & { readonly app: string }): Promise<Drafted[]> {
+  const { cluster, app } = request;
+  const declared = await findFile(flow, request, app);
+  if (declared !== undefined)
+    return (await compareFile(flow, request, declared)).apps.flatMap(({ missing }) =>
+      missing ? filesOf(missing) : [],
+    );
+
+  const proposal = await readPlan(flow, request, await readFolder(flow, request));
+  const { plan, source } = proposal;
+  const text =
+    cluster !== undefined && plan.isReleased
+      ? await draftOfRunning(flow, cluster, app, source.folder).catch((error: unknown) => {
+          if (ClusterError.is(error, 'invalidInput')) return undefined;
+          throw error;
+        })
+      : (await draftOfPlan(flow, { ...proposal, kind: 'setUp' }))?.text;
+  return [[path.join(source.folder, APP_FILE), text], ...[...draftsOfPlan(plan).values()].flatMap(filesOf)];
+}
+
+/** The deis.jsonc and the Dockerfiles that the folder lacks, as far as they can be drafted. For running apps, the file says what they have. */
+export async function readDrafts(flow: Flow, request: FolderRequest & { readonly app: string }): Promise<DraftedFiles> {
+  const nameOf = (file: string): string => path.relative(request.source.folder, file).replaceAll(path.sep, '/');
+  const drafted = await draftMissing(flow, request);
+  return new Map(drafted.flatMap(([file, text]) => (text === undefined ? [] : [[nameOf(file), text] as const])));
+}

@@ -1,0 +1,41 @@
+/** Reads the values of a folder's .env files, so that they can be hidden. */
+import path from 'node:path';
+import type { NamedValue } from '../../../../hiding/hideValues';
+import { invalidInput } from '../../../../model/errors';
+import { parseEnvFile } from '../../../../parse/envFile';
+import type { FolderReader } from '../../../../ports/programs';
+import { openProject } from '../../facts/project';
+import { walk } from '../../facts/walk';
+import { EXAMPLE_FILE } from './variables';
+
+const LIMITS = { folders: 5_000, depth: 4 };
+const ENV_FILE = /^\.env(?:rc$|$|[._-])|\.env$/i;
+/** Installed packages, and the sources and pictures that would use up the limit. */
+const HAS_NONE =
+  /^(?:\.git|node_modules|vendor|\.?venv|site-packages)$|\.(?:[cm]?tsx?|jsx|py|go|rb|php|java|png|jpg|svg)$/;
+
+/** A build may print the whole file, so it also takes a value that is a comment, or that a later line replaces. */
+function valuesIn(text: string): NamedValue[] {
+  const whole = parseEnvFile(text, { skipsBareNames: true });
+  const ofLine = (line: string): NamedValue[] => {
+    const setting = line.replace(/^[#\s]+/, '');
+    const parsed = /^(?:export )?[\w.]+ ?=/.test(setting) ? parseEnvFile(setting) : undefined;
+    if (parsed !== undefined && 'values' in parsed) return [...parsed.values];
+    // In a file with a mistake, any line may be a part of a value.
+    return 'problem' in whole && !line.startsWith('#') ? [['', line]] : [];
+  };
+  return [...('values' in whole ? whole.values : []), ...text.split(/\r\n?|\n/).flatMap(ofLine)];
+}
+
+/** An example file is left out, because its values are ordinary words. @throws ClusterError invalidInput if a file can't be read */
+export async function readEnvValues(folders: FolderReader, folder: string): Promise<NamedValue[]> {
+  const project = await openProject(folders, folder);
+  const { names } = await walk(project, { limits: LIMITS, enters: (name) => !HAS_NONE.test(name) });
+  const values: NamedValue[][] = [];
+  for (const file of names) {
+    const name = path.posix.basename(file);
+    if (ENV_FILE.test(name) && !EXAMPLE_FILE.test(name)) values.push(valuesIn(await project.read(file)));
+  }
+  if (project.unreadable.size > 0) throw invalidInput(`A .env file in ${folder} can't be read.`);
+  return values.flat().filter(([, value]) => value.trim() !== '');
+}

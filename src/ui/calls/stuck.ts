@@ -1,0 +1,32 @@
+/** Where a user is stuck, as the places that offer Ask Coding Agent tell it to that command. */
+import * as vscode from 'vscode';
+import type { NamedValue } from '../../core/hiding/hideValues';
+import type { Target } from '../target';
+
+export const ASK_AGENT = 'Ask Coding Agent';
+
+export interface Stuck {
+  readonly folder: string;
+  readonly clusterId?: string | undefined;
+  /** Absent: the folder has no name yet. */
+  readonly app?: string | undefined;
+  /** The option of the plan that the user has chosen. */
+  readonly subfolders?: readonly string[] | undefined;
+  /** The end of the output, and the message. Nothing is hidden in it yet. */
+  readonly failure?: string;
+  /** This app is released, so its log may show the cause. */
+  readonly logOf?: string;
+  /** The apps of the deploy. */
+  readonly apps?: readonly string[] | undefined;
+  /** The values of the deploy, which the cluster may not have stored. */
+  readonly given?: readonly NamedValue[] | undefined;
+}
+
+/** By folder, until its next deploy. The command in the palette thus knows a failure whose notification is closed. */
+export const stuckFolders = new Map<string, Stuck>();
+
+/** A target is an app, or a warning about it. */
+export async function askAgent(about: Stuck | Target): Promise<void> {
+  if ('folder' in about) stuckFolders.set(about.folder, about);
+  await vscode.commands.executeCommand('deis.app.askAgent', 'folder' in about ? vscode.Uri.file(about.folder) : about);
+}

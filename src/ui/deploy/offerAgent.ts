@@ -1,0 +1,57 @@
+/** Decides which ends of a user's deploy lead to Ask Coding Agent. */
+import type { Deployed } from '../../core/deploy/deployOperations';
+import type { Deployment, DeployRequest } from '../../core/deploy/flow/shared/deployment';
+import { describeBadAnswer } from '../../core/deploy/release/deployNotes';
+import { hasAbility } from '../../core/model/abilities';
+import { ClusterError, lastLinesOf } from '../../core/model/errors';
+import type { Services } from '../calls/services';
+import { ASK_AGENT, askAgent, stuckFolders, type Stuck } from '../calls/stuck';
+import { showError } from '../dialogs';
+import { reportError } from '../reportError';
+import { isSample } from './deployArguments';
+
+type Tried = Pick<Partial<Deployment>, 'apps' | 'declared'> & { readonly request: DeployRequest };
+
+/** Undefined: nothing is wrong. */
+function describeEnd(ended: Deployed | ClusterError): Pick<Stuck, 'failure' | 'logOf'> | undefined {
+  if (ClusterError.is(ended)) return { failure: [...lastLinesOf(ended), ended.message].join('\n') };
+  const { app, advice, isAnswering, isScaledToZero, hasOnlyWorkers, errorStatus, warnings = [] } = ended;
+  if (advice === undefined && (isAnswering || isScaledToZero === true || hasOnlyWorkers === true)) return undefined;
+  const state = advice === undefined ? `${describeBadAnswer(errorStatus)}.` : `does not work yet. ${advice}`;
+  return { failure: [...warnings, `${app} is released, but ${state}`].join('\n'), logOf: app };
+}
+
+/** Remembers how the deploy has failed. Undefined: it has not, or it was not that of a user's folder to Docker Swarm. */
+export function noteStuck(
+  services: Services,
+  { request: { cluster, app, source }, apps, declared }: Tried,
+  ended: Deployed | ClusterError,
+): Stuck | undefined {
+  const end = describeEnd(ended);
+  if (end === undefined || source.kind !== 'docker' || isSample(services, source)) return undefined;
+  if (cluster !== undefined && !hasAbility(cluster, 'databases')) return undefined;
+  const stuck = {
+    ...end,
+    folder: declared?.folder ?? source.folder,
+    clusterId: cluster?.id,
+    app,
+    apps: apps?.map((each) => each.app),
+    given: apps?.flatMap(({ changes }) => Object.entries(changes?.values ?? {})),
+  };
+  stuckFolders.set(stuck.folder, stuck);
+  return stuck;
+}
+
+/** Reports a deploy that was refused for what its folder has or lacks. False: the error is another one, or has its own remedy. */
+export function showRefusal(services: Services, tried: Tried, error: unknown): boolean {
+  if (!ClusterError.is(error, 'invalidInput') || (error.remedy ?? 'showLog') !== 'showLog') return false;
+  const stuck = noteStuck(services, tried, error);
+  if (stuck === undefined) return false;
+  services.log.error('A deploy was refused', error);
+  const offer = async (): Promise<void> => {
+    if ((await showError(error.message, ASK_AGENT)) === ASK_AGENT) await askAgent(stuck);
+  };
+  // Not awaited: a notification may stay open for hours.
+  offer().catch((next: unknown) => reportError(next, services.log));
+  return true;
+}

@@ -1,6 +1,6 @@
 /** Git mostly ignores .env files, so a release keeps their public values for a push and for another clone. */
 import { hashOf } from '../../core/model/hash';
-import { hostIn, isLocal } from '../../core/deploy/guess/plan/rules/valueSigns';
+import { hostIn, isLocal } from '../../core/deploy/env/hosts';
 import { joinPublicFiles, type PublicFiles } from '../../core/deploy/source/publicValues';
 import { joinNames } from '../../core/model/format';
 import { LIMITS } from '../../protocol/rules';

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { describeOffer } from '../../../../src/agent/git/printPlan';
-import { interpolate } from '../../../../src/core/deploy/guess/plan/read/interpolate';
+import { interpolate } from '../../../../src/core/deploy/env/interpolate';
 import { chosenLines, describeForProgram, hostMark } from '../../../../src/core/deploy/guess/plan/plan';
 import { DEFAULT_SETTINGS } from '../../../../src/core/model/appSettings';
 import { ClusterError } from '../../../../src/core/model/errors';

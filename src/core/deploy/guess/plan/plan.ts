@@ -66,6 +66,8 @@ export type Step =
   | {
       readonly kind: 'values' | 'envFile';
       readonly values: Values;
+      /** For `envFile`: the file of each value. */
+      readonly sources?: ReadonlyMap<string, string>;
       readonly forBuild: readonly string[];
       /** The names that have their value in a file that is shared, such as a Compose file. */
       readonly declared: readonly string[];
@@ -137,6 +139,9 @@ export const splitPrefixes = (text: string): string[] => [...new Set(text.split(
 /** The edit that takes one of a plan's `options`. */
 export const FOLDERS_ID = '/folders';
 export const chooseFolders = (names: readonly string[]): [string, Edit] => [FOLDERS_ID, { text: names.join() }];
+
+/** The edit whose text is the .env file that the user has chosen. */
+export const ENV_FILE_ID = '/envFile';
 
 /** A line names no more values than this. The id of a line of secrets has the same names. */
 export const MAX_NAMED_VALUES = 50;

@@ -5,7 +5,8 @@ import { fieldsOf, findUnusedTopKeys, itemsOf, loadServices, textOf, type Fields
 import { ComposeValues } from './composeValues';
 import { parseService, type Service } from './service';
 import type { Skipped } from './skipped';
-import { EXAMPLE_FILE, exampleVariables, ownVariables, readValues, type Variable } from './variables';
+import { EXAMPLE_FILE, readValues } from '../../../env/readValues';
+import { exampleVariables, ownVariables, type Variable } from './variables';
 
 type Services = ReadonlyMap<string, Fields>;
 

@@ -1,7 +1,7 @@
 /** Fills in the variables of a Compose file, from the folder's `.env` or its example. */
 import { invalidInput } from '../../../../model/errors';
 import { textOf } from './composeFiles';
-import { interpolate, UNSET, type Variables } from './interpolate';
+import { interpolate, UNSET, type Variables } from '../../../env/interpolate';
 import type { Variable } from './variables';
 
 const MAX_CHARACTERS = 20_000_000;

@@ -2,6 +2,7 @@
 import { ClusterError } from '../../../../model/errors';
 import { parseProcfile } from '../../../../parse/procfile';
 import type { FolderReader } from '../../../../ports/programs';
+import { EXAMPLE_FILE, readValues } from '../../../env/readValues';
 import { NO_CODE, type Code } from '../../facts/code';
 import { readOtherHosts } from '../../facts/otherHosts';
 import { readPageTexts } from '../../facts/pageTexts';
@@ -11,7 +12,7 @@ import { ENV_FILES } from '../../../source/publicValues';
 import { readServerFiles } from './proxies';
 import { once } from './readOnce';
 import type { Skipped } from './skipped';
-import { EXAMPLE_FILE, exampleVariables, ownVariables, readAppJson, readValues, type Variable } from './variables';
+import { exampleVariables, ownVariables, readAppJson, type Variable } from './variables';
 
 export interface Contents {
   readonly code: Code;

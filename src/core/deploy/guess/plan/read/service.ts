@@ -4,7 +4,7 @@ import { findUnusedKeys } from '../../facts/unusedKeys';
 import { parseCommand } from './composeCommand';
 import { fieldsOf, itemsOf, pathFrom, textOf, type Fields } from './composeFiles';
 import type { ComposeValues } from './composeValues';
-import { interpolate } from './interpolate';
+import { interpolate } from '../../../env/interpolate';
 import type { Variable } from './variables';
 
 export interface Volume {

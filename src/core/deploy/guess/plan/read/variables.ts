@@ -1,11 +1,11 @@
 /** What the files of a folder say about configuration values. */
 import * as v from 'valibot';
 import { invalidInput } from '../../../../model/errors';
-import { parseEnvFile } from '../../../../parse/envFile';
+import type { Variables } from '../../../env/interpolate';
+import { MAX_VALUES, readValues } from '../../../env/readValues';
 import { entriesOf, findInvalidLine, parseDocument, valuesAt } from '../../facts/documents';
 import type { Read } from '../../facts/reads';
 import type { Secret } from '../../frameworks/framework';
-import { interpolate, UNSET, type Variables } from './interpolate';
 
 export interface Variable extends Read {
   /** From a file that is meant to be shared, such as a Compose file. */
@@ -22,28 +22,6 @@ export interface Variable extends Read {
   readonly isNewlyAsked?: boolean;
   /** The app's code or its framework reads it. */
   readonly isRead?: boolean;
-}
-
-export const EXAMPLE_FILE =
-  /^(?:\.?env[.-](?:local\.|production\.)?(?:example|sample|template|dist)|\.?(?:example|sample)\.env)$/;
-const MAX_VALUES = 1000;
-
-/**
- * Compose fills in `$NAME` from the lines above and from `outer`. Without `outer`, the file is for a library such as dotenv, which
- * leaves a lone dollar sign alone. @throws ClusterError invalidInput
- */
-export function readValues(file: string, text: string, outer?: Variables): Map<string, string> {
-  const plain = outer === undefined ? /\$(?!\{\w+(?:\}|:?-[^{}]*\}))/g : /\0/g;
-  const parsed = parseEnvFile(text, { plain, skipsBareNames: true });
-  if ('problem' in parsed) throw invalidInput(`${file} can't be read. ${parsed.problem}`);
-  if (parsed.values.size > MAX_VALUES) throw invalidInput(`${file} has more than ${MAX_VALUES} values.`);
-  const values = new Map<string, string>();
-  const known = new Map(outer);
-  for (const [name, template] of parsed.values) {
-    values.set(name, interpolate(template, known).replaceAll(UNSET, outer === undefined ? '$${$2}' : ''));
-    known.set(name, values.get(name) ?? '');
-  }
-  return values;
 }
 
 export const ownVariables = (source: string, values: Variables): Variable[] =>

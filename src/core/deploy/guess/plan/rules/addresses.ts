@@ -1,10 +1,11 @@
 /** Where a value has to point in the cluster: to the app itself, to another app, or to a store. */
 import { isPublicName } from '../../../../model/buildValues';
 import { internalHost, localHost } from '../../../../model/names';
+import { findHost, hostIn, isLocal } from '../../../env/hosts';
 import { addressMark, hostMark } from '../plan';
 import { pointTo, redisNumberOf } from './references';
 import { writtenOf, type Surroundings, type Value } from './value';
-import { findHost, hostIn, isAbout, isLocal, isRemote, sampleOf, type Store } from './valueSigns';
+import { isAbout, isRemote, sampleOf, type Store } from './valueSigns';
 
 export const itemsOf = ({ sample }: Value): string[] => sample.split(/[\s,"[\]]+/).filter(Boolean);
 

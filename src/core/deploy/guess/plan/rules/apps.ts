@@ -6,7 +6,8 @@ import { readPorts } from '../../../dockerfile/exposedPorts';
 import { appNameOf } from '../../../file/appFile';
 import { isDevServer } from '../../recipe/commands';
 import type { NewFiles } from '../../templates/drafts';
-import type { Situation } from '../plan';
+import { isReadWith } from '../../../env/ownRules';
+import { ENV_FILE_ID, type Situation } from '../plan';
 import { isNamedForDevelopment } from '../read/contexts';
 import type { Service } from '../read/service';
 import type { Variable } from '../read/variables';
@@ -56,7 +57,9 @@ export function nameApps({ parts, others }: Layout, { app: main, existing, edits
     const name = key === '' ? main : appNameOf(main, key);
     const variables = merge([
       ...sharedVariablesOf(part.services, team),
-      ...part.needs.variables.map((each) => withPathsFromTop(each, part)),
+      ...part.needs.variables
+        .filter(({ name, own }) => isReadWith(edits?.get(ENV_FILE_ID)?.text, name, own?.source ?? ''))
+        .map((each) => withPathsFromTop(each, part)),
     ]);
     const processes = findProcesses(part, team);
     return { ...part, name, key, found: existing.get(name), edits, web: team.web, processes, variables, allHosts };

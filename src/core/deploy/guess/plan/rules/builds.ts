@@ -1,6 +1,6 @@
 /** Which Dockerfile and which stage of a folder are built. */
 import { parseDockerfile } from '../../../dockerfile/parse';
-import { openImage } from '../../facts/inImage';
+import { openImage } from '../../../dockerfile/inImage';
 import { findStage, hasStage, readStages, withStage } from '../../../dockerfile/stages';
 import { draftsOf, explainNoDraft, type NewFiles } from '../../templates/drafts';
 import type { Contents } from '../read/contents';

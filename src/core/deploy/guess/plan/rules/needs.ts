@@ -1,5 +1,5 @@
 /** Looks at the contents of a build through its frameworks and its Dockerfile. */
-import { openImage, type Image } from '../../facts/inImage';
+import { openImage, type Image } from '../../../dockerfile/inImage';
 import { recognize, type FrameworkLookup } from '../../frameworks/frameworks';
 import { NO_CONTENTS, type Contents } from '../read/contents';
 import type { Variable } from '../read/variables';

@@ -1,5 +1,6 @@
 /** Rewrites a value that names a PostgreSQL or a Redis, so that it refers to the cluster's. */
-import { findHost, SIGNS, type Store } from './valueSigns';
+import { findHost } from '../../../env/hosts';
+import { SIGNS, type Store } from './valueSigns';
 
 const FIELDS = [
   ['host', /(?:HOST|HOSTNAME|SERVER)$/],

@@ -1,6 +1,7 @@
 /** The values by which the two apps of a site know each other: the pages' for their API, and the API's for its allowed origin. */
 import { isPublicName, withoutPublicPrefix } from '../../../../model/buildValues';
 import { internalHost } from '../../../../model/names';
+import { isLocal } from '../../../env/hosts';
 import { findText, type Code } from '../../facts/code';
 import { addressMark, socketMark } from '../plan';
 import { isNear, itemsOf, keptItemsOf, listLike } from './addresses';
@@ -14,7 +15,7 @@ import {
 } from './apiCalls';
 import type { Site } from './site';
 import { examine, type Surroundings, type Value } from './value';
-import { consistsOf, isLocal, isPlaceholder, sampleOf } from './valueSigns';
+import { consistsOf, isPlaceholder, sampleOf } from './valueSigns';
 
 const OF_ADDRESS = 'APP BASE ROOT URL URI HOST ORIGIN ENDPOINT ADDRESS DOMAIN PUBLIC PROD PRODUCTION';
 const OF_API = `${OF_ADDRESS} API BACK END SERVER REST HTTP GRAPHQL WS SOCKET WEBSOCKET IO INTERNAL PROXY TARGET REACT NEXT NUXT DJANGO FAST EXPRESS`;

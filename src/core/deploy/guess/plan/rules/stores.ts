@@ -1,6 +1,7 @@
 /** Which apps get a PostgreSQL database or a Redis. */
 import { DATABASE_VARIABLE } from '../../../../model/database';
 import { REDIS_VARIABLE } from '../../../../model/redis';
+import { findHost } from '../../../env/hosts';
 import { CONFIGURATION, findPackage, findText, type Code, type Sign } from '../../facts/code';
 import { findHostedDriver, findStore, QUEUES, REDIS } from '../../frameworks/libraries';
 import type { Service } from '../read/service';
@@ -9,7 +10,7 @@ import { editOf, inFolder, isMain, propose, refuse, sendsOwn, type App } from '.
 import { leaveOut, type Finding, type Proposal } from './findings';
 import { uses } from './parts';
 import { writtenOf } from './value';
-import { findHost, hostOf, isAbout, isRemote, sampleOf, type Store } from './valueSigns';
+import { hostOf, isAbout, isRemote, sampleOf, type Store } from './valueSigns';
 import type { LayoutWithTables } from './tables';
 
 export const STORES = {

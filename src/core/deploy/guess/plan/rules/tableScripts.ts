@@ -13,7 +13,7 @@ import { GO_SETUP_PROGRAM } from '../../recipe/goMigrations';
 import { findPythonSetups } from './pythonSetup';
 import { findPackage, type Code } from '../../facts/code';
 import { findConnections, findConnectionsOf, findWrittenAddresses, FIRST_ARGUMENT } from '../../facts/connections';
-import type { Image } from '../../facts/inImage';
+import type { Image } from '../../../dockerfile/inImage';
 import { isPlainPath } from '../../facts/project';
 import { findCalledCode, importsOf, stemOf, withImports, type Sources } from '../../facts/modules';
 

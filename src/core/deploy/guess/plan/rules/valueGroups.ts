@@ -4,6 +4,7 @@ import { DATABASE_VARIABLE } from '../../../../model/database';
 import { joinNames } from '../../../../model/format';
 import { findUses } from '../../../dockerfile/buildValues';
 import { parseDockerfile } from '../../../dockerfile/parse';
+import { choosesDevelopment } from '../../../env/ownRules';
 import { MAX_NAMED_VALUES, type Situation, type Step } from '../plan';
 import { isInConfiguration } from './apiCalls';
 import { editOf, propose, type App } from './app';
@@ -12,7 +13,7 @@ import { referenceTo } from './references';
 import { findOwnServer } from './stores';
 import type { Surroundings } from './value';
 import { decideValues, type Decision } from './values';
-import { choosesDevelopment, isAbout, keepsMail } from './valueSigns';
+import { isAbout, keepsMail } from './valueSigns';
 import { guardsLogin } from './secretNames';
 
 /** In the order of their lines. Those of `.env` and the typed ones follow. */
@@ -115,6 +116,7 @@ function stepOf(app: App, group: Group, decisions: readonly Decision[]): Step {
   return {
     kind: group === 'own' ? 'envFile' : 'values',
     values,
+    ...(group === 'own' && { sources: new Map(decisions.map((each) => [each.name, (each.own ?? each).source])) }),
     forBuild: namesOf(decisions.filter((each) => needsListing(app, each))),
     declared: namesOf(decisions).filter((name) => declared.has(name)),
   };

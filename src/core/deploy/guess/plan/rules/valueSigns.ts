@@ -1,46 +1,19 @@
 /** What a configuration value means, judged by its name and by where it points. */
+import { hostIn, isLocal, MAX_ADDRESS } from '../../../env/hosts';
 import { KEY, type Meaning } from '../../frameworks/framework';
 import type { Variable } from '../read/variables';
-
-/** Longer values are keys or certificates. */
-const MAX_ADDRESS = 2000;
 
 /** The value as far as any file shows it. */
 export const sampleOf = ({ shape, value, own, example, fallback }: Omit<Variable, 'source'>): string =>
   [shape, value, own?.value, example, fallback].find(Boolean)?.slice(0, MAX_ADDRESS) ?? '';
 
-/** Each ends with the host. */
-const HOSTS = [
-  /^(?:\[")?[\w+.:-]{1,40}:\/\/(?:[^\s/]*@)?([\w.-]+|\[::1\])/,
-  /(?:^|[\s;])(?:host|server)=([\w.-]+)/i,
-  /^([a-z][\w.-]*|127\.0\.0\.1)(?=:\d+$)/i,
-];
-
-/** `DB_TYPE=postgres` names no host, even if a service has that name. */
-export function findHost(name: string, text: string): RegExpExecArray | undefined {
-  const isHost = /(?:HOST|HOSTNAME|SERVER|ADDR|ADDRESS|ENDPOINT|DOMAIN|URL|URI)$/i.test(name);
-  const forms = isHost ? [...HOSTS, /^([\w.-]+)$/] : HOSTS;
-  return forms.map((form) => form.exec(text.slice(0, MAX_ADDRESS))).find((found) => found !== null);
-}
-
-export const hostIn = (name: string, text: string): string | undefined => findHost(name, text)?.[1]?.toLowerCase();
-
 export const hostOf = (variable: Omit<Variable, 'source'>): string | undefined =>
   hostIn(variable.name, sampleOf(variable));
-
-export const isLocal = (host: string | undefined): boolean =>
-  /^(?:localhost|127\.0\.0\.1|\[::1\]|host\.docker\.internal)$|\.(?:localhost|local|test)$/.test(host ?? '');
 
 export const isPlaceholder = (text: string): boolean =>
   /^$|^<.*>$|^\[[a-z_ -]+\]$|\$\{|\*{3}|x{4}|\.{3}|(?:^|[\W_])(?:your|my)[\W_]|change[\W_]?(?:me|this|it)|replace|placeholder|todo|example\.(?:com|org)|^(?:null|None)$/i.test(
     text.slice(0, MAX_ADDRESS),
   );
-
-/** As in `APP_ENV=local` or `SHOP_DEBUG=true`. Without a known framework, the app's word for production is not known. */
-export const choosesDevelopment = (name: string, text: string): boolean =>
-  /(?:^|_)(?:ENV|ENVIRONMENT|MODE|STAGE|PROFILE|PROFILES_ACTIVE)$/i.test(name)
-    ? /^(?:local|dev|develop|development|debug)$/i.test(text)
-    : /(?:^|_)DEBUG$/i.test(name) && /^(?:1|true|on|yes)$/i.test(text);
 
 /** As in Django's `EMAIL_BACKEND=django.core.mail.backends.console.EmailBackend`, or Laravel's `MAIL_MAILER=log`. */
 export const keepsMail = (name: string, text: string): boolean =>

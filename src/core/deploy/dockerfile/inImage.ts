@@ -1,7 +1,7 @@
 /** Follows a file of the folder through the stages of a Dockerfile. */
 import path from 'node:path';
-import { flagValue, listOf, parseDockerfile, unquoted, wordsOf, type Instruction } from '../../dockerfile/parse';
-import { findStage, readStages, type Stage } from '../../dockerfile/stages';
+import { flagValue, listOf, parseDockerfile, unquoted, wordsOf, type Instruction } from './parse';
+import { findStage, readStages, type Stage } from './stages';
 
 /** Stands for the working directory of a base image. */
 const UNKNOWN = '/?';
@@ -80,15 +80,21 @@ export function openImage(dockerfile: string, inContext = '') {
       .filter((each) => each.name === name)
       .slice(-1)
       .flatMap(argumentsOf);
+  const command = [...last('ENTRYPOINT'), ...last('CMD')].join(' ');
+  const base = lineage[0]?.images[0]?.name ?? '';
   return {
     text: dockerfile,
     workDir,
     placesOf,
     last,
     /** Its `ENTRYPOINT` and its `CMD`, as one line. */
-    command: [...last('ENTRYPOINT'), ...last('CMD')].join(' '),
+    command,
     /** The image that its last stage starts from. */
-    base: lineage[0]?.images[0]?.name ?? '',
+    base,
+    /** It only serves files, so none of the project's code runs in its processes. */
+    isStatic:
+      /(?:^|\/)(?:nginx(?:-unprivileged)?|caddy|httpd)(?:[:@]|$)/.test(base) ||
+      /^(?:npx )?(?:serve (?:-s|dist|build)|http-server|vite preview)\b/.test(command),
     /** Whether the image has a value for this variable. */
     sets: (name: string): boolean => lineage.some(({ environment }) => environment.has(name)),
     /** Whether any stage gets the file. */

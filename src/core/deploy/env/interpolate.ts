@@ -1,5 +1,5 @@
 /** Compose's `$NAME`, `${NAME}`, `${NAME:-default}`, `${NAME:+other}` and `${NAME:?error}`, each also without the colon. */
-import { invalidInput } from '../../../../model/errors';
+import { invalidInput } from '../../model/errors';
 
 export type Variables = ReadonlyMap<string, string>;
 

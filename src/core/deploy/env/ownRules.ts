@@ -1,0 +1,59 @@
+/** Which values of the user's .env files may be sent. A plan and a deis.jsonc both follow these rules. */
+import path from 'node:path';
+import { isPublicName, isSecretName } from '../../model/buildValues';
+import { joinNames } from '../../model/format';
+import { ENV_FILES } from '../source/publicValues';
+
+/** A secret that is a copy of the example's, or only asks to be changed, is not the user's own. */
+export const isOnlyExample = (name: string, text: string, example: string | undefined): boolean =>
+  isSecretName(name) && (text === example || /^change[\W_]?(?:me|this)/i.test(text));
+
+const MODE = /(?:^|_)(?:ENV|ENVIRONMENT|MODE|STAGE|PROFILE|PROFILES_ACTIVE)$/i;
+const DEBUG = /(?:^|_)DEBUG$/i;
+
+const OWN_MODE =
+  /^(?:(?:APP|NODE|RAILS|RACK|FLASK|DJANGO|MIX|GIN|GO|ASPNETCORE|DOTNET|SPRING)_)?(?:ENV|ENVIRONMENT|MODE|PROFILES_ACTIVE)$/i;
+
+/** As in `APP_ENV=local` or `SHOP_DEBUG=true`. */
+export const choosesDevelopment = (name: string, text: string): boolean =>
+  MODE.test(name)
+    ? /^(?:local|dev|develop|development|debug)$/i.test(text)
+    : DEBUG.test(name) && /^(?:1|true|on|yes)$/i.test(text);
+
+/** It is never sent. A value such as `PAYMENTS_ENV=development` is, because the app might use the real service without it. */
+export function isDebugSwitch(name: string, text: string): boolean {
+  if (name === 'DJANGO_SETTINGS_MODULE') return /\.(?:local|dev|development|debug|test)$/.test(text);
+  if (OWN_MODE.test(name)) return text === 'test' || choosesDevelopment(name, text);
+  return DEBUG.test(name) && choosesDevelopment(name, text);
+}
+
+export const choosesProduction = (name: string, text: string): boolean =>
+  MODE.test(name) ? /^(?:prod|production|release)$/i.test(text) : DEBUG.test(name) && /^(?:0|false)$/i.test(text);
+
+/**
+ * The user chooses one of `ENV_FILES`, which stands for it and those that it overrides. A public value always comes from the file that
+ * wins in the build, because the app's own value would outrank that one.
+ */
+export const isReadWith = (chosen: string | undefined, name: string, source: string): boolean =>
+  chosen === undefined ||
+  isPublicName(name) ||
+  ENV_FILES.indexOf(path.posix.basename(source)) <= ENV_FILES.indexOf(chosen);
+
+/** The name of a value, and the path of its file. */
+type Sourced = readonly [name: string, source: string];
+
+/** Of the choices for all `ENV_FILES`, those that add something to the one before. */
+export function distinctChoices<Choice>(
+  choices: readonly Choice[],
+  sentBy: (choice: Choice) => readonly Sourced[],
+): Choice[] {
+  const sent = choices.map((choice) => sentBy(choice).toSorted().join());
+  return choices.filter((_, index) => sent[index] !== '' && sent[index] !== sent[index - 1]);
+}
+
+/** Such as `A, B from .env; C from api/.env`. */
+export function describeSources(values: readonly Sourced[]): string {
+  const namesIn = (file: string) => new Set(values.flatMap(([name, source]) => (source === file ? name : [])));
+  const files = new Set(values.map(([, source]) => source));
+  return [...files].map((file) => `${joinNames([...namesIn(file)], 50)} from ${file}`).join('; ');
+}

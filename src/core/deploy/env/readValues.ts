@@ -1,0 +1,26 @@
+/** Reads the values of a file such as `.env`. */
+import { invalidInput } from '../../model/errors';
+import { parseEnvFile } from '../../parse/envFile';
+import { interpolate, UNSET, type Variables } from './interpolate';
+
+export const EXAMPLE_FILE =
+  /^(?:\.?env[.-](?:local\.|production\.)?(?:example|sample|template|dist)|\.?(?:example|sample)\.env)$/;
+export const MAX_VALUES = 1000;
+
+/**
+ * Compose fills in `$NAME` from the lines above and from `outer`. Without `outer`, the file is for a library such as dotenv, which
+ * leaves a lone dollar sign alone. @throws ClusterError invalidInput
+ */
+export function readValues(file: string, text: string, outer?: Variables): Map<string, string> {
+  const plain = outer === undefined ? /\$(?!\{\w+(?:\}|:?-[^{}]*\}))/g : /\0/g;
+  const parsed = parseEnvFile(text, { plain, skipsBareNames: true });
+  if ('problem' in parsed) throw invalidInput(`${file} can't be read. ${parsed.problem}`);
+  if (parsed.values.size > MAX_VALUES) throw invalidInput(`${file} has more than ${MAX_VALUES} values.`);
+  const values = new Map<string, string>();
+  const known = new Map(outer);
+  for (const [name, template] of parsed.values) {
+    values.set(name, interpolate(template, known).replaceAll(UNSET, outer === undefined ? '$${$2}' : ''));
+    known.set(name, values.get(name) ?? '');
+  }
+  return values;
+}

@@ -2,6 +2,7 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
 import type { Agreed, Proposal } from '../../core/deploy/flow/shared/deployment';
+import { listOwnChoices } from '../../core/deploy/guess/plan/ownChoices';
 import {
   chooseFolders,
   chosenLines,
@@ -87,16 +88,17 @@ function deployItems(plan: Plan, edits: Edits, make: (edits: Edits) => Plan): It
       : [
           `$(warning) The build gets ${joinNames([...new Set(copied)])} as a file, because no .dockerignore excludes it`,
         ];
-  const offered = plan.lines.filter((line) => line.kind === 'envFile' && !line.isChosen);
-  if (offered.length === 0) return [item('', edits, warning)];
-  const files = joinNames([...new Set(offered.map(({ source }) => source))]);
-  const names = new Set(offered.flatMap((line) => ('values' in line ? [...line.values.keys()] : [])));
-  const sending = new Map<string, Edit>([...edits, ...offered.map(({ id }) => [id, { isChosen: true }] as const)]);
-  const both = [
-    item(copied.length === 0 ? ` Without ${files}` : '', edits, warning),
-    item(` with ${files}`, sending, [`Sends ${joinNames([...names])}`]),
+  const choices = listOwnChoices(edits, make);
+  const without = choices[0] === undefined || copied.length > 0 ? '' : ` Without ${choices[0].files}`;
+  const sending = (isForProduction: boolean) =>
+    choices
+      .filter((each) => each.isForProduction === isForProduction)
+      .map((each) => item(` with ${each.files}`, each.edits, [`Sends ${each.sent}`]));
+  // A copy for staging must not get the keys of production by the first choice.
+  return [
+    ...[item(without, edits, warning), ...sending(false)].sort((a, b) => a.missing - b.missing),
+    ...sending(true),
   ];
-  return both.sort((a, b) => a.missing - b.missing);
 }
 
 /** False: the user has cancelled, or has yet to see what won't work with their answers. */

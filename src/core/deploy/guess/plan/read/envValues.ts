@@ -6,7 +6,7 @@ import { parseEnvFile } from '../../../../parse/envFile';
 import type { FolderReader } from '../../../../ports/programs';
 import { openProject } from '../../facts/project';
 import { walk } from '../../facts/walk';
-import { EXAMPLE_FILE } from './variables';
+import { EXAMPLE_FILE } from '../../../env/readValues';
 
 const LIMITS = { folders: 5_000, depth: 4 };
 const ENV_FILE = /^\.env(?:rc$|$|[._-])|\.env$/i;

@@ -5,6 +5,7 @@
  * one. So each app has two backends: `get.APP` makes one try, if possible on a reused connection, and `app.APP` always connects anew and
  * repeats only the connect. A request moves from one backend to another through a local socket.
  */
+import { STATUS_CODES } from 'node:http';
 import { MAX_CONNECTIONS } from '../../adapters/net/haproxyLimits';
 import { internalHosts, localHost } from '../../core/model/names';
 import { RUN_FOLDER } from '../system/files';
@@ -27,15 +28,23 @@ const FILE_PATTERN =
   '[.]([cm]?js|css|map|json|wasm|woff2?|[ot]tf|eot|svg|png|jpe?g|gif|webp|avif|ico|mp[34]|webm|webmanifest|txt|xml|pdf)$';
 
 /** HAProxy compares the beginning of a type, so `text/` would include event streams. */
-const TEXT_TYPES = [
+const COMPRESSED_TYPES = [
   ...['html', 'css', 'plain', 'javascript', 'xml', 'csv', 'markdown', 'x-component'].map((type) => `text/${type}`),
   ...['json', 'ld+json', 'manifest+json', 'vnd.api+json', 'geo+json'].map((type) => `application/${type}`),
   ...['javascript', 'x-javascript', 'xml', 'xhtml+xml', 'rss+xml', 'atom+xml'].map((type) => `application/${type}`),
-  'image/svg+xml',
+  ...['image/svg+xml', 'application/wasm', 'font/ttf', 'font/otf'],
 ];
 
-export const reply = (status: number, text: string): string =>
-  `http-request return status ${status} content-type text/plain string "${text}\\n"`;
+/** A CDN would keep an error for minutes after its cause has gone. */
+const page = (status: number, text: string): string =>
+  `status ${status} content-type text/plain string "${text}\\n" hdr cache-control no-store`;
+
+export const reply = (status: number, text: string): string => `http-request return ${page(status, text)}`;
+
+/** For the defaults. They replace HAProxy's own pages, which a cache may store. */
+export const ERROR_PAGES = [400, 408, 500, 502, 503, 504]
+  .map((status) => `  http-error ${page(status, `${status} ${STATUS_CODES[status] ?? ''}`)}`)
+  .join('\n');
 
 const times = (count: number, line: (index: number) => string): string =>
   Array.from({ length: count }, (_, index) => line(index)).join('\n');
@@ -146,7 +155,7 @@ export function appBackends(route: Route, routes: readonly Route[]): string {
   const { stickySessions, compression } = route.settings;
   const name = backendName(route.app);
   const cookie = cookieOf(route, routes);
-  const compress = compression ? `  compression algo gzip\n  compression type ${TEXT_TYPES.join(' ')}` : '';
+  const compress = compression ? `  compression algo gzip\n  compression type ${COMPRESSED_TYPES.join(' ')}` : '';
   // A sticky visitor's process is tried again, because only the connection may have been lost.
   const others = `var(txn.choices),bytes(${ID_LENGTH})`;
   const next = stickySessions ? 'var(txn.choices)' : ['var(txn.kept)', others];

@@ -9,6 +9,7 @@ import { RUN_FOLDER } from '../system/files';
 import {
   appBackends,
   chooseProcess,
+  ERROR_PAGES,
   HOST_MAP,
   hostMap,
   INNER_PROXIES,
@@ -71,6 +72,7 @@ defaults
   srvtcpka-cnt 3
   option http-no-delay          # the kernel would hold each streamed event back for up to 200 ms
   option idle-close-on-response # a reload does not cut idle connections
+${ERROR_PAGES}
 
 # Other nodes may read this node's registry. Only the node itself writes to it.
 listen images

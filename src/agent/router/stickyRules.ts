@@ -57,6 +57,12 @@ const SAME_SITE = [
   { level: 'lax', attributes: '; SameSite=Lax', pattern: String.raw`;\s*samesite\s*=\s*lax` },
   { level: 'unset', attributes: '', pattern: String.raw`^(?!.*;\s*samesite\s*=\s*(strict|lax|none))` },
   { level: 'none', attributes: '; SameSite=None; Secure', pattern: String.raw`;\s*samesite\s*=\s*none` },
+  // In a frame of another site, a browser may accept only such cookies.
+  {
+    level: 'partitioned',
+    attributes: '; SameSite=None; Secure; Partitioned',
+    pattern: String.raw`;\s*partitioned\s*(;|$)`,
+  },
 ] as const;
 
 /**

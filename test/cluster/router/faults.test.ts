@@ -250,3 +250,21 @@ it('A router keeps no configuration that HAProxy refuses', async (t) => {
   await router.serve([routeOf('blog', shop)]);
   assert.equal((await router.visit('blog.test')).status, 200);
 });
+
+it("No cache may store the router's own errors, and the app's errors keep their headers", async (t) => {
+  const router = await startRouter(t);
+  const shop = await startProcesses(t, 2, ({ url, socket }, reply) =>
+    url === '/drop' ? socket.destroy() : reply.writeHead(502).end(),
+  );
+  await router.serve([routeOf('shop', shop), routeOf('empty', [])]);
+  for (const method of ['GET', 'POST'])
+    for (const [url, expected] of Object.entries({
+      'nobody.test': [404, 'no-store'],
+      'empty.test': [503, 'no-store'],
+      'shop.test/drop': [502, 'no-store'],
+      'shop.test/own': [502, undefined],
+    })) {
+      const { status, headers } = await router.visit(url, { method });
+      assert.deepEqual([status, headers['cache-control']], expected, `${method} ${url}`);
+    }
+});

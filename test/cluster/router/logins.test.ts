@@ -12,6 +12,7 @@ const NEW_APP = { stickyOnCookie: true };
 const COOKIES: Record<string, string | string[]> = {
   '/login': 'session=1; Max-Age=86400',
   '/embedded': 'session=1; Expires=Fri, 01 Jan 2100 00:00:00 GMT; SameSite=None; Secure',
+  '/framed': 'session=1; Partitioned; SameSite=None; Secure',
   '/lax': 'session=1; samesite=lax',
   '/strict': 'form=1; SameSite=Strict; Path=/',
   '/shared': 'session=1; Domain=.Shop.test; Path=/',
@@ -77,6 +78,7 @@ describe('A visitor of a new app', { timeout: 120_000 }, () => {
         '/lax': ['SameSite=Lax'],
         '/strict': [stickySessions ? 'SameSite=Lax' : 'SameSite=Strict'],
         '/embedded': ['SameSite=None'],
+        '/framed': ['SameSite=None,Partitioned'],
         '/shared': stickySessions ? ['', 'Domain=.shop.test'] : ['Domain=.shop.test'],
         '/both': ['SameSite=Lax', 'Domain=shop.test,SameSite=Lax'],
         '/odd': [''],
@@ -84,7 +86,7 @@ describe('A visitor of a new app', { timeout: 120_000 }, () => {
       for (const [path, attributes] of Object.entries(expected))
         for (const method of ['GET', 'POST']) {
           const lines = ofRouter(await router.visit(`www.shop.test${path}`, { method }));
-          const found = lines.map((line) => line.match(/(?:SameSite|Domain)=[^;]*/g)?.join() ?? '');
+          const found = lines.map((line) => line.match(/(?:SameSite|Domain)=[^;]*|Partitioned/g)?.join() ?? '');
           assert.deepEqual(found, attributes, `${path} with stickySessions ${stickySessions}`);
         }
     }

@@ -21,7 +21,8 @@ import { APP_VARIABLE } from './session';
 import { HOST_KEY_FILE, KEY_VARIABLE } from './sshd';
 import { choosePort } from './choosePort';
 import { findBuild, findSuccessorOfImage } from './findBuild';
-import { compareWithFiles, describeOffer, describeOtherRemotes } from './printPlan';
+import { describeOtherRemotes } from './otherApps';
+import { compareWithFiles, describeOffer } from './printPlan';
 import { withStage } from '../../core/deploy/dockerfile/stages';
 import { currentBuild, plannedApp } from '../../core/model/keptPlan';
 import { fromStoredPlan } from '../../core/model/storedPlan';
@@ -194,7 +195,8 @@ async function tryDeploy({ repository, commit }: Pushed, request: PushRequest, i
     });
   if (isOvertaken === true) return false;
   for (const [index, line] of lines.entries()) io.say(index === 0 ? `-----> ${line}` : line);
-  describeOtherRemotes(request.app, commit, app).forEach(warn);
+  const checkedOut = { repository, commit, files: filesOf(repository), followsPush };
+  (await describeOtherRemotes(request.app, checkedOut, app)).forEach(warn);
   inFiles?.omissions.forEach(warn);
   return true;
 }

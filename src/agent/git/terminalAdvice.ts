@@ -4,7 +4,8 @@ import type { Stream } from '../stream';
 
 const IN_TERMINAL: readonly (readonly [title: RegExp, command: string])[] = [
   [/Show App Logs/, 'logs -a APP'],
-  [/Set App Configuration/, 'config:set -a APP < values.env'],
+  [/no longer has (\w+), [^.]*\. To remove it, run Set App Configuration/, 'config:unset -a APP $1'],
+  [/(?<!To remove it, run )Set App Configuration/, 'config:set -a APP < values.env'],
   [/Scale App/, 'ps:scale -a APP TYPE=NUMBER'],
   [/Roll Back App in VS Code and choose (v\d+)/, 'rollback -a APP $1'],
   [/Add Domain/, 'domains:add -a APP DOMAIN'],

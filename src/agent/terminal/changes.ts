@@ -134,6 +134,7 @@ export async function setValues(operation: Operation, request: RequestOf<'config
     'A name is not valid. Use letters, digits and underscores, and put a value with several lines in quotes.';
   const parsed = parseConfigLines({ configKeyProblem: nameProblem, configValueProblem }, text);
   if ('problem' in parsed) throw refusal(`The input can't be used, so nothing was changed. ${parsed.problem}`);
+  for (const warning of parsed.warnings ?? []) stream.send({ event: 'warning', text: warning });
   return await changeValues(operation, request, parsed.values);
 }
 

@@ -3,6 +3,18 @@ import type { AppRules } from '../model/appRules';
 
 export type EnvFile = { readonly values: ReadonlyMap<string, string> } | { readonly problem: string };
 
+/** A value as it is written. `lineOf` gives the line of its name, or that of the first such sign in it. */
+interface Written {
+  readonly isQuoted: boolean;
+  readonly lineOf: (sign?: string) => number;
+}
+
+interface Options {
+  readonly plain?: RegExp;
+  readonly skipsBareNames?: boolean;
+  readonly onValue?: (name: string, written: Written) => unknown;
+}
+
 const MAX_LENGTH = 1_000_000;
 
 /** Before the value: `export NAME = `, or `NAME: `. */
@@ -19,10 +31,7 @@ const ESCAPES: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f',
  * A problem names the line, but never shows it: it may be a part of a secret. The last value of a name counts. With `plain`, the values
  * are templates: a dollar sign is doubled if it is in single quotes, has a backslash, or matches `plain`.
  */
-export function parseEnvFile(
-  given: string,
-  { plain, skipsBareNames = false }: { plain?: RegExp; skipsBareNames?: boolean } = {},
-): EnvFile {
+export function parseEnvFile(given: string, { plain, skipsBareNames = false, onValue }: Options = {}): EnvFile {
   if (given.length > MAX_LENGTH) {
     return { problem: `The text has ${given.length} characters, but the limit is ${MAX_LENGTH}.` };
   }
@@ -35,7 +44,8 @@ export function parseEnvFile(
     at += found?.[0].length ?? 0;
     return found;
   };
-  const refuse = (problem: string): EnvFile => ({ problem: `Line ${text.slice(0, at).split('\n').length} ${problem}` });
+  const lineAt = (offset: number): number => text.slice(0, offset).split('\n').length;
+  const refuse = (problem: string): EnvFile => ({ problem: `Line ${lineAt(at)} ${problem}` });
 
   let closedAt = -1;
   while (at < text.length) {
@@ -47,7 +57,10 @@ export function parseEnvFile(
         : refuse('has text after the closing quote. Put the whole value in quotes, and \\ before a quote in it.');
     }
     const name = head.trim().replace(/^export\s+/, '');
-    if (/["']/.test(text.charAt(at))) {
+    const from = at - start.length;
+    const isQuoted = /["']/.test(text.charAt(at));
+    onValue?.(name, { isQuoted, lineOf: (sign = '') => lineAt(text.indexOf(sign, from)) });
+    if (isQuoted) {
       const quoted = take(QUOTED)?.[0];
       if (quoted === undefined) return refuse('has a quote that is not closed. Close it, or remove it.');
       values.set(name, unquote(plain === undefined ? quoted : asTemplate(quoted, plain)));
@@ -80,21 +93,41 @@ function unquote(quoted: string): string {
   );
 }
 
-export type ParsedConfig = { readonly values: Readonly<Record<string, string>> } | { readonly problem: string };
+export type ParsedConfig =
+  | { readonly values: Readonly<Record<string, string>>; readonly warnings?: readonly string[] }
+  | { readonly problem: string };
+
+/** A decoder puts it in place of bytes that are not in its encoding. */
+const DAMAGED = '\uFFFD';
+const SECOND_VALUE = /\s[A-Z][A-Z\d_]*=/;
 
 /** Reads the lines of an .env file, and checks that the platform can pass each value to an app. */
 export function parseConfigLines(
   rules: Pick<AppRules, 'configKeyProblem' | 'configValueProblem'>,
   text: string,
 ): ParsedConfig {
-  const parsed = parseEnvFile(text);
+  const written = new Map<string, Written>();
+  const parsed = parseEnvFile(text, { onValue: (name, how) => written.set(name, how) });
   if ('problem' in parsed) return parsed;
   const { values } = parsed;
-  for (const [key, value] of values) {
+  const warnings: string[] = [];
+  for (const [key, { isQuoted, lineOf }] of written) {
+    const value = values.get(key) ?? '';
+    if ((key + value).includes(DAMAGED))
+      return {
+        problem: `Line ${lineOf(DAMAGED)} has a character that is not UTF-8, or that is already damaged. Save the text as UTF-8, and type that character again.`,
+      };
+    if (/^["']/.test(key))
+      return { problem: `Line ${lineOf()} begins with a quote, which "echo" of cmd.exe keeps. Leave the quotes out.` };
     const problem = rules.configKeyProblem(key) ?? rules.configValueProblem(value, key);
-    if (problem !== undefined) return { problem };
+    if (problem !== undefined) return { problem: /[\r\n]/.test(text) ? `Line ${lineOf()}: ${problem}` : problem };
+    if (!isQuoted && SECOND_VALUE.test(value) && warnings.length === 0)
+      warnings.push(
+        `Line ${lineOf()} sets only ${key}, and the whole rest of the line is its value. To set several values, put each on its own line.`,
+      );
   }
-  return values.size === 0 ? { problem: 'Enter NAME=value.' } : { values: Object.fromEntries(values) };
+  if (values.size === 0) return { problem: 'Enter NAME=value.' };
+  return { values: Object.fromEntries(values), ...(warnings.length > 0 && { warnings }) };
 }
 
 const quote = (value: string): string =>

@@ -10,6 +10,7 @@ import type { OperationContext } from '../model/requests';
 import type { GitAccess, GitKey, GitServer } from '../ports/apps';
 import { ClusterPoller } from '../watch/clusterPoller';
 import { realTime } from '../watch/pollInterval';
+import { writeAlias } from './alias';
 import { findGitAddresses, NEEDS_UPDATE, remoteNameProblem, type GitAddress } from './gitAddress';
 
 /** Keys rarely change on another computer. */
@@ -32,7 +33,7 @@ export type NewKey = PublicKey & Pick<GitKey, 'mayOperate'>;
 
 export interface AddedKey {
   readonly keys: readonly GitKey[];
-  /** The line for a shell that makes `deis` the start of the terminal's commands. */
+  /** The line for a POSIX shell that makes `deis` the start of the terminal's commands. */
   readonly alias: string;
   /** Lines for known_hosts, for every address of the cluster. */
   readonly knownHosts: readonly string[];
@@ -51,7 +52,7 @@ function requireTerminal({ hasTerminal }: GitAccess): void {
 }
 
 const aliasOf = ({ user, port }: GitServer, [first]: readonly GitAddress[]): string =>
-  `alias deis='ssh -p ${first?.port ?? port} ${user}@${first?.host ?? 'HOST'}'`;
+  writeAlias(`${user}@${first?.host ?? 'HOST'}`, first?.port ?? port);
 
 /** `git push` with the user's own git and key. */
 export type GitOperations = ReturnType<typeof createGitOperations>;

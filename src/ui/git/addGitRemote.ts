@@ -15,7 +15,7 @@ import { withProgress } from '../progress';
 import { Target } from '../target';
 import { ADDING_A_KEY, findGitCluster } from './gitKeys';
 import { askForKey, readKeyArgument, type ChosenKey } from './askForKey';
-import { COPY_ALIAS, findRight, type Right } from './keyRight';
+import { copyOfAlias, findRight, type Right } from './keyRight';
 import { offerCopies } from './offerCopies';
 
 const ARGUMENTS = ['cluster', 'app', 'folder', 'remote', 'replace', 'key', 'keyFile', 'mayOperate', 'confirmed'];
@@ -143,7 +143,7 @@ async function showNextStep(
       : '';
   const next = `To deploy the current branch as ${app} on ${cluster.name}, commit and run "${command}".${unusual} ${notes}`;
   if (isPortOpen) {
-    const copies = { 'Copy Command': command, ...(mayOperate === true && { [COPY_ALIAS]: alias }) };
+    const copies = { 'Copy Command': command, ...(mayOperate === true && copyOfAlias(alias)) };
     await offerCopies(`The remote is set. ${next}`, copies);
     return;
   }

@@ -10,7 +10,7 @@ import { withProgress } from '../progress';
 import { resolveTarget, type Call } from '../target';
 import { GIT_KEY_POWER, keyName } from '../words';
 import { askForKey, readKeyArgument } from './askForKey';
-import { COPY_ALIAS, findRight, type Right } from './keyRight';
+import { copyOfAlias, findRight, type Right } from './keyRight';
 import { offerCopies } from './offerCopies';
 
 export const ADDING_A_KEY = "Adding a key that can replace any app and read that app's configuration";
@@ -48,7 +48,7 @@ export const addGitKey: Command = async (services, call) => {
 /** The key's owner needs them to verify the cluster. */
 async function offerHostKey(message: string, { knownHosts, alias }: AddedKey, { mayOperate }: Right): Promise<void> {
   const lines = { 'Copy Lines for known_hosts': `${knownHosts.join('\n')}\n` };
-  await offerCopies(message, { ...lines, ...(mayOperate === true && { [COPY_ALIAS]: alias }) });
+  await offerCopies(message, { ...lines, ...(mayOperate === true && copyOfAlias(alias)) });
 }
 
 /** Undefined: the user cancelled, or there is no key. */
@@ -93,7 +93,7 @@ export const changeGitKeyRight: Command = async (services, call) => {
     return undefined;
   }
   const alias = await withProgress('Finding the address', ({ signal }) => git.readAlias(cluster.id, signal));
-  void offerCopies(`The key can push to ${cluster.name}.${note}`, { [COPY_ALIAS]: alias });
+  void offerCopies(`The key can push to ${cluster.name}.${note}`, copyOfAlias(alias));
   return undefined;
 };
 

@@ -1,4 +1,5 @@
 /** Whether a git key may also operate apps from a terminal. */
+import { aliasFor } from '../../core/git/alias';
 import { NEEDS_UPDATE } from '../../core/git/gitAddress';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
@@ -6,7 +7,8 @@ import { choose } from '../dialogs';
 import { withProgress } from '../progress';
 import type { Call } from '../target';
 
-export const COPY_ALIAS = 'Copy Alias';
+/** The button, with the text that it copies. */
+export const copyOfAlias = (alias: string) => ({ 'Copy Alias': aliasFor(process.platform, alias) });
 
 export interface Right {
   /** Undefined: it stays as it is, because a program has not named it, or because the nodes are too old. */
@@ -24,7 +26,7 @@ const CHOICES = [
   },
 ];
 
-const HOW_TO_OPERATE = ' It may also operate apps: put the alias into your shell, and run "deis help".';
+const HOW_TO_OPERATE = ` It may also operate apps: put the alias into ${process.platform === 'win32' ? 'PowerShell' : 'your shell'}, and run "deis help".`;
 
 /** Undefined: the user cancelled. */
 export async function findRight(

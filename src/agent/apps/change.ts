@@ -22,7 +22,8 @@ import { log, now, SECOND, sleep } from '../system/timing';
 import type { Agent } from './agent';
 import { warnOfLostDatabases } from './databaseValues';
 import { runReleaseCommand, type ReleaseWatch } from './oneOff';
-import { rollOutInTurn, tasksOf } from './rollOut';
+import { rollOutWithConnections } from './freeConnections';
+import { tasksOf } from './rollOut';
 import { applyServices, removeServices, serviceTargets } from './services';
 import { checkOf, startSecondsOf } from './serviceSpec';
 import { describeKill, isStopRequested } from './stopReleaseCommand';
@@ -194,7 +195,7 @@ export async function applyChange(
   }
   let running: AppRecord;
   try {
-    running = await rollOutInTurn(agent, stream, { old, app, data, startSeconds, checkLock });
+    running = await rollOutWithConnections(agent, stream, what, { old, app, data, startSeconds, checkLock });
     stream.signal.throwIfAborted();
     // The lock stays in the record, so this write can be repeated if its reply is lost.
     await edit(({ change, plan = running.plan, builtOn, checks }) => ({

@@ -41,7 +41,7 @@ export const PrimaryReport = v.object({
 });
 export type PrimaryReport = v.InferOutput<typeof PrimaryReport>;
 
-/** `app` is empty for all apps together. `kind` is `connections` or `locks`. */
+/** `app` is empty for all apps together. `kind` is `connections`, `locks` or `idleTransactions`. */
 const AppTrouble = v.object({ app: v.string(), kind: v.string(), count: v.number(), most: v.optional(v.number()) });
 export type AppTrouble = v.InferOutput<typeof AppTrouble>;
 

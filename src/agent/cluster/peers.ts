@@ -5,7 +5,7 @@ import { Container, Incident, PORTS } from '../../protocol';
 import { FolderReport } from '../../protocol/folders';
 import { open, readJson, type RequestOptions } from '../system/http';
 import { Durations, now, SECOND, sleep } from '../system/timing';
-import { CopyReport } from './databaseServerRecord';
+import { CopyReport, type AppTrouble } from './databaseServerRecord';
 import { RedisReport } from './redisRecord';
 import { jsonLines } from '../system/lines';
 import { reportIfUnexpected } from '../system/unexpected';
@@ -211,3 +211,9 @@ export function readReported(peers: Peers): Reported {
     incidents: reports.flatMap(({ incidents = [] }) => incidents),
   };
 }
+
+/** What the database's primary reports about one app. */
+export const readTroubles = (peers: Peers, app: string): AppTrouble[] =>
+  peers.living
+    .flatMap((address) => peers.lastReport(address)?.database?.appTroubles ?? [])
+    .filter((trouble) => trouble.app === app);

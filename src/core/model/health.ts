@@ -22,3 +22,7 @@ export interface AppIncident {
 /** A newer agent may report a kind that is unknown here. */
 export const describeIncident = (kind: string): string =>
   Object.hasOwn(INCIDENT_WORDS, kind) ? INCIDENT_WORDS[kind as IncidentKind] : kind;
+
+/** The window has no command for a restart. */
+export const howToRestart = (app: string): string =>
+  `run "deis ps:restart -a ${app}" in a terminal, or scale the app to 0 and back`;

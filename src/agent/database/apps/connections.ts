@@ -5,8 +5,9 @@ import { appOfDatabase } from '../../../core/model/databaseNames';
 import { DATABASE_PREFIX, databaseIdFrom } from '../../../protocol/database/apps';
 import type { Agent } from '../../apps/agent';
 import type { AppTrouble } from '../../cluster/databaseServerRecord';
+import { findOlderAgents } from '../../cluster/versions';
 import { log } from '../../system/timing';
-import { LOCK_SECONDS } from '../server/appTroubles';
+import { IDLE_TRANSACTIONS_VERSION, LOCK_SECONDS } from '../server/appTroubles';
 import { quoteName, quoteText, runSql } from '../sql';
 import { QUIT_IF_LOCKED } from './roles';
 import { HAS_CURRENT_SPARE, createSpareScript } from './spareRole';
@@ -22,6 +23,7 @@ const Role = v.object({
   limit: v.number(),
   used: v.number(),
   waiting: v.number(),
+  idle: v.number(),
   hasSpare: v.boolean(),
 });
 type Role = v.InferOutput<typeof Role>;
@@ -29,10 +31,12 @@ type Role = v.InferOutput<typeof Role>;
 const ROLES = `SELECT rolname AS name, rolconnlimit AS "limit", ${HAS_CURRENT_SPARE} AS "hasSpare",
   (SELECT count(*) FROM pg_stat_activity WHERE usesysid = app.oid AND backend_type = 'client backend') AS used,
   (SELECT count(*) FROM pg_stat_activity WHERE datname = rolname AND wait_event_type = 'Lock' AND wait_event <> 'advisory'
-    AND query_start < now() - interval '${LOCK_SECONDS} s') AS waiting
+    AND query_start < now() - interval '${LOCK_SECONDS} s') AS waiting,
+  (SELECT count(*) FROM pg_stat_activity WHERE datname = rolname AND starts_with(state, 'idle in transaction')
+    AND state_change < now() - interval '1 hour') AS idle
   FROM pg_roles app WHERE starts_with(rolname, '${DATABASE_PREFIX}') AND rolcanlogin`;
 
-const sum = (roles: readonly Role[], field: 'used' | 'waiting'): number =>
+const sum = (roles: readonly Role[], field: 'used' | 'waiting' | 'idle'): number =>
   roles.reduce((total, role) => total + role[field], 0);
 
 /** Idle connections go first, and among equals the newest. The user's own psql, on the socket, stays. */
@@ -81,9 +85,11 @@ export async function shareConnections(
   for (const [app, roles] of apps) {
     const used = sum(roles, 'used');
     const waiting = sum(roles, 'waiting');
+    const idle = sum(roles, 'idle');
     if (used >= share * NEARLY_ALL)
       troubles.push({ app, kind: 'connections', count: Math.min(used, share), most: share });
     if (waiting > 0 && releasing.includes(app)) troubles.push({ app, kind: 'locks', count: waiting });
+    if (idle > 0) troubles.push({ app, kind: 'idleTransactions', count: idle });
   }
   const count = sum(all, 'used');
   if (count >= connections * NEARLY_ALL)
@@ -91,12 +97,15 @@ export async function shareConnections(
   return troubles;
 }
 
-export async function watchConnections({ database, view }: Agent): Promise<void> {
+export async function watchConnections(agent: Agent): Promise<void> {
+  const { database, view } = agent;
   const { cluster, databaseServer, apps } = view.known.state;
   if (database.primary === undefined || cluster === undefined || databaseServer?.isSetUp !== true) {
     database.appTroubles = undefined;
     return;
   }
   const releasing = apps.flatMap(({ name, change }) => (change?.container === undefined ? [] : name));
-  database.appTroubles = await shareConnections(database.primary.connections, cluster.secret, releasing);
+  const troubles = await shareConnections(database.primary.connections, cluster.secret, releasing);
+  const hasOldAgents = findOlderAgents(agent, IDLE_TRANSACTIONS_VERSION).length > 0;
+  database.appTroubles = troubles.filter(({ kind }) => kind !== 'idleTransactions' || !hasOldAgents);
 }

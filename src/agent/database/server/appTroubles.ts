@@ -1,9 +1,12 @@
+import { howToRestart } from '../../../core/model/health';
 import type { Agent } from '../../apps/agent';
 import type { AppTrouble } from '../../cluster/databaseServerRecord';
 import { log, MINUTE } from '../../system/timing';
 
 /** A statement that has waited longer for a lock is reported. */
 export const LOCK_SECONDS = 10;
+/** The first agent that knows `idleTransactions`. An older one would describe it as a lack of connections. */
+export const IDLE_TRANSACTIONS_VERSION = 9;
 
 /** For the tree and for alerts. `name` is how the app's name is to be written. */
 export function describeTrouble({ app, kind, count, most }: AppTrouble, name = app): { cause: string; advice: string } {
@@ -12,6 +15,11 @@ export function describeTrouble({ app, kind, count, most }: AppTrouble, name = a
       cause: `The release command of ${name} is running, and ${count === 1 ? 'a statement has' : `${count} statements have`} waited for a lock for more than ${LOCK_SECONDS} seconds.`,
       advice: 'If that blocks the app, run Stop Release Command.',
     };
+  if (kind === 'idleTransactions')
+    return {
+      cause: `App ${name} has left ${count === 1 ? 'a transaction' : `${count} transactions`} open and idle for more than an hour. That can hold locks, and makes tables grow, because PostgreSQL must keep their old rows.`,
+      advice: `Look for a psql that was left open, or for a missing commit in the app. To end the app's own transactions, ${howToRestart(name)}.`,
+    };
   return app === ''
     ? {
         cause: `The apps use ${count} of the ${most} database connections that they share.`,
@@ -19,10 +27,11 @@ export function describeTrouble({ app, kind, count, most }: AppTrouble, name = a
       }
     : {
         cause: `App ${name} uses ${count} of its ${most} database connections.`,
-        advice:
-          'Make its pools smaller, or run fewer processes. Open psql and look at pg_stat_activity to find a leak.',
+        advice: `Make its pools smaller, or run fewer processes. Open psql and look at pg_stat_activity to find a leak. To free the connections, ${howToRestart(name)}.`,
       };
 }
+
+export const warnOfTrouble = (trouble: AppTrouble): string => Object.values(describeTrouble(trouble)).join(' ');
 
 const SHOWN_MS = 15 * MINUTE;
 let timer: NodeJS.Timeout | undefined;

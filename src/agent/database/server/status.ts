@@ -5,7 +5,7 @@ import type { Agent } from '../../apps/agent';
 import type { CopyReport, DatabaseServerRecord } from '../../cluster/databaseServerRecord';
 import { ASIDE_FOLDER, type DatabaseStatus } from '../../../protocol/database/server';
 import { findCopyShortage } from '../../../protocol/database/copies';
-import { describeTrouble } from './appTroubles';
+import { warnOfTrouble } from './appTroubles';
 import { appConnections, readNodeMb } from './sizing';
 import { ROOM } from '../../limits/databaseRoom';
 
@@ -91,7 +91,7 @@ export function describeServer(server: DatabaseServerRecord, all: readonly Copy[
     warnings: [
       ...(server.isSetUp && leader !== undefined ? warnOfWrites(current.length - 1, awaited, behind, areAllUp) : []),
       ...warnOfDisks(all, isReadOnly),
-      ...(leader?.appTroubles ?? []).map((trouble) => Object.values(describeTrouble(trouble)).join(' ')),
+      ...(leader?.appTroubles ?? []).map(warnOfTrouble),
       ...all.flatMap(warnOfCopy),
     ],
   };

@@ -1,5 +1,6 @@
 /** Errors of a running app or a release command that no correction of the failing line would mend. */
 import { joinNames } from '../../model/format';
+import { howToRestart } from '../../model/health';
 import { rule, search, type Rule } from './rule';
 import { advise } from './setupRules';
 
@@ -36,4 +37,21 @@ const dirtyMigration = rule([/Dirty database version (?<name>\d{1,20})\. Fix and
     'With Open psql, undo what that migration has left, if anything. Then run "UPDATE schema_migrations SET dirty = false, version = N", where N is the version before it, or "DELETE FROM schema_migrations" if it was the first. Then deploy the corrected migration.',
 }));
 
-export const SERVICE_RULES = [dirtyMigration, refusedOrigin, blockedMail];
+const OWN_LIMIT = /too many connections for role/;
+/** 53300 is PostgreSQL's code for all of these. */
+const ANY_LIMIT =
+  /too many clients already|remaining connection slots are reserved|too many connections for database|Too many database connections opened|TooManyConnections|(?:code|SQLSTATE)\W{1,5}53300\b/;
+
+/** Whether PostgreSQL has refused a connection because the app itself has all that it may have. */
+export const lacksConnection = (lines: readonly string[]): boolean => lines.some((line) => OWN_LIMIT.test(line));
+
+const noConnection = rule([OWN_LIMIT, ANY_LIMIT], (_, { text, app }) =>
+  advise(
+    OWN_LIMIT.test(text)
+      ? `${app?.name ?? 'The app'} has taken all the database connections that it may have.`
+      : 'All connections of the database are taken.',
+    `If the app has leaked them, ${howToRestart(app?.name ?? 'APP')}. Otherwise make its pools smaller, or run fewer processes, because old and new ones overlap during a change.`,
+  ),
+);
+
+export const SERVICE_RULES = [noConnection, dirtyMigration, refusedOrigin, blockedMail];

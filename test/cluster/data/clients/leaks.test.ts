@@ -1,0 +1,110 @@
+/** An app that holds on to its database, operated from a terminal. */
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+import { MINUTE } from '../../../../src/core/model/measures';
+import { AGENT_PATH, UNITS } from '../../../../src/protocol';
+import { visit } from '../../apps/apps';
+import { deployWritten, fixturePath } from '../../deploy/written';
+import { createRepository } from '../../git/userGit';
+import { sqlAsApp, waitForDatabase } from '../../rig/database';
+import { eventually } from '../../rig/eventually';
+import { nodesOf } from '../../rig/nodes';
+import { serveNpmPackages } from '../../rig/npmPackages';
+import { runSteps } from '../../rig/steps.mjs';
+import { context } from '../../rig/window';
+import { aliasAt } from '../../terminal/shell';
+import { openEmptiedCluster } from '../cluster';
+
+/** It asks the database before it listens. After a request for /leak, it takes every connection that becomes free. */
+const SERVER = `import { createServer } from 'node:http';
+import pg from 'pg';
+async function connect() {
+  const client = new pg.Client(process.env.DATABASE_URL).on('error', () => {});
+  await client.connect();
+  return client;
+}
+await (await connect()).end();
+const server = createServer(async ({ url }, reply) => {
+  try {
+    if (url === '/leak') setInterval(() => connect().catch(() => {}), 200);
+    else if (url === '/begin') await (await connect()).query('BEGIN');
+    else await (await connect()).end();
+    reply.end('OK');
+  } catch (error) {
+    console.log(error.message);
+    reply.writeHead(500).end('Sorry');
+  }
+}).listen(process.env.PORT);
+`;
+
+it('An app holds on to its database', { timeout: 15 * MINUTE }, async (story) => {
+  const cluster = await openEmptiedCluster(story);
+  const { operator, id } = cluster;
+  const npm = await serveNpmPackages();
+  story.after(() => npm.close());
+  const { key, addRemote } = await createRepository(cluster, 'leaky');
+  await addRemote();
+  await operator.git.setRight(id, key.fingerprint, true, context.signal);
+  await operator.databases.add(id, 'leaky', context);
+  const files = {
+    'package-lock.json': npm.lockOf(fixturePath('sql')),
+    Procfile: 'web: node server.js',
+    'server.js': SERVER,
+  };
+  const { origin } = new URL(await deployWritten(cluster, 'leaky', { fixture: 'sql', files }));
+  const [node = assert.fail()] = await nodesOf(id);
+
+  async function deis(...words: string[]): Promise<string> {
+    const { stdout, stderr, code } = await aliasAt(node.address)(...words, '-a', 'leaky');
+    assert.equal(code, 0, stderr);
+    return stderr + stdout;
+  }
+  const showsInfo = (text: RegExp) => eventually(async () => assert.match(await deis('info'), text), 60_000, 2_000);
+
+  async function leak(): Promise<void> {
+    assert.equal(await visit(`${origin}/leak`), '200 OK');
+    await showsInfo(/leaky uses (\d+) of its \1 database connections.*deis ps:restart -a leaky/);
+  }
+
+  await runSteps(story, {
+    restart: {
+      title: 'It leaks its connections, and is restarted',
+      async run(t) {
+        await leak();
+        assert.equal(await visit(`${origin}/orders`), '500 Sorry');
+        const start = performance.now();
+        t.diagnostic(`${await deis('ps:restart')}That took ${Math.round(performance.now() - start)} ms.`);
+        assert.equal(await visit(`${origin}/orders`), '200 OK');
+        assert.doesNotMatch(await deis('info'), /uses \d+ of its/);
+      },
+    },
+    scale: {
+      title: 'It leaks them again, and is scaled to 0 and back at once',
+      async run() {
+        await leak();
+        await deis('ps:scale', 'web=0');
+        assert.doesNotMatch(await deis('ps:scale', 'web=1'), /could not start/);
+        assert.equal(await visit(`${origin}/orders`), '200 OK');
+      },
+    },
+    idle: {
+      title: 'A forgotten transaction gets a warning, and is not ended',
+      async run(t) {
+        const { primary } = await waitForDatabase(cluster);
+        const editAgent = (from: string, to: string) => {
+          const edit = `sed -i "s/interval '${from}') AS idle/interval '${to}') AS idle/" ${AGENT_PATH}`;
+          return cluster.onNode(primary, 'sudo', 'sh', '-c', `${edit} && systemctl restart ${UNITS.agent}`);
+        };
+        assert.equal(await visit(`${origin}/begin`), '200 OK');
+        // The shipped agent has no switch for its hour.
+        await editAgent('1 hour', '5 seconds');
+        t.after(() => editAgent('5 seconds', '1 hour'));
+        const warning = /App leaky has left a transaction open and idle/;
+        await showsInfo(warning);
+        await eventually(async () => assert.match((await cluster.look()).database?.warnings.join() ?? '', warning));
+        const count = `SELECT count(*) FROM pg_stat_activity WHERE state = 'idle in transaction'`;
+        assert.equal(await sqlAsApp(cluster, 'leaky', count), 'count\n1');
+      },
+    },
+  });
+});

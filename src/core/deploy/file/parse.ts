@@ -1,5 +1,5 @@
 /** Reads the text of a deis.jsonc, and refuses its first mistake with the line. */
-import { getNodeValue, parseTree, printParseErrorCode, type JSONPath, type Node, type ParseError } from 'jsonc-parser';
+import { getNodeValue, parseTree, type JSONPath, type Node, type ParseError } from 'jsonc-parser';
 import * as v from 'valibot';
 import { APP_FILE, FILE_LIMITS } from '../../model/appFile';
 import { invalidInput } from '../../model/errors';
@@ -8,18 +8,7 @@ import type { FolderReader } from '../../ports/programs';
 import { lineAt, mistakeAt, mistakeInLine, type AppFile } from './appFile';
 import { findContradiction } from './contradictions';
 import { FileSchema } from './schema';
-
-const SYNTAX: Partial<Record<ReturnType<typeof printParseErrorCode>, string>> = {
-  CommaExpected: 'A comma is missing before this entry.',
-  ColonExpected: 'A colon is missing after the key.',
-  CloseBraceExpected: 'A closing brace is missing.',
-  CloseBracketExpected: 'A closing square bracket is missing.',
-  ValueExpected: 'A value is missing.',
-  InvalidSymbol: 'Keys and texts must be in straight double quotes, and a comment begins with //.',
-  UnexpectedEndOfString: 'A closing double quote is missing.',
-  InvalidEscapeCharacter: 'A backslash in a text must be doubled.',
-  EndOfFileExpected: 'There is more text after the last closing brace.',
-};
+import { explainSyntax } from './syntax';
 
 /** The format has six levels. The parser is recursive, so a deeper file could overflow its stack. */
 const MAX_DEPTH = 20;
@@ -34,7 +23,7 @@ function readTree(text: string): Node | undefined {
   }
   const [first] = errors;
   if (first === undefined) return tree;
-  throw mistakeInLine(lineAt(text, first.offset), SYNTAX[printParseErrorCode(first.error)] ?? 'It is not valid JSON.');
+  throw mistakeInLine(lineAt(text, first.offset), explainSyntax(text, first));
 }
 
 const keysOf = (node: Node | undefined): string[] =>

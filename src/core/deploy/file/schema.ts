@@ -24,10 +24,12 @@ export function suggest(word: string, known: readonly string[]): string {
   return known.length === 0 ? '' : ` You can write ${known.map((each) => `"${each}"`).join(', ')}.`;
 }
 
-/** An object that suggests its nearest key for an unknown one. */
-function object<const Entries extends v.ObjectEntries>(entries: Entries) {
+/** An object that suggests its nearest key for an unknown one. `keysOfApp` belong further down. */
+function object<const Entries extends v.ObjectEntries>(entries: Entries, keysOfApp: readonly string[] = []) {
   const keys = Object.keys(entries).filter((each) => each !== '$schema');
   return v.strictObject(entries, ({ expected, input }) => {
+    if (expected === 'never' && keysOfApp.includes(String(input)))
+      return `"${String(input)}" is a key of an app. Move it into one, as in "apps": { "site": { "${String(input)}": … } }.`;
     if (expected === 'never') return `${quoted(String(input))} is not a key here.${suggest(String(input), keys)}`;
     return expected === 'Object' ? 'This must be an object in braces.' : `The key ${expected} is missing.`;
   });
@@ -41,15 +43,15 @@ const Text = v.string('This must be a text in double quotes.');
 const Switch = v.boolean('This must be true or false.');
 const NOT_OBJECT = 'This must be an object in braces.';
 
-/** The editor can only underline what `pattern` refuses. A deploy asks `findProblem` first, which also gives the message. */
-const checked = (pattern: RegExp, findProblem: (text: string) => string | undefined) =>
+/** The editor can only underline what `pattern` refuses, and shows `rule`. A deploy asks `findProblem` first, which says more. */
+const checked = (pattern: RegExp, findProblem: (text: string) => string | undefined, rule: string) =>
   v.pipe(
     Text,
     v.check(
       (text) => findProblem(text) === undefined,
       ({ input }) => findProblem(input) ?? '',
     ),
-    v.regex(pattern),
+    v.regex(pattern, rule),
   );
 
 function integer(least: number, most: number) {
@@ -69,7 +71,7 @@ const record = <Value extends v.GenericSchema>(name: v.GenericSchema<string>, va
 const matching = (pattern: RegExp, message: string) => v.pipe(Text, v.regex(pattern, message));
 
 const RelativePath = matching(
-  /^(?!\/|[A-Za-z]:)(?!(?:.*\/)?\.\.(?:\/|$))[^\\\0\n]{1,500}$/,
+  /^(?!\/|[A-Za-z]:)(?!(?:.*\/)?\.\.(?:\/|$))[^\\\0\b\t\n\f\r]{1,500}$/,
   'This must be a path inside the folder, with forward slashes and without "..".',
 );
 
@@ -160,7 +162,14 @@ const PathTarget = v.union(
 const Database = object({
   further: key(
     'The names of further databases. The app gets "cache" in CACHE_DATABASE_URL.',
-    list(checked(/^[a-z][a-z0-9]*$/, furtherNameProblem), MAX_FURTHER_DATABASES),
+    list(
+      checked(
+        /^[a-z][a-z0-9]*$/,
+        furtherNameProblem,
+        'The name of a database has lowercase letters and digits, and begins with a letter.',
+      ),
+      MAX_FURTHER_DATABASES,
+    ),
   ),
   vector: key('Turns on the extension pgvector.', Switch),
 });
@@ -205,7 +214,15 @@ const App = object({
   ),
   paths: key(
     'The prefixes of this app\'s address that another app answers, such as "/api": "api". A prefix matches whole segments.',
-    record(checked(/^\/[\w./~-]+$/, prefixProblem), PathTarget, PATH_LIMITS.count),
+    record(
+      checked(
+        /^\/[\w./~-]+$/,
+        prefixProblem,
+        'A path begins with a slash, such as /api, and has letters, digits and - _ . ~ /.',
+      ),
+      PathTarget,
+      PATH_LIMITS.count,
+    ),
   ),
   database: key(
     'A PostgreSQL database, whose address the app gets in DATABASE_URL. Removing this line destroys nothing.',
@@ -214,7 +231,11 @@ const App = object({
   redis: key('A Redis, whose address the app gets in REDIS_URL. Removing this line destroys nothing.', Switch),
   uploads: key(
     'A folder of the container, such as "/app/media", that all processes share and that outlives them. It can\'t hold SQLite.',
-    checked(/^\/[\w./@+-]+$/, folderPathProblem),
+    checked(
+      /^\/[\w./@+-]+$/,
+      folderPathProblem,
+      'This must be an absolute path in the container, such as "/app/media".',
+    ),
   ),
   init: key("Creates the tables. It runs only while the app's database in the cluster is empty.", Init),
   release: key(
@@ -222,17 +243,25 @@ const App = object({
     Command,
   ),
   processes: key(
-    'The processes by their type, such as "web" and "worker". Only "web" gets requests. The default is three "web" processes with the image\'s command.',
+    'The processes by their type, such as "web" and "worker". Only "web" gets requests. The default is three "web" processes with the image\'s command. A worker of a Procfile starts only if it is listed here, as in "worker": {}.',
     record(ProcessType, Process, SETTING_LIMITS.commands - 1),
   ),
   health: key(
     'A path, such as "/up", that answers while a process is well. The default is the image\'s HEALTHCHECK, which "off" ignores.',
-    checked(/^(?:\/.*|off|image)$/, healthCheckProblem),
+    checked(
+      /^(?:\/.*|off|image)$/,
+      healthCheckProblem,
+      'This must be a path that begins with a slash, "image" or "off".',
+    ),
   ),
   stickySessions: key('Keeps each visitor with one process, as Socket.IO needs.', Switch),
   internalName: key(
     'A short name, such as "api", under which the other apps of the cluster reach this one. A cluster has each name only once.',
-    checked(/^[a-z][a-z0-9_-]*$/, internalNameProblem),
+    checked(
+      /^[a-z][a-z0-9_-]*$/,
+      internalNameProblem,
+      'An internal name has lowercase letters, digits, dashes and underscores, and begins with a letter.',
+    ),
   ),
   env: key(
     'The environment variables. Each is a text, { "generate": true } or { "ask": true }. A text may refer to ${{database.url}}, ${{redis.url}}, and to an app by its key, as in ${{api.url}}, ${{api.host}} or ${{api.internalUrl}}.',
@@ -245,20 +274,27 @@ const App = object({
 });
 export type AppKeys = v.InferOutput<typeof App>;
 
-export const FileSchema = object({
-  $schema: v.optional(Text),
-  version: key(
-    `The version of this format, which is ${FILE_VERSION}.`,
-    v.literal(
-      FILE_VERSION,
-      `This extension knows only version ${FILE_VERSION} of the file. Correct the number, or update the extension and the nodes.`,
+export const FileSchema = object(
+  {
+    $schema: key(
+      "The address of a JSON Schema, for other editors. VS Code then uses that schema in place of its own, and checks nothing if it can't load it.",
+      Text,
     ),
-  ),
-  apps: v.pipe(
-    record(AppKey, App, FILE_LIMITS.apps),
-    v.minEntries(1, 'The file needs at least one app, such as "site": {}.'),
-    v.description(
-      'The apps of this folder, by their keys. The first gets the name under which the folder is deployed, and each other one gets NAME-KEY.',
+    version: key(
+      `The version of this format, which is ${FILE_VERSION}.`,
+      v.literal(FILE_VERSION, ({ input }) =>
+        typeof input !== 'number'
+          ? `This must be the number ${FILE_VERSION}, without quotes.`
+          : `This extension knows only version ${FILE_VERSION} of the file. Correct the number, or update the extension and the nodes.`,
+      ),
     ),
-  ),
-});
+    apps: v.pipe(
+      record(AppKey, App, FILE_LIMITS.apps),
+      v.minEntries(1, 'The file needs at least one app, such as "site": {}.'),
+      v.description(
+        'The apps of this folder, by their keys. The first gets the name under which the folder is deployed, and each other one gets NAME-KEY.',
+      ),
+    ),
+  },
+  Object.keys(App.entries),
+);

@@ -2,7 +2,7 @@
 const MAX_LENGTH = 60;
 
 /** How many letters must be added, removed, replaced or swapped with their neighbour. */
-function distance(from: string, to: string): number {
+export function distance(from: string, to: string): number {
   let before: number[] = [];
   let row = Array.from({ length: to.length + 1 }, (_, index) => index);
   for (let at = 0; at < from.length; at++) {

@@ -23,7 +23,7 @@ function checkWord(word: string, known: readonly string[], what: string): string
 }
 
 /** The app may have a store that the file does not declare, so only the form of such a reference is checked here. */
-function checkReference([first = '', ...rest]: readonly string[], keys: readonly string[]): string | undefined {
+export function checkReference([first = '', ...rest]: readonly string[], keys: readonly string[]): string | undefined {
   const unknown = checkWord(first, [...keys, ...STORES], 'an app of this file, or a store');
   if (unknown !== undefined) return `${unknown} To keep the reference as text, double its dollar sign.`;
   if (first === 'redis') return checkWord(rest.join('.'), REDIS_FIELDS, 'a field of a Redis');

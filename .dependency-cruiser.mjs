@@ -12,7 +12,7 @@ const WITH_PLANS = '^src/core/deploy/flow/plan/';
 /** What applies and compares a deis.jsonc. Both kinds of deploy share the types in `caller.ts` and `deployment.ts`. */
 const APPLIES_FILE = {
   path: [
-    '^src/core/deploy/(addresses|dockerfile|file|flow/file|flow/shared|release|source|sql)/',
+    '^src/core/deploy/(addresses|dockerfile|env|file|flow/file|flow/shared|release|source|sql)/',
     '^src/agent/(apps/|git/(pushedFile|readPushedFile)[.]ts$)',
   ],
   pathNot: '^src/core/deploy/flow/shared/(caller|deployment)[.]ts$',
@@ -42,7 +42,7 @@ export default {
     },
     {
       name: 'deis-jsonc-and-sql-are-below-the-deploy',
-      from: { path: '^src/core/deploy/(file|sql)/' },
+      from: { path: '^src/core/deploy/(env|file|sql)/' },
       to: { path: '^src/core/deploy/(guess|flow|release|diagnosis)/' },
     },
     ...CORE.map((folder, index) => ({

@@ -77,7 +77,8 @@ class FakeApps {
       detailsOf: () => details,
       list: () => Promise.resolve([...(this.known?.apps ?? [])]),
       readDetails: () => Promise.resolve(this.current),
-      readProcessTypes: () => Promise.resolve(['web']),
+      readScale: (_id, app) =>
+        Promise.resolve({ structure: this.known?.apps.find(({ id }) => id === app)?.structure ?? {}, types: ['web'] }),
       scale: note('scale'),
       setConfig: note('configure'),
       removeDomain: note('remove'),

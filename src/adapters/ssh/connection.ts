@@ -19,6 +19,7 @@ import { toLine } from './hostKeys';
 import { describeTarget, requestOverChannel } from './httpOverChannel';
 import { commandLine } from './quote';
 import { shellOver } from './shell';
+import { SpareChannels } from './spareChannels';
 import type { Transport } from './transport';
 
 const EXEC_MS = 30_000;
@@ -32,6 +33,8 @@ export class Connection {
   readonly hostKey: string;
   readonly #client: Client;
   readonly #channels: Channels;
+  /** By the path of their socket. */
+  readonly #spares = new Map<string, SpareChannels>();
   #lastHeard = performance.now();
 
   constructor(
@@ -72,19 +75,44 @@ export class Connection {
 
   async request(request: HttpRequest): Promise<HttpReply> {
     const { target } = request;
+    const spares = 'socketPath' in target && target.opensAhead === true ? this.#sparesOf(target.socketPath) : undefined;
     const open: Opener = (client, done) =>
       'socketPath' in target
         ? client.openssh_forwardOutStreamLocal(target.socketPath, done)
         : client.forwardOut('127.0.0.1', 0, target.address ?? '127.0.0.1', target.port, done);
     const what = `${request.method} ${describeTarget(request)} on ${this.endpoint.name}`;
-    return await this.#within(
-      { what, ...request, timeoutMs: request.timeoutMs ?? REQUEST_MS },
-      async (signal, progress) =>
-        this.#channels.use(recordingStart(progress, open), signal, async (channel) => {
+    const limits = { what, ...request, timeoutMs: request.timeoutMs ?? REQUEST_MS };
+    return await this.#within(limits, async (signal, progress) => {
+      const send = (opener: Opener): Promise<HttpReply> => {
+        progress.isOpened = false;
+        return this.#channels.use(recordingStart(progress, opener), signal, async (channel) => {
           progress.isOpened = true;
+          spares?.refill();
           return await requestOverChannel(channel, request, signal);
-        }),
-    );
+        });
+      };
+      let isSpareSilent = false;
+      return await send((client, done) => {
+        const spare = spares?.take();
+        isSpareSilent = spare !== undefined;
+        if (spare === undefined) open(client, done);
+        else
+          done(
+            undefined,
+            spare.once('data', () => (isSpareSilent = false)),
+          );
+      }).catch((error: unknown) => {
+        // The program behind the socket may have stopped before the request, and been started again since.
+        if (isSpareSilent && ClusterError.is(error, 'badReply')) return send(open);
+        throw error;
+      });
+    });
+  }
+
+  #sparesOf(socketPath: string): SpareChannels {
+    const spares = this.#spares.get(socketPath) ?? new SpareChannels(this.#client, socketPath);
+    this.#spares.set(socketPath, spares);
+    return spares;
   }
 
   async openShell(

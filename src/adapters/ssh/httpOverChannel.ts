@@ -8,10 +8,7 @@ import { abortReason } from '../net/abort';
 /** fleet's list of 500 units is about 1 MiB. */
 const MAX_BODY_BYTES = 16 * 1024 * 1024;
 
-/**
- * Sends one HTTP request over a channel, which is closed afterwards. That is faster than keeping it, because it starts no
- * session.
- */
+/** Sends one HTTP request over a channel, which is closed afterwards. */
 export function requestOverChannel(
   channel: ClientChannel,
   request: HttpRequest,

@@ -4,13 +4,14 @@ import { cleanDomain, MAX_PROCESSES, refuse, type AppRules } from '../model/appR
 import { proxyCountProblem, settingsProblem, type AppSettings } from '../model/appSettings';
 import type { App, AppDetails, ClusterApps, ConfigChanges } from '../model/apps';
 import type { OperatorParts } from '../operations/operatorParts';
-import { joinNames } from '../model/format';
+import { withReplies } from '../operations/withReplies';
 import type { Disposable } from '../ports/host';
 import type { AppChange, CommandOutput, CommandTerminal, PlatformApps } from '../ports/apps';
 import { unverified, type Run } from '../ports/step';
 import type { OperationContext } from '../model/requests';
 import { realTime } from '../watch/pollInterval';
-import { createAppAddresses, type AppAddresses } from './appAddresses';
+import type { AppAddresses } from './appAddresses';
+import { createAppReads } from './appReads';
 import { AppWatch } from './appWatch';
 import { saveData, type SavedData } from '../checks/saveData';
 import { createFolderOperations, type FolderOperations } from '../folders/folderOperations';
@@ -39,7 +40,12 @@ export interface AppOperations extends Disposable {
 
   list(clusterId: string, signal: AbortSignal): Promise<App[]>;
   readDetails(clusterId: string, app: string, signal: AbortSignal): Promise<AppDetails>;
-  readProcessTypes(clusterId: string, app: string, signal: AbortSignal): Promise<readonly string[]>;
+  /** `types` also has those that were never started. */
+  readScale(
+    id: string,
+    app: string,
+    signal: AbortSignal,
+  ): Promise<{ structure: App['structure']; types: readonly string[] }>;
   compareConfig(
     id: string,
     app: string,
@@ -111,34 +117,10 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
   const findProxyProblem: AppOperations['findProxyProblem'] = (id, networks) =>
     proxyCountProblem(networks) ?? networks.map((network) => settingsOn(id).networkProblem(network)).find(Boolean);
 
-  async function read<T>(
-    id: string,
-    signal: AbortSignal,
-    ask: (apps: PlatformApps, run: Run) => Promise<T>,
-  ): Promise<T> {
-    const run = await runner.open(id, signal);
-    const { apps } = run.platform;
-    return await (apps.whenReady?.(run, () => ask(apps, run)) ?? ask(apps, run));
-  }
-  const list: AppOperations['list'] = (id, signal) => read(id, signal, (apps, run) => apps.list(run));
+  const { read, explain, ...reads } = createAppReads(parts);
 
   const guard = async (id: string, app: string, context: OperationContext, what?: ProcessChange): Promise<void> =>
     await guardData(await runner.open(id, context.signal), app, context, what);
-
-  /** A platform may answer for a missing app as for a missing domain or release of it. */
-  const explain =
-    (id: string, app: string, signal: AbortSignal) =>
-    async (cause: unknown): Promise<never> => {
-      if (!ClusterError.is(cause, 'notFound')) throw cause;
-      const names = (await list(id, signal)).map((one) => one.id);
-      if (names.includes(app)) throw cause;
-      const hint = names.length === 0 ? 'There are no apps yet.' : `Its apps: ${joinNames(names)}.`;
-      throw new ClusterError(`The cluster has no app "${app}". ${hint}`, {
-        code: 'notFound',
-        remedy: 'refresh',
-        cause,
-      });
-    };
 
   /** Changes an app beside other work on the cluster, such as a node that is being replaced. Then updates the tree. */
   async function change<T>(
@@ -181,15 +163,16 @@ export function createAppOperations(parts: OperatorParts): AppOperations {
     appsOf: (id) => watch.appsOf(id),
     detailsOf: (id, app) => watch.detailsOf(id, app),
     rulesOf: (id) => appsOn(id).rules,
-    addresses: createAppAddresses(parts),
     folders: createFolderOperations(parts, (id) => void watch.reread(id)),
     https: createHttpsOperations(parts, (id) => void watch.reread(id)),
 
     reread: (id) => void watch.reread(id),
-    list,
-    readDetails: (id, app, signal) =>
-      read(id, signal, (apps, run) => apps.readDetails(run, app)).catch(explain(id, app, signal)),
-    readProcessTypes: (id, app, signal) => read(id, signal, (apps, run) => apps.readProcessTypes(run, app)),
+    ...reads,
+    readScale: (id, app, signal) =>
+      createAppReads(withReplies(parts)).read(id, signal, async (apps, run) => {
+        const [all, types] = await Promise.all([apps.list(run), apps.readProcessTypes(run, app)]);
+        return { structure: all.find((each) => each.id === app)?.structure ?? {}, types };
+      }),
     compareConfig: async (id, app, values, signal) =>
       compareConfig(
         await read(id, signal, (apps, run) => apps.readConfig(run, app)).catch(explain(id, app, signal)),

@@ -13,6 +13,7 @@ import type { DeployAreas, Flow } from './flow/shared/flow';
 import { programQuestions } from './flow/programQuestions';
 import { findSource } from './flow/shared/findSource';
 import { readFolder as readRequested, readPlan } from './flow/plan/readPlan';
+import { readingOnce } from './flow/readOnce';
 import { RunningDeploys } from './flow/runningDeploys';
 import type { Plan } from './guess/plan/plan';
 import { draftsOf, explainNoDraft } from './guess/templates/drafts';
@@ -34,15 +35,17 @@ export type DeployOperations = ReturnType<typeof createDeployOperations>;
 export function createDeployOperations(parts: OperatorParts, areas: DeployAreas) {
   const { deps, runner } = parts;
   const tools = deps.deployTools;
-  const running = new RunningDeploys(parts);
+  const running = new RunningDeploys();
 
-  const flowOf = (caller: DeployCaller): Flow => ({
-    ...areas,
-    ...caller,
-    parts,
-    withRollout: (deployment, work) =>
-      caller.display.rollout(deployment, (context) => running.run(deployment, caller.questions, context, work)),
-  });
+  function flowOf(caller: DeployCaller): Flow {
+    const flow: Flow = {
+      ...caller,
+      ...readingOnce(parts, areas, caller.questions),
+      withRollout: (deployment, work) =>
+        caller.display.rollout(deployment, (context) => running.run(flow, deployment, context, work)),
+    };
+    return flow;
+  }
 
   return {
     /** Creates the apps that do not exist. `flow/deploy.ts` has the steps. */
@@ -59,7 +62,7 @@ export function createDeployOperations(parts: OperatorParts, areas: DeployAreas)
       return deployed;
     },
     /** The plan that `run` would begin with. It changes nothing. */
-    async readPlan(request: FolderRequest, caller: DeployCaller): Promise<Plan> {
+    async readPlan(request: FolderRequest & { readonly app: string }, caller: DeployCaller): Promise<Plan> {
       const flow = flowOf(caller);
       return (await readPlan(flow, request, await readRequested(flow, request))).plan;
     },

@@ -36,8 +36,9 @@ export interface ExecResult {
 }
 
 export interface HttpRequest {
-  /** A unix socket, a port on the node's own loopback, or a port of another node at its private address. */
-  readonly target: { readonly socketPath: string } | { readonly port: number; readonly address?: string };
+  /** A unix socket, a port on the node's own loopback, or a port of another node at its private address. `opensAhead`: more requests follow. */
+  readonly target:
+    { readonly socketPath: string; readonly opensAhead?: true } | { readonly port: number; readonly address?: string };
   readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE';
   readonly path: string;
   /** In addition to those for the body. */
@@ -61,12 +62,16 @@ export interface ShellChannel extends Disposable {
   onExit(listener: (exitCode: number | undefined, reason?: string) => void): void;
 }
 
+/** The replies that one piece of work has read, so that its platform need not ask again. */
+export type Replies = Map<string, Promise<unknown>>;
+
 /** One verified SSH connection with up to 8 parallel channels (OpenSSH allows 10). */
 export interface NodeConnection extends Disposable {
   readonly endpoint: NodeEndpoint;
   /** The host key the node showed, as an OpenSSH public key line. */
   readonly hostKey: string;
   readonly isOpen: boolean;
+  readonly replies?: Replies;
   /** Runs a command. The adapter quotes each argument, so callers never build shell strings. */
   exec(command: readonly string[], options?: ExecOptions): Promise<ExecResult>;
   request(request: HttpRequest): Promise<HttpReply>;

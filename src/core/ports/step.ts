@@ -2,6 +2,7 @@ import { ClusterError, type RetryCommand } from '../model/errors';
 import type { Journal } from '../model/journal';
 import { offers, type CloudPart } from './cloud';
 import type { Log, SecretStore } from './host';
+import type { Replies } from './nodeConnection';
 import type { PlatformTraits } from './platformTraits';
 import type { Provider } from './provider';
 
@@ -37,6 +38,8 @@ export interface Run {
   readonly command?: RetryCommand;
   /** Names of the nodes to work on. Absent: all. The other nodes may be dead and are only asked about the cluster. */
   readonly scope?: readonly string[];
+  /** Absent: each read asks a node. */
+  readonly replies?: Replies | undefined;
   /** Reports the progress of the running step in a few words: "3 of 5 answer". */
   report(detail: string): void;
 }

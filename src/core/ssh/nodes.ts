@@ -1,7 +1,7 @@
 import { ClusterError, notFound } from '../model/errors';
 import type { Journal, JournalNode } from '../model/journal';
 import { missingSecret, privateKeySecret } from '../model/secretKeys';
-import type { NodeConnection, NodeEndpoint } from '../ports/nodeConnection';
+import type { NodeConnection, NodeEndpoint, Replies } from '../ports/nodeConnection';
 import type { SecretStore } from '../ports/host';
 import { isTransient } from '../steps/retry';
 import type { Run } from '../ports/step';
@@ -48,11 +48,14 @@ export function nodeNamed(run: Pick<NodeContext, 'clusterId' | 'journal'>, name:
   return node;
 }
 
+export const sharingReplies = (node: NodeConnection, replies: Replies): NodeConnection =>
+  Object.assign(Object.create(node) as NodeConnection, { replies });
+
 /** Runs work over a node's shared connection. A time-out is reported as `sshUnreachable`, so that it is tried again. */
 export async function withNode<T>(run: Run, name: string, work: (node: NodeConnection) => Promise<T>): Promise<T> {
   const node = await connectTo(run, await endpointOf(run, name));
   try {
-    return await work(node);
+    return await work(run.replies === undefined ? node : sharingReplies(node, run.replies));
   } catch (error) {
     throw ClusterError.is(error, 'timedOut') ? tooBusy(run, name, error) : error;
   } finally {
@@ -142,6 +145,8 @@ export async function onAllNodes<T>(
 /** For each cluster, the node that answered last. */
 const lastAnswered = new Map<string, string>();
 
+export const askFirst = ({ clusterId }: Run, name: string): void => void lastAnswered.set(clusterId, name);
+
 /** Names of the nodes that have an address, beginning with the one that answered last. */
 export function nodesToAsk(run: Run): string[] {
   const names = run.journal.data.nodes.filter((node) => node.publicAddress !== undefined).map((node) => node.name);
@@ -165,7 +170,7 @@ export async function onAnyNode<T>(run: Run, work: (node: NodeConnection, name: 
   for (const name of nodesToAsk(run)) {
     try {
       const value = await withNode(run, name, (node) => work(node, name));
-      lastAnswered.set(run.clusterId, name);
+      askFirst(run, name);
       return value;
     } catch (error) {
       run.signal.throwIfAborted();

@@ -35,10 +35,9 @@ async function askForProcesses(
   { core, cluster, app }: FoundApp,
   target: Target | undefined,
 ): Promise<Record<string, number> | undefined> {
-  const [apps, known] = await withProgress(`Reading ${app}`, ({ signal }) =>
-    Promise.all([core.apps.list(cluster.id, signal), core.apps.readProcessTypes(cluster.id, app, signal)]),
+  const { structure, types: known } = await withProgress(`Reading ${app}`, ({ signal }) =>
+    core.apps.readScale(cluster.id, app, signal),
   );
-  const structure = apps.find(({ id }) => id === app)?.structure ?? {};
   const types = known.toSorted();
   // A failed first deploy leaves types, but no structure.
   if (types.length === 0 || Object.keys(structure).length === 0) {

@@ -3,8 +3,8 @@ import * as vscode from 'vscode';
 import { describeBadAnswer, warnOfRotation } from '../../core/deploy/release/deployNotes';
 import type { Deployed } from '../../core/deploy/deployOperations';
 import type { Deployment } from '../../core/deploy/flow/shared/deployment';
+import type { RolloutContext } from '../../core/deploy/release/rollout';
 import { isCancelled } from '../../core/model/errors';
-import type { DeployContext } from '../../core/ports/apps';
 import type { Services } from '../calls/services';
 import { withProgress } from '../progress';
 import { withBuildProblems } from './buildProblems';
@@ -16,7 +16,7 @@ import { recordingDeploy } from './unfinishedDeploys';
 export async function showRollout(
   services: Services,
   { request, apps }: Deployment,
-  work: (context: DeployContext) => Promise<Deployed[]>,
+  work: (context: RolloutContext) => Promise<Deployed[]>,
 ): Promise<Deployed[]> {
   const { cluster, app, source, usesPlan } = request;
   const output = deployOutput(services);
@@ -24,11 +24,13 @@ export async function showRollout(
   output.start(title);
   const unfinished = { clusterId: cluster.id, app, source, ...(usesPlan && { isPlanned: usesPlan }) };
   return await withProgress(title, async (progress) => {
+    const addresses = new Map<string, Promise<string | undefined>>();
     const context = {
       ...progress,
       report: output.reportTo(progress),
       write: output.write,
       isSample: isSample(services, source),
+      onReleased: (name: string) => void addresses.set(name, findAddress(cluster.id, name)),
     };
     try {
       const all = await withBuildProblems(services, apps, () =>
@@ -36,7 +38,7 @@ export async function showRollout(
       );
       const results = [];
       for (const deployed of all) {
-        const address = await findAddress(cluster.id, deployed);
+        const address = (await addresses.get(deployed.app)) ?? deployed.address;
         const warning = warnOfRotation(deployed.rotation);
         if (warning !== undefined) output.write(`${warning}\n`);
         if (deployed.firstPage !== undefined) output.write(`${deployed.app}: ${deployed.firstPage}\n`);
@@ -54,12 +56,11 @@ export async function showRollout(
 }
 
 /** Where a browser on this computer reaches the app: the platform's domain may have no address yet. */
-async function findAddress(cluster: string, { app, address, isPrivate }: Deployed): Promise<string> {
-  if (isPrivate === true) return address;
+async function findAddress(cluster: string, app: string): Promise<string | undefined> {
   try {
     const found = await vscode.commands.executeCommand('deis.app.open', { cluster, app, openBrowser: false });
-    return typeof found === 'string' ? found : address;
+    return typeof found === 'string' ? found : undefined;
   } catch {
-    return address; // The app is deployed all the same.
+    return undefined; // The app is deployed all the same.
   }
 }

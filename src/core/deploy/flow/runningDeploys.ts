@@ -1,9 +1,8 @@
 import { ClusterError } from '../../model/errors';
-import type { OperatorParts } from '../../operations/operatorParts';
 import type { DeployContext } from '../../ports/apps';
 import { Rollout } from '../release/rollout';
-import type { DeployQuestions } from './shared/caller';
 import type { Deployment } from './shared/deployment';
+import type { Flow } from './shared/flow';
 
 interface Running {
   readonly clusterId: string;
@@ -15,8 +14,6 @@ interface Running {
 export class RunningDeploys {
   readonly #running = new Set<Running>();
 
-  constructor(private readonly parts: OperatorParts) {}
-
   /** The apps that are not released yet. A new app may not exist in the cluster yet. */
   building(clusterId: string): string[] {
     return this.#on(clusterId).flatMap(({ apps, rollout }) => (rollout?.isReleased === true ? [] : apps));
@@ -24,12 +21,11 @@ export class RunningDeploys {
 
   /** @throws ClusterError locked */
   async run<T>(
+    { parts, questions }: Flow,
     { request: { cluster }, apps, written }: Deployment,
-    questions: DeployQuestions,
     context: DeployContext,
     work: (rollout: Rollout) => Promise<T>,
   ): Promise<T> {
-    const { parts } = this;
     const running: Running = { clusterId: cluster.id, apps: apps.map(({ app }) => app) };
     const busy = running.apps.find((app) => this.#on(cluster.id).some((other) => other.apps.includes(app)));
     if (busy !== undefined)

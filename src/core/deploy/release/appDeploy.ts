@@ -191,6 +191,8 @@ async function findAnswer(facts: FailedDeploy, released: Released, context: Depl
     visit.needsHttps === true ? await localHttpsAddressOf(run, app).catch(() => undefined) : undefined;
   const firstPage = released.isPrivate === true ? undefined : describeFirstPage(visit, httpsAddress);
   const isAnswering = isGoodAnswer(status);
+  // The app may have changed during the wait.
+  if (!isAnswering) run.replies?.clear();
   const mayShowCause = isServed && (!isAnswering || refusal !== undefined);
   return {
     app,

@@ -13,12 +13,17 @@ import { beginDeploy, type AppDeploy, type Deployed } from './appDeploy';
 import { cancelWithOutcome, withOutcome, type Progress } from './outcome';
 import { shareProgress } from './shareProgress';
 
+export interface RolloutContext extends DeployContext {
+  /** A public app is released. The wait for its first answer follows. */
+  readonly onReleased?: (app: string) => void;
+}
+
 interface RolloutOptions {
   readonly parts: OperatorParts;
   readonly run: PlatformRun;
   readonly apps: readonly AppToDeploy[];
   readonly written: ReadonlyMap<string, WrittenDraft> | undefined;
-  readonly context: DeployContext;
+  readonly context: RolloutContext;
   readonly questionsOf: (app: string) => Partial<DeployContext>;
 }
 
@@ -105,8 +110,11 @@ export class Rollout {
   /** Waits for the first answer of each app, and for what the nodes see it do wrong. */
   async look(releases: readonly Released[]): Promise<Deployed[]> {
     const deployed = [];
-    for (const [index, { finish }] of [...this.#deploys.values()].entries())
-      deployed.push(await finish(releases[index] ?? {}));
+    for (const [index, [app, { finish }]] of [...this.#deploys].entries()) {
+      const released = releases[index] ?? {};
+      if (released.isPrivate !== true) this.options.context.onReleased?.(app);
+      deployed.push(await finish(released));
+    }
     return deployed;
   }
 

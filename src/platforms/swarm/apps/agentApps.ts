@@ -8,14 +8,29 @@ import { splitLines } from '../../../core/parse/lines';
 import { isPublic } from '../../../core/model/providers';
 import { computerNameOf } from '../../../core/ssh/keys/computerName';
 import type { Run } from '../../../core/ports/step';
-import { callCluster, failedWith, routeStream, runStream, type StreamOptions, type Progress } from '../client';
+import {
+  callAgent,
+  failedWith,
+  readStatus,
+  routeCall,
+  routeStream,
+  runStream,
+  type StreamOptions,
+  type Progress,
+} from '../client';
 import type { AgentFailure } from '../client/oneNode';
 import { refusePushInStream } from './oldAgents';
 
 /** A notification has room for only a few lines. */
 const SHOWN_LINES = 5;
 
-export const readApps = async (run: Run): Promise<App[]> => (await callCluster(run, 'apps', {})).apps;
+/** A run that shares its replies gets the node's status in the same round trip, because each stream needs that first. */
+export const readApps = (run: Run): Promise<App[]> =>
+  routeCall(run, 'apps', async (node) => {
+    const status = node.replies && readStatus(node, run.signal).catch(() => undefined);
+    const [{ apps }] = await Promise.all([callAgent(node, 'apps', {}, run.signal), status]);
+    return apps;
+  });
 
 export async function readApp(run: Run, name: string): Promise<App> {
   const app = (await readApps(run)).find((one) => one.name === name);

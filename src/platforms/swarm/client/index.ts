@@ -4,7 +4,7 @@ import { ClusterError } from '../../../core/model/errors';
 import type { NodeConnection } from '../../../core/ports/nodeConnection';
 import type { Run } from '../../../core/ports/step';
 import { ensureQuorum } from '../../../core/provision/explain';
-import { onAnyNode, withNode } from '../../../core/ssh/nodes';
+import { askFirst, onAnyNode, withNode } from '../../../core/ssh/nodes';
 import {
   declarationOf,
   type CallName,
@@ -76,7 +76,8 @@ async function asDeclared<T>(run: Run, name: keyof Requests, send: () => Promise
     return await send().catch(async (error: unknown) => {
       if (!waitsForQuorum || !failedWith(error, 'noQuorum')) throw error;
       // The agent undoes a change that has lost its leader, so the change can be repeated.
-      await ensureQuorum(run);
+      run.replies?.clear();
+      await ensureQuorum({ ...run, replies: undefined });
       return await send();
     });
   } catch (error) {
@@ -100,7 +101,9 @@ async function tryPreferred(run: Run, other: NodeStatus, preferred: string) {
   const answers = other.members.some((member) => member.address === preferred && member.answers);
   if (name === undefined || !answers || other.address === preferred) return undefined;
   const status = await withNode(run, name, (node) => readStatusInQuorum(node, run.signal)).catch(() => undefined);
-  return status !== undefined && isFit(status) ? { name, status } : undefined;
+  if (status === undefined || !isFit(status)) return undefined;
+  askFirst(run, name);
+  return { name, status };
 }
 
 /** Runs work once, on a node whose agent has just answered. This is for streams, which must not run twice. */

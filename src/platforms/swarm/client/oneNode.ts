@@ -24,6 +24,7 @@ import { exitFailure } from '../../../core/ssh/command';
 import { badReply, parseReply } from '../../../core/parse/reply';
 import { addSlowToRecover } from '../../../core/steps/retry';
 import type { ExecOptions, NodeConnection } from '../../../core/ports/nodeConnection';
+import { sendOnce } from './sharedReplies';
 
 declare module '../../../core/model/errors' {
   interface PlatformErrorCodes {
@@ -92,7 +93,14 @@ function resultOf(node: NodeConnection, event: AgentEvent, schema: v.GenericSche
 }
 
 /** Asks the agent of this node. */
-export async function callAgent<Name extends CallName>(
+export const callAgent = <Name extends CallName>(
+  node: NodeConnection,
+  name: Name,
+  input: Input<Name>,
+  signal?: AbortSignal,
+): Promise<Result<Name>> => sendOnce(node, name, input, () => sendCall(node, name, input, signal));
+
+async function sendCall<Name extends CallName>(
   node: NodeConnection,
   name: Name,
   input: Input<Name>,
@@ -101,7 +109,7 @@ export async function callAgent<Name extends CallName>(
   const { timeoutMs = CALL_MS, result }: CallDeclaration = CALLS[name];
   const { body } = await node
     .request({
-      target: { socketPath: SOCKET_PATH },
+      target: { socketPath: SOCKET_PATH, opensAhead: true },
       method: 'POST',
       path: CALL_PATH,
       body: { contentType: 'application/json', text: encodeRequest(name, input) },
@@ -167,11 +175,9 @@ export async function runStream<Name extends StreamName>(
       ? { stdin: request }
       : { stdinStream: Readable.from(withArchive(archive), { objectMode: false }) };
   try {
-    return (await runProgram(node, STREAM_COMMAND, STREAMS[name].result, {
-      ...options,
-      ...stdin,
-      timeoutMs: Infinity,
-    })) as Result<Name>;
+    const send = () =>
+      runProgram(node, STREAM_COMMAND, STREAMS[name].result, { ...options, ...stdin, timeoutMs: Infinity });
+    return (await sendOnce(node, name, input, send)) as Result<Name>;
   } finally {
     archive?.destroy();
   }

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import http from 'node:http';
 import { describe, it } from 'node:test';
+import type { ServerChannel } from 'ssh2';
 import type { Clock } from '../../../../src/core/ports/host';
 import type { HttpRequest, NodeConnection } from '../../../../src/core/ports/nodeConnection';
 import { endpointOf, gatewayTo, heldDeadline, makeKey, startSshd, type Behaviour } from './labSshd';
@@ -129,5 +131,63 @@ describe('An HTTP request through a node', () => {
       },
       { clock },
     );
+  });
+});
+
+describe('Requests that open their channels ahead', () => {
+  const ahead: HttpRequest = { ...get, target: { socketPath: '/run/agent.sock', opensAhead: true } };
+  const replyWith = (number: number): string =>
+    `HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n${String(number).padStart(2)}`;
+
+  /** Each reply has the number of its channel. The channels in `lost` lead to a program that has stopped. */
+  function numbering() {
+    const channels: ServerChannel[] = [];
+    const lost = new Set<ServerChannel>();
+    const onForward: Behaviour['onForward'] = (channel) => {
+      const number = channels.push(channel);
+      channel.once('data', () => channel.end(lost.has(channel) ? '' : replyWith(number)));
+    };
+    return { channels, lost, onForward };
+  }
+
+  it('the second request uses a channel that the first one has opened', async () => {
+    const { channels, onForward } = numbering();
+    await withNode(onForward, async (node) => {
+      await node.request(ahead);
+      const opened = channels.length;
+
+      assert.ok(Number((await node.request(ahead)).body) <= opened);
+    });
+  });
+
+  it('a request works after the program has been restarted', async () => {
+    const { channels, onForward } = numbering();
+    await withNode(onForward, async (node) => {
+      await node.request(ahead);
+      const spares = channels.slice(1);
+      await Promise.all(spares.map((channel) => once(channel.end(), 'close')));
+
+      assert.ok(Number((await node.request(ahead)).body) > spares.length + 1);
+    });
+  });
+
+  it('a request works if the news of that restart is still on its way', async () => {
+    const { channels, lost, onForward } = numbering();
+    await withNode(onForward, async (node) => {
+      await node.request(ahead);
+      for (const channel of channels) lost.add(channel);
+
+      assert.ok(Number((await node.request(ahead)).body) > lost.size);
+    });
+  });
+
+  it('a request whose reply has begun is not sent again', async () => {
+    const seen: string[] = [];
+    await withNode(answering('HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf', seen), async (node) => {
+      for (const count of [1, 2]) {
+        await assert.rejects(node.request(ahead), { code: 'badReply' });
+        assert.equal(seen.length, count);
+      }
+    });
   });
 });

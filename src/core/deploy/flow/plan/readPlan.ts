@@ -13,7 +13,10 @@ import { findSource } from '../shared/findSource';
 import type { Flow } from '../shared/flow';
 import { recallPlan } from '../shared/keptPlans';
 
-async function readFiles({ display, plans, questions }: Flow, given: FolderSource): Promise<Omit<Folder, 'app'>> {
+export async function readFiles(
+  { display, plans, questions }: Flow,
+  given: FolderSource,
+): Promise<Omit<Folder, 'app'>> {
   for (let source = given; ;) {
     const { folder, dockerfile } = source;
     const facts = await display.step('Reading the folder', () => plans.readFolder(folder, dockerfile));
@@ -27,14 +30,15 @@ async function readFiles({ display, plans, questions }: Flow, given: FolderSourc
   }
 }
 
-export async function readFolder(flow: Flow, request: FolderRequest): Promise<Folder> {
-  if (request.app !== undefined)
-    return { app: request.app, ...(await readFiles(flow, await findSource(flow, request, request.app))) };
-  // A folder that can't be deployed is refused before its app gets a name.
-  const given = await readFiles(flow, request.source);
-  const app = await flow.questions.nameApp(given.source);
-  const meant = await findSource(flow, { ...request, source: given.source }, app);
-  const isSame = meant.folder === given.source.folder && meant.dockerfile === given.source.dockerfile;
+/** `given` has been read already. */
+export async function readFolder(
+  flow: Flow,
+  request: FolderRequest & { readonly app: string },
+  given?: Omit<Folder, 'app'>,
+): Promise<Folder> {
+  const { app } = request;
+  const meant = await findSource(flow, { ...request, source: given?.source ?? request.source }, app);
+  const isSame = meant.folder === given?.source.folder && meant.dockerfile === given.source.dockerfile;
   return { app, ...(isSame ? given : await readFiles(flow, meant)) };
 }
 
@@ -88,6 +92,8 @@ export async function readPlan(
     ? { ...(await readSituation(flow, cluster, folder, lastApplied)), lacksBucket }
     : { app, existing: new Map(), renamed: {} };
   const given = new Map(subfolders && [chooseFolders(subfolders)]);
-  const edits = new Map([...given, ...recallEdits(makePlan(facts, { ...situation, edits: given }), lastApplied)]);
-  return { app, source, facts, situation, lastApplied, isPart, edits, plan: makePlan(facts, { ...situation, edits }) };
+  const offered = makePlan(facts, { ...situation, edits: given });
+  const edits = new Map([...given, ...recallEdits(offered, lastApplied)]);
+  const plan = edits.size === given.size ? offered : makePlan(facts, { ...situation, edits });
+  return { app, source, facts, situation, lastApplied, isPart, edits, plan };
 }

@@ -9,6 +9,7 @@ import type { AddedFolder, FolderRequest } from '../../../ports/folders';
 import type { Plan } from '../../guess/plan/plan';
 import type { Facts } from '../../guess/plan/readFacts';
 import type { Deployed } from '../../release/appDeploy';
+import type { RolloutContext } from '../../release/rollout';
 import type { Agreed, Deployment, Proposal } from './deployment';
 import type { FileAnswer, FileProposal } from '../../file/proposal';
 
@@ -75,7 +76,7 @@ export interface DeployDisplay {
   /** Runs one step of the deploy, with a progress of its own. */
   step<T>(title: string, work: (context: OperationContext) => Promise<T>): Promise<T>;
   /** Runs all that follows the decisions, with its progress and its output. */
-  rollout(deployment: Deployment, work: (context: DeployContext) => Promise<Deployed[]>): Promise<Deployed[]>;
+  rollout(deployment: Deployment, work: (context: RolloutContext) => Promise<Deployed[]>): Promise<Deployed[]>;
   wroteFile?(folder: string, file: string): Promise<void>;
   addedFolder?(request: Omit<FolderRequest, 'inherit'>, added: AddedFolder): void;
 }

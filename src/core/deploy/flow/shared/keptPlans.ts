@@ -1,4 +1,5 @@
 /** The cluster keeps each plan. The workspace has a copy, for a cluster with old agents, and for an app that was destroyed. */
+import { isDeepStrictEqual } from 'node:util';
 import type { KeptPlan } from '../../../model/keptPlan';
 import { fromWorkspacePlan, toStoredPlan, type WorkspacePlan } from '../../../model/storedPlan';
 import type { Workspace } from './caller';
@@ -29,6 +30,25 @@ export async function recallPlan(
 export async function keepPlan({ display, plans, workspace }: Flow, clusterId: string, plan: KeptPlan): Promise<void> {
   await workspace?.update(planKey(clusterId, plan.app), toStoredPlan(plan));
   await display.step(`Storing the plan of ${plan.app}`, (context) => plans.keep(clusterId, plan, context));
+}
+
+/** Without the keys whose value is undefined. */
+const asSent = (plan: KeptPlan): unknown => JSON.parse(JSON.stringify(toStoredPlan(plan)));
+
+/** A plan that the cluster has already is only copied to the workspace. */
+export async function withoutStoredPlan(
+  { display, plans, workspace }: Flow,
+  deployment: Deployment,
+): Promise<Deployment> {
+  if (deployment.record === undefined) return deployment;
+  const { plan } = deployment.record;
+  const { id } = deployment.request.cluster;
+  const stored = await display.step(`Reading the plan of ${plan.app}`, (context) =>
+    plans.recall(id, plan.app, context),
+  );
+  if (stored === undefined || !isDeepStrictEqual(asSent(stored), asSent(plan))) return deployment;
+  await workspace?.update(planKey(id, plan.app), toStoredPlan(plan));
+  return { ...deployment, record: undefined };
 }
 
 export async function keepPlanAfterBuilds(flow: Flow, { request, record }: Deployment): Promise<void> {

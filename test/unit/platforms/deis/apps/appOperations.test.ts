@@ -134,14 +134,14 @@ describe('Commands for apps', () => {
       shop.processes.map(({ type }) => type),
       ['web', 'web'],
     );
-    assert.deepEqual(await apps.readProcessTypes(id, 'shop', context().signal), ['web', 'worker']);
+    assert.deepEqual((await apps.readScale(id, 'shop', context().signal)).types, ['web', 'worker']);
 
     await apps.rollBack(id, 'shop', 3, context());
     assert.deepEqual(
       shop.processes.map(({ type }) => type),
       ['cmd', 'cmd'],
     );
-    assert.deepEqual(await apps.readProcessTypes(id, 'shop', context().signal), ['cmd']);
+    assert.deepEqual((await apps.readScale(id, 'shop', context().signal)).types, ['cmd']);
   });
 
   it('A cancelled rollback leaves no app without processes', async () => {
@@ -385,7 +385,7 @@ describe('Commands for apps', () => {
     controller.add('shop', 1);
     controller.failures.set('listBuilds', new ClusterError('Failed (500).', { code: 'controllerUnavailable' }));
 
-    assert.deepEqual(await apps.readProcessTypes(id, 'shop', context().signal), ['web']);
+    assert.deepEqual((await apps.readScale(id, 'shop', context().signal)).types, ['web']);
   });
 
   it('The log is read as the controller sends it, also if that quotes it', async () => {

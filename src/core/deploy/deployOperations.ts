@@ -14,6 +14,8 @@ import { programQuestions } from './flow/programQuestions';
 import { findSource } from './flow/shared/findSource';
 import { readFolder as readRequested, readPlan } from './flow/plan/readPlan';
 import { readingOnce } from './flow/readOnce';
+import { readDrafts } from './flow/plan/readDrafts';
+import { readEnvValues } from './guess/plan/read/envValues';
 import { RunningDeploys } from './flow/runningDeploys';
 import type { Plan } from './guess/plan/plan';
 import { draftsOf, explainNoDraft } from './guess/templates/drafts';
@@ -79,6 +81,9 @@ export function createDeployOperations(parts: OperatorParts, areas: DeployAreas)
         )
       );
     },
+    readDrafts: (request: FolderRequest & { readonly app: string }, caller: DeployCaller) =>
+      readDrafts(flowOf(caller), request),
+    readEnvValues: (folder: string) => readEnvValues(tools.folders, folder),
     hasAppFile: (folder: string) => hasAppFile({ parts }, { folder }),
     /** The deis.jsonc for an app and the others of its folder. It is written only if the folder has none. */
     async writeAppFile(cluster: ClusterSnapshot, app: string, given: string, caller: DeployCaller) {

@@ -28,6 +28,7 @@ import {
   VERSION_0_4,
   VERSION_0_5,
   VERSION_0_6,
+  VERSION_0_7,
 } from './builds';
 import { backUpNotes, raiseAlert, SITE, siteWith } from './site';
 import { assertDeployFollowsPlan, storePlan, type PlannedApp } from './storedPlan';
@@ -145,7 +146,7 @@ it('A cluster that has lived through every older release', needsRelease(RELEASE)
   // The primary of Redis goes first, so that all agents are still those that could take it back.
   const { primary, replicas } = await waitForRedis(cluster, SITE);
   const order = [primary, ...replicas];
-  const releases = [FIRST_WITH_REDIS, VERSION_0_4, VERSION_0_6];
+  const releases = [FIRST_WITH_REDIS, VERSION_0_4, VERSION_0_7];
   let planned: PlannedApp | undefined;
 
   /** The nodes that are not updated yet get the agent of the release. */
@@ -160,8 +161,9 @@ it('A cluster that has lived through every older release', needsRelease(RELEASE)
 
   for (const [index, release] of releases.entries()) {
     const name = order[index] ?? assert.fail();
-    // There are more releases than nodes, so the last node lives through two.
-    if (release === VERSION_0_6) await repairWith(VERSION_0_5, order.slice(0, index));
+    // There are more releases than nodes, so the last node lives through three.
+    if (release === VERSION_0_7)
+      for (const earlier of [VERSION_0_5, VERSION_0_6]) await repairWith(earlier, order.slice(0, index));
     if (release !== FIRST_WITH_REDIS) await repairWith(release, order.slice(0, index));
 
     await story.test(`updates a node of ${release} with no failed request`, async () => {

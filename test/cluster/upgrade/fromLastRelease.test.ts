@@ -27,7 +27,7 @@ import {
   setUpPrivateApp,
 } from './privateApp';
 import {
-  assertKeyOnlyPushes,
+  assertKeyOperates,
   assertShopIsDeployed,
   assertShopIsPushed,
   assertShopNeedsNoQuestion,
@@ -150,7 +150,7 @@ it(`A cluster of the last release, ${LAST_RELEASE}`, needsRelease(LAST_RELEASE),
     await assertWarningIsDismissed(cluster);
     await assertNodesHaveBaseImage(cluster);
   });
-  await story.test('follows the stored plan of a site with the old agents', () =>
+  await story.test('follows the recorded deis.jsonc of a site with the old agents', () =>
     assertShopNeedsNoQuestion(cluster, shop),
   );
   await story.test('releases an app with the old agents', () => assertReleases(cluster));
@@ -182,14 +182,17 @@ it(`A cluster of the last release, ${LAST_RELEASE}`, needsRelease(LAST_RELEASE),
       },
     },
     push: {
-      title: "releases the next push of the site's API, and names no edit and no SQL file",
+      title: "releases the next push of the site's API, which keeps the value of its own and runs no SQL file again",
       run: () => assertShopIsPushed(cluster, shop),
     },
     deploy: {
       title: "asks a user nothing in the site's next deploy, and writes no file",
       run: () => assertShopIsDeployed(cluster, shop),
     },
-    key: { title: 'lets the git key of the release operate no app', run: () => assertKeyOnlyPushes(cluster) },
+    key: {
+      title: 'lets the key of the release operate apps, and names the value that differs from the file',
+      run: () => assertKeyOperates(cluster),
+    },
     traffic: { title: 'has kept its counts of requests and its logs', run: () => assertHasTraffic(cluster, openedAt) },
     uploads: {
       title: 'has lost no upload, and stores new ones',

@@ -1,4 +1,4 @@
-/** A site of two parts, as a user of the last release has set it up: its pages, and an API whose tables come from a SQL file. */
+/** A site of two parts, as a user of the last release has set it up with deis.jsonc: its pages, and an API whose tables come from a SQL file. */
 import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import type { DeployDisplay, DeployQuestions } from '../../../src/core/deploy/flow/shared/caller';
@@ -14,30 +14,34 @@ import { aliasAt } from '../terminal/shell';
 const SHOP = 'shop';
 export const SHOP_API = 'shop-api';
 
-/** The plan reads Vite and Express in these files. The images only serve two texts, which keeps their builds short. */
+const SANDBOX = 'https://sandbox.pay.example';
+
+/** Each app has one process, because more would only make the update slower. */
+const appFile = (version: string): string =>
+  JSON.stringify({
+    apps: {
+      site: { folder: 'client', processes: { web: { count: 1 } }, paths: { '/api': 'api' } },
+      api: {
+        folder: 'server',
+        public: false,
+        database: true,
+        init: { sql: ['schema.sql'] },
+        processes: { web: { count: 1 } },
+        env: { PAY_URL: `https://pay.example/${version}`, CALLBACK_URL: `\${{site.url}}/${version}` },
+      },
+    },
+  });
+
+/** The images only serve two texts, which keeps their builds short. */
 const FILES = {
-  'client/package.json': JSON.stringify({ scripts: { build: 'vite build' }, devDependencies: { vite: '7' } }),
-  'client/index.html': '<script type="module" src="/main.js"></script>',
-  'client/main.js': "fetch('/api/orders');",
+  'deis.jsonc': appFile('v1'),
+  'client/index.html': 'Shop',
   'client/title': 'first',
-  'client/Dockerfile': 'FROM httpd\nCOPY index.html main.js title /www/\nEXPOSE 80\n',
-  'server/package.json': JSON.stringify({
-    scripts: { start: 'node index.js' },
-    dependencies: { express: '5', pg: '8' },
-  }),
-  'server/index.js': `const pool = new Pool({ connectionString: process.env.DATABASE_URL });
-app.use('/api/orders', ordersIn(pool));
-app.listen(process.env.PORT);`,
+  'client/Dockerfile': 'FROM httpd\nCOPY index.html title /www/\nEXPOSE 80\n',
   // A second run would fail, because the table exists.
   'server/schema.sql': 'CREATE TABLE orders (item text);\n',
   'server/orders': 'first',
   'server/Dockerfile': 'FROM httpd\nCOPY orders /www/api/\nRUN echo API > /www/index.html\nEXPOSE 80\n',
-};
-
-/** This user accepts the plan as it is offered. The answer reads nothing in it, because the release's plan has another shape. */
-const ACCEPTING: Partial<DeployQuestions> = {
-  hasUser: true,
-  confirmPlan: async ({ plan, edits }) => ({ plan, edits }),
 };
 
 const failAt = (question: keyof DeployQuestions) => (): never => assert.fail(`The deploy asks ${question}.`);
@@ -67,15 +71,16 @@ const UNASKED: Omit<Required<DeployQuestions>, 'completeSource' | 'applySchemas'
 
 const rollOut: DeployDisplay['rollout'] = (_deployment, work) => work({ ...context, write: () => undefined });
 
-/** `old` runs the code of the release. Each app keeps one process, because more would only make the update slower. */
+/** `old` runs the code of the release. */
 export async function setUpShop(old: OpenCluster) {
   const repository = await createRepository(old, SHOP);
   cpSync(folderOf(FILES).folder, repository.folder, { recursive: true });
   await repository.commitFiles({});
-  await runPlan(old, SHOP, repository.folder, rollOut, ACCEPTING);
-  await Promise.all([SHOP, SHOP_API].map((app) => old.operator.apps.scale(old.id, app, { web: 1 }, context)));
+  await runPlan(old, SHOP, repository.folder, rollOut, {});
+  await old.operator.apps.setConfig(old.id, SHOP_API, { PAY_URL: SANDBOX }, context);
   await sqlAsApp(old, SHOP_API, "INSERT INTO orders VALUES ('tea')");
   await repository.addRemote();
+  await old.operator.git.setRight(old.id, repository.key.fingerprint, true, context.signal);
   return repository;
 }
 
@@ -105,32 +110,40 @@ async function deployUnasked(cluster: OpenCluster, { folder }: Shop, rollout: De
   return await runPlan(cluster, SHOP, folder, withoutNews, UNASKED);
 }
 
-/** It ends before the builds, so the stored plan stays as the release has written it. */
+/** It ends before the builds, so the records stay as the release has written them. */
 export async function assertShopNeedsNoQuestion(cluster: OpenCluster, shop: Shop): Promise<void> {
   await deployUnasked(cluster, shop, () => Promise.resolve([]));
   await assertServes(cluster, shop, { title: 'first', orders: 'first' });
 }
 
+const readValues = async ({ operator, id }: OpenCluster): Promise<string> =>
+  (await operator.apps.run(id, SHOP_API, 'echo $PAY_URL $CALLBACK_URL', context)).output.trim();
+
+/** The push edits both lines of the file. The release has only recorded their texts, and not what they gave. */
 export async function assertShopIsPushed(cluster: OpenCluster, shop: Shop): Promise<void> {
   const [node = assert.fail()] = await nodesOf(cluster.id);
-  await shop.commitFiles({ 'server/orders': 'pushed' });
+  const before = await readValues(cluster);
+  assert.match(before, /^https:\/\/sandbox\.pay\.example http\S+\/v1$/);
+  await shop.commitFiles({ 'server/orders': 'pushed', 'deis.jsonc': appFile('v2') });
   const output = await shop.git('push', remoteAt(node, SHOP_API), 'main');
   assert.match(output, /Released v\d+ of shop-api[^]*exit 0$/);
-  assert.doesNotMatch(output, /\bdiffer|Deploy This Folder|schema\.sql|deis\.jsonc/);
+  assert.match(output, /PAY_URL/);
+  assert.doesNotMatch(output, /schema\.sql/);
+  assert.equal(await readValues(cluster), before.replace(/v1$/, 'v2'));
   await assertServes(cluster, shop, { title: 'first', orders: 'pushed' });
 }
 
 export async function assertShopIsDeployed(cluster: OpenCluster, shop: Shop): Promise<void> {
   await shop.commitFiles({ 'client/title': 'deployed', 'server/orders': 'deployed' });
   const results = await deployUnasked(cluster, shop, rollOut);
-  assert.doesNotMatch(results.flatMap(({ warnings = [] }) => warnings).join('\n'), /schema\.sql|deis\.jsonc/);
+  assert.doesNotMatch(results.flatMap(({ warnings = [] }) => warnings).join('\n'), /schema\.sql/);
   await assertServes(cluster, shop, { title: 'deployed', orders: 'deployed' });
 }
 
-export async function assertKeyOnlyPushes({ id }: OpenCluster): Promise<void> {
+export async function assertKeyOperates({ id }: OpenCluster): Promise<void> {
   for (const { address } of await nodesOf(id)) {
-    const { stdout, stderr, code } = await aliasAt(address)('info', '-a', SHOP);
-    assert.deepEqual([stdout, code], ['', 1], stderr);
-    assert.match(stderr, /This key can only push, and may not operate apps/);
+    const { stdout, stderr, code } = await aliasAt(address)('info', '-a', SHOP_API);
+    assert.equal(code, 0, stderr);
+    assert.match(stdout, /PAY_URL/);
   }
 }

@@ -1,5 +1,5 @@
 import { LastLines } from '../core/deploy/diagnosis/lastLines';
-import type { AgentEvent } from '../protocol';
+import type { AgentEvent, OutputName } from '../protocol';
 
 /** A request as its handler sees it: the client's connection, over which the handler sends progress. */
 export interface Stream {
@@ -12,6 +12,11 @@ export interface Stream {
   readonly send: (event: AgentEvent) => void;
   /** Resolves when the client has caught up. Work with endless output waits for it. */
   readonly drained: () => Promise<void>;
+}
+
+export function sendBytes(stream: Omit<Stream, 'body'>, to: OutputName, bytes: Uint8Array): Promise<void> {
+  stream.send({ event: 'bytes', to, bytes });
+  return stream.drained();
 }
 
 /** Sends lines to the client, and keeps the last ones for an error. */

@@ -59,6 +59,9 @@ const Diagnosis = v.object({
   ),
 });
 
+export const OutputName = v.picklist(['stdout', 'stderr']);
+export type OutputName = v.InferOutput<typeof OutputName>;
+
 export const AgentEvent = v.variant('event', [
   /** A step may be sent again with a new text: "Starting processes: 2 of 3". `title` and `detail` are then its two parts. */
   v.object({
@@ -70,6 +73,8 @@ export const AgentEvent = v.variant('event', [
   }),
   /** One line of a build or a command, without its line break. */
   v.object({ event: v.literal('output'), text: v.string() }),
+  /** Data for a terminal, as it is. The extension never gets this event. */
+  v.object({ event: v.literal('bytes'), to: OutputName, bytes: v.instance(Uint8Array<ArrayBufferLike>) }),
   v.object({ event: v.literal('warning'), text: v.string() }),
   /** The events that follow are about this app. The apps before it are released. */
   v.object({ event: v.literal('app'), app: v.string() }),

@@ -5,6 +5,7 @@ import { readApp, readRelease, readState } from '../cluster/records';
 import { Labels, readDocker } from '../docker/api';
 import { LABEL } from '../docker/containers';
 import { withDatabase } from './databaseValues';
+import { hidingOf, type Hiding } from './readableValues';
 import { sparePasswordOf } from './spareLogin';
 
 const Task = v.object({
@@ -12,7 +13,7 @@ const Task = v.object({
 });
 
 /** A stopped process keeps its log for as long as Swarm lists its task, even if its release has failed or is no longer stored. */
-export async function readEnvironments(name: string): Promise<Result<'environments'>> {
+export async function readEnvironments(name: string): Promise<Result<'environments'> & { hiding: Hiding }> {
   const [app, { cluster }] = await Promise.all([readApp(name), readState()]);
   const stored = app.releases.filter(({ tag }, index) => index === 0 || tag !== undefined);
   const contents = await Promise.all(
@@ -45,9 +46,12 @@ export async function readEnvironments(name: string): Promise<Result<'environmen
   ];
   // Every process gets these, which are values of the app only if a release sets them.
   const own = ofTasks.filter(([key]) => key !== 'PORT' && key !== 'PYTHONUNBUFFERED');
+  const others = [...replaced, ...own, ...spares];
+  const all = [...releases.flatMap(({ values }) => Object.entries(values)), ...others];
   return {
     releases,
-    others: [...replaced, ...own, ...spares],
+    others,
+    hiding: hidingOf(app, contents[0] ?? { config: {} }, all),
     versions: [...new Set(versions)],
   };
 }

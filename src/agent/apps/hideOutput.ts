@@ -8,6 +8,7 @@ import type { AppRecord, ReleaseData, State } from '../cluster/records';
 import { AgentError } from '../errors';
 import { factsOf } from './appFacts';
 import { withDatabase } from './databaseValues';
+import { hidingOf, withoutPlainValues } from './readableValues';
 
 /** Each search goes through all values, so the lines that come within this time are searched together. */
 const BATCH_MS = 100;
@@ -25,9 +26,9 @@ export function printerOf(state: State, app: AppRecord, data: ReleaseData, more:
   const ofRecord = factsOf(state, app);
   const release = data.build?.releaseCommand;
   const commands = release === undefined ? ofRecord.commands : new Map(ofRecord.commands).set('release', release);
-  const values = [...Object.entries(withDatabase(app, data).config), ...more];
-  const publicNames = [app.name, ...ofRecord.hosts];
-  return { facts: { ...ofRecord, commands }, hide: (text) => hideGivenValues(text, values, publicNames) };
+  const hiding = hidingOf(app, data, [...Object.entries(withDatabase(app, data).config), ...more]);
+  const publicNames = [app.name, ...ofRecord.hosts, ...hiding.publicNames];
+  return { facts: { ...ofRecord, commands }, hide: (text) => hideGivenValues(text, hiding.values, publicNames) };
 }
 
 export const hideInDiagnosis = (found: Diagnosis | undefined, hide: Hide): Diagnosis | undefined =>
@@ -55,7 +56,8 @@ export function hideUnstoredValues(
   before: ReleaseData,
   data: ReleaseData,
 ): readonly string[] {
-  const values = Object.entries(data.config).filter(([name, value]) => before.config[name] !== value);
+  const changed = Object.entries(data.config).filter(([name, value]) => before.config[name] !== value);
+  const values = withoutPlainValues(changed, data);
   return values.length === 0 ? lines : hideInLines(lines, (text) => hideGivenValues(text, values));
 }
 

@@ -12,10 +12,11 @@ import { BUSYBOX_MOUNT, KILLED, LABEL, listContainers, removeContainer } from '.
 import { hasImage, pullImage } from '../docker/images';
 import { AgentError } from '../errors';
 import { imageName } from '../deploy/registry';
-import { outputTo, type Stream } from '../stream';
+import type { Stream } from '../stream';
 import { LIMITS } from '../../protocol/rules';
-import { runProgram } from '../system/program';
-import { log, MINUTE, SECOND, sleep, within } from '../system/timing';
+import { lines } from '../system/lines';
+import { log, MINUTE, now, SECOND, sleep, within } from '../system/timing';
+import { attach, type Attachment } from './attach';
 import { withDatabase } from './databaseValues';
 import { explainMissingFolder, folderLabel, folderMounts, withFolder, type RunData } from './folderMount';
 import { hideInError, HidingQueue, printerOf } from './hideOutput';
@@ -23,7 +24,9 @@ import { environment, shellCommand } from './serviceSpec';
 import { reportIfUnexpected } from '../system/unexpected';
 import { isStartFailure } from './secondTries';
 
+/** How long a release command waits for its reader at once, and in all. */
 const STALLED_MS = 5 * SECOND;
+const PATIENCE_MS = 30 * SECOND;
 const describeEnd = (code: number): string =>
   `exited with code ${code}${code === KILLED ? ', probably because it ran out of memory or filled the disk' : ''}`;
 
@@ -32,14 +35,14 @@ interface ContainerOptions {
   readonly entrypoint: readonly string[];
   readonly env?: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
-  readonly hasTerminal?: boolean;
+  readonly input?: 'terminal' | 'pipe' | undefined;
   readonly hostConfig: object;
 }
 
 /** Returns the container's id. The configuration is passed through Docker's API: on a command line, every user of the node could read it. */
 export async function createContainer(
   { config, build, folder }: RunData,
-  { name = '', entrypoint, env = [], labels, hasTerminal = false, hostConfig }: ContainerOptions,
+  { name = '', entrypoint, env = [], labels, input, hostConfig }: ContainerOptions,
 ): Promise<string> {
   if (build === undefined) throw new AgentError('notFound', 'The app has no image yet. Deploy it first.');
   const image = imageName(build.tag);
@@ -52,10 +55,10 @@ export async function createContainer(
     Healthcheck: { Test: ['NONE'] },
     AttachStdout: true,
     AttachStderr: true,
-    Tty: hasTerminal,
-    OpenStdin: hasTerminal,
-    AttachStdin: hasTerminal,
-    StdinOnce: hasTerminal,
+    Tty: input === 'terminal',
+    OpenStdin: input !== undefined,
+    AttachStdin: input !== undefined,
+    StdinOnce: input !== undefined,
     HostConfig: { Init: true, Mounts: [BUSYBOX_MOUNT, ...folderMounts(folder)], ...hostConfig },
   };
   const ask = { json, query: { name }, idleMs: MINUTE };
@@ -65,13 +68,13 @@ export async function createContainer(
 async function withContainer<T>(
   data: RunData,
   command: string,
-  hasTerminal: boolean,
+  input: ContainerOptions['input'],
   work: (id: string) => Promise<T>,
 ): Promise<T> {
   const id = await createContainer(data, {
     entrypoint: shellCommand(command),
     labels: { [LABEL.owner]: `${process.pid}` },
-    hasTerminal,
+    input,
     hostConfig: { LogConfig: { Type: 'none' } },
   });
   try {
@@ -93,41 +96,61 @@ async function readRunData(name: string, prepared?: string): Promise<RunData> {
   return withFolder(app, withDatabase(await withLogins(app), data));
 }
 
-function runAttached(id: string, stream: Stream, onLine: (text: string) => void): Promise<number> {
-  const paced = (text: string): Promise<void> => {
-    onLine(text);
-    return stream.drained();
+const inLines =
+  ({ drained }: Pick<Stream, 'drained'>, onLine: (text: string) => void): Attachment['read'] =>
+  async (output) => {
+    for await (const text of lines(output)) {
+      onLine(text);
+      await drained();
+    }
   };
-  return runProgram(['docker', 'start', '--attach', id], { signal: stream.signal, onLine: paced });
+
+/** Runs a command in a new container of the current release, and resolves with its exit code. */
+export async function runInContainer(app: string, command: string, attachment: Attachment): Promise<number> {
+  return await withContainer(await readRunData(app), command, attachment.stdin && 'pipe', (id) => attach(id, attachment));
 }
 
 export async function runCommand(stream: Stream, app: string, command: string): Promise<{ exitCode: number }> {
-  const data = await readRunData(app);
-  return {
-    exitCode: await withContainer(data, command, false, (id) => runAttached(id, stream, outputTo(stream).onLine)),
-  };
+  const read = inLines(stream, (text) => stream.send({ event: 'output', text }));
+  return { exitCode: await runInContainer(app, command, { signal: stream.signal, read }) };
 }
 
-/** A stream that its client can neither cancel nor block. A dead connection may stay open for minutes, so output is dropped while it is not read. */
-function detach(stream: Stream): Stream {
+/** Output that its client can't block. A dead connection may stay open for minutes, so lines are dropped while they are not read. */
+function detach(stream: Stream, title: string) {
   let isStalled = false;
+  let dropped = 0;
+  let waitedMs = 0;
+  const reportDropped = (): void => {
+    if (dropped > 0)
+      stream.send({
+        event: 'warning',
+        text: `The output of the ${title} was not read in time, so ${dropped} of its lines are left out here. The app's log has the last ones.`,
+      });
+    dropped = 0;
+  };
   return {
-    ...stream,
-    signal: new AbortController().signal,
-    send(event) {
-      if (!isStalled) stream.send(event);
+    reportDropped,
+    send({ text }: { readonly text: string }): void {
+      if (isStalled) {
+        dropped += 1;
+        return;
+      }
+      reportDropped();
+      stream.send({ event: 'output', text });
     },
-    async drained() {
+    drained: async (): Promise<void> => {
       if (isStalled) return;
+      const start = now();
       await new Promise<void>((resolve) => {
         const goOn = (stalled: boolean): void => {
           clearTimeout(timer);
           isStalled = stalled;
           resolve();
         };
-        const timer = setTimeout(() => goOn(true), STALLED_MS);
+        const timer = setTimeout(() => goOn(true), waitedMs > PATIENCE_MS ? 0 : STALLED_MS);
         void stream.drained().then(() => goOn(false));
       });
+      waitedMs += now() - start;
     },
   };
 }
@@ -163,9 +186,9 @@ export async function runReleaseCommand(
       event: 'warning',
       text: `${app.name} has few or no free database connections, so the ${title} uses a spare login. If the new processes can't connect, scale the app down first.`,
     });
-  const detached = detach(stream);
+  const detached = detach(stream, title);
   const printer = printerOf(await patiently(readState, stream.signal), { ...app, ...linked }, data);
-  const shown = new HidingQueue(printer.hide, ({ text }) => detached.send({ event: 'output', text }));
+  const shown = new HidingQueue(printer.hide, (line) => detached.send(line));
   const kept = new LastLines();
   const last = kept.lines;
   const onLine = (text: string): void => {
@@ -177,7 +200,7 @@ export async function runReleaseCommand(
   const minutes = LIMITS.releaseCommandMinutes;
   const stopped = new AbortController();
   const limit = { ms: minutes * MINUTE, late: failed(`took more than ${minutes} minutes`), signal: stopped.signal };
-  const code = await withContainer(withFolder(app, withDatabase(linked, data)), command, false, async (id) => {
+  const code = await withContainer(withFolder(app, withDatabase(linked, data)), command, undefined, async (id) => {
     await noteContainer(id.slice(0, 12));
     stream.signal.throwIfAborted();
     const ended = new AbortController();
@@ -187,7 +210,7 @@ export async function runReleaseCommand(
     };
     watch().catch(reportIfUnexpected);
     const run = async (signal: AbortSignal): Promise<number> => {
-      const start = () => runAttached(id, { ...detached, signal }, onLine);
+      const start = () => attach(id, { signal, read: inLines(detached, onLine) });
       const exitCode = await start();
       return exitCode !== 0 && isStartFailure(last[0] ?? '') ? await start() : exitCode;
     };
@@ -200,6 +223,7 @@ export async function runReleaseCommand(
     } finally {
       ended.abort();
       shown.flush();
+      detached.reportDropped();
       keepOutput(last, exitCode !== 0 || stream.signal.aborted);
     }
   });
@@ -213,7 +237,7 @@ export async function runReleaseCommand(
 
 /** Runs in the process that has the terminal, not in the agent's service. */
 export async function runInTerminal(app: string, command: string, prepared?: string): Promise<number> {
-  return await withContainer(await readRunData(app, prepared), command, true, async (id) => {
+  return await withContainer(await readRunData(app, prepared), command, 'terminal', async (id) => {
     const child = spawn('docker', ['start', '--attach', '--interactive', id], { stdio: 'inherit' });
     for (const signal of ['SIGHUP', 'SIGTERM']) process.on(signal, () => child.kill('SIGKILL'));
     await once(child, 'exit');

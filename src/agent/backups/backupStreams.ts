@@ -42,14 +42,16 @@ async function sendChunk(stream: Stream, chunk: Buffer): Promise<void> {
   await stream.drained();
 }
 
-export async function dumpDatabase(agent: Agent, stream: Stream, { app }: Input<'dumpDatabase'>): Promise<void> {
-  await readDatabaseLogin(agent, app);
+/** Dumps a database of this node's PostgreSQL. */
+export async function writeDump(agent: Agent, id: string, signal: AbortSignal, onData: (chunk: Buffer) => Promise<void>): Promise<void> {
+  await readDatabaseLogin(agent, id);
   const explain = (lines: string[]): AgentError =>
     explainDump(lines) ?? new AgentError('failed', `The dump failed. ${lines[0]}`);
-  await dumpGivingWay(databaseNameOf(app), stream.signal, (options) =>
-    runInBackground(PG_DUMP, { ...options, onData: (chunk) => sendChunk(stream, chunk) }, explain),
-  );
+  await dumpGivingWay(databaseNameOf(id), signal, (options) => runInBackground(PG_DUMP, { ...options, onData }, explain));
 }
+
+export const dumpDatabase = (agent: Agent, stream: Stream, { app }: Input<'dumpDatabase'>): Promise<void> =>
+  writeDump(agent, app, stream.signal, (chunk) => sendChunk(stream, chunk));
 
 export async function downloadBackup(
   _: Agent,

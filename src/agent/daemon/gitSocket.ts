@@ -5,10 +5,10 @@ import { GIT_USER } from '../../protocol';
 import type { Agent } from '../apps/agent';
 import { serveGitKeys } from '../git/keys';
 import { handlePush, PushRequest } from '../git/pushes';
-import { GIT_SOCKET } from '../git/sshd';
+import { GIT_SOCKET, SILENT_MINUTES } from '../git/sshd';
 import type { Stream } from '../stream';
 import { mustRun } from '../system/program';
-import { SECOND, repeat, type Changes } from '../system/timing';
+import { MINUTE, SECOND, repeat, type Changes } from '../system/timing';
 import { TerminalRequest } from '../terminal/request';
 import { createTerminal } from '../terminal/serve';
 import { parseInput } from './requests';
@@ -30,6 +30,8 @@ async function openSocket(agent: Agent): Promise<void> {
   // sshd runs its command by the user's shell. The user has no password and no key for the node's own sshd.
   await mustRun(['systemd-sysusers', '--inline', `u ${GIT_USER} - "git push" / /bin/sh`]);
   const server = createLineServer(createGitHandler(agent));
+  // A command may end before its input does. If the socket closed then, a session that still sends would lose the output that it has not read.
+  server.keepAliveTimeout = SILENT_MINUTES * MINUTE;
   await rm(GIT_SOCKET, { force: true });
   await once(server.listen(GIT_SOCKET), 'listening');
   await chmod(GIT_SOCKET, 0o600);

@@ -21,6 +21,10 @@ import { LogSearch, TrafficQuery } from '../../protocol/traffic';
 import { answerSearch } from '../traffic/searchFiles';
 import { readOwnTraffic } from '../apps/trafficQueries';
 import { reportIfUnexpected } from '../system/unexpected';
+import { DatabaseId } from '../../protocol/database/apps';
+import { writeDump } from '../backups/backupStreams';
+import { sendBytes } from '../stream';
+import { replyWithEvents } from './socketServer';
 
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
 
@@ -113,6 +117,10 @@ async function answerTrusted(agent: Agent, { pathname, searchParams }: URL, repl
       signal.throwIfAborted();
       return send(`${JSON.stringify(event)}\n`);
     });
+  else if (pathname === '/dump')
+    await replyWithEvents(reply, true, (stream) =>
+      writeDump(agent, v.parse(DatabaseId, query), stream.signal, (bytes) => sendBytes(stream, 'stdout', bytes)),
+    );
   else if (pathname === '/search') {
     const search = v.parse(LogSearch, query);
     const open = agent.traffic.find(search.app);

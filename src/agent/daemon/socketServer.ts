@@ -4,6 +4,7 @@ import { LIMITS } from '../../protocol/rules';
 import type { Agent } from '../apps/agent';
 import { AgentError, errorEvent } from '../errors';
 import type { Stream } from '../stream';
+import { writeEvent } from '../system/frames';
 import { drained, signalOf } from '../system/http';
 import { SECOND } from '../system/timing';
 import { handleRequest, parseRequest } from './requests';
@@ -33,19 +34,17 @@ export async function splitRequest(request: AsyncIterable<Buffer>): Promise<{ li
 
 type Handle = (stream: Stream, line: string, isStream: boolean) => Promise<unknown>;
 
-async function answer(handle: Handle, request: IncomingMessage, reply: ServerResponse): Promise<void> {
-  const isStream = request.url === STREAM_PATH;
+/** Replies with the events of `work`, and then with its result or its error. */
+export async function replyWithEvents(reply: ServerResponse, isStream: boolean, work: (stream: Omit<Stream, 'body'>) => Promise<unknown>): Promise<void> {
   const signal = signalOf(reply);
   const send = (event: AgentEvent): void => {
     if (reply.writableLength > MAX_UNREAD_BYTES) reply.destroy();
-    else if (!reply.writableEnded) reply.write(`${JSON.stringify(event)}\n`);
+    else if (!reply.writableEnded) writeEvent(reply, event);
   };
   reply.setHeader('content-type', 'application/json');
   const pulse = isStream ? setInterval(() => send({ event: 'alive' }), SECOND) : undefined;
   try {
-    const { line, body } = await splitRequest(request);
-    const stream = { signal, body, send, drained: () => drained(reply) };
-    send({ event: 'done', result: await handle(stream, line, isStream) });
+    send({ event: 'done', result: await work({ signal, send, drained: () => drained(reply) }) });
   } catch (error) {
     if (signal.aborted) reportIfUnexpected(error);
     send(errorEvent(error));
@@ -53,6 +52,14 @@ async function answer(handle: Handle, request: IncomingMessage, reply: ServerRes
     clearInterval(pulse);
     reply.end();
   }
+}
+
+function answer(handle: Handle, request: IncomingMessage, reply: ServerResponse): Promise<void> {
+  const isStream = request.url === STREAM_PATH;
+  return replyWithEvents(reply, isStream, async (stream) => {
+    const { line, body } = await splitRequest(request);
+    return await handle({ ...stream, body }, line, isStream);
+  });
 }
 
 /** A request is one line and a body. The reply is a line for each event. */

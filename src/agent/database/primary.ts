@@ -11,10 +11,13 @@ export const isPrimary = (address: string): Promise<boolean> =>
   answersOk({ host: address, port: DATABASE_PORTS.patroni }, '/primary', { reusesConnection: false, idleMs: 5_000 });
 
 /** The code of the error makes the extension ask the next node. */
+export async function findPrimary(addresses: readonly string[]): Promise<string> {
+  const answers = await Promise.all(addresses.map(isPrimary));
+  const primary = addresses.find((_, index) => answers[index]);
+  if (primary !== undefined) return primary;
+  throw new AgentError('noQuorum', "The database's primary can't be reached. Check the nodes, or try again in a minute.");
+}
+
 export async function requirePrimary(address: string): Promise<void> {
-  if (!(await isPrimary(address)))
-    throw new AgentError(
-      'noQuorum',
-      "The database's primary can't be reached. Check the nodes, or try again in a minute.",
-    );
+  await findPrimary([address]);
 }

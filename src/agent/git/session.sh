@@ -6,7 +6,7 @@ case ${SSH_ORIGINAL_COMMAND-} in
 esac
 
 # Most commands end within a second, so further ones wait for a while.
-for _ in $(seq 20); do
+for _ in $(seq 60); do
   for place in $(seq "$2"); do
     exec 9> "/tmp/terminal-$place"
     if flock --nonblock 9; then exec /usr/bin/node "$1" terminal-session; fi

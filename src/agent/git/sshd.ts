@@ -23,7 +23,12 @@ export const TERMINAL_LIMITS = {
   /** For the values on standard input. */
   inputBytes: 500_000,
   inputSeconds: 60,
+  /** After this time without reading, a reader no longer keeps a command alive that may be blocking others. */
+  stalledSeconds: 10,
 } as const;
+
+/** sshd closes a session that is silent for this long. That is after every command has ended, because `run --raw` can't send signs of life. */
+export const SILENT_MINUTES = TERMINAL_LIMITS.minutes + 5;
 
 const CONFIG_FILE = '/etc/deis/git/sshd_config';
 const SESSION_FILE = '/etc/deis/git/session.sh';
@@ -45,7 +50,7 @@ LoginGraceTime 60
 PerSourcePenalties no
 # Scanners hold logins open. By default, ten of them make pushes fail at random.
 MaxStartups 50:30:100
-PerSourceMaxStartups 10
+PerSourceMaxStartups 32
 
 ForceCommand exec /bin/sh ${SESSION_FILE} ${AGENT_PATH} ${TERMINAL_LIMITS.sessions}
 DisableForwarding yes
@@ -56,7 +61,7 @@ PermitUserEnvironment ${KEY_VARIABLE}
 
 ClientAliveInterval 15
 ClientAliveCountMax 4
-ChannelTimeout session=10m
+ChannelTimeout session*=${SILENT_MINUTES}m
 UnusedConnectionTimeout 1m
 `;
 

@@ -2,7 +2,7 @@ import { StringDecoder } from 'node:string_decoder';
 import { LIMITS } from '../../protocol/rules';
 
 /** The lines of a stream, without their line breaks. Those longer than `most` are split. */
-export async function* lines(stream: AsyncIterable<Buffer>, most: number = LIMITS.lineLength): AsyncGenerator<string> {
+export async function* lines(stream: AsyncIterable<Buffer>, most: number = LIMITS.lineLength, onSplit?: () => void): AsyncGenerator<string> {
   const decoder = new StringDecoder('utf8');
   let rest = '';
   for await (const chunk of stream) {
@@ -11,6 +11,7 @@ export async function* lines(stream: AsyncIterable<Buffer>, most: number = LIMIT
       const end = rest.indexOf('\n');
       const isWhole = end >= 0 && end <= most;
       if (!isWhole && rest.length <= most) break;
+      if (!isWhole) onSplit?.();
       yield isWhole ? rest.slice(0, end).replace(/\r$/, '') : rest.slice(0, most);
       rest = rest.slice(isWhole ? end + 1 : most);
     }

@@ -15,6 +15,8 @@ export interface RunOptions {
   readonly onLine?: (text: string) => void | Promise<void>;
   /** Gets stdout as it is. `onLine` then gets only stderr. */
   readonly onData?: (chunk: Buffer) => Promise<void>;
+  /** The same for stderr. */
+  readonly onErrorData?: (chunk: Buffer) => Promise<void>;
 }
 
 /** The programs that `runProgram` has started and that have not ended. */
@@ -25,7 +27,7 @@ export async function runProgram(
   [program = '', ...words]: readonly string[],
   options: RunOptions = {},
 ): Promise<number> {
-  const { stdin = [], signal, onLine, onData } = options;
+  const { stdin = [], signal, onLine, onData, onErrorData } = options;
   signal?.throwIfAborted();
   // The program gets its own process group, because docker runs buildx as a child.
   const child = spawn(program, words, { detached: true, env: { ...process.env, ...options.env } });
@@ -34,9 +36,8 @@ export async function runProgram(
     if (child.pid !== undefined && child.exitCode === null && child.signalCode === null)
       process.kill(-child.pid, 'SIGKILL');
   };
-  const read = async (stream: Readable): Promise<void> => {
-    if (onData !== undefined && stream === child.stdout)
-      for await (const chunk of stream) await onData(chunk as Buffer);
+  const read = async (stream: Readable, onChunk: RunOptions['onData']): Promise<void> => {
+    if (onChunk !== undefined) for await (const chunk of stream) await onChunk(chunk as Buffer);
     else for await (const line of lines(stream)) await onLine?.(line);
   };
   async function* input(): AsyncGenerator<string | Buffer> {
@@ -54,7 +55,7 @@ export async function runProgram(
   runningPrograms.starts.announce();
   try {
     const exit = new Promise<number | null>((resolve, reject) => child.on('close', resolve).on('error', reject));
-    const [code] = await Promise.all([exit, read(child.stdout), read(child.stderr)]);
+    const [code] = await Promise.all([exit, read(child.stdout, onData), read(child.stderr, onErrorData)]);
     signal?.throwIfAborted();
     if (failure !== undefined) throw failure;
     return code ?? 128;

@@ -3,6 +3,7 @@ import { formatLogLine, lastByTime, logTime } from '../../core/parse/appLog';
 import { joinNames } from '../../core/model/format';
 import { hideGivenValues, type NamedValue } from '../../core/hiding/hideValues';
 import type { LogLine } from '../../protocol';
+import { readEnvironments } from '../apps/environments';
 import { HidingQueue } from '../apps/hideOutput';
 import { isFailedChangeOfValues } from '../apps/keepFailure';
 import { followLines, readLastLines } from '../apps/logs';
@@ -11,7 +12,6 @@ import { factsOf } from '../apps/appFacts';
 import { patiently } from '../docker/api';
 import type { Stream } from '../stream';
 import { MINUTE } from '../system/timing';
-import { readKnownValues } from './knownValues';
 import type { Operation } from './operation';
 import type { RequestOf, TerminalResult } from './request';
 
@@ -61,17 +61,18 @@ export async function printLogs(operation: Operation, request: RequestOf<'logs'>
   const start = logTime(Date.now());
   const history = await readHistory(operation, request);
   const values = new Map<string, NamedValue>();
+  const publicNames = new Set([app.name, ...factsOf(state, app).hosts]);
   let readAt = '';
   const readValues = async (): Promise<void> => {
     const at = logTime(Date.now());
-    for (const value of await patiently(() => readKnownValues(app.name), stream.signal))
-      values.set(value.join('='), value);
+    const { hiding } = await patiently(() => readEnvironments(app.name), stream.signal);
+    for (const value of hiding.values) values.set(value.join('='), value);
+    for (const name of hiding.publicNames) publicNames.add(name);
     readAt = at;
   };
   await readValues();
-  const publicNames = [app.name, ...factsOf(state, app).hosts];
   const queue = new HidingQueue<LogLine>(
-    (text) => hideGivenValues(text, [...values.values()], publicNames),
+    (text) => hideGivenValues(text, [...values.values()], [...publicNames]),
     (line) => stream.send({ event: 'output', text: formatLogLine(line) }),
   );
   const print = (line: LogLine): Promise<void> => {

@@ -8,7 +8,7 @@ import { LIMITS } from '../../protocol/rules';
 import { AgentError } from '../errors';
 import { nearest } from '../../core/model/nearest';
 import type { CommandName, TerminalRequest } from './request';
-import { DEFAULT_LINES, explainCommand, flagOf, listCommands, usageOf, USAGES, type FlagName } from './usage';
+import { DEFAULT_LINES, explainCommand, flagOf, listCommands, OTHER_WAYS, usageOf, USAGES, type FlagName } from './usage';
 
 /** The command of `run`, and the words before it. */
 const MAX_LINE = LIMITS.command + 1_000;
@@ -22,20 +22,24 @@ const misuse = (name: Name, cause: string): AgentError => refusal(`${cause} Writ
 /** What follows an equals sign may be a secret. */
 const shown = (word: string): string => quoted(word.replace(/=.*/s, '=…'));
 
+/** A sentence with a space before it, or nothing if no name is near. */
+export function suggest(given: string, names: readonly string[]): string {
+  const meant = nearest(given, names);
+  return meant === undefined ? '' : ` The nearest is ${meant}.`;
+}
+
 function findCommand(word: string): Name {
   if (Object.hasOwn(USAGES, word)) return word as Name;
-  if (/create|destroy/.test(word))
-    throw refusal('No command of the terminal creates or destroys anything. Do that in VS Code.');
-  const meant = nearest(word, Object.keys(USAGES)) ?? '';
-  throw refusal(`There is no command ${shown(word)}. The nearest is ${meant}. Run "deis help" to list them all.`);
+  const [, advice] = OTHER_WAYS.find(([names]) => names.test(word)) ?? [];
+  const next = advice === undefined ? `${suggest(word, Object.keys(USAGES))} Run "deis help" to list them all.` : ` ${advice}`;
+  throw refusal(`There is no command ${shown(word)}.${next}`);
 }
 
 function findFlag(name: Name, word: string): FlagName {
   const { flags } = USAGES[name];
   const found = flags.find((flag) => flag === word || flagOf(flag).short === word);
   if (found !== undefined) return found;
-  const meant = nearest(word, flags);
-  throw misuse(name, `${name} has no flag ${shown(word)}.${meant === undefined ? '' : ` The nearest is ${meant}.`}`);
+  throw misuse(name, `${name} has no flag ${shown(word)}.${suggest(word, flags)}`);
 }
 
 /** For `run`, the flags end at the first other word, and the only operand is the rest of the line as it was sent. */
@@ -130,15 +134,18 @@ function readOperands(name: CommandName, flags: Flags, operands: readonly string
     case 'domains:add':
     case 'domains:remove':
       return { domain: cleanDomain(needed('a domain')) };
+    case 'pg:dump':
+      return { name: atMost(1)[0] };
     case 'run':
       // Otherwise a task for another cluster's app would run in this cluster's only one.
       if (!flags.has('--app') && /\s(?:-a|--app)[ =]\S+\s*$/.test(operands[0] ?? ''))
         throw misuse(name, 'All words after the command belong to it, so -a must come before it.');
-      return { line: needed('a command') };
+      return { line: needed('a command'), raw: flags.has('--raw') };
   }
 }
 
-export type Parsed = { readonly help: readonly string[] } | { readonly request: v.InferInput<typeof TerminalRequest> };
+export type ParsedRequest = v.InferInput<typeof TerminalRequest>;
+export type Parsed = { readonly help: readonly string[] } | { readonly request: ParsedRequest };
 
 /** The agent checks the request again. @throws AgentError invalidInput */
 export function parseCommandLine(line: string, fingerprint: string): Parsed {
@@ -161,5 +168,5 @@ export function parseCommandLine(line: string, fingerprint: string): Parsed {
     skipReleaseCommand: flags.has('--skip-release-command'),
     ...readOperands(name, flags, operands),
   };
-  return { request: request as v.InferInput<typeof TerminalRequest> };
+  return { request: request as ParsedRequest };
 }

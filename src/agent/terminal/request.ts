@@ -1,5 +1,6 @@
 /** All that a key which may operate apps can ask of the agent. None of these names is passed on to the requests of the extension. */
 import * as v from 'valibot';
+import { furtherNameProblem } from '../../core/model/databaseNames';
 import { Command, Domain, STREAMS } from '../../protocol';
 import { configKeyProblem, LIMITS } from '../../protocol/rules';
 import { AppName, integer, text, validatedText } from '../../protocol/schemas';
@@ -30,7 +31,10 @@ export const TerminalRequest = v.variant('command', [
   v.object({ command: v.literal('config:unset'), ...ofRelease, names: v.array(validatedText(configKeyProblem)) }),
   v.object({ command: v.literal('domains:add'), ...ofApp, domain: Domain }),
   v.object({ command: v.literal('domains:remove'), ...ofApp, domain: Domain }),
-  v.object({ command: v.literal('run'), ...ofApp, line: Command }),
+  /** The input follows the request. Without `raw`, it is only noticed. */
+  v.object({ command: v.literal('run'), ...ofApp, line: Command, raw: flag }),
+  /** `name` is that of a further database. */
+  v.object({ command: v.literal('pg:dump'), ...ofApp, name: v.optional(validatedText(furtherNameProblem)) }),
 ]);
 export type TerminalRequest = v.InferOutput<typeof TerminalRequest>;
 export type CommandName = TerminalRequest['command'];

@@ -1,22 +1,83 @@
+import { stripColours } from '../../core/parse/lines';
+import { HIDDEN } from '../../core/model/redact';
 import { hideGivenValues } from '../../core/hiding/hideValues';
+import { LIMITS } from '../../protocol/rules';
+import { readEnvironments } from '../apps/environments';
 import { HidingQueue } from '../apps/hideOutput';
-import { runCommand } from '../apps/oneOff';
-import type { Stream } from '../stream';
+import { runInContainer } from '../apps/oneOff';
+import { sendBytes, type Stream } from '../stream';
+import { lines } from '../system/lines';
+import { reportIfUnexpected } from '../system/unexpected';
 import { keptInLog } from './keepInLog';
-import { readKnownValues } from './knownValues';
 import type { Operation } from './operation';
 import type { RequestOf, TerminalResult } from './request';
+import { unlessStalled } from './stalledReader';
 
-export function runInApp(operation: Operation, { line }: RequestOf<'run'>): Promise<TerminalResult> {
-  const { stream, app } = operation;
-  return keptInLog(operation, `run ${line}`, async () => {
-    const values = await readKnownValues(app.name);
-    const queue = new HidingQueue(
-      (text) => hideGivenValues(text, values),
-      ({ text }) => stream.send({ event: 'output', text }),
-    );
-    const send: Stream['send'] = (event) => (event.event === 'output' ? queue.add(event) : stream.send(event));
-    const { exitCode } = await runCommand({ ...stream, send }, app.name, line).finally(() => queue.flush());
-    return { lines: [], exitCode };
+/** What plain `run` may do to the data of a command. */
+const CHANGES = {
+  input: 'ignored the input',
+  hidden: 'hidden values in the output',
+  split: `split lines of more than ${LIMITS.lineLength} characters`,
+  characters: 'removed or replaced characters that are not plain text',
+} as const;
+type Change = keyof typeof CHANGES;
+
+/** The second one stands for bytes that are not UTF-8. */
+const NOT_PLAIN = /[^\P{C}\t]|\uFFFD/u;
+
+const countHidden = (text: string): number => text.split(HIDDEN).length;
+
+async function hasInput({ body }: Stream): Promise<boolean> {
+  for await (const chunk of body) if (chunk.length > 0) return true;
+  return false;
+}
+
+async function runPlain(stream: Stream, app: string, command: string): Promise<number> {
+  const changes = new Set<Change>();
+  hasInput(stream).then((has) => has && changes.add('input'), reportIfUnexpected);
+  const { values, publicNames } = (await readEnvironments(app)).hiding;
+  const hide = (text: string): string => {
+    const hidden = hideGivenValues(text, values, publicNames);
+    if (countHidden(hidden) > countHidden(text)) changes.add('hidden');
+    return hidden;
+  };
+  const queue = new HidingQueue(hide, ({ text }) => stream.send({ event: 'output', text }));
+  async function* notingReturns(output: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+    for await (const chunk of output) {
+      if (chunk.includes('\r')) changes.add('characters');
+      yield chunk;
+    }
+  }
+  const read = async (output: AsyncIterable<Buffer>): Promise<void> => {
+    for await (const text of lines(notingReturns(output), LIMITS.lineLength, () => changes.add('split'))) {
+      if (NOT_PLAIN.test(stripColours(text))) changes.add('characters');
+      queue.add({ text });
+      await stream.drained();
+    }
+  };
+  const exitCode = await runInContainer(app, command, { signal: stream.signal, read }).finally(() => queue.flush());
+  const done = Object.entries(CHANGES).flatMap(([change, text]) => (changes.has(change as Change) ? text : []));
+  if (done.length > 0)
+    stream.send({
+      event: 'warning',
+      text: `"run" has ${done.join(', and ')}. To pass data through unchanged, use "run --raw".`,
+    });
+  return exitCode;
+}
+
+const runRaw = (stream: Stream, app: string, command: string): Promise<number> =>
+  runInContainer(app, command, {
+    signal: stream.signal,
+    stdin: stream.body,
+    async read(output, to) {
+      for await (const bytes of output) await sendBytes(stream, to, bytes);
+    },
   });
+
+export function runInApp(operation: Operation, { line, raw }: RequestOf<'run'>): Promise<TerminalResult> {
+  const run = raw ? runRaw : runPlain;
+  return keptInLog(operation, `run ${raw ? '--raw ' : ''}${line}`, async () => ({
+    lines: [],
+    exitCode: await unlessStalled(operation, (stream) => run(stream, operation.app.name, line)),
+  }));
 }

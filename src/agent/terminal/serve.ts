@@ -11,8 +11,9 @@ import { TerminalAdvice } from '../git/terminalAdvice';
 import type { Stream } from '../stream';
 import { MINUTE, now, SECOND, sleep } from '../system/timing';
 import { addAppDomain, removeAppDomain, restartApp, rollBackApp, scaleApp, setValues, unsetValues } from './changes';
+import { dumpAppDatabase } from './dump';
 import { printLogs } from './logs';
-import { nearest } from '../../core/model/nearest';
+import { suggest } from './parse';
 import type { Operation } from './operation';
 import type { TerminalRequest, TerminalResult } from './request';
 import { runInApp } from './run';
@@ -40,7 +41,7 @@ function findApp<T extends { readonly name: string }>(apps: readonly T[], given:
     'notFound',
     given === undefined
       ? `The cluster has several apps, so put -a APP right after the command's name. Its apps: ${joinNames(names)}.`
-      : `There is no app named ${given}. The nearest is ${nearest(given, names) ?? ''}. Run "deis apps" to list them all.`,
+      : `There is no app named ${given}.${suggest(given, names)} Run "deis apps" to list them all.`,
   );
 }
 
@@ -72,6 +73,8 @@ function operate(
       return removeAppDomain(operation, request);
     case 'run':
       return runInApp(operation, request);
+    case 'pg:dump':
+      return dumpAppDatabase(operation, request);
   }
 }
 
@@ -120,12 +123,12 @@ export function createTerminal(
     if (request.command === 'apps') return listApps(state, apps, request);
     const app = findApp(state.apps, request.app);
     const live = findApp(apps, app.name);
-    const isLong = request.command === 'run' || (request.command === 'logs' && request.follow);
+    const isLong = ['run', 'pg:dump'].includes(request.command) || (request.command === 'logs' && request.follow);
     // One session stays free, so that these can't keep out a rollback.
     if (isLong && longCommands >= TERMINAL_LIMITS.sessions - 1)
       throw new AgentError(
         'busy',
-        `This node already serves ${longCommands} commands of "run" and "logs --follow", which is its limit. End one of them, or use another node.`,
+        `This node already serves ${longCommands} commands of "run", "pg:dump" and "logs --follow", which is its limit. End one of them, or use another node.`,
       );
     const advice = new TerminalAdvice(app.name);
     const stream = { ...advice.addToWarnings(client), by: nameOfKey(key) };

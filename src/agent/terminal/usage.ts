@@ -13,6 +13,7 @@ export const FLAGS = {
   '--follow': { short: '-f', effect: `Goes on with new lines, for at most ${TERMINAL_LIMITS.minutes} minutes.` },
   '--skip-release-command': { effect: "Does not run the app's release command." },
   '--force': { effect: "Also erases data on the processes' disks, or replaces the address of a database." },
+  '--raw': { effect: 'Passes input, output and errors through byte for byte. It hides nothing, not even secrets.' },
 } as const;
 export type FlagName = keyof typeof FLAGS;
 export const flagOf = (name: FlagName): { short?: string; value?: string; effect: string } => FLAGS[name];
@@ -68,12 +69,40 @@ export const USAGES: Readonly<Record<CommandName | 'help', Usage>> = {
   'domains:add': { example: '-a APP www.example.com', summary: 'Gives the app a domain.', flags: ['--app'] },
   'domains:remove': { example: '-a APP www.example.com', summary: 'Removes a domain.', flags: ['--app'] },
   run: {
-    example: '-a APP COMMAND',
+    example: '-a APP [--raw] COMMAND',
     summary: "Runs a command in a new container, and exits with that command's code.",
+    flags: ['--app', '--raw'],
+    note: `The command gets at most ${TERMINAL_LIMITS.minutes} minutes. Without --raw, it gets no input, and both of its outputs arrive on stdout, as lines of text with the values hidden. ssh removes one level of quotes, so put the whole command in quotes: deis run -a APP "ls -l | grep 'json'"`,
+  },
+  'pg:dump': {
+    example: '-a APP [NAME] > app.dump',
+    summary: "Writes the app's database to stdout, in pg_dump's custom format.",
     flags: ['--app'],
-    note: `The command gets no input and at most ${TERMINAL_LIMITS.minutes} minutes, and its output has the values hidden. ssh removes one level of quotes, so put the whole command in quotes: deis run -a APP "psql \\$DATABASE_URL -c 'SELECT 1'"`,
+    note: 'NAME chooses a further database of the app. Nothing in the dump is hidden. pg_restore reads it, and so does Restore Database in VS Code.',
   },
 };
+
+/** The commands that people know from other hosts, and how their job is done here. */
+export const OTHER_WAYS: readonly (readonly [names: RegExp, advice: string])[] = [
+  [/create|destroy/, 'No command of the terminal creates or destroys anything. Do that in VS Code.'],
+  [
+    /(?:^|:)p?sql$|^(?:pg|db|postgres):(?:connect|console|shell)$|^dbshell$/,
+    `For a prompt, run Open psql in VS Code. If the app's image has psql, a script can be piped in: deis run -a APP --raw 'psql $DATABASE_URL' < script.sql`,
+  ],
+  [
+    /(?:^|:)(?:console|shell|bash|sh|ssh|exec|enter)$/,
+    'For a console, use Run Command in App in VS Code. Here, "deis run -a APP COMMAND" runs one command, and with --raw it also passes on input.',
+  ],
+  [
+    /(?:^|[:_])(?:restore|import)$/,
+    'To load a dump or a backup, run Restore Database in VS Code. To go back to earlier code, use "deis rollback".',
+  ],
+  [/(?:^|[:_])(?:dump|backups?|export)$/, 'To save the database, write: deis pg:dump -a APP > app.dump'],
+  [
+    /^(?:config|env)(?::(?:get|show|list))?$/,
+    '"deis info" lists the names of the values. To print one, which may be a secret, write: deis run -a APP --raw printenv NAME',
+  ],
+];
 
 export const usageOf = (name: keyof typeof USAGES): string => `deis ${name} ${USAGES[name].example}`;
 
@@ -93,7 +122,7 @@ export const listCommands = (): string[] => [
   ...asTable(Object.entries(USAGES).map(([name, { example, summary }]) => [`deis ${name} ${example}`, summary])),
   '',
   '"deis" stands for this ssh command. -a can be left out if the cluster has only one app.',
-  'All commands but help need a key that may operate apps. No command prints a value, but such a key can reach them all.',
+  'All commands but help need a key that may operate apps. Only run --raw and pg:dump hide no values, so such a key can reach them all.',
 ];
 
 export function explainCommand(name: keyof typeof USAGES): string[] {

@@ -27,7 +27,7 @@ function isRandom(word: string): boolean {
 }
 
 /** Hides what an app's users and services have sent it, which is in none of its values. */
-const hideCredentials = (text: string): string =>
+export const hideCredentials = (text: string): string =>
   text
     .replace(SECRET_HEADER, `$1${HIDDEN}`)
     .replaceAll(SECRET_FIELD, `$1$2${HIDDEN}`)

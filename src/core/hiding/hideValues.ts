@@ -150,5 +150,5 @@ export function hideGivenValues(
 }
 
 /** It also hides what looks like a secret. */
-export const hideValues = (output: string, values: readonly NamedValue[]): string =>
-  new Redactor().redact(hideGivenValues(output, values));
+export const hideValues = (output: string, values: readonly NamedValue[], publicNames?: readonly string[]): string =>
+  new Redactor().redact(hideGivenValues(output, values, publicNames));

@@ -35,7 +35,7 @@ async function shop(t: TestContext, files: Files = {}) {
   function start(line: string, input: Iterable<Buffer> | AsyncIterable<Buffer> = []) {
     const printed = { stdout: '', stderr: '', code: undefined as number | undefined };
     const left = new AbortController();
-    function ask(request: AsyncIterable<Buffer>): AsyncIterable<unknown> {
+    function ask(request: AsyncIterable<Buffer>): AsyncIterable<AgentEvent> {
       const events = new PassThrough({ objectMode: true });
       const send = (event: AgentEvent): void => void (events.writableEnded || events.write(event));
       void nodes
@@ -49,9 +49,7 @@ async function shop(t: TestContext, files: Files = {}) {
     }
     void runLine(line, GIT_KEY, {
       stdin: () => Readable.from(input),
-      stdout: (text) => void (printed.stdout += text),
-      stderr: (text) => void (printed.stderr += text),
-      isGone: () => false,
+      write: async (to, data) => void (printed[to] += Buffer.from(data).toString()),
       ask,
     }).then((code) => (printed.code = code));
     return { printed, leave: () => left.abort() };
@@ -232,7 +230,8 @@ describe('The commands', () => {
     await stdoutOf('config:set', 'A=sesame');
     const line = 'A is \u001b[31msesame\u001b[0m\u0007\u202e';
     node.program = { output: line, code: 3 };
-    assert.deepEqual(await deis('run env'), { stdout: 'A is [hidden]\n', stderr: '', code: 3 });
+    const { stdout, code } = await deis('run env');
+    assert.deepEqual([stdout, code], ['A is [hidden]\n', 3]);
     assert.match(node.keptLines.join('\n'), /runs: run env\n.*with exit code 3/);
     printInLogs(cluster, [line]);
     assert.match(await stdoutOf('logs'), /^\S+ web\.1 v2: A is \[hidden\]\n$/);

@@ -107,7 +107,9 @@ const inLines =
 
 /** Runs a command in a new container of the current release, and resolves with its exit code. */
 export async function runInContainer(app: string, command: string, attachment: Attachment): Promise<number> {
-  return await withContainer(await readRunData(app), command, attachment.stdin && 'pipe', (id) => attach(id, attachment));
+  return await withContainer(await readRunData(app), command, attachment.stdin && 'pipe', (id) =>
+    attach(id, attachment),
+  );
 }
 
 export async function runCommand(stream: Stream, app: string, command: string): Promise<{ exitCode: number }> {

@@ -43,11 +43,18 @@ async function sendChunk(stream: Stream, chunk: Buffer): Promise<void> {
 }
 
 /** Dumps a database of this node's PostgreSQL. */
-export async function writeDump(agent: Agent, id: string, signal: AbortSignal, onData: (chunk: Buffer) => Promise<void>): Promise<void> {
+export async function writeDump(
+  agent: Agent,
+  id: string,
+  signal: AbortSignal,
+  onData: (chunk: Buffer) => Promise<void>,
+): Promise<void> {
   await readDatabaseLogin(agent, id);
   const explain = (lines: string[]): AgentError =>
     explainDump(lines) ?? new AgentError('failed', `The dump failed. ${lines[0]}`);
-  await dumpGivingWay(databaseNameOf(id), signal, (options) => runInBackground(PG_DUMP, { ...options, onData }, explain));
+  await dumpGivingWay(databaseNameOf(id), signal, (options) =>
+    runInBackground(PG_DUMP, { ...options, onData }, explain),
+  );
 }
 
 export const dumpDatabase = (agent: Agent, stream: Stream, { app }: Input<'dumpDatabase'>): Promise<void> =>

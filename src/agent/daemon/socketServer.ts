@@ -35,7 +35,11 @@ export async function splitRequest(request: AsyncIterable<Buffer>): Promise<{ li
 type Handle = (stream: Stream, line: string, isStream: boolean) => Promise<unknown>;
 
 /** Replies with the events of `work`, and then with its result or its error. */
-export async function replyWithEvents(reply: ServerResponse, isStream: boolean, work: (stream: Omit<Stream, 'body'>) => Promise<unknown>): Promise<void> {
+export async function replyWithEvents(
+  reply: ServerResponse,
+  isStream: boolean,
+  work: (stream: Omit<Stream, 'body'>) => Promise<unknown>,
+): Promise<void> {
   const signal = signalOf(reply);
   const send = (event: AgentEvent): void => {
     if (reply.writableLength > MAX_UNREAD_BYTES) reply.destroy();

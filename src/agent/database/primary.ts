@@ -15,7 +15,10 @@ export async function findPrimary(addresses: readonly string[]): Promise<string>
   const answers = await Promise.all(addresses.map(isPrimary));
   const primary = addresses.find((_, index) => answers[index]);
   if (primary !== undefined) return primary;
-  throw new AgentError('noQuorum', "The database's primary can't be reached. Check the nodes, or try again in a minute.");
+  throw new AgentError(
+    'noQuorum',
+    "The database's primary can't be reached. Check the nodes, or try again in a minute.",
+  );
 }
 
 export async function requirePrimary(address: string): Promise<void> {

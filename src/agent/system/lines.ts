@@ -2,7 +2,11 @@ import { StringDecoder } from 'node:string_decoder';
 import { LIMITS } from '../../protocol/rules';
 
 /** The lines of a stream, without their line breaks. Those longer than `most` are split. */
-export async function* lines(stream: AsyncIterable<Buffer>, most: number = LIMITS.lineLength, onSplit?: () => void): AsyncGenerator<string> {
+export async function* lines(
+  stream: AsyncIterable<Buffer>,
+  most: number = LIMITS.lineLength,
+  onSplit?: () => void,
+): AsyncGenerator<string> {
   const decoder = new StringDecoder('utf8');
   let rest = '';
   for await (const chunk of stream) {

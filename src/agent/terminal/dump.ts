@@ -22,7 +22,8 @@ function requireDatabase({ app, stream }: Operation, name: string): void {
   const urls = urlsOf(app);
   const further = [...urls.keys()].filter((each) => each !== '');
   const advice = `The further databases of ${app.name} are: ${joinNames(further, Infinity)}. To dump one, write: deis pg:dump -a ${app.name} ${further[0] ?? ''}`;
-  if (urls.size === 0) throw new AgentError('notFound', `${app.name} has no database in the cluster. Run Add Database.`);
+  if (urls.size === 0)
+    throw new AgentError('notFound', `${app.name} has no database in the cluster. Run Add Database.`);
   if (!urls.has(name))
     throw new AgentError(
       'notFound',

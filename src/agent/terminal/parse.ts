@@ -8,7 +8,16 @@ import { LIMITS } from '../../protocol/rules';
 import { AgentError } from '../errors';
 import { nearest } from '../../core/model/nearest';
 import type { CommandName, TerminalRequest } from './request';
-import { DEFAULT_LINES, explainCommand, flagOf, listCommands, OTHER_WAYS, usageOf, USAGES, type FlagName } from './usage';
+import {
+  DEFAULT_LINES,
+  explainCommand,
+  flagOf,
+  listCommands,
+  OTHER_WAYS,
+  usageOf,
+  USAGES,
+  type FlagName,
+} from './usage';
 
 /** The command of `run`, and the words before it. */
 const MAX_LINE = LIMITS.command + 1_000;
@@ -31,7 +40,8 @@ export function suggest(given: string, names: readonly string[]): string {
 function findCommand(word: string): Name {
   if (Object.hasOwn(USAGES, word)) return word as Name;
   const [, advice] = OTHER_WAYS.find(([names]) => names.test(word)) ?? [];
-  const next = advice === undefined ? `${suggest(word, Object.keys(USAGES))} Run "deis help" to list them all.` : ` ${advice}`;
+  const next =
+    advice === undefined ? `${suggest(word, Object.keys(USAGES))} Run "deis help" to list them all.` : ` ${advice}`;
   throw refusal(`There is no command ${shown(word)}.${next}`);
 }
 

@@ -76,7 +76,10 @@ export async function runLine(line: string, fingerprint: string, terminal: Termi
     await terminal.write('stdout', `${parsed.help.join('\n')}\n`);
     return 0;
   } catch (error) {
-    await terminal.write('stderr', `Error: ${asPlainLine(messageOf(error instanceof AgentError ? error : lostAgent()))}\n`);
+    await terminal.write(
+      'stderr',
+      `Error: ${asPlainLine(messageOf(error instanceof AgentError ? error : lostAgent()))}\n`,
+    );
     return 1;
   }
 }

@@ -57,7 +57,9 @@ export const APP_CALLS = {
       /** Further names and values: those of processes that Swarm still lists, also of failed releases, and the databases' spare logins. */
       others: v.array(v.tuple([v.string(), v.string()])),
       /** Those of all these values that must be hidden, and the texts that stay readable. Agents before version 9 leave it out. */
-      hiding: v.optional(v.object({ values: v.array(v.tuple([v.string(), v.string()])), publicNames: v.array(v.string()) })),
+      hiding: v.optional(
+        v.object({ values: v.array(v.tuple([v.string(), v.string()])), publicNames: v.array(v.string()) }),
+      ),
       /** The releases whose values are among these. */
       versions: v.array(v.number()),
     }),

@@ -37,7 +37,8 @@ async function secondsOf(work: () => Promise<unknown>): Promise<number> {
   return (performance.now() - start) / 1000;
 }
 
-const SUM_ANONYMOUS = "cat /proc/[0-9]*/status 2> /dev/null | awk '/^RssAnon/ { kb += $2 } END { print kb / 1024 }'";
+export const SUM_ANONYMOUS =
+  "cat /proc/[0-9]*/status 2> /dev/null | awk '/^RssAnon/ { kb += $2 } END { print kb / 1024 }'";
 
 export async function measureMemory({ nodes }: Pick<Contender, 'nodes'>): Promise<number> {
   await sleep(IDLE_MS);

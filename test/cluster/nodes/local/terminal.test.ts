@@ -6,9 +6,11 @@ import { visit } from '../../apps/apps';
 import { createRepository, remoteAt } from '../../git/userGit';
 import { eventually } from '../../rig/eventually';
 import { containers, nodesOf } from '../../rig/nodes';
+import { stage } from '../../rig/stage';
 import { runSteps } from '../../rig/steps.mjs';
 import { context, sharedCluster } from '../../rig/window';
-import { aliasAt, filesOfShop, type Ended } from '../../terminal/shell';
+import { dumpsRows, givesWay, passesBytes, waitsForReader } from '../../terminal/data';
+import { aliasAt, filesOfShop, pipeThrough, type Ended } from '../../terminal/shell';
 
 const MAIL_KEY = 'mk_live_4f9a7c21e8';
 
@@ -91,7 +93,7 @@ it('Apps are operated from a terminal', { timeout: 1_200_000 }, async (story) =>
         assert.match(refusalOf(await deis('info')), /^Error: This key can only push, and may not operate apps/);
         assert.match(stdoutOf(await deis('help')), /deis ps:scale -a APP web=4/);
         await setRight(true);
-        const [, port = '', host = ''] = /^alias deis='ssh -p (\d+) deis-git@(\S+)'$/.exec(alias) ?? [];
+        const [, port = '', host = ''] = /^alias deis='ssh -T -p (\d+) deis-git@(\S+) --'$/.exec(alias) ?? [];
         assert.match(stdoutOf(await aliasAt(host, Number(port))('apps')), /^shop +v1 +web=3/m);
       },
     },
@@ -112,7 +114,7 @@ it('Apps are operated from a terminal', { timeout: 1_200_000 }, async (story) =>
         const check = `[ "$QUOTED" = 'it'"'"'s "so" $HOME' ] && echo 'a  b'\nprintf '%s' "$LINES" | wc -l\necho "$LINES"\nexit 7`;
         assert.deepEqual(await deis('run', '-a', 'shop', check), {
           stdout: 'a  b\n1\n[hidden]\n[hidden]\n',
-          stderr: '',
+          stderr: 'Warning: "run" has hidden values in the output. To pass data through unchanged, use "run --raw".\n',
           code: 7,
         });
         assert.equal(
@@ -145,6 +147,33 @@ it('Apps are operated from a terminal', { timeout: 1_200_000 }, async (story) =>
         );
       },
     },
+    shared: {
+      title: 'Ctrl+C ends a silent command over a shared connection',
+      async run(t) {
+        const sharing = ['ControlMaster=auto', 'ControlPersist=120', `ControlPath=${stage.folder}/ssh`];
+        const options = sharing.flatMap((option) => ['-o', option]);
+        t.after(() => aliasAt(node.address, 2222, [...options, '-O', 'exit'])());
+        const shared = aliasAt(node.address, 2222, options);
+        stdoutOf(await shared('apps'));
+        const command = shared.start(['run', 'sleep 600']);
+        await eventually(async () => assert.notEqual(await listCommands(), ''));
+        command.kill('SIGINT');
+        await eventually(
+          async () => assert.deepEqual([await listCommands(), await countSessions()], ['', '0']),
+          30_000,
+        );
+      },
+    },
+    together: {
+      title: 'Commands that arrive together wait for their turn',
+      async run() {
+        for (const ended of await Promise.all(Array.from({ length: 24 }, () => deis('apps')))) stdoutOf(ended);
+      },
+    },
+    raw: { title: 'run --raw passes bytes through', run: () => passesBytes(deis) },
+    slow: { title: 'A reader that pauses gets all output', run: () => waitsForReader(deis) },
+    dump: { title: 'A dump from any node restores to the same rows', run: () => dumpsRows(cluster) },
+    stalled: { title: 'A stalled reader does not hold up a migration', run: () => givesWay(cluster, deis) },
     limit: {
       title: 'Followed logs leave room for another command, and end with the right',
       async run() {
@@ -156,6 +185,19 @@ it('Apps are operated from a terminal', { timeout: 1_200_000 }, async (story) =>
         await setRight(false);
         for (const { stderr, code } of await Promise.all(followers.map(({ ended }) => ended)))
           assert.deepEqual([/may not operate apps/.test(stderr), code], [true, 1]);
+        await setRight(true);
+      },
+    },
+    rawRight: {
+      title: 'A raw command ends with the right, even if its reader has stalled',
+      async run() {
+        const hasEnded = (async () => {
+          await eventually(async () => assert.notEqual(await listCommands(), ''));
+          await setRight(false);
+          await eventually(async () => assert.equal(await listCommands(), ''), 30_000);
+        })();
+        const { stderr, code } = await pipeThrough([...deis.command, 'run', '--raw', 'yes'], '', hasEnded);
+        assert.deepEqual([/may not operate apps/.test(stderr.toString()), code], [true, 1]);
         await setRight(true);
       },
     },

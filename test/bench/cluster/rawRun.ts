@@ -1,0 +1,83 @@
+/** Runs in the rig, and prints the rows of the bench as JSON. */
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { createRepository, SSH } from '../../cluster/git/userGit';
+import { image, nodesOf, onNode } from '../../cluster/rig/nodes';
+import { context, sharedCluster } from '../../cluster/rig/window';
+import { aliasAt, filesOfShop, MB, pipeThrough } from '../../cluster/terminal/shell';
+import { median, SUM_ANONYMOUS } from './figures';
+
+const ROUNDS = 5;
+const PAUSE_MS = 5_000;
+
+await image.build();
+const cluster = await sharedCluster('benchraw', { instances: 3 });
+const { id, operator } = cluster;
+const { key, git, commitFiles, addRemote } = await createRepository(cluster, 'pipe');
+await addRemote();
+await operator.git.setRight(id, key.fingerprint, true, context.signal);
+await commitFiles(filesOfShop('page', false));
+assert.match(await git('push', 'deis', 'main'), /Released/);
+const [node = assert.fail()] = await nodesOf(id);
+const publicKey = readFileSync(`${process.env['HOME'] ?? ''}/.ssh/id_ed25519.pub`, 'utf8');
+await cluster.onNode(node.name, 'sh', '-c', 'printf "\\n%s" "$0" >> ~/.ssh/authorized_keys', publicKey);
+operator.dispose();
+
+const [tag = assert.fail()] =
+  /\S*pipe\S*/.exec(await onNode(node, 'docker', 'images', '--format={{.Repository}}:{{.Tag}}')) ?? [];
+const ours = [...aliasAt(node.address).command, 'run', '-a', 'pipe', '--raw', 'cat'];
+const plain = [
+  'ssh',
+  '-oStrictHostKeyChecking=accept-new',
+  '-oLogLevel=ERROR',
+  ...SSH.slice(1),
+  `core@${node.address}`,
+];
+plain.push(`sudo docker run --rm --interactive --log-driver=none --entrypoint=cat ${tag}`);
+const input = randomBytes(200 * MB);
+
+/** Gives the megabytes a second, with the login and the container's start. */
+async function carry(command: readonly string[], bytes: Buffer, pause?: Promise<void>): Promise<number> {
+  const start = performance.now();
+  const { stdout, stderr, code } = await pipeThrough(command, bytes, pause);
+  const seconds = (performance.now() - start) / 1000;
+  assert.deepEqual([code, stdout.equals(bytes)], [0, true], `${stderr}`);
+  return bytes.length / MB / seconds;
+}
+
+/** The most that all processes of the node have taken. */
+async function measureMemory(megabytes: number): Promise<number> {
+  const carried = { isDone: false };
+  const carrying = carry(ours, input.subarray(0, megabytes * MB), sleep(PAUSE_MS)).finally(
+    () => (carried.isDone = true),
+  );
+  let most = 0;
+  while (!carried.isDone) most = Math.max(most, Number(await onNode(node, 'sh', '-c', SUM_ANONYMOUS)));
+  await carrying;
+  return most;
+}
+
+const [small, large] = [await measureMemory(20), await measureMemory(200)];
+const rounds: { ours: number; plain: number }[] = [];
+while (rounds.length < ROUNDS) rounds.push({ ours: await carry(ours, input), plain: await carry(plain, input) });
+
+const plainRate = median(rounds.map((round) => round.plain));
+const note = `200 MB through cat, the median of ${ROUNDS} rounds`;
+const paused = `all its processes at their peak, with a reader that pauses for ${PAUSE_MS / 1000} s`;
+const rows = [
+  { name: 'ssh and docker run', value: plainRate, unit: 'MB/s', note },
+  {
+    name: 'run --raw',
+    value: median(rounds.map((round) => round.ours)),
+    unit: 'MB/s',
+    limit: plainRate / 2,
+    isMinimum: true,
+    note,
+  },
+  { name: "a node's memory during run --raw of 20 MB", value: small, unit: 'MB', note: paused },
+  { name: "a node's memory during run --raw of 200 MB", value: large, unit: 'MB', limit: 1.15 * small, note: paused },
+];
+// The nodes end with the rig.
+process.stdout.write(JSON.stringify(rows), () => process.exit());

@@ -74,7 +74,7 @@ export async function dumpsRows(cluster: OpenCluster): Promise<void> {
   const { stdout, stderr, code } = await pipeThrough([...deis.command, 'pg:dump'], '', sleep(PAUSE_MS));
   assert.equal(code, 0, `${stderr}`);
   assert.match(`${stderr}`, /^Warning: .* further databases of shop are: cache\./);
-  const restore = ['docker', 'exec', '-i', standby.id, `${POSTGRES_PROGRAMS}/pg_restore`, '--file=/dev/null'];
+  const restore = ['docker', 'exec', '-i', standby.container, `${POSTGRES_PROGRAMS}/pg_restore`, '--file=/dev/null'];
   assert.equal((await pipeThrough(restore, stdout)).code, 0);
   const path = `${stage.folder}/shop.dump`;
   writeFileSync(path, stdout);

@@ -72,7 +72,7 @@ export const USAGES: Readonly<Record<CommandName | 'help', Usage>> = {
     example: '-a APP [--raw] COMMAND',
     summary: "Runs a command in a new container, and exits with that command's code.",
     flags: ['--app', '--raw'],
-    note: `The command gets at most ${TERMINAL_LIMITS.minutes} minutes. Without --raw, it gets no input, and both of its outputs arrive on stdout, as lines of text with the values hidden. ssh removes one level of quotes, so put the whole command in quotes: deis run -a APP "ls -l | grep 'json'"`,
+    note: `The command gets at most ${TERMINAL_LIMITS.minutes} minutes. Without --raw, it gets no input, and both of its outputs arrive on stdout, as lines of text with the values hidden. ssh removes one level of quotes, so put the whole command in quotes: deis run -a APP "date '+%d %B'"`,
   },
   'pg:dump': {
     example: '-a APP [NAME] > app.dump',

@@ -61,6 +61,8 @@ function judgeValue(text: string, keys: readonly string[]): string | undefined {
 function judgeCommand(text: string, keys: readonly string[]): string | undefined {
   if (referencesIn(text).length > 0 || findAlmostReference(text, keys) !== undefined)
     return 'has a reference, but references work only in "env". Give it a name there, and write $NAME in the command.';
+  if (/[\u00A0\u200B\uFEFF]/.test(text))
+    return 'has a no-break space or an invisible character, as text from a web page often does. Type that line again.';
   // A line break or a tab is meant, unless it stands in the middle of a path.
   return /(?![\n\t])\p{Cc}|[\w.]\t\w|[\w.]\n[\w-]{1,50}\.(?:[cm]?[jt]s|py|sh|sql)\b/u.test(text)
     ? BACKSLASH

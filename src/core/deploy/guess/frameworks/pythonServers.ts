@@ -1,4 +1,6 @@
 /** How Python's frameworks are served. */
+import { findPackage, type Code } from '../facts/code';
+import { unfit, type Unfit } from './outputs';
 
 export interface PythonServer {
   /** The framework's name. */
@@ -58,4 +60,18 @@ export function findAppObject(className: string, file: string, text: string): Ap
     .replace(/(?:\/__init__)?\.py$/, '')
     .replaceAll('/', '.');
   return { folder, target: `${module}:${called}`, isFactory: name === undefined };
+}
+
+/** For a project whose start was not recognized. Undefined if it lists no web server either. */
+export function lacksKnownStart(code: Code): Unfit | undefined {
+  const servers = 'gunicorn uvicorn hypercorn daphne granian waitress';
+  const found = findPackage(code, servers) ?? findPackage(code, 'django flask fastapi');
+  if (found === undefined) return undefined;
+  const line = /uvicorn|hypercorn|daphne|fastapi/.test(found.name)
+    ? 'uvicorn app.main:app --host 0.0.0.0 --port $PORT'
+    : 'gunicorn shop.wsgi --bind 0.0.0.0:$PORT';
+  return unfit(
+    `a Python project that lists ${found.name}, but its files don't show how it starts`,
+    `Add a Procfile with a line such as "web: ${line}", or a Dockerfile.`,
+  );
 }

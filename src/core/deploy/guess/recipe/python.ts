@@ -5,6 +5,7 @@ import { isPlain } from '../facts/project';
 import type { PythonFacts } from '../facts/python';
 import { MAX_LISTS, mayInstall, type PackageList } from '../facts/pythonLists';
 import { recognize } from '../frameworks/frameworks';
+import { lacksKnownStart } from '../frameworks/pythonServers';
 import { runsPython } from './commands';
 import { chooseDebianForPython, type DebianPackages } from './debian';
 import type { Misfit } from './misfit';
@@ -101,7 +102,7 @@ export function choosePython(folder: Outline, code: Code): PythonRecipe | Misfit
   const { python, names, web } = folder;
   if (python === undefined || startsNode(web)) return undefined;
   const start = choosePythonStart(python, web);
-  if (start === undefined) return hasPage(folder) ? undefined : { misfit: 'noPythonServer' };
+  if (start === undefined) return hasPage(folder) ? undefined : (lacksKnownStart(code) ?? { misfit: 'noPythonServer' });
   const { source } = python;
   const image = choosePythonVersion(python);
   const hasList = python.list !== undefined;

@@ -220,6 +220,7 @@ export type Obstacle = { source: string } & (
   | { kind: 'phpFpm' }
   | { kind: 'ofFramework'; text: string }
   | { kind: 'otherPort'; name: string; app: string }
+  | { kind: 'hostInCommand'; type: string; host: string; store: 'database' | 'redis' | undefined }
   | { kind: 'migratesInBuild' }
   | { kind: 'noMigrationFiles' }
   | { kind: 'siblingOutOfRange'; folder: string }

@@ -72,13 +72,31 @@ function leaveOutSetup({ name: service, source, fields }: ActiveService): Findin
   return [leaveOut({ kind: 'unusedKeys', source, service, keys })];
 }
 
+/** As in `://db`, `user@db`, `--host db`, `host=db` and `db:5432`. */
+const HOST_IN_COMMAND = /(?::\/\/(?:[^\s/]{0,200}@)?|host[= ]|\s-h )([\w.-]+)|(?<![\w.-])([\w.-]+):\d/gi;
+
+/** A value gets the address that the cluster has, but a command runs as it is written. Earlier versions accepted it, so a program goes on. */
+function warnOfHostInCommands({ role, hosts }: ActiveService, apps: readonly App[]): Finding[] {
+  const store = role === 'postgres' ? 'database' : role === 'redis' ? role : undefined;
+  const commands = apps.flatMap(({ processes: { types, release } }) => [
+    ...types,
+    ...(release === undefined ? [] : [{ ...release, type: 'release' }]),
+  ]);
+  return commands.flatMap(({ type, command = '', source }) => {
+    const named = [...command.matchAll(HOST_IN_COMMAND)].map(([, afterSign, beforePort]) => afterSign ?? beforePort);
+    const host = hosts.find((each) => named.includes(each));
+    return host === undefined ? [] : ({ warning: { kind: 'hostInCommand', source, type, host, store } } as const);
+  });
+}
+
 /** `isSite`: the only apps that get requests are pages and their API, which browsers can be given a way to. */
 export function judgeOtherServices(others: readonly ActiveService[], apps: readonly App[], isSite: boolean): Finding[] {
   const hasPostgres = others.some(({ role }) => role === 'postgres');
-  return others.flatMap((service) => {
+  const judged = others.flatMap((service) => {
     if (service.role === 'tool') return leaveOut({ kind: 'tool', source: service.source, service: service.name });
     if (service.role === 'proxy') return judgeProxy(service, apps, isSite);
     if (service.role === 'store') return judgeOtherStore(service, apps, hasPostgres);
     return leaveOutSetup(service);
   });
+  return [...judged, ...others.flatMap((service) => warnOfHostInCommands(service, apps))];
 }

@@ -58,6 +58,8 @@ const OBSTACLES: Wording<Obstacle> = {
     `${app} also uses the service ${service}, but the plan would point the values for both services to the same ${STORE_WORDS[store].title}.`,
   hostInCode: ({ store }) =>
     `The host of the ${STORE_WORDS[store].title} is written in the code, but the one in the cluster has another address and password. Change this line so that it reads ${STORE_WORDS[store].variable}.`,
+  hostInCommand: ({ type, host, store }) =>
+    `The ${type} command has the host ${host}, which does not exist in the cluster. ${store === undefined ? 'Remove that part of the command, or give it a server outside the cluster.' : `Change the command so that it takes the address of the ${STORE_WORDS[store].title} from $${STORE_WORDS[store].variable}.`}`,
   hostedDriver: ({ library }) =>
     `The app uses ${library}, which speaks HTTPS or WebSocket and can't reach the cluster's PostgreSQL. Switch to pg, or give the app your own ${DATABASE_VARIABLE}.`,
   otherDatabase: ({ library }) =>

@@ -56,6 +56,7 @@ import { scheduleReboots } from './ui/reboots/scheduleReboots';
 import { resizeNodes } from './ui/nodes/resizeNodes';
 import { giveReservedIpToken, withdrawReservedIpToken } from './ui/reservedIp/reservedIpToken';
 import { searchAppLogs } from './ui/traffic/searchLogs';
+import { askCodingAgent } from './ui/tools/askAgent';
 import { writeAppFile } from './ui/deploy/writeAppFile';
 
 export { dashboardPanels, quorumPanels };
@@ -117,6 +118,7 @@ export const commands: Readonly<Record<string, Command>> = {
   'deis.app.deployTo': deployAppTo,
   'deis.app.deployFolder': deployFolder,
   'deis.app.writeFile': writeAppFile,
+  'deis.app.askAgent': askCodingAgent,
   'deis.planDeploy': showPlan,
   ...appCommands,
   'deis.app.searchLogs': searchAppLogs,

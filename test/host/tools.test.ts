@@ -99,7 +99,11 @@ describe('The tools for coding agents on a cluster', () => {
   );
 
   async function prepare(name: string, given: object) {
-    const tool = createTool({ operator }, name, async (id, args) => (calls.push([id, args]), await answer()));
+    const tool = createTool(
+      { operator } as Services,
+      name,
+      async (id, args) => (calls.push([id, args]), await answer()),
+    );
     const input = { app: 'shop', ...given };
     const { title, message } = (await tool.prepareInvocation({ input }, token))?.confirmationMessages ?? {};
     return {

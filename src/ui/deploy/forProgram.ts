@@ -1,7 +1,8 @@
 /** The deploy and its plan for programs, which are asked nothing. */
 import { stat } from 'node:fs/promises';
 import path from 'node:path';
-import type { DeployCaller, DeployDisplay } from '../../core/deploy/flow/shared/caller';
+import type { GivenValues, OpenSecret } from '../../core/deploy/file/proposal';
+import type { DeployCaller, DeployDisplay, DeployQuestions } from '../../core/deploy/flow/shared/caller';
 import type { DeployRequest, FolderRequest } from '../../core/deploy/flow/shared/deployment';
 import { programQuestions } from '../../core/deploy/flow/programQuestions';
 import { describeForProgram } from '../../core/deploy/guess/plan/plan';
@@ -15,11 +16,16 @@ import type { Operator } from '../../core/operator';
 import { findLastDeploy } from '../apps/lastDeploys';
 import type { Arguments } from '../arguments';
 import type { Command, Services } from '../calls/services';
+import { stuckFolders } from '../calls/stuck';
 import { withProgress } from '../progress';
 import type { Call } from '../target';
 import { readDeployArguments } from './deployArguments';
 import { findCluster } from './deployCluster';
 import { showRollout } from './showRollout';
+
+type ProgramCall = Extract<Call, { by: 'program' }>;
+type PlanRequest = FolderRequest & { readonly app: string };
+type AskForSecrets = (required: readonly OpenSecret[]) => Promise<GivenValues>;
 
 /** What a user would be notified of is added to `warnings`. */
 export function callerOf(services: Services, { databases }: Operator, warnings: string[] = []): DeployCaller {
@@ -44,7 +50,7 @@ async function requestPlan(
   cluster: ClusterSnapshot | undefined,
   app: string,
   args: Arguments,
-): Promise<FolderRequest & { readonly app: string }> {
+): Promise<PlanRequest> {
   if (cluster !== undefined && !hasAbility(cluster, 'databases'))
     throw invalidInput(`${cluster.name} does not run Docker Swarm, so it has no plans. Deploy without "plan".`);
   refuse(plans.rules.appNameProblem(app));
@@ -55,7 +61,23 @@ async function requestPlan(
   return { usesPlan: true, cluster, app, source: { kind: 'docker', folder }, subfolders, lacksBucket };
 }
 
-export async function deployForProgram(services: Services, call: Extract<Call, { by: 'program' }>): Promise<unknown> {
+/** Every refusal stays, also that of a value which `ask` does not give. */
+const withSecrets = (questions: DeployQuestions, ask: AskForSecrets): DeployQuestions => ({
+  ...questions,
+  async confirmFile(proposal, cluster) {
+    // The user is not asked for a deploy that is refused anyway.
+    const answer = await questions.confirmFile({ ...proposal, secrets: [] }, cluster);
+    const required = proposal.secrets.filter(({ isOptional }) => !isOptional);
+    const values = await ask(required);
+    const secrets = required.filter(({ app, name }) => values.get(app)?.has(name) !== true);
+    return secrets.length === 0
+      ? { ...answer, values }
+      : await questions.confirmFile({ ...proposal, secrets }, cluster);
+  },
+});
+
+/** `ask` is for a caller whose user can enter the values that deis.jsonc asks for. */
+export async function deployForProgram(services: Services, call: ProgramCall, ask?: AskForSecrets): Promise<unknown> {
   const given = readDeployArguments(services, call.args);
   const cluster = await findCluster(services, call);
   if (cluster === undefined) return undefined;
@@ -69,16 +91,19 @@ export async function deployForProgram(services: Services, call: Extract<Call, {
       ? { usesPlan: false, cluster, app, source: await given.source() }
       : await requestPlan(core, planned, cluster, app, call.args);
   const warnings: string[] = [];
-  const results = await core.deploys.run(request, callerOf(services, core, warnings));
+  const { questions, ...caller } = callerOf(services, core, warnings);
+  if (request.source.kind === 'docker') stuckFolders.delete(request.source.folder);
+  const results = await core.deploys.run(request, {
+    ...caller,
+    questions: ask ? withSecrets(questions, ask) : questions,
+  });
   for (const result of results)
     for (const text of result.warnings ?? []) warnings.push(result.app === app ? text : `${result.app}: ${text}`);
   return warnings.length === 0 ? results.at(-1) : { ...results.at(-1), warnings };
 }
 
-/** Changes nothing. */
-export const showPlan: Command = async (services, call) => {
-  if (call.by === 'user')
-    throw invalidInput('This command is for programs. Run Deploy This Folder, which shows the plan first.');
+/** The folder, and the cluster and the app that the call names or implies. */
+export async function readPlanRequest(services: Services, call: ProgramCall): Promise<PlanRequest> {
   const args = call.args.allow('folder', 'cluster', 'app', 'subfolders');
   const folder = args.absolutePath('folder');
   const core = await services.operator.get();
@@ -89,9 +114,20 @@ export const showPlan: Command = async (services, call) => {
   const usual =
     findLastDeploy(services, { kind: 'docker', folder })?.app ??
     suggestAppName(core.plans.rules, path.basename(folder));
-  const request = await requestPlan(core, folder, cluster, args.string('app', usual ?? 'app'), args);
+  return await requestPlan(core, folder, cluster, args.string('app', usual ?? 'app'), args);
+}
+
+/** Changes nothing. */
+export async function planForProgram(services: Services, request: PlanRequest) {
+  const core = await services.operator.get();
   const caller = callerOf(services, core);
   return (
     (await core.deploys.readFile(request, caller)) ?? describeForProgram(await core.deploys.readPlan(request, caller))
   );
+}
+
+export const showPlan: Command = async (services, call) => {
+  if (call.by === 'user')
+    throw invalidInput('This command is for programs. Run Deploy This Folder, which shows the plan first.');
+  return await planForProgram(services, await readPlanRequest(services, call));
 };

@@ -3,8 +3,7 @@ import { realpath } from 'node:fs/promises';
 import * as vscode from 'vscode';
 import { describeBadAnswer } from '../../core/deploy/release/deployNotes';
 import type { Deployed } from '../../core/deploy/deployOperations';
-import { hideValues } from '../../core/hiding/hideValues';
-import type { describeForProgram, Note } from '../../core/deploy/guess/plan/plan';
+import { hideValues, type NamedValue } from '../../core/hiding/hideValues';
 import { invalidInput, isCancelled, messageOf } from '../../core/model/errors';
 import { joinNames } from '../../core/model/format';
 import { isInside } from '../localFiles';
@@ -16,15 +15,16 @@ import {
   findLosses,
   hidingValues,
   NO_CLUSTER,
+  readApps,
+  valuesOf,
   type Tool,
   type ToolCall,
 } from './toolCall';
-import type { describeFileForProgram } from '../../core/deploy/file/forProgram';
 import { APP_FILE } from '../../core/model/appFile';
-
-type Plan = ReturnType<typeof describeForProgram> | ReturnType<typeof describeFileForProgram>;
-
-const HOW_TO_CORRECT = `To correct a line of the plan, write ${APP_FILE} into the folder, or edit the one that is there.`;
+import { readArguments } from '../arguments';
+import { deployForProgram } from '../deploy/forProgram';
+import { askForSecrets } from './askForSecrets';
+import { appsOf, describeDropped, describeFolderPlan, readFolderPlan, type Plan } from './folderPlan';
 
 const MAX_DROPPED = 15;
 const DROPPED_LENGTH = 250;
@@ -43,35 +43,14 @@ async function findFolder({ args }: ToolCall): Promise<string> {
   throw invalidInput(`"folder" must be an open folder, or one inside it. Open folders: ${joinNames(open) || 'none'}.`);
 }
 
-const readPlan = async ({ command }: ToolCall, args: object): Promise<Plan> =>
-  (await command('deis.planDeploy', args).catch((error: unknown) => {
+const refusePlan =
+  (values: readonly NamedValue[]) =>
+  (error: unknown): never => {
     if (isCancelled(error)) throw error;
     throw invalidInput(
-      `No plan can be made. Remove the cause that is shown below.${asData(hideValues(messageOf(error), []))}`,
+      `No plan can be made. Remove the cause that is shown below.${asData(hideValues(messageOf(error), values))}`,
     );
-  })) as Plan;
-
-const listed = (label: string, notes: readonly Note[]): string[] =>
-  notes.map(({ text, source }) => `${label}: ${text}${source === '' ? '' : ` (${source})`}`);
-
-const describeDropped = ({ lines, leftOut }: Plan): string[] => [
-  ...listed('Left out', leftOut),
-  ...listed(
-    'Not chosen',
-    [...lines].filter(({ isChosen }) => !isChosen),
-  ),
-];
-
-/** The most important lines come last, because a long result loses its start. */
-const describePlan = (made: Plan): string =>
-  [
-    ...describeDropped(made),
-    ...listed(
-      'Planned',
-      made.lines.filter(({ isChosen }) => isChosen),
-    ),
-    ...listed('Refused', made.refusals),
-  ].join('\n');
+  };
 
 /** A confirmation has a limit, and deis_plan has the whole list. */
 function shortened(lines: readonly string[]): string[] {
@@ -81,36 +60,34 @@ function shortened(lines: readonly string[]): string[] {
   return lines.length > MAX_DROPPED ? [...shown, `${lines.length - MAX_DROPPED} more things are left out.`] : shown;
 }
 
-function findObstacle(made: Plan): string | undefined {
+/** `mayAsk`: the user can enter the values that a deis.jsonc asks for. */
+function findObstacle(made: Plan, mayAsk: boolean): string | undefined {
   const { isReleased, refusals, missing } = made;
   if ('file' in made && refusals.length > 0)
     return 'Only the user can agree to one of its changes, in Deploy This Folder.';
   if (!isReleased && refusals.length > 0)
     return "The cluster can't run all of it. Remove what the plan refuses, or tell the user.";
-  if (missing.length === 0) return undefined;
-  return `It needs ${joinNames(missing)} first. Call deis_setValues, or for a secret ask the user to run Deploy This Folder.`;
+  if (missing.length === 0 || ('file' in made && mayAsk)) return undefined;
+  const secret = mayAsk ? `write { "ask": true } into ${APP_FILE}` : 'ask the user to run Deploy This Folder';
+  return `It needs ${joinNames(missing)} first. Call deis_setValues, or for a secret ${secret}.`;
 }
-
-const appsOf = (made: Plan): string[] =>
-  'file' in made ? [...made.apps] : [...new Set(made.lines.flatMap(({ app, isChosen }) => (isChosen ? app : [])))];
 
 export const plan: Tool = (call) =>
   Promise.resolve({
     async run() {
-      const { core, args, signal } = call;
+      const { services, core, args, signal, mayAsk } = call;
       args.allow('cluster', 'app', 'folder', 'subfolders');
       const cluster = args.has('cluster') || clustersOf(core).length > 0 ? findCluster(call) : undefined;
-      const made = await readPlan(call, {
-        folder: await findFolder(call),
-        cluster: cluster?.id,
-        app: args.value('app'),
-        subfolders: args.value('subfolders'),
-      });
-      const next = cluster === undefined ? NO_CLUSTER : (findObstacle(made) ?? 'Call deis_deploy to carry it out.');
-      const said = `This is the plan for ${made.app}. Nothing was changed. ${next} ${HOW_TO_CORRECT}`;
-      if (cluster === undefined) return said + asData(hideValues(describePlan(made), []));
-      const outcome = Promise.resolve({ said, output: () => describePlan(made) });
-      return await hidingValues({ core, cluster, app: made.app }, signal, () => outcome, { apps: appsOf(made) });
+      const folder = await findFolder(call);
+      // A plan has no value of a file that can't be read.
+      const own = await core.deploys.readEnvValues(folder).catch(() => []);
+      const where = { folder, cluster: cluster?.id, app: args.value('app'), subfolders: args.value('subfolders') };
+      const found = await readFolderPlan(services, where).catch(refusePlan(own));
+      const { app } = found.plan;
+      const known = cluster === undefined ? [] : await readApps({ core, cluster, app }, appsOf(found.plan), signal);
+      const next =
+        cluster === undefined ? NO_CLUSTER : (findObstacle(found.plan, mayAsk) ?? 'Call deis_deploy to carry it out.');
+      return `This is the plan for ${app}. Nothing was changed. ${next} ${describeFolderPlan(found, [...own, ...valuesOf(known)])}`;
     },
   });
 
@@ -132,12 +109,17 @@ export const deploy: Tool = async (call) => {
     app: found.app,
     subfolders: call.args.value('subfolders'),
   };
-  const made = await readPlan(call, where);
-  const obstacle = findObstacle(made);
+  const made = (await call.command('deis.planDeploy', where).catch(refusePlan([]))) as Plan;
+  const obstacle = findObstacle(made, call.mayAsk);
   if (obstacle !== undefined) throw invalidInput(`Nothing was changed. ${obstacle} deis_plan shows the plan.`);
   const dropped = made.isReleased ? [] : describeDropped(made);
+  const typed: NamedValue[] = [];
   const start = async () => {
-    const deployed = (await call.command('deis.app.deploy', { ...where, plan: true })) as Deployed;
+    const deployed = (await deployForProgram(
+      call.services,
+      { by: 'program', args: readArguments({ ...where, plan: true }) },
+      call.mayAsk ? (secrets) => askForSecrets(found, secrets, typed) : undefined,
+    )) as Deployed;
     return {
       said: describeDeployed(deployed),
       advice: deployed.advice,
@@ -161,6 +143,6 @@ export const deploy: Tool = async (call) => {
       lines: [`Folder: ${where.folder}`, ...steps, ...shortened(dropped)],
       losses: await findLosses(found, { kind: 'deploy' }, call.signal, appsOf(made)),
     },
-    run: () => hidingValues(found, call.signal, start, { apps: appsOf(made) }),
+    run: () => hidingValues(found, call.signal, start, { given: typed, apps: appsOf(made) }),
   };
 };

@@ -8,7 +8,7 @@ import { joinNames } from '../../core/model/format';
 import { describeGaps, sumOfSteps, type LogFilter, type AppLogLine } from '../../core/model/traffic';
 import { readMinutes, FILTER_ARGUMENTS, readLogFilter } from '../traffic/logFilter';
 
-const LOG_LINES = { min: 1, max: 200, fallback: 50 };
+export const LOG_LINES = { min: 1, max: 200, fallback: 50 };
 /** Far more than are shown, so that the matches in hidden values hardly change which others are found. */
 const SEARCHED_LINES = 2_000;
 const WORST_MINUTES = 5;
@@ -18,7 +18,7 @@ const formatKnown = (lines: readonly AppLogLine[], isKnown: (line: AppLogLine) =
     .map((line) => formatLogLine(isKnown(line) ? line : { ...line, text: '(withheld: its release is gone)' }))
     .join('\n');
 
-async function readEnd({ core, cluster, app }: FoundApp, count: number, signal: AbortSignal): Promise<Outcome> {
+export async function readEnd({ core, cluster, app }: FoundApp, count: number, signal: AbortSignal): Promise<Outcome> {
   const log = parseLog(await core.apps.readLogs(cluster.id, app, count, signal));
   return {
     said:

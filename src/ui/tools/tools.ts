@@ -55,12 +55,12 @@ function describe({ app: { cluster, app }, verb, effect, lines = [], losses = []
 }
 
 export function createTool(
-  { operator }: Pick<Services, 'operator'>,
+  services: Services,
   name: string,
   command = async (id: string, args: object): Promise<unknown> => await vscode.commands.executeCommand(id, args),
 ): Required<vscode.LanguageModelTool<object>> {
   async function withAction<T>(
-    input: object,
+    { input, mayAsk }: { readonly input: object; readonly mayAsk: boolean },
     token: vscode.CancellationToken,
     use: (action: Action, key: string) => Promise<T>,
   ) {
@@ -70,7 +70,14 @@ export function createTool(
     const { signal } = controller;
     const subscription = token.onCancellationRequested(() => controller.abort());
     try {
-      const call = { core: await operator.get(), args: readArguments(input), signal, command };
+      const call = {
+        services,
+        core: await services.operator.get(),
+        args: readArguments(input),
+        signal,
+        mayAsk,
+        command,
+      };
       return await cancelledBy(signal, async () => await use(await tool(call), JSON.stringify([name, input])));
     } catch (error) {
       // The error's cause and its other fields may hold output, so they are left behind.
@@ -83,7 +90,7 @@ export function createTool(
 
   return {
     prepareInvocation: ({ input }, token) =>
-      withAction(input, token, ({ confirmation }, key) => {
+      withAction({ input, mayAsk: true }, token, ({ confirmation }, key) => {
         if (confirmation === undefined) return Promise.resolve({});
         const { title, markdown } = describe(confirmation);
         if (shown.size >= MAX_REMEMBERED) shown.clear();
@@ -91,8 +98,8 @@ export function createTool(
         return Promise.resolve({ confirmationMessages: { title, message: new vscode.MarkdownString(markdown) } });
       }),
 
-    invoke: ({ input }, token) =>
-      withAction(input, token, async (action, key) => {
+    invoke: ({ input, toolInvocationToken }, token) =>
+      withAction({ input, mayAsk: toolInvocationToken !== undefined }, token, async (action, key) => {
         // A confirmation may stay open for hours, while clusters, apps and files change.
         if (action.confirmation !== undefined && describe(action.confirmation).markdown !== shown.get(key))
           throw invalidInput(

@@ -1,0 +1,88 @@
+/** The prompt of Ask Coding Agent. Only our own words and checked names stand outside the marks for data. */
+import { readFile } from 'node:fs/promises';
+import path from 'node:path';
+import { hideValues, type NamedValue } from '../../core/hiding/hideValues';
+import { APP_FILE } from '../../core/model/appFile';
+import { isCancelled, messageOf } from '../../core/model/errors';
+import type { OperationContext } from '../../core/model/requests';
+import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { Services } from '../calls/services';
+import type { Stuck } from '../calls/stuck';
+import { appsOf, describeFolderPlan, GET_KEYS, readFolderPlan } from './folderPlan';
+import { LOG_LINES, readEnd } from './logTool';
+import { asData, readApps, valuesOf } from './toolCall';
+
+export interface Task extends Omit<Stuck, 'clusterId'> {
+  readonly app: string;
+  /** Absent: there is none yet. */
+  readonly cluster: ClusterSnapshot | undefined;
+}
+
+const WITHHELD = `The plan and all output are withheld, because the values to hide in them could not be read. Ask the user what has failed. If the app runs and the folder has no ${APP_FILE}, ${GET_KEYS}`;
+
+/** The skill without its front matter. */
+async function readPage({ context }: Services): Promise<string> {
+  const skill = await readFile(context.asAbsolutePath(path.join('media', 'skills', 'deis-deploy', 'SKILL.md')), 'utf8');
+  return skill.slice(skill.indexOf('# ')).trim();
+}
+
+/** A chat takes the prompt for the user's own words, and would attach the file or the tool that follows an @ or a #. */
+const quote = (text: string): string => asData(text.replaceAll(/(?<!\S)[@#](?=[^\s\d#])/g, '\\$&'));
+
+function describeTask({ folder, app, cluster, failure }: Task): string {
+  const where =
+    cluster === undefined ? 'a Deis cluster, which does not exist yet' : `the Deis cluster \`${cluster.id}\``;
+  const task = failure === undefined ? 'Make it work' : 'It does not work yet. Find the cause, and make it work';
+  return `I want to deploy a folder as the app \`${app}\` on ${where}. ${task}, by the instructions at the end of this message. This is the folder:${asData(folder)}`;
+}
+
+/** Rejects if the values to hide can't be read. */
+async function describeFindings(services: Services, task: Task, context: OperationContext): Promise<string[]> {
+  const { folder, app, cluster, subfolders, failure, logOf, apps = [], given = [] } = task;
+  const core = await services.operator.get();
+  const found = await readFolderPlan(services, { folder, app, cluster: cluster?.id, subfolders }).catch(
+    (error: unknown) => {
+      if (isCancelled(error)) throw error;
+      return messageOf(error);
+    },
+  );
+  const values: NamedValue[] = [...given, ...(await core.deploys.readEnvValues(folder))];
+  let log = '';
+  if (cluster !== undefined) {
+    const rest = await core.plans.findRestOfSite(cluster.id, app, context);
+    const all = [...apps, ...rest, ...(typeof found === 'string' ? [] : appsOf(found.plan)), logOf ?? app];
+    // The log is read first, so that it has no value that is newer than those to hide.
+    const end =
+      logOf === undefined
+        ? undefined
+        : await readEnd({ core, cluster, app: logOf }, LOG_LINES.fallback, context.signal);
+    const known = await readApps({ core, cluster, app }, all, context.signal);
+    values.push(...valuesOf(known));
+    log =
+      end?.output?.(
+        known.flatMap(({ versions }) => versions),
+        String,
+      ) ?? '';
+  }
+  const section = (title: string, text = ''): string[] =>
+    text === '' ? [] : [title + quote(hideValues(text, values))];
+  return [
+    ...section('## What has failed\n', failure),
+    ...section(`## The end of the log of ${logOf ?? app}\n`, log),
+    ...(typeof found === 'string'
+      ? section(
+          `## The plan\n\nNo plan can be made. If the app runs and the folder has no ${APP_FILE}, ${GET_KEYS}`,
+          found,
+        )
+      : [`## The plan\n\n${describeFolderPlan(found, values, quote)}`]),
+  ];
+}
+
+export async function writePrompt(services: Services, task: Task, context: OperationContext): Promise<string> {
+  const findings = await describeFindings(services, task, context).catch((error: unknown) => {
+    if (isCancelled(error)) throw error;
+    services.log.error('Could not read the values to hide in a prompt', error);
+    return [WITHHELD];
+  });
+  return [describeTask(task), ...findings, await readPage(services)].join('\n\n');
+}

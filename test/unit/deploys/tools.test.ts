@@ -1,41 +1,105 @@
 import assert from 'node:assert/strict';
-import { it } from 'node:test';
-import type { Operator } from '../../../src/core/operator';
-import { appCommands } from '../../../src/ui/apps/commands';
-import { readArguments } from '../../../src/ui/arguments';
-import type { Command } from '../../../src/ui/calls/services';
-import { deployApp } from '../../../src/ui/deploy/deploy';
-import { showPlan } from '../../../src/ui/deploy/forProgram';
-import { rollBack, scale, setValues } from '../../../src/ui/tools/changeTools';
-import { deploy } from '../../../src/ui/tools/deployTools';
-import type { Tool } from '../../../src/ui/tools/toolCall';
-import { answering, Computer, CONTEXT } from './computer';
-import { BROKEN, MemoryCluster } from './memoryCluster';
+import { readdirSync } from 'node:fs';
+import { describe, it } from 'node:test';
+import { AgentError } from '../../../src/agent/errors';
+import { draftIn, openEditor } from './codingAgent';
+import { answering, textOf } from './computer';
+import { BROKEN } from './memoryCluster';
 
-const COMMANDS: Record<string, Command> = { ...appCommands, 'deis.app.deploy': deployApp, 'deis.planDeploy': showPlan };
+const Dockerfile = 'FROM base\nEXPOSE 80\nCMD ["serve"]';
+const NODE_APP = {
+  'package.json': JSON.stringify({ scripts: { start: 'node server.js' }, dependencies: { express: '5', pg: '8' } }),
+  'server.js': 'new Pool({ connectionString: process.env.DATABASE_URL }); app.listen(process.env.PORT);',
+};
+const fileWith = (site: object): Record<string, string> => ({ 'deis.jsonc': JSON.stringify({ apps: { site } }) });
 
 it('The tools for coding agents deploy, configure, roll back and scale an app', async (t) => {
-  const cluster = await MemoryCluster.start(t);
-  const computer = new Computer(t, cluster, { Dockerfile: 'FROM base\nEXPOSE 80\nCMD ["serve"]', code: 'old' });
+  const { cluster, computer, useTool } = await openEditor(t, { Dockerfile, code: 'old' });
   await computer.deploy('', answering('Deploy'));
-  async function use(tool: Tool, input = {}): Promise<string> {
-    const action = await tool({
-      core: { ...computer.core, snapshots: () => [computer.core.snapshot()] } as unknown as Operator,
-      args: readArguments({ app: 'shop', ...input }),
-      signal: CONTEXT.signal,
-      command: (id, args) => computer.call(COMMANDS[id] ?? assert.fail(id), args),
-    });
-    return await action.run();
-  }
 
   computer.write({ code: 'new', [BROKEN]: '' });
-  await assert.rejects(use(deploy), /It failed[^]*The build has failed/);
+  assert.match((await useTool('deis_deploy')).text, /^Error: It failed[^]*The build has failed/);
   computer.remove(BROKEN);
-  assert.match(await use(deploy), /^shop v2 is running at/);
-  await use(setValues, { values: { TOKEN: 'two\nlines' } });
+  assert.match((await useTool('deis_deploy')).text, /^shop v2 is running at/);
+  await useTool('deis_setValues', { values: { TOKEN: 'two\nlines' } });
   assert.equal(cluster.running('shop')?.env['TOKEN'], 'two\nlines');
-  await use(rollBack, { release: 1 });
+  await useTool('deis_rollBack', { release: 1 });
   assert.equal(cluster.running('shop')?.code, 'old');
-  await use(scale, { processes: { web: 1 } });
+  await useTool('deis_scale', { processes: { web: 1 } });
   assert.deepEqual(cluster.record('shop').scale, { web: 1 });
+});
+
+describe('deis_plan', () => {
+  it('gives drafts and writes nothing, and checks a file without a cluster', async (t) => {
+    const files = { ...NODE_APP, '.env': 'NODE_ENV=production\nDB_NAME=site\nDB_PASSWORD=database' };
+    const { computer, useTool } = await openEditor(t, files, { hasCluster: false });
+    const { text } = await useTool('deis_plan');
+    assert.deepEqual(readdirSync(computer.folder).sort(), ['.env', '.git', 'package.json', 'server.js']);
+    assert.match(draftIn(text, 'Dockerfile'), /^FROM node[^]*NODE_ENV=production/m);
+    assert.match(draftIn(text, '.dockerignore'), /\.env/);
+    assert.match(draftIn(text, 'deis.jsonc'), /"site": \{[^]*"database": true/);
+
+    computer.write({ 'deis.jsonc': draftIn(text, 'deis.jsonc') });
+    const checked = (await useTool('deis_plan')).text;
+    assert.match(checked, /deis\.jsonc is valid/);
+    assert.equal(draftIn(checked, 'Dockerfile'), draftIn(text, 'Dockerfile'));
+    computer.write(fileWith({ databse: true }));
+    assert.match((await useTool('deis_plan')).text, /^Error: No plan[^]*mistake in line 1.*"databse"/);
+  });
+
+  it('drafts what runs without a file, and a deploy of that draft makes no new app', async (t) => {
+    const compose = 'services:\n  web:\n    build: .\n    ports: ["80:80"]\n  jobs:\n    build: jobs\n';
+    const files = { Dockerfile, 'jobs/Dockerfile': Dockerfile, 'compose.yaml': compose };
+    const { cluster, computer, useTool } = await openEditor(t, files);
+    await computer.deployAsProgram('shop');
+    const { text } = await useTool('deis_plan');
+    assert.match(text, /shop runs without a deis\.jsonc.*Keep the keys/);
+
+    computer.write({ 'deis.jsonc': draftIn(text, 'deis.jsonc') });
+    assert.match((await useTool('deis_deploy')).text, /is running at/);
+    assert.deepEqual(cluster.records.map(({ name }) => name).sort(), ['shop', 'shop-jobs']);
+  });
+});
+
+describe('deis_deploy with a value that the file asks for', () => {
+  const SECRET = 'typed-into-the-box';
+  const env = { STRIPE_KEY: { ask: true }, SENTRY_DSN: { ask: true, optional: true } };
+  const files = { Dockerfile, ...fileWith({ env, release: 'migrate --all' }) };
+
+  it('asks the user of a chat, after a confirmation that shows what becomes public and what runs', async (t) => {
+    const { cluster, useTool } = await openEditor(t, files);
+    const { text, confirmation, shown } = await useTool('deis_deploy', {}, answering(SECRET));
+    assert.match(confirmation, /It is public[^]*Run "migrate --all" before each release/);
+    assert.match(textOf(shown, 'input'), /^STRIPE_KEY for shop on one [^\n]*$/);
+    assert.match(text, /^shop v\d is running/);
+    assert.equal(cluster.running('shop')?.env['STRIPE_KEY'], SECRET);
+  });
+
+  it('stops without an answer, and opens no box outside a chat', async (t) => {
+    const { cluster, useTool } = await openEditor(t, files);
+    for (const user of [answering(), answering('')])
+      assert.match((await useTool('deis_deploy', {}, user)).text, /^Error: [^]*Nothing was changed.*STRIPE_KEY/);
+    const { text, shown } = await useTool('deis_deploy');
+    assert.match(text, /^Error: Nothing was changed\. It needs STRIPE_KEY first/);
+    assert.deepEqual([shown, cluster.records], [[], []]);
+  });
+
+  it('hides the value in the error of a deploy that has not stored it', async (t) => {
+    const { cluster, computer, useTool } = await openEditor(t, { Dockerfile });
+    await computer.deploy('', answering('Deploy'));
+    computer.write(fileWith({ env }));
+    cluster.before('prepareArchive', () => Promise.reject(new AgentError('buildFailed', 'It ended.', [`bad key ${SECRET}`])));
+    const { text } = await useTool('deis_deploy', {}, answering(SECRET));
+    assert.match(text, /^Error: [^]*bad key \[hidden\]/);
+    assert.deepEqual(await computer.readConfig('shop'), {});
+  });
+
+  it('asks for nothing if the deploy is refused anyway', async (t) => {
+    const { computer, useTool } = await openEditor(t, { Dockerfile, ...fileWith({ env, database: true }) });
+    computer.core.keptData.push('shop');
+    computer.core.databases.plan = async (_, app) => ({ app, further: [], existing: 'kept' });
+    const { text, shown } = await useTool('deis_deploy', {}, answering(SECRET));
+    assert.match(text, /has kept the data of an earlier app/);
+    assert.equal(textOf(shown, 'input'), '');
+  });
 });

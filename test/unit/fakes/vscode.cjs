@@ -33,10 +33,18 @@ class CancellationError extends Error {
 }
 
 class MarkdownString {
-  value = '';
+  constructor(value = '') {
+    this.value = value;
+  }
 
   appendMarkdown(text) {
     this.value += text;
+  }
+}
+
+class LanguageModelToolResult {
+  constructor(content) {
+    this.content = content;
   }
 }
 
@@ -44,9 +52,11 @@ module.exports = {
   CancellationError,
   Disposable,
   EventEmitter,
+  LanguageModelToolResult,
   MarkdownString,
   Uri,
   Diagnostic: Object,
+  LanguageModelTextPart: String,
   Position: Object,
   Range: Object,
   RelativePattern: Object,
@@ -55,7 +65,7 @@ module.exports = {
   ProgressLocation: {},
   QuickPickItemKind: { Separator: -1 },
   commands: { executeCommand: async () => undefined },
-  env: { openExternal: async () => true },
+  env: { openExternal: async () => true, clipboard: { writeText: async () => undefined } },
   languages: { createDiagnosticCollection: () => ({ set: nothing, delete: nothing }) },
   window: {
     createOutputChannel: () => ({ append: nothing, appendLine: nothing, show: nothing }),
@@ -65,6 +75,7 @@ module.exports = {
   },
   workspace: {
     isTrusted: true,
+    getConfiguration: () => ({ get: nothing }),
     textDocuments: [],
     workspaceFolders: [],
     onDidChangeTextDocument: listen,

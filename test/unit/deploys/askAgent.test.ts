@@ -57,7 +57,10 @@ describe('Ask Coding Agent', () => {
     computer.remove(BROKEN);
     cluster.losesConnectionIn = 'prepareArchive';
     const shown = await computer.deploy('', answering('Deploy'));
-    assert.deepEqual(shown.filter(({ kind }) => kind === 'error').map(({ choices }) => choices.includes(ASK)), [false]);
+    assert.deepEqual(
+      shown.filter(({ kind }) => kind === 'error').map(({ choices }) => choices.includes(ASK)),
+      [false],
+    );
     cluster.losesConnectionIn = undefined;
     assert.doesNotMatch((await promptAfter(askCodingAgent, undefined)).prompt, /has failed/);
   });
@@ -96,17 +99,24 @@ describe('Ask Coding Agent', () => {
     await computer.deployAsProgram('shop');
     await computer.setConfig('shop', { TOKEN: stored });
     await computer.setConfig('shop-jobs', { TOKEN: ofOtherApp });
-    const printed = planted.flatMap((secret) => [`got ${secret}`, Buffer.from(secret).toString('base64')]);
+    const printed = planted.map((secret) => Buffer.from(secret).toString('base64'));
     const withoutFile = (await promptAfter(askCodingAgent, folder, answering('shop'))).prompt;
     assert.match(draftIn(withoutFile, 'deis.jsonc'), /"COLOUR": "\[hidden\]"[^]*"jobs": /);
     const plan = (await useTool('deis_plan')).text;
 
-    computer.write({ 'deis.jsonc': '{ "apps": { "site": { "env": { "NEW": { "ask": true } } }, "jobs": { "folder": "jobs" } } }' });
-    failBuild(cluster, printed);
+    computer.write({
+      'deis.jsonc': '{ "apps": { "site": { "env": { "NEW": { "ask": true } } }, "jobs": { "folder": "jobs" } } }',
+    });
+    failBuild(
+      cluster,
+      planted.map((secret, index) => `got ${secret} or ${printed[index]}.`),
+    );
     const failed = (await promptAfter(deployApp, folder, answering('shop', 'Apply', typed, ASK))).prompt;
-    assert.equal(failed.match(/^got \[hidden\]$/gm)?.length, planted.length);
+    assert.equal(failed.match(/^got \[hidden\] or \[hidden\]/gm)?.length, planted.length);
 
-    const log = planted.filter((secret) => secret !== typed).map((secret) => `2026-01-02T03:04:05Z web.1 v1: ${secret}\n`);
+    const log = planted
+      .filter((secret) => secret !== typed)
+      .map((secret) => `2026-01-02T03:04:05Z web.1 v1: ${secret}\n`);
     t.mock.method(computer.core.apps, 'readLogs', async () => log.join(''));
     const warning = { kind: 'debug', subject: '', text: `It calls ${ofOtherApp}.` };
     const row = new Target(CLUSTER, undefined, undefined, { name: 'shop-jobs', warning });
@@ -115,7 +125,10 @@ describe('Ask Coding Agent', () => {
 
     const all = [withoutFile, plan, failed, warned].join('\n');
     assert.doesNotMatch(all, /Zq\d/);
-    assert.deepEqual(printed.filter((line) => all.includes(line)), []);
+    assert.deepEqual(
+      printed.filter((line) => all.includes(line)),
+      [],
+    );
   });
 
   it('leaves out the output if the values of the app or of a .env file cannot be read', async (t) => {

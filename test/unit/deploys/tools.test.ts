@@ -88,7 +88,9 @@ describe('deis_deploy with a value that the file asks for', () => {
     const { cluster, computer, useTool } = await openEditor(t, { Dockerfile });
     await computer.deploy('', answering('Deploy'));
     computer.write(fileWith({ env }));
-    cluster.before('prepareArchive', () => Promise.reject(new AgentError('buildFailed', 'It ended.', [`bad key ${SECRET}`])));
+    cluster.before('prepareArchive', () =>
+      Promise.reject(new AgentError('buildFailed', 'It ended.', [`bad key ${SECRET}`])),
+    );
     const { text } = await useTool('deis_deploy', {}, answering(SECRET));
     assert.match(text, /^Error: [^]*bad key \[hidden\]/);
     assert.deepEqual(await computer.readConfig('shop'), {});

@@ -10,7 +10,8 @@ const { contributes } = JSON.parse(readFileSync('package.json', 'utf8')) as {
 };
 const [{ path: file }] = contributes.chatSkills;
 const page = readFileSync(file, 'utf8').replaceAll('\r\n', '\n');
-const matchesOf = (pattern: RegExp, text = page): string[] => [...text.matchAll(pattern)].map(([, found = '']) => found);
+const matchesOf = (pattern: RegExp, text = page): string[] =>
+  [...text.matchAll(pattern)].map(([, found = '']) => found);
 
 /** The keys of every object in a schema. */
 function keysIn(schema: unknown): string[] {
@@ -43,7 +44,10 @@ describe('The page of instructions for coding agents', () => {
     assert.deepEqual([...keys].filter((key) => !named.has(key)).sort(), rare.sort());
     const others = ['url', 'internalUrl', 'localhost', ...contributes.languageModelTools.map(({ name }) => name)];
     const inText = matchesOf(/`"?([a-z]\w+)(?:"[^`]*)?`/g);
-    assert.deepEqual(inText.filter((word) => !keys.has(word) && !others.includes(word)), []);
+    assert.deepEqual(
+      inText.filter((word) => !keys.has(word) && !others.includes(word)),
+      [],
+    );
   });
 
   it('names only references that a deploy accepts', () => {

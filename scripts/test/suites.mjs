@@ -41,7 +41,7 @@ const RELEASE = {
     { name: 'deis-window', part: 'ui', needs: 'browser', isShared: true, mayRetry: true, files: 'test/ui' },
     { name: 'engine', part: 'integration', isShared: true, mayRetry: true, files: 'test/integration' },
     { name: 'practice', part: 'practice', isShared: true, files: 'practice/test/unit practice/test/integration' },
-    { name: 'guide', part: 'ui', needs: 'browser newest', isShared: true, mayRetry: true, files: 'test/ui/guide test/ui/cursor' },
+    { name: 'guide', part: 'ui', needs: 'browser newest', isShared: true, mayRetry: true, files: 'test/ui/guide test/ui/cursor test/ui/codingAgent' },
     { name: 'bun', part: 'runtimes', needs: 'bun', isShared: true, mayRetry: true, files: 'test/runtimes/bun' },
     { name: 'host-clusters', part: 'host', needs: 'browser', isShared: true, mayRetry: true, files: 'test/host/cluster test/host/twoComputers' },
     { name: 'windows', part: 'runtimes', needs: 'wine', isShared: true, mayRetry: true, files: 'test/runtimes/windows' },

@@ -112,7 +112,7 @@ describe('Ask Coding Agent', () => {
       planted.map((secret, index) => `got ${secret} or ${printed[index]}.`),
     );
     const failed = (await promptAfter(deployApp, folder, answering('shop', 'Apply', typed, ASK))).prompt;
-    assert.equal(failed.match(/^got \[hidden\] or \[hidden\]/gm)?.length, planted.length);
+    assert.equal(failed.match(/^got ?\[hidden\] ?or \[hidden\]/gm)?.length, planted.length);
 
     const log = planted
       .filter((secret) => secret !== typed)

@@ -33,7 +33,7 @@ function describeTask({ folder, app, cluster, failure }: Task): string {
   const where =
     cluster === undefined ? 'a Deis cluster, which does not exist yet' : `the Deis cluster \`${cluster.id}\``;
   const task = failure === undefined ? 'Make it work' : 'It does not work yet. Find the cause, and make it work';
-  return `I want to deploy a folder as the app \`${app}\` on ${where}. ${task}, by the instructions at the end of this message. This is the folder:${asData(folder)}`;
+  return `I want to deploy a folder as the app \`${app}\` on ${where}. ${task}, by the instructions at the end of this message. The folder's path follows.${asData(folder)}`;
 }
 
 /** Rejects if the values to hide can't be read. */

@@ -15,6 +15,8 @@ import { copyData } from '../calls/keepData';
 const COPY = 'Copy to This Computer…';
 const DISMISS = 'Dismiss…';
 const BRING_BACK = 'Bring Back';
+/** VS Code would cut the titles of more buttons. The dialog of the warning's row has them all. */
+const MAX_IN_NOTIFICATION = 3;
 
 function remedyOf({ cluster, app }: FoundApp, { kind, folder, at }: AppWarning) {
   if (at !== undefined) return { title: 'Show Log at That Moment', command: 'deis.app.searchLogs' };
@@ -73,7 +75,7 @@ export async function showAppWarning(found: FoundApp, warning: AppWarning, as: '
   ].flat();
   const chosen = await (as === 'dialog'
     ? showWarning(`${app}: ${labelOfWarning(warning)}`, { modal: true, detail: warning.text }, ...buttons)
-    : showWarning(`${app}: ${warning.text}`, ...buttons));
+    : showWarning(`${app}: ${warning.text}`, ...buttons.slice(0, MAX_IN_NOTIFICATION)));
   if (chosen === COPY) await copyData(found);
   else if (chosen === ASK_AGENT) await askAgent(appTarget(cluster, { name: app, warning }));
   else if (chosen === DISMISS) await dismiss(found, warning);

@@ -61,7 +61,9 @@ export function offerFix(services: Services, ended: Deployed | DeployFailure, de
   if (!isReleased) services.log.error('A deploy failed', ended);
   const offer = async (): Promise<void> => {
     const start = isReleased ? 'The app is released, but does not work yet.' : 'The deploy failed.';
-    const buttons = [titleOf(fix), isReleased ? LOGS : SHOW, ...(stuck ? [ASK_AGENT] : [])];
+    // VS Code would cut three titles if one is that of a fix. The output is open already.
+    const shows = fix && stuck ? [] : [isReleased ? LOGS : SHOW];
+    const buttons = [titleOf(fix), ...shows, ...(stuck ? [ASK_AGENT] : [])];
     const chosen = await showError(`${start} ${advice} ${state}`.trim(), ...buttons);
     if (chosen === ASK_AGENT && stuck) await askAgent(stuck);
     if (chosen === SHOW) deploy.showOutput();

@@ -49,6 +49,15 @@ describe('Ask Coding Agent', () => {
       assert.equal(cluster.running('shop'), undefined);
     });
 
+  it('follows the exact remedy of a failure', async (t) => {
+    const { cluster, computer, promptAfter } = await openEditor(t, { Dockerfile });
+    const lines = ['Error: connect ECONNREFUSED 127.0.0.1:5432'];
+    cluster.before('releasePrepared', () => Promise.reject(new AgentError('unhealthy', 'It has exited.', lines)));
+    const { prompt, shown } = await promptAfter(deployApp, vscode.Uri.file(computer.folder), answering('Deploy', ASK));
+    assert.deepEqual(shown.find(({ kind }) => kind === 'error')?.choices, ['Add Database and Deploy Again', ASK]);
+    assert.match(prompt, /has failed[^]*ECONNREFUSED/);
+  });
+
   it('is not offered if the cluster fails, and the palette forgets a failure at the next deploy', async (t) => {
     const { cluster, computer, promptAfter } = await openEditor(t, { Dockerfile, [BROKEN]: '' });
     await computer.deploy('', answering('Deploy'));

@@ -82,7 +82,7 @@ describe('The data on the disks of processes', () => {
     const row = new Target(CLUSTER, undefined, undefined, { name: 'shop', warning: DATABASE });
     const [dialog] = await computer.run(appSettings, row, answering('Dismiss…', 'Only This Warning'));
     assert.equal(dialog?.text, 'shop: SQLite data at risk');
-    assert.deepEqual(dialog.choices, ['Add Database…', 'Copy to This Computer…', 'Dismiss…']);
+    assert.deepEqual(dialog.choices, ['Add Database…', 'Copy to This Computer…', 'Ask Coding Agent', 'Dismiss…']);
     const { kind, subject } = DATABASE;
     assert.deepEqual(ask.mock.calls[0]?.arguments[3], { app: 'shop', kind, subject, isDismissed: true });
   });

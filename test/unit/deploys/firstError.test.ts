@@ -23,7 +23,9 @@ describe('The window that has deployed', () => {
   it('shows one notification for the paths that fail', async (t) => {
     const poll = await deployTwice(t);
     const warnings = [failing('POST /signup'), failing('POST /login')];
-    assert.deepEqual(await poll(warnings), [['shop: POST /signup fails.', 'Show Log at That Moment', 'Dismiss…']]);
+    assert.deepEqual(await poll(warnings), [
+      ['shop: POST /signup fails.', 'Show Log at That Moment', 'Ask Coding Agent', 'Dismiss…'],
+    ]);
     assert.deepEqual(await poll(warnings), []);
   });
 

@@ -1,3 +1,4 @@
+import { withUpdatedAddresses } from '../../core/deploy/file/owner';
 import { mayReachBuild } from '../../core/model/buildValues';
 import { joinNames } from '../../core/model/format';
 import type { Agent } from './agent';
@@ -25,12 +26,18 @@ export function checkNewValues(
   if (app.folder !== undefined) refuseSqlite(app.folder.path, values);
 }
 
+function asAddressUpdate({ config, build }: ReleaseData, data: ReleaseData, values: Input<'setConfig'>['values']) {
+  if (build?.record === undefined) return data;
+  return { ...data, build: { ...build, record: withUpdatedAddresses(build.record, config, values) } };
+}
+
 export const setConfig = (agent: Agent, stream: Stream, input: Input<'setConfig'>): Released =>
   changeApp(agent, stream, { ...input, what: 'config' }, ({ id, old, data: before }) => {
     checkNewValues(stream, old, before, input.values);
     const changed = withValues(before, input.values);
     if (changed === undefined) return undefined;
-    const { data, summary } = changed;
+    const { summary } = changed;
+    const data = input.isAddressUpdate === true ? asAddressUpdate(before, changed.data, input.values) : changed.data;
     // An older agent would pass the reference to the app as text.
     if (data.templates?.some((name) => data.config[name] !== before.config[name]) === true)
       requireAgents(agent, REFERENCES_VERSION, 'A reference to a database');
@@ -56,7 +63,9 @@ export function checkTypes({ name, scale }: AppRecord, types: readonly string[])
 export const scale = (agent: Agent, stream: Stream, input: Input<'scale'>): Released =>
   changeApp(agent, stream, { ...input, what: 'scale' }, ({ old, data }) => {
     checkTypes(old, Object.keys(input.counts));
-    return { app: { ...old, scale: { ...old.scale, ...input.counts } }, data };
+    const others = old.stopped?.filter((type) => !Object.hasOwn(input.counts, type)) ?? [];
+    const stopped = [...others, ...Object.keys(input.counts).filter((type) => input.counts[type] === 0)];
+    return { app: { ...old, scale: { ...old.scale, ...input.counts }, stopped }, data };
   });
 
 export const restart = (agent: Agent, stream: Stream, input: Input<'restart'>): Released =>

@@ -9,6 +9,7 @@ import { findOlderAgents, requireAgents } from '../cluster/versions';
 import { patiently } from '../docker/api';
 import type { Agent } from './agent';
 import { runningCommit } from './pushedCommits';
+import { stoppedTypesOf } from './releases';
 
 export function findPlan({ apps }: Pick<State, 'apps'>, app: string): StoredPlan | undefined {
   const own = apps.find(({ name }) => name === app);
@@ -38,6 +39,7 @@ export async function readPlan(agent: Agent, app: string): Promise<Result<'readP
     port: build?.port,
     pulled: build?.pulled,
     record: build?.record,
+    stopped: record && stoppedTypesOf(record, build?.record),
     knowsFile: findOlderAgents(agent, FILE_RECORD_VERSION).length === 0,
   };
 }

@@ -1,5 +1,7 @@
 /** How an image and a config become a release, and what a release does to its app's record. */
-import { fieldId } from '../../core/model/appFile';
+import { summarizeFile } from '../../core/deploy/file/drift';
+import { listStopped } from '../../core/deploy/file/owner';
+import { fieldId, type FileRecord } from '../../core/model/appFile';
 import { FIRST_WEB_PROCESSES } from '../../core/model/appRules';
 import { CMD, ENTRYPOINT, splitCommand } from '../../core/model/appSettings';
 
@@ -11,6 +13,7 @@ import { imageCheck } from '../health/checkSpec';
 import type { Source } from '../deploy/builder';
 import { tagOf } from '../deploy/registry';
 import { configValueProblem, DEFAULT_PORT, LIMITS } from '../../protocol/rules';
+import { scaleWithoutPause } from './pause';
 import { lastPushOf, pushOfImage } from './pushedCommits';
 import { parseAppJson } from '../jobs/definitions/appJson';
 
@@ -93,6 +96,10 @@ export function warnOfTypes(old: AppRecord['scale'], scale: AppRecord['scale']):
   ];
 }
 
+/** The workers of a paused app only wait. */
+export const stoppedTypesOf = (app: AppRecord, record: FileRecord | undefined): string[] =>
+  listStopped(scaleWithoutPause({ ...app, scale: { ...app.formerScale, ...app.scale } }), record, app.stopped);
+
 /** The record of `app` once `data` is its current release. `commit` is given for a git push. */
 export function withRelease(
   app: AppRecord,
@@ -112,16 +119,18 @@ export function withRelease(
     push: push ?? pushOfImage(app, build?.tag),
     commit: build?.commit,
     cron: build?.cron,
+    file: build?.record && summarizeFile(build.record, config),
   };
-  const releases = [added, ...app.releases.map((release) => ({ ...release, cron: undefined }))].slice(
+  const releases = [added, ...app.releases.map((release) => ({ ...release, cron: undefined, file: undefined }))].slice(
     0,
     LIMITS.keptReleases,
   );
   const kept = [...new Set(releases.flatMap(({ tag }) => tag ?? []))].slice(0, LIMITS.keptImages);
   const counts = { ...app.formerScale, ...app.scale };
   const scale = scaleFor(counts, Object.keys(build?.commands ?? {}));
+  const stopped = stoppedTypesOf(app, build?.record);
   const former = Object.entries(counts).filter(
-    ([type, count]) => (count > 0 || type === 'web') && !Object.hasOwn(scale, type),
+    ([type, count]) => (count > 0 || type === 'web' || stopped.includes(type)) && !Object.hasOwn(scale, type),
   );
   return {
     ...app,
@@ -129,6 +138,7 @@ export function withRelease(
     configNames: Object.keys(config).sort(),
     scale,
     formerScale: Object.fromEntries(former.slice(-LIMITS.types)),
+    stopped,
     restarts: {},
     lastPush: push ?? lastPushOf(app),
     // A deploy that is under way must not undo a newer one, or a rollback.

@@ -21,7 +21,7 @@ import { AlertsRecord } from './alertsRecord';
 import { RebootsRecord } from './rebootsRecord';
 import { CronRecord, JobDefinition } from '../../protocol/jobs';
 import { KeptPlanSchema, OriginSchema } from '../../protocol/deploy/keptPlan';
-import { FileRecordSchema } from '../../protocol/deploy/appFile';
+import { FileRecordSchema, FileSummarySchema } from '../../protocol/deploy/appFile';
 import { CommitSchema } from '../../protocol/deploy/commit';
 import { TableHashes } from '../../protocol/deploy/tables';
 
@@ -47,6 +47,8 @@ const ReleaseEntry = v.looseObject({
   commit: v.optional(v.looseObject(CommitSchema.entries)),
   /** A copy of the build's scheduled jobs, in the current release only. */
   cron: v.optional(v.array(JobDefinition)),
+  /** What its deis.jsonc says, in the current release only. */
+  file: v.optional(FileSummarySchema),
 });
 export type ReleaseEntry = v.InferOutput<typeof ReleaseEntry>;
 
@@ -61,6 +63,8 @@ const AppRecord = v.looseObject({
   scale: v.record(v.string(), v.number()),
   /** The process counts of the types that earlier releases had and this one lacks. */
   formerScale: v.optional(v.record(v.string(), v.number())),
+  /** The types that someone has scaled to 0, unlike those that have never run. */
+  stopped: v.optional(v.array(v.string())),
   restarts: v.record(v.string(), v.number()),
   settings: v.optional(v.looseObject(Settings.entries)),
   /** The Host header for the health path. It changes only when the web processes are replaced. */

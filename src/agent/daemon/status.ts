@@ -1,7 +1,9 @@
+import { nameDrift } from '../../core/deploy/file/drift';
 import type { Agent } from '../apps/agent';
+import { scaleWithoutPause } from '../apps/pause';
 import { warningsOf } from '../checks/warnings';
 import { describeRedis } from '../redis/status';
-import { readState, withLastReadable, type State } from '../cluster/records';
+import { readState, settingsOf, withLastReadable, type State } from '../cluster/records';
 import { readReported } from '../cluster/peers';
 import { readDatabaseStatus } from '../database/server/status';
 import { describeFolder } from '../folders/status';
@@ -100,6 +102,8 @@ export function describeApps(
         taken.add(number);
       }
     }
+    const { file } = releases[0] ?? {};
+    const differsFromFile = file === undefined ? [] : nameDrift(file, settingsOf(record), scaleWithoutPause(record));
     return {
       name,
       scale,
@@ -114,6 +118,7 @@ export function describeApps(
         canRollBack: tag !== undefined,
       })),
       configNames,
+      ...(differsFromFile.length > 0 && { differsFromFile }),
       busyWith: change?.job,
       settings,
       ...(record.pause && { isPaused: true }),

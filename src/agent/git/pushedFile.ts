@@ -10,6 +10,7 @@ import type { AppChanges } from '../../core/ports/apps';
 import { checkNewValues } from '../apps/appStreams';
 import type { Change } from '../apps/change';
 import { findPlan } from '../apps/keptPlans';
+import { stoppedTypesOf } from '../apps/releases';
 import { urlsOf } from '../cluster/databaseLinks';
 import { settingsOf, type State } from '../cluster/records';
 import { AgentError } from '../errors';
@@ -29,6 +30,7 @@ function decide(state: State, { old, data }: Change, text: string) {
     settings: settingsOf(old),
     isBehindPath: publicPathsTo(old.name, state.apps).length > 0,
     scale: old.scale,
+    stopped: stoppedTypesOf(old, record),
     databases: [...urlsOf(old).keys()],
     hasRedis: old.redis?.url !== undefined,
     uploads: old.folder?.path,
@@ -38,9 +40,13 @@ function decide(state: State, { old, data }: Change, text: string) {
   const internalNames = state.apps.map((each) => [each.name, settingsOf(each).internalName] as const);
   const own = findOwnerOfName(app, internalNames) === undefined ? app : { ...app, internalName: undefined };
   // An app that the user has destroyed is still in the plan, and a push does not ask for it again.
-  const newApps = apps.flatMap(({ name }) => (name === old.name || plannedApp(plan, name) !== undefined ? [] : name));
+  const newApps = apps.flatMap(({ name }) =>
+    name === old.name || plannedApp(plan, name) !== undefined
+      ? []
+      : { name, exists: state.apps.some((each) => each.name === name) },
+  );
   const addresses = apps.map((each) => ({ ...each, url: mainAddressOf(state, each) }));
-  return decidePush({ app: own, apps, live, newApps, fillIn: (value) => fillIn(value, addresses) });
+  return decidePush({ declared: own, named: apps, live, newApps, fillIn: (value) => fillIn(value, addresses) });
 }
 
 /** Call it with the app's lock, before the build. @throws AgentError invalidInput */

@@ -1,4 +1,6 @@
 /** The commands that only show something: apps, info and releases. Scripts read the JSON, so its fields keep their names. */
+import { nameDrift, summarizeFile } from '../../core/deploy/file/drift';
+import { APP_FILE } from '../../core/model/appFile';
 import { withoutDismissed } from '../../core/model/checks';
 import { joinNames } from '../../core/model/format';
 import { describeIncident } from '../../core/model/health';
@@ -8,7 +10,10 @@ import { hideInCause } from '../../core/tools/hideInCause';
 import type { App, Release } from '../../protocol';
 import { withDatabase } from '../apps/databaseValues';
 import { printerOf } from '../apps/hideOutput';
-import { readRelease, type State } from '../cluster/records';
+import { scaleWithoutPause } from '../apps/pause';
+import { readTroubles } from '../cluster/peers';
+import { readRelease, settingsOf, type State } from '../cluster/records';
+import { warnOfTrouble } from '../database/server/appTroubles';
 import { addressesOf } from '../git/addresses';
 import { TerminalAdvice } from '../git/terminalAdvice';
 import type { Operation } from './operation';
@@ -70,6 +75,8 @@ export async function showInfo(operation: Operation, app: App, { json }: Request
   const [release] = app.releases;
   const hostnameOf = (node: string | undefined): string | null =>
     agent.view.known.members.find(({ address }) => address === node)?.hostname ?? null;
+  // The entry of a release that an older agent has made lacks this.
+  const file = data.build?.record && summarizeFile(data.build.record, data.config);
   const info = {
     name: app.name,
     addresses: addressesOf(state, app.name),
@@ -78,8 +85,12 @@ export async function showInfo(operation: Operation, app: App, { json }: Request
     changeInProgress: app.busyWith ?? null,
     scale: app.scale,
     processes: app.processes.map(({ node, ...process }) => ({ ...process, node: hostnameOf(node) })),
-    warnings: listWarnings(app, (text) => advice.addTo(hideInCause(text, hide))),
+    warnings: [
+      ...readTroubles(agent.peers, app.name).map(warnOfTrouble),
+      ...listWarnings(app, (text) => advice.addTo(hideInCause(text, hide))),
+    ],
     valueNames: Object.keys(withDatabase(record, data).config).sort(),
+    differsFromFile: file === undefined ? [] : nameDrift(file, settingsOf(record), scaleWithoutPause(record)),
   };
   if (json) return asJson(info);
   const section = (title: string, lines: readonly string[]): string[] =>
@@ -101,6 +112,9 @@ export async function showInfo(operation: Operation, app: App, { json }: Request
       ...asTable(processes).map((line) => `  ${line}`),
       ...section('Warnings', info.warnings),
       `Names of values: ${joinNames(info.valueNames, Infinity) || 'none'}`,
+      ...(file === undefined
+        ? []
+        : [`Differs from ${APP_FILE} in: ${joinNames(info.differsFromFile, Infinity) || 'nothing'}`]),
     ],
   };
 }

@@ -17,7 +17,7 @@ import { saveData, type SavedData } from '../checks/saveData';
 import { createFolderOperations, type FolderOperations } from '../folders/folderOperations';
 import { createHttpsOperations, type HttpsOperations } from '../https/httpsOperations';
 import type { JobResult } from '../model/jobs';
-import type { ReleaseOptions } from '../model/releaseCommands';
+import type { ConfigOptions, ReleaseOptions } from '../model/releaseCommands';
 import type { LogFilter, FoundLines } from '../model/traffic';
 import type { DiskLoss, ProcessChange } from '../model/diskLoss';
 import { findDiskLoss, guardData } from '../operations/dataGuard';
@@ -73,7 +73,7 @@ export interface AppOperations extends Disposable {
     app: string,
     values: ConfigChanges,
     context: OperationContext,
-    options?: ReleaseOptions,
+    options?: ConfigOptions,
   ): Promise<string | undefined>;
   setSettings(id: string, app: string, changes: Partial<AppSettings>, context: OperationContext): Promise<void>;
   addDomain(clusterId: string, app: string, domain: string, context: OperationContext): Promise<void>;

@@ -45,7 +45,14 @@ export interface FileRecord {
   /** The key of this app in the file. */
   readonly key: string;
   readonly fields: Fields;
-  /** The fields in which the app differed from its first file, and about which no user has been asked yet. */
+  /**
+   * The hash of each value that the file has set, as it was filled in, also if its line is gone. Any other value is the app's own.
+   * Version 0.8.0 writes neither this nor `former`, and its agents drop both.
+   */
+  readonly filled?: Fields | undefined;
+  /** What the file had last set for each other line that is gone. An empty text means that it has removed that setting. */
+  readonly former?: Fields | undefined;
+  /** The fields in which the app has kept its own against the file, and about which no user has been asked yet. */
   readonly undecided: string[];
   /** The commands and the health check that the app had before its first file. A rollback to that time restores them. */
   readonly before: Fields;

@@ -29,6 +29,8 @@ export interface App {
   /** The paths of other apps through which every visitor reaches it. */
   readonly publicPaths?: readonly AppPath[];
   readonly internalName?: string;
+  /** Names what the app has in place of what its deis.jsonc says. */
+  readonly differsFromFile?: readonly string[];
   /** It was restored, and the user has yet to say that the old cluster is gone. */
   readonly isPaused?: true;
 }

@@ -55,6 +55,11 @@ export interface ReleaseOptions {
   readonly skipReleaseCommand?: boolean | undefined;
 }
 
+export interface ConfigOptions extends ReleaseOptions {
+  /** The extension has only put new addresses into the values, so those of a deis.jsonc don't become the app's own. */
+  readonly isAddressUpdate?: boolean;
+}
+
 /** Whether a change has failed in its release command. */
 export const failedInReleaseCommand = (error: unknown): error is DeployFailure =>
   isDeployFailure(error) && error.step === 'releaseCommand';

@@ -14,7 +14,7 @@ import type { Process } from '../model/processes';
 import type { JobResult } from '../model/jobs';
 import type { PlannedApp } from '../model/keptPlan';
 import type { Origin } from '../model/origin';
-import type { ReleaseOptions } from '../model/releaseCommands';
+import type { ConfigOptions, ReleaseOptions } from '../model/releaseCommands';
 import type { Commit, ReleasedCommit } from '../model/commit';
 import type { SqlAnswer, Tables } from '../model/tables';
 
@@ -43,7 +43,7 @@ export interface PlatformApps {
   /** Other process types keep their number. */
   scale(app: string, processes: App['structure']): AppChange;
   /** Makes a new release, or keeps the earlier configuration. Resolves with what is still wrong with the new one. */
-  setConfig(app: string, values: ConfigChanges, options?: ReleaseOptions): AppChange<string | undefined>;
+  setConfig(app: string, values: ConfigChanges, options?: ConfigOptions): AppChange<string | undefined>;
   addDomain(app: string, domain: string): AppChange;
   removeDomain(app: string, domain: string): AppChange;
   /** Makes a new release with the image and the configuration of an earlier one. */

@@ -220,7 +220,7 @@ export const APP_STREAMS = {
   setConfig: {
     to: 'anyNode',
     waitsForQuorum: true,
-    input: v.object({ ...skippable, values: ConfigChanges }),
+    input: v.object({ ...skippable, values: ConfigChanges, isAddressUpdate: v.optional(v.boolean()) }),
     result: Released,
   },
   /** Settings that are not named keep their value. No release is made. */

@@ -11,6 +11,10 @@ export const FileRecordSchema = v.object({
   site: AppName,
   key: v.string(),
   fields: Fields,
+  filled: v.optional(Fields),
+  former: v.optional(Fields),
   undecided: v.array(v.string()),
   before: Fields,
 });
+
+export const FileSummarySchema = v.object({ ownValues: v.array(v.string()), fields: Fields });

@@ -79,6 +79,8 @@ export const PLAN_CALLS = {
       pulled: v.optional(v.string()),
       /** The deis.jsonc of the current release. */
       record: v.optional(FileRecordSchema),
+      /** The process types that someone has scaled to 0. Agents before version 9 don't tell. */
+      stopped: v.optional(v.array(v.string())),
       /** Every node has an agent of `FILE_RECORD_VERSION`. */
       knowsFile: v.optional(v.boolean()),
     }),

@@ -1,8 +1,10 @@
 import * as vscode from 'vscode';
 import { appRedisRows } from '../redis/redisRows';
 import { hasAbility } from '../../core/model/abilities';
+import { APP_FILE } from '../../core/model/appFile';
 import { describePublicPaths } from '../../core/model/appPaths';
 import { hasPlatform, type App, type AppDetails, type AppRelease, type ClusterApps } from '../../core/model/apps';
+import { joinNames } from '../../core/model/format';
 import { internalAddress } from '../../core/model/names';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { Operator } from '../../core/operator';
@@ -136,6 +138,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
       healths.length === 0 ? 'no processes' : summarizeBriefly(healths),
       ...describeVisibility(app),
       ...(app.isPaused === true ? ['paused'] : []),
+      ...(app.differsFromFile ? [`differs from ${APP_FILE} in ${joinNames(app.differsFromFile)}`] : []),
     ].join(' · '),
     icon: isBuilding
       ? BUILDING_ICON
@@ -156,6 +159,7 @@ function appRow(cluster: ClusterSnapshot, operator: Operator, app: App): Row {
       ['Owner', app.owner === '' ? undefined : app.owner],
       ['Address', describeAddress(app, hostOf)],
       ['For other apps', hasAbility(cluster, 'appSettings') ? internalAddress(app.id) : undefined],
+      [`Differs from ${APP_FILE}`, app.differsFromFile && joinNames(app.differsFromFile, Infinity)],
     ]),
     screenReaderText: 'App',
     // The details are read while the row is open.

@@ -1,6 +1,7 @@
 /** Releases an app with changed values, and tells the user. */
 
 import { localhostWarning } from '../../core/apps/localhostWarning';
+import type { ConfigOptions } from '../../core/model/releaseCommands';
 import { showInfo, showWarning } from '../dialogs';
 import type { Call } from '../target';
 import { count, list } from '../words';
@@ -16,6 +17,7 @@ export async function changeValues(
   call: Call,
   found: FoundApp,
   values: Values,
+  kind?: Pick<ConfigOptions, 'isAddressUpdate'>,
 ): Promise<{ warning: string } | undefined> {
   // The names only: the values may be secrets.
   const keys = Object.keys(values);
@@ -23,7 +25,7 @@ export async function changeValues(
   let problem: string | undefined;
   const erased = await offeringToSkip(call, found.app, (options) =>
     withDataGuard(call, found, `Setting ${names} in ${found.app} on ${found.cluster.name}`, async (context) => {
-      problem = await found.core.apps.setConfig(found.cluster.id, found.app, values, context, options);
+      problem = await found.core.apps.setConfig(found.cluster.id, found.app, values, context, { ...options, ...kind });
     }),
   );
   const warning = [erased?.warning, problem, localhostWarning(values)].filter((text) => text !== undefined).join(' ');

@@ -1,9 +1,19 @@
 /** Turns the differences that are applied into the changes of an app, and into the record of its new release. It does no I/O. */
-import { fieldId, fieldsOfKind, type FieldKind, type Fields, type FileRecord } from '../../model/appFile';
+import {
+  FIELD_KINDS,
+  fieldId,
+  fieldsOfKind,
+  FILE_LIMITS,
+  type FieldKind,
+  type Fields,
+  type FileRecord,
+} from '../../model/appFile';
 import { splitCommand, type AppSettings } from '../../model/appSettings';
+import { hashOf } from '../../model/hash';
 import type { AppChanges } from '../../ports/apps';
-import type { Difference } from './compare';
-import { pathOf, restorableFields, type LiveApp } from './fields';
+import { WITHOUT_LINE, type Difference, type FileSide } from './compare';
+import { declaredFields, lacksCount, liveValue, pathOf, restorableFields, type LiveApp } from './fields';
+import { filledHashes, isOwnValue } from './owner';
 
 type Edit = Pick<Difference, 'kind' | 'name' | 'wanted'>;
 
@@ -51,38 +61,79 @@ export interface Decided {
   readonly postponed: readonly Difference[];
 }
 
-function recordOf(app: Pick<FileRecord, 'site' | 'key' | 'fields'>, live: LiveApp, { postponed }: Decided): FileRecord {
-  const changes = postponed.filter(({ verdict }) => verdict === 'change');
+/** Of the lines that are gone, a record remembers this many values, and this many others. */
+const REMEMBERED = { values: FILE_LIMITS.values, others: 100 } as const;
+
+/** `fields` are those of the new record. */
+function filledOf({ fillIn }: FileSide, live: LiveApp, fields: Fields, { applied, postponed }: Decided): Fields {
+  const old = filledHashes(live);
+  const gone = Object.entries(old).filter(([id]) => !(id in fields));
+  const current = fieldsOfKind(fields, 'value').map(([name, text]) => {
+    const id = fieldId('value', name);
+    const waits = postponed.some((each) => each.id === id && each.verdict === 'change');
+    const isUntouched = text === live.record?.fields[id] && !applied.some((each) => each.id === id);
+    // The app may have the value under an earlier address.
+    const kept = waits || (isUntouched && !isOwnValue(live, name)) ? old[id] : undefined;
+    return [id, kept ?? hashOf(fillIn(text))] as const;
+  });
+  return Object.fromEntries([...gone.slice(-REMEMBERED.values), ...current]);
+}
+
+/** Someone may change these while their line is gone. A store or a secret is simply there or not. */
+const isRemembered = (kind: FieldKind): boolean =>
+  kind in WITHOUT_LINE || ['count', 'public', 'buildValue'].includes(kind);
+
+function formerOf({ declared }: FileSide, { record }: LiveApp, fields: Fields, { applied }: Decided): Fields {
+  const former = new Map(Object.entries(record?.former ?? {}));
+  for (const kind of FIELD_KINDS.filter(isRemembered))
+    for (const [name] of fieldsOfKind({ ...record?.fields, ...fields }, kind)) {
+      const id = fieldId(kind, name);
+      const recorded = record?.fields[id];
+      if (fields[id] === recorded) continue;
+      former.delete(id);
+      const isGone = !(id in fields) || (kind === 'count' && lacksCount(declared, name));
+      const isReset = kind in WITHOUT_LINE && applied.some((each) => each.id === id);
+      if (isGone && recorded !== undefined) former.set(id, isReset ? (WITHOUT_LINE[kind] ?? '') : recorded);
+    }
+  return Object.fromEntries([...former].slice(-REMEMBERED.others));
+}
+
+function recordOf(file: FileSide, live: LiveApp, decided: Decided): FileRecord {
+  const { declared, named } = file;
+  const changes = decided.postponed.filter(({ verdict }) => verdict === 'change');
   const asBefore = changes.map(({ kind, id }) => ({ kind, name: id, wanted: live.record?.fields[id] }));
+  const fields = Object.fromEntries(edited(Object.entries(declaredFields(declared, named)), asBefore));
   return {
-    ...app,
-    fields: Object.fromEntries(edited(Object.entries(app.fields), asBefore)),
-    undecided: postponed.filter(({ verdict }) => verdict === 'conflict').map(({ id }) => id),
+    site: (named[0] ?? declared).name,
+    key: declared.key,
+    fields,
+    filled: filledOf(file, live, fields, decided),
+    former: formerOf(file, live, fields, decided),
+    undecided: decided.postponed.filter(({ verdict }) => verdict === 'conflict').map(({ id }) => id),
     before: live.record?.before ?? restorableFields(live.settings),
   };
 }
 
 /** `secrets` are the values that were generated or entered. They never replace one that the app has. */
 export function changesOf(
-  app: Pick<FileRecord, 'site' | 'key' | 'fields'>,
+  file: FileSide,
   live: LiveApp,
   decided: Decided,
   secrets: Readonly<Record<string, string>> = {},
 ): AppChanges {
   const { applied } = decided;
   const added = Object.entries(secrets).filter(([name]) => !Object.hasOwn(live.config, name));
-  const values = Object.fromEntries(edited(added, ofKind(applied, 'value')));
+  // The addresses of new apps were not known when the file was compared.
+  const filled = ofKind(applied, 'value').map((each) => ({ ...each, wanted: file.fillIn(each.text ?? '') }));
+  const values = Object.fromEntries(edited(added, filled));
   return {
     values,
-    replaces: Object.fromEntries(Object.keys(values).map((name) => [name, liveValue(live, name)])),
+    replaces: Object.fromEntries(Object.keys(values).map((name) => [name, liveValue(live.config, name) ?? null])),
     settings: settingsAfter(live.settings, applied),
     scale: Object.fromEntries(ofKind(applied, 'count').map(({ name, wanted }) => [name, Number(wanted)])),
-    record: recordOf(app, live, decided),
+    record: recordOf(file, live, decided),
   };
 }
-
-const liveValue = ({ config }: LiveApp, name: string): string | null =>
-  Object.hasOwn(config, name) ? (config[name] ?? null) : null;
 
 /** By process type. */
 export const numbersOf = (fields: Fields, kind: 'count' | 'stop'): Record<string, number> =>
@@ -117,13 +168,15 @@ export function recordForRollBack(
 ): FileRecord | undefined {
   if (current === undefined || earlier === undefined) return earlier;
   const isRestored = (id: string): boolean => RESTORED.some((kind) => id.startsWith(fieldId(kind)));
-  const fields = [
-    ...Object.entries(current.fields).filter(([id]) => !isRestored(id)),
-    ...Object.entries(earlier.fields).filter(([id]) => isRestored(id)),
-  ];
+  const mix = (now: Fields = {}, then: Fields = {}): Fields =>
+    Object.fromEntries([
+      ...Object.entries(now).filter(([id]) => !isRestored(id)),
+      ...Object.entries(then).filter(([id]) => isRestored(id)),
+    ]);
   return {
     ...earlier,
-    fields: Object.fromEntries(fields),
+    fields: mix(current.fields, earlier.fields),
+    former: mix(current.former, earlier.former),
     undecided: [...current.undecided.filter((id) => !isRestored(id)), ...earlier.undecided.filter(isRestored)],
   };
 }

@@ -3,12 +3,15 @@ import { FIELD_KINDS, fieldId, fieldsOfKind, type FieldKind, type Fields } from 
 import { DEFAULT_SETTINGS } from '../../model/appSettings';
 import { variableOf } from '../../model/databaseNames';
 import { REDIS_VARIABLE } from '../../model/redis';
-import { liveFields, type LiveApp } from './fields';
+import type { NamedApp } from './appFile';
+import { declaredFields, lacksCount, liveFields, type LiveApp } from './fields';
+import { isOwnValue } from './owner';
 import { refersToStore } from './references';
 
 /**
  * - `change`: the file has changed this, or the app lacks it.
- * - `conflict`: the app has something else, and no record tells which side has changed. The app wins unless the user decides otherwise.
+ * - `conflict`: the change would replace what someone has set in the cluster, or no record tells which side has changed. The app
+ *   wins unless the user decides otherwise.
  * - `left`: the file asks for a change that a deploy never makes, so the app keeps what it has.
  */
 export type Verdict = 'change' | 'conflict' | 'left';
@@ -34,7 +37,7 @@ export interface Difference {
 }
 
 /** What the app returns to when the line of such a field is removed. Any other removed line leaves the app as it is. */
-const WITHOUT_LINE: Partial<Record<FieldKind, string | undefined>> = {
+export const WITHOUT_LINE: Partial<Record<FieldKind, string | undefined>> = {
   path: undefined,
   command: undefined,
   stop: undefined,
@@ -49,8 +52,20 @@ const NAMED_IF_LEFT: readonly FieldKind[] = ['database', 'redis', 'uploads', 'va
 /** Only the record knows whether an app has these. */
 const ONLY_RECORDED: readonly FieldKind[] = ['vector', 'init', 'stop'];
 
-interface Sides extends Pick<Difference, 'id' | 'kind' | 'name' | 'text' | 'wanted' | 'live' | 'isGenerated'> {
+interface Sides extends Pick<
+  Difference,
+  'id' | 'kind' | 'name' | 'text' | 'wanted' | 'live' | 'isGenerated' | 'isLiveRecorded'
+> {
   readonly recorded: string | undefined;
+}
+
+/** One app of a file. */
+export interface FileSide {
+  readonly declared: NamedApp;
+  /** All apps of the file. */
+  readonly named: readonly NamedApp[];
+  /** Puts the addresses of the apps into a value. */
+  readonly fillIn: (text: string) => string;
 }
 
 function judgeRemoved({ kind, name, live, recorded, isGenerated }: Sides, declared: Fields): Verdict | undefined {
@@ -63,7 +78,18 @@ function judgeRemoved({ kind, name, live, recorded, isGenerated }: Sides, declar
   return NAMED_IF_LEFT.includes(kind) ? 'left' : undefined;
 }
 
-function judge({ id, kind, name, text, wanted, live, recorded }: Sides, app: LiveApp): Verdict | undefined {
+/** An edit applies unless it starts what someone has stopped. A line that leaves or returns is no edit, so it keeps any own number. */
+function judgeCount({ id, name, text, live, recorded }: Sides, app: LiveApp, declared: NamedApp): Verdict | undefined {
+  const returns = app.record?.former?.[id] === text;
+  const leaves = recorded !== undefined && live !== undefined && lacksCount(declared, name);
+  // The cluster remembers the number of a type that has left with its line.
+  if (returns && recorded === undefined) return undefined;
+  if ((returns || leaves) && live !== recorded) return undefined;
+  return app.stopped.includes(name) && text !== '0' ? 'conflict' : 'change';
+}
+
+function judge(sides: Sides, app: LiveApp, declared: NamedApp): Verdict | undefined {
+  const { id, kind, name, text, wanted, live, recorded, isLiveRecorded } = sides;
   const { record, isReleased } = app;
   const isUndecided = record === undefined || (text === recorded && record.undecided.includes(id));
   if (live === wanted || (text === recorded && !isUndecided)) return undefined;
@@ -74,14 +100,16 @@ function judge({ id, kind, name, text, wanted, live, recorded }: Sides, app: Liv
   // An app that has run without the file has got its tables and its extension in another way.
   if (ONLY_RECORDED.includes(kind) && isUndecided && isReleased && (kind === 'stop' || app.databases.length > 0))
     return undefined;
-  const isOwn = live !== undefined && (isReleased || kind === 'value');
-  // An old clone may still have the text that a secret has taken the place of.
-  const wasSecret = kind === 'value' && record?.fields[fieldId('secret', name)] !== undefined;
-  return (isUndecided || wasSecret) && isOwn ? 'conflict' : 'change';
+  if (kind === 'value') return isOwnValue(app, name) && !isLiveRecorded ? 'conflict' : 'change';
+  if (isUndecided && isReleased && (live !== undefined || record !== undefined)) return 'conflict';
+  if (kind === 'count') return judgeCount(sides, app, declared);
+  // A line that returns restores only what the file itself has left.
+  const former = record?.former?.[id];
+  return former === undefined || former === (live ?? '') ? 'change' : 'conflict';
 }
 
-/** `fillIn` puts the addresses of the apps into a value. */
-export function compareApp(declared: Fields, app: LiveApp, fillIn: (text: string) => string): Difference[] {
+export function compareApp(file: FileSide, app: LiveApp): Difference[] {
+  const declared = declaredFields(file.declared, file.named);
   const recordedFields = app.record?.fields ?? {};
   const now = liveFields(app);
   return FIELD_KINDS.flatMap((kind) =>
@@ -89,13 +117,13 @@ export function compareApp(declared: Fields, app: LiveApp, fillIn: (text: string
       const id = fieldId(kind, name);
       const recorded = recordedFields[id];
       const live = ONLY_RECORDED.includes(kind) ? recorded : now[id];
-      const resolve = (text: string): string => (kind === 'value' ? fillIn(text) : text);
+      const resolve = (text: string): string => (kind === 'value' ? file.fillIn(text) : text);
       const text = declared[id] ?? WITHOUT_LINE[kind];
       const isGenerated = kind === 'value' && declared[fieldId('secret', name)] === 'generate';
       const field = { id, kind, name, text, wanted: text === undefined ? undefined : resolve(text), live, isGenerated };
-      const sides = { ...field, recorded };
-      const verdict = id in declared ? judge(sides, app) : judgeRemoved(sides, declared);
       const isLiveRecorded = recorded !== undefined && live === resolve(recorded);
+      const sides = { ...field, recorded, isLiveRecorded };
+      const verdict = id in declared ? judge(sides, app, file.declared) : judgeRemoved(sides, declared);
       const address = { database: variableOf(name), redis: REDIS_VARIABLE }[kind as string];
       const own = address === undefined ? undefined : now[fieldId('value', address)];
       const hasOwnAddress = own !== undefined && !refersToStore(own);

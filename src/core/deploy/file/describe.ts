@@ -16,8 +16,11 @@ function describePath({ name, wanted }: Difference): string {
   return `Send ${name} to ${app}${strip === true ? ', without that prefix' : ''}. This makes ${app} public`;
 }
 
+export const titleOfCommand = (type: string): string =>
+  type === 'release' ? 'release command' : `command of the ${type} processes`;
+
 function describeCommand({ name, text, live, isLiveRecorded }: Difference): string {
-  const title = name === 'release' ? 'release command' : `command of the ${name} processes`;
+  const title = titleOfCommand(name);
   if (text === undefined) return `Remove the ${title}`;
   const runs =
     name === 'release' ? `Run ${show(text)} before each release` : `Start the ${name} processes with ${show(text)}`;
@@ -25,8 +28,10 @@ function describeCommand({ name, text, live, isLiveRecorded }: Difference): stri
 }
 
 function describeValue(difference: Difference): string {
-  const { name, text = '', live, isLiveRecorded } = difference;
+  const { name, text = '', live, isLiveRecorded, verdict } = difference;
   const sets = `Set ${name} to ${show(text)}`;
+  if (verdict === 'conflict')
+    return live === undefined ? `${sets}, although it was removed from the app` : `${sets}, in place of its own value`;
   if (live === undefined) return sets;
   return `${sets}, in place of ${isLiveRecorded ? show(live) : 'the value that it has'}`;
 }
@@ -70,8 +75,9 @@ export const describeChange = (difference: Difference): string =>
   CHANGES[difference.kind](difference) +
   (replacesData(difference) ? '. Warning: this replaces the address at which the app reaches its data' : '');
 
-/** For a difference whose verdict is `left`. */
-export function describeLeft(app: string, { kind, name, text, live = '', isGenerated }: Difference): string {
+/** For a difference whose verdict is `left`. `strandsData`: what stays belongs to code that now runs as another app. */
+export function describeLeft(app: string, difference: Difference, strandsData = false): string {
+  const { kind, name, text, live = '', isGenerated } = difference;
   if (isGenerated)
     return `${app} keeps the value of ${name} that ${APP_FILE} had, because "generate" never replaces a value. To replace it, run Set App Configuration.`;
   if (kind === 'public')
@@ -85,12 +91,44 @@ export function describeLeft(app: string, { kind, name, text, live = '', isGener
     buildValue: [`the build value ${name}`, 'App Settings'],
   };
   const [thing, command] = things[kind] ?? [name, 'Set App Configuration'];
-  return `${APP_FILE} no longer has ${thing}, but ${app} keeps it. To remove it, run ${command}.`;
+  return `${APP_FILE} no longer has ${thing}, but ${app} keeps it.${strandsData ? '' : ` To remove it, run ${command}.`}`;
 }
 
-/** For the differences that a push or a program leaves to the window. */
-export const describePostponed = (app: string, differences: readonly Difference[]): string =>
-  `These parts of ${APP_FILE} were not applied to ${app}, because they need a confirmation: ${differences.map(describeChange).join('; ')}. To apply them, run Deploy This Folder in the window.`;
+/** For the differences that a push or a program has not applied. */
+export function describePostponed(app: string, differences: readonly Difference[]): string[] {
+  const kept = differences.filter(({ verdict }) => verdict === 'conflict');
+  const values = kept.filter(({ kind }) => kind === 'value');
+  const stopped = kept.filter(({ kind, live = '0' }) => kind === 'count' && live === '0');
+  const others = differences.filter((each) => each.kind !== 'secret' && ![...values, ...stopped].includes(each));
+  const sentence = (some: readonly Difference[], write: (names: string) => string): string[] =>
+    some.length === 0
+      ? []
+      : [
+          write(
+            joinNames(
+              some.map(({ name }) => name),
+              Infinity,
+            ),
+          ),
+        ];
+  const notApplied = `A part of ${APP_FILE} was not applied to ${app}, because`;
+  return [
+    ...sentence(
+      values,
+      (names) =>
+        `${notApplied} the app keeps what was set or removed in the cluster: ${names}. To change such a value, run Set App Configuration.`,
+    ),
+    ...sentence(
+      stopped,
+      (names) => `${notApplied} its ${names} processes were scaled to 0. To start them, run Scale App.`,
+    ),
+    ...sentence(
+      others,
+      () =>
+        `These parts of ${APP_FILE} were not applied to ${app}, because they need a confirmation: ${others.map(describeChange).join('; ')}. To apply them, run Deploy This Folder in the window.`,
+    ),
+  ];
+}
 
 export const describeMissingFile = (app: string): string =>
   `${app} was last deployed with a ${APP_FILE}, which is missing here, so only the code is deployed. If that file is in a folder above, deploy that folder. Otherwise restore it from git, or run Write ${APP_FILE}.`;

@@ -14,6 +14,8 @@ export interface LiveApp {
   /** A path of a public app leads to it. */
   readonly isBehindPath: boolean;
   readonly scale: Readonly<Record<string, number>>;
+  /** The process types that someone has scaled to 0, also if the current release lacks them. */
+  readonly stopped: readonly string[];
   /** The app's own database has an empty name. */
   readonly databases: readonly string[];
   readonly hasRedis: boolean;
@@ -49,6 +51,12 @@ export function databasesOf({ database = false }: AppKeys): string[] {
 export const initCommandsOf = ({ init }: AppKeys): string[] => [init?.command ?? []].flat();
 
 export const defaultCountOf = (type: string): number => (type === 'web' ? FIRST_WEB_PROCESSES : 1);
+
+/** Whether the number in such a field is only the default, because the file has no line for it. */
+export const lacksCount = ({ processes }: AppKeys, type: string): boolean => processes?.[type]?.count === undefined;
+
+export const liveValue = (config: LiveApp['config'], name: string): string | undefined =>
+  Object.hasOwn(config, name) ? config[name] : undefined;
 
 function valueEntry([name, value]: [string, NonNullable<AppKeys['env']>[string]]): Entry {
   if (typeof value === 'string') return ['value', name, value];
@@ -94,17 +102,23 @@ export function declaredFields(app: NamedApp, apps: readonly NamedApp[]): Fields
 export const restorableFields = ({ commands, healthCheck }: AppSettings): Fields =>
   toFields([...commands.map((line): Entry => ['command', ...splitCommand(line)]), ['health', '', healthCheck]]);
 
-export const liveFields = ({ config, settings, scale, databases, hasRedis, uploads }: LiveApp): Fields => ({
+export const settingFields = (settings: AppSettings, scale: LiveApp['scale']): Fields => ({
   ...restorableFields(settings),
   ...toFields([
     ['public', '', !settings.isPrivate],
     ...settings.paths.map((path): Entry => ['path', path.prefix, pathText(path)]),
-    ...databases.map((name): Entry => ['database', name, PRESENT]),
-    ['redis', '', ifTrue(hasRedis)],
-    ['uploads', '', uploads],
     ...Object.entries(scale).map(([type, count]): Entry => ['count', type, count]),
     ['sticky', '', settings.stickySessions],
     ['internalName', '', settings.internalName ?? undefined],
+  ]),
+});
+
+export const liveFields = ({ config, settings, scale, databases, hasRedis, uploads }: LiveApp): Fields => ({
+  ...settingFields(settings, scale),
+  ...toFields([
+    ...databases.map((name): Entry => ['database', name, PRESENT]),
+    ['redis', '', ifTrue(hasRedis)],
+    ['uploads', '', uploads],
     ...Object.entries(config).flatMap(([name, value]): Entry[] => [
       ['value', name, value],
       ['secret', name, PRESENT],

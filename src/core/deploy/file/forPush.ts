@@ -2,11 +2,10 @@
 import { APP_FILE, type FieldKind } from '../../model/appFile';
 import { refuse } from '../../model/appRules';
 import type { AppChanges } from '../../ports/apps';
-import type { NamedApp } from './appFile';
 import { changesOf } from './changes';
-import { compareApp, type Difference } from './compare';
+import { compareApp, type Difference, type FileSide } from './compare';
 import { describeChange, describeLeft, describePostponed } from './describe';
-import { declaredFields, type LiveApp } from './fields';
+import type { LiveApp } from './fields';
 import { exposedBy, replacesData, startsWebByDefault } from './risks';
 
 /** A git key can already replace the code, which can do all that these do. */
@@ -20,31 +19,38 @@ function needsWindow(app: string, difference: Difference): boolean {
   return STORES.includes(kind) || exposedBy(app, difference) !== undefined || replacesData(difference);
 }
 
-interface Pushed {
-  readonly app: NamedApp;
-  readonly apps: readonly NamedApp[];
+interface Pushed extends FileSide {
   readonly live: LiveApp;
-  /** The apps of the file that no deploy has created yet. */
-  readonly newApps: readonly string[];
-  readonly fillIn: (text: string) => string;
+  /** The apps of the file that the cluster does not know as a part of this site. */
+  readonly newApps: readonly { readonly name: string; readonly exists: boolean }[];
+}
+
+function refuseNeeds({ declared, newApps }: Pushed, differences: readonly Difference[]): void {
+  const needed = differences.filter((each) => needsWindow(declared.name, each));
+  const needs = [
+    ...newApps.map(({ name, exists }) =>
+      exists ? `Add the existing app ${name} to the site, which no deploy has completed` : `Create the app ${name}`,
+    ),
+    ...needed.map(describeChange),
+  ];
+  if (needs.length === 0) return;
+  const lacksOnlyValues = newApps.length === 0 && needed.every(({ kind, text }) => kind === 'secret' && text === 'ask');
+  const advice = lacksOnlyValues
+    ? 'Set each value with Set App Configuration, then push again.'
+    : 'Run Deploy This Folder in VS Code once. After that, pushes work again.';
+  refuse(
+    `Nothing was built, because ${APP_FILE} asks for changes that a push can't make: ${needs.join('; ')}. ${advice}`,
+  );
 }
 
 /** @throws ClusterError invalidInput if the code would run without something that the file says it needs */
-export function decidePush({ app, apps, live, newApps, fillIn }: Pushed) {
-  const fields = declaredFields(app, apps);
-  const differences = compareApp(fields, live, fillIn);
+export function decidePush(pushed: Pushed) {
+  const { declared: app, live } = pushed;
+  const differences = compareApp(pushed, live);
+  refuseNeeds(pushed, differences);
   // An app that Create App has made is public, and its first release must not be.
   const isHidden = ({ kind, wanted }: Difference): boolean =>
     kind === 'public' && wanted === 'false' && !live.isReleased;
-  const needs = [
-    ...newApps.map((name) => `Create the app ${name}`),
-    ...differences.filter((each) => needsWindow(app.name, each)).map(describeChange),
-  ];
-  if (needs.length > 0)
-    refuse(
-      `Nothing was built, because ${APP_FILE} asks for changes that a push can't make: ${needs.join('; ')}. Run Deploy This Folder in VS Code once. After that, pushes work again.`,
-    );
-
   const open = differences.filter(({ verdict }) => verdict !== 'left');
   const applied = open.filter(
     (each) =>
@@ -53,13 +59,11 @@ export function decidePush({ app, apps, live, newApps, fillIn }: Pushed) {
       !startsWebByDefault(app, live, each),
   );
   const postponed = open.filter((each) => !applied.includes(each));
-  const named = postponed.filter(({ kind }) => kind !== 'secret');
-  const site = apps[0]?.name ?? app.name;
   return {
-    changes: changesOf({ site, key: app.key, fields }, live, { applied, postponed }) satisfies AppChanges,
+    changes: changesOf(pushed, live, { applied, postponed }) satisfies AppChanges,
     applied: applied.map(describeChange),
     warnings: [
-      ...(named.length === 0 ? [] : [describePostponed(app.name, named)]),
+      ...describePostponed(app.name, postponed),
       ...differences.filter(({ verdict }) => verdict === 'left').map((each) => describeLeft(app.name, each)),
     ],
   };

@@ -2,7 +2,7 @@
 import { fieldId } from '../../model/appFile';
 import { leadsToData } from '../../model/dataValues';
 import type { Difference } from './compare';
-import { pathOf, type LiveApp } from './fields';
+import { lacksCount, pathOf, type LiveApp } from './fields';
 import { referencesIn, refersToStore, STORES } from './references';
 import type { AppKeys } from './schema';
 
@@ -14,13 +14,13 @@ export function exposedBy(app: string, { kind, name, wanted, live }: Difference)
 
 /** Whether an app that visitors reach would get web processes only because the file no longer has their number. */
 export const startsWebByDefault = (
-  { processes }: AppKeys,
+  declared: AppKeys,
   { settings, isBehindPath }: LiveApp,
   { id, live }: Difference,
 ): boolean =>
   id === fieldId('count', 'web') &&
   live === '0' &&
-  processes?.['web']?.count === undefined &&
+  lacksCount(declared, 'web') &&
   (!settings.isPrivate || isBehindPath);
 
 /** The stores that a value refers to, each marked if the value also has its server from there. */

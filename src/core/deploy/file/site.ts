@@ -25,10 +25,10 @@ export function refuseNewOrder(
   const asOther = appNameOf(name, key);
   const isOnlyRenamed = !file.apps.some((each) => each.key === record?.key) && plannedApp(kept, asOther) === undefined;
   if (isOnlyRenamed) return;
-  // The first app has been destroyed with the plan, or version 0.7.0 of the extension has rewritten the plan.
+  // Version 0.7.0 of the extension may also have rewritten the plan.
   if (record !== undefined && record.site !== name)
     refuse(
-      `Nothing was changed, because the cluster no longer knows that ${name} belongs to ${record.site}. Run Deploy This Folder once as ${record.site}.`,
+      `Nothing was changed, because ${name} is not recorded as a part of ${record.site}. The deploy that has added it may have ended halfway, or ${record.site} was destroyed. Run Deploy This Folder once as ${record.site}.`,
     );
   const problem =
     record === undefined

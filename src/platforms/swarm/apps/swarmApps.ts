@@ -129,6 +129,7 @@ const appOf = ({
   folder,
   settings,
   isPaused,
+  differsFromFile,
 }: Pick<
   AgentApp,
   | 'name'
@@ -141,6 +142,7 @@ const appOf = ({
   | 'folder'
   | 'settings'
   | 'isPaused'
+  | 'differsFromFile'
 >): App => ({
   id: name,
   owner: '',
@@ -161,6 +163,7 @@ const appOf = ({
   ...(settings?.isPrivate === true && { isPrivate: true }),
   ...(typeof settings?.internalName === 'string' && { internalName: settings.internalName }),
   ...(isPaused === true && { isPaused }),
+  ...(differsFromFile && { differsFromFile }),
 });
 
 const detailsOf = ({ processes, releases, domains, certificates, configNames, settings }: AgentApp): AppDetails => ({

@@ -175,23 +175,20 @@ export async function followFile(
   if (!proposal.isReleased && plan.app === app) await keepPlan(flow, cluster.id, plan);
 
   const toDeploy = ({ declared, live, source, tables, applied, postponed }: (typeof decided)[number]): AppToDeploy => {
-    const { name, key } = declared;
-    const fields = declaredFields(declared, named);
-    const filled = applied.map((each) =>
-      each.kind === 'value' ? { ...each, wanted: fillIn(each.text ?? '', addresses) } : each,
-    );
+    const { name } = declared;
+    const side = { declared, named, fillIn: (text: string) => fillIn(text, addresses) };
     return {
       app: name,
-      source: { ...source, counts: numbersOf(fields, 'count') },
+      source: { ...source, counts: numbersOf(declaredFields(declared, named), 'count') },
       planned: plan.apps[name],
-      changes: changesOf({ site: plan.app, key, fields }, live, { applied: filled, postponed }, secrets.get(name)),
+      changes: changesOf(side, live, { applied, postponed }, secrets.get(name)),
       tables: postponed.some(({ kind }) => kind === 'init') ? undefined : tables,
     };
   };
-  const postponed = decided.flatMap(({ declared, postponed: all }) => {
-    const shown = all.filter(({ kind }) => kind !== 'secret');
-    return answer.choice === 'unattended' && shown.length > 0 ? describePostponed(declared.name, shown) : [];
-  });
+  const postponed =
+    answer.choice === 'unattended'
+      ? decided.flatMap((each) => describePostponed(each.declared.name, each.postponed))
+      : [];
   const confirmed =
     answer.choice === 'accepted' ? proposal.changes.map((each) => `${each.app}: ${each.text}`) : undefined;
   return {

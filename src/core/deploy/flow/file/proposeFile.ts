@@ -9,11 +9,18 @@ import { buildOf, type AppFile, type NamedApp } from '../../file/appFile';
 import { compareApp, type Difference } from '../../file/compare';
 import { refuseWrongValues } from '../../file/contradictions';
 import { describeLeft } from '../../file/describe';
-import { declaredFields } from '../../file/fields';
 import { readOwnValues, selectOwnValues } from '../../file/ownValues';
 import { proposeChange, storesOf, type FileProposal, type OpenSecret, type ProposedChange } from '../../file/proposal';
 import { readTables } from '../../file/readTables';
 import { fillIn } from '../../file/references';
+import {
+  declaresStore,
+  describeStranded,
+  findStranded,
+  hasData,
+  proposeStranded,
+  type Stranded,
+} from '../../file/stranded';
 import { findOwnerOfName, nameAppsAround, refuseNewOrder } from '../../file/site';
 import type { FolderRequest } from '../shared/deployment';
 import type { Flow } from '../shared/flow';
@@ -114,12 +121,24 @@ function withFreeName(app: NamedApp, { internalNames }: Running, notices: string
   return others;
 }
 
-function describeDropped(kept: KeptPlan | undefined, named: readonly NamedApp[], { internalNames }: Running): string[] {
+const strands = (stranded: readonly Stranded[], app: string): boolean => stranded.some(({ owner }) => owner === app);
+
+function describeDropped(
+  kept: KeptPlan | undefined,
+  named: readonly NamedApp[],
+  { apps, internalNames }: Running,
+  stranded: readonly Stranded[],
+): string[] {
+  // A key and its folder may have been renamed together.
+  const getsStore = named.some((each) => apps.get(each.name)?.isReleased !== true && declaresStore(each));
   return Object.keys(kept?.apps ?? {})
     .filter(
       (app) => internalNames.has(app) && !named.some(({ name }) => name === app) && kept?.shown.includes(app) !== true,
     )
-    .map((app) => `${APP_FILE} no longer has ${app}, but that app keeps running. To remove it, run Destroy App.`);
+    .map((app) => {
+      const mayBeNeeded = strands(stranded, app) || (getsStore && hasData(apps.get(app) ?? NO_APP));
+      return `${APP_FILE} no longer has ${app}, but that app keeps running${mayBeNeeded ? ' with its data, which no other app has got.' : '. To remove it, run Destroy App.'}`;
+    });
 }
 
 /** @throws ClusterError invalidInput */
@@ -134,13 +153,15 @@ export async function compareFile(
   const all = nameAppsAround(file, app, recalled?.app);
   const site = all[0]?.name ?? app;
   const kept = recalled?.app === site ? recalled : undefined;
-  const names = all.map(({ name }) => name);
+  const names = [...new Set([...all.map(({ name }) => name), ...Object.keys(kept?.apps ?? {})])];
   const running: Running = cluster
     ? await readRunning(flow, cluster, names)
     : { apps: new Map(), internalNames: new Map(), knowsFile: true };
   const liveOf = (name: string): RunningApp => running.apps.get(name) ?? NO_APP;
   const addresses = cluster ? await readAddresses(flow, cluster, all) : [];
-  const notices = describeDropped(kept, all, running);
+  const top = await folders.placeInRepository(folder);
+  const stranded = findStranded(all, running.apps, kept, top);
+  const notices = describeDropped(kept, all, running, stranded);
   const named = all.map((each) => withFreeName(each, running, liveOf(each.name).isReleased ? [] : notices));
 
   const apps: ComparedApp[] = [];
@@ -148,7 +169,7 @@ export async function compareFile(
   for (const declared of named.filter(({ name }) => (app === site && given.isOfSubfolder !== true) || name === app)) {
     const live = liveOf(declared.name);
     refuseNewOrder(file, declared, live, kept);
-    const differences = compareApp(declaredFields(declared, named), live, (text) => fillIn(text, addresses));
+    const differences = compareApp({ declared, named, fillIn: (text) => fillIn(text, addresses) }, live);
     refuseWrongValues(file, { declared, live, differences }, flow.plans.rules);
     apps.push({
       declared,
@@ -159,12 +180,15 @@ export async function compareFile(
     });
   }
 
-  const top = await folders.placeInRepository(folder);
   const around = {
     lacksBucket,
     isRunningPrivately: (name: string) => liveOf(name).isReleased && liveOf(name).settings.isPrivate,
   };
-  const changes: ProposedChange[] = [];
+  const startsEmpty = stranded.filter(
+    ({ heir, hasMoved }) => !hasMoved && apps.some(({ declared }) => declared.name === heir),
+  );
+  const changes = startsEmpty.map(proposeStranded);
+  notices.unshift(...startsEmpty.map(describeStranded));
   const ownValues = new Map<string, Map<string, string>>();
   for (const each of apps) {
     const { declared, live, differences } = each;
@@ -174,7 +198,7 @@ export async function compareFile(
     const isOwn = isNamed || isUnused || live.record?.site === site || plannedApp(kept, name) !== undefined;
     changes.push(...proposeApp(each, top, isOwn));
     for (const difference of differences)
-      if (difference.verdict === 'left') notices.push(describeLeft(name, difference));
+      if (difference.verdict === 'left') notices.push(describeLeft(name, difference, strands(stranded, name)));
       else changes.push(proposeChange(declared, live, difference, around));
 
     const asked = openSecretsOf(each).map((secret) => secret.name);

@@ -10,6 +10,7 @@ import { readPorts } from '../../dockerfile/exposedPorts';
 import { hasStage, withStage } from '../../dockerfile/stages';
 import { buildOf, mistakeAt, type AppFile, type NamedApp } from '../../file/appFile';
 import type { LiveApp } from '../../file/fields';
+import { listStopped } from '../../file/owner';
 import type { Addressed } from '../../file/references';
 import { hasFolder, readDockerfile, sourceOf } from '../../source/origin';
 import { draftDockerfile, type WrittenDraft } from '../../guess/templates/writeDraft';
@@ -73,6 +74,7 @@ export const NO_APP: RunningApp = {
   settings: DEFAULT_SETTINGS,
   isBehindPath: false,
   scale: {},
+  stopped: [],
   databases: [],
   hasRedis: false,
   uploads: undefined,
@@ -115,6 +117,7 @@ export function readRunning(
           settings: (await flow.apps.readDetails(id, app, context.signal)).settings ?? DEFAULT_SETTINGS,
           isBehindPath: found.publicPaths !== undefined,
           scale: found.structure,
+          stopped: kept.stopped ?? listStopped(found.structure, kept.record),
           databases: databases.flatMap((each) => (each.state === 'attached' ? furtherNameOf(each.app) : [])),
           hasRedis: redis.some((each) => each.app === app && each.state === 'attached'),
           uploads: found.folder?.path,

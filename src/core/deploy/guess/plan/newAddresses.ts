@@ -1,7 +1,9 @@
 /** How the hosts and addresses in values follow an app's domains, and HTTPS. */
+import { fieldsOfKind, type FileRecord } from '../../../model/appFile';
 import { plannedApp, type KeptPlan } from '../../../model/keptPlan';
 import { findSiteHost, hasLocalHttps, LOCAL_DOMAIN, localHost } from '../../../model/names';
 import type { OpenCluster } from '../../addresses/openCluster';
+import { refersToAddress } from '../../file/references';
 
 /** What has happened to a domain of the app. */
 export interface DomainEvent {
@@ -102,6 +104,7 @@ export async function findNewAddresses(
   app: string,
   event: DomainEvent | undefined,
   kept: KeptPlan | undefined,
+  readRecord?: (app: string) => Promise<FileRecord | undefined>,
 ): Promise<Map<string, Record<string, string>>> {
   const { id, run, apps, context } = cluster;
   const change = await readChange(cluster, app, event);
@@ -109,7 +112,13 @@ export async function findNewAddresses(
   const isUrgent = event !== undefined && event.kind !== 'added';
   const found = new Map<string, Record<string, string>>();
   for (const { id: owner } of await apps.list(id, context.signal)) {
-    const names = plannedApp(kept, owner)?.addresses;
+    const planned = plannedApp(kept, owner)?.addresses;
+    // A push may have added a value, and does not update the kept plan.
+    const lines = planned && fieldsOfKind((await readRecord?.(owner))?.fields, 'value');
+    const names = planned && [
+      ...planned,
+      ...(lines ?? []).flatMap(([name, text]) => (refersToAddress(text) ? name : [])),
+    ];
     if (names === undefined && owner !== app && !isUrgent) continue;
     const counts = (name: string, value: string): boolean =>
       // Without a kept plan, each of the app's own values counts. Elsewhere, a bare name may mean a mail server.

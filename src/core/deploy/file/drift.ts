@@ -1,0 +1,47 @@
+/** Names what an app has in place of what its deis.jsonc says. It names no value. */
+import { fieldId, fieldsOfKind, type FieldKind, type Fields, type FileRecord } from '../../model/appFile';
+import type { AppSettings } from '../../model/appSettings';
+import { titleOfCommand } from './describe';
+import { settingFields, type LiveApp } from './fields';
+import { isOwnValue } from './owner';
+
+const TITLES: readonly (readonly [kind: FieldKind, title: (name: string) => string])[] = [
+  ['count', (type) => `the number of ${type} processes`],
+  ['command', (type) => `the ${titleOfCommand(type)}`],
+  ['health', () => 'the health check'],
+  ['public', () => 'whether it is public'],
+  ['path', (prefix) => `the path ${prefix}`],
+  ['sticky', () => 'sticky sessions'],
+  ['internalName', () => 'the internal name'],
+];
+
+/** What is needed of a release to name the differences. The settings and the numbers of processes change without a release. */
+export interface FileSummary {
+  readonly ownValues: string[];
+  readonly fields: Fields;
+}
+
+export const summarizeFile = (record: FileRecord, config: LiveApp['config']): FileSummary => ({
+  ownValues: fieldsOfKind(record.fields, 'value').flatMap(([name]) =>
+    isOwnValue({ record, config }, name) ? name : [],
+  ),
+  fields: Object.fromEntries(
+    Object.entries(record.fields).filter(([id]) => TITLES.some(([kind]) => id.startsWith(fieldId(kind)))),
+  ),
+});
+
+export function nameDrift(
+  { ownValues, fields }: FileSummary,
+  settings: AppSettings,
+  scale: LiveApp['scale'],
+): string[] {
+  const now = settingFields(settings, scale);
+  const others = TITLES.flatMap(([kind, title]) =>
+    fieldsOfKind(fields, kind).flatMap(([name, text]) => {
+      const live = now[fieldId(kind, name)];
+      // Every file has a number of web processes, but an app may have only workers.
+      return live === text || (kind === 'count' && live === undefined) ? [] : title(name);
+    }),
+  );
+  return [...ownValues, ...others];
+}

@@ -1,0 +1,56 @@
+/** Tells whether the file or the user has set what an app has. It does no I/O. */
+import { fieldId, fieldsOfKind, type Fields, type FileRecord } from '../../model/appFile';
+import { hashOf } from '../../model/hash';
+import { fitsAnyAddress } from './anyAddress';
+import { liveValue, type LiveApp } from './fields';
+
+type Values = Pick<LiveApp, 'record' | 'config'>;
+
+/** The hash of the value that the file has last given a name. A record of version 0.8.0 has only the line, with its references. */
+export function filledHash({ record, config }: Values, name: string): string | undefined {
+  const id = fieldId('value', name);
+  if (record?.filled !== undefined) return record.filled[id];
+  const text = record?.fields[id];
+  if (record === undefined || text === undefined) return undefined;
+  const live = liveValue(config, name);
+  const fits = live !== undefined && !record.undecided.includes(id) && fitsAnyAddress(text, live, record.site);
+  return hashOf(fits ? live : text);
+}
+
+/** Whether someone has set, changed or removed the value in the cluster. */
+export function isOwnValue(app: Values, name: string): boolean {
+  const live = liveValue(app.config, name);
+  return filledHash(app, name) !== (live === undefined ? undefined : hashOf(live));
+}
+
+/** The same for all names. */
+export const filledHashes = (app: Values): Fields =>
+  app.record?.filled ??
+  Object.fromEntries(
+    fieldsOfKind(app.record?.fields, 'value').map(([name]) => [fieldId('value', name), filledHash(app, name) ?? '']),
+  );
+
+/** The record once the extension has put new addresses into `values`. Those that were the file's remain so. */
+export function withUpdatedAddresses(
+  record: FileRecord,
+  config: Values['config'],
+  values: Readonly<Record<string, string | null>>,
+): FileRecord {
+  const app = { record, config };
+  const updated = Object.entries(values).flatMap(([name, value]) =>
+    value === null || isOwnValue(app, name) ? [] : [[fieldId('value', name), hashOf(value)] as const],
+  );
+  return { ...record, filled: { ...filledHashes(app), ...Object.fromEntries(updated) } };
+}
+
+/** The process types that someone has scaled to 0 against the file. `scaled` tells that for a type of which the file has no number. */
+export const listStopped = (
+  scale: LiveApp['scale'],
+  record: FileRecord | undefined,
+  scaled: readonly string[] = [],
+): string[] =>
+  Object.keys(scale).filter((type) => {
+    const id = fieldId('count', type);
+    const count = record?.fields[id] ?? record?.former?.[id];
+    return scale[type] === 0 && (count === undefined ? scaled.includes(type) : count !== '0');
+  });

@@ -1,0 +1,72 @@
+/** Data belongs to an app's name, and the name follows from its key. So code that gets another key leaves its data behind. */
+import { plannedApp, type KeptPlan } from '../../model/keptPlan';
+import { seenFrom, type Origin } from '../../model/origin';
+import { buildOf, type NamedApp } from './appFile';
+import { databasesOf, type LiveApp } from './fields';
+import type { ProposedChange } from './proposal';
+
+interface BuiltApp extends LiveApp {
+  readonly origin: Origin | undefined;
+  readonly image?: string | undefined;
+}
+
+export interface Stranded {
+  /** The app that has the data. */
+  readonly owner: string;
+  /** The app of the file that is built from what `owner` runs. */
+  readonly heir: string;
+  /** How the file can give the code its data again. */
+  readonly remedy: string;
+  readonly isKeyGone: boolean;
+  /** `heir` runs that code already. */
+  readonly hasMoved: boolean;
+}
+
+export const hasData = ({ databases, hasRedis, uploads }: LiveApp): boolean =>
+  databases.length > 0 || hasRedis || uploads !== undefined;
+
+export const declaresStore = (app: NamedApp): boolean =>
+  databasesOf(app).length > 0 || app.redis === true || app.uploads !== undefined;
+
+/** Another stage or another tag is still the same program. */
+const sourceOf = (build: Origin | undefined, image: string | undefined): string | undefined =>
+  build === undefined ? image?.replace(/(?::[^:/@]+)?(?:@.*)?$/, '') : `./${build.place}${build.dockerfile}`;
+
+/** `running` has the apps of the file and those of `kept`. `top` is the folder's place in its repository. */
+export function findStranded(
+  named: readonly NamedApp[],
+  running: ReadonlyMap<string, BuiltApp>,
+  kept: KeptPlan | undefined,
+  top: string | undefined,
+): Stranded[] {
+  const site = named[0]?.name ?? '';
+  const runningSourceOf = (app: string): string | undefined => {
+    const { isReleased = false, image, origin = plannedApp(kept, app)?.build } = running.get(app) ?? {};
+    return isReleased ? sourceOf(image === undefined && origin ? seenFrom(origin, top) : undefined, image) : undefined;
+  };
+  return [...running].flatMap(([owner, live]) => {
+    const source = runningSourceOf(owner);
+    const heirs = named.filter((each) => sourceOf(buildOf(each), each.image) === source);
+    if (!hasData(live) || heirs.some(({ name }) => name === owner)) return [];
+    const key = live.record?.key ?? (owner === site ? undefined : owner.slice(site.length + 1));
+    const isKeyGone = key !== undefined && !named.some((each) => each.key === key);
+    const remedy = owner === site ? 'put it first in the file' : `give it the key "${key ?? ''}" again`;
+    return heirs.map(({ name: heir }) => ({
+      owner,
+      heir,
+      remedy,
+      isKeyGone,
+      hasMoved: runningSourceOf(heir) === source,
+    }));
+  });
+}
+
+export const proposeStranded = ({ owner, heir, remedy, isKeyGone }: Stranded): ProposedChange => ({
+  app: heir,
+  kind: 'app',
+  text: `It would start empty, because the data of its code stays with ${owner}. To keep using that data, ${remedy}`,
+  isRefused: isKeyGone,
+});
+
+export const describeStranded = ({ owner, heir }: Stranded): string =>
+  `${heir} starts empty, because the data of its code stays with ${owner}.`;

@@ -81,11 +81,14 @@ for (const [way, release] of Object.entries(WAYS))
 
 describe('A deploy from the window', () => {
   it('names its commit, and its uncommitted changes', async (t) => {
-    const { ann, first, summary } = await team(t);
-    assert.equal(summary(), `Deploy ${first}`);
+    const { ann, summary } = await team(t);
+    // The first deploy has written deis.jsonc.
+    const commit = ann.commit();
+    await ann.deploy();
+    assert.equal(summary(), `Deploy ${commit}`);
     ann.write({ code: 'edited' });
     await ann.deploy();
-    assert.equal(summary(), `Deploy ${first} with uncommitted changes`);
+    assert.equal(summary(), `Deploy ${commit} with uncommitted changes`);
   });
 
   it("replaces one's own uncommitted changes and amended commit without a question", async (t) => {

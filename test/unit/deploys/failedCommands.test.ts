@@ -8,10 +8,12 @@ import { MemoryCluster } from './memoryCluster';
 
 const Dockerfile = 'FROM base\nCOPY . .\nEXPOSE 80\nCMD ["serve"]\n';
 
-async function failureOf(t: TestContext, files: Files): Promise<string> {
+async function failureOf(t: TestContext, files: Files, writesAppFile = true): Promise<string> {
   const cluster = await MemoryCluster.start(t);
   for (const node of cluster.nodes.nodes) node.program = { output: 'Failed', code: 1 };
-  return textOf(await new Computer(t, cluster, { Dockerfile, ...files }).deploy('', answering('Deploy')), 'error');
+  const computer = new Computer(t, cluster, { Dockerfile, ...files });
+  computer.writesAppFile = writesAppFile;
+  return textOf(await computer.deploy('', answering('Deploy')), 'error');
 }
 
 describe('A release command that fails', () => {
@@ -19,10 +21,11 @@ describe('A release command that fails', () => {
     assert.match(await failureOf(t, { Procfile: 'release: migrate' }), /is the release line of the Procfile/);
   });
 
-  it('is called a guess if the plan has chosen it', async (t) => {
+  it('is found in deis.jsonc if the plan has chosen it, or called a guess without that file', async (t) => {
     const files = { 'requirements.txt': 'django\npsycopg\n', 'manage.py': '' };
+    assert.match(await failureOf(t, files), /is "release" in deis\.jsonc/);
     assert.match(
-      await failureOf(t, files),
+      await failureOf(t, files, false),
       /"python manage.py migrate --noinput" was a guess of the plan.*App Settings/,
     );
   });

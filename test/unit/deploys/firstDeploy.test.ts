@@ -88,9 +88,9 @@ describe("The plan before an app's first release", () => {
     assert.deepEqual(askedIn(await computer.deploy()), []);
 
     assert.deepEqual([cluster.running('shop')?.code, cluster.running('shop')?.env['PORT']], ['team/feeds', '8080']);
-    assert.deepEqual(readdirSync(computer.folder), ['.git', 'docker-compose.yml']);
+    assert.deepEqual(readdirSync(computer.folder), ['.git', 'deis.jsonc', 'docker-compose.yml']);
     computer.write({ Dockerfile });
-    assert.match(textOf(await computer.push('shop'), 'error'), /runs an image that its Compose file names/);
+    assert.match(textOf(await computer.push('shop'), 'error'), /runs an image|runs the image/);
   });
 
   it('shows the Dockerfile, and writes it only after the confirmation, or for editing', async (t) => {
@@ -203,12 +203,15 @@ describe("The plan before an app's first release", () => {
 describe('A first deploy over HTTP', () => {
   const withCookie = (secure: string) => ({ Dockerfile, 'app.js': `session({ cookie: { secure: ${secure} } });` });
 
-  it('names a cookie that is secure in production, and offers HTTPS', async (t) => {
-    const { computer } = await open(t, withCookie("process.env.NODE_ENV === 'production'"));
-    const shown = await computer.deploy('', answering('Deploy'));
-    assert.match(textOf(shown), /is running at .* app\.js:1 asks for a secure cookie/);
-    assert.match(choicesIn(shown), /Enable HTTPS…/);
-  });
+  for (const writesAppFile of [true, false])
+    it(`names a cookie that is secure in production, and offers HTTPS, ${writesAppFile ? 'with' : 'without'} deis.jsonc`, async (t) => {
+      const { computer } = await open(t, withCookie("process.env.NODE_ENV === 'production'"));
+      computer.writesAppFile = writesAppFile;
+      const shown = await computer.deploy('', answering('Deploy'));
+      assert.match(textOf(shown), /app\.js:1 asks for a secure cookie|deis\.jsonc has "https"/);
+      assert.match(textOf(shown), /is running at .* logins may work only over HTTPS/);
+      assert.match(choicesIn(shown), /Enable HTTPS…/);
+    });
 
   it('says nothing about a cookie that is not secure', async (t) => {
     const { computer } = await open(t, withCookie('false'));

@@ -27,6 +27,14 @@ async function deployed(t: TestContext, files: Files = SITE, ...answers: string[
   return opened;
 }
 
+/** Its user has left deis.jsonc out of the plan. */
+async function deployedWithoutFile(t: TestContext, files: Files = SITE, ...answers: string[]) {
+  const opened = await open(t, files);
+  opened.computer.writesAppFile = false;
+  assert.match(textOf(await opened.computer.deploy('', answering(...answers, 'Deploy'))), /is running/);
+  return opened;
+}
+
 describe('A site in subfolders', () => {
   it('gets public pages, and a private API with the database behind /api', async (t) => {
     const { cluster, running, paths } = await deployed(t);
@@ -53,8 +61,8 @@ describe('A site in subfolders', () => {
     assert.deepEqual(paths() ?? [], []);
   });
 
-  it('is deployed with the same choice from a second clone, which lacks the Dockerfiles', async (t) => {
-    const { cluster, running } = await deployed(t, { ...SITE, ...ADMIN }, 'admin with server');
+  it('is deployed with the same choice from a second clone, which lacks the Dockerfiles, if it has no deis.jsonc', async (t) => {
+    const { cluster, running } = await deployedWithoutFile(t, { ...SITE, ...ADMIN }, 'admin with server');
     const second = new Computer(t, cluster, { ...SITE, ...ADMIN, ...code(2) });
 
     await second.deploy('', answering('shop', 'Deploy'));
@@ -82,8 +90,8 @@ describe('A site in subfolders', () => {
     assert.deepEqual(paths(), PATHS);
   });
 
-  it('keeps the app of its API when that folder is renamed', async (t) => {
-    const { computer, running } = await deployed(t);
+  it('keeps the app of its API when that folder is renamed, if it has no deis.jsonc', async (t) => {
+    const { computer, running } = await deployedWithoutFile(t);
     computer.write(code(2));
     computer.git('add', '--all');
     computer.git('mv', 'server', 'backend');
@@ -148,8 +156,8 @@ describe('Pages whose Dockerfile starts a development server', () => {
     assert.equal(cluster.running('shop')?.env['PORT'], '80');
   });
 
-  it('get that file again in a second clone', async (t) => {
-    const { cluster, running } = await deployed(t, FILES);
+  it('get that file again in a second clone, if the site has no deis.jsonc', async (t) => {
+    const { cluster, running } = await deployedWithoutFile(t, FILES);
 
     await new Computer(t, cluster, { ...FILES, ...code(2) }).deployAsProgram('shop');
 

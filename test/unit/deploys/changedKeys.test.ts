@@ -1,0 +1,83 @@
+/** An app's data belongs to its name, which follows from its key in deis.jsonc. */
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { answering, textOf, type Files } from './computer';
+import { API, APPLY, CODE, deployed, open, PAGES } from './declaredSite';
+import { CRASHES } from './memoryCluster';
+
+const fileOf = (apps: object): Files => ({ 'deis.jsonc': JSON.stringify({ apps }) });
+const pages = { ...PAGES, paths: { '/api': 'backend' } };
+
+describe('The key of an app with data', () => {
+  it('is not changed by a program, and the window says first that the app would start empty', async (t) => {
+    const { cluster, computer } = await deployed(t);
+    computer.write(fileOf({ pages, backend: API }));
+    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /shop-backend.*start empty.*shop-api.*"api"/);
+    assert.equal(cluster.records.length, 2);
+
+    const shown = await computer.deploy('', APPLY());
+    assert.match(textOf(shown, 'dialog').split('\n')[1] ?? '', /^shop-backend: It would start empty.*shop-api/);
+    assert.match(textOf(shown), /no longer has shop-api/);
+    assert.doesNotMatch(textOf(shown), /Destroy/);
+    assert.equal(textOf(await computer.deployAsProgram('shop')), '');
+  });
+
+  it('is missed too if it was the first, and another app takes its place', async (t) => {
+    const api = { folder: 'server', database: true, env: { KEY: { generate: true } } };
+    const { computer } = await open(t, { ...CODE, ...fileOf({ site: api }) });
+    await computer.deployAsProgram('shop');
+    computer.write(fileOf({ web: { folder: 'client' }, api }));
+    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /shop-api.*start empty.*put it first/);
+
+    const said = textOf(await computer.deploy('', APPLY()));
+    assert.match(said, /no longer has the database, but shop keeps it/);
+    assert.doesNotMatch(said, /Destroy|To remove/);
+  });
+
+  it('is missed after a deploy without it, and if a running app takes over its code', async (t) => {
+    const { computer } = await deployed(t);
+    computer.write(fileOf({ pages: { folder: 'client' } }));
+    assert.match(textOf(await computer.deployAsProgram('shop')), /no longer has shop-api.*Destroy App/);
+    for (const apps of [{ pages, backend: API }, { pages: { folder: 'server', database: true } }]) {
+      computer.write(fileOf(apps));
+      assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /start empty/);
+    }
+  });
+
+  it('brings no advice to destroy the data if the folder was renamed with it', async (t) => {
+    const { computer } = await deployed(t);
+    computer.write({
+      ...fileOf({ pages, backend: { ...API, folder: 'back' } }),
+      'back/Dockerfile': CODE['server/Dockerfile'],
+    });
+    const said = textOf(await computer.deployAsProgram('shop'));
+    assert.match(said, /shop-api, but that app keeps running with its data/);
+    assert.doesNotMatch(said, /Destroy/);
+  });
+
+  it('may change for the first app, and for an app without data', async (t) => {
+    const first = { folder: 'server', database: true };
+    const { cluster, computer } = await open(t, { ...CODE, ...fileOf({ site: first, docs: { folder: 'client' } }) });
+    await computer.deployAsProgram('shop');
+    computer.write(fileOf({ main: first, jobs: { folder: 'server' }, manual: { folder: 'client' } }));
+    assert.doesNotMatch(textOf(await computer.deployAsProgram('shop')), /empty/);
+    assert.equal(cluster.records.length, 4);
+  });
+});
+
+describe('A first deis.jsonc that is released halfway', () => {
+  it('is the reason that a push gives, until the window has completed it', async (t) => {
+    const { cluster, computer } = await open(t, { ...CODE, Dockerfile: CODE['client/Dockerfile'] });
+    computer.writesAppFile = false;
+    await computer.deploy('', answering('Deploy'));
+    computer.write({ ...fileOf({ site: {}, api: { folder: 'server' } }), [CRASHES]: '' });
+    await computer.deploy('', APPLY());
+    assert.notEqual(cluster.running('shop-api'), undefined);
+    computer.remove(CRASHES);
+
+    assert.match(textOf(await computer.push('shop'), 'error'), /existing app shop-api.*no deploy has completed/);
+    assert.match(textOf(await computer.push('shop-api'), 'error'), /ended halfway.*once as shop\./);
+    await computer.deploy('', APPLY());
+    for (const app of ['shop', 'shop-api']) assert.equal(textOf(await computer.push(app), 'error'), '');
+  });
+});

@@ -1,4 +1,6 @@
 /** Shows what a deis.jsonc would change, and asks for the values that it does not have. */
+import { choosesDevelopment, describeSources } from '../../core/deploy/env/ownRules';
+import type { OwnChoice, OwnValue } from '../../core/deploy/file/ownValues';
 import {
   canDecline,
   hasConflicts,
@@ -18,17 +20,26 @@ import { APPLY, askAboutChanges, WITHOUT } from './askAboutEdits';
 
 const KEEP = 'Deploy, but Keep What the App Has';
 
-function askForSecret(rules: AppRules, { app, name, canGenerate }: OpenSecret): Thenable<string | undefined> {
+const WITHHELD = { example: 'is only an example, which others know too', development: 'is meant for development' };
+
+/** `own` is what the chosen .env file has for it. */
+function askForSecret(
+  rules: AppRules,
+  { app, name, canGenerate }: OpenSecret,
+  own: OwnValue | undefined,
+): Thenable<string | undefined> {
   const otherwise = canGenerate
     ? "generate a new one, which can't read what an earlier one has encrypted"
     : 'deploy without it';
   const cause = canGenerate
     ? `${app} has a database already, whose data may need the earlier value.`
-    : `${APP_FILE} asks for it.`;
+    : own?.withheld === undefined
+      ? `${APP_FILE} asks for it.`
+      : `The value in ${own.source} ${WITHHELD[own.withheld]}.`;
   return showInputBox({
     title: `${name} for ${app}`,
     prompt: `${cause} Enter the value, or leave it empty to ${otherwise}.`,
-    password: !isPublicName(name),
+    password: !isPublicName(name) && own?.withheld !== 'development',
     ignoreFocusOut: true,
     validateInput: (text) => (text === '' ? undefined : rules.configValueProblem(text, name)),
   });
@@ -38,20 +49,42 @@ function askForSecret(rules: AppRules, { app, name, canGenerate }: OpenSecret): 
 async function askForSecrets(
   rules: AppRules,
   secrets: readonly OpenSecret[],
-  sent: GivenValues,
+  offered: readonly OwnValue[],
 ): Promise<GivenValues | undefined> {
-  const values = new Map([...sent].map(([app, own]) => [app, new Map(own)]));
+  const values = new Map<string, Map<string, string>>();
+  const give = (app: string, name: string, text: string) =>
+    values.set(app, (values.get(app) ?? new Map<string, string>()).set(name, text));
+  for (const { app, name, value, withheld } of offered) if (withheld === undefined) give(app, name, value);
+  const examples = offered.filter(({ withheld, isAsked }) => withheld === 'example' && !isAsked);
   const answers = new Map<string, string>();
-  for (const secret of secrets) {
+  for (const secret of [...secrets, ...examples.map((each) => ({ ...each, isOptional: true, canGenerate: false }))]) {
     const { app, name } = secret;
-    const own = values.get(app) ?? new Map<string, string>();
-    if (own.has(name)) continue;
-    const text = answers.get(name) ?? (await askForSecret(rules, secret));
+    if (values.get(app)?.has(name) === true) continue;
+    const own = offered.find((each) => each.app === app && each.name === name);
+    const text = answers.get(name) ?? (await askForSecret(rules, secret, own));
     if (text === undefined) return undefined;
     answers.set(name, text);
-    if (text !== '') values.set(app, own.set(name, text));
+    if (text !== '') give(app, name, text);
   }
   return values;
+}
+
+function describeOffer(button: string, { values }: OwnChoice): string {
+  const [sent, examples, switches] = [undefined, 'example', 'development'].map((why) =>
+    describeSources(
+      values.flatMap(({ name, source, withheld }) => (withheld === why ? [[name, source] as const] : [])),
+    ),
+  );
+  const doubtful = values.filter(({ name, value, withheld }) => !withheld && choosesDevelopment(name, value));
+  return [
+    `"${button}" ${sent ? `also sends ${sent}` : 'sends no value as it is'}.`,
+    doubtful.length > 0 &&
+      `Warning: the app may run in development mode because of ${joinNames(doubtful.map(({ name }) => name))}.`,
+    examples && `It asks you for these, which are only examples: ${examples}.`,
+    switches && `It does not send these, which are for development: ${switches}.`,
+  ]
+    .filter(Boolean)
+    .join(' ');
 }
 
 /** A dialog shows only the first lines, so what becomes public and what runs comes before the values. */
@@ -70,23 +103,22 @@ export async function askAboutFile(
   cluster: ClusterSnapshot | undefined,
 ): Promise<FileAnswer | undefined> {
   const { app, isReleased, secrets, ownValues } = proposal;
-  const names = [...new Set([...ownValues.values()].flatMap((values) => [...values.keys()]))];
   const apply = isReleased ? APPLY : 'Deploy';
-  const withOwn = `${apply} with .env`;
+  const withOwn = new Map(ownValues.map((choice) => [`${apply} with ${choice.file}`, choice]));
   const question = isReleased
     ? `${APP_FILE} differs from what ${app} has. Apply the changes?`
     : `Deploy ${app} to ${cluster?.name ?? 'a new cluster'} as ${APP_FILE} says?`;
   const buttons = [
     apply,
-    ...(names.length > 0 ? [withOwn] : []),
+    ...withOwn.keys(),
     ...(canDecline(proposal) ? [WITHOUT] : hasConflicts(proposal) ? [KEEP] : []),
   ];
-  const offer = names.length === 0 ? [] : ['', `"${withOwn}" also sends your own ${joinNames(names)}.`];
+  const offer = [...withOwn].flatMap(([button, choice]) => ['', describeOffer(button, choice)]);
   const answer = await askAboutChanges(services, app, listChanges(proposal), (shown) =>
     showInfo(question, { modal: true, detail: [...shown, ...offer].join('\n') }, ...buttons),
   );
   if (answer === undefined) return undefined;
   if (answer === WITHOUT) return { choice: 'declined', values: new Map() };
-  const values = await askForSecrets(rules, secrets, answer === withOwn ? ownValues : new Map());
+  const values = await askForSecrets(rules, secrets, withOwn.get(answer)?.values ?? []);
   return values && { choice: answer === KEEP ? 'keepsOwn' : 'accepted', values };
 }

@@ -4,6 +4,7 @@ import type { NamedApp } from './appFile';
 import type { Difference } from './compare';
 import { describeChange } from './describe';
 import type { LiveApp } from './fields';
+import type { OwnChoice } from './ownValues';
 import { exposedBy, replacesData, startsWebByDefault } from './risks';
 
 export interface ProposedChange {
@@ -41,8 +42,8 @@ export interface FileProposal {
   readonly isReleased: boolean;
   readonly changes: readonly ProposedChange[];
   readonly secrets: readonly OpenSecret[];
-  /** What `.env` has for the apps. It is sent only if the user chooses that. */
-  readonly ownValues: GivenValues;
+  /** What the .env files have for the apps. It is sent only if the user chooses one of these. */
+  readonly ownValues: readonly OwnChoice[];
   readonly stores: readonly NewStore[];
   /** What stays as it is, although the file says otherwise. */
   readonly notices: readonly string[];

@@ -9,7 +9,7 @@ import { buildOf, type AppFile, type NamedApp } from '../../file/appFile';
 import { compareApp, type Difference } from '../../file/compare';
 import { refuseWrongValues } from '../../file/contradictions';
 import { describeLeft } from '../../file/describe';
-import { readOwnValues, selectOwnValues } from '../../file/ownValues';
+import { offerOwnValues } from '../../file/ownValues';
 import { proposeChange, storesOf, type FileProposal, type OpenSecret, type ProposedChange } from '../../file/proposal';
 import { readTables } from '../../file/readTables';
 import { fillIn } from '../../file/references';
@@ -189,7 +189,6 @@ export async function compareFile(
   );
   const changes = startsEmpty.map(proposeStranded);
   notices.unshift(...startsEmpty.map(describeStranded));
-  const ownValues = new Map<string, Map<string, string>>();
   for (const each of apps) {
     const { declared, live, differences } = each;
     const { name } = declared;
@@ -200,13 +199,9 @@ export async function compareFile(
     for (const difference of differences)
       if (difference.verdict === 'left') notices.push(describeLeft(name, difference, strands(stranded, name)));
       else changes.push(proposeChange(declared, live, difference, around));
-
-    const asked = openSecretsOf(each).map((secret) => secret.name);
-    if (live.isReleased && asked.length === 0) continue;
-    const found = await readOwnValues(folders, folder, declared, (text) => notices.push(text));
-    const offered = selectOwnValues(declared, found, { asked, isNew: !live.isReleased });
-    ownValues.set(name, new Map(offered.filter(([key]) => !Object.hasOwn(live.config, key))));
   }
+  const receivers = apps.map((each) => ({ ...each, secrets: openSecretsOf(each), draft: each.missing?.draft }));
+  const ownValues = await offerOwnValues(folders, folder, receivers, (text) => notices.push(text));
   const stores = apps.flatMap(({ declared, differences }) =>
     storesOf(
       declared.name,

@@ -89,8 +89,9 @@ function describeOffer(button: string, { values }: OwnChoice): string {
 
 /** A dialog shows only the first lines, so what becomes public and what runs comes before the values. */
 function listChanges({ changes }: FileProposal): string[] {
-  const isMinor = ({ kind, isRefused }: (typeof changes)[number]): boolean =>
+  const isMinor = ({ kind, isRefused, difference }: (typeof changes)[number]): boolean =>
     isRefused !== true &&
+    difference?.verdict !== 'conflict' &&
     ['value', 'secret', 'buildValue', 'count', 'stop', 'health', 'sticky', 'internalName'].includes(kind);
   return changes.toSorted((a, b) => Number(isMinor(a)) - Number(isMinor(b))).map(({ app, text }) => `${app}: ${text}.`);
 }
@@ -104,21 +105,28 @@ export async function askAboutFile(
 ): Promise<FileAnswer | undefined> {
   const { app, isReleased, secrets, ownValues } = proposal;
   const apply = isReleased ? APPLY : 'Deploy';
-  const withOwn = new Map(ownValues.map((choice) => [`${apply} with ${choice.file}`, choice]));
+  const canKeep = hasConflicts(proposal);
+  const withOwn = new Map(
+    ownValues.map((choice) => [`${canKeep ? 'Keep, and Deploy' : apply} with ${choice.file}`, choice]),
+  );
   const question = isReleased
     ? `${APP_FILE} differs from what ${app} has. Apply the changes?`
     : `Deploy ${app} to ${cluster?.name ?? 'a new cluster'} as ${APP_FILE} says?`;
   const buttons = [
-    apply,
-    ...withOwn.keys(),
-    ...(canDecline(proposal) ? [WITHOUT] : hasConflicts(proposal) ? [KEEP] : []),
+    ...(canKeep ? [KEEP, ...withOwn.keys(), apply] : [apply, ...withOwn.keys()]),
+    ...(canDecline(proposal) ? [WITHOUT] : []),
   ];
-  const offer = [...withOwn].flatMap(([button, choice]) => ['', describeOffer(button, choice)]);
+  const offer = [
+    ...(canKeep
+      ? ['', `"${KEEP}" applies the rest of the file. "${apply}" also replaces what was set in the cluster.`]
+      : []),
+    ...[...withOwn].flatMap(([button, choice]) => ['', describeOffer(button, choice)]),
+  ];
   const answer = await askAboutChanges(services, app, listChanges(proposal), (shown) =>
     showInfo(question, { modal: true, detail: [...shown, ...offer].join('\n') }, ...buttons),
   );
   if (answer === undefined) return undefined;
   if (answer === WITHOUT) return { choice: 'declined', values: new Map() };
   const values = await askForSecrets(rules, secrets, withOwn.get(answer)?.values ?? []);
-  return values && { choice: answer === KEEP ? 'keepsOwn' : 'accepted', values };
+  return values && { choice: canKeep && answer !== apply ? 'keepsOwn' : 'accepted', values };
 }

@@ -90,7 +90,7 @@ describe("The plan before an app's first release", () => {
     assert.deepEqual([cluster.running('shop')?.code, cluster.running('shop')?.env['PORT']], ['team/feeds', '8080']);
     assert.deepEqual(readdirSync(computer.folder), ['.git', 'deis.jsonc', 'docker-compose.yml']);
     computer.write({ Dockerfile });
-    assert.match(textOf(await computer.push('shop'), 'error'), /runs an image|runs the image/);
+    assert.match(textOf(await computer.push('shop'), 'error'), /names an image for shop, so a push has nothing/);
   });
 
   it('shows the Dockerfile, and writes it only after the confirmation, or for editing', async (t) => {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { LABEL } from '../../../src/agent/docker/containers';
-import { Computer, CONTEXT, textOf, type Files } from './computer';
+import { answering, Computer, CONTEXT, textOf, type Files } from './computer';
 import { MemoryCluster } from './memoryCluster';
 
 const Dockerfile = 'FROM base\nWORKDIR /app\nCOPY . .\nEXPOSE 80\nCMD ["serve"]\n';
@@ -93,6 +93,13 @@ describe('A worker that keeps crashing', () => {
     assert.deepEqual(cluster.record('shop').scale, { web: 3, worker: 0 });
     assert.equal(cluster.running('shop', 'worker'), undefined);
     await assert.rejects(computer.core.apps.scale('one', 'shop', { worker: 1 }, CONTEXT), /was a guess/);
+  });
+
+  it('is left out too if that plan is saved as deis.jsonc', async (t) => {
+    const { cluster, computer, fail } = await shop(t, CELERY);
+    fail('worker', Infinity);
+    assert.equal(textOf(await computer.deploy('', answering('Deploy')), 'error'), '');
+    assert.deepEqual(cluster.record('shop').scale, { web: 3, worker: 0 });
   });
 
   it('ends the deploy if the project declares it', async (t) => {

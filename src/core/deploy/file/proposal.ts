@@ -55,6 +55,8 @@ export interface FileAnswer {
   readonly values: GivenValues;
   /** The values come from a plan, and may refer to the apps as those of the file do. */
   readonly hasReferences?: boolean;
+  /** The commands that this plan has guessed, by app. A first release goes on without such a worker if it keeps failing. */
+  readonly guessedWorkers?: ReadonlyMap<string, string | undefined>;
 }
 
 /** Without its builds, a folder has no code to deploy. */

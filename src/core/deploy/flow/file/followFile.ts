@@ -42,7 +42,11 @@ function decide({ proposal }: ComparedFile, app: string, { choice, values }: Fil
   };
 }
 
-function plannedOf({ declared, missing }: ComparedApp, { top, named, kept }: ComparedFile): PlannedApp {
+function plannedOf(
+  { declared, missing }: ComparedApp,
+  { top, named, kept }: ComparedFile,
+  answer: FileAnswer,
+): PlannedApp {
   const build = buildOf(declared);
   const addresses = Object.entries(declared.env ?? {}).filter(
     ([, value]) => typeof value === 'string' && refersToAddress(value),
@@ -50,6 +54,7 @@ function plannedOf({ declared, missing }: ComparedApp, { top, named, kept }: Com
   return {
     build: build && { ...build, top, port: declared.port, ...(missing && { isWritten: true }) },
     release: declared.release === undefined ? undefined : { command: declared.release.trim(), isDeclared: false },
+    guessedWorker: answer.guessedWorkers?.get(declared.name) ?? kept?.apps[declared.name]?.guessedWorker,
     stopSeconds: numbersOf(declaredFields(declared, named), 'stop'),
     addresses: [...new Set([...(kept?.apps[declared.name]?.addresses ?? []), ...addresses.map(([name]) => name)])],
     hashes: {},
@@ -57,7 +62,7 @@ function plannedOf({ declared, missing }: ComparedApp, { top, named, kept }: Com
 }
 
 /** It ties the apps together. One that the file no longer has stays in it while it exists, and `shown` says that it has been named. */
-function keptPlanOf(compared: ComparedFile): KeptPlan {
+function keptPlanOf(compared: ComparedFile, answer: FileAnswer): KeptPlan {
   const { named, apps, kept, running, app } = compared;
   const former = Object.entries(kept?.apps ?? {}).filter(([name]) => running.internalNames.has(name));
   return {
@@ -71,7 +76,7 @@ function keptPlanOf(compared: ComparedFile): KeptPlan {
     parts: {},
     apps: Object.fromEntries([
       ...former,
-      ...apps.map((each) => [each.declared.name, plannedOf(each, compared)] as const),
+      ...apps.map((each) => [each.declared.name, plannedOf(each, compared, answer)] as const),
     ]),
     shown: former.map(([name]) => name).filter((name) => !named.some((each) => each.name === name)),
   };
@@ -171,7 +176,7 @@ export async function followFile(
   // The build may need the memory of the larger nodes too.
   const database = stores.find(({ kind }) => kind === 'database');
   if (database !== undefined) await flow.questions.resizeForDatabase({ cluster, app: database.app });
-  const plan = keptPlanOf(compared);
+  const plan = keptPlanOf(compared, answer);
   if (!proposal.isReleased && plan.app === app) await keepPlan(flow, cluster.id, plan);
 
   const toDeploy = ({ declared, live, source, tables, applied, postponed }: (typeof decided)[number]): AppToDeploy => {

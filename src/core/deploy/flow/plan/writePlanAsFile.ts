@@ -2,6 +2,7 @@
 import { APP_FILE, FILE_LIMITS } from '../../../model/appFile';
 import { cancelled, invalidInput } from '../../../model/errors';
 import type { ClusterSnapshot } from '../../../model/snapshot';
+import { chosenLines } from '../../guess/plan/plan';
 import { writeNewFile } from '../../source/writeNewFile';
 import { followFile } from '../file/followFile';
 import { compareFile } from '../file/proposeFile';
@@ -51,6 +52,11 @@ export async function fromWrittenFile(
     choice: 'accepted',
     values: givenBy(plan, file),
     hasReferences: true,
+    guessedWorkers: new Map(
+      chosenLines(plan, 'process').flatMap(({ app, command, isGuess }) =>
+        isGuess === true ? [[app, command] as const] : [],
+      ),
+    ),
   });
   return { ...deployment, written: draftsOfPlan(plan) };
 }

@@ -29,7 +29,7 @@ describe('The key of an app with data', () => {
     computer.write(fileOf({ web: { folder: 'client' }, api }));
     assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /shop-api.*start empty.*put it first/);
 
-    const said = textOf(await computer.deploy('', APPLY()));
+    const said = textOf(await computer.deployFromRow('shop', APPLY()));
     assert.match(said, /no longer has the database, but shop keeps it/);
     assert.doesNotMatch(said, /Destroy|To remove/);
   });

@@ -26,7 +26,7 @@ for (const by of ['push', 'program'] as const)
       const said = await release(by, withValues({ PAY_URL: V2, SEND_MAIL: 'true', HOOK: 'b', MODE: 'b' }));
 
       assert.deepEqual(await computer.readConfig('staging'), { PAY_URL: SANDBOX, SEND_MAIL: 'false', MODE: 'b' });
-      assert.match(said, /not applied.*PAY_URL, SEND_MAIL and HOOK.*Set App Configuration/);
+      assert.match(said, /not applied.*PAY_URL, SEND_MAIL, HOOK.*Set App Configuration/);
       assert.equal(said.includes('deis config:set -a staging'), by === 'push');
       assert.doesNotMatch(said, /private-path/);
     });
@@ -222,7 +222,7 @@ describe('What differs from the file', () => {
     await scale({ worker: 0 });
     return { cluster, computer };
   }
-  const NAMED = /PAY_URL and the number of worker processes/;
+  const NAMED = /PAY_URL, the number of worker processes/;
 
   it('is named by deis info', async (t) => {
     const { cluster } = await differing(t);

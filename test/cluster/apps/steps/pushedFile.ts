@@ -62,4 +62,18 @@ export async function testPushedFile(cluster: AppsCluster, t: TestContext): Prom
     assert.match(await push('five', GREETING), /exit 0$/);
     assert.equal(await visit(address), '200 five hello');
   });
+
+  await t.test('keeps the sandbox address of staging through an edit, an older branch and their pushes', async () => {
+    const sandbox = 'https://sandbox.example';
+    await apps.setConfig(id, APP, { GREETING: sandbox }, context);
+    const edited = { ...GREETING, env: { GREETING: 'https://pay.example/v2' } };
+    assert.match(await push('six', edited), /not applied.*GREETING.*deis config:set[^]*exit 0$/);
+    assert.equal(await visit(address), `200 six ${sandbox}`);
+    const listed = await apps.list(id, context.signal);
+    assert.deepEqual(listed.find((app) => app.id === APP)?.differsFromFile, ['GREETING']);
+
+    assert.match(await push('seven', {}), /exit 0$/);
+    assert.match(await push('eight', edited), /exit 0$/);
+    assert.equal(await visit(address), `200 eight ${sandbox}`);
+  });
 }

@@ -1,7 +1,8 @@
 /** One deis.jsonc, deployed under the name staging, for the tests of what an app sets for itself. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { storeClusterDomain } from '../../../src/agent/cluster/records';
+import { CLUSTER_NAME } from '../../../src/agent/cluster/records';
+import { createRecord } from '../../../src/agent/cluster/recordStore';
 import { CLUSTER, CONTEXT, textOf, type Files } from './computer';
 import { Dockerfile, open } from './declaredSite';
 import { DOMAIN } from './memoryCluster';
@@ -16,7 +17,7 @@ export async function staging(t: TestContext, site: object = MAIN, files: Files 
   const opened = await open(t, { Dockerfile, ...fileWith(site), ...files });
   const { cluster, computer } = opened;
   // A push fills in the addresses on the agent.
-  await cluster.onAgent(() => storeClusterDomain(DOMAIN));
+  await cluster.onAgent(() => createRecord(CLUSTER_NAME, { kind: 'cluster', secret: 'secret', domain: DOMAIN }));
   assert.equal(textOf(await computer.deployAsProgram('staging'), 'error'), '');
   /** Resolves with all that the deploy has said. */
   async function release(by: 'push' | 'program', next: object): Promise<string> {

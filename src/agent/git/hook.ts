@@ -139,7 +139,7 @@ async function tryDeploy({ repository, commit }: Pushed, request: PushRequest, i
   const hadFile = app.hasFile === true || plan?.isFromFile === true;
   let file = undefined as PushedFile;
   const findOrigin = async (files: string) => {
-    file = await readPushedFile(files, request.app, { site: plan?.app, hadFile }, build);
+    file = await readPushedFile(files, request.app, { site: plan?.app, hadFile }, build, warn);
     return (
       file?.origin ?? (plan !== undefined && isImage ? await findSuccessorOfImage(files, plan, request.app) : build)
     );

@@ -5,6 +5,7 @@ import { buildOf } from '../../core/deploy/file/appFile';
 import { readAppFile } from '../../core/deploy/file/parse';
 import { readTables } from '../../core/deploy/file/readTables';
 import { nameAppsAround } from '../../core/deploy/file/site';
+import { describeMisnamed, describeSlips } from '../../core/deploy/file/slips';
 import { hasFolder } from '../../core/deploy/source/origin';
 import { APP_FILE } from '../../core/model/appFile';
 import { ClusterError } from '../../core/model/errors';
@@ -18,10 +19,17 @@ interface Earlier {
   readonly hadFile: boolean;
 }
 
-async function read(files: string, name: string, { site, hadFile }: Earlier, running: Origin | undefined) {
+async function read(
+  files: string,
+  name: string,
+  { site, hadFile }: Earlier,
+  running: Origin | undefined,
+  warn: (text: string) => void,
+) {
   const top = running?.top ?? '';
   // With `git subtree push`, the commit has only that folder.
   const folder = (await hasFolder(folderReader, files, top)) ? path.join(files, top) : files;
+  describeMisnamed(await folderReader.list(folder, '.')).forEach(warn);
   const file = await readAppFile(folderReader, folder);
   const app = file && nameAppsAround(file, name, site).find((each) => each.name === name);
   if (file === undefined || app === undefined) return undefined;
@@ -35,6 +43,7 @@ async function read(files: string, name: string, { site, hadFile }: Earlier, run
       'invalidInput',
       `${APP_FILE} names an image for ${name}, so a push has nothing to build. Run Deploy This Folder in VS Code.`,
     );
+  describeSlips(file, [app]).forEach(warn);
   return {
     text: file.text,
     origin: isSameBuild && running !== undefined ? running : { ...build, top },
@@ -51,7 +60,8 @@ export const readPushedFile = (
   name: string,
   app: Earlier,
   running: Origin | undefined,
+  warn: (text: string) => void,
 ): Promise<PushedFile> =>
-  read(files, name, app, running).catch((error: unknown) => {
+  read(files, name, app, running, warn).catch((error: unknown) => {
     throw ClusterError.is(error) ? new AgentError('invalidInput', error.message) : error;
   });

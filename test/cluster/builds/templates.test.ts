@@ -142,7 +142,7 @@ describe('A folder without a Dockerfile', { concurrency: true }, () => {
 
   it('static files are served with their types on any PORT, but not the Dockerfile, .env or .git', async () => {
     const address = await deployWritten(cluster, 'pages', {
-      files: { ...PAGES, ...SECRETS },
+      files: { ...PAGES, ...SECRETS, 'assets/index-Bq3xT9aK.js': 'go();'.repeat(99), 'assets/photo-20240101.jpg': '' },
       values: { PORT: '5000' },
     });
     const served = { '': 'static 42', '.well-known/a.txt': 'known', about: 'about', 'guide/': 'guide' };
@@ -152,8 +152,16 @@ describe('A folder without a Dockerfile', { concurrency: true }, () => {
     const headersOf = async (name: string) => (await open(`${address}/${name}`)).resume().headers;
     for (const [name, type] of Object.entries(TYPES)) assert.equal((await headersOf(name))['content-type'], type);
     assert.equal((await headersOf('guide')).location, '/guide/');
-    assert.equal((await headersOf(''))['cache-control'], 'no-cache');
-    assert.equal((await headersOf('.well-known/a.txt'))['cache-control'], 'no-cache');
+    for (const [name, caching] of Object.entries({
+      '': 'no-cache',
+      '.well-known/a.txt': 'no-cache',
+      'assets/photo-20240101.jpg': 'no-cache',
+      'assets/index-Bq3xT9aK.js': 'max-age=31536000, immutable',
+      'assets/gone-Bq3xT9aK.js': 'no-store',
+    }))
+      assert.equal((await headersOf(name))['cache-control'], caching, name);
+    const script = await open(`${address}/assets/index-Bq3xT9aK.js`, { 'accept-encoding': 'gzip', via: '1.1 cdn' });
+    assert.equal(script.resume().headers['content-encoding'], 'gzip');
     assert.equal(await text(await open(address, { cookie: `a=${'b'.repeat(32_000)}` })), 'static 42');
   });
 });

@@ -13,6 +13,20 @@ const SINGLE_PAGE = [
   '    }',
 ];
 
+/**
+ * The files that browsers may keep for a year. That can't be taken back, and a bundler also copies files into `assets` as they are. So
+ * there a hash must not look like a word, a date or a size. A real hash that does look so only costs a request for each visit.
+ */
+const HASHED = [
+  String.raw`/(_next/static/(chunks|css|media)|_app/immutable|_astro)/`,
+  String.raw`/_nuxt/[^/]*[\w-]{8}[.]\w+$`,
+  // webpack, and Vite up to version 4.
+  String.raw`/(assets|static/(js|css|media))/.+[.-](?![a-f]+[.]|\d+[.]|\w*(20[0-3]\d|feb|dec))[a-f\d]{8,32}[.]`,
+  // Later versions of Vite. People rarely give scripts and styles such names, so for those only whole words count.
+  String.raw`/assets/(chunks/)?[^/]+[.-](?=[\w-]{8}[.](lean[.])?(js|css)$)(?=[\w-]*[A-Z])(?=[\w-]*[a-z])(?!([-_v\d]|[A-Z]?[a-z]{2,}|[A-Z]{2,}([-_]|[a-z]{4,}))+[.])`,
+  String.raw`/assets/[^/]+-(?=[\w-]{8}[.]\w+$)(?=[\w-]*[A-Z])(?=[\w-]*[a-z])(?![\w-]*([A-Za-z]([aeiou][a-z]|[a-z][aeiou])|\d{3}|[-_]v\d|[A-Z]{3}[-_]))`,
+];
+
 /** It lists the types that nginx does not know. Browsers refuse a module or subtitles with another type. */
 const configuration = ({ isSinglePage, base }: Site): string => lines`
   daemon off; user nginx; error_log stderr; events { worker_connections 2048; }
@@ -25,12 +39,19 @@ const configuration = ({ isSinglePage, base }: Site): string => lines`
       model/gltf-binary glb; model/gltf+json gltf; image/apng apng;
     }
     access_log /dev/stdout; sendfile on; absolute_redirect off; large_client_header_buffers 4 64k;
-    # Browsers ask again for pages and for files without a hash in their name, which a release may change.
-    map "$sent_http_content_type $uri" $expires {
-      default epoch; ~^text/html epoch; "~/_next/static/|[.-](?=[a-z_]*[0-9A-Z])[A-Za-z0-9_]{8,32}[.]" off;
+    gzip on; gzip_vary on; gzip_proxied any; gzip_comp_level 5; gzip_min_length 256;
+    gzip_types text/plain text/css text/javascript text/xml text/csv text/markdown text/vtt text/calendar
+      application/javascript application/json application/manifest+json application/wasm
+      application/rss+xml application/atom+xml application/xhtml+xml model/gltf+json
+      image/svg+xml image/x-icon font/ttf font/otf application/vnd.ms-fontobject;
+    # The name of such a file has a hash of its content, so browsers may keep it. They ask again for all others.
+    map $uri $of_file {
+      default no-cache; ~[.]html$ no-cache;
+  ${HASHED.map((pattern) => `    "~^${pattern}" "max-age=31536000, immutable";`)}
     }
+    map $status $caching { default no-store; 200 $of_file; 206 $of_file; 304 $of_file; 301 no-cache; 302 no-cache; }
     server {
-      listen PORT; root /www; expires $expires; error_page 404 @not_found;
+      listen PORT; root /www; add_header Cache-Control $caching always; error_page 404 @not_found;
       ${base !== undefined && `rewrite ^(/|${base})$ ${base}/ redirect; rewrite ^${base}(/.*) $1;`}
       location ~ /[.](?!well-known/) { return 404; }
       location / {

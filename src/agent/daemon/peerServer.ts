@@ -1,4 +1,5 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
+import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import * as v from 'valibot';
 import type { Agent } from '../apps/agent';
@@ -92,6 +93,14 @@ async function readProgress({ containers, images, router }: Agent, app: string):
 const listFailures = ({ traffic, router }: Agent, app: string) =>
   traffic.find(app)?.failed.list.filter(({ endedAt }) => endedAt > router.reloadedAt) ?? [];
 
+/** The reader closes the connection. If this node did, its kernel would drop the last bytes while that reader pauses. */
+const sendDump = (agent: Agent, id: string, reply: ServerResponse): Promise<void> =>
+  replyWithEvents(reply, true, async (stream) => {
+    await writeDump(agent, id, stream.signal, (bytes) => sendBytes(stream, 'stdout', bytes));
+    stream.send({ event: 'done', result: {} });
+    if (!stream.signal.aborted) await once(stream.signal, 'abort');
+  });
+
 /** For requests that have the cluster's secret. */
 async function answerTrusted(agent: Agent, { pathname, searchParams }: URL, reply: ServerResponse): Promise<void> {
   const { https } = agent.view.known.state;
@@ -117,10 +126,7 @@ async function answerTrusted(agent: Agent, { pathname, searchParams }: URL, repl
       signal.throwIfAborted();
       return send(`${JSON.stringify(event)}\n`);
     });
-  else if (pathname === '/dump')
-    await replyWithEvents(reply, true, (stream) =>
-      writeDump(agent, v.parse(DatabaseId, query), stream.signal, (bytes) => sendBytes(stream, 'stdout', bytes)),
-    );
+  else if (pathname === '/dump') await sendDump(agent, v.parse(DatabaseId, query), reply);
   else if (pathname === '/search') {
     const search = v.parse(LogSearch, query);
     const open = agent.traffic.find(search.app);

@@ -4,9 +4,10 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createRepository, SSH } from '../../cluster/git/userGit';
-import { image, nodesOf, onNode } from '../../cluster/rig/nodes';
+import { image, nodesOf } from '../../cluster/rig/nodes';
 import { context, sharedCluster } from '../../cluster/rig/window';
 import { aliasAt, filesOfShop, MB, pipeThrough } from '../../cluster/terminal/shell';
+import { inNode } from './contender';
 import { median, SUM_ANONYMOUS } from './figures';
 
 const ROUNDS = 5;
@@ -25,8 +26,7 @@ const publicKey = readFileSync(`${process.env['HOME'] ?? ''}/.ssh/id_ed25519.pub
 await cluster.onNode(node.name, 'sh', '-c', 'printf "\\n%s" "$0" >> ~/.ssh/authorized_keys', publicKey);
 operator.dispose();
 
-const [tag = assert.fail()] =
-  /\S*pipe\S*/.exec(await onNode(node, 'docker', 'images', '--format={{.Repository}}:{{.Tag}}')) ?? [];
+const tag = await inNode(node, 'docker', 'ps', '--latest', '--filter=label=deis.app=pipe', '--format={{.Image}}');
 const ours = [...aliasAt(node.address).command, 'run', '-a', 'pipe', '--raw', 'cat'];
 const plain = [
   'ssh',
@@ -47,6 +47,8 @@ async function carry(command: readonly string[], bytes: Buffer, pause?: Promise<
   return bytes.length / MB / seconds;
 }
 
+const readMemory = async (): Promise<number> => Number(await inNode(node, 'sh', '-c', SUM_ANONYMOUS));
+
 /** The most that all processes of the node have taken. */
 async function measureMemory(megabytes: number): Promise<number> {
   const carried = { isDone: false };
@@ -54,18 +56,19 @@ async function measureMemory(megabytes: number): Promise<number> {
     () => (carried.isDone = true),
   );
   let most = 0;
-  while (!carried.isDone) most = Math.max(most, Number(await onNode(node, 'sh', '-c', SUM_ANONYMOUS)));
+  while (!carried.isDone) most = Math.max(most, await readMemory());
   await carrying;
   return most;
 }
 
+const idle = await readMemory();
 const [small, large] = [await measureMemory(20), await measureMemory(200)];
 const rounds: { ours: number; plain: number }[] = [];
 while (rounds.length < ROUNDS) rounds.push({ ours: await carry(ours, input), plain: await carry(plain, input) });
 
 const plainRate = median(rounds.map((round) => round.plain));
 const note = `200 MB through cat, the median of ${ROUNDS} rounds`;
-const paused = `all its processes at their peak, with a reader that pauses for ${PAUSE_MS / 1000} s`;
+const paused = `all its processes at their peak, with a reader that pauses for ${PAUSE_MS / 1000} s; ${idle.toFixed(0)} MB before`;
 const rows = [
   { name: 'ssh and docker run', value: plainRate, unit: 'MB/s', note },
   {

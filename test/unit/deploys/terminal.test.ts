@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { PassThrough, Readable } from 'node:stream';
 import { describe, it, type TestContext } from 'node:test';
-import { updateGit } from '../../../src/agent/cluster/records';
+import { withLink } from '../../../src/agent/cluster/databaseLinks';
+import { updateApp, updateGit } from '../../../src/agent/cluster/records';
 import { createGitHandler } from '../../../src/agent/daemon/gitSocket';
 import { splitRequest } from '../../../src/agent/daemon/socketServer';
 import { errorEvent } from '../../../src/agent/errors';
@@ -15,6 +16,9 @@ import { UNREAD_STREAM } from '../agent/fakes/fakeCluster';
 import { Computer, textOf, type Files } from './computer';
 import { GIT_KEY, MemoryCluster } from './memoryCluster';
 import { printInLogs } from './printInLogs';
+
+const PASSWORD = '4f9a7c21e8b3'.repeat(4);
+const DATABASE_URL = `postgres://app_long_shop:${PASSWORD}@192.0.2.54:5432/app_long_shop`;
 
 async function shop(t: TestContext, files: Files = {}) {
   const cluster = await MemoryCluster.start(t);
@@ -32,7 +36,7 @@ async function shop(t: TestContext, files: Files = {}) {
   await setRight(true);
 
   /** Time stands still until the test lets it pass. */
-  function start(line: string, input: Iterable<Buffer> | AsyncIterable<Buffer> = []) {
+  function start(line: string, input: Iterable<Buffer> | AsyncIterable<Buffer> = [], drained = UNREAD_STREAM.drained) {
     const printed = { stdout: '', stderr: '', code: undefined as number | undefined };
     const left = new AbortController();
     function ask(request: AsyncIterable<Buffer>): AsyncIterable<AgentEvent> {
@@ -41,7 +45,10 @@ async function shop(t: TestContext, files: Files = {}) {
       void nodes
         .on(node, async () => {
           const { line: first, body } = await splitRequest(request);
-          send({ event: 'done', result: await handle({ ...UNREAD_STREAM, signal: left.signal, body, send }, first) });
+          send({
+            event: 'done',
+            result: await handle({ ...UNREAD_STREAM, signal: left.signal, body, send, drained }, first),
+          });
         })
         .catch((error: unknown) => send(errorEvent(error)))
         .finally(() => events.end());
@@ -85,6 +92,14 @@ describe('A line from a terminal', () => {
     'logs --since yesterday': /such as 30m/,
     'logs -n 10001': /from 0 to 10000/,
     'info shop': /does not take "shop"\. Write: deis info -a APP/,
+    psql: /no command "psql"\. For a prompt, run Open psql.*--raw/,
+    'pg:psql': /Open psql/,
+    console: /Run Command in App/,
+    restore: /Restore Database/,
+    'config:get A': /--raw printenv NAME/,
+    'db:dump': /deis pg:dump/,
+    'run --binary cat': /no flag "--binary"\. Write/,
+    frobnicate: /no command "frobnicate"\. Run "deis help"/,
     'info -a': /-a needs a value/,
     'info -a one -a two': /twice/,
     rollback: /needs a release/,
@@ -127,7 +142,7 @@ describe('A key', () => {
   it('without the right can push, but not operate', async (t) => {
     const { computer, setRight, refusalOf } = await shop(t);
     await setRight(false);
-    for (const line of ['apps', 'logs', 'ps:scale web=0', 'run true'])
+    for (const line of ['apps', 'logs', 'ps:scale web=0', 'run true', 'run --raw true', 'pg:dump'])
       assert.match(await refusalOf(line), /can only push/);
     assert.match(textOf(await computer.push('shop')), /Released/);
   });
@@ -273,6 +288,92 @@ describe('The commands', () => {
     await stdoutOf('ps:scale web=4');
     await stdoutOf('ps:scale web=1 --force');
     assert.equal(cluster.record('shop').scale['web'], 1);
+  });
+});
+
+describe('Data', () => {
+  it('that plain run has changed or ignored gets one line on stderr', async (t) => {
+    const { node, deis, stdoutOf } = await shop(t);
+    await stdoutOf('config:set', 'A=sesame');
+    const noteOn = async (output: string, input = ''): Promise<string> => {
+      node.program = { output, code: 0 };
+      const { stderr, code } = await deis('run task', input);
+      assert.equal(code, 0);
+      return stderr;
+    };
+    assert.equal(await noteOn(`\u001b[31m[hidden]\u001b[0m\tü\n${'x'.repeat(16_384)}\n`), '');
+    assert.match(await noteOn('sesame'), /^Warning: "run" has hidden values in the output\. .*--raw.*\n$/);
+    assert.match(await noteOn('x'.repeat(16_385)), /has split lines/);
+    assert.match(await noteOn('', 'UPDATE orders'), /has ignored the input\./);
+    for (const output of ['a,b\r\n', 'PGDMP\0']) assert.match(await noteOn(output), /not plain text/);
+    assert.match(await noteOn(`sesame${'x'.repeat(20_000)}`, 'a'), /^.*input.*hidden.*split.*\n$/);
+  });
+
+  it('passes through run --raw as it is, and is not kept in the log', async (t) => {
+    const { node, deis, stdoutOf } = await shop(t);
+    await stdoutOf('config:set', 'A=sesame');
+    node.program = { output: 'sesame\r\n\0\u001b[31m', code: 3 };
+    assert.deepEqual(await deis('run --raw task'), { stdout: node.program.output, stderr: '', code: 3 });
+    assert.match(node.keptLines.join('\n'), /\(SHA256:key\) runs: run --raw task\n.*with exit code 3\.$/);
+  });
+
+  it('is dumped only from a database that the app has', async (t) => {
+    const { cluster, refusalOf } = await shop(t);
+    assert.match(await refusalOf('pg:dump'), /shop has no database in the cluster/);
+    await cluster.onAgent(() =>
+      updateApp('shop', (app) => withLink(withLink(app, '', {}), 'cache', { url: DATABASE_URL })),
+    );
+    assert.match(await refusalOf('pg:dump'), /no database of its own.*deis pg:dump -a shop cache/);
+    assert.match(await refusalOf('pg:dump queue'), /no database named queue.*are: cache/);
+    assert.match(await refusalOf('pg:dump blog.cache'), /not a name for a database/);
+  });
+
+  it('of a release command is dropped while nobody reads it, with a warning', async (t) => {
+    const { nodes, node, start } = await shop(t, { Procfile: 'release: migrate' });
+    node.program = { output: 'one\ntwo\nthree\n', code: 0 };
+    const { printed } = start('config:set', [Buffer.from('A=b')], () => new Promise(() => undefined));
+    await nodes.until(() => printed.code !== undefined);
+    assert.match(printed.stderr, /\none\nWarning: The output of the release command was not read in time, so 2 of/);
+    assert.equal(printed.code, 0);
+  });
+});
+
+describe('In logs and results', () => {
+  const env = {
+    LOG_LEVEL: 'error',
+    WEB_CONCURRENCY: '2',
+    API_KEY: 'sesame',
+    MAIL: 'smtp://ann:sunshine@mail.test',
+    HOME_PAGE: '${{shop.url}}/welcome-home',
+    MOTTO: 'from the file',
+  };
+  const declared = (t: TestContext) =>
+    shop(t, { 'deis.jsonc': JSON.stringify({ apps: { shop: { public: true, release: 'migrate', env } } }) });
+
+  it('the plain values of deis.jsonc are readable, but no others', async (t) => {
+    const { cluster, node, deis, stdoutOf } = await declared(t);
+    const plain = 'error: relation "reerror_steps"\n2\n';
+    node.program = { output: `${plain}sesame sunshine welcome-home her own`, code: 0 };
+    const shown = `${plain}[hidden] [hidden] [hidden] [hidden]\n`;
+    assert.ok((await deis('config:set', 'MOTTO=her own')).stderr.includes(shown));
+    assert.equal(await stdoutOf('run task'), shown);
+    printInLogs(cluster, ['error sesame']);
+    assert.match(await stdoutOf('logs'), /: error \[hidden\]\n/);
+  });
+
+  it('a plain value is hidden if a secret has the same text', async (t) => {
+    const { node, stdoutOf } = await declared(t);
+    await stdoutOf('config:set', 'OTHER=error');
+    node.program = { output: 'error', code: 0 };
+    assert.equal(await stdoutOf('run task'), '[hidden]\n');
+  });
+
+  it("the database's port and name are readable, but not its URL", async (t) => {
+    const { cluster, node, stdoutOf } = await shop(t);
+    await cluster.onAgent(() => updateApp('shop', (app) => withLink(app, '', { url: DATABASE_URL })));
+    const plain = '15432 role "app_long_shop" ECONNREFUSED 192.0.2.54:5432 localhost:5432/app_long_shop';
+    node.program = { output: `${plain}\n${DATABASE_URL}\n${PASSWORD}`, code: 0 };
+    assert.equal(await stdoutOf('run task'), `${plain}\n[hidden]\n[hidden]\n`);
   });
 });
 

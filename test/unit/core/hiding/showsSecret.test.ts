@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+import { showsSecret } from '../../../../src/core/hiding/showsSecret';
+
+const findSecrets = (values: Record<string, string>): string[] =>
+  Object.entries(values).flatMap((value) => (showsSecret(value) ? value[0] : []));
+
+it('A name or a form shows a secret', () => {
+  const values = {
+    DB_PASSWORD: 'word',
+    jwtSecret: 'word',
+    STRIPE_KEY_LIVE: 'word',
+    ADMIN_PIN: '1234',
+    SLACK_WEBHOOK: 'https://hooks.test/a',
+    A: 'https://token@errors.test/1',
+    B: 'Server=db;Password=word',
+    C: 'Bearer abc123',
+    D: '4f9a7c21e8b34f9a7c21e8b3',
+    E: 'sk_live_word',
+    F: '-----BEGIN PRIVATE KEY-----',
+  };
+  assert.deepEqual(findSecrets(values), Object.keys(values));
+});
+
+it('A setting shows no secret', () => {
+  const values = {
+    NODE_ENV: 'production',
+    TOKEN_TTL: '3600',
+    KEYBOARD: 'german',
+    AUTHOR: 'Ann Smith',
+    TZ: 'Europe/Berlin',
+    API_URL: 'https://api.example.com/v1/orders?limit=20',
+    DJANGO_SETTINGS_MODULE: 'config.settings.production',
+  };
+  assert.deepEqual(findSecrets(values), []);
+});

@@ -32,7 +32,7 @@ async function askAfterFailure(page, name) {
   await ui.notificationButton(page, 'The build failed', 'Ask Coding Agent');
   await ui.notification(page, 'The prompt is copied, and nothing was sent');
   await screenshot('prompt');
-  const prompt = await page.evaluate(() => navigator.clipboard.readText());
+  const prompt = await page.evaluate('navigator.clipboard.readText()');
   assert.match(prompt, /^I want to deploy[^]*Connecting with \[hidden\]\nError: The module left-pad[^]*## Rules/);
   return prompt;
 }
@@ -46,11 +46,11 @@ it('A failed deploy leads to an unsent prompt in the chat, in three themes', { t
 
     // The input draws only its visible lines.
     await ui.notificationButton(page, 'The prompt is copied', 'OK');
-    await page.evaluate(() => navigator.clipboard.writeText(''));
+    await page.evaluate("navigator.clipboard.writeText('')");
     await input.click();
     await page.keyboard.press('ControlOrMeta+A');
     await page.keyboard.press('ControlOrMeta+C');
-    assert.equal(await page.evaluate(() => navigator.clipboard.readText()), prompt);
+    assert.equal(await page.evaluate('navigator.clipboard.readText()'), prompt);
     assert.equal(await page.locator('.interactive-request').count(), 0);
   }
 

@@ -44,7 +44,7 @@ export function noteStuck(
 
 /** Reports a deploy that was refused for what its folder has or lacks. False: the error is another one, or has its own remedy. */
 export function showRefusal(services: Services, tried: Tried, error: unknown): boolean {
-  if (!ClusterError.is(error, 'invalidInput') || (error.remedy ?? 'showLog') !== 'showLog') return false;
+  if (!ClusterError.is(error, 'invalidInput') || error.remedy !== 'showLog') return false;
   const stuck = noteStuck(services, tried, error);
   if (stuck === undefined) return false;
   services.log.error('A deploy was refused', error);

@@ -13,10 +13,10 @@ import {
   findApp,
   findCluster,
   findLosses,
+  hidingOf,
   hidingValues,
   NO_CLUSTER,
   readApps,
-  valuesOf,
   type Tool,
   type ToolCall,
 } from './toolCall';
@@ -87,7 +87,7 @@ export const plan: Tool = (call) =>
       const known = cluster === undefined ? [] : await readApps({ core, cluster, app }, appsOf(found.plan), signal);
       const next =
         cluster === undefined ? NO_CLUSTER : (findObstacle(found.plan, mayAsk) ?? 'Call deis_deploy to carry it out.');
-      return `This is the plan for ${app}. Nothing was changed. ${next} ${describeFolderPlan(found, [...own, ...valuesOf(known)])}`;
+      return `This is the plan for ${app}. Nothing was changed. ${next} ${describeFolderPlan(found, hidingOf(known, own))}`;
     },
   });
 

@@ -1,14 +1,14 @@
 /** What a model is told of a folder, by `deis_plan` and by the prompt alike: its plan, and the drafts of the files that it lacks. */
 import type { DraftedFiles } from '../../core/deploy/flow/plan/readDrafts';
 import type { Note } from '../../core/deploy/guess/plan/plan';
-import { hideValues, type NamedValue } from '../../core/hiding/hideValues';
+import type { NamedValue } from '../../core/hiding/hideValues';
 import { hideWholeValues } from '../../core/hiding/hideWholeValues';
 import { APP_FILE } from '../../core/model/appFile';
 import { HIDDEN } from '../../core/model/redact';
 import { readArguments } from '../arguments';
 import type { Services } from '../calls/services';
 import { callerOf, planForProgram, readPlanRequest } from '../deploy/forProgram';
-import { asData, MAX_DATA } from './toolCall';
+import { asData, MAX_DATA, type Hiding } from './toolCall';
 
 export type Plan = Awaited<ReturnType<typeof planForProgram>>;
 
@@ -80,5 +80,5 @@ function describeDrafts(drafts: DraftedFiles, values: readonly NamedValue[]): st
 }
 
 /** `quote` marks the plan as data. */
-export const describeFolderPlan = (found: FolderPlan, values: readonly NamedValue[], quote = asData): string =>
-  describeFile(found) + quote(hideValues(describePlan(found.plan), values)) + describeDrafts(found.drafts, values);
+export const describeFolderPlan = (found: FolderPlan, { hide, values }: Hiding, quote = asData): string =>
+  describeFile(found) + quote(hide(describePlan(found.plan))) + describeDrafts(found.drafts, values);

@@ -1,16 +1,16 @@
 /** The prompt of Ask Coding Agent. Only our own words and checked names stand outside the marks for data. */
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { hideValues, type NamedValue } from '../../core/hiding/hideValues';
 import { APP_FILE } from '../../core/model/appFile';
 import { isCancelled, messageOf } from '../../core/model/errors';
 import type { OperationContext } from '../../core/model/requests';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
+import type { FoundApp } from '../calls/findApp';
 import type { Services } from '../calls/services';
 import type { Stuck } from '../calls/stuck';
 import { appsOf, describeFolderPlan, GET_KEYS, readFolderPlan } from './folderPlan';
 import { LOG_LINES, readEnd } from './logTool';
-import { asData, readApps, valuesOf } from './toolCall';
+import { asData, hidingOf, readApps } from './toolCall';
 
 export interface Task extends Omit<Stuck, 'clusterId'> {
   readonly app: string;
@@ -36,6 +36,19 @@ function describeTask({ folder, app, cluster, failure }: Task): string {
   return `I want to deploy a folder as the app \`${app}\` on ${where}. ${task}, by the instructions at the end of this message. The folder's path follows.${asData(folder)}`;
 }
 
+/** The log is read first, so that it has no value that is newer than those of the apps. */
+async function readSite(
+  found: FoundApp,
+  apps: readonly string[],
+  logOf: string | undefined,
+  context: OperationContext,
+) {
+  const { signal } = context;
+  const log = logOf === undefined ? undefined : await readEnd({ ...found, app: logOf }, LOG_LINES.fallback, signal);
+  const rest = await found.core.plans.findRestOfSite(found.cluster.id, found.app, context);
+  return { log, known: await readApps(found, [...apps, ...rest, logOf ?? found.app], signal) };
+}
+
 /** Rejects if the values to hide can't be read. */
 async function describeFindings(services: Services, task: Task, context: OperationContext): Promise<string[]> {
   const { folder, app, cluster, subfolders, failure, logOf, apps = [], given = [] } = task;
@@ -46,35 +59,22 @@ async function describeFindings(services: Services, task: Task, context: Operati
       return messageOf(error);
     },
   );
-  const values: NamedValue[] = [...given, ...(await core.deploys.readEnvValues(folder))];
-  let log = '';
-  if (cluster !== undefined) {
-    const rest = await core.plans.findRestOfSite(cluster.id, app, context);
-    const all = [...apps, ...rest, ...(typeof found === 'string' ? [] : appsOf(found.plan)), logOf ?? app];
-    // The log is read first, so that it has no value that is newer than those to hide.
-    const end =
-      logOf === undefined
-        ? undefined
-        : await readEnd({ core, cluster, app: logOf }, LOG_LINES.fallback, context.signal);
-    const known = await readApps({ core, cluster, app }, all, context.signal);
-    values.push(...valuesOf(known));
-    log =
-      end?.output?.(
-        known.flatMap(({ versions }) => versions),
-        String,
-      ) ?? '';
-  }
-  const section = (title: string, text = ''): string[] =>
-    text === '' ? [] : [title + quote(hideValues(text, values))];
+  const own = [...given, ...(await core.deploys.readEnvValues(folder))];
+  const planned = typeof found === 'string' ? [] : appsOf(found.plan);
+  const { known = [], log } = cluster
+    ? await readSite({ core, cluster, app }, [...apps, ...planned], logOf, context)
+    : {};
+  const hiding = hidingOf(known, own);
+  const section = (title: string, text = ''): string[] => (text === '' ? [] : [title + quote(hiding.hide(text))]);
   return [
     ...section('## What has failed\n', failure),
-    ...section(`## The end of the log of ${logOf ?? app}\n`, log),
+    ...section(`## The end of the log of ${logOf ?? app}\n`, log?.output?.(hiding.versions, hiding.hide)),
     ...(typeof found === 'string'
       ? section(
           `## The plan\n\nNo plan can be made. If the app runs and the folder has no ${APP_FILE}, ${GET_KEYS}`,
           found,
         )
-      : [`## The plan\n\n${describeFolderPlan(found, values, quote)}`]),
+      : [`## The plan\n\n${describeFolderPlan(found, hiding, quote)}`]),
   ];
 }
 

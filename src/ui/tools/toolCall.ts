@@ -102,11 +102,33 @@ export async function readApps(found: FoundApp, apps: readonly string[], signal:
   return (await Promise.all(names.map((app) => readIfExists({ ...found, app }, signal)))).flatMap((each) => each ?? []);
 }
 
-export const valuesOf = (known: Awaited<ReturnType<typeof readApps>>): NamedValue[] =>
-  known.flatMap(({ releases, others }) => [
-    ...releases.flatMap((release) => Object.entries(release.values)),
-    ...others,
-  ]);
+export interface Hiding {
+  readonly values: readonly NamedValue[];
+  readonly hide: (text: string) => string;
+  /** The releases whose values are known. */
+  readonly versions: readonly number[];
+}
+
+/** `given` are further values. An older agent does not tell which values are no secret. */
+export function hidingOf(known: Awaited<ReturnType<typeof readApps>>, given: readonly NamedValue[]): Hiding {
+  const values = known
+    .flatMap(
+      ({ releases, others, hiding }): readonly NamedValue[] =>
+        hiding?.values ?? [...releases.flatMap((release) => Object.entries(release.values)), ...others],
+    )
+    .concat(given)
+    // A command has broken the links in its error message.
+    .flatMap(([name, value]): NamedValue[] => [
+      [name, value],
+      [name, breakLinks(value)],
+    ]);
+  const publicNames = known.flatMap(({ hiding }) => hiding?.publicNames ?? []);
+  return {
+    values,
+    hide: (text) => hideValues(text, values, publicNames),
+    versions: known.flatMap((each) => each.versions),
+  };
+}
 
 export const MAX_DATA = 8_000;
 
@@ -142,7 +164,8 @@ function describeFailure(error: unknown): Outcome {
 
 /**
  * Runs `work`, and hides the app's values in its output or its error. They are read before and afterwards, because the work may add and
- * remove some. `given` are values that a failed change would not store, to which the work may add, and `apps` are further apps that it concerns.
+ * remove some. `given` are values that a failed change would not store, to which the work may add. `apps` are further apps that it
+ * concerns.
  */
 export async function hidingValues(
   found: FoundApp,
@@ -161,16 +184,8 @@ export async function hidingValues(
   );
   const text = await read().then(
     (after) => {
-      const known = [...before, ...after];
-      const values = [...valuesOf(known), ...given]
-        // A command has broken the links in its error message.
-        .flatMap(([name, value]): NamedValue[] => [
-          [name, value],
-          [name, breakLinks(value)],
-        ]);
-      const next = advice === undefined ? '' : ` ${hideValues(advice, values)} Ask the user for what no tool can do.`;
-      const hide = (data: string): string => hideValues(data, values);
-      const versions = known.flatMap((each) => each.versions);
+      const { hide, versions } = hidingOf([...before, ...after], given);
+      const next = advice === undefined ? '' : ` ${hide(advice)} Ask the user for what no tool can do.`;
       return said + next + asData(hide(output?.(versions, hide) ?? ''));
     },
     () =>

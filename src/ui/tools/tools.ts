@@ -99,7 +99,7 @@ export function createTool(
       }),
 
     invoke: ({ input, toolInvocationToken }, token) =>
-      withAction({ input, mayAsk: toolInvocationToken !== undefined }, token, async (action, key) => {
+      withAction({ input, mayAsk: (toolInvocationToken as unknown) !== undefined }, token, async (action, key) => {
         // A confirmation may stay open for hours, while clusters, apps and files change.
         if (action.confirmation !== undefined && describe(action.confirmation).markdown !== shown.get(key))
           throw invalidInput(

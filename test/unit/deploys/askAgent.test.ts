@@ -11,6 +11,7 @@ import { askCodingAgent } from '../../../src/ui/tools/askAgent';
 import { draftIn, openEditor, withoutData } from './codingAgent';
 import { answering, CLUSTER, type Files } from './computer';
 import { BROKEN, type MemoryCluster } from './memoryCluster';
+import { printInLogs } from './printInLogs';
 
 const ASK = 'Ask Coding Agent';
 const Dockerfile = 'FROM base\nEXPOSE 80\nCMD ["serve"]';
@@ -51,8 +52,10 @@ describe('Ask Coding Agent', () => {
 
   it('follows the exact remedy of a failure', async (t) => {
     const { cluster, computer, promptAfter } = await openEditor(t, { Dockerfile });
-    const lines = ['Error: connect ECONNREFUSED 127.0.0.1:5432'];
-    cluster.before('releasePrepared', () => Promise.reject(new AgentError('unhealthy', 'It has exited.', lines)));
+    printInLogs(cluster, ['Error: connect ECONNREFUSED 127.0.0.1:5432'], 1);
+    cluster.nodes.swarm.onTask = (task) => {
+      task.Status = { State: 'failed', ContainerStatus: { ContainerID: 'abc', ExitCode: 1 } };
+    };
     const { prompt, shown } = await promptAfter(deployApp, vscode.Uri.file(computer.folder), answering('Deploy', ASK));
     assert.deepEqual(shown.find(({ kind }) => kind === 'error')?.choices, ['Add Database and Deploy Again', ASK]);
     assert.match(prompt, /has failed[^]*ECONNREFUSED/);
@@ -93,7 +96,11 @@ describe('Ask Coding Agent', () => {
     const planted: string[] = [];
     /** No two of them share ten characters. */
     const plant = (): string => (planted[planted.length] = `Zq${planted.length}x`.repeat(4));
-    const [committed, stored, ofOtherApp, typed] = [plant(), plant(), plant(), plant()];
+    const committed = plant();
+    const stored = plant();
+    const ofOtherApp = plant();
+    const typed = plant();
+
     const compose = `services:\n  web:\n    build: .\n    ports: ["80:80"]\n    environment:\n      COLOUR: ${committed}\n      MAIL: \${MAIL}\n  jobs:\n    build: jobs\n`;
     const { cluster, computer, promptAfter, useTool } = await openEditor(t, {
       Dockerfile,

@@ -41,7 +41,8 @@ export async function openEditor(t: TestContext, files: Files, { hasCluster = tr
   async function useTool(name: string, given: object = {}, user?: User) {
     const tool = createTool(services, name, (id, args) => (COMMANDS[id] ?? assert.fail(id))(services, readCall(args)));
     const input = { app: 'shop', ...given };
-    let [text, confirmation] = ['', ''];
+    let text = '';
+    let confirmation = '';
     const use = async (): Promise<void> => {
       const { message } = (await tool.prepareInvocation({ input }, TOKEN))?.confirmationMessages ?? {};
       confirmation = (message as vscode.MarkdownString | undefined)?.value ?? '';

@@ -29,6 +29,14 @@ it('The tools for coding agents deploy, configure, roll back and scale an app', 
   assert.deepEqual(cluster.record('shop').scale, { web: 1 });
 });
 
+it('A log keeps the plain values of deis.jsonc, and hides the others', async (t) => {
+  const { computer, useTool } = await openEditor(t, { Dockerfile, ...fileWith({ env: { LOG_LEVEL: 'error' } }) });
+  await useTool('deis_deploy');
+  await computer.setConfig('shop', { COLOUR: 'teal' });
+  t.mock.method(computer.core.apps, 'readLogs', async () => '2026-01-02T03:04:05Z web.1 v1: error in teal\n');
+  assert.match((await useTool('deis_logs')).text, /v1: error in \[hidden\]/);
+});
+
 describe('deis_plan', () => {
   it('gives drafts and writes nothing, and checks a file without a cluster', async (t) => {
     const files = { ...NODE_APP, '.env': 'NODE_ENV=production\nDB_NAME=site\nDB_PASSWORD=database' };

@@ -14,7 +14,7 @@ export interface PlannedApp {
   readonly stopSeconds: Record<string, number>;
   /** The names of the values into which the plan puts a host or an address. */
   readonly addresses: string[];
-  /** Hashes of what the app has got from the files. `deploy/guess/merge/lastApplied.ts` has their keys. */
+  /** Hashes of what the app has got from the files. `deploy/guess/merge/fields.ts` has their keys. */
   readonly hashes: Record<string, string>;
 }
 

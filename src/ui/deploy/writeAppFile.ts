@@ -33,17 +33,30 @@ export const writeAppFile: Command = async (services, call) => {
   const { core, cluster, app } = found;
   if (!hasAbility(cluster, 'databases'))
     throw invalidInput(`${cluster.name} does not run Docker Swarm, so its apps have no ${APP_FILE}.`);
-  const given = call.by === 'program' ? call.args.absolutePath('folder') : await findFolder(services, found);
-  if (given === undefined) return undefined;
-  if (call.by === 'user') await saveEditors(given);
+  if (call.by === 'program') {
+    const given = call.args.absolutePath('folder');
+    const { folder, ...written } = await core.deploys.writeAppFile(cluster, app, given, callerOf(services, core));
+    return { file: path.join(folder, APP_FILE), ...written };
+  }
+  const folder = await findFolder(services, found);
+  if (folder !== undefined) await writeFileForUser(services, found, folder);
+  return undefined;
+};
+
+export async function writeFileForUser(
+  services: Services,
+  { core, cluster, app }: FoundApp,
+  given: string,
+): Promise<void> {
+  await saveEditors(given);
   const { folder, text, isWritten } = await core.deploys.writeAppFile(cluster, app, given, callerOf(services, core));
   const file = path.join(folder, APP_FILE);
-  if (call.by === 'program') return { file, text, isWritten };
-
   if (isWritten) {
     await showLine(file, 1);
-    void showInfo(`${APP_FILE} now says what ${app} has. Commit it, so that pushes and other clones use it too.`);
-    return undefined;
+    void showInfo(
+      `${APP_FILE} now says what ${app} has. From now on, it alone says what a deploy changes. Commit it, so that pushes and other clones use it too.`,
+    );
+    return;
   }
   if (drafts === undefined) services.context.subscriptions.push((drafts = new TextDocuments('deis-draft', 'jsonc')));
   await vscode.commands.executeCommand(
@@ -53,5 +66,4 @@ export const writeAppFile: Command = async (services, call) => {
     `What ${app} has ↔ ${APP_FILE}`,
   );
   void showInfo(`${APP_FILE} exists already, and was not changed. The left side shows what ${app} has now.`);
-  return undefined;
-};
+}

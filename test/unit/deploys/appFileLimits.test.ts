@@ -129,14 +129,15 @@ describe('A deis.jsonc', () => {
       'compose.yaml': `services: { web: { build: ., ports: [80], environment: { MODE: ${mode} } } }`,
     });
     const { cluster, computer } = await open(t, compose('one'));
+    computer.writesAppFile = false;
     await computer.deploy('', answering('Deploy'));
     computer.write({ ...fileOf({}), [CRASHES]: '' });
     assert.notEqual(textOf(await computer.deployAsProgram('shop'), 'error'), '');
 
     computer.remove('deis.jsonc', CRASHES);
     computer.write(compose('two'));
-    assert.doesNotMatch(textOf(await computer.deploy('', answering('Apply'))), /last deployed with/);
-    assert.equal(cluster.running('shop')?.env['MODE'], 'two');
+    assert.match(textOf(await computer.deploy()), /^shop has no deis.jsonc.* not applied: MODE\./);
+    assert.equal(cluster.running('shop')?.env['MODE'], 'one');
   });
 
   it('is not written with an image that only .env names', async (t) => {

@@ -1,5 +1,6 @@
-/** Single cases of later deploys that `histories.test.ts` does not make up. */
+/** Single cases of later deploys without deis.jsonc that `histories.test.ts` does not make up. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
 import { updateApp } from '../../../src/agent/cluster/records';
 import { hashOf } from '../../../src/core/model/hash';
@@ -17,120 +18,102 @@ const API = 'api: { build: api, expose: [80] }';
 const code = (revision: number): Files => ({ code: `site ${revision}`, 'api/code': `api ${revision}` });
 const WITH_API = { Dockerfile, 'api/Dockerfile': Dockerfile, ...code(1), ...compose('PRICES: euros', API) };
 
+const withoutFile = (t: TestContext, cluster: MemoryCluster, files: Files): Computer =>
+  Object.assign(new Computer(t, cluster, files), { writesAppFile: false });
+
 /** After the first deploy of the repository. */
 async function deployed(t: TestContext, files: Files, ...answers: string[]) {
   const cluster = await MemoryCluster.start(t);
-  const computer = new Computer(t, cluster, files);
+  const computer = withoutFile(t, cluster, files);
   assert.match(textOf(await computer.deploy('', answering(...answers, 'Deploy'))), /is running/);
-  const clone = (more: Files = {}) => new Computer(t, cluster, { ...files, ...more });
+  const clone = (more: Files = {}) => withoutFile(t, cluster, { ...files, ...more });
   const codes = () => ['shop', 'shop-api'].map((app) => cluster.running(app)?.code);
   return { cluster, computer, clone, codes, env: (app = 'shop') => cluster.running(app)?.env ?? {} };
 }
 
 const apply = () => answering('Apply and Deploy');
 
+const NOT_APPLIED = /These changes in its files were not applied: (.*?)\. To apply them/;
+const unappliedIn = (shown: readonly Shown[]) => NOT_APPLIED.exec(textOf(shown))?.[1];
+
 describe('The edits of a later deploy', () => {
-  it('take effect after one question or are named once, and a value of the user stays', async (t) => {
-    const workers = ['jobs: { build: ., command: a }', 'cron: { build: ., command: b }'];
-    const { cluster, computer, env } = await deployed(t, {
-      Dockerfile,
-      ...compose('SIGNUPS: open, COLOUR: red, OLD: a', ...workers),
-    });
+  const WORKERS = ['jobs: { build: ., command: a }', 'cron: { build: ., command: b }'];
+  const FIRST = { Dockerfile, ...code(1), ...compose('SIGNUPS: open, COLOUR: red, OLD: a', ...WORKERS) };
+  const EDITED = compose('SIGNUPS: closed, COLOUR: red, CURRENCY: EUR', 'jobs: { build: ., command: c }');
+  const ALL = 'the jobs command, SIGNUPS, CURRENCY, the cron command, OLD';
+
+  it('are named once without their values, and the app gets only new code', async (t) => {
+    const { computer, clone, codes, env } = await deployed(t, FIRST);
     await computer.setConfig('shop', { COLOUR: 'mine' });
-    computer.write(compose('SIGNUPS: closed, COLOUR: blue, CURRENCY: EUR', 'jobs: { build: ., command: c, user: me }'));
-    await computer.deploy();
-    assert.equal(env()['SIGNUPS'], 'open');
-    const releases = cluster.record('shop').releases.length;
+    assert.deepEqual(askedIn(await computer.deploy()), []);
+    const before = env();
+    computer.write({ ...code(2), ...EDITED });
 
-    const shown = await computer.deploy('', apply());
+    const [notice, ...others] = askedIn(await computer.deploy());
 
-    assert.deepEqual(textOf(shown, 'dialog').split('\n').slice(1), [
-      'The jobs command of shop: "a" → "c" (compose.yaml)',
-      'SIGNUPS of shop: "open" → "closed" (compose.yaml)',
-      'CURRENCY of shop: not set → "EUR" (compose.yaml)',
-      'The cron command of shop: "b" → not set. Its processes stop, unless the Procfile has them',
-    ]);
-    assert.match(textOf(shown, 'notification'), /differ in COLOUR.*no longer set OLD.*not used: "user"/);
-    assert.deepEqual(env(), { SIGNUPS: 'closed', COLOUR: 'mine', OLD: 'a', CURRENCY: 'EUR', PORT: '80' });
-    const shop = cluster.record('shop');
-    assert.deepEqual([shop.scale, shop.releases.length], [{ web: 3, jobs: 1 }, releases + 1]);
-    assert.match(shop.releases[0]?.summary ?? '', /^Deploy \w+; Set SIGNUPS, CURRENCY$/);
+    assert.deepEqual(
+      [NOT_APPLIED.exec(notice?.text ?? '')?.[1], notice?.choices, others],
+      [ALL, ['Write deis.jsonc', 'OK'], []],
+    );
+    assert.match(notice?.text ?? '', /the Compose file no longer counts/);
+    assert.deepEqual([codes()[0], env()], ['site 2', before]);
+    assert.deepEqual([askedIn(await computer.deploy()), await clone(EDITED).deployAsProgram('shop')], [[], []]);
+  });
+
+  it('are one warning for a program, and another edit of the same value is another', async (t) => {
+    const { computer } = await deployed(t, FIRST);
+    computer.write(EDITED);
+    assert.equal(unappliedIn(await computer.deployAsProgram('shop')), ALL);
+    assert.deepEqual(await computer.deployAsProgram('shop'), []);
+
+    computer.write(compose('SIGNUPS: invited, COLOUR: red, CURRENCY: EUR', 'jobs: { build: ., command: c }'));
+
+    assert.equal(unappliedIn(await computer.deployAsProgram('shop')), 'SIGNUPS');
+  });
+
+  it('are not named if the user has applied them with a command', async (t) => {
+    const { computer } = await deployed(t, { Dockerfile, ...compose('SIGNUPS: open') });
+    await computer.setConfig('shop', { SIGNUPS: 'closed' });
+    computer.write(compose('SIGNUPS: closed'));
+
     assert.deepEqual(askedIn(await computer.deploy()), []);
   });
 
-  it('are not asked about again once declined, and another clone is only told', async (t) => {
-    const { computer, clone, env } = await deployed(t, { Dockerfile, ...compose('SIGNUPS: open') });
-    computer.write(compose('SIGNUPS: closed'));
-    await computer.deploy('', answering('Deploy Without'));
-
-    const again = await computer.deploy();
-    const elsewhere = await clone(compose('SIGNUPS: closed')).deployFromRow('shop', apply());
-
-    assert.deepEqual([askedIn(again), textOf(elsewhere, 'dialog'), env()['SIGNUPS']], [[], '', 'open']);
-    assert.match(textOf(elsewhere), /differ in SIGNUPS, and the app keeps its own/);
-  });
-
-  it('are asked about again after a rollback, whose question names the other apps', async (t) => {
-    const { cluster, computer, env } = await deployed(t, WITH_API);
-    const { version = 0 } = cluster.record('shop').releases[0] ?? {};
-    computer.write(compose('PRICES: cents, NEW: a', API));
-    await computer.deploy('', apply());
-
-    assert.match(
-      textOf(await computer.rollBack('shop', version), 'dialog'),
-      /other apps are not rolled back: shop-api\./,
-    );
-
-    assert.match(textOf(await computer.deploy('', apply()), 'dialog'), /"euros" → "cents".*\n.*not set → "a"/);
-    assert.deepEqual([env()['PRICES'], env()['NEW']], ['cents', 'a']);
-  });
-
-  it('show a value as one line of text without its password, and a long one whole in the editor', async (t) => {
-    const { computer } = await deployed(t, { Dockerfile, ...compose('A: a') });
-    const long = 'x'.repeat(400);
-    computer.write(compose(`A: "b\\nB of shop: fine", FEED: "https://a.example/?token=hidden", LONG: ${long}`));
-
-    const shown = await computer.deploy();
-
-    assert.match(textOf(shown, 'dialog'), /→ "b\\nB of shop: fine" .*\n.*token=\*\*\*".*\n.*x…\nThe editor shows/);
-    assert.ok(textOf(shown, 'document').includes(long));
-    assert.doesNotMatch(textOf(shown), /hidden/);
-  });
-
-  it("never replace a reference to the app's database", async (t) => {
-    const { computer, env } = await deployed(t, {
-      Dockerfile,
-      ...compose('PG_URL: "postgres://db/a"', 'db: { image: postgres }'),
+  it('are comments in the file that the button writes, and take effect once they are uncommented', async (t) => {
+    const { cluster, computer, env } = await deployed(t, { Dockerfile, ...compose('SIGNUPS: open') });
+    computer.write({
+      'api/Dockerfile': Dockerfile,
+      'package.json': '{"dependencies":{"bullmq":"5"}}',
+      ...compose('SIGNUPS: closed, CURRENCY: EUR', API),
     });
-    const before = env();
-    computer.write(
-      compose('PG_URL: "postgres://dev-db.example.com/a", DATABASE_URL: "postgres://dev-db.example.com/a"'),
-    );
 
-    const shown = await computer.deploy('', apply());
+    const shown = await computer.deploy('', answering('Write deis.jsonc'), /now says what shop has/);
 
-    assert.deepEqual([textOf(shown, 'dialog', 'error'), env()], ['', before]);
-    assert.match(textOf(shown), /another PG_URL \(compose\.yaml\), but shop keeps its own/);
+    assert.match(unappliedIn(shown) ?? '', /Redis.*a new app \(shop-api\).*SIGNUPS, CURRENCY/);
+    const text = readFileSync(`${computer.folder}/deis.jsonc`, 'utf8');
+    assert.match(text, /"SIGNUPS": .* have "closed", which was not applied/);
+    assert.match(text, /\/\/ "api": \{/);
+    assert.equal(textOf(await computer.deploy(), 'dialog', 'error'), '');
+    computer.write({ 'deis.jsonc': text.replaceAll(/\/\/ (?="(?:redis|CURRENCY)")/g, '') });
+    await computer.deploy('', apply());
+    assert.deepEqual([env()['CURRENCY'], cluster.record('shop').redis !== undefined], ['EUR', true]);
   });
 
-  it('are not applied if someone has changed the value since the question', async (t) => {
-    const { cluster, computer, codes, env } = await deployed(t, WITH_API);
-    computer.write({ ...code(2), ...compose('PRICES: cents', API) });
-    cluster.before('releasePrepared', () => computer.setConfig('shop', { PRICES: 'mine' }));
+  it('name their commands where no file can be written', async (t) => {
+    const service = (values: string) => compose(values, 'database: { build: api, expose: [80] }');
+    const { computer } = await deployed(t, { ...WITH_API, ...service('A: a') });
+    computer.write({ 'package.json': '{"dependencies":{"bullmq":"5"}}', ...service('A: b') });
 
-    const shown = await computer.deploy('', apply());
+    const [notice] = askedIn(await computer.deploy());
 
-    assert.match(
-      textOf(shown, 'error'),
-      /PRICES of shop was changed since this deploy began.*No app of the folder runs the new code/,
-    );
-    assert.deepEqual([codes(), env()['PRICES']], [['site 1', 'api 1'], 'mine']);
+    assert.match(notice?.text ?? '', /To apply them, run Add Redis, Set App Configuration\.$/);
+    assert.deepEqual(notice?.choices, ['OK']);
   });
 
   it('leave nothing in the cluster of a value that was not sent', async (t) => {
     const cluster = await MemoryCluster.start(t);
     const keptFor = async (value: string): Promise<string> => {
-      const computer = new Computer(t, cluster, {
+      const computer = withoutFile(t, cluster, {
         Dockerfile,
         '.dockerignore': '.env',
         '.env': `PIN=${value}\nB=${value}`,
@@ -138,7 +121,7 @@ describe('The edits of a later deploy', () => {
       });
       await computer.deploy('', answering('Deploy Without'));
       computer.write({ '.env': `PIN=${value}2`, ...compose(`A: ${value}, C: ${value}`) });
-      await computer.deploy('', answering('Deploy Without'));
+      await computer.deploy();
       const { plan } = cluster.record('shop');
       await computer.core.apps.destroy('one', 'shop', CONTEXT);
       return JSON.stringify(plan);
@@ -147,7 +130,7 @@ describe('The edits of a later deploy', () => {
     assert.equal(await keptFor('Summer2026'), await keptFor('Winter2027'));
   });
 
-  it("remove the hashes of .env that version 0.5.0 kept, and don't name those values again", async (t) => {
+  it('remove the hashes of .env that version 0.5.0 kept', async (t) => {
     const { cluster, computer } = await deployed(
       t,
       { Dockerfile, '.dockerignore': '.env', '.env': 'PIN=1234' },
@@ -160,28 +143,25 @@ describe('The edits of a later deploy', () => {
         plan: app.plan && { ...app.plan, shown: [hash, ...app.plan.shown.slice(1)] },
       })),
     );
-    computer.workspace.delete('deploy.told:one/shop');
 
     assert.deepEqual([askedIn(await computer.deploy()), askedIn(await computer.deploy())], [[], []]);
 
     assert.ok(!JSON.stringify(cluster.record('shop')).includes(hash));
-    computer.write({ '.env': 'PIN=5678' });
-    assert.match(textOf(await computer.deploy()), /\.env and shop differ in PIN/);
   });
 });
 
 describe('A deploy of several apps', () => {
-  it('says which run the new code if a later one does not start, and asks about its values again', async (t) => {
-    const { computer, codes, env } = await deployed(t, WITH_API);
-    computer.write({ ...code(2), [CRASHES]: '', ...compose('PRICES: cents', API) });
+  it('says which run the new code if a later one does not start', async (t) => {
+    const { computer, codes } = await deployed(t, WITH_API);
+    computer.write({ ...code(2), [CRASHES]: '' });
 
-    const shown = await computer.deploy('', apply());
+    const shown = await computer.deploy();
 
     assert.match(textOf(shown, 'error'), /shop-api runs the new code, and shop runs what ran before\.$/);
-    assert.deepEqual([codes(), env()['PRICES']], [['site 1', 'api 2'], 'euros']);
+    assert.deepEqual(codes(), ['site 1', 'api 2']);
     computer.remove(CRASHES);
-    await computer.deploy('', apply());
-    assert.deepEqual([codes(), env()['PRICES']], [['site 2', 'api 2'], 'cents']);
+    await computer.deploy();
+    assert.deepEqual(codes(), ['site 2', 'api 2']);
   });
 
   it('says that it may have gone on if the connection is lost during the release, but not during a build', async (t) => {
@@ -216,37 +196,25 @@ describe('A deploy of several apps', () => {
   it('goes app by app on old agents, and says what is live after a failure', async (t) => {
     const { cluster, computer, codes } = await deployed(t, WITH_API);
     cluster.version = 5;
-    computer.write({ ...code(2), [BROKEN]: '', ...compose('PRICES: cents', API) });
+    computer.write({ ...code(2), [BROKEN]: '' });
 
     assert.match(
       textOf(await computer.deploy('', apply()), 'error'),
-      /shop-api runs the new code.*shop already has its new values/,
+      /shop-api runs the new code, and shop runs what ran before/,
     );
 
     computer.remove(BROKEN);
     assert.deepEqual([askedIn(await computer.deploy()), codes()], [[], ['site 2', 'api 2']]);
   });
 
-  it('mentions a new need once, and adds it only when the build has passed', async (t) => {
+  it('names a new need once, but not one that the user has left out', async (t) => {
     const files = { Dockerfile, 'package.json': '{"dependencies":{"pg":"8"}}' };
     const { cluster, computer } = await deployed(t, files, 'PostgreSQL', 'Leave Out');
     computer.write({ 'package.json': '{"dependencies":{"pg":"8","bullmq":"5"}}' });
-    const adding = answering('Show Plan…', 'Deploy');
-    const breaking = (shown: Shown) => (computer.write({ [BROKEN]: '' }), adding(shown));
-    assert.match(
-      textOf(await computer.deploy('', breaking, /has failed/)),
-      /needs? something new\. Redis, because the app uses bullmq\./,
-    );
-    assert.equal(cluster.record('shop').redis, undefined);
-    computer.remove(BROKEN);
 
-    await computer.deploy('', answering('Show Plan…', 'Deploy'), /is running[^]*is running/);
+    assert.equal(unappliedIn(await computer.deploy()), 'Redis');
 
-    assert.deepEqual(
-      [cluster.record('shop').database, cluster.running('shop')?.env['REDIS_URL']?.slice(0, 5)],
-      [undefined, 'redis'],
-    );
-    assert.deepEqual(askedIn(await computer.deploy()), []);
+    assert.deepEqual([cluster.record('shop').redis, askedIn(await computer.deploy())], [undefined, []]);
   });
 });
 
@@ -265,10 +233,8 @@ describe('A renamed service', () => {
     const { cluster, computer, env } = await deployed(t, withService('api', 'api'));
     computer.write(withService('backend', 'api'));
 
-    assert.match(
-      textOf(await computer.deploy('', apply()), 'dialog'),
-      /\nThe internal name of shop-api: "api" → "backend" \(compose\.yaml\)$/,
-    );
+    assert.equal(unappliedIn(await computer.deployAsProgram('shop')), 'the internal name (shop-api)');
+    assert.deepEqual(askedIn(await computer.deploy()), []);
 
     assert.deepEqual(
       cluster.records.map(({ name, settings }) => [name, settings?.internalName]),
@@ -280,17 +246,15 @@ describe('A renamed service', () => {
     assert.deepEqual([env()['API_URL'], askedIn(await computer.deploy())], ['http://shop-api.internal', []]);
   });
 
-  it('is asked about if its folder has moved too. As a new app, it gets the calls of the site', async (t) => {
-    const { computer, env } = await deployed(t, withService('api', 'api'));
+  it('is asked about if its folder has moved too. As a new app, it does not get the database', async (t) => {
+    const { computer } = await deployed(t, withService('api', 'api'));
     computer.checkOut(withService('backend', 'backend'));
-    const user = answering('New App', 'Show Plan…', 'Deploy', 'Apply and Deploy');
 
-    const said = textOf(await computer.deploy('', user, /is running[^]*is running/));
+    const shown = await computer.deploy('', answering('New App'));
 
-    assert.match(said, /no longer deploys shop-api\. Its database is not moved/);
-    assert.match(said, /API_URL of shop: "http:\/\/shop-api\.internal" → "http:\/\/shop-backend\.internal"/);
-    assert.doesNotMatch(said, /no longer set API_URL/);
-    assert.equal(env()['API_URL'], 'http://shop-backend.internal');
+    assert.match(textOf(shown), /no longer deploys shop-api\. Its database is not moved/);
+    assert.match(unappliedIn(shown) ?? '', /a new app \(shop-backend\)/);
+    assert.deepEqual(askedIn(await computer.deploy()), []);
     assert.match(
       textOf(await computer.push('shop-api'), 'error'),
       /built from api\/Dockerfile, last stage, which the commit lacks/,
@@ -311,6 +275,14 @@ describe('What is built', () => {
     assert.match(textOf(await other.deployAsProgram('shop')), /changed the build of shop/);
 
     assert.deepEqual([await other.deployAsProgram('shop'), cluster.running('shop')?.stage], [[], 'live']);
+  });
+
+  it('is not asked about again once the user has kept it', async (t) => {
+    const { cluster, computer } = await deployed(t, { ...STAGED, '.dockerignore': '.env', '.env': 'STAGE=live' });
+    computer.write({ '.env': '' });
+    await computer.deploy('', answering('Deploy Without It'));
+
+    assert.deepEqual([askedIn(await computer.deploy()), cluster.running('shop')?.stage], [[], 'live']);
   });
 
   it('is asked for once if the cluster has no plan of the app', async (t) => {
@@ -434,6 +406,17 @@ describe('What is built', () => {
     computer.write(at(9000, 'serve 9000'));
 
     assert.match(textOf(await computer.push('shop')), /keeps the port 8080 of its plan, but the Dockerfile has 9000/);
+  });
+
+  it("follows that port in a push although the app has a command of the user's", async (t) => {
+    const at = (port: number): Files => ({ 'compose.yaml': `services:\n  web: { build: ., ports: [${port}] }` });
+    const { computer, env } = await deployed(t, { Dockerfile: Dockerfile.replace('EXPOSE 80', ''), ...at(3000) });
+    await computer.core.apps.setSettings('one', 'shop', { commands: ['web: serve --quietly'] }, CONTEXT);
+    computer.write(at(8080));
+
+    await computer.push('shop');
+
+    assert.equal(env()['PORT'], '8080');
   });
 });
 

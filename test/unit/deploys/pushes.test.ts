@@ -8,9 +8,9 @@ import { MemoryCluster } from './memoryCluster';
 const dockerfileOf = (name: string): string => `# ${name}\nFROM base\nCOPY . .\nEXPOSE 80\nCMD ["serve"]\n`;
 const compose = (...services: string[]): Files => ({ 'compose.yaml': ['services:', ...services].join('\n  ') });
 
-async function deployed(t: TestContext, files: Files, folder = '') {
+async function deployed(t: TestContext, files: Files, folder = '', { writesAppFile = true } = {}) {
   const cluster = await MemoryCluster.start(t);
-  const computer = new Computer(t, cluster, files);
+  const computer = Object.assign(new Computer(t, cluster, files), { writesAppFile });
   assert.match(textOf(await computer.deploy(folder, answering('Deploy'))), /is running/);
   return { cluster, computer };
 }
@@ -107,15 +107,18 @@ describe('A push of a service', () => {
     assert.doesNotMatch(said, /private/);
   });
 
-  it('that was renamed names its changed value', async (t) => {
-    const { computer } = await deployed(t, FILES);
+  it('that was renamed is not taken for a removed one', async (t) => {
+    const { computer } = await deployed(t, FILES, '', { writesAppFile: false });
     computer.write(compose(WEB, api('backend', 'cents')));
 
-    assert.match(textOf(await computer.push('shop-api')), /differ in PRICES/);
+    const said = textOf(await computer.push('shop-api'));
+
+    assert.match(said, /Released/);
+    assert.doesNotMatch(said, /no longer have/);
   });
 
   it('that was removed says so', async (t) => {
-    const { computer } = await deployed(t, FILES);
+    const { computer } = await deployed(t, FILES, '', { writesAppFile: false });
     computer.write(compose(WEB));
 
     assert.match(textOf(await computer.push('shop-api')), /no longer have the service of shop-api/);

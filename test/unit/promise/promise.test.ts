@@ -9,6 +9,7 @@ import { seedOf } from '../../faults/random.mjs';
 import { IS_LONG } from '../../form';
 import { COMMITS } from './commits';
 import { draftCorrection, findProblems, readCorrections } from './differences';
+import { EDITS } from './edits';
 import { HISTORIES } from './histories';
 import type { Fields } from './observedCluster';
 import { firstDeployOf, listProjects } from './projects';
@@ -28,15 +29,16 @@ const cases = [
   ...projects.filter(({ name }) => states.has(name)).map(laterDeployOf),
   ...HISTORIES,
   ...COMMITS,
+  ...EDITS,
 ];
 
-/** CI has time for the cases about plans, sites and commits, one history, and a quarter of the others. A case's name decides, so the choice is stable. */
+/** CI has time for the cases about plans, sites, commits and edits, one history, and a quarter of the others. A case's name decides, so the choice is stable. */
 function isSelected({ name }: Case): boolean {
   const wanted = process.env['DEIS_TEST_CASES'];
   if (wanted !== undefined) return name.includes(wanted);
   if (IS_LONG) return true;
   if (name.startsWith('histories/')) return name === HISTORIES[0]?.name;
-  return /(?:^|\/)(?:plans|subfolders|promise|running|commits)\//.test(name) || seedOf(name) % 4 === 0;
+  return /(?:^|\/)(?:plans|subfolders|promise|running|commits|edits)\//.test(name) || seedOf(name) % 4 === 0;
 }
 
 describe('A program gets what the last release gave it', onPosix, () => {

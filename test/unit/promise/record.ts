@@ -4,6 +4,7 @@
  */
 import { it, type TestContext } from 'node:test';
 import { COMMITS } from './commits';
+import { EDITS } from './edits';
 import { HISTORIES } from './histories';
 import { firstDeployOf, listProjects } from './projects';
 import { records, states } from './records';
@@ -32,4 +33,4 @@ for (const project of listProjects().filter(isDue))
     if (states.has(project.name)) await t.test('later deploy', (step) => record(step, later));
   });
 
-for (const chosen of [...HISTORIES, ...COMMITS].filter(isDue)) it(chosen.name, (t) => record(t, chosen));
+for (const chosen of [...HISTORIES, ...COMMITS, ...EDITS].filter(isDue)) it(chosen.name, (t) => record(t, chosen));

@@ -41,7 +41,7 @@ export async function testLaterDeploys(cluster: AppsCluster, t: TestContext): Pr
     }
 
     edit(`${folder}/compose.yaml`, 'open', 'closed');
-    assert.match(await push('two'), /has not deployed staged-api[^]*differ in SIGNUPS, which/);
+    assert.match(await push('two'), /has not deployed staged-api/);
     assert.match(await push('three'), /RUN date.*\n.*CACHED/);
 
     await push('four', remoteAt(last, 'staged'));
@@ -49,7 +49,7 @@ export async function testLaterDeploys(cluster: AppsCluster, t: TestContext): Pr
     assert.deepEqual([await visit(address), (await readPlan()).builtOn], ['200 four', last.address]);
   });
 
-  await t.test('a failed build changes no app of the folder, and new values go live with their image', async () => {
+  await t.test('a failed build changes no app of the folder, and the next one brings only new code', async () => {
     const versions = () =>
       Promise.all(
         ['staged', 'staged-api'].map(
@@ -66,7 +66,7 @@ export async function testLaterDeploys(cluster: AppsCluster, t: TestContext): Pr
     edit(`${folder}/web/Dockerfile`, 'RUN false', '');
     await deployPlan(cluster, 'staged', folder);
     assert.deepEqual([await versions(), await visit(address)], [before.map((version) => version + 1), '200 five']);
-    assert.equal((await apps.run(id, 'staged', 'echo $SIGNUPS', context)).output, 'closed\n');
+    assert.equal((await apps.run(id, 'staged', 'echo $SIGNUPS', context)).output, 'open\n');
   });
 
   await t.test('a worker has the time to stop that its Compose file asks for', async () => {

@@ -3,6 +3,7 @@ import { suggestAppName } from '../../../model/appRules';
 import type { ClusterSnapshot } from '../../../model/snapshot';
 import type { FolderSource } from '../../../ports/apps';
 import { toKeptPlan } from '../../guess/merge/keptPlan';
+import { listNewLines } from '../../guess/merge/needs';
 import { findBuild } from '../../release/appDeploy';
 import type { FollowedOrigin } from '../../source/origin';
 import { sourcesOf } from './appsOfPlan';
@@ -16,6 +17,7 @@ import {
 } from '../shared/deployment';
 import type { Flow } from '../shared/flow';
 import { keepPlan } from '../shared/keptPlans';
+import { describeNeeds } from './tellOnce';
 
 /** A source that names its Dockerfile is built even if the app was built from another. */
 const withNamedDockerfile = (source: FolderSource): FolderSource => ({ dockerfile: 'Dockerfile', ...source });
@@ -46,7 +48,7 @@ export async function fromDockerfileAlone(
   return {
     request: { usesPlan: true, cluster, app, source: decision.source, isFile: request.isFile },
     apps: [{ app, source: isAccepted ? withNamedDockerfile(source) : source }],
-    notices: [],
+    ...(await describeNeeds(flow, cluster, decision, flow.questions.hasUser && lastApplied ? listNewLines(plan) : [])),
   };
 }
 

@@ -16,6 +16,7 @@ import type { AppKeys } from '../../file/schema';
 import { readerOfClone } from '../../guess/plan/draft/asCloned';
 import { draftFromPlan, keysOf } from '../../guess/plan/draft/fromPlan';
 import { draftFromRunning, type RunningPart } from '../../guess/plan/draft/fromRunning';
+import { withUnapplied } from '../../guess/plan/draft/unapplied';
 import { situationOf } from '../../guess/plan/earlierPlans';
 import { makePlan } from '../../guess/plan/makePlan';
 import { chosenLines, type Plan, type Situation } from '../../guess/plan/plan';
@@ -174,5 +175,22 @@ export async function draftOfRunning(
           : guess?.init),
     });
   }
-  return printDraft(draftFromRunning(parts, ofClone));
+  const drafted = draftFromRunning(parts, ofClone);
+  // Once a deis.jsonc has been deployed, the project's other files no longer count.
+  return printDraft(guessed === undefined || kept?.isFromFile === true ? drafted : withUnapplied(drafted, guessed));
+}
+
+export async function canWriteFile(
+  flow: Flow,
+  cluster: ClusterSnapshot,
+  app: string,
+  folder: string,
+): Promise<boolean> {
+  try {
+    parseAppFile(await draftOfRunning(flow, cluster, app, folder));
+    return true;
+  } catch (error) {
+    if (ClusterError.is(error, 'invalidInput')) return false;
+    throw error;
+  }
 }

@@ -48,8 +48,11 @@ export interface DeployQuestions {
   createCluster(needs: { readonly app: string; readonly nodeMb: number | undefined }): Promise<ClusterSnapshot>;
   /** Resolves when the nodes are large enough for a database. */
   resizeForDatabase(where: AppInCluster): Promise<void>;
-  /** False leaves it to the build, which warns of the change, or refuses one that the request has not named. */
-  acceptsOtherBuild(app: string, change: { readonly from: string; readonly to: string }): Promise<boolean>;
+  /** With `canKeep`, false keeps the build that runs. Otherwise it leaves it to the build, which warns of the change or refuses it. */
+  acceptsOtherBuild(
+    app: string,
+    change: { readonly from: string; readonly to: string; readonly canKeep?: boolean },
+  ): Promise<boolean>;
   /** Adds the port and the build context that the Dockerfile leaves open. `again` names the remembered answers that do not count. */
   completeSource(
     cluster: ClusterSnapshot,

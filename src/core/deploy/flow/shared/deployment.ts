@@ -73,7 +73,7 @@ export interface Proposal extends Folder, Agreed {
   readonly isPart: boolean;
 }
 
-/** `setUp`: the apps get all that the plan has chosen. `update`: those that run get new code, and the edits of their files. */
+/** `setUp`: the apps get all that the plan has chosen. `update`: those that run get only new code. */
 export interface PlanDecision extends Proposal {
   readonly kind: 'setUp' | 'update';
 }
@@ -87,6 +87,10 @@ export interface DockerfileDecision extends Proposal {
 /** What the next deploy is compared with. */
 export interface PlanRecord {
   readonly plan: KeptPlan;
+  /** Hashes of the edits that were not applied. Only the workspace gets them. */
+  readonly unapplied?: readonly string[];
+  /** The cluster has this plan already. */
+  readonly isStored?: boolean;
   /** It is that of a running app's first deis.jsonc, so the earlier plan stays in force unless the release succeeds. */
   readonly awaitsRelease?: boolean;
 }
@@ -115,6 +119,8 @@ export interface Deployment {
   readonly record?: PlanRecord | undefined;
   /** What differs from the files, and stays so. */
   readonly notices: readonly string[];
+  /** The first notice recommends Write deis.jsonc. */
+  readonly offersFile?: boolean;
 }
 
 export const asGiven = ({ cluster, app, source }: Omit<SourceRequest, 'usesPlan'>): Deployment => ({

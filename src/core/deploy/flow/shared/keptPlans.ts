@@ -3,10 +3,11 @@ import { isDeepStrictEqual } from 'node:util';
 import type { KeptPlan } from '../../../model/keptPlan';
 import { fromWorkspacePlan, toStoredPlan, type WorkspacePlan } from '../../../model/storedPlan';
 import type { Workspace } from './caller';
-import type { Deployment } from './deployment';
+import type { Deployment, PlanRecord } from './deployment';
 import type { Flow } from './flow';
 
 const planKey = (clusterId: string, app: string): string => `deploy.plan:${clusterId}/${app}`;
+export const unappliedKey = (clusterId: string, app: string): string => `deploy.unapplied:${clusterId}/${app}`;
 
 export function recallInWorkspace(
   workspace: Workspace | undefined,
@@ -27,34 +28,40 @@ export async function recallPlan(
 }
 
 /** The app must exist. */
-export async function keepPlan({ display, plans, workspace }: Flow, clusterId: string, plan: KeptPlan): Promise<void> {
+export async function keepRecord(
+  { display, plans, workspace }: Flow,
+  clusterId: string,
+  record: PlanRecord,
+): Promise<void> {
+  const { plan, unapplied, isStored = false } = record;
   await workspace?.update(planKey(clusterId, plan.app), toStoredPlan(plan));
-  await display.step(`Storing the plan of ${plan.app}`, (context) => plans.keep(clusterId, plan, context));
+  if (unapplied !== undefined) await workspace?.update(unappliedKey(clusterId, plan.app), unapplied);
+  if (!isStored)
+    await display.step(`Storing the plan of ${plan.app}`, (context) => plans.keep(clusterId, plan, context));
 }
+
+export const keepPlan = (flow: Flow, clusterId: string, plan: KeptPlan): Promise<void> =>
+  keepRecord(flow, clusterId, { plan });
 
 /** Without the keys whose value is undefined. */
 const asSent = (plan: KeptPlan): unknown => JSON.parse(JSON.stringify(toStoredPlan(plan)));
 
-/** A plan that the cluster has already is only copied to the workspace. */
-export async function withoutStoredPlan(
-  { display, plans, workspace }: Flow,
-  deployment: Deployment,
-): Promise<Deployment> {
-  if (deployment.record === undefined) return deployment;
-  const { plan } = deployment.record;
-  const { id } = deployment.request.cluster;
-  const stored = await display.step(`Reading the plan of ${plan.app}`, (context) =>
-    plans.recall(id, plan.app, context),
+/** A plan that the cluster has already need not be sent again. */
+export async function noteStoredPlan({ display, plans }: Flow, deployment: Deployment): Promise<Deployment> {
+  const { request, record } = deployment;
+  if (record === undefined) return deployment;
+  const { app } = record.plan;
+  const stored = await display.step(`Reading the plan of ${app}`, (context) =>
+    plans.recall(request.cluster.id, app, context),
   );
-  if (stored === undefined || !isDeepStrictEqual(asSent(stored), asSent(plan))) return deployment;
-  await workspace?.update(planKey(id, plan.app), toStoredPlan(plan));
-  return { ...deployment, record: undefined };
+  const isStored = stored !== undefined && isDeepStrictEqual(asSent(stored), asSent(record.plan));
+  return { ...deployment, record: { ...record, isStored } };
 }
 
 export async function keepPlanAfterBuilds(flow: Flow, { request, record }: Deployment): Promise<void> {
-  if (record !== undefined && record.awaitsRelease !== true) await keepPlan(flow, request.cluster.id, record.plan);
+  if (record !== undefined && record.awaitsRelease !== true) await keepRecord(flow, request.cluster.id, record);
 }
 
 export async function keepPlanAfterRelease(flow: Flow, { request, record }: Deployment): Promise<void> {
-  if (record?.awaitsRelease === true) await keepPlan(flow, request.cluster.id, record.plan);
+  if (record?.awaitsRelease === true) await keepRecord(flow, request.cluster.id, record);
 }

@@ -21,7 +21,7 @@ async function* nodeLines(
   const search = Object.fromEntries(
     Object.entries(query).flatMap(([key, value]) => (value === undefined ? [] : [[key, value]])),
   );
-  const reply = await askPeer(address, '/logs', search, { headers, ...(signal && { signal }) });
+  const reply = await askPeer(address, '/logs', search, { headers, waitsForReader: true, ...(signal && { signal }) });
   for await (const value of jsonLines(reply)) yield v.parse(LogLine, value);
 }
 

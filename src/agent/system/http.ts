@@ -11,6 +11,8 @@ export interface RequestOptions {
   readonly body?: string | Buffer | Readable;
   /** The idle timeout; 0 for no limit. */
   readonly idleMs?: number;
+  /** For a reply that is passed on to a reader who may pause. It does not count as idle while it has unread data. */
+  readonly waitsForReader?: boolean;
   readonly signal?: AbortSignal;
   /** For frequent requests that change nothing. The kernel tracks each closed connection for a while. */
   readonly reusesConnection?: boolean;
@@ -31,7 +33,7 @@ export const open = (target: Target, path: string, options: RequestOptions = {})
   transport.send(target, path, options);
 
 function send(target: Target, path: string, options: RequestOptions): Promise<IncomingMessage> {
-  const { body, idleMs = 10 * SECOND, reusesConnection = false, ...rest } = options;
+  const { body, idleMs = 10 * SECOND, reusesConnection = false, waitsForReader = false, ...rest } = options;
   return new Promise((resolve, reject) => {
     const sent = request({ ...target, ...rest, path, timeout: idleMs, agent: reusesConnection && pool }, resolve);
     let isAnswered = false;
@@ -41,7 +43,13 @@ function send(target: Target, path: string, options: RequestOptions): Promise<In
       if (wasStale) resolve(send(target, path, { ...options, reusesConnection: false }));
       else reject(error);
     });
-    sent.on('timeout', () => sent.destroy(new IdleTimeoutError(`No answer within ${idleMs / SECOND} s.`)));
+    const giveUp = (): void => void sent.destroy(new IdleTimeoutError(`No answer within ${idleMs / SECOND} s.`));
+    sent.on('timeout', giveUp);
+    if (waitsForReader)
+      sent.on('response', (reply) => {
+        sent.off('timeout', giveUp);
+        reply.on('timeout', () => (reply.readableLength > 0 ? reply.setTimeout(idleMs) : giveUp()));
+      });
     if (typeof body === 'object' && 'pipe' in body) body.on('error', (error) => sent.destroy(error)).pipe(sent);
     else sent.end(body);
   });

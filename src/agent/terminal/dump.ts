@@ -35,11 +35,14 @@ function requireDatabase({ app, stream }: Operation, name: string): void {
 
 async function relayDump({ agent, stream, state }: Operation, id: string): Promise<void> {
   const primary = await findPrimary(agent.peers.living);
-  const options = { headers: { authorization: state.cluster?.secret ?? '' }, signal: stream.signal, idleMs: 0 };
+  const options = {
+    headers: { authorization: state.cluster?.secret ?? '' },
+    signal: stream.signal,
+    idleMs: 30 * SECOND,
+    waitsForReader: true,
+  };
   try {
     const reply = await askPeer(primary, '/dump', { query: JSON.stringify(id) }, options);
-    // A limit on idle time would also end the dump of a reader that pauses.
-    reply.socket.setKeepAlive(true, 10 * SECOND);
     for await (const event of readEvents(reply)) {
       if (event.event === 'bytes') await sendBytes(stream, event.to, event.bytes);
       if (event.event === 'error') throw new AgentError(event.code, `${event.message} The output is incomplete.`);

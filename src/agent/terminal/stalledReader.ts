@@ -6,7 +6,7 @@ import type { AppRecord } from '../cluster/records';
 import { AgentError } from '../errors';
 import { TERMINAL_LIMITS } from '../git/sshd';
 import type { Stream } from '../stream';
-import { every, now, SECOND } from '../system/timing';
+import { now, SECOND, sleep } from '../system/timing';
 import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
 import type { Operation } from './operation';
 
@@ -33,7 +33,8 @@ export async function unlessStalled<T>({ stream, app }: Operation, work: (stream
   };
   const watch = async (): Promise<void> => {
     const isStalled = (): boolean => now() - waitingSince > stalledSeconds * SECOND;
-    for await (const _ of every(2 * SECOND, ended.signal))
+    for (;;) {
+      await sleep(2 * SECOND, ended.signal);
       if (isStalled() && (await waitsForLock(app).catch(fallBackTo(false))))
         ended.abort(
           new AgentError(
@@ -41,6 +42,7 @@ export async function unlessStalled<T>({ stream, app }: Operation, work: (stream
             `The command was ended, because its output had not been read for ${stalledSeconds} seconds while a statement waited for a lock in the database. Run it again, and send its output to a file.`,
           ),
         );
+    }
   };
   stream.signal.throwIfAborted();
   stream.signal.addEventListener('abort', cancel);

@@ -62,7 +62,8 @@ async function measureMemory(megabytes: number): Promise<number> {
 }
 
 const idle = await readMemory();
-const [small, large] = [await measureMemory(20), await measureMemory(200)];
+const small = await measureMemory(20);
+const large = await measureMemory(200);
 const rounds: { ours: number; plain: number }[] = [];
 while (rounds.length < ROUNDS) rounds.push({ ours: await carry(ours, input), plain: await carry(plain, input) });
 

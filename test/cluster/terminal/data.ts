@@ -71,7 +71,7 @@ export async function dumpsRows(cluster: OpenCluster): Promise<void> {
   await sqlAsApp(cluster, 'shop', `INSERT INTO orders (note) VALUES ($v$${values}$v$), ('15432')`);
   const rows = await sqlAsApp(cluster, 'shop', CONTENT);
 
-  const { stdout, stderr, code } = await pipeThrough([...deis.command, 'pg:dump'], '', sleep(PAUSE_MS));
+  const { stdout, stderr, code } = await pipeThrough([...deis.command, 'pg:dump'], '', sleep(2 * PAUSE_MS));
   assert.equal(code, 0, `${stderr}`);
   assert.match(`${stderr}`, /^Warning: .* further databases of shop are: cache\./);
   const restore = ['docker', 'exec', '-i', standby.container, `${POSTGRES_PROGRAMS}/pg_restore`, '--file=/dev/null'];

@@ -26,7 +26,7 @@ import type { PlanDecision } from '../shared/deployment';
 import type { Flow } from '../shared/flow';
 import { recallPlan } from '../shared/keptPlans';
 import { NO_APP, readAddresses, readRunning, type RunningApp } from '../file/readDeclared';
-import { withReferences } from '../../guess/plan/draft/values';
+import { productionValuesOf, withReferences } from '../../guess/plan/draft/values';
 import { parseProcfile } from '../../../parse/procfile';
 
 /** Undefined if the folder can't be read without its ignored files. */
@@ -116,15 +116,9 @@ export async function draftOfRunning(
 
   const edits = new Map(Object.entries(kept?.parts ?? {}).map(([id, isChosen]) => [id, { isChosen }]));
   const clone = await readClone(flow, folder);
-  const ofClone =
-    clone &&
-    makePlan(clone, {
-      app: site,
-      existing: new Map(),
-      edits,
-      renamed: kept?.renamed,
-      ...(kept && situationOf(kept)),
-    });
+  const situation = { app: site, existing: new Map(), edits, renamed: kept?.renamed, ...(kept && situationOf(kept)) };
+  const ofClone = clone && makePlan(clone, situation);
+  const ofFolder = clone && makePlan(await readFacts(folders, folder), situation);
   const guessed = ofClone && (await draftFromPlan({ folders, folder, plan: ofClone, ofClone }));
   const top = await folders.placeInRepository(folder);
   const parts: RunningPart[] = [];
@@ -164,6 +158,7 @@ export async function draftOfRunning(
             }),
         port: port === exposed ? undefined : port,
       },
+      constants: productionValuesOf(ofFolder, each.name),
       procfileTypes: [
         ...parseProcfile((build && (await folders.readText(folder, `${build.place}Procfile`))) ?? '').keys(),
       ],

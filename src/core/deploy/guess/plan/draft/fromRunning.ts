@@ -1,6 +1,7 @@
 /** Drafts the deis.jsonc that gives a running app what it has now. */
 import { fieldId, fieldsOfKind } from '../../../../model/appFile';
 import { DEFAULT_SETTINGS, splitCommand } from '../../../../model/appSettings';
+import { choosesProduction } from '../../../env/ownRules';
 import { draftDatabase, draftProcess, type DraftedApp } from '../../../file/draft';
 import type { LiveApp } from '../../../file/fields';
 import {
@@ -33,6 +34,8 @@ export interface RunningPart extends Addressed {
   /** The Procfile's commands run in place of those in the settings. */
   readonly procfileTypes: readonly string[];
   readonly stopSeconds: Readonly<Record<string, number>>;
+  /** The values that a plan of the folder makes up itself. */
+  readonly constants: ReadonlyMap<string, unknown>;
   /** What the plan of a fresh clone has for its tables. */
   readonly init: AppKeys['init'];
 }
@@ -41,7 +44,7 @@ export interface RunningPart extends Addressed {
 const LONGEST_FIRST = APP_FIELDS.toSorted((a, b) => Number(/host/i.test(a)) - Number(/host/i.test(b)));
 
 function valueOf(
-  { name: app, live }: RunningPart,
+  { name: app, live, constants }: RunningPart,
   name: string,
   all: readonly RunningPart[],
   ofClone: Plan | undefined,
@@ -55,6 +58,7 @@ function valueOf(
     ...known.flatMap((each) => (typeof each === 'string' ? withReferences(each, keys) : [])),
   ].find((each) => fillIn(each, all) === value);
   if (written !== undefined) return written;
+  if (choosesProduction(name, value) || constants.get(name) === value) return value;
   let text = escapeReferences(value);
   for (const field of LONGEST_FIRST)
     for (const each of all) text = replaceAddress(text, fieldsOfAddress(each)[field], referenceTo(each.key, field));

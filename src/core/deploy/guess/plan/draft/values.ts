@@ -53,3 +53,11 @@ export function generated({ bytes, encoding, prefix, count }: Secret): DeclaredV
 /** What the plan of a fresh clone has or offers for one name of an app. */
 export const valuesInClone = ({ lines }: Plan, app: string, name: string): (string | Secret)[] =>
   lines.flatMap((line) => (line.app === app && line.kind === 'values' ? (line.values.get(name) ?? []) : []));
+
+/** They are the plan's own words, such as `production`, even where only `.env` has their names. */
+export const productionValuesOf = (plan: Plan | undefined, app: string): Map<string, string | Secret> =>
+  new Map(
+    plan?.lines.flatMap((line) =>
+      line.app === app && line.kind === 'values' && line.id.endsWith('/productionValues') ? [...line.values] : [],
+    ),
+  );

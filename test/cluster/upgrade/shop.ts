@@ -49,6 +49,7 @@ const failAt = (question: keyof DeployQuestions) => (): never => assert.fail(`Th
 /** This user must not be asked. `completeSource` and `applySchemas` are left out, because they are called in every deploy. */
 const UNASKED: Omit<Required<DeployQuestions>, 'completeSource' | 'applySchemas'> = {
   hasUser: true,
+  confirmSlips: failAt('confirmSlips'),
   chooseDockerfile: failAt('chooseDockerfile'),
   nameApp: failAt('nameApp'),
   isRenamed: failAt('isRenamed'),

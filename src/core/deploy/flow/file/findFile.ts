@@ -6,10 +6,12 @@ import type { AppToDeploy } from '../../../ports/apps';
 import { buildOf } from '../../file/appFile';
 import { describeMissingFile } from '../../file/describe';
 import { readAppFile } from '../../file/parse';
+import { describeSlips } from '../../file/slips';
 import { findBuild } from '../../release/appDeploy';
 import { folderAbove } from '../../source/origin';
 import type { Deployment, FolderRequest } from '../shared/deployment';
 import type { Flow } from '../shared/flow';
+import { confirmSlips } from './confirmSlips';
 import { followFile } from './followFile';
 import { recallPlan } from '../shared/keptPlans';
 import { compareFile, type DeclaredFolder } from './proposeFile';
@@ -46,6 +48,14 @@ export async function findFile(flow: Flow, request: FolderRequest, app: string):
 async function fromFile(flow: Flow, request: FolderRequest, declared: DeclaredFolder): Promise<Deployment> {
   const compared = await compareFile(flow, request, declared);
   const { proposal } = compared;
+  await confirmSlips(
+    flow,
+    declared.folder,
+    describeSlips(
+      declared.file,
+      compared.apps.map((each) => each.declared),
+    ),
+  );
   const isConfirmed =
     proposal.secrets.length === 0 &&
     !hasConflicts(proposal) &&

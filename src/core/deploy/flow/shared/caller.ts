@@ -26,6 +26,8 @@ export interface DeployQuestions {
   /** False: no user sees a new Dockerfile or a new need, so those decisions are left for the next user. */
   readonly hasUser: boolean;
 
+  /** Each sentence names something that is valid, but probably not meant, such as a file that is called deis.json. */
+  confirmSlips(sentences: readonly string[]): Promise<void>;
   /** The folder can't be built as it is. Resolves with what to read instead, if there is anything. */
   chooseDockerfile(folder: string, facts: Facts): Promise<FolderSource | undefined>;
   nameApp(source: FolderSource): Promise<string>;

@@ -1,0 +1,98 @@
+import assert from 'node:assert/strict';
+import { describe, it, type TestContext } from 'node:test';
+import { writeAppFile } from '../../../src/ui/deploy/writeAppFile';
+import { answering, textOf, type Files, type User } from './computer';
+import { Dockerfile, open } from './declaredSite';
+
+const fileWith = (env: object = {}): Files => ({ 'deis.jsonc': JSON.stringify({ apps: { site: { env } } }) });
+const ASK = { ask: true };
+
+async function deploy(t: TestContext, files: Files, user: User) {
+  const { computer } = await open(t, { Dockerfile, '.dockerignore': '.env*\n', ...files });
+  const shown = await computer.deploy('', user);
+  assert.equal(textOf(shown, 'error'), '');
+  return { shown, values: await computer.readConfig('shop') };
+}
+
+for (const [way, file] of Object.entries({ 'a plan': {}, 'a deis.jsonc': fileWith() }))
+  describe(`The values of .env, with ${way}`, () => {
+    it("ask for a password that is a copy of the example's", async (t) => {
+      const example = 'ADMIN_PASSWORD=admin123\nCOLOUR=red\n';
+      const files = { ...file, '.env.example': example, '.env': example };
+      const { values } = await deploy(t, files, answering('Deploy with .env', 'typed'));
+      assert.deepEqual(values, { ADMIN_PASSWORD: 'typed', COLOUR: 'red' });
+    });
+
+    it('leave out a switch for development and an address on this computer', async (t) => {
+      const files = {
+        ...file,
+        '.env': 'NODE_ENV=test\nSHOP_DEBUG=1\nAPP_ENV=local\nMAIL=smtp://mail.test\nPAY_ENV=dev\nA=1\nB=${A}2',
+      };
+      const { shown, values } = await deploy(t, files, answering('Deploy with .env'));
+      assert.deepEqual(
+        { NODE_ENV: 'production', ...values },
+        { NODE_ENV: 'production', PAY_ENV: 'dev', A: '1', B: '12' },
+      );
+      if (way !== 'a plan')
+        assert.match(textOf(shown), /for development.*: NODE_ENV, SHOP_DEBUG, APP_ENV from \.env\./);
+    });
+
+    const BOTH = { ...file, '.env': 'PAY_KEY=test\nCOLOUR=red', '.env.production': 'PAY_KEY=live' };
+
+    it('come from .env.production only if the user chooses that file', async (t) => {
+      const first = await deploy(t, BOTH, ({ choices }) => choices.find((each) => each.includes(' with .env')));
+      assert.deepEqual(first.values, { PAY_KEY: 'test', COLOUR: 'red' });
+      const { values } = await deploy(t, BOTH, answering('Deploy with .env.production'));
+      assert.deepEqual(values, { PAY_KEY: 'live', COLOUR: 'red' });
+    });
+
+    it('are not sent from .env.production by the first choice, although that would spare a question', async (t) => {
+      const files = { ...BOTH, '.env': 'COLOUR=red', '.env.example': 'PAY_KEY=sk_1' };
+      const { values } = await deploy(t, files, ({ choices }) => choices[0] ?? '');
+      assert.equal(values['PAY_KEY'], undefined);
+    });
+
+    it("leave a static site's public values to its build, and give a server those that its build has", async (t) => {
+      const files = { ...file, '.env': 'VITE_SHOP=test\nA=1', '.env.production': 'VITE_SHOP=live' };
+      const build = 'FROM node\nARG DEIS_PUBLIC_VALUES\nRUN npm run build\n';
+      const site = await deploy(t, { ...files, Dockerfile: `${build}FROM nginx\nEXPOSE 80` }, answering('with .env'));
+      assert.deepEqual(site.values, { A: '1' });
+      const server = await deploy(t, { ...files, Dockerfile: `${build}EXPOSE 80\nCMD ["a"]` }, answering('with .env'));
+      assert.deepEqual(server.values, { VITE_SHOP: 'live', A: '1' });
+    });
+  });
+
+describe('The values that a deis.jsonc asks for', () => {
+  it('are typed if .env has only a copy of the example, or a switch for development', async (t) => {
+    const files = {
+      ...fileWith({ ADMIN_PASSWORD: ASK, DEBUG: ASK, PAY_KEY: ASK }),
+      '.env.sample': 'ADMIN_PASSWORD=admin123',
+      '.env': 'ADMIN_PASSWORD=admin123\nDEBUG=True\nPAY_KEY=test\nCOLOUR=red',
+      '.env.production': 'PAY_KEY=live',
+    };
+    const { shown, values } = await deploy(t, files, answering('with .env.production', 'typed', 'False'));
+    assert.deepEqual(values, { ADMIN_PASSWORD: 'typed', DEBUG: 'False', PAY_KEY: 'live', COLOUR: 'red' });
+    assert.match(textOf(shown, 'dialog'), /production" also sends PAY_KEY from \.env\.production; COLOUR from \.env\./);
+    assert.match(textOf(shown, 'input'), /ADMIN_PASSWORD for shop The value in \.env is only an example/);
+    assert.doesNotMatch(textOf(shown), /admin123/);
+  });
+
+  it('do not include those that the extension has chosen for a running app', async (t) => {
+    const { computer, read } = await open(t, {
+      Dockerfile,
+      'composer.json': '{ "require": { "laravel/framework": "11" } }',
+      artisan: '',
+      '.env': 'NODE_ENV=development\nDEBUG=True\nLOG_CHANNEL=local\nPAY_MODE=hidden',
+    });
+    computer.writesAppFile = false;
+    await computer.deploy('', answering('with .env'));
+    await computer.call(writeAppFile, { app: 'shop', folder: computer.folder });
+    for (const line of [
+      '"NODE_ENV": "production"',
+      '"DEBUG": "False"',
+      '"LOG_CHANNEL": "stderr"',
+      '"PAY_MODE": { "ask"',
+    ])
+      assert.ok(read().includes(line), `${line} in ${read()}`);
+  });
+});

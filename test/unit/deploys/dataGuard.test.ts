@@ -1,5 +1,6 @@
 /** No change erases the SQLite database of an app without a question to a user, or a warning to a program. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
 import * as vscode from 'vscode';
 import { appSettings } from '../../../src/ui/apps/appSettings';
@@ -89,7 +90,7 @@ describe('The data on the disks of processes', () => {
 
   it('can be kept without losing the edits of that deploy', async (t) => {
     const { cluster, computer } = await withData(t, compose('euros'));
-    computer.write(compose('pounds'));
+    computer.write({ 'deis.jsonc': readFileSync(`${computer.folder}/deis.jsonc`, 'utf8').replace('euros', 'pounds') });
     await computer.deploy('', answering('Apply and Deploy'));
     assert.equal(cluster.running('shop')?.env['PRICES'], 'euros');
     await computer.deploy('', answering('Apply and Deploy', 'Erase'));

@@ -55,6 +55,16 @@ describe('The key of an app with data', () => {
     assert.doesNotMatch(said, /Destroy/);
   });
 
+  for (const by of ['push', 'deployAsProgram'] as const)
+    it(`brings no such advice from ${by} if the first app has another key and other code`, async (t) => {
+      const { computer } = await open(t, { ...CODE, ...fileOf({ site: { folder: 'server', database: true } }) });
+      await computer.deployAsProgram('shop');
+      computer.write(fileOf({ web: { folder: 'client' } }));
+      const said = textOf(await computer[by]('shop'));
+      assert.match(said, /no longer has the database, but shop keeps it/);
+      assert.doesNotMatch(said, /Destroy/);
+    });
+
   it('may change for the first app, and for an app without data', async (t) => {
     const first = { folder: 'server', database: true };
     const { cluster, computer } = await open(t, { ...CODE, ...fileOf({ site: first, docs: { folder: 'client' } }) });

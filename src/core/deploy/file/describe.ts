@@ -75,8 +75,8 @@ export const describeChange = (difference: Difference): string =>
   CHANGES[difference.kind](difference) +
   (replacesData(difference) ? '. Warning: this replaces the address at which the app reaches its data' : '');
 
-/** For a difference whose verdict is `left`. `strandsData`: what stays belongs to code that now runs as another app. */
-export function describeLeft(app: string, difference: Difference, strandsData = false): string {
+/** For a difference whose verdict is `left`. `strandsData`: what stays may belong to code that now runs as another app. */
+export function describeLeft(app: string, difference: Difference, strandsData: boolean): string {
   const { kind, name, text, live = '', isGenerated } = difference;
   if (isGenerated)
     return `${app} keeps the value of ${name} that ${APP_FILE} had, because "generate" never replaces a value. To replace it, run Set App Configuration.`;

@@ -28,6 +28,9 @@ export const hasData = ({ databases, hasRedis, uploads }: LiveApp): boolean =>
 export const declaresStore = (app: NamedApp): boolean =>
   databasesOf(app).length > 0 || app.redis === true || app.uploads !== undefined;
 
+/** The first app keeps its name under a new key, so its data may belong to code that has moved elsewhere. */
+export const hasNewKey = ({ key }: NamedApp, { record }: LiveApp): boolean => (record?.key ?? key) !== key;
+
 /** Another stage or another tag is still the same program. */
 const sourceOf = (build: Origin | undefined, image: string | undefined): string | undefined =>
   build === undefined ? image?.replace(/(?::[^:/@]+)?(?:@.*)?$/, '') : `./${build.place}${build.dockerfile}`;

@@ -18,6 +18,7 @@ import {
   describeStranded,
   findStranded,
   hasData,
+  hasNewKey,
   proposeStranded,
   type Stranded,
 } from '../../file/stranded';
@@ -196,8 +197,9 @@ export async function compareFile(
     const isUnused = !live.isReleased && (live.site ?? site) === site;
     const isOwn = isNamed || isUnused || live.record?.site === site || plannedApp(kept, name) !== undefined;
     changes.push(...proposeApp(each, top, isOwn));
+    const strandsData = strands(stranded, name) || hasNewKey(declared, live);
     for (const difference of differences)
-      if (difference.verdict === 'left') notices.push(describeLeft(name, difference, strands(stranded, name)));
+      if (difference.verdict === 'left') notices.push(describeLeft(name, difference, strandsData));
       else changes.push(proposeChange(declared, live, difference, around));
   }
   const receivers = apps.map((each) => ({ ...each, secrets: openSecretsOf(each), draft: each.missing?.draft }));

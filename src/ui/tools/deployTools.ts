@@ -139,7 +139,7 @@ export const deploy: Tool = async (call) => {
       verb: 'Deploy',
       effect: made.isReleased
         ? 'This folder takes the place of the release that runs now.'
-        : 'This is its first release, so the cluster sets up the following.',
+        : `This is its first release, so the cluster sets up the following.${'file' in made ? '' : ' Each app is public unless it is called private.'}`,
       lines: [`Folder: ${where.folder}`, ...steps, ...shortened(dropped)],
       losses: await findLosses(found, { kind: 'deploy' }, call.signal, appsOf(made)),
     },

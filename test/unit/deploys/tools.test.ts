@@ -59,7 +59,8 @@ describe('deis_plan', () => {
     const compose = 'services:\n  web:\n    build: .\n    ports: ["80:80"]\n  jobs:\n    build: jobs\n';
     const files = { Dockerfile, 'jobs/Dockerfile': Dockerfile, 'compose.yaml': compose };
     const { cluster, computer, useTool } = await openEditor(t, files);
-    await computer.deployAsProgram('shop');
+    const { confirmation } = await useTool('deis_deploy');
+    assert.match(confirmation, /public unless it is called private[^]*: App shop,[^]*: Private app shop-jobs,/);
     const { text } = await useTool('deis_plan');
     assert.match(text, /shop runs without a deis\.jsonc.*Keep the keys/);
 

@@ -80,7 +80,8 @@ function createReader(dockerfile = DOCKERFILE): FolderReader {
     pack: (folder, signal) => pack(folder, dockerfile, signal),
     list: listNames,
     convertLineEnds,
-    translateGitignore: (folder, { withExcludes } = {}) => translateGitignore(folder, readText, withExcludes),
+    translateGitignore: (folder, { withExcludes, named } = {}) =>
+      translateGitignore(folder, readText, withExcludes, named),
     placeInRepository: (folder) => placeInRepository(folder, readText).catch(() => undefined),
     async selectSent(folder, names) {
       const { rules } = await readIgnoreFile(folder, dockerfile);

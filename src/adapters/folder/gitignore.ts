@@ -114,6 +114,7 @@ export async function translateGitignore(
   folder: string,
   readText: FolderReader['readText'],
   withExcludes = false,
+  named: readonly string[] = [],
 ): Promise<GitIgnored> {
   const { top, prefix, above: ofRepository, readRules } = await descend(folder, readText);
   const above = [...(withExcludes ? await readExcludes(top, readText) : []), ...ofRepository];
@@ -143,6 +144,11 @@ export async function translateGitignore(
     return entries;
   }
   const entries = await walk(prefix, above);
+  for (const file of named) {
+    const places = file.split('/').map((_, index, parts) => parts.slice(0, index + 1).join('/'));
+    const ignored = places.find((place) => findRule(all, prefix + place, place !== file)?.isException === false);
+    if (ignored !== undefined && !names.includes(ignored)) names.push(ignored);
+  }
   const lines = toLines(all, reopening, literal(prefix));
   return { lines: [...lines, ...correct(entries, parseDockerignore(lines.join('\n'), '.gitignore', '/'), '')], names };
 }

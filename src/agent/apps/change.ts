@@ -185,8 +185,8 @@ export async function applyChange(
     };
     // The tables stay, even if this release does not start.
     if (tables !== undefined && (await createTables(agent, stream, { app, data, tables }, watch, before.build)))
-      await edit((record) => ({ ...record, tableHashes }));
-    else if (wanted.hasPushedSchema !== true) adviseOnInit(stream, tables?.scripts ?? [], data, before.build);
+      await edit((record) => ({ ...record, tableHashes, schemaHash: data.build?.schemaHash }));
+    else if (wanted.hasPushedSchema !== true) adviseOnInit(stream, tables?.scripts ?? [], data, before.build ?? app);
     if (wanted.skipsReleaseCommand !== true && (await isReleaseCommandDue(stream, what, wanted, before.build)))
       await runReleaseCommand(stream, app, data, watch).catch(async (error: unknown) => {
         throw what === 'deploy' ? await withCommandSource(error, app, data) : error;

@@ -1,16 +1,17 @@
 /** Runs the SQL and the scripts that a deploy brings, if the database is empty. Otherwise only the new files that the user has chosen run. */
 import { APP_FILE, fieldId } from '../../core/model/appFile';
 import { joinNames } from '../../core/model/format';
-import { createsTables, listSqlFiles, SKIPPED_HASH } from '../../core/model/tables';
+import { describeEntries, SQL_DOUBTS } from '../../core/model/sqlNotes';
+import { createsTables, listSqlFiles, SKIPPED_HASH, type Tables } from '../../core/model/tables';
 import type { Build } from '../cluster/records';
 import { AgentError } from '../errors';
 import type { Stream } from '../stream';
 import { fallBackTo } from '../system/unexpected';
 import type { Agent } from './agent';
 import { hasOnlyEmptyDatabases, usesOnlyOwnDatabases } from './emptyDatabase';
-import { applyLaterSql, connectToOwn, type Release } from './laterSql';
+import { applyLaterSql, connectToOwn, describeIncluded, type Release } from './laterSql';
 import { runReleaseCommand, type ReleaseWatch } from './oneOff';
-import { toLine } from './sqlRecord';
+import { KNOWS_UNLISTED, toLine } from './sqlRecord';
 import { interactivePushOf } from '../../core/model/releaseCommands';
 
 const BY_HAND = 'Make the changes that the tables need with Open psql or Run Command in App.';
@@ -22,11 +23,14 @@ const RUNS_AGAIN =
   "Each deploy repeats the script while the app's database is empty, so first make sure that it connects with DATABASE_URL.";
 
 function describeSkipped(
-  { app, data, tables: { hashes } }: Release,
+  { app, data, tables: { hashes, notes = [] } }: Release,
   settled?: ReadonlySet<string>,
 ): string | undefined {
+  // These would not have run anyway.
+  const isDoubtful = (file: string): boolean => notes.some((each) => each.file === file && each.doubt !== undefined);
   const changed = Object.keys(hashes).filter(
-    (file) => !settled?.has(file) && ![SKIPPED_HASH, app.tableHashes?.[file]].includes(hashes[file]),
+    (file) =>
+      !settled?.has(file) && !isDoubtful(file) && ![SKIPPED_HASH, app.tableHashes?.[file]].includes(hashes[file]),
   );
   if (changed.length === 0) return undefined;
   const files = joinNames(changed);
@@ -48,10 +52,51 @@ function describeSkippedInit({ app, data, tables }: Release, before: Build | und
   return `The deploy has not run the command of "init" in ${APP_FILE}, because ${cause}. If the command is safe to repeat at every deploy, move it to "release". To run it once, use Run Command in App.`;
 }
 
-/** A script has no transaction around it, and nothing here drops a table. */
-async function runScript(stream: Stream, { app, data }: Release, command: string, watch: ReleaseWatch): Promise<void> {
+/** What an empty database does not get, although its owner may expect it. */
+function describeLeftOut({ sql, notes = [] }: Tables): string[] {
+  const filesWith = (wanted: string): string[] =>
+    notes.flatMap(({ file, doubt }) => (doubt === wanted && !sql.some((each) => each.file === file) ? file : []));
+  const [undoing, missing] = [filesWith('mayUndo'), filesWith('missing')];
+  return [
+    ...describeIncluded(sql, () => false),
+    describeEntries(notes.filter(({ isNeeded }) => isNeeded)),
+    undoing.length > 0 &&
+      `The empty database has not got ${joinNames(undoing)}. Such a file runs only if "sql" of "init" in ${APP_FILE} names the file itself, because ${SQL_DOUBTS.mayUndo}.`,
+    ...missing.map(
+      (file) =>
+        `The empty database has not got ${file}, because ${SQL_DOUBTS.missing}. Deploy from the folder that has it.`,
+    ),
+  ].filter((text) => typeof text === 'string');
+}
+
+/** The first record of a database. A file that it still needs is left out, so that the next deploy offers it. */
+function beginRecord(tables: Tables): string[] {
+  const { sql, hashes, notes } = tables;
+  const runs = new Set(sql.map(({ file }) => file));
+  const needed = new Set(notes?.flatMap(({ file, isNeeded }) => (isNeeded === true ? file : [])));
+  // Sample data has no hash. It is recorded too, because the project may later list it among its files.
+  const lines = [...new Set([...runs, ...listSqlFiles(tables).map(({ file }) => file)])]
+    .filter((file) => !needed.has(file))
+    .map((file) => toLine({ file, hash: hashes[file] ?? '', state: runs.has(file) ? 'ran' : 'skipped' }));
+  return notes === undefined || needed.size > 0 ? lines : [...lines, toLine(KNOWS_UNLISTED)];
+}
+
+/** A script has no transaction around it, and nothing here drops a table. Resolves with the first error that it has printed. */
+async function runScript(
+  stream: Stream,
+  { app, data }: Release,
+  command: string,
+  watch: ReleaseWatch,
+): Promise<string | undefined> {
+  let printed: string | undefined;
+  const send: Stream['send'] = (event) => {
+    const isError = event.event === 'output' && /error\b/i.test(event.text) && !event.text.includes(command);
+    if (isError) printed ??= event.text.trim().slice(0, 300);
+    stream.send(event);
+  };
   try {
-    await runReleaseCommand(stream, app, data, watch, { command, title: `script "${command}"` });
+    await runReleaseCommand({ ...stream, send }, app, data, watch, { command, title: `script "${command}"` });
+    return printed;
   } catch (error) {
     const hasFailed = error instanceof AgentError && error.code === 'releaseCommandFailed';
     const isEmpty = hasFailed ? await hasOnlyEmptyDatabases(app, data).catch(fallBackTo(undefined)) : undefined;
@@ -64,18 +109,38 @@ async function runScript(stream: Stream, { app, data }: Release, command: string
 }
 
 /** For files that the user has not chosen to run. They never stop a deploy, and an empty database gets none of them. */
-async function nameUnchosen(agent: Agent, stream: Stream, release: Release): Promise<string | undefined> {
+async function nameUnchosen(
+  agent: Agent,
+  stream: Stream,
+  release: Release,
+  before: Build | undefined,
+): Promise<string | undefined> {
   const { app, data, tables } = release;
   const connection = await connectToOwn(app, data);
   if (connection === undefined) return undefined;
   const isEmpty = await hasOnlyEmptyDatabases(app, data).catch(fallBackTo(false));
   const settled = isEmpty ? undefined : await applyLaterSql(agent, stream, release, connection);
+  // An app without `init` may create its tables when it first starts.
+  const isExpected = before !== undefined || tables.later !== undefined;
+  const lacking = { ...tables, notes: tables.notes?.filter(({ doubt }) => doubt !== 'mayUndo') };
+  if (isEmpty && isExpected) for (const text of describeLeftOut(lacking)) stream.send({ event: 'warning', text });
   // The plan of the first deploy has said that they don't run.
   if (app.tableHashes === undefined) return undefined;
   if (!isEmpty) return describeSkipped(release, settled);
   const files = listSqlFiles(tables).flatMap(({ file, hash }) => (hash === SKIPPED_HASH ? [] : file));
   if (files.length === 0) return undefined;
   return `The deploy has not run ${joinNames(files)}, because the database is empty, and the SQL that creates its tables was not chosen. Create them with Open psql.`;
+}
+
+function stillEmpty({ scripts }: Tables, printed: string | undefined): AgentError {
+  const cause =
+    printed === undefined
+      ? `Either the script has failed, which its output may show, or it has changed another database, whose data you should check now. ${RUNS_AGAIN}`
+      : `It has exited with code 0, but has printed "${printed}". Correct that, and deploy again.`;
+  return new AgentError(
+    'failed',
+    `The database is still empty after "${scripts.join('", "')}", so nothing was released. ${cause}`,
+  );
 }
 
 /** Resolves with whether it has run them. Call it with the app's lock. `before` is the build that runs now. */
@@ -88,7 +153,7 @@ export async function createTables(
 ): Promise<boolean> {
   const { app, data, tables } = release;
   if (!createsTables(tables)) {
-    const text = await nameUnchosen(agent, stream, release);
+    const text = await nameUnchosen(agent, stream, release, before);
     if (text !== undefined) stream.send({ event: 'warning', text });
     return false;
   }
@@ -108,23 +173,18 @@ export async function createTables(
   if (tables.sql.length > 0) {
     stream.send({ event: 'step', step: 'releaseCommand', text: 'Creating the tables' });
     const warn = (text: string): void => stream.send({ event: 'warning', text });
-    const runs = new Set(tables.sql.map(({ file }) => file));
-    // Sample data has no hash. It is recorded too, because the project may later list it among its files.
-    const lines = [...new Set([...runs, ...listSqlFiles(tables).map(({ file }) => file)])].map((file) =>
-      toLine({ file, hash: tables.hashes[file] ?? '', state: runs.has(file) ? 'ran' : 'skipped' }),
-    );
+    const lines = beginRecord(tables);
     const notes = await agent.applySchema(connection, tables.sql, stream.signal, { warn, record: { lines } });
-    const files = joinNames([...runs]);
+    const files = joinNames([...new Set(tables.sql.map(({ file }) => file))]);
     for (const text of [`Applied ${files} to the empty database.`, ...notes]) stream.send({ event: 'output', text });
   }
-  for (const command of tables.scripts) await runScript(stream, release, command, watch);
+  for (const text of describeLeftOut(tables)) stream.send({ event: 'warning', text });
+  const errors: (string | undefined)[] = [];
+  for (const command of tables.scripts) errors.push(await runScript(stream, release, command, watch));
   // Many scripts print their error, and exit with 0. One that reaches another database must not run with every later deploy.
   // Prisma's exit code can be trusted, and its schema may have no model yet.
   const isTrusted = tables.scripts.every((command) => interactivePushOf(command)?.includes('prisma') === true);
   if (tables.sql.length === 0 && !isTrusted && (await hasOnlyEmptyDatabases(app, data)))
-    throw new AgentError(
-      'failed',
-      `The database is still empty after "${tables.scripts.join('", "')}", so nothing was released. Either the script has failed, which its output may show, or it has changed another database, whose data you should check now. ${RUNS_AGAIN}`,
-    );
+    throw stillEmpty(tables, errors.find(Boolean));
   return true;
 }

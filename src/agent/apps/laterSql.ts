@@ -1,6 +1,15 @@
 /** The SQL files that a project gets after its database has tables. One runs only if the user has chosen it in this deploy. */
 import { joinNames } from '../../core/model/format';
-import { listSqlFiles, textsOf, type OpenSqlFiles, type Tables } from '../../core/model/tables';
+import { APP_FILE } from '../../core/model/appFile';
+import { describeEntries, SQL_DOUBTS } from '../../core/model/sqlNotes';
+import {
+  listSqlFiles,
+  textsOf,
+  type OpenSqlFiles,
+  type SqlNote,
+  type SqlText,
+  type Tables,
+} from '../../core/model/tables';
 import type { Input } from '../../protocol';
 import { LATER_SQL_VERSION } from '../../protocol/deploy/tables';
 import { urlsOf } from '../cluster/databaseLinks';
@@ -46,7 +55,25 @@ export async function readOpenSqlFiles(
   return await read().catch(fallBackTo(NONE));
 }
 
-function describeOpen(agent: Agent, { added, unknown }: OpenSqlFiles): string[] {
+/** For the files that `texts` include, and that have not run with them. `recorded` are those that the database has dealt with before. */
+export function describeIncluded(texts: readonly SqlText[], recorded: (file: string) => boolean): string[] {
+  const isLeftOut = (name: string): boolean => !texts.some(({ file }) => file === name);
+  const leftOut = new Map(
+    texts.flatMap(({ file, includes }) => (includes && isLeftOut(includes) ? [[includes, file]] : [])),
+  );
+  return [...leftOut].map(([included, file]) => {
+    const rest = recorded(included)
+      ? 'because a file is applied or dismissed only once. If it should run now, use Open psql'
+      : `because it was not chosen. An included file that only inserts rows may be sample data, so it runs only if you pick it, or list it in "sql" of "init" in ${APP_FILE}`;
+    return `${file} includes ${included}, but that file has not run with it, ${rest}.`;
+  });
+}
+
+function describeOpen(agent: Agent, { added: all, unknown }: OpenSqlFiles, notes: readonly SqlNote[]): string[] {
+  const doubtful = notes.flatMap(({ file, doubt }) =>
+    doubt !== undefined && all.includes(file) ? { file, doubt } : [],
+  );
+  const added = all.filter((file) => !doubtful.some((each) => each.file === file));
   const first = findOlderAgents(agent, LATER_SQL_VERSION).length > 0 ? 'Run Update Nodes, and then' : 'Run';
   const how = `${first} Deploy This Folder in the window`;
   const has = added.length === 1 ? 'is new, and has' : 'are new, and have';
@@ -54,6 +81,10 @@ function describeOpen(agent: Agent, { added, unknown }: OpenSqlFiles): string[] 
   return [
     added.length > 0 &&
       `${joinNames(added)} ${has} not been applied to the database, so code that needs ${it} will fail. ${how} to apply or dismiss ${it}.`,
+    ...[...new Set(doubtful.map(({ doubt }) => doubt))].map((doubt) => {
+      const files = joinNames(doubtful.flatMap((each) => (each.doubt === doubt ? each.file : [])));
+      return `The deploy has not applied ${files}. Such a file does not run unless you choose it, because ${SQL_DOUBTS[doubt]}. ${how} to choose or dismiss it.`;
+    }),
     unknown.length > 0 &&
       `The cluster does not know whether the database has got ${joinNames(unknown)}. ${how} to mark what is applied, or to apply what is missing.`,
   ].filter((text) => text !== false);
@@ -89,20 +120,26 @@ export async function applyLaterSql(
   const entries = [...findNewEntries(entriesOf(record.lines), files), ...chosen(dismiss, 'skipped'), ...ran];
   let lines = [...record.lines, ...entries.map(toLine)];
   const options = { warn, record: { lines, replaces: record.checksum } };
-  const write = () => agent.applySchema(connection, textsOf(tables, names), stream.signal, options);
+  const texts = textsOf(tables, names);
+  const write = () => agent.applySchema(connection, texts, stream.signal, options);
 
   if (ran.length > 0) {
     stream.send({ event: 'step', step: 'releaseCommand', text: 'Applying SQL files' });
-    const notes = await write();
-    for (const text of [`Applied ${joinNames(names)} to the database.`, ...notes])
+    const leftOut = await write();
+    for (const text of [`Applied ${joinNames(names)} to the database.`, ...leftOut])
       stream.send({ event: 'output', text });
   } else if (entries.length > 0 && (await write().catch(fallBackTo(undefined))) === undefined) {
     // While the disks are nearly full, the database is read-only.
     lines = [...record.lines];
   }
 
-  for (const text of describeOpen(agent, findOpenFiles(lines, files))) warn(text);
   const known = entriesOf(lines);
+  const after = findOpenFiles(lines, files);
+  const { notes = [] } = tables;
+  const advice = describeEntries(notes.filter(({ file }) => names.includes(file) || after.added.includes(file)));
+  for (const text of describeIncluded(texts, (file) => known.has(file))) warn(text);
+  for (const text of describeOpen(agent, after, notes)) warn(text);
+  if (advice !== undefined) warn(advice);
   const isAsRecorded = ({ file, hash }: (typeof files)[number]): boolean =>
     known.get(file)?.hash === hash && known.get(file)?.state !== 'unknown';
   return new Set([...open, ...files.filter(isAsRecorded).map(({ file }) => file)]);

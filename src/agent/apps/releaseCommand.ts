@@ -54,8 +54,10 @@ export function warnOfOtherSteps(stream: Stream, { releaseCommand = '' }: Build)
     });
 }
 
+type Schema = Pick<Build, 'schemaHash'>;
+
 /** A hash can miss a file that the schema imports, so the advice is printed at every deploy. */
-function adviseOnSchema(stream: Stream, command: string, build: Build, before: Build | undefined): void {
+function adviseOnSchema(stream: Stream, command: string, build: Build, before: Schema | undefined): void {
   const how = `use Run Command in App with "${command}", and read what it asks`;
   warnOfOtherSteps(stream, build);
   if (build.schemaHash !== undefined && build.schemaHash === before?.schemaHash) {
@@ -67,13 +69,8 @@ function adviseOnSchema(stream: Stream, command: string, build: Build, before: B
   stream.send({ event: 'warning', text });
 }
 
-/** For a deploy whose `init` has not run, because the database has tables. */
-export function adviseOnInit(
-  stream: Stream,
-  scripts: readonly string[],
-  { build }: ReleaseData,
-  before: Build | undefined,
-): void {
+/** For a deploy whose `init` has not run, because the database has tables. `before` has the schema that was last released or pushed. */
+export function adviseOnInit(stream: Stream, scripts: readonly string[], { build }: ReleaseData, before: Schema): void {
   const push = scripts.map(interactivePushOf).find((command) => command !== undefined);
   if (push !== undefined && build !== undefined) adviseOnSchema(stream, push, build, before);
 }

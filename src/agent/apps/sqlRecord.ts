@@ -32,6 +32,9 @@ export async function readSqlRecord(connection: Connection): Promise<SqlRecord> 
 
 export const toLine = ({ state, file, hash }: Entry): string => JSON.stringify({ state, file, hash });
 
+/** It has no file, and says that the record began with all SQL files of the project, also those that `init` does not cover. */
+export const KNOWS_UNLISTED: Entry = { state: 'skipped', file: '', hash: 'unlisted' };
+
 export function entriesOf(lines: readonly string[]): Map<string, Entry> {
   const parsed = lines.map((line) => v.safeParse(Line, line));
   return new Map(parsed.flatMap(({ success, output }) => (success ? [[output.file, output] as const] : [])));
@@ -42,9 +45,8 @@ export function findNewEntries(recorded: ReadonlyMap<string, Entry>, files: read
   const names = new Set(files.map(({ file }) => file));
   const gone = new Map([...recorded.values()].flatMap((entry) => (names.has(entry.file) ? [] : [[entry.hash, entry]])));
   const unrecorded = files.filter(({ file }) => !recorded.has(file));
-  // The first file creates the tables from nothing. If the record lacks it, these tables were made in another way.
-  const [first] = files;
-  const isForeign = first !== undefined && !recorded.has(first.file) && !gone.has(first.hash);
+  // If the record has none of the project's files, these tables were made in another way.
+  const isForeign = !files.some(({ file, hash }) => recorded.has(file) || gone.has(hash));
   return unrecorded.flatMap((each) => {
     if (each.hash === SKIPPED_HASH) return { ...each, state: 'skipped' as const };
     // A file that was only renamed or moved keeps its state.
@@ -61,5 +63,6 @@ export function findOpenFiles(lines: readonly string[], files: readonly SqlFileH
   return {
     added: names.filter((file) => !entries.has(file)),
     unknown: names.filter((file) => entries.get(file)?.state === 'unknown'),
+    knowsUnlisted: entries.has(KNOWS_UNLISTED.file),
   };
 }

@@ -86,6 +86,8 @@ const AppRecord = v.looseObject({
   checks: v.optional(ChecksRecord),
   /** Of the files that create its tables, as they were when a deploy last ran or named them. */
   tableHashes: v.optional(TableHashes),
+  /** Of the schema with which `init` has run. It counts until the app has a release. */
+  schemaHash: v.optional(v.string()),
   /** The tag of the base image of the last build, also of one that is running or has failed. Nodes need not have it. */
   base: v.optional(v.string()),
   /** An image that is built, and waits for its release. `id` is that of its stored data. */

@@ -1,9 +1,11 @@
 /** Runs SQL on this node's PostgreSQL as the superuser, which root may do through the socket. */
+import { PassThrough } from 'node:stream';
 import * as v from 'valibot';
 import { DATABASE_PORTS, POSTGRES_PROGRAMS, POSTGRES_SOCKETS } from '../../protocol/database/server';
 import { AgentError } from '../errors';
-import { runProgram } from '../system/program';
+import { runProgram, type RunOptions } from '../system/program';
 import { Queue, SECOND, within } from '../system/timing';
+import { reportIfUnexpected } from '../system/unexpected';
 
 /** Keeps a database from being dropped twice at once, or in the middle of the switch to it. */
 export const catalogChanges = new Queue();
@@ -46,18 +48,46 @@ export interface SqlOptions {
 
 export const PSQL = [`${POSTGRES_PROGRAMS}/psql`, '-XqAtw', '--set=ON_ERROR_STOP=1', '--set=VERBOSITY=terse'];
 
+const HELD = 'held';
+
 /** Runs a psql script up to its first error, and returns the lines of its output. After a timeout, the script may have taken effect. */
-export async function runSql(script: string, options: SqlOptions = {}): Promise<string[]> {
+export const runSql = (script: string, options: SqlOptions = {}): Promise<string[]> => runPsql([script], options);
+
+async function runPsql(
+  stdin: NonNullable<RunOptions['stdin']>,
+  options: SqlOptions,
+  onHeld?: () => void,
+): Promise<string[]> {
   const { database = 'postgres', timeoutMs = 25 * SECOND, signal = new AbortController().signal } = options;
   const late = new AgentError('failed', 'PostgreSQL did not answer in time. Check the nodes, then try again.');
   const lines: string[] = [];
   const env = { ...SUPERUSER_ENV, PGHOST: options.sockets ?? POSTGRES_SOCKETS, PGDATABASE: database };
+  const onLine = (line: string): void => {
+    lines.push(line);
+    if (line === HELD) onHeld?.();
+  };
   const code = await within({ ms: timeoutMs, late, signal }, (limited) =>
-    runProgram(PSQL, { stdin: [script], env, signal: limited, onLine: (line) => void lines.push(line) }),
+    runProgram(PSQL, { stdin, env, signal: limited, onLine }),
   );
   if (code === 0) return lines;
   const reason = lines.find((line) => /\b(?:error|fatal):/i.test(line)) ?? `exit code ${code}`;
   throw new AgentError('failed', `PostgreSQL failed: ${reason.replace(/^.*?(?:error|fatal):\s*/i, '')}`);
+}
+
+/** Runs `work` while a session of its own holds the lock that `lock` takes. */
+export async function whileHolding<T>(lock: string, options: SqlOptions, work: () => Promise<T>): Promise<T> {
+  const input = new PassThrough();
+  input.write(`${lock}\nSELECT '${HELD}';\n`);
+  let onHeld = (): void => undefined;
+  const held = new Promise<void>((resolve) => (onHeld = resolve));
+  const session = runPsql(input, options, onHeld);
+  try {
+    await Promise.race([held, session]);
+    return await work();
+  } finally {
+    input.end();
+    await session.catch(reportIfUnexpected);
+  }
 }
 
 /** Makes a SELECT print its rows as one line of JSON. */

@@ -8,7 +8,7 @@ import { readPorts } from '../../core/deploy/dockerfile/exposedPorts';
 import { withoutUnknownCause } from '../../core/deploy/diagnosis/diagnose';
 import { describeWindowsScripts, findWindowsScripts } from '../../core/deploy/diagnosis/windowsScripts';
 import { DEFAULT_SETTINGS } from '../../core/model/appSettings';
-import { createsTables } from '../../core/model/tables';
+import { createsTables, toRequest } from '../../core/model/tables';
 import { packFolder } from '../../protocol/deploy/packFolder';
 import { AgentError } from '../errors';
 import { readDisk } from '../system/files';
@@ -175,7 +175,7 @@ async function tryDeploy({ repository, commit }: Pushed, request: PushRequest, i
     uploads,
     schemaHash,
     origin,
-    tables: (file ?? inFiles)?.tables,
+    tables: toRequest((file ?? inFiles)?.tables),
   };
   if (unreleased !== undefined && file === undefined) {
     const found = { ...unreleased, isReleased: false, settings: { ...DEFAULT_SETTINGS, ...unreleased.settings } };

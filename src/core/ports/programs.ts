@@ -38,8 +38,11 @@ export interface FolderReader {
   list(folder: string, name: string): Promise<string[]>;
   /** Changes a file's line ends from CRLF to LF. */
   convertLineEnds(folder: string, name: string): Promise<void>;
-  /** `withExcludes` adds what git ignores only on this computer, as by `.git/info/exclude`. */
-  translateGitignore(folder: string, options?: { readonly withExcludes?: boolean }): Promise<GitIgnored>;
+  /** `withExcludes` adds what git ignores only on this computer, as by `.git/info/exclude`. `named` are files that count even if they don't exist. */
+  translateGitignore(
+    folder: string,
+    options?: { readonly withExcludes?: boolean; readonly named?: readonly string[] },
+  ): Promise<GitIgnored>;
   /** Empty, or a path with a slash at its end. Undefined if the folder is in no repository, or git ignores it. */
   placeInRepository(folder: string): Promise<string | undefined>;
   /** Returns the paths that `.dockerignore` lets into the archive. They need not exist. */

@@ -1,6 +1,6 @@
 /** `core/model/tables.ts` describes the fields. */
 import * as v from 'valibot';
-import { TABLE_LIMITS } from '../../core/model/tables';
+import { SQL_DOUBT_NAMES, TABLE_LIMITS } from '../../core/model/tables';
 import type { Calls } from '../declaration';
 import { AppName, integer, text } from '../schemas';
 
@@ -16,7 +16,20 @@ export const TableHashes = v.pipe(
   v.check((hashes) => Object.keys(hashes).length <= 2 * files, 'The tables are in too many files.'),
 );
 
-const SqlTexts = v.array(v.object({ file: text(1_000), firstLine: integer(1, sqlBytes), text: text(sqlBytes) }));
+const SqlTexts = v.array(
+  v.object({
+    file: text(1_000),
+    firstLine: integer(1, sqlBytes),
+    text: text(sqlBytes),
+    includes: v.optional(text(1_000)),
+  }),
+);
+const Note = v.object({
+  file: text(1_000),
+  doubt: v.optional(v.picklist(SQL_DOUBT_NAMES)),
+  entry: v.optional(text(1_000)),
+  isNeeded: v.optional(v.boolean()),
+});
 const FileNames = v.pipe(v.array(text(1_000)), v.maxLength(2 * files));
 
 export const TablesSchema = v.object({
@@ -24,6 +37,7 @@ export const TablesSchema = v.object({
   scripts: v.pipe(v.array(text(2_000)), v.maxLength(files)),
   hashes: TableHashes,
   later: v.optional(SqlTexts),
+  notes: v.optional(v.pipe(v.array(Note), v.maxLength(3 * files))),
   answer: v.optional(v.object({ apply: FileNames, dismiss: FileNames })),
 });
 
@@ -40,6 +54,6 @@ export const TABLE_CALLS = {
       id: text(100),
       files: v.pipe(v.array(v.object({ file: text(1_000), hash: text(100) })), v.maxLength(2 * files)),
     }),
-    result: v.object({ added: FileNames, unknown: FileNames }),
+    result: v.object({ added: FileNames, unknown: FileNames, knowsUnlisted: v.optional(v.boolean()) }),
   },
 } as const satisfies Calls;

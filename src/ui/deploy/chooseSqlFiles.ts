@@ -1,59 +1,100 @@
 /** Asks what to do with the SQL files that an app's database has not got, or may not have got. */
-import type { OpenSqlFiles, SqlAnswer } from '../../core/model/tables';
+import type { SqlAnswer, SqlEffect, SqlOffer } from '../../core/model/tables';
 import { chooseSeveral, showInfo } from '../dialogs';
 import { APPLY, WITHOUT } from './askAboutEdits';
 
 const SHOWN_FILES = 12;
+const SHOWN_STATEMENTS = 30;
 const CHOOSE = 'Choose Files to Apply…';
 const EFFECT =
   'The chosen SQL runs whole or not at all, while the old code still runs. It can change or drop data, and no rollback undoes it.';
 const NOTHING: SqlAnswer = { apply: [], dismiss: [] };
 
-function list(files: readonly string[]): string {
-  const more = files.length - SHOWN_FILES;
-  return [...files.slice(0, SHOWN_FILES), ...(more > 0 ? [`and ${more} more`] : [])].join('\n');
+function list(lines: readonly string[], shown = SHOWN_FILES): string {
+  const more = lines.length - shown;
+  return [...lines.slice(0, shown), ...(more > 0 ? [`and ${more} more`] : [])].join('\n');
 }
 
-async function pick(app: string, files: readonly string[], picked: boolean): Promise<SqlAnswer | undefined> {
+const listUnder = (title: string, lines: readonly string[], shown?: number): string | undefined =>
+  lines.length === 0 ? undefined : `${title}\n${list(lines, shown)}`;
+
+const joinParagraphs = (...parts: (string | undefined)[]): string => parts.filter(Boolean).join('\n\n');
+
+const statementsIn = (effects: readonly SqlEffect[], files: readonly string[]): SqlEffect[] =>
+  effects.filter(({ file }) => files.includes(file));
+
+function describeEffects({ removing, blocking }: SqlOffer, files: readonly string[]): string {
+  const linesOf = (effects: readonly SqlEffect[]): string[] =>
+    statementsIn(effects, files).map(({ file, statement }) => `${file}: ${statement}`);
+  return joinParagraphs(
+    listUnder('These statements drop or empty something:', linesOf(removing), SHOWN_STATEMENTS),
+    listUnder(
+      'These statements build an index, which blocks writes to its table until all files have run. CONCURRENTLY has no effect here, so build the index of a large table with Open psql:',
+      linesOf(blocking),
+    ),
+  );
+}
+
+async function pick(app: string, offer: SqlOffer, files: readonly string[]): Promise<SqlAnswer | undefined> {
+  const detailOf = (file: string): string =>
+    [
+      ...statementsIn(offer.removing, [file]).map(({ statement }) => statement),
+      ...(statementsIn(offer.blocking, [file]).length > 0 ? ['Its index blocks writes until all files have run'] : []),
+    ].join('; ');
   const chosen = await chooseSeveral(
-    files.map((label) => ({ label, picked })),
+    files
+      .filter((file) => !offer.withoutText.includes(file))
+      .map((label) => ({ label, detail: detailOf(label), picked: offer.added.includes(label) })),
     { title: `Which SQL files should run in the database of ${app}?`, placeHolder: 'The others are offered again' },
   );
   return chosen && { apply: chosen.map(({ label }) => label), dismiss: [] };
 }
 
 /** Running one of these again may drop its tables, so no single click runs them. */
-async function askAboutUnknown(app: string, files: readonly string[]): Promise<SqlAnswer | undefined> {
+async function askAboutUnknown(app: string, offer: SqlOffer): Promise<SqlAnswer | undefined> {
+  const { unknown } = offer;
   const mark = 'Mark as Applied';
   const cause = 'The database had tables before the cluster recorded its SQL files, so these may have run already:';
-  const detail = [cause, list(files), `Marking them runs nothing. ${EFFECT}`].join('\n\n');
+  const detail = joinParagraphs(cause, list(unknown), `Marking them runs nothing. ${EFFECT}`);
   const question = `Has the database of ${app} got these SQL files?`;
   const chosen = await showInfo(question, { modal: true, detail }, mark, CHOOSE, 'Decide Later');
-  if (chosen === CHOOSE) return await pick(app, files, false);
-  if (chosen === mark) return { apply: [], dismiss: [...files] };
+  if (chosen === CHOOSE) return await pick(app, offer, unknown);
+  if (chosen === mark) return { apply: [], dismiss: [...unknown] };
   return chosen === undefined ? undefined : NOTHING;
 }
 
-async function askAboutAdded(app: string, files: readonly string[]): Promise<SqlAnswer | undefined> {
+/** The first button never runs a doubtful file. */
+async function askAboutAdded(app: string, offer: SqlOffer): Promise<SqlAnswer | undefined> {
+  const { added, doubtful, advice } = offer;
+  const files = [...added, ...doubtful.map(({ file }) => file)];
   const isOne = files.length === 1;
   const dismiss = 'Dismiss';
-  const question = isOne
-    ? `${app} has a new SQL file. Apply it before the new code starts?`
-    : `${app} has new SQL files. Apply them before the new code starts?`;
-  const ofDismissal = 'Dismiss what you have applied by hand. It does not run, and is not offered again.';
-  const detail = [list(files), EFFECT, ofDismissal].join('\n\n');
-  const others = isOne ? ['Deploy Without It'] : [CHOOSE, WITHOUT];
-  const chosen = await showInfo(question, { modal: true, detail }, APPLY, ...others, dismiss);
-  if (chosen === CHOOSE) return await pick(app, files, true);
-  if (chosen === APPLY) return { apply: [...files], dismiss: [] };
-  if (chosen === dismiss) return { apply: [], dismiss: [...files] };
+  const [has, it, without] = isOne ? ['a new SQL file', 'it', 'Deploy Without It'] : ['new SQL files', 'them', WITHOUT];
+  const question = `${app} has ${has}. Apply ${it} before the new code starts?`;
+  const detail = joinParagraphs(
+    list(added),
+    listUnder(
+      added.length === 0 ? `Only ${CHOOSE} can run these:` : `${APPLY} leaves these out. Only ${CHOOSE} can run them:`,
+      doubtful.map(({ file, reason }) => `${file}, because ${reason}`),
+    ),
+    describeEffects(offer, files),
+    advice,
+    EFFECT,
+    'Dismiss what you have applied by hand, or what must never run. It does not run, and is not offered again.',
+  );
+  const withApply = isOne ? [APPLY, without] : [APPLY, CHOOSE, without];
+  const buttons = added.length === 0 ? [without, CHOOSE] : withApply;
+  const chosen = await showInfo(question, { modal: true, detail }, ...buttons, dismiss);
+  if (chosen === CHOOSE) return await pick(app, offer, files);
+  if (chosen === APPLY) return { apply: [...added], dismiss: [] };
+  if (chosen === dismiss) return { apply: [], dismiss: files };
   return chosen === undefined ? undefined : NOTHING;
 }
 
 /** Undefined if the user closes a question. */
-export async function chooseSqlFiles(app: string, { added, unknown }: OpenSqlFiles): Promise<SqlAnswer | undefined> {
-  const first = unknown.length === 0 ? NOTHING : await askAboutUnknown(app, unknown);
+export async function chooseSqlFiles(app: string, offer: SqlOffer): Promise<SqlAnswer | undefined> {
+  const first = offer.unknown.length === 0 ? NOTHING : await askAboutUnknown(app, offer);
   if (first === undefined) return undefined;
-  const second = added.length === 0 ? NOTHING : await askAboutAdded(app, added);
+  const second = offer.added.length + offer.doubtful.length === 0 ? NOTHING : await askAboutAdded(app, offer);
   return second && { apply: [...first.apply, ...second.apply], dismiss: [...first.dismiss, ...second.dismiss] };
 }

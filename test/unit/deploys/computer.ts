@@ -59,6 +59,8 @@ export const textOf = (shown: readonly Shown[], ...kinds: Shown['kind'][]): stri
   shown.flatMap(({ kind, text }) => (kinds.length === 0 || kinds.includes(kind) ? text : [])).join('\n');
 
 export const CONTEXT = { signal: new AbortController().signal, report: () => undefined };
+/** The answer that checks every box of a list. */
+export const ALL = '*';
 export const CLUSTER = 'one';
 const ignore = (): undefined => undefined;
 const LOG = { debug: ignore, info: ignore, warn: ignore, error: ignore };
@@ -334,6 +336,7 @@ export class Computer {
         const answer = this.#show({ kind: 'list', text: title, choices: items.map(({ label }) => label) });
         const chosen = items.find(({ label }) => label === answer);
         // Without an answer, a list with check boxes is accepted as it is.
+        if (canPickMany && answer === ALL) return items;
         return canPickMany ? items.filter((item) => (chosen ? item === chosen : item.picked)) : chosen;
       },
     });

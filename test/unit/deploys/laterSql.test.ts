@@ -1,73 +1,167 @@
 /** Which SQL files reach a database that has tables. What PostgreSQL makes of them is tested with the restores. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import type { ApplySchema } from '../../../src/agent/apps/schemaOptions';
-import { updateApp } from '../../../src/agent/cluster/records';
 import { SchemaAdapter } from '../../../src/agent/database/dumps/adaptSchema';
-import { AgentError } from '../../../src/agent/errors';
-import { DATABASE_PROXY } from '../../../src/protocol/database/server';
-import { answering, askedIn, CLUSTER, Computer, textOf, type Files } from './computer';
-import { CRASHES, MemoryCluster } from './memoryCluster';
+import { askedIn, CLUSTER, textOf, type Files } from './computer';
+import { CRASHES } from './memoryCluster';
+import { APPLY, deployWithSql, MAIL, PHONE, USERS, WAYS, withInit } from './sqlSite';
 
-const APP = {
-  Dockerfile: 'FROM base\nCOPY . .\nEXPOSE 80\nCMD ["serve"]\n',
-  'package.json': '{ "dependencies": { "pg": "8" } }',
-};
-const USERS = { 'migrations/001_users.sql': 'CREATE TABLE users (id int);' };
-const PHONE = { 'migrations/002_phone.sql': 'ALTER TABLE users ADD COLUMN phone text;' };
-const MAIL = { 'migrations/003_mail.sql': 'ALTER TABLE users ADD COLUMN mail text;' };
-const APP_FILE = JSON.stringify({ apps: { shop: { database: true, init: { sql: ['migrations'] } } } });
-const APPLY = 'Apply and Deploy';
+for (const [writesAppFile, how] of WAYS)
+  describe(`A new SQL file, ${how},`, () => {
+    const deployed = (t: TestContext, files: Files = USERS) => deployWithSql(t, files, writesAppFile);
 
-/** An app whose first deploy has applied `files`. `applied` has only the later ones. */
-async function deployed(t: TestContext, files: Files = USERS, writesAppFile = false, ...firstAnswers: string[]) {
-  const cluster = await MemoryCluster.start(t);
-  const computer = new Computer(t, cluster, { ...APP, ...files, code: 'old' });
-  computer.writesAppFile = writesAppFile;
-  const url = `postgres://own:password@${DATABASE_PROXY.host}:5432/own`;
-  computer.core.databases.add = (_, app) =>
-    cluster.onAgent(() => updateApp(app, (old) => ({ ...old, database: { url } })));
-  const database = { tables: 0, record: [] as readonly string[], exitCode: 0 };
-  const applied: string[] = [];
-  const applySchema: ApplySchema = async (_connection, sql, _signal, { record } = {}) => {
-    if (sql.some(({ text }) => text.includes('typo'))) throw new AgentError('failed', 'A file has failed.');
-    applied.push(...sql.map(({ file }) => file.replace(/.*\//, '')));
-    Object.assign(database, { tables: 1, record: record?.lines });
-    return [];
-  };
-  for (const node of cluster.nodes.nodes) {
-    node.program = {
-      get code() {
-        return database.exitCode;
-      },
-      get output() {
-        const asksForRecord = node.commands.at(-1)?.includes('obj_description') === true;
-        return asksForRecord ? ['checksum', ...database.record].join('\n') : `${database.tables}`;
-      },
-    };
-    Object.assign(node.agent, { applySchema });
-  }
-  await computer.deploy('', answering('Deploy', ...firstAnswers));
-  applied.length = 0;
-  computer.write({ code: 'new' });
-  const deploy = (...answers: string[]) => computer.deploy('', answering(...answers));
-  return { cluster, computer, database, applied, deploy, code: () => cluster.running('shop')?.code };
-}
+    it('is offered before the release, runs once, and is only named after an edit', async (t) => {
+      const { computer, applied, deploy, code } = await deployed(t);
+      computer.write({ ...PHONE, ...MAIL });
+      assert.match(textOf(await deploy(), 'dialog'), /new SQL files[^]*002_phone.sql\nmigrations\/003_mail.sql/);
+      assert.deepEqual([applied, code()], [[], 'old']);
 
-describe('A new SQL file', () => {
-  it('is offered before the release, runs once, and is only named after an edit', async (t) => {
-    const { computer, applied, deploy, code } = await deployed(t);
-    computer.write({ ...PHONE, ...MAIL });
-    assert.match(textOf(await deploy(), 'dialog'), /new SQL files[^]*002_phone.sql\nmigrations\/003_mail.sql/);
-    assert.deepEqual([applied, code()], [[], 'old']);
+      assert.doesNotMatch(textOf(await deploy(APPLY), 'notification'), /\.sql/);
+      assert.deepEqual(askedIn(await deploy()), []);
+      computer.write({ 'migrations/002_phone.sql': 'ALTER TABLE users ADD COLUMN mobile text;' });
+      assert.match(textOf(await deploy(), 'notification'), /002_phone.sql has changed/);
+      assert.deepEqual([applied, code()], [['002_phone.sql', '003_mail.sql'], 'new']);
+    });
 
-    assert.doesNotMatch(textOf(await deploy(APPLY), 'notification'), /\.sql/);
-    assert.deepEqual(askedIn(await deploy()), []);
-    computer.write({ 'migrations/002_phone.sql': 'ALTER TABLE users ADD COLUMN mobile text;' });
-    assert.match(textOf(await deploy(), 'notification'), /002_phone.sql has changed/);
-    assert.deepEqual([applied, code()], [['002_phone.sql', '003_mail.sql'], 'new']);
+    it('is named by every push and program until it is dismissed', async (t) => {
+      const { computer, applied, deploy } = await deployed(t);
+      computer.write(PHONE);
+      const push = () => computer.push('shop');
+      for (const way of [push, push, () => computer.deployAsProgram('shop'), () => deploy('Deploy Without')])
+        assert.match(textOf(await way()), /002_phone.sql is new, and has not been applied/);
+      await deploy('Dismiss');
+      assert.doesNotMatch(textOf([...(await push()), ...(await deploy())]), /\.sql/);
+      assert.deepEqual(applied, []);
+    });
+
+    it('stops the release if one fails, and all are offered again', async (t) => {
+      const { computer, applied, deploy, code } = await deployed(t);
+      computer.write({ ...PHONE, 'migrations/003_mail.sql': 'ALTER TABLE users ADD typo;' });
+      assert.match(textOf(await deploy(APPLY), 'error'), /A file has failed/);
+      assert.equal(code(), 'old');
+      computer.write(MAIL);
+      await deploy(APPLY);
+      assert.deepEqual(applied, ['002_phone.sql', '003_mail.sql']);
+    });
+
+    it('is not offered again after a release that did not start, nor under another name', async (t) => {
+      const { computer, deploy, code } = await deployed(t);
+      computer.write({ ...PHONE, [CRASHES]: '' });
+      await deploy(APPLY);
+      computer.remove(CRASHES, ...Object.keys(PHONE));
+      computer.write({ 'migrations/002_add_phone.sql': Object.values(PHONE).join() });
+      assert.deepEqual([askedIn(await deploy()), code()], [[], 'new']);
+    });
+
+    it('is offered beside a schema that has its change too', async (t) => {
+      const { computer, applied, deploy } = await deployed(t, { 'schema.sql': 'CREATE TABLE users (id int);' });
+      computer.write({ 'schema.sql': 'CREATE TABLE users (id int, phone text);', ...PHONE, ...MAIL });
+      await deploy(APPLY);
+      assert.deepEqual(applied, ['002_phone.sql', '003_mail.sql']);
+    });
+
+    it('is offered beside a schema if it only moves rows, because the next one may drop their column', async (t) => {
+      const { computer, applied, deploy } = await deployed(t, {
+        'schema.sql': 'CREATE TABLE users (id int, tel text);',
+      });
+      computer.write({
+        ...PHONE,
+        'migrations/003_copy.sql': 'UPDATE users SET phone = tel;',
+        'migrations/004_latest_testimonials.sql': 'INSERT INTO calls SELECT tel FROM users;',
+        'migrations/005_drop.sql': 'ALTER TABLE users DROP COLUMN tel;',
+        'migrations/006_seed.sql': 'INSERT INTO users VALUES (1);',
+        'scripts/1_clear.sql': 'DELETE FROM users;',
+      });
+      await deploy(APPLY);
+      assert.deepEqual(applied, ['002_phone.sql', '003_copy.sql', '004_latest_testimonials.sql', '005_drop.sql']);
+    });
+
+    it('is not offered again after its folder has moved', async (t) => {
+      const { computer, applied, deployQuickly } = await deployed(t, { ...USERS, ...PHONE });
+      computer.remove('migrations');
+      for (const [name, text] of Object.entries({ ...USERS, ...PHONE, ...MAIL }))
+        computer.write({ [`db/${name}`]: text });
+      if (writesAppFile) computer.write(withInit({ sql: ['db/migrations'] }));
+      await deployQuickly();
+      assert.deepEqual(applied, ['003_mail.sql']);
+    });
+
+    it('follows the record of a restored database, and an empty one gets all files', async (t) => {
+      const { computer, database, applied, deploy } = await deployed(t);
+      const backup = database.record;
+      computer.write(PHONE);
+      await deploy(APPLY);
+      database.record = backup;
+      await deploy(APPLY);
+      Object.assign(database, { tables: 0, record: [] });
+      assert.deepEqual(askedIn(await deploy()), []);
+      assert.deepEqual(applied, ['002_phone.sql', '002_phone.sql', '001_users.sql', '002_phone.sql']);
+    });
+
+    it('is not offered beside a database outside', async (t) => {
+      const { computer, applied, deploy, code } = await deployed(t);
+      await computer.setConfig('shop', { DB_HOST: 'db.example.test' });
+      computer.write(PHONE);
+      assert.match(textOf(await deploy(APPLY)), /has not run migrations\/002_phone.sql, because/);
+      assert.deepEqual([applied, code()], [[], 'new']);
+    });
+
+    it('does not block a deploy while the database is down, and is offered afterwards', async (t) => {
+      const { computer, database, applied, deploy, code } = await deployed(t);
+      computer.write(PHONE);
+      database.exitCode = 2;
+      assert.match(textOf(await deploy()), /could not be asked which SQL files/);
+      assert.equal(code(), 'new');
+      database.exitCode = 0;
+      await deploy(APPLY);
+      assert.deepEqual(applied, ['002_phone.sql']);
+    });
+
+    it('is only named while a node has an old agent', async (t) => {
+      const { cluster, computer, applied, deploy } = await deployed(t);
+      computer.write(PHONE);
+      cluster.nodes.nodes[2].report = { agentVersion: 7 };
+      await cluster.nodes.pass(10);
+      assert.match(textOf(await deploy(APPLY)), /002_phone.sql is new.*Run Update Nodes/);
+      assert.deepEqual(applied, []);
+    });
   });
 
+for (const [writesAppFile, how] of WAYS)
+  describe(`The SQL files of a database that has tables but no record, ${how},`, () => {
+    async function upgraded(t: TestContext, files = { ...USERS, ...PHONE } as Files) {
+      const started = await deployWithSql(t, files, writesAppFile);
+      started.database.record = [];
+      return started;
+    }
+
+    it('are never selected, and can be marked as applied', async (t) => {
+      const { applied, deploy } = await upgraded(t);
+      assert.match(textOf(await deploy('Choose Files')), /does not know whether the database has got/);
+      await deploy('Mark as Applied');
+      assert.deepEqual([askedIn(await deploy()), applied], [[], []]);
+    });
+
+    it('can be applied one by one', async (t) => {
+      const { applied, deploy } = await upgraded(t);
+      await deploy('Choose Files', '002');
+      assert.deepEqual(applied, ['002_phone.sql']);
+    });
+
+    it('are those of its next push, and later ones are new', async (t) => {
+      const { computer, applied, deploy } = await upgraded(t);
+      assert.match(textOf(await computer.push('shop')), /does not know whether.*002_phone.sql/);
+      computer.write(MAIL);
+      await deploy('Decide Later', APPLY);
+      assert.deepEqual(applied, ['003_mail.sql']);
+    });
+
+    it('bring no question if there is only one', async (t) => {
+      assert.deepEqual(askedIn(await (await upgraded(t, USERS)).deploy()), []);
+    });
+  });
+
+describe('A new SQL file', () => {
   for (const [what, files] of Object.entries({
     'sample data': { 'migrations/002_seed.sql': 'INSERT INTO users VALUES (1);' },
     'a schema that has its changes': {
@@ -75,61 +169,32 @@ describe('A new SQL file', () => {
     },
   }))
     it(`is offered after the plan has written deis.jsonc, beside ${what}`, async (t) => {
-      const { computer, applied, deploy } = await deployed(t, { ...USERS, ...files }, true);
+      const { computer, applied, deploy } = await deployWithSql(t, { ...USERS, ...files });
       computer.write({ ...MAIL, '.gitignore': '*dump.sql', 'migrations/004_dump.sql': 'CREATE TABLE mine (id int);' });
       await deploy(APPLY);
       assert.deepEqual(applied, ['003_mail.sql']);
     });
 
-  it('is named by every push and program until it is dismissed', async (t) => {
-    const { computer, applied, deploy } = await deployed(t);
-    computer.write(PHONE);
-    const push = () => computer.push('shop');
-    for (const way of [push, push, () => computer.deployAsProgram('shop'), () => deploy('Deploy Without')])
-      assert.match(textOf(await way()), /002_phone.sql is new, and has not been applied/);
-    await deploy('Dismiss');
-    assert.doesNotMatch(textOf([...(await push()), ...(await deploy())]), /\.sql/);
-    assert.deepEqual(applied, []);
-  });
-
-  it('stops the release if one fails, and all are offered again', async (t) => {
-    const { computer, applied, deploy, code } = await deployed(t);
-    computer.write({ ...PHONE, 'migrations/003_mail.sql': 'ALTER TABLE users ADD typo;' });
-    assert.match(textOf(await deploy(APPLY), 'error'), /A file has failed/);
-    assert.equal(code(), 'old');
-    computer.write(MAIL);
-    await deploy(APPLY);
-    assert.deepEqual(applied, ['002_phone.sql', '003_mail.sql']);
-  });
-
-  it('is not offered again after a release that did not start, nor under another name', async (t) => {
-    const { computer, deploy, code } = await deployed(t);
-    computer.write({ ...PHONE, [CRASHES]: '' });
-    await deploy(APPLY);
-    computer.remove(CRASHES, ...Object.keys(PHONE));
-    computer.write({ 'migrations/002_add_phone.sql': Object.values(PHONE).join() });
-    assert.deepEqual([askedIn(await deploy()), code()], [[], 'new']);
-  });
-
-  it('is offered beside a schema that has its change too', async (t) => {
-    const { computer, applied, deploy } = await deployed(t, { 'schema.sql': 'CREATE TABLE users (id int);' });
-    computer.write({ 'schema.sql': 'CREATE TABLE users (id int, phone text);', ...PHONE, ...MAIL });
-    await deploy(APPLY);
-    assert.deepEqual(applied, ['002_phone.sql', '003_mail.sql']);
-  });
-
-  it('is offered beside a schema if it only moves rows, because the next one may drop their column', async (t) => {
-    const { computer, applied, deploy } = await deployed(t, { 'schema.sql': 'CREATE TABLE users (id int, tel text);' });
-    computer.write({
-      ...PHONE,
-      'migrations/003_copy.sql': 'UPDATE users SET phone = tel;',
-      'migrations/004_latest_testimonials.sql': 'INSERT INTO calls SELECT tel FROM users;',
-      'migrations/005_drop.sql': 'ALTER TABLE users DROP COLUMN tel;',
-      'migrations/006_seed.sql': 'INSERT INTO users VALUES (1);',
-      'scripts/1_clear.sql': 'DELETE FROM users;',
+  it('does not run a file that it includes if deis.jsonc skips that one', async (t) => {
+    const init = { sql: ['migrations'], skip: ['migrations/reset.sql'] };
+    const { computer, applied, deploy } = await deployWithSql(t, {
+      ...USERS,
+      'migrations/reset.sql': 'DROP TABLE users;',
+      ...withInit(init),
     });
+    computer.write({ 'migrations/002_notes.sql': '\\i reset.sql\nCREATE TABLE notes (id int);' });
     await deploy(APPLY);
-    assert.deepEqual(applied, ['002_phone.sql', '003_copy.sql', '004_latest_testimonials.sql', '005_drop.sql']);
+    assert.deepEqual([...new Set(applied)], ['002_notes.sql']);
+  });
+
+  it('is offered in a folder that deis.jsonc lists', async (t) => {
+    const { computer, applied, deploy } = await deployWithSql(t, USERS, false);
+    computer.write(withInit({ sql: ['migrations'] }));
+    await deploy('Deploy');
+    computer.write(PHONE);
+    assert.match(textOf(await computer.push('shop')), /002_phone.sql is new/);
+    await deploy(APPLY);
+    assert.deepEqual(applied, ['002_phone.sql']);
   });
 
   for (const creation of [
@@ -149,110 +214,6 @@ describe('A new SQL file', () => {
     await assert.rejects(new SchemaAdapter('own', true).add(file), /Line 2 of 002.sql failed: it connects to a/);
     await new SchemaAdapter('own', false).add(file);
   });
-
-  it('does not run a file that it includes if deis.jsonc skips that one', async (t) => {
-    const init = { sql: ['migrations'], skip: ['migrations/reset.sql'] };
-    const { computer, applied, deploy } = await deployed(t, {
-      ...USERS,
-      'migrations/reset.sql': 'DROP TABLE users;',
-      'deis.jsonc': JSON.stringify({ apps: { shop: { database: true, init } } }),
-    });
-    computer.write({ 'migrations/002_notes.sql': '\\i reset.sql\nCREATE TABLE notes (id int);' });
-    await deploy(APPLY);
-    assert.deepEqual([...new Set(applied)], ['002_notes.sql']);
-  });
-
-  it('is not offered again after its folder has moved', async (t) => {
-    const { computer, applied, deploy } = await deployed(t, { ...USERS, ...PHONE });
-    computer.remove('migrations');
-    for (const [name, text] of Object.entries({ ...USERS, ...PHONE, ...MAIL }))
-      computer.write({ [`db/${name}`]: text });
-    await deploy(APPLY);
-    assert.deepEqual(applied, ['003_mail.sql']);
-  });
-
-  it('follows the record of a restored database, and an empty one gets all files', async (t) => {
-    const { computer, database, applied, deploy } = await deployed(t);
-    const backup = database.record;
-    computer.write(PHONE);
-    await deploy(APPLY);
-    database.record = backup;
-    await deploy(APPLY);
-    Object.assign(database, { tables: 0, record: [] });
-    assert.deepEqual(askedIn(await deploy()), []);
-    assert.deepEqual(applied, ['002_phone.sql', '002_phone.sql', '001_users.sql', '002_phone.sql']);
-  });
-
-  it('is offered in a folder that deis.jsonc lists', async (t) => {
-    const { computer, applied, deploy } = await deployed(t);
-    computer.write({ 'deis.jsonc': APP_FILE });
-    await deploy('Deploy');
-    computer.write(PHONE);
-    assert.match(textOf(await computer.push('shop')), /002_phone.sql is new/);
-    await deploy(APPLY);
-    assert.deepEqual(applied, ['002_phone.sql']);
-  });
-
-  it('is not offered beside a database outside', async (t) => {
-    const { computer, applied, deploy, code } = await deployed(t);
-    await computer.setConfig('shop', { DB_HOST: 'db.example.test' });
-    computer.write(PHONE);
-    assert.match(textOf(await deploy(APPLY)), /has not run migrations\/002_phone.sql, because/);
-    assert.deepEqual([applied, code()], [[], 'new']);
-  });
-
-  it('does not block a deploy while the database is down, and is offered afterwards', async (t) => {
-    const { computer, database, applied, deploy, code } = await deployed(t);
-    computer.write(PHONE);
-    database.exitCode = 2;
-    assert.match(textOf(await deploy()), /could not be asked which SQL files/);
-    assert.equal(code(), 'new');
-    database.exitCode = 0;
-    await deploy(APPLY);
-    assert.deepEqual(applied, ['002_phone.sql']);
-  });
-
-  it('is only named while a node has an old agent', async (t) => {
-    const { cluster, computer, applied, deploy } = await deployed(t);
-    computer.write(PHONE);
-    cluster.nodes.nodes[2].report = { agentVersion: 7 };
-    await cluster.nodes.pass(10);
-    assert.match(textOf(await deploy(APPLY)), /002_phone.sql is new.*Run Update Nodes/);
-    assert.deepEqual(applied, []);
-  });
-});
-
-describe('The SQL files of a database that has tables but no record', () => {
-  async function upgraded(t: TestContext, files = { ...USERS, ...PHONE } as Files) {
-    const started = await deployed(t, files);
-    started.database.record = [];
-    return started;
-  }
-
-  it('are never selected, and can be marked as applied', async (t) => {
-    const { applied, deploy } = await upgraded(t);
-    assert.match(textOf(await deploy('Choose Files')), /does not know whether the database has got/);
-    await deploy('Mark as Applied');
-    assert.deepEqual([askedIn(await deploy()), applied], [[], []]);
-  });
-
-  it('can be applied one by one', async (t) => {
-    const { applied, deploy } = await upgraded(t);
-    await deploy('Choose Files', '002');
-    assert.deepEqual(applied, ['002_phone.sql']);
-  });
-
-  it('are those of its next push, and later ones are new', async (t) => {
-    const { computer, applied, deploy } = await upgraded(t);
-    assert.match(textOf(await computer.push('shop')), /does not know whether.*002_phone.sql/);
-    computer.write(MAIL);
-    await deploy('Decide Later', APPLY);
-    assert.deepEqual(applied, ['003_mail.sql']);
-  });
-
-  it('bring no question if there is only one', async (t) => {
-    assert.deepEqual(askedIn(await (await upgraded(t, USERS)).deploy()), []);
-  });
 });
 
 describe('A new SQL file beside migrations that were not run', () => {
@@ -261,7 +222,7 @@ describe('A new SQL file beside migrations that were not run', () => {
   };
 
   it('is named for an app from version 0.6.0', async (t) => {
-    const { computer, database, applied } = await deployed(t, {});
+    const { computer, database, applied } = await deployWithSql(t, {}, false);
     const context = { signal: t.signal, report: () => undefined };
     const kept = await computer.core.plans.recall(CLUSTER, 'shop', context);
     assert.ok(kept);
@@ -279,7 +240,7 @@ describe('A new SQL file beside migrations that were not run', () => {
   });
 
   it('is not sent to an agent of version 0.7.0, which would refuse the release while the database is empty', async (t) => {
-    const { cluster, computer, deploy, code } = await deployed(t, {});
+    const { cluster, computer, deploy, code } = await deployWithSql(t, {}, false);
     cluster.version = 7;
     computer.write(WITH_ADMIN);
     await deploy();
@@ -290,7 +251,7 @@ describe('A new SQL file beside migrations that were not run', () => {
     const how = writesAppFile ? 'with deis.jsonc' : 'with the plan';
 
     it(`is named and offered once the owner has made the tables, ${how}`, async (t) => {
-      const { computer, database, applied, deploy } = await deployed(t, WITH_ADMIN, writesAppFile, "Don't Run It");
+      const { computer, database, applied, deploy } = await deployWithSql(t, WITH_ADMIN, writesAppFile, "Don't Run It");
       assert.equal(database.tables, 0);
       database.tables = 1;
       await deploy();
@@ -302,7 +263,7 @@ describe('A new SQL file beside migrations that were not run', () => {
     });
 
     it(`is named, and does not run on the empty database, ${how}`, async (t) => {
-      const { computer, applied, deploy, code } = await deployed(t, WITH_ADMIN, writesAppFile, "Don't Run It");
+      const { computer, applied, deploy, code } = await deployWithSql(t, WITH_ADMIN, writesAppFile, "Don't Run It");
       computer.write({ 'migrations/002_notes.sql': 'CREATE TABLE notes (id int);' });
       assert.match(textOf(await deploy(), 'notification'), /002_notes.sql, because the database is empty/);
       assert.deepEqual([applied, code()], [[], 'new']);
@@ -313,7 +274,7 @@ describe('A new SQL file beside migrations that were not run', () => {
 describe('A migration whose title ends like that of a downward one', () => {
   for (const writesAppFile of [false, true])
     it(`is offered, unless it undoes another${writesAppFile ? ', with deis.jsonc' : ''}`, async (t) => {
-      const { computer, applied, deploy } = await deployed(t, USERS, writesAppFile);
+      const { computer, applied, deploy } = await deployWithSql(t, USERS, writesAppFile);
       computer.write({
         'migrations/002_drill_down.sql': 'CREATE TABLE drills (id int);',
         'migrations/003_add_undo.sql': 'ALTER TABLE users ADD COLUMN undo text;',

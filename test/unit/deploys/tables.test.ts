@@ -7,6 +7,7 @@ import { DATABASE_PROXY } from '../../../src/protocol/database/server';
 import { updateApp } from '../../../src/agent/cluster/records';
 import { answering, askedIn, CLUSTER, Computer, textOf, type Files } from './computer';
 import { CRASHES, MemoryCluster } from './memoryCluster';
+import { WAYS } from './sqlSite';
 
 const APP = {
   Dockerfile: 'FROM base\nCOPY . .\nEXPOSE 80\nCMD ["serve"]\n',
@@ -16,9 +17,10 @@ const NOTES = 'DROP TABLE notes;\nCREATE TABLE notes (id int);\n';
 const SCHEMA = { 'schema.sql': NOTES };
 const EDITED = { 'schema.sql': NOTES.replace('int', 'bigint') };
 
-async function start(t: TestContext, files: Files = SCHEMA) {
+async function startApp(t: TestContext, files: Files = SCHEMA, writesAppFile = true) {
   const cluster = await MemoryCluster.start(t);
   const computer = new Computer(t, cluster, { ...APP, ...files });
+  computer.writesAppFile = writesAppFile;
   const url = `postgres://own:password@${DATABASE_PROXY.host}:5432/own`;
   computer.core.databases.add = (_, app) =>
     cluster.onAgent(() => updateApp(app, (old) => ({ ...old, database: { url } })));
@@ -38,8 +40,8 @@ async function start(t: TestContext, files: Files = SCHEMA) {
   return { cluster, computer, psql, applied };
 }
 
-async function deployed(t: TestContext, files?: Files) {
-  const started = await start(t, files);
+async function deployApp(t: TestContext, files?: Files, writesAppFile = true) {
+  const started = await startApp(t, files, writesAppFile);
   return { ...started, shown: await started.computer.deploy('', answering('Deploy')) };
 }
 
@@ -48,7 +50,7 @@ describe('The "init" command of a deis.jsonc', () => {
     const fileOf = (init?: object): Files => ({
       'deis.jsonc': JSON.stringify({ apps: { site: { database: true, init } } }),
     });
-    const { computer, psql } = await deployed(t, fileOf());
+    const { computer, psql } = await deployApp(t, fileOf());
     psql.output = '1';
     const skipped = /has not run the command of "init".*database is not empty.*"release"/;
     computer.write(fileOf({ command: 'create' }));
@@ -59,140 +61,146 @@ describe('The "init" command of a deis.jsonc', () => {
   });
 });
 
-describe("A project's SQL file", () => {
-  it('is applied once, and later deploys say nothing about it', async (t) => {
-    const { computer, applied } = await deployed(t);
-    assert.doesNotMatch(textOf(await computer.deploy()), /schema/);
-    assert.deepEqual(applied, ['schema.sql']);
-  });
+for (const [writesAppFile, how] of WAYS)
+  describe(`A project's SQL file, ${how},`, () => {
+    const start = (t: TestContext, files?: Files) => startApp(t, files, writesAppFile);
+    const deployed = (t: TestContext, files?: Files) => deployApp(t, files, writesAppFile);
 
-  for (const way of ['deploy', 'push'] as const)
-    it(`is named by a ${way} after a change, and not applied`, async (t) => {
+    it('is applied once, and later deploys say nothing about it', async (t) => {
       const { computer, applied } = await deployed(t);
-      computer.write(EDITED);
-      assert.match(
-        textOf(await (way === 'push' ? computer.push('shop') : computer.deploy())),
-        /schema.sql has changed/,
-      );
+      assert.doesNotMatch(textOf(await computer.deploy()), /schema/);
       assert.deepEqual(applied, ['schema.sql']);
     });
 
-  it('is followed by a migration, which is offered', async (t) => {
-    const { computer } = await deployed(t);
-    computer.write({ 'migrations/2.sql': 'ALTER TABLE notes RENAME COLUMN id TO number;' });
-    assert.match(textOf(await computer.deploy()), /SQL file[^]*migrations\/2.sql/);
-  });
-
-  it('has not changed in a clone with the line ends of Windows', async (t) => {
-    const { cluster } = await deployed(t);
-    const clone = new Computer(t, cluster, { ...APP, 'schema.sql': NOTES.replaceAll('\n', '\r\n') });
-    assert.doesNotMatch(textOf(await clone.deploy()), /schema/);
-  });
-
-  it('stops the release if it fails, and a push can repeat it', async (t) => {
-    const { cluster, computer, applied, shown } = await deployed(t, { 'schema.sql': `${NOTES}typo` });
-    assert.match(textOf(shown, 'error'), /Line 3 of schema.sql failed/);
-    assert.equal(cluster.running('shop'), undefined);
-    computer.write(SCHEMA);
-    assert.doesNotMatch(textOf(await computer.push('shop')), /would offer/);
-    assert.deepEqual(applied, ['schema.sql']);
-  });
-
-  it('gets no warning after a first release that did not start', async (t) => {
-    const { computer } = await deployed(t, { ...SCHEMA, [CRASHES]: '' });
-    computer.remove(CRASHES);
-    assert.doesNotMatch(textOf(await computer.deploy('', answering('Deploy')), 'notification'), /schema/);
-  });
-
-  it('is not applied to a database that has tables before the first release', async (t) => {
-    const { computer, psql, applied } = await start(t);
-    psql.output = '4';
-    assert.match(
-      textOf(await computer.deploy('', answering('Deploy'))),
-      /not run schema.sql, because the database already/,
-    );
-    assert.deepEqual(applied, []);
-  });
-
-  it('runs in no change of values and no rollback, nor beside a database outside', async (t) => {
-    const { cluster, computer, psql, applied } = await deployed(t);
-    const version = cluster.records[0]?.releases[0]?.version ?? 0;
-    psql.output = '0';
-    await computer.setConfig('shop', { COLOR: 'red' });
-    await computer.rollBack('shop', version);
-    await computer.setConfig('shop', { DB_HOST: 'db.example.test' });
-    await computer.deploy();
-    assert.deepEqual(applied, ['schema.sql']);
-  });
-
-  for (const counts of [
-    ['0', '3'],
-    ['3', '0'],
-  ])
-    it(`is not applied to an app whose two databases have ${counts.join(' and ')} tables`, async (t) => {
-      const { cluster, computer, applied } = await deployed(t);
-      const furtherDatabases = [{ name: 'queue', url: `postgres://queue:password@${DATABASE_PROXY.host}:5432/queue` }];
-      await cluster.onAgent(() => updateApp('shop', (old) => ({ ...old, furtherDatabases })));
-      const answers = [...counts];
-      for (const node of cluster.nodes.nodes) {
-        const answer = () => (node.commands.at(-1)?.includes('pg_class') ? answers.shift() : '9');
-        Object.assign(node, { program: Object.defineProperty({ code: 0 }, 'output', { get: answer }) });
-      }
-      await computer.deploy();
-      assert.deepEqual(answers, []);
-      assert.deepEqual(applied, ['schema.sql']);
-    });
-
-  it('does not block a later deploy while the database is down', async (t) => {
-    const { computer, psql } = await deployed(t);
-    psql.code = 2;
-    assert.match(textOf(await computer.deploy()), /is running/);
-  });
-
-  it('is only offered to an app that already runs', async (t) => {
-    const { computer, applied } = await deployed(t, {});
-    computer.write(SCHEMA);
-    await computer.push('shop');
-    assert.match(textOf(await computer.deploy()), /Create the tables from schema.sql/);
-    assert.deepEqual(applied, []);
-  });
-
-  it('is the one that the user has chosen among several, also later', async (t) => {
-    const { computer, applied } = await start(t, { ...SCHEMA, 'other.sql': NOTES });
-    await computer.deploy('', answering('Deploy', 'schema.sql'));
-    assert.deepEqual(applied, ['schema.sql']);
-    assert.deepEqual(askedIn(await computer.deploy()), []);
-  });
-
-  it('is not applied for a program if there are several, and the deploy goes on', async (t) => {
-    const { cluster, computer, applied } = await start(t, { ...SCHEMA, 'docs/other.sql': NOTES });
-    assert.match(textOf(await computer.deployAsProgram('shop')), /stays empty, because each of these may create/);
-    assert.deepEqual([applied, cluster.running('shop') !== undefined], [[], true]);
-  });
-
-  for (const [answer, files] of Object.entries({ "Don't Run It": [], 'Run It': ['schema.sql'] }))
-    it(`that has an account follows the answer "${answer}"`, async (t) => {
-      const { computer, applied } = await start(t, {
-        'schema.sql': `${NOTES}INSERT INTO notes (password) VALUES (1);`,
+    for (const way of ['deploy', 'push'] as const)
+      it(`is named by a ${way} after a change, and not applied`, async (t) => {
+        const { computer, applied } = await deployed(t);
+        computer.write(EDITED);
+        assert.match(
+          textOf(await (way === 'push' ? computer.push('shop') : computer.deploy())),
+          /schema.sql has changed/,
+        );
+        assert.deepEqual(applied, ['schema.sql']);
       });
-      await computer.deploy('', (shown) =>
-        shown.choices.find((each) => /^(?:\S+ )?Deploy/.test(each) || each.startsWith(answer)),
-      );
-      assert.deepEqual(askedIn(await computer.deploy()), []);
-      assert.deepEqual(applied, files);
+
+    it('is followed by a migration, which is offered', async (t) => {
+      const { computer } = await deployed(t);
+      computer.write({ 'migrations/2.sql': 'ALTER TABLE notes RENAME COLUMN id TO number;' });
+      assert.match(textOf(await computer.deploy()), /SQL file[^]*migrations\/2.sql/);
     });
 
-  it('needs newer agents, and the deploy says so', async (t) => {
-    const { cluster, computer } = await start(t);
-    cluster.version = 6;
-    assert.match(textOf(await computer.deploy('', answering('Deploy'))), /too old to create the tables/);
+    it('has not changed in a clone with the line ends of Windows', async (t) => {
+      const { cluster } = await deployed(t);
+      const clone = new Computer(t, cluster, { ...APP, 'schema.sql': NOTES.replaceAll('\n', '\r\n') });
+      assert.doesNotMatch(textOf(await clone.deploy()), /schema/);
+    });
+
+    it('stops the release if it fails, and a push can repeat it', async (t) => {
+      const { cluster, computer, applied, shown } = await deployed(t, { 'schema.sql': `${NOTES}typo` });
+      assert.match(textOf(shown, 'error'), /Line 3 of schema.sql failed/);
+      assert.equal(cluster.running('shop'), undefined);
+      computer.write(SCHEMA);
+      assert.doesNotMatch(textOf(await computer.push('shop')), /would offer/);
+      assert.deepEqual(applied, ['schema.sql']);
+    });
+
+    it('gets no warning after a first release that did not start', async (t) => {
+      const { computer } = await deployed(t, { ...SCHEMA, [CRASHES]: '' });
+      computer.remove(CRASHES);
+      assert.doesNotMatch(textOf(await computer.deploy('', answering('Deploy')), 'notification'), /schema/);
+    });
+
+    it('is not applied to a database that has tables before the first release', async (t) => {
+      const { computer, psql, applied } = await start(t);
+      psql.output = '4';
+      assert.match(
+        textOf(await computer.deploy('', answering('Deploy'))),
+        /not run schema.sql, because the database already/,
+      );
+      assert.deepEqual(applied, []);
+    });
+
+    it('runs in no change of values and no rollback, nor beside a database outside', async (t) => {
+      const { cluster, computer, psql, applied } = await deployed(t);
+      const version = cluster.records[0]?.releases[0]?.version ?? 0;
+      psql.output = '0';
+      await computer.setConfig('shop', { COLOR: 'red' });
+      await computer.rollBack('shop', version);
+      await computer.setConfig('shop', { DB_HOST: 'db.example.test' });
+      await computer.deploy();
+      assert.deepEqual(applied, ['schema.sql']);
+    });
+
+    for (const counts of [
+      ['0', '3'],
+      ['3', '0'],
+    ])
+      it(`is not applied to an app whose two databases have ${counts.join(' and ')} tables`, async (t) => {
+        const { cluster, computer, applied } = await deployed(t);
+        const furtherDatabases = [
+          { name: 'queue', url: `postgres://queue:password@${DATABASE_PROXY.host}:5432/queue` },
+        ];
+        await cluster.onAgent(() => updateApp('shop', (old) => ({ ...old, furtherDatabases })));
+        const answers = [...counts];
+        for (const node of cluster.nodes.nodes) {
+          const answer = () => (node.commands.at(-1)?.includes('pg_class') ? answers.shift() : '9');
+          Object.assign(node, { program: Object.defineProperty({ code: 0 }, 'output', { get: answer }) });
+        }
+        await computer.deploy();
+        assert.deepEqual(answers, []);
+        assert.deepEqual(applied, ['schema.sql']);
+      });
+
+    it('does not block a later deploy while the database is down', async (t) => {
+      const { computer, psql } = await deployed(t);
+      psql.code = 2;
+      assert.match(textOf(await computer.deploy()), /is running/);
+    });
+
+    it('is only offered to an app that already runs', async (t) => {
+      const { computer, applied } = await deployed(t, {});
+      computer.write(SCHEMA);
+      await computer.push('shop');
+      assert.match(textOf(await computer.deploy()), /Create the tables from schema.sql/);
+      assert.deepEqual(applied, []);
+    });
+
+    it('is the one that the user has chosen among several, also later', async (t) => {
+      const { computer, applied } = await start(t, { ...SCHEMA, 'other.sql': NOTES });
+      await computer.deploy('', answering('Deploy', 'schema.sql'));
+      assert.deepEqual(applied, ['schema.sql']);
+      assert.deepEqual(askedIn(await computer.deploy()), []);
+    });
+
+    it('is not applied for a program if there are several, and the deploy goes on', async (t) => {
+      const { cluster, computer, applied } = await start(t, { ...SCHEMA, 'docs/other.sql': NOTES });
+      assert.match(textOf(await computer.deployAsProgram('shop')), /stays empty, because each of these may create/);
+      assert.deepEqual([applied, cluster.running('shop') !== undefined], [[], true]);
+    });
+
+    for (const [answer, files] of Object.entries({ "Don't Run It": [], 'Run It': ['schema.sql'] }))
+      it(`that has an account follows the answer "${answer}"`, async (t) => {
+        const { computer, applied } = await start(t, {
+          'schema.sql': `${NOTES}INSERT INTO notes (password) VALUES (1);`,
+        });
+        await computer.deploy('', (shown) =>
+          shown.choices.find((each) => /^(?:\S+ )?Deploy/.test(each) || each.startsWith(answer)),
+        );
+        assert.deepEqual(askedIn(await computer.deploy()), []);
+        assert.deepEqual(applied, files);
+      });
+
+    it('needs newer agents, and the deploy says so', async (t) => {
+      const { cluster, computer } = await start(t);
+      cluster.version = 6;
+      assert.match(textOf(await computer.deploy('', answering('Deploy'))), /too old to create the tables/);
+    });
   });
-});
 
 describe('An app that version 0.6.0 has deployed', () => {
   /** That version found nothing in these files. */
   async function upgraded(t: TestContext, files: Files) {
-    const { computer } = await deployed(t, {});
+    const { computer } = await deployApp(t, {}, false);
     const { plans } = computer.core;
     const context = { signal: t.signal, report: () => undefined };
     const kept = await plans.recall(CLUSTER, 'shop', context);

@@ -39,7 +39,7 @@ import { appConnections, readNodeMb } from '../server/sizing';
 import { catalogChanges, runSql } from '../sql';
 import { linkOf, schemeOf, withLink } from '../../cluster/databaseLinks';
 import { SESSIONS_OF_CREATION } from './firstConnection';
-import { createRoleScript, dropRoleScript } from './roles';
+import { createRole, dropRoleScript } from './roles';
 import { sparePasswordOf, spareRoleOf } from '../../apps/spareLogin';
 import { fallBackTo } from '../../system/unexpected';
 
@@ -127,7 +127,7 @@ async function addDatabases(agent: Agent, stream: Stream, input: Input<'addFurth
       });
       const login = await readDatabaseLogin(agent, idOf(name));
       const connections = connectionsOfApp(appConnections(readNodeMb()));
-      await runSql(createRoleScript(databaseNameOf(login.app), login.password, connections), { signal: stream.signal });
+      await createRole(databaseNameOf(login.app), login.password, connections, { signal: stream.signal });
       const url = databaseUrlOf(login, login.scheme);
       if (linkOf(old, name)?.url !== url) app = withLink(app, name, { url });
     }

@@ -7,7 +7,7 @@ import { AgentError } from '../../errors';
 import { runProgram } from '../../system/program';
 import { SECOND } from '../../system/timing';
 import { runSql } from '../sql';
-import { createRoleScript, dropRoleScript } from './roles';
+import { createRole, dropRoleScript } from './roles';
 import { reportIfUnexpected } from '../../system/unexpected';
 
 const NAME = 'deis_drill';
@@ -22,7 +22,7 @@ function passwordOf({ view }: Agent): string {
 
 export async function beginDrillRows(agent: Agent): Promise<void> {
   await endDrillRows();
-  await runSql(createRoleScript(NAME, passwordOf(agent), CONNECTIONS));
+  await createRole(NAME, passwordOf(agent), CONNECTIONS);
   await runSql(`SET ROLE ${NAME}; CREATE TABLE public.numbers (number bigint)`, { database: NAME });
 }
 

@@ -3,6 +3,7 @@
  * rights only, in a psql that refuses its own commands.
  */
 import { Readable } from 'node:stream';
+import { joinNames } from '../../../core/model/format';
 import type { SqlText } from '../../../core/model/tables';
 import { AgentError } from '../../errors';
 import { prepareModdatetime } from '../moddatetime';
@@ -10,7 +11,8 @@ import { quoteName } from '../sql';
 import { CLEANING, CONCURRENTLY, countLineBreaks, CREATING_SCHEMA, LEFT_OUT, OF_OLD_SERVER } from './adaptSql';
 import { DeferredChecks } from './deferredChecks';
 import { CREATING_EXTENSION } from './extensions';
-import { bytesOfParts, NAME, starting } from './names';
+import { LIMIT_WAITING, LOCK_SECONDS, mayLiftLimit } from './lockLimit';
+import { bytesOfParts, decode, NAME, starting } from './names';
 import { SavedText } from './savedText';
 import { CREATING_DATABASE } from './sorting';
 import { blankOut, splitSql, type Piece } from './splitSql';
@@ -50,7 +52,9 @@ const UNNECESSARY = starting(
   ';',
 );
 const UNDOING = starting(String.raw`(?:ROLLBACK|ABORT)\b(?!.*\sTO\s)`, 'PREPARE TRANSACTION');
-/** A file that its author has run many times may drop what only an earlier run has created. */
+/** Leaving these out changes nothing that their author relies on. */
+const IMPLIED = starting(String.raw`(?:BEGIN|START|COMMIT|END)\s*(?:TRANSACTION|WORK)?\s*;`, 'SET client_encoding');
+/** A file that its author has run many times may drop what only an earlier run has created. With tables, such a name is a mistake. */
 const DROPPING = starting(
   String.raw`DROP (?:TABLE|(?:MATERIALIZED )?VIEW|SEQUENCE|TYPE|INDEX|SCHEMA|FUNCTION|TRIGGER) (?!\s|IF\s)`,
 );
@@ -77,13 +81,36 @@ function findDamage(bare: string): string | undefined {
   return undefined;
 }
 
+/** Undefined if the statement runs as it is written. */
+function describeDifference(text: string, adapted: string | undefined): string | undefined {
+  if (adapted === undefined)
+    return UNNECESSARY.test(text)
+      ? 'These statements were left out, because all files share one session and one transaction'
+      : 'These statements were left out, because they concern roles, rights or the server, and the app has only its own role and database';
+  if (mayLiftLimit(text)) return `A statement waits at most ${LOCK_SECONDS} seconds for a lock, whatever these set`;
+  if (CONCURRENTLY.test(text))
+    return 'These statements ran without CONCURRENTLY, because all files share one transaction, so writes to their tables had to wait';
+  if (SETTING_OF_DATABASE.test(text))
+    return "These statements were applied to the app's own database, whichever they name";
+  const isSame = adapted === text || (/\sIF\s+NOT\s+EXISTS\s/i.test(text) && !/\sAUTHORIZATION\s/i.test(text));
+  return isSame ? undefined : "These statements ran with IF NOT EXISTS, and the app's role owns what they have created";
+}
+
+/** By its first words, because its strings may be passwords. */
+function nameStatement(text: string, { file, line }: Place): string {
+  const words = decode(blankOut(text)).split(/['(;]/, 1).join().trim().split(/\s+/);
+  return `${words.slice(0, 5).join(' ').slice(0, 80)} (line ${line} of ${file})`;
+}
+
 /** One for all files of an app. */
 export class SchemaAdapter {
   readonly statements: Statement[] = [];
   /** What the user may miss. */
   readonly notes = new Set<string>();
   /** What is loaded although it seems to be damaged. */
-  readonly warnings: string[] = [];
+  private readonly damages: string[] = [];
+  /** For a database with tables: the statements that don't run as they are written, by what happens to them. */
+  private readonly differences = new Map<string, string[]>();
   private readonly deferred = new DeferredChecks<Place>();
   private connectedTo: string | undefined;
   /** Each file expects a session of its own, and pg_dump's leaves the search path empty. */
@@ -96,6 +123,13 @@ export class SchemaAdapter {
     private readonly hasTables: boolean,
   ) {
     this.hasCreated = hasTables;
+  }
+
+  get warnings(): string[] {
+    return [
+      ...this.damages,
+      ...[...this.differences].map(([what, statements]) => `${what}: ${joinNames(statements)}.`),
+    ];
   }
 
   /** @throws AgentError failed */
@@ -128,7 +162,7 @@ export class SchemaAdapter {
     for (const piece of pieces) if (piece.kind !== 'gap') saved.takes(piece);
     const hasSoundRows = isDumpInUtf8(text);
     if (/^SET client_encoding/m.test(text) && !text.includes('\ufffd'))
-      this.warnings.push(...saved.findDamage().map((damage) => `${file}: ${damage}`));
+      this.damages.push(...saved.findDamage().map((damage) => `${file}: ${damage}`));
 
     let line = firstLine;
     if (line === 1) this.statements.push({ file, line, text: this.newSession });
@@ -153,12 +187,29 @@ export class SchemaAdapter {
       this.statements.push({ ...place, text: prepareModdatetime(bytesOfParts(schema)[0]) });
     const adapted = this.adaptStatement(text, place);
     if (adapted !== undefined) this.statements.push({ ...place, text: adapted });
+    if (mayLiftLimit(text)) this.statements.push({ ...place, text: LIMIT_WAITING });
+    if (this.hasTables) this.noteDifference(text, adapted, place);
+  }
+
+  /** The notes have every statement, because a warning names only the first ones. */
+  private noteDifference(text: string, adapted: string | undefined, place: Place): void {
+    const what = describeDifference(text, adapted);
+    if (what === undefined || text === ';') return;
+    const name = nameStatement(text, place);
+    this.notes.add(`${what}: ${name}.`);
+    if (IMPLIED.test(text)) return;
+    if (!this.differences.has(what)) this.differences.set(what, []);
+    this.differences.get(what)?.push(name);
   }
 
   private checkCommand(text: string, place: Place): void {
-    if (HARMLESS_COMMAND.test(text)) return;
     const [name = '', database] = text.split(/[\s;"']+/);
-    if (/^\\(?:ir?|include\w*)$/.test(name)) throw failureAt(place, 'the file that it includes was not found');
+    if (HARMLESS_COMMAND.test(text)) {
+      if (this.hasTables) this.notes.add(`psql's ${name} was left out (line ${place.line} of ${place.file}).`);
+      return;
+    }
+    if (/^\\(?:ir?|include\w*)$/.test(name))
+      throw failureAt(place, "the file that it includes was not found in the project's folder");
     if (name !== '\\c' && name !== '\\connect')
       throw failureAt(place, `${name.slice(0, 20)} is a command of psql, and only SQL is run`);
     if (this.hasTables) throw failureAt(place, ...OTHER_DATABASE);
@@ -192,9 +243,7 @@ export class SchemaAdapter {
       this.notes.add(note);
       return undefined;
     }
-    return text
-      .replace(CONCURRENTLY, '$1')
-      .replace(DROPPING, '$&IF EXISTS ')
-      .replace(ADDING_EXTENSION, '$&IF NOT EXISTS ');
+    const adapted = text.replace(CONCURRENTLY, '$1').replace(ADDING_EXTENSION, '$&IF NOT EXISTS ');
+    return this.hasTables ? adapted : adapted.replace(DROPPING, '$&IF EXISTS ');
   }
 }

@@ -1,24 +1,23 @@
 /** Applies a project's SQL files to its database, whole or not at all, with the app's rights. */
+import { randomUUID } from 'node:crypto';
 import type { SqlText } from '../../../core/model/tables';
 import { askDatabase, COUNT_RELATIONS, type Connection } from '../../apps/emptyDatabase';
 import type { SchemaOptions } from '../../apps/schemaOptions';
 import { RECORD_CHECKSUM, RECORD_SCHEMA } from '../../apps/sqlRecord';
 import { AgentError } from '../../errors';
 import { MINUTE, within } from '../../system/timing';
-import { fallBackTo } from '../../system/unexpected';
+import { fallBackTo, reportIfUnexpected } from '../../system/unexpected';
 import { restrictedPsql, runInBackground } from '../programs';
 import { quoteText } from '../sql';
 import { failureAt, SchemaAdapter, type Statement } from './adaptSchema';
 import { countLineBreaks } from './adaptSql';
+import { cancelLongWait, LOCK_SECONDS } from './lockLimit';
 import { UNPROTECTED_TABLES, warnOfRowSecurity } from './rowSecurity';
 import { blankOut } from './splitSql';
 
 const MAX_MINUTES = 5;
 /** psql's exit code after an error in a statement. */
 const SCRIPT_FAILED = 3;
-
-/** The app's queries wait behind a statement that waits for a table. */
-const LOCK_SECONDS = 20;
 
 /** A running process or a restore may have changed the database since the caller has looked. This is one line. */
 function begin(checksum: string | undefined): string {
@@ -98,8 +97,10 @@ export async function applySchema(
   const { statements, notes, warnings } = adapter;
   const script = Buffer.from(statements.map(({ text }) => text).join('\n'), 'latin1').toString();
 
-  const env = { ...connection, PGCLIENTENCODING: 'UTF8', PGOPTIONS: '-c client_min_messages=error' };
+  const PGAPPNAME = `deis-${randomUUID()}`;
+  const env = { ...connection, PGAPPNAME, PGCLIENTENCODING: 'UTF8', PGOPTIONS: '-c client_min_messages=error' };
   let output = '';
+  let hasWaited = false;
   const onLine = (line: string): void => {
     const isOfError = output !== '' || /\b(?:error|fatal):/i.test(line);
     if (isOfError && output.length < 10_000) output += `${line.slice(0, 400)}\n`;
@@ -108,11 +109,13 @@ export async function applySchema(
     [begin(record?.replaces), script, record === undefined ? '' : writeRecord(record.lines), 'COMMIT;\n'].join('\n'),
   ];
   const late = new AgentError('failed', `The SQL took more than ${MAX_MINUTES} minutes. Nothing was released.`);
+  const ended = new AbortController();
+  cancelLongWait(connection, PGAPPNAME, ended.signal, () => (hasWaited = true)).catch(reportIfUnexpected);
   await within({ ms: MAX_MINUTES * MINUTE, late, signal }, (limited) =>
     runInBackground(restrictedPsql(), { stdin, env, signal: limited, onLine }, (_, code) =>
-      explain(statements, output, code),
+      explain(statements, hasWaited ? output.replace('user request', 'lock timeout') : output, code),
     ),
-  );
+  ).finally(() => ended.abort());
   const setsSecurity = /ROW\s+LEVEL\s+SECURITY/i.test(script);
   const unprotected = setsSecurity ? await askDatabase(connection, UNPROTECTED_TABLES).catch(fallBackTo([])) : [];
   for (const text of [...warnings, ...warnOfRowSecurity(unprotected)]) warn?.(text);

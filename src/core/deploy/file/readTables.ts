@@ -1,110 +1,187 @@
 /** Reads the SQL files that `init` names. */
 import path from 'node:path';
 import { messageOf } from '../../model/errors';
-import { byNumbers, SKIPPED_HASH, TABLE_LIMITS, type Tables } from '../../model/tables';
+import { byNumbers, SKIPPED_HASH, TABLE_LIMITS, type SqlNote, type Tables } from '../../model/tables';
 import type { FolderReader } from '../../ports/programs';
-import { describeSql, hashOfSql, isInIgnored, undoesMigration, type SqlFile } from '../sql/sqlFile';
-import { expandIncludes } from '../sql/includes';
+import { expandIncludes, wholeText } from '../sql/includes';
+import { isSqlName, withTablesFirst } from '../sql/migrations';
+import { describeSql, hashOfSql, isInIgnored, type SqlFile } from '../sql/sqlFile';
+import { findUndoing } from '../sql/undoing';
 import { mistakeAt, type AppFile, type DeclaredApp } from './appFile';
 import { initCommandsOf } from './fields';
+import { findUnlistedSql, peek, type SqlProject } from './unlistedSql';
 
-const SQL = /\.(?:p|pg)?sql$/i;
 const INCLUDED = /^[ \t]*\\(?:ir?|include(?:_relative)?)[ \t]+['"]?([^\s'";]+)/gm;
 
-/** For a file that may not run at all. Undefined: it is missing, too large or can't be read. */
-const peek = (folders: FolderReader, top: string, file: string): Promise<string | undefined> =>
-  folders.readText(top, file).catch(() => undefined);
-
 /** From the listing, because Windows and macOS open a file by any spelling. */
-const isFile = async (folders: FolderReader, top: string, name: string): Promise<boolean> =>
+const isFile = async ({ folders, top }: SqlProject, name: string): Promise<boolean> =>
   (await folders.list(top, path.posix.dirname(name))).includes(path.posix.basename(name)) &&
   (await folders.list(top, name)).length === 0;
 
-/**
- * The texts of the SQL files in a folder and in the folders in it, by name, with numbers in their order. It leaves out those that undo a
- * migration, and those that git ignores, which may be a dump of real data, and which a push would lack.
- */
-export async function readSqlFolder(folders: FolderReader, top: string, folder: string) {
-  const found: string[] = [];
-  for (const name of await folders.list(top, folder)) {
-    const below = SQL.test(name) ? [''] : await folders.list(top, path.posix.join(folder, name));
-    found.push(...below.map((each) => path.posix.join(folder, name, each)));
-  }
-  const { names: ignored } = await folders.translateGitignore(top, { withExcludes: true });
-  const files = found.filter((file) => SQL.test(file) && !/(?:^|\/)\.[^/]*$/.test(file) && !isInIgnored(file, ignored));
-  const forward = new Map<string, string | undefined>();
-  for (const file of files.toSorted(byNumbers)) {
-    const text = await peek(folders, top, file);
-    if (!undoesMigration(file, text ?? '', files)) forward.set(file, text);
-  }
-  return forward;
+/** `named` are paths that count as ignored even if they don't exist, as in a clone. */
+export async function openSqlProject(folders: FolderReader, top: string, named: string[] = []): Promise<SqlProject> {
+  const { names } = await folders.translateGitignore(top, { withExcludes: true, named });
+  return { folders, top, ignored: names };
 }
 
-/** Undefined if the app has no `init`. @throws DeployFailure invalidInput */
+/**
+ * The SQL files in a folder and in the folders in it, in the order in which they run. It leaves out those that git ignores, which may be a
+ * dump of real data, and which a push would lack.
+ */
+export async function readSqlFolder(project: SqlProject, folder: string): Promise<SqlFile[]> {
+  const { folders, top, ignored } = project;
+  const found: string[] = [];
+  for (const name of await folders.list(top, folder)) {
+    const below = isSqlName(name) ? [''] : await folders.list(top, path.posix.join(folder, name));
+    found.push(...below.map((each) => path.posix.join(folder, name, each)));
+  }
+  const names = found.filter((file) => isSqlName(file) && !isInIgnored(file, ignored)).sort(byNumbers);
+  const files: SqlFile[] = [];
+  for (const name of names) files.push(describeSql(name, await peek(project, name), names));
+  return withTablesFirst(files);
+}
+
+/** The files that may run, with those that they include. */
+class SqlReader {
+  readonly files = new Map<string, SqlFile>();
+  #bytes = 0;
+
+  constructor(private readonly project: SqlProject) {}
+
+  /** Undefined if there is no such file. */
+  async read(name: string, peeked?: SqlFile): Promise<SqlFile | undefined> {
+    if (this.files.has(name)) return this.files.get(name);
+    const found = peeked === undefined || peeked.kind === 'unread' ? await this.#describe(name) : peeked;
+    if (found === undefined) return undefined;
+    this.#bytes += Buffer.byteLength(found.text);
+    if (this.#bytes > TABLE_LIMITS.sqlBytes || this.files.size === TABLE_LIMITS.files)
+      throw new Error(
+        `The SQL may have at most 1 MB in ${TABLE_LIMITS.files} files. Load a larger dump with Restore Database.`,
+      );
+    if (found.flaw === 'archive')
+      throw new Error(`${name} is an archive of pg_dump, and not SQL text. Load it with Restore Database.`);
+    this.files.set(name, found);
+    for (const [, included = ''] of found.text.matchAll(INCLUDED))
+      for (const place of [path.posix.dirname(name), '.'].map((from) => path.posix.join(from, included)))
+        if (!place.startsWith('..') && !included.startsWith('/')) await this.read(place);
+    return found;
+  }
+
+  async #describe(name: string): Promise<SqlFile | undefined> {
+    const text = await this.project.folders.readText(this.project.top, name);
+    return text === undefined ? undefined : describeSql(name, text.replace(/^\uFEFF/, ''));
+  }
+}
+
+/** What the entries of `sql` stand for. */
+class Listing {
+  readonly reader: SqlReader;
+  readonly listed = new Set<SqlFile>();
+  /** Also those that never run. */
+  readonly seen = new Map<string, SqlFile>();
+  /** The files that git ignores, and that this clone lacks. */
+  readonly missing: string[] = [];
+  /** The first file that creates tables, if it is skipped or missing. The others build on it, so they must not run on an empty database. */
+  base: string | undefined;
+
+  constructor(
+    private readonly project: SqlProject,
+    private readonly skipped: readonly string[],
+  ) {
+    this.reader = new SqlReader(project);
+  }
+
+  async addEntry(name: string): Promise<void> {
+    const { project } = this;
+    if ((await project.folders.list(project.top, name)).length === 0) return await this.#addFile(name);
+    for (const file of await readSqlFolder(project, name)) {
+      this.seen.set(file.name, file);
+      if (!file.isDownward) await this.#addFile(file.name, file);
+    }
+  }
+
+  async #addFile(name: string, peeked?: SqlFile): Promise<void> {
+    if (this.skipped.includes(name)) {
+      if ((peeked ?? describeSql(name, await peek(this.project, name))).kind === 'tables') this.#leaveOutTables(name);
+      return;
+    }
+    const found = await this.reader.read(name, peeked);
+    if (found !== undefined) {
+      this.listed.add(found);
+      this.seen.set(name, found);
+    } else if (isInIgnored(name, this.project.ignored)) {
+      this.missing.push(name);
+      this.#leaveOutTables(name);
+    } else throw new Error(`There is no file or folder ${name}. Its path begins at the folder of this file.`);
+  }
+
+  #leaveOutTables(name: string): void {
+    if (![...this.listed].some(({ kind }) => kind === 'tables')) this.base ??= name;
+  }
+}
+
+const pathsOf = (given: readonly string[] = []): string[] => given.map((name) => path.posix.normalize(name));
+
+async function listInit(project: SqlProject, file: AppFile, { key, init }: DeclaredApp): Promise<Listing> {
+  const skipped = pathsOf(init?.skip);
+  for (const [index, name] of skipped.entries())
+    if (!(await isFile(project, name).catch(() => false)))
+      throw mistakeAt(
+        file,
+        ['apps', key, 'init', 'skip', index],
+        `There is no file ${name} to skip. Its path begins at the folder of this file.`,
+      );
+  const listing = new Listing(project, skipped);
+  for (const [index, name] of pathsOf(init?.sql).entries())
+    await listing.addEntry(name).catch((error: unknown) => {
+      throw mistakeAt(file, ['apps', key, 'init', 'sql', index], messageOf(error));
+    });
+  return listing;
+}
+
+/** Undefined if the app has no `init`, and no SQL that it could lack. @throws DeployFailure invalidInput */
 export async function readTables(
   folders: FolderReader,
   top: string,
   file: AppFile,
   app: DeclaredApp,
 ): Promise<Tables | undefined> {
-  const read = new Map<string, SqlFile>();
-  let bytes = 0;
-  async function readFile(name: string, peeked?: string): Promise<SqlFile | undefined> {
-    const text = read.has(name) ? undefined : (peeked ?? (await folders.readText(top, name)));
-    if (text === undefined) return read.get(name);
-    bytes += Buffer.byteLength(text);
-    if (bytes > TABLE_LIMITS.sqlBytes || read.size === TABLE_LIMITS.files)
-      throw new Error(
-        `The SQL may have at most 1 MB in ${TABLE_LIMITS.files} files. Load a larger dump with Restore Database.`,
-      );
-    const found = describeSql(name, text.replace(/^\uFEFF/, ''));
-    if (found.flaw === 'archive')
-      throw new Error(`${name} is an archive of pg_dump, and not SQL text. Load it with Restore Database.`);
-    read.set(name, found);
-    for (const [, included = ''] of text.matchAll(INCLUDED))
-      for (const from of [path.posix.dirname(name), '.'])
-        if (!included.includes('..') && !included.startsWith('/')) await readFile(path.posix.join(from, included));
-    return found;
+  const [entries, skipped, scripts] = [pathsOf(app.init?.sql), pathsOf(app.init?.skip), initCommandsOf(app)];
+  const mayLackSql = (app.database ?? false) !== false && app.release === undefined && scripts.length === 0;
+  if (entries.length + skipped.length === 0 && !mayLackSql)
+    return scripts.length === 0 ? undefined : { sql: [], scripts, hashes: {} };
+  const project = await openSqlProject(folders, top, entries);
+  const { reader, seen, missing, base, ...listing } = await listInit(project, file, app);
+  const [listed, read] = [[...listing.listed], [...reader.files.values()]];
+  const covered = new Set([...seen.keys(), ...reader.files.keys(), ...skipped]);
+  const unlisted = await findUnlistedSql(project, file, app, { listed, covered });
+  // The app may apply its SQL itself, so it is only named if the database stays empty.
+  if (entries.length === 0) {
+    const notes = unlisted.flatMap(({ file: { kind }, note }) =>
+      kind === 'tables' ? { ...note, isNeeded: true } : [],
+    );
+    return scripts.length + notes.length === 0 ? undefined : { sql: [], scripts, hashes: {}, notes };
   }
 
-  const skipped = app.init?.skip?.map((name) => path.posix.normalize(name)) ?? [];
-  for (const [index, name] of skipped.entries())
-    if (!(await isFile(folders, top, name).catch(() => false)))
-      throw mistakeAt(
-        file,
-        ['apps', app.key, 'init', 'skip', index],
-        `There is no file ${name} to skip. Its path begins at the folder of this file.`,
-      );
-  const listed: SqlFile[] = [];
-  /** The first file that creates tables, if it is skipped. The others build on it, so they must not run on an empty database. */
-  let base: string | undefined;
-  for (const [index, given] of (app.init?.sql ?? []).entries())
-    try {
-      const name = path.posix.normalize(given);
-      const isFolder = (await folders.list(top, name)).length > 0;
-      const texts = isFolder
-        ? await readSqlFolder(folders, top, name)
-        : new Map([[name, await peek(folders, top, name)]]);
-      for (const [each, text] of texts) {
-        if (skipped.includes(each)) {
-          const isFirst = base === undefined && !listed.some(({ kind }) => kind === 'tables');
-          if (isFirst && describeSql(each, text ?? '').kind === 'tables') base = each;
-          continue;
-        }
-        const found = await readFile(each, text);
-        if (found === undefined)
-          throw new Error(`There is no file or folder ${each}. Its path begins at the folder of this file.`);
-        listed.push(found);
-      }
-    } catch (error) {
-      throw mistakeAt(file, ['apps', app.key, 'init', 'sql', index], messageOf(error));
-    }
-  const scripts = initCommandsOf(app);
-  if (listed.length + scripts.length === 0 && base === undefined) return undefined;
-  const sql = expandIncludes(listed, [...read.values()], skipped);
-  const used = [...read.values()].filter(({ name }) => sql.some((each) => each.file === name));
+  const undoing = findUndoing([...seen.values()]);
+  const held = listed.filter(({ name }) => undoing.get(name) === 'undoes' && !entries.includes(name));
+  const forward = listed.filter((each) => !held.includes(each));
+  const sql = expandIncludes(forward, read, skipped);
+  const runs = new Set(sql.map((each) => each.file));
+  const others = [...held.filter(({ name }) => !runs.has(name)), ...unlisted.map((each) => each.file)];
+  const later = others.map(wholeText);
+  const used = [...read.filter(({ name }) => runs.has(name)), ...others];
   const hashes = Object.fromEntries(used.map(({ name, text }) => [name, hashOfSql(text)]));
-  if (base === undefined) return { sql, scripts, hashes };
-  const later = [{ file: base, firstLine: 1, text: '' }, ...sql];
-  return { sql: [], scripts, later, hashes: { ...hashes, [base]: SKIPPED_HASH } };
+  const notes: SqlNote[] = [
+    ...listed.flatMap(({ name }) => (undoing.has(name) ? ({ file: name, doubt: 'mayUndo' } as const) : [])),
+    ...missing.map((name) => ({ file: name, doubt: 'missing' }) as const),
+    ...unlisted.map(({ note }) => note),
+  ];
+  const samples = read
+    .filter(({ name }) => !runs.has(name) && sql.some(({ includes }) => includes === name))
+    .map((each) => ({ ...wholeText(each), hash: hashOfSql(each.text) }));
+  const tables = { sql, scripts, hashes, later, notes, samples };
+  if (base === undefined) return tables;
+  const first = wholeText({ name: base, text: '' });
+  return { ...tables, sql: [], later: [first, ...sql, ...later], hashes: { ...hashes, [base]: SKIPPED_HASH } };
 }

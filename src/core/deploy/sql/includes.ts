@@ -33,7 +33,16 @@ function findIncluded(line: string, from: SqlFile, all: readonly SqlFile[]): Sql
   return found?.kind === 'unread' ? undefined : found;
 }
 
-/** The texts of the files, with those that `\i` includes in their places. Each file runs once, and included sample data and `skipped` files not at all. */
+export const wholeText = ({ name, text }: Pick<SqlFile, 'name' | 'text'>): SqlText => ({
+  file: name,
+  firstLine: 1,
+  text,
+});
+
+/**
+ * The texts of the files, with those that `\i` includes in their places. Each file runs once, and `skipped` files not at all. Included
+ * sample data runs only if it is among `files`.
+ */
 export function expandIncludes(
   files: readonly SqlFile[],
   all: readonly SqlFile[],
@@ -50,7 +59,9 @@ export function expandIncludes(
     for (const [index, line] of lines.entries()) {
       const included = findIncluded(line, file, all);
       if (included === undefined) continue;
-      texts.push(upTo(index), ...(isSampleData(included) ? [] : expand(included)));
+      const isLeftOut = isSampleData(included) && !files.includes(included);
+      const includes = skipped.includes(included.name) ? undefined : included.name;
+      texts.push({ ...upTo(index), includes }, ...(isLeftOut ? [] : expand(included)));
       start = index + 1;
     }
     return [...texts, upTo(lines.length)];

@@ -15,11 +15,15 @@ export interface SqlFile {
   readonly kind: 'tables' | 'changes' | 'rows' | 'other' | 'unfit' | 'unread';
   /** Why it is `unfit`, if its owner may expect it to run. */
   readonly flaw: 'archive' | 'markdown' | 'otherDialect' | undefined;
+  /** Its name says that it undoes a migration. */
+  readonly isDownward: boolean;
   readonly tables: readonly string[];
   /** Its tables, types, functions and indexes, and its columns as `table.column`. */
   readonly defines: readonly string[];
   /** The tables that it alters, fills or refers to without creating them. */
   readonly needs: readonly string[];
+  /** Those, and the names that it indexes, reads or changes. */
+  readonly uses: readonly string[];
   readonly hasRows: boolean;
   /** The tables into which it inserts them. */
   readonly fills: readonly string[];
@@ -45,7 +49,7 @@ const TITLED_STEP =
   /^(?:.*\/)?(v?\d+(?:[._-]\d+)*)[_-][^/.]*(?<=[_-])(?:down|undo|rollback|revert)(?:\.p?g?sql|\/(?:up|migration)\.sql)$/i;
 
 /** A title counts only if the step has a second file among `others`, in any folder, or only removes things. */
-export function undoesMigration(file: string, text: string, others: readonly string[]): boolean {
+function undoesMigration(file: string, text: string, others: readonly string[]): boolean {
   const step = TITLED_STEP.exec(file)?.[1];
   if (step === undefined) return DOWN_FILE.test(file);
   const folder = file.replace(/\/(?:up|migration)\.sql$/, '/');
@@ -72,6 +76,9 @@ const CREATED_OTHER = naming(
   'create (?:or replace )?(?:unique |materialized )?(?:type|domain|function|procedure|trigger|index(?! on )|view|sequence|schema|extension)|constraint',
 );
 const USED_TABLE = naming('references|alter table(?! if)|insert into');
+const READ_TABLE = naming(
+  'create (?:unique )?index (?:[^ ;]+ ){0,5}?on|create trigger [^;]{0,200}? on|update|from|join|copy',
+);
 const FILLED_TABLE = naming('insert into|copy');
 const CALLED = new RegExp(String.raw`(?:(?:^|;) ?select(?: \* from)?|\bcall|\bperform) ${NAME} ?\(`, 'gu');
 const FILLED_COLUMNS = /\b(?:insert into|copy) [^;)]{0,2000}/g;
@@ -120,9 +127,11 @@ export function describeSql(name: string, content: string | undefined, others: r
     return OTHER_DIALECT.test(bare) ? 'otherDialect' : undefined;
   }
   const flaw = findFlaw();
+  const isDownward = undoesMigration(name, text, others);
+  const needs = [...new Set(namesIn(bare, USED_TABLE))].filter((table) => !own.has(table));
 
   function judge(): SqlFile['kind'] {
-    if (undoesMigration(name, text, others) || QUERY_OF_SQLC.test(text) || flaw !== undefined) return 'unfit';
+    if (isDownward || QUERY_OF_SQLC.test(text) || flaw !== undefined) return 'unfit';
     if (content === undefined) return 'unread';
     if (tables.length > 0) return 'tables';
     if (CHANGE.test(bare)) return 'changes';
@@ -135,9 +144,11 @@ export function describeSql(name: string, content: string | undefined, others: r
     text,
     kind: judge(),
     flaw,
+    isDownward,
     tables,
     defines: [...tables, ...objects, ...bare.split(';').flatMap(columnsOf)],
-    needs: [...new Set(namesIn(bare, USED_TABLE))].filter((table) => !own.has(table)),
+    needs,
+    uses: [...new Set([...needs, ...namesIn(bare, READ_TABLE)])].filter((table) => !own.has(table)),
     hasRows,
     fills: [...new Set(namesIn(bare, FILLED_TABLE))],
     hasPasswords: hasRows && (WRITTEN_PASSWORD.test(text) || PASSWORD.test(bare.match(FILLED_COLUMNS)?.join() ?? '')),

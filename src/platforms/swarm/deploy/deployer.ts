@@ -20,7 +20,7 @@ import {
 } from '../client';
 import { explainFailure, sendSource, showEvent, warnOfIgnoredTables, type Sent } from './sendSource';
 import type { NodeStatus } from '../../../protocol';
-import { createsTables } from '../../../core/model/tables';
+import { createsTables, toRequest } from '../../../core/model/tables';
 import { LATER_SQL_VERSION } from '../../../protocol/deploy/tables';
 
 const readPlan = async (run: Run, app: string) =>
@@ -66,8 +66,8 @@ export const swarmDeployer: Deployer = {
       sendSource(run, deploy, (node, input, options) =>
         watch(
           'image' in input
-            ? runStream(node, 'deployImage', { ...input, tables: deploy.tables }, options)
-            : runStream(node, 'deployArchive', { ...input, tables: deploy.tables }, options),
+            ? runStream(node, 'deployImage', { ...input, tables: toRequest(deploy.tables) }, options)
+            : runStream(node, 'deployArchive', { ...input, tables: toRequest(deploy.tables) }, options),
         ),
       ),
     );
@@ -134,7 +134,7 @@ function createJointDeploy(run: Run): JointDeploy {
             uploads: prepared?.uploads,
             changes: changesOf(request),
             skipReleaseCommand,
-            tables: tables && { ...tables, answer: sqlAnswers?.get(app) },
+            tables: toRequest(tables, sqlAnswers?.get(app)),
           };
         });
         return runChange(run, onEvent, (options) => watch(runStream(node, 'releasePrepared', { apps }, options))).catch(

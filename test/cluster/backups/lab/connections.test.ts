@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { PassThrough } from 'node:stream';
 import { after, afterEach, describe, it } from 'node:test';
 import { shareConnections } from '../../../../src/agent/database/apps/connections';
-import { createRoleScript, dropRoleScript } from '../../../../src/agent/database/apps/roles';
+import { createRole, dropRoleScript } from '../../../../src/agent/database/apps/roles';
 import { chooseLogin, sparePasswordOf, spareRoleOf } from '../../../../src/agent/apps/spareLogin';
 import { runSql, SOCKET_ENV } from '../../../../src/agent/database/sql';
 import { runProgram } from '../../../../src/agent/system/program';
@@ -23,7 +23,7 @@ const shop = databaseNameOf('shop');
 const cache = databaseNameOf('shop.cache');
 const other = databaseNameOf(LONGEST);
 await runSql(`CREATE ROLE ${APPS_ROLE}`);
-for (const role of [shop, cache, other]) await runSql(createRoleScript(role, 'secret', 6));
+for (const role of [shop, cache, other]) await createRole(role, 'secret', 6);
 
 const share = () => shareConnections(CONNECTIONS, 'key', []);
 const own = (user: string) => ({ user, password: 'secret' });
@@ -104,8 +104,15 @@ describe('The connections of an app', () => {
   it('are shared out while a request changes the same role', async () => {
     for (let round = 0; round < 15; round++) {
       await runSql(`ALTER ROLE ${shop} CONNECTION LIMIT 1`);
-      const added = Promise.all([1, 2].map(() => runSql(createRoleScript(shop, 'secret', 2))));
+      const added = Promise.all([1, 2].map(() => createRole(shop, 'secret', 2)));
       await Promise.all([added, share().then(share)]);
+    }
+  });
+
+  it('belong to a role that several requests create at once', async () => {
+    for (let round = 0; round < 5; round++) {
+      await Promise.all([1, 2, 3].map(() => createRole('app_new', 'secret', 2)));
+      await runSql(dropRoleScript('app_new'));
     }
   });
 

@@ -3,7 +3,7 @@ import type { DatabasePlan } from '../../../database/databaseOperations';
 import type { AppBeforeDatabase } from '../../../model/database';
 import type { OperationContext } from '../../../model/requests';
 import type { ClusterSnapshot } from '../../../model/snapshot';
-import type { OpenSqlFiles, SqlAnswer } from '../../../model/tables';
+import type { SqlAnswer, SqlOffer } from '../../../model/tables';
 import type { Built, DeployContext, FolderSource } from '../../../ports/apps';
 import type { AddedFolder, FolderRequest } from '../../../ports/folders';
 import type { Plan } from '../../guess/plan/plan';
@@ -72,7 +72,7 @@ export interface DeployQuestions {
   chooseStorage(where: AppInCluster): Promise<FolderRequest['storage']>;
   confirmExistingFiles(where: AppInCluster, location: string): Promise<void>;
   /** Absent: the release only names them. */
-  chooseSqlFiles?(app: string, open: OpenSqlFiles): Promise<SqlAnswer>;
+  chooseSqlFiles?(app: string, offer: SqlOffer): Promise<SqlAnswer>;
   /** Resolves with the apps whose tables now follow the schema of their new image. */
   applySchemas(deployment: Deployment, images: readonly Built[]): Promise<readonly string[]>;
 }

@@ -1,9 +1,16 @@
 /** Offers the SQL files that an app's database has not got. The agent applies the chosen ones just before the release. */
-import { ignoreOldAgents } from '../../../model/errors';
-import { listSqlFiles, type SqlAnswer } from '../../../model/tables';
+import { ignoreOldAgents, invalidInput } from '../../../model/errors';
+import { listSqlFiles, TABLE_LIMITS, textsOf, type SqlAnswer, type Tables } from '../../../model/tables';
 import type { Built } from '../../../ports/apps';
+import { offerSql } from '../../sql/offer';
 import type { Deployment } from './deployment';
 import type { Flow } from './flow';
+
+function checkSize(tables: Tables, { apply }: SqlAnswer): void {
+  const bytes = textsOf(tables, apply).reduce((sum, { text }) => sum + Buffer.byteLength(text), 0);
+  if (bytes > TABLE_LIMITS.sqlBytes)
+    throw invalidInput('The chosen SQL files have more than 1 MB together. Deploy again, and choose fewer at a time.');
+}
 
 /** Resolves with the answers by app. Without one, the release names the files. */
 export async function askAboutSqlFiles(
@@ -15,13 +22,17 @@ export async function askAboutSqlFiles(
   if (questions.chooseSqlFiles === undefined) return answers;
   for (const { app, id } of images) {
     const tables = apps.find((each) => each.app === app)?.tables;
-    const files = tables === undefined ? [] : listSqlFiles(tables);
-    if (files.length < 2) continue;
+    const listed = tables === undefined ? [] : listSqlFiles(tables);
+    if (tables === undefined || listed.length < 2) continue;
+    const files = [...listed, ...(tables.samples ?? []).map(({ file, hash }) => ({ file, hash }))];
     const open = await display.step(`Checking the SQL files of ${app}`, (context) =>
       ask(request.cluster.id, 'databases', 'openSqlFiles', { app, id, files }, context).catch(ignoreOldAgents),
     );
-    if (open !== undefined && open.added.length + open.unknown.length > 0)
-      answers.set(app, await questions.chooseSqlFiles(app, open));
+    const offer = open && offerSql(tables, open);
+    if (offer === undefined || offer.added.length + offer.unknown.length + offer.doubtful.length === 0) continue;
+    const answer = await questions.chooseSqlFiles(app, offer);
+    checkSize(tables, answer);
+    answers.set(app, answer);
   }
   return answers;
 }

@@ -2,7 +2,7 @@
 import { isInvalidManifest, listPackages, MANIFEST, namesInRequirement, type Package } from './packages';
 import { parseDocument, entriesOf, valuesAt } from './documents';
 import { LOCK_FILE, type Project } from './project';
-import { walk, type Walked, type WalkRules } from './walk';
+import { walk, type Walked, type WalkRules } from '../../source/walk';
 
 /** A file that was not read, or the first that lies beyond a limit. */
 export type Unread = { readonly source: string } & (

@@ -1,7 +1,7 @@
 /** A front end makes its calls in components too, which `Code` leaves out because they say nothing about a server. */
 import { findPackage, findUnwalked, withoutComments, type Code, type Unread } from './code';
 import type { Project } from './project';
-import { walk } from './walk';
+import { walk } from '../../source/walk';
 
 const LIBRARIES = 'vite react preact vue svelte solid-js astro next nuxt @angular/core';
 const SOURCE = /(?<!\.(?:test|spec|stories|d))\.(?:[cm]?[jt]sx?|vue|svelte|astro)$/;

@@ -2,8 +2,9 @@
 import { byNumbers, TABLE_LIMITS } from '../../../model/tables';
 import { findUnwalked, withoutComments } from './code';
 import { isPlainPath, type Project } from './project';
+import { isSqlName, SQL_SEARCH } from '../../sql/migrations';
 import { describeSql, type SqlFile } from '../../sql/sqlFile';
-import { walk } from './walk';
+import { walk } from '../../source/walk';
 
 export interface TableFiles {
   /** By name, with numbers in their order. */
@@ -18,12 +19,9 @@ export interface TableFiles {
   readonly ignored?: readonly string[];
 }
 
-const SQL = /\.(?:p|pg)?sql$/i;
 const SOURCE = /(?<!\.test|\.spec|\.d)\.(?:py|[cm]?[jt]s)$/;
 const USUAL_FILE = /^(?:app|main|server|models|db|database|__init__)\.py$|^(?:config|database)\.json$/;
-const NOT_FOR_PRODUCTION =
-  /^\.(?!docker$)|.\.(?!d$|v?\d+$)|^(?:node_modules|site-packages|vendor|venv|__pycache__|tests?|__tests__|testdata|spec|e2e|fixtures|examples?|dist|build|target|tmp|public|static|components|archived?|old|legacy)$/i;
-const LIMITS = { folders: 1_000, depth: 7, sources: 150, characters: 8_000_000 } as const;
+const LIMITS = { ...SQL_SEARCH.limits, sources: 150, characters: 8_000_000 } as const;
 
 /** Of a file without its extension, or of a script in package.json. */
 export const isSetupName = (name: string): boolean =>
@@ -36,7 +34,7 @@ function maySetUp(file: string): boolean {
 
 /** `ofSiblings` are the files of the packages that a member of a workspace uses. */
 export async function readTableFiles(project: Project, ofSiblings: readonly string[] = []): Promise<TableFiles> {
-  const walked = await walk(project, { limits: LIMITS, enters: (name) => !NOT_FOR_PRODUCTION.test(name) });
+  const walked = await walk(project, SQL_SEARCH);
   const files = [...walked.names, ...ofSiblings];
   let characters = 0;
   async function read(file: string): Promise<string | undefined> {
@@ -47,7 +45,7 @@ export async function readTableFiles(project: Project, ofSiblings: readonly stri
   }
 
   const sql: SqlFile[] = [];
-  const sqlNames = files.filter((each) => SQL.test(each) && !/(?:^|\/)\.[^/]*$/.test(each));
+  const sqlNames = files.filter(isSqlName);
   for (const file of sqlNames)
     sql.push(describeSql(file, sql.length < TABLE_LIMITS.files ? await read(file) : undefined, sqlNames));
   const sources = new Map<string, string>();
@@ -55,7 +53,7 @@ export async function readTableFiles(project: Project, ofSiblings: readonly stri
     const text = ((await read(file)) ?? '').replaceAll('\r\n', '\n');
     sources.set(file, file.endsWith('.py') ? text.replaceAll(/(?<=^|\s)#.*/g, '') : withoutComments(file, text));
   }
-  const [unwalked] = await findUnwalked(project, walked, LIMITS, SQL);
+  const [unwalked] = await findUnwalked(project, walked, LIMITS, SQL_SEARCH.pattern);
   return {
     unsearched: unwalked?.source ?? files.filter(maySetUp)[LIMITS.sources],
     sql: sql.sort((a, b) => byNumbers(a.name, b.name)),

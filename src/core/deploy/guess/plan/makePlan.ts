@@ -22,6 +22,9 @@ export function makePlan(facts: Facts, situation: Situation): Plan {
     chosen: layout.chosen,
     options: layout.options,
     lines: proposals.map(describeProposal),
+    largeTables: omissions.flatMap((each) =>
+      each.kind === 'largeSql' && each.line ? describeProposal(each.line) : [],
+    ),
     leftOut: withoutRepeats(omissions.flatMap(describeOmission)),
     refusals: withoutRepeats(obstacles.map(describeObstacle)),
     warnings: withoutRepeats([...ofWorkspace, ...warnings].map(describeObstacle)),

@@ -5,7 +5,7 @@ import { joinNames } from '../../../model/format';
 import type { DeploySource } from '../../../ports/apps';
 import type { Note, Secret } from '../frameworks/framework';
 import type { NewFiles } from '../templates/drafts';
-import type { SqlText } from '../../../model/tables';
+import type { SqlNote, SqlText } from '../../../model/tables';
 
 export type { Note };
 
@@ -59,6 +59,7 @@ export type Step =
       readonly script: string | undefined;
       /** The texts of the files whose later changes are named. */
       readonly watched: ReadonlyMap<string, string>;
+      readonly notes?: readonly SqlNote[] | undefined;
       /** It has the app's migrations, whose new files are offered even if the line is not chosen. */
       readonly hasMigrations?: true;
     }
@@ -103,6 +104,9 @@ export type Line = Step &
     /** The cluster has it already. */
     readonly isDone: boolean;
     readonly question?: OwnerQuestion | undefined;
+    /** The sentences of its text on why it is off by default, and on what the app lacks without it. */
+    readonly whyOff?: string | undefined;
+    readonly otherwise?: string | undefined;
   };
 
 export interface Plan {
@@ -113,6 +117,8 @@ export interface Plan {
   /** Present until the user has chosen one of these. The plan is made for the first. */
   readonly options?: readonly (readonly string[])[] | undefined;
   readonly lines: readonly Line[];
+  /** The lines for tables that are left out because of their size. Their new migrations are still offered. */
+  readonly largeTables?: readonly Line[];
   readonly leftOut: readonly Note[];
   /** What the cluster can't run, or can't keep when nodes fail. */
   readonly refusals: readonly Note[];

@@ -5,7 +5,7 @@ import type { FolderReader } from '../../../../ports/programs';
 import { readPorts } from '../../../dockerfile/exposedPorts';
 import { withStage } from '../../../dockerfile/stages';
 import { draftDatabase, draftProcess, type DraftedApp } from '../../../file/draft';
-import { readSqlFolder } from '../../../file/readTables';
+import { openSqlProject, readSqlFolder } from '../../../file/readTables';
 import type { AppKeys } from '../../../file/schema';
 import { shortenDrizzlePush } from '../../frameworks/drizzle';
 import { chosenLines, type Line, type Plan } from '../plan';
@@ -20,6 +20,8 @@ import {
   type Keys,
 } from './values';
 import { numberedFolderOf } from '../../../sql/includes';
+import { migrationFolderOf } from '../../../sql/migrations';
+import { isInIgnored } from '../../../sql/sqlFile';
 
 export interface Drafting {
   readonly folders: FolderReader;
@@ -58,20 +60,42 @@ async function buildKeys({ folders, folder, plan, ports }: Drafting, { app, depl
   return { folder: place === '' ? undefined : place, dockerfile, stage, port: isExposed ? undefined : port };
 }
 
-/** A folder of migrations is listed as a whole, so that a deploy also finds its next file. `skip` has its files that the plan leaves out. */
+/**
+ * A folder of migrations is listed as a whole, so that a deploy also finds its next file. `skip` has the files that the plan leaves out.
+ * A first file without a number is also named, so that no later one runs before it.
+ */
 async function listSql({ folders, folder }: Drafting, lines: readonly Line[]): Promise<AppKeys['init']> {
   const tables = lines.flatMap((line) => (line.kind === 'tables' && line.script === undefined ? line : []));
   const files = [...new Set(tables.flatMap(({ sql }) => sql.map(({ file }) => file)))];
-  if (files.length === 0) return {};
-  const known = [...new Set([...files, ...tables.flatMap(({ watched }) => [...watched.keys()])])];
-  const sql = [...new Set(known.flatMap((file) => migrationFolderOf(file) ?? (files.includes(file) ? file : [])))];
-  const expanded: string[] = [];
+  const [first] = files;
+  if (first === undefined) return {};
+  const doubtful = new Set(tables.flatMap(({ notes = [] }) => notes.map(({ file }) => file)));
+  const unrun = tables
+    .flatMap(({ watched }) => [...watched.keys()])
+    .filter((file) => !files.includes(file) && !doubtful.has(file));
+  const sql = new Set([
+    ...(numberedFolderOf({ name: first }) === undefined ? [first] : []),
+    ...files.map((file) => migrationFolderOf(file) ?? file),
+    ...unrun.flatMap((file) => migrationFolderOf(file) ?? []),
+  ]);
+  const project = await openSqlProject(folders, folder);
+  const all = new Set<string>();
   for (const entry of sql)
-    expanded.push(...(entry.endsWith('/') ? (await readSqlFolder(folders, folder, entry)).keys() : [entry]));
-  const all = [...new Set(expanded)];
-  const skip = all.filter((file) => !files.includes(file));
-  const hasSameOrder = all.filter((file) => files.includes(file)).join() === files.join();
-  return hasSameOrder ? { sql, skip: skip.length === 0 ? undefined : skip } : { sql: files };
+    if (!entry.endsWith('/')) all.add(entry);
+    else for (const { name, isDownward } of await readSqlFolder(project, entry)) if (!isDownward) all.add(name);
+  const hasSameOrder = [...all].filter((file) => files.includes(file)).join() === files.join();
+  const skip = hasSameOrder ? [...all].filter((file) => !files.includes(file)) : unrun;
+  return { sql: hasSameOrder ? [...sql] : files, skip: skip.length === 0 ? undefined : skip };
+}
+
+/** A clone can tell that a missing file is ignored only if a .gitignore says so. */
+async function runsPrivateSql({ folders, folder, plan }: Drafting): Promise<boolean> {
+  const files = chosenLines(plan, 'tables').flatMap(({ sql }) => sql.map(({ file }) => file));
+  if (files.length === 0) return false;
+  const { ignored } = await openSqlProject(folders, folder);
+  const local = files.filter((file) => isInIgnored(file, ignored));
+  const shared = local.length === 0 ? [] : (await folders.translateGitignore(folder)).names;
+  return local.some((file) => !isInIgnored(file, shared));
 }
 
 /** Migrations that the user has not chosen are listed and skipped, so that a deploy still finds the next one. */
@@ -80,11 +104,6 @@ async function listSkipped(drafting: Drafting, lines: readonly Line[]): Promise<
   if (line === undefined || chosenLines({ lines }, 'tables').length > 0) return undefined;
   const { sql, skip = [] } = (await listSql(drafting, [line])) ?? {};
   return { sql, skip: [...new Set([...line.sql.map(({ file }) => file), ...skip])] };
-}
-
-function migrationFolderOf(name: string): string | undefined {
-  const place = path.posix.dirname(name);
-  return numberedFolderOf({ name }) ?? (/migrat/i.test(place) ? `${place}/` : undefined);
 }
 
 /** Gathers what the chosen lines set, or what the others offer. */
@@ -173,14 +192,12 @@ function addLine(into: Gathered, line: Line, drafting: Drafting, names: Keys): s
 
 /** The comment beside a key. For a line that is off, it has the plan's own sentences on why, and on what the app lacks without it. */
 function reasonOf(line: Line): string {
-  const { isChosen, source, text, question } = line;
+  const { isChosen, source, whyOff, otherwise, question } = line;
   if (isChosen) return source === '' || line.kind === 'tables' ? '' : `Because of ${source}`;
-  const sentences = text.split('. ');
   return [
     line.kind === 'folder' && line.path === '' && 'The path is only an example',
-    sentences.find((each) => each.startsWith('It is off by default,')) ??
-      (source !== '' && `It is offered because of ${source}`),
-    question?.no.detail ?? sentences.find((each) => each.startsWith('Without ')),
+    whyOff ?? (source !== '' && `It is offered because of ${source}`),
+    question?.no.detail ?? otherwise,
   ]
     .filter(Boolean)
     .join('. ');
@@ -276,10 +293,11 @@ async function draftApp(drafting: Drafting, names: Keys, own: AppLine): Promise<
   return { key: names.get(app) ?? '', set: shown, offered, reasons, isOffered: !own.isChosen };
 }
 
-/** Undefined if the plan has a command or an image that must not be committed. */
+/** Undefined if the plan has a command or an image that must not be committed, or SQL that only this computer ignores. */
 export async function draftFromPlan(drafting: Drafting): Promise<DraftedApp[] | undefined> {
   const { plan, ofClone } = drafting;
   if (chosenLines(plan, 'app', 'process', 'release').some((line) => isHidden(line, ofClone))) return undefined;
+  if (await runsPrivateSql(drafting)) return undefined;
   const lines = plan.lines.filter((line) => !isHidden(line, ofClone));
   const names = keysOf(plan);
   const apps = [];

@@ -5,7 +5,7 @@ import { invalidInput } from '../../../../model/errors';
 import { parseEnvFile } from '../../../../parse/envFile';
 import type { FolderReader } from '../../../../ports/programs';
 import { openProject } from '../../facts/project';
-import { walk } from '../../facts/walk';
+import { walk } from '../../../source/walk';
 import { EXAMPLE_FILE } from '../../../env/readValues';
 
 const LIMITS = { folders: 5_000, depth: 4 };

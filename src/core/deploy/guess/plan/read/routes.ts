@@ -1,7 +1,7 @@
 /** The paths that the code of a folder calls and answers. Each is a first segment, such as `/api`, with the file that has it. */
 import type { Project } from '../../facts/project';
 import { readProxyRules, WEB_SERVER_FILE, withoutHashComments, type ProxyRule } from './proxies';
-import { walk } from '../../facts/walk';
+import { walk } from '../../../source/walk';
 
 type Found = ReadonlyMap<string, string>;
 

@@ -1,6 +1,6 @@
 /** Finds a web server's configuration by its content, because it may have any name and be in any folder. */
 import { LOCK_FILE, type Project } from '../../facts/project';
-import { walk } from '../../facts/walk';
+import { walk } from '../../../source/walk';
 import { withoutHashComments } from './proxies';
 
 const NOT_THE_PROJECT =

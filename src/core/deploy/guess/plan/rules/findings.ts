@@ -188,7 +188,7 @@ export type Omission =
       | { kind: 'runsOnce'; service: string | undefined }
       | { kind: 'noMigration' }
       | { kind: 'offeredMigration'; command: string }
-      | { kind: 'largeSql' }
+      | { kind: 'largeSql'; line?: Proposal }
       | { kind: 'unsearchedTables' }
       | { kind: 'unfitSql'; flaw: NonNullable<SqlFile['flaw']> }
       | { kind: 'otherRoutes'; api: string; prefixes: readonly string[] }

@@ -8,7 +8,7 @@ import type { TableFiles } from '../../facts/tableFiles';
 import { inFolder, type App } from './app';
 import type { Offer } from './commands';
 import type { Doubt } from './findings';
-import { doubtPasswords } from './tableDoubts';
+import { doubtPasswords, withoutUnusablePasswords } from './tableDoubts';
 import {
   connectionsIn,
   environmentOf,
@@ -57,11 +57,13 @@ function doubtMigrations(app: App, sources: Sources, sql: readonly SqlFile[]): D
   const steps = [...sources].filter(([file]) => /(?:migrations|versions)\//.test(file));
   const writesPassword = (code: string): boolean =>
     (code.match(WRITE) ?? []).some((write) => PASSWORD.test(write) && !/\bselect\b/i.test(write));
-  const [file] = steps.find(([, code]) => writesPassword(code)) ?? [];
+  const [file] = steps.find(([, code]) => writesPassword(withoutUnusablePasswords(code))) ?? [];
   if (file !== undefined) return { kind: 'hasPasswords', file: inFolder(app, file) };
   const copies = /\binsert\s+into\b[^;']*\bselect\b[^;']*\bfrom\b[^;]*/gi;
   return doubtPasswords(
-    sql.map((each) => (each.hasRows ? describeSql(each.name, each.text.replaceAll(copies, '')) : each)),
+    sql.map((each) =>
+      each.hasRows ? describeSql(each.name, withoutUnusablePasswords(each.text.replaceAll(copies, ''))) : each,
+    ),
   );
 }
 

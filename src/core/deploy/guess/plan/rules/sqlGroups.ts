@@ -1,6 +1,7 @@
 /** Which SQL files belong together, and in which order they run. */
 import { basename, dirname, join } from 'node:path/posix';
-import { expandIncludes, hasSampleWord, isSampleData, numberedFolderOf } from '../../../sql/includes';
+import { expandIncludes, isSampleData, numberedFolderOf } from '../../../sql/includes';
+import { isMigration } from '../../../sql/migrations';
 import type { SqlFile } from '../../../sql/sqlFile';
 
 export interface SqlGroup {
@@ -23,19 +24,6 @@ function isComplete(files: readonly SqlFile[]): boolean {
   for (const { text } of files)
     for (const [, name = ''] of text.matchAll(/\bRENAME TO "?(\w+)/gi)) known.add(name.toLowerCase());
   return known.size > 0 && files.every(({ needs }) => needs.every((table) => known.has(table)));
-}
-
-export const isMigration = (file: SqlFile): boolean =>
-  (file.kind === 'tables' || file.kind === 'changes') &&
-  (numberedFolderOf(file) !== undefined || /migrat/i.test(file.name));
-
-/** With the numbered files among them that only move rows or drop tables, because the next migration may rely on those. */
-export function listMigrations(all: readonly SqlFile[]): SqlFile[] {
-  const folders = new Set(all.filter(isMigration).flatMap((file) => numberedFolderOf(file) ?? []));
-  const isStep = (file: SqlFile): boolean =>
-    folders.has(numberedFolderOf(file) ?? '') &&
-    (file.kind === 'other' || (file.kind === 'rows' && !hasSampleWord(file.name)));
-  return all.filter((file) => isMigration(file) || isStep(file));
 }
 
 export function withIncluded(files: readonly SqlFile[], all: readonly SqlFile[]): SqlFile[] {

@@ -1,13 +1,15 @@
 /** The SQL and the scripts that could create an app's tables, and which of them are likely to be meant. */
 import path from 'node:path';
-import type { SqlText } from '../../../../model/tables';
+import type { SqlNote, SqlText } from '../../../../model/tables';
 import { findCreatedTables, PASSWORD, type SqlFile } from '../../../sql/sqlFile';
 import type { TableFiles } from '../../facts/tableFiles';
 import { inFolder, type App } from './app';
 import type { Doubt } from './findings';
-import { groupBy, groupSql, listMigrations, sortSamples, tablesIn, withIncluded, type SqlGroup } from './sqlGroups';
+import { groupBy, groupSql, sortSamples, tablesIn, withIncluded, type SqlGroup } from './sqlGroups';
 import { expandIncludes, isSampleData, numberedFolderOf } from '../../../sql/includes';
-import { doubtIgnored, doubtRowsOfSql, isAsked, isIgnored } from './tableDoubts';
+import { listMigrations } from '../../../sql/migrations';
+import { findUndoing, type Undoing } from '../../../sql/undoing';
+import { doubtIgnored, doubtRowsOfSql, isAsked, isIgnored, withoutUnusablePasswords } from './tableDoubts';
 import { findCreationAtStart } from './tablesAtStart';
 import { findTableScripts, sourcesOf, writesBesideRecord, WRITES_ROWS, type TableScript } from './tableScripts';
 
@@ -16,6 +18,7 @@ export interface Candidate extends SqlGroup {
   readonly script?: TableScript;
   /** The texts of the files whose later changes are named. */
   readonly watched: ReadonlyMap<string, string>;
+  readonly notes?: readonly SqlNote[];
   /** As far as they are known. */
   readonly tables: readonly string[];
   readonly doubt: Doubt | undefined;
@@ -35,13 +38,28 @@ function doubtFitness(files: readonly SqlFile[]): Doubt | undefined {
   return files.some(({ name, hasRows }) => hasRows && /backup/i.test(name)) ? { kind: 'isBackup' } : undefined;
 }
 
+interface JudgedFiles extends TableFiles {
+  readonly undoing: ReadonlyMap<string, Undoing>;
+  readonly migrations: ReturnType<typeof listMigrations>;
+}
+
+function judgeFiles(files: TableFiles): JudgedFiles {
+  const undoing = findUndoing(files.sql);
+  const migrations = listMigrations(files.sql, undoing).filter(({ file }) => !isIgnored(file.name, files));
+  return { ...files, undoing, migrations };
+}
+
 /** `isDeclared`: the project has said that these create its tables. */
-function ofSql({ source, files: given }: SqlGroup, all: TableFiles, isDeclared = false): Candidate {
+function ofSql({ source, files: given }: SqlGroup, all: JudgedFiles, isDeclared = false): Candidate {
   const files = withIncluded(given, all.sql);
-  const watched = new Map(textsOf([...files, ...listMigrations(all.sql).filter(({ name }) => !isIgnored(name, all))]));
+  const watched = new Map(textsOf([...files, ...all.migrations.map(({ file }) => file)]));
+  const doubts = new Map(all.migrations.map(({ file, doubt }) => [file.name, doubt]));
+  const notes = [...watched.keys()]
+    .map((file): SqlNote => ({ file, doubt: all.undoing.has(file) ? 'mayUndo' : doubts.get(file) }))
+    .filter(({ doubt }) => doubt !== undefined);
   const names = files.map(({ name }) => name);
   const doubt = (isDeclared ? undefined : doubtFitness(files)) ?? doubtIgnored(names, all) ?? doubtRowsOfSql(files);
-  return { source, files, sql: expandIncludes(given, all.sql), watched, tables: tablesIn(files), doubt };
+  return { source, files, sql: expandIncludes(given, all.sql), watched, notes, tables: tablesIn(files), doubt };
 }
 
 const isNamedIn = (text: string, { name }: SqlFile): boolean => text.includes(path.posix.basename(name));
@@ -52,7 +70,8 @@ function doubtRows(
   read: readonly SqlFile[],
   steps: readonly (readonly [string, string])[],
 ): Doubt | undefined {
-  const [file] = steps.find(([, code]) => WRITES_ROWS.test(code) && PASSWORD.test(code)) ?? [];
+  const [file] =
+    steps.find(([, code]) => WRITES_ROWS.test(code) && PASSWORD.test(withoutUnusablePasswords(code))) ?? [];
   if (file !== undefined) return { kind: 'hasPasswords', file };
   const code = `${text}\n${called}`;
   const isSeed =
@@ -110,11 +129,12 @@ function narrow(all: readonly Candidate[], commands: string): readonly Candidate
 /** `mounted` are the files that PostgreSQL runs under Compose. If they create tables, the project has said what it wants. */
 export function findCandidates(
   app: App,
-  files: TableFiles,
+  given: TableFiles,
   mounted: readonly SqlFile[],
   ofCluster: ReadonlySet<string>,
 ): Candidates {
-  const { sql } = files;
+  const files = judgeFiles(given);
+  const { sql, undoing } = files;
   const sources = sourcesOf(app, files);
   const scripts = findTableScripts(app, sources, ofCluster).map((script) => ofScript(app, script, files));
   const isForRows = ({ script, tables, source }: Candidate): boolean =>
@@ -135,7 +155,7 @@ export function findCandidates(
   }
 
   const groups = [false, true].flatMap((ignores) =>
-    groupSql(sql.filter(({ name }) => isIgnored(name, files) === ignores)),
+    groupSql(sql.filter(({ name }) => isIgnored(name, files) === ignores && undoing.get(name) !== 'undoes')),
   );
   const all = [...groups.map((group) => ofSql(group, files)), ...scripts.filter((each) => !isForRows(each))];
   if (all.length === 0) return { all, likely: [], samples: [] };

@@ -23,6 +23,18 @@ export function doubtIgnored(names: readonly string[], all: TableFiles): Doubt |
   return file === undefined ? undefined : { kind: 'isIgnored', file };
 }
 
+/** Django's mark for an account with which nobody can log in, as a keyword or a key in code. */
+const UNUSABLE_PASSWORD = /\bpassword['"]?\s*[=:]\s*(?:"!"|'!'|make_password\(None\))(?!\s*[+%.])/g;
+/** The same in an INSERT of one row. */
+const ONE_ROW = /\binsert\s+into\s[^(;]{1,200}\(([^()]*)\)\s*values\s*\(((?:'[^']*'|\(\)|[^'()])*)\)(?!\s*,)/gi;
+
+export const withoutUnusablePasswords = (code: string): string =>
+  code.replaceAll(UNUSABLE_PASSWORD, '').replaceAll(ONE_ROW, (insert, columns: string, row: string) => {
+    const values = row.match(/(?:'[^']*'|[^',])+/g) ?? [];
+    const passwords = columns.split(',').flatMap((name, index) => (PASSWORD.test(name) ? [values[index]] : []));
+    return passwords.length > 0 && passwords.every((value) => value?.trim() === "'!'") ? '' : insert;
+  });
+
 /** An INSERT need not name its columns, so those of its table count. */
 export function doubtPasswords(files: readonly SqlFile[]): Doubt | undefined {
   const columns = files.flatMap(({ defines }) => defines).map((name) => name.split('.'));

@@ -14,7 +14,7 @@ import { isAsked, warnOfRowSecurity } from './tableDoubts';
 import { isRepeatable } from './tableScripts';
 import type { Offer } from './commands';
 import { doubtRelease } from './releaseDoubts';
-import { isMigration } from './sqlGroups';
+import { isMigration } from '../../../sql/migrations';
 
 export interface LayoutWithTables extends Layout {
   readonly tableFiles: TableFiles;
@@ -55,18 +55,17 @@ function proposeCandidates(app: App, { all, likely: fitting, samples }: Candidat
   const sent: Candidate[] = [];
 
   function toFinding(candidate: Candidate): Finding {
-    const { source, files, sql, script, watched, doubt } = candidate;
+    const { source, files, sql, script, watched, notes, doubt } = candidate;
     const isSample = samples.includes(candidate);
     const isChosen = isSample ? (answerTo(candidate) ?? isAgreed(candidate)) : chosen.includes(candidate);
-    if (!fitsInRequest([...(isChosen ? sent : []), candidate])) return leaveOut({ kind: 'largeSql', source });
-    if (isChosen) sent.push(candidate);
     const hasMigrations = fitting.includes(candidate) && doubt?.kind !== 'isIgnored' && files.some(isMigration);
-    return propose(app, idOf(candidate), {
+    const finding = propose(app, idOf(candidate), {
       step: {
         kind: 'tables',
         sql,
         script: script?.command,
         watched: isSample ? new Map() : watched,
+        notes: isSample ? undefined : notes,
         ...(hasMigrations && { hasMigrations }),
       },
       reason: {
@@ -85,6 +84,10 @@ function proposeCandidates(app: App, { all, likely: fitting, samples }: Candidat
           : undefined,
       isDone: isChosen && isAgreed(candidate) && app.found?.isReleased === true,
     });
+    if (!fitsInRequest([...(isChosen ? sent : []), candidate]))
+      return leaveOut({ kind: 'largeSql', source, line: { ...finding.proposal, isChosen: false } });
+    if (isChosen) sent.push(candidate);
+    return finding;
   }
 
   const listed = [...new Set([...likely, ...all])].filter((each, index) => index < MAX_LINES || chosen.includes(each));

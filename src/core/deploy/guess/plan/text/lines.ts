@@ -13,8 +13,26 @@ type Of<Kind extends Reason['kind']> = Reason & { readonly kind: Kind };
 /** Joins the sentences that are due. A line has no full stop at its end. */
 const sentences = (...parts: (string | false | undefined)[]): string => parts.filter(Boolean).join('. ');
 
-const describeDoubt = (doubt: Doubt | undefined, otherwise: string): string | undefined =>
-  doubt && `It is off by default, because ${say(DOUBTS, doubt)}. Without it, ${otherwise}`;
+type Offer = Pick<Line, 'whyOff' | 'otherwise'>;
+
+const describeDoubt = (doubt: Doubt | undefined, lack?: string): Offer =>
+  doubt === undefined
+    ? {}
+    : { whyOff: `It is off by default, because ${say(DOUBTS, doubt)}`, otherwise: lack && `Without it, ${lack}` };
+
+/** For the lines that become a comment in deis.jsonc while they are off. */
+function describeOffer(reason: Reason): Offer {
+  if (reason.kind === 'process') return describeDoubt(reason.doubt, 'no background job runs');
+  if (reason.kind === 'release') return describeDoubt(reason.doubt, 'no migration runs before a release');
+  if (reason.kind === 'tables') return describeDoubt(reason.doubt);
+  if (reason.kind !== 'folder' || !reason.isOnlyOffered) return {};
+  const { bucketClient } = reason;
+  return {
+    whyOff:
+      bucketClient && `It is off by default, because the app may store its uploads in a bucket with ${bucketClient}`,
+    otherwise: 'Without a shared folder, the files there are lost at each deploy',
+  };
+}
 
 const GROUPS: Readonly<Record<Group, (names: string) => string>> = {
   database: (names) => `Point ${names} to the database`,
@@ -87,15 +105,15 @@ function describeStore({ store, furtherNames, hasVector, ownServer, service, lib
   );
 }
 
-function describeFolder({ path, library, bucketClient, isOnlyOffered, lacksBucket }: Of<'folder'>): string {
+function describeFolder(folder: Of<'folder'>): string {
+  const { path, library, isOnlyOffered, lacksBucket } = folder;
+  const { whyOff, otherwise } = describeOffer(folder);
   const where = path === undefined ? ', whose path you have to enter' : ` at ${path}`;
   return sentences(
     `Shared folder${where}, ${library === undefined ? 'in place of a volume' : `for ${library}`}`,
-    isOnlyOffered &&
-      bucketClient !== undefined &&
-      `It is off by default, because the app may store its uploads in a bucket with ${bucketClient}. Add the folder if it does not`,
+    whyOff && `${whyOff}. Add the folder if it does not`,
     isOnlyOffered && lacksBucket && 'A shared folder needs a bucket, so run Add Shared Folder after the deploy',
-    isOnlyOffered && 'Without a shared folder, the files there are lost at each deploy',
+    otherwise,
   );
 }
 
@@ -106,7 +124,8 @@ function describeWebCount({ count, isStatic }: Of<'process'>): string | undefine
 }
 
 function describeProcess(process: Of<'process'>): string {
-  const { type, count, command, stopSeconds, doubt, replacement } = process;
+  const { type, count, command, stopSeconds, replacement } = process;
+  const { whyOff, otherwise } = describeOffer(process);
   const stop = stopSeconds === undefined ? '' : ` with ${stopSeconds} seconds to shut down`;
   const runs = command === undefined ? '' : `: ${showCommand(command)}`;
   return sentences(
@@ -114,7 +133,8 @@ function describeProcess(process: Of<'process'>): string {
     replacement &&
       `The Procfile's "${showCommand(replacement.command)}" replaces the Dockerfile's "${showCommand(replacement.replaced)}"`,
     type === 'web' && describeWebCount(process),
-    describeDoubt(doubt, 'no background job runs'),
+    whyOff,
+    otherwise,
   );
 }
 
@@ -133,7 +153,7 @@ function describeTables({ files, script, isSample, hasRows, doubt }: Of<'tables'
   return sentences(
     `${isSample ? 'Insert the sample data' : 'Create the tables'} ${how}, only while the database is empty`,
     hasRows && !isSample && 'That also inserts rows',
-    doubt && `It is off by default, because ${say(DOUBTS, doubt)}`,
+    describeDoubt(doubt).whyOff,
   );
 }
 
@@ -148,12 +168,10 @@ const LINES: Wording<Reason> = {
   store: describeStore,
   folder: describeFolder,
   process: describeProcess,
-  release: ({ command, note, doubt }) =>
-    sentences(
-      `Release command: ${showCommand(command)}`,
-      note,
-      describeDoubt(doubt, 'no migration runs before a release'),
-    ),
+  release(release) {
+    const { whyOff, otherwise } = describeOffer(release);
+    return sentences(`Release command: ${showCommand(release.command)}`, release.note, whyOff, otherwise);
+  },
   tables: describeTables,
   whichTables: ({ sources }) => `Ask which of these creates the tables: ${joinNames(sources)}`,
   paths: ({ prefixes, target, doubt, hiddenPages }) =>
@@ -185,5 +203,6 @@ const LINES: Wording<Reason> = {
 export const describeProposal = ({ reason, asks, ...line }: Proposal): Line => ({
   ...line,
   text: say(LINES, reason),
+  ...describeOffer(reason),
   ...(asks && { question: describeAsk(asks, line.id) }),
 });

@@ -1,5 +1,9 @@
 /** The one walk through a project's folders. It goes level by level, and says where it has stopped. */
-import type { Project } from './project';
+
+interface Listed {
+  /** Empty if there is no such folder. */
+  list(folder: string): Promise<readonly string[]>;
+}
 
 export interface WalkRules {
   readonly limits: { readonly folders: number; readonly depth?: number };
@@ -19,7 +23,7 @@ export interface Walked {
   readonly tooMany: string[];
 }
 
-export async function walk(project: Project, { limits, from = [''], enters, skips }: WalkRules): Promise<Walked> {
+export async function walk(project: Listed, { limits, from = [''], enters, skips }: WalkRules): Promise<Walked> {
   const found: Walked = { names: [], tooDeep: [], tooMany: [] };
   const waiting = [...from];
   for (const parent of waiting) {

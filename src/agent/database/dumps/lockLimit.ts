@@ -1,0 +1,40 @@
+/** The app's queries wait behind a statement that waits for a table. So a project's SQL may shorten that wait, but not lengthen it. */
+import { askDatabase, type Connection } from '../../apps/emptyDatabase';
+import { SECOND, sleep } from '../../system/timing';
+import { fallBackTo } from '../../system/unexpected';
+import { quoteText } from '../sql';
+import { starting } from './names';
+
+export const LOCK_SECONDS = 20;
+
+/** It takes one line. */
+export const LIMIT_WAITING = `SELECT pg_catalog.set_config('lock_timeout', '${LOCK_SECONDS}s', true) WHERE pg_catalog.current_setting('lock_timeout')::interval NOT BETWEEN '1ms' AND '${LOCK_SECONDS}s';`;
+
+const SHORT_LIMIT = starting(
+  String.raw`SET (?:LOCAL |SESSION )?lock_timeout\s*(?:=|TO)\s*'?([1-9]\d*)\s*(ms|s)?'?\s*;`,
+);
+
+export function mayLiftLimit(statement: string): boolean {
+  const [, amount, unit] = SHORT_LIMIT.exec(statement) ?? [];
+  if (amount !== undefined) return Number(amount) * (unit === 's' ? SECOND : 1) > LOCK_SECONDS * SECOND;
+  return /^RESET\s+ALL\b|^(?:SET|RESET|SELECT|DO)\b.*\block_timeout\b/is.test(statement);
+}
+
+/**
+ * A DO block or a function can lift the limit, and wait before it is set again. This cancels such a wait of the session that has `name`,
+ * and then resolves. It rejects when `signal` aborts.
+ */
+export async function cancelLongWait(
+  connection: Connection,
+  name: string,
+  signal: AbortSignal,
+  onFound: () => void,
+): Promise<void> {
+  const waiting = `FROM pg_catalog.pg_locks JOIN pg_catalog.pg_stat_activity USING (pid)
+    WHERE application_name = ${quoteText(name)} AND waitstart < pg_catalog.now() - interval '${LOCK_SECONDS + 1}s'`;
+  await sleep(LOCK_SECONDS * SECOND, signal);
+  while ((await askDatabase(connection, `SELECT pid ${waiting}`).catch(fallBackTo([]))).length === 0)
+    await sleep(SECOND, signal);
+  onFound();
+  await askDatabase(connection, `SELECT pg_catalog.pg_cancel_backend(pid) ${waiting}`);
+}

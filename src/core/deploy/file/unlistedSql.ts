@@ -1,0 +1,85 @@
+/** Finds the SQL files that would change an app's tables, but that `init` does not cover. They never run in an empty database. */
+import path from 'node:path';
+import { byNumbers, TABLE_LIMITS, type SqlDoubt, type SqlNote } from '../../model/tables';
+import type { FolderReader } from '../../ports/programs';
+import { walk } from '../source/walk';
+import { isSqlName, listMigrations, migrationFolderOf, SQL_SEARCH } from '../sql/migrations';
+import { describeSql, isInIgnored, type SqlFile } from '../sql/sqlFile';
+import { findUndoing } from '../sql/undoing';
+import type { AppFile, DeclaredApp } from './appFile';
+
+/** The files beyond it are only named. */
+const MAX_CHARACTERS = 8_000_000;
+
+export interface SqlProject {
+  readonly folders: FolderReader;
+  readonly top: string;
+  /** The files and folders that git ignores. */
+  readonly ignored: readonly string[];
+}
+
+/** For a file that may not run at all. Undefined: it is missing, too large or can't be read. */
+export const peek = async ({ folders, top }: SqlProject, file: string): Promise<string | undefined> =>
+  (await folders.readText(top, file).catch(() => undefined))?.replace(/^\uFEFF/, '');
+
+/** With a slash at its end, or empty for the top. */
+const placeOf = (given = '.'): string => path.posix.join(given, '/').replace(/^\.\/$/, '');
+
+/** The SQL of the project, without that in another app's folder or `init`. */
+async function readOwnSql(project: SqlProject, app: DeclaredApp, others: readonly DeclaredApp[]): Promise<SqlFile[]> {
+  const own = placeOf(app.folder);
+  const foreign = [
+    ...others.map(({ folder }) => placeOf(folder)).filter((place) => !own.startsWith(place)),
+    ...others.flatMap(({ init }) => init?.sql?.map((entry) => placeOf(entry)) ?? []),
+  ];
+  const list = (name: string) => project.folders.list(project.top, name).catch(() => []);
+  const names = (await walk({ list }, SQL_SEARCH)).names
+    .filter((name) => isSqlName(name) && !isInIgnored(name, project.ignored))
+    .filter((name) => !foreign.some((place) => `${name}/`.startsWith(place)))
+    .slice(0, TABLE_LIMITS.files)
+    .sort(byNumbers);
+  const files: SqlFile[] = [];
+  let characters = 0;
+  for (const name of names) {
+    const text = characters > MAX_CHARACTERS ? undefined : await peek(project, name);
+    characters += text?.length ?? 0;
+    files.push(describeSql(name, text, names));
+  }
+  return files;
+}
+
+/** `listed` are the files of `init`, and `covered` also has the names of those that it skips or includes. */
+export async function findUnlistedSql(
+  project: SqlProject,
+  { apps }: AppFile,
+  app: DeclaredApp,
+  { listed, covered }: { readonly listed: readonly SqlFile[]; readonly covered: ReadonlySet<string> },
+): Promise<{ file: SqlFile; note: SqlNote }[]> {
+  const others = apps.filter(({ key }) => key !== app.key);
+  const all = await readOwnSql(project, app, others);
+  const undoing = findUndoing(all);
+  const migrations = new Map(listMigrations(all, undoing).map(({ file, doubt }) => [file, doubt]));
+  const known = new Set(listed.flatMap(({ defines }) => defines));
+  // A file that creates the same tables again is a dump, or another version of the schema.
+  const isAddition = ({ kind, tables }: SqlFile): boolean =>
+    (kind === 'tables' || kind === 'changes') && !tables.some((table) => known.has(table));
+  const withDatabase = others.filter(({ database }) => database !== undefined && database !== false);
+  const own = placeOf(app.folder);
+  const isOnlyForApp = ({ name }: SqlFile): boolean =>
+    withDatabase.every(({ folder }) => name.startsWith(own) && !placeOf(folder).startsWith(own));
+
+  function doubtOf(file: SqlFile): SqlDoubt | undefined {
+    // A release command may apply the file itself.
+    const isSure = migrations.has(file) && app.release === undefined && isOnlyForApp(file);
+    return migrations.get(file) ?? (undoing.has(file.name) ? 'mayUndo' : isSure ? undefined : 'unlisted');
+  }
+  return all
+    .filter((file) => !covered.has(file.name) && (migrations.has(file) || isAddition(file)))
+    .map((file) => {
+      const doubt = doubtOf(file);
+      const isWanted = doubt === undefined || doubt === 'unlisted';
+      const entry = isWanted ? (migrationFolderOf(file.name) ?? file.name) : undefined;
+      const isNeeded = isWanted && migrations.has(file) && file.defines.some((name) => !known.has(name));
+      return { file, note: { file: file.name, doubt, entry, ...(isNeeded && { isNeeded }) } };
+    });
+}

@@ -1,0 +1,33 @@
+/** Divides the SQL files that a database lacks into those that one click may run, and those that the user has to pick. */
+import { describeEntries, SQL_DOUBTS } from '../../model/sqlNotes';
+import { textsOf, type OpenSqlFiles, type SqlDoubt, type SqlOffer, type Tables } from '../../model/tables';
+import { listEffects } from './statements';
+
+/** `open` may also have the files of `samples`. They are offered only together with a file that includes them. */
+export function offerSql(tables: Tables, open: OpenSqlFiles): SqlOffer {
+  const { notes = [], samples = [] } = tables;
+  const isListed = (file: string): boolean => !samples.some((each) => each.file === file);
+  const [lacking, unknown] = [open.added.filter(isListed), open.unknown.filter(isListed)];
+  const texts = textsOf(tables, [...unknown, ...lacking]);
+
+  function doubtOf(file: string): SqlDoubt | undefined {
+    const { doubt, entry } = notes.find((note) => note.file === file) ?? {};
+    return doubt ?? (entry === undefined || open.knowsUnlisted === true ? undefined : 'unlisted');
+  }
+  const doubtful = lacking.flatMap((file) => {
+    const doubt = doubtOf(file);
+    return doubt === undefined ? [] : { file, reason: SQL_DOUBTS[doubt] };
+  });
+  const included = samples.flatMap(({ file }) => {
+    const by = open.added.includes(file) ? texts.find(({ includes }) => includes === file) : undefined;
+    return by === undefined ? [] : { file, reason: `it may be sample data, although ${by.file} includes it` };
+  });
+  return {
+    added: lacking.filter((file) => doubtOf(file) === undefined),
+    unknown,
+    doubtful: [...doubtful, ...included],
+    withoutText: notes.flatMap(({ file, doubt }) => (doubt === 'tooLarge' || doubt === 'missing' ? file : [])),
+    ...listEffects([...texts, ...samples.filter(({ file }) => included.some((each) => each.file === file))]),
+    advice: describeEntries(notes.filter(({ file }) => lacking.includes(file))),
+  };
+}

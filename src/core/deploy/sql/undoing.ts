@@ -1,0 +1,119 @@
+/** Which SQL files undo others although their names don't say so. They are judged by their statements, and by their place among the rest. */
+import { basename, dirname } from 'node:path/posix';
+import { isSampleData } from './includes';
+import type { SqlFile } from './sqlFile';
+import { listStatements, losesData, onlyRemove, type Statement } from './statements';
+
+/** In a database with tables, both run only if the user picks them. An empty one has no data to lose, so it gets a file that only may undo. */
+export type Undoing = 'undoes' | 'mayUndo';
+
+interface Step {
+  readonly file: SqlFile;
+  /** The folder that has the step. */
+  readonly folder: string;
+  /** Its name without the direction. */
+  readonly title: string;
+  readonly number: string | undefined;
+  readonly statements: readonly Statement[];
+  readonly onlyRemoves: boolean;
+}
+
+const NUMBER = /^[vu]?0*(\d+(?:[._-]\d+)*)(?![a-z\d])|^[vu]?0*(\d+)/i;
+const DIRECTION = /(?:^|[._-])(?:up|do|down|undo|rollback|revert)(?=\.|$)/gi;
+/** People give such numbers to scripts that are no steps. */
+const FIRST_OR_LAST = /^(?:0|9{2,})$/;
+const DROPS_ALL = /\bdrop (?:owned |schema (?:if exists )?public\b)/;
+
+function toStep(file: SqlFile): Step {
+  const titleOf = (name: string): string =>
+    basename(name)
+      .replace(/\.\w*sql$/i, '')
+      .replaceAll(DIRECTION, '');
+  const hasOwnFolder =
+    titleOf(file.name) === '' || (!NUMBER.test(titleOf(file.name)) && NUMBER.test(basename(dirname(file.name))));
+  const place = hasOwnFolder ? dirname(file.name) : file.name;
+  const [, whole, start] = NUMBER.exec(titleOf(place)) ?? [];
+  const statements = /drop|truncate|delete|update/i.test(file.text) ? listStatements(file.text) : [];
+  return {
+    file,
+    folder: `${dirname(place)}/`,
+    title: titleOf(place),
+    number: whole ?? start,
+    statements,
+    onlyRemoves: onlyRemove(statements) && !/^[ \t]*\\i/m.test(file.text),
+  };
+}
+
+function groupSteps(steps: readonly Step[], keyOf: (step: Step) => string): (step: Step) => readonly Step[] {
+  const groups = new Map<string, Step[]>(steps.map((step) => [keyOf(step), []]));
+  for (const step of steps) groups.get(keyOf(step))?.push(step);
+  return (step) => groups.get(keyOf(step)) ?? [];
+}
+
+/** Whether it only removes things, and among them one that `other` has made. */
+function reverses({ onlyRemoves, statements }: Step, { file }: Step): boolean {
+  const made = new Set([...file.defines, ...file.fills].map((name) => name.replace(/.*\./, '')));
+  return onlyRemoves && statements.some(({ bare }) => bare.split(/[^\p{L}\w]+/u).some((word) => made.has(word)));
+}
+
+/** `files` are in the order of their names, and include the downward ones. */
+export function findUndoing(files: readonly SqlFile[]): Map<string, Undoing> {
+  const all = files.map(toStep);
+  const isDownward = ({ file }: Step): boolean => file.isDownward;
+  const steps = all.filter((step) => !isDownward(step) && step.file.flaw === undefined);
+  const keyOf = ({ number, title }: Step): string => number ?? title;
+  const [withKey, downwardOf] = [groupSteps(steps, keyOf), groupSteps(all.filter(isDownward), keyOf)];
+  const numbered = steps.filter(({ number }) => number !== undefined);
+  const sequenceAt = groupSteps(numbered, ({ folder }) => folder);
+  const folders = [...new Set(numbered.map(({ folder }) => folder))];
+  const twinsOf = (step: Step): Step[] =>
+    withKey(step).filter(
+      (twin) => step.number !== undefined && twin !== step && (twin.folder === step.folder || !isSampleData(twin.file)),
+    );
+  const isBelow = (step: Step, folder: string): boolean => step.folder !== folder && step.folder.startsWith(folder);
+
+  /** A folder whose first file reverses its twin elsewhere mirrors that one's folder, whatever its other files do. */
+  function isMirror(step: Step): boolean {
+    const [first = step] = sequenceAt(step);
+    const mirrored = twinsOf(first).find(
+      (twin) => twin.folder !== first.folder && !isBelow(twin, first.folder) && reverses(first, twin),
+    );
+    return mirrored !== undefined && twinsOf(step).some(({ folder }) => folder === mirrored.folder);
+  }
+  const mirrors = new Set(numbered.filter(isMirror));
+
+  function judgeUnnumbered(step: Step): Undoing | undefined {
+    const { onlyRemoves, statements } = step;
+    const dropsTables = statements.some(({ bare }) => /\bdrop (?:table|schema|owned) /.test(bare));
+    const isBesideSequence = folders.some((folder) => step.folder.startsWith(folder));
+    if (onlyRemoves && (dropsTables || isBesideSequence)) return 'undoes';
+    return onlyRemoves || statements.some(losesData) ? 'mayUndo' : undefined;
+  }
+
+  function judgeNumbered(step: Step, twins: readonly Step[]): Undoing | undefined {
+    if (twins.some((twin) => reverses(step, twin) && !isBelow(twin, step.folder))) return 'undoes';
+    if (twins.some(({ title, folder }) => title === step.title && isBelow(step, folder))) return 'mayUndo';
+    if (!step.onlyRemoves && !step.statements.some(losesData)) return undefined;
+    const sequence = sequenceAt(step);
+    // Another folder may have a sequence of its own, whose numbers are the same by chance.
+    const hasOwnTables = sequence.some(({ file }) => file.kind === 'tables');
+    const isRival = (twin: Step): boolean =>
+      (twin.folder === step.folder || !hasOwnTables) && (step.onlyRemoves || !twin.onlyRemoves);
+    const isOutside =
+      (step.onlyRemoves && FIRST_OR_LAST.test(step.number ?? '')) ||
+      (sequence.every(({ onlyRemoves }) => onlyRemoves) && folders.some((folder) => isBelow(step, folder)));
+    const dropsAll = step.statements.some(({ bare }) => DROPS_ALL.test(bare));
+    return twins.some(isRival) || isOutside || dropsAll ? 'mayUndo' : undefined;
+  }
+
+  function judge(step: Step): Undoing | undefined {
+    if (mirrors.has(step)) return 'undoes';
+    const twins = twinsOf(step).filter((twin) => !mirrors.has(twin));
+    const isForward = downwardOf(step).some(({ title }) => twins.length === 0 || title === step.title);
+    if (isForward && !twins.some(({ title }) => title === step.title)) return undefined;
+    return step.number === undefined ? judgeUnnumbered(step) : judgeNumbered(step, twins);
+  }
+  return new Map(
+    steps.flatMap((step) => [judge(step)].flatMap((verdict) => (verdict ? [[step.file.name, verdict]] : []))),
+  );
+}

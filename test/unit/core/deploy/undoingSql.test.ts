@@ -1,0 +1,102 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { SchemaAdapter } from '../../../../src/agent/database/dumps/adaptSchema';
+import { withoutUnusablePasswords } from '../../../../src/core/deploy/guess/plan/rules/tableDoubts';
+import { describeSql } from '../../../../src/core/deploy/sql/sqlFile';
+import { listEffects } from '../../../../src/core/deploy/sql/statements';
+import { findUndoing } from '../../../../src/core/deploy/sql/undoing';
+
+const ADD = 'ALTER TABLE users ADD COLUMN fax text;';
+const DROP = 'BEGIN;\nALTER TABLE users DROP COLUMN fax;\nCOMMIT;';
+
+/** Each file has its text, and its verdict if it has one. All are beside `m/001_users.sql`. */
+const PROJECTS: Record<string, Record<string, [text: string, verdict?: string]>> = {
+  'a twin in the same folder': { 'm/002_fax.sql': [ADD], 'm/002_fax_reverse.sql': [DROP, 'undoes'] },
+  'a twin in the folder of its step': { 'm/002_fax/up.sql': [ADD], 'm/002_fax/back.sql': [DROP, 'undoes'] },
+  'a folder that mirrors the steps': {
+    'm/002_no_fax.sql': [DROP],
+    'zurueck/001.sql': ['DROP TABLE users;', 'undoes'],
+    'zurueck/002.sql': [ADD, 'undoes'],
+  },
+  'a twin below that brings a column back': {
+    'm/002_no_fax.sql': [DROP],
+    'm/rollbacks/002_no_fax.sql': [ADD, 'mayUndo'],
+  },
+  'two steps of one day': { 'm/20240105_a.sql': ['CREATE TABLE a ();'], 'm/20240105_b.sql': [DROP, 'mayUndo'] },
+  'the same number in another sequence': { 'm/002_no_fax.sql': [DROP], 'stats/002_a.sql': ['CREATE TABLE a ();'] },
+  "Flyway's undo": { 'm/V2__no_fax.sql': [DROP], 'm/U2__no_fax.sql': [ADD] },
+  'a downward twin without numbers': { 'm/no_fax.up.sql': [DROP], 'm/no_fax.down.sql': [ADD] },
+  'a third file beside a pair': {
+    'm/002_fax.up.sql': [ADD],
+    'm/002_fax.down.sql': [DROP],
+    'm/002_oops.sql': [DROP, 'undoes'],
+  },
+  'scripts outside the sequence': {
+    'm/999_wipe.sql': ['TRUNCATE users;', 'mayUndo'],
+    'm/all.sql': ["DO $$ BEGIN EXECUTE 'DROP TABLE ' || 'users'; END $$;", 'undoes'],
+    'm/fresh.sql': ['DROP TABLE users; CREATE TABLE users (id int);', 'mayUndo'],
+    'm/views.sql': ['DROP VIEW IF EXISTS a CASCADE; CREATE VIEW a AS SELECT 1;'],
+    'm/setup.sql': ['DROP SCHEMA public CASCADE;\n\\i 001_users.sql', 'mayUndo'],
+  },
+};
+
+describe('A SQL file that undoes another', () => {
+  for (const [title, project] of Object.entries(PROJECTS))
+    it(`is judged by its place: ${title}`, () => {
+      const files = Object.entries<(typeof project)[string]>({
+        'm/001_users.sql': ['CREATE TABLE users (id int);'],
+        ...project,
+      });
+      const names = files.map(([name]) => name);
+      assert.deepEqual(
+        [...findUndoing(files.map(([name, [text]]) => describeSql(name, text, names)))],
+        files.flatMap(([name, [, verdict]]) => (verdict === undefined ? [] : [[name, verdict]])),
+      );
+    });
+});
+
+describe('The statements of a new SQL file', () => {
+  const effectsOf = (text: string) => listEffects([{ file: 'a.sql', firstLine: 1, text }]);
+
+  it('are shown if they drop or empty something', () => {
+    const shown = [
+      'ALTER TABLE "a;b" ADD c int, DROP d',
+      'WITH old AS (DELETE FROM a RETURNING *) INSERT INTO b TABLE old',
+      'DO $x$ BEGIN TRUNCATE a; END $x$',
+      'UPDATE a SET b = NULL',
+    ];
+    const others = [
+      "-- It's no DROP TABLE a;\nINSERT INTO a VALUES ('; DROP TABLE a', E'\\'; DROP TABLE a')",
+      'ALTER TABLE a ADD FOREIGN KEY (b) REFERENCES b ON DELETE CASCADE',
+      'CREATE FUNCTION f() RETURNS void AS $$ BEGIN NULL; DELETE FROM a; END $$ LANGUAGE plpgsql',
+      "UPDATE a SET b = 'c'",
+      "COPY a FROM stdin;\nit's; DROP TABLE a\n\\.\n",
+    ];
+    assert.deepEqual(
+      effectsOf([...others, ...shown].join(';\n')).removing.map(({ statement }) => statement),
+      shown,
+    );
+    assert.match(
+      effectsOf(`ALTER TABLE a ${'ADD b int, '.repeat(50)}DROP COLUMN c`).removing[0]?.statement ?? '',
+      /^ALTER TABLE a .{0,80} … DROP COLUMN c/,
+    );
+  });
+
+  it('are named if they are changed or left out, without their strings', async () => {
+    const text = `BEGIN;\nCREATE INDEX CONCURRENTLY ON a (b);\nCREATE ROLE ann PASSWORD 'secret';\nSET lock_timeout = 0;\nSET lock_timeout = '2s';\nDROP TABLE usrs;\nCOMMIT;`;
+    const [full, empty] = [new SchemaAdapter('own', true), new SchemaAdapter('own', false)];
+    for (const adapter of [full, empty]) await adapter.add({ file: '2.sql', firstLine: 1, text });
+    assert.deepEqual(full.warnings.join().match(/(?<=line )\d/g), ['2', '3', '4']);
+    assert.doesNotMatch([...full.warnings, ...full.notes].join(), /secret/);
+    assert.equal(full.statements.at(-1)?.text, 'DROP TABLE usrs;');
+    assert.deepEqual(empty.warnings, []);
+  });
+});
+
+it("Django's unusable password is no password", () => {
+  const insert = (value: string): string => `INSERT INTO u (name, password, at) VALUES ('a,b', ${value}, now())`;
+  for (const code of ['create(password="!")', "create(**{'password': '!'})", insert("'!'")])
+    assert.doesNotMatch(withoutUnusablePasswords(code), /password/);
+  for (const code of ['create(password="!x")', 'create(password="!" + x)', insert("'x'"), `${insert("'!'")}, (1)`])
+    assert.equal(withoutUnusablePasswords(code), code);
+});

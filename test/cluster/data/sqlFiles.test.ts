@@ -1,6 +1,6 @@
 /** The second change of an app's tables. `unit/deploys/laterSql` tests the questions of the window. */
 import assert from 'node:assert/strict';
-import { cpSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { it } from 'node:test';
 import type { DeployQuestions } from '../../../src/core/deploy/flow/shared/caller';
 import { MINUTE } from '../../../src/core/model/measures';
@@ -97,5 +97,23 @@ it('A new SQL file changes the tables of a running app', { timeout: 20 * MINUTE 
     await operator.databases.add(id, APP, context);
     const { offered, page: renewed } = await deploy('user');
     assert.deepEqual([offered, renewed], [[], '200 0221']);
+  });
+
+  await step('a site with one schema.sql in its deis.jsonc gets its second column', async () => {
+    await operator.databases.destroy(id, APP, context);
+    await operator.databases.add(id, APP, context);
+    rmSync(`${folder}/migrations`, { recursive: true });
+    write('deis.jsonc', JSON.stringify({ apps: { site: { database: true, init: { sql: ['schema.sql'] } } } }));
+    write('schema.sql', "CREATE TABLE contacts (name text);\nINSERT INTO contacts VALUES ('Bonn');\n");
+    write('app.py', codeReading('name'));
+    assert.equal((await deploy('program')).page, '200 Bonn');
+
+    mkdirSync(`${folder}/migrations`);
+    write(PHONE, `SET lock_timeout = 0;\n${addPhone}`);
+    write('migrations/reset.sql', 'DROP TABLE contacts;\n');
+    write('app.py', codeReading('name || phone'));
+    const { offered, warnings, page: changed } = await deploy('user');
+    assert.deepEqual([offered, changed], [[PHONE], '200 Bonn0221']);
+    assert.match(warnings, /at most 20 seconds[^]*not applied migrations\/reset.sql[^]*Add "migrations\/"/);
   });
 });

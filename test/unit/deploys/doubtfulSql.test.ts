@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, it } from 'node:test';
-import { ALL, askedIn, textOf, type Files } from './computer';
-import { APPLY, deployWithSql, MAIL, PHONE, USERS, WAYS, withInit } from './sqlSite';
+import { ALL, textOf, type Files } from './computer';
+import { APPLY, askedAboutSql, deployWithSql, MAIL, PHONE, USERS, WAYS, withInit } from './sqlSite';
 
 const SCHEMA = { 'schema.sql': 'CREATE TABLE users (id int);' };
 const CHOOSE = 'Choose Files';
@@ -36,7 +36,7 @@ for (const [writesAppFile, how] of WAYS) {
       await site.deploy(CHOOSE, 'rollbacks/002');
       assert.deepEqual(applied, ['002_phone.sql', 'rollbacks/002_phone.sql']);
       await site.deploy('Dismiss');
-      assert.deepEqual(askedIn(await site.deploy()), []);
+      assert.deepEqual(askedAboutSql(await site.deploy()), []);
     });
 
     it('does not run in an empty database, which is said', async (t) => {
@@ -73,7 +73,7 @@ for (const [writesAppFile, how] of WAYS) {
           assert.equal(line.test(text), writesAppFile);
         }
         assert.equal(line.test(textOf(await site.deployQuickly(), 'dialog')), writesAppFile);
-        assert.deepEqual([site.applied, askedIn(await site.deploy())], [['002_phone.sql'], []]);
+        assert.deepEqual([site.applied, askedAboutSql(await site.deploy())], [['002_phone.sql'], []]);
       });
 
     for (const [first, later] of [
@@ -115,7 +115,7 @@ for (const [writesAppFile, how] of WAYS) {
       });
       computer.write({ ...large('002', 600_000), ...large('003', 600_000), ...large('004', 1_100_000) });
       const text = textOf(await computer.push('shop'));
-      assert.match(text, /002.sql and migrations\/003.sql are new[^]*004.sql.*more than 1 MB/);
+      assert.match(text, /002.sql, migrations\/003.sql are new[^]*004.sql.*more than 1 MB/);
       assert.match(textOf(await deploy(APPLY), 'error'), /choose fewer/);
       await deploy(CHOOSE, '002');
       await deploy(APPLY);
@@ -134,7 +134,7 @@ for (const [writesAppFile, how] of WAYS) {
     it('is named when the tables are created, and does not become new', async (t) => {
       const { first, applied, deploy } = await deployWithSql(t, INIT, writesAppFile);
       assert.match(textOf(first.shown), /db\/init.sql includes db\/countries.sql, but that file has not run/);
-      assert.deepEqual([first.applied, askedIn(await deploy()), applied], [['schema.sql'], [], []]);
+      assert.deepEqual([first.applied, askedAboutSql(await deploy()), applied], [['schema.sql'], [], []]);
     });
 
     it('is named with the new file that includes it, and runs in its place if the user picks it', async (t) => {
@@ -168,10 +168,10 @@ describe('With deis.jsonc,', () => {
       'migrations/R__view.sql': 'CREATE OR REPLACE VIEW one AS SELECT 1;',
       'migrations/V2__index.sql': 'CREATE INDEX ON users (id);',
       'migrations/V1__types.sql': "CREATE TYPE mood AS ENUM ('a');",
-      'migrations/tables.sql': 'CREATE TABLE users (id int, mood mood);',
+      'migrations/world.sql': 'CREATE TABLE users (id int, mood mood);',
       ...withInit({ sql: ['migrations/'] }),
     });
-    assert.deepEqual(first.applied, ['V1__types.sql', 'tables.sql', 'V2__index.sql', 'R__view.sql']);
+    assert.deepEqual(first.applied, ['V1__types.sql', 'world.sql', 'V2__index.sql', 'R__view.sql']);
   });
 
   it('a file outside "init" has to be picked if the record is of version 0.8.0, which may have seen it', async (t) => {

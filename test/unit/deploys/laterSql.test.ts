@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { SchemaAdapter } from '../../../src/agent/database/dumps/adaptSchema';
-import { askedIn, CLUSTER, textOf, type Files } from './computer';
+import { CLUSTER, textOf, type Files } from './computer';
 import { CRASHES } from './memoryCluster';
-import { APPLY, deployWithSql, MAIL, PHONE, USERS, WAYS, withInit } from './sqlSite';
+import { APPLY, askedAboutSql, deployWithSql, MAIL, PHONE, USERS, WAYS, withInit } from './sqlSite';
 
 for (const [writesAppFile, how] of WAYS)
   describe(`A new SQL file, ${how},`, () => {
@@ -17,7 +17,7 @@ for (const [writesAppFile, how] of WAYS)
       assert.deepEqual([applied, code()], [[], 'old']);
 
       assert.doesNotMatch(textOf(await deploy(APPLY), 'notification'), /\.sql/);
-      assert.deepEqual(askedIn(await deploy()), []);
+      assert.deepEqual(askedAboutSql(await deploy()), []);
       computer.write({ 'migrations/002_phone.sql': 'ALTER TABLE users ADD COLUMN mobile text;' });
       assert.match(textOf(await deploy(), 'notification'), /002_phone.sql has changed/);
       assert.deepEqual([applied, code()], [['002_phone.sql', '003_mail.sql'], 'new']);
@@ -50,7 +50,7 @@ for (const [writesAppFile, how] of WAYS)
       await deploy(APPLY);
       computer.remove(CRASHES, ...Object.keys(PHONE));
       computer.write({ 'migrations/002_add_phone.sql': Object.values(PHONE).join() });
-      assert.deepEqual([askedIn(await deploy()), code()], [[], 'new']);
+      assert.deepEqual([askedAboutSql(await deploy()), code()], [[], 'new']);
     });
 
     it('is offered beside a schema that has its change too', async (t) => {
@@ -94,7 +94,7 @@ for (const [writesAppFile, how] of WAYS)
       database.record = backup;
       await deploy(APPLY);
       Object.assign(database, { tables: 0, record: [] });
-      assert.deepEqual(askedIn(await deploy()), []);
+      assert.deepEqual(askedAboutSql(await deploy()), []);
       assert.deepEqual(applied, ['002_phone.sql', '002_phone.sql', '001_users.sql', '002_phone.sql']);
     });
 
@@ -139,7 +139,7 @@ for (const [writesAppFile, how] of WAYS)
       const { applied, deploy } = await upgraded(t);
       assert.match(textOf(await deploy('Choose Files')), /does not know whether the database has got/);
       await deploy('Mark as Applied');
-      assert.deepEqual([askedIn(await deploy()), applied], [[], []]);
+      assert.deepEqual([askedAboutSql(await deploy()), applied], [[], []]);
     });
 
     it('can be applied one by one', async (t) => {
@@ -157,7 +157,7 @@ for (const [writesAppFile, how] of WAYS)
     });
 
     it('bring no question if there is only one', async (t) => {
-      assert.deepEqual(askedIn(await (await upgraded(t, USERS)).deploy()), []);
+      assert.deepEqual(askedAboutSql(await (await upgraded(t, USERS)).deploy()), []);
     });
   });
 

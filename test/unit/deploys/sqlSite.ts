@@ -4,7 +4,7 @@ import type { ApplySchema } from '../../../src/agent/apps/schemaOptions';
 import { updateApp } from '../../../src/agent/cluster/records';
 import { AgentError } from '../../../src/agent/errors';
 import { DATABASE_PROXY } from '../../../src/protocol/database/server';
-import { answering, Computer, type Files } from './computer';
+import { answering, askedIn, Computer, type Files, type Shown } from './computer';
 import { MemoryCluster } from './memoryCluster';
 
 const APP = {
@@ -20,7 +20,7 @@ export const withInit = (init: object): Files => ({
 export const APPLY = 'Apply and Deploy';
 
 /** An app whose first deploy has applied `files`. `applied` has only the later ones. */
-export async function deployWithSql(t: TestContext, files: Files, writesAppFile = true, ...firstAnswers: string[]) {
+export async function deployWithSql(t: TestContext, files: Files, writesAppFile = true, answer?: string) {
   const cluster = await MemoryCluster.start(t);
   const computer = new Computer(t, cluster, { ...APP, ...files, code: 'old' });
   computer.writesAppFile = writesAppFile;
@@ -49,7 +49,8 @@ export async function deployWithSql(t: TestContext, files: Files, writesAppFile 
     };
     Object.assign(node.agent, { applySchema });
   }
-  const shown = await computer.deploy('', answering('Deploy', ...firstAnswers));
+  const confirm = answering('Deploy');
+  const shown = await computer.deploy('', (asked) => confirm(asked) ?? asked.choices.find((each) => each === answer));
   const first = { shown, applied: applied.splice(0) };
   computer.write({ code: 'new' });
   const deploy = (...answers: string[]) => computer.deploy('', answering(...answers));
@@ -68,6 +69,10 @@ export async function deployWithSql(t: TestContext, files: Files, writesAppFile 
     code: () => cluster.running('shop')?.code,
   };
 }
+
+/** All that is asked or told about SQL. */
+export const askedAboutSql = (shown: readonly Shown[]): Shown[] =>
+  askedIn(shown).filter(({ text }) => /sql/i.test(text));
 
 /** A user gets deis.jsonc at the first deploy, unless she leaves it out. */
 export const WAYS = [

@@ -5,9 +5,9 @@ import { AgentError } from '../../../src/agent/errors';
 import type { SqlText } from '../../../src/core/model/tables';
 import { DATABASE_PROXY } from '../../../src/protocol/database/server';
 import { updateApp } from '../../../src/agent/cluster/records';
-import { answering, askedIn, CLUSTER, Computer, textOf, type Files } from './computer';
+import { answering, CLUSTER, Computer, textOf, type Files } from './computer';
 import { CRASHES, MemoryCluster } from './memoryCluster';
-import { WAYS } from './sqlSite';
+import { askedAboutSql, WAYS } from './sqlSite';
 
 const APP = {
   Dockerfile: 'FROM base\nCOPY . .\nEXPOSE 80\nCMD ["serve"]\n',
@@ -58,6 +58,39 @@ describe('The "init" command of a deis.jsonc', () => {
     assert.doesNotMatch(textOf(await computer.deploy()), skipped);
     computer.write(fileOf({ command: 'create all' }));
     assert.match(textOf(await computer.push('shop')), skipped);
+  });
+
+  /** Its script prints `output`, and leaves that many tables. */
+  async function withPush(t: TestContext, output: string, tables: number, files: Files = {}) {
+    const site = { database: true, init: { command: 'npx drizzle-kit push' } };
+    const { cluster, computer } = await startApp(t, {
+      'package.json': '{ "dependencies": { "pg": "8", "drizzle-orm": "0", "drizzle-kit": "0" } }',
+      'drizzle.config.ts': "export default { dialect: 'postgresql', schema: './schema.ts' };",
+      'schema.ts': "export const notes = pgTable('notes', {});",
+      'deis.jsonc': JSON.stringify({ apps: { site } }),
+      ...files,
+    });
+    const isScript = (command = ''): boolean => command.includes('--attach');
+    const hasRun = (): boolean => cluster.nodes.nodes.some(({ commands }) => commands.some(isScript));
+    for (const node of cluster.nodes.nodes) {
+      const get = (): string => (isScript(node.commands.at(-1)) ? output : `${hasRun() ? tables : 0}`);
+      Object.assign(node, { program: Object.defineProperty({ code: 0 }, 'output', { get }) });
+    }
+    return { computer, shown: await computer.deploy('', answering('Deploy')) };
+  }
+
+  it('has its error quoted if it exits with 0, and leaves the database empty', async (t) => {
+    const { shown } = await withPush(t, 'Pulling schema\nerror: syntax error at or near "("', 0);
+    assert.match(textOf(shown, 'error'), /still empty.*"error: syntax error at or near/);
+    assert.doesNotMatch(textOf(shown, 'error'), /DATABASE_URL/);
+  });
+
+  it('is known to have pushed the schema after a first release that did not start', async (t) => {
+    const { computer } = await withPush(t, 'Changes applied', 1, { [CRASHES]: '' });
+    computer.remove(CRASHES);
+    const text = textOf(await computer.deploy('', answering('Deploy')));
+    assert.match(text, /is running/);
+    assert.doesNotMatch(text, /schema (?:may have|has) changed/);
   });
 });
 
@@ -169,7 +202,7 @@ for (const [writesAppFile, how] of WAYS)
       const { computer, applied } = await start(t, { ...SCHEMA, 'other.sql': NOTES });
       await computer.deploy('', answering('Deploy', 'schema.sql'));
       assert.deepEqual(applied, ['schema.sql']);
-      assert.deepEqual(askedIn(await computer.deploy()), []);
+      assert.deepEqual(askedAboutSql(await computer.deploy()), []);
     });
 
     it('is not applied for a program if there are several, and the deploy goes on', async (t) => {
@@ -186,7 +219,7 @@ for (const [writesAppFile, how] of WAYS)
         await computer.deploy('', (shown) =>
           shown.choices.find((each) => /^(?:\S+ )?Deploy/.test(each) || each.startsWith(answer)),
         );
-        assert.deepEqual(askedIn(await computer.deploy()), []);
+        assert.deepEqual(askedAboutSql(await computer.deploy()), []);
         assert.deepEqual(applied, files);
       });
 

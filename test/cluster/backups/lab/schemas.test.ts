@@ -5,7 +5,7 @@ import { COUNT_RELATIONS } from '../../../../src/agent/apps/emptyDatabase';
 import { readSqlRecord } from '../../../../src/agent/apps/sqlRecord';
 import { applySchema } from '../../../../src/agent/database/dumps/applySchema';
 import { ALLOW_MODDATETIME } from '../../../../src/agent/database/moddatetime';
-import { runSql, SOCKET_ENV } from '../../../../src/agent/database/sql';
+import { runSql, SOCKET_ENV, whileHolding } from '../../../../src/agent/database/sql';
 import { mountBackupPrograms } from '../../rig/s3Server';
 import { addDatabase, DEADLINE, dump, query, restoreFrom, startPostgres, stopPostgres } from './lab';
 
@@ -191,6 +191,27 @@ describe('A later SQL file', () => {
     await assert.rejects(applyLater("ALTER TYPE mood ADD VALUE 'a'; SELECT 'a'::mood;"), /a file of its own/);
     assert.equal(await query(app, 'TABLE notes'), 'Köln; \\!');
     assert.deepEqual(await linesOf(), [FIRST]);
+  });
+
+  it('fails if it drops a table that does not exist', async () => {
+    await assert.rejects(applyLater('DROP TABLE usrs;'), /"usrs" does not exist/);
+  });
+
+  it('may shorten the wait for a lock, but not lengthen it', async () => {
+    const settings = ['SET lock_timeout = 0', "SET lock_timeout TO '1h'", 'RESET ALL', "SET lock_timeout = '2s'"];
+    const note = "INSERT INTO old (wait) VALUES (current_setting('lock_timeout'));";
+    const called = `SELECT pg_catalog.set_config('lock_timeout', '0', false); ${note}`;
+    await applyLater(`ALTER TABLE old ADD wait text; ${settings.map((each) => `${each}; ${note}`).join('')} ${called}`);
+    assert.equal(await query(app, 'SELECT wait FROM old'), '20s\n20s\n20s\n2s\n20s');
+  });
+
+  it('gives up its wait for a lock even if a block has lifted the limit', async () => {
+    const block = 'DO $$ BEGIN SET lock_timeout = 0; ALTER TABLE notes ADD phone int; END $$;';
+    await whileHolding(
+      'BEGIN; LOCK public.notes IN ACCESS SHARE MODE;',
+      { database: app.name, timeoutMs: 40_000 },
+      () => assert.rejects(applyLater(block), /Line 1 of 2.sql failed: .*lock timeout.*held the table for 20 seconds/),
+    );
   });
 
   it('does not run if the record has changed since it was read', async () => {

@@ -23,11 +23,12 @@ const RUNS_AGAIN =
   "Each deploy repeats the script while the app's database is empty, so first make sure that it connects with DATABASE_URL.";
 
 function describeSkipped(
-  { app, data, tables: { hashes, notes = [] } }: Release,
+  { app, data, tables: { sql, hashes, notes = [] } }: Release,
   settled?: ReadonlySet<string>,
 ): string | undefined {
-  // These would not have run anyway.
-  const isDoubtful = (file: string): boolean => notes.some((each) => each.file === file && each.doubt !== undefined);
+  // No database gets these unasked.
+  const isDoubtful = (file: string): boolean =>
+    notes.some((each) => each.file === file && each.doubt !== undefined) && !sql.some((each) => each.file === file);
   const changed = Object.keys(hashes).filter(
     (file) =>
       !settled?.has(file) && !isDoubtful(file) && ![SKIPPED_HASH, app.tableHashes?.[file]].includes(hashes[file]),

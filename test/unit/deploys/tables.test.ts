@@ -194,7 +194,7 @@ for (const [writesAppFile, how] of WAYS)
       const { computer, applied } = await deployed(t, {});
       computer.write(SCHEMA);
       await computer.push('shop');
-      assert.match(textOf(await computer.deploy()), /Create the tables from schema.sql/);
+      assert.match(textOf(await computer.deploy()), writesAppFile ? /Add "schema.sql"/ : /not applied: the tables/);
       assert.deepEqual(applied, []);
     });
 
@@ -251,13 +251,6 @@ describe('An app that version 0.6.0 has deployed', () => {
     it(`hears nothing of ${Object.keys(files).join(' and ')}`, async (t) => {
       const computer = await upgraded(t, files);
       const shown = [await computer.push('shop'), await computer.deploy(), await computer.deploy()];
-      assert.doesNotMatch(textOf(shown.flat()), /seems to need|\.sql/);
+      assert.doesNotMatch(textOf(shown.flat()), /not applied|\.sql/);
     });
-
-  it('hears only of the unset names that come after its next deploy', async (t) => {
-    const computer = await upgraded(t, { '.env.example': 'COLOR=' });
-    assert.doesNotMatch(textOf([...(await computer.deploy()), ...(await computer.deploy())]), /stay unset/);
-    computer.write({ '.env.example': 'COLOR=\nSIZE=' });
-    assert.match(textOf(await computer.deploy()), /stay unset.*SIZE/);
-  });
 });

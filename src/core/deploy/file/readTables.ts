@@ -158,7 +158,7 @@ export async function readTables(
   // The app may apply its SQL itself, so it is only named if the database stays empty.
   if (entries.length === 0) {
     const notes = unlisted.flatMap(({ file: { kind }, note }) =>
-      kind === 'tables' ? { ...note, isNeeded: true } : [],
+      kind === 'tables' ? { ...note, doubt: undefined, isNeeded: true } : [],
     );
     return scripts.length + notes.length === 0 ? undefined : { sql: [], scripts, hashes: {}, notes };
   }

@@ -77,9 +77,10 @@ export async function findUnlistedSql(
     .filter((file) => !covered.has(file.name) && (migrations.has(file) || isAddition(file)))
     .map((file) => {
       const doubt = doubtOf(file);
-      const isWanted = doubt === undefined || doubt === 'unlisted';
+      const isNews = file.defines.some((name) => !known.has(name));
+      const isWanted = doubt === undefined || doubt === 'unlisted' || (doubt === 'mayUndo' && isNews);
       const entry = isWanted ? (migrationFolderOf(file.name) ?? file.name) : undefined;
-      const isNeeded = isWanted && migrations.has(file) && file.defines.some((name) => !known.has(name));
+      const isNeeded = isWanted && isNews && migrations.has(file);
       return { file, note: { file: file.name, doubt, entry, ...(isNeeded && { isNeeded }) } };
     });
 }

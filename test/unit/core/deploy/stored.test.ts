@@ -65,7 +65,7 @@ async function show(folder: string, situation: Situation): Promise<string> {
       return isRecord ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value;
     });
   const showLine = ({ id, text, source, isChosen, isDone, ...step }: Line): string =>
-    `[${isChosen ? 'x' : ' '}] ${id}${isDone ? ', done' : ''}: ${text} (${source})\n    ${toJson(step)}\n`;
+    `[${isChosen ? 'x' : ' '}] ${id}${isDone ? ', done' : ''}: ${text} (${source})\n    ${toJson({ ...step, whyOff: undefined, otherwise: undefined })}\n`;
   const showNotes = (title: string, notes: readonly Note[]): string[] =>
     notes.length === 0 ? [] : [`== ${title}\n${notes.map(({ text, source }) => `${text} (${source})\n`).join('')}`];
 

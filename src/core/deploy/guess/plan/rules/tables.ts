@@ -55,7 +55,7 @@ function proposeCandidates(app: App, { all, likely: fitting, samples }: Candidat
   const sent: Candidate[] = [];
 
   function toFinding(candidate: Candidate): Finding {
-    const { source, files, sql, script, watched, notes, doubt } = candidate;
+    const { source, files, sql, script, watched, notes = [], doubt } = candidate;
     const isSample = samples.includes(candidate);
     const isChosen = isSample ? (answerTo(candidate) ?? isAgreed(candidate)) : chosen.includes(candidate);
     const hasMigrations = fitting.includes(candidate) && doubt?.kind !== 'isIgnored' && files.some(isMigration);
@@ -65,7 +65,7 @@ function proposeCandidates(app: App, { all, likely: fitting, samples }: Candidat
         sql,
         script: script?.command,
         watched: isSample ? new Map() : watched,
-        notes: isSample ? undefined : notes,
+        ...(!isSample && notes.length > 0 && { notes }),
         ...(hasMigrations && { hasMigrations }),
       },
       reason: {

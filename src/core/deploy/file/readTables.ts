@@ -155,10 +155,10 @@ export async function readTables(
   const [listed, read] = [[...listing.listed], [...reader.files.values()]];
   const covered = new Set([...seen.keys(), ...reader.files.keys(), ...skipped]);
   const unlisted = await findUnlistedSql(project, file, app, { listed, covered });
-  // The app may apply its SQL itself, so it is only named if the database stays empty.
+  // The app may apply its SQL itself, so it is only named if the database stays empty. Rows may be why the user has left it out.
   if (entries.length === 0) {
-    const notes = unlisted.flatMap(({ file: { kind }, note }) =>
-      kind === 'tables' ? { ...note, doubt: undefined, isNeeded: true } : [],
+    const notes = unlisted.flatMap(({ file: { kind, hasRows }, note }) =>
+      kind === 'tables' && !hasRows ? { ...note, doubt: undefined, isNeeded: true } : [],
     );
     return scripts.length + notes.length === 0 ? undefined : { sql: [], scripts, hashes: {}, notes };
   }

@@ -57,13 +57,13 @@ function describeSkippedInit({ app, data, tables }: Release, before: Build | und
 function describeLeftOut({ sql, notes = [] }: Tables): string[] {
   const filesWith = (wanted: string): string[] =>
     notes.flatMap(({ file, doubt }) => (doubt === wanted && !sql.some((each) => each.file === file) ? file : []));
-  const [undoing, missing] = [filesWith('mayUndo'), filesWith('missing')];
+  const undoing = filesWith('mayUndo');
   return [
     ...describeIncluded(sql, () => false),
     describeEntries(notes.filter(({ isNeeded }) => isNeeded)),
     undoing.length > 0 &&
       `The empty database has not got ${joinNames(undoing)}. Such a file runs only if "sql" of "init" in ${APP_FILE} names the file itself, because ${SQL_DOUBTS.mayUndo}.`,
-    ...missing.map(
+    ...filesWith('missing').map(
       (file) =>
         `The empty database has not got ${file}, because ${SQL_DOUBTS.missing}. Deploy from the folder that has it.`,
     ),

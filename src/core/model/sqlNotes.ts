@@ -17,6 +17,6 @@ export function describeEntries(notes: readonly SqlNote[]): string | undefined {
   const unlisted = notes.filter(({ entry }) => entry !== undefined);
   if (unlisted.length === 0) return undefined;
   const entries = [...new Set(unlisted.map(({ entry }) => JSON.stringify(entry)))];
-  const [it, its] = unlisted.length === 1 ? ['it', 'its'] : ['them', 'their'];
-  return `"init" in ${APP_FILE} does not cover ${joinNames(unlisted.map(({ file }) => file))}, so an empty database does not get ${it}. Add ${joinNames(entries)} to the end of "sql" there, unless a listed file has ${its} changes too.`;
+  const it = unlisted.length === 1 ? 'it' : 'them';
+  return `"init" in ${APP_FILE} does not cover ${joinNames(unlisted.map(({ file }) => file))}, so an empty database does not get ${it}. Add ${joinNames(entries)} to the end of "sql" there, unless a listed file has the same changes.`;
 }

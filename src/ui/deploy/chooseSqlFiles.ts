@@ -69,8 +69,10 @@ async function askAboutAdded(app: string, offer: SqlOffer): Promise<SqlAnswer | 
   const files = [...added, ...doubtful.map(({ file }) => file)];
   const isOne = files.length === 1;
   const dismiss = 'Dismiss';
-  const [has, it, without] = isOne ? ['a new SQL file', 'it', 'Deploy Without It'] : ['new SQL files', 'them', WITHOUT];
-  const question = `${app} has ${has}. Apply ${it} before the new code starts?`;
+  const without = isOne ? 'Deploy Without It' : WITHOUT;
+  const question = isOne
+    ? `${app} has a new SQL file. Apply it before the new code starts?`
+    : `${app} has new SQL files. Apply them before the new code starts?`;
   const detail = joinParagraphs(
     list(added),
     listUnder(

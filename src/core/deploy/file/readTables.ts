@@ -93,11 +93,12 @@ class Listing {
 
   async addEntry(name: string): Promise<void> {
     const { project } = this;
-    if ((await project.folders.list(project.top, name)).length === 0) return await this.#addFile(name);
-    for (const file of await readSqlFolder(project, name)) {
-      this.seen.set(file.name, file);
-      if (!file.isDownward) await this.#addFile(file.name, file);
-    }
+    if ((await project.folders.list(project.top, name)).length === 0) await this.#addFile(name);
+    else
+      for (const file of await readSqlFolder(project, name)) {
+        this.seen.set(file.name, file);
+        if (!file.isDownward) await this.#addFile(file.name, file);
+      }
   }
 
   async #addFile(name: string, peeked?: SqlFile): Promise<void> {
@@ -146,13 +147,16 @@ export async function readTables(
   file: AppFile,
   app: DeclaredApp,
 ): Promise<Tables | undefined> {
-  const [entries, skipped, scripts] = [pathsOf(app.init?.sql), pathsOf(app.init?.skip), initCommandsOf(app)];
+  const entries = pathsOf(app.init?.sql);
+  const skipped = pathsOf(app.init?.skip);
+  const scripts = initCommandsOf(app);
   const mayLackSql = (app.database ?? false) !== false && app.release === undefined && scripts.length === 0;
   if (entries.length + skipped.length === 0 && !mayLackSql)
     return scripts.length === 0 ? undefined : { sql: [], scripts, hashes: {} };
   const project = await openSqlProject(folders, top, entries);
   const { reader, seen, missing, base, ...listing } = await listInit(project, file, app);
-  const [listed, read] = [[...listing.listed], [...reader.files.values()]];
+  const listed = [...listing.listed];
+  const read = [...reader.files.values()];
   const covered = new Set([...seen.keys(), ...reader.files.keys(), ...skipped]);
   const unlisted = await findUnlistedSql(project, file, app, { listed, covered });
   // The app may apply its SQL itself, so it is only named if the database stays empty. Rows may be why the user has left it out.

@@ -60,7 +60,9 @@ export function listMigrations(
 /** A file without a number, such as `init.sql`, is moved before the first one that would fail without its tables. The others keep their order. */
 export function withTablesFirst(files: readonly SqlFile[]): SqlFile[] {
   const movable = files.filter((file) => file.tables.length > 0 && numberedFolderOf(file) === undefined);
-  const [seen, sorted, tables] = [new Set<SqlFile>(), [] as SqlFile[], new Set<string>()];
+  const seen = new Set<SqlFile>();
+  const sorted: SqlFile[] = [];
+  const tables = new Set<string>();
   function add(file: SqlFile): void {
     if (seen.has(file)) return;
     seen.add(file);

@@ -7,7 +7,8 @@ import { listEffects } from './statements';
 export function offerSql(tables: Tables, open: OpenSqlFiles): SqlOffer {
   const { notes = [], samples = [] } = tables;
   const isListed = (file: string): boolean => !samples.some((each) => each.file === file);
-  const [lacking, unknown] = [open.added.filter(isListed), open.unknown.filter(isListed)];
+  const lacking = open.added.filter(isListed);
+  const unknown = open.unknown.filter(isListed);
   const texts = textsOf(tables, [...unknown, ...lacking]);
 
   function doubtOf(file: string): SqlDoubt | undefined {

@@ -28,7 +28,9 @@ const onOneLine = (text: string): string => text.replaceAll(/\s+/g, ' ').trim();
 export function listStatements(sql: string): Statement[] {
   const statements: Statement[] = [];
   const script = `${sql}\n;`;
-  let [text, bare, from] = ['', '', 0];
+  let text = '';
+  let bare = '';
+  let from = 0;
   for (const { 0: token, index } of script.matchAll(TOKEN)) {
     const before = script.slice(from, index);
     const isCode = !/^[-/\\;]/.test(token);
@@ -39,7 +41,8 @@ export function listStatements(sql: string): Statement[] {
     if (/^\s*do\b/i.test(bare)) bare = text.replaceAll(COMMENTS, ' ');
     if (text.trim() !== '')
       statements.push({ text: onOneLine(text), bare: onOneLine(bare.toLowerCase().replaceAll('"', '')) });
-    [text, bare] = ['', ''];
+    text = '';
+    bare = '';
   }
   return statements;
 }

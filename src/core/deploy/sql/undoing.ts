@@ -62,7 +62,8 @@ export function findUndoing(files: readonly SqlFile[]): Map<string, Undoing> {
   const isDownward = ({ file }: Step): boolean => file.isDownward;
   const steps = all.filter((step) => !isDownward(step) && step.file.flaw === undefined);
   const keyOf = ({ number, title }: Step): string => number ?? title;
-  const [withKey, downwardOf] = [groupSteps(steps, keyOf), groupSteps(all.filter(isDownward), keyOf)];
+  const withKey = groupSteps(steps, keyOf);
+  const downwardOf = groupSteps(all.filter(isDownward), keyOf);
   const numbered = steps.filter(({ number }) => number !== undefined);
   const sequenceAt = groupSteps(numbered, ({ folder }) => folder);
   const folders = [...new Set(numbered.map(({ folder }) => folder))];

@@ -84,7 +84,8 @@ describe('The statements of a new SQL file', () => {
 
   it('are named if they are changed or left out, without their strings', async () => {
     const text = `BEGIN;\nCREATE INDEX CONCURRENTLY ON a (b);\nCREATE ROLE ann PASSWORD 'secret';\nSET lock_timeout = 0;\nSET lock_timeout = '2s';\nDROP TABLE usrs;\nCOMMIT;`;
-    const [full, empty] = [new SchemaAdapter('own', true), new SchemaAdapter('own', false)];
+    const full = new SchemaAdapter('own', true);
+    const empty = new SchemaAdapter('own', false);
     for (const adapter of [full, empty]) await adapter.add({ file: '2.sql', firstLine: 1, text });
     assert.deepEqual(full.warnings.join().match(/(?<=line )\d/g), ['2', '3', '4']);
     assert.doesNotMatch([...full.warnings, ...full.notes].join(), /secret/);

@@ -1,6 +1,6 @@
 /** Reads the SQL files that `init` names. */
 import path from 'node:path';
-import { messageOf } from '../../model/errors';
+import { ClusterError, messageOf } from '../../model/errors';
 import { byNumbers, SKIPPED_HASH, TABLE_LIMITS, type SqlNote, type Tables } from '../../model/tables';
 import type { FolderReader } from '../../ports/programs';
 import { expandIncludes, wholeText } from '../sql/includes';
@@ -20,8 +20,13 @@ const isFile = async ({ folders, top }: SqlProject, name: string): Promise<boole
 
 /** `named` are paths that count as ignored even if they don't exist, as in a clone. */
 export async function openSqlProject(folders: FolderReader, top: string, named: string[] = []): Promise<SqlProject> {
-  const { names } = await folders.translateGitignore(top, { withExcludes: true, named });
-  return { folders, top, ignored: names };
+  try {
+    return { folders, top, ignored: (await folders.translateGitignore(top, { withExcludes: true, named })).names };
+  } catch (error) {
+    // A project that names each of its files can do without.
+    if (ClusterError.is(error)) return { folders, top, ignored: [], failure: error };
+    throw error;
+  }
 }
 
 /**
@@ -29,7 +34,8 @@ export async function openSqlProject(folders: FolderReader, top: string, named: 
  * dump of real data, and which a push would lack.
  */
 export async function readSqlFolder(project: SqlProject, folder: string): Promise<SqlFile[]> {
-  const { folders, top, ignored } = project;
+  const { folders, top, ignored, failure } = project;
+  if (failure !== undefined) throw failure;
   const found: string[] = [];
   for (const name of await folders.list(top, folder)) {
     const below = isSqlName(name) ? [''] : await folders.list(top, path.posix.join(folder, name));

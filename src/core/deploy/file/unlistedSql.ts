@@ -1,5 +1,6 @@
 /** Finds the SQL files that would change an app's tables, but that `init` does not cover. They never run in an empty database. */
 import path from 'node:path';
+import type { ClusterError } from '../../model/errors';
 import { byNumbers, TABLE_LIMITS, type SqlDoubt, type SqlNote } from '../../model/tables';
 import type { FolderReader } from '../../ports/programs';
 import { walk } from '../source/walk';
@@ -16,6 +17,8 @@ export interface SqlProject {
   readonly top: string;
   /** The files and folders that git ignores. */
   readonly ignored: readonly string[];
+  /** Why they are not known. */
+  readonly failure?: ClusterError;
 }
 
 /** For a file that may not run at all. Undefined: it is missing, too large or can't be read. */

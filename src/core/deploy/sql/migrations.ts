@@ -40,9 +40,11 @@ export function listMigrations(
   undoing: ReadonlyMap<string, Undoing>,
 ): { file: SqlFile; doubt: SqlDoubt | undefined }[] {
   const folders = new Set(all.filter(isMigration).flatMap((file) => numberedFolderOf(file) ?? []));
-  const isStep = (file: SqlFile): boolean =>
-    (folders.has(numberedFolderOf(file) ?? '') || /migrat/i.test(numberedFolderOf(file) ?? '')) &&
-    (file.kind === 'other' || (file.kind === 'rows' && !hasSampleWord(file.name)));
+  function isStep(file: SqlFile): boolean {
+    const folder = numberedFolderOf(file) ?? '';
+    if (file.kind === 'rows') return folders.has(folder) && !hasSampleWord(file.name);
+    return file.kind === 'other' && (folders.has(folder) || /migrat[^/]*\/$/i.test(folder));
+  }
   function doubtOf(file: SqlFile): SqlDoubt | undefined {
     if (undoing.has(file.name)) return 'mayUndo';
     if (file.isDownward) return undefined;

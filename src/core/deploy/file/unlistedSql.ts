@@ -63,9 +63,13 @@ export async function findUnlistedSql(
   const undoing = findUndoing(all);
   const migrations = new Map(listMigrations(all, undoing).map(({ file, doubt }) => [file, doubt]));
   const known = new Set(listed.flatMap(({ defines }) => defines));
-  // A file that creates the same tables again is a dump, or another version of the schema.
-  const isAddition = ({ kind, tables }: SqlFile): boolean =>
-    (kind === 'tables' || kind === 'changes') && !tables.some((table) => known.has(table));
+  const places = listed.map(({ name }) => placeOf(path.posix.dirname(name)));
+  /** A dump, or another version of the schema: it creates the same tables again, or stands alone in another folder. */
+  const isOtherSchema = ({ name, tables, needs }: SqlFile): boolean =>
+    tables.some((table) => known.has(table)) ||
+    (needs.length === 0 && places.length > 0 && !places.some((place) => name.startsWith(place)));
+  const isAddition = (file: SqlFile): boolean =>
+    file.kind === 'changes' || (file.kind === 'tables' && !isOtherSchema(file));
   const withDatabase = others.filter(({ database }) => database !== undefined && database !== false);
   const own = placeOf(app.folder);
   const isOnlyForApp = ({ name }: SqlFile): boolean =>

@@ -96,10 +96,16 @@ const BRING_GO_FILES =
 
 export const RAISE_PIN = 'Raise its pinned version, or change the FROM line to the version that you use yourself.';
 
+/** npm prints its reasons above a hundred lines of help. */
+function quoteNpm(text: string): string {
+  const reasons = text.match(/^(?:Missing: .{1,200} from lock file|Invalid: lock file's .{1,300})$/gm);
+  return reasons === null ? '' : `: ${quote(reasons.slice(0, 3).join('; '))}`;
+}
+
 export const INSTALL_RULES: readonly Rule[] = [
   ...LOCK_FILES.map(([file, command, message]) =>
-    rule([message], () => ({
-      cause: `The file ${file} is out of date.`,
+    rule([message], (_, { text }) => ({
+      cause: `The file ${file} is out of date${quoteNpm(text)}.`,
       nextStep: `Run "${command}" in the project, and deploy the changed file with it.`,
     })),
   ),

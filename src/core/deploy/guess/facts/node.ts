@@ -11,6 +11,8 @@ export interface NodeFacts {
   readonly pinned: string | undefined;
   /** By package, the versions that the lock files have, as a range. */
   readonly locked: ReadonlyMap<string, string>;
+  /** package-lock.json lacks an optional package that another one names, such as fsevents. */
+  readonly lacksOptional: boolean;
   readonly isWorkspace: boolean;
   readonly pnpm: PnpmFacts;
   /** By name, the JSON files at the top, and files such as `vite.config.ts` without their comments. */
@@ -91,6 +93,13 @@ async function readLocked(project: Project): Promise<NodeFacts['locked']> {
   return ranges;
 }
 
+function lacksOptional(lock: string): boolean {
+  const namesIn = (text: string, pattern: RegExp): string[] => [...text.matchAll(pattern)].map(([, name = '']) => name);
+  const locked = new Set(namesIn(lock, /node_modules\/((?:@[\w.-]+\/)?[\w.-]+)": ?\{/g));
+  const lists = namesIn(lock, /"optionalDependencies": ?\{([^{}]*)\}/g);
+  return namesIn(lists.join(), /"([^"]+)": ?"/g).some((name) => !locked.has(name));
+}
+
 async function readPnpm(project: Project): Promise<PnpmFacts> {
   const lock = await project.read('pnpm-lock.yaml');
   const settings = (await project.read('pnpm-workspace.yaml')) + (await project.read('package.json'));
@@ -115,6 +124,7 @@ export async function readNode(project: Project, web = ''): Promise<NodeFacts | 
     manifest,
     pinned: (await readPins(project, 'node'))[0]?.version ?? /^\d+/.exec(textsAt(manifest, 'volta.node')[0] ?? '')?.[0],
     locked: await readLocked(project),
+    lacksOptional: lacksOptional(await project.read('package-lock.json')),
     isWorkspace: manifest.workspaces !== undefined || /^packages:/m.test(await project.read('pnpm-workspace.yaml')),
     pnpm: await readPnpm(project),
     configs: new Map([...configs].map(([name, text]) => [name, name.endsWith('.json') ? text : withoutComments(text)])),

@@ -23,7 +23,7 @@ export const LATE_HOOKS = ['postinstall', 'prepare'];
 type Installed = Pick<NodeFolder, 'names' | 'node'>;
 
 export type Manager = { readonly isLocked: boolean } & (
-  | { readonly name: 'npm' }
+  | { readonly name: 'npm'; readonly lacksOptional: boolean }
   | { readonly name: 'bun'; readonly version: string }
   | { readonly name: 'pnpm'; readonly version: string; readonly runsAllScripts: boolean }
   | { readonly name: 'yarn'; readonly isClassic: boolean }
@@ -72,7 +72,7 @@ export function chooseManager({ names, node }: Installed): Manager {
   const range = textsAt(forDevelopment, 'version')[0] ?? engines[name] ?? '';
   switch (name) {
     case 'npm':
-      return { name, isLocked };
+      return { name, isLocked, lacksOptional: node.lacksOptional };
     case 'bun':
       return { name, isLocked, version: version ?? '1' };
     case 'pnpm':

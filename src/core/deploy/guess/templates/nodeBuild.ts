@@ -45,7 +45,7 @@ export const firstStage = (build: NodeBuild, name: string, installOptions = ''):
   ARG ${BUILD_HEAP}=1536
   ENV NODE_OPTIONS=--max-old-space-size=$${BUILD_HEAP}
   ${build.member && [copyNeededManifests(build.member), build.lists && 'COPY --from=manifests /app .']}
-  ${build.lists && [copyLists(build.lists), `RUN ${installPackages(build)}${installOptions}`]}
+  ${build.lists && [copyLists(build.lists), hasRefusedLock(build) && ABOUT_REFUSED_LOCK, `RUN ${installPackages(build)}${installOptions}`]}
 `;
 
 /** All that needs the project's code. */
@@ -53,7 +53,7 @@ export const buildSteps = (build: NodeBuild): string => lines`
   ${build.placeholders.size > 0 && '# A build has no configuration. The running app gets the real values.'}
   ${env([...build.placeholders].map(([name, value]) => `${name}=${value}`))}
   COPY . .
-  ${!build.lists && runHook(installPackages(build), build)}
+  ${!build.lists && [hasRefusedLock(build) && ABOUT_REFUSED_LOCK, runHook(installPackages(build), build)]}
   ${build.hasDevEngines && ALLOW_NPM}
   ${build.lists?.hooks.map((hook) => runHook(`${build.manager.name} run ${hook}`, build))}
   ${build.member && `WORKDIR ${folderOf(build)}`}
@@ -120,9 +120,20 @@ export function installManager(build: NodeBuild): string[] {
       ];
 }
 
-function installPackages({ manager, member }: NodeBuild): string {
+/** npm 11, which came with Node 24, refuses such a lock file in `npm ci`, but keeps to its versions in `npm install`. */
+const hasRefusedLock = ({ manager, version }: NodeBuild): boolean =>
+  manager.name === 'npm' && manager.lacksOptional && Number(version) >= 24;
+
+const ABOUT_REFUSED_LOCK =
+  '# The lock file lacks optional packages, so only npm 10 can check it. Once it has them, "npm ci" is enough.';
+
+function installPackages(build: NodeBuild): string {
+  const { manager, member } = build;
   const ofMember = member === undefined ? [] : installOptionsOf(member, manager);
-  if (manager.name === 'npm') return [manager.isLocked ? 'npm ci' : 'npm install', ...ofMember].join(' ');
+  const forMember = (command: string): string => [command, ...ofMember].join(' ');
+  if (hasRefusedLock(build))
+    return `${forMember('npx --yes npm@10 ci --dry-run --ignore-scripts')} && ${forMember('npm install')}`;
+  if (manager.name === 'npm') return forMember(manager.isLocked ? 'npm ci' : 'npm install');
   const options = [
     manager.isLocked && (manager.name === 'yarn' && !manager.isClassic ? '--immutable' : '--frozen-lockfile'),
     manager.name === 'pnpm' && manager.runsAllScripts && '--config.dangerously-allow-all-builds=true',

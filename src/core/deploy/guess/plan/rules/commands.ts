@@ -27,25 +27,41 @@ function isOnPath({ image }: Needs): boolean {
   return !hasOwnEnvironment || activates.test(image.text);
 }
 
-/** Whether the image has npm, and the package in a `node_modules` that `folder` sees. */
-function isInstalled({ code, image }: Needs, name: string, root: string, folder: string): boolean {
+/** Whether the command has the package among its words, as in `npm install prisma@6`. */
+const asksFor = (command: string, name: string): boolean =>
+  command.split(/\s+/).some((word) => word === name || word.startsWith(`${name}@`));
+
+const installsIn = (command: string): string[] => command.match(INSTALLS) ?? [];
+const isGlobal = (install: string): boolean => / -g\b|--global/.test(install);
+
+/** The image needs npm, and the package either globally or in a `node_modules` that `folder` sees. */
+function doubtPackage({ code, image }: Needs, name: string, root: string, folder: string): Doubt | undefined {
   const { isForDevelopment } = findPackage(code, name, true) ?? {};
+  const isListedAsTool =
+    isForDevelopment === true && [root, ''].some((top) => image.placesOf(`${top}package.json`).length > 0);
   const installs = (command: string, { environment }: Stage): boolean | undefined => {
-    const last = command.match(INSTALLS)?.findLast((each) => !/ -g\b|--global/.test(each));
+    const last = installsIn(command).findLast((each) => !isGlobal(each));
     if (last === undefined) return undefined;
+    if (asksFor(last, name) && (!isListedAsTool || / -P\b|--save-prod/.test(last))) return true;
     const isPruned =
       OMITS_TOOLS.test(last) || (environment.get('NODE_ENV') === 'production' && !/include[= ]dev|=false/.test(last));
     return isForDevelopment === false || (isForDevelopment === true && !isPruned);
   };
+  const runs = (fits: (install: string) => boolean): boolean =>
+    image.placesOf('node_modules', (command) => installsIn(command).some(fits) || undefined).length > 0;
   const places = [root, ''].flatMap((top) => image.placesOf(`${top}node_modules`, installs));
   const isSeen = places.some((place) => `${folder}/`.startsWith(place.replace(/node_modules$/, '')));
-  return isSeen && !/bun|distroless/.test(image.base);
+  if (/bun|distroless/.test(image.base)) return { kind: 'notInstalled', tool: name };
+  if (isSeen || runs((each) => isGlobal(each) && asksFor(each, name))) return undefined;
+  const text = `${name} is among the devDependencies, which npm leaves out in production even if its command names them`;
+  const isLeftOut = isListedAsTool && places.length === 0 && runs((each) => asksFor(each, name));
+  return isLeftOut ? { kind: 'ofFramework', text } : { kind: 'notInstalled', tool: name };
 }
 
 function doubtTool(needs: Needs, { root = '', tool }: Command, folder: string): Doubt | undefined {
   if (tool === undefined) return undefined;
   if ('python' in tool) return isOnPath(needs) ? undefined : { kind: 'notOnPath', tool: tool.python };
-  return isInstalled(needs, tool.npm, root, folder) ? undefined : { kind: 'notInstalled', tool: tool.npm };
+  return doubtPackage(needs, tool.npm, root, folder);
 }
 
 /** The folders in which the image has this file of the command's root. */

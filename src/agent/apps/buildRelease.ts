@@ -16,6 +16,7 @@ import { reportIfUnexpected } from '../system/unexpected';
 import type { Agent } from './agent';
 import { BaseMover } from './baseMover';
 import type { Change } from './change';
+import { sayIfReplaced } from './commandSource';
 import { configForBuild } from './databaseValues';
 import { checkRoom, checkRoomBesideBase, waitForCopies } from './distribute';
 import { isChosenCommand } from './releaseCommand';
@@ -106,6 +107,7 @@ async function buildAndCopy(
     const image = await inspectImage(stagedName(id));
     const { build, warnings } = describeBuild(image, withCommands(source, image, old), input.port);
     const { tag } = build;
+    sayIfReplaced(stream, source.procfile?.get('web'), image, change.data.build);
     for (const text of [...warnings, ...warnOfTypesWithoutCommand(record, build)])
       stream.send({ event: 'warning', text });
 

@@ -1,7 +1,9 @@
-/** Tells the user whose release command has failed, and where it is written. */
+/** Tells the user where a command is written, if it has failed or takes the place of the image's. */
 import { splitCommand } from '../../core/model/appSettings';
 import { settingsOf, type AppRecord, type Build, type ReleaseData } from '../cluster/records';
+import type { Image } from '../docker/images';
 import { AgentError } from '../errors';
+import type { Stream } from '../stream';
 import { fallBackTo } from '../system/unexpected';
 import { readPlannedApp } from './keptPlans';
 import { APP_FILE, fieldId } from '../../core/model/appFile';
@@ -28,4 +30,21 @@ export async function withCommandSource(error: unknown, app: AppRecord, { build 
   if (!(error instanceof AgentError) || error.code !== 'releaseCommandFailed') return error;
   const source = await describeSource(app, build ?? {});
   return source === undefined ? error : error.withMessage(`${error.message} ${source}`);
+}
+
+const PROCFILE_WINS = "The web processes run the web line of the Procfile, and not the image's ENTRYPOINT or CMD.";
+const COMMAND_OF_BASE = /^(?:node|python3?|irb|jshell|php -a|(?:\/bin\/)?(?:ba)?sh)$/;
+
+/** `web` is the Procfile's line. It is worth a warning only once, and not if the image has only its base's command. */
+export function sayIfReplaced(
+  stream: Stream,
+  web: string | undefined,
+  { Config }: Image,
+  before: Build | undefined,
+): void {
+  const { Cmd, Entrypoint } = Config;
+  const forms = [Cmd, [...Entrypoint, ...Cmd], Cmd.slice(-1)].map((words) => words.join(' '));
+  if (web === undefined || Cmd.length + Entrypoint.length === 0 || forms.includes(web)) return;
+  const isNews = before?.commands['web'] !== web && !COMMAND_OF_BASE.test(Cmd.join(' '));
+  stream.send({ event: isNews ? 'warning' : 'output', text: PROCFILE_WINS });
 }

@@ -37,6 +37,8 @@ export class DeployFailure extends ClusterError {
   readonly reason: string | undefined;
   /** The end of that step's output. */
   readonly lines: readonly string[] | undefined;
+  /** The Dockerfile whose build has failed, with the name of its folder. */
+  readonly dockerfile: string | undefined;
   /** The line of the Dockerfile, from 1. */
   readonly line: number | undefined;
   /** The line of deis.jsonc that has a mistake, from 1. */
@@ -67,6 +69,7 @@ export class DeployFailure extends ClusterError {
     this.step = details.step;
     this.reason = details.reason;
     this.lines = details.lines;
+    this.dockerfile = details.dockerfile;
     this.line = details.line;
     this.fileLine = details.fileLine;
     this.problems = details.problems ?? [];

@@ -1,4 +1,5 @@
 /** What the app lacks in the cluster: a database, a Redis, values, tables or an allowed host name. A button can add most of these. */
+import { APP_FILE } from '../../model/appFile';
 import { CMD, ENTRYPOINT } from '../../model/appSettings';
 import { DATABASE_VARIABLE } from '../../model/database';
 import { joinNames, MAX_NAMES } from '../../model/format';
@@ -13,8 +14,10 @@ export function advise(cause: string, nextStep: string, fix?: Fix): Diagnosis {
   return fix === undefined ? diagnosis : { ...diagnosis, fix };
 }
 
+const IN_FILE = `If the folder has a ${APP_FILE}, you can write values under "env" there, and a secret as { "ask": true }.`;
+
 const setValues = (cause: string, action: string, values: Record<string, string>): Diagnosis =>
-  advise(cause, `${action} with Set App Configuration, then deploy again.`, { kind: 'setValues', values });
+  advise(cause, `${action} with Set App Configuration, then deploy again. ${IN_FILE}`, { kind: 'setValues', values });
 
 const notInBuild = (store: string): Diagnosis => ({
   cause: `The step needs ${store} or its address, which a build does not get.`,
@@ -92,8 +95,7 @@ const noValues: Rule = ({ text, step, app }) => {
   if (step !== undefined)
     return {
       cause: `The step needs ${joinNames(names)}, which the build does not get.`,
-      nextStep:
-        'Set each value with Set App Configuration, list it under "Build values" in App Settings, and declare it with ARG before that line. If any value will do, put NAME=placeholder before the command instead.',
+      nextStep: `Set each value with Set App Configuration, list it under "Build values" in App Settings, and declare it with ARG before that line. A ${APP_FILE} has "env" and "buildEnv" for the first two. If any value will do, put NAME=placeholder before the command instead.`,
     };
   if (app === undefined) return undefined;
   const asked = names.slice(0, MAX_NAMES);

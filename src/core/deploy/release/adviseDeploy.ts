@@ -1,4 +1,5 @@
 /** Collects what the rules need to know of the app after a deploy from this computer. */
+import path from 'node:path';
 import { DeployFailure } from '../../model/deployFailure';
 import { lastLinesOf, messageOf } from '../../model/errors';
 import { internalHost } from '../../model/names';
@@ -89,9 +90,14 @@ function adviceOf({ advice, fix }: Partial<Diagnosis> = {}): Advice | undefined 
 
 /**
  * The platform has explained the failure of a release command or of new processes without knowing the app. This replaces its
- * explanation, and keeps the agent's report, which is the error's `cause`.
+ * explanation, and keeps the agent's report, which is the error's `cause`. A failed build only gets the name of its Dockerfile.
  */
 export async function adviseOnError(deploy: FailedDeploy, error: DeployFailure): Promise<DeployFailure> {
+  const { source } = deploy;
+  if (error.code === 'buildFailed' && source.kind === 'docker') {
+    const dockerfile = `${path.basename(source.folder)}/${source.dockerfile ?? 'Dockerfile'}`;
+    return DeployFailure.from(error, error.message, { dockerfile });
+  }
   if (error.step !== 'releaseCommand' && error.step !== 'start') return error;
   const found = error.diagnosis ?? (await diagnoseApp(deploy, () => Promise.resolve(lastLinesOf(error)), error));
   if (found === undefined) return error;

@@ -40,8 +40,11 @@ function describeUnknownOutcome({ apps, released }: Progress): string {
 export function withOutcome(failure: DeployFailure, progress: Progress): DeployFailure {
   const isUnknown = failure.mayHaveGoneOn && progress.apps.length > 1;
   const outcome = isUnknown ? describeUnknownOutcome(progress) : describeOutcome(progress);
-  const message = outcome === undefined ? failure.message : `${failure.message} ${outcome}`;
-  return DeployFailure.from(failure, message, { failedApp: progress.current, outcome });
+  const { apps, current } = progress;
+  const { dockerfile } = failure;
+  const which = apps.length > 1 && current && dockerfile && `${current} could not be built from ${dockerfile}.`;
+  const message = [which, failure.message, outcome].filter(Boolean).join(' ');
+  return DeployFailure.from(failure, message, { failedApp: current, outcome });
 }
 
 /** A cancel is only worth a word once an app has changed. */

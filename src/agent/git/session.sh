@@ -6,10 +6,11 @@ case ${SSH_ORIGINAL_COMMAND-} in
 esac
 
 # Most commands end within a second, so further ones wait for a while.
+# With a small heap for new objects, Node frees the data that has passed through much sooner.
 for _ in $(seq 60); do
   for place in $(seq "$2"); do
     exec 9> "/tmp/terminal-$place"
-    if flock --nonblock 9; then exec /usr/bin/node "$1" terminal-session; fi
+    if flock --nonblock 9; then exec /usr/bin/node --max-semi-space-size=1 "$1" terminal-session; fi
   done
   sleep 0.5
 done

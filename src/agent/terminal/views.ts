@@ -6,7 +6,7 @@ import { joinNames } from '../../core/model/format';
 import { describeIncident } from '../../core/model/health';
 import { internalAddress } from '../../core/model/names';
 import { describeFailedRequests } from '../../core/model/traffic';
-import { hideInCause } from '../../core/tools/hideInCause';
+import { hideInCause } from '../../core/hiding/hideInCause';
 import type { App, Release } from '../../protocol';
 import { withDatabase } from '../apps/databaseValues';
 import { printerOf } from '../apps/hideOutput';

@@ -32,7 +32,10 @@ const COMPRESSED_TYPES = [
   ...['html', 'css', 'plain', 'javascript', 'xml', 'csv', 'markdown', 'x-component'].map((type) => `text/${type}`),
   ...['json', 'ld+json', 'manifest+json', 'vnd.api+json', 'geo+json'].map((type) => `application/${type}`),
   ...['javascript', 'x-javascript', 'xml', 'xhtml+xml', 'rss+xml', 'atom+xml'].map((type) => `application/${type}`),
-  ...['image/svg+xml', 'application/wasm', 'font/ttf', 'font/otf'],
+  'image/svg+xml',
+  'application/wasm',
+  'font/ttf',
+  'font/otf',
 ];
 
 /** A CDN would keep an error for minutes after its cause has gone. */

@@ -37,17 +37,17 @@ const dirtyMigration = rule([/Dirty database version (?<name>\d{1,20})\. Fix and
     'With Open psql, undo what that migration has left, if anything. Then run "UPDATE schema_migrations SET dirty = false, version = N", where N is the version before it, or "DELETE FROM schema_migrations" if it was the first. Then deploy the corrected migration.',
 }));
 
-const OWN_LIMIT = /too many connections for role/;
+const OWN_LIMIT = 'too many connections for role';
 /** 53300 is PostgreSQL's code for all of these. */
 const ANY_LIMIT =
-  /too many clients already|remaining connection slots are reserved|too many connections for database|Too many database connections opened|TooManyConnections|(?:code|SQLSTATE)\W{1,5}53300\b/;
+  /too many clients already|remaining connection slots are reserved|too many connections for (?:role|database)|Too many database connections opened|TooManyConnections|(?:code|SQLSTATE)\W{1,5}53300\b/;
 
 /** Whether PostgreSQL has refused a connection because the app itself has all that it may have. */
-export const lacksConnection = (lines: readonly string[]): boolean => lines.some((line) => OWN_LIMIT.test(line));
+export const lacksConnection = (lines: readonly string[]): boolean => lines.some((line) => line.includes(OWN_LIMIT));
 
-const noConnection = rule([OWN_LIMIT, ANY_LIMIT], (_, { text, app }) =>
+const noConnection = rule([ANY_LIMIT], (_, { text, app }) =>
   advise(
-    OWN_LIMIT.test(text)
+    text.includes(OWN_LIMIT)
       ? `${app?.name ?? 'The app'} has taken all the database connections that it may have.`
       : 'All connections of the database are taken.',
     `If the app has leaked them, ${howToRestart(app?.name ?? 'APP')}. Otherwise make its pools smaller, or run fewer processes, because old and new ones overlap during a change.`,

@@ -4,7 +4,15 @@ import type { FolderReader } from '../../../ports/programs';
 import { readCode, readWholeCode, type Code } from './code';
 import { readNode, type NodeFacts } from './node';
 import { LOCK_FILE, openProject, type Project } from './project';
-import { listedSiblings, readWorkspace, withDependencies, type Member, type Workspace } from './workspace';
+import { onceFor } from './readOnce';
+import {
+  listedSiblings,
+  readerOfWorkspace,
+  readWorkspace,
+  withDependencies,
+  type Member,
+  type Workspace,
+} from './workspace';
 
 export interface MemberFacts extends Workspace {
   readonly atRoot: { readonly names: ReadonlySet<string>; readonly node: NodeFacts };
@@ -99,7 +107,10 @@ export async function readMember(folders: FolderReader, folder: string, code: Co
 
   const codes = new Map<Member, Code>();
   for (const sibling of siblings.slice(0, MAX_READ_SIBLINGS)) {
-    const whole = await readWholeCode(await openProject(folders, path.join(workspace.root, sibling.folder)));
+    const place = path.join(workspace.root, sibling.folder);
+    const whole = await onceFor(folders, ['code', place], async () =>
+      readWholeCode(await openProject(readerOfWorkspace(folders, workspace), place)),
+    );
     codes.set(sibling, seenFrom(own, sibling.folder, whole));
   }
   function codeWith(members: readonly Member[]): Promise<Code> {

@@ -5,6 +5,7 @@ import type { FolderReader } from '../../../ports/programs';
 import { parseDocument, textsAt } from './documents';
 import { packagesOf, readManifest, type Manifest } from './manifest';
 import { openProject, type Project } from './project';
+import { onceFor } from './readOnce';
 
 export interface Member {
   /** Its path from the root, such as `apps/web`. */
@@ -127,7 +128,7 @@ export async function findInvalidWorkspace(folders: FolderReader, top: string): 
 export async function readWorkspace(folders: FolderReader, member: string): Promise<Workspace | undefined> {
   const root = await findWorkspaceRoot(folders, member);
   if (root === undefined) return undefined;
-  const members = await listMembers(await openProject(folders, root));
+  const members = await onceFor(folders, ['members', root], async () => listMembers(await openProject(folders, root)));
   const own = members.find(({ folder }) => path.join(root, folder) === path.resolve(member));
   return own && { root, own, others: members.filter((each) => each !== own) };
 }

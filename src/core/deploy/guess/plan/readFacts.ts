@@ -1,7 +1,7 @@
 import type { FolderReader } from '../../../ports/programs';
 import type { Note } from './plan';
 import { readFiles } from './read/files';
-import { readingOnce } from './read/readOnce';
+import { readingOnce } from '../facts/readOnce';
 import { divideIntoParts, type Part } from './rules/parts';
 import { describeObstacle } from './text/refusals';
 import { openProject } from '../facts/project';

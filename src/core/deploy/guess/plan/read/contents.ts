@@ -10,7 +10,7 @@ import { openProject } from '../../facts/project';
 import { findReadsIn, type Read } from '../../facts/reads';
 import { ENV_FILES } from '../../../source/publicValues';
 import { readServerFiles } from './proxies';
-import { once } from './readOnce';
+import { once } from '../../facts/readOnce';
 import type { Skipped } from './skipped';
 import { exampleVariables, ownVariables, readAppJson, type Variable } from './variables';
 
@@ -38,8 +38,8 @@ export interface Contents {
   readonly skipped: readonly Skipped[];
 }
 
-/** What the files that several apps share read, so that each is searched once. */
-export type KnownReads = Map<string, Read[]>;
+/** What the files that several apps share read, so that each is searched once. By path, then by text. */
+export type KnownReads = Map<string, Map<string, Read[]>>;
 
 export const NO_CONTENTS: Contents = {
   code: NO_CODE,
@@ -105,9 +105,11 @@ export async function readContents(
     .catch(() => envFiles);
   const { texts: pageTexts, unread } = await readPageTexts(project, code);
   skipped.push(...unread);
-  const reads = [...new Map([...code.texts, ...pageTexts])].flatMap(([file, text]) =>
-    once(known, [file, text], () => findReadsIn(file, text)),
-  );
+  const reads = [...new Map([...code.texts, ...pageTexts])].flatMap(([source, text]) => {
+    // The root of a workspace and its members reach the same package by different ways.
+    const byText = once(known, [source.replace(/^(?:\.\.\/)+/, '')], () => new Map<string, Read[]>());
+    return once(byText, [text], () => findReadsIn(source, text)).map((each) => ({ ...each, source }));
+  });
   const serverFiles = await readServerFiles(project, dockerfile === undefined ? '' : await project.read(dockerfile));
   return {
     code,

@@ -9,7 +9,7 @@ import { installsOnly, withPackagesOf } from '../../facts/pythonLists';
 import { findMemberContext } from '../../facts/memberContext';
 import { placeOf, readContents, type Contents, type KnownReads } from './contents';
 import { readMemberContents } from './memberContents';
-import { once } from './readOnce';
+import { once } from '../../facts/readOnce';
 
 export interface Dockerfile {
   readonly name: string;

@@ -2,6 +2,7 @@
 import * as v from 'valibot';
 import type { Calls } from './declaration';
 import { Nothing, text, integer } from './schemas';
+import { MAX_PORT } from '../core/model/network';
 
 /** The first agent that serves the terminal's commands. Older ones drop a key's right when they change the list, which is safe. */
 export const TERMINAL_VERSION = 8;
@@ -30,7 +31,7 @@ export const GIT_CALLS = {
   addGitKey: {
     to: 'anyNode',
     waitsForQuorum: true,
-    input: v.object({ key: v.string(), comment: text(100), appPort: v.optional(integer(1, 65_535)) }),
+    input: v.object({ key: v.string(), comment: text(100), appPort: v.optional(integer(1, MAX_PORT)) }),
     result: GitAccess,
   },
   /** Taking the right away ends the key's open commands. */

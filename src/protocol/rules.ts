@@ -1,6 +1,6 @@
 /** Limits, and the rules for names and values. The extension checks them before a call, the agent again. Each returns the problem. */
 import { isIP } from 'node:net';
-import { APP_NAME_LENGTH } from '../core/model/appRules';
+import { APP_LIMITS, APP_NAME_LENGTH, MAX_PROCESSES } from '../core/model/appRules';
 import { splitCommand } from '../core/model/appSettings';
 import {
   checkAppName,
@@ -10,25 +10,18 @@ import {
   lengthProblem,
   quoted,
 } from '../core/model/nameRules';
+import { MAX_PORT } from '../core/model/network';
 
 export const LIMITS = {
+  ...APP_LIMITS,
   appName: APP_NAME_LENGTH,
-  typeName: 20,
   types: 10,
-  processes: 100,
+  processes: MAX_PROCESSES,
   domain: 253,
   domainsOfApp: 100,
-  configKey: 200,
-  configValue: 32_768,
-  /** Names and values of one app together. */
-  configBytes: 200_000,
-  command: 8_192,
   /** The entries of `cron` in app.json, and the length of each command. */
   jobs: 20,
   jobCommand: 1_000,
-  imageName: 512,
-  /** A Dockerfile, a Procfile or an app.json. */
-  textFileBytes: 256_000,
   archiveBytes: 2 ** 30,
   /** The size of one git push, packed and with its history. */
   pushBytes: 2 ** 29,
@@ -93,7 +86,7 @@ export function configKeyProblem(key: string): string | undefined {
 /** Never shows the value, which may be a secret. */
 export function configValueProblem(value: string, key = 'The value'): string | undefined {
   if (/[\0\p{Surrogate}]/u.test(value)) return `${key} contains a NUL byte or invalid Unicode. Encode it with base64.`;
-  if (key === 'PORT' && !(/^[1-9]\d{0,4}$/.test(value) && Number(value) <= 65_535))
+  if (key === 'PORT' && !(/^[1-9]\d{0,4}$/.test(value) && Number(value) <= MAX_PORT))
     return 'PORT must be a number from 1 to 65535.';
   if (key === 'START_SECONDS' && !(/^[1-9]\d*$/.test(value) && Number(value) <= LIMITS.startSeconds.most))
     return `START_SECONDS must be a number from 1 to ${LIMITS.startSeconds.most}.`;

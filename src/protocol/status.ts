@@ -6,6 +6,7 @@ import { DatabaseStatus } from './database/server';
 import { RedisStatus } from './redis';
 import { AppName, integer } from './schemas';
 import { MoverStatus, UpkeepStatus } from './upkeep';
+import { MAX_PORT } from '../core/model/network';
 
 /** A running container of an app, as its own node sees it. */
 export const Container = v.object({
@@ -18,7 +19,7 @@ export const Container = v.object({
   /** `up`: a web process listens; any other has run for some seconds. */
   state: v.picklist(['starting', 'up', 'stopping']),
   /** The port on the node's private address. Present only while routers may use it. */
-  port: v.optional(integer(1, 65_535)),
+  port: v.optional(integer(1, MAX_PORT)),
   /** `missed`: it has failed its last health check. `failing`: it has failed so many that routers prefer any other process. */
   health: v.optional(v.picklist(['missed', 'failing'])),
 });

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { SSH_PORT } from './network';
+import { SSH_PORT, MAX_PORT } from './network';
 
 export const MAX_JUMPS = 8;
 
@@ -10,7 +10,7 @@ export const USER_PATTERN = /^\w[\w.@+-]{0,127}$/;
 const hop = v.object({
   /** A name or an address, IPv6 without brackets. Behind a jump host, it is the jump host that resolves it. */
   host: v.pipe(v.string(), v.regex(HOST_PATTERN)),
-  port: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(65_535)),
+  port: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(MAX_PORT)),
   user: v.pipe(v.string(), v.regex(USER_PATTERN)),
   /** Absolute paths of the user's keys, in the order in which they are tried. */
   keyFiles: v.array(v.string()),

@@ -1,4 +1,5 @@
 import { invalidInput } from './errors';
+import { MAX_PORT } from './network';
 
 const MAX_LENGTH = 400;
 const MAX_LIST_LENGTH = 10_000;
@@ -19,7 +20,7 @@ export interface NamedServer {
 export type ServerName = Pick<NamedServer, 'host' | 'user' | 'port'>;
 
 export const readPort = (text: string): number | undefined =>
-  /^\d{1,5}$/.test(text) && Number(text) >= 1 && Number(text) <= 65_535 ? Number(text) : undefined;
+  /^\d{1,5}$/.test(text) && Number(text) >= 1 && Number(text) <= MAX_PORT ? Number(text) : undefined;
 
 /** Reads `[ssh://][user@]host[:port]`. An IPv6 address needs brackets before a port. @throws ClusterError invalidInput */
 export function parseServerName(typed: string): ServerName {

@@ -6,6 +6,7 @@ import { MAX_ROOT_NAMES } from '../../core/model/origin';
 import type { Calls } from '../declaration';
 import { FileRecordSchema } from './appFile';
 import { CommitSchema } from './commit';
+import { MAX_PORT } from '../../core/model/network';
 
 /** The first agent that keeps plans, and that runs a release command only when it is due. */
 export const PLAN_VERSION = 5;
@@ -37,7 +38,7 @@ export const OriginSchema = v.object({
 });
 
 export const PlannedAppSchema = v.object({
-  build: v.optional(v.object({ ...OriginSchema.entries, port: v.optional(integer(1, 65_535)) })),
+  build: v.optional(v.object({ ...OriginSchema.entries, port: v.optional(integer(1, MAX_PORT)) })),
   release: v.optional(v.object({ command: v.string(), isDeclared: v.boolean() })),
   guessedWorker: v.optional(v.string()),
   stopSeconds: v.record(v.string(), integer(1, STOP_SECONDS.max)),

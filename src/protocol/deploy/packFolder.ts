@@ -12,11 +12,11 @@ import { findIgnoredRequests } from '../../core/deploy/guess/facts/ignoredReques
 import { refuseWithoutSiblings } from '../../core/deploy/guess/facts/memberContext';
 import { joinPublicFiles, readPublicFiles, type PublicFiles } from '../../core/deploy/source/publicValues';
 import { findUnfetchedFiles } from '../../core/deploy/source/unfetchedFiles';
+import { APP_LIMITS } from '../../core/model/appRules';
 import { messageOf } from '../../core/model/errors';
 import { USE_POSTGRES } from '../../core/model/folders';
 import { joinNames } from '../../core/model/format';
 import type { FolderReader, PackedFolder } from '../../core/ports/programs';
-import { LIMITS } from '../rules';
 
 export interface PreparedFolder {
   readonly packed: PackedFolder;
@@ -51,8 +51,8 @@ export async function readAppJson(
     let text = await folders.readText(folder, `${place}app.json`);
     if (place !== '' && !(await folders.list(folder, '.')).some((name) => name.toLowerCase() === 'dockerfile'))
       text ??= await folders.readText(folder, 'app.json');
-    if (Buffer.byteLength(text ?? '') <= LIMITS.textFileBytes) return text ?? '';
-    warn(`app.json is larger than ${LIMITS.textFileBytes} bytes, so no jobs are scheduled.`);
+    if (Buffer.byteLength(text ?? '') <= APP_LIMITS.textFileBytes) return text ?? '';
+    warn(`app.json is larger than ${APP_LIMITS.textFileBytes} bytes, so no jobs are scheduled.`);
   } catch (error) {
     warn(`app.json can't be read, so no jobs are scheduled. ${messageOf(error)}`);
   }
@@ -105,9 +105,9 @@ export async function packFolder(
     unreadableFiles.push(file);
     warn(text);
   });
-  if (Buffer.byteLength(JSON.stringify(publicFiles)) > LIMITS.configBytes) {
+  if (Buffer.byteLength(JSON.stringify(publicFiles)) > APP_LIMITS.configBytes) {
     warn(
-      `The public values in the .env files exceed ${LIMITS.configBytes} bytes, so none of them is passed to the build.`,
+      `The public values in the .env files exceed ${APP_LIMITS.configBytes} bytes, so none of them is passed to the build.`,
     );
     publicFiles = {};
   }

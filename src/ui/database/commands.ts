@@ -12,6 +12,7 @@ import { withProgress } from '../progress';
 import { openClusterTerminal } from '../terminals/clusterTerminal';
 import { addDatabase } from './addDatabase';
 import { withDataGuard } from '../calls/keepData';
+import { MAX_PORT } from '../../core/model/network';
 
 /** A program passes `sql`, and gets the exit code and the output instead of a terminal. */
 const openPsql = databaseCommand({ verb: 'open', allow: ['sql'] }, async ({ core, cluster, app }, call) => {
@@ -31,7 +32,7 @@ const openPsql = databaseCommand({ verb: 'open', allow: ['sql'] }, async ({ core
 const connect = databaseCommand({ verb: 'connect to', allow: ['port'] }, async ({ core, cluster, app }, call) => {
   const wanted =
     call.by === 'program' && call.args.has('port')
-      ? call.args.integer('port', { min: 1, max: 65_535, fallback: 0 })
+      ? call.args.integer('port', { min: 1, max: MAX_PORT, fallback: 0 })
       : undefined;
   const { url, port } = await withProgress(`Connecting to the database of ${app}`, ({ signal }) =>
     core.databases.connect(cluster.id, app, signal, wanted),

@@ -1,10 +1,10 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { MAX_PORT } from '../../core/deploy/dockerfile/exposedPorts';
 import { invalidInput } from '../../core/model/errors';
 import type { DeploySource, RegistryLogin } from '../../core/ports/apps';
 import type { Arguments } from '../arguments';
 import type { Services } from '../calls/services';
+import { MAX_PORT } from '../../core/model/network';
 
 const SOURCES = ['folder', 'image', 'sample'] as const;
 

@@ -6,6 +6,7 @@ import type { LoginAnswers } from '../../core/ports/servers';
 import type { Purpose } from '../../core/servers/serverOperations';
 import { Arguments } from '../arguments';
 import { withProgress } from '../progress';
+import { MAX_PORT } from '../../core/model/network';
 
 /** Beside `servers` or `server`. */
 export const LOGIN_ARGUMENTS = ['fingerprints', 'passphrase'];
@@ -45,7 +46,7 @@ function readNamed(value: unknown): NamedServer {
   return {
     host: args.string('host'),
     ...(args.has('user') && { user: args.string('user') }),
-    ...(args.has('port') && { port: args.integer('port', { min: 1, max: 65_535, fallback: 0 }) }),
+    ...(args.has('port') && { port: args.integer('port', { min: 1, max: MAX_PORT, fallback: 0 }) }),
     ...(args.has('keyFile') && { keyFile: args.absolutePath('keyFile') }),
     ...(args.has('jump') && { jump: args.string('jump') }),
   };

@@ -1,7 +1,6 @@
 import { linesOf, parseDockerfile } from './parse';
 import { readStages } from './stages';
-
-export const MAX_PORT = 65_535;
+import { MAX_PORT } from '../../model/network';
 
 /** Why the input is not a port. */
 export const portProblem = (given: string): string | undefined =>

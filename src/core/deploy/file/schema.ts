@@ -5,7 +5,7 @@
 import * as v from 'valibot';
 import { FILE_LIMITS } from '../../model/appFile';
 import { PATH_LIMITS, prefixProblem } from '../../model/appPaths';
-import { APP_NAME_LENGTH, MAX_PROCESSES } from '../../model/appRules';
+import { APP_LIMITS, APP_NAME_LENGTH, MAX_PROCESSES } from '../../model/appRules';
 import { healthCheckProblem, internalNameProblem, SETTING_LIMITS } from '../../model/appSettings';
 import { furtherNameProblem, MAX_FURTHER_DATABASES } from '../../model/databaseNames';
 import { folderPathProblem } from '../../model/folders';
@@ -13,6 +13,7 @@ import { STOP_SECONDS } from '../../model/keptPlan';
 import { quoted } from '../../model/nameRules';
 import { nearest } from '../../model/nearest';
 import { TABLE_LIMITS } from '../../model/tables';
+import { MAX_PORT } from '../../model/network';
 
 export const FILE_VERSION = 1;
 export const MAX_KEY_LENGTH = APP_NAME_LENGTH / 2;
@@ -77,7 +78,7 @@ const RelativePath = matching(
 
 const command = (most: number, pattern: RegExp, message: string) =>
   v.pipe(matching(pattern, message), v.maxLength(most, `This command can have at most ${most} characters.`));
-const Command = command(8_192, /^(?=\s*\S)[^\0]+$/, 'A command must not be empty, or contain a NUL byte.');
+const Command = command(APP_LIMITS.command, /^(?=\s*\S)[^\0]+$/, 'A command must not be empty, or contain a NUL byte.');
 /** The record of a release has one of these on each line. */
 const InitCommand = command(2_000, /^(?=.*\S)[^\0\r\n]+$/, 'A command of "init" must be one line that is not empty.');
 
@@ -86,12 +87,12 @@ const AppKey = matching(
   `The key of an app has up to ${MAX_KEY_LENGTH} lowercase letters, digits and dashes, and is neither "database" nor "redis".`,
 );
 const ValueName = matching(
-  /^[A-Za-z_]\w{0,199}$/,
-  'The name of a value has up to 200 letters, digits and underscores, and does not begin with a digit.',
+  new RegExp(`^[A-Za-z_]\\w{0,${APP_LIMITS.configKey - 1}}$`),
+  `The name of a value has up to ${APP_LIMITS.configKey} letters, digits and underscores, and does not begin with a digit.`,
 );
 const ProcessType = matching(
-  /^(?!release$|[_-])[a-z0-9_-]{0,19}[a-z0-9]$/,
-  'A process type has up to 20 lowercase letters, digits, dashes and underscores. The release command has the key "release" beside "processes".',
+  new RegExp(`^(?!release$|[_-])[a-z0-9_-]{0,${APP_LIMITS.typeName - 1}}[a-z0-9]$`),
+  `A process type has up to ${APP_LIMITS.typeName} lowercase letters, digits, dashes and underscores. The release command has the key "release" beside "processes".`,
 );
 
 const Generated = object({
@@ -129,7 +130,10 @@ const Value = v.union(
   [
     v.pipe(
       matching(/^[^\0]*$/, 'A value must not contain a NUL byte.'),
-      v.maxLength(32_768, 'A value can have at most 32,768 characters.'),
+      v.maxLength(
+        APP_LIMITS.configValue,
+        `A value can have at most ${APP_LIMITS.configValue.toLocaleString('en')} characters.`,
+      ),
     ),
     Secret,
   ],
@@ -198,11 +202,14 @@ const App = object({
   ),
   image: key(
     'An image that is pulled, such as "nginx:1.27", in place of a folder that is built.',
-    matching(/^(?!.*\.\.)[A-Za-z0-9][\w.:/@-]{0,511}$/, 'This must be the name of an image, such as "nginx:1.27".'),
+    matching(
+      new RegExp(String.raw`^(?!.*\.\.)[A-Za-z0-9][\w.:/@-]{0,${APP_LIMITS.imageName - 1}}$`),
+      'This must be the name of an image, such as "nginx:1.27".',
+    ),
   ),
   port: key(
     "The port on which the app listens, at 0.0.0.0. It also gets this as PORT. The default is the image's EXPOSE.",
-    integer(1, 65_535),
+    integer(1, MAX_PORT),
   ),
   public: key(
     'Whether the app has an address of its own. A new app has one unless this is false. A path that leads to a private app still makes that app reachable.',

@@ -1,3 +1,5 @@
+import { MAX_PORT } from '../../../model/network';
+
 /** `listen(3000)`, `ListenAndServe(":8080"`, `--port 80`, `port = process.env.PORT || 3000`. Not `DB_PORT`, nor `{ port: 5432 }`. */
 const PORTS = [
   /\b(?:listen|listenAndServe|run|start)\(\s*(?:["'][\w.]*:)?(\d{2,5})\b/i,
@@ -10,5 +12,5 @@ const PORTS = [
 /** The port that the app's own text names. An app that reads PORT works with any. */
 export function findPort(texts: readonly string[], usual: number): number {
   const found = texts.flatMap((text) => PORTS.map((pattern) => Number(pattern.exec(text)?.[1])));
-  return found.find((port) => port >= 80 && port <= 65_535) ?? usual;
+  return found.find((port) => port >= 80 && port <= MAX_PORT) ?? usual;
 }

@@ -1,5 +1,6 @@
 /** Reads a folder into typed data. This is all the I/O of a plan. */
 import path from 'node:path';
+import { FILE_LIMITS } from '../../../../model/appFile';
 import { ClusterError, invalidInput } from '../../../../model/errors';
 import type { FolderReader } from '../../../../ports/programs';
 import { baseImageOf, parseDockerfile } from '../../../dockerfile/parse';
@@ -37,8 +38,6 @@ export interface Files {
   readonly compose: ComposeFacts | { readonly problem: string };
 }
 
-export const MAX_APPS = 10;
-
 async function withRole(folders: FolderReader, top: string, service: Service): Promise<ActiveService> {
   const { build } = service;
   const text = build && (await folders.readText(top, path.posix.join(build.context, build.dockerfile)));
@@ -57,7 +56,7 @@ async function withContexts(contexts: ContextReader, services: readonly ActiveSe
     const context = build && mayBeApp ? await contexts.read(build.context, build.dockerfile) : undefined;
     if (context !== undefined) builds.add(`${context.place} ${context.dockerfile?.name ?? ''}`);
     // Each build may have megabytes of code.
-    if (builds.size > MAX_APPS) throw invalidInput(`${source} has more than ${MAX_APPS} apps.`);
+    if (builds.size > FILE_LIMITS.apps) throw invalidInput(`${source} has more than ${FILE_LIMITS.apps} apps.`);
     all.push({ ...service, ...(context && { context }) });
   }
   return all;

@@ -1,7 +1,7 @@
 /** Divides a folder into the apps that it will be, and finds its own among them. */
 import path from 'node:path';
 import type { AppFolders } from '../read/appFolders';
-import { MAX_APPS, type ActiveService, type Files } from '../read/files';
+import type { ActiveService, Files } from '../read/files';
 import { shortName } from '../read/roles';
 import type { Service } from '../read/service';
 import { chooseBuild, withTarget, type Build } from './builds';
@@ -9,6 +9,7 @@ import type { Obstacle, Omission } from './findings';
 import { findNeeds, type Needs } from './needs';
 import { getsRequests, mayBeServer } from './serviceNames';
 import { hostOf } from './valueSigns';
+import { FILE_LIMITS } from '../../../../model/appFile';
 
 /** The services of one build or image. */
 interface Group {
@@ -180,9 +181,9 @@ export function divideIntoParts({ own, appFolders: folders, isDockerfileChosen, 
 
   const apps = selectApps(compose.services);
   const groups = groupByBuild(apps);
-  const surplus = groups[MAX_APPS]?.services[0];
+  const surplus = groups[FILE_LIMITS.apps]?.services[0];
   if (surplus !== undefined)
-    return withoutCompose({ kind: 'tooManyApps', source: composeFile, file: surplus.source, limit: MAX_APPS });
+    return withoutCompose({ kind: 'tooManyApps', source: composeFile, file: surplus.source, limit: FILE_LIMITS.apps });
 
   const others = compose.services.filter((service) => !apps.includes(service));
   const [main, ...rest] = withMainFirst(groups, build, others, isDockerfileChosen);

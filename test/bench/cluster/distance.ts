@@ -1,7 +1,6 @@
 /** Runs in the rig, and prints the rows of the bench as JSON. Its argument is the number of runs. */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { existsSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, writeFileSync } from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
 import { SSH_PORT } from '../../../src/core/model/network';
@@ -10,7 +9,6 @@ import { publishedPorts } from '../../../src/providers/local/addresses';
 import { run } from '../../base/program';
 import { folderOf, visit } from '../../cluster/apps/apps';
 import { runPlan } from '../../cluster/deploy/firstDeploy';
-import { eventually } from '../../cluster/rig/eventually';
 import { image, nodesOf } from '../../cluster/rig/nodes';
 import { context, openCluster, openOperator, secretsOf, sharedCluster } from '../../cluster/rig/window';
 import { APP } from './contender';
@@ -23,6 +21,17 @@ const FAR_MS = 100;
 /** At this distance, the load of the computer hardly changes the count. */
 const VERY_FAR_MS = 1_000;
 const MAX_ROUND_TRIPS = 15;
+/** The rig's Docker client, and the ssh that it starts, see only this folder. It ends with the rig. */
+const DOCKER_ROOT = '/run/rig/root';
+const SSH_CONFIG = `
+Host 127.0.0.1
+  IdentityFile /srv/key
+  UserKnownHostsFile /srv/hosts
+  StrictHostKeyChecking accept-new
+  ControlMaster auto
+  ControlPath /srv/shared
+  ControlPersist 600
+`;
 
 await image.build();
 const created = await sharedCluster(USER, { instances: 3 });
@@ -66,25 +75,19 @@ async function openPlainDocker() {
   const [{ name } = assert.fail()] = nodes;
   const [port] = farPorts.values();
   await cluster.onNode(name, 'sudo', 'usermod', '--append', '--groups=docker', 'core');
-  const { folder: home } = folderOf({});
-  writeFileSync(`${home}/key`, (await secretsOf(USER).get(privateKeySecret(id))) ?? '', { mode: 0o600 });
-  const ssh = `/usr/bin/ssh -F /dev/null -i ${home}/key -S ${home}/shared -o UserKnownHostsFile=${home}/hosts -o StrictHostKeyChecking=accept-new`;
-  writeFileSync(`${home}/ssh`, `#!/bin/sh\nexec ${ssh} "$@"\n`, { mode: 0o700 });
-  const shared = spawn(`${home}/ssh`, ['-M', '-N', '-p', `${port}`, 'core@127.0.0.1'], { stdio: 'ignore' });
-  await eventually(async () => assert.ok(existsSync(`${home}/shared`)));
-  const docker = (...words: string[]) =>
-    run('env', `PATH=${home}:${process.env['PATH']}`, 'docker', `--host=ssh://core@127.0.0.1:${port}`, ...words);
+  const key = (await secretsOf(USER).get(privateKeySecret(id))) ?? '';
+  writeFileSync(`${DOCKER_ROOT}/srv/key`, key, { mode: 0o600 });
+  appendFileSync(`${DOCKER_ROOT}/etc/ssh/ssh_config`, SSH_CONFIG);
+  const docker = (...words: string[]) => run('docker', `--host=ssh://core@127.0.0.1:${port}`, ...words);
   async function build(): Promise<string> {
     changeLine();
-    await docker('build', '--quiet', `--tag=plain:${version}`, folder);
+    cpSync(folder, `${DOCKER_ROOT}/srv/app`, { recursive: true });
+    await docker('build', '--quiet', `--tag=plain:${version}`, '/srv/app');
     return `plain:${version}`;
   }
   const options = ['--quiet', '--no-resolve-image', '--stop-grace-period=1s', '--update-order=start-first'];
   await docker('service', 'create', ...options, '--name=plain', `--constraint=node.hostname==${name}`, await build());
-  return {
-    deploy: async () => await docker('service', 'update', ...options, `--image=${await build()}`, 'plain'),
-    close: () => shared.kill(),
-  };
+  return async () => await docker('service', 'update', ...options, `--image=${await build()}`, 'plain');
 }
 
 async function secondsAt(roundTripMs: number, work: () => Promise<unknown>): Promise<number> {
@@ -110,19 +113,21 @@ async function measure(name: string, work: () => Promise<unknown>, goal: { limit
   return notesOf(name)('rows', [far, row(VERY_FAR_MS, await secondsAt(VERY_FAR_MS, work))]);
 }
 
+/** For a command whose own time varies by more than its round trips cost at the shorter distance. */
+const count = async (name: string, work: () => Promise<unknown>) => (await measure(name, work)).slice(1);
+
 await deployFromWindow();
 await deployFromWindow();
 let processes = 3;
 const rows = [
   ...(await measure('one changed line from the window', deployFromWindow, { limit: MAX_ROUND_TRIPS })),
   ...(await measure('refresh', () => operator.refresh(id))),
-  ...(await measure('Scale', () => operator.apps.scale(id, APP, { web: ++processes }, guarded))),
+  ...(await count('Scale', () => operator.apps.scale(id, APP, { web: ++processes }, guarded))),
 ];
 await operator.apps.scale(id, APP, { web: 3 }, context);
 rows.push(
-  ...(await measure('Set App Configuration', () => operator.apps.setConfig(id, APP, { N: `${++version}` }, guarded))),
+  ...(await count('Set App Configuration', () => operator.apps.setConfig(id, APP, { N: `${++version}` }, guarded))),
 );
-const plain = await openPlainDocker();
-rows.push(...(await measure('one changed line with plain Docker over SSH', plain.deploy).finally(plain.close)));
+rows.push(...(await measure('one changed line with plain Docker over SSH', await openPlainDocker())));
 // The nodes end with the rig.
 process.stdout.write(JSON.stringify(rows), () => process.exit());

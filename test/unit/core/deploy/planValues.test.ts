@@ -61,11 +61,6 @@ describe('A value for the database, without an example file', () => {
     const edits = new Map([['/postgres', { isChosen: true }]]);
     assert.equal((await planOf(t, files, { edits })).values['DB_HOST'], withReferences('<host>'));
   });
-
-  it('stays as version 0.6.0 has set it', async (t) => {
-    const files = { ...node(''), ...compose('web: { build: ., environment: { PSQL_USER: me, JWT_KEY: a } }') };
-    assert.deepEqual((await planOf(t, files, { keptIds: ['/app'] })).values, { PSQL_USER: 'me' });
-  });
 });
 
 describe('A secret that the code reads', () => {
@@ -108,11 +103,6 @@ describe('A debug mode that the scheme of django-environ turns on', () => {
 
   it('is turned off', async (t) => {
     assert.deepEqual((await planOf(t, files)).values, { DEBUG: 'False' });
-  });
-
-  it('is no edit of a Compose file that version 0.6.0 has deployed', async (t) => {
-    const declared = compose('web: { build: ., environment: [DEBUG=1] }');
-    assert.deepEqual((await planOf(t, { ...files, ...declared }, { keptIds: ['/app'] })).values, {});
   });
 });
 

@@ -9,6 +9,8 @@ import { sleep } from '../system/timing';
 import { fallBackTo, reportIfUnexpected } from '../system/unexpected';
 
 const POLL_MS = 100;
+/** Shorter than any start, because Docker does not answer about a container that has ended while its output is unread. */
+const START_POLL_MS = 20;
 
 export interface Attachment {
   readonly signal: AbortSignal;
@@ -18,18 +20,25 @@ export interface Attachment {
   readonly read: (output: AsyncIterable<Buffer>, name: OutputName) => Promise<void>;
 }
 
+/** Undefined before the container's start, and 0 after its end. */
+async function findPid(id: string): Promise<number | undefined> {
+  const { Status, Pid = 0 } = (await inspectContainer(id))?.State ?? {};
+  return Status === 'created' ? undefined : Pid;
+}
+
 /** Docker reports the end of a container only after it has disposed of the output. So this watches the process itself. */
 async function awaitExit(id: string, signal: AbortSignal): Promise<void> {
   let pid: number | undefined;
-  do {
-    await sleep(POLL_MS, signal);
-    pid ??= await inspectContainer(id).then((found) => found?.State.Pid ?? 0, fallBackTo(undefined));
-  } while (pid === undefined || existsSync(`/proc/${pid}`));
+  while (pid === undefined) {
+    await sleep(START_POLL_MS, signal);
+    pid = await findPid(id).catch(fallBackTo(undefined));
+  }
+  while (existsSync(`/proc/${pid}`)) await sleep(POLL_MS, signal);
 }
 
 /**
- * Starts the container, and resolves with its exit code when both outputs have been read. A slow reader makes the command wait. But Docker
- * does not wait for long once the command has ended, so the last few megabytes are then taken into memory.
+ * Starts the container, and resolves with its exit code when both outputs have been read. A slow reader makes the command wait. Once the
+ * command has ended, the last few megabytes are taken into memory, because Docker keeps the container locked until they are read.
  */
 export async function attach(id: string, { signal, stdin, read }: Attachment): Promise<number> {
   const stdout = new PassThrough();

@@ -58,6 +58,7 @@ const Inspected = v.object({
   /** Its /etc/hosts, as a path of the node. */
   HostsPath: v.optional(v.string()),
   State: v.object({
+    Status: v.optional(v.string()),
     Pid: v.number(),
     Health: v.nullish(
       v.object({

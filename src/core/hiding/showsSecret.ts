@@ -2,13 +2,26 @@ import { isSecretName } from '../model/buildValues';
 import { hideCredentials } from './hideInCause';
 import type { NamedValue } from './hideValues';
 
-const SECRET_WORD =
-  /SECRET|PASSW|PASSPHRASE|PASSCODE|PEPPER|CREDENTIAL|PRIVATE|WEBHOOK|KEY(?:$|_)|(?:^|_)(?:KEYS|TOKENS?|PASS|PWD?|PIN|SALT|AUTH|DSN|CODE|HASH)(?:$|_|\d)/i;
+const SECRET_WORD = new RegExp(
+  [
+    'SECRET|PASSW|PASSPHRASE|PASSCODE|PEPPER|CREDENTIAL|PRIVATE|WEBHOOK|MNEMONIC|SIGNATURE|TOKEN(?!I[SZ])',
+    String.raw`(?:KEY|(?<!COM|BY)PASS|PWD?|AUTH)(?:$|_|\d)`,
+    String.raw`(?:^|_)(?:KEYS|PIN|SALT|DSN|CODE|HASH|PSK|CREDS?|SEED)(?:$|_|\d)`,
+  ].join('|'),
+  'i',
+);
 /** These only describe a secret, as in TOKEN_TTL. */
 const SETTING =
   /_(?:TTL|LENGTH|SECONDS|MINUTES|HOURS|DAYS|TIMEOUT|ROUNDS|EXPIRY|EXPIRES_IN|ALGORITHM|ENABLED|MODE|PROVIDER|PREFIX)$/i;
-/** A login in a URL, a private key, and the keys of services that may be too short to look random. */
-const SECRET_FORM = /:\/\/[^\s/]{1,300}@|-----BEGIN|\b(?:[sr]k[_-]|whsec_|gh[a-z]_|xox[a-z]-|AKIA)\w/;
+const SECRET_FORM = new RegExp(
+  [
+    // A login in a URL, also with a slash in its password, and in the form of Go's driver for MySQL.
+    String.raw`://(?:[^\s/]{1,300}|[^\s/:]{0,100}:(?!\d+/)\S{1,300})@|:\S{1,300}@(?:tcp|unix)\(`,
+    String.raw`[?&](?:key|sig|signature|auth|code)=`,
+    // A private key, and the keys of services that may be too short to look random.
+    String.raw`-----BEGIN|\b(?:[sr]k[_-]|whsec_|gh[a-z]_|xox[a-z]-|AKIA)\w`,
+  ].join('|'),
+);
 
 /** Whether its name or its form shows that a value is a secret, even if it was committed. In doubt, it is one. */
 export const showsSecret = ([name, value]: NamedValue): boolean =>

@@ -2,6 +2,7 @@
  * New processes start while the old ones still run. If those have taken all the app's database connections, a process that needs the
  * database to start would never replace them.
  */
+import { diagnose } from '../../core/deploy/diagnosis/diagnose';
 import { lacksConnection } from '../../core/deploy/diagnosis/serviceRules';
 import { isAboutData } from '../../core/model/checks';
 import { STOP_SECONDS } from '../../core/model/keptPlan';
@@ -28,6 +29,12 @@ function hasTakenAll(agent: Agent, app: string): boolean {
   const shortage = findShortage(agent, app);
   return shortage !== undefined && shortage.count === shortage.most;
 }
+
+const ABOUT_DATABASE = /database|postgres|sql|\b(?:db|pg)\b|connection|pool|prisma|sequelize|knex/i;
+
+/** An app whose pools are full may still serve its visitors, and a stop would not mend such a failure. */
+const hasOtherCause = ({ lines = [], diagnosis = diagnose(lines) }: AgentError): boolean =>
+  diagnosis !== undefined && ![...lines, diagnosis.cause].some((line) => ABOUT_DATABASE.test(line));
 
 async function waitForEnd(agent: Agent, stream: Stream, app: string, isEnding: (process: Container) => boolean) {
   const isLeft = () => readReported(agent.peers).containers.some((each) => each.app === app && isEnding(each));
@@ -62,13 +69,18 @@ export async function rollOutWithConnections(agent: Agent, stream: Stream, what:
   } catch (error) {
     if (!mayStopAll || !(error instanceof AgentError) || error.code !== 'unhealthy') throw error;
     // An app need not print why it can't start.
-    if (!hadTakenAll && !lacksConnection(error.lines ?? [])) throw error;
+    if (!lacksConnection(error.lines ?? []) && (!hadTakenAll || hasOtherCause(error))) throw error;
   }
   stream.send({
     event: 'warning',
     text: `A new process could not start, because ${name} has taken all its database connections. So all its processes are stopped first, which frees them.`,
   });
   await patiently(() => checkLock().then(() => removeServices(name)), stream.signal);
-  await waitForEnd(agent, stream, name, () => true);
-  return await rollOut(agent, stream, { ...wanted, running: { ...old, scale: {} } });
+  await waitForEnd(agent, stream, name, ({ type }) => type === 'web' || findShortage(agent, name) !== undefined);
+  return await rollOut(agent, stream, { ...wanted, running: { ...old, scale: {} } }).catch((error: unknown) => {
+    if (!(error instanceof AgentError) || error.code !== 'unhealthy') throw error;
+    throw error.withMessage(
+      `${error.message} The old processes have ended, so ${name} is down until a process can start.`,
+    );
+  });
 }

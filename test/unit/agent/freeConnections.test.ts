@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
+import { Readable } from 'node:stream';
 import { describe, it, type TestContext } from 'node:test';
 import { restart, scale } from '../../../src/agent/apps/appStreams';
 import { updateApp } from '../../../src/agent/cluster/records';
 import { warnOfTrouble } from '../../../src/agent/database/server/appTroubles';
 import { LABEL } from '../../../src/agent/docker/containers';
+import { transport } from '../../../src/agent/system/http';
 import { diagnoseRequest } from '../../../src/core/deploy/diagnosis/failedRequest';
+import { logTime } from '../../../src/core/parse/appLog';
 import type { AgentEvent } from '../../../src/protocol';
 import { BUILD, FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
 import type { Task } from './fakes/fakeDocker';
@@ -12,8 +15,11 @@ import type { Task } from './fakes/fakeDocker';
 const DRAIN_MS = 12_000;
 const isWeb = ({ Spec }: Task): boolean => Spec.ContainerSpec.Labels[LABEL.type] === 'web';
 
-/** The first process of `leaker` has `count` of 37 connections until it has ended. No other process can start before that. */
-async function leaking(t: TestContext, leaker: string, count = 37) {
+/**
+ * The first process of `leaker` has `count` of 37 connections until it has ended. No other process can start before that.
+ * With `error`, none can start afterwards either, and each prints that.
+ */
+async function leaking(t: TestContext, leaker: string, count = 37, error?: string) {
   const cluster = new FakeCluster(t);
   const { swarm } = cluster;
   const [node] = cluster.nodes;
@@ -36,24 +42,32 @@ async function leaking(t: TestContext, leaker: string, count = 37) {
   });
   const process = { id: 'c', app: 'shop', type: leaker, number: 1, version: 1 };
   const appTroubles = [{ app: 'shop', kind: 'connections', count, most: 37 }];
+  const lingering: object[] = [];
   Object.defineProperty(node, 'report', {
     get: () =>
-      holds() && {
-        containers: [{ ...process, state: endsAt === Infinity ? 'up' : 'stopping' }],
-        database: { appTroubles },
-      },
+      holds()
+        ? { containers: [{ ...process, state: endsAt === Infinity ? 'up' : 'stopping' }], database: { appTroubles } }
+        : { containers: lingering },
   });
   let crashes = 0;
   swarm.onTask = (task) => {
-    if (!holds()) return;
+    if (!holds() && error === undefined) return;
     crashes++;
-    task.Status = { State: 'failed', ContainerStatus: { ContainerID: '', ExitCode: 1 } };
+    task.Status = { State: 'failed', ContainerStatus: { ContainerID: error === undefined ? '' : 'new', ExitCode: 1 } };
   };
+  const { send } = transport;
+  const line = JSON.stringify({ time: logTime(Date.now()), process: 'web.1', version: 1, text: error });
+  // The fake cluster puts the real function back.
+  transport.send = async (target, path, options) =>
+    path.startsWith('/logs')
+      ? (Object.assign(Readable.from([Buffer.from(`${line}\n`)]), { statusCode: 200, headers: {} }) as never)
+      : await send(target, path, options);
   await cluster.pass(5);
   return {
     scaleTo,
     restart: (type?: string) => cluster.run((agent) => restart(agent, stream, { app: 'shop', type })),
     running: () => swarm.tasks.filter(({ Status }) => Status.State === 'running').length,
+    keepWorker: () => lingering.push({ ...process, type: 'worker', state: 'stopping' }),
     crashes: () => crashes,
     hasStoppedAll: () => events.some((each) => each.event === 'warning' && each.text.includes('stopped first')),
   };
@@ -66,6 +80,14 @@ describe('An app that has leaked its connections', () => {
       await app.restart(type);
       assert.deepEqual([app.running(), app.hasStoppedAll()], [2, true]);
     });
+
+  it('does not wait for a slow worker once the connections are free', async (t) => {
+    const app = await leaking(t, 'web');
+    app.keepWorker();
+    const start = Date.now();
+    await app.restart();
+    assert.ok(Date.now() - start < 2 * DRAIN_MS, `It took ${Date.now() - start} ms.`);
+  });
 
   it('is scaled to 0 and back at once, without a crash and without a stop of its worker', async (t) => {
     const app = await leaking(t, 'web');
@@ -91,6 +113,17 @@ describe('An app that has leaked its connections', () => {
     const app = await leaking(t, 'web', 34);
     await assert.rejects(app.restart(), /exited with code 1/);
     assert.equal(app.hasStoppedAll(), false);
+  });
+
+  it('is not stopped if its new process fails for another cause', async (t) => {
+    const app = await leaking(t, 'web', 37, 'Error: The license key has expired');
+    await assert.rejects(app.restart(), /exited with code 1/);
+    assert.equal(app.hasStoppedAll(), false);
+  });
+
+  it('is said to be down if it does not start after the stop', async (t) => {
+    const app = await leaking(t, 'web', 37, 'Error: Could not reach the database');
+    await assert.rejects(app.restart(), /exited with code 1.* shop is down until a process can start/);
   });
 
   it('has the limit and the cure named for a failed request', () => {

@@ -19,12 +19,12 @@ const SINGLE_PAGE = [
  */
 const HASHED = [
   String.raw`/(_next/static/(chunks|css|media)|_app/immutable|_astro)/`,
-  String.raw`/_nuxt/[^/]*[\w-]{8}[.]\w+$`,
+  String.raw`/_nuxt/([^/]+[.-])?(?![a-z]+[.])[\w-]{8}[.]\w+$`,
   // webpack, and Vite up to version 4.
-  String.raw`/(assets|static/(js|css|media))/.+[.-](?![a-f]+[.]|\d+[.]|\w*(20[0-3]\d|feb|dec))[a-f\d]{8,32}[.]`,
+  String.raw`/(assets|static/(js|css|media))/.+[.-](?![a-f]+[.]|\d+[.]|\w*(20[0-3]\d|feb|dec))([a-f\d]{8}|[a-f\d]{20}|[a-f\d]{32})[.][^/]+$`,
   // Later versions of Vite. People rarely give scripts and styles such names, so for those only whole words count.
-  String.raw`/assets/(chunks/)?[^/]+[.-](?=[\w-]{8}[.](lean[.])?(js|css)$)(?=[\w-]*[A-Z])(?=[\w-]*[a-z])(?!([-_v\d]|[A-Z]?[a-z]{2,}|[A-Z]{2,}([-_]|[a-z]{4,}))+[.])`,
-  String.raw`/assets/[^/]+-(?=[\w-]{8}[.]\w+$)(?=[\w-]*[A-Z])(?=[\w-]*[a-z])(?![\w-]*([A-Za-z]([aeiou][a-z]|[a-z][aeiou])|\d{3}|[-_]v\d|[A-Z]{3}[-_]))`,
+  String.raw`/assets/(chunks/)?[^/]+[.-](?=[\w-]{8}[.](lean[.])?(js|css)$)(?=[\w-]*[A-Z])(?=[\w-]*[a-z])(?!([-_v\d]|[A-Z]?[a-z]{2,}|[A-Z]{2,}([-_]|[a-z]{4,}))+[.]|[\w-]*([A-Za-z][a-z]{4}|[-_][a-z]{3}))`,
+  String.raw`/assets/[^/]+-(?=[\w-]{8}[.]\w+$)(?=[\w-]*[A-Z])(?=[\w-]*[a-z])(?![\w-]*([A-Za-z]([aeiou][a-z]|[a-z][aeiou])|\d{3}|[-_]v\d|[A-Z]{3}[-_]|[-_][\w-]*[-_]))`,
 ];
 
 /** It lists the types that nginx does not know. Browsers refuse a module or subtitles with another type. */

@@ -114,7 +114,7 @@ function findShort(text: string, values: readonly NamedValue[], hide: (start: nu
 
 /** Shows each of the names again, unless it is in the middle of something hidden. */
 function showNames(text: string, names: readonly string[], isHidden: Uint8Array): void {
-  for (const name of names)
+  for (const name of names.filter((each) => each !== ''))
     for (let at = text.indexOf(name); at >= 0; at = text.indexOf(name, at + 1))
       if (isHidden[at - 1] !== 1 && isHidden[at + name.length] !== 1) isHidden.fill(0, at, at + name.length);
 }

@@ -23,7 +23,7 @@ import { planBuildInputs, withProxy, type AppValues, type BuildInputs } from './
 import { adviseOnSyntax, lastExposedPort, withoutSyntaxDownload } from './dockerfile';
 import { explainDownload, isImageDownload } from './explainDownload';
 import { explainMemory } from './explainMemory';
-import { readAppJson } from '../../protocol/deploy/packFolder';
+import { readAppJson } from '../../core/deploy/pack/packFolder';
 import { folderReader } from '../../adapters/folder/folderReader';
 import { fallBackTo } from '../system/unexpected';
 import { withSourceVersion } from './sourceVersion';

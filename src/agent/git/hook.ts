@@ -9,7 +9,7 @@ import { withoutUnknownCause } from '../../core/deploy/diagnosis/diagnose';
 import { describeWindowsScripts, findWindowsScripts } from '../../core/deploy/diagnosis/windowsScripts';
 import { DEFAULT_SETTINGS } from '../../core/model/appSettings';
 import { createsTables, toRequest } from '../../core/model/tables';
-import { packFolder } from '../../protocol/deploy/packFolder';
+import { packFolder } from '../../core/deploy/pack/packFolder';
 import { AgentError } from '../errors';
 import { readDisk } from '../system/files';
 import { fallBackTo } from '../system/unexpected';

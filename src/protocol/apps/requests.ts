@@ -1,5 +1,6 @@
 /** The requests that read and change apps. */
 import * as v from 'valibot';
+import { MAX_PORT } from '../../core/model/network';
 import { AlertStatus } from '../alerts';
 import { App, Command, Domain, Networks, Settings } from './schemas';
 import type { Calls, Streams } from '../declaration';
@@ -123,7 +124,7 @@ const deploy = {
   source: v.optional(text(100)),
   /** The `image` of `readPlan`. The request is refused if the app runs another by now. */
   replacesImage: v.optional(text(100)),
-  port: v.optional(integer(1, 65_535)),
+  port: v.optional(integer(1, MAX_PORT)),
   /** The numbers of processes for types that the app has never had. */
   counts: v.optional(v.record(validatedText(processTypeProblem), integer(0, LIMITS.processes))),
   tables: v.optional(TablesSchema),

@@ -6,7 +6,7 @@ import { after, describe, it } from 'node:test';
 import { folderReader } from '../../../src/adapters/folder/folderReader';
 import { readUnpacked } from '../../../src/agent/deploy/archive';
 import { parseProcfile } from '../../../src/agent/deploy/procfile';
-import { packFolder } from '../../../src/protocol/deploy/packFolder';
+import { packFolder } from '../../../src/core/deploy/pack/packFolder';
 import type { NodeStatus } from '../../../src/protocol';
 import { findContext, fromContext } from '../../../src/core/deploy/source/buildContext';
 import { createDeployOperations } from '../../../src/core/deploy/deployOperations';

@@ -1,6 +1,6 @@
 /** Sends a folder or the name of an image to a node, which builds or pulls it. */
 import { explainBuild, findBuildError, findFailedLine, showsLackOfMemory } from '../../../protocol/deploy/explainBuild';
-import { packFolder, type PreparedFolder } from '../../../protocol/deploy/packFolder';
+import { packFolder, type PreparedFolder } from '../../../core/deploy/pack/packFolder';
 import { SETTINGS_VERSION, type App, type Input, type NodeStatus, type Step } from '../../../protocol';
 import { asksForLogin, imageNameProblem, jobsIgnoredMessage } from '../../../protocol/rules';
 import { DeployFailure, isDeployFailure } from '../../../core/model/deployFailure';

@@ -7,7 +7,7 @@ import { listMembers } from '../../../../src/core/deploy/guess/facts/workspace';
 import { chosenLines } from '../../../../src/core/deploy/guess/plan/plan';
 import { writeDraft } from '../../../../src/core/deploy/guess/templates/writeDraft';
 import { findFallback } from '../../../../src/core/deploy/guess/templates/fallbacks';
-import { packFolder } from '../../../../src/protocol/deploy/packFolder';
+import { packFolder } from '../../../../src/core/deploy/pack/packFolder';
 import { folderOf, planIn, type Files } from './plans';
 
 const manifest = (name: string, scripts: object, ...packages: string[]): string =>

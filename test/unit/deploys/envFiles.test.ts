@@ -37,6 +37,11 @@ for (const [way, file] of Object.entries({ 'a plan': {}, 'a deis.jsonc': fileWit
         assert.match(textOf(shown), /for development.*: NODE_ENV, SHOP_DEBUG, APP_ENV from \.env\./);
     });
 
+    it('leave out a switch for development under another common name', async (t) => {
+      const files = { ...file, '.env': 'DEBUG_MODE=true\nSHOP_DEBUG_ENABLED=1\nDEBUG_PORT=1' };
+      assert.deepEqual((await deploy(t, files, answering('Deploy with .env'))).values, { DEBUG_PORT: '1' });
+    });
+
     const BOTH = { ...file, '.env': 'PAY_KEY=test\nCOLOUR=red', '.env.production': 'PAY_KEY=live' };
 
     it('come from .env.production only if the user chooses that file', async (t) => {

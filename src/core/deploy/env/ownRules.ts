@@ -9,16 +9,15 @@ export const isOnlyExample = (name: string, text: string, example: string | unde
   isSecretName(name) && (text === example || /^change[\W_]?(?:me|this)/i.test(text));
 
 const MODE = /(?:^|_)(?:ENV|ENVIRONMENT|MODE|STAGE|PROFILE|PROFILES_ACTIVE)$/i;
-const DEBUG = /(?:^|_)DEBUG$/i;
+const DEBUG = /(?:^|_)DEBUG(?:_MODE|_ENABLED)?$/i;
 
 const OWN_MODE =
   /^(?:(?:APP|NODE|RAILS|RACK|FLASK|DJANGO|MIX|GIN|GO|ASPNETCORE|DOTNET|SPRING)_)?(?:ENV|ENVIRONMENT|MODE|PROFILES_ACTIVE)$/i;
 
 /** As in `APP_ENV=local` or `SHOP_DEBUG=true`. */
 export const choosesDevelopment = (name: string, text: string): boolean =>
-  MODE.test(name)
-    ? /^(?:local|dev|develop|development|debug)$/i.test(text)
-    : DEBUG.test(name) && /^(?:1|true|on|yes)$/i.test(text);
+  (MODE.test(name) && /^(?:local|dev|develop|development|debug)$/i.test(text)) ||
+  (DEBUG.test(name) && /^(?:1|true|on|yes)$/i.test(text));
 
 /** It is never sent. A value such as `PAYMENTS_ENV=development` is, because the app might use the real service without it. */
 export function isDebugSwitch(name: string, text: string): boolean {
@@ -28,7 +27,7 @@ export function isDebugSwitch(name: string, text: string): boolean {
 }
 
 export const choosesProduction = (name: string, text: string): boolean =>
-  MODE.test(name) ? /^(?:prod|production|release)$/i.test(text) : DEBUG.test(name) && /^(?:0|false)$/i.test(text);
+  (MODE.test(name) && /^(?:prod|production|release)$/i.test(text)) || (DEBUG.test(name) && /^(?:0|false)$/i.test(text));
 
 /**
  * The user chooses one of `ENV_FILES`, which stands for it and those that it overrides. A public value always comes from the file that

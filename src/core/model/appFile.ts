@@ -47,10 +47,11 @@ export interface FileRecord {
   readonly fields: Fields;
   /**
    * The hash of each value that the file has set, as it was filled in, also if its line is gone. Any other value is the app's own.
+   * A secret that the app has had gets a mark, and no hash.
    * Version 0.8.0 writes neither this nor `former`, and its agents drop both.
    */
   readonly filled?: Fields | undefined;
-  /** What the file had last set for each other line that is gone. An empty text means that it has removed that setting. */
+  /** What the file had last set for each other line that is gone, and for a value with an address. An empty text means that it has removed that setting. */
   readonly former?: Fields | undefined;
   /** The fields in which the app has kept its own against the file, and about which no user has been asked yet. */
   readonly undecided: string[];

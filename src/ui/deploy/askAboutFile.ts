@@ -127,6 +127,8 @@ export async function askAboutFile(
   );
   if (answer === undefined) return undefined;
   if (answer === WITHOUT) return { choice: 'declined', values: new Map() };
-  const values = await askForSecrets(rules, secrets, withOwn.get(answer)?.values ?? []);
-  return values && { choice: canKeep && answer !== apply ? 'keepsOwn' : 'accepted', values };
+  const keepsOwn = canKeep && answer !== apply;
+  const open = secrets.filter(({ wasRemoved = false }) => !(keepsOwn && wasRemoved));
+  const values = await askForSecrets(rules, open, withOwn.get(answer)?.values ?? []);
+  return values && { choice: keepsOwn ? 'keepsOwn' : 'accepted', values };
 }

@@ -34,6 +34,25 @@ describe('The key of an app with data', () => {
     assert.doesNotMatch(said, /Destroy|To remove/);
   });
 
+  it('is missed if both apps are stages of one Dockerfile', async (t) => {
+    const Dockerfile = 'FROM busybox AS api\nEXPOSE 80\nCMD ["a"]\nFROM busybox AS pages\nEXPOSE 80\nCMD ["b"]\n';
+    const api = { stage: 'api', database: true };
+    const { computer } = await open(t, { Dockerfile, ...fileOf({ site: api }) });
+    await computer.deployAsProgram('shop');
+    computer.write(fileOf({ web: { stage: 'pages' }, api }));
+    assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /shop-api.*start empty.*put it first/);
+  });
+
+  it('brings no advice to destroy the data from a push if its code has moved to another key', async (t) => {
+    const api = { folder: 'server', database: true };
+    const { computer } = await open(t, { ...CODE, ...fileOf({ site: api, other: { folder: 'client' } }) });
+    await computer.deployAsProgram('shop');
+    computer.write(fileOf({ site: { folder: 'client' }, other: api }));
+    const said = textOf(await computer.push('shop'));
+    assert.match(said, /no longer has the database, but shop keeps it/);
+    assert.doesNotMatch(said, /Destroy/);
+  });
+
   it('is missed after a deploy without it, and if a running app takes over its code', async (t) => {
     const { computer } = await deployed(t);
     computer.write(fileOf({ pages: { folder: 'client' } }));

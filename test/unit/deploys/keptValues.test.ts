@@ -14,6 +14,7 @@ import type { MemoryCluster } from './memoryCluster';
 import { fileWith, LIVE, MAIN, SANDBOX, staging } from './staging';
 
 const V2 = 'https://pay.example/v2';
+const GENERATE = { generate: true };
 const withValues = (env: object): object => ({ ...MAIN, env });
 const firstButton: User = ({ kind, choices }) => (kind === 'dialog' ? choices[0] : undefined);
 
@@ -46,6 +47,19 @@ for (const by of ['push', 'program'] as const)
       assert.deepEqual(settings('staging').commands.toSorted(), ['release: migrate', 'worker: work']);
       assert.equal(settings('staging').healthCheck, '/own');
       assert.match(said, /PAY_URL/);
+    });
+
+    it('leaves a secret removed when its line returns or is edited', async (t) => {
+      const { computer, release } = await staging(t, { env: { TOKEN: GENERATE, HOOK: GENERATE, SALT: 'a' } });
+      await computer.setConfig('staging', { PAY_KEY: 'given' });
+      await release(by, { env: { TOKEN: GENERATE, HOOK: GENERATE, SALT: 'a', PAY_KEY: { ask: true } } });
+      await computer.setConfig('staging', { TOKEN: null, HOOK: null, SALT: null, PAY_KEY: null });
+
+      await release(by, {});
+      const said = await release(by, { env: { HOOK: 'a', TOKEN: GENERATE, SALT: GENERATE, PAY_KEY: { ask: true } } });
+
+      assert.deepEqual(await computer.readConfig('staging'), {});
+      assert.match(said, /not applied.*HOOK, TOKEN, SALT, PAY_KEY.*Set App Configuration/);
     });
   });
 
@@ -107,6 +121,38 @@ describe('A value of the file', () => {
   });
 });
 
+describe('A line that a rollback has undone', () => {
+  it('returns with the next push, but replaces no command that the user has set', async (t) => {
+    const { cluster, computer, release, settings } = await staging(t, {});
+    const first = cluster.record('staging').releases[0]?.version ?? 0;
+    const main = { ...MAIN, health: '/up' };
+    await release('push', main);
+    await computer.core.apps.setSettings(CLUSTER, 'staging', { commands: ['release: own', 'worker: work'] }, CONTEXT);
+    await computer.rollBack('staging', first);
+
+    assert.match(await release('push', main), /not applied.*migrate/);
+    assert.deepEqual(settings('staging').commands, ['release: own', 'worker: work']);
+    assert.equal(settings('staging').healthCheck, '/up');
+  });
+});
+
+describe('A secret that was removed from the app', () => {
+  it('is generated or asked for again only if the user applies its line', async (t) => {
+    const { computer, release, value } = await staging(t, { env: { TOKEN: 'a', PAY_KEY: 'a' } });
+    await computer.setConfig('staging', { TOKEN: null, PAY_KEY: null });
+    const main = { env: { TOKEN: GENERATE, PAY_KEY: { ask: true } } };
+    computer.write(fileWith(main));
+    const kept = await computer.deployFromRow('staging', firstButton);
+    assert.match(textOf(kept, 'dialog'), /Generate TOKEN, although it was removed/);
+    assert.deepEqual([textOf(kept, 'input'), await computer.readConfig('staging')], ['', {}]);
+
+    await release('push', {});
+    computer.write(fileWith(main));
+    await computer.deployFromRow('staging', answering('Apply and Deploy', 'typed'));
+    assert.deepEqual([(await value('TOKEN'))?.length, await value('PAY_KEY')], [64, 'typed']);
+  });
+});
+
 describe('A value with the address of an app', () => {
   const at = (path: string) => ({ CALLBACK_URL: `\${{site.url}}${path}`, OWN_URL: `\${{site.url}}${path}` });
 
@@ -123,6 +169,19 @@ describe('A value with the address of an app', () => {
     await release('push', { env: at('/two') });
     assert.match((await value('CALLBACK_URL')) ?? '', /\/two$/);
     assert.equal(await value('OWN_URL'), 'https://sandbox.example/one');
+  });
+
+  it('keeps a new domain when its line returns with another branch', async (t) => {
+    const main = { env: { ALLOWED_HOSTS: '${{site.host}}', ...at('/one') } };
+    const { computer, release } = await staging(t, main);
+    const row = new Target(CLUSTER, undefined, undefined, { name: 'staging' });
+    await computer.run(addDomain, row, answering('cafe.example', 'Update Values'), /Changed/);
+    const updated = await computer.readConfig('staging');
+
+    await release('push', {});
+    await release('push', main);
+    assert.deepEqual(await computer.readConfig('staging'), updated);
+    assert.doesNotMatch(await release('push', { env: at('/two') }), /not applied/);
   });
 
   /** Leaves the current release as version 0.8.0 writes it. */
@@ -149,6 +208,15 @@ describe('A value with the address of an app', () => {
       ['http://staging.example.test/two', SANDBOX],
     );
     assert.equal(counts()['worker'], 0);
+  });
+
+  it('does not take the place of a generated secret that was removed after version 0.8.0 had made it', async (t) => {
+    const { cluster, computer, release, value } = await staging(t, { env: { OWN_URL: GENERATE } });
+    await computer.setConfig('staging', { OWN_URL: null });
+    await ageRecord(cluster);
+    await release('push', {});
+    await release('push', { env: at('/one') });
+    assert.equal(await value('OWN_URL'), undefined);
   });
 
   it('fits its line as our updates leave it', () => {
@@ -217,12 +285,13 @@ describe('A count in the file', () => {
 
 describe('What differs from the file', () => {
   async function differing(t: TestContext) {
-    const { cluster, computer, scale } = await staging(t);
-    await computer.setConfig('staging', { PAY_URL: SANDBOX, OTHER: 'no line' });
+    const env = { PAY_URL: LIVE, TOKEN: GENERATE, SALT: GENERATE, HOOK: { ask: true, optional: true } };
+    const { cluster, computer, scale } = await staging(t, withValues(env));
+    await computer.setConfig('staging', { PAY_URL: SANDBOX, OTHER: 'no line', TOKEN: null });
     await scale({ worker: 0 });
     return { cluster, computer };
   }
-  const NAMED = /PAY_URL, the number of worker processes/;
+  const NAMED = /PAY_URL, TOKEN, the number of worker processes/;
 
   it('is named by deis info', async (t) => {
     const { cluster } = await differing(t);

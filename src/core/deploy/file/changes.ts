@@ -13,7 +13,8 @@ import { hashOf } from '../../model/hash';
 import type { AppChanges } from '../../ports/apps';
 import { WITHOUT_LINE, type Difference, type FileSide } from './compare';
 import { declaredFields, lacksCount, liveValue, pathOf, restorableFields, type LiveApp } from './fields';
-import { filledHashes, isOwnValue } from './owner';
+import { filledHashes, HAD_SECRET, isOwnValue, lastTextOf } from './owner';
+import { refersToAddress } from './references';
 
 type Edit = Pick<Difference, 'kind' | 'name' | 'wanted'>;
 
@@ -64,24 +65,34 @@ export interface Decided {
 /** Of the lines that are gone, a record remembers this many values, and this many others. */
 const REMEMBERED = { values: FILE_LIMITS.values, others: 100 } as const;
 
-/** `fields` are those of the new record. */
-function filledOf({ fillIn }: FileSide, live: LiveApp, fields: Fields, { applied, postponed }: Decided): Fields {
+/** `fields` are those of the new record, and `added` has the values that this deploy sets. */
+function filledOf(
+  { fillIn }: FileSide,
+  live: LiveApp,
+  fields: Fields,
+  { applied, postponed }: Decided,
+  added: Fields,
+): Fields {
   const old = filledHashes(live);
   const gone = Object.entries(old).filter(([id]) => !(id in fields));
   const current = fieldsOfKind(fields, 'value').map(([name, text]) => {
     const id = fieldId('value', name);
     const waits = postponed.some((each) => each.id === id && each.verdict === 'change');
-    const isUntouched = text === live.record?.fields[id] && !applied.some((each) => each.id === id);
+    const isUntouched = text === lastTextOf(live.record, id) && !applied.some((each) => each.id === id);
     // The app may have the value under an earlier address.
     const kept = waits || (isUntouched && !isOwnValue(live, name)) ? old[id] : undefined;
     return [id, kept ?? hashOf(fillIn(text))] as const;
   });
-  return Object.fromEntries([...gone.slice(-REMEMBERED.values), ...current]);
+  const secrets = fieldsOfKind(fields, 'secret').flatMap(([name]) => {
+    const id = fieldId('value', name);
+    return Object.hasOwn(live.config, name) || Object.hasOwn(added, name) ? [[id, old[id] ?? HAD_SECRET] as const] : [];
+  });
+  return Object.fromEntries([...gone.slice(-REMEMBERED.values), ...secrets, ...current]);
 }
 
 /** Someone may change these while their line is gone. A store or a secret is simply there or not. */
 const isRemembered = (kind: FieldKind): boolean =>
-  kind in WITHOUT_LINE || ['count', 'public', 'buildValue'].includes(kind);
+  kind in WITHOUT_LINE || ['count', 'public', 'buildValue', 'value'].includes(kind);
 
 function formerOf({ declared }: FileSide, { record }: LiveApp, fields: Fields, { applied }: Decided): Fields {
   const former = new Map(Object.entries(record?.former ?? {}));
@@ -91,6 +102,8 @@ function formerOf({ declared }: FileSide, { record }: LiveApp, fields: Fields, {
       const recorded = record?.fields[id];
       if (fields[id] === recorded) continue;
       former.delete(id);
+      // For any other value, its hash tells whether the line returns unchanged.
+      if (kind === 'value' && !refersToAddress(recorded ?? '')) continue;
       const isGone = !(id in fields) || (kind === 'count' && lacksCount(declared, name));
       const isReset = kind in WITHOUT_LINE && applied.some((each) => each.id === id);
       if (isGone && recorded !== undefined) former.set(id, isReset ? (WITHOUT_LINE[kind] ?? '') : recorded);
@@ -98,7 +111,7 @@ function formerOf({ declared }: FileSide, { record }: LiveApp, fields: Fields, {
   return Object.fromEntries([...former].slice(-REMEMBERED.others));
 }
 
-function recordOf(file: FileSide, live: LiveApp, decided: Decided): FileRecord {
+function recordOf(file: FileSide, live: LiveApp, decided: Decided, added: Fields): FileRecord {
   const { declared, named } = file;
   const changes = decided.postponed.filter(({ verdict }) => verdict === 'change');
   const asBefore = changes.map(({ kind, id }) => ({ kind, name: id, wanted: live.record?.fields[id] }));
@@ -107,7 +120,7 @@ function recordOf(file: FileSide, live: LiveApp, decided: Decided): FileRecord {
     site: (named[0] ?? declared).name,
     key: declared.key,
     fields,
-    filled: filledOf(file, live, fields, decided),
+    filled: filledOf(file, live, fields, decided, added),
     former: formerOf(file, live, fields, decided),
     undecided: decided.postponed.filter(({ verdict }) => verdict === 'conflict').map(({ id }) => id),
     before: live.record?.before ?? restorableFields(live.settings),
@@ -131,7 +144,7 @@ export function changesOf(
     replaces: Object.fromEntries(Object.keys(values).map((name) => [name, liveValue(live.config, name) ?? null])),
     settings: settingsAfter(live.settings, applied),
     scale: Object.fromEntries(ofKind(applied, 'count').map(({ name, wanted }) => [name, Number(wanted)])),
-    record: recordOf(file, live, decided),
+    record: recordOf(file, live, decided, values),
   };
 }
 
@@ -173,10 +186,16 @@ export function recordForRollBack(
       ...Object.entries(now).filter(([id]) => !isRestored(id)),
       ...Object.entries(then).filter(([id]) => isRestored(id)),
     ]);
+  // These lines leave as they do with an older branch, so their return must not replace what the user has set.
+  const leaving = (['command', 'health'] as const).flatMap((kind) =>
+    fieldsOfKind(current.fields, kind).flatMap(([name]) =>
+      fieldId(kind, name) in earlier.fields ? [] : [[fieldId(kind, name), WITHOUT_LINE[kind] ?? ''] as const],
+    ),
+  );
   return {
     ...earlier,
     fields: mix(current.fields, earlier.fields),
-    former: mix(current.former, earlier.former),
+    former: mix(current.former, { ...Object.fromEntries(leaving), ...earlier.former }),
     undecided: [...current.undecided.filter((id) => !isRestored(id)), ...earlier.undecided.filter(isRestored)],
   };
 }

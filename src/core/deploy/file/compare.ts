@@ -93,18 +93,21 @@ function judge(sides: Sides, app: LiveApp, declared: NamedApp): Verdict | undefi
   const { record, isReleased } = app;
   const isUndecided = record === undefined || (text === recorded && record.undecided.includes(id));
   if (live === wanted || (text === recorded && !isUndecided)) return undefined;
-  if (kind === 'secret') return live === undefined ? 'change' : undefined;
+  if (kind === 'secret' && live !== undefined) return undefined;
+  if (kind === 'secret') return isOwnValue(app, name) ? 'conflict' : 'change';
   // Every file has a number of web processes, but an app may have only workers.
   if (kind === 'count' && name === 'web' && isReleased && live === undefined) return undefined;
   if (kind === 'uploads' && live !== undefined) return 'left';
   // An app that has run without the file has got its tables and its extension in another way.
   if (ONLY_RECORDED.includes(kind) && isUndecided && isReleased && (kind === 'stop' || app.databases.length > 0))
     return undefined;
-  if (kind === 'value') return isOwnValue(app, name) && !isLiveRecorded ? 'conflict' : 'change';
+  const former = record?.former?.[id];
+  if (kind === 'value' && isOwnValue(app, name) && !isLiveRecorded) return 'conflict';
+  // A line that returns unchanged must not undo an update of the addresses.
+  if (kind === 'value') return former === text ? undefined : 'change';
   if (isUndecided && isReleased && (live !== undefined || record !== undefined)) return 'conflict';
   if (kind === 'count') return judgeCount(sides, app, declared);
   // A line that returns restores only what the file itself has left.
-  const former = record?.former?.[id];
   return former === undefined || former === (live ?? '') ? 'change' : 'conflict';
 }
 

@@ -27,11 +27,12 @@ function describeCommand({ name, text, live, isLiveRecorded }: Difference): stri
   return live === undefined ? runs : `${runs}, in place of ${isLiveRecorded ? show(live) : `its own ${title}`}`;
 }
 
+const WAS_REMOVED = ', although it was removed from the app';
+
 function describeValue(difference: Difference): string {
   const { name, text = '', live, isLiveRecorded, verdict } = difference;
   const sets = `Set ${name} to ${show(text)}`;
-  if (verdict === 'conflict')
-    return live === undefined ? `${sets}, although it was removed from the app` : `${sets}, in place of its own value`;
+  if (verdict === 'conflict') return live === undefined ? sets + WAS_REMOVED : `${sets}, in place of its own value`;
   if (live === undefined) return sets;
   return `${sets}, in place of ${isLiveRecorded ? show(live) : 'the value that it has'}`;
 }
@@ -67,7 +68,8 @@ const CHANGES: Readonly<Record<FieldKind, (difference: Difference) => string>> =
   internalName: ({ text }) =>
     text === undefined ? 'Remove its internal name' : `Let the other apps reach it at http://${text}`,
   value: describeValue,
-  secret: ({ name, text }) => `${text === 'generate' ? 'Generate' : 'Ask for'} ${name}`,
+  secret: ({ name, text, verdict }) =>
+    `${text === 'generate' ? 'Generate' : 'Ask for'} ${name}${verdict === 'conflict' ? WAS_REMOVED : ''}`,
   buildValue: ({ name }) => `Let its build read ${name}`,
 };
 
@@ -97,7 +99,7 @@ export function describeLeft(app: string, difference: Difference, strandsData: b
 /** For the differences that a push or a program has not applied. */
 export function describePostponed(app: string, differences: readonly Difference[]): string[] {
   const kept = differences.filter(({ verdict }) => verdict === 'conflict');
-  const values = kept.filter(({ kind }) => kind === 'value');
+  const values = kept.filter(({ kind }) => kind === 'value' || kind === 'secret');
   const stopped = kept.filter(({ kind, live = '0' }) => kind === 'count' && live === '0');
   const others = differences.filter((each) => each.kind !== 'secret' && ![...values, ...stopped].includes(each));
   const sentence = (some: readonly Difference[], write: (names: string) => string): string[] =>

@@ -22,9 +22,10 @@ export interface FileSummary {
 }
 
 export const summarizeFile = (record: FileRecord, config: LiveApp['config']): FileSummary => ({
-  ownValues: fieldsOfKind(record.fields, 'value').flatMap(([name]) =>
-    isOwnValue({ record, config }, name) ? name : [],
-  ),
+  ownValues: [
+    ...fieldsOfKind(record.fields, 'value'),
+    ...fieldsOfKind(record.fields, 'secret').filter(([name]) => !Object.hasOwn(config, name)),
+  ].flatMap(([name]) => (isOwnValue({ record, config }, name) ? name : [])),
   fields: Object.fromEntries(
     Object.entries(record.fields).filter(([id]) => TITLES.some(([kind]) => id.startsWith(fieldId(kind)))),
   ),

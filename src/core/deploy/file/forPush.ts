@@ -7,7 +7,7 @@ import { compareApp, type Difference, type FileSide } from './compare';
 import { describeChange, describeLeft, describePostponed } from './describe';
 import type { LiveApp } from './fields';
 import { exposedBy, replacesData, startsWebByDefault } from './risks';
-import { hasNewKey } from './stranded';
+import { mayHaveMoved } from './stranded';
 
 /** A git key can already replace the code, which can do all that these do. */
 const APPLIED: readonly FieldKind[] = ['value', 'buildValue', 'command', 'count', 'stop', 'health', 'init'];
@@ -67,7 +67,7 @@ export function decidePush(pushed: Pushed) {
       ...describePostponed(app.name, postponed),
       ...differences
         .filter(({ verdict }) => verdict === 'left')
-        .map((each) => describeLeft(app.name, each, hasNewKey(app, live))),
+        .map((each) => describeLeft(app.name, each, mayHaveMoved(app, pushed.named, live))),
     ],
   };
 }

@@ -36,7 +36,7 @@ interface Receiver {
   readonly declared: NamedApp;
   readonly live: LiveApp;
   /** What the deploy has to ask for. */
-  readonly secrets: readonly { readonly name: string }[];
+  readonly secrets: readonly { readonly name: string; readonly wasRemoved?: boolean }[];
   readonly draft: { readonly dockerfile: string } | undefined;
 }
 
@@ -73,7 +73,7 @@ async function readOwnValues(folders: FolderReader, top: string, receiver: Recei
   for (const place of places)
     for (const source of ENV_FILES.map((file) => place + file))
       for (const [name, value] of await read(source)) {
-        const isAsked = secrets.some((each) => each.name === name);
+        const isAsked = secrets.some((each) => each.name === name && each.wasRemoved !== true);
         if (Object.hasOwn(live.config, name) || !(isAsked || isFree(receiver, name))) continue;
         // The build reads these files by itself, and a value of the app would outrank their later edits.
         const isOfBuild = isStatic && isPublicName(name) && place === build?.place && !isAsked;

@@ -6,11 +6,15 @@ import { liveValue, type LiveApp } from './fields';
 
 type Values = Pick<LiveApp, 'record' | 'config'>;
 
+/** Stands in place of a hash for a secret, of which a record must tell nothing. So it is the app's own, also once it is removed. */
+export const HAD_SECRET = 'secret';
+
 /** The hash of the value that the file has last given a name. A record of version 0.8.0 has only the line, with its references. */
-export function filledHash({ record, config }: Values, name: string): string | undefined {
+function filledHash({ record, config }: Values, name: string): string | undefined {
   const id = fieldId('value', name);
   if (record?.filled !== undefined) return record.filled[id];
   const text = record?.fields[id];
+  if (record?.fields[fieldId('secret', name)] === 'generate') return HAD_SECRET;
   if (record === undefined || text === undefined) return undefined;
   const live = liveValue(config, name);
   const fits = live !== undefined && !record.undecided.includes(id) && fitsAnyAddress(text, live, record.site);
@@ -27,8 +31,15 @@ export function isOwnValue(app: Values, name: string): boolean {
 export const filledHashes = (app: Values): Fields =>
   app.record?.filled ??
   Object.fromEntries(
-    fieldsOfKind(app.record?.fields, 'value').map(([name]) => [fieldId('value', name), filledHash(app, name) ?? '']),
+    [...fieldsOfKind(app.record?.fields, 'value'), ...fieldsOfKind(app.record?.fields, 'secret')].flatMap(([name]) => {
+      const hash = filledHash(app, name);
+      return hash === undefined ? [] : [[fieldId('value', name), hash]];
+    }),
   );
+
+/** The text that a line had at the last deploy, or when it left. */
+export const lastTextOf = (record: FileRecord | undefined, id: string): string | undefined =>
+  record?.fields[id] ?? record?.former?.[id];
 
 /** The record once the extension has put new addresses into `values`. Those that were the file's remain so. */
 export function withUpdatedAddresses(
@@ -50,7 +61,6 @@ export const listStopped = (
   scaled: readonly string[] = [],
 ): string[] =>
   Object.keys(scale).filter((type) => {
-    const id = fieldId('count', type);
-    const count = record?.fields[id] ?? record?.former?.[id];
+    const count = lastTextOf(record, fieldId('count', type));
     return scale[type] === 0 && (count === undefined ? scaled.includes(type) : count !== '0');
   });

@@ -26,6 +26,8 @@ export interface OpenSecret {
   readonly isOptional: boolean;
   /** The file has it generated, but the app has data that an earlier value may have encrypted. */
   readonly canGenerate: boolean;
+  /** Someone has removed it from the app, so it is asked for only if the user applies the whole file. */
+  readonly wasRemoved?: boolean;
 }
 
 export type NewStore = { readonly app: string } & (

@@ -29,7 +29,11 @@ export const declaresStore = (app: NamedApp): boolean =>
   databasesOf(app).length > 0 || app.redis === true || app.uploads !== undefined;
 
 /** The first app keeps its name under a new key, so its data may belong to code that has moved elsewhere. */
-export const hasNewKey = ({ key }: NamedApp, { record }: LiveApp): boolean => (record?.key ?? key) !== key;
+const hasNewKey = ({ key }: NamedApp, { record }: LiveApp): boolean => (record?.key ?? key) !== key;
+
+/** Whether data that stays without its line may belong to code that now runs as another app of the file. */
+export const mayHaveMoved = (app: NamedApp, named: readonly NamedApp[], live: LiveApp): boolean =>
+  hasNewKey(app, live) || (hasData(live) && !declaresStore(app) && named.some(declaresStore));
 
 /** Another stage or another tag is still the same program. */
 const sourceOf = (build: Origin | undefined, image: string | undefined): string | undefined =>
@@ -49,8 +53,11 @@ export function findStranded(
   };
   return [...running].flatMap(([owner, live]) => {
     const source = runningSourceOf(owner);
-    const heirs = named.filter((each) => sourceOf(buildOf(each), each.image) === source);
-    if (!hasData(live) || heirs.some(({ name }) => name === owner)) return [];
+    const sameCode = named.filter((each) => sourceOf(buildOf(each), each.image) === source);
+    const own = sameCode.find(({ name }) => name === owner);
+    if (!hasData(live) || (own !== undefined && (declaresStore(own) || !hasNewKey(own, live)))) return [];
+    // If the owner keeps its Dockerfile, only the lines of the stores tell that its code has moved.
+    const heirs = own === undefined ? sameCode : sameCode.filter(declaresStore);
     const key = live.record?.key ?? (owner === site ? undefined : owner.slice(site.length + 1));
     const isKeyGone = key !== undefined && !named.some((each) => each.key === key);
     const remedy = owner === site ? 'put it first in the file' : `give it the key "${key ?? ''}" again`;

@@ -18,7 +18,7 @@ import {
   describeStranded,
   findStranded,
   hasData,
-  hasNewKey,
+  mayHaveMoved,
   proposeStranded,
   type Stranded,
 } from '../../file/stranded';
@@ -102,12 +102,13 @@ function openSecretsOf({ declared, live, differences }: ComparedApp): OpenSecret
     !isReleased && (hasKeptData || databases.length > 0 || DATABASE_VARIABLE in config || asksForDatabase);
   return differences
     .filter(
-      ({ kind, verdict, text }) => kind === 'secret' && verdict === 'change' && (text !== 'generate' || mayHaveData),
+      ({ kind, verdict, text }) => kind === 'secret' && verdict !== 'left' && (text !== 'generate' || mayHaveData),
     )
-    .map(({ name, text }) => ({
+    .map(({ name, text, verdict }) => ({
       app: declared.name,
       name,
-      isOptional: text === 'optional',
+      isOptional: text === 'optional' || verdict === 'conflict',
+      wasRemoved: verdict === 'conflict',
       canGenerate: text === 'generate',
     }));
 }
@@ -197,7 +198,7 @@ export async function compareFile(
     const isUnused = !live.isReleased && (live.site ?? site) === site;
     const isOwn = isNamed || isUnused || live.record?.site === site || plannedApp(kept, name) !== undefined;
     changes.push(...proposeApp(each, top, isOwn));
-    const strandsData = strands(stranded, name) || hasNewKey(declared, live);
+    const strandsData = strands(stranded, name) || mayHaveMoved(declared, named, live);
     for (const difference of differences)
       if (difference.verdict === 'left') notices.push(describeLeft(name, difference, strandsData));
       else changes.push(proposeChange(declared, live, difference, around));

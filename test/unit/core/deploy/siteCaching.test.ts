@@ -9,11 +9,10 @@ const patterns = [...copyConfiguration({ isSinglePage: true }).matchAll(/"~(\S+)
 const kept = (names: readonly string[]): string[] => names.filter((name) => patterns.some((each) => each.test(name)));
 
 it('Browsers may keep the files that a bundler has hashed in its own folder', () => {
-  const names = [
-    ...['/assets/index-Bq3xT9aK.js', '/assets/index-mvOkLfVH.css', '/assets/inter-400-C38fXH4l.woff2'],
-    ...['/assets/index-4e3f1a2b.js', '/assets/chunks/framework.Bq3xT9aK.js', '/static/js/787.8f3a2b1c.chunk.js'],
-    ...['/_next/static/chunks/a.js', '/_app/immutable/entry/a.js', '/_astro/a.Bq3xT9aK.css', '/_nuxt/Bq3xT9aK.js'],
-  ];
+  const names = `/assets/index-Bq3xT9aK.js /assets/index-mvOkLfVH.css /assets/inter-400-C38fXH4l.woff2
+    /assets/index-4e3f1a2b.js /assets/chunks/framework.Bq3xT9aK.js /static/js/787.8f3a2b1c.chunk.js
+    /static/media/logo.6ce24c58023cc2f8fd88fe9d219db6c6.svg /_next/static/chunks/a.js /_app/immutable/entry/a.js
+    /_astro/a.Bq3xT9aK.css /_nuxt/Bq3xT9aK.js /_nuxt/entry.Bq3xT9aK.css`.split(/\s+/);
   assert.deepEqual(kept(names), names);
 });
 

@@ -122,7 +122,7 @@ export const listCommands = (): string[] => [
   ...asTable(Object.entries(USAGES).map(([name, { example, summary }]) => [`deis ${name} ${example}`, summary])),
   '',
   '"deis" stands for this ssh command. -a can be left out if the cluster has only one app.',
-  'All commands but help need a key that may operate apps. Only run --raw and pg:dump hide no values, so such a key can reach them all.',
+  'All commands but help need a key that may operate apps. run --raw and pg:dump hide nothing, so such a key can reach every value and all data.',
 ];
 
 export function explainCommand(name: keyof typeof USAGES): string[] {

@@ -4,30 +4,46 @@ import { chooseSeveral, showInfo } from '../dialogs';
 import { APPLY, WITHOUT } from './askAboutEdits';
 
 const SHOWN_FILES = 12;
-const SHOWN_STATEMENTS = 30;
+/** More statements than lines share one line for each file. */
+const SHOWN_LINES = 30;
+const SHOWN_STATEMENTS = 200;
 const CHOOSE = 'Choose Files to Apply…';
 const EFFECT =
   'The chosen SQL runs whole or not at all, while the old code still runs. It can change or drop data, and no rollback undoes it.';
 const NOTHING: SqlAnswer = { apply: [], dismiss: [] };
 
-function list(lines: readonly string[], shown = SHOWN_FILES): string {
-  const more = lines.length - shown;
-  return [...lines.slice(0, shown), ...(more > 0 ? [`and ${more} more`] : [])].join('\n');
-}
+const describeRest = (count: number): string[] => (count > 0 ? [`and ${count} more`] : []);
 
-const listUnder = (title: string, lines: readonly string[], shown?: number): string | undefined =>
-  lines.length === 0 ? undefined : `${title}\n${list(lines, shown)}`;
+const shorten = (lines: readonly string[]): string[] => [
+  ...lines.slice(0, SHOWN_FILES),
+  ...describeRest(lines.length - SHOWN_FILES),
+];
+
+const list = (lines: readonly string[]): string => shorten(lines).join('\n');
+
+const listUnder = (title: string, lines: readonly string[]): string | undefined =>
+  lines.length === 0 ? undefined : [title, ...lines].join('\n');
 
 const joinParagraphs = (...parts: (string | undefined)[]): string => parts.filter(Boolean).join('\n\n');
 
+/** In the order of `files`. */
 const statementsIn = (effects: readonly SqlEffect[], files: readonly string[]): SqlEffect[] =>
-  effects.filter(({ file }) => files.includes(file));
+  files.flatMap((name) => effects.filter(({ file }) => file === name));
+
+function listEffects(effects: readonly SqlEffect[]): string[] {
+  if (effects.length <= SHOWN_LINES) return effects.map(({ file, statement }) => `${file}: ${statement}`);
+  const shown = effects.slice(0, SHOWN_STATEMENTS);
+  const lineOf = (file: string): string =>
+    `${file}: ${statementsIn(shown, [file])
+      .map(({ statement }) => statement)
+      .join('; ')}`;
+  return [...[...new Set(shown.map(({ file }) => file))].map(lineOf), ...describeRest(effects.length - shown.length)];
+}
 
 function describeEffects({ removing, blocking }: SqlOffer, files: readonly string[]): string {
-  const linesOf = (effects: readonly SqlEffect[]): string[] =>
-    statementsIn(effects, files).map(({ file, statement }) => `${file}: ${statement}`);
+  const linesOf = (effects: readonly SqlEffect[]): string[] => listEffects(statementsIn(effects, files));
   return joinParagraphs(
-    listUnder('These statements drop or empty something:', linesOf(removing), SHOWN_STATEMENTS),
+    listUnder('These statements drop or empty something:', linesOf(removing)),
     listUnder(
       'These statements build an index, which blocks writes to its table until all files have run. CONCURRENTLY has no effect here, so build the index of a large table with Open psql:',
       linesOf(blocking),
@@ -77,7 +93,7 @@ async function askAboutAdded(app: string, offer: SqlOffer): Promise<SqlAnswer | 
     list(added),
     listUnder(
       added.length === 0 ? `Only ${CHOOSE} can run these:` : `${APPLY} leaves these out. Only ${CHOOSE} can run them:`,
-      doubtful.map(({ file, reason }) => `${file}, because ${reason}`),
+      shorten(doubtful.map(({ file, reason }) => `${file}, because ${reason}`)),
     ),
     describeEffects(offer, files),
     advice,

@@ -48,6 +48,17 @@ for (const [writesAppFile, how] of WAYS) {
       assert.deepEqual(applied, ['001_users.sql', '002_phone.sql']);
     });
 
+    it('may be a new first file, or one that a step includes', async (t) => {
+      const { computer, applied, deployQuickly } = await deployWithSql(t, USERS, writesAppFile);
+      computer.write({
+        'migrations/000_all.sql': 'DROP TABLE IF EXISTS users; CREATE TABLE users (id int);',
+        'migrations/002_a.sql': '\\ir ../scripts/reset.sql\nCREATE TABLE a ();',
+        'scripts/reset.sql': 'DROP TABLE users;',
+      });
+      await deployQuickly();
+      assert.deepEqual(applied, ['002_a.sql']);
+    });
+
     it('is not a step of its own, nor the twin of a downward file', async (t) => {
       const { computer, applied, deployQuickly } = await deployWithSql(t, USERS, writesAppFile);
       computer.write({
@@ -88,6 +99,20 @@ for (const [writesAppFile, how] of WAYS) {
         await site.deploy();
         assert.deepEqual(site.applied, [later, first, later]);
       });
+
+    it('has all its many drops shown', async (t) => {
+      const { computer, deploy } = await deployWithSql(t, USERS, writesAppFile);
+      computer.write({ 'migrations/002_tidy.sql': `${'DROP INDEX a;'.repeat(40)} DROP TABLE users;` });
+      assert.match(textOf(await deploy(), 'dialog'), /DROP TABLE users/);
+    });
+
+    it('is named if it looks like another dialect, and other steps end in the same way', async (t) => {
+      const { computer } = await deployWithSql(t, { 'migrations/001_a/up.sql': SCHEMA['schema.sql'] }, writesAppFile);
+      const text = 'CREATE TABLE tags (id int, at datetime);';
+      computer.write({ 'migrations/002_b/up.sql': text, '003_tags.sql': text });
+      const shown = textOf(await computer.push('shop'));
+      for (const name of ['002_b/up.sql', '003_tags.sql']) assert.ok(shown.includes(name), name);
+    });
 
     it('has its index named in the question, unless its table is new', async (t) => {
       const { computer, deploy } = await deployWithSql(t, USERS, writesAppFile);
@@ -191,6 +216,35 @@ describe('With deis.jsonc,', () => {
     assert.match(textOf(first.shown), /does not cover migrations\/003_mail.sql, so/);
     assert.doesNotMatch(textOf(await deploy(CHOOSE, '003')), /002_phone/);
     assert.deepEqual([first.applied, applied], [['schema.sql'], ['003_mail.sql']]);
+  });
+
+  it('the line to add is the file itself if its folder has sample data', async (t) => {
+    const { computer } = await deployWithSql(t, {
+      'db/schema.sql': SCHEMA['schema.sql'],
+      'db/seed.sql': 'INSERT INTO users VALUES (1);',
+    });
+    computer.write({ 'db/002_phone.sql': Object.values(PHONE).join() });
+    assert.match(textOf(await computer.push('shop')), /Add "db\/002_phone.sql" to the end/);
+  });
+
+  it('a later file that creates nothing is named, and an old file of rows does not become new', async (t) => {
+    const { computer, applied, deployQuickly } = await deployWithSql(t, {
+      ...SCHEMA,
+      'db/001_admin.sql': 'INSERT INTO users VALUES (1);',
+    });
+    const later = {
+      'db/002_drop_logs.sql': 'DROP TABLE logs;',
+      'migrations/002_rows.sql': 'INSERT INTO users VALUES (2);',
+      'backfill.sql': 'UPDATE users SET id = id + 1;',
+      'tags.sql': 'CREATE TABLE tags (id int, at datetime);',
+    };
+    computer.write(later);
+    const shown = textOf(await computer.push('shop'));
+    for (const name of Object.keys(later)) assert.ok(shown.includes(name), name);
+    for (const name of Object.keys(later)) computer.remove(name);
+    computer.write({ 'db/002_phone.sql': Object.values(PHONE).join() });
+    await deployQuickly();
+    assert.deepEqual(applied, ['002_phone.sql']);
   });
 
   it('the files of tests, of queries and of another app are not named', async (t) => {

@@ -3,6 +3,7 @@
  * rights only, in a psql that refuses its own commands.
  */
 import { Readable } from 'node:stream';
+import { APP_FILE } from '../../../core/model/appFile';
 import { joinNames } from '../../../core/model/format';
 import type { SqlText } from '../../../core/model/tables';
 import { AgentError } from '../../errors';
@@ -37,6 +38,11 @@ export const failureAt = ({ file, line }: Place, cause: string, advice?: string)
 const OTHER_DATABASE = [
   "it connects to a database by name, so the file may not be meant for the app's tables",
   'Dismiss the file, or remove that line if the rest should change them.',
+] as const;
+
+const NOT_INCLUDED = [
+  "the file that it includes was not found among the app's SQL files",
+  `Check its path, and that "sql" of "init" in ${APP_FILE} covers the file that includes it.`,
 ] as const;
 
 const OTHER_ENCODING = [
@@ -107,7 +113,7 @@ export class SchemaAdapter {
   readonly statements: Statement[] = [];
   /** What the user may miss. */
   readonly notes = new Set<string>();
-  /** What is loaded although it seems to be damaged. */
+  /** What is loaded although it seems to be damaged, or only in part. */
   private readonly damages: string[] = [];
   /** For a database with tables: the statements that don't run as they are written, by what happens to them. */
   private readonly differences = new Map<string, string[]>();
@@ -167,7 +173,10 @@ export class SchemaAdapter {
     let line = firstLine;
     if (line === 1) this.statements.push({ file, line, text: this.newSession });
     for (const piece of pieces) {
-      if (piece.kind === 'command' && /^\\q(?:uit)?\b/.test(piece.text)) return;
+      if (piece.kind === 'command' && /^\\q(?:uit)?\b/.test(piece.text)) {
+        if (this.hasTables) this.damages.push(`Nothing after psql's \\q has run (line ${line} of ${file}).`);
+        return;
+      }
       if (hasLostLetter(piece) && !(piece.kind === 'rows' && hasSoundRows))
         throw failureAt({ file, line }, ...OTHER_ENCODING);
       this.addPiece(piece, { file, line });
@@ -208,8 +217,7 @@ export class SchemaAdapter {
       if (this.hasTables) this.notes.add(`psql's ${name} was left out (line ${place.line} of ${place.file}).`);
       return;
     }
-    if (/^\\(?:ir?|include\w*)$/.test(name))
-      throw failureAt(place, "the file that it includes was not found in the project's folder");
+    if (/^\\(?:ir?|include\w*)$/.test(name)) throw failureAt(place, ...NOT_INCLUDED);
     if (name !== '\\c' && name !== '\\connect')
       throw failureAt(place, `${name.slice(0, 20)} is a command of psql, and only SQL is run`);
     if (this.hasTables) throw failureAt(place, ...OTHER_DATABASE);

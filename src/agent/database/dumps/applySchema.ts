@@ -1,5 +1,5 @@
 /** Applies a project's SQL files to its database, whole or not at all, with the app's rights. */
-import { randomUUID } from 'node:crypto';
+import { randomInt } from 'node:crypto';
 import type { SqlText } from '../../../core/model/tables';
 import { askDatabase, COUNT_RELATIONS, type Connection } from '../../apps/emptyDatabase';
 import type { SchemaOptions } from '../../apps/schemaOptions';
@@ -11,7 +11,7 @@ import { restrictedPsql, runInBackground } from '../programs';
 import { quoteText } from '../sql';
 import { failureAt, SchemaAdapter, type Statement } from './adaptSchema';
 import { countLineBreaks } from './adaptSql';
-import { cancelLongWait, LOCK_SECONDS } from './lockLimit';
+import { cancelLongWaits, LOCK_SECONDS } from './lockLimit';
 import { UNPROTECTED_TABLES, warnOfRowSecurity } from './rowSecurity';
 import { blankOut } from './splitSql';
 
@@ -20,14 +20,14 @@ const MAX_MINUTES = 5;
 const SCRIPT_FAILED = 3;
 
 /** A running process or a restore may have changed the database since the caller has looked. This is one line. */
-function begin(checksum: string | undefined): string {
+function begin(checksum: string | undefined, mark: number): string {
   const condition =
     checksum === undefined
       ? `(${COUNT_RELATIONS.replaceAll('\n', ' ')}) > 0`
       : `${RECORD_CHECKSUM} <> ${quoteText(checksum)}`;
   const problem = `the database ${checksum === undefined ? 'is no longer empty' : 'was restored or changed meanwhile'}`;
   const check = quoteText(`BEGIN IF ${condition} THEN RAISE '${problem}'; END IF; END`);
-  return `BEGIN; SET LOCAL lock_timeout = '${LOCK_SECONDS}s'; DO ${check};`;
+  return `BEGIN; SET LOCAL lock_timeout = '${LOCK_SECONDS}s'; DO ${check}; SELECT pg_catalog.pg_advisory_xact_lock(${mark});`;
 }
 
 const writeRecord = (lines: readonly string[]): string =>
@@ -97,8 +97,8 @@ export async function applySchema(
   const { statements, notes, warnings } = adapter;
   const script = Buffer.from(statements.map(({ text }) => text).join('\n'), 'latin1').toString();
 
-  const PGAPPNAME = `deis-${randomUUID()}`;
-  const env = { ...connection, PGAPPNAME, PGCLIENTENCODING: 'UTF8', PGOPTIONS: '-c client_min_messages=error' };
+  const mark = randomInt(2 ** 31);
+  const env = { ...connection, PGCLIENTENCODING: 'UTF8', PGOPTIONS: '-c client_min_messages=error' };
   let output = '';
   let hasWaited = false;
   const onLine = (line: string): void => {
@@ -106,11 +106,13 @@ export async function applySchema(
     if (isOfError && output.length < 10_000) output += `${line.slice(0, 400)}\n`;
   };
   const stdin = [
-    [begin(record?.replaces), script, record === undefined ? '' : writeRecord(record.lines), 'COMMIT;\n'].join('\n'),
+    [begin(record?.replaces, mark), script, record === undefined ? '' : writeRecord(record.lines), 'COMMIT;\n'].join(
+      '\n',
+    ),
   ];
   const late = new AgentError('failed', `The SQL took more than ${MAX_MINUTES} minutes. Nothing was released.`);
   const ended = new AbortController();
-  cancelLongWait(connection, PGAPPNAME, ended.signal, () => (hasWaited = true)).catch(reportIfUnexpected);
+  cancelLongWaits(connection, mark, ended.signal, () => (hasWaited = true)).catch(reportIfUnexpected);
   await within({ ms: MAX_MINUTES * MINUTE, late, signal }, (limited) =>
     runInBackground(restrictedPsql(), { stdin, env, signal: limited, onLine }, (_, code) =>
       explain(statements, hasWaited ? output.replace('user request', 'lock timeout') : output, code),

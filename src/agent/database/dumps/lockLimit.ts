@@ -2,7 +2,6 @@
 import { askDatabase, type Connection } from '../../apps/emptyDatabase';
 import { SECOND, sleep } from '../../system/timing';
 import { fallBackTo } from '../../system/unexpected';
-import { quoteText } from '../sql';
 import { starting } from './names';
 
 export const LOCK_SECONDS = 20;
@@ -21,20 +20,24 @@ export function mayLiftLimit(statement: string): boolean {
 }
 
 /**
- * A DO block or a function can lift the limit, and wait before it is set again. This cancels such a wait of the session that has `name`,
- * and then resolves. It rejects when `signal` aborts.
+ * A DO block or a function can lift the limit, and wait before it is set again. This cancels each such wait of the transaction that holds
+ * the advisory lock `mark`, which no statement can give up. It rejects when `signal` aborts.
  */
-export async function cancelLongWait(
+export async function cancelLongWaits(
   connection: Connection,
-  name: string,
+  mark: number,
   signal: AbortSignal,
   onFound: () => void,
-): Promise<void> {
-  const waiting = `FROM pg_catalog.pg_locks JOIN pg_catalog.pg_stat_activity USING (pid)
-    WHERE application_name = ${quoteText(name)} AND waitstart < pg_catalog.now() - interval '${LOCK_SECONDS + 1}s'`;
+): Promise<never> {
+  const waiting = `FROM pg_catalog.pg_locks WHERE waitstart < pg_catalog.now() - interval '${LOCK_SECONDS + 1}s'
+    AND pid IN (SELECT pid FROM pg_catalog.pg_locks WHERE locktype = 'advisory' AND classid = 0 AND objid = ${mark})`;
+  const ask = (query: string): Promise<string[]> => askDatabase(connection, query).catch(fallBackTo([]));
   await sleep(LOCK_SECONDS * SECOND, signal);
-  while ((await askDatabase(connection, `SELECT pid ${waiting}`).catch(fallBackTo([]))).length === 0)
+  for (;;) {
     await sleep(SECOND, signal);
-  onFound();
-  await askDatabase(connection, `SELECT pg_catalog.pg_cancel_backend(pid) ${waiting}`);
+    if ((await ask(`SELECT pid ${waiting}`)).length === 0) continue;
+    onFound();
+    // The spare login acts as the app's role, which may not cancel that login's statements.
+    await ask(`SET ROLE NONE; SELECT pg_catalog.pg_cancel_backend(pid) ${waiting}`);
+  }
 }

@@ -146,6 +146,22 @@ async function listInit(project: SqlProject, file: AppFile, { key, init }: Decla
   return listing;
 }
 
+/** A folder is advised only if it brings nothing else that would then run, such as sample data. `settled` are listed or skipped. */
+async function narrowEntries(project: SqlProject, notes: SqlNote[], settled: readonly string[]): Promise<SqlNote[]> {
+  const harmless = new Set([...settled, ...notes.flatMap(({ file, isNeeded }) => (isNeeded === true ? file : []))]);
+  const brought = new Map<string | undefined, SqlFile[]>();
+  for (const { entry } of notes)
+    if (entry?.endsWith('/') === true && project.failure === undefined && !brought.has(entry))
+      brought.set(entry, await readSqlFolder(project, entry));
+  return notes.map((note) => {
+    const files = brought.get(note.entry) ?? [];
+    const isExact =
+      files.some(({ name }) => name === note.file) &&
+      files.every(({ name, isDownward }) => isDownward || name === note.file || harmless.has(name));
+    return isExact || note.entry === undefined ? note : { ...note, entry: note.file };
+  });
+}
+
 /** Undefined if the app has no `init`, and no SQL that it could lack. @throws DeployFailure invalidInput */
 export async function readTables(
   folders: FolderReader,
@@ -165,15 +181,17 @@ export async function readTables(
   const read = [...reader.files.values()];
   const covered = new Set([...seen.keys(), ...reader.files.keys(), ...skipped]);
   const unlisted = await findUnlistedSql(project, file, app, { listed, covered });
+  const settled = [...seen.keys(), ...skipped];
   // The app may apply its SQL itself, so it is only named if the database stays empty. Rows may be why the user has left it out.
   if (entries.length === 0) {
-    const notes = unlisted.flatMap(({ file: { kind, hasRows }, note }) =>
+    const needed = unlisted.flatMap(({ file: { kind, hasRows }, note }) =>
       kind === 'tables' && !hasRows ? { ...note, doubt: undefined, isNeeded: true } : [],
     );
+    const notes = await narrowEntries(project, needed, settled);
     return scripts.length + notes.length === 0 ? undefined : { sql: [], scripts, hashes: {}, notes };
   }
 
-  const undoing = findUndoing([...seen.values()]);
+  const undoing = findUndoing([...new Map([...seen, ...reader.files]).values()]);
   const held = listed.filter(({ name }) => undoing.get(name) === 'undoes' && !entries.includes(name));
   const forward = listed.filter((each) => !held.includes(each));
   const sql = expandIncludes(forward, read, skipped);
@@ -183,9 +201,13 @@ export async function readTables(
   const used = [...read.filter(({ name }) => runs.has(name)), ...others];
   const hashes = Object.fromEntries(used.map(({ name, text }) => [name, hashOfSql(text)]));
   const notes: SqlNote[] = [
-    ...listed.flatMap(({ name }) => (undoing.has(name) ? ({ file: name, doubt: 'mayUndo' } as const) : [])),
+    ...read.flatMap(({ name }) => (undoing.has(name) ? ({ file: name, doubt: 'mayUndo' } as const) : [])),
     ...missing.map((name) => ({ file: name, doubt: 'missing' }) as const),
-    ...unlisted.map(({ note }) => note),
+    ...(await narrowEntries(
+      project,
+      unlisted.map(({ note }) => note),
+      settled,
+    )),
   ];
   const samples = read
     .filter(({ name }) => !runs.has(name) && sql.some(({ includes }) => includes === name))

@@ -4,8 +4,10 @@ import type { ClusterError } from '../../model/errors';
 import { byNumbers, TABLE_LIMITS, type SqlDoubt, type SqlNote } from '../../model/tables';
 import type { FolderReader } from '../../ports/programs';
 import { walk } from '../source/walk';
-import { isSqlName, listMigrations, migrationFolderOf, SQL_SEARCH } from '../sql/migrations';
+import { isSampleData } from '../sql/includes';
+import { hasMigrationName, isSqlName, listMigrations, migrationFolderOf, SQL_SEARCH } from '../sql/migrations';
 import { describeSql, isInIgnored, type SqlFile } from '../sql/sqlFile';
+import { listStatements } from '../sql/statements';
 import { findUndoing } from '../sql/undoing';
 import type { AppFile, DeclaredApp } from './appFile';
 
@@ -27,6 +29,9 @@ export const peek = async ({ folders, top }: SqlProject, file: string): Promise<
 
 /** With a slash at its end, or empty for the top. */
 const placeOf = (given = '.'): string => path.posix.join(given, '/').replace(/^\.\/$/, '');
+
+const writes = ({ text }: SqlFile): boolean =>
+  listStatements(text).some(({ bare }) => /^(?:alter|drop|truncate|delete|update|merge|do|call)\b/.test(bare));
 
 /** The SQL of the project, without that in another app's folder or `init`. */
 async function readOwnSql(project: SqlProject, app: DeclaredApp, others: readonly DeclaredApp[]): Promise<SqlFile[]> {
@@ -68,14 +73,22 @@ export async function findUnlistedSql(
   const isOtherSchema = ({ name, tables, needs }: SqlFile): boolean =>
     tables.some((table) => known.has(table)) ||
     (needs.length === 0 && places.length > 0 && !places.some((place) => name.startsWith(place)));
-  const isAddition = (file: SqlFile): boolean =>
-    file.kind === 'changes' || (file.kind === 'tables' && !isOtherSchema(file));
+  function isAddition(file: SqlFile): boolean {
+    const { name, kind, flaw, isDownward } = file;
+    if (kind === 'changes') return true;
+    if (kind === 'tables') return !isOtherSchema(file);
+    const isBeside = places.includes(placeOf(path.posix.dirname(name)));
+    if (flaw === 'otherDialect') return isBeside && !isDownward && !isOtherSchema(file);
+    if (!isBeside && !hasMigrationName(file)) return false;
+    return kind === 'rows' ? !isSampleData(file) : kind === 'other' && writes(file);
+  }
   const withDatabase = others.filter(({ database }) => database !== undefined && database !== false);
   const own = placeOf(app.folder);
   const isOnlyForApp = ({ name }: SqlFile): boolean =>
     withDatabase.every(({ folder }) => name.startsWith(own) && !placeOf(folder).startsWith(own));
 
   function doubtOf(file: SqlFile): SqlDoubt | undefined {
+    if (file.flaw === 'otherDialect') return 'otherDialect';
     // A release command may apply the file itself.
     const isSure = migrations.has(file) && app.release === undefined && isOnlyForApp(file);
     return migrations.get(file) ?? (undoing.has(file.name) ? 'mayUndo' : isSure ? undefined : 'unlisted');
@@ -86,7 +99,7 @@ export async function findUnlistedSql(
       const doubt = doubtOf(file);
       const isNews = file.defines.some((name) => !known.has(name));
       const isWanted = doubt === undefined || doubt === 'unlisted' || (doubt === 'mayUndo' && isNews);
-      const entry = isWanted ? (migrationFolderOf(file.name) ?? file.name) : undefined;
+      const entry = isWanted || doubt === 'otherDialect' ? (migrationFolderOf(file.name) ?? file.name) : undefined;
       const isNeeded = isWanted && isNews && migrations.has(file);
       return { file, note: { file: file.name, doubt, entry, ...(isNeeded && { isNeeded }) } };
     });

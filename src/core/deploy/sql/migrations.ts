@@ -22,14 +22,17 @@ export const isSqlName = (file: string): boolean => SQL.test(file) && !/(?:^|\/)
 export const migrationFolderOf = (name: string): string | undefined =>
   numberedFolderOf({ name }) ?? (/migrat/i.test(dirname(name)) ? `${dirname(name)}/` : undefined);
 
-const hasMigrationName = (file: SqlFile): boolean => numberedFolderOf(file) !== undefined || /migrat/i.test(file.name);
+export const hasMigrationName = (file: SqlFile): boolean =>
+  numberedFolderOf(file) !== undefined || /migrat/i.test(file.name);
 
 export const isMigration = (file: SqlFile): boolean =>
   (file.kind === 'tables' || file.kind === 'changes') && hasMigrationName(file);
 
+const stepNameOf = ({ name }: SqlFile): string | undefined => /[^/]*(?:\/(?:up|migration)\.sql)?$/.exec(name)?.[0];
+
 /** Whether it may be the same migration for another database. */
-const hasFitCopy = ({ name }: SqlFile, all: readonly SqlFile[]): boolean =>
-  all.some((other) => isMigration(other) && other.name.endsWith(name.slice(name.lastIndexOf('/'))));
+const hasFitCopy = (file: SqlFile, all: readonly SqlFile[]): boolean =>
+  all.some((other) => isMigration(other) && stepNameOf(other) === stepNameOf(file));
 
 /**
  * With the numbered files among them that only move rows or drop tables, because the next migration may rely on those. A file that has a

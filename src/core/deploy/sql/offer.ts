@@ -1,7 +1,14 @@
 /** Divides the SQL files that a database lacks into those that one click may run, and those that the user has to pick. */
 import { describeEntries, SQL_DOUBTS } from '../../model/sqlNotes';
-import { textsOf, type OpenSqlFiles, type SqlDoubt, type SqlOffer, type Tables } from '../../model/tables';
-import { listEffects } from './statements';
+import {
+  listSqlFiles,
+  textsOf,
+  type OpenSqlFiles,
+  type SqlDoubt,
+  type SqlOffer,
+  type Tables,
+} from '../../model/tables';
+import { listEffects, listStatements, losesData } from './statements';
 
 /** `open` may also have the files of `samples`. They are offered only together with a file that includes them. */
 export function offerSql(tables: Tables, open: OpenSqlFiles): SqlOffer {
@@ -10,9 +17,13 @@ export function offerSql(tables: Tables, open: OpenSqlFiles): SqlOffer {
   const lacking = open.added.filter(isListed);
   const unknown = open.unknown.filter(isListed);
   const texts = textsOf(tables, [...unknown, ...lacking]);
+  // The first file is meant for an empty database. If it is new, it has replaced those that have made the tables.
+  const first = listSqlFiles(tables)[0]?.file;
+  const startsOver = texts.some(({ file, text }) => file === first && listStatements(text).some(losesData));
 
   function doubtOf(file: string): SqlDoubt | undefined {
     const { doubt, entry } = notes.find((note) => note.file === file) ?? {};
+    if (file === first && startsOver) return doubt ?? 'mayUndo';
     return doubt ?? (entry === undefined || open.knowsUnlisted === true ? undefined : 'unlisted');
   }
   const doubtful = lacking.flatMap((file) => {

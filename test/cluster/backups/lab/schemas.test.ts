@@ -168,10 +168,10 @@ describe("A project's SQL", () => {
 describe('A later SQL file', () => {
   const FIRST = `{"file":"Köln's \\\\.sql"}`;
   const linesOf = async () => (await readSqlRecord(connection)).lines;
-  async function applyLater(text: string, replaces?: string): Promise<void> {
+  async function applyLater(text: string, replaces?: string, PGUSER = app.name): Promise<void> {
     const { checksum, lines } = await readSqlRecord(connection);
     const record = { lines: [...lines, 'second'], replaces: replaces ?? checksum };
-    await applySchema(connection, [{ file: '2.sql', firstLine: 1, text }], DEADLINE, { record });
+    await applySchema({ ...connection, PGUSER }, [{ file: '2.sql', firstLine: 1, text }], DEADLINE, { record });
   }
 
   beforeEach(async () => {
@@ -205,12 +205,19 @@ describe('A later SQL file', () => {
     assert.equal(await query(app, 'SELECT wait FROM old'), '20s\n20s\n20s\n2s\n20s');
   });
 
-  it('gives up its wait for a lock even if a block has lifted the limit', async () => {
-    const block = 'DO $$ BEGIN SET lock_timeout = 0; ALTER TABLE notes ADD phone int; END $$;';
+  it('gives up its wait for a lock even if a block has lifted the limit, also with the spare login', async () => {
+    await runSql(
+      `CREATE ROLE spare LOGIN PASSWORD '${app.password}' IN ROLE ${app.name}; ALTER ROLE spare SET role = ${app.name}`,
+    );
+    const block = `SET application_name = 'mine'; DO $$ BEGIN SET lock_timeout = 0; ALTER TABLE notes ADD phone int; END $$;`;
     await whileHolding(
       'BEGIN; LOCK public.notes IN ACCESS SHARE MODE;',
       { database: app.name, timeoutMs: 40_000 },
-      () => assert.rejects(applyLater(block), /Line 1 of 2.sql failed: .*lock timeout.*held the table for 20 seconds/),
+      () =>
+        assert.rejects(
+          applyLater(block, undefined, 'spare'),
+          /Line 1 of 2.sql failed: .*lock timeout.*held the table for 20 seconds/,
+        ),
     );
   });
 

@@ -31,6 +31,31 @@ const PROJECTS: Record<string, Record<string, [text: string, verdict?: string]>>
     'm/002_fax.down.sql': [DROP],
     'm/002_oops.sql': [DROP, 'undoes'],
   },
+  'a twin with a longer name that brings a column back': {
+    'm/002_no_fax.sql': [DROP, 'mayUndo'],
+    'm/002_no_fax_reverse.sql': [ADD, 'mayUndo'],
+  },
+  'a twin elsewhere that brings back the column of an earlier step': {
+    'm/002_fax.sql': [ADD],
+    'm/003_no_fax.sql': [DROP],
+    'zurueck/003.sql': [ADD, 'mayUndo'],
+  },
+  'migrations that begin by dropping a column': {
+    'migrations/002_no_fax.sql': [DROP, 'mayUndo'],
+    'migrations/003_fax.sql': [ADD],
+    'zurueck/002_no_fax.sql': [ADD, 'mayUndo'],
+    'zurueck/003_fax.sql': [DROP, 'undoes'],
+  },
+  'scripts that undo a renaming': {
+    'migrations/002_tel.sql': ['ALTER TABLE users RENAME fax TO tel;'],
+    'migrations/rollback_002.sql': ['ALTER TABLE users RENAME tel TO fax;', 'mayUndo'],
+    'rollbacks/002_tel.sql': ['ALTER TABLE users RENAME tel TO fax;', 'mayUndo'],
+  },
+  'a column that moves to another table on the same day': {
+    'm/20240105_a.sql': ['CREATE TABLE faxes (fax text);'],
+    'm/20240105_b.sql': [DROP, 'mayUndo'],
+  },
+  'a sequence that has reached 99': { 'm/098_fax.sql': [ADD], 'm/099_no_fax.sql': [DROP] },
   'scripts outside the sequence': {
     'm/999_wipe.sql': ['TRUNCATE users;', 'mayUndo'],
     'm/all.sql': ["DO $$ BEGIN EXECUTE 'DROP TABLE ' || 'users'; END $$;", 'undoes'],
@@ -64,12 +89,18 @@ describe('The statements of a new SQL file', () => {
       'WITH old AS (DELETE FROM a RETURNING *) INSERT INTO b TABLE old',
       'DO $x$ BEGIN TRUNCATE a; END $x$',
       'UPDATE a SET b = NULL',
+      "UPDATE a SET c = 1, b = '' WHERE true",
+      'DO $$ BEGIN UPDATE a SET b = NULL; END $$',
+      "DO $$ BEGIN RAISE NOTICE '-- Now'; DROP TABLE a; END $$",
+      'ALTER TABLE a ALTER b TYPE int USING NULL',
+      'SELECT f()',
+      `DROP TABLE ${'other, '.repeat(30)}users`,
     ];
     const others = [
       "-- It's no DROP TABLE a;\nINSERT INTO a VALUES ('; DROP TABLE a', E'\\'; DROP TABLE a')",
       'ALTER TABLE a ADD FOREIGN KEY (b) REFERENCES b ON DELETE CASCADE',
       'CREATE FUNCTION f() RETURNS void AS $$ BEGIN NULL; DELETE FROM a; END $$ LANGUAGE plpgsql',
-      "UPDATE a SET b = 'c'",
+      "UPDATE a SET b = 'c' WHERE b = ''",
       "COPY a FROM stdin;\nit's; DROP TABLE a\n\\.\n",
     ];
     assert.deepEqual(
@@ -80,6 +111,21 @@ describe('The statements of a new SQL file', () => {
       effectsOf(`ALTER TABLE a ${'ADD b int, '.repeat(50)}DROP COLUMN c`).removing[0]?.statement ?? '',
       /^ALTER TABLE a .{0,80} … DROP COLUMN c/,
     );
+  });
+
+  it('are not hidden by a comment', () => {
+    for (const comment of ['/* a /* b */ c */', '-- It reads from stdin\nSELECT 1;'])
+      assert.deepEqual(effectsOf(`${comment} DROP TABLE a;`).removing, [{ file: 'a.sql', statement: 'DROP TABLE a' }]);
+  });
+
+  it('block writes although another schema gets a table of the same name', () => {
+    assert.equal(effectsOf('CREATE TABLE old.a (b int); CREATE INDEX ON public.a (b);').blocking.length, 1);
+  });
+
+  it("are not left out unsaid after psql's \\q", async () => {
+    const adapter = new SchemaAdapter('own', true);
+    await adapter.add({ file: '2.sql', firstLine: 1, text: `SELECT 1;\n\\q\n${ADD}` });
+    assert.match(adapter.warnings.join(), /Nothing after .*line 2 of 2.sql/);
   });
 
   it('are named if they are changed or left out, without their strings', async () => {

@@ -21,6 +21,8 @@ export interface Code {
   /** Of the package.json at the top. */
   readonly scripts: Readonly<Record<string, string>>;
   readonly unread: readonly Unread[];
+  /** What `findReads` has found so far, in this code and in that of the plan's other apps. */
+  readonly searched?: Map<string, unknown>;
 }
 
 export const NO_CODE: Code = { files: [], texts: new Map(), packages: [], scripts: {}, unread: [] };

@@ -4,7 +4,7 @@ import type { FolderReader } from '../../../ports/programs';
 import { readCode, readWholeCode, type Code } from './code';
 import { readNode, type NodeFacts } from './node';
 import { LOCK_FILE, openProject, type Project } from './project';
-import { onceFor } from './readOnce';
+import { onceFor, searchedWith } from './readOnce';
 import {
   listedSiblings,
   readerOfWorkspace,
@@ -115,7 +115,7 @@ export async function readMember(folders: FolderReader, folder: string, code: Co
   }
   function codeWith(members: readonly Member[]): Promise<Code> {
     const ofMembers = members.flatMap((member) => codes.get(member) ?? []);
-    return withCodeOfRoot(root, own, joinCode(code, ofMembers));
+    return withCodeOfRoot(root, own, joinCode({ ...code, searched: searchedWith(folders) }, ofMembers));
   }
   const libraries = listed.filter(({ manifest }) => !('start' in manifest.scripts));
   return {

@@ -13,6 +13,9 @@ const RESULTS = new WeakMap<FolderReader, Map<string, unknown>>();
 export const onceFor = <T>(folders: FolderReader, key: readonly unknown[], make: () => T): T =>
   once(RESULTS.get(folders) ?? new Map<string, unknown>(), key, make) as T;
 
+export const searchedWith = (folders: FolderReader): Map<string, unknown> =>
+  onceFor(folders, ['searched'], () => new Map<string, unknown>());
+
 /** A reader for one plan. The apps of a workspace share their packages, whose files it reads only once. */
 export function readingOnce(folders: FolderReader): FolderReader {
   const lists = new Map<string, ReturnType<FolderReader['list']>>();

@@ -7,10 +7,10 @@ import { NO_CODE, type Code } from '../../facts/code';
 import { readOtherHosts } from '../../facts/otherHosts';
 import { readPageTexts } from '../../facts/pageTexts';
 import { openProject } from '../../facts/project';
-import { findReadsIn, type Read } from '../../facts/reads';
+import { findReads, type Read } from '../../facts/reads';
 import { ENV_FILES } from '../../../source/publicValues';
 import { readServerFiles } from './proxies';
-import { once } from '../../facts/readOnce';
+import { searchedWith } from '../../facts/readOnce';
 import type { Skipped } from './skipped';
 import { exampleVariables, ownVariables, readAppJson, type Variable } from './variables';
 
@@ -37,9 +37,6 @@ export interface Contents {
   readonly serverFiles?: ReadonlyMap<string, string> | undefined;
   readonly skipped: readonly Skipped[];
 }
-
-/** What the files that several apps share read, so that each is searched once. By path, then by text. */
-export type KnownReads = Map<string, Map<string, Read[]>>;
 
 export const NO_CONTENTS: Contents = {
   code: NO_CODE,
@@ -70,7 +67,6 @@ export async function readContents(
   folder: string,
   dockerfile: string | undefined,
   code: Code,
-  known: KnownReads,
 ): Promise<Contents> {
   const place = placeOf(dockerfile);
   const project = await openProject(folders, folder);
@@ -105,10 +101,9 @@ export async function readContents(
     .catch(() => envFiles);
   const { texts: pageTexts, unread } = await readPageTexts(project, code);
   skipped.push(...unread);
-  const reads = [...new Map([...code.texts, ...pageTexts])].flatMap(([source, text]) => {
-    // The root of a workspace and its members reach the same package by different ways.
-    const byText = once(known, [source.replace(/^(?:\.\.\/)+/, '')], () => new Map<string, Read[]>());
-    return once(byText, [text], () => findReadsIn(source, text)).map((each) => ({ ...each, source }));
+  const reads = findReads({
+    texts: new Map([...code.texts, ...pageTexts]),
+    searched: code.searched ?? searchedWith(folders),
   });
   const serverFiles = await readServerFiles(project, dockerfile === undefined ? '' : await project.read(dockerfile));
   return {

@@ -7,7 +7,7 @@ import { openProject } from '../../facts/project';
 import { readPython } from '../../facts/python';
 import { installsOnly, withPackagesOf } from '../../facts/pythonLists';
 import { findMemberContext } from '../../facts/memberContext';
-import { placeOf, readContents, type Contents, type KnownReads } from './contents';
+import { placeOf, readContents, type Contents } from './contents';
 import { readMemberContents } from './memberContents';
 import { once } from '../../facts/readOnce';
 
@@ -60,7 +60,6 @@ export class ContextReader {
   readonly #codes = new Map<string, Promise<Code>>();
   readonly #dockerfiles = new Map<string, Promise<Dockerfile | undefined>>();
   readonly #projects = new Map<string, Promise<Pick<BareContext, 'project' | 'subfolders' | 'contents'>>>();
-  readonly #reads: KnownReads = new Map();
 
   constructor(folders: FolderReader, top: string) {
     this.#folders = folders;
@@ -102,19 +101,13 @@ export class ContextReader {
       const whole = await this.#readCode(folder, placeOf(name));
       const list = (await readPython(await openProject(this.#folders, folder)))?.list;
       const code = list !== undefined && installsOnly(text, list) ? withPackagesOf(list, whole) : whole;
-      return { name, text, contents: await readContents(this.#folders, folder, name, code, this.#reads) };
+      return { name, text, contents: await readContents(this.#folders, folder, name, code) };
     });
   }
 
   async #readAsMember(folder: string, dockerfile: string): Promise<Contents | undefined> {
     if ((await findMemberContext(this.#folders, folder, dockerfile)) === undefined) return undefined;
-    return await readMemberContents(
-      this.#folders,
-      folder,
-      await readFolder(this.#folders, folder),
-      dockerfile,
-      this.#reads,
-    );
+    return await readMemberContents(this.#folders, folder, await readFolder(this.#folders, folder), dockerfile);
   }
 
   #readCode(folder: string, place: string): Promise<Code> {
@@ -129,8 +122,8 @@ export class ContextReader {
       const project = await readFolder(this.#folders, folder);
       const subfolders = await readSubfolders(this.#folders, folder, project);
       const contents =
-        (await readMemberContents(this.#folders, folder, project, undefined, this.#reads)) ??
-        (await readContents(this.#folders, folder, undefined, project.code, this.#reads));
+        (await readMemberContents(this.#folders, folder, project, undefined)) ??
+        (await readContents(this.#folders, folder, undefined, project.code));
       return { project, subfolders, contents };
     });
   }

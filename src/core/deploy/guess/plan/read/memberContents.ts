@@ -6,7 +6,7 @@ import type { Folder } from '../../facts/folder';
 import { readerOfWorkspace } from '../../facts/workspace';
 import { findOutOfRange } from '../../recipe/member';
 import { chooseRecipes, isBuiltWithNode, isRecipe, isStatic } from '../../recipe/recipes';
-import { readContents, type Contents, type KnownReads } from './contents';
+import { readContents, type Contents } from './contents';
 
 const isOwn = (file: string): boolean => !file.startsWith('../');
 
@@ -24,14 +24,13 @@ export async function readMemberContents(
   folder: string,
   project: Folder,
   dockerfile: string | undefined,
-  known: KnownReads,
 ): Promise<Contents | undefined> {
   const { member } = project;
   if (member === undefined) return undefined;
   const recipes = chooseRecipes(project, NO_CODE).filter(isRecipe);
   if (dockerfile === undefined && !recipes.some(isBuiltWithNode)) return undefined;
   const code = recipes.some(isStatic) ? forBrowser(member.loadedCode) : member.loadedCode;
-  const contents = await readContents(readerOfWorkspace(folders, member), folder, dockerfile, code, known);
+  const contents = await readContents(readerOfWorkspace(folders, member), folder, dockerfile, code);
   // The ignore file that is written with the Dockerfile excludes them.
   const sentEnvFiles = dockerfile === undefined ? [] : contents.sentEnvFiles;
   return {

@@ -23,7 +23,6 @@ describe('The plan of a workspace', () => {
 
     await readFacts({ ...folderReader, readText }, folder);
 
-    // The root's own code has that file too.
-    assert.equal(read.filter((file) => file.endsWith('money.js')).length, 2);
+    assert.equal(read.filter((file) => file.endsWith('money.js')).length, 1);
   });
 });

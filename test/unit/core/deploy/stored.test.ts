@@ -72,14 +72,14 @@ async function show(folder: string, situation: Situation): Promise<string> {
   const facts = await readFacts(folderReader, folder);
   const plan = makePlan(facts, situation);
   const kept = toKeptPlan({ ...facts, top: undefined }, plan, undefined, { isPlanned: true, isApplied: true });
-  const { apps, shown } = toStoredPlan(kept);
+  const { apps } = toStoredPlan(kept);
   return [
     ...plan.lines.flatMap((line) => (line.kind === 'dockerfile' ? line.drafts.flatMap(showDraft) : [])),
     `== Plan\n${plan.lines.map(showLine).join('')}`,
     ...showNotes('Left out', plan.leftOut),
     ...showNotes("What won't work", plan.refusals),
     ...showNotes("What won't work, but does not stop a program", plan.warnings),
-    `== What a later deploy compares with\n${toJson({ apps, shown })}\n`,
+    `== What a later deploy compares with\n${toJson({ apps })}\n`,
   ].join('\n');
 }
 

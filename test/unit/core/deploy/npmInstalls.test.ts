@@ -40,8 +40,11 @@ describe('A last stage that installs prisma by its name', () => {
     'COPY package.json .\nRUN npm install --save-prod prisma',
     'COPY package.json .\nRUN npm ci && npm install -g prisma',
   ])
-    it(`can migrate: ${lastStage.replace('\n', '; ')}`, async (t) =>
-      assert.match((await planOf(t, project(lastStage))).chosen, /Release command: .*prisma migrate deploy/));
+    it(`is only offered the migration: ${lastStage.replace('\n', '; ')}`, async (t) => {
+      const { chosen, offered } = await planOf(t, project(lastStage));
+      assert.doesNotMatch(chosen, /Release command/);
+      assert.match(offered, /prisma migrate deploy.*installs prisma by its name/);
+    });
 
   it('is told why npm leaves it out', async (t) =>
     assert.match(

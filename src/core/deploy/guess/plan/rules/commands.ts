@@ -19,6 +19,7 @@ export interface Offer {
 const INSTALLS =
   /\b(?:npm|pnpm) (?:ci|i|install|prune)\b[^&;]*|\byarn(?: install| workspaces focus| -|\s*$|\s*&)[^&;]*/g;
 const OMITS_TOOLS = /--omit[= ]dev|--prod\b|--production(?!=false)|--only=prod/;
+const WITHOUT_NPM = /bun|distroless/;
 
 function isOnPath({ image }: Needs): boolean {
   const hasOwnEnvironment = /\b(?:poetry|uv|pipenv|pdm|conda|venv|virtualenv)\b/i.test(image.text);
@@ -27,41 +28,38 @@ function isOnPath({ image }: Needs): boolean {
   return !hasOwnEnvironment || activates.test(image.text);
 }
 
-/** Whether the command has the package among its words, as in `npm install prisma@6`. */
-const asksFor = (command: string, name: string): boolean =>
-  command.split(/\s+/).some((word) => word === name || word.startsWith(`${name}@`));
-
-const installsIn = (command: string): string[] => command.match(INSTALLS) ?? [];
-const isGlobal = (install: string): boolean => / -g\b|--global/.test(install);
-
-/** The image needs npm, and the package either globally or in a `node_modules` that `folder` sees. */
-function doubtPackage({ code, image }: Needs, name: string, root: string, folder: string): Doubt | undefined {
+/** Whether the image has npm, and the package in a `node_modules` that `folder` sees. */
+function isInstalled({ code, image }: Needs, name: string, root: string, folder: string): boolean {
   const { isForDevelopment } = findPackage(code, name, true) ?? {};
-  const isListedAsTool =
-    isForDevelopment === true && [root, ''].some((top) => image.placesOf(`${top}package.json`).length > 0);
   const installs = (command: string, { environment }: Stage): boolean | undefined => {
-    const last = installsIn(command).findLast((each) => !isGlobal(each));
+    const last = command.match(INSTALLS)?.findLast((each) => !/ -g\b|--global/.test(each));
     if (last === undefined) return undefined;
-    if (asksFor(last, name) && (!isListedAsTool || / -P\b|--save-prod/.test(last))) return true;
     const isPruned =
       OMITS_TOOLS.test(last) || (environment.get('NODE_ENV') === 'production' && !/include[= ]dev|=false/.test(last));
     return isForDevelopment === false || (isForDevelopment === true && !isPruned);
   };
-  const runs = (fits: (install: string) => boolean): boolean =>
-    image.placesOf('node_modules', (command) => installsIn(command).some(fits) || undefined).length > 0;
   const places = [root, ''].flatMap((top) => image.placesOf(`${top}node_modules`, installs));
   const isSeen = places.some((place) => `${folder}/`.startsWith(place.replace(/node_modules$/, '')));
-  if (/bun|distroless/.test(image.base)) return { kind: 'notInstalled', tool: name };
-  if (isSeen || runs((each) => isGlobal(each) && asksFor(each, name))) return undefined;
-  const text = `${name} is among the devDependencies, which npm leaves out in production even if its command names them`;
-  const isLeftOut = isListedAsTool && places.length === 0 && runs((each) => asksFor(each, name));
-  return isLeftOut ? { kind: 'ofFramework', text } : { kind: 'notInstalled', tool: name };
+  return isSeen && !WITHOUT_NPM.test(image.base);
+}
+
+/** A command such as `npm install prisma@6` may bring the tool, but only the user decides that it runs. */
+function doubtPackage({ code, image }: Needs, name: string, root: string): Doubt {
+  const isNamed = (install: string): boolean => install.split(/\s+/).some((word) => `${word}@`.startsWith(`${name}@`));
+  const runs = (fits: (install: string) => boolean): boolean =>
+    image.placesOf('node_modules', (command) => command.match(INSTALLS)?.some(fits) === true || undefined).length > 0;
+  if (!runs(isNamed) || WITHOUT_NPM.test(image.base)) return { kind: 'notInstalled', tool: name };
+  const isSkipped =
+    findPackage(code, name, true)?.isForDevelopment === true &&
+    [root, ''].some((top) => image.placesOf(`${top}package.json`).length > 0) &&
+    !runs((install) => isNamed(install) && / -[gP]\b|--global|--save-prod/.test(install));
+  return { kind: isSkipped ? 'amongDevDependencies' : 'installedByName', tool: name };
 }
 
 function doubtTool(needs: Needs, { root = '', tool }: Command, folder: string): Doubt | undefined {
   if (tool === undefined) return undefined;
   if ('python' in tool) return isOnPath(needs) ? undefined : { kind: 'notOnPath', tool: tool.python };
-  return doubtPackage(needs, tool.npm, root, folder);
+  return isInstalled(needs, tool.npm, root, folder) ? undefined : doubtPackage(needs, tool.npm, root);
 }
 
 /** The folders in which the image has this file of the command's root. */

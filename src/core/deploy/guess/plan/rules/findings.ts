@@ -10,6 +10,8 @@ export type Doubt =
   | { kind: 'ofFramework'; text: string }
   | { kind: 'notCopied'; file: string }
   | { kind: 'notInstalled'; tool: string }
+  | { kind: 'installedByName'; tool: string }
+  | { kind: 'amongDevDependencies'; tool: string }
   | { kind: 'notOnPath'; tool: string }
   | { kind: 'mayBeForDevelopment' }
   | { kind: 'migratesAtStart' }

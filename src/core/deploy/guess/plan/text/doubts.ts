@@ -6,6 +6,9 @@ export const DOUBTS: Wording<Doubt> = {
   ofFramework: ({ text }) => text,
   notCopied: ({ file }) => `the Dockerfile does not copy ${file} into the image`,
   notInstalled: ({ tool }) => `the Dockerfile does not install ${tool} and npm in the image`,
+  installedByName: ({ tool }) => `the Dockerfile installs ${tool} by its name, so its version may not be the project's`,
+  amongDevDependencies: ({ tool }) =>
+    `${tool} is among the devDependencies, which npm leaves out in production even if its command names them`,
   notOnPath: ({ tool }) => `${tool} is installed in a virtual environment that may not be on the image's PATH`,
   mayBeForDevelopment: () => 'the script may be for development',
   migratesAtStart: () => "the app's start command already runs a migration",

@@ -63,6 +63,13 @@ describe('The requests to the cluster', () => {
     assert.match(requests, /^apps apps\+config\+readPlan\+status apps\+status readPlan stream /);
   });
 
+  it("a program's deploy reads again too, because a coding agent's user may be asked for a value", async (t) => {
+    const { cluster, computer } = await deployed(t);
+    computer.write({ 'deis.jsonc': JSON.stringify({ version: 1, apps: { site: { env: { COLOR: 'red' } } } }) });
+    const requests = await requestsOf(t, cluster, () => computer.deployAsProgram('shop'));
+    assert.match(requests, /^apps\+config\+readPlan\+status apps\+status readPlan stream /);
+  });
+
   it('Scale reads once before its question, and once after it', async (t) => {
     const { cluster, computer } = await deployed(t);
     const requests = await requestsOf(t, cluster, () => computer.run(scaleApp, ROW, answering('1')));

@@ -49,6 +49,6 @@ export function readingOnce(all: OperatorParts, areas: DeployAreas, questions: D
     apps,
     ask,
     plans: createPlanOperations(parts, apps, ask),
-    questions: questions.hasUser ? forgettingAfter(questions, replies) : questions,
+    questions: forgettingAfter(questions, replies),
   };
 }

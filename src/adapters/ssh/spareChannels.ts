@@ -22,14 +22,15 @@ export class SpareChannels {
     return channel;
   }
 
-  /** Call it only while the connection is open. */
   refill(): void {
-    while (this.#ready.size + this.#opening < SPARES) {
-      this.#opening += 1;
-      this.client.openssh_forwardOutStreamLocal(this.socketPath, (error, channel) => {
-        this.#opening -= 1;
-        if (error === undefined) this.#keep(channel);
-      });
+    try {
+      for (; this.#ready.size + this.#opening < SPARES; this.#opening += 1)
+        this.client.openssh_forwardOutStreamLocal(this.socketPath, (error, channel) => {
+          this.#opening -= 1;
+          if (error === undefined) this.#keep(channel);
+        });
+    } catch {
+      // ssh2 throws if its socket is already closed. The request then reports the lost connection.
     }
   }
 

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import http from 'node:http';
 import { describe, it } from 'node:test';
-import type { ServerChannel } from 'ssh2';
+import ssh2, { type ServerChannel } from 'ssh2';
+import { SpareChannels } from '../../../../src/adapters/ssh/spareChannels';
 import type { Clock } from '../../../../src/core/ports/host';
 import type { HttpRequest, NodeConnection } from '../../../../src/core/ports/nodeConnection';
 import { endpointOf, gatewayTo, heldDeadline, makeKey, startSshd, type Behaviour } from './labSshd';
@@ -179,6 +180,10 @@ describe('Requests that open their channels ahead', () => {
 
       assert.ok(Number((await node.request(ahead)).body) > lost.size);
     });
+  });
+
+  it('a connection that has just ended gets no more channels, so that the request reports its loss', () => {
+    assert.doesNotThrow(() => new SpareChannels(new ssh2.Client(), '/run/agent.sock').refill());
   });
 
   it('a request whose reply has begun is not sent again', async () => {

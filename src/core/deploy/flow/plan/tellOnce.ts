@@ -1,11 +1,21 @@
 /** Says once what a deploy without deis.jsonc has not applied, because a program may take every warning for a failure. */
 import { APP_FILE } from '../../../model/appFile';
+import { DEFAULT_SETTINGS } from '../../../model/appSettings';
 import { joinNames } from '../../../model/format';
 import { hashOf } from '../../../model/hash';
 import { plannedApp, type KeptPlan } from '../../../model/keptPlan';
 import type { ClusterSnapshot } from '../../../model/snapshot';
 import { planOfFiles } from '../../guess/merge/keptPlan';
-import { findEdited, listNewLines, listNotes, listUnapplied, type Need } from '../../guess/merge/needs';
+import {
+  findEdited,
+  listNewLines,
+  listNotes,
+  listUnapplied,
+  listUnsent,
+  withApplied,
+  type Need,
+} from '../../guess/merge/needs';
+import { chosenLines } from '../../guess/plan/plan';
 import { unappliedKey } from '../shared/keptPlans';
 import type { Deployment, PlanDecision, Proposal } from '../shared/deployment';
 import type { Flow } from '../shared/flow';
@@ -19,6 +29,9 @@ const NEED = 'need:';
 const idOf = ({ app, title }: Need): string => NEED + hashOf(`${app} ${title}`);
 const hashWithText = ({ app, title, text }: Need): string => hashOf(JSON.stringify([app, title, text]));
 
+const nameNeeds = (app: string, needs: readonly Need[]): string =>
+  joinNames([...new Set(needs.map((need) => (need.app === app ? need.title : `${need.title} (${need.app})`)))], 10);
+
 export async function describeNeeds(
   flow: Flow,
   cluster: ClusterSnapshot,
@@ -26,8 +39,7 @@ export async function describeNeeds(
   needs: readonly Need[],
 ): Promise<Pick<Deployment, 'notices' | 'offersFile'>> {
   if (needs.length === 0) return { notices: [] };
-  const names = new Set(needs.map((need) => (need.app === app ? need.title : `${need.title} (${need.app})`)));
-  const cause = `${app} has no ${APP_FILE}, so it gets only new code. These changes in its files were not applied: ${joinNames([...names], 10)}.`;
+  const cause = `${app} has no ${APP_FILE}, so it gets only new code. These changes in its files were not applied: ${nameNeeds(app, needs)}.`;
   if (!(await canWriteFile(flow, cluster, app, source.folder))) {
     const commands = [...new Set(needs.map(({ command }) => command))];
     return { notices: [`${cause} To apply them, run ${joinNames(commands, Infinity)}.`] };
@@ -37,22 +49,30 @@ export async function describeNeeds(
   return { notices: [`${cause} ${advice}`], offersFile: true };
 }
 
+/** `apps` are those of `kept`, with the edits that they have got in another way. */
 async function findNeeds({ display, parts }: Flow, { id }: ClusterSnapshot, decision: PlanDecision, kept: KeptPlan) {
   const ofFiles = planOfFiles(decision.facts, kept);
   const needs = listNewLines(decision.plan);
-  for (const { app } of ofFiles.lines.filter(({ kind, isChosen }) => kind === 'app' && isChosen)) {
+  const apps = { ...kept.apps };
+  for (const { app } of chosenLines(ofFiles, 'app')) {
     const planned = plannedApp(kept, app);
-    const settings = decision.situation.existing.get(app)?.settings;
-    if (planned === undefined || settings === undefined) continue;
-    const edited = findEdited(ofFiles, app, planned);
-    if (edited.size === 0) continue;
+    if (planned === undefined || (decision.kind === 'update' && !decision.situation.existing.has(app))) continue;
     const config = await display.step(`Comparing ${app} with its files`, async ({ signal }) => {
       const run = await parts.runner.open(id, signal);
       return await run.platform.apps.readConfig(run, app);
     });
-    needs.push(...listUnapplied(app, edited, planned, { config, settings }));
+    const running = { config, settings: decision.situation.existing.get(app)?.settings ?? DEFAULT_SETTINGS };
+    const edited = findEdited(ofFiles, app, planned);
+    needs.push(...listUnapplied(app, edited, planned, running), ...listUnsent(ofFiles, app, running));
+    apps[app] = withApplied(edited, planned, running);
   }
-  return { needs, notes: listNotes(decision.plan, ofFiles) };
+  return { needs, apps, notes: listNotes(decision.plan, ofFiles) };
+}
+
+function describeUnsent(app: string, needs: readonly Need[]): string[] {
+  if (needs.length === 0) return [];
+  const files = joinNames([...new Set(needs.flatMap(({ source }) => source ?? []))]);
+  return [`These values of ${files} were not sent: ${nameNeeds(app, needs)}. To send them, run Set App Configuration.`];
 }
 
 function describeDropped({ situation }: PlanDecision, app: string): string {
@@ -70,30 +90,44 @@ export async function tellOnce(
 ) {
   const { kind, app, lastApplied } = decision;
   const ofFiles = await findNeeds(flow, cluster, decision, kept);
-  const needs = [...found.needs, ...ofFiles.needs];
+  // A plan that the user has just agreed to applies all that it has not left out.
+  const needs = [...found.needs, ...ofFiles.needs].filter((need) => kind !== 'setUp' || need.wasDeclined === true);
   const dropped = found.dropped.map((name) => describeDropped(decision, name));
   const before = new Set(lastApplied?.shownWithValues ?? lastApplied?.shown);
   const here = flow.workspace?.get(unappliedKey(cluster.id, app)) as string[] | undefined;
   const isNews = (need: Need): boolean =>
-    (!before.has(idOf(need)) && need.wasDeclined !== true) ||
-    (need.text !== undefined && here?.includes(hashWithText(need)) === false);
+    here?.includes(hashWithText(need)) !== true &&
+    ((here !== undefined && need.text !== undefined) || (need.wasDeclined !== true && !before.has(idOf(need))));
+  const news = kind === 'setUp' ? [] : needs.filter(isNews);
   const isNewNote = (text: string): boolean => !before.has(hashOf(text));
   // The user has just seen the plan, or there is nothing to compare it with.
   const isPlanSeen = kind === 'setUp' || plannedApp(lastApplied, app) === undefined;
-  const told = await describeNeeds(flow, cluster, decision, kind === 'setUp' ? [] : needs.filter(isNews));
+  const told = await describeNeeds(
+    flow,
+    cluster,
+    decision,
+    news.filter(({ source }) => source === undefined),
+  );
   const shown = new Set([
     ...kept.shown.filter((hash) => !hash.startsWith(NEED)),
     ...[...dropped, ...found.notes, ...ofFiles.notes].map(hashOf),
-    ...(kind === 'setUp' ? [] : needs.map(idOf)),
+    ...needs.filter(({ wasDeclined }) => wasDeclined !== true).map(idOf),
   ]);
   return {
     ...told,
     notices: [
       ...told.notices,
+      ...describeUnsent(
+        app,
+        news.filter(({ source }) => source !== undefined),
+      ),
       // A program can't be asked whether a service was renamed, so it always hears of an app that keeps its old code.
       ...dropped.filter((text) => isNewNote(text) || !flow.questions.hasUser),
       ...[...found.notes, ...(isPlanSeen ? [] : ofFiles.notes)].filter(isNewNote),
     ],
-    record: { plan: { ...kept, shown: [...shown].slice(-MAX_SHOWN) }, unapplied: needs.map(hashWithText) },
+    record: {
+      plan: { ...kept, apps: ofFiles.apps, shown: [...shown].slice(-MAX_SHOWN) },
+      unapplied: needs.map(hashWithText),
+    },
   };
 }

@@ -13,8 +13,10 @@ export interface Need {
   readonly command: string;
   /** What the files say now. The cluster must not learn of it, because it was never sent. */
   readonly text?: string | undefined;
-  /** The user has once decided against the files here, so only another edit is news. */
+  /** The user may have decided against the files here, so only another edit is news. */
   readonly wasDeclined?: boolean;
+  /** The file of a value of the user's own, such as .env. A deis.jsonc would not list it. */
+  readonly source?: string;
 }
 
 type Named = Pick<Need, 'title' | 'command'>;
@@ -102,8 +104,34 @@ export function listUnapplied(
     const { live, ...named } = readField(key, running);
     // An address or a reference is filled in, so the app's own can't be compared with it.
     const isFilledIn = live !== undefined && text !== undefined && (hasAddressMark(text) || refersToStore(text));
-    return live === text || isFilledIn ? [] : { ...named, app, text, wasDeclined: hashes[key] === KEPT };
+    // Version 0.8.0 kept no hash of a command that was left out. One that is new is also a new line of the plan.
+    const isLeftOut = hashes[key] === undefined && live === undefined && /^command\/(?!web$)/.test(key);
+    return live === text || isFilledIn ? [] : { ...named, app, text, wasDeclined: isLeftOut || hashes[key] === KEPT };
   });
+}
+
+/** An edit that the app has got by a command counts as applied. */
+export function withApplied(edited: ReturnType<typeof findEdited>, planned: PlannedApp, running: Live): PlannedApp {
+  const hashes = new Map(Object.entries(planned.hashes));
+  for (const [key, text] of edited) {
+    if (readField(key, running).live !== text) continue;
+    if (text === undefined) hashes.delete(key);
+    else hashes.set(key, hashOf(text));
+  }
+  return { ...planned, hashes: Object.fromEntries(hashes) };
+}
+
+/** The values of .env that differ from the app's. The public ones reach each build by themselves. */
+export function listUnsent({ lines }: Plan, app: string, { config }: Live): Need[] {
+  const own = lines.filter((line) => line.app === app);
+  const builtIn = own.flatMap((line) => (line.kind === 'publicValues' ? [...line.values.keys()] : []));
+  return own.flatMap((line) =>
+    (line.kind === 'envFile' ? [...line.values] : []).flatMap(([name, text]) =>
+      typeof text !== 'string' || text === config[name] || builtIn.includes(name)
+        ? []
+        : { ...ofValue(name), app, text, source: line.source, wasDeclined: true },
+    ),
+  );
 }
 
 /** What else a later deploy can only mention. */

@@ -107,7 +107,10 @@ describe('A folder without a Dockerfile', { concurrency: true }, () => {
   });
 
   it('a Vite page has its build values and its routes, and a missing script gets 404', async () => {
-    const project = withPackages('vite', { '.env.production': 'VITE_API=overruled\nVITE_NAME=shop\n' });
+    const project = withPackages('vite', {
+      '.env.production': 'VITE_API=overruled\nVITE_NAME=shop\n',
+      'public/assets/team-Lynn-Fry.jpg': '',
+    });
     const address = await deployWritten(cluster, 'vite', { ...project, values: { VITE_API: 'https://api.test' } });
     const page = await visit(address);
     assert.equal(await visit(`${address}/users/7`), page);
@@ -116,7 +119,11 @@ describe('A folder without a Dockerfile', { concurrency: true }, () => {
       assert.match(await visit(`${address}/${name}`), /^404 /, name);
 
     const document = { title: '', createElement: () => ({ relList: { supports: () => true } }) };
-    runInNewContext(await text(await open(`${address}${/src="(.+?)"/.exec(page)?.[1]}`)), { document });
+    const script = await open(`${address}${/src="(.+?)"/.exec(page)?.[1]}`);
+    assert.equal(script.headers['cache-control'], 'max-age=31536000, immutable');
+    const copied = await open(`${address}/assets/team-Lynn-Fry.jpg`);
+    assert.equal(copied.resume().headers['cache-control'], 'no-cache');
+    runInNewContext(await text(script), { document });
     assert.equal(document.title, 'https://api.test shop');
   });
 
@@ -142,7 +149,7 @@ describe('A folder without a Dockerfile', { concurrency: true }, () => {
 
   it('static files are served with their types on any PORT, but not the Dockerfile, .env or .git', async () => {
     const address = await deployWritten(cluster, 'pages', {
-      files: { ...PAGES, ...SECRETS, 'assets/index-Bq3xT9aK.js': 'go();'.repeat(99), 'assets/photo-20240101.jpg': '' },
+      files: { ...PAGES, ...SECRETS, 'assets/index-Bq3xT9aK.js': 'go();'.repeat(99) },
       values: { PORT: '5000' },
     });
     const served = { '': 'static 42', '.well-known/a.txt': 'known', about: 'about', 'guide/': 'guide' };
@@ -155,8 +162,7 @@ describe('A folder without a Dockerfile', { concurrency: true }, () => {
     for (const [name, caching] of Object.entries({
       '': 'no-cache',
       '.well-known/a.txt': 'no-cache',
-      'assets/photo-20240101.jpg': 'no-cache',
-      'assets/index-Bq3xT9aK.js': 'max-age=31536000, immutable',
+      'assets/index-Bq3xT9aK.js': 'no-cache',
       'assets/gone-Bq3xT9aK.js': 'no-store',
     }))
       assert.equal((await headersOf(name))['cache-control'], caching, name);

@@ -1,33 +1,72 @@
-/** nginx's patterns are read from the Dockerfile. test/cluster/builds/templates asks nginx itself. */
+/** The Dockerfile's own commands run in a folder. test/cluster/builds/templates asks nginx itself. */
 import assert from 'node:assert/strict';
-import { it } from 'node:test';
-import { copyConfiguration } from '../../../../src/core/deploy/guess/templates/site';
+import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { it, type TestContext } from 'node:test';
+import { chosenLines } from '../../../../src/core/deploy/guess/plan/plan';
+import { folderOf, planIn, type Files } from './plans';
 
-const patterns = [...copyConfiguration({ isSinglePage: true }).matchAll(/"~(\S+)" "max-age/g)].map(
-  ([, source = '']) => new RegExp(source),
-);
-const kept = (names: readonly string[]): string[] => names.filter((name) => patterns.some((each) => each.test(name)));
+const words = (text: string): string[] => text.split(/\s+/);
+const empty = (folder: string, names: readonly string[]): Files =>
+  Object.fromEntries(names.map((name) => [`${folder}/${name}`, '']));
+const project = (tool: string, build: string): Files => ({
+  'package.json': JSON.stringify({ scripts: { build }, dependencies: { [tool]: '1' } }),
+});
+const VITE = project('vite', 'vite build');
 
-it('Browsers may keep the files that a bundler has hashed in its own folder', () => {
-  const names = `/assets/index-Bq3xT9aK.js /assets/index-mvOkLfVH.css /assets/inter-400-C38fXH4l.woff2
-    /assets/index-4e3f1a2b.js /assets/chunks/framework.Bq3xT9aK.js /static/js/787.8f3a2b1c.chunk.js
-    /static/media/logo.6ce24c58023cc2f8fd88fe9d219db6c6.svg /_next/static/chunks/a.js /_app/immutable/entry/a.js
-    /_astro/a.Bq3xT9aK.css /_nuxt/Bq3xT9aK.js /_nuxt/entry.Bq3xT9aK.css`.split(/\s+/);
-  assert.deepEqual(kept(names), names);
+async function dockerfileIn(folder: string): Promise<string> {
+  const { plan, refusals } = await planIn(folder);
+  return chosenLines(plan, 'dockerfile')[0]?.drafts[0]?.dockerfile ?? assert.fail(refusals);
+}
+
+/** Which of the built files browsers may keep. */
+async function kept(t: TestContext, files: Files, built: readonly string[]): Promise<string[]> {
+  const folder = await folderOf(t, { ...files, ...empty('../site', built) });
+  const steps = (await dockerfileIn(folder)).replaceAll('\\\n', '').matchAll(/^RUN (.*\/tmp\/sent.*)/gm);
+  for (const [, step = ''] of steps) {
+    const inFolder = step.replaceAll(/\/tmp\/sent|\/site|\/hashed|\/app\b/g, (name) =>
+      name === '/app' ? '$HOME/shop' : `$HOME${name.replace('/tmp', '')}`,
+    );
+    execFileSync('sh', ['-c', inFolder], { cwd: folder, env: { ...process.env, HOME: `${folder}/..` } });
+  }
+  return built.filter((name) => existsSync(`${folder}/../hashed/${name}`));
+}
+
+for (const [tool, build, hashed, others] of [
+  [
+    'vite',
+    'vite build',
+    'assets/index-Bq3xT9aK.js assets/index-4e3f1a2b.js assets/team-Dab_-x-9.jpg assets/logo-CaseOk12.png',
+    'index-Bq3xT9aK.js _astro/a.Bq3xT9aK.css assets/Profile2.js assets/vendor-firebase.js assets/a-Bq3xT9aK.html',
+  ],
+  ['vitepress', 'vitepress build', 'assets/chunks/theme.Bq3xT9aK.js assets/a.md.Bq3xT9aK.lean.js', 'hashmap.json'],
+  [
+    'react-scripts',
+    'react-scripts build',
+    'static/js/787.8f3a2b1c.chunk.js static/media/logo.6ce24c58023cc2f8fd88fe9d219db6c6.svg',
+    'assets/index-Bq3xT9aK.js',
+  ],
+  ['next', 'next build && next export', '_next/static/chunks/a.js', '_next/static/v1/_buildManifest.js'],
+  ['nuxt', 'nuxt generate', '_nuxt/Bq3xT9aK.js _nuxt/a.Bq3xT9aK.css', '_nuxt/builds/latest.json _nuxt/manifest.json'],
+  ['astro', 'astro build', '_astro/a.Bq3xT9aK_Z1x.webp', 'assets/index-Bq3xT9aK.js'],
+] as const)
+  it(`Browsers may keep only what ${tool} has hashed in its own folder`, async (t) => {
+    assert.deepEqual(await kept(t, project(tool, build), words(`${hashed} ${others}`)), words(hashed));
+  });
+
+it('Browsers may keep no file that the build has only copied or converted', async (t) => {
+  const own = ['assets/team-Lynn-Fry.jpg', 'assets/our team/app-pdfToPNG.js', 'assets/photo-20240101.jpg'];
+  const files = { ...VITE, ...empty('public', own), 'node_modules/fonts/Roboto-BlkCndIt.ttf': '' };
+  const hashed = 'assets/our photo-Bq3xT9aK.jpg';
+  const built = [...own, 'assets/Roboto-BlkCndIt.ttf', 'assets/team-Lynn-Fry.webp', hashed];
+  assert.deepEqual(await kept(t, files, built), [hashed]);
 });
 
-it('Browsers may keep no file that a person has named', () => {
-  const inAssets = `photo-20240101.jpg Inter-SemiBold.woff2 logo-original.png IMG-DSC01234.jpg banner-1920x600.png
-    phone-iPhone15.png report-Q1-Final.pdf cv-EN-v2-01.pdf scan-2024feb1.pdf jquery-carousel.js app-MainPage.js
-    app-UIHelper.js app-20240101.js theme-v2_Final.css js/jquery.countTo2.js
-    550e8400-e29b-41d4-a716-446655440a00.jpg emoji-1f1fa1f1f8.png set-1a2b3c4d.old/logo.png flag-en-US-2x.png
-    hero-bg-XL-2x.webp menu-Q1_25_en.pdf app-AdminUI2.js chart-D3Helper.js site-MyStyles.css site-A4-print.css
-    style-IE11-fix.css`.split(/\s+/);
-  const elsewhere = [
-    '/index-Bq3xT9aK.js',
-    '/images/a-Bq3xT9aK.png',
-    '/_nuxt/builds/latest.json',
-    '/_nuxt/manifest.json',
-  ];
-  assert.deepEqual(kept([...inAssets.map((name) => `/assets/${name}`), ...elsewhere]), []);
+it('A build without hashed files succeeds', async (t) => {
+  assert.deepEqual(await kept(t, VITE, ['index.html']), []);
+});
+
+it("A site without a bundler's folder gives no file a long lifetime", async (t) => {
+  for (const files of [project('@angular/core', 'ng build'), { 'index.html': '' }])
+    assert.doesNotMatch(await dockerfileIn(await folderOf(t, files)), /max-age/);
 });

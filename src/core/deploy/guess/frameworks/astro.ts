@@ -24,7 +24,7 @@ export const astro: Framework = {
         return { line: `node ${output}/server/entry.mjs` };
       return /\badapter\b/.test(config) || optionOf(config, 'output') === 'server'
         ? unfit('an Astro app without a server of its own', 'Use @astrojs/node in standalone mode, then deploy again.')
-        : { ...pages(output), base: toBase(optionOf(config, 'base')) };
+        : { ...pages(output), base: toBase(optionOf(config, 'base')), hashed: '_astro/' };
     },
   },
 };

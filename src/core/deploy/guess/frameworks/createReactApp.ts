@@ -1,5 +1,5 @@
 import type { Framework } from './framework';
-import { singlePage, toBase } from './outputs';
+import { hashedIn, singlePage, toBase } from './outputs';
 
 export const createReactApp: Framework = {
   sign: 'react-scripts',
@@ -7,6 +7,6 @@ export const createReactApp: Framework = {
     devServers: ['react-scripts start', 'craco start', 'react-app-rewired start'],
     siteBuild: 'react-scripts build',
     cache: { folder: 'node_modules/.cache' },
-    output: ({ manifest }) => ({ ...singlePage('build'), base: toBase(manifest.homepage) }),
+    output: ({ manifest }) => ({ ...singlePage('build'), base: toBase(manifest.homepage), hashed: hashedIn('static') }),
   },
 };

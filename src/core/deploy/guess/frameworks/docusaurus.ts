@@ -1,12 +1,16 @@
 import { optionOf } from '../facts/manifest';
 import { configOf } from '../facts/node';
 import type { Framework } from './framework';
-import { pages, toBase } from './outputs';
+import { hashedIn, pages, toBase } from './outputs';
 
 export const docusaurus: Framework = {
   sign: '@docusaurus/core',
   node: {
     devServers: ['docusaurus start'],
-    output: (project) => ({ ...pages('build'), base: toBase(optionOf(configOf(project, 'docusaurus'), 'baseUrl')) }),
+    output: (project) => ({
+      ...pages('build'),
+      base: toBase(optionOf(configOf(project, 'docusaurus'), 'baseUrl')),
+      hashed: hashedIn('assets'),
+    }),
   },
 };

@@ -64,7 +64,11 @@ export const next: Framework = {
     output(project, build) {
       const config = configOf(project, 'next');
       if (optionOf(config, 'output') === 'export' || build.includes('next export'))
-        return { ...pages('out', optionOf(config, 'distDir')), base: toBase(optionOf(config, 'basePath')) };
+        return {
+          ...pages('out', optionOf(config, 'distDir')),
+          base: toBase(optionOf(config, 'basePath')),
+          hashed: '_next/static/(chunks|css|media)/',
+        };
       return /["'`]export["'`]/.test(config)
         ? unfit(
             'a Next.js app that is exported only under a condition',

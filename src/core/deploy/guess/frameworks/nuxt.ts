@@ -37,6 +37,8 @@ export const nuxt: Framework = {
     bundles: ['.output'],
     bundledServer: '.output/server/index.mjs',
     output: (_, build) =>
-      /\bgenerate\b|--prerender/.test(build) ? singlePage('.output/public') : { line: 'node .output/server/index.mjs' },
+      /\bgenerate\b|--prerender/.test(build)
+        ? { ...singlePage('.output/public'), hashed: '_nuxt/([^/]+[.-])?[A-Za-z0-9_-]{8}[.][^.]+$' }
+        : { line: 'node .output/server/index.mjs' },
   },
 };

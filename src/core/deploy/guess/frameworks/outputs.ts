@@ -11,6 +11,8 @@ export interface Site {
   readonly isSinglePage: boolean;
   /** The path, such as `/docs`, below which the pages look for their files. */
   readonly base?: string | undefined;
+  /** How the paths of the bundler's hashed files begin, as a pattern for `grep -E`. */
+  readonly hashed?: string;
 }
 
 export interface BuiltSite extends Site {
@@ -29,6 +31,10 @@ export const pages = (...outputs: (string | undefined)[]): BuiltSite => ({ isSin
 export const singlePage = (...outputs: (string | undefined)[]): BuiltSite => ({ isSinglePage: true, outputs });
 export const unfit = (what: string, advice: string): Unfit => ({ misfit: 'framework', what, advice });
 export const lacksStart = (what: string): Unfit => ({ misfit: 'noStartScript', what });
+
+/** For a folder with a common name, where a bundler can be set up to leave out the hash. */
+export const hashedIn = (folder: string): string =>
+  `${folder}/.+[.-]([A-Za-z0-9_-]{8}|[a-f0-9]{16,32})([.]chunk|[.]lean)?[.][^.]+$`;
 
 /** The path of `/docs/` or `https://example.com/docs`. */
 export const toBase = (address = ''): string | undefined =>

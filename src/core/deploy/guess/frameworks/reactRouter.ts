@@ -2,11 +2,11 @@ import { findText, majorOf } from '../facts/code';
 import { optionOf } from '../facts/manifest';
 import { configOf } from '../facts/node';
 import type { Framework } from './framework';
-import { lacksStart, singlePage, type Output } from './outputs';
+import { hashedIn, lacksStart, singlePage, type Output } from './outputs';
 
 const outputOf = (name: string, config: string): Output =>
   /\bssr\s*:\s*false/.test(config)
-    ? singlePage(`${optionOf(config, 'buildDirectory') ?? 'build'}/client`)
+    ? { ...singlePage(`${optionOf(config, 'buildDirectory') ?? 'build'}/client`), hashed: hashedIn('assets') }
     : lacksStart(`a ${name} app`);
 
 export const reactRouter: Framework = {

@@ -36,7 +36,11 @@ export const svelteKit: Framework = {
           'Use @sveltejs/adapter-node or @sveltejs/adapter-static, then deploy again.',
         );
       const kind = /^(?:200|index)\.html$/.test(optionOf(config, 'fallback') ?? '') ? singlePage : pages;
-      return { ...kind(optionOf(config, 'pages'), 'build'), base: toBase(optionOf(config, 'base')) };
+      return {
+        ...kind(optionOf(config, 'pages'), 'build'),
+        base: toBase(optionOf(config, 'base')),
+        hashed: '_app/immutable/',
+      };
     },
   },
 };

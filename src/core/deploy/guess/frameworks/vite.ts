@@ -1,7 +1,7 @@
 import { optionOf } from '../facts/manifest';
 import { configOf } from '../facts/node';
 import type { Framework } from './framework';
-import { pages, singlePage, toBase, unfit } from './outputs';
+import { hashedIn, pages, singlePage, toBase, unfit } from './outputs';
 
 export const vite: Framework = {
   sign: 'vite',
@@ -17,7 +17,8 @@ export const vite: Framework = {
       const option = (key: string): string | undefined =>
         new RegExp(`--${key}[= ](\\S+)`).exec(build)?.[1] ?? optionOf(config, key);
       const output = `${option('root') ?? '.'}/${option('outDir') ?? 'dist'}`;
-      return { ...(option('appType') === 'mpa' ? pages : singlePage)(output), base: toBase(option('base')) };
+      const kind = option('appType') === 'mpa' ? pages : singlePage;
+      return { ...kind(output), base: toBase(option('base')), hashed: hashedIn('assets') };
     },
   },
 };

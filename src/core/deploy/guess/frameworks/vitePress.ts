@@ -1,5 +1,5 @@
 import type { Framework } from './framework';
-import { pages } from './outputs';
+import { hashedIn, pages } from './outputs';
 
 const BUILD = /\b(vitepress|vuepress) build *(\w[\w/-]*)?/;
 
@@ -11,7 +11,7 @@ export const vitePress: Framework = {
     builds: (_, build) => BUILD.test(build),
     output(_, build) {
       const [, tool = '', folder = ''] = BUILD.exec(build) ?? [];
-      return pages(`./${folder}/.${tool}/dist`);
+      return { ...pages(`./${folder}/.${tool}/dist`), hashed: hashedIn('assets') };
     },
   },
 };

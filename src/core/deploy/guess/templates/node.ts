@@ -17,7 +17,7 @@ import {
   installBun,
   installManager,
 } from './nodeBuild';
-import { copyConfiguration, nginxStage } from './site';
+import { copyConfiguration, LIST_SENT, markHashed, nginxStage } from './site';
 import { cmd, expose, HEADER_BYTES, lines } from './text';
 
 /** The stages before the last, and what the last one copies. Packages get a layer of their own, which a change of the code leaves alone. */
@@ -121,10 +121,11 @@ function serverDockerfile(app: NodeServerRecipe, upload: Upload): string {
 
 const siteDockerfile = (site: NodeSiteRecipe): string => lines`
   ${firstStage(site.build, 'build')}
-  ${buildSteps(site.build)}
+  ${buildSteps(site.hashed === undefined ? site.build : { ...site.build, before: [...site.build.before, LIST_SENT] })}
   RUN for site in ${site.outputs.join(' ')}; do \
       if [ -f $site/index.html ] || [ -f $site/200.html ]; then exec cp -r $site /site; fi; \
     done; echo "The build made no index.html in these folders. Add its output folder to this step."; exit 1
+  ${site.hashed !== undefined && markHashed(site.hashed)}
 
   ${nginxStage('--from=build /site', copyConfiguration(site))}
 `;

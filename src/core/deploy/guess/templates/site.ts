@@ -13,22 +13,23 @@ const SINGLE_PAGE = [
   '    }',
 ];
 
+/** A step before the build, which `markHashed` needs. */
+export const LIST_SENT = 'RUN find /app ! -type d > /tmp/sent';
+
 /**
- * The files that browsers may keep for a year. That can't be taken back, and a bundler also copies files into `assets` as they are. So
- * there a hash must not look like a word, a date or a size. A real hash that does look so only costs a request for each visit.
+ * A long lifetime can't be taken back, and a bundler also copies files into its folder. So no file counts whose name the project has too,
+ * with any extension. A script of the build may have added some to `public` or `static`. Eight small letters are a word, and no hash.
  */
-const HASHED = [
-  String.raw`/(_next/static/(chunks|css|media)|_app/immutable|_astro)/`,
-  String.raw`/_nuxt/([^/]+[.-])?(?![a-z]+[.])[\w-]{8}[.]\w+$`,
-  // webpack, and Vite up to version 4.
-  String.raw`/(assets|static/(js|css|media))/.+[.-](?![a-f]+[.]|\d+[.]|\w*(20[0-3]\d|feb|dec))([a-f\d]{8}|[a-f\d]{20}|[a-f\d]{32})[.][^/]+$`,
-  // Later versions of Vite. People rarely give scripts and styles such names, so for those only whole words count.
-  String.raw`/assets/(chunks/)?[^/]+[.-](?=[\w-]{8}[.](lean[.])?(js|css)$)(?=[\w-]*[A-Z])(?=[\w-]*[a-z])(?!([-_v\d]|[A-Z]?[a-z]{2,}|[A-Z]{2,}([-_]|[a-z]{4,}))+[.]|[\w-]*([A-Za-z][a-z]{4}|[-_][a-z]{3}))`,
-  String.raw`/assets/[^/]+-(?=[\w-]{8}[.]\w+$)(?=[\w-]*[A-Z])(?=[\w-]*[a-z])(?![\w-]*([A-Za-z]([aeiou][a-z]|[a-z][aeiou])|\d{3}|[-_]v\d|[A-Z]{3}[-_]|[-_][\w-]*[-_]))`,
-];
+export const markHashed = (pattern: string): string => lines`
+  # Browsers may keep the files that the bundler has hashed, but none that it has only copied.
+  RUN find public static >> /tmp/sent 2> /dev/null; mkdir /hashed && cd /site && find . -type f \
+    | grep -E '^[.]/${pattern}' | grep -Ev '[.]html$|[/.-][a-z-]{8}[.][^.]+$' \
+    | awk '{ n = $0; sub(".*/", "", n); sub("[.][^.]*$", "", n) } NR == FNR { sent[n] = 1; next } !(n in sent)' /tmp/sent - \
+    | while read -r file; do install -D /dev/null "/hashed/$file"; done
+`;
 
 /** It lists the types that nginx does not know. Browsers refuse a module or subtitles with another type. */
-const configuration = ({ isSinglePage, base }: Site): string => lines`
+const configuration = ({ isSinglePage, base, hashed }: Site): string => lines`
   daemon off; user nginx; error_log stderr; events { worker_connections 2048; }
   http {
     include /etc/nginx/mime.types; default_type application/octet-stream;
@@ -44,15 +45,12 @@ const configuration = ({ isSinglePage, base }: Site): string => lines`
       application/javascript application/json application/manifest+json application/wasm
       application/rss+xml application/atom+xml application/xhtml+xml model/gltf+json
       image/svg+xml image/x-icon font/ttf font/otf application/vnd.ms-fontobject;
-    # The name of such a file has a hash of its content, so browsers may keep it. They ask again for all others.
-    map $uri $of_file {
-      default no-cache; ~[.]html$ no-cache;
-  ${HASHED.map((pattern) => `    "~^${pattern}" "max-age=31536000, immutable";`)}
-    }
     map $status $caching { default no-store; 200 $of_file; 206 $of_file; 304 $of_file; 301 no-cache; 302 no-cache; }
     server {
       listen PORT; root /www; add_header Cache-Control $caching always; error_page 404 @not_found;
       ${base !== undefined && `rewrite ^(/|${base})$ ${base}/ redirect; rewrite ^${base}(/.*) $1;`}
+      set $of_file no-cache;
+      ${hashed !== undefined && 'if (-f /hashed$uri) { set $of_file "max-age=31536000, immutable"; }'}
       location ~ /[.](?!well-known/) { return 404; }
       location / {
         if (-f $request_filename/index.html) { break; }
@@ -68,6 +66,7 @@ export const copyConfiguration = (site: Site): string => lines`
   COPY <<'EOF' /etc/nginx/site.conf
   ${configuration(site)}
   EOF
+  ${site.hashed !== undefined && 'COPY --from=build /hashed /hashed'}
 `;
 
 /** Docker on CoreOS can build a site of one stage, but it knows no here-document. */

@@ -81,5 +81,8 @@ export async function runCommand([program = '', command = '', ...words]: readonl
     else if (command.startsWith('git-')) say(`Error: ${messageOf(error)}`);
     else log(messageOf(error));
     return 1;
+  } finally {
+    // The exit would drop the lines that a slow reader has not taken yet.
+    if (command.startsWith('git-')) await new Promise((resolve) => process.stderr.write('', resolve));
   }
 }

@@ -43,7 +43,7 @@ async function sendChunk(stream: Stream, chunk: Buffer): Promise<void> {
 }
 
 /** Dumps a database of this node's PostgreSQL. */
-export async function writeDump(
+async function writeDump(
   agent: Agent,
   id: string,
   signal: AbortSignal,
@@ -55,6 +55,25 @@ export async function writeDump(
   await dumpGivingWay(databaseNameOf(id), signal, (options) =>
     runInBackground(PG_DUMP, { ...options, onData }, explain),
   );
+}
+
+/** Each dump takes two of the connections that apps leave free, for as long as its reader likes. A backup needs two of them as well. */
+const MAX_TERMINAL_DUMPS = 2;
+let terminalDumps = 0;
+
+/** For `pg:dump`, which all nodes ask of the primary. @throws AgentError busy */
+export async function writeTerminalDump(...dump: Parameters<typeof writeDump>): Promise<void> {
+  if (terminalDumps >= MAX_TERMINAL_DUMPS)
+    throw new AgentError(
+      'busy',
+      `The cluster already serves ${MAX_TERMINAL_DUMPS} commands of "pg:dump", which is its limit. End one of them, or try again later.`,
+    );
+  terminalDumps += 1;
+  try {
+    await writeDump(...dump);
+  } finally {
+    terminalDumps -= 1;
+  }
 }
 
 export const dumpDatabase = (agent: Agent, stream: Stream, { app }: Input<'dumpDatabase'>): Promise<void> =>

@@ -23,7 +23,7 @@ import { answerSearch } from '../traffic/searchFiles';
 import { readOwnTraffic } from '../apps/trafficQueries';
 import { reportIfUnexpected } from '../system/unexpected';
 import { DatabaseId } from '../../protocol/database/apps';
-import { writeDump } from '../backups/backupStreams';
+import { writeTerminalDump } from '../backups/backupStreams';
 import { sendBytes } from '../stream';
 import { replyWithEvents } from './socketServer';
 
@@ -96,7 +96,7 @@ const listFailures = ({ traffic, router }: Agent, app: string) =>
 /** The reader closes the connection. If this node did, its kernel would drop the last bytes while that reader pauses. */
 const sendDump = (agent: Agent, id: string, reply: ServerResponse): Promise<void> =>
   replyWithEvents(reply, true, async (stream) => {
-    await writeDump(agent, id, stream.signal, (bytes) => sendBytes(stream, 'stdout', bytes));
+    await writeTerminalDump(agent, id, stream.signal, (bytes) => sendBytes(stream, 'stdout', bytes));
     stream.send({ event: 'done', result: {} });
     if (!stream.signal.aborted) await once(stream.signal, 'abort');
   });

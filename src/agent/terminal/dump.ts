@@ -18,12 +18,18 @@ import type { RequestOf, TerminalResult } from './request';
 const DUMP_VERSION = 9;
 
 /** @throws AgentError notFound, unless the app has that database now */
-function requireDatabase({ app, stream }: Operation, name: string): void {
+function requireDatabase({ app, state, stream }: Operation, name: string): void {
   const urls = urlsOf(app);
   const further = [...urls.keys()].filter((each) => each !== '');
   const advice = `The further databases of ${app.name} are: ${joinNames(further, Infinity)}. To dump one, write: deis pg:dump -a ${app.name} ${further[0] ?? ''}`;
-  if (urls.size === 0)
-    throw new AgentError('notFound', `${app.name} has no database in the cluster. Run Add Database.`);
+  if (urls.size === 0) {
+    const owners = state.apps.filter((each) => urlsOf(each).size > 0).map((each) => each.name);
+    const next =
+      owners.length === 0
+        ? 'Run Add Database.'
+        : `These apps have one: ${joinNames(owners)}. Name one of them after -a.`;
+    throw new AgentError('notFound', `${app.name} has no database in the cluster. ${next}`);
+  }
   if (!urls.has(name))
     throw new AgentError(
       'notFound',

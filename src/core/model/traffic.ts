@@ -103,7 +103,8 @@ export const GAP_CAUSES = {
   trimmed: "the log outgrew the app's share of a node's disk",
   flood: 'the app printed faster than a node stores',
   fullDisk: "a node's disk was nearly full",
-  unreadable: "Docker can't read the output of a process, as happens after a full disk. Restart App mends that",
+  unreadable:
+    "Docker can't read the output of a process, as happens after a full disk. A deploy or `deis ps:restart` mends that",
   stopped: 'a node or its agent stopped suddenly',
   nodeRemoved: 'a node has left the cluster with its part of the log',
 } as const;

@@ -193,7 +193,7 @@ describe('A search says that lines may be missing', () => {
     const error = frame(3, 'Error grabbing logs: unexpected EOF\n');
     const { collect, explain, readLive } = withOutput(t, framesOf(MIDNIGHT + HOUR, 'last\n'), [error]);
     await collect();
-    assert.match(await explain({ since: NOW - HOUR }), /Docker can't read.*Restart App/);
+    assert.match(await explain({ since: NOW - HOUR }), /Docker can't read.*deis ps:restart/);
     assert.equal(await explain({ until: MIDNIGHT + HOUR }), '');
     assert.match((await readLive()).join(), /^last,\[deis\] Lines are missing/);
   });

@@ -328,6 +328,16 @@ describe('Data', () => {
     assert.match(await refusalOf('pg:dump blog.cache'), /not a name for a database/);
   });
 
+  it('of another app is named if this one has no database', async (t) => {
+    const { cluster, computer, refusalOf } = await shop(t);
+    await computer.deployAsProgram('api');
+    await cluster.onAgent(() => updateApp('api', (app) => withLink(app, '', { url: DATABASE_URL })));
+    assert.match(
+      await refusalOf('pg:dump -a shop'),
+      /shop has no database in the cluster\. These apps have one: api\./,
+    );
+  });
+
   it('of a release command is dropped while nobody reads it, with a warning', async (t) => {
     const { nodes, node, start } = await shop(t, { Procfile: 'release: migrate' });
     node.program = { output: 'one\ntwo\nthree\n', code: 0 };

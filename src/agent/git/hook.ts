@@ -28,7 +28,6 @@ import { currentBuild, plannedApp } from '../../core/model/keptPlan';
 import { fromStoredPlan } from '../../core/model/storedPlan';
 import type { Origin } from '../../core/model/origin';
 import type { PushRequest } from './pushes';
-import { describeMissingFile } from '../../core/deploy/file/describe';
 import { readPushedFile, type PushedFile } from './readPushedFile';
 
 const APP_FAILURES = ['buildFailed', 'releaseCommandFailed', 'unhealthy'];
@@ -163,7 +162,6 @@ async function tryDeploy({ repository, commit }: Pushed, request: PushRequest, i
     guessed &&
     running &&
     (await compareWithFiles(top, request.app, guessed, isImage ? { ...running, origin } : running));
-  if (hadFile && file === undefined) warn(describeMissingFile(request.app));
   const kept = file ? undefined : build?.port && (running?.port ?? build.port);
   const port = choosePort(prepared, { named: (file ?? inFiles)?.port, kept }, warn);
   const deploy = {

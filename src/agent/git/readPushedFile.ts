@@ -2,6 +2,7 @@
 import path from 'node:path';
 import { folderReader } from '../../adapters/folder/folderReader';
 import { buildOf } from '../../core/deploy/file/appFile';
+import { describeMissingFile } from '../../core/deploy/file/describe';
 import { readAppFile } from '../../core/deploy/file/parse';
 import { readTables } from '../../core/deploy/file/readTables';
 import { nameAppsAround } from '../../core/deploy/file/site';
@@ -19,6 +20,9 @@ interface Earlier {
   readonly hadFile: boolean;
 }
 
+const describeDropped = (app: string, site: string): string =>
+  `${APP_FILE} no longer has ${app}, so only the code is deployed, from the same place as before. If the file should describe this app, give it the key "${app.slice(site.length + 1)}" again.`;
+
 async function read(
   files: string,
   name: string,
@@ -31,11 +35,13 @@ async function read(
   const folder = (await hasFolder(folderReader, files, top)) ? path.join(files, top) : files;
   describeMisnamed(await folderReader.list(folder, '.')).forEach(warn);
   const file = await readAppFile(folderReader, folder);
+  if (hadFile && file === undefined) warn(describeMissingFile(name));
   const app = file && nameAppsAround(file, name, site).find((each) => each.name === name);
   if (file === undefined || app === undefined) return undefined;
   const build = buildOf(app);
   const isSameBuild = describeOrigin(running) === describeOrigin(build && { ...build, top });
   const isDropped = site !== undefined && site !== name && app.key === file.apps[0]?.key;
+  if (hadFile && isDropped) warn(describeDropped(name, site));
   // The repository may have further apps, such as one from Dockerfile.docs.
   if (isDropped || (running !== undefined && !isSameBuild && !hadFile)) return undefined;
   if (build === undefined)

@@ -14,3 +14,9 @@ export function scaleWithoutPause({ scale, pause }: AppRecord): AppRecord['scale
   const before = new Map(Object.entries(pause?.scale ?? {}).filter(([type]) => type !== 'web'));
   return Object.fromEntries(Object.entries(scale).map(([type, count]) => [type, count || (before.get(type) ?? 0)]));
 }
+
+/** The same for the types that the current release lacks. */
+export function formerScaleWithoutPause(app: AppRecord): AppRecord['scale'] {
+  const all = scaleWithoutPause({ ...app, scale: { ...app.pause?.scale, ...app.formerScale } });
+  return Object.fromEntries(Object.entries(all).filter(([type]) => !Object.hasOwn(app.scale, type)));
+}

@@ -22,6 +22,8 @@ export const BLOBS_FOLDER = `${REGISTRY_FOLDER}/deis-backup`;
 export const blobFile = (digest: string): string => `${BLOBS_FOLDER}/${digest.replace('sha256:', '')}`;
 export const MAX_CONTENTS_BYTES = 16 * 2 ** 20;
 
+const Scale = v.record(validatedText(processTypeProblem), integer(0, LIMITS.processes));
+
 const SavedApp = v.object({
   name: AppName,
   /** Its references to databases are still text, and it has none of the URLs that the cluster generates. */
@@ -31,7 +33,10 @@ const SavedApp = v.object({
   ),
   /** `manifest` is the registry's, byte for byte. `architecture` is in Docker's words, such as `amd64`. */
   image: v.optional(v.object({ manifest: v.string(), architecture: text(30) })),
-  scale: v.record(validatedText(processTypeProblem), integer(0, LIMITS.processes)),
+  scale: Scale,
+  /** These two are as in the app's record. Agents before version 9 neither write nor read them. */
+  formerScale: v.optional(Scale),
+  stopped: v.optional(v.array(v.string())),
   settings: Settings,
   plan: v.optional(KeptPlanSchema),
   tableHashes: v.optional(TableHashes),
@@ -57,6 +62,9 @@ const SavedApp = v.object({
   copiedLogins: v.array(v.string()),
 });
 export type SavedApp = v.InferOutput<typeof SavedApp>;
+
+/** Also of the types that the saved release lacks. */
+export const allCountsOf = ({ formerScale, scale }: SavedApp): SavedApp['scale'] => ({ ...formerScale, ...scale });
 
 const Contents = v.object({
   format: v.literal(1),

@@ -6,7 +6,7 @@ import { link, mkdir, readFile, rm } from 'node:fs/promises';
 import * as v from 'valibot';
 import { databaseIdOf } from '../../core/model/databaseNames';
 import { formatSize, joinNames } from '../../core/model/format';
-import { scaleWithoutPause } from '../apps/pause';
+import { formerScaleWithoutPause, scaleWithoutPause } from '../apps/pause';
 import { schemeOf, urlsOf } from '../cluster/databaseLinks';
 import { isUnderstood, readRelease, readState, type AppRecord, type State } from '../cluster/records';
 import { AgentError } from '../errors';
@@ -43,7 +43,7 @@ function describeFolder({ backups }: State, { name, folder }: AppRecord): SavedA
   return { path, storage: isWithBackups ? 'backups' : (bucket ?? 'local') };
 }
 
-async function describeApp(state: State, app: AppRecord): Promise<SavedApp> {
+export async function describeWithoutImage(state: State, app: AppRecord): Promise<SavedApp> {
   const { name } = app;
   const release = await readRelease(app.releases[0]);
   const stores = state.redis?.stores ?? [];
@@ -52,8 +52,9 @@ async function describeApp(state: State, app: AppRecord): Promise<SavedApp> {
   return {
     name,
     release,
-    image: release.build && (await describeImage(name, release.build.tag)),
     scale: scaleWithoutPause(app),
+    formerScale: formerScaleWithoutPause(app),
+    stopped: app.stopped,
     settings: app.settings ?? {},
     plan: app.plan,
     tableHashes: app.tableHashes,
@@ -68,6 +69,12 @@ async function describeApp(state: State, app: AppRecord): Promise<SavedApp> {
       passwords.some((password) => value.includes(password)) ? key : [],
     ),
   };
+}
+
+async function describeApp(state: State, app: AppRecord): Promise<SavedApp> {
+  const saved = await describeWithoutImage(state, app);
+  const { build } = saved.release;
+  return { ...saved, image: build && (await describeImage(app.name, build.tag)) };
 }
 
 /** It names each field, so that the provider's token and the cluster's own secrets stay out of the bucket. */

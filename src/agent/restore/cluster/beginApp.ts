@@ -11,7 +11,7 @@ import { requireAgentsFor } from '../../apps/settings';
 import { createAppRecord, readApp, readState, storeTrustedProxies, updateApp, type State } from '../../cluster/records';
 import { requireAgents } from '../../cluster/versions';
 import { openRepository } from '../../backups/backupStreams';
-import type { Contents, SavedApp } from '../../backups/contents';
+import { allCountsOf, type Contents, type SavedApp } from '../../backups/contents';
 import { AgentError, hasCode, messageOf } from '../../errors';
 import { addFolder } from '../../folders/changeFolder';
 import { hasVolume } from '../../folders/contents';
@@ -45,7 +45,7 @@ const noteRefusal = (lead: string, work: Promise<unknown>): Promise<string[]> =>
 
 /** The record has its marks from the first write, so an interrupted restore never takes it for the user's own app. */
 export async function claimApp(state: State, contents: Contents, app: SavedApp, backup: ClusterBackup): Promise<void> {
-  const { name, scale } = app;
+  const { name } = app;
   const hosts = [...app.domains, ...(contents.domain === undefined ? [] : [`${name}.${contents.domain}`])];
   const owner = state.domains.find(({ domain }) => domain === defaultHost(state, name));
   if (owner !== undefined)
@@ -53,7 +53,7 @@ export async function claimApp(state: State, contents: Contents, app: SavedApp, 
   const marks = {
     restore: { cluster: backup.cluster, backup: backup.id, stage: 'data', kept: findKept(state, app) },
     // If this cluster has had alerts and has none now, the user has removed them.
-    pause: { scale, hosts, alerts: isOwnBackup(state, backup) ? undefined : contents.alerts },
+    pause: { scale: allCountsOf(app), hosts, alerts: isOwnBackup(state, backup) ? undefined : contents.alerts },
   };
   if (await createAppRecord(name, marks)) return;
   await updateApp(name, (record) => {

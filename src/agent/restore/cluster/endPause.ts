@@ -1,7 +1,7 @@
 import type { Input } from '../../../protocol';
 import type { Agent } from '../../apps/agent';
 import { withLock } from '../../apps/change';
-import { scaleWithoutPause } from '../../apps/pause';
+import { formerScaleWithoutPause, scaleWithoutPause } from '../../apps/pause';
 import { withRestart } from '../../apps/releases';
 import { ALERTS_NAME, EMPTY_LEDGER } from '../../cluster/alertsRecord';
 import { readState, updateApp, type AppRecord } from '../../cluster/records';
@@ -12,8 +12,7 @@ function withoutPause(old: AppRecord): AppRecord {
   const { pause, ...rest } = old;
   if (pause === undefined) return old;
   // An app that has no image yet gets its workers with its first deploy.
-  const formerScale = old.releases[0]?.tag === undefined ? pause.scale : old.formerScale;
-  const app = { ...rest, scale: scaleWithoutPause(old), formerScale };
+  const app = { ...rest, scale: scaleWithoutPause(old), formerScale: formerScaleWithoutPause(old) };
   // Only a new process can write to the shared folder.
   return old.folder?.bucket === undefined ? app : withRestart(app, Object.keys(app.scale));
 }

@@ -14,7 +14,7 @@ import { waitForVisit } from '../../apps/visit';
 import { linkOf, withLink } from '../../cluster/databaseLinks';
 import { readState, withSettings, type AppRecord, type State } from '../../cluster/records';
 import { openRepository } from '../../backups/backupStreams';
-import { blobFile, type SavedApp } from '../../backups/contents';
+import { allCountsOf, blobFile, type SavedApp } from '../../backups/contents';
 import type { Repository } from '../../backups/repository';
 import { AgentError } from '../../errors';
 import { storeImage, type BlobSource } from '../../deploy/registry';
@@ -38,7 +38,8 @@ function requireUnfinished(app: AppRecord, backup: string): void {
     throw appExists({ apps: [app], domains: [] }, app.name);
 }
 
-const scaleOf = ({ pause }: AppRecord, { scale }: SavedApp) => (pause === undefined ? scale : withoutWorkers(scale));
+const scaleOf = ({ pause }: AppRecord, saved: SavedApp) =>
+  pause === undefined ? allCountsOf(saved) : withoutWorkers(allCountsOf(saved));
 
 /** The configuration is a release of its own, so that the user can correct it, or deploy other code, if the image does not start. */
 export function withConfiguration(state: State, { id, old, data: own }: Change, saved: SavedApp): Wanted | undefined {
@@ -59,8 +60,13 @@ export function withConfiguration(state: State, { id, old, data: own }: Change, 
   const restored = { ...saved.release, build: undefined };
   // Values that the user has set in the meantime stay.
   const data = withValues(restored, own.config)?.data ?? restored;
-  app = withRelease({ ...app, formerScale: scaleOf(old, saved) }, id, SUMMARY, data);
+  app = withRelease({ ...app, formerScale: scaleOf(old, saved), stopped: saved.stopped }, id, SUMMARY, data);
   return { app: withStage(app, saved.release.build === undefined ? 'done' : 'start'), data };
+}
+
+export function withImage({ id, old, data: configured }: Change, saved: SavedApp): Wanted {
+  const data = { ...configured, build: saved.release.build };
+  return { app: withStage(withRelease({ ...old, scale: scaleOf(old, saved) }, id, SUMMARY, data), 'done'), data };
 }
 
 /** The layers go from restic to the registry as streams, and the registry checks their digests. */
@@ -103,7 +109,8 @@ async function finishAppRestore(
   const { image } = saved;
   if (!starts || build === undefined || image === undefined) return { notes };
 
-  await changeApp(agent, stream, request, async ({ id, old, data: configured, edit }) => {
+  await changeApp(agent, stream, request, async (change) => {
+    const { old, edit } = change;
     requireUnfinished(old, backup);
     const { tag } = build;
     await agent.images.receive(
@@ -113,10 +120,8 @@ async function finishAppRestore(
       stream.signal,
     );
     await waitForCopies(agent, stream, name, tag);
-    const data = { ...configured, build };
-    const app = withStage(withRelease({ ...old, scale: scaleOf(old, saved) }, id, SUMMARY, data), 'done');
     // Without a restored database, a migration could only change one that the old cluster still uses.
-    return { app, data, skipsReleaseCommand: skipReleaseCommand || saved.databases.length === 0 };
+    return { ...withImage(change, saved), skipsReleaseCommand: skipReleaseCommand || saved.databases.length === 0 };
   });
   if ((saved.scale['web'] ?? 0) === 0) return { notes };
   const { status } = await waitForVisit(agent, name);

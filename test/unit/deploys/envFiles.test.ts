@@ -42,6 +42,22 @@ for (const [way, file] of Object.entries({ 'a plan': {}, 'a deis.jsonc': fileWit
       assert.deepEqual((await deploy(t, files, answering('Deploy with .env'))).values, { DEBUG_PORT: '1' });
     });
 
+    it('ask for a copied password under a short name, for which no program is refused', async (t) => {
+      const example = 'DB_PW=admin123\nADMINPASS=admin123\nSMTP_PASSWORD_2=admin123\nBYPASS=a\n';
+      const files = { ...file, '.env.example': example, '.env': example };
+      const { values } = await deploy(t, files, answering('Deploy with .env', 'typed', 'typed', 'typed'));
+      assert.deepEqual(values, { DB_PW: 'typed', ADMINPASS: 'typed', SMTP_PASSWORD_2: 'typed', BYPASS: 'a' });
+      const { computer } = await open(t, { Dockerfile, '.dockerignore': '.env*\n', ...files });
+      assert.equal(textOf(await computer.deployAsProgram('shop'), 'error'), '');
+    });
+
+    it('leave out a debug switch that has a list or a level', async (t) => {
+      const kept = { MAIL_DEBUG: 'a@shop.example', SQL_DEBUG: 'off', NO_DEBUG: '1' };
+      const lines = Object.entries({ DEBUG: '*', NODE_DEBUG: 'http,net', A_DEBUG: 'shop:*', B_DEBUG: '2', ...kept });
+      const files = { ...file, '.env': lines.map((line) => line.join('=')).join('\n') };
+      assert.deepEqual((await deploy(t, files, answering('Deploy with .env'))).values, kept);
+    });
+
     const BOTH = { ...file, '.env': 'PAY_KEY=test\nCOLOUR=red', '.env.production': 'PAY_KEY=live' };
 
     it('come from .env.production only if the user chooses that file', async (t) => {

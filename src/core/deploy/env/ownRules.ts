@@ -4,12 +4,25 @@ import { isPublicName, isSecretName } from '../../model/buildValues';
 import { joinNames } from '../../model/format';
 import { ENV_FILES } from '../source/publicValues';
 
+const SHORT_PASSWORD =
+  /(?:(?:^|_|DB|ADMIN|ROOT|USER|PG|SQL|MAIL|SMTP)(?:PWD?|PASS|PASSW|PASSWRD|PSWD?)|PASSPHRASE|PASSCODE|SECRETKEY|PEPPER)$/i;
+
+/** It takes more names than `isSecretName`, by which a program can be refused, such as `DB_PW` and `SMTP_PASSWORD_2`. */
+function mayBeSecret(name: string, text: string): boolean {
+  if (/^(?:true|false)$/i.test(text)) return isSecretName(name);
+  const stem = name.replace(/_?\d{1,9}$/, '');
+  return isSecretName(stem) || (SHORT_PASSWORD.test(stem) && !isPublicName(name));
+}
+
 /** A secret that is a copy of the example's, or only asks to be changed, is not the user's own. */
 export const isOnlyExample = (name: string, text: string, example: string | undefined): boolean =>
-  isSecretName(name) && (text === example || /^change[\W_]?(?:me|this)/i.test(text));
+  mayBeSecret(name, text) && (text === example || /^change[\W_]?(?:me|this)/i.test(text));
 
 const MODE = /(?:^|_)(?:ENV|ENVIRONMENT|MODE|STAGE|PROFILE|PROFILES_ACTIVE)$/i;
-const DEBUG = /(?:^|_)DEBUG(?:_MODE|_ENABLED)?$/i;
+const DEBUG = /(?:^|(?<!(?:^|_)(?:NO|DISABLE))_)DEBUG(?:_MODE|_ENABLED)?$/i;
+const OFF = /^(?:|0|f|false|n|no|off|none|null|disabled?|prod|production|release)$/i;
+/** A level, or a list of loggers such as `shop:*`. Another text, such as an address, may be no switch at all. */
+const ON = /^(?:[1-9]|t|true|y|yes|on|enabled?|all|verbose)$|^[\w:, -]*\*[\w:,* -]*$/i;
 
 const OWN_MODE =
   /^(?:(?:APP|NODE|RAILS|RACK|FLASK|DJANGO|MIX|GIN|GO|ASPNETCORE|DOTNET|SPRING)_)?(?:ENV|ENVIRONMENT|MODE|PROFILES_ACTIVE)$/i;
@@ -23,7 +36,9 @@ export const choosesDevelopment = (name: string, text: string): boolean =>
 export function isDebugSwitch(name: string, text: string): boolean {
   if (name === 'DJANGO_SETTINGS_MODULE') return /\.(?:local|dev|development|debug|test)$/.test(text);
   if (OWN_MODE.test(name)) return text === 'test' || choosesDevelopment(name, text);
-  return DEBUG.test(name) && choosesDevelopment(name, text);
+  // These take the names of any loggers.
+  if (/^(?:NODE_)?DEBUG$/i.test(name)) return !OFF.test(text);
+  return DEBUG.test(name) && (ON.test(text) || choosesDevelopment(name, text));
 }
 
 export const choosesProduction = (name: string, text: string): boolean =>

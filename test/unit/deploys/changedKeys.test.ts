@@ -6,6 +6,7 @@ import { API, APPLY, CODE, deployed, open, PAGES } from './declaredSite';
 import { CRASHES } from './memoryCluster';
 
 const fileOf = (apps: object): Files => ({ 'deis.jsonc': JSON.stringify({ apps }) });
+const STAGES = 'FROM busybox AS api\nEXPOSE 80\nCMD ["a"]\nFROM busybox AS pages\nEXPOSE 80\nCMD ["b"]\n';
 const pages = { ...PAGES, paths: { '/api': 'backend' } };
 
 describe('The key of an app with data', () => {
@@ -35,12 +36,41 @@ describe('The key of an app with data', () => {
   });
 
   it('is missed if both apps are stages of one Dockerfile', async (t) => {
-    const Dockerfile = 'FROM busybox AS api\nEXPOSE 80\nCMD ["a"]\nFROM busybox AS pages\nEXPOSE 80\nCMD ["b"]\n';
     const api = { stage: 'api', database: true };
-    const { computer } = await open(t, { Dockerfile, ...fileOf({ site: api }) });
+    const { computer } = await open(t, { Dockerfile: STAGES, ...fileOf({ site: api }) });
     await computer.deployAsProgram('shop');
     computer.write(fileOf({ web: { stage: 'pages' }, api }));
     assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /shop-api.*start empty.*put it first/);
+  });
+
+  const starting = (command: string) => ({ database: true, processes: { web: { command } } });
+  for (const [sign, api, web] of [
+    ['stage', { stage: 'api', database: true }, { stage: 'pages', database: true }],
+    ['command', starting('api'), starting('pages')],
+    ['kind of store', { database: true }, { uploads: '/data' }],
+  ] as const)
+    it(`is missed if both apps have a store and one Dockerfile, and differ by their ${sign}`, async (t) => {
+      const { computer } = await open(t, { Dockerfile: STAGES, ...fileOf({ site: api }) });
+      await computer.deployAsProgram('shop');
+      computer.write(fileOf({ web, api }));
+      assert.match(textOf(await computer.deployAsProgram('shop'), 'error'), /shop-api.*start empty.*put it first/);
+      computer.write(fileOf({ api, web, twin: api }));
+      assert.doesNotMatch(textOf(await computer.deployAsProgram('shop')), /empty/);
+    });
+
+  it('is named by a push to its app, which does not say that the file is missing', async (t) => {
+    const { computer } = await deployed(t);
+    computer.write(fileOf({ pages: { folder: 'client' } }));
+    const before = await computer.push('shop-api');
+    await computer.deployAsProgram('shop');
+    computer.write({ 'server/code': '2' });
+    for (const shown of [before, await computer.push('shop-api')]) {
+      assert.equal(textOf(shown, 'error'), '');
+      assert.match(textOf(shown), /deis\.jsonc no longer has shop-api.*key "api"/);
+      assert.doesNotMatch(textOf(shown), /missing|Destroy/);
+    }
+    computer.remove('deis.jsonc');
+    assert.match(textOf(await computer.push('shop')), /deis\.jsonc, which is missing here/);
   });
 
   it('brings no advice to destroy the data from a push if its code has moved to another key', async (t) => {

@@ -1,4 +1,5 @@
 /** Data belongs to an app's name, and the name follows from its key. So code that gets another key leaves its data behind. */
+import { fieldId } from '../../model/appFile';
 import { plannedApp, type KeptPlan } from '../../model/keptPlan';
 import { seenFrom, type Origin } from '../../model/origin';
 import { buildOf, type NamedApp } from './appFile';
@@ -39,6 +40,17 @@ export const mayHaveMoved = (app: NamedApp, named: readonly NamedApp[], live: Li
 const sourceOf = (build: Origin | undefined, image: string | undefined): string | undefined =>
   build === undefined ? image?.replace(/(?::[^:/@]+)?(?:@.*)?$/, '') : `./${build.place}${build.dockerfile}`;
 
+/** Of two apps from one Dockerfile or image, the one with more of these signs continues what `live` runs. */
+function countLikeness(app: NamedApp, live: BuiltApp): number {
+  return [
+    app.image === live.image && buildOf(app)?.stage === live.origin?.stage,
+    app.processes?.['web']?.command?.trim() === live.record?.fields[fieldId('command', 'web')],
+    live.databases.length > 0 && live.databases.every((name) => databasesOf(app).includes(name)),
+    app.redis === true && live.hasRedis,
+    app.uploads !== undefined && app.uploads === live.uploads,
+  ].filter(Boolean).length;
+}
+
 /** `running` has the apps of the file and those of `kept`. `top` is the folder's place in its repository. */
 export function findStranded(
   named: readonly NamedApp[],
@@ -55,9 +67,12 @@ export function findStranded(
     const source = runningSourceOf(owner);
     const sameCode = named.filter((each) => sourceOf(buildOf(each), each.image) === source);
     const own = sameCode.find(({ name }) => name === owner);
-    if (!hasData(live) || (own !== undefined && (declaresStore(own) || !hasNewKey(own, live)))) return [];
-    // If the owner keeps its Dockerfile, only the lines of the stores tell that its code has moved.
-    const heirs = own === undefined ? sameCode : sameCode.filter(declaresStore);
+    if (!hasData(live) || (own !== undefined && !hasNewKey(own, live))) return [];
+    // If the owner keeps its Dockerfile, only the lines of the file tell that its code has moved.
+    const toBeat = own !== undefined && declaresStore(own) ? countLikeness(own, live) : -1;
+    const heirs = sameCode.filter(
+      (each) => own === undefined || (declaresStore(each) && countLikeness(each, live) > toBeat),
+    );
     const key = live.record?.key ?? (owner === site ? undefined : owner.slice(site.length + 1));
     const isKeyGone = key !== undefined && !named.some((each) => each.key === key);
     const remedy = owner === site ? 'put it first in the file' : `give it the key "${key ?? ''}" again`;

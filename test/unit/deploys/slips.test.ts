@@ -12,6 +12,9 @@ describe('A file that is almost called deis.jsonc', () => {
     const near = 'deis.json Deis.jsonc .deis.jsonc deis.jsonc.txt dies.jsonc deis.jsnoc deis.yaml deis.prod.jsonc';
     for (const name of [...near.split(' '), 'deis (1).jsonc', 'deis.jsonc ', 'staging.deis.json'])
       assert.equal(describeMisnamed([name]).length, 1, name);
+    for (const name of ['deis-staging.json', '_deis.json', 'deis_prod.json5', 'staging-deis.json', '_deis.yml'])
+      assert.equal(describeMisnamed([name]).length, 1, name);
+    assert.deepEqual(describeMisnamed(['deis-deploy.yml', 'deploy-deis.yaml', 'deis-schema.json']), []);
     const others = 'deis.jsonc deno.jsonc deps.json redis.json redis.jsonc deis deis.js deis.md deis.schema.json';
     assert.deepEqual(describeMisnamed(others.split(' ').slice(1)), []);
     assert.deepEqual(describeMisnamed([...others.split(' '), 'deis.jsonc.orig', '.deis.jsonc.swp', 'deis.jsonc~']), []);

@@ -17,7 +17,9 @@ function isAlmostAppFile(given: string): boolean {
   const words = name.split(/[^a-z\d]+/);
   const isData = words.some((word) => /^(?:json[c5]?|ya?ml|toml)$/.test(word)) && !words.includes('schema');
   // A name such as deis-deploy.yml is more likely to belong to another tool.
-  const isOurs = words.includes('jsonc') ? words.includes('deis') : /(?:^|\.)deis[. ]/.test(name);
+  const isOurs = words.some((word) => word.startsWith('json'))
+    ? words.includes('deis')
+    : /(?:^_*|\.)deis[. ]/.test(name);
   return distance(name, APP_FILE) <= 1 || (isData && isOurs);
 }
 

@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { settingsOf } from '../../../src/agent/cluster/records';
 import { createRandom } from '../../faults/random.mjs';
 import { IS_LONG } from '../../form';
 import { CLUSTER, CONTEXT, textOf, type Computer, type Shown } from './computer';
@@ -15,15 +16,20 @@ const FIRST_SEED = Number(process.env['DEIS_FIRST_SEED'] ?? 1);
 const STEPS = 30;
 const NAMES = ['PAY_URL', 'SEND_MAIL', 'CALLBACK'];
 const TEXTS = ['one', 'two', '${{site.url}}/three'];
+const SECRET = 'TOKEN';
+const OWN_COMMAND = 'release: own';
 
 interface Branch {
   readonly env: Readonly<Record<string, string>>;
   /** Undefined: it has no worker. */
   readonly workers: number | undefined;
+  readonly generates: boolean;
+  readonly migrates: boolean;
 }
 
-const siteOf = ({ env, workers }: Branch): object => ({
-  env,
+const siteOf = ({ env, workers, generates, migrates }: Branch): object => ({
+  env: { ...env, ...(generates && { [SECRET]: { generate: true } }) },
+  ...(migrates && { release: 'migrate' }),
   ...(workers !== undefined && { processes: { worker: { command: 'work', count: workers } } }),
 });
 
@@ -31,7 +37,7 @@ const siteOf = ({ env, workers }: Branch): object => ({
 interface Expected {
   /** The names that she has set, changed or removed. */
   readonly own: ReadonlySet<string>;
-  /** The last value of each line that the app was deployed with. */
+  /** The last text of each line that the app was deployed with. */
   readonly lines: Readonly<Record<string, string>>;
 }
 
@@ -56,7 +62,14 @@ class History {
     const app = this.#pick(['shop', 'staging', 'staging']);
     const deploy = () => this.#deploy(app);
     const set = () => this.#set(app);
-    await this.#pick([deploy, deploy, deploy, deploy, set, set, () => this.#stop(app), () => this.#rollBack(app)])();
+    const others = [
+      () => this.#stop(app),
+      () => this.#rollBack(app),
+      () => this.#setSecret(app),
+      () => this.#setCommand(app),
+      () => this.#addDomain(app),
+    ];
+    await this.#pick([deploy, deploy, deploy, deploy, deploy, deploy, set, set, ...others])();
   }
 
   #pick<T>(items: readonly T[]): T {
@@ -86,6 +99,39 @@ class History {
     this.#expect(app, { lines, own: new Set((value ?? undefined) === lines[name] ? others : [...others, name]) });
   }
 
+  async #setSecret(app: string): Promise<void> {
+    const expected = this.#expectedOf(app);
+    const value = this.#pick(['mine', null, null]);
+    this.log.push(`Set ${SECRET} of ${app} to ${value}`);
+    if ((await this.computer.readConfig(app))[SECRET] === (value ?? undefined)) return;
+    await this.computer.setConfig(app, { [SECRET]: value });
+    this.#expect(app, expected);
+  }
+
+  #commandOf(app: string): string | undefined {
+    return settingsOf(this.cluster.record(app)).commands.find((line) => line.startsWith('release:'));
+  }
+
+  async #setCommand(app: string): Promise<void> {
+    const expected = this.#expectedOf(app);
+    this.log.push(`Set the release command of ${app}`);
+    const others = settingsOf(this.cluster.record(app)).commands.filter((line) => line !== this.#commandOf(app));
+    await this.computer.core.apps.setSettings(CLUSTER, app, { commands: [...others, OWN_COMMAND] }, CONTEXT);
+    this.#expect(app, expected);
+  }
+
+  /** As Add Domain and Update Values do. */
+  async #addDomain(app: string): Promise<void> {
+    const { apps, plans } = this.computer.core;
+    const expected = this.#expectedOf(app);
+    const domain = `cafe${this.log.length}.example`;
+    await apps.addDomain(CLUSTER, app, domain, CONTEXT);
+    const values = (await plans.findNewAddresses(CLUSTER, app, { kind: 'added', domain }, CONTEXT)).get(app);
+    this.log.push(`Add ${domain} to ${app}, and update ${JSON.stringify(values)}`);
+    if (values !== undefined) await apps.setConfig(CLUSTER, app, values, CONTEXT, { isAddressUpdate: true });
+    this.#expect(app, expected);
+  }
+
   async #stop(app: string): Promise<void> {
     if (this.cluster.record(app).scale['worker'] === undefined) return;
     const worker = this.#pick([0, 0, 1]);
@@ -99,7 +145,9 @@ class History {
     if (earlier.length === 0) return;
     const { version } = this.#pick(earlier);
     this.log.push(`Roll ${app} back to v${version}`);
+    const hadOwnCommand = this.#commandOf(app) === OWN_COMMAND;
     assert.equal(textOf(await this.computer.rollBack(app, version), 'error'), '');
+    if (hadOwnCommand) assert.equal(this.#commandOf(app), OWN_COMMAND);
     this.#expect(app, this.#expectedOf(app, version));
   }
 
@@ -110,7 +158,12 @@ class History {
     const name = this.#pick(NAMES);
     const others = Object.entries(env).filter(([each]) => each !== name);
     const line = this.random() < 0.8 ? [[name, this.#pick(TEXTS)] as const] : [];
-    const branch = { env: Object.fromEntries([...others, ...line]), workers: this.#pick([1, 1, 2, undefined]) };
+    const branch = {
+      env: Object.fromEntries([...others, ...line]),
+      workers: this.#pick([1, 1, 2, undefined]),
+      generates: this.random() < 0.6,
+      migrates: this.random() < 0.6,
+    };
     this.#branches.push(branch);
     return branch;
   }
@@ -120,7 +173,11 @@ class History {
     const branch = this.#nextBranch();
     const { own, lines } = this.#expectedOf(app);
     const before = await computer.readConfig(app);
-    const by = this.#pick(['push', 'push', 'program', 'first button', 'Apply and Deploy'] as const);
+    const command = this.#commandOf(app);
+    const isFirstSecret = branch.generates && !(SECRET in lines) && !(SECRET in before);
+    // A push can't generate a value.
+    const pushes = isFirstSecret ? [] : (['push', 'push'] as const);
+    const by = this.#pick([...pushes, 'program', 'first button', 'Apply and Deploy'] as const);
     const user = ({ kind, choices }: Shown) =>
       kind === 'dialog' ? (choices.find((choice) => choice === by) ?? choices[0]) : undefined;
     computer.write(fileWith(siteOf(branch)));
@@ -139,16 +196,24 @@ class History {
     );
     for (const name of NAMES) {
       const isKept = own.has(name) && !agreed.includes(name);
-      assert.equal(now[name], isKept ? before[name] : (filled[name] ?? before[name]), `${name} of ${app} is wrong.`);
-      if (isKept && name in filled && ![lines[name], now[name]].includes(filled[name]))
+      const isEdited = name in filled && branch.env[name] !== lines[name];
+      // An unchanged line leaves the value with the domain that it has got since.
+      const applies = name in filled && !isKept && (isEdited || own.has(name));
+      assert.equal(now[name], applies ? filled[name] : before[name], `${name} of ${app} is wrong.`);
+      if (isKept && isEdited && now[name] !== filled[name])
         assert.ok(textOf(shown).includes(name), `${name} was not named.`);
     }
+    if (isFirstSecret || agreed.includes(`Generate ${SECRET}`)) assert.equal(now[SECRET]?.length, 64);
+    else assert.equal(now[SECRET], before[SECRET], `${SECRET} of ${app} has changed.`);
+    const ofFile = branch.migrates ? 'release: migrate' : undefined;
+    const keepsCommand = command === OWN_COMMAND && !(branch.migrates && agreed.includes('migrate'));
+    assert.equal(this.#commandOf(app), keepsCommand ? command : ofFile, `The release command of ${app} is wrong.`);
     if (/Run \d worker/.test(agreed)) this.#stopped.delete(app);
     const workers = this.cluster.record(app).scale['worker'];
     if (branch.workers !== undefined) assert.equal(workers === 0, this.#stopped.has(app), `${workers} workers run.`);
     this.#expect(app, {
       own: new Set([...own].filter((name) => !(name in filled) || now[name] !== filled[name])),
-      lines: { ...lines, ...filled },
+      lines: { ...lines, ...branch.env, ...(branch.generates && { [SECRET]: 'generate' }) },
     });
   }
 }
@@ -158,7 +223,7 @@ const onPosix = { skip: process.platform === 'win32' && 'needs a POSIX system' }
 describe('A history of one file under two names replaces nothing of the user without her answer', onPosix, () => {
   for (let seed = FIRST_SEED; seed < FIRST_SEED + HISTORIES; seed++)
     it(`with seed ${seed}`, async (t) => {
-      const first = { env: { PAY_URL: 'one' }, workers: 1 };
+      const first = { env: { PAY_URL: 'one' }, workers: 1, generates: false, migrates: true };
       const { cluster, computer } = await staging(t, siteOf(first));
       await computer.deployAsProgram('shop');
       const history = new History(cluster, computer, createRandom(seed), first);

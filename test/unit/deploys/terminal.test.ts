@@ -133,7 +133,7 @@ describe('A line from a terminal', () => {
   });
 
   it('gets help without the agent', () => {
-    assert.match(JSON.stringify(parse('')), /deis config:set -a APP < values\.env.*reach them all/);
+    assert.match(JSON.stringify(parse('')), /deis config:set -a APP < values\.env.*reach every value/);
     assert.deepEqual(parse('rollback --help'), parse('help rollback'));
   });
 });

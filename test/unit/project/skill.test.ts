@@ -40,7 +40,7 @@ describe('The page of instructions for coding agents', () => {
   it('names only keys and tools that exist, and all keys but the rare ones', () => {
     const keys = new Set(keysIn(FileSchema));
     const named = new Set(matchesOf(/"(\w+)"(?=:|`)/g));
-    const rare = ['$schema', 'further', 'vector', 'skip', 'stopSeconds', 'internalName', 'bytes', 'encoding', 'prefix'];
+    const rare = ['$schema', 'further', 'vector', 'skip', 'stopSeconds', 'internalName'];
     assert.deepEqual([...keys].filter((key) => !named.has(key)).sort(), rare.sort());
     const others = ['url', 'internalUrl', 'localhost', ...contributes.languageModelTools.map(({ name }) => name)];
     const inText = matchesOf(/`"?([a-z]\w+)(?:"[^`]*)?`/g);

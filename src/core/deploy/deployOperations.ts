@@ -26,6 +26,7 @@ import { editAppFile, type KeyEdit } from './file/edit';
 import { describeFileForProgram } from './file/forProgram';
 import { draftOfRunning } from './flow/plan/draftFile';
 import { compareFile } from './flow/file/proposeFile';
+import { readWarnings } from './flow/file/readWarnings';
 import { findFile, hasAppFile } from './flow/file/findFile';
 import { writeNewFile } from './source/writeNewFile';
 
@@ -78,6 +79,7 @@ export function createDeployOperations(parts: OperatorParts, areas: DeployAreas)
         describeFileForProgram(
           compared.proposal,
           compared.apps.map((each) => each.declared.name),
+          await readWarnings(tools.folders, compared),
         )
       );
     },

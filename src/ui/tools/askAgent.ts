@@ -68,7 +68,10 @@ async function completeTask(services: Services, { clusterId, ...stuck }: Stuck):
   const last = findLastDeploy(services, { kind: 'docker', folder: stuck.folder });
   const cluster = clusters.find(({ id }) => id === (clusterId ?? last?.clusterId)) ?? (await chooseCluster(clusters));
   const usual = last?.clusterId === cluster?.id ? last?.app : undefined;
-  return { ...stuck, cluster, app: stuck.app ?? usual ?? (await nameApp(services, cluster, stuck.folder)) };
+  const app = stuck.app ?? usual ?? (await nameApp(services, cluster, stuck.folder));
+  // Only the cluster of a failure knows which values to hide in it.
+  const isGone = clusterId !== undefined && clusterId !== cluster?.id;
+  return { ...(isGone ? { folder: stuck.folder } : stuck), cluster, app };
 }
 
 /** VS Code does not tell whether a chat has opened, and other editors may lack these commands. */

@@ -43,6 +43,13 @@ async function findFolder({ args }: ToolCall): Promise<string> {
   throw invalidInput(`"folder" must be an open folder, or one inside it. Open folders: ${joinNames(open) || 'none'}.`);
 }
 
+/** A plan has no value of a file that can't be read, and reports a folder that can't be. */
+const readOwnValues = ({ core }: ToolCall, folder: string): Promise<readonly NamedValue[]> =>
+  core.deploys.readEnvValues(folder).then(
+    ({ values }) => values,
+    () => [],
+  );
+
 const refusePlan =
   (values: readonly NamedValue[]) =>
   (error: unknown): never => {
@@ -79,8 +86,7 @@ export const plan: Tool = (call) =>
       args.allow('cluster', 'app', 'folder', 'subfolders');
       const cluster = args.has('cluster') || clustersOf(core).length > 0 ? findCluster(call) : undefined;
       const folder = await findFolder(call);
-      // A plan has no value of a file that can't be read.
-      const own = await core.deploys.readEnvValues(folder).catch(() => []);
+      const own = await readOwnValues(call, folder);
       const where = { folder, cluster: cluster?.id, app: args.value('app'), subfolders: args.value('subfolders') };
       const found = await readFolderPlan(services, where).catch(refusePlan(own));
       const { app } = found.plan;
@@ -92,12 +98,14 @@ export const plan: Tool = (call) =>
   });
 
 function describeDeployed(deployed: Deployed): string {
-  const { app, release, address, isAnswering, errorStatus, advice } = deployed;
+  const { app, release, address, browserAddress, isAnswering, errorStatus, advice } = deployed;
   const what = release === undefined ? app : `${app} v${release}`;
   if (deployed.hasOnlyWorkers === true) return `${what} is running. It has no web process.`;
   if (deployed.isScaledToZero === true) return `${what} is released, but scaled to 0. Call deis_scale to start it.`;
   if (advice !== undefined) return `${what} is released at ${address}, but does not work yet.`;
-  if (isAnswering) return `${what} is running at ${address}`;
+  // The note on HTTPS names this address too, but there it is hidden if a value has it.
+  const forBrowsers = browserAddress === undefined ? '' : `\nOpen it and log in at ${browserAddress}`;
+  if (isAnswering) return `${what} is running at ${address}${forBrowsers}`;
   return `${what} is released, but ${describeBadAnswer(errorStatus)} at ${address}. Call deis_logs.`;
 }
 
@@ -109,16 +117,17 @@ export const deploy: Tool = async (call) => {
     app: found.app,
     subfolders: call.args.value('subfolders'),
   };
-  const made = (await call.command('deis.planDeploy', where).catch(refusePlan([]))) as Plan;
+  // The values that the user types are added.
+  const hidden = [...(await readOwnValues(call, where.folder))];
+  const made = (await call.command('deis.planDeploy', where).catch(refusePlan(hidden))) as Plan;
   const obstacle = findObstacle(made, call.mayAsk);
   if (obstacle !== undefined) throw invalidInput(`Nothing was changed. ${obstacle} deis_plan shows the plan.`);
   const dropped = made.isReleased ? [] : describeDropped(made);
-  const typed: NamedValue[] = [];
   const start = async () => {
     const deployed = (await deployForProgram(
       call.services,
       { by: 'program', args: readArguments({ ...where, plan: true }) },
-      call.mayAsk ? (secrets) => askForSecrets(found, secrets, typed) : undefined,
+      call.mayAsk ? (secrets) => askForSecrets(found, secrets, hidden) : undefined,
     )) as Deployed;
     return {
       said: describeDeployed(deployed),
@@ -140,9 +149,9 @@ export const deploy: Tool = async (call) => {
       effect: made.isReleased
         ? 'This folder takes the place of the release that runs now.'
         : `This is its first release, so the cluster sets up the following.${'file' in made ? '' : ' Each app is public unless it is called private.'}`,
-      lines: [`Folder: ${where.folder}`, ...steps, ...shortened(dropped)],
+      lines: [`Folder: ${where.folder}`, ...steps, ...('file' in made ? made.warnings : []), ...shortened(dropped)],
       losses: await findLosses(found, { kind: 'deploy' }, call.signal, appsOf(made)),
     },
-    run: () => hidingValues(found, call.signal, start, { given: typed, apps: appsOf(made) }),
+    run: () => hidingValues(found, call.signal, start, { given: hidden, apps: appsOf(made) }),
   };
 };

@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { APP_FILE } from '../../core/model/appFile';
-import { isCancelled, messageOf } from '../../core/model/errors';
+import { invalidInput, isCancelled, messageOf } from '../../core/model/errors';
 import type { OperationContext } from '../../core/model/requests';
 import type { ClusterSnapshot } from '../../core/model/snapshot';
 import type { FoundApp } from '../calls/findApp';
@@ -59,12 +59,13 @@ async function describeFindings(services: Services, task: Task, context: Operati
       return messageOf(error);
     },
   );
-  const own = [...given, ...(await core.deploys.readEnvValues(folder))];
+  const { values, isComplete } = await core.deploys.readEnvValues(folder);
+  if (!isComplete) throw invalidInput(`A .env file in ${folder} can't be read.`);
   const planned = typeof found === 'string' ? [] : appsOf(found.plan);
   const { known = [], log } = cluster
     ? await readSite({ core, cluster, app }, [...apps, ...planned], logOf, context)
     : {};
-  const hiding = hidingOf(known, own);
+  const hiding = hidingOf(known, [...given, ...values]);
   const section = (title: string, text = ''): string[] => (text === '' ? [] : [title + quote(hiding.hide(text))]);
   return [
     ...section('## What has failed\n', failure),

@@ -5,6 +5,7 @@ import { describe, it } from 'node:test';
 import * as vscode from 'vscode';
 import { AgentError } from '../../../src/agent/errors';
 import { appSettings } from '../../../src/ui/apps/appSettings';
+import { stuckFolders } from '../../../src/ui/calls/stuck';
 import { deployApp } from '../../../src/ui/deploy/deploy';
 import { Target } from '../../../src/ui/target';
 import { askCodingAgent } from '../../../src/ui/tools/askAgent';
@@ -162,6 +163,12 @@ describe('Ask Coding Agent', () => {
       assert.match(prompt, /all output are withheld[^]*# Make a folder/);
       assert.doesNotMatch(prompt, /unknown-secret/);
     }
+  });
+
+  it('leaves out a failure whose cluster is gone, because its values are unknown', async (t) => {
+    const { computer, promptAfter } = await openEditor(t, { Dockerfile });
+    stuckFolders.set(computer.folder, { folder: computer.folder, clusterId: 'gone', failure: 'unknown-secret' });
+    assert.doesNotMatch((await promptAfter(askCodingAgent, undefined)).prompt, /unknown-secret/);
   });
 
   it('gives a program the prompt, and opens nothing', async (t) => {

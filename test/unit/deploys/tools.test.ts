@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
+import { readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
 import { describe, it } from 'node:test';
 import { AgentError } from '../../../src/agent/errors';
 import { draftIn, openEditor } from './codingAgent';
@@ -68,6 +69,57 @@ describe('deis_plan', () => {
     assert.match((await useTool('deis_deploy')).text, /is running at/);
     assert.deepEqual(cluster.records.map(({ name }) => name).sort(), ['shop', 'shop-jobs']);
   });
+});
+
+it('deis_deploy hides the values of the .env files that it can read', async (t) => {
+  const files = {
+    Dockerfile,
+    '.dockerignore': '*.env',
+    '.env': 'KEY=first-secret',
+    '.envs/.production/.django': 'KEY=other-token',
+  };
+  const { cluster, computer, useTool } = await openEditor(t, files);
+  writeFileSync(path.join(computer.home, 'outside'), '');
+  symlinkSync(path.join(computer.home, 'outside'), path.join(computer.folder, 'unreadable.env'));
+  cluster.before('prepareArchive', () =>
+    Promise.reject(new AgentError('buildFailed', 'It ended.', ['got first-secret, other-token'])),
+  );
+  assert.match((await useTool('deis_deploy')).text, /got \[hidden\], \[hidden\]/);
+});
+
+it('deis_deploy names the address for logins, even if a value has it', async (t) => {
+  const site = { https: true, env: { ORIGIN: '${{site.url}}' } };
+  const { computer, useTool } = await openEditor(t, { Dockerfile, ...fileWith(site) });
+  const { runner } = computer.core;
+  const open = runner.open.bind(runner);
+  const local = { appPort: () => 20_000, front: { isCurrent: async () => true } };
+  t.mock.method(runner, 'open', async (...given: Parameters<typeof open>) => {
+    const run = await open(...given);
+    return { ...run, provider: { ...run.provider, computer: local } };
+  });
+  assert.match((await useTool('deis_deploy')).text, /log in at https:\/\/shop\.localhost:20000/);
+});
+
+it('A draft hides short and ordinary passwords of the app, and keeps the same word elsewhere', async (t) => {
+  const values = '{ ADMIN_PW: Hunter-22, DOOR_PIN: "482", MAIL_PASSPHRASE: site, THEME: dark }';
+  const compose = `services:\n  web:\n    build: .\n    ports: ["80:80"]\n    environment: ${values}\n`;
+  const { useTool } = await openEditor(t, { Dockerfile, 'compose.yaml': compose });
+  await useTool('deis_deploy');
+  const draft = draftIn((await useTool('deis_plan')).text, 'deis.jsonc');
+  assert.doesNotMatch(draft, /Hunter|482|: "site"/);
+  assert.match(draft, /"site": \{[^]*"THEME": "dark"/);
+});
+
+it('The plan and the confirmation of a file name its slips, and the lines of a Procfile that run', async (t) => {
+  const { useTool } = await openEditor(t, {
+    Dockerfile,
+    Procfile: 'web: replaced\nrelease: reset-all\nworker: work\nclock: unlisted\n',
+    ...fileWith({ env: { ORIGIN: '${site.url}' }, processes: { web: { command: 'serve' }, worker: {} } }),
+  });
+  for (const text of [(await useTool('deis_plan')).text, (await useTool('deis_deploy')).confirmation]) {
+    assert.match(text, /ORIGIN has a text that is almost a reference[^]*"reset-all"[^]*"work"/);
+    assert.doesNotMatch(text, /replaced|unlisted/);
+  }
 });
 
 describe('deis_deploy with a value that the file asks for', () => {

@@ -30,7 +30,11 @@ export const nodeMbOf = ({ stores }: FileProposal): number | undefined =>
   stores.some(({ kind }) => kind === 'database') ? DATABASE_NODE_MB : undefined;
 
 /** In the form of a plan. Its lines are the changes, of which a program gets the chosen ones. */
-export const describeFileForProgram = (proposal: FileProposal, apps: readonly string[]) => ({
+export const describeFileForProgram = (
+  proposal: FileProposal,
+  apps: readonly string[],
+  warnings: readonly string[],
+) => ({
   app: proposal.app,
   isReleased: proposal.isReleased,
   file: APP_FILE,
@@ -40,6 +44,7 @@ export const describeFileForProgram = (proposal: FileProposal, apps: readonly st
   }),
   leftOut: proposal.notices.map((text) => ({ text, source: APP_FILE })),
   refusals: refusalsOf(proposal).map((text) => ({ text, source: APP_FILE })),
+  warnings,
   nodeMb: nodeMbOf(proposal),
   missing: [...new Set(missingOf(proposal).map(({ name }) => name))],
 });

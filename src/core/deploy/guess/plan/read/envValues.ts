@@ -1,7 +1,6 @@
 /** Reads the values of a folder's .env files, so that they can be hidden. */
 import path from 'node:path';
 import type { NamedValue } from '../../../../hiding/hideValues';
-import { invalidInput } from '../../../../model/errors';
 import { parseEnvFile } from '../../../../parse/envFile';
 import type { FolderReader } from '../../../../ports/programs';
 import { openProject } from '../../facts/project';
@@ -10,6 +9,8 @@ import { EXAMPLE_FILE } from '../../../env/readValues';
 
 const LIMITS = { folders: 5_000, depth: 4 };
 const ENV_FILE = /^\.env(?:rc$|$|[._-])|\.env$/i;
+/** Django projects from cookiecutter have files such as .envs/.production/.postgres. */
+const IN_ENV_FOLDER = /(?:^|\/)\.envs\//;
 /** Installed packages, and the sources and pictures that would use up the limit. */
 const HAS_NONE =
   /^(?:\.git|node_modules|vendor|\.?venv|site-packages)$|\.(?:[cm]?tsx?|jsx|py|go|rb|php|java|png|jpg|svg)$/;
@@ -27,15 +28,24 @@ function valuesIn(text: string): NamedValue[] {
   return [...('values' in whole ? whole.values : []), ...text.split(/\r\n?|\n/).flatMap(ofLine)];
 }
 
-/** An example file is left out, because its values are ordinary words. @throws ClusterError invalidInput if a file can't be read */
-export async function readEnvValues(folders: FolderReader, folder: string): Promise<NamedValue[]> {
+interface EnvValues {
+  readonly values: readonly NamedValue[];
+  /** False: a file can't be read. */
+  readonly isComplete: boolean;
+}
+
+/** An example file is left out, because its values are ordinary words. */
+export async function readEnvValues(folders: FolderReader, folder: string): Promise<EnvValues> {
   const project = await openProject(folders, folder);
   const { names } = await walk(project, { limits: LIMITS, enters: (name) => !HAS_NONE.test(name) });
   const values: NamedValue[][] = [];
   for (const file of names) {
     const name = path.posix.basename(file);
-    if (ENV_FILE.test(name) && !EXAMPLE_FILE.test(name)) values.push(valuesIn(await project.read(file)));
+    if ((ENV_FILE.test(name) || IN_ENV_FOLDER.test(file)) && !EXAMPLE_FILE.test(name))
+      values.push(valuesIn(await project.read(file)));
   }
-  if (project.unreadable.size > 0) throw invalidInput(`A .env file in ${folder} can't be read.`);
-  return values.flat().filter(([, value]) => value.trim() !== '');
+  return {
+    values: values.flat().filter(([, value]) => value.trim() !== ''),
+    isComplete: project.unreadable.size === 0,
+  };
 }

@@ -33,6 +33,8 @@ const siteOf = ({ env, workers, generates, migrates }: Branch): object => ({
   ...(workers !== undefined && { processes: { worker: { command: 'work', count: workers } } }),
 });
 
+const linesOf = ({ env, generates }: Branch) => ({ ...env, ...(generates && { [SECRET]: 'generate' }) });
+
 /** What a user expects of an app. */
 interface Expected {
   /** The names that she has set, changed or removed. */
@@ -55,7 +57,7 @@ class History {
     first: Branch,
   ) {
     this.#branches = [first];
-    for (const app of ['shop', 'staging']) this.#expect(app, { own: new Set(), lines: first.env });
+    for (const app of ['shop', 'staging']) this.#expect(app, { own: new Set(), lines: linesOf(first) });
   }
 
   async step(): Promise<void> {
@@ -213,7 +215,7 @@ class History {
     if (branch.workers !== undefined) assert.equal(workers === 0, this.#stopped.has(app), `${workers} workers run.`);
     this.#expect(app, {
       own: new Set([...own].filter((name) => !(name in filled) || now[name] !== filled[name])),
-      lines: { ...lines, ...branch.env, ...(branch.generates && { [SECRET]: 'generate' }) },
+      lines: { ...lines, ...linesOf(branch) },
     });
   }
 }
@@ -223,7 +225,7 @@ const onPosix = { skip: process.platform === 'win32' && 'needs a POSIX system' }
 describe('A history of one file under two names replaces nothing of the user without her answer', onPosix, () => {
   for (let seed = FIRST_SEED; seed < FIRST_SEED + HISTORIES; seed++)
     it(`with seed ${seed}`, async (t) => {
-      const first = { env: { PAY_URL: 'one' }, workers: 1, generates: false, migrates: true };
+      const first = { env: { PAY_URL: 'one' }, workers: 1, generates: seed % 3 !== 0, migrates: true };
       const { cluster, computer } = await staging(t, siteOf(first));
       await computer.deployAsProgram('shop');
       const history = new History(cluster, computer, createRandom(seed), first);

@@ -42,11 +42,15 @@ export function openStore(t: TestContext, ...names: string[]) {
     const filter = { since: 0, until: 4e12, text: '', lines: 1_000, ...given };
     const texts = reply === undefined ? answerSearch(open(app), filter, UNREAD_STREAM.signal) : [reply];
     const answer = Object.assign(Readable.from(texts, { objectMode: false }), { statusCode: 200 });
-    const { mock } = t.mock.method(transport, 'send', async () => answer);
+    // The test may have mocked it already, and Node would put that mock back after the test.
+    const { send } = transport;
+    transport.send = async () => answer as never;
     const sent: FoundLine[] = [];
     const stream = { ...UNREAD_STREAM, send: (event: AgentEvent) => event.event === 'log' && sent.push(event) };
     const agent = { view, peers: { living: ['a'], lastReport: () => undefined } };
-    const result = await searchAllLogs(agent as never, stream, { app, ...filter }).finally(() => mock.restore());
+    const result = await searchAllLogs(agent as never, stream, { app, ...filter }).finally(
+      () => (transport.send = send),
+    );
     assert.deepEqual(result.missingNodes, []);
     return mergeFound(sent, result, filter);
   }

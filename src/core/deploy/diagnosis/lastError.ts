@@ -5,6 +5,8 @@ import { at, quote, READ_ON, search, type Rule } from './rule';
 const TRAILER =
   /^\s{0,8}(?:ELIFECYCLE|(?:error )?[Cc]ommand (?:failed|sh -c)|error: script "|info Visit|A complete log|Lifecycle script|(?:code|path|workspace|location) |make(?:\[\d\])?: \*\*\*|exit status \d|npm notice|\[deis\])/;
 
+const MAVEN_HELP = /^\[ERROR\](?: ?$| (?:To see the full|Re-run Maven|For more information|\[Help \d))/;
+
 /** How a tool begins its error. A hint of a few lines may follow. */
 const STATEMENT =
   /^(?:(?:error|fatal|failed|E)(?: \w{1,20})?: {1,8}\S|no Go files in |go: (?!downloading|finding|found|added))/i;
@@ -22,7 +24,7 @@ const CONSEQUENCE =
   /subprocess-exited|exited with|exit (?:code|status)|failed to (?:boot|load)\.$|Shutting down|startup failed|build failed|Aborting/i;
 
 function findErrorLine(text: string, end: string): string | undefined {
-  const lines = end.split('\n').filter((line) => !TRAILER.test(line));
+  const lines = end.split('\n').filter((line) => !TRAILER.test(line) && !MAVEN_HELP.test(line));
   const last = lines.slice(-1).find((line) => (LOGGED.test(line) || GO_FATAL.test(line)) && !HARMLESS.test(line));
   return (
     // npm prints the code of its own error, and then the message.

@@ -208,6 +208,7 @@ export const mayBeWorker: Rule = ({ app }) => {
   if (!app?.isNewWithoutPort) return undefined;
   if ([...app.commands.keys()].some((type) => type !== 'web' && type !== 'release')) return undefined;
   const command = app.commands.get('web') ?? `${ENTRYPOINT} ${CMD}`;
-  const nextStep = 'If it serves no requests, like a chat bot, run it as a worker.';
+  const nextStep =
+    'If it serves no requests, like a chat bot, run it as a worker. If it only starts slowly, set START_SECONDS.';
   return advise(`${app.name} runs, but listens on no port.`, nextStep, { kind: 'runAsWorker', command });
 };

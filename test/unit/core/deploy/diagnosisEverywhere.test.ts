@@ -66,7 +66,8 @@ describe('A deploy and a push name the same single cause', () => {
   });
 
   it('for a process that opens no port', async () => {
-    const advice = 'shop runs, but listens on no port. If it serves no requests, like a chat bot, run it as a worker.';
+    const advice =
+      'shop runs, but listens on no port. If it serves no requests, like a chat bot, run it as a worker. If it only starts slowly, set START_SECONDS.';
 
     await assert.rejects(deploy([], { hasNoPort: true }), { message: `${advice} ${REPORT}`, advice });
     assert.equal(push([], { hasNoPort: true }), `${REPORT} ${advice}`);

@@ -2,7 +2,7 @@ import { invalidInput } from './errors';
 import { joinNames, cleanText } from './format';
 
 export const MAX_PROCESSES = 100;
-/** For an app on Docker Swarm. Its agents, deis.jsonc and the packing of its folder all check them. */
+/** The agents, deis.jsonc and the packing of a folder all check these. */
 export const APP_LIMITS = {
   typeName: 20,
   configKey: 200,

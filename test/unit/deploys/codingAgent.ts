@@ -21,7 +21,8 @@ export async function openEditor(t: TestContext, files: Files, { hasCluster = tr
   const services = (await computer.call((given) => Promise.resolve(given), {})) as Services;
   const snapshots = () => (hasCluster ? [computer.core.snapshot()] : []);
   for (const owner of [computer.core, services.operator]) Object.assign(owner, { snapshots });
-  t.after(() => stuckFolders.clear());
+  // This is a new window, which knows no failure of an earlier test.
+  stuckFolders.clear();
 
   const copied: string[] = [];
   const chatCalls: [string, unknown][] = [];

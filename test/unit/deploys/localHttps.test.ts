@@ -18,10 +18,7 @@ async function open(t: TestContext, address?: string) {
   t.mock.method(apps.addresses, 'findLocalHttps', async () => address);
   // The offer to update values would still be reading when the test and its cluster have ended.
   t.mock.method(computer.core.plans, 'findNewAddresses', async () => new Map());
-  Object.assign(vscode.workspace, {
-    getConfiguration: () => ({ get: () => `https://${LETS_ENCRYPT_HOST}/directory` }),
-  });
-  t.after(() => Reflect.deleteProperty(vscode.workspace, 'getConfiguration'));
+  t.mock.method(vscode.workspace, 'getConfiguration', () => ({ get: () => `https://${LETS_ENCRYPT_HOST}/directory` }));
   return {
     computer,
     cluster: { id, apps, run: await runner.open(id, CONTEXT.signal), domain: 'localhost', context: CONTEXT },

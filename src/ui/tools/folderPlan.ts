@@ -76,7 +76,7 @@ function describeDrafts(drafts: DraftedFiles, values: readonly NamedValue[]): st
     const shown = text.length > MAX_DATA ? '(It is too long to be shown.)' : hideWholeValues(text, values);
     return asData(`${JSON.stringify(name)}\n${shown}`, Infinity);
   });
-  return `\n\nDrafts of missing files follow, each after its path in the folder. A deploy writes a drafted Dockerfile by itself if you write none. Never write ${HIDDEN} into a file: take a value that is no secret from the project, and write { "ask": true } for any other.${blocks.join('')}`;
+  return `\n\nDrafts of missing files follow, each after its path in the folder. A deploy writes a drafted Dockerfile by itself if you write none, and may rewrite it after a failed build. Never write ${HIDDEN} into a file: take a value that is no secret from the project, and write { "ask": true } for any other.${blocks.join('')}`;
 }
 
 /** `quote` marks the plan as data. */

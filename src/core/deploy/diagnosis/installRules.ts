@@ -179,7 +179,8 @@ export const INSTALL_RULES: readonly Rule[] = [
     return text.includes('No matching distribution') && !text.includes(` ${detail.replace('==', '')} Requires-Python`)
       ? {
           cause: `The package ${name}${detail} does not exist, or has no build for this Python.`,
-          nextStep: 'Pin a version that the output lists, or change the version in the FROM line.',
+          nextStep:
+            'Pin a version that the output lists, or change the version in the FROM line. If the code does not use the package, remove it.',
         }
       : { cause: `The package ${name}${detail} has no build for this Python on Linux.`, nextStep: RAISE_PIN };
   }),

@@ -25,7 +25,8 @@ export async function changeValues(
   let problem: string | undefined;
   const erased = await offeringToSkip(call, found.app, (options) =>
     withDataGuard(call, found, `Setting ${names} in ${found.app} on ${found.cluster.name}`, async (context) => {
-      problem = await found.core.apps.setConfig(found.cluster.id, found.app, values, context, { ...options, ...kind });
+      const given = kind === undefined ? options : { ...options, ...kind };
+      problem = await found.core.apps.setConfig(found.cluster.id, found.app, values, context, given);
     }),
   );
   const warning = [erased?.warning, problem, localhostWarning(values)].filter((text) => text !== undefined).join(' ');

@@ -59,7 +59,7 @@ export async function rollOutWithConnections(agent: Agent, stream: Stream, what:
   const grown = Object.entries(app.scale).flatMap(([type, count]) => (count > (old.scale[type] ?? 0) ? type : []));
   if (what === 'scale' && grown.length > 0 && findShortage(agent, name) !== undefined)
     await waitForEnd(agent, stream, name, ({ type, state }) => state === 'stopping' || hadNone(type));
-  // Before a restart, the user was asked about the files on the disks of all processes. Before scaling up, nobody was.
+  // Before a restart, the user was asked about the files on the disks of all processes. Scaling up asks no such question.
   const hasData = old.checks?.findings.some(isAboutData) === true && !Object.keys(old.scale).every(hadNone);
   const opensSite = what === 'scale' && grown.includes('web') && hadNone('web') && !hasData;
   const mayStopAll = app.database?.url !== undefined && (what === 'restart' || opensSite);

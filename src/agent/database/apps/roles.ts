@@ -13,7 +13,7 @@ const AWAIT_LOCK = `DO $$ BEGIN PERFORM pg_advisory_lock(${LOCK}); END $$;`;
 /** For a loop, whose next round makes up for it. */
 export const QUIT_IF_LOCKED = `SELECT NOT pg_try_advisory_lock(${LOCK}) AS is_locked \\gset\n\\if :is_locked\n\\quit\n\\endif`;
 
-/** It takes no lock, so it is only for a server that nobody else uses. The limit is on the role, because the owner of a database can change the limit of that database. */
+/** It takes no lock, so it is only for a server without other clients. The limit is on the role, because the owner of a database can change the limit of that database. */
 export function createRoleScript(name: string, password: string, connections: number): string {
   const role = quoteName(name);
   const text = quoteText(name);

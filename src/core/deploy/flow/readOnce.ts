@@ -8,7 +8,7 @@ import { createPlanOperations } from '../planOperations';
 import type { DeployQuestions } from './shared/caller';
 import type { DeployAreas } from './shared/flow';
 
-/** Nobody answers a dialog sooner. */
+/** No user answers a dialog sooner. */
 const DIALOG_MS = 500;
 
 /** Calls `onAnswer` after each of the questions. */

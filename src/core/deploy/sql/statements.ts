@@ -132,7 +132,7 @@ function shorten(text: string): string {
   return `${[text.slice(0, MAX_SHOWN / 2), ...places.slice(0, 20)].join(' … ')} …`;
 }
 
-/** What the user should know before the texts run. An index on a table that they create keeps nobody waiting. */
+/** What the user should know before the texts run. An index on a table that they create blocks no writes. */
 export function listEffects(texts: readonly SqlText[]): Pick<SqlOffer, 'removing' | 'blocking'> {
   const created = new Set<string>();
   const routines = new Map<string, string>();

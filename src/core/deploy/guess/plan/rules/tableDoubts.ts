@@ -23,7 +23,7 @@ export function doubtIgnored(names: readonly string[], all: TableFiles): Doubt |
   return file === undefined ? undefined : { kind: 'isIgnored', file };
 }
 
-/** Django's mark for an account with which nobody can log in, as a keyword or a key in code. */
+/** Django's mark for an account that can't log in, as a keyword or a key in code. */
 const UNUSABLE_PASSWORD = /\bpassword['"]?\s*[=:]\s*(?:"!"|'!'|make_password\(None\))(?!\s*[+%.])/g;
 /** The same in an INSERT of one row. */
 const ONE_ROW = /\binsert\s+into\s[^(;]{1,200}\(([^()]*)\)\s*values\s*\(((?:'[^']*'|\(\)|[^'()])*)\)(?!\s*,)/gi;

@@ -25,7 +25,7 @@ const appFile = (version: string): string =>
         folder: 'server',
         public: false,
         database: true,
-        init: { sql: ['schema.sql'] },
+        init: { sql: ['server/schema.sql'] },
         processes: { web: { count: 1 } },
         env: { PAY_URL: `https://pay.example/${version}`, CALLBACK_URL: `\${{site.url}}/${version}` },
       },

@@ -186,7 +186,7 @@ it(`A cluster of the last release, ${LAST_RELEASE}`, needsRelease(LAST_RELEASE),
       run: () => assertShopIsPushed(cluster, shop),
     },
     deploy: {
-      title: "asks a user nothing in the site's next deploy, and writes no file",
+      title: "asks a user only about the value of its own in the site's next deploy",
       run: () => assertShopIsDeployed(cluster, shop),
     },
     key: {

@@ -98,22 +98,18 @@ async function assertServes(cluster: OpenCluster, { git }: Shop, texts: { title:
   assert.equal(await git('status', '--porcelain', '--ignored'), 'exit 0');
 }
 
-async function deployUnasked(cluster: OpenCluster, { folder }: Shop, rollout: DeployDisplay['rollout']) {
-  const withoutNews: DeployDisplay['rollout'] = (deployment, work) => {
+/** It ends before the builds, so the records stay as the release has written them. */
+export async function assertShopNeedsNoQuestion(cluster: OpenCluster, shop: Shop): Promise<void> {
+  const withoutNews: DeployDisplay['rollout'] = async (deployment) => {
     assert.deepEqual(deployment.notices, []);
     assert.deepEqual(
       deployment.apps.map(({ app }) => app),
       [SHOP_API, SHOP],
     );
-    return rollout(deployment, work);
+    return [];
   };
   await cluster.look();
-  return await runPlan(cluster, SHOP, folder, withoutNews, UNASKED);
-}
-
-/** It ends before the builds, so the records stay as the release has written them. */
-export async function assertShopNeedsNoQuestion(cluster: OpenCluster, shop: Shop): Promise<void> {
-  await deployUnasked(cluster, shop, () => Promise.resolve([]));
+  await runPlan(cluster, SHOP, shop.folder, withoutNews, UNASKED);
   await assertServes(cluster, shop, { title: 'first', orders: 'first' });
 }
 
@@ -134,9 +130,19 @@ export async function assertShopIsPushed(cluster: OpenCluster, shop: Shop): Prom
   await assertServes(cluster, shop, { title: 'first', orders: 'pushed' });
 }
 
+/** The push has left one conflict, which only a user can settle. */
 export async function assertShopIsDeployed(cluster: OpenCluster, shop: Shop): Promise<void> {
   await shop.commitFiles({ 'client/title': 'deployed', 'server/orders': 'deployed' });
-  const results = await deployUnasked(cluster, shop, rollOut);
+  const before = await readValues(cluster);
+  const asked: unknown[] = [];
+  const confirmFile: DeployQuestions['confirmFile'] = async ({ changes }) => {
+    asked.push(...changes.map(({ difference }) => [difference?.name, difference?.verdict]));
+    return { choice: 'keepsOwn', values: new Map() };
+  };
+  await cluster.look();
+  const results = await runPlan(cluster, SHOP, shop.folder, rollOut, { ...UNASKED, confirmFile });
+  assert.deepEqual(asked, [['PAY_URL', 'conflict']]);
+  assert.equal(await readValues(cluster), before);
   assert.doesNotMatch(results.flatMap(({ warnings = [] }) => warnings).join('\n'), /schema\.sql/);
   await assertServes(cluster, shop, { title: 'deployed', orders: 'deployed' });
 }

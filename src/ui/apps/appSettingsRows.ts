@@ -25,7 +25,7 @@ export function appSettingsRows(
       icon: new vscode.ThemeIcon('settings'),
       context: 'appSettings',
       target: appTarget(cluster, { name: app }),
-      tooltip: 'How the app is built, checked and served. A rollback keeps the settings.',
+      tooltip: 'How the app is built, checked and served.',
       children: () => described.map((setting) => settingRow(cluster, app, setting)),
     }),
   ];

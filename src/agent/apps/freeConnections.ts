@@ -30,11 +30,7 @@ function hasTakenAll(agent: Agent, app: string): boolean {
   return shortage !== undefined && shortage.count === shortage.most;
 }
 
-const ABOUT_DATABASE = /database|postgres|sql|\b(?:db|pg)\b|connection|pool|prisma|sequelize|knex/i;
-
-/** An app whose pools are full may still serve its visitors, and a stop would not mend such a failure. */
-const hasOtherCause = ({ lines = [], diagnosis = diagnose(lines) }: AgentError): boolean =>
-  diagnosis !== undefined && ![...lines, diagnosis.cause].some((line) => ABOUT_DATABASE.test(line));
+const namesNoCause = ({ lines = [], diagnosis = diagnose(lines) }: AgentError): boolean => diagnosis === undefined;
 
 async function waitForEnd(agent: Agent, stream: Stream, app: string, isEnding: (process: Container) => boolean) {
   const isLeft = () => readReported(agent.peers).containers.some((each) => each.app === app && isEnding(each));
@@ -49,7 +45,7 @@ async function waitForEnd(agent: Agent, stream: Stream, app: string, isEnding: (
 }
 
 /**
- * Like `rollOutInTurn`. If a restart fails for the lack of connections, it stops all processes and tries again. So does the start of an
+ * Like `rollOutInTurn`. If a restart fails because PostgreSQL refuses a connection, it stops all processes and tries again. So does the start of an
  * app that has no web process. No other change does, because it would close a site that may still work.
  */
 export async function rollOutWithConnections(agent: Agent, stream: Stream, what: ChangeKind, wanted: RollOut) {
@@ -68,8 +64,11 @@ export async function rollOutWithConnections(agent: Agent, stream: Stream, what:
     return await rollOutInTurn(agent, stream, wanted);
   } catch (error) {
     if (!mayStopAll || !(error instanceof AgentError) || error.code !== 'unhealthy') throw error;
-    // An app need not print why it can't start.
-    if (!lacksConnection(error.lines ?? []) && (!hadTakenAll || hasOtherCause(error))) throw error;
+    // An app whose pools are full may still serve its visitors. So a guess is enough only if it has no web process.
+    if (!lacksConnection(error.lines ?? []) && !(opensSite && hadTakenAll && namesNoCause(error))) {
+      const advice = `${name} has taken all its database connections. If that is the cause, scale all its process types to 0 and back.`;
+      throw hadTakenAll ? error.withMessage(`${error.message} ${advice}`) : error;
+    }
   }
   stream.send({
     event: 'warning',

@@ -13,13 +13,14 @@ import { BUILD, FakeCluster, UNREAD_STREAM } from './fakes/fakeCluster';
 import type { Task } from './fakes/fakeDocker';
 
 const DRAIN_MS = 12_000;
+const REFUSAL = 'error: too many connections for role "app_shop"';
 const isWeb = ({ Spec }: Task): boolean => Spec.ContainerSpec.Labels[LABEL.type] === 'web';
 
 /**
- * The first process of `leaker` has `count` of 37 connections until it has ended. No other process can start before that.
- * With `error`, none can start afterwards either, and each prints that.
+ * The first process of `leaker` has `count` of 37 connections until it has ended. No other process can start before that,
+ * and each prints `error`. With `isBroken`, none can start afterwards either.
  */
-async function leaking(t: TestContext, leaker: string, count = 37, error?: string) {
+async function leaking(t: TestContext, leaker: string, { count = 37, error = REFUSAL, isBroken = false } = {}) {
   const cluster = new FakeCluster(t);
   const { swarm } = cluster;
   const [node] = cluster.nodes;
@@ -51,9 +52,9 @@ async function leaking(t: TestContext, leaker: string, count = 37, error?: strin
   });
   let crashes = 0;
   swarm.onTask = (task) => {
-    if (!holds() && error === undefined) return;
+    if (!holds() && !isBroken) return;
     crashes++;
-    task.Status = { State: 'failed', ContainerStatus: { ContainerID: error === undefined ? '' : 'new', ExitCode: 1 } };
+    task.Status = { State: 'failed', ContainerStatus: { ContainerID: error === '' ? '' : 'new', ExitCode: 1 } };
   };
   const { send } = transport;
   const line = JSON.stringify({ time: logTime(Date.now()), process: 'web.1', version: 1, text: error });
@@ -96,8 +97,8 @@ describe('An app that has leaked its connections', () => {
     assert.deepEqual([app.running(), app.crashes(), app.hasStoppedAll()], [2, 0, false]);
   });
 
-  it('gets its web process back, although its worker has them', async (t) => {
-    const app = await leaking(t, 'worker');
+  it('gets its web process back, although its worker has them and no error is printed', async (t) => {
+    const app = await leaking(t, 'worker', { error: '' });
     await app.scaleTo({ web: 0 });
     await app.scaleTo({ web: 1 });
     assert.equal(app.running(), 2);
@@ -110,19 +111,20 @@ describe('An app that has leaked its connections', () => {
   });
 
   it('is not stopped if a restart fails while some are free', async (t) => {
-    const app = await leaking(t, 'web', 34);
+    const app = await leaking(t, 'web', { count: 34, error: '' });
     await assert.rejects(app.restart(), /exited with code 1/);
     assert.equal(app.hasStoppedAll(), false);
   });
 
-  it('is not stopped if its new process fails for another cause', async (t) => {
-    const app = await leaking(t, 'web', 37, 'Error: The license key has expired');
-    await assert.rejects(app.restart(), /exited with code 1/);
-    assert.equal(app.hasStoppedAll(), false);
-  });
+  for (const error of ['Error: The license key has expired', 'Error: Redis connection to cache:6379 failed', ''])
+    it(`is not stopped if its new process fails with "${error}"`, async (t) => {
+      const app = await leaking(t, 'web', { error, isBroken: true });
+      await assert.rejects(app.restart(), /exited with code 1.* scale all its process types to 0 and back/);
+      assert.equal(app.hasStoppedAll(), false);
+    });
 
   it('is said to be down if it does not start after the stop', async (t) => {
-    const app = await leaking(t, 'web', 37, 'Error: Could not reach the database');
+    const app = await leaking(t, 'web', { isBroken: true });
     await assert.rejects(app.restart(), /exited with code 1.* shop is down until a process can start/);
   });
 

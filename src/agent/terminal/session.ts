@@ -1,5 +1,6 @@
 /** What sshd runs for a command that is not git's. It runs as the git user, so it only parses and prints, and the agent decides. */
-import { spawn } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
 import { Readable } from 'node:stream';
 import * as v from 'valibot';
 import { MINUTE } from '../../core/model/measures';
@@ -15,6 +16,8 @@ import { TerminalResult } from './request';
 
 /** Many CI systems end a job that is silent for ten minutes. */
 const SILENCE_MS = 5 * MINUTE;
+/** No process has this id, so a tail that waits for it looks at its output only once. */
+const NO_PROCESS = 2 ** 31 - 1;
 
 export interface Terminal {
   readonly stdin: () => AsyncIterable<Buffer>;
@@ -88,9 +91,21 @@ export async function runLine(line: string, fingerprint: string, terminal: Termi
  * Without a terminal, sshd sends no signal when its client has left. It only closes our stdout, which Node can't notice without writing
  * to it, but tail can. tail gets it as a further descriptor, because Node would make a child's stdout blocking, and so our own too.
  */
+function watchOutput(stdout: number, pid: number): ChildProcess {
+  const watch = `exec tail --follow --sleep-interval=0.5 --pid=${pid} /dev/null >&3`;
+  return spawn('/bin/sh', ['-c', watch], { stdio: ['ignore', 'ignore', 'ignore', stdout] });
+}
+
+/** sshd also ends the input when its client has left. This fails then, so that no command takes a part of the data for the whole. */
+export async function* wholeInput(stdin: AsyncIterable<Buffer>, stdout: number): AsyncGenerator<Buffer> {
+  yield* stdin;
+  const tail = watchOutput(stdout, NO_PROCESS);
+  await once(tail, 'exit');
+  if (tail.signalCode === 'SIGPIPE') throw new Error('The client has left before the end of its input.');
+}
+
 function exitWithClient(): void {
-  const watch = `exec tail --follow --sleep-interval=0.5 --pid=${process.pid} /dev/null >&3`;
-  const tail = spawn('/bin/sh', ['-c', watch], { stdio: ['ignore', 'ignore', 'ignore', process.stdout.fd] });
+  const tail = watchOutput(process.stdout.fd, process.pid);
   tail.on('exit', (_, signal) => signal === 'SIGPIPE' && process.exit(1));
   process.on('exit', () => tail.kill());
   process.stderr.on('error', () => process.exit(1));
@@ -99,7 +114,7 @@ function exitWithClient(): void {
 export function runTerminalSession(): Promise<number> {
   exitWithClient();
   return runLine(process.env['SSH_ORIGINAL_COMMAND'] ?? '', process.env[KEY_VARIABLE] ?? '', {
-    stdin: () => process.stdin,
+    stdin: () => wholeInput(process.stdin, process.stdout.fd),
     write: (to, data) =>
       new Promise((resolve, reject) => process[to].write(data, (error) => (error ? reject(error) : resolve()))),
     async *ask(chunks) {

@@ -34,3 +34,40 @@ it('A container that starts late waits for its reader, until its process has end
   node.files.delete('/proc/42');
   await cluster.until(() => taken === 100);
 });
+
+for (const cause of ['is cancelled', 'loses its input', 'is cancelled and loses its input'])
+  it(`A command that ${cause} is ended before it can see an end of input`, async (t) => {
+    const cluster = new FakeCluster(t);
+    const [node] = cluster.nodes;
+    const happened: string[] = [];
+    const output = { stdin: new PassThrough(), stdout: Readable.from([]), stderr: Readable.from([]) };
+    const client = Object.assign(new PassThrough(), output, { pid: 2 ** 31 - 1, exitCode: null, signalCode: null });
+    Object.assign(childProcess, { spawn: () => client });
+    syncBuiltinESMExports();
+    // Docker ends the command's input as soon as its client is gone.
+    const kill = t.mock.method(process, 'kill', () => {
+      happened.push('end of input');
+      return client.emit('close', null);
+    });
+    cluster.intercept(/^GET \/containers\/import\/json/, () => ({ State: { Pid: 43 }, Config: {}, HostConfig: {} }));
+    cluster.intercept(/^DELETE \/containers\/import/, () => {
+      happened.push('removal');
+      client.emit('close', 137);
+    });
+    const stdin = new PassThrough().on('error', () => undefined);
+    const cancelled = new AbortController();
+    const gone = new Error('The client is gone.');
+    const attachment = { signal: cancelled.signal, stdin, read: () => Promise.resolve() };
+    try {
+      const running = cluster.on(node, () => {
+        const result = attach('import', attachment);
+        if (cause.includes('input')) stdin.destroy(gone);
+        if (cause.includes('cancelled')) cancelled.abort(gone);
+        return result;
+      });
+      await assert.rejects(running, gone);
+    } finally {
+      kill.mock.restore();
+    }
+    assert.equal(happened[0], 'removal');
+  });

@@ -48,6 +48,19 @@ describe('The notice of edits that were not applied', () => {
     assert.equal(await deployWith({}, clone()), undefined);
   });
 
+  it('does not name a release command that the app has got, and that the plan now only offers', async (t) => {
+    const { cluster, computer, deployWith } = await deployed(t, {
+      Dockerfile: 'FROM node:22\nCOPY . .\nRUN npm ci\nEXPOSE 80\nCMD ["serve"]',
+      'package.json': '{ "dependencies": { "express": "4", "knex": "3", "pg": "8" } }',
+      'knexfile.js': 'module.exports = { client: "pg", connection: process.env.DATABASE_URL };',
+      'migrations/1_users.js': '',
+    });
+    assert.deepEqual(cluster.record('shop').settings?.commands, ['release: npx knex migrate:latest']);
+    computer.remove('migrations');
+
+    assert.equal(await deployWith(), undefined);
+  });
+
   it('is not repeated because another clone without the edit has deployed in between', async (t) => {
     const { clone, deployWith } = await deployed(t, compose('COLOR: red'));
     assert.equal(await deployWith(compose('COLOR: blue')), 'COLOR');

@@ -69,8 +69,10 @@ export function listNewLines({ lines }: Plan): Need[] {
 /** The values, commands and health check that the files have changed, added or removed since the app was set up. By their keys. */
 export function findEdited(ofFiles: Plan, app: string, { hashes }: PlannedApp): Map<string, string | undefined> {
   const fields = fieldsOf(ofFiles, app);
+  // A line that the plan only offers is still in the files.
+  const offered = fieldsOf({ ...ofFiles, lines: ofFiles.lines.map((line) => ({ ...line, isChosen: true })) }, app);
   const removed = Object.keys(hashes).filter(
-    (key) => /^(?:value|command)\//.test(key) && !fields.has(key) && hashes[key] !== KEPT,
+    (key) => /^(?:value|command)\//.test(key) && !offered.has(key) && hashes[key] !== KEPT,
   );
   const changed = [...fields].filter(([key, text]) => hashes[key] !== hashOf(text));
   return new Map<string, string | undefined>([...changed, ...removed.map((key) => [key, undefined] as const)]);

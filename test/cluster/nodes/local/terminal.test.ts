@@ -1,5 +1,7 @@
 /** It follows the end of the shared three nodes, because only five keep their quorum with two nodes off. */
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { it } from 'node:test';
 import { TERMINAL_LIMITS } from '../../../../src/agent/git/sshd';
 import { visit } from '../../apps/apps';
@@ -144,6 +146,25 @@ it('Apps are operated from a terminal', { timeout: 1_200_000 }, async (story) =>
         await eventually(
           async () => assert.deepEqual([await listCommands(), await countSessions()], ['', '0']),
           30_000,
+        );
+      },
+    },
+    cutInput: {
+      title: 'A command gets no end of input if its client is killed',
+      async run() {
+        const now = () => `${Date.now() / 1000}`;
+        const since = now();
+        const [program = '', ...words] = deis.command;
+        const client = spawn(program, [...words, 'run', '--raw', 'cat']);
+        client.stdin.write('The first half\n');
+        await once(client.stdout, 'data');
+        client.kill('SIGKILL');
+        await eventually(async () => assert.equal(await listCommands(), ''), 30_000);
+        const exits = ['--filter=event=die', '--filter=label=deis.owner', '--format={{.Actor.Attributes.exitCode}}'];
+        // At the end of its input, cat would exit with 0.
+        assert.equal(
+          await cluster.onNode(node.name, 'docker', 'events', '--since', since, '--until', now(), ...exits),
+          '137',
         );
       },
     },

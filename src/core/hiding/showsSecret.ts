@@ -5,7 +5,7 @@ import type { NamedValue } from './hideValues';
 const SECRET_WORD = new RegExp(
   [
     'SECRET|PASSW|PASSPHRASE|PASSCODE|PEPPER|CREDENTIAL|PRIVATE|WEBHOOK|MNEMONIC|SIGNATURE|TOKEN(?!I[SZ])',
-    String.raw`(?:KEY|(?<!COM|BY)PASS|PWD?|AUTH)(?:$|_|\d)`,
+    String.raw`(?:KEY|(?<!COM|BY)PASS|PS?WD?|AUTH)(?:$|_|\d)`,
     String.raw`(?:^|_)(?:KEYS|PIN|SALT|DSN|CODE|HASH|PSK|CREDS?|SEED)(?:$|_|\d)`,
   ].join('|'),
   'i',

@@ -21,6 +21,8 @@ it('A name or a form shows a secret', () => {
     SMTPPASS_2: 'word',
     adminPass: 'word',
     ADMINPW: 'word',
+    DB_PSWD: 'word',
+    MAIL_PSW: 'word',
     BASICAUTH: 'ann:word',
     apiTokenLive: 'word',
     VPN_PSK: 'word',

@@ -53,6 +53,8 @@ async function applyChanges(run: PlatformRun, { app, changes }: Deploy): Promise
 export class Rollout {
   readonly #deploys = new Map<string, AppDeploy>();
   readonly #progress: Progress;
+  /** Why the Dockerfile of an app was written again. */
+  readonly #rewritten = new Map<string, string>();
   /** Undefined: Deis V1 and old agents can only build and release in one step. */
   #joint: JointDeploy | undefined;
 
@@ -113,7 +115,10 @@ export class Rollout {
     for (const [index, [app, { finish }]] of [...this.#deploys].entries()) {
       const released = releases[index] ?? {};
       if (released.isPrivate !== true) this.options.context.onReleased?.(app);
-      deployed.push(await finish(released));
+      const reason = this.#rewritten.get(app);
+      deployed.push(
+        await finish(reason ? { ...released, warnings: [reason, ...(released.warnings ?? [])] } : released),
+      );
     }
     return deployed;
   }
@@ -152,6 +157,7 @@ export class Rollout {
       const reason = await writeFallback(written, lastLinesOf(error));
       if (reason === undefined) throw error;
       deploy.context.write(`${reason}\n`);
+      this.#rewritten.set(deploy.app, reason);
       // The release records the hash of the new file.
       const again = await this.#beginApp(wanted);
       return await build({ ...again.deploy, replacesImage: deploy.replacesImage });

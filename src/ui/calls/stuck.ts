@@ -1,6 +1,7 @@
 /** Where a user is stuck, as the places that offer Ask Coding Agent tell it to that command. */
 import * as vscode from 'vscode';
 import type { NamedValue } from '../../core/hiding/hideValues';
+import type { PlainRequests } from '../../core/ports/plainRequests';
 import type { Target } from '../target';
 
 export const ASK_AGENT = 'Ask Coding Agent';
@@ -20,6 +21,8 @@ export interface Stuck {
   readonly apps?: readonly string[] | undefined;
   /** The values of the deploy, which the cluster may not have stored. */
   readonly given?: readonly NamedValue[] | undefined;
+  /** The values of those apps at the failure. The cluster forgets them if an app is destroyed, or is changed before its first release. */
+  readonly atFailure?: Promise<PlainRequests['environments']['result'][]> | undefined;
 }
 
 /** By folder, until its next deploy. The command in the palette thus knows a failure whose notification is closed. */

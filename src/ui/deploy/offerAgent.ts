@@ -21,6 +21,17 @@ function describeEnd(ended: Deployed | ClusterError): Pick<Stuck, 'failure' | 'l
   return { failure: [...warnings, `${app} is released, but ${state}`].join('\n'), logOf: app };
 }
 
+const READ_MS = 30_000;
+
+/** An app that can't be read is left out, because the prompt reads it again. */
+async function readValues({ operator }: Services, clusterId: string, apps: Deployment['apps']) {
+  const context = { signal: AbortSignal.timeout(READ_MS), report: () => undefined };
+  const read = await Promise.allSettled(
+    apps.map(async ({ app }) => (await operator.get()).ask(clusterId, 'appSettings', 'environments', { app }, context)),
+  );
+  return read.flatMap((each) => (each.status === 'fulfilled' ? each.value : []));
+}
+
 /** Remembers how the deploy has failed. Undefined: it has not, or it was not that of a user's folder to Docker Swarm. */
 export function noteStuck(
   services: Services,
@@ -37,6 +48,7 @@ export function noteStuck(
     app,
     apps: apps?.map((each) => each.app),
     given: apps?.flatMap(({ changes }) => Object.entries(changes?.values ?? {})),
+    atFailure: cluster && apps && readValues(services, cluster.id, apps),
   };
   stuckFolders.set(stuck.folder, stuck);
   return stuck;

@@ -27,7 +27,7 @@ async function readPage({ context }: Services): Promise<string> {
 }
 
 /** A chat takes the prompt for the user's own words, and would attach the file or the tool that follows an @ or a #. */
-const quote = (text: string): string => asData(text.replaceAll(/(?<!\S)[@#](?=[^\s\d#])/g, '\\$&'));
+const quote = (text: string): string => asData(text).replaceAll(/(?<!\S)(?:@(?=\S)|#(?=[^\s\d#]))/g, '\\$&');
 
 function describeTask({ folder, app, cluster, failure }: Task): string {
   const where =
@@ -65,7 +65,7 @@ async function describeFindings(services: Services, task: Task, context: Operati
   const { known = [], log } = cluster
     ? await readSite({ core, cluster, app }, [...apps, ...planned], logOf, context)
     : {};
-  const hiding = hidingOf(known, [...given, ...values]);
+  const hiding = hidingOf([...known, ...((await task.atFailure) ?? [])], [...given, ...values]);
   const section = (title: string, text = ''): string[] => (text === '' ? [] : [title + quote(hiding.hide(text))]);
   return [
     ...section('## What has failed\n', failure),

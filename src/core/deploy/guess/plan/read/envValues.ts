@@ -14,6 +14,7 @@ const IN_ENV_FOLDER = /(?:^|\/)\.envs\//;
 /** Installed packages, and the sources and pictures that would use up the limit. */
 const HAS_NONE =
   /^(?:\.git|node_modules|vendor|\.?venv|site-packages)$|\.(?:[cm]?tsx?|jsx|py|go|rb|php|java|png|jpg|svg)$/;
+const HAS_NONE_OR_EXTENSION = new RegExp(String.raw`${HAS_NONE.source}|.\.\w+$`);
 
 /** A build may print the whole file, so it also takes a value that is a comment, or that a later line replaces. */
 function valuesIn(text: string): NamedValue[] {
@@ -37,7 +38,10 @@ interface EnvValues {
 /** An example file is left out, because its values are ordinary words. */
 export async function readEnvValues(folders: FolderReader, folder: string): Promise<EnvValues> {
   const project = await openProject(folders, folder);
-  const { names } = await walk(project, { limits: LIMITS, enters: (name) => !HAS_NONE.test(name) });
+  const listWithout = async (skipped: RegExp): Promise<string[]> =>
+    (await walk(project, { limits: LIMITS, enters: (name) => !skipped.test(name) })).names;
+  // Every entry that may be a folder counts towards the limit, so a second walk skips all names with an extension.
+  const names = new Set([...(await listWithout(HAS_NONE)), ...(await listWithout(HAS_NONE_OR_EXTENSION))]);
   const values: NamedValue[][] = [];
   for (const file of names) {
     const name = path.posix.basename(file);

@@ -13,7 +13,7 @@ export interface SqlText {
 }
 
 /** Why a file runs only if the user picks it. One that is too large or missing can't run at all. */
-export const SQL_DOUBT_NAMES = ['mayUndo', 'otherDialect', 'tooLarge', 'unlisted', 'missing'] as const;
+export const SQL_DOUBT_NAMES = ['mayUndo', 'mayBeScript', 'otherDialect', 'tooLarge', 'unlisted', 'missing'] as const;
 export type SqlDoubt = (typeof SQL_DOUBT_NAMES)[number];
 
 export interface SqlNote {

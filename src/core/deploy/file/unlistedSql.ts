@@ -99,7 +99,8 @@ export async function findUnlistedSql(
       const doubt = doubtOf(file);
       const isNews = file.defines.some((name) => !known.has(name));
       const isWanted = doubt === undefined || doubt === 'unlisted' || (doubt === 'mayUndo' && isNews);
-      const entry = isWanted || doubt === 'otherDialect' ? (migrationFolderOf(file.name) ?? file.name) : undefined;
+      const mayBeWanted = doubt === 'otherDialect' || (doubt === 'mayBeScript' && !isSampleData(file));
+      const entry = isWanted || mayBeWanted ? (migrationFolderOf(file.name) ?? file.name) : undefined;
       const isNeeded = isWanted && isNews && migrations.has(file);
       return { file, note: { file: file.name, doubt, entry, ...(isNeeded && { isNeeded }) } };
     });

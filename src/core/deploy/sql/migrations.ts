@@ -3,6 +3,7 @@ import { dirname } from 'node:path/posix';
 import type { SqlDoubt } from '../../model/tables';
 import { hasSampleWord, numberedFolderOf } from './includes';
 import type { SqlFile } from './sqlFile';
+import { listStatements } from './statements';
 import type { Undoing } from './undoing';
 
 const SQL = /\.(?:p|pg)?sql$/i;
@@ -45,13 +46,21 @@ export function listMigrations(
   const folders = new Set(all.filter(isMigration).flatMap((file) => numberedFolderOf(file) ?? []));
   function isStep(file: SqlFile): boolean {
     const folder = numberedFolderOf(file) ?? '';
-    if (file.kind === 'rows') return folders.has(folder) && !hasSampleWord(file.name);
-    return file.kind === 'other' && (folders.has(folder) || /migrat[^/]*\/$/i.test(folder));
+    if (!folders.has(folder) && !/migrat[^/]*\/$/i.test(folder)) return false;
+    // Whatever its name, a file that reads another table may copy real data.
+    if (file.kind === 'rows') return !hasSampleWord(file.name) || file.uses.some((name) => !file.fills.includes(name));
+    return file.kind === 'other';
+  }
+  /** In a folder without migrations, only a file that drops something is surely a step. */
+  function mayBeScript(file: SqlFile): boolean {
+    if (folders.has(numberedFolderOf(file) ?? '')) return file.kind === 'rows' && hasSampleWord(file.name);
+    return !listStatements(file.text).some(({ bare }) => bare.startsWith('drop '));
   }
   function doubtOf(file: SqlFile): SqlDoubt | undefined {
     if (undoing.has(file.name)) return 'mayUndo';
     if (file.isDownward) return undefined;
     if (file.kind === 'unread') return 'tooLarge';
+    if (isStep(file) && mayBeScript(file)) return 'mayBeScript';
     return file.flaw === 'otherDialect' && !hasFitCopy(file, all) ? 'otherDialect' : undefined;
   }
   return all.flatMap((file) => {

@@ -131,10 +131,13 @@ export function findUndoing(files: readonly SqlFile[]): Map<string, Undoing> {
     if (!step.onlyRemoves && !step.statements.some(losesData)) return undefined;
     const hasPrevious = sequence.some(({ number }) => Number(number) === Number(step.number) - 1);
     const isRival = (twin: Step): boolean =>
-      (twin.folder === step.folder || !hasOwnTables) && (step.onlyRemoves || !twin.onlyRemoves);
+      twin.file.tables.some((table) => step.file.tables.includes(table)) ||
+      ((twin.folder === step.folder || !hasOwnTables) && (step.onlyRemoves || !twin.onlyRemoves));
+    const isApartFrom = (folder: string): boolean =>
+      isBelow(step, folder) || (folder !== step.folder && !MIGRATIONS.test(step.folder));
     const isOutside =
       (step.onlyRemoves && FIRST_OR_LAST.test(step.number ?? '') && !hasPrevious) ||
-      (sequence.every(({ onlyRemoves }) => onlyRemoves) && folders.some((folder) => isBelow(step, folder)));
+      (sequence.every(({ onlyRemoves }) => onlyRemoves) && folders.some(isApartFrom));
     const dropsAll = step.statements.some(({ bare }) => DROPS_ALL.test(bare));
     return twins.some(isRival) || isOutside || dropsAll ? 'mayUndo' : undefined;
   }

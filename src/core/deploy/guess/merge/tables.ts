@@ -21,7 +21,7 @@ export function agreedTables(plan: Plan, { parts }: KeptPlan, app: string): Tabl
   if (lines.length === 0) return undefined;
   const samples = all
     .flatMap((line) => (line.watched.size === 0 && !agreed.includes(line) ? line.sql : []))
-    .filter(({ file }) => sql.some(({ includes }) => includes === file))
+    .filter(({ file }) => sql.some(({ includes }) => includes === file) && !later.some((each) => each.file === file))
     .map((each) => ({ ...each, hash: hashOfSql(each.text) }));
   return {
     sql,

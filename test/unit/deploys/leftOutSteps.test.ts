@@ -1,0 +1,68 @@
+/** The first button must not lose data because of a SQL file that it leaves out, or takes for a migration. */
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { textOf, type Files } from './computer';
+import { deployWithSql, PHONE, USERS, WAYS } from './sqlSite';
+
+const SCHEMA = { 'schema.sql': 'CREATE TABLE users (id int, phone text);' };
+const CREATE = 'CREATE TABLE phones (phone text);';
+const COPY = 'INSERT INTO phones SELECT phone FROM users;';
+const DROP = 'ALTER TABLE users DROP COLUMN phone;';
+
+/** Each has the later files, those that the first button runs, and perhaps other first files. */
+const MOVES: Record<string, [Files, string[], Files?]> = {
+  'may undo another': [
+    {
+      'migrations/20240105_create.sql': CREATE,
+      'migrations/20240105_move.sql': `${COPY} UPDATE users SET phone = NULL;`,
+      'migrations/20240106_drop.sql': DROP,
+    },
+    ['20240105_create.sql'],
+  ],
+  'is included': [
+    { 'migrations/002_move.sql': `${CREATE}\n\\ir ../db/copy.sql\n${DROP}`, 'db/copy.sql': COPY },
+    [],
+    USERS,
+  ],
+  'is named like sample data': [
+    { 'migrations/002_create.sql': CREATE, 'migrations/003_copy_tests.sql': COPY, 'migrations/004_drop.sql': DROP },
+    ['002_create.sql'],
+  ],
+  'is the first in its folder': [
+    { 'migrations/002_copy.sql': COPY, 'migrations/003_drop.sql': 'DROP TABLE users;' },
+    [],
+  ],
+};
+
+for (const [writesAppFile, how] of WAYS)
+  describe(`The first button, ${how},`, () => {
+    for (const [title, [files, expected, first = SCHEMA]] of Object.entries(MOVES))
+      it(`drops no data if it leaves out the file that copies it, which ${title}`, async (t) => {
+        const { computer, applied, deployQuickly } = await deployWithSql(t, first, writesAppFile);
+        computer.write(files);
+        const question = textOf(await deployQuickly(), 'dialog');
+        assert.deepEqual(applied, expected);
+        assert.match(question, /because it removes data, and may rely on \S*(?:copy|move)\w*\.sql/);
+      });
+
+    it('runs a step that drops something after a reverse script, and no such script of another folder', async (t) => {
+      const { computer, applied, deployQuickly } = await deployWithSql(t, { ...USERS, ...PHONE }, writesAppFile);
+      computer.write({
+        'migrations/002_phone_reverse.sql': DROP,
+        'migrations/003_drop_fax.sql': 'ALTER TABLE users DROP COLUMN fax;',
+        'rollbacks/004_undo_phone.sql': DROP,
+        'scripts/2024-05-01_cleanup.sql': DROP,
+        'sketch/migrations/001_all.sql': 'DROP TABLE IF EXISTS users; CREATE TABLE users (id int);',
+      });
+      await deployQuickly();
+      assert.deepEqual(applied, ['003_drop_fax.sql']);
+    });
+
+    it('does not repeat a script for rows that the record of version 0.8.0 lacks', async (t) => {
+      const script = { 'data_migrations/001_cents.sql': 'UPDATE users SET id = id * 100;' };
+      const { database, applied, deployQuickly } = await deployWithSql(t, { ...SCHEMA, ...script }, writesAppFile);
+      database.record = database.record.filter((line) => line.includes('schema.sql'));
+      await deployQuickly();
+      assert.deepEqual(applied, []);
+    });
+  });
